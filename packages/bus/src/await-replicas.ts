@@ -6,8 +6,8 @@ import type { Bus } from './connection.ts';
 const CATCH_UP_MS = 120_000;
 
 /**
- * Waits until a stream has a leader, and its replicas on the running nodes are current. NATS confirms more replicas before that. Meanwhile
- * it drops requests, and a consumer on a new replica finds the stream empty.
+ * Waits until a stream has a leader, and its replicas on the running nodes have caught up. NATS acknowledges a higher replica count before
+ * then. In between it drops requests, and a consumer on a new replica finds the stream empty.
  * @throws EtcdOpsError BUS_FAILED, BUS_UNREACHABLE.
  */
 export async function awaitReplicas(bus: Bus, name: string): Promise<void> {

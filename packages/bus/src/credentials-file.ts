@@ -14,7 +14,7 @@ import { decodeLines, decodePassword, EtcdOpsError, NotTextError } from '@etcd-o
  * @throws EtcdOpsError CONFIG_INVALID when the file cannot be read, or holds no credentials, at the first read.
  */
 export function credentialsFileAuthenticator(path: string): Authenticator {
-  return followed(path, (bytes) => {
+  return reloadingAuthenticator(path, (bytes) => {
     const authenticate = credsAuthenticator(new TextEncoder().encode(decodeLines(bytes)));
     // Checks JWT and seed now: at the first connection, a missing half would only show as a refusal by NATS.
     authenticate('');
@@ -27,7 +27,7 @@ export type OnSecret = (secret: string) => void;
 
 /** Authenticates with the nkey seed in a file, which is read again at each connection. */
 export function nkeyFileAuthenticator(path: string, onSecret?: OnSecret): Authenticator {
-  return followed(path, (bytes) => {
+  return reloadingAuthenticator(path, (bytes) => {
     const authenticate = nkeyAuthenticator(new TextEncoder().encode(lineOf(bytes, onSecret)));
     authenticate('');
     return authenticate;
@@ -36,12 +36,14 @@ export function nkeyFileAuthenticator(path: string, onSecret?: OnSecret): Authen
 
 /** Authenticates with the password in a file, which is read again at each connection. */
 export function passwordFileAuthenticator(path: string, user: string, onSecret?: OnSecret): Authenticator {
-  return followed(path, (bytes) => usernamePasswordAuthenticator(user, secretOf(decodePassword(bytes), onSecret)));
+  return reloadingAuthenticator(path, (bytes) =>
+    usernamePasswordAuthenticator(user, secretOf(decodePassword(bytes), onSecret)),
+  );
 }
 
 /** Authenticates with the token in a file, which is read again at each connection. */
 export function tokenFileAuthenticator(path: string, onSecret?: OnSecret): Authenticator {
-  return followed(path, (bytes) => tokenAuthenticator(lineOf(bytes, onSecret)));
+  return reloadingAuthenticator(path, (bytes) => tokenAuthenticator(lineOf(bytes, onSecret)));
 }
 
 function lineOf(bytes: Uint8Array, onSecret: OnSecret | undefined): string {
@@ -55,7 +57,7 @@ function secretOf(secret: string, onSecret: OnSecret | undefined): string {
   return secret;
 }
 
-function followed(path: string, parse: (bytes: Uint8Array) => Authenticator): Authenticator {
+function reloadingAuthenticator(path: string, parse: (bytes: Uint8Array) => Authenticator): Authenticator {
   const read = (): Authenticator => {
     try {
       return parse(readFileSync(path));

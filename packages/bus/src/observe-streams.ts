@@ -4,13 +4,14 @@ import type { Bus } from './connection.ts';
 import { isOfLaterTopology } from './topology-version.ts';
 import type { StreamSize } from './topology.ts';
 
-const READS_MAX = 16;
+const PARALLEL_READS_MAX = 16;
 /** Gives the election of a leader time to finish. */
 const ELECTION_MS = 10_000;
 
 export interface ObservedStream extends StreamSize {
   /** The bytes that the stream holds now. */
   bytes: number;
+  /** True if a later version of etcd-ops configured the stream. */
   isOfLaterVersion: boolean;
 }
 
@@ -38,9 +39,9 @@ export async function observeStreams(
       if (!isApiError(error, API_ERROR.streamNotFound)) throw error;
     }
   };
-  for (let first = 0; first < names.length; first += READS_MAX) {
+  for (let first = 0; first < names.length; first += PARALLEL_READS_MAX) {
     await Promise.all(
-      names.slice(first, first + READS_MAX).map((name) => ask(`Reading the stream ${name}`, () => read(name))),
+      names.slice(first, first + PARALLEL_READS_MAX).map((name) => ask(`Reading the stream ${name}`, () => read(name))),
     );
   }
   return found;

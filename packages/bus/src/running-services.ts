@@ -67,12 +67,12 @@ async function findWorkers(bus: Bus): Promise<RunningServices> {
   const { consumers, isComplete } = await listConsumers(bus, TASKS_STREAM);
   const workers = Object.entries(WORKERS).map(([name, kinds]): [string, boolean] => [
     name,
-    consumers.some((one) => kinds.some((kind) => kind === one.name) && isAsked(one)),
+    consumers.some((one) => kinds.some((kind) => kind === one.name) && hasActiveWorker(one)),
   ]);
   return Object.fromEntries(workers.filter(([, isThere]) => isThere || isComplete));
 }
 
-function isAsked({ num_waiting, num_ack_pending }: ConsumerInfo): boolean {
+function hasActiveWorker({ num_waiting, num_ack_pending }: ConsumerInfo): boolean {
   return num_waiting > 0 || num_ack_pending > 0;
 }
 

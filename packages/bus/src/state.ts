@@ -26,7 +26,10 @@ export function owners(bus: Bus): Documents<Owner> {
 
 const ownerNameSchema = ownerSchema.pick({ version: true, watcher: true });
 
-/** Reads the entries of `owners` without their facts, whose check would cost each watcher as much as all its own renewals. */
+/**
+ * Reads only the watcher's name from each entry of `owners`. Validating the whole entries would cost each watcher as much as its own
+ * renewals.
+ */
 export function ownerNames(bus: Bus): Pick<Documents<Pick<Owner, 'watcher'>>, 'watch' | 'ttlMs'> {
   return new Documents(bus, OWNERS_BUCKET, ownerNameSchema);
 }

@@ -35,8 +35,8 @@ export async function checkStandalone(bus: Bus): Promise<boolean> {
 }
 
 /**
- * Returns how many of `wantedBytes` NATS can still reserve, to a mebibyte, and reserves nothing. Returns undefined if that is unknown, as in
- * a cluster with more nodes than copies, where NATS chooses the nodes of each stream.
+ * Returns how many of `wantedBytes` of JetStream storage are still unreserved, by a binary search to within 1 MiB. It reserves nothing.
+ * Returns undefined if that is unknown, as in a cluster with more nodes than replicas, where NATS chooses the nodes of each stream.
  */
 export async function measureRoom(bus: Bus, wantedBytes: number, replicas: number): Promise<number | undefined> {
   const isStandalone = await checkStandalone(bus);

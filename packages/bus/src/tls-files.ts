@@ -18,7 +18,7 @@ type TlsOptions = NonNullable<ConnectionOptions['tls']>;
  * @throws EtcdOpsError CONFIG_INVALID when a file cannot be used now.
  */
 export function tlsOfFiles(files: BusTlsFiles, servers: readonly string[] = []): TlsOptions {
-  const options = Object.assign(new FollowedTls(files), { checkServerIdentity: identityCheck(servers) });
+  const options = Object.assign(new ReloadingTlsFiles(files), { checkServerIdentity: identityCheck(servers) });
   // Reads each file once: the client would report only that the connection failed.
   void [options.ca, options.cert, options.key];
   return options as TlsOptions;
@@ -42,7 +42,7 @@ function identityCheck(servers: readonly string[]) {
 }
 
 /** Getters of a class are not copied with the other options, so the client always asks them. */
-class FollowedTls {
+class ReloadingTlsFiles {
   readonly #files: BusTlsFiles;
 
   constructor(files: BusTlsFiles) {

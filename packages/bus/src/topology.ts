@@ -236,6 +236,7 @@ const ADJUSTABLE = [
 /** Settings chosen by the user, not by the version of etcd-ops. */
 const CHOSEN: readonly (keyof StreamConfig)[] = ['num_replicas'];
 const CHOSEN_OF_EVENTS: readonly (keyof StreamConfig)[] = [...CHOSEN, 'max_bytes'];
+/** Settings that are never adjusted. An existing stream with other values is refused. */
 const ESSENTIAL = ['retention', 'storage', 'discard', 'discard_new_per_subject', 'allow_rollup_hdrs'] as const;
 
 async function ensureStream(bus: Bus, config: Config): Promise<void> {

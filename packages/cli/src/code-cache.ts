@@ -4,7 +4,7 @@ import type { Script } from 'node:vm';
 import type { CodePack, PackIndex } from './code-pack.ts';
 
 /** Number of bundles whose code is kept; the same as in `tools/build/bundle.ts`. */
-const KEPT = 5;
+const BUNDLES_KEPT = 5;
 
 export interface CompiledChunk {
   source: string;
@@ -12,7 +12,8 @@ export interface CompiledChunk {
 }
 
 /**
- * Writes the compiled code of chunks for the next run. A cache that cannot be written does not fail the command.
+ * Writes V8's compiled code for the bundle's chunks into one cache file (see `PackIndex`), so that the next run starts faster. A cache that
+ * cannot be written does not fail the command.
  * @param options `pack`: the earlier cache, whose other chunks stay. `isPartial`: the next run writes the cache again.
  */
 export function keepCode(
@@ -54,5 +55,5 @@ function removeOld(bundles: string): void {
   const byAge = readdirSync(bundles)
     .map((name) => ({ path: join(bundles, name), atMs: statSync(join(bundles, name)).mtimeMs }))
     .toSorted((left, right) => right.atMs - left.atMs);
-  for (const { path } of byAge.slice(KEPT)) rmSync(path, { recursive: true, force: true });
+  for (const { path } of byAge.slice(BUNDLES_KEPT)) rmSync(path, { recursive: true, force: true });
 }

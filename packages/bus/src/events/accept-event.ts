@@ -1,7 +1,10 @@
 import type { Revision } from '@etcd-ops/core';
 import type { EventHeaders } from './event-message.ts';
 
-/** Position of a reader in the history of an event stream. */
+/**
+ * What a reader expects next from a cluster's event stream, the JetStream stream of captured etcd changes. A row is one put or deletion. A
+ * timeline is one unbroken history of revisions, and a new one begins when the cluster is restored.
+ */
 export interface Expectation {
   timeline: number;
   clusterId: bigint;

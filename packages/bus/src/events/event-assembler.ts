@@ -21,7 +21,11 @@ export type EventRead = EventMessage & {
   contiguous: boolean;
 };
 
-/** Applies the reader's rule (accept-event.ts) to whole messages and turns the accepted ones into events. */
+/**
+ * Turns the stored NATS messages of an event stream into decoded events. It joins messages that were split into parts, skips those that
+ * `acceptEvent` rejects, and drops rows (puts and deletions) that the reader already has. A `start` event has no rows, and only says at
+ * which revision the following rows begin.
+ */
 export class EventAssembler {
   readonly #joiner = new PartJoiner();
   #expected: Expectation | undefined;

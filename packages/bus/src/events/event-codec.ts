@@ -10,6 +10,7 @@ const ROW_BLOCK_LENGTH_BYTES = 4;
 export const EVENT_PAYLOAD_BYTES_MAX = 2 ** 30;
 export const EVENT_PARTS_MAX = 65_536;
 
+/** The NATS header for each field of `EventHeaders`. An event carries either captured etcd changes (`rows`), or a `start` marker. */
 const NAMES = {
   version: 'Etcdops-Version',
   kind: 'Etcdops-Kind',

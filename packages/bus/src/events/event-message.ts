@@ -1,6 +1,9 @@
 import { EtcdOpsError, type RowBlock, type LeaseRecord, type Revision } from '@etcd-ops/core';
 
-/** Rows of the whole revisions `first` to `last`. An event with leases only has `first` = `last` + 1. */
+/**
+ * The changes captured from etcd in the whole revisions `first` to `last`. A row is one put or deletion. An event that carries only lease
+ * TTLs has `first` = `last` + 1.
+ */
 export interface RowsEvent {
   kind: 'rows';
   timeline: number;

@@ -12,7 +12,7 @@ export interface TailState {
   /** Size limit of the stream; -1 for none. */
   bytesMax: number;
   last?: LastEvent;
-  /** The newest start event among the scanned messages that began a history: a first start, a fork or a gap. */
+  /** The newest scanned start event after which a new full snapshot is needed: the first capture, a new timeline, or lost revisions. */
   beginning?: Beginning;
   /** The position after the last message that readers accept. */
   expected?: Expectation;
@@ -46,7 +46,10 @@ export async function readTailState(
     const from = Math.max(firstSequence, lastSequence - scanned + 1);
     const range = { from, to: lastSequence, facts, headersOnly: true };
     const signal = options.signal === undefined ? {} : { signal: options.signal };
-    const { follower, events } = await judge(storedMessages(bus, cluster, { ...range, ...signal }), firstSequence);
+    const { follower, events } = await followMessages(
+      storedMessages(bus, cluster, { ...range, ...signal }),
+      firstSequence,
+    );
     const { last, expected, beginning } = follower;
     if (last === undefined && from > firstSequence) continue;
     return {
@@ -60,7 +63,7 @@ export async function readTailState(
   }
 }
 
-async function judge(
+async function followMessages(
   messages: AsyncIterable<StoredEvent | Skipped>,
   trimmedBelow: number,
 ): Promise<{ follower: StreamFollower; events: StreamHeaders['events'] }> {

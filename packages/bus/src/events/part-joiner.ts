@@ -21,8 +21,9 @@ export interface Skipped {
 }
 
 /**
- * Joins the parts of messages. A group counts only when all its parts are consecutive. A writer that was fenced or disconnected leaves an
- * unfinished group, and its successor writes the whole message again.
+ * Reassembles events that were split into several NATS messages (parts) to fit the server's size limit. An event counts only if all its
+ * parts are consecutive. A writer that was superseded or disconnected leaves an unfinished group, and its successor writes the whole event
+ * again.
  */
 export class PartJoiner {
   readonly #trimmedBelow: number;

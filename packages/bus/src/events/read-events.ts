@@ -18,11 +18,14 @@ export interface ReadEventsOptions {
   signal?: AbortSignal;
 }
 
-/** Yields the events of a cluster between two sequences, by the reader's rule (accept-event.ts). */
+/**
+ * Yields a cluster's captured changes between two sequences of its event stream. Messages that are duplicated, incomplete or do not
+ * continue the history are skipped (see `acceptEvent`), and reported to `onSkipped`.
+ */
 export async function* readEvents(bus: Bus, cluster: string, options: ReadEventsOptions): AsyncGenerator<EventRead> {
   const assembler = new EventAssembler(options.expected);
   let stretch: Skipped | undefined;
-  const tell = (next?: Skipped): void => {
+  const flushSkipped = (next?: Skipped): void => {
     if (stretch !== undefined) options.onSkipped?.(stretch);
     stretch = next;
   };
@@ -30,13 +33,13 @@ export async function* readEvents(bus: Bus, cluster: string, options: ReadEvents
     const { event, skipped } = 'sequence' in stored ? assembler.push(stored) : { event: undefined, skipped: [stored] };
     for (const one of skipped) {
       if (stretch !== undefined && isNextOf(stretch, one)) stretch = { ...stretch, lastSequence: one.lastSequence };
-      else tell(one);
+      else flushSkipped(one);
     }
     if (event === undefined) continue;
-    tell();
+    flushSkipped();
     yield event;
   }
-  tell();
+  flushSkipped();
 }
 
 /** Reports thousands of messages behind one hole as one stretch. */

@@ -17,6 +17,7 @@ const BATCH_BYTES = 2 * 1024 * 1024;
 const ENVELOPE_BYTES_MAX = 64 * 1024;
 const BATCH_MESSAGES_MAX = 512;
 const CONSUMER_IDLE_MS = 60_000;
+/** Reading fails after this many retries in a row with a new consumer that delivered nothing. */
 const FRUITLESS_CONSUMERS_MAX = 10;
 
 export interface RangeOptions {

@@ -17,7 +17,7 @@ export interface KnownPoint {
   clusterId?: bigint | undefined;
 }
 
-/** How far the event stream continues the known history without a hole. */
+/** How far the event stream continues the already stored history without a missing revision. It is not a network connection. */
 export interface StreamConnection {
   /** The first complete message that the stream still holds. */
   first?: EventHeaders;

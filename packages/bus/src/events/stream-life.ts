@@ -20,7 +20,7 @@ import { ensureEventStream, removeEventStream, type EventStreamOptions } from '.
 import { streamFacts, type StreamFacts } from './stream-facts.ts';
 
 /** A single server and a cluster of them name a lack of storage differently. */
-const NO_ROOM = [API_ERROR.insufficientStorage, API_ERROR.insufficientResources, API_ERROR.noPeers];
+const OUT_OF_STORAGE_CODES = [API_ERROR.insufficientStorage, API_ERROR.insufficientResources, API_ERROR.noPeers];
 /**
  * Headroom for the events that a stopping watcher still sends. NATS drops the oldest messages of a stream whose limit falls below its size.
  */
@@ -36,7 +36,7 @@ export async function withEventStream<T>(
   try {
     await ensureEventStream(bus, cluster, options);
   } catch (error) {
-    if (!NO_ROOM.some((code) => isCausedBy(error, code))) throw error;
+    if (!OUT_OF_STORAGE_CODES.some((code) => isCausedBy(error, code))) throw error;
     await releaseRemovedStreams(bus);
     await ensureEventStream(bus, cluster, options);
   }
@@ -55,8 +55,8 @@ function isRemovedCluster(bus: Bus, cluster: string): Promise<boolean> {
 }
 
 /**
- * Removes the stream of a removed cluster if all its changes are stored, and otherwise returns its facts. The position goes with it, because
- * a new stream counts its sequences anew. A cluster that is added again resumes from its repository.
+ * Deletes the stream of a removed cluster if all its changes are in the repository, and otherwise returns the stream's state. The cluster's
+ * upload position is deleted too, because a new stream restarts its sequences. A cluster that is added again resumes from its repository.
  */
 export async function releaseStream(
   bus: Bus,
@@ -75,7 +75,10 @@ export async function releaseStream(
   return undefined;
 }
 
-/** For the role `operator`: releases the streams of all removed clusters. One with unstored changes keeps them, and a small reservation. */
+/**
+ * Deletes the streams of all removed clusters, which needs the NATS role `operator`. A stream with changes that are not uploaded yet stays,
+ * but its size limit is lowered to free reserved disk space.
+ */
 export async function releaseRemovedStreams(bus: Bus): Promise<void> {
   const jsm = await bus.slowJsm();
   // That role may purge every stream, and may not write to this bucket.
@@ -100,7 +103,7 @@ export async function releaseRemovedStreams(bus: Bus): Promise<void> {
   }
 }
 
-/** Returns the room that `releaseRemovedStreams` gains at least from the stream of a removed cluster. */
+/** Returns the minimum of reserved disk space that `releaseRemovedStreams` frees from the stream of a removed cluster. */
 export function releasableBytes({ bytes, bytesMax }: Pick<StreamFacts, 'bytes' | 'bytesMax'>): number {
   return Math.max(0, bytes === 0 ? bytesMax : bytesMax - bytes - SPARE_BYTES);
 }

@@ -3,7 +3,9 @@ import { failureSchema } from './failure.ts';
 import { isoTimeSchema, nameSchema } from './task-base.ts';
 import { waitingForSchema } from './waiting-for.ts';
 
-/** Failed attempts at a task so far. The queue's own delivery count decreases when a server is killed. */
+/**
+ * The stored count of a task's failed attempts. JetStream's own delivery count cannot serve, because it decreases when a server is killed.
+ */
 export const attemptSchema = z.object({
   version: z.literal(1),
   taskId: nameSchema,

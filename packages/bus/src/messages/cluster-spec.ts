@@ -104,7 +104,10 @@ const compactionSchema = z
     rule({ en: 'keepMs or keepRevisions', zh: '需要 keepMs 或 keepRevisions' }),
   );
 
-/** How backups are proved, and which hashes are requested from the cluster. */
+/**
+ * Settings for proofs, which rebuild the database from a chain (a full snapshot and its deltas) and compare its hash with a witness. A
+ * witness is a HashKV result from the live cluster.
+ */
 const proofSchema = z.strictObject({
   /** When the newest chains are rebuilt in scratch space and hashed. */
   schedule: cronSchema.default('17 3 * * *'),

@@ -25,9 +25,10 @@ export const deletedRequestSchema = z.strictObject({
 });
 export type DeletedRequest = z.infer<typeof deletedRequestSchema>;
 
+/** Whether a deletion is still in progress, is complete, or has some or all of its keys existing again (`back`). */
 const stateSchema = z.enum(['deleting', 'deleted', 'partly-back', 'back', 'unknown']);
 
-/** Deletions that followed each other closely. The numbers are those of all its parts, also of those that are not listed. */
+/** An accident is a group of deletions that closely followed each other. Its counts cover all of them, also those that are not listed. */
 export const listedAccidentSchema = z.object({
   id: deletionIdSchema.describe('for undelete --deletion'),
   parts: countSchema.describe('number of its deletions'),
@@ -39,6 +40,10 @@ export const listedAccidentSchema = z.object({
   state: stateSchema,
 });
 
+/**
+ * One deletion as a user would see it, such as that of a namespace with all its objects. `definition` means a CRD. Of its `keys`, `lasting`
+ * counts those that no controller recreates, and `back` counts the lasting ones that exist again.
+ */
 export const listedDeletionSchema = z.object({
   id: deletionIdSchema.describe('for undelete --deletion'),
   time: isoTimeSchema.describe('when it began').exactOptional(),

@@ -4,7 +4,10 @@ import { isoTimeSchema, nameSchema, periodMsSchema, revisionSchema, timelineSche
 
 const countSchema = z.number().int().min(0);
 
-/** The settings that decide when a deletion raises an alarm. Absent fields have the values of `ALARM_DEFAULTS`. */
+/**
+ * The settings that decide when a mass deletion raises an alarm. An alarm also pins the revision before the deletion, so that retention
+ * keeps it. Its weight is its severity, from 0 to 2. Absent fields have the values of `ALARM_DEFAULTS`.
+ */
 export const deletionAlarmSpecSchema = z.strictObject({
   enabled: z.boolean().exactOptional(),
   /** A prefix or kind must lose this many keys, and this share of its keys. */
@@ -113,6 +116,7 @@ export const deletionWatchSchema = z.object({
   /** The last reviewed revision, and the time at which it was observed. */
   revision: revisionSchema,
   observedMs: z.number(),
+  /** The key prefixes of the Kubernetes API servers in this etcd, such as `/registry`. */
   registries: z.array(z.string()),
   /** The deltas up to `revision` that are in no summary yet. They contain only routine deletions. */
   pending: z
@@ -122,7 +126,10 @@ export const deletionWatchSchema = z.object({
   cascadeUntilMs: z.number(),
   /** The namespaces and CRDs that are terminating. */
   terminating: z.array(z.object({ key: z.string(), revision: revisionSchema })),
-  /** The recent writes of encrypted namespaces and definitions. `isLikely`: one sign says that it set a deletionTimestamp. */
+  /**
+   * Recent writes of encrypted Namespaces and CRDs, which cannot be read and may have begun a deletion. `isLikely` means that there is
+   * indirect evidence that the write set a deletionTimestamp.
+   */
   suspects: z
     .array(
       z.object({
@@ -136,7 +143,7 @@ export const deletionWatchSchema = z.object({
       }),
     )
     .exactOptional(),
-  /** The newest deletion of each area, which the next delta may continue. */
+  /** The newest deletion in each area (a namespace or top-level prefix), which the next delta may continue. */
   open: z.array(
     z.object({
       area: z.string(),
@@ -147,7 +154,7 @@ export const deletionWatchSchema = z.object({
       isRaised: z.boolean(),
     }),
   ),
-  /** By prefix: the loss by the newest deletion, and by all recent ones. */
+  /** The number of keys that each prefix has lost, by its newest deletion and by all recent ones. */
   tallies: z.array(z.object({ prefix: z.string(), lastMs: z.number(), newest: lossSchema, all: lossSchema })),
   /** Oldest first. `awaited`: hashes of some of the keys that are not back. */
   alarms: z.array(

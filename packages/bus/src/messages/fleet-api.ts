@@ -20,6 +20,7 @@ export const fleetRequestSchema = z.strictObject({
 });
 export type FleetRequest = z.infer<typeof fleetRequestSchema>;
 
+/** Says that readers of the repository keep garbage collection from removing full snapshots that were due at `since`. */
 export const blockedSchema = z.object({
   since: isoTimeSchema,
   fulls: z.number().int().min(0),
@@ -30,7 +31,7 @@ export const blockedSchema = z.object({
 const finishedSchema = z.object({
   at: isoTimeSchema,
   ok: z.boolean(),
-  /** For a failed task, this is the newest tick that succeeded before. */
+  /** For a failed task, this is the scheduled time of the last run that succeeded. */
   tick: isoTimeSchema.exactOptional(),
   bytes: z.number().min(0).exactOptional(),
   revision: revisionSchema.exactOptional(),
@@ -102,6 +103,10 @@ const repositoryReadingSchema = z.object({
   ),
 });
 
+/**
+ * The backup status of one cluster. `capture` is the state of its watch, and `durable` the newest revision in its store. `last` has the
+ * last finished task of each kind, and `proven` the last test restore.
+ */
 export const clusterReportSchema = z.object({
   cluster: nameSchema,
   labels: z.record(z.string(), z.string()).exactOptional(),

@@ -22,7 +22,10 @@ const LIVE_CALLS = [
 ] as const;
 export type LiveCall = (typeof LIVE_CALLS)[number];
 
-/** `etcdops.live`: reads or changes a running cluster with the credential of the restorers. Answered like `etcdops.view`. */
+/**
+ * `etcdops.live`: the web console asks a restorer service to read or change a running etcd, with the restorer's credentials. The answer is
+ * compressed JSON, as for `etcdops.view`.
+ */
 export const liveRequestSchema = z.strictObject({
   cluster: nameSchema,
   call: z.enum(LIVE_CALLS),
@@ -30,7 +33,7 @@ export const liveRequestSchema = z.strictObject({
 });
 export type LiveRequest = z.infer<typeof liveRequestSchema>;
 
-/** The JSON in an answer: what the call returns, or the code of the console's own refusals. */
+/** The JSON in an answer: either the call's result, or the console's error code for why the call was refused. */
 export const liveOutcomeSchema = z.union([
   z.object({ refused: z.string().max(64) }),
   // JSON has no field for a call that returns nothing.

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { isoTimeSchema, nameSchema, revisionSchema, timelineSchema } from './task-base.ts';
 
-/** State of a mirror of a cluster, which it reports every few seconds. */
+/** The status that a mirror reports every few seconds. A mirror replicates a source cluster's changes into another etcd, its target. */
 export const mirrorReportSchema = z.object({
   version: z.literal(1),
   name: nameSchema,

@@ -21,6 +21,7 @@ export const noticeSchema = z.object({
   severity: z.enum(['critical', 'warning']),
   message: z.string(),
   command: z.array(z.string()),
+  /** The path and anchor of the manual's section on this problem. */
   manual: z.string(),
   /** What the problem affected when the alert was sent, such as members. */
   extent: z.array(z.string()),

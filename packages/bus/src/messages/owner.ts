@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { failureSchema } from './failure.ts';
 import { isoTimeSchema, nameSchema, revisionSchema, timelineSchema } from './task-base.ts';
 
-/** The cluster itself, as its watcher saw it last. */
+/** The health of an etcd cluster, as last observed by its watcher (the service that captures its changes). */
 const etcdFactsSchema = z.object({
   at: isoTimeSchema,
   members: z
@@ -48,7 +48,10 @@ const etcdFactsSchema = z.object({
     .array(z.array(z.string().max(200)).max(64))
     .max(64)
     .exactOptional(),
-  /** Facts of the assessment, each `yes`, `no` or `unknown`. Absent from watchers up to 0.2. */
+  /**
+   * Whether the cluster has a quorum, its members hold `equal` data, and it has `room` below its quota. Each is `yes`, `no` or `unknown`.
+   * Watchers up to 0.2 do not send this.
+   */
   verdict: z
     .object({
       quorum: z.string().max(64),
@@ -63,7 +66,7 @@ const etcdFactsSchema = z.object({
   certificate: z
     .object({ kind: z.string().max(64), endpoint: z.string().max(2_048), endsAt: isoTimeSchema })
     .exactOptional(),
-  /** The names of a majority that still runs, to which no endpoint leads. */
+  /** The names of members that still form a majority, but that none of the configured endpoints reaches. */
   elsewhere: z.array(z.string().max(200)).max(64).exactOptional(),
   /** Since when no member answers. The other facts are then those of the last reading before. */
   silentSince: isoTimeSchema.exactOptional(),
@@ -72,7 +75,7 @@ const etcdFactsSchema = z.object({
 });
 export type EtcdFacts = z.infer<typeof etcdFactsSchema>;
 
-/** State of a capture at its owner's last renewal. */
+/** The state of a cluster's change capture. The watcher stores it each time it renews its ownership of the cluster. */
 export const captureFactsSchema = z.object({
   at: isoTimeSchema,
   /** True while rows are being captured; otherwise `waitsFor` gives the reason. */
@@ -103,7 +106,7 @@ export const captureFactsSchema = z.object({
 });
 export type CaptureFacts = z.infer<typeof captureFactsSchema>;
 
-/** The watcher that captures a cluster. Ownership only distributes the work; correctness relies on the stream's fence. */
+/** The watcher that captures a cluster. Ownership only distributes the work: `EventWriter` keeps two writers from mixing their events. */
 export const ownerSchema = z.object({
   version: z.literal(1),
   /** Unique per process. */

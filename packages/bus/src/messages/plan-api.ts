@@ -16,7 +16,9 @@ export const planAnswerSchema = z.object({
   cluster: nameSchema,
   timeline: timelineSchema,
   revision: revisionSchema,
+  /** The object key of the full snapshot that the restore starts from. */
   full: z.string(),
+  /** True if that snapshot is newer than the wanted revision, so that its later changes are dropped. */
   cutFull: z.boolean(),
   deltas: z.array(z.string()),
   bytesToFetch: z.number().int().min(0),

@@ -2,14 +2,14 @@ import { SEALED_DIGEST } from '@etcd-ops/core';
 import { z } from 'zod';
 import { digestSchema, hexIdSchema, isoTimeSchema, revisionSchema, timelineSchema } from './task-base.ts';
 
-/** Position up to which a cluster's events are durable in its repository. */
+/** The uploader's checkpoint: the revision and stream sequence up to which a cluster's captured changes are stored in its repository. */
 export const positionSchema = z.object({
   version: z.literal(1),
   timeline: timelineSchema,
   /** Cluster id of the timeline, if its record in the repository has one. Saves readers of the position a read of that record. */
   clusterId: hexIdSchema.exactOptional(),
   revision: revisionSchema,
-  /** RevisionDigest of the rows of `revision`; sealed when it comes from an encrypted delta; null when unknown. */
+  /** The SHA-256 of the changes in `revision`, or null if it is unknown. For an encrypted delta, it is a salted scrypt hash instead. */
   digest: z.union([digestSchema, z.string().regex(SEALED_DIGEST)]),
   /** The last stream sequence covered. */
   sequence: z.number().int().min(0).max(Number.MAX_SAFE_INTEGER),

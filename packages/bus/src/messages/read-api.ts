@@ -23,7 +23,7 @@ export const keysShape = {
   registryPrefix: wordsSchema.exactOptional(),
 };
 
-/** Selects the moment to read, with the names of the flags; default: the newest one. */
+/** Selects the moment, which is the point in the backed-up history to read. The default is the newest. Fields are named like the flags. */
 export const readMomentShape = {
   revision: revisionSchema.min(1).exactOptional(),
   time: isoTimeSchema.exactOptional(),

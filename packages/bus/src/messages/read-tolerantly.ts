@@ -44,7 +44,7 @@ export function readTolerantly<T>(
     }
     // Works on a copy, because the caller may still need the original.
     if (round === 1) read = structuredClone(json);
-    for (const { path, keys } of added) unknown.push(...keys.map((key) => takeAway(read, [...path, key])));
+    for (const { path, keys } of added) unknown.push(...keys.map((key) => removeField(read, [...path, key])));
   }
 }
 
@@ -58,7 +58,7 @@ export function newerVersion(message: string): EtcdOpsError {
   return new EtcdOpsError('BUS_VERSION_UNKNOWN', { message });
 }
 
-function takeAway(root: unknown, path: readonly PropertyKey[]): UnknownField {
+function removeField(root: unknown, path: readonly PropertyKey[]): UnknownField {
   const holder = path.slice(0, -1).reduce<unknown>(inside, root) as Record<PropertyKey, unknown>;
   const key = path.at(-1)!;
   const { [key]: value } = holder;
@@ -78,13 +78,13 @@ export function withUnknown<T>(changed: T, before: Read<T>): unknown {
   const target = structuredClone(changed) as unknown;
   for (const { path, value } of before.unknown) {
     const key = path.at(-1)!;
-    const holder = holderIn(target, path, { changed, before: before.value });
+    const holder = parentIn(target, path, { changed, before: before.value });
     if (isObject(holder) && !Array.isArray(holder) && !(key in holder)) Object.assign(holder, { [key]: value });
   }
   return target;
 }
 
-function holderIn(target: unknown, path: readonly PropertyKey[], versions: Record<string, unknown>): unknown {
+function parentIn(target: unknown, path: readonly PropertyKey[], versions: Record<string, unknown>): unknown {
   let holder = target;
   let { changed, before } = versions;
   for (const key of path.slice(0, -1)) {

@@ -17,7 +17,7 @@ export const databaseOutcomeSchema = z.object({
   overQuota: z.string().optional().describe('history or live-keys: etcd will refuse writes'),
 });
 
-/** Choices made where the request left them open; part of a plan's answer and of a restore's result. */
+/** What the planner decided that the request did not specify, such as the size of a revision bump. Plans and results both report it. */
 export const restoreChosenShape = {
   /** Time by which the revision had certainly been reached; absent when it was not recorded. */
   latestObserved: isoTimeSchema.exactOptional(),

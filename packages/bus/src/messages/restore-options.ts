@@ -35,9 +35,12 @@ function checkDataDirs({ value, issues }: { value: DataDirs; issues: z.core.$Zod
   }
 }
 
-/** The files that start each member. All paths but the first are those of the members' hosts, and a restorer opens none of them. */
+/**
+ * Options for the files that start each member, such as a systemd unit. Except for `startFiles`, the paths are only written into those
+ * files: they belong to the members' hosts, and the restorer does not open them.
+ */
 const startFilesShape = {
-  /** Gets a folder for each member. */
+  /** The directory in which the restorer creates a folder of start files for each member. */
   startFiles: pathSchema.exactOptional(),
   startDataDir: pathSchema.exactOptional(),
   clientUrls: z.string().min(1).max(65_536).exactOptional(),

@@ -21,7 +21,7 @@ export const restoreTaskSchema = z.object({
   to: restoreTargetSchema,
   /** A worker that becomes available after this time does not start the task, because it has expired for the client. */
   startBefore: isoTimeSchema.exactOptional(),
-  /** The failure that the first reply has reported. The worker only records it, so the job cannot contradict that reply. */
+  /** Set if the request was already answered with this error. The worker then only records the failure, so that job and reply agree. */
   refusal: failureSchema.exactOptional(),
   ...restoreOptionsShape,
 });

@@ -5,6 +5,7 @@ import { isoTimeSchema, nameSchema, revisionSchema, timelineSchema } from './tas
 import { undeleteAnswerSchema, undoOptionsShape, undoSelectionShape, writeShape } from './undelete-api.ts';
 import { undeleteReportShape } from './undelete-report.ts';
 
+/** Categories of deletions that can destroy data, such as those of namespaces. A rollback needs an explicit permission for each. */
 const guardedSchema = z.array(z.enum(GUARDED));
 
 /** The options of a rollback. The command, NATS, HTTP and the operator's tasks all take them from here. */

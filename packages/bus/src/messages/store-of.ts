@@ -2,7 +2,8 @@ import { EtcdOpsError } from '@etcd-ops/core';
 import type { ClusterSpec } from './cluster-spec.ts';
 
 /**
- * Returns the store of a cluster, or of the given destination. `remedy`: what to do about an unknown destination.
+ * Returns a cluster's primary store, or the store of the named destination (an additional copy of its backups). `remedy` is the advice in
+ * the error for an unknown name.
  * @throws EtcdOpsError CONFIG_INVALID when the cluster has no such destination.
  */
 export function storeOf(
@@ -23,7 +24,10 @@ export function storeOf(
   });
 }
 
-/** Returns the stores of a cluster that are local folders, although their settings seem to mean a remote place. */
+/**
+ * Returns the stores that are local folders, although the user probably meant a remote one. `mistakenFor` is that remote place, such as
+ * `s3://etcd-backups`.
+ */
 export function mistakenFolders(
   spec: Pick<ClusterSpec, 'store' | 'destinations'>,
 ): { folder: string; mistakenFor: string }[] {

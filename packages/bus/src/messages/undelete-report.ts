@@ -20,7 +20,9 @@ const deletionShape = {
 };
 
 /**
- * The fields that describe the plan of an undelete, and its outcome once it is applied. Restorers of 0.2 send only some of these fields.
+ * The fields that describe the plan of an undelete, and its outcome once it is applied. The "moment" is the revision from which keys are
+ * restored. `returns` lists the keys to write, `present` counts those that already exist unchanged, and `leftOut` lists the skipped ones.
+ * The fields from `written` on are filled in after writing. Restorers of 0.2 send only some of the fields.
  */
 export const undeleteReportShape = {
   ...timeShape,

@@ -3,6 +3,7 @@ import { keysShape, keyTextSchema, momentFactsSchema, pageShape, readMomentShape
 import { nameSchema, revisionSchema } from './task-base.ts';
 
 const sizeSchema = z.number().int().min(0);
+/** `keys` and `liveBytes` count the current values. `revisions` and `bytes` also include the history that is not compacted yet. */
 const countsShape = { keys: sizeSchema, liveBytes: sizeSchema, revisions: sizeSchema, bytes: sizeSchema };
 /** With `since`: the existing keys at that moment. */
 const beforeShape = { keysBefore: sizeSchema.exactOptional(), liveBytesBefore: sizeSchema.exactOptional() };

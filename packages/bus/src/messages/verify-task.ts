@@ -1,7 +1,10 @@
 import { z } from 'zod';
 import { revisionSchema, taskBaseShape, timelineSchema } from './task-base.ts';
 
-/** Verifies a cluster's repository; `prove` rebuilds chains in scratch space and writes the result to the repository. */
+/**
+ * Verifies a cluster's backups, chain by chain. A chain is a full snapshot with the deltas after it. `quick` checks names and sizes, and
+ * `read` reads every byte. `prove` rebuilds and hashes the database in scratch space, and records the result in the repository.
+ */
 export const verifyTaskSchema = z.object({
   ...taskBaseShape,
   kind: z.literal('verify'),

@@ -24,7 +24,7 @@ export type ViewName = (typeof VIEWS)[number];
 export const viewRequestSchema = z.strictObject({
   cluster: nameSchema,
   view: z.enum(VIEWS),
-  /** For reads of a moment: `48210377@2`. */
+  /** The backed-up state to read, as `<revision>@<timeline>`, such as `48210377@2`. */
   moment: z.string().max(64).exactOptional(),
   query: z.record(z.string(), z.unknown()).exactOptional(),
 });
@@ -32,7 +32,7 @@ export type ViewRequest = z.infer<typeof viewRequestSchema>;
 
 export const viewAnswerSchema = z.object({
   read: z.literal('view'),
-  /** Subject of the restorer that answered: it has the moment open. */
+  /** The subject of the restorer that answered. It has that state open, so further requests are quicker there. */
   reader: z.string().max(200).exactOptional(),
   /** The answer as JSON, compressed with gzip, in base64. */
   parts: z.array(z.object({ json: valueSchema, continues: continuesSchema })),

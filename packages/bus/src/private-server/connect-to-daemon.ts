@@ -7,9 +7,9 @@ import { readConnectionFile } from './start-private-server.ts';
 const CONNECT_TIMEOUT_MS = 60_000;
 
 /**
- * Connects to the private server of a state directory, and stays with it when the daemon restarts. Each start has another port and token,
- * and the client library reconnects only to the addresses that it began with. So it gets the address of a relay in this process. The relay
- * adds no right: the server still asks for its token.
+ * Connects to the nats-server that a daemon runs in its state directory, and reconnects when the daemon restarts. Each start has a new port
+ * and token, but the NATS client reconnects only to its initial addresses. So it connects to a TCP relay in this process, which looks up
+ * the current port. The relay grants no access, because the server still demands its token.
  * @throws EtcdOpsError BUS_UNREACHABLE when no daemon runs there now.
  */
 export async function connectToDaemon(stateDir: string, name: string): Promise<Bus> {
@@ -18,7 +18,7 @@ export async function connectToDaemon(stateDir: string, name: string): Promise<B
     client.on('error', () => client.destroy());
     const file = await readConnectionFile(stateDir);
     if (file === undefined || client.destroyed) return void client.destroy();
-    // The client sends it after the greeting of this server.
+    // The NATS client sends the token only after the server's greeting, so it gets this new one.
     token = file.token;
     const { hostname, port } = new URL(file.url);
     const server = connect({ host: hostname, port: Number(port), noDelay: true });

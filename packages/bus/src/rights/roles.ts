@@ -51,16 +51,16 @@ export interface Role {
   answers?: boolean;
 }
 
-/** Read-only requests. */
-const ASKS = ['list', 'status', 'plan', 'job', 'fleet', 'settings'].map(apiSubject);
-/** Requests for keys and values, which are secrets. Each page has a subject of its own. */
-const READS = ['get', 'history', 'diff', 'usage', 'deleted', 'page.>', 'view', 'view.>'].map(apiSubject);
-/** Orders that write neither to a cluster nor over existing data. */
-const BACKUP_ORDERS = ['restore', 'snapshot', 'verify', 'cancel', 'pin'].map(apiSubject);
+/** Read-only requests for status, settings and lists of backups. Their answers hold no values from etcd. */
+const METADATA_REQUESTS = ['list', 'status', 'plan', 'job', 'fleet', 'settings'].map(apiSubject);
+/** Read-only requests for the keys and values in backups, which may be secrets. Each page of an answer has its own subject. */
+const DATA_REQUESTS = ['get', 'history', 'diff', 'usage', 'deleted', 'page.>', 'view', 'view.>'].map(apiSubject);
+/** Requests that start or cancel work, but write neither to a running cluster nor over existing data. */
+const BACKUP_COMMANDS = ['restore', 'snapshot', 'verify', 'cancel', 'pin'].map(apiSubject);
 /** Requests that restorers carry out in a running cluster, with a credential that may write to it. */
-const LIVE_ORDERS = ['undelete', 'rollback', 'live'].map(apiSubject);
-const ORDERS = [...BACKUP_ORDERS, ...LIVE_ORDERS];
-const FINDS_SERVICES = '$SRV.>';
+const LIVE_COMMANDS = ['undelete', 'rollback', 'live'].map(apiSubject);
+const ALL_COMMANDS = [...BACKUP_COMMANDS, ...LIVE_COMMANDS];
+const SERVICE_DISCOVERY = '$SRV.>';
 const PROGRESS = 'etcdops.progress.>';
 const RESULTS = ['etcdops.done.>', 'etcdops.dead.>'];
 
@@ -72,6 +72,7 @@ export function inboxPrefix(role: string): string {
   return `_INBOX_${role.replaceAll(/[^A-Za-z0-9_-]/g, '_')}`;
 }
 
+/** The NATS users of all services and people, with the subjects that each may publish and subscribe to. */
 export const ROLES: readonly Role[] = [
   {
     name: 'scheduler',
@@ -89,7 +90,7 @@ export const ROLES: readonly Role[] = [
       ...readsBucket(CLUSTERS_BUCKET),
       ...readsBucket(STATE_BUCKET),
     ],
-    subscribe: [own('scheduler')],
+    subscribe: [inboxOf('scheduler')],
   },
   {
     name: 'watcher',
@@ -106,7 +107,7 @@ export const ROLES: readonly Role[] = [
       writesBucket(OWNERS_BUCKET),
     ],
     publishDeny: keepsOffSharedStreams([]),
-    subscribe: [own('watcher')],
+    subscribe: [inboxOf('watcher')],
   },
   {
     name: 'uploader',
@@ -124,7 +125,7 @@ export const ROLES: readonly Role[] = [
       ...(['full', 'delta'] as const).map(cancels),
     ],
     publishDeny: [...keepsOffSharedStreams(['full', 'delta']), ...REMOVES_FIXED_STREAMS],
-    subscribe: [own('uploader')],
+    subscribe: [inboxOf('uploader')],
   },
   worker('garbage-collector', ['gc', 'copy'], 'runs garbage collections and copies'),
   worker('maintainer', ['defrag', 'witness'], 'runs defragmentations, requests witnesses from members'),
@@ -144,7 +145,7 @@ export const ROLES: readonly Role[] = [
       ...workerRights('verify'),
       ...workerRights('merge'),
     ],
-    subscribe: [own('restorer')],
+    subscribe: [inboxOf('restorer')],
   },
   {
     name: 'mirror',
@@ -152,14 +153,14 @@ export const ROLES: readonly Role[] = [
     does: 'reads events, reports its lag, for `etcd-ops mirror`',
     publish: [...READS_EVENTS, writesBucket(STATE_BUCKET, 'mirror')],
     publishDeny: keepsOffSharedStreams([]),
-    subscribe: [own('mirror')],
+    subscribe: [inboxOf('mirror')],
   },
   {
     name: 'operator',
     account: 'CORE',
     does: 'creates the streams, registers clusters, reads everything',
     publish: [...MANAGES_STREAMS, '$JS.FC.>', writesBucket(CLUSTERS_BUCKET)],
-    subscribe: ['_INBOX.>', own('operator'), PROGRESS, ...RESULTS],
+    subscribe: ['_INBOX.>', inboxOf('operator'), PROGRESS, ...RESULTS],
   },
   {
     name: 'observer',
@@ -172,7 +173,7 @@ export const ROLES: readonly Role[] = [
       ...readsBucket(OWNERS_BUCKET),
       ...readsBucket(STATE_BUCKET),
     ],
-    subscribe: [own('observer'), PROGRESS, ...RESULTS],
+    subscribe: [inboxOf('observer'), PROGRESS, ...RESULTS],
   },
   {
     name: 'restorer-ops',
@@ -189,53 +190,68 @@ export const ROLES: readonly Role[] = [
       cancels('restore'),
       ...workerRightsInAllPools('restore'),
     ],
-    subscribe: [own('restorer-ops'), ...ASKS, ...READS, ...ORDERS, FINDS_SERVICES, PROGRESS],
+    subscribe: [
+      inboxOf('restorer-ops'),
+      ...METADATA_REQUESTS,
+      ...DATA_REQUESTS,
+      ...ALL_COMMANDS,
+      SERVICE_DISCOVERY,
+      PROGRESS,
+    ],
     answers: true,
   },
   {
     name: 'operator-ops',
     account: 'OPS',
     does: 'sends all requests, creates the streams of the account',
-    publish: [...ASKS, ...READS, ...ORDERS, FINDS_SERVICES, ...MANAGES_STREAMS, '$JS.FC.>', writesBucket(USERS_BUCKET)],
+    publish: [
+      ...METADATA_REQUESTS,
+      ...DATA_REQUESTS,
+      ...ALL_COMMANDS,
+      SERVICE_DISCOVERY,
+      ...MANAGES_STREAMS,
+      '$JS.FC.>',
+      writesBucket(USERS_BUCKET),
+    ],
     // The commands use the inbox of `reader-ops` if a key or credentials file does not name the role.
-    subscribe: ['_INBOX.>', own('operator-ops'), own('reader-ops'), PROGRESS, ...RESULTS],
+    subscribe: ['_INBOX.>', inboxOf('operator-ops'), inboxOf('reader-ops'), PROGRESS, ...RESULTS],
   },
   {
     name: 'reader-ops',
     account: 'OPS',
     does: 'sends read-only requests, including those for keys and values of backups',
-    publish: [...ASKS, ...READS, FINDS_SERVICES],
-    subscribe: [own('reader-ops'), PROGRESS, ...RESULTS],
+    publish: [...METADATA_REQUESTS, ...DATA_REQUESTS, SERVICE_DISCOVERY],
+    subscribe: [inboxOf('reader-ops'), PROGRESS, ...RESULTS],
   },
   {
     name: 'gateway',
     account: 'OPS',
     does: 'shows backups in the browser, and sends the requests of its users',
     publish: [
-      ...ASKS,
-      ...READS,
-      ...BACKUP_ORDERS,
+      ...METADATA_REQUESTS,
+      ...DATA_REQUESTS,
+      ...BACKUP_COMMANDS,
       AUDIT_SUBJECTS,
       ...READS_AUDIT,
       ...readsBucket(USERS_BUCKET),
       ...readsBucket(ENDED_BUCKET),
       writesBucket(ENDED_BUCKET),
     ],
-    subscribe: [own('gateway'), PROGRESS],
+    subscribe: [inboxOf('gateway'), PROGRESS],
   },
   {
     name: 'gateway-writer',
     account: 'OPS',
     does: 'shows and changes running clusters for users of the console; only used if the service `gateway` has its secret',
-    publish: [...LIVE_ORDERS, apiSubject('page.>')],
-    subscribe: [own('gateway-writer')],
+    publish: [...LIVE_COMMANDS, apiSubject('page.>')],
+    subscribe: [inboxOf('gateway-writer')],
   },
   {
     name: 'observer-ops',
     account: 'OPS',
     does: 'sends read-only requests',
-    publish: [...ASKS, FINDS_SERVICES, ...READS_HISTORY],
-    subscribe: [own('observer-ops'), PROGRESS, ...RESULTS],
+    publish: [...METADATA_REQUESTS, SERVICE_DISCOVERY, ...READS_HISTORY],
+    subscribe: [inboxOf('observer-ops'), PROGRESS, ...RESULTS],
   },
 ];
 
@@ -256,7 +272,7 @@ function worker(name: string, kinds: readonly TaskKind[], does: string): Role {
     account: 'CORE',
     does,
     publish: [...readsBucket(CLUSTERS_BUCKET), ...readsBucket(STATE_BUCKET), ...kinds.flatMap(workerRights)],
-    subscribe: [own(name)],
+    subscribe: [inboxOf(name)],
   };
 }
 
@@ -278,7 +294,7 @@ function workerRightsInAllPools(kind: 'restore'): string[] {
   ];
 }
 
-function own(role: string): string {
+function inboxOf(role: string): string {
   return `${inboxPrefix(role)}.>`;
 }
 

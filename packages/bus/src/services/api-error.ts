@@ -14,7 +14,10 @@ export const apiErrorSchema = z.object({
 });
 export type ApiErrorBody = z.infer<typeof apiErrorSchema>;
 
-/** Returns the matching HTTP status, for tools that show the NATS service error code. */
+/**
+ * Returns the matching HTTP status, for tools that show the NATS service error code. It follows the error's exit code: 2 is wrong usage, 5
+ * and 6 mean that the wanted backup is not available, and 7 that the target is occupied.
+ */
 export function statusOf(body: ApiErrorBody): number {
   const { code } = body.error;
   if (!isErrorCode(code)) return 500;

@@ -37,17 +37,17 @@ export async function followJob(
   options: AwaitJobOptions,
   clock: Clock = steadyClock,
 ): Promise<Record<string, unknown>> {
-  let reachedMs = clock.now();
-  for (let heardMs = clock.now(); ;) {
+  let storeReachableMs = clock.now();
+  for (let lastAnswerMs = clock.now(); ;) {
     const job = await ask().catch((error: unknown) => {
-      if (isEtcdOpsError(error) && error.retriable && clock.now() - heardMs < SILENT_MS_MAX) return undefined;
+      if (isEtcdOpsError(error) && error.retriable && clock.now() - lastAnswerMs < SILENT_MS_MAX) return undefined;
       throw error;
     });
-    if (job !== undefined) heardMs = clock.now();
+    if (job !== undefined) lastAnswerMs = clock.now();
     if (job?.state === 'done') return job.summary ?? {};
     if (job?.state === 'failed' || job?.state === 'unknown') throw failureOf(job);
-    if (job?.waitingFor?.reason !== 'store') reachedMs = clock.now();
-    else if (clock.now() - reachedMs > OUTAGE_MS_MAX) throw failureOf(job, `still waits as job ${job.id}`);
+    if (job?.waitingFor?.reason !== 'store') storeReachableMs = clock.now();
+    else if (clock.now() - storeReachableMs > OUTAGE_MS_MAX) throw failureOf(job, `still waits as job ${job.id}`);
     if (job?.progress !== undefined) options.onProgress?.(job.progress);
     await pause(PAUSE_MS, options.signal, clock);
   }

@@ -35,8 +35,8 @@ export async function callApi<Answer>(
     try {
       return await callOnce(bus, endpoint, request, options);
     } catch (error) {
-      const mayPass = isEtcdOpsError(error, 'BUS_UNREACHABLE') && !isNotServed(error) && !isNotPermitted(error);
-      if (!mayRepeat || !mayPass || !bus.connected || performance.now() >= endMs) throw error;
+      const isTransient = isEtcdOpsError(error, 'BUS_UNREACHABLE') && !isNotServed(error) && !isNotPermitted(error);
+      if (!mayRepeat || !isTransient || !bus.connected || performance.now() >= endMs) throw error;
     }
   }
 }

@@ -20,14 +20,14 @@ export function invalidRequest(
     .map((issue) => ({ path: issue.path.join('.'), message: issue.message }));
   const first = issues[0] === undefined ? '' : `: ${issues[0].path} ${issues[0].message}`.replace(':  ', ': ');
   const remedy = [
-    ...meant(error, request),
+    ...suggestFields(error, request),
     `docs/internals/MESSAGES.md lists the fields of ${apiSubject(name)}, and \`nats micro info ${service}\` shows their schema.`,
   ].join(' ');
   return { error: { code: 'USAGE', message: `The request is not valid${first}`, remedy, issues } };
 }
 
 /** Suggests known fields for the unknown ones. */
-function meant(error: z.ZodError, request: z.ZodType): string[] {
+function suggestFields(error: z.ZodError, request: z.ZodType): string[] {
   if (!(request instanceof z.ZodObject)) return [];
   const known = Object.keys(request.shape);
   return error.issues

@@ -10,7 +10,7 @@ const ATTEMPTS_MAX = 3;
 export interface PageOptions<Page extends AnyPage> {
   answer: z.ZodType<Page>;
   signal?: AbortSignal | undefined;
-  /** Called while the restorer is still opening the moment. */
+  /** Called while the restorer is still preparing the answer, for example by restoring the requested revision. */
   onProgress?:
     | ((phase: string, bytesDone: number, bytesTotal: number, progress: NonNullable<Page['progress']>) => void)
     | undefined;

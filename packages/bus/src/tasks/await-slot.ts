@@ -31,8 +31,9 @@ const REQUEST_OUTAGE_MS_MAX = 3_600_000;
 const OFFER_MS = { perDelivery: 1_000, max: 30_000, perWaiting: 100 };
 
 /**
- * Keeps a task unacknowledged in the queue until it has a slot. Meanwhile its record says why it waits, and counts this delivery as
- * released. So it loses no attempt if this worker dies, whichever version gets it next.
+ * Waits until this worker has a slot (capacity to run one more task), and keeps the task unacknowledged meanwhile. From time to time it
+ * hands the task back if another worker is pulling. The task's record says why it waits, and marks this delivery as `released`. Such a
+ * delivery does not count as an attempt, even if this worker dies.
  * @returns `returned` if the task was handed back to the queue, or the failure of a request that has waited too long for its store.
  */
 export async function awaitSlot(

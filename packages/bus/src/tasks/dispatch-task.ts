@@ -12,8 +12,8 @@ import { taskSubject } from '../names.ts';
 export type DispatchOutcome = 'accepted' | 'busy' | 'duplicate';
 
 /**
- * Puts a task into the work queue. The default message id is the tick, so that several schedulers queue it only once; a task without a tick
- * uses its own id.
+ * Puts a task into the work queue. By default, a scheduled task's message id is built from its scheduled time (`tick`), so that several
+ * schedulers queue it only once. Other tasks use their own id.
  * @throws EtcdOpsError BUS_MESSAGE_INVALID, BUS_FAILED, or BUS_UNREACHABLE: the task may have been queued nevertheless.
  */
 export async function dispatchTask(

@@ -7,6 +7,7 @@ import type { RestoreChanges } from '../messages/restore-changes.ts';
 /** The restorer on the host of one member, and the directory that it creates there. */
 export interface HostRestore {
   member: string;
+  /** The worker pool that routes the task to the restorer on that host. */
   pool: string;
   dataDir: string;
 }

@@ -34,7 +34,9 @@ async function readTask(bus: Bus, subject: string, what: string): Promise<Task |
   }
 }
 
-/** Whether a task of this kind and cluster waits or runs. Needs no right to read tasks. */
+/**
+ * Returns whether a task of this kind and cluster is waiting or running. It only counts subjects, so it needs no permission to read tasks.
+ */
 export async function hasQueuedTask(bus: Bus, lane: Omit<TaskAddress, 'id' | 'pool'>): Promise<boolean> {
   const jsm = await bus.jsm();
   try {

@@ -18,7 +18,7 @@ import { TaskSlots, type SlotOptions } from './task-slots.ts';
 
 export interface RunTasksOptions<K extends Task['kind']> extends SlotOptions, TaskNeeds<K> {
   kind: K;
-  /** Default: `concurrencyMax` tasks, and a second. */
+  /** How quickly the worker pulls tasks. By default, it pauses while `concurrencyMax` tasks are in their first second. */
   intake?: IntakeOptions;
   /** MUST be idempotent: the queue repeats tasks after crashes. */
   handler: TaskHandler<K>;

@@ -3,8 +3,8 @@ import type { Bus } from '../connection.ts';
 import { taskDurable, TASKS_STREAM, type TaskKind } from '../names.ts';
 
 /**
- * Returns whether a worker serves a kind and pool: it waits for a task or is running one. Between taking a task and the next pull request,
- * a worker is briefly invisible, so check again before acting on `false`.
+ * Returns whether any worker is waiting for, or running, a task of this kind in a pool (a label that routes tasks to certain hosts). A
+ * worker is briefly invisible between two pull requests, so check again before acting on `false`.
  * @throws EtcdOpsError BUS_FAILED, BUS_UNREACHABLE
  */
 export async function isPoolServed(bus: Bus, { kind, pool }: { kind: TaskKind; pool: string }): Promise<boolean> {

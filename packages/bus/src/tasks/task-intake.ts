@@ -8,20 +8,23 @@ export interface IntakeOptions {
   patienceMs: number;
 }
 
-/** A task of a busy process probably waits for the processor, so CPU time counts only by this share. */
+/** CPU time counts towards `patienceMs` only by this share, because in a busy process a task is probably just waiting for the CPU. */
 const CPU_WEIGHT = 1 / 3;
 const POLL_MS = 50;
 
 /**
- * The time in which a task could have finished. It leaves out the time in which the process was denied the processor: more tasks at once
- * would then only delay each other, until their requests time out.
+ * The clock for `patienceMs`: the event loop's idle time, plus a share of the CPU time. It stands still while the process is starved of
+ * CPU, because more tasks would then only delay each other until their requests time out.
  */
 function availableMs(): number {
   const { user, system } = process.cpuUsage();
   return performance.eventLoopUtilization().idle + (CPU_WEIGHT * (user + system)) / 1_000;
 }
 
-/** Paces the pulls of a worker, so that a busy one leaves tasks to other instances, and slow tasks do not hide those behind them. */
+/**
+ * Limits how quickly a worker pulls from the queue, so that a busy worker leaves tasks to other instances. `whenOpen` blocks while `tasks`
+ * recent tasks are unfinished. A task stops counting after `patienceMs`, so that slow tasks do not block those behind them.
+ */
 export class TaskIntake {
   readonly #options: IntakeOptions;
   readonly #now: () => number;
@@ -34,7 +37,7 @@ export class TaskIntake {
 
   /** Counts a task until `settled` resolves, or the patience is over. */
   add(settled: Promise<void>): void {
-    const counted: Promise<void> = this.#bearWith(settled).then(() => void this.#recent.delete(counted));
+    const counted: Promise<void> = this.#untilSettledOrSlow(settled).then(() => void this.#recent.delete(counted));
     this.#recent.add(counted);
   }
 
@@ -42,7 +45,7 @@ export class TaskIntake {
     while (this.#recent.size >= this.#options.tasks) await Promise.race(this.#recent);
   }
 
-  async #bearWith(settled: Promise<void>): Promise<void> {
+  async #untilSettledOrSlow(settled: Promise<void>): Promise<void> {
     const untilMs = this.#now() + this.#options.patienceMs;
     for (let leftMs = this.#options.patienceMs; leftMs > 0; leftMs = untilMs - this.#now()) {
       if (await endsWithin(settled, Math.max(leftMs, POLL_MS))) return;

@@ -1,7 +1,10 @@
 import type { Task, TaskOf } from '../messages/task.ts';
 import type { Obstacle, SlotDemand, TaskSize } from './task-slots.ts';
 
-/** The hooks through which a service tells `TaskSlots` what its tasks need: a store, memory and disk space. */
+/**
+ * The hooks through which a service describes what its tasks need: an object store, memory and disk space. The worker's concurrency
+ * limiter, `TaskSlots`, uses them to decide which task gets a slot to run in.
+ */
 export interface TaskNeeds<K extends Task['kind']> {
   /** Returns the name of the task's store. Tasks of one store share its slots. By default each cluster counts as a store. */
   storeOf?: (task: TaskOf<K>) => string | undefined;
@@ -13,7 +16,7 @@ export interface TaskNeeds<K extends Task['kind']> {
   measure?: (task: TaskOf<K>) => Promise<TaskSize>;
 }
 
-/** Whether the task may be a job of the API. Only those can be cancelled. */
+/** Returns whether the task may have been requested through the API, rather than scheduled. Only such tasks can be cancelled. */
 export function isRequested(task: Task): boolean {
   return task.kind === 'restore' || task.cause === 'request' || task.cause === 'flush';
 }

@@ -15,7 +15,10 @@ export type AttemptState = Omit<Attempt, 'version' | 'taskId' | 'updatedAt'>;
 
 const CAS_TRIES_MAX = 8;
 
-/** Records about tasks outside the queue: attempts, last done, history, dead letters. */
+/**
+ * Keeps the records of tasks outside the queue: attempts, the last finished task of each kind, the history, and dead letters. `released`
+ * counts deliveries that were not attempts, such as those that only waited. A `tick` is the scheduled time of a task.
+ */
 export class TaskRecords {
   readonly #bus: Bus;
   readonly #attempts: Documents<Attempt>;

@@ -252,8 +252,8 @@ export class TaskRunner<K extends Task['kind']> {
     // Other workers may have returned the task in the meantime because this one was running it.
     const latest = (await this.#records.attemptsAt(task).catch(() => undefined)) ?? earlier;
     // Another worker may have received the task before this one left a trace, and finished first. The next delivery will show that.
-    const isOthers = async () => (await this.#findUnreported(task, attempt)) !== undefined;
-    if (isStopping || abortSignal.aborted || (await isOthers())) await this.release(delivery, task, latest);
+    const isHandledElsewhere = async () => (await this.#findUnreported(task, attempt)) !== undefined;
+    if (isStopping || abortSignal.aborted || (await isHandledElsewhere())) await this.release(delivery, task, latest);
     else if (cancel.signal.aborted) await this.#endCancelled(received, attempt);
     else if (outage !== undefined || (await needs.confirmOutage?.(task, error)) === true) {
       onEvent({
@@ -311,8 +311,8 @@ export class TaskRunner<K extends Task['kind']> {
   ): Promise<void> {
     const failure = failureOf(error);
     const attemptsMax = this.#attemptsMax(lastDone, task);
-    const isInVain = isEtcdOpsError(error) && !error.retriable && attemptsMax < Infinity;
-    const final = attempt >= attemptsMax || isInVain;
+    const isPermanent = isEtcdOpsError(error) && !error.retriable && attemptsMax < Infinity;
+    const final = attempt >= attemptsMax || isPermanent;
     const retryInMs = final ? 0 : this.#options.backoffMs(attempt, failure);
     this.#options.onEvent({ type: 'failed', task, attempt, failure, error, retryInMs });
     // Recorded first, so that a worker that gives up the task later can report the cause.

@@ -212,7 +212,7 @@ export class TaskSlots {
       const reached = usages.find((usage) => entry.bytes > usage.aboveBytes && !this.#admits(usage, entry));
       entry.waitsFor =
         reached === undefined
-          ? (this.#lackOfMemory(entry, usages[0]!) ?? this.#lackOfRoom(entry))
+          ? (this.#lackOfMemory(entry, usages[0]!) ?? this.#lackOfDiskSpace(entry))
           : lackOfSlots(reached);
       if (entry.waitsFor === undefined && (next === undefined || compare(entry, next) < 0)) next = entry;
     }
@@ -263,7 +263,7 @@ export class TaskSlots {
   }
 
   /** Small tasks are not compared with larger ones, for which they must not wait. A task that is alone finds out by itself whether it fits. */
-  #lackOfRoom(entry: Entry): Obstacle | undefined {
+  #lackOfDiskSpace(entry: Entry): Obstacle | undefined {
     const smallMax = this.#smallBytesMax;
     if (this.#options.usesDisk !== true || smallMax === undefined) return undefined;
     const peers = [...this.#running].filter(({ bytes }) => bytes > smallMax === entry.bytes > smallMax);

@@ -30,7 +30,7 @@ export async function findUnreachableTasks(
 ): Promise<Unreachable | undefined> {
   try {
     for (let poll = 1; ; poll++) {
-      const found = await suspicion(bus, consumer);
+      const found = await checkOnce(bus, consumer);
       if (found === undefined || poll === POLLS) return found;
       await delay(POLL_PAUSE_MS);
     }
@@ -41,7 +41,7 @@ export async function findUnreachableTasks(
   }
 }
 
-async function suspicion(
+async function checkOnce(
   bus: Bus,
   { durable, filter }: { durable: string; filter: string },
 ): Promise<Unreachable | undefined> {

@@ -17,7 +17,7 @@ const REMEMBERED_MAX = 1_000;
  */
 export class UnreportedWork {
   readonly #byTask = new Map<string, DoneWork | 'working'>();
-  readonly #timesLeft = new Map<string, number>();
+  readonly #deliveriesWhileRunning = new Map<string, number>();
   readonly #searched = new Set<string>();
 
   /** Keeps the latest thousand tasks. */
@@ -26,11 +26,14 @@ export class UnreportedWork {
     dropOldest(this.#byTask);
   }
 
-  /** Counts the deliveries that found the task running. The queue's own count also includes those that only waited for a slot. */
+  /**
+   * Counts one more delivery that was left to the worker that still runs the task, and returns the total. The queue's own count would also
+   * include deliveries that only waited.
+   */
   countLeft(task: Task): number {
-    const count = (this.#timesLeft.get(keyOf(task)) ?? 0) + 1;
-    this.#timesLeft.set(keyOf(task), count);
-    dropOldest(this.#timesLeft);
+    const count = (this.#deliveriesWhileRunning.get(keyOf(task)) ?? 0) + 1;
+    this.#deliveriesWhileRunning.set(keyOf(task), count);
+    dropOldest(this.#deliveriesWhileRunning);
     return count;
   }
 

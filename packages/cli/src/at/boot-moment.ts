@@ -16,7 +16,8 @@ interface Boot extends Pick<BootOptions, 'directory' | 'tls' | 'signal'> {
 }
 
 /**
- * Starts an etcd on a restore of the moment that is open.
+ * Starts a temporary etcd for `etcd-ops at`, so that etcdctl can query a moment (the backed-up state at one revision). It restores the
+ * revision in `facts` into `directory` first.
  * @throws UsageError; EtcdOpsError BINARY_MISSING, and what a restore throws.
  */
 export async function bootMoment(
@@ -57,7 +58,10 @@ export async function bootMoment(
   return etcd;
 }
 
-/** Plans the restore of the very moment that is open. The flags may name it by a time or a deletion, which could mean another one by now. */
+/**
+ * Plans the restore of exactly the revision that the command has already opened. The flags are not resolved again, because a time or a
+ * deletion could mean another revision by now. `fileOf` returns the database's path if the source is a file or a data directory.
+ */
 export async function planOpenMoment(
   options: AtOptions,
   { revision, timeline }: Pick<MomentFacts, 'revision' | 'timeline'>,

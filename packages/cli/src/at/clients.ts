@@ -51,6 +51,7 @@ export function apiOfProgram([program = '', ...args]: readonly string[]): Client
   ]);
 }
 
+/** How to reach the temporary servers on which `etcd-ops at` serves a moment, which is a past state of the cluster. */
 export interface MomentAddresses {
   kubeconfig: string;
   /** kubectl keeps what it has discovered there, by address. Another moment may get the same port later. */
@@ -60,7 +61,7 @@ export interface MomentAddresses {
   etcdTimeout: string | undefined;
 }
 
-/** Returns an environment in which the clients reach only the moment. */
+/** Returns an environment in which kubectl, Helm and etcdctl reach only those temporary servers, and not the live cluster. */
 export function clientEnvironment(inherited: Environment, addresses: MomentAddresses): Environment {
   const { kubeconfig, cacheDirectory, etcd, etcdTimeout } = addresses;
   const isKept = ([name, value]: [string, string | undefined]): boolean =>

@@ -8,7 +8,10 @@ export interface NoKubernetes {
   remedy: LocalizedText;
 }
 
-/** Returns the registry prefix of the Kubernetes cluster in a moment: the given one, or instead of the default the only one there is. */
+/**
+ * Finds the key prefix (registry) of the Kubernetes objects in a backed-up state. It returns the first of `prefixes` that has namespaces.
+ * If only the default `/registry` was given, and the data has exactly one other, it returns that one. Otherwise it returns an error text.
+ */
 export async function findKubernetes(
   moment: ReadableMoment,
   prefixes: readonly string[],

@@ -28,9 +28,9 @@ export function isShell(words: readonly string[]): boolean {
 }
 
 /**
- * Prepares an interactive shell with the moment in its prompt. The user's start-up files often export KUBECONFIG or give the clients an
- * alias or a function. A guard undoes that after them, and again before each prompt.
- * A shell whose start cannot be extended is replaced by `/bin/sh`.
+ * Prepares the interactive shell of `etcd-ops at`, in which clients reach a past state of the cluster. The user's start-up files often
+ * export KUBECONFIG or define aliases that would lead to the live cluster. A guard function undoes that after those files, and again before
+ * each prompt. An unsupported shell is replaced by `/bin/sh`.
  */
 export async function prepareShell(named: string | undefined, options: ShellOptions): Promise<Launch> {
   const { directory, label, environment } = options;

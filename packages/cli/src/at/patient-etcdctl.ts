@@ -8,8 +8,9 @@ export const BOOT_TIMEOUT = '30m';
 const SCRIPT_BYTES_MAX = 256 * 1024;
 
 /**
- * Returns an environment whose PATH begins with an etcdctl that first waits for etcd, if PATH has one at all. `get` of etcdctl 3.5 ignores
- * ETCDCTL_COMMAND_TIMEOUT, and would give up after five seconds.
+ * Puts a wrapper script for etcdctl first on PATH, if etcdctl is installed. `etcd-ops at` restores and starts its etcd only at the first
+ * connection, and the wrapper waits for that. A longer timeout is not enough: `get` of etcdctl 3.5 ignores ETCDCTL_COMMAND_TIMEOUT, and
+ * gives up after five seconds.
  */
 export async function withPatientEtcdctl(environment: Environment, directory: string): Promise<Environment> {
   const path = environment['PATH'] ?? '';

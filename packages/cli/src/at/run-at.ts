@@ -20,7 +20,10 @@ import { listenOnDemand } from './on-demand-port.ts';
 import { BOOT_TIMEOUT, mentionsEtcdctl, whileBooting, withPatientEtcdctl } from './patient-etcdctl.ts';
 import { runChild } from './run-child.ts';
 
-/** Runs a program, or a shell, against a moment of the backups. Returns its exit code. */
+/**
+ * Runs `etcd-ops at`: serves a past state from the backups (a moment) through a temporary Kubernetes API and etcd, and runs a program or a
+ * shell against them. `word` is the time or revision that the user typed. Returns the program's exit code.
+ */
 export async function runAt(flags: AtOptions, word: string | undefined, program: readonly string[]): Promise<number> {
   const api = apiOfProgram(program);
   const options = await withMomentWord(flags, word);

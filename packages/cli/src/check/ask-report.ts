@@ -10,7 +10,11 @@ interface ReportOptions extends NatsOptions, OpsOptions {
   stateDir: string;
 }
 
-/** Returns what the daemon or fleet reports of a cluster, or undefined if there is none that manages it. */
+/**
+ * Asks the daemon or fleet over NATS for a cluster's status, for `etcd-ops check`. Returns undefined if none manages it. A daemon or fleet
+ * that should run but does not answer is reported as a problem. `pins` are the ids of the repository's pins, which show whether a deletion
+ * alarm was ended.
+ */
 export async function askReport(
   options: ReportOptions,
   pins: readonly string[] | undefined,

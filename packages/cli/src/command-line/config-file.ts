@@ -12,7 +12,7 @@ import { didYouMean, nearestConfigKey } from '../options/unknown-names.ts';
 const FILE_BYTES_MAX = 1024 * 1024;
 /** Each unknown key costs a search for a similar one, and a file with more mistakes is probably another file. */
 const PROBLEMS_MAX = 50;
-/** There are far fewer settings, so the part up to this key already has enough mistakes. Parsing the rest would take seconds. */
+/** Parsing stops after this many top-level keys. No valid file has so many, and parsing the rest would take seconds. */
 const TOP_KEYS_MAX = 2_000;
 
 export interface ConfigFile {
@@ -25,9 +25,10 @@ export interface ConfigFile {
   valuesOf(command: Command): readonly FileValue[];
 }
 
-/** A file of `init` has its heading, or names its private folder. Only that of a host sets `standby`. */
+/** Recognises a file that `etcd-ops init` wrote, by its heading or by the path of its key file. */
 const INIT_FILE_MARKER = /^#.*`etcd-ops snapshot --help-all`|\w\.secrets\/identity\b/m;
-const OF_HOST = /^\s*standby:/m;
+/** `init` sets `standby` only on a host that takes backups, and not on a workstation. */
+const BACKUP_HOST_MARKER = /^\s*standby:/m;
 
 const NO_SETTINGS: ConfigFile = { values: [], problems: [], valuesOf: () => [] };
 
@@ -53,7 +54,7 @@ export async function readConfigFile(path: string, command: Command): Promise<Co
   const name = basename(path);
   const file = withEtcdConfigRefused(name, text, () => parseConfigFile(text, { name, command, commands: COMMANDS }));
   if (file.problems.length > 0) refuseEtcdConfig(name, text);
-  return INIT_FILE_MARKER.test(text) && !OF_HOST.test(text) ? { ...file, isOfWorkstation: true } : file;
+  return INIT_FILE_MARKER.test(text) && !BACKUP_HOST_MARKER.test(text) ? { ...file, isOfWorkstation: true } : file;
 }
 
 export async function readConfigText(path: string): Promise<string> {
@@ -115,7 +116,7 @@ interface Setting {
   name: string;
   texts: string[];
   where: string;
-  /** The flag that it means, if that is not the usual one of its name. */
+  /** Set if the key's name can mean two flags, and its value selects the less usual one (see `claims` of a flag). */
   claimed: NamedFlag | undefined;
 }
 

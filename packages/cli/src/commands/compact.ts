@@ -7,6 +7,7 @@ import { findingFlags } from '../options/nats-options.ts';
 import { repositoryFlags, uploadFlags } from '../options/repository-options.ts';
 import { autoCompactionFlags, embeddedEtcdFlags } from '../options/unneeded-flags.ts';
 
+/** The reason given for restore flags that are `unneeded` here: they are accepted, and ignored with a note. */
 const NO_MEMBER = {
   en: 'compact works in a scratch directory of its own and makes no member',
   zh: 'compact 使用自己的临时目录，不生成成员',
