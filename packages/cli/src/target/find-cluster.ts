@@ -13,8 +13,10 @@ import { askFleet, fleetOfEnvironment, listKnown, listStopped, type Host, type K
 import { describeStore, holdsRepository } from '../store/places.ts';
 import { DEFAULT_CLUSTER } from '../options/repository-options.ts';
 
+/** One invocation of a command. */
 export interface Call {
   options: Options;
+  /** What the command works on: backups (`repository`), a running cluster (`etcd`), or the services of a fleet or daemon (`fleet`). */
   uses: Uses;
   /** Returns whether a flag, a variable or the file sets an option. */
   isSet: (key: string) => boolean;
@@ -33,8 +35,10 @@ export interface Found {
 }
 
 /**
- * Finds the cluster that a call means, where its options leave the store, the name or the endpoints open.
- * @throws UsageError when several are known and it needs one; EtcdOpsError of a fleet or daemon that it names.
+ * Works out which cluster the user means when the options omit the store, the cluster name or the endpoints. It searches the "stored"
+ * clusters, which have backups in the store, and the "known" ones, which a daemon, a systemd service or a fleet backs up. A command that
+ * `finds` its repository accepts the only candidate. With `named` it needs --cluster-name, and with `creates` nothing is searched.
+ * @throws UsageError if the command needs one cluster and several match; EtcdOpsError if a named fleet or daemon fails.
  */
 export async function findCluster(call: Call, host: Host): Promise<Found> {
   const { options, uses, isSet } = call;
@@ -45,24 +49,24 @@ export async function findCluster(call: Call, host: Host): Promise<Found> {
   }
 
   const isLocal = (options['storageProvider'] ?? 'Local') === 'Local';
-  const isHere = isLocal && holdsRepository(String(options['bucket']), name ?? DEFAULT_CLUSTER);
+  const isInLocalFolder = isLocal && holdsRepository(String(options['bucket']), name ?? DEFAULT_CLUSTER);
   const isStoreSet = isSet('bucket') || isSet('storageProvider');
   const readsStore = uses.repository !== undefined || (isStoreSet && needsEndpoints(call));
-  const instead = isHere && !isStoreSet ? await besideDefaultFolder(call, host) : undefined;
+  const instead = isInLocalFolder && !isStoreSet ? await preferKnownOverDefault(call, host) : undefined;
   if (instead !== undefined) return { cluster: instead };
   // A change must not store its safety backup with those of another etcd, so there the endpoints choose the repository.
   const isChosenByEtcd = uses.backsUpFirst === true && options['endpoints'] !== undefined;
-  const needsName = readsStore && name === undefined && !isHere && !isChosenByEtcd;
+  const needsName = readsStore && name === undefined && !isInLocalFolder && !isChosenByEtcd;
   const stored = needsName ? await storedClusters(options, host) : [];
   // The default name keeps its meaning where it has backups.
-  const isDefault = isHere || stored.some((one) => one.name === DEFAULT_CLUSTER && one.store === undefined);
+  const isDefault = isInLocalFolder || stored.some((one) => one.name === DEFAULT_CLUSTER && one.store === undefined);
   const only = stored.length === 1 && !isDefault ? stored[0] : undefined;
   const located = { ...call, options: { ...options, ...only?.store } };
   const wanted = name ?? (isDefault ? DEFAULT_CLUSTER : isStoreSet ? only?.name : undefined);
   // Backups in the default folder count like a flag that names it.
-  const found = await amongKnown(
+  const found = await chooseAmongKnown(
     located,
-    { wanted, hasStore: isHere || isStoreSet, hasStored: stored.length > 0 },
+    { wanted, hasStore: isInLocalFolder || isStoreSet, hasStored: stored.length > 0 },
     host,
   );
   if (Object.keys(found).length > 0) return { ...found, store: only?.store };
@@ -70,12 +74,16 @@ export async function findCluster(call: Call, host: Host): Promise<Found> {
   return only ?? {};
 }
 
+/** Whether the command must reach etcd and has no endpoints yet. For `if-named` commands, etcd is optional. */
 export function needsEndpoints({ options, uses }: Omit<Call, 'isSet'>): boolean {
   return uses.etcd !== undefined && uses.etcd !== 'if-named' && options['endpoints'] === undefined;
 }
 
-/** Says that the default folder and a known cluster compete. Returns that cluster where the folder has only stray backups of its etcd. */
-async function besideDefaultFolder(call: Call, host: Host): Promise<KnownCluster | undefined> {
+/**
+ * Handles backups in the default folder while a known cluster stores its own elsewhere, and tells the user which are used. Returns the
+ * known cluster if the folder only holds stray backups of the same etcd.
+ */
+async function preferKnownOverDefault(call: Call, host: Host): Promise<KnownCluster | undefined> {
   const { options, uses, isSet } = call;
   if (uses.repository === undefined && !needsEndpoints(call)) return undefined;
   const [folder, name] = [describeStore(options), (options['clusterName'] as string | undefined) ?? DEFAULT_CLUSTER];
@@ -114,17 +122,19 @@ interface Wanted {
 }
 
 /** Chooses among the clusters of daemons, services and the fleet. */
-async function amongKnown(call: Call, { wanted, hasStore, hasStored }: Wanted, host: Host): Promise<Found> {
+async function chooseAmongKnown(call: Call, { wanted, hasStore, hasStored }: Wanted, host: Host): Promise<Found> {
   const { options, uses, isSet } = call;
   const name = isSet('clusterName') ? wanted : undefined;
   const needsStore = uses.repository !== undefined && !hasStore;
   const needsName = uses.repository !== undefined && wanted === undefined;
   const needsEtcd = needsEndpoints(call);
-  const isReadElsewhere = uses.etcd === 'alone' && uses.repository === undefined && !needsEtcd;
+  // `alone` means that the command works on the running cluster, whatever the backups hold.
+  const areEndpointsEnough = uses.etcd === 'alone' && uses.repository === undefined && !needsEtcd;
   // A known cluster adds the credentials of a remote store, and the key.
-  const isBare = uses.repository === 'finds' && (options['storageProvider'] !== 'Local' || hasStored);
-  const mayNeedMore = isBare || uses.fleet !== undefined || (uses.etcd !== undefined && uses.etcd !== 'if-named');
-  if (isReadElsewhere || !(needsStore || needsName || mayNeedMore)) return {};
+  const mayLackSecrets = uses.repository === 'finds' && (options['storageProvider'] !== 'Local' || hasStored);
+  const mayNeedMore =
+    mayLackSecrets || uses.fleet !== undefined || (uses.etcd !== undefined && uses.etcd !== 'if-named');
+  if (areEndpointsEnough || !(needsStore || needsName || mayNeedMore)) return {};
 
   const { clusters, isComplete } = await knownFor(call, host, { withFleet: !hasStore && (needsStore || needsEtcd) });
   const inStore = clusters.filter(({ store }) => !hasStore || isSameStore(store, options));

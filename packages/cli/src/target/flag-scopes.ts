@@ -2,7 +2,10 @@ import { type Command, flagName } from '../options/define-command.ts';
 import type { IdleFlags } from '../options/idle-flags.ts';
 import type { Options } from '../store/places.ts';
 
-/** Flags that count only with one of these actions, or only beside one of these other flags. */
+/**
+ * When a group of flags has an effect: only with one of the subcommands in `actions`, or only together with one of the flags in `needs`.
+ * The group is named by option keys (`options`) or by whole sections of the help (`sections`).
+ */
 type Scope = Omit<IdleFlags, 'because'> & ({ actions: readonly string[] } | { needs: readonly string[] });
 
 const DEFAULT_ACTIONS: Readonly<Record<string, string>> = { members: 'list', mirror: 'run' };

@@ -9,7 +9,10 @@ interface NoteHost {
   stderr?: { write(text: string): unknown };
 }
 
-/** Chooses how to warn of flags without effect: as text or as log lines, so that a program can still parse standard error. */
+/**
+ * Chooses how to warn of flags without effect: as text or as log lines, so that a program can still parse standard error. Such a warning is
+ * an "idle note". `logs` is true for a command whose standard error is a structured log.
+ */
 export async function openIdleNotes(options: Options, { logs }: Uses, host: NoteHost): Promise<IdleNotes> {
   const { isTerminal, tell, stderr: stream = process.stderr } = host;
   if (isTerminal) {

@@ -5,7 +5,7 @@ import { optionsOfStore } from '../store/options-of-store.ts';
 import { describeStore } from '../store/places.ts';
 import type { Options } from './command-uses.ts';
 
-/** A cluster that a daemon, the installed service or a fleet backs up, as the options that lead to it. */
+/** A cluster that a daemon, the installed service or a fleet backs up. Commands take from it the options that the user omitted. */
 export interface KnownCluster {
   name: string;
   /** Where it is known from: "the daemon of /var/backups/etcd/.etcd-ops/prod". */
@@ -32,8 +32,8 @@ export function knownBySpec(spec: ClusterSpec, about: Omit<KnownCluster, 'name' 
  * with a bucket of the same name.
  */
 export function isSameStore(known: Options, given: Options): boolean {
-  const isOpenOrSame = (key: string): boolean => given[key] === undefined || given[key] === known[key];
-  return describeStore(known) === describeStore(given) && ['storeEndpoint', 'storeAccount'].every(isOpenOrSame);
+  const isUnsetOrSame = (key: string): boolean => given[key] === undefined || given[key] === known[key];
+  return describeStore(known) === describeStore(given) && ['storeEndpoint', 'storeAccount'].every(isUnsetOrSame);
 }
 
 /** Whether all these endpoints are the cluster's own, so that they may get its credentials. */

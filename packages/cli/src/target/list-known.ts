@@ -19,6 +19,7 @@ import type { KnownCluster } from './known-cluster.ts';
 import { isReadable } from './service-folders.ts';
 import { describeStore } from '../store/places.ts';
 
+/** The machine on which the command runs. `service` has the folders of the systemd units, and `tell` prints a note for the user. */
 export interface Host extends StoreHost {
   environment: Readonly<Record<string, string | undefined>>;
   service: ServiceFolders;
@@ -39,9 +40,9 @@ export async function askFleet(place: FleetPlace): Promise<KnownCluster[]> {
 }
 
 /**
- * Returns the clusters that this host knows: by the running daemons of this user, and by the installed services.
- * @param scope.withFleet Where there are none, asks the fleet that the environment names.
- * @param scope.stateDir That of a further daemon, such as the one of this pod.
+ * Lists the clusters that this user's running daemons and the installed systemd services back up.
+ * @param scope.withFleet If there are none, asks the fleet at ETCD_OPS_NATS_URL.
+ * @param scope.stateDir The state directory of one more daemon to ask, such as the one of this pod.
  */
 export async function listKnown(
   host: Host,
@@ -100,7 +101,7 @@ async function readAll(sources: readonly Source[], { tell }: Host): Promise<Know
   let isComplete = true;
   for (const { name, read } of sources) {
     try {
-      // A standby daemon, or a service that also runs, knows the same repository again.
+      // Several sources may report the same repository, such as a daemon and its standby. The first one wins.
       for (const cluster of await read()) {
         const repository = `${describeStore(cluster.store)}\n${cluster.name}`;
         if (!found.has(repository)) found.set(repository, cluster);

@@ -67,7 +67,7 @@ const ETCD_GROUPS = [
  */
 export async function resolveTarget(command: Command, given: GivenCall, host: TargetHost): Promise<Target> {
   const uses = COMMAND_USES[command.name]?.(given.options, given.words) ?? {};
-  refusePastOfFleet(uses, given);
+  refuseAsOfWithFleet(uses, given);
   const idleFlags = new IdleFlagReporter(given.used, await openIdleNotes(given.options, uses, host));
   for (const idle of [...(uses.idle ?? []), ...flagsOutOfScope(command, given.options, given.words)]) {
     idleFlags.report(idle);
@@ -81,7 +81,7 @@ export async function resolveTarget(command: Command, given: GivenCall, host: Ta
   if (uses.etcd !== undefined) {
     options = await withVariables({ ...call, options }, found.cluster, { ...host, tellUsed });
   }
-  // The user of the backups never writes keys, but one that is named as for etcdctl is the person at the terminal.
+  // The backup user never writes keys. A user from --user or etcdctl's variables is the operator's own, and may write.
   const isPerson =
     options['etcdUsername'] !== undefined && (given.used.get('etcdUsername')?.origin ?? '--user') === '--user';
   if (uses.etcd !== undefined) options = withKnownEtcd(options, found.cluster, call);
@@ -90,7 +90,7 @@ export async function resolveTarget(command: Command, given: GivenCall, host: Ta
   if (uses.etcd !== undefined) {
     ({ options } = opened.use(await withPasswordFile(options, { isWriter: isPerson && uses.writesAsUser === true })));
   }
-  // The commands that judge members ask all of them by themselves.
+  // A plain client needs an endpoint that works. Commands that check the members' health try all of them anyway.
   const isPlainClient = uses.fleet === undefined && (uses.etcd === 'alone' || uses.writesAsUser === true);
   if (isPlainClient && found.cluster !== undefined && options['endpoints'] === found.cluster.etcd['endpoints']) {
     const { findWorkingEndpoints } = await import('./same-etcd.ts');
@@ -114,8 +114,8 @@ export async function resolveTarget(command: Command, given: GivenCall, host: Ta
 async function withRecordedEtcd(call: Call, host: Host): Promise<Options> {
   const { options, uses, isSet } = call;
   // The repairs read the record themselves.
-  const isOpen = needsEndpoints(call) && uses.repository !== 'creates' && uses.fleet !== 'one-cluster';
-  if (!isOpen || !isSet('bucket') || isLeftToFleet(call) || options['allowOtherCluster'] === true) return options;
+  const isUnset = needsEndpoints(call) && uses.repository !== 'creates' && uses.fleet !== 'one-cluster';
+  if (!isUnset || !isSet('bucket') || isLeftToFleet(call) || options['allowOtherCluster'] === true) return options;
   const { isDefaultPortServed, reachOfRecord, readRecordedEtcd } = await import('../store/recorded-etcd.ts');
   if (await isDefaultPortServed(systemPath('/proc/net', host.environment))) return options;
   const name = (options['clusterName'] as string | undefined) ?? DEFAULT_CLUSTER;
@@ -132,7 +132,7 @@ async function withRecordedEtcd(call: Call, host: Host): Promise<Options> {
 }
 
 /** Refuses --store-as-of with a daemon or fleet, because their services can read only the current state of the store. */
-function refusePastOfFleet({ fleet }: Uses, { options }: GivenCall): void {
+function refuseAsOfWithFleet({ fleet }: Uses, { options }: GivenCall): void {
   const isAsked = options['nats'] !== undefined || (fleet === 'all-clusters' && options['stateDir'] !== undefined);
   if (options['storeAsOf'] === undefined || fleet === undefined || !isAsked) return;
   const message = {
@@ -150,6 +150,7 @@ function namesEndpoints({ environment }: Host): boolean {
   return (environment['ETCDCTL_ENDPOINTS'] ?? '').trim() !== '';
 }
 
+/** Fills the options that the user did not set from the cluster that was found: store, name, private keys, state directory and NATS. */
 function withFound(command: Command, { options, uses, isSet }: Call, found: Found): Options {
   const { cluster, name, stateDir, nats } = found;
   const directory = cluster?.stateDir ?? stateDir;
@@ -166,7 +167,7 @@ function withFound(command: Command, { options, uses, isSet }: Call, found: Foun
     stateDir: isUsable(directory) ? directory : undefined,
     ...(uses.takesNats === true ? (cluster?.nats ?? nats) : {}),
   };
-  const isOpen = ([key, value]: [string, unknown]): boolean =>
+  const isUnset = ([key, value]: [string, unknown]): boolean =>
     value !== undefined && key in command.flags && !isSet(key);
   // `cluster` takes the store and the name as the settings of a cluster to add or remove.
   const offered =
@@ -176,10 +177,10 @@ function withFound(command: Command, { options, uses, isSet }: Call, found: Foun
   if (cluster?.variables !== undefined) offerStoreVariables(cluster.variables);
   const completed: Record<string, unknown> = {
     ...options,
-    ...Object.fromEntries(Object.entries(offered).filter(isOpen)),
+    ...Object.fromEntries(Object.entries(offered).filter(isUnset)),
     ...found.store,
   };
-  // Where these flags only find the cluster, they have done their work.
+  // This command takes --nats only to look up the cluster, which is done now.
   if (command.flags['nats']?.section === 'finding' && uses.takesNats !== true) delete completed['nats'];
   return completed;
 }
@@ -218,11 +219,11 @@ function withKnownEtcd(options: Options, known: KnownCluster | undefined, { uses
   const { etcd } = known;
   const endpoints = (options['endpoints'] ?? etcd['endpoints']) as string[];
   if (!ownsEndpoints(known, endpoints)) return options;
-  const isOpen = (key: string): boolean => !isSet(key) && (options[key] === undefined || options[key] === false);
-  const isLost = (key: string): boolean => key.endsWith('File') && !existsSync(String(etcd[key]));
-  const keys = ETCD_GROUPS.filter((group) => group.every(isOpen))
+  const isUnset = (key: string): boolean => !isSet(key) && (options[key] === undefined || options[key] === false);
+  const isMissingFile = (key: string): boolean => key.endsWith('File') && !existsSync(String(etcd[key]));
+  const keys = ETCD_GROUPS.filter((group) => group.every(isUnset))
     .map((group) => group.filter((key) => etcd[key] !== undefined))
-    .filter((group) => !group.some(isLost));
+    .filter((group) => !group.some(isMissingFile));
   const insecureTransport =
     etcd['insecureTransport'] === false && !isSet('insecureTransport') ? ['insecureTransport'] : [];
   const taken = [...keys.flat(), ...insecureTransport].map((key) => [key, etcd[key]]);

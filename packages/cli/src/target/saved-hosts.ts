@@ -9,8 +9,9 @@ type Line = Extract<CommandLine, { kind: 'run' }>;
 /** Ignores the ssh hosts of the configuration file if the given endpoints may belong to another cluster than that file. */
 export async function withoutForeignHosts(line: Line, host: Host): Promise<Line> {
   const { options, used, file } = line;
-  const isGiven = (key: string): boolean => /^(?:-|[A-Z_]+$)/.test(used.get(key)?.origin ?? '');
-  if (isGiven('ssh') || !isGiven('endpoints')) return line;
+  // An origin such as `--ssh` or `ETCD_OPS_SSH` is a flag or a variable. Any other origin is the configuration file.
+  const isFromFlagOrVariable = (key: string): boolean => /^(?:-|[A-Z_]+$)/.test(used.get(key)?.origin ?? '');
+  if (isFromFlagOrVariable('ssh') || !isFromFlagOrVariable('endpoints')) return line;
   const recorded = await fromStore(options, host, (store) => readRecordedEtcd(store, String(options['clusterName'])));
   const endpoints = options['endpoints'] as string[];
   // On this machine, a loopback address may be a tunnel to any cluster.

@@ -6,7 +6,7 @@ type Environment = Readonly<Record<string, string | undefined>>;
 /** The folders of the units in deploy/systemd. */
 export const SERVICE_FOLDERS = { settings: '/etc/etcd-ops', state: '/var/lib/etcd-ops' };
 
-/** Returns a path at which a command searches for the clusters of this host. An empty folder as the root hides them all. */
+/** Prefixes a system path with ETCD_OPS_SYSTEM_ROOT. Setting that to an empty folder hides this host's services from commands. */
 export function systemPath(path: string, environment: Environment): string {
   return join(environment['ETCD_OPS_SYSTEM_ROOT'] ?? '', path);
 }

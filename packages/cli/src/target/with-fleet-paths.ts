@@ -20,13 +20,13 @@ interface FailedCall extends GivenCall {
 }
 
 /**
- * Explains a failure that is due to a path in the configuration of a fleet, which only its services can open. The fleet is asked again
- * here, because commands read that configuration in several ways.
+ * Improves the error of a command that took a path from a fleet's configuration, such as a certificate that exists only in the services'
+ * containers. Other errors are returned unchanged. The fleet is asked again here, because commands read its configuration in several ways.
  */
 export async function withFleetPaths(error: unknown, call: FailedCall, host: Host): Promise<unknown> {
   const { command, words, options, clusterName } = call;
   if (!isEtcdOpsError(error) || error.code.startsWith('BUS_')) return error;
-  // What a restorer cannot open is not missing on this machine alone.
+  // The fleet's restorer ran this command, so the path is missing there, and a local copy would not help.
   if (COMMAND_USES[command.name]?.(options, words).fleet === 'runs-command') return error;
   const named = describeError(error).match(/(?<=^|[\s'"])\/[^\s'":,;]+/g) ?? [];
   if (named.every((path) => existsSync(path))) return error;

@@ -6,9 +6,10 @@ import { storeSpec } from '../store/store-spec.ts';
 import { COMMAND_USES, type Options } from './command-uses.ts';
 
 /**
- * Keeps a command from storing plain text among encrypted backups. The file that `init` writes for a workstation has neither recipients nor
- * retention, so a single backup takes the recorded settings.
- * @throws EtcdOpsError USAGE for a daemon or an import; that of the store.
+ * Keeps a workstation from adding unencrypted backups to an encrypted repository. The configuration that `init` writes for a workstation
+ * has no encryption recipients and no retention. So `snapshot --once` gets `likeDaemon`, which applies the settings that the daemon
+ * recorded in the repository.
+ * @throws EtcdOpsError USAGE for a daemon or an import; any error of the store.
  */
 export async function withoutPlainText({ name }: Command, options: Options): Promise<Options> {
   const { repository, writes } = COMMAND_USES[name]?.(options, []) ?? {};

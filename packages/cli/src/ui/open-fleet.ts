@@ -39,7 +39,9 @@ export interface FleetOptions extends RemoteReadOptions, RepositoryOptions, Iden
 }
 
 export interface OpenedFleet {
+  /** Reads backups through the fleet's restorers. */
   reads: RemoteReads;
+  /** The NATS connection. Its `lines` give the status of each cluster, and `nearby` gives direct access to a local daemon's clusters. */
   fleet: FleetConnection;
   /** The address of NATS, or the state directory. */
   place: string;
@@ -48,8 +50,8 @@ export interface OpenedFleet {
 }
 
 /**
- * Connects to the fleet of `--nats`, or to the daemon that runs beside the repository. Undefined: there is none, or the options ask for
- * something that only a direct read has.
+ * Connects the console to the fleet of `--nats`, or to the local daemon of the repository. Returns undefined if there is neither, or if an
+ * option such as --store-as-of requires reading the store directly.
  * @throws EtcdOpsError BUS_UNREACHABLE when a fleet or daemon was named and does not answer.
  */
 export async function openFleet(options: FleetOptions, opened: AsyncDisposableStack): Promise<OpenedFleet | undefined> {
@@ -83,7 +85,7 @@ export async function openFleet(options: FleetOptions, opened: AsyncDisposableSt
 
 function clustersOfDaemon(options: FleetOptions, { bus, stateDir }: { bus: Bus; stateDir: string }): DaemonClusters {
   const { clusterName, accessFile, endpoints, writeUsername, writePasswordFile } = options;
-  // With a name, the flags for writing are for this cluster alone; with endpoints, for none of the daemon's.
+  // With --cluster-name, --allow-writes covers only that cluster. With --endpoints, it covers none of the daemon's clusters.
   const isNamed = clusterName !== repositoryFlags.clusterName.defaultValue;
   const allowed = !mayWrite(options) || endpoints !== undefined ? [] : isNamed ? [clusterName] : undefined;
   const writeClusters = options.writeClusters ?? allowed;

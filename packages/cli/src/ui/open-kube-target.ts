@@ -11,7 +11,8 @@ export interface KubeTargetFlags extends LiveOptions {
 }
 
 /**
- * Reads the kubeconfig once, so that a later `kubectl config use-context` does not change where the pages write.
+ * Opens the Kubernetes API server through which the console undeletes objects. The kubeconfig is read once, so that a later `kubectl config
+ * use-context` does not redirect the writes.
  * @returns undefined without --kubeconfig.
  */
 export async function openKubeTarget(

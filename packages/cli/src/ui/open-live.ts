@@ -46,7 +46,7 @@ export async function openLive(
   };
 }
 
-/** The options of `ui` also name a repository or file, unless the backups are those of a fleet. */
+/** Returns access to the repository or file that the options name. Returns undefined with --nats, where the fleet has the backups. */
 function ownBackups(options: LiveOptions, signal: AbortSignal): OwnBackups | undefined {
   if ('nats' in options) return undefined;
   const isFile = 'fromFile' in options || 'dataDir' in options;
@@ -61,7 +61,7 @@ export function mayWrite({ allowWrites, writeUsername }: LiveOptions): boolean {
   return allowWrites || writeUsername !== undefined;
 }
 
-/** Finds a wrong address, certificate or password while the terminal where it was typed is in view. */
+/** Connects once at the start, so that a wrong address, certificate or password is reported in the terminal. */
 async function probeAccess(access: EtcdAccess, signal: AbortSignal): Promise<EtcdOpsError | undefined> {
   try {
     await using _cluster = await EtcdCluster.connect(access, { signal });

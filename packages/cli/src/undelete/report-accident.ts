@@ -32,7 +32,10 @@ interface Style {
   fullNameOf: (key: string) => string;
 }
 
-/** Says whether an undelete plan undoes a whole accident (a group of related deletions), or only a part of one. */
+/**
+ * Says whether an undelete plan undoes a whole accident (a group of related deletions), or only a part of one. `left` describes the keys
+ * that stay deleted. `isCutOff` means that the readable backups may end before the accident did.
+ */
 export function accidentLines({ accidents = [] }: ChosenMoment, { language, fullNameOf }: Style): string[] {
   const texts = TEXTS[language];
   return accidents.flatMap(({ id, parts, isCutOff, left }) => [

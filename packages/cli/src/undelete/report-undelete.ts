@@ -55,7 +55,7 @@ export function reportOf(about: ChosenMoment, style: ReportStyle): Report {
   return { ...style, texts: UNDELETE_TEXTS[style.language], nameOf, fullNameOf };
 }
 
-/** Says which moment it is, how long ago, and why this one. */
+/** Says from which time and revision the keys are restored, and which deletions led to that choice. */
 export function renderMoment(about: ChosenMoment, style: ReportStyle): string {
   const report = reportOf(about, style);
   const { texts, showAll } = report;
@@ -87,6 +87,7 @@ function deletionLines(deletion: ReportedDeletion, report: Report): string[] {
   ];
 }
 
+/** Formats the time of a deletion. If the exact `time` is unknown, `before` is an upper bound. */
 export function when(
   { time, before, isAfterBackups }: Pick<ReportedDeletion, 'time' | 'before' | 'isAfterBackups'>,
   report: Report,
@@ -97,6 +98,7 @@ export function when(
   return (time === undefined ? texts.atLatest : texts.at)(formatTime(known), formatAgo(known, nowMs, language));
 }
 
+/** Renders the plan of `undelete`. It will write the keys in `returns` and skip those in `leftOut`; `present` counts those that exist. */
 export function renderPlan(result: UndeleteResult, style: ReportStyle): string {
   const report = reportOf(result, style);
   const { texts } = report;
@@ -127,7 +129,7 @@ export function renderOutcome(result: UndeleteResult, style: ReportStyle): strin
   ]);
 }
 
-export function managerLines({ withoutManagers = [] }: Guards, { texts }: Report): string[] {
+export function managerLines({ withoutManagers = [] }: SharedResult, { texts }: Report): string[] {
   const [first] = withoutManagers;
   return first === undefined ? [] : [texts.withoutManagers(withoutManagers.length, oneLine(first.message))];
 }
@@ -142,9 +144,9 @@ export function guessedTtlLines(
 }
 
 /** The fields that the results of undelete and rollback share. */
-type Guards = Omit<UndeleteResult, 'returns'>;
+type SharedResult = Omit<UndeleteResult, 'returns'>;
 
-export function warningLines(result: Guards, report: Report): string[] {
+export function warningLines(result: SharedResult, report: Report): string[] {
   const [{ otherCluster, notFound }, { texts }] = [result, report];
   return [
     ...(otherCluster === undefined ? [] : [texts.otherCluster(otherCluster.backups, otherCluster.live)]),
@@ -153,8 +155,8 @@ export function warningLines(result: Guards, report: Report): string[] {
   ];
 }
 
-/** Says what is left out and why, and what became of the data of claims. */
-export function guardParagraphs(result: Guards, report: Report): string[][] {
+/** Lists the keys that the plan skips, with reasons and hints, and says what became of the data of PersistentVolumeClaims. */
+export function guardParagraphs(result: SharedResult, report: Report): string[][] {
   const [{ leftOut }, { texts }] = [result, report];
   return [
     harmlessLines(leftOut.filter(isHarmless), report),
@@ -170,7 +172,7 @@ export function guardParagraphs(result: Guards, report: Report): string[][] {
 }
 
 /** Returns each key that other writers kept from being as planned, with the reason. */
-export function failureRows(result: Guards, { texts, fullNameOf }: Report): string[][] {
+export function failureRows(result: SharedResult, { texts, fullNameOf }: Report): string[][] {
   const {
     changedMeanwhile = [],
     changedAgain = [],
@@ -264,7 +266,7 @@ function hintLines(leftOut: readonly LeftOut[], texts: UndeleteTexts): string[] 
   ];
 }
 
-function claimLines({ claims = [], replacedClaims = [] }: Guards, report: Report): string[] {
+function claimLines({ claims = [], replacedClaims = [] }: SharedResult, report: Report): string[] {
   const { texts, fullNameOf } = report;
   if (claims.length === 0) return [];
   const replaced = new Set(replacedClaims.map(({ key }) => key));

@@ -12,7 +12,10 @@ type Volumes = NonNullable<VolumeReport['volumes']>;
 
 const objectName = ({ key }: { key: string }): string => key.slice(key.lastIndexOf('/') + 1);
 
-/** Renders the part of an undelete or rollback plan about PersistentVolumes. It comes first, and is never truncated. */
+/**
+ * Renders the part of an undelete or rollback plan about PersistentVolumes. It comes first, and is never truncated. A volume is
+ * `endangered` if Kubernetes is about to delete its disk, and `kept` if the reclaim policy Retain protects it.
+ */
 export function volumePlanParagraphs(result: VolumeReport, naming: Naming): string[][] {
   const texts = VOLUME_TEXTS[naming.language];
   const { endangered = [], kept = [] } = Object.groupBy(result.volumes ?? [], ({ state }) => state);
@@ -56,16 +59,17 @@ export function manualLines(steps: readonly ManualStep[], { language }: Naming):
   return steps.flatMap(({ text, commands }) => [text[language], ...commands.map((words) => `  ${shellLine(words)}`)]);
 }
 
+/** Lists the objects whose deletion has begun but not finished, and what the plan does about each. */
 function pendingLines({ pendingDeletions = [] }: VolumeReport, { language, fullNameOf }: Naming): string[] {
   if (pendingDeletions.length === 0) return [];
   const texts = VOLUME_TEXTS[language];
-  const goesOn = ({ action }: { action: string }): boolean => action === 'await' || action === 'leave';
+  const isStillDeleting = ({ action }: { action: string }): boolean => action === 'await' || action === 'leave';
   const rows = pendingDeletions.map((one) => {
-    const note = one.lostOwner !== undefined && goesOn(one) ? ` (${texts.lostOwner(one.lostOwner)})` : '';
+    const note = one.lostOwner !== undefined && isStillDeleting(one) ? ` (${texts.lostOwner(one.lostOwner)})` : '';
     return [fullNameOf(one.key), texts.action[one.action] + note];
   });
   const table = renderTable([texts.headings.object, texts.headings.deletion], rows);
-  return [texts.pending, table, ...(pendingDeletions.some(goesOn) ? [texts.cancelHint] : [])];
+  return [texts.pending, table, ...(pendingDeletions.some(isStillDeleting) ? [texts.cancelHint] : [])];
 }
 
 function tableOf(volumes: Volumes, { language, fullNameOf }: Naming): string {

@@ -53,7 +53,7 @@ async function undelete(
 ): Promise<void> {
   using cancel = cancelOnSignal();
   await using opened = new AsyncDisposableStack();
-  // A deleted key is in no newer moment, so the history tells whether `deploy` was ever a key.
+  // An argument such as `deploy` may be a key or a Kubernetes kind. The key would be deleted by now, so only the history can tell.
   const history = historyOfFlags(typed, { opened, signal: cancel.signal });
   const { options, keys } = await settleWords(typed, words, history);
   const request = undeleteRequestOf(options, keys);

@@ -38,7 +38,7 @@ export class UrgentVolumes implements VolumeDialog<Planned> {
       what: inEachLanguage((language) => VOLUME_TEXTS[language].question(endangered.length)),
       yes: options.yes,
     });
-    // A cancelled deletion could not be found by the next plan. It ends here only if a namespace would take the volume along.
+    // Cancelling a deletion now would hide it from the next plan. Do so only if a terminating namespace would otherwise delete the volume.
     const cancelDeletion = options.cancelDeletion === true && planned.terminating !== undefined;
     return { ...allowed, cancelDeletion };
   }

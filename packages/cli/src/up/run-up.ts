@@ -37,7 +37,10 @@ export interface UpOptions extends RehearsalOptions, IdentityOptions, NatsOption
   verbose?: boolean;
 }
 
-/** Runs all services for all clusters of a file until a signal arrives. SIGHUP, or a change of the file, applies it again. */
+/**
+ * Runs all services for all clusters of a file until a signal arrives. SIGHUP, or a change of the file, applies it again. `beside` runs
+ * something else, such as the console, for the daemon's lifetime. The default runs nothing.
+ */
 export async function runUp(options: UpOptions, beside = ALONE): Promise<void> {
   const fleet = await readFleetFile(options.config, options);
   const { settings, clusters } = fleet;
@@ -108,7 +111,7 @@ async function startSettings(
   return { http, nats: natsAccess(options) ?? natsOfFile(fleet), identityFiles };
 }
 
-/** Flags and variables come before the file. */
+/** Returns where the private keys of encrypted backups come from. Flags and variables override the file. */
 function keysOf(options: UpOptions, { settings }: Fleet): IdentityOptions {
   const identityCommand = options.identityCommand ?? settings.identityCommand;
   const identityFile = options.identityFile ?? settings.identityFiles ?? [];

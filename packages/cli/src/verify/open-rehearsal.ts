@@ -35,6 +35,7 @@ export async function openRehearsal(options: BootOptions, store: ObjectStore, li
   });
 }
 
+/** Whether the cluster uses no TLS, password or backup encryption. Only then may the test etcd serve its data unprotected. */
 function isOpen({ endpoints, tls, auth, maintenanceAuth, encryption }: ClusterSpec): boolean {
   const hasSecrets = [tls, auth, maintenanceAuth, encryption].some((setting) => setting !== undefined);
   return !hasSecrets && !endpoints.some((endpoint) => endpoint.startsWith('https:'));

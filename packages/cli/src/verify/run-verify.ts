@@ -69,7 +69,8 @@ export async function runVerify(given: VerifyOptions): Promise<void> {
   const identities = await identitiesOf(options);
   await using adopted = await adoptedFor(read, options, signal);
   const { store } = adopted ?? read;
-  // A read-only store cannot hold objects; then only retention's grace period protects them. Other tools do not know holds.
+  // A hold is a marker that keeps retention from deleting backups while they are read. In a read-only store, only retention's grace period
+  // protects them. The backups of another tool (`foreign`) get no hold, because that tool would ignore it.
   const isHeld = depth !== 'quick' && read.foreign === undefined;
   await using _hold = isHeld
     ? await holdObjects(store, { cluster: options.clusterName, purpose: 'verify' })
@@ -95,7 +96,7 @@ export async function runVerify(given: VerifyOptions): Promise<void> {
       witnessesMax: options.witnesses,
       onProgress: (phase, done, total) => line.update(phase, done, total),
       onProof: async (record) => {
-        if (options.record) await keep(store, record, signal);
+        if (options.record) await recordProof(store, record, signal);
       },
     });
     line.clear();
@@ -117,6 +118,7 @@ function withImplied(options: VerifyOptions): VerifyOptions {
   return { ...options, boot: true, prove: true, newest };
 }
 
+/** `quick` checks the listing and the manifests, `read` checks every byte, and `prove` also restores the backups and compares hashes. */
 function depthOf({ quick, prove, againstCluster, record }: VerifyOptions): VerifyDepth {
   if (prove) return 'prove';
   if (againstCluster || record) {
@@ -176,7 +178,7 @@ function scopeOf(options: VerifyOptions, adopted: RestoreTarget | undefined): Ve
   return newest ? { kind: 'newest' } : { kind: 'all', timeline };
 }
 
-async function keep(store: ObjectStore, record: ProofRecord, signal: AbortSignal): Promise<void> {
+async function recordProof(store: ObjectStore, record: ProofRecord, signal: AbortSignal): Promise<void> {
   const full = parseObjectKey(record.full);
   if (full?.kind === 'full') await writeProof(store, record, full, { signal });
 }
