@@ -36,7 +36,10 @@ const UsagePage = lazily(async () => (await import('./usage/usage-page.tsx')).Us
 const TasksPage = lazily<object>(async () => (await import('./records/tasks-page.tsx')).TasksPage);
 const AuditPage = lazily<object>(async () => (await import('./records/audit-page.tsx')).AuditPage);
 
-/** The console's router: shows a page of the fleet or of one cluster, as the URL says. */
+/**
+ * The console's router: shows a page of the fleet or of one cluster, as the URL says. A "place" is the parsed URL. Its `at` names a moment,
+ * which is a past revision in the backups. Without `at`, pages show the present.
+ */
 export function App(): ReactNode {
   const wanted = usePlace();
   const { data: session } = useSession();
@@ -85,7 +88,7 @@ function FrameOfCluster({ place: wanted, clusters }: ClusterProps): ReactNode {
   );
 }
 
-/** The wanted page, or the first one if the cluster has no such page: the address may be that of another cluster. */
+/** Returns the wanted page, or a default one if the cluster lacks it. The source `etcd` is a running cluster without backups. */
 function pageOf(wanted: Page, source: Cluster['source'] | undefined): Page {
   if (source === 'etcd') {
     return ['timeline', 'fleet', 'restore', 'deleted', 'undelete', 'rollback', 'tasks'].includes(wanted)
@@ -123,6 +126,7 @@ function FleetPages({ page }: { page: Page }): ReactNode {
   );
 }
 
+/** Chooses between the pages of the running cluster, those of its backups, and the outage page. */
 function ClusterPages(props: { place: ClusterPlace; isFleet: boolean; canRestore: boolean }): ReactNode {
   const { place, isFleet, canRestore } = props;
   const { cluster, at, page } = place;

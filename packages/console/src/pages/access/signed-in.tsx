@@ -16,7 +16,7 @@ const TIMER_MS_MAX = 2 ** 31 - 1;
 export function SignedIn({ children }: { children: ReactNode }): ReactNode {
   const { data: session, error, refetch } = useSession();
   const queries = useQueryClient();
-  /** The user of the pages that are shown; the name is empty for a link. */
+  /** The user for whom the pages were loaded. It is empty for a session from the one-time link of `etcd-ops ui`. */
   const [reader, setReader] = useState<string>();
   const { isSignedIn, user = '', endsAt } = session ?? {};
   const hasProvider = session?.ways.includes('oidc') === true;
@@ -26,7 +26,7 @@ export function SignedIn({ children }: { children: ReactNode }): ReactNode {
       if (hasProvider) returnToPlace();
       setReader(user);
     }
-    // What another user may not see must leave the page.
+    // Another user has signed in. Reload, so that none of the previous user's data stays on the page.
     if (reader !== undefined && reader !== user) {
       forgetUnsaved();
       location.reload();

@@ -43,7 +43,7 @@ export async function* askLines<Line>(path: string, body: object): AsyncGenerato
 async function send(path: string, query: Query, body: object | undefined, method: string): Promise<Response> {
   const given = Object.entries(query).flatMap(([name, value]) => (value === undefined ? [] : [[name, String(value)]]));
   const { language } = preferences();
-  // Browsers use the answers that came with the page only for requests without headers of their own.
+  // A custom header would keep the browser from using the responses that it preloaded with the page.
   const headers: HeadersInit = language === BROWSER_LANGUAGE ? {} : { 'accept-language': language };
   const answer = await fetch(`${ROOT_PATH}api/v1/${path}?${new URLSearchParams(given).toString()}`, {
     ...(body === undefined

@@ -1,7 +1,7 @@
 import { localize, type Language } from '@etcd-ops/texts';
 import { parseMomentWord, TimeError, withNewestRevision } from '@etcd-ops/texts/parse';
 
-/** Meaning of a typed moment. */
+/** The point in a cluster's history that the user typed. `beforeDelete` means just before the newest deletion below the prefix. */
 export type MomentWords =
   | { kind: 'time'; timeMs: number }
   | { kind: 'revision'; revision: number; timeline?: number }
@@ -25,7 +25,7 @@ export function parseMoment(typed: string, { nowMs, language, revision = 0 }: Co
   const prefix = /^(?:before[ -]delete\s+|删除前\s*)(\S.*)$/i.exec(typed.trim())?.[1];
   if (prefix !== undefined) return { words: { kind: 'beforeDelete', prefix } };
   try {
-    // Only a revision near the wanted one is known here, which need not be the newest.
+    // A large number may be a revision or a Unix time. The newest revision is unknown here, so twice the known one serves as the limit.
     const word = withNewestRevision(parseMomentWord(typed, { nowMs }), 2 * revision);
     if (word.kind === 'revision') return { words: word };
     if (word.kind === 'live') return {};

@@ -26,7 +26,7 @@ export interface Place {
   /** The chosen moment as `revision@timeline`, such as `48210377@2`. Without it, the page shows the current state. */
   at?: string | undefined;
   key?: string | undefined;
-  /** JSON of a selection. */
+  /** The selected keys as JSON, such as `{"namespace":"shop"}` or `{"prefix":"/config/"}`. */
   select?: string | undefined;
   /** On the page of a rollback: only this Helm release. */
   release?: string | undefined;
@@ -44,7 +44,7 @@ export interface Place {
   lost?: string | undefined;
 }
 
-const WORDS = [
+const QUERY_PARAMETERS = [
   'cluster',
   'at',
   'key',
@@ -72,7 +72,7 @@ export function parsePlace(hash: string): Place {
   const word = (name: string): string | undefined => words.get(name) ?? undefined;
   // Links from 0.2 call that page `return`.
   const page = path === 'return' ? 'undelete' : (PAGES.find((one) => one === path) ?? 'timeline');
-  return { page, ...Object.fromEntries(WORDS.map((name) => [name, word(name)])) };
+  return { page, ...Object.fromEntries(QUERY_PARAMETERS.map((name) => [name, word(name)])) };
 }
 
 export function hrefOf({ page, ...words }: Place): string {

@@ -4,8 +4,8 @@ import { useState } from 'react';
 import { ask, clusterPath, momentPath } from './api.ts';
 import { useRepeated, type Repeated } from './use-repeated.ts';
 
-const TIMELINE_MS = 15_000;
-const OPENING_MS = 300;
+const TIMELINE_POLL_MS = 15_000;
+const OPENING_POLL_MS = 300;
 
 export function useClusters(): UseQueryResult<Cluster[]> {
   return useQuery({
@@ -14,16 +14,17 @@ export function useClusters(): UseQueryResult<Cluster[]> {
   });
 }
 
+/** Polls the overview of a cluster's backups: restorable ranges, full snapshots, gaps and pins. */
 export function useTimeline(cluster: string): Repeated<Timeline> {
   const query = useQuery({
     queryKey: ['timeline', cluster],
     queryFn: async () => await ask<Timeline>(clusterPath(cluster, 'timeline')),
-    refetchInterval: TIMELINE_MS,
+    refetchInterval: TIMELINE_POLL_MS,
   });
   return useRepeated(query);
 }
 
-/** Returns the facts of the moment in the address. */
+/** Fetches the details of a moment, which is one revision in the backups. `at` is its id, `revision@timeline`. */
 export function useMoment(cluster: string, at: string | undefined): UseQueryResult<Moment> {
   const [revision, timeline] = (at ?? '').split('@');
   return useQuery({
@@ -34,7 +35,7 @@ export function useMoment(cluster: string, at: string | undefined): UseQueryResu
   });
 }
 
-/** Opens a moment, and reports the progress. */
+/** Has the server restore a moment so that its keys can be read, and polls the progress. */
 export function useOpening(cluster: string, at: string | undefined): UseQueryResult<Opening> {
   return useQuery({
     queryKey: ['opening', cluster, at],
@@ -42,12 +43,12 @@ export function useOpening(cluster: string, at: string | undefined): UseQueryRes
     enabled: at !== undefined,
     // Polling stops after a failure, because another request would restart the work. Only the user retries.
     refetchInterval: ({ state: { status, data } }) =>
-      status === 'success' && data?.state === 'opening' ? OPENING_MS : false,
+      status === 'success' && data?.state === 'opening' ? OPENING_POLL_MS : false,
     staleTime: Infinity,
   });
 }
 
-/** The newest state when the page was opened. It stays the same, so that new data does not change the page while it is read. */
+/** Returns the id of the moment that was newest when the page opened. It stays fixed, so that new backups do not change the page. */
 export function useNow(timeline: Timeline | undefined): string | undefined {
   const [now, setNow] = useState<string>();
   const newest = timeline?.newest;

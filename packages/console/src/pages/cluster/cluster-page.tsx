@@ -18,7 +18,7 @@ export function ClusterPage(props: {
   const { place, timeline, moment } = props;
   const texts = useFleetTexts();
   const { data, error } = useClusterState(place.cluster);
-  // The problems stand above the timeline, and would push it down if they came later.
+  // Show the timeline only after the problems have loaded, because they appear above it and would push it down.
   const isAnswered = data !== undefined || error !== null;
   const all: ClusterProblem[] = [...(data?.cluster.problems ?? []), ...(data?.problems ?? [])];
   const problems = oncePerCause(all)

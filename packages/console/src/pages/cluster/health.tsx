@@ -18,7 +18,7 @@ export function Health({ details, isOld }: { details: ClusterDetails; isOld: boo
   const texts = useClusterTexts();
   const { cluster, seenAt, isSilent = false } = details;
   const { databaseBytes, quotaBytes } = cluster;
-  // The watcher asks the members every minute or two. A console that reaches them knows sooner.
+  // `details` comes from the watcher service, which polls every minute or two. Prefer the console's own poll if it is newer.
   const live = useMembers(cluster.name, useLive(cluster.name).data?.state === 'live');
   const watchedMs = Date.parse(seenAt ?? '') || 0;
   const isLive = live.data !== undefined && live.data.members.length > 0 && live.dataUpdatedAt > watchedMs;
@@ -125,6 +125,7 @@ interface MemberStateProps {
   differs: ClusterMember['differs'];
 }
 
+/** Shows a member's state as an icon and a word. The urgencies `fine`, `look` and `bad` mean healthy, warning and critical. */
 function MemberState({ answers, answeredAt, state = '', differs }: MemberStateProps): ReactNode {
   const { language } = usePreferences();
   const texts = useClusterTexts();

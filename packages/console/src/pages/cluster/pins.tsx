@@ -11,7 +11,7 @@ import { useMomentName } from '../parts/when-strip.tsx';
 import { pinWords } from '../timeline/overview.tsx';
 import { useClusterTexts } from './cluster-texts.ts';
 
-/** Moments that are kept regardless of retention, and what retention removes next. */
+/** Lists, adds and releases pins. A pin keeps one revision (a moment) restorable, regardless of retention. */
 export function Pins(props: { cluster: string; timeline: Timeline; moment: Moment | undefined }): ReactNode {
   const { cluster, timeline, moment } = props;
   const texts = useClusterTexts();
@@ -37,7 +37,7 @@ export function Pins(props: { cluster: string; timeline: Timeline; moment: Momen
   return (
     <section aria-labelledby="pins">
       <h2 id="pins">{texts.pins}</h2>
-      <Leaving timeline={timeline} />
+      <RetentionNotice timeline={timeline} />
       {timeline.pins.length === 0 && <p className="soft">{texts.noPins}</p>}
       <ul className="task-list">
         {timeline.pins.map((one) => (
@@ -80,7 +80,8 @@ export function Pins(props: { cluster: string; timeline: Timeline; moment: Momen
   );
 }
 
-function Leaving({ timeline }: { timeline: Timeline }): ReactNode {
+/** Says how many full snapshots retention removes next. */
+function RetentionNotice({ timeline }: { timeline: Timeline }): ReactNode {
   const texts = useClusterTexts();
   const { language } = usePreferences();
   const leaving = timeline.fulls.filter(({ isLeaving }) => isLeaving === true);

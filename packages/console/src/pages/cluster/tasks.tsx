@@ -53,10 +53,7 @@ export function Tasks(props: { cluster: string; tasks: readonly ClusterTask[]; o
   );
 }
 
-/**
- * Shows one task with its progress or outcome. `children` are rendered before its name.
- * @param children Stand before the name of the task.
- */
+/** Shows one task with its progress or outcome. `children` are rendered before its name. */
 export function Task({ task, children }: { task: ListedTask; children?: ReactNode }): ReactNode {
   const { kind, state, at, bytesDone, bytesTotal, failure, unproven, isRepeated = false } = task;
   const texts = useClusterTexts();

@@ -16,7 +16,10 @@ const MINUTE_MS = 60_000;
 /** Endangered volumes are looked up only this long after a deletion. Each lookup costs a plan, and later the provisioner has acted. */
 const VOLUMES_MS = 60 * MINUTE_MS;
 
-/** A banner for deletions that raised an alarm and have not been undone. Releasing an alarm's pin removes it from the banner. */
+/**
+ * A banner for deletions that raised an alarm and have not been undone. Each alarm has a pin, which protects the state before the deletion
+ * from retention. Releasing that pin removes the alarm from the banner. Related deletions (an accident) share one line.
+ */
 export function AlarmStrip({ cluster, timeline }: { cluster: string; timeline: Timeline }): ReactNode {
   const texts = useDeletedTexts();
   const { language } = usePreferences();
@@ -28,11 +31,11 @@ export function AlarmStrip({ cluster, timeline }: { cluster: string; timeline: T
   const { data, error } = useDeleted(cluster, timeline, query);
   if (alarms.length === 0 || (data === undefined && error === null)) return null;
   const found = alarms.map(({ deletion }) => data?.deletions.find(({ id }) => id === deletion));
-  const wholes = new Map(
+  const accidents = new Map(
     found.filter((one) => one !== undefined).map((one) => [accidentOrDeletion(one).id, accidentOrDeletion(one)]),
   );
-  const open = [...wholes.values()].filter(({ state }) => state !== 'back');
-  // A restore to the time before a deletion takes it out of the list.
+  const open = [...accidents.values()].filter(({ state }) => state !== 'back');
+  // Warn of alarms whose deletion is not in the list, unless they predate a restore, which may have removed it from the history.
   const isUnread = alarms.some(({ isEarlier }, index) => !isEarlier && found[index] === undefined);
   if (open.length === 0 && !isUnread) return null;
   return (

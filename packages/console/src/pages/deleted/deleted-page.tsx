@@ -94,7 +94,7 @@ export function DeletedPage({ place: { cluster }, timeline }: { place: ClusterPl
   );
 }
 
-/** Puts a row for each accident above its parts. */
+/** Inserts a summary row above each accident, which is a group of related deletions. */
 function withAccidents(deletions: readonly Deletion[]): Deletion[] {
   return [...Map.groupBy(deletions, (one) => accidentOrDeletion(one).id).values()].flatMap((parts) => {
     const first = parts.at(-1)!;
@@ -105,6 +105,7 @@ function withAccidents(deletions: readonly Deletion[]): Deletion[] {
   });
 }
 
+/** One deletion, with a link that undoes it. The state `back` means that its keys exist again. */
 function DeletionRow({ deletion, href }: { deletion: Deletion; href: string }): ReactNode {
   const texts = useDeletedTexts();
   const { language } = usePreferences();

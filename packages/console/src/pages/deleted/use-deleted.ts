@@ -27,6 +27,7 @@ export function useDeleted(
   });
 }
 
+/** Describes what was deleted, and adds the Kubernetes registry prefix if it is not the default. */
 export function wordsOf(deletion: Deletion, language: Language): string {
   const { id, accident, part, registryPrefix = DEFAULT_REGISTRY } = deletion;
   const tenant = registryPrefix === DEFAULT_REGISTRY ? '' : ` (${registryPrefix})`;
@@ -44,7 +45,7 @@ export function accidentOrDeletion(deletion: Deletion): Deletion {
     : { ...rest, ...accident, accident, part: { ...deletion, moreDeletions: accident.parts - 1 } };
 }
 
-/** The address of the plan that undoes a deletion. */
+/** Returns the URL of the plan that undoes a deletion. `present` is the number of the cluster's current timeline. */
 export function undoHref(cluster: string, present: number, { id, revision, timeline = present }: Deletion): string {
   return hrefOf({ page: 'undelete', cluster, at: `${revision}@${timeline}`, select: JSON.stringify({ deletion: id }) });
 }
@@ -52,7 +53,7 @@ export function undoHref(cluster: string, present: number, { id, revision, timel
 /** A deletion that is dated by its first change may have begun a little before its bar. */
 const EARLIER_MS = 60_000;
 
-/** Returns a test of whether the keys of a deletion on the timeline exist again. */
+/** Returns a test of whether the keys of a burst (a spike of deletions on the chart) exist again. */
 export function useIsBack(cluster: string, timeline: Timeline, bursts: readonly Burst[]): (burst: Burst) => boolean {
   const sinceMs = Math.min(...bursts.map(({ time }) => Date.parse(time))) - EARLIER_MS;
   const query = bursts.length === 0 ? undefined : { since: new Date(sinceMs).toISOString(), limit: 1_000 };

@@ -40,10 +40,11 @@ export const COLUMNS = [
 ] as const;
 /** Maximum number of problems in a row. The cluster's page shows all. */
 const PROBLEMS_MAX = 4;
+/** A newest backup older than this is highlighted as late. */
 const LATE_MS = 5 * 60_000;
 const SIGNS = { bad: 'bad', look: 'warn', fine: 'dot' } as const;
 
-interface RowPlace {
+interface VirtualRowProps {
   ref: Ref<HTMLDivElement>;
   'data-index': number;
   'aria-rowindex': number;
@@ -55,7 +56,7 @@ export function ClusterRow(props: {
   cluster: FleetCluster;
   /** The problems that the page shows above the list. */
   shared: readonly SharedProblem[];
-  place: RowPlace;
+  place: VirtualRowProps;
   isCurrent: boolean;
   onFocus: () => void;
 }): ReactNode {

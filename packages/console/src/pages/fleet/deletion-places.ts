@@ -8,6 +8,7 @@ export function placesOfDeletion(
 ): { keys: Place; undelete: Place } {
   const before = { cluster, at: `${revision}@${timeline}` };
   const where: Selection = what === 'namespace' ? { namespace: name } : { prefix: name };
+  // Undo the whole accident (a group of related deletions), if there is one. A single namespace is selected by name instead of by id.
   const deletion = accident ?? (what === 'namespace' ? undefined : id);
   const undone: Selection = deletion === undefined ? where : { deletion };
   // A CRD is named `widgets.example.com`, and its objects are in a folder `widgets`. The search finds both.

@@ -19,6 +19,7 @@ import { matchesWords, wordOf } from './state-words.ts';
 const FRESH_MS = 60_000;
 const ADD_COMMAND = 'etcd-ops cluster add --help';
 
+/** Filters by urgency: `bad` is critical, `look` is a warning, and `fine` is healthy. */
 const FILTERS = ['all', 'bad', 'look', 'fine'] as const;
 type Filter = (typeof FILTERS)[number];
 
@@ -32,6 +33,7 @@ export function FleetPage(): ReactNode {
   if (data === undefined) return <PendingPage title={texts.clusters} error={error} onRetry={() => void refetch()} />;
   const { clusters, asOf, problems = [] } = data;
   const shared = sharedProblems(clusters);
+  // A problem of the fleet itself becomes the headline, unless a cluster is critical.
   const leads = problems.length > 0 && clusters.every(({ urgency }) => urgency !== 'bad');
   return (
     <main className="page fleet">
@@ -43,7 +45,7 @@ export function FleetPage(): ReactNode {
   );
 }
 
-/** `nowMs` is undefined for an old list, which says nothing of the last minute. */
+/** Counts the clusters that need attention, and those backed up within the last minute. `nowMs` is undefined if the list is stale. */
 function Headline({ clusters, nowMs }: { clusters: readonly FleetCluster[]; nowMs: number | undefined }): ReactNode {
   const texts = useFleetTexts();
   if (clusters.length === 0) return <h1>{texts.noCluster}</h1>;

@@ -17,6 +17,7 @@ import { useFleetTexts } from './use-fleet-texts.ts';
 
 type Row = { kind: 'group'; urgency: Urgency; count: number } | { kind: 'cluster'; cluster: FleetCluster };
 
+/** Clusters are grouped by urgency: critical, warning and healthy. */
 const GROUPS: readonly Urgency[] = ['bad', 'look', 'fine'];
 const HEIGHTS = { group: 40, bad: 57, look: 57, fine: 33 };
 /** The names of the columns stay on top, and must not cover the row with the focus. */
@@ -28,8 +29,8 @@ export function Scoreboard(props: { clusters: readonly FleetCluster[]; shared: r
   const texts = useFleetTexts();
   const board = useRef<HTMLDivElement>(null);
   const [top, setTop] = useState(0);
-  const [isUsed, setIsUsed] = useState(false);
-  const ordered = useSteadyOrder(clusters, isUsed);
+  const [isInteracting, setIsInteracting] = useState(false);
+  const ordered = useSteadyOrder(clusters, isInteracting);
   const rows = useMemo(() => rowsOf(ordered), [ordered]);
   // The shared problems stand above the list, and move it.
   useLayoutEffect(() => setTop(board.current?.offsetTop ?? 0), [shared]);
@@ -45,10 +46,10 @@ export function Scoreboard(props: { clusters: readonly FleetCluster[]; shared: r
       className="board"
       aria-label={texts.clusters}
       aria-rowcount={rows.length + 1}
-      onPointerEnter={() => setIsUsed(true)}
-      onPointerLeave={() => setIsUsed(board.current?.contains(document.activeElement) === true)}
-      onFocus={() => setIsUsed(true)}
-      onBlur={() => setIsUsed(board.current?.matches(':hover') === true)}
+      onPointerEnter={() => setIsInteracting(true)}
+      onPointerLeave={() => setIsInteracting(board.current?.contains(document.activeElement) === true)}
+      onFocus={() => setIsInteracting(true)}
+      onBlur={() => setIsInteracting(board.current?.matches(':hover') === true)}
       onKeyDown={onKeyDown}
     >
       <div role="rowgroup">
@@ -96,7 +97,7 @@ function useVisibleRows(rows: readonly Row[], top: number): ReturnType<typeof us
   return useWindowVirtualizer<HTMLDivElement>({
     count: rows.length,
     estimateSize: (index) => heightOf(rows[index]!),
-    // Another function would have it measure all rows anew.
+    // The callback is memoized, because a new one makes the virtualizer measure all rows again.
     getItemKey: useCallback((index: number) => keyOf(rows[index]!), [rows]),
     overscan: 4,
     scrollMargin: top,
@@ -155,11 +156,14 @@ function keyOf(row: Row): string {
 }
 
 /** Keeps the order of the rows while they are used, so that none moves away from under the pointer or the focus. New rows come last. */
-function useSteadyOrder<Named extends { name: string }>(rows: readonly Named[], isUsed: boolean): readonly Named[] {
+function useSteadyOrder<Named extends { name: string }>(
+  rows: readonly Named[],
+  isInteracting: boolean,
+): readonly Named[] {
   const order = useRef<readonly string[]>([]);
   // The list renders again with each step of scrolling.
   return useMemo(() => {
-    if (!isUsed || order.current.length === 0) {
+    if (!isInteracting || order.current.length === 0) {
       order.current = rows.map(({ name }) => name);
       return rows;
     }
@@ -169,5 +173,5 @@ function useSteadyOrder<Named extends { name: string }>(rows: readonly Named[], 
     const added = rows.filter(({ name }) => !names.has(name));
     order.current = [...known, ...added].map(({ name }) => name);
     return [...known, ...added];
-  }, [rows, isUsed]);
+  }, [rows, isInteracting]);
 }

@@ -28,7 +28,7 @@ export function wordOf(
   return deletion === undefined || BEFORE_DELETION.has(state) ? texts.states[state] : texts.deleted;
 }
 
-/** Returns when a restore was proven. A proof that failed, or had nothing to compare with, has proven nothing. */
+/** Returns the time of the last proof (a test restore with a hash comparison), or why there is none: never run, failed or inconclusive. */
 export function provenWords(proof: FleetCluster['proof'], texts: FleetTexts, language: Language): string {
   if (proof === undefined) return texts.never;
   if (proof.verdict === 'failed') return texts.proofFailed;

@@ -7,7 +7,9 @@ import { OtherMoment } from '../parts/other-moment.tsx';
 import { useFoundMoment } from '../parts/use-found-moment.ts';
 import { useMomentName } from '../parts/when-strip.tsx';
 
-/** Chooses the second moment of a comparison. Whichever is earlier is the one whose keys are shown. */
+/**
+ * Lets the user compare two moments (revisions in the backups). The earlier one becomes `at`, whose keys are shown, and the later `since`.
+ */
 export function CompareTools(props: { place: ClusterPlace; at: string; since: Moment | undefined }): ReactNode {
   const { place, at, since } = props;
   const texts = useTexts();

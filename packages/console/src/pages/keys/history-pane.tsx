@@ -13,7 +13,10 @@ import { useHistory, type StoredVersions } from './use-history.ts';
 
 export type Version = History['versions'][number];
 
-/** The versions of a key, newest first, with the chosen moment marked between two of them. */
+/**
+ * Lists the backed-up versions of the key `name`, newest first, and marks the one that was current at `at` (`revision@timeline`). `reveals`
+ * is true once the user has asked to see a Secret.
+ */
 export function HistoryPane(props: { place: ClusterPlace; at: string; name: string; reveals: boolean }): ReactNode {
   const { place, at, name, reveals } = props;
   const texts = useTexts();

@@ -14,8 +14,8 @@ import { folderTowards } from './tree-target.ts';
 const ROW_PX = 26;
 const ROW_PX_TOUCH = 44;
 
-/** Targets that the user has navigated away from. A reload of the tree does not open their folders again. */
-const SHOWN = new WeakSet<object>();
+/** A target is the key or folder from the URL, at which the tree opens. Once the user clicks a row, a reload no longer expands to it. */
+const DISMISSED_TARGETS = new WeakSet<object>();
 
 type Picking = Pick<Browsing, 'picked' | 'togglePicked'>;
 
@@ -116,7 +116,7 @@ function useRows(
     chooseAgain(rows);
   };
   const openTowardsTarget = (rows: readonly NamedRow[]): void => {
-    const next = target === undefined || SHOWN.has(target) ? undefined : folderTowards(target, rows);
+    const next = target === undefined || DISMISSED_TARGETS.has(target) ? undefined : folderTowards(target, rows);
     if (target === undefined || next === undefined) return;
     if (!('key' in target)) chosen.current = next.data.node;
     tree.applySubStateUpdate('expandedItems', (ids) => [...new Set([...ids, next.id])]);
@@ -129,7 +129,7 @@ function useRows(
       chooseAgain(rows);
       return rows;
     } catch (failure) {
-      // The next attempt leaves it closed, so that it cannot hide the others again.
+      // Collapse the failed folder, so that a retry can show the rest of the tree.
       opened.current = opened.current.filter((id) => id !== folder.parent);
       setError(failure as Error);
       return [];
@@ -153,7 +153,7 @@ function useRows(
     dataLoader: { getItem: () => LOADING, getChildrenWithData: async (parent) => await load({ parent }) },
     onPrimaryAction: (item) => {
       const row = item.getItemData();
-      if (target !== undefined) SHOWN.add(target);
+      if (target !== undefined) DISMISSED_TARGETS.add(target);
       if (row.key !== undefined) onKey((chosenKey.current = row.key));
       else if (row.more !== undefined) void loadMore(item, row.more);
       else {

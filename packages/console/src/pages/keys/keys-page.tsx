@@ -20,7 +20,11 @@ import type { TreeRow } from './tree-data.ts';
 import { TreeTools } from './tree-tools.tsx';
 import { ValuePane } from './value-pane.tsx';
 
-/** The key browser for backups: the tree of keys at one moment, and the value and history of the selected key. */
+/**
+ * The key browser for backups: the tree of keys at one moment, and the value and history of the selected key. A moment is a revision in the
+ * backups, written `revision@timeline`. The page shows `at`, and compares it with the later moment `since`. Both default to `now`, the
+ * newest backup.
+ */
 export function KeysPage(props: { place: ClusterPlace; timeline: Timeline; browsing: Browsing }): ReactNode {
   const { place, timeline, browsing } = props;
   const opened = useNow(timeline);

@@ -6,13 +6,13 @@ import { useOpening } from '../base/queries.ts';
 import { Failure, Waiting } from '../parts/failure.tsx';
 
 /**
- * Has the server open moments of the backups, shows the progress, and then renders its children. The newest moment is opened first, because
- * its database usually contains the others.
+ * Shows progress while the server opens moments (revisions in the backups) for reading, and then renders its children. They are opened in
+ * order. The newest comes first, because its restored database usually contains the others.
  */
 export function Opened(props: {
   cluster: string;
   moments: readonly [string, string, string?];
-  /** Gets what is known about the last one. */
+  /** Receives the server's description of the last moment in the list. */
   children: (opening: Extract<Opening, { state: 'open' }>) => ReactNode;
 }): ReactNode {
   const { cluster, moments } = props;

@@ -30,6 +30,7 @@ export interface NamedRow {
   data: TreeRow;
 }
 
+/** One page of a folder: the id of the folder's row, and the pagination cursor. */
 export interface TreePart {
   parent: string;
   after?: string;

@@ -6,8 +6,10 @@ import type { TreeRow } from './tree-data.ts';
 export type TreeTarget = Exclude<Selection, { keys: unknown } | { deletion: string }>;
 
 const USUAL_REGISTRY = /^\/(?:registry|kubernetes\.io|openshift\.io)\//;
+/** The id of the folder with the cluster-scoped objects. */
 const WITHOUT_NAMESPACE = JSON.stringify(['']);
 
+/** Reads the target from the URL parameters `key` and `select`. The latter is JSON, such as `{"namespace":"shop"}`. */
 export function targetOf({
   key,
   select,

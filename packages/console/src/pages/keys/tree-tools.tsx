@@ -7,10 +7,11 @@ const SEPARATORS = ['/', ':', '.', '-', '_', '|'];
 
 interface TreeToolsProps {
   browsing: Pick<Browsing, 'text' | 'setText' | 'inValues' | 'setInValues' | 'separator' | 'setSeparator'>;
-  /** The role of the reader includes values. */
+  /** Whether the user's role may read values. */
   mayRead: boolean;
+  /** Whether the cluster holds Kubernetes objects, so that the tree can group by namespace. */
   hasObjects: boolean;
-  /** What the choice between objects and keys is about. */
+  /** The accessible name of the switch between objects and raw keys. */
   label: string;
   by: TreeBy;
   onBy: (by: TreeBy) => void;

@@ -7,7 +7,7 @@ const PAGE_VERSIONS = 50;
 export interface StoredVersions {
   /** Newest first; undefined before the first page. */
   versions: History['versions'] | undefined;
-  /** How many are not read yet. */
+  /** Number of older versions that are not loaded yet. */
   older: number;
   error: Error | null;
   isFetching: boolean;
@@ -15,7 +15,7 @@ export interface StoredVersions {
   retry: () => void;
 }
 
-/** Reads the versions of a key in the backups, page by page. Those of a Secret have their changes only with `reveals`. */
+/** Reads the versions of a key in the backups, page by page. The changes of a Secret are hidden unless `reveals` is set. */
 export function useHistory(
   cluster: string,
   wanted: { key: string; timeline: number | undefined; reveals: boolean },
@@ -34,7 +34,7 @@ export function useHistory(
     initialPageParam: undefined as number | undefined,
     getNextPageParam: ({ versions, older }) => (older > 0 ? versions.at(-1)?.revision : undefined),
     enabled: timeline !== undefined,
-    // Each version is a moment, and its page has the same history.
+    // Clicking a version opens a page with the same history, which need not be fetched again.
     staleTime: 30_000,
     ...(reveals && { gcTime: 0 }),
   });

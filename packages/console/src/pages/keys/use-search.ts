@@ -16,7 +16,10 @@ export interface Search {
 const PAUSE_MS = 150;
 const TEXT_MAX = 1_000;
 
-/** Keeps the search text across reloads. A search in keys is stored in the browser, and one in values on the server, under a random id. */
+/**
+ * Keeps the search text across reloads. A search in keys is stored in the browser, and one in values on the server, under a random id. The
+ * text of a value search may be secret, so the browser must not write it to disk.
+ */
 export function useSearch(cluster: string | undefined): Search {
   const [kept, setKept] = useKept<{ text: string; id?: string }>('search', { text: '' }, undefined, cluster);
   const [text, setText] = useState(kept.text);

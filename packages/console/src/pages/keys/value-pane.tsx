@@ -23,6 +23,7 @@ import { factsOf, formsOf, plainTextIn, textIn, type Form } from './value-forms.
 
 interface ValueProps {
   place: ClusterPlace;
+  /** The revision of the backups at which the value is shown, as `revision@timeline`. */
   at: string;
   /** The later moment with which the value is compared, if any. */
   since: string | undefined;
@@ -97,6 +98,7 @@ function UndeleteActions(props: Pick<ValueProps, 'place' | 'browsing' | 'name'> 
   );
 }
 
+/** Shows the text or the diff. `data.value` is the value at the chosen moment, and `data.since` the value at the later one. */
 function Content({
   data,
   isPast,

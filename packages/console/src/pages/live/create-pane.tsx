@@ -31,8 +31,10 @@ export function CreatePane(props: {
   const canSave = key !== '' && lease.isRight && !writes.isBusy && !lease.isBusy;
   const save = async (): Promise<void> => {
     if (!canSave) return;
+    // Grants a new lease if the user entered a TTL. An empty id means no lease, and undefined means that the grant failed.
     const id = await lease.settle();
     if (id === undefined) return;
+    // An expected mod revision of 0 makes the write fail if the key exists.
     const change = { key, expect: 0, put: { text }, ...(id === '' ? {} : { lease: id }) };
     const answer = await writes.write([change], texts.created(key));
     if (answer?.outcome === 'done') {

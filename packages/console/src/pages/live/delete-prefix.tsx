@@ -21,7 +21,10 @@ interface DeletePrefixProps {
   onEnd: () => void;
 }
 
-/** The dialog that deletes all keys with a prefix. The user confirms by typing how many keys there are. */
+/**
+ * The dialog that deletes all keys with a prefix. The user confirms by typing how many keys there are. It refuses a prefix with keys that
+ * belong to Kubernetes (`isOwned`).
+ */
 export function DeletePrefix({ cluster, prefix, hasBackups, writes, onEnd }: DeletePrefixProps): ReactNode {
   const texts = useLiveTexts();
   const { dialog, close } = useModal(onEnd);
@@ -44,7 +47,7 @@ export function DeletePrefix({ cluster, prefix, hasBackups, writes, onEnd }: Del
       setChanged(true);
       await refetch();
     });
-  const lasting = `${texts.cannotUndo} ${hasBackups ? texts.backupsHaveThem : texts.noBackups}`;
+  const noUndoText = `${texts.cannotUndo} ${hasBackups ? texts.backupsHaveThem : texts.noBackups}`;
   return (
     <dialog {...dialog} aria-labelledby="delete-title">
       <h2 id="delete-title">{data === undefined ? texts.remove : texts.deletePrefixTitle(data.keys)}</h2>
@@ -63,7 +66,7 @@ export function DeletePrefix({ cluster, prefix, hasBackups, writes, onEnd }: Del
           ) : (
             <>
               <p>
-                <Prose text={data.canUndo ? texts.canUndo : lasting} />
+                <Prose text={data.canUndo ? texts.canUndo : noUndoText} />
               </p>
               {wasChanged && <Warning text={texts.changedMeanwhile} />}
               <Field

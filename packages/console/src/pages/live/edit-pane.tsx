@@ -24,7 +24,7 @@ interface EditProps {
   onEnd: () => void;
 }
 
-/** Edits a value beside what it replaces. Saves only over the version that the reader saw. */
+/** Edits a value of the running cluster, with a diff. Saving is a compare-and-swap on the mod revision that the user saw (`base`). */
 export function EditPane({ name, latest, begin, writes, onEnd }: EditProps): ReactNode {
   const texts = useLiveTexts();
   const [base, setBase] = useState(latest.value);
@@ -34,8 +34,8 @@ export function EditPane({ name, latest, begin, writes, onEnd }: EditProps): Rea
   useUnsaved(content.text !== old, texts.leaveUnsaved);
   const fresh = useDeferredValue(content.text);
   const put = putOf(content);
-  const isForeign = latest.value?.modRevision !== base?.modRevision && !writes.isBusy;
-  const canSave = put !== undefined && !isForeign && !writes.isBusy && content.text !== old;
+  const hasConflict = latest.value?.modRevision !== base?.modRevision && !writes.isBusy;
+  const canSave = put !== undefined && !hasConflict && !writes.isBusy && content.text !== old;
   const save = async (): Promise<void> => {
     if (!canSave) return;
     const answer = await writes.write([{ key: name, expect: base?.modRevision ?? 0, put }], texts.saved(name));
@@ -60,7 +60,7 @@ export function EditPane({ name, latest, begin, writes, onEnd }: EditProps): Rea
       </Suspense>
       {put === undefined && <Warning text={texts.notHex} />}
       {base?.stored === 'json' && !isJson(fresh) && <Warning text={texts.notJson} />}
-      {isForeign && <OtherWriter value={latest.value} onCompare={() => setBase(latest.value)} onDiscard={onEnd} />}
+      {hasConflict && <OtherWriter value={latest.value} onCompare={() => setBase(latest.value)} onDiscard={onEnd} />}
       <div className="edit-actions">
         <button type="button" className="button main" disabled={!canSave} onClick={() => void save()}>
           {texts.save}

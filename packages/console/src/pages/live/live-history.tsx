@@ -27,7 +27,10 @@ interface LiveHistoryProps {
   onCompare: (revision: number | undefined) => void;
 }
 
-/** The versions of a key that etcd still has, and those of the backups. */
+/**
+ * The versions of a key that etcd still has, and those of the backups. Clicking a version that etcd still has compares it with the current
+ * value. Any other version opens in the backups.
+ */
 export function LiveHistoryPane(props: LiveHistoryProps): ReactNode {
   const { place, name, current, compared, hasBackups, reveals, onCompare } = props;
   const { cluster } = place;
@@ -39,7 +42,7 @@ export function LiveHistoryPane(props: LiveHistoryProps): ReactNode {
     staleTime: Infinity,
   });
   const backups = useStoredHistory(cluster, { name, hasBackups, reveals });
-  // Below the last page of the backups, both lists go on together.
+  // Hide etcd's versions that are older than the loaded pages of the backups, so that the merged list has no holes.
   const oldest = backups.older > 0 ? backups.versions!.at(-1)!.revision : 0;
   const versions = mergeVersions(
     data?.versions.filter(({ revision }) => revision >= oldest) ?? [],
@@ -47,6 +50,7 @@ export function LiveHistoryPane(props: LiveHistoryProps): ReactNode {
   );
   const choose = (version: Version): void => {
     if (version.revision === current) return onCompare(undefined);
+    // Timeline 0 marks a version that came from etcd, so there is no backup to open.
     if (version.action === 'deleted' && version.timeline === 0) return onCompare(undefined);
     if (version.action !== 'deleted' && data?.versions.some(({ revision }) => revision === version.revision) === true) {
       return onCompare(version.revision);

@@ -22,6 +22,7 @@ interface LiveKeysProps {
   live: Live;
   browsing: Browsing;
   timeline: Timeline | undefined;
+  /** The revision of the backups that the user viewed before switching to the running cluster. */
   last: Moment | undefined;
 }
 
@@ -32,26 +33,26 @@ export function LiveKeysPage({ place, live, browsing, timeline, last }: LiveKeys
   const { canWrite } = live;
   const writes = useWrites(cluster);
   const [read, setRead] = useState(() => ({ revision: live.revision, atMs: Date.now() }));
-  const [begins, setBegins] = useState<NewKey>();
-  const [deletes, setDeletes] = useState<string>();
+  const [newKey, setNewKey] = useState<NewKey>();
+  const [prefixToDelete, setPrefixToDelete] = useState<string>();
   // What was written here appears in the tree at once.
   if (writes.revision > read.revision) setRead({ revision: writes.revision, atMs: Date.now() });
   const refresh = (): void => setRead({ revision: Math.max(live.revision, writes.revision), atMs: Date.now() });
   const onKey = (chosen: string): void => {
     // Only a change of the URL warns of unsaved text by itself, and a new key is not in the URL.
-    if (begins !== undefined && !mayLeave()) return;
-    setBegins(undefined);
+    if (newKey !== undefined && !mayLeave()) return;
+    setNewKey(undefined);
     go({ ...place, key: chosen });
   };
   const onCreate = (begin: string): void => {
-    if (begins === undefined && mayLeave()) setBegins({ key: begin, text: '' });
+    if (newKey === undefined && mayLeave()) setNewKey({ key: begin, text: '' });
   };
   const hasBackups = timeline?.newest !== undefined;
   return (
     <>
       <NowStrip place={place} timeline={timeline} last={last} shown={read} newest={live.revision} onRefresh={refresh} />
       <NoticeBar writes={writes} />
-      <main className={key === undefined || begins !== undefined ? 'keys' : 'keys has-key'}>
+      <main className={key === undefined || newKey !== undefined ? 'keys' : 'keys has-key'}>
         <LiveTreePane
           cluster={cluster}
           live={live}
@@ -59,19 +60,19 @@ export function LiveKeysPage({ place, live, browsing, timeline, last }: LiveKeys
           onKey={onKey}
           revision={read.revision}
           selected={key}
-          isBeside={begins !== undefined}
+          isBeside={newKey !== undefined}
           onCreate={onCreate}
-          onDelete={setDeletes}
+          onDelete={setPrefixToDelete}
         />
-        {begins !== undefined ? (
+        {newKey !== undefined ? (
           // The back button leads to another key: what the reader agreed to lose is gone then, too.
           <CreatePane
             key={key}
-            begin={begins}
+            begin={newKey}
             cluster={cluster}
             writes={writes}
             onOpen={onKey}
-            onEnd={() => setBegins(undefined)}
+            onEnd={() => setNewKey(undefined)}
           />
         ) : key === undefined ? (
           <section className="value-pane none">
@@ -87,17 +88,17 @@ export function LiveKeysPage({ place, live, browsing, timeline, last }: LiveKeys
             hasBackups={hasBackups}
             writes={writes}
             name={key}
-            onCopy={setBegins}
+            onCopy={setNewKey}
           />
         )}
       </main>
-      {deletes !== undefined && (
+      {prefixToDelete !== undefined && (
         <DeletePrefix
           cluster={cluster}
           hasBackups={hasBackups}
           writes={writes}
-          prefix={deletes}
-          onEnd={() => setDeletes(undefined)}
+          prefix={prefixToDelete}
+          onEnd={() => setPrefixToDelete(undefined)}
         />
       )}
     </>

@@ -20,6 +20,7 @@ const TITLES = ['usage', 'watch', 'leases', 'users'] as const;
 export function LivePages(props: {
   place: ClusterPlace;
   timeline: Timeline | undefined;
+  /** The revision of the backups that the user viewed before switching to the running cluster. */
   last: Moment | undefined;
   browsing: Browsing;
 }): ReactNode {

@@ -34,7 +34,7 @@ export function LiveTreePane(props: LiveTreeProps): ReactNode {
   const mayRead = !useRoleLimit('read', cluster).isLimited;
   const by = live.hasObjects ? (browsing.by ?? 'object') : 'key';
   const [chosen, setChosen] = useState<{ row: TreeRow; revision: number }>();
-  // Its number of keys is that of one revision.
+  // Drop the chosen folder when the revision changes, because its key count is then stale.
   const folder = chosen?.revision === revision ? chosen.row : undefined;
   const path = livePath(cluster);
   const choose = (choice: TreeBy): void => {

@@ -13,7 +13,7 @@ export function livePath(cluster: string, rest = ''): string {
   return clusterPath(cluster, `live${rest}`);
 }
 
-/** Returns the state of the running cluster; `none` if the server does not reach it. */
+/** Polls the state of the running cluster. The state is `none` if the console's server has no access to that etcd. */
 export function useLive(cluster: string): Repeated<LiveState> {
   const query = useQuery({
     queryKey: ['live', cluster],

@@ -32,6 +32,7 @@ export interface Writes {
 export function useWrites(cluster: string): Writes {
   const texts = useLiveTexts();
   const queries = useQueryClient();
+  // A copy of the notice is kept in the browser's history, so that undo still works after a reload.
   const [kept, setKept] = useKept<Notice | null>('notice', null, undefined, cluster);
   const [notice, setShown] = useState(kept ?? undefined);
   const setNotice = (newNotice: Notice | undefined, undo: Notice['undo'] = []): void => {

@@ -16,7 +16,9 @@ export interface WatchLog {
   waiting: readonly LoggedChange[];
   isPaused: boolean;
   revision: number | undefined;
+  /** Number of changes that the server or this page dropped before they were shown. */
   lost: number;
+  /** Whether the watch has missed changes because etcd compacted them. */
   isGap: boolean;
   nextId: number;
 }

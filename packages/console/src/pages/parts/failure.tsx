@@ -7,7 +7,9 @@ import { useTexts } from '../base/preferences.ts';
 import { Icon } from './icon.tsx';
 import { Prose } from './prose.tsx';
 
-/** Returns what to do when the server does not answer. Only those who came by a link have started it themselves. */
+/**
+ * Returns the advice for an unreachable server. A user of a one-time link started the server, and can check it. Others must ask its admins.
+ */
 export function useNoAnswerRemedy(): string {
   const texts = useTexts();
   return useKnownSession()?.ways.includes('link') === false ? texts.noServiceRemedy : texts.noAnswerRemedy;

@@ -1,5 +1,6 @@
 import type { Place } from '../base/place.ts';
 
+/** A suggestion of the quick search, with the route that it opens. */
 export interface Choice {
   name: string;
   place: Place;

@@ -22,7 +22,7 @@ export function Find(props: FindProps): ReactNode {
     return field !== null && field === document.activeElement;
   };
   const open = (): void => {
-    // The list of all clusters is itself what would be found.
+    // The fleet overview has its own filter field, which replaces the dialog.
     if (props.place.cluster === undefined) return void focusField();
     setText('');
     dialog.current?.showModal();

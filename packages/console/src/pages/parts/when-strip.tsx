@@ -26,7 +26,7 @@ export function placeAtPresent(place: Place): Place {
   return { ...place, page, at: undefined, since: page === 'usage' ? place.since : undefined };
 }
 
-/** Shows the chosen moment, on every page except the timeline. */
+/** The bar that says which moment (a past revision in the backups) a page shows, with a switch back to the present. */
 export function WhenStrip(props: { place: Place; moment: Moment; timeline: Timeline | undefined }): ReactNode {
   const { place, moment, timeline } = props;
   const { language } = usePreferences();
@@ -91,7 +91,7 @@ const CALM_MS = 400;
 
 /** A small chart of the writes and deletes in the hour around the moment, or in a shorter span if the backups are younger. */
 function Strip({ cluster, timeMs, timeline }: { cluster: string; timeMs: number; timeline: Timeline }): ReactNode {
-  // The keys come first: both are read from the same backups.
+  // Load the chart only after the page's other requests have finished, because they read the same backups.
   const asked = useIsFetching({ predicate: ({ queryKey }) => !String(queryKey[0]).startsWith('live') });
   const isCalm = useSettled(String(asked), CALM_MS) === '0';
   const [enabled, setEnabled] = useState(false);

@@ -39,9 +39,9 @@ const TEXTS = { en: EN, zh: ZH };
 const SIGNS = { critical: 'bad', warning: 'warn' } as const;
 const URGENCIES = { critical: 'bad', warning: 'look' } as const;
 
-/** A longer sentence has a cause behind its colon, which is too much for a headline. */
+/** A longer message is split at its colon into a headline and a cause. */
 const HEADLINE_LENGTH_MAX = 120;
-/** The list of clusters has the others. */
+/** Maximum number of affected clusters that a shared problem names. */
 const NAMES_MAX = 12;
 
 interface ProblemsProps {

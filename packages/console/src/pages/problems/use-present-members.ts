@@ -28,7 +28,7 @@ export function usePresentMembers(cluster: string, enabled = true): PresentMembe
   const live = error === null ? asked : undefined;
   const members = live?.members ?? (error !== null || watched?.isSilent === true ? [] : watched?.members) ?? [];
   const reported = watched?.cluster.problems ?? [];
-  // Where the watcher has seen the same, every page shows the same command.
+  // Prefer the watcher service's report of the same problem, so that every page shows the same repair command.
   const problems =
     live?.problems?.[language].map((seen) => reported.find(({ message }) => message === seen.message) ?? seen) ??
     reported;

@@ -21,16 +21,13 @@ export async function planOn(send: Send, order: HostRestoreOrder): Promise<HostR
   return await send<HostRestorePlan>('host-restore-plan', order);
 }
 
-/**
- * Starts the restore of every member on its own host, at the revision and timeline of the plan that the user saw.
- * @param shown The plan that the reader saw.
- */
+/** Starts the restore of every member on its own host, at the revision and timeline of the plan that the user saw. */
 export async function beginOnHosts(
   send: Send,
   order: HostRestoreOrder,
   { revision, timeline }: Pick<HostRestorePlan, 'revision' | 'timeline'>,
 ): Promise<Begun> {
-  // The same moment is planned again, because clients may have seen more revisions since the page showed the plan.
+  // Plan again, because the revision bump (`continuesAt`) must also cover what clients have seen since the page showed the plan.
   const plan = await planOn(send, { ...order, revision, timeline });
   const { initialCluster, hosts } = order;
   const starts = hosts.map(async (host) => await startOn(send, { plan, initialCluster }, host));

@@ -22,12 +22,12 @@ import { hostOrderOf } from './restore-order.ts';
 
 export interface HostRestores {
   order: HostRestoreOrder;
-  /** Typed names of the restorers' pools, by member. */
+  /** The pool that the user entered for each member. A pool is the name under which the restorer service of a host takes requests. */
   pools: ReadonlyMap<string, string>;
   setPool: (member: string, pool: string) => void;
   plan: UseQueryResult<HostRestorePlan>;
   begin: UseMutationResult<Begun, Error, HostRestorePlan>;
-  /** Kept while the reader looks at other choices. */
+  /** The restore that was started. It is kept when the user changes the wizard's answers. */
   begun: Begun | undefined;
   /** Restores one member again, to the same data as the others, with the pool and the directory that are typed now. */
   again: (host: RestoreHost) => Promise<void>;
@@ -45,7 +45,7 @@ export function useHostRestores(cluster: string, members: RestoreOrder, isReady:
     queryFn: async () => await planOn(send, order),
     enabled: isReady,
     placeholderData: keepPreviousData,
-    // A later visit must not show the token of this plan again.
+    // Each plan has a new cluster token, which a later visit must not take from the cache.
     gcTime: 0,
   });
   const begin = useMutation({

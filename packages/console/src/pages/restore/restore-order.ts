@@ -8,9 +8,11 @@ export interface Answers {
   wanted: Wanted;
   /** The moment to restore. The default is the newest one. */
   moment: Pick<Moment, 'revision' | 'timeline'> | undefined;
+  /** The parent folder of the new data directories. */
   root: string;
   /** Name of the directory for a snapshot file: it must be a new one. */
   fileFolder?: string;
+  /** Whether to raise the revision above any that watching clients have seen. */
   safeBump: boolean;
 }
 
@@ -19,12 +21,14 @@ export interface Peer {
   peerUrl: string;
 }
 
-const LONE: Peer = { name: 'default', peerUrl: 'http://localhost:2380' };
+const SINGLE_MEMBER: Peer = { name: 'default', peerUrl: 'http://localhost:2380' };
 
 /** The members of the cluster as it was last seen; learners are left out, because a restored cluster begins with voters. */
 export function votersOf(members: readonly ClusterMember[]): Peer[] {
   const voters = members.filter(({ isLearner }) => !isLearner);
-  return voters.length === 0 ? [LONE] : voters.map(({ name, peerUrl = LONE.peerUrl }) => ({ name, peerUrl }));
+  return voters.length === 0
+    ? [SINGLE_MEMBER]
+    : voters.map(({ name, peerUrl = SINGLE_MEMBER.peerUrl }) => ({ name, peerUrl }));
 }
 
 /** Writes members as `--initial-cluster` of etcd takes them. */
@@ -32,10 +36,7 @@ export function writePeers(peers: readonly Peer[]): string {
   return peers.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(',');
 }
 
-/**
- * Parses a value of `--initial-cluster`. Returns undefined unless each member has a unique name and a URL.
- * @returns undefined for a text that does not name members with an address each.
- */
+/** Parses a value of `--initial-cluster`. Returns undefined unless each member has a unique name and a URL. */
 export function readPeers(text: string): Peer[] | undefined {
   const peers = text
     .split(/[\s,]+/)
@@ -57,7 +58,7 @@ export function orderOf(
   const folder = root.replace(/(?<!\/)\/+$/, '');
   return {
     ...(moment === undefined ? {} : { revision: moment.revision, timeline: moment.timeline }),
-    members: (isWholeCluster(wanted) ? peers : [LONE]).map(({ name, peerUrl }) => ({
+    members: (isWholeCluster(wanted) ? peers : [SINGLE_MEMBER]).map(({ name, peerUrl }) => ({
       name,
       peerUrl,
       dataDir: `${folder}/${wanted === 'file' ? fileFolder : name}`,

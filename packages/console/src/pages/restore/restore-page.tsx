@@ -41,10 +41,11 @@ export function RestorePage(props: RestoreProps): ReactNode {
   const { data: state } = useClusterState(cluster);
   const { data: timeline } = useTimeline(cluster);
   // A daemon without --restore-root writes no directories: the page then offers a download, and the command for them.
-  const isStored = hasDownloads && settings?.restoreRoots.length === 0 && state !== undefined && timeline !== undefined;
+  const isDownloadOnly =
+    hasDownloads && settings?.restoreRoots.length === 0 && state !== undefined && timeline !== undefined;
   return (
     <Suspense fallback={<PendingPage title={texts.restore} error={null} />}>
-      {isStored ? (
+      {isDownloadOnly ? (
         <StoredRestorePage {...props} timeline={timeline} peers={writePeers(votersOf(state.members)) || undefined} />
       ) : (
         <Wizard key={round} {...props} newest={hasDownloads ? timeline?.newest : undefined} onAnother={beginAnew} />
@@ -53,7 +54,11 @@ export function RestorePage(props: RestoreProps): ReactNode {
   );
 }
 
-/** @param newest Given where the server can write a snapshot file to download. */
+/**
+ * Asks which revision to restore and in what form, and shows the plan beside the questions. `useKept` preserves the answers across reloads.
+ * `wanted` is `all` members in one place, the members on their own `hosts`, `one` member, or a snapshot `file`.
+ * @param newest The newest backup. It is given only if the server can write a snapshot file to download.
+ */
 function Wizard({
   place,
   moment,
@@ -62,7 +67,7 @@ function Wizard({
 }: RestoreProps & { newest: Point | undefined; onAnother: () => void }): ReactNode {
   const { cluster, at } = place;
   const texts = useRestoreTexts();
-  /** The chosen moment that the reader passed over for the newest one. */
+  /** The moment from the URL, if the user chose the newest backup instead of it. */
   const [passedOver, setPassedOver] = useKept<string | undefined>('passedOver', undefined);
   const isNewest = at === undefined || passedOver === at;
   const [wanted, setWanted] = useKept<Wanted>('wanted', 'all');
@@ -89,9 +94,9 @@ function Wizard({
   const peersText = typedPeers ?? writePeers(known);
   const peers = readPeers(peersText);
   const order = orderOf(answers, peers ?? []);
-  const isWhole = !isWholeCluster(wanted) || peers !== undefined;
+  const arePeersValid = !isWholeCluster(wanted) || peers !== undefined;
   const isReady =
-    !isDownload && isWhole && state !== undefined && settings !== undefined && (isNewest || moment !== undefined);
+    !isDownload && arePeersValid && state !== undefined && settings !== undefined && (isNewest || moment !== undefined);
   const restore = useRestore(cluster, order, isReady && wanted !== 'hosts');
   const hosts = useHostRestores(cluster, order, isReady && wanted === 'hosts');
   // Begun before this page was loaded, or by another user.

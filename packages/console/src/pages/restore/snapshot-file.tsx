@@ -17,7 +17,9 @@ const REFRESH_MS = 500;
 /** Writes a moment as a snapshot file on the server, and downloads it once it is complete. */
 export function SnapshotFile(props: {
   cluster: string;
+  /** The revision to restore, as `revision@timeline`. */
   at: string;
+  /** Whether to raise the revision above any that watching clients have seen. The API calls this `watched`. */
   safeBump: boolean;
   onBegin: () => void;
 }): ReactNode {

@@ -29,7 +29,7 @@ interface SummaryProps {
   isReady: boolean;
 }
 
-/** The plan, the button that carries it out, and the command that does the same. */
+/** The last step of the restore wizard: the plan, the start button or the progress, and the equivalent command. */
 export function Summary({ cluster, order, wanted, restore, isRunning, isReady, onAnother }: SummaryProps): ReactNode {
   const texts = useRestoreTexts();
   const { plan, begin, begun, reset } = restore;
@@ -115,7 +115,7 @@ export function RestoreProgress(props: {
   cluster: string;
   id: string;
   onAgain: () => void;
-  /** Of several members on their hosts; what to do next is said once for all. */
+  /** Set if this is one of several restores on the members' hosts. The caller then shows the next steps once for all. */
   member?: string;
   starts?: RestorePlan['starts'] | undefined;
 }): ReactNode {

@@ -34,7 +34,7 @@ export function useRestore(cluster: string, order: RestoreOrder, isReady: boolea
     queryFn: async () => await ask<RestorePlan>(clusterPath(cluster, 'restore-plan'), {}, order),
     enabled: isReady,
     placeholderData: keepPreviousData,
-    // A later visit must not use the token of this plan again.
+    // Each plan has a new cluster token, which a later visit must not take from the cache.
     gcTime: 0,
   });
   const begin = useMutation({

@@ -30,14 +30,17 @@ interface RollbackFormProps {
   onCompare: () => void;
 }
 
-/** The form that confirms and starts a rollback, and shows its progress. */
+/**
+ * The form that confirms and starts a rollback, and shows its progress. A rollback deletes keys that were created later. `plan.confirm`
+ * lists the risky kinds of those deletions, and the user must allow each kind or keep its objects.
+ */
 export function RollbackForm({ place, plan, request, isOld, onKeep, onCompare }: RollbackFormProps): ReactNode {
   const [texts, shared] = [useRollbackTexts(), useUndeleteTexts()];
   const { cluster } = place;
   const { counts, confirm, terminating = [] } = plan;
   const { keep = [] } = request;
   const [typed, setTyped] = useState('');
-  // A tick holds for the objects that were listed beside it, and ends when a new plan lists others.
+  // A checkbox approves exactly the objects listed beside it, so it is cleared when a new plan lists others.
   const [ticked, setTicked] = useState<readonly string[]>([]);
   const tickOf = (one: RollbackSummary['confirm'][number]): string => JSON.stringify(one);
   const { writeState, error, isBusy, write, forget } = useWriting<RollbackOrder>(place, '/rollback');

@@ -27,7 +27,7 @@ import { useUndeleteTexts } from '../undelete/undelete-texts.ts';
 import { RollbackForm } from './rollback-form.tsx';
 import { useRollbackTexts } from './rollback-texts.ts';
 
-/** A plan reads the cluster, so it waits until the name of a release is typed. */
+/** Debounce for the name of the Helm release, because each new plan reads the cluster. */
 const TYPING_MS = 700;
 
 interface RollbackProps {
@@ -37,8 +37,8 @@ interface RollbackProps {
 }
 
 /**
- * Shows the plan of a rollback to the chosen moment, or without one that of the last change of a key. An address that names no keys is
- * never taken to mean all of them.
+ * Shows the plan that rolls the selected keys back to the revision in the URL (`place.at`). Without a revision, it undoes the last change
+ * of one key. A URL that selects nothing never means all keys.
  */
 export function RollbackPage(props: RollbackProps): ReactNode {
   const texts = useTexts();
@@ -83,14 +83,15 @@ function RollbackPlan({ place, timeline, moment, select }: RollbackProps & { sel
     refetch,
     isFetching,
   } = useQuery({
-    // Plans are made again after each write. The next last change would be the rollback itself.
+    // Each write refetches the `plan` queries. A last-change plan must not be refetched, because it would then undo the rollback itself.
     queryKey: [isLastChange ? 'last-change' : 'plan', cluster, 'rollback', at, request],
     queryFn: async () => await ask<RollbackSummary>(momentPath(cluster, at!, '/rollback-plan'), {}, request),
     enabled: at !== undefined,
     placeholderData: keepPreviousData,
     staleTime: 0,
   });
-  const isHere = live?.state === 'live' && live.canWrite && !isLimited && plan?.unpinnable === false;
+  // A rollback first pins the current state in the backups, so that it can be undone. If that is impossible, only the command is offered.
+  const canApplyHere = live?.state === 'live' && live.canWrite && !isLimited && plan?.unpinnable === false;
   const command = plan && shellCommand(plan.command);
   return (
     <main className="undelete rollback">
@@ -118,7 +119,7 @@ function RollbackPlan({ place, timeline, moment, select }: RollbackProps & { sel
               place={{ ...place, at }}
               plan={plan}
               route="/rollback"
-              request={isHere ? request : undefined}
+              request={canApplyHere ? request : undefined}
             />
             {plan.continues && <p className="plan-warning">{texts.continues}</p>}
             <Changes plan={plan} />
@@ -128,7 +129,7 @@ function RollbackPlan({ place, timeline, moment, select }: RollbackProps & { sel
       </section>
       {plan !== undefined && (
         <aside aria-labelledby="deed-title">
-          <h2 id="deed-title">{isHere ? texts.deed : common.commandTitle}</h2>
+          <h2 id="deed-title">{canApplyHere ? texts.deed : common.commandTitle}</h2>
           {(plan.leased > 0 || leavesLeased) && (
             <label className="overwrite">
               <input type="checkbox" checked={leavesLeased} onChange={() => setLeavesLeased(!leavesLeased)} />
@@ -139,7 +140,7 @@ function RollbackPlan({ place, timeline, moment, select }: RollbackProps & { sel
             </label>
           )}
           {plan.unpinnable && <p className="plan-warning">{texts.unpinnable}</p>}
-          {isHere ? (
+          {canApplyHere ? (
             <RollbackForm
               place={{ ...place, at, release: request.release }}
               plan={plan}
@@ -151,12 +152,12 @@ function RollbackPlan({ place, timeline, moment, select }: RollbackProps & { sel
           ) : (
             note
           )}
-          {isHere && <h3>{undeleteTexts.sameCommand}</h3>}
+          {canApplyHere && <h3>{undeleteTexts.sameCommand}</h3>}
           <pre className="command" tabIndex={0}>
             {command}
           </pre>
           <CopyButton text={command!} />
-          {!isHere && !isLimited && live?.hindrance !== undefined && <Hindrance {...live.hindrance} />}
+          {!canApplyHere && !isLimited && live?.hindrance !== undefined && <Hindrance {...live.hindrance} />}
         </aside>
       )}
     </main>

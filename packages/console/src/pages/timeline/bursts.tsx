@@ -19,8 +19,9 @@ export function Bursts(props: {
   cluster: string;
   view: View;
   bursts: readonly Burst[];
+  /** Whether the deleted keys exist again. */
   isBack: (burst: Burst) => boolean;
-  /** An open accident has its sentence and its button above the chart, so its label only offers the moment. */
+  /** Whether an alarm above the chart already describes this burst. Its label then only links to the moment before it. */
   isShownAbove: (burst: Burst) => boolean;
   onChoose: (id: string) => void;
 }): ReactNode {
@@ -81,7 +82,10 @@ function onResize(listener: () => void): () => void {
   return () => removeEventListener('resize', listener);
 }
 
-/** Gives each label, in the order of their importance, the side of its bar on which it covers no other label. */
+/**
+ * Gives each label, in order, the side of its bar on which it covers no other label. Positions and width are fractions of the chart's
+ * width.
+ */
 function sidesOf(shares: readonly number[], width: number): ('right' | 'left' | undefined)[] {
   const taken: (readonly [number, number])[] = [];
   return shares.map((share) => {

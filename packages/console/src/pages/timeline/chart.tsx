@@ -31,9 +31,10 @@ interface ChartProps {
   view: View;
   timeline: Timeline;
   activity: Activity | undefined;
-  /** Deletions after these states have their place above the chart. */
+  /** The revisions just before the deletions that already have an alarm above the chart. */
   alarms: readonly Burst['before'][];
   moment: Moment | undefined;
+  /** The actions that select a moment, which is one revision in the backups. */
   choice: Choice;
   zoom: (by: number) => void;
   onTime: (timeMs: number) => void;
@@ -42,8 +43,8 @@ interface ChartProps {
 
 const WRITES_PX = 120;
 const DELETES_PX = 60;
-/** `412 MB, proven` with its signs, and the margins of the chart. */
-const FULL_WORDS_PX = 160;
+/** Width of a full snapshot's label, such as `412 MB, proven`, with icons and margins. */
+const FULL_LABEL_PX = 160;
 const CHART_PX_MAX = 1_720;
 const MINUTE_MS = 60_000;
 /** A shorter movement is a click. */
@@ -290,7 +291,7 @@ function Fulls({ view, fulls }: { view: View; fulls: Timeline['fulls'] }): React
     .map((full) => ({ ...full, timeMs: Date.parse(full.time ?? '') }))
     .filter(({ timeMs }) => isInView(view, timeMs));
   const shares = shown.map(({ timeMs }) => shareOf(view, timeMs));
-  const hasWords = labelledMarks(shares, FULL_WORDS_PX / Math.min(innerWidth, CHART_PX_MAX));
+  const hasWords = labelledMarks(shares, FULL_LABEL_PX / Math.min(innerWidth, CHART_PX_MAX));
   return (
     <div className="lane fulls">
       <b>{texts.fulls}</b>

@@ -29,7 +29,10 @@ interface PanelProps {
   hasMain: boolean;
 }
 
-/** The chosen moment: an input field, steps by one change, nearby events, and actions. */
+/**
+ * The panel below the chart for the chosen moment, which is one revision in the backups. The user can type another one, step by one
+ * revision, browse its keys or restore it.
+ */
 export function MomentPanel({ place, timeline, moment, choice, bursts, isDown, hasMain }: PanelProps): ReactNode {
   const texts = useTexts();
   const restoreTexts = useRestoreTexts();
@@ -143,7 +146,7 @@ function MomentField(props: { moment: Moment | undefined; choice: Choice; hasTim
   useEffect(() => setTyped(shown), [shown]);
   /** What was typed for the latest request. */
   const [asked, setAsked] = useState<string>();
-  // Not up to the newest backup: in a quiet cluster, that is the state of now, but hours old.
+  // `15m ago` counts from the clock, not from the newest backup, which may be hours old in an idle cluster.
   const { words, cause } = parseMoment(typed, { nowMs: Date.now(), language, revision: moment?.revision });
   const isWrong = typed.trim() !== '' && typed !== shown && words === undefined;
   const submit = (event: FormEvent): void => {

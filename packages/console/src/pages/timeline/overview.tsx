@@ -12,7 +12,10 @@ const STEPS = 200;
 /** Only this many of the newest gaps are named, because a cluster that was often unreachable has hundreds. */
 const GAPS_NAMED = 2;
 
-/** All stored history, with the part that the timeline shows. */
+/**
+ * A minimap of the whole backup history, with a slider that moves the chart's window. It marks pins (revisions protected from retention),
+ * forks (restores), gaps, and the full snapshots that retention removes next (`isLeaving`).
+ */
 export function Overview(props: {
   timeline: Timeline;
   view: View;

@@ -6,7 +6,10 @@ import { Problems } from '../problems/problems.tsx';
 import { usePresentMembers } from '../problems/use-present-members.ts';
 import { TimelinePage } from './timeline-page.tsx';
 
-/** The timeline of a repository or file. No service reports on it, so its problems come from the members and from its pins. */
+/**
+ * The timeline page for a repository or file that the console reads directly. No service monitors that cluster, so problems come from
+ * polling its members. Deletion alarms come from the pins (retention holds) that they left in the repository.
+ */
 export function StoredTimelinePage(props: {
   place: ClusterPlace;
   timeline: Timeline | undefined;

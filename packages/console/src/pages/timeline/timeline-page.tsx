@@ -18,7 +18,7 @@ interface TimelineProps {
   place: ClusterPlace;
   timeline: Timeline | undefined;
   moment: Moment | undefined;
-  /** A running fleet knows that nothing has changed since the newest backup. */
+  /** The time up to which a fleet confirms that the backups are complete. In an idle cluster, it is later than the newest backup. */
   restorableTo?: string | undefined;
   /** The cluster does not serve. */
   isDown: boolean;

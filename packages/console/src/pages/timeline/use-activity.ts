@@ -4,6 +4,7 @@ import { ask, clusterPath } from '../base/api.ts';
 import type { ClusterPlace } from '../base/place.ts';
 import { isStillInPlace, STEPS, type View } from './view.ts';
 
+/** A spike of deletions. `before` is the last revision before it, and `under` is the common prefix of its keys. */
 export type Burst = Activity['bursts'][number];
 
 /** Reads the writes and deletes of a time span, again when the backups have gained changes of that span. */
@@ -14,9 +15,9 @@ export function useActivity(
 ): UseQueryResult<Activity> {
   const span = { from: new Date(view.fromMs).toISOString(), to: new Date(view.toMs).toISOString(), steps: STEPS };
   const newest = timeline?.newest;
-  const isOpen = Date.parse(newest?.time ?? '') <= view.toMs;
+  const canStillGrow = Date.parse(newest?.time ?? '') <= view.toMs;
   return useQuery({
-    queryKey: ['activity', cluster, span, isOpen ? newest?.revision : 0],
+    queryKey: ['activity', cluster, span, canStillGrow ? newest?.revision : 0],
     queryFn: async () => await ask<Activity>(clusterPath(cluster, 'activity'), span),
     enabled,
     placeholderData: (last, query) =>

@@ -70,7 +70,7 @@ export function outagesOf({ gaps, asOf }: Pick<Timeline, 'gaps' | 'asOf'>, store
 }
 
 /**
- * Whether the bars of an earlier answer may stay until the next one: the axis may only have moved a little, as it does with each new backup.
+ * Whether the previous bars may stay visible while new ones load. That is so if the axis has moved only slightly, as after a new backup.
  */
 export function isStillInPlace({ from, to }: Pick<Activity, 'from' | 'to'>, { fromMs, toMs }: View): boolean {
   const movedMs = Math.max(Math.abs(Date.parse(from) - fromMs), Math.abs(Date.parse(to) - toMs));
@@ -147,12 +147,12 @@ export function barsOfBursts(view: View, deletes: readonly number[], bursts: Act
   return deletes.map((count, step) => (steps.has(step) ? count : 0));
 }
 
-/** The words of a mark behind this share of the chart stand on its left. */
+/** A mark beyond this fraction of the chart's width has its label on the left. */
 export const LATE_SHARE = 0.8;
 
 /**
- * Returns which marks have room for their words, which may cover neither another mark nor its words.
- * @param shares Places of the marks, and `width` that of their words, as shares of the chart.
+ * Returns which marks have room for a label that covers no other mark or label.
+ * @param shares The positions of the marks. Like the label's `width`, they are fractions of the chart's width.
  */
 export function labelledMarks(shares: readonly number[], width: number): boolean[] {
   const taken: (readonly [number, number])[] = [];

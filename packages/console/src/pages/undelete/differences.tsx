@@ -11,12 +11,13 @@ import { livePath } from '../live/use-live.ts';
 import { Failure, Waiting } from '../parts/failure.tsx';
 import { useUndeleteTexts } from './undelete-texts.ts';
 
+/** The two states that are compared. `at` is the revision to restore from, as `revision@timeline`. */
 interface Sides {
   cluster: string;
   at: string;
   /** Name of the chosen moment. */
   thenName: string;
-  /** The newest backup; undefined: the running cluster. */
+  /** The id of the newest backup, or undefined to compare with the running cluster. */
   now: string | undefined;
 }
 

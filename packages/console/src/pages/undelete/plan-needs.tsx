@@ -9,7 +9,10 @@ export function mustWait({ terminating, skipsTerminating }: Needs): boolean {
   return terminating !== undefined && skipsTerminating !== true;
 }
 
-/** Names the namespaces that are still being deleted with what holds them, and what the objects of a plan will lack. */
+/**
+ * Warns of obstacles to an undelete or rollback: namespaces in Terminating, the objects whose finalizers block them (`holders`), and
+ * missing objects that the restored ones refer to.
+ */
 export function PlanNeeds({ plan }: { plan: Needs }): ReactNode {
   const texts = useUndeleteTexts();
   const { terminating, holders = [], missingReferences } = plan;

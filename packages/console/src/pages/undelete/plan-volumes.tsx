@@ -16,12 +16,16 @@ interface PlanVolumesProps {
     UndeleteSummary,
     'volumes' | 'keepCommands' | 'keepPlan' | 'pendingDeletions' | 'emptyClaims' | 'manualSteps'
   >;
+  /** The API route that applies the plan. `/return` is that of an undelete. */
   route: '/return' | '/rollback';
   /** The request behind the plan. It is undefined if this page may not write. */
   request: object | undefined;
 }
 
-/** Warns at the top of a plan of PersistentVolumes whose disks are endangered or lost. A button keeps the endangered ones at once. */
+/**
+ * Warns at the top of an undelete or rollback plan about PersistentVolumes whose disks are lost or about to be deleted ("endangered"). A
+ * button saves the endangered ones at once, by setting their reclaim policy to Retain.
+ */
 export function PlanVolumes({ place, plan, route, request }: PlanVolumesProps): ReactNode {
   const [texts, shared] = [useVolumeTexts(), useUndeleteTexts()];
   const { volumes = [], keepCommands = [], keepPlan, pendingDeletions, emptyClaims, manualSteps = [] } = plan;

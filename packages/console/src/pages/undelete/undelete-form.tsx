@@ -35,7 +35,7 @@ interface Writing<Order> {
   forget: () => void;
 }
 
-/** Has the server write the keys, and follows it. */
+/** Has the server apply an undelete (`/return`) or a rollback, and tracks the progress that it streams back. */
 export function useWriting<Order extends object>(
   { cluster, at }: ClusterPlace,
   route: '/return' | '/rollback',
@@ -69,7 +69,10 @@ export function useWriting<Order extends object>(
   return { writeState, error, isBusy, write, forget };
 }
 
-/** The form that confirms and starts an undelete, and shows its progress. */
+/**
+ * The form that confirms and starts an undelete, and shows its progress. `plan.returns` counts the deleted keys to restore. `plan.plan`
+ * identifies the plan that the user saw.
+ */
 export function UndeleteForm({ place, plan, request, isOld, onCompare }: UndeleteFormProps): ReactNode {
   const texts = useUndeleteTexts();
   const common = useTexts();

@@ -94,10 +94,10 @@ function UndeletePlan({ place, timeline, moment, whole }: UndeleteProps & { whol
     // A running cluster changes: its plan is made again whenever the page is opened. Stored moments stay as they are.
     staleTime: isRunning || kubeTarget !== undefined ? 0 : Infinity,
   });
-  // An API server needs no way to etcd, and its plan has a confirmation only if it may be written.
+  // Writing through an API server needs no access to etcd. The server then sends the confirmation token `plan.plan` only if it may write.
   const canWrite = kubeTarget !== undefined || (isRunning && live.canWrite);
   const isHere = canWrite && !isLimited && plan?.plan !== undefined;
-  const what = useWhat(select, { place, timeline, moment });
+  const what = useSelectionName(select, { place, timeline, moment });
   // Differences are shown between two values of one key in this cluster.
   const isInPlace = Object.keys(destination.fields).length === 0;
   return (
@@ -163,7 +163,7 @@ function UndeletePlan({ place, timeline, moment, whole }: UndeleteProps & { whol
 }
 
 /** Names the selection. A deletion is named by its id until the list of deletions has said what it removed. */
-function useWhat(select: Selection, { place, timeline, moment }: UndeleteProps): string {
+function useSelectionName(select: Selection, { place, timeline, moment }: UndeleteProps): string {
   const texts = useTexts();
   const deletedTexts = useDeletedTexts();
   const { language } = usePreferences();
@@ -190,7 +190,7 @@ export function nameOfSelection(select: Selection, texts: Texts): string {
   return ('key' in select ? select.key : select.prefix) || texts.everything;
 }
 
-/** Proportional bars, each with its number and label. */
+/** Shows the plan's key counts as proportional bars. `returns` counts the deleted keys that will be restored. */
 function Sums({ plan }: { plan: UndeleteSummary }): ReactNode {
   const texts = useTexts();
   const { language } = usePreferences();

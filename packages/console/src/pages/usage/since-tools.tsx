@@ -9,10 +9,10 @@ import { useUsageTexts } from './usage-texts.ts';
 const SPANS_MS = { hour: DAY_MS / 24, day: DAY_MS, week: 7 * DAY_MS } as const;
 type Span = keyof typeof SPANS_MS;
 
-/** Chooses the earlier moment to compare with. */
+/** Chooses the earlier moment of the backups with which the usage page compares: an hour, a day or a week before, or a typed one. */
 export function SinceTools(props: {
   cluster: string;
-  /** What is shown, if its time is known. */
+  /** The time of the state that the page shows, if it is known. */
   shownMs: number | undefined;
   since: Moment | undefined;
   onSince: (id: string | undefined) => void;
@@ -21,7 +21,7 @@ export function SinceTools(props: {
   const texts = useUsageTexts();
   const found = useFoundMoment(cluster, ({ id }) => onSince(id));
   const spanMs = since?.time === undefined || shownMs === undefined ? undefined : shownMs - Date.parse(since.time);
-  // The moment is the last one surely not later, so it may be a little older.
+  // The server rounds a time down to a backed-up revision, so a preset also matches a span that is up to 20% longer.
   const chosen = (Object.keys(SPANS_MS) as Span[]).find(
     (span) => spanMs !== undefined && spanMs >= SPANS_MS[span] && spanMs < SPANS_MS[span] * 1.2,
   );

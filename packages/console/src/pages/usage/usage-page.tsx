@@ -63,6 +63,7 @@ interface LevelProps {
   shown?: Moment;
 }
 
+/** Shows one level of the drill-down: the sizes below `place.node`, compared with the earlier moment `place.since` if that is set. */
 function Level({ place, timeline, path, hasObjects, shown }: LevelProps): ReactNode {
   const texts = useUsageTexts();
   const common = useTexts();
@@ -113,7 +114,7 @@ function useUsage(
   return useQuery({
     queryKey: ['usage', path, since, opened, query],
     queryFn: async () => await ask<Usage>(path, query),
-    // Only of the same moments: the sizes of others would stand below the wrong names.
+    // Keep the previous data during a load only if it is for the same revisions. Otherwise the headline would mislabel it.
     placeholderData: (last, before) =>
       before?.queryKey[1] === path && before.queryKey[2] === since ? last : undefined,
     staleTime: Infinity,
