@@ -7,7 +7,7 @@ import { EtcdOpsError, type SpecificCode } from './errors.ts';
 export const DOCUMENT_BYTES_MAX = 1024 * 1024;
 /** Maximum nesting depth. Our documents are flatter; a deeper one could only exhaust the stack. */
 const DEPTH_MAX = 32;
-/** zod turns a schema into a function when it is first used, which takes as long as checking some hundred documents without that. */
+/** The first documents are checked without zod's JIT, because compiling a schema costs as much as checking a few hundred of them. */
 const INTERPRETED_MAX = 100;
 
 let documents = 0;
@@ -18,6 +18,7 @@ export interface DocumentKind<T> {
   name: string;
   version: number;
   schema: () => z.ZodType<T>;
+  /** The error code for a damaged document. */
   damage: SpecificCode;
 }
 

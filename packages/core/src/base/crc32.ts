@@ -1,6 +1,7 @@
 import { crc32 as crc32OfZlib } from 'node:zlib';
 import { CrcKernel, type CrcPolynomial } from './crc/crc-kernel.ts';
 
+/** The polynomial of zlib's CRC-32. `multiple` lists the exponents of a sparse multiple of it, which the WebAssembly kernel uses. */
 export const ISO_3309: CrcPolynomial = { reflected: 0xedb88320, multiple: [300, 155, 117, 89, 0] };
 
 /** Below this size, zlib is faster. */
@@ -20,7 +21,7 @@ export function crc32(bytes: Uint8Array, previous = 0): number {
   return kernel?.canFold === true ? ~kernel.run(bytes, ~previous) >>> 0 : crc32OfZlib(bytes, previous);
 }
 
-/** x^(8 * 2^n) for each n so far: the factor for the CRC of a part that 2^n bytes follow. */
+/** A cache of x^(8 * 2^n) at index n. Multiplying a CRC by that entry shifts it past 2^n following bytes. */
 const shifts = [1 << 23];
 
 /** Returns the CRC-32 of two parts, one after the other, from that of each. */

@@ -1,5 +1,6 @@
 import { buildCrcTables, CrcKernel, type CrcPolynomial } from './crc/crc-kernel.ts';
 
+/** `multiple` lists the exponents of a sparse multiple of the polynomial, which the WebAssembly kernel uses. */
 export const CASTAGNOLI: CrcPolynomial = { reflected: 0x82f63b78, multiple: [209, 144, 54, 39, 14, 0] };
 
 /** Below this size, copying into WebAssembly costs more than it saves. */

@@ -2,7 +2,7 @@ import type { ErrorCode } from './error-codes.ts';
 import { describeError, EtcdOpsError, type FailureFacts, isEtcdOpsError, type SpecificCode } from './errors.ts';
 import type { LocalizedText } from './localized-text.ts';
 
-/** An object of the repository that must not be used; the caller may plan again without it. */
+/** A backup object that is damaged or missing, so that a restore may plan again without it. `rule` says which check it failed. */
 export class DamagedObjectError extends EtcdOpsError {
   readonly objectKey: string;
 
@@ -14,7 +14,7 @@ export class DamagedObjectError extends EtcdOpsError {
     details: { rule: string; cause?: unknown; remedy?: LocalizedText; facts?: FailureFacts },
   ) {
     const { rule, cause, remedy, facts } = details;
-    // The code is that of another failure, and damage is never a mistake of the user.
+    // The cast is safe, because damage never has the code USAGE or CONFIG_INVALID.
     super(code as SpecificCode, {
       message: `${objectKey}: ${rule}`,
       cause,

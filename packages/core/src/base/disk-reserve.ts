@@ -2,7 +2,10 @@ import { statfs } from 'node:fs/promises';
 import { EtcdOpsError } from './errors.ts';
 
 const MIB = 1024 * 1024;
-/** The reserve is this share of the disk, and at most etcd's default quota: room for its log and for a defragmentation. */
+/**
+ * The reserve is disk space that backups leave free for etcd's WAL and a defragmentation: this share of the disk, up to etcd's default
+ * quota.
+ */
 const RESERVE_SHARE = 0.1;
 const RESERVE_BYTES_MAX = 2_048 * MIB;
 const RESERVE_VARIABLE = 'ETCD_OPS_DISK_RESERVE_BYTES';

@@ -3,14 +3,14 @@ import { Yielder } from './yielding.ts';
 export interface PhaseProgressOptions {
   signal?: AbortSignal | undefined;
   onBytes?: ((bytesDone: number) => void) | undefined;
-  /** Awaited each time the phase yields to the event loop. */
+  /** Awaited at each yield, so that background writes can catch up. */
   settle?: (() => Promise<void>) | undefined;
 }
 
 /** Work between two yields, and so roughly the limit of unwritten data. */
 const BYTES_BETWEEN = 2 * 1024 * 1024;
 
-/** Counts the work of a phase in bytes, reports it, and yields to the event loop. */
+/** Tracks one phase of a long CPU-bound job, such as a compaction. Every 2 MiB, it reports progress and yields to the event loop. */
 export class PhaseProgress {
   readonly signal: AbortSignal | undefined;
   readonly #onBytes: ((bytesDone: number) => void) | undefined;

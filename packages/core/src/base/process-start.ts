@@ -2,9 +2,10 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
 
+/** The states zombie and dead in /proc/<pid>/stat. */
 const ENDED = ['Z', 'X'];
 
-/** Stands for the start time where the system only tells that a process exists. One that reuses the id then passes for the old one. */
+/** The start time on a system without /proc. There, a process that reuses a pid cannot be told from the old one. */
 export const UNKNOWN_START = 'unknown';
 
 /**

@@ -1,6 +1,6 @@
 import type { Clock } from './clock.ts';
 
-/** A lookup, a connection with TLS and a request take about half as many turns of the event loop. */
+/** Number of steps in a timeout. A DNS lookup, a TLS handshake and a request together need about ten turns of the event loop. */
 const STEPS = 20;
 
 /**

@@ -37,7 +37,7 @@ const WINDOW = 32 * 1024;
 /** Below this size, the tables alone are faster than folding, which leaves some 4 KiB for them. */
 export const FOLDED_BYTES_MIN = 8 * 1024;
 
-/** The third parameter of `lookUp` and of `fold`. */
+/** Indexes of WebAssembly locals. The third parameter is the CRC state in `lookUp`, and a pointer to the earlier words in `fold`. */
 const STATE = 2;
 const EARLIER = 2;
 const FIRST_WORD = 3;

@@ -48,12 +48,16 @@ interface WebAssemblyApi {
   Instance: new (module: object) => { exports: { memory: { buffer: ArrayBuffer } } & WasmInstance['functions'] };
 }
 
-/** Returns undefined if the processor cannot run the code: V8 has vector instructions only with SSE4.1, which some virtual CPUs hide. */
+/**
+ * Builds and instantiates a module that exports these functions and its memory. Returns undefined if the processor cannot run the code: V8
+ * has vector instructions only with SSE4.1, which some virtual CPUs hide.
+ */
 export function instantiate(functions: readonly WasmFunction[], memoryBytes: number): WasmInstance | undefined {
   const { validate, Module, Instance } = (globalThis as unknown as { WebAssembly: WebAssemblyApi }).WebAssembly;
   const pages = Math.ceil(memoryBytes / PAGE_BYTES);
   const bodies = functions.map(({ locals, code }) => [...vector([[...unsigned(locals), I32]]), ...code, END]);
   const names = functions.map(({ name }, index) => [...text(name), 0, index]);
+  // The magic number and the version, then the sections for types (1), functions (3), memory (5), exports (7) and code (10).
   const bytes = Uint8Array.from([
     ...[0x00, 0x61, 0x73, 0x6d, 1, 0, 0, 0],
     ...section(1, vector([[0x60, ...vector([[I32], [I32], [I32]]), ...vector([[I32]])]])),

@@ -31,6 +31,7 @@ export interface CopyBesideOptions {
  */
 export async function copyBeside(source: FileHandle, target: FileHandle, options: CopyBesideOptions): Promise<void> {
   const { bytes, writtenBytes = bytes, pieceBytes, onPiece, busyUntil, signal } = options;
+  // The index of the next piece to copy. The threads claim pieces from it, and setting it past the end stops them.
   const next = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   const job: CopyJob = { source: source.fd, target: target.fd, bytes, writtenBytes, pieceBytes, next };
   const failures: unknown[] = [];
@@ -61,7 +62,8 @@ export async function copyBeside(source: FileHandle, target: FileHandle, options
   const start = (): Promise<void> => runThread().catch(fail);
   const cores = availableParallelism();
   const threads = [start()];
-  // Threads beyond the cores wait for the file's lock by spinning, often while its holder has no core.
+  // With two cores, delay the second thread until the caller is idle. A surplus thread would spin on the file's lock while its holder has
+  // no core.
   if (cores === 2) await Promise.race([busyUntil, ...threads]);
   const isWorthIt = busyUntil === undefined || bytes - Atomics.load(next, 0) * pieceBytes >= BESIDE_BYTES_MIN;
   // File systems let one thread write to a file at a time; meanwhile a second one reads and calculates.

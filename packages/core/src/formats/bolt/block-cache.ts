@@ -37,19 +37,19 @@ export interface BlockCacheOptions {
   pageSize: number;
   highWaterMark: number;
   cacheBytes: number;
-  /** Has the first pages. */
+  /** Reads the first pages from a separate base file, if this file is an overlay that holds only appended pages. */
   lower?: LowerReader | undefined;
 }
 
 /**
- * Reads a file of any size with bounded memory: blocks of 64 KiB, replaced when not recently used (clock sweep). Years of writes and
- * compactions scatter the pages of a tree, and a block for each would read sixteen times as much: a page that neither follows the last one
- * nor lies behind a cached block is read alone.
+ * Reads a file of any size with bounded memory, by caching blocks of 64 KiB with clock-sweep eviction. Years of writes and compactions
+ * scatter a tree's pages, and a whole block for each would read sixteen times too much. So a page is read alone unless it follows the
+ * previous page, or lies in or right after a cached block.
  */
 export class BlockCache implements PageSource {
   readonly path: string;
   readonly pageSize: number;
-  /** A writer moves it. */
+  /** The number of pages in the file. A writer raises it as it appends. */
   highWaterMark: number;
   readonly #descriptor: number;
   readonly #lower: LowerReader | undefined;

@@ -13,7 +13,7 @@ export interface BoltFileOptions {
   cacheBytes?: number;
   /** Bytes after the database: 32 in an etcd snapshot (its SHA-256). Default: derived from the size. */
   trailerBytes?: 0 | 32;
-  /** Has the first pages of this file. */
+  /** A read-only base file that supplies the first pages, if this file is an overlay that holds only meta pages and appended pages. */
   lower?: LowerFile | undefined;
 }
 

@@ -31,7 +31,7 @@ export interface BoltWriterOptions {
    * `commitAsync`.
    */
   writeBehind?: boolean;
-  /** Has all pages that exist so far. */
+  /** A read-only base file that supplies the existing pages. This file is then an overlay with only meta pages and appended pages. */
   lower?: LowerFile | undefined;
 }
 
@@ -197,7 +197,10 @@ export class BoltWriter implements Disposable {
     }
   }
 
-  /** With `writeBehind`: waits until at most `flightsMax` windows of 1 MiB are being written. @throws EtcdOpsError DISK_FAILED */
+  /**
+   * With `writeBehind`, waits until at most `flightsMax` buffers of 1 MiB are still being written.
+   * @throws EtcdOpsError DISK_FAILED
+   */
   async settle(flightsMax = 0): Promise<void> {
     await this.#pages.settle(flightsMax);
   }

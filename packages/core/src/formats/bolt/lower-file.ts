@@ -3,7 +3,7 @@ import { crc32 } from '../../base/crc32.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
 import type { SingleRuns } from '../../base/run-checksums.ts';
 
-/** Reads of a file whose runs are not checked yet; a longer run is read in parts. */
+/** Maximum size of one read while a checksum is verified. */
 const PART_BYTES_MAX = 4 * 1024 * 1024;
 
 /**
@@ -14,7 +14,7 @@ export interface LowerFile {
   path: string;
   /** Every page below this offset is read from there. */
   bytes: number;
-  /** Runs to check before any of their bytes are used. */
+  /** The expected CRC-32 of each run, which is a fixed-size block of the file. A run is verified before any of its bytes are used. */
   runs?: SingleRuns | undefined;
 }
 
@@ -33,7 +33,10 @@ export class LowerReader implements Disposable {
   readonly #path: string;
   readonly #descriptor: number;
   readonly #runs: SingleRuns | undefined;
-  /** The last two parts that were checked, the newest first: a branch lies behind its leaves, and is read before them. */
+  /**
+   * Caches the last two verified reads, newest first. Two are needed, because a branch page is stored after its leaves but read before
+   * them.
+   */
   #parts: [Part, Part] = [
     { offset: 0, bytes: 0 },
     { offset: 0, bytes: 0 },

@@ -20,8 +20,9 @@ export interface NewPage {
 }
 
 /**
- * Appends pages at the high water mark, and reads old and new pages. Existing pages are never changed. With `writeBehind`, full windows are
- * written in the background: callers that append much await `settle` now and then, and once before the written data counts.
+ * Appends pages at the high water mark of a bbolt file, and reads old and new pages. Existing pages are never changed. New pages collect in
+ * a buffer of 1 MiB, the "window". With `writeBehind`, full windows are written in the background ("flights"). Callers then await `settle`
+ * regularly to bound memory, and once more before they commit.
  */
 export class PageWriter implements PageSource {
   readonly path: string;

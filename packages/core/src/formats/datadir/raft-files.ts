@@ -32,6 +32,7 @@ export function encodeRaftFiles(
   const types = WAL_RECORD_TYPES;
   const wal = beginWal(memberId, membership.clusterId);
   membership.members.forEach((member, index) => {
+    // raftpb.ConfChange {1: id, 2: type (0 adds a node), 3: node id, 4: context}, inside an Entry {1: type, 2: term, 3: index, 4: data}.
     const change = new ProtoWriter()
       .varint(1, 0)
       .varint(2, 0)

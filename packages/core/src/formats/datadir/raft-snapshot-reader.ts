@@ -29,6 +29,7 @@ export function readRaftSnapshot(path: string): RaftSnapshot {
 /** Like readRaftSnapshot, for bytes in memory. */
 export function decodeRaftSnapshot(bytes: Buffer, name = 'raft snapshot'): RaftSnapshot {
   try {
+    // The protobuf fields are {1: CRC, 2: raftpb.Snapshot {1: v2 store as JSON, 2: metadata {1: ConfState, 2: index, 3: term}}}.
     const file = new ProtoMessage(bytes, [1, 2]);
     const body = file.bytes(2);
     const crc = crc32c(body) >>> 0;

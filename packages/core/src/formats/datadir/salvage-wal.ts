@@ -25,7 +25,7 @@ export interface SalvagedWal {
   runs: LogEntry[][];
   /** The highest index that a record shows as committed. */
   commit: number;
-  /** The same without the last batch of entries, which a power failure may tear. etcd syncs a batch before it writes the next. */
+  /** The commit index before the last batch of entries, which a power failure may tear. etcd syncs a batch before it writes the next. */
   syncedCommit: number;
   /** The log was written by a restore, so it begins with a database that was not empty. */
   isRestored: boolean;
@@ -50,8 +50,8 @@ const TYPE_TAG = 0x08;
 const BOOTSTRAP_TERM = 1;
 
 /**
- * Reads every record of a log that its checksum proves, also behind damage. A record holds the running CRC up to itself, so the first record
- * behind damage cannot be checked, but it lets the next one be checked.
+ * Recovers every record with a valid checksum from a damaged etcd WAL, including those after the damage. Each record holds the running CRC
+ * up to itself. So the first record after the damage cannot be verified, but its CRC lets the next one be.
  */
 export async function salvageWal(segments: readonly WalSegment[], signal?: AbortSignal): Promise<SalvagedWal> {
   const log = new RunBuilder();

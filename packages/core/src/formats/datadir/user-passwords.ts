@@ -11,7 +11,7 @@ export const BCRYPT_HASH = /^\$2[aby]\$(0[4-9]|[12]\d|3[01])\$[./A-Za-z\d]{53}$/
 /** The field of authpb.User that holds the hash. All fields of that message are length-delimited. */
 const PASSWORD_FIELD = 2;
 
-/** `absent`: there is no such user, or it has no password. */
+/** `absent`: there is no such user, or it has no password. `unknown`: its hash is not bcrypt, or too costly to compare. */
 export type PasswordMatch = 'same' | 'other' | 'absent' | 'unknown';
 
 export async function hashPassword(password: string): Promise<string> {
@@ -31,8 +31,8 @@ export async function matchPassword(user: Uint8Array | undefined, password: stri
 }
 
 /**
- * Gives users other passwords, and changes nothing else of them. As in etcd, each change raises the revision of the users, which ends
- * earlier tokens.
+ * Replaces password hashes in a restored database. `hashes` maps user names to bcrypt hashes. As in etcd, each change raises the auth
+ * revision, which invalidates earlier tokens.
  * @throws EtcdOpsError USAGE for a user who has no password in the store.
  */
 export function replacePasswords(

@@ -10,7 +10,7 @@ export const WAL_LENGTH_FIELD_BYTES = 8;
 /** Record types in a segment (etcd server/storage/wal). */
 export const WAL_RECORD_TYPES = { metadata: 1, entry: 2, hardState: 3, crc: 4, snapshot: 5 } as const;
 
-/** Raft entry types: an ordinary proposal, a configuration change, and a configuration change of the second kind. */
+/** The type of a raft entry that changes the membership (raftpb.EntryConfChange). */
 export const ENTRY_CONFIG_CHANGE = 1;
 
 /**

@@ -13,6 +13,7 @@ export function identityOfWal(head: Buffer): { clusterId: bigint; memberId: bigi
     const first = readFrame(source, 0);
     const second = first && readFrame(source, first.bytes);
     if (first === undefined || second === undefined) return undefined;
+    // A record has the protobuf fields {1: type, 2: crc, 3: data}. The first one carries the CRC of the earlier segments.
     const seed = new ProtoMessage(first.record, [1, 2, 3]).number(2) >>> 0;
     const record = new ProtoMessage(second.record, [1, 2, 3]);
     const data = record.optionalBytes(3);

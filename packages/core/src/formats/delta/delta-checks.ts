@@ -36,7 +36,10 @@ export function assertHeaderFits(bytes: Buffer, footer: DeltaFooter): void {
   if (!same) throw damagedDelta(0, 'header and footer are not of one delta');
 }
 
-/** Decodes the index and checks that its blocks cover the object from the header on without gaps; `bytes` is the span of the block. */
+/**
+ * Decodes the index of a delta (an incremental backup), which locates its blocks of MVCC rows. Checks that those blocks follow the header
+ * without gaps in bytes or revisions. `bytes` holds the index block.
+ */
 export function decodeIndexBlock(bytes: Buffer, footer: DeltaFooter): RowsBlockLocation[] {
   const { header, plain } = decodeBlock(bytes, footer.index.offset, 'index');
   const locations = decodeIndex(plain, footer.index.offset);

@@ -5,7 +5,7 @@ import type { Revision } from '../rows/revision.ts';
 
 type RevisionSpan = Record<'from' | 'to', Revision>;
 
-/** RevisionDigest of the rows of one revision of a delta, as recorded in footers and manifests. */
+/** Hashes the rows (puts and deletes) of one revision in a delta, as footers and manifests record it. */
 export async function digestOfRevisionIn(
   reader: DeltaReader,
   revision: Revision,
@@ -21,8 +21,8 @@ export async function digestOfRevisionIn(
 }
 
 /**
- * Digest of all rows of a delta in a span: equal for two deltas only if all of these rows are equal, however they are divided into blocks.
- * Hashes whole runs of rows, where a RevisionDigest takes four steps per row. It is never stored.
+ * Hashes the rows of a range of revisions, to compare two deltas however their rows are divided into blocks. It hashes many rows per call,
+ * which is faster than a RevisionDigest. The result is never stored.
  */
 export async function digestOfSpan(
   reader: DeltaReader,

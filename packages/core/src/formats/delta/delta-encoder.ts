@@ -41,8 +41,9 @@ export interface FinishedDelta {
 export type DeltaSink = (part: Buffer) => void;
 
 /**
- * Builds one delta object, in memory or into a sink part by part; then only its index, leases and times are held. The same identity, rows,
- * leases and times give the same bytes, in whatever portions they come (compressed blocks: with the same build of the compression library).
+ * Builds a delta: an incremental backup with the MVCC rows of consecutive revisions, lease TTLs and observation times. With a `sink`, the
+ * bytes are streamed out, and only the index, leases and times stay in memory. The same input gives the same bytes, however it is split
+ * over calls. For compressed blocks, that also needs the same build of the compression library.
  */
 export class DeltaEncoder {
   readonly #identity: Required<DeltaIdentity>;

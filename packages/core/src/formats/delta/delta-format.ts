@@ -1,7 +1,10 @@
 import { EtcdOpsError } from '../../base/errors.ts';
 import type { Codec } from '../codec/codec.ts';
 
-/** The delta format, version 1. docs/internals/FORMAT.md holds the byte tables: change both or neither, and only with a new version. */
+/**
+ * A delta is an incremental backup with the MVCC rows of consecutive revisions. Its layout is: header, rows blocks, leases, times, index,
+ * footer, SHA-256. docs/internals/FORMAT.md holds the byte tables: change both or neither, and only with a new version.
+ */
 export const DELTA_VERSION = 1;
 export const DELTA_HEADER_BYTES = 128;
 export const DELTA_FOOTER_BYTES = 192;
@@ -33,6 +36,7 @@ export type BlockType = keyof typeof BLOCK_TYPES;
 
 export interface DeltaIdentity {
   clusterId: bigint;
+  /** Numbers the histories of a cluster from 1. A restore begins a new one, in which revisions may repeat. */
   timeline: number;
   /** The writer's epoch: 32 lower-case hex digits. */
   epoch: string;

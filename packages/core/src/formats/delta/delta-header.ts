@@ -12,6 +12,7 @@ import {
   writeSafeUint64,
 } from './delta-format.ts';
 
+/** The first 128 bytes of a delta (an incremental backup). docs/internals/FORMAT.md has the byte offsets. */
 export interface DeltaHeader {
   codec: Codec;
   clusterId: bigint;
@@ -67,7 +68,7 @@ export function decodeDeltaHeader(bytes: Buffer): DeltaHeader {
   return { codec, clusterId: bytes.readBigUInt64LE(16), timeline, epoch: bytes.toString('hex', 32, 48), firstRevision };
 }
 
-/** Encryption wraps the whole object: a delta itself never has a key. */
+/** Checks that the field for an encryption key id is zero. It is unused, because encryption wraps the whole object. */
 function assertNoKey(bytes: Buffer): void {
   const keyId = bytes.subarray(KEY_ID_OFFSET, KEY_ID_OFFSET + 16);
   if (keyId.every((byte) => byte === 0)) return;

@@ -35,11 +35,11 @@ export interface DeltaSource {
   /** Size of the object. */
   bytes: number;
   read(offset: number, length: number): Promise<Buffer>;
-  /** Rows are read in parts of about this size, each while the one before is used. Default: larger parts, when they are needed. */
+  /** Enables prefetching, in reads of about this size. By default, larger reads are made on demand. */
   readAheadBytes?: number;
   /** How many such parts are read at a time; default: 1. */
   readsAhead?: number;
-  /** Gets the bytes of a read of rows back once their blocks were used. */
+  /** Called with a buffer from `read` once its rows have been consumed, so that the source can reuse it. */
   release?: ((bytes: Buffer) => void) | undefined;
 }
 
@@ -60,8 +60,8 @@ const TAIL_READ_BYTES = 64 * 1024;
 const ROWS_READ_BYTES = 4 * 1024 * 1024;
 
 /**
- * Reads parts of a delta that lies anywhere. Everything it returns has passed its CRC and fits header, footer and index.
- * The SHA-256 of the whole is checked by `verify` only.
+ * Reads parts of a delta (an incremental backup) through ranged reads. Everything it returns has passed its CRC and matches the header,
+ * footer and index. Only `verify` checks the SHA-256 of the whole object.
  */
 export class DeltaReader {
   readonly facts: DeltaFacts;

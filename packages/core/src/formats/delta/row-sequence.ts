@@ -2,11 +2,11 @@ import { readMain, type Revision } from '../rows/revision.ts';
 import { RevisionDigest, type RowBlock } from '../rows/row-block.ts';
 
 /**
- * Checks the sequence of a delta's rows, for its writer and its readers: main revisions are contiguous, the subs of each are 0, 1, 2, ...
- * (as etcd counts them, so a hole is a lost row). Digests the rows of the last revision.
+ * Checks that a delta lacks no row. A row is one put or delete, keyed by etcd's revision (main, sub). Main revisions must be contiguous,
+ * and the subs of each must count 0, 1, 2, ... It also hashes the rows of the last revision, for the delta's footer.
  */
 export class RowSequence {
-  readonly #complain: (rule: string) => Error;
+  readonly #errorFor: (rule: string) => Error;
   #digest: RevisionDigest | undefined;
   #sub = 0;
   firstRevision: Revision = 0;
@@ -14,9 +14,9 @@ export class RowSequence {
   lastRevision: Revision = 0;
   rowCount = 0;
 
-  /** `complain` creates the error for a broken rule. */
-  constructor(complain: (rule: string) => Error) {
-    this.#complain = complain;
+  /** `errorFor` creates the error for a broken rule. */
+  constructor(errorFor: (rule: string) => Error) {
+    this.#errorFor = errorFor;
   }
 
   get lastRevisionRows(): number {
@@ -63,7 +63,7 @@ export class RowSequence {
   }
 
   #broken(rowMain: Revision, rowSub: number, main: Revision, sub: number): Error {
-    if (main === 0) return this.#complain(`the first row is (${rowMain}, ${rowSub}) and not the first of its revision`);
-    return this.#complain(`row (${rowMain}, ${rowSub}) does not follow row (${main}, ${sub})`);
+    if (main === 0) return this.#errorFor(`the first row is (${rowMain}, ${rowSub}) and not the first of its revision`);
+    return this.#errorFor(`row (${rowMain}, ${rowSub}) does not follow row (${main}, ${sub})`);
   }
 }

@@ -10,7 +10,7 @@ export const AGE_MAGIC = Buffer.from('age-encryption.org/v1\n', 'latin1');
 export const AGE_ARMOR_MAGIC = Buffer.from('-----BEGIN AGE ENCRYPTED FILE-----', 'latin1');
 /** Maximum header size; 20 post-quantum recipients need less. */
 export const AGE_HEADER_BYTES_MAX = 64 * 1024;
-/** Type of the stanza with the clear-text facts; age ignores unknown stanzas. */
+/** Our own stanza with the "clear facts": metadata that is readable without a key, such as the recipients. age ignores unknown stanzas. */
 const FACTS_STANZA = 'etcd-ops/clear-facts-1';
 const MAC_LINE = Buffer.from('\n--- ', 'latin1');
 /** Size of an empty payload after its header: a nonce and the tag of an empty chunk. */
@@ -32,6 +32,7 @@ export async function makeAgeHeader(recipients: Recipients, delta?: ClearDeltaFa
   const encrypter = new Encrypter();
   let fileKey: Uint8Array | undefined;
   for (const text of recipients.texts) encrypter.addRecipient(text);
+  // This pseudo-recipient captures the file key and adds our stanza. Encrypting an empty payload then yields the header.
   encrypter.addRecipient({
     wrapFileKey: (key: Uint8Array) => {
       fileKey = key.slice();

@@ -5,9 +5,10 @@ import { FINGERPRINT, RECIPIENTS_MAX } from './recipients.ts';
 import { SEALED_DIGEST } from './sealed-digest.ts';
 import { lazily } from '../../base/lazily.ts';
 
+/** A sealed digest is a salted scrypt hash of a digest. It allows a comparison, but makes guessing the encrypted content expensive. */
 const sealedField = lazily(() => z.string().regex(SEALED_DIGEST));
 
-/** Clear-text facts of an encrypted delta: only what a backup without a key needs to continue after it. */
+/** The unencrypted metadata of a delta. It has only what a daemon without the private key needs to resume after that delta. */
 const deltaFactsSchema = lazily(() =>
   z.object({
     clusterId: idField(),

@@ -8,7 +8,7 @@ export interface FoundIdentity {
 
 /** Password managers, mail and paper put these between the characters of a key. */
 const FILLER = /\\+[nrt]|<br ?\/?>|&nbsp;|[\s\p{Cf}>"'`\\|-]/gu;
-/** Both kinds are 32 bytes in Bech32, which makes 52 characters and a checksum of 6 (https://c2sp.org/age). */
+/** Classic and post-quantum (PQ) age keys are 32 bytes in Bech32: 52 characters and a checksum of 6 (https://c2sp.org/age). */
 const IDENTITY = /AGESECRETKEY(PQ)?1((?:(?!AGESECRETKEY)[A-Z\d]){1,58})/g;
 /** Bech32 lacks these characters, so in a key that was typed from paper they stand for their look-alikes. */
 const LOOK_ALIKES: Readonly<Record<string, string>> = { O: '0', I: 'L', 1: 'L', B: '8' };

@@ -9,7 +9,7 @@ const TIMEOUT_MS = 60_000;
 const AT_TERMINAL_TIMEOUT_MS = 600_000;
 /** An agent that the program has started may keep its output open. */
 const DRAIN_MS = 1000;
-const COMPLAINT_CHARACTERS_MAX = 300;
+const STDERR_CHARACTERS_MAX = 300;
 const IDENTITY = /AGE-SECRET-KEY-/i;
 
 /** The text of a key file, and how to name it in messages. */
@@ -18,7 +18,7 @@ export interface KeyText {
   name: string;
 }
 
-/** Only in memory, for the life of the process. A key service bills and audits each call. */
+/** Caches each command's output in memory for the life of the process, because a key service bills and audits each call. */
 const answers = new Map<string, Promise<KeyText>>();
 
 /**
@@ -107,16 +107,16 @@ function run(program: string, args: readonly string[], givenMs: number | undefin
   const child = spawn(program, args, {
     stdio: isAtTerminal ? ['inherit', 'pipe', 'inherit'] : ['ignore', 'pipe', 'pipe'],
   });
-  let [output, complaint] = [Buffer.alloc(0), ''];
+  let [output, errorOutput] = [Buffer.alloc(0), ''];
   let timer = setTimeout(
-    () => reject(failed(program, `did not end within ${timeoutMs / 1000} s`, complaint)),
+    () => reject(failed(program, `did not end within ${timeoutMs / 1000} s`, errorOutput)),
     timeoutMs,
   );
   const finish = (): void => {
     const { exitCode, signalCode } = child;
     const how = exitCode === null ? `was ended by ${signalCode}` : `ended with exit code ${exitCode}`;
     if (exitCode === 0) resolve(output);
-    else reject(failed(program, how, complaint));
+    else reject(failed(program, how, errorOutput));
   };
   child.stdout!.on('data', (chunk: Buffer) => {
     output = Buffer.concat([output, chunk]);
@@ -129,7 +129,7 @@ function run(program: string, args: readonly string[], givenMs: number | undefin
     );
   });
   child.stderr?.setEncoding('utf8').on('data', (text: string) => {
-    if (complaint.length < OUTPUT_BYTES_MAX) complaint += text;
+    if (errorOutput.length < OUTPUT_BYTES_MAX) errorOutput += text;
   });
   // Node's own error lists the arguments.
   child.once('error', ({ code }: NodeJS.ErrnoException) => reject(notStarted(program, code)));
@@ -160,12 +160,12 @@ function notStarted(program: string, code: string | undefined): EtcdOpsError {
 }
 
 /** A program that fails with its debug output on may print the key, or a token: long runs of letters and digits are left out. */
-function failed(program: string, how: string, complaint: string): EtcdOpsError {
-  const stderrText = complaint
+function failed(program: string, how: string, errorOutput: string): EtcdOpsError {
+  const stderrText = errorOutput
     .replaceAll(/AGE-SECRET-KEY-\S*|[\w+/=]{40,}/gi, '***')
     .replaceAll(/[\s\p{Cc}]+/gu, ' ')
     .trim()
-    .slice(-COMPLAINT_CHARACTERS_MAX);
+    .slice(-STDERR_CHARACTERS_MAX);
   return new EtcdOpsError('IDENTITY_COMMAND_FAILED', {
     message: `${program} (--identity-command) ${how}${stderrText === '' ? '' : `: ${stderrText}`}`,
     facts: { program },

@@ -22,7 +22,10 @@ export const LEASE_OBJECT_BYTES_MAX =
 /** Minimum size: header and hash, and a block of one record that was compressed to almost nothing. */
 export const LEASE_OBJECT_BYTES_MIN = HEADER_BYTES + BLOCK_HEADER_BYTES + SHA256_BYTES;
 
-/** Lease records without rows after them: what was learned after everything up to `revision` had been captured. */
+/**
+ * A small backup object that holds only lease TTLs. They normally go into a delta, but a delta needs at least one write. This object stores
+ * those that were learned after `revision`, when no write followed.
+ */
 export interface LeaseObject {
   clusterId: bigint;
   timeline: number;

@@ -3,7 +3,10 @@ import { EtcdOpsError } from '../../base/errors.ts';
 /** Bytes of one encoded lease record. */
 export const LEASE_RECORD_BYTES = 32;
 
-/** Where a lease's TTL came from. `gone`: etcd answered that the lease no longer exists. */
+/**
+ * Where a lease's TTL came from: etcd's LeaseTimeToLive call (`ttl`) or a database file (`file`). With `gone`, etcd answered that the lease
+ * no longer exists.
+ */
 export const LEASE_SOURCES = ['unknown', 'ttl', 'file', 'gone'] as const;
 export type LeaseSource = (typeof LEASE_SOURCES)[number];
 

@@ -25,8 +25,9 @@ export interface KeySpan {
 }
 
 /**
- * The newest row of each live key, while rows are read in order: the rows that a compaction keeps. Keys are compared by their bytes, because
- * a collision of hashes would drop a live key. A deleted key gives its memory back: at most 50 bytes and the length of each live key.
+ * Tracks the newest MVCC row of each live key while rows are read in revision order. These are the rows that a compaction keeps. It is a
+ * hash table in typed arrays, which needs at most 50 bytes plus the key's length for each live key, and reuses the memory of deleted keys.
+ * Keys are compared by their bytes, because a hash collision would drop a live key.
  */
 export class LiveRows {
   /** Number of live keys. */

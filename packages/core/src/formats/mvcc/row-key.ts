@@ -6,7 +6,10 @@ import { REVISION_KEY_BYTES, readMain, TOMBSTONE_KEY_BYTES, type Revision } from
 const SEPARATOR = 0x5f;
 const TOMBSTONE_MARK = 0x74;
 
-/** The main revision of a leaf's entry, after a check of the key's shape. Creates no view: a scan has millions of rows. */
+/**
+ * Returns the main revision of a row, which is an entry of etcd's bucket `key`. Its bbolt key must be `<main>_<sub>`, followed by `t` for a
+ * tombstone. It allocates nothing, because a scan has millions of rows.
+ */
 export function rowMain(leaf: LeafView, entry: number): Revision {
   const offset = leaf.keyOffset(entry);
   const length = leaf.keyLength(entry);

@@ -2,10 +2,11 @@ import type { LeafView } from '../bolt/page.ts';
 import { scanKeyValue } from './key-value.ts';
 import type { KeyHash } from './key-table.ts';
 
+/** Protobuf tags of mvccpb.KeyValue, which is the value of each row (entry) in etcd's bucket `key`. */
 const KEY_TAG = 0x0a;
 const LEASE_TAG = 6 << 3;
 
-/** Hashes the user key of a row. etcd writes field 1 first; anything else takes the slower general way. */
+/** Hashes the etcd key inside a row's value. The fast path expects it as the first field, with a length of one or two varint bytes. */
 export function hashUserKey(leaf: LeafView, entry: number, hash: KeyHash): void {
   const { buffer } = leaf;
   const start = leaf.keyOffset(entry) + leaf.keyLength(entry);

@@ -17,8 +17,8 @@ export interface RowsAboveOptions {
 }
 
 /**
- * The rows of a file with `after` < main <= `upTo`, in order. A revision's rows may be spread over two blocks. Complete only when `after`
- * is at or above the file's compact revision, which the caller must know.
+ * Yields the MVCC rows (puts and tombstones) of a database whose revision is above `after` and at most `upTo`, in order. A revision may
+ * span blocks. The caller must ensure that `after` is not below the compact revision, or rows may be missing.
  * @throws EtcdOpsError MVCC_DAMAGED, BOLT_DAMAGED
  */
 export function* rowsAbove(

@@ -5,7 +5,7 @@ import { ProtoScanner } from './key-value.ts';
 import { decodeRevisionKey, encodeRevisionKey, type Revision } from '../rows/revision.ts';
 import { RevisionDigest } from '../rows/row-block.ts';
 
-/** etcd's bucket of rows. */
+/** etcd's MVCC bucket. Each entry, called a row here, is one put or tombstone, keyed by its revision. */
 export const ROW_BUCKET = 'key';
 const ALARM_NAMES = ['NONE', 'NOSPACE', 'CORRUPT'];
 
@@ -22,9 +22,9 @@ export interface StoreRevisions {
   scheduledCompact: Revision;
   /** Revision of the last finished compaction; -1: never. etcd resumes a scheduled one at boot. */
   finishedCompact: Revision;
-  /** C: rows at or below it may be missing. -1: never compacted. */
+  /** Rows at or below this revision may be missing. -1: never compacted. */
   compactRevision: Revision;
-  /** S: the store's current revision, 1 for an empty one. May be above `lastRow` when compaction took the newest rows. */
+  /** The store's current revision, 1 for an empty one. May be above `lastRow` when compaction took the newest rows. */
   revision: Revision;
 }
 
@@ -36,7 +36,7 @@ export interface StoreInfo extends StoreRevisions {
   /** etcd 3.6 and newer. */
   storageVersion: string | undefined;
   clusterVersion: string | undefined;
-  /** RevisionDigest of the rows of S; null when S is at or below C or has no rows. */
+  /** The hash of the current revision's rows. It is null if that revision is compacted or has no rows. */
   lastRevisionDigest: string | null;
   lastRevisionRows: number;
   authRevision: bigint;

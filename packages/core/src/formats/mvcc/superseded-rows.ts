@@ -5,7 +5,7 @@ import { encodeRevisionKey, type Revision } from '../rows/revision.ts';
 import { isTombstoneRow, rowMain } from './row-key.ts';
 import { hashUserKey } from './row-value.ts';
 
-/** The rows at or below a compact revision that a hash leaves out. */
+/** A bitmap of the MVCC rows at or below the compact revision. It marks tombstones, and rows that a later write replaced or deleted. */
 export class SupersededRows {
   rowCount = 0;
   #bits = new Uint8Array(1024);
@@ -43,9 +43,9 @@ export interface RevisionRange {
 }
 
 /**
- * Finds the rows at or below the compact revision that HashKV leaves out: those that are not alive at `revision`. If no key is alive there,
- * etcd leaves out none of its rows, and a finished compaction has kept those alive at the compact revision. So these count, and an
- * unfinished compaction gives the hash of the finished one.
+ * Finds the rows at or below the compact revision that etcd's HashKV skips: those that are no longer current at `revision`. There is one
+ * exception. If no key at all exists at `revision`, etcd hashes every row that it still has. Then only the rows that compaction removes are
+ * marked, so that an unfinished compaction gives the same hash as a finished one.
  */
 export async function findSupersededRows(
   bucket: Bucket,
