@@ -6,7 +6,7 @@ export interface SummaryName {
   timeline: number;
   first: number;
   last: number;
-  /** It has nothing to report, so no reader fetches it. */
+  /** The summary lists no deletions, so readers need not fetch it. */
   isEmpty: boolean;
   isEncrypted: boolean;
 }
@@ -40,7 +40,7 @@ export function parseSummaryKey(key: string): ParsedSummaryKey | undefined {
   return { kind: 'summary', cluster, timeline, first, last, isEmpty, isEncrypted };
 }
 
-/** Returns the summaries of a timeline that no other one contains, in order. Neighbours may overlap. */
+/** Returns a timeline's summaries in revision order, without those whose range lies inside another's. Neighbours may overlap. */
 export function outermostSummaries(all: readonly SummaryEntry[] | undefined, timeline: number): SummaryEntry[] {
   const own = (all ?? []).filter((entry) => entry.timeline === timeline);
   const outermost: SummaryEntry[] = [];

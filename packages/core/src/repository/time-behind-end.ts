@@ -6,8 +6,11 @@ import type { ResolvedTime } from './time-points.ts';
 import { Warning } from '../base/warnings.ts';
 
 /**
- * Returns a warning if the requested restore time is later than the last capture. `timelines` are those that were searched for the time.
- * @throws EtcdOpsError TIME_NOT_RESTORABLE when the listing shows rows after that end: the state at that time may be among them.
+ * Handles a restore time that resolved to the last restorable revision of its timeline. Returns a warning if the time is later than the
+ * last capture, because etcd may have changed in between.
+ * @param timelines The timelines that were searched for the time. With `only`, newer timelines are ignored.
+ * @throws EtcdOpsError TIME_NOT_RESTORABLE when the store holds later revisions that cannot be restored: the requested state may be among
+ * them.
  */
 export function describeTimeBehindEnd(
   inventory: Inventory,

@@ -11,8 +11,10 @@ export interface TimePoint {
   revision: number;
   timeMs: number;
   /**
-   * `seen`: from a delta's times, so the revisions up to it were made just before. `end`: the end of a delta whose times were not read.
-   * `file`: the end of a full; its last revisions may be much older.
+   * Source of the point:
+   * - `seen`: a timestamp inside a delta. The revisions since the previous point were written just before it.
+   * - `end`: the last revision and time in a delta's object name. The timestamps inside that delta were not read.
+   * - `file`: a full snapshot. Its last revision may have been written long before the snapshot was taken.
    */
   kind: 'seen' | 'end' | 'file';
 }
@@ -39,8 +41,9 @@ export interface ResolvedTime {
 export type SeenTimes = ReadonlyMap<number, readonly ObservedTime[]>;
 
 /**
- * Resolves a time: from names alone to a full or to the end of a delta, and more precisely with the times `seen` in a delta. `timelines`:
- * newest first, each with a full.
+ * Finds the revision to restore for a wall-clock time. etcd keeps no timestamps, so the result rests on the times that the backup recorded.
+ * Object names give one time for each full snapshot and delta; `seen` adds the finer times read from inside deltas.
+ * @param timelines Newest first, each with a full snapshot.
  * @throws EtcdOpsError TIME_NOT_RESTORABLE naming the alternatives, and the gap if the time is in one.
  */
 export function resolveTimeByPoints(
@@ -70,7 +73,7 @@ export function timelinesAt(timelines: readonly TimelineInventory[], timeMs: num
   return timelines.filter(({ record }) => record === undefined || Date.parse(record.startedAt) <= timeMs);
 }
 
-/** The one delta whose own times may be more precise for `timeMs` than its name. */
+/** Returns the delta that spans `timeMs`. Reading the timestamps inside it may resolve the time more precisely than its name does. */
 export function deltaAroundTime(timeline: TimelineInventory, timeMs: number): DeltaEntry | undefined {
   const points = timePoints(timeline, []);
   const next = points.findIndex((point) => point.timeMs > timeMs);

@@ -4,8 +4,9 @@ import { countField, idField, revisionField, textField, timeField, timelineField
 import { lazily } from '../base/lazily.ts';
 
 /**
- * A hash that the running cluster gave for a revision: HashKV over its rows up to `revision`, as computed by a store compacted at
- * `compactRevision`. A witness that does not apply to a chain is unusable, which is no evidence against the chain.
+ * A witness is a stored HashKV result of the live cluster: the hash up to `revision` on a member compacted at `compactRevision`.
+ * Verification computes the same hash from the backups and compares the two. If the backups lack the history to compute it, the witness is
+ * unusable, which does not mean that they are damaged.
  */
 export const witnessRecordSchema = lazily(() =>
   z

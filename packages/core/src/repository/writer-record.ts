@@ -33,7 +33,7 @@ export const writerRecordSchema = lazily(() =>
     kind: z.literal('writer'),
     cluster: z.string().min(1).max(200),
     writer: z.string().regex(WRITER_ID),
-    /** `claims`: about to write, and still checking for others. `ended`: stopped cleanly. */
+    /** `claims`: about to write, and still checking for other writers. `writes`: active. `ended`: stopped cleanly. */
     state: z.enum(['claims', 'writes', 'ended']),
     /** Shown to users: host and process that wrote this record last. */
     host: textField(),
@@ -46,15 +46,15 @@ export const writerRecordSchema = lazily(() =>
     clusterId: idField(),
     /** As listed by etcd; absent when the credentials lack the permission to list them. */
     members: membersField().exactOptional(),
-    /** The members that left the list last, oldest first. A replacement has no name until it starts, and takes that of its address. */
+    /** Recently removed members, oldest first. A replacement has no name until it starts, so its name is looked up here by address. */
     formerMembers: membersField().exactOptional(),
-    /** The newest state of users and roles that the writer saw, and when it first saw it. No full may have that state yet. */
+    /** The newest auth state that the writer saw, and when it first saw it. It may be newer than every full snapshot. */
     auth: z
       .object({ authRevision: countField().optional(), authEnabled: z.boolean().optional(), since: timeField() })
       .exactOptional(),
     /** The timeline that it writes. */
     timeline: timelineField(),
-    /** The first timeline that it wrote: a writer that began with a later one than another writer is that of another cluster. */
+    /** The first timeline that this writer wrote. Two writers that began with different timelines back up different clusters. */
     firstTimeline: timelineField().exactOptional(),
     /** Start time of its writing here. */
     since: timeField(),

@@ -2,7 +2,10 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Environment } from './common/proxy-environment.ts';
 import type { RemoteProviderName } from './providers/providers.ts';
 
-/** What a user's variables and home say about a store. A service has neither, so its settings must name the same. */
+/**
+ * The store settings found in a user's environment variables and home directory (such as ~/.aws). A system service sees neither, so these
+ * values have to be copied into its configuration.
+ */
 export interface StoreEnvironment {
   endpoint?: string | undefined;
   region?: string | undefined;
@@ -10,9 +13,9 @@ export interface StoreEnvironment {
   profile?: string | undefined;
   /** A file or folder of credentials. */
   path?: string | undefined;
-  /** Keys, under the names that a file of credentials has. */
+  /** The access key, by the field names of a credentials file: `accessKeyID`, `secretAccessKey`. */
   keys?: Record<string, string> | undefined;
-  /** The keys belong to a session that ends. */
+  /** The access key comes with a session token, so it will expire. */
   isTemporary: boolean;
 }
 

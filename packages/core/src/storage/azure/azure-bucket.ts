@@ -20,7 +20,7 @@ import { NO_VERSION, parseBlobs, parseBlobVersions, parseFolders } from './azure
 import type { AzureSpec } from './azure-settings.ts';
 
 const MEBIBYTE = 1024 * 1024;
-/** The service's own limit is 5,000; the lists above count their memory in pages of this size. */
+/** Blobs per page of a listing. Azure allows 5,000, but remote-list.ts limits its memory by counting pages of this size. */
 const PAGE_BLOBS = 1000;
 
 type ListOptions = RequestOptions & { after?: string | undefined; next?: string | undefined };
@@ -154,7 +154,7 @@ export class AzureBucket implements RemoteBucket {
     });
   }
 
-  /** The id only keeps the blocks of two writers apart, and the service need not know it. */
+  /** Sends no request. The upload id is a random prefix for block ids, which keeps the blocks of two writers apart. */
   startUpload(): Promise<string> {
     return Promise.resolve(randomBytes(12).toString('hex'));
   }

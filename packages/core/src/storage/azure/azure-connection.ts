@@ -28,8 +28,8 @@ const SERVICE_VERSION = '2026-02-06';
 /** Source: "Authorize with Shared Key", on the Date header. */
 const CLOCK_SKEW_MS_MAX = 15 * 60_000;
 
-/** Ends a call of the SDK at the moment when it would send its request. */
-class Signed extends Error {
+/** Carries a signed request out of the SDK. The SDK's HTTP client is replaced by one that throws this instead of sending. */
+class InterceptedRequest extends Error {
   readonly wire: WireRequest;
 
   constructor({ method, url, headers, body }: WebResource) {
@@ -48,8 +48,8 @@ const versionPolicy: RequestPolicyFactory = {
 };
 
 /**
- * Lets the SDK write and authorise each request, and sends it. The answers are read by the adapter: the SDK takes any page for an answer
- * of the service, has no limit for silence, and maps every field of every entry of a list.
+ * Uses the Azure SDK only to build and sign each request, then intercepts the request and sends it through `HttpConnection`. The SDK does
+ * not handle responses, because it accepts any web page as one, has no idle timeout, and converts every field of every listed blob.
  */
 export class AzureConnection implements Dialect {
   secrets: string[] = [];
@@ -74,8 +74,11 @@ export class AzureConnection implements Dialect {
   }
 
   /** @throws EtcdOpsError for every failure. */
-  async call<Result>(ask: (container: ContainerClient) => Promise<unknown>, call: HttpCall<Result>): Promise<Result> {
-    const request = await unlessAborted(this.#signed(ask, call.action), call.signal);
+  async call<Result>(
+    callSdk: (container: ContainerClient) => Promise<unknown>,
+    call: HttpCall<Result>,
+  ): Promise<Result> {
+    const request = await unlessAborted(this.#signed(callSdk, call.action), call.signal);
     const read = (answer: HttpAnswer): Result => {
       headerOf(answer, 'x-ms-request-id');
       return call.read(answer);
@@ -99,14 +102,14 @@ export class AzureConnection implements Dialect {
     this.#tokenHttp.close();
   }
 
-  async #signed(ask: (container: ContainerClient) => Promise<unknown>, action: string): Promise<WireRequest> {
+  async #signed(callSdk: (container: ContainerClient) => Promise<unknown>, action: string): Promise<WireRequest> {
     const settings = await this.#source.read();
     if (JSON.stringify(settings) !== JSON.stringify(this.#settings)) this.#client = undefined;
     this.#settings = settings;
-    const ended = await (this.#client ??= this.#open(settings)).then(ask).catch((error: unknown) => error);
-    if (ended instanceof Signed) return ended.wire;
+    const ended = await (this.#client ??= this.#open(settings)).then(callSdk).catch((error: unknown) => error);
+    if (ended instanceof InterceptedRequest) return ended.wire;
     if (ended instanceof EtcdOpsError) throw ended;
-    // Nothing was sent to the store, so it is the token that could not be had.
+    // Nothing was sent to the store yet, so the failure must come from fetching a token.
     const detail = ended instanceof Error ? ended.message : 'the SDK wrote no request';
     throw this.http.failure(action, { reason: 'CredentialsProviderError', detail });
   }
@@ -121,7 +124,7 @@ export class AzureConnection implements Dialect {
           : (await import('./azure-tokens.ts')).tokenCredential(identity, this.#tokenHttp);
     const pipeline = newPipeline(credential, {
       retryOptions: { maxTries: 1 },
-      httpClient: { sendRequest: (request) => Promise.reject(new Signed(request)) },
+      httpClient: { sendRequest: (request) => Promise.reject(new InterceptedRequest(request)) },
     });
     pipeline.factories.push(versionPolicy);
     const query = identity.kind === 'sas' ? `?${identity.token}` : '';

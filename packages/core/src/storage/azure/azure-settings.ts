@@ -28,7 +28,7 @@ export interface AzureSettings {
   identity: AzureIdentity;
 }
 
-/** The variables of Azure's command line and of the webhook for workload identity, by the name of the file that holds the same. */
+/** Maps the name of each credential file to the equivalent variable of the Azure CLI or the workload identity webhook. */
 export const VARIABLES = {
   storageAccount: 'AZURE_STORAGE_ACCOUNT',
   storageKey: 'AZURE_STORAGE_KEY',
@@ -56,12 +56,14 @@ export class AzureSettingsSource {
     const spec = this.#spec;
     const files = await (this.#files ??= credentialFiles(credentialSource(spec, this.#environment)));
     const ofFiles = files === undefined ? {} : await valuesOfFiles(files);
-    // What a store names itself is not mixed with the environment: whoever may write its files must not get the identity of the process.
-    const isOwn = spec.credentials !== undefined;
-    const around = isOwn ? { storageAccount: VARIABLES.storageAccount } : VARIABLES;
-    const values = { ...valuesOfVariables(around, this.#environment), ...ofFiles };
-    const origin = files === undefined ? 'the environment' : isOwn ? files.path : `${files.path} or the environment`;
-    if (isOwn && !['tokenPath', 'storageKey', 'sasToken'].some((name) => name in values)) {
+    // Credentials in the spec are not mixed with the environment. Otherwise, write access to their files would grant the process's
+    // identity.
+    const hasOwnCredentials = spec.credentials !== undefined;
+    const allowedVariables = hasOwnCredentials ? { storageAccount: VARIABLES.storageAccount } : VARIABLES;
+    const values = { ...valuesOfVariables(allowedVariables, this.#environment), ...ofFiles };
+    const origin =
+      files === undefined ? 'the environment' : hasOwnCredentials ? files.path : `${files.path} or the environment`;
+    if (hasOwnCredentials && !['tokenPath', 'storageKey', 'sasToken'].some((name) => name in values)) {
       throw unusable(`In ${origin} there is no storageKey, sasToken, connectionString or token`);
     }
     const { endpoint, account } = locate(spec, values, origin);
@@ -175,6 +177,7 @@ function withConnectionString(values: CredentialValues): CredentialValues {
   return { ...values, ...Object.fromEntries(given) };
 }
 
+/** Determines the storage account and its URL. The spec takes precedence over the credential values. */
 function locate(
   spec: AzureSpec,
   values: CredentialValues,
@@ -185,8 +188,8 @@ function locate(
     throw unusable(`The storage account in ${origin} is no name of 3 to 24 lower-case letters and digits`);
   }
   // An address that came with the credentials belongs to their account.
-  const isOther = spec.account !== undefined && (values['storageAccount'] ?? spec.account) !== spec.account;
-  const written = spec.endpoint ?? (isOther ? undefined : values['endpoint']);
+  const isOtherAccount = spec.account !== undefined && (values['storageAccount'] ?? spec.account) !== spec.account;
+  const written = spec.endpoint ?? (isOtherAccount ? undefined : values['endpoint']);
   if (written === undefined && named === undefined) throw noAccount();
   const text = written ?? `${named}.${values['domain'] ?? 'blob.core.windows.net'}`;
   const url = URL.parse(/^https?:\/\//i.test(text) ? text : `https://${text}`);
@@ -198,9 +201,9 @@ function locate(
   const inPath = url.pathname.split('/')[1] || undefined;
   const account = spec.account ?? inPath ?? named ?? /^([a-z0-9]+)\.(?:\w+\.)?blob\./.exec(url.hostname)?.[1];
   // An emulator has no host name for each account.
-  const isBare = url.hostname === 'localhost' || isIP(url.hostname.replaceAll(/[[\]]/g, '')) !== 0;
-  const path = inPath ?? (isBare ? account : undefined);
-  if (isBare && path === undefined) throw noAccount();
+  const isEmulatorHost = url.hostname === 'localhost' || isIP(url.hostname.replaceAll(/[[\]]/g, '')) !== 0;
+  const path = inPath ?? (isEmulatorHost ? account : undefined);
+  if (isEmulatorHost && path === undefined) throw noAccount();
   return { endpoint: path === undefined ? url.origin : `${url.origin}/${path}`, account };
 }
 

@@ -22,7 +22,7 @@ export function tokenCredential(
   });
 }
 
-/** Gives the requests for tokens the store's CA certificates, proxy rules and limit of silence. */
+/** Makes token requests use the store's CA certificates, proxy rules and idle timeout. */
 function clientOf(http: StoreHttp): HttpClient {
   return {
     async sendRequest(request) {
@@ -34,7 +34,7 @@ function clientOf(http: StoreHttp): HttpClient {
         headers: request.headers.toJSON(),
         body: typeof body === 'string' ? body : undefined,
       };
-      // The chain gives its question to the metadata service a short limit, because most machines have none.
+      // DefaultAzureCredential probes the metadata service with a short timeout, because most machines have none.
       const response = await http.send(sent, request.timeout > 0 ? AbortSignal.timeout(request.timeout) : undefined);
       const headers = Object.entries(response.headers).map(([name, value]) => [name, String(value)] as const);
       return {

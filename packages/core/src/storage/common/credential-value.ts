@@ -33,8 +33,10 @@ function withoutName(name: string, line: string): string {
 }
 
 /**
- * Decodes values copied from a Kubernetes secret that are still in base64. Only an id proves the encoding: no provider issues ids with `=`,
- * and MinIO refuses them. Azure's key is random bytes in base64, so one that decodes to base64 again proves it too.
+ * Decodes values that were copied from a Kubernetes Secret and are still in base64. A secret key may look like base64 by chance, so
+ * decoding needs one of two proofs:
+ * - The access key id ends in `=`, which no provider allows, or decodes to an id with a known prefix.
+ * - The Azure storage key, which is base64 itself, still looks like a storage key after decoding.
  */
 export function withoutBase64(values: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
   const id = values['accessKeyID'] ?? '';

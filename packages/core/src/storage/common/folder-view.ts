@@ -5,48 +5,50 @@ import type { ObjectInfo, ObjectStore } from './object-store.ts';
  * a name that no cluster has. Both names end in `/`. All other keys are unchanged.
  */
 export function folderView(store: ObjectStore, { shown, real }: { shown: string; real: string }): ObjectStore {
-  const inside = (key: string): string => (key.startsWith(shown) ? real + key.slice(shown.length) : key);
-  const outside = (key: string): string => (key.startsWith(real) ? shown + key.slice(real.length) : key);
-  const info = (found: ObjectInfo): ObjectInfo => ({ ...found, key: outside(found.key) });
+  const toRealKey = (key: string): string => (key.startsWith(shown) ? real + key.slice(shown.length) : key);
+  const toShownKey = (key: string): string => (key.startsWith(real) ? shown + key.slice(real.length) : key);
+  const info = (found: ObjectInfo): ObjectInfo => ({ ...found, key: toShownKey(found.key) });
   const { versions } = store;
   return {
     description: store.description,
     capabilities: store.capabilities,
     asOfMs: store.asOfMs,
     ...(store.bucketFacts === undefined ? {} : { bucketFacts: async (options) => await store.bucketFacts!(options) }),
-    put: async (key, body, options) => await store.put(inside(key), body, options),
-    putFile: async (key, path, options) => await store.putFile(inside(key), path, options),
-    putStream: async (key, source, options) => await store.putStream(inside(key), source, options),
-    get: async (key, options) => await store.get(inside(key), options),
-    stream: (key, options) => store.stream(inside(key), options),
+    put: async (key, body, options) => await store.put(toRealKey(key), body, options),
+    putFile: async (key, path, options) => await store.putFile(toRealKey(key), path, options),
+    putStream: async (key, source, options) => await store.putStream(toRealKey(key), source, options),
+    get: async (key, options) => await store.get(toRealKey(key), options),
+    stream: (key, options) => store.stream(toRealKey(key), options),
     stat: async (key) => {
-      const found = await store.stat(inside(key));
+      const found = await store.stat(toRealKey(key));
       return found === undefined ? undefined : info(found);
     },
     async *list(prefix, { after, ...options } = {}) {
-      const from = after === undefined ? {} : { after: inside(after) };
-      for await (const found of store.list(inside(prefix), { ...options, ...from })) yield info(found);
+      const from = after === undefined ? {} : { after: toRealKey(after) };
+      for await (const found of store.list(toRealKey(prefix), { ...options, ...from })) yield info(found);
     },
-    delete: async (keys) => await store.delete(keys.map(inside)),
+    delete: async (keys) => await store.delete(keys.map(toRealKey)),
     ...(store.objectLock === undefined
       ? {}
-      : { objectLock: async (key, version) => await store.objectLock!(inside(key), version) }),
+      : { objectLock: async (key, version) => await store.objectLock!(toRealKey(key), version) }),
     ...(store.extendLock === undefined
       ? {}
-      : { extendLock: async (key, lock, version) => await store.extendLock!(inside(key), lock, version) }),
+      : { extendLock: async (key, lock, version) => await store.extendLock!(toRealKey(key), lock, version) }),
     versions: versions && {
       async *list(prefix, options) {
-        for await (const found of versions.list(inside(prefix), options)) yield { ...found, key: outside(found.key) };
+        for await (const found of versions.list(toRealKey(prefix), options)) {
+          yield { ...found, key: toShownKey(found.key) };
+        }
       },
       async page(prefix, { after, ...options }) {
-        const { histories, isLast } = await versions.page(inside(prefix), { ...options, after: inside(after) });
-        return { histories: histories.map((found) => ({ ...found, key: outside(found.key) })), isLast };
+        const { histories, isLast } = await versions.page(toRealKey(prefix), { ...options, after: toRealKey(after) });
+        return { histories: histories.map((found) => ({ ...found, key: toShownKey(found.key) })), isLast };
       },
-      isHidden: async (key) => await versions.isHidden(inside(key)),
-      ofKey: async (key, options) => await versions.ofKey(inside(key), options),
-      stream: (key, versionId, options) => versions.stream(inside(key), versionId, options),
+      isHidden: async (key) => await versions.isHidden(toRealKey(key)),
+      ofKey: async (key, options) => await versions.ofKey(toRealKey(key), options),
+      stream: (key, versionId, options) => versions.stream(toRealKey(key), versionId, options),
     },
-    ...(store.localPath === undefined ? {} : { localPath: (key) => store.localPath!(inside(key)) }),
+    ...(store.localPath === undefined ? {} : { localPath: (key) => store.localPath!(toRealKey(key)) }),
     ...(store.close === undefined ? {} : { close: async () => await store.close!() }),
   };
 }

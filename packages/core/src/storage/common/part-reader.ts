@@ -23,6 +23,7 @@ export class PartReader {
   readonly #turn = new Semaphore(1);
   #parts = 0;
   #ended = false;
+  /** The first part, if `whole` has read it already. The next call of `next` returns it. */
   #held: Buffer | undefined;
 
   constructor(fill: Fill) {
@@ -130,19 +131,19 @@ function streamParts(source: AsyncIterator<Uint8Array>, bytesMax: number): PartR
 /** @throws CANCELLED as soon as the signal is aborted; the promise itself continues. */
 export async function unlessAborted<Result>(coming: Promise<Result>, signal: AbortSignal | undefined): Promise<Result> {
   if (signal === undefined) return await coming;
-  const left = new AbortController();
+  const settled = new AbortController();
   try {
-    return await Promise.race([coming, rejectWhenAborted(signal, left.signal)]);
+    return await Promise.race([coming, rejectWhenAborted(signal, settled.signal)]);
   } finally {
-    left.abort();
+    settled.abort();
   }
 }
 
-async function rejectWhenAborted(signal: AbortSignal, left: AbortSignal): Promise<never> {
+async function rejectWhenAborted(signal: AbortSignal, settled: AbortSignal): Promise<never> {
   return await new Promise((_, reject) => {
     const aborted = (): void => reject(cancelled(signal.reason));
     if (signal.aborted) aborted();
-    signal.addEventListener('abort', aborted, { once: true, signal: left });
+    signal.addEventListener('abort', aborted, { once: true, signal: settled });
   });
 }
 

@@ -7,12 +7,12 @@ import { namedProxy, proxyEnvironment } from './proxy-environment.ts';
 import { TrustingAgent } from './trusting-agent.ts';
 
 const STATUSES_WITHOUT_BODY = [204, 205, 304];
-/** An abort does not close a connection that waits for the proxy's tunnel, so this limit of silence does. */
+/** Idle timeout. It closes a connection that still waits for the proxy's tunnel, which an abort does not. */
 const SILENCE_MS_MAX = 120_000;
 
 /**
- * Works like `fetch`, by the proxy rules of the stores: Node's own `fetch` ignores the variables. It follows no redirection, and keeps no
- * connection. It trusts the system's certificate authorities, and sends `user:password@` as basic authentication.
+ * Works like `fetch`, but honours HTTP_PROXY, HTTPS_PROXY and NO_PROXY, which Node's own `fetch` ignores. It follows no redirect and keeps
+ * no connection open. It trusts the system's certificate authorities, and sends `user:password@` as basic authentication.
  */
 export async function proxiedFetch(input: string | URL, init: RequestInit = {}): Promise<Response> {
   const address = new URL(input);

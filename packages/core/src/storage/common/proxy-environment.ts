@@ -37,7 +37,7 @@ function noteDirect({ host, protocol }: URL, why: LocalizedText): void {
   });
 }
 
-/** The same with any scheme, for a client that also speaks SOCKS. */
+/** Returns the proxy variable that applies to an endpoint, such as `{ https_proxy: 'socks5://host' }`, whatever its scheme. */
 export function namedProxy(endpoint: string, env: Environment): Record<string, string> {
   const url = new URL(endpoint);
   const name = url.protocol === 'https:' ? 'https_proxy' : 'http_proxy';

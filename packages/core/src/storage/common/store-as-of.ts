@@ -99,7 +99,7 @@ class PastStore implements ObjectStore {
   async *list(prefix: string, options: { after?: string; signal?: AbortSignal } = {}): AsyncGenerator<ObjectInfo> {
     assertPrefix(prefix);
     const { after = '', signal } = options;
-    for (const [key, version] of this.#folderAround(prefix) ?? (await this.#listFolder(prefix, signal))) {
+    for (const [key, version] of this.#cachedFolderOf(prefix) ?? (await this.#listFolder(prefix, signal))) {
       if (key > after && key.startsWith(prefix)) yield infoOf(key, version);
     }
   }
@@ -138,7 +138,7 @@ class PastStore implements ObjectStore {
     await this.#store.close?.();
   }
 
-  #folderAround(key: string): Map<string, ObjectVersion> | undefined {
+  #cachedFolderOf(key: string): Map<string, ObjectVersion> | undefined {
     return [...this.#folders].find(([prefix]) => key.startsWith(prefix))?.[1];
   }
 
@@ -153,7 +153,7 @@ class PastStore implements ObjectStore {
   }
 
   async #find(key: string): Promise<ObjectVersion | undefined> {
-    const folder = this.#folderAround(key);
+    const folder = this.#cachedFolderOf(key);
     return folder === undefined ? versionAt(await this.versions.ofKey(key), this.asOfMs) : folder.get(key);
   }
 

@@ -30,8 +30,8 @@ export class StoreTimeoutError extends Error {
 }
 
 /**
- * Sends single requests to a store. The HTTP clients of the providers' libraries limit the time of a whole request, which large parts on
- * slow connections exceed; this one limits silence. It follows no redirection and repeats nothing.
+ * Sends single requests to a store, with an idle timeout. The HTTP clients of the providers' SDKs limit the time of the whole request
+ * instead, which large parts on slow connections exceed. This client follows no redirects and never retries.
  */
 export class StoreHttp {
   readonly #options: StoreHttpOptions;
@@ -54,7 +54,7 @@ export class StoreHttp {
         response = incoming;
         resolve(incoming);
       });
-      this.#watchSilence(outgoing, () => response);
+      this.#setTimeouts(outgoing, () => response);
       if (typeof body === 'object' && Symbol.asyncIterator in body) {
         writeAll(outgoing, body).catch((error: unknown) => outgoing.destroy(error as Error));
       } else {
@@ -81,7 +81,7 @@ export class StoreHttp {
     return agent;
   }
 
-  #watchSilence(outgoing: ClientRequest, response: () => IncomingMessage | undefined): void {
+  #setTimeouts(outgoing: ClientRequest, response: () => IncomingMessage | undefined): void {
     const { idleTimeoutMs } = this.#options;
     outgoing.once('socket', (socket) => {
       if (!socket.connecting) return;

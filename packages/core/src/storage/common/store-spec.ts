@@ -144,7 +144,7 @@ const localStoreSchema = lazily(() =>
     provider: z.literal('Local'),
     /** The directory that contains the repositories of all clusters. */
     bucket: pathSchema(),
-    /** The remote place that the settings seem to mean, such as `s3://name`. The readers of flags and files set it. */
+    /** Set by the parsers of flags and files when the user probably meant a remote store instead of a directory: `s3://name`. */
     mistakenFor: pathSchema().exactOptional(),
   }),
 );

@@ -4,8 +4,8 @@ import { createSecureContext, getCACertificates, type SecureContext } from 'node
 let sharedContext: SecureContext | undefined;
 
 /**
- * An agent that trusts Node's certificate authorities, those of the system, and further ones. Node alone ignores the system's, where a
- * company installs its own. The defaults of the process stay as they are, so that etcd, NATS and Kubernetes gain no trust.
+ * An HTTPS agent that trusts Node's bundled CAs, the system's CAs, and any further PEM certificates given. Node alone ignores the system's,
+ * where a company installs its own. The process's defaults are unchanged, so connections to etcd, NATS and Kubernetes are not affected.
  */
 export class TrustingAgent extends Agent {
   readonly #further: readonly string[];

@@ -8,7 +8,7 @@ export interface VersionPage {
   next?: string | undefined;
 }
 
-/** Where a page of versions begins. */
+/** Where a page of versions begins: at the token `next` from the previous page, or else after the key `after`. */
 export interface VersionPlace {
   after?: string | undefined;
   next?: string | undefined;

@@ -4,7 +4,10 @@ const TAIL_BYTES_MAX = 256;
 /** Names in messages come from the server. This limit is above the length of any element name of S3 and OSS. */
 const NAME_CHARACTERS_MAX = 64;
 
-/** A successful answer that the protocol does not define for the request. `message` describes what arrived instead. */
+/**
+ * An HTTP response that the store's API does not define for the request, such as a proxy's sign-in page with status 200. It must not be
+ * read as an empty listing or a successful write. `message` describes what arrived.
+ */
 export class WrongAnswer extends Error {
   override readonly name = 'WrongAnswer';
 }
@@ -32,7 +35,7 @@ export function assertDefined(answer: WireAnswer, defined: DefinedAnswer): void 
   if (!defined.status.includes(status)) throw new WrongAnswer(`${describeAnswer(answer)} with the status ${status}`);
   if (defined.body === 'object') {
     // Repositories contain no web pages, and a web page may well have an ETag.
-    if (isPage(answer)) throw new WrongAnswer(describeAnswer(answer));
+    if (isWebPage(answer)) throw new WrongAnswer(describeAnswer(answer));
   } else if (defined.body === 'none') {
     if (body.length > 0) throw new WrongAnswer(`${describeAnswer(answer)} instead of an empty answer`);
   } else if (rootElement(body) !== defined.body.element) {
@@ -43,10 +46,10 @@ export function assertDefined(answer: WireAnswer, defined: DefinedAnswer): void 
 }
 
 /** Statuses that a gateway or proxy may send itself; the status alone is sufficient. */
-const SAID_BY_GATEWAYS = [401, 403, 407, 408, 429];
+const GATEWAY_STATUSES = [401, 403, 407, 408, 429];
 
 /**
- * Returns whether the status alone identifies a refusal, so that its body need not be read.
+ * Returns whether the status alone identifies an error response (a refusal), so that its body need not be read.
  * @throws WrongAnswer for a redirection to a web page.
  */
 export function isRefusalByStatus({ status, headers }: Omit<WireAnswer, 'body'>): boolean {
@@ -54,7 +57,7 @@ export function isRefusalByStatus({ status, headers }: Omit<WireAnswer, 'body'>)
   if (status === 302 || status === 303) {
     throw new WrongAnswer(`a redirection to ${redirectOrigin(headers['location'])}`);
   }
-  return status >= 500 || SAID_BY_GATEWAYS.includes(status);
+  return status >= 500 || GATEWAY_STATUSES.includes(status);
 }
 
 /**
@@ -74,12 +77,12 @@ function redirectOrigin(location: string | string[] | undefined): string {
 
 /** Describes an answer in a few words, for messages: `a web page`, `ListAllMyBucketsResult`. */
 export function describeAnswer(answer: WireAnswer): string {
-  if (isPage(answer)) return 'a web page';
+  if (isWebPage(answer)) return 'a web page';
   if (answer.body.length === 0) return 'an empty answer';
   return rootElement(answer.body)?.slice(0, NAME_CHARACTERS_MAX) ?? 'an answer that is no XML';
 }
 
-function isPage({ headers, body }: WireAnswer): boolean {
+function isWebPage({ headers, body }: WireAnswer): boolean {
   const type = String(headers['content-type'] ?? '');
   return /^\s*text\/html\b/i.test(type) || /^\s*<(?:!doctype html|html)\b/i.test(textOf(body, 0, HEAD_BYTES_MAX));
 }

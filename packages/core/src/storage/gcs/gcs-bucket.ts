@@ -41,7 +41,7 @@ import {
 import type { GcsSpec } from './gcs-settings.ts';
 
 const MEBIBYTE = 1024 * 1024;
-/** The locks of thousands of objects are read at once, and share one reading of the bucket. */
+/** Cache TTL of the bucket's retention policy, so that reading the locks of thousands of objects fetches it only once. */
 const POLICY_KEPT_MS = 60_000;
 const JSON_TYPE = 'application/json; charset=UTF-8';
 const CONTENT_TYPE = 'application/octet-stream';
@@ -80,7 +80,7 @@ export class GcsBucket implements RemoteBucket {
     return this.#connection.description;
   }
 
-  /** The form with metadata, because the service compares its checksum with what arrives. */
+  /** Uses a multipart request, whose metadata carries a CRC-32C that the service checks against the content. */
   async put(
     key: string,
     content: Uint8Array,
@@ -113,7 +113,7 @@ export class GcsBucket implements RemoteBucket {
         },
       },
     );
-    if (typeof outcome === 'string') return this.#inBucket<'created'>(`Writing ${key}`, outcome);
+    if (typeof outcome === 'string') return this.#requireBucket<'created'>(`Writing ${key}`, outcome);
     // A policy of the organisation or the bucket refuses with 412 too. Source: "HTTP status and error codes for JSON".
     if ((await this.stat(key, { signal })) !== undefined) return 'exists';
     throw this.#connection.http.failure(`Writing ${key}`, { ...outcome, status: 412 });
@@ -203,7 +203,7 @@ export class GcsBucket implements RemoteBucket {
         },
       },
     );
-    return this.#inBucket(`Writing ${key}`, session);
+    return this.#requireBucket(`Writing ${key}`, session);
   }
 
   async appendUpload(
@@ -308,12 +308,12 @@ export class GcsBucket implements RemoteBucket {
   }
 
   /** Throws for a missing bucket, which is the only meaning of a 404 for a request that needs no existing object. */
-  #inBucket<Result>(action: string, result: Result | 'no bucket'): Result {
+  #requireBucket<Result>(action: string, result: Result | 'no bucket'): Result {
     if (result !== 'no bucket') return result;
     throw this.#connection.http.failure(action, { reason: 'NoSuchBucket', status: 404, detail: 'it was not found' });
   }
 
-  /** The refusal of a download is plain text, which any server might have written, so the metadata decide what it meant. */
+  /** Handles a download's 404 or 416. Any server could have sent that plain text, so the object's metadata must confirm it. */
   async #withoutContent(key: string, range: RemoteRange, options: RequestOptions & VersionChoice): Promise<RemoteRead> {
     const object = await this.stat(key, options);
     if (object === undefined) throw notFound(key, this.description);
@@ -362,7 +362,7 @@ export class GcsBucket implements RemoteBucket {
         },
       },
     );
-    return this.#inBucket(action, page);
+    return this.#requireBucket(action, page);
   }
 
   async #delete(key: string, { signal, versionId }: RequestOptions & VersionChoice): Promise<void> {
@@ -384,7 +384,7 @@ export class GcsBucket implements RemoteBucket {
   }
 }
 
-/** The status 308 here means that the upload is incomplete; without `Range`, nothing has arrived. */
+/** Returns the bytes stored so far (status 308), the finished object, or `gone` if the upload session has expired. */
 function storedOf(answer: HttpAnswer): number | GcsObject | 'gone' {
   if (answer.status === 410) return 'gone';
   if (answer.status !== 308) return resourceOf(answer, 'object');

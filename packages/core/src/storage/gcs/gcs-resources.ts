@@ -116,7 +116,7 @@ export function lockOf(object: GcsObject): ObjectLock | undefined {
   return { retainUntilMs: ownMs, mode: object.retention?.mode === 'Locked' ? 'compliance' : 'governance', legalHold };
 }
 
-/** Completes a lock that follows from the bucket's policy. Without the right to read the bucket, it is not taken for irrevocable. */
+/** Adds the mode to a lock that comes from the bucket's retention policy. If the bucket is unreadable, assumes the weaker `governance`. */
 export function lockOfPolicy(lock: ObjectLock, bucket: GcsBucketResource | undefined): ObjectLock {
   const mode = bucket?.retentionPolicy?.isLocked === true ? 'compliance' : 'governance';
   return { ...lock, mode, ofBucket: bucket?.objectRetention?.mode !== 'Enabled' };

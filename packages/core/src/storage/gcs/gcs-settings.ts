@@ -57,7 +57,7 @@ export class GcsSettingsSource {
       });
     }
     const place = directory ?? file ?? this.#environment['GOOGLE_APPLICATION_CREDENTIALS'];
-    const path = place === undefined ? undefined : await fileAt(place);
+    const path = place === undefined ? undefined : await findCredentialFile(place);
     const endpoint = originOf(
       this.#spec.endpoint ?? (await endpointBeside(path)) ?? emulatorOf(this.#environment) ?? 'storage.googleapis.com',
     );
@@ -70,9 +70,9 @@ export class GcsSettingsSource {
   }
 }
 
-async function fileAt(place: string): Promise<string> {
+async function findCredentialFile(place: string): Promise<string> {
   const found = await stat(place).catch(() => undefined);
-  // Reading it names the reason.
+  // The read fails too, and throws an error that names the cause.
   if (found === undefined) await readCredentialFile(place);
   if (found?.isDirectory() !== true) return place;
   const names = await readdir(place).catch((): string[] => []);

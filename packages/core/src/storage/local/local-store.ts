@@ -53,8 +53,8 @@ export class LocalStore implements ObjectStore {
   readonly #keepsReserve: boolean;
 
   /**
-   * A relative bucket path is resolved from the working directory. `keepsReserve`: refuses data that would take from the reserve of the
-   * disk; not for the scratch space of a restore, which may need all of it.
+   * A relative bucket path is resolved from the working directory. With `keepsReserve`, writes fail before the disk is full, which leaves a
+   * reserve of free space for an etcd on the same disk. The scratch store of a restore omits it, because it may need all the space.
    */
   constructor(bucket: string, { keepsReserve = false } = {}) {
     this.#keepsReserve = keepsReserve;
@@ -207,7 +207,7 @@ export class LocalStore implements ObjectStore {
     }
   }
 
-  /** Records are small, and retention and restores must write them on a full disk, too. */
+  /** Checks the free disk space. JSON records are exempt: they are small, and retention and restores need them on a full disk too. */
   async #requireRoom(key: string, path: string, bytes: number): Promise<void> {
     if (this.#keepsReserve && !key.endsWith('.json')) await requireRoom(dirname(path), bytes, refusal(key));
   }

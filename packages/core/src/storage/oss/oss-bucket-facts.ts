@@ -6,8 +6,10 @@ import type { OssCalls } from './oss-calls.ts';
 import { readObjectWorm } from './oss-versions.ts';
 import type { RequestOptions } from '../remote/remote-bucket.ts';
 
+/** A bucket-wide retention policy, which OSS calls WORM (write once, read many). */
 interface Worm {
   days: number;
+  /** The policy is locked, so it can no longer be withdrawn. */
   enabled: boolean;
 }
 

@@ -15,11 +15,11 @@ interface Call<Expected extends string> {
   signal?: AbortSignal | undefined;
   /** `work` reads the answer's body itself. */
   readsBody?: boolean;
-  /** Refusals by OSS that are a valid result here. */
+  /** OSS error codes that `run` returns instead of throwing, such as `NoSuchKey`. */
   expected?: readonly Expected[];
 }
 
-/** Sends requests to one bucket with the current key. */
+/** Runs calls of the Alibaba OSS SDK on one bucket. The SDK client is created again whenever the access key changes. */
 export class OssCalls {
   readonly #bucket: string;
   readonly #chain: OssCredentialChain;
@@ -42,7 +42,7 @@ export class OssCalls {
     this.#chain = options.chain;
     this.#transport = options.transport;
     this.#locate = options.locate;
-    this.#sdk = this.#make(credentials);
+    this.#sdk = this.#createClient(credentials);
   }
 
   get endpointUrl(): string {
@@ -101,11 +101,11 @@ export class OssCalls {
   }
 
   #current(credentials: OssCredentials): { sdk: OssSdk; endpoint: OssEndpoint } {
-    if (this.#sdk.of !== credentials) this.#sdk = this.#make(credentials);
+    if (this.#sdk.of !== credentials) this.#sdk = this.#createClient(credentials);
     return this.#sdk;
   }
 
-  #make(credentials: OssCredentials): { of: OssCredentials; sdk: OssSdk; endpoint: OssEndpoint } {
+  #createClient(credentials: OssCredentials): { of: OssCredentials; sdk: OssSdk; endpoint: OssEndpoint } {
     const endpoint = this.#locate(credentials);
     const sdk = ossSdk(endpoint, { bucket: this.#bucket, credentials, transport: this.#transport });
     return { of: credentials, sdk, endpoint };

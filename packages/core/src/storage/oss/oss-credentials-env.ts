@@ -14,8 +14,8 @@ export const KEY_VARIABLES = [
 ] as const;
 
 /**
- * Lists the places to search for a key. An explicitly configured one is the only place. Otherwise it is the directory or file named by the
- * environment (`ALICLOUD_APPLICATION_CREDENTIALS`, `..._JSON`), else the usual places in their usual order.
+ * Lists the sources of an OSS access key, in order. A source in the store's spec (`named`) is used alone, and so is one in
+ * `ALICLOUD_APPLICATION_CREDENTIALS` or `..._JSON`. Otherwise the order is: key variables, OIDC role, CLI profile, ECS instance role.
  */
 export function ossCredentialSources(
   named: { directory?: string; file?: string; profile?: string } | undefined,
@@ -25,22 +25,22 @@ export function ossCredentialSources(
   if (named?.directory !== undefined) return [credentialPlace({ directory: named.directory })];
   if (named?.file !== undefined) return [credentialPlace({ file: named.file })];
   if (named?.profile !== undefined) return [credentialProfile(profiles, named.profile)];
-  const directory = given(env, 'ALICLOUD_APPLICATION_CREDENTIALS');
+  const directory = readVariable(env, 'ALICLOUD_APPLICATION_CREDENTIALS');
   if (directory !== undefined) return [credentialPlace({ directory })];
-  const file = given(env, 'ALICLOUD_APPLICATION_CREDENTIALS_JSON');
+  const file = readVariable(env, 'ALICLOUD_APPLICATION_CREDENTIALS_JSON');
   if (file !== undefined) return [credentialPlace({ file })];
   return [
     ...KEY_VARIABLES.map((names) => variableSource(env, names)),
     ...oidcSources(env),
-    credentialProfile(profiles, given(env, 'ALIBABA_CLOUD_PROFILE')),
+    credentialProfile(profiles, readVariable(env, 'ALIBABA_CLOUD_PROFILE')),
     ...ecsSources(env),
   ];
 }
 
 /** Endpoint and region from the environment, used if neither the configuration nor the key's source has them. */
 export function ossPlaceOfEnvironment(env: Environment = process.env): { endpoint?: string; region?: string } {
-  const endpoint = given(env, 'OSS_ENDPOINT');
-  const region = given(env, 'OSS_REGION') ?? given(env, 'ALIBABA_CLOUD_REGION_ID');
+  const endpoint = readVariable(env, 'OSS_ENDPOINT');
+  const region = readVariable(env, 'OSS_REGION') ?? readVariable(env, 'ALIBABA_CLOUD_REGION_ID');
   return { ...(endpoint === undefined ? {} : { endpoint }), ...(region === undefined ? {} : { region }) };
 }
 
@@ -67,37 +67,37 @@ function variableSource(env: Environment, [id, secret, token]: (typeof KEY_VARIA
   return {
     name: `the variables ${id} and ${secret}`,
     read: async () => {
-      const [accessKeyId, accessKeySecret] = [given(env, id), given(env, secret)];
+      const [accessKeyId, accessKeySecret] = [readVariable(env, id), readVariable(env, secret)];
       if (accessKeyId === undefined || accessKeySecret === undefined) return undefined;
-      return withoutEmpty({ accessKeyId, accessKeySecret, securityToken: given(env, token) });
+      return withoutEmpty({ accessKeyId, accessKeySecret, securityToken: readVariable(env, token) });
     },
   };
 }
 
 function oidcSources(env: Environment): OssCredentialSource[] {
-  const roleArn = given(env, 'ALIBABA_CLOUD_ROLE_ARN');
-  const providerArn = given(env, 'ALIBABA_CLOUD_OIDC_PROVIDER_ARN');
-  const tokenFile = given(env, 'ALIBABA_CLOUD_OIDC_TOKEN_FILE');
+  const roleArn = readVariable(env, 'ALIBABA_CLOUD_ROLE_ARN');
+  const providerArn = readVariable(env, 'ALIBABA_CLOUD_OIDC_PROVIDER_ARN');
+  const tokenFile = readVariable(env, 'ALIBABA_CLOUD_OIDC_TOKEN_FILE');
   if (roleArn === undefined || providerArn === undefined || tokenFile === undefined) return [];
-  const sessionName = given(env, 'ALIBABA_CLOUD_ROLE_SESSION_NAME');
+  const sessionName = readVariable(env, 'ALIBABA_CLOUD_ROLE_SESSION_NAME');
   return [oidcRoleSource({ roleArn, providerArn, tokenFile, sessionName, stsUrl: stsUrl(env) })];
 }
 
 /** Pods may reach their region's service only within the cloud's network, not at its public address. */
 function stsUrl(env: Environment): string {
-  const region = given(env, 'ALIBABA_CLOUD_STS_REGION');
+  const region = readVariable(env, 'ALIBABA_CLOUD_STS_REGION');
   if (region === undefined) return 'https://sts.aliyuncs.com';
-  const inside = given(env, 'ALIBABA_CLOUD_VPC_ENDPOINT_ENABLED')?.toLowerCase() === 'true';
+  const inside = readVariable(env, 'ALIBABA_CLOUD_VPC_ENDPOINT_ENABLED')?.toLowerCase() === 'true';
   return `https://sts${inside ? '-vpc' : ''}.${region}.aliyuncs.com`;
 }
 
 function ecsSources(env: Environment): OssCredentialSource[] {
-  if (given(env, 'ALIBABA_CLOUD_ECS_METADATA_DISABLED')?.toLowerCase() === 'true') return [];
-  const hardenedOnly = given(env, 'ALIBABA_CLOUD_IMDSV1_DISABLED')?.toLowerCase() === 'true';
-  return [ecsRoleSource({ role: given(env, 'ALIBABA_CLOUD_ECS_METADATA'), hardenedOnly })];
+  if (readVariable(env, 'ALIBABA_CLOUD_ECS_METADATA_DISABLED')?.toLowerCase() === 'true') return [];
+  const hardenedOnly = readVariable(env, 'ALIBABA_CLOUD_IMDSV1_DISABLED')?.toLowerCase() === 'true';
+  return [ecsRoleSource({ role: readVariable(env, 'ALIBABA_CLOUD_ECS_METADATA'), hardenedOnly })];
 }
 
-function given(env: Environment, name: string): string | undefined {
+function readVariable(env: Environment, name: string): string | undefined {
   const value = env[name]?.trim();
   return value === '' ? undefined : value;
 }

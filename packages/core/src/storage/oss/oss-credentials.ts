@@ -24,11 +24,11 @@ export interface OssCredentialSource {
 }
 
 /** Interval at which files are read again, to notice changed keys. */
-const KEPT_MS = 10_000;
+const REREAD_INTERVAL_MS = 10_000;
 /** Temporary keys are renewed this long before they expire. */
 const RENEWED_BEFORE_MS = 5 * 60_000;
 /** Minimum interval between renewals while the source only has a key that expires soon. */
-const ASKED_AGAIN_MS = 30_000;
+const RENEWAL_INTERVAL_MS_MIN = 30_000;
 
 /**
  * Provides the key of the first source that has one. Reads it again regularly, so that changed files and expiring keys are replaced without
@@ -66,8 +66,8 @@ export class OssCredentialChain {
   #isDue({ credentials, readAtMs }: { credentials: OssCredentials; readAtMs: number }): boolean {
     const age = this.#now() - readAtMs;
     const { expiresAtMs } = credentials;
-    if (expiresAtMs === undefined) return age >= KEPT_MS;
-    return expiresAtMs - this.#now() < RENEWED_BEFORE_MS && age >= ASKED_AGAIN_MS;
+    if (expiresAtMs === undefined) return age >= REREAD_INTERVAL_MS;
+    return expiresAtMs - this.#now() < RENEWED_BEFORE_MS && age >= RENEWAL_INTERVAL_MS_MIN;
   }
 
   async #read(): Promise<OssCredentials> {

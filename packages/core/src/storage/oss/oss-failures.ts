@@ -7,7 +7,7 @@ import type { OssExchange } from './oss-transport.ts';
 import { parseRetryAfter, storeFailure } from '../common/store-failures.ts';
 import { WrongAnswer } from '../common/wrong-answer.ts';
 
-interface Where {
+interface RequestContext {
   action: string;
   key: string;
   bucket: string;
@@ -43,7 +43,7 @@ export function ossCodeOf({ answer, failure }: OssExchange): string {
 
 /** Describes a failed request for people. The SDK's errors are not included, because they contain requests with tokens. */
 export function ossFailure(
-  { action, key, bucket, endpoint, credentials }: Where,
+  { action, key, bucket, endpoint, credentials }: RequestContext,
   { exchange, error, signal }: { exchange: OssExchange; error: unknown; signal: AbortSignal | undefined },
 ): EtcdOpsError {
   if (isEtcdOpsError(error)) return error;
@@ -67,8 +67,8 @@ export function ossFailure(
     });
   }
   const refusal = refusalOf(answer);
-  const elsewhere = wrongRegionError(refusal, { bucket, endpoint, action: common.action });
-  if (elsewhere !== undefined) return elsewhere;
+  const regionError = wrongRegionError(refusal, { bucket, endpoint, action: common.action });
+  if (regionError !== undefined) return regionError;
   return storeFailure({
     ...common,
     status: answer.status,
@@ -81,16 +81,16 @@ export function ossFailure(
 
 /** OSS has no specific error for a bucket in another region: it denies access, or reports an invalid argument. */
 function wrongRegionError(
-  { code, message: words, requestId, endpoint: right }: OssRejection,
+  { code, message: words, requestId, endpoint: actualEndpoint }: OssRejection,
   { bucket, endpoint, action }: { bucket: string; endpoint: OssEndpoint; action: string },
 ): EtcdOpsError | undefined {
   const cause = new Error(`${code}, request ${requestId ?? 'unknown'}`);
-  if (code === 'AccessDenied' && right !== undefined) {
+  if (code === 'AccessDenied' && actualEndpoint !== undefined) {
     return new EtcdOpsError('STORE_NO_BUCKET', {
-      message: `${action} failed: the OSS bucket ${bucket} is not at ${endpoint.url} but at ${right}`,
+      message: `${action} failed: the OSS bucket ${bucket} is not at ${endpoint.url} but at ${actualEndpoint}`,
       remedy: {
-        en: `Write ${right} into the file storageEndpoint, or give it with --store-endpoint.`,
-        zh: `请把 ${right} 写入文件 storageEndpoint，或用 --store-endpoint 给出。`,
+        en: `Write ${actualEndpoint} into the file storageEndpoint, or give it with --store-endpoint.`,
+        zh: `请把 ${actualEndpoint} 写入文件 storageEndpoint，或用 --store-endpoint 给出。`,
       },
       cause,
     });

@@ -22,11 +22,11 @@ export async function openOssBucket(
   const { bucket, sse } = spec;
   const http = await httpOptionsOf(spec, env);
   const credentials = await chain.get();
-  const around = ossPlaceOfEnvironment();
+  const fromEnvironment = ossPlaceOfEnvironment();
   const locate = (found: OssCredentials): OssEndpoint =>
-    parseOssEndpoint(spec.endpoint ?? found.endpoint ?? around.endpoint, {
+    parseOssEndpoint(spec.endpoint ?? found.endpoint ?? fromEnvironment.endpoint, {
       bucket,
-      region: spec.region ?? found.region ?? around.region,
+      region: spec.region ?? found.region ?? fromEnvironment.region,
       addressing: spec.addressing,
     });
   const proxyEnv = proxyEnvironment(locate(credentials).url, env);

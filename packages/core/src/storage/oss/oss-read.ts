@@ -6,7 +6,7 @@ import { Crc64 } from './oss-crc64.ts';
 import type { RemoteObject, RemoteRange, RemoteRead, RequestOptions } from '../remote/remote-bucket.ts';
 import { changedOnItsWay } from '../common/store-failures.ts';
 
-interface Wanted extends RequestOptions, VersionChoice {
+interface ReadRequest extends RequestOptions, VersionChoice {
   key: string;
   range: RemoteRange;
   etag?: string;
@@ -19,7 +19,7 @@ type Body = AsyncIterable<Buffer> & { destroy(): void };
  * Downloads an object or a range. If a range is not completely inside the object, OSS sends the whole object, unless the request asks for
  * the standard behaviour. Where even that is ignored, the surplus is cut off here.
  */
-export async function ossRead(calls: OssCalls, wanted: Wanted): Promise<RemoteRead> {
+export async function ossRead(calls: OssCalls, wanted: ReadRequest): Promise<RemoteRead> {
   const { key, range, etag, signal } = wanted;
   const asked = rangeHeader(range);
   const headers = {
@@ -31,19 +31,22 @@ export async function ossRead(calls: OssCalls, wanted: Wanted): Promise<RemoteRe
     async (sdk) => await sdk.getStream(key, { headers, subres: ossVersion(wanted) }),
   );
   if (found === 'InvalidRange') return await outOfRange(calls, wanted);
-  const { status, headers: stated } = found.res;
-  const answered = status === 206 ? parseContentRange(stated['content-range']) : undefined;
-  const bytes = answered?.bytes ?? Number(stated['content-length'] ?? 0);
+  const { status, headers: responseHeaders } = found.res;
+  const answered = status === 206 ? parseContentRange(responseHeaders['content-range']) : undefined;
+  const bytes = answered?.bytes ?? Number(responseHeaders['content-length'] ?? 0);
   const object = {
     key,
     bytes,
-    modifiedAtMs: Date.parse(String(stated['last-modified'] ?? '')),
-    etag: String(stated['etag'] ?? ''),
+    modifiedAtMs: Date.parse(String(responseHeaders['last-modified'] ?? '')),
+    etag: String(responseHeaders['etag'] ?? ''),
   };
   const { start, end } = clip(range, bytes);
   const from = answered?.from ?? 0;
   const whole = status === 200 && asked === undefined;
-  const crc = whole && typeof stated['x-oss-hash-crc64ecma'] === 'string' ? stated['x-oss-hash-crc64ecma'] : undefined;
+  const crc =
+    whole && typeof responseHeaders['x-oss-hash-crc64ecma'] === 'string'
+      ? responseHeaders['x-oss-hash-crc64ecma']
+      : undefined;
   const body =
     crc === undefined
       ? slice(found.stream, { skip: start - from, take: end - start })
@@ -52,7 +55,7 @@ export async function ossRead(calls: OssCalls, wanted: Wanted): Promise<RemoteRe
 }
 
 /** The range contains no byte of the object, or ends beyond it. */
-async function outOfRange(calls: OssCalls, wanted: Wanted): Promise<RemoteRead> {
+async function outOfRange(calls: OssCalls, wanted: ReadRequest): Promise<RemoteRead> {
   const object = await wanted.stat();
   if (object === undefined) {
     throw new EtcdOpsError('STORE_NOT_FOUND', { message: `The object ${wanted.key} does not exist` });

@@ -15,12 +15,13 @@ const INCONCLUSIVE = [
   'DISK_FAILED',
 ];
 
+/** Result of testing whether the store has one behaviour, such as conditional puts or ordered listings. */
 export interface BehaviourResult {
   name: BehaviourName;
   answer: 'yes' | 'no' | 'unknown';
-  /** What happened instead. */
+  /** For `no` and `unknown`: what the store did instead, or its error. */
   seen?: LocalizedText | EtcdOpsError;
-  /** Set when the case was not tried, because the store has not shown this behaviour. */
+  /** Set when the test was skipped: names the prerequisite behaviour whose own test did not pass. */
   lacks?: BehaviourName;
 }
 
@@ -49,10 +50,10 @@ export async function probeStore(
       () => true,
       () => false,
     );
-  const isShown = (name: BehaviourName): boolean => results.some((one) => one.name === name && one.answer === 'yes');
+  const hasPassed = (name: BehaviourName): boolean => results.some((one) => one.name === name && one.answer === 'yes');
   try {
     for (const name of Object.keys(STORE_BEHAVIOURS) as BehaviourName[]) {
-      const lacks = STORE_BEHAVIOURS[name].needs?.find((needed) => !isShown(needed));
+      const lacks = STORE_BEHAVIOURS[name].needs?.find((needed) => !hasPassed(needed));
       results.push(
         lacks === undefined ? await tryBehaviour(store, name, options, written) : { name, answer: 'unknown', lacks },
       );
@@ -62,7 +63,7 @@ export async function probeStore(
     throw error;
   }
   if (await remove()) return { results, isClean: true };
-  if (!isShown('deletion') || !isShown('locks')) return { results, isClean: false };
+  if (!hasPassed('deletion') || !hasPassed('locks')) return { results, isClean: false };
   // The only object that can have stayed is the one that the last case has locked for some seconds.
   await (options.clock ?? systemClock).sleep(TRIAL_LOCK_MS + 1000, options.signal);
   return {

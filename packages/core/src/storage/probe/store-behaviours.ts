@@ -13,7 +13,7 @@ const RACING_WRITERS = 8;
 /** A lock that is set for a trial lasts this long. */
 export const TRIAL_LOCK_MS = 10_000;
 
-/** One case works in a folder of its own. */
+/** Context of one test case. Each case works in its own folder of the store. */
 export interface Trial {
   store: ObjectStore;
   /** It is empty at first, and ends in `/`. */
@@ -25,7 +25,7 @@ export interface Trial {
   signal: AbortSignal;
 }
 
-/** What a case saw in place of the behaviour. */
+/** Result of a case that failed (`no`) or was inconclusive (`unknown`). `seen` describes what the store did. */
 export interface Doubt {
   answer: 'no' | 'unknown';
   seen: LocalizedText;
@@ -44,7 +44,7 @@ export type BehaviourName =
   | 'locks';
 
 export interface Behaviour {
-  /** The case says nothing unless the store has these, which come earlier in the list. */
+  /** Prerequisites, which come earlier in the list. The case is skipped unless they all passed. */
   needs?: readonly BehaviourName[];
   /** Backups work without it, so a missing permission says nothing about the store. */
   isOptional?: boolean;

@@ -66,12 +66,12 @@ export const REMOTE_PROVIDER_NAMES = Object.keys(REMOTE_PROVIDERS) as RemoteProv
 export const STORE_PROVIDERS = ['Local', ...REMOTE_PROVIDER_NAMES] as const;
 export type StoreProvider = (typeof STORE_PROVIDERS)[number];
 
-/** Returns an entry in the form that all have, for code that serves any provider. */
+/** Returns a provider's entry, widened to the common type, for code that serves any provider. */
 export function providerOf(name: RemoteProviderName): RemoteProvider {
   return REMOTE_PROVIDERS[name];
 }
 
-/** Returns the beginning of its locations: `s3://`. */
+/** Returns the URL prefix of a provider, such as `s3://`. */
 export function schemeOf(name: RemoteProviderName): string {
   return `${providerOf(name).schemes[0]}://`;
 }

@@ -11,14 +11,17 @@ export interface ProviderFlag {
 export interface RemoteProvider {
   /** Schemes of its locations, as in `s3://bucket/folder`. Messages show the first. */
   schemes: readonly [string, ...string[]];
-  /** Beginnings of the names of the variables from which its credentials and its address are read. */
+  /** Prefixes of the environment variables that hold the provider's credentials and endpoint, such as `AWS_`. */
   variables: readonly string[];
-  /** Its settings beside those that all have. zod is an argument, because help and completion read this table and must not wait for it. */
+  /**
+   * Returns the schema of the provider-specific settings. zod is passed in, so that help and shell completion can read the provider table
+   * without loading it.
+   */
   settings: (zod: Pick<typeof z, 'boolean' | 'enum' | 'string'>) => z.ZodRawShape;
-  /** The flags for its settings, by their names in the options of a command. Flags of other providers have no effect on it. */
+  /** The flags for those settings, by option name (`storeAddressing`). Flags of other providers are ignored. */
   flags: Readonly<Record<string, ProviderFlag>>;
-  /** The path that may follow the host in an endpoint. Absent: none. */
+  /** The path that may follow the host in an endpoint, if any. `shown` is its form in messages: `/<account>`. */
   endpointPath?: { pattern: RegExp; shown: string };
-  /** The setting that tells two buckets of the same name apart, where their names are not unique. */
+  /** The setting that tells two buckets of the same name apart, such as Azure's `account`. Absent if names are unique. */
   placeSetting?: string;
 }

@@ -13,6 +13,7 @@ const TRIALS = 3;
  */
 export class ConditionalPuts {
   readonly #bucket: RemoteBucket;
+  /** Whether the server honours `ifAbsent`; undefined until a trial has shown it. */
   #known: 'yes' | 'no' | undefined;
   #trial: Promise<unknown> | undefined;
 

@@ -20,15 +20,15 @@ export interface HttpAnswer {
   stream?: IncomingMessage;
 }
 
-/** A refusal in the words of the service. */
+/** The error code (`reason`), message and request id of an error response, which is called a refusal here. */
 export type ServiceRejection = Pick<RequestFailure, 'reason' | 'detail' | 'requestId'>;
 
-/** What differs between services in the reading of an answer. */
+/** The provider-specific part of a connection: how Azure or Google Cloud Storage reports errors. */
 export interface Dialect {
   readonly description: string;
   /** Texts that no message may contain. */
   readonly secrets: readonly string[];
-  /** Returns undefined if the answer is no refusal as this service writes them. */
+  /** Parses an error response. Returns undefined if it is not in this service's error format. */
   refusalOf(answer: HttpAnswer): ServiceRejection | undefined;
 }
 
@@ -39,7 +39,7 @@ export interface HttpCall<Result> extends RequestOptions {
   statuses: readonly number[];
   /** The body of a successful answer is the content of an object, and `read` takes it over. */
   isDownload?: boolean;
-  /** Results that are no failure of this call, by the reason of the refusal. */
+  /** Maps expected error codes to the result that is returned instead of throwing: `{ BlobAlreadyExists: 'exists' }`. */
   refusals?: Readonly<Record<string, NoInfer<Result>>>;
   /** @throws WrongAnswer if it is not what the service defines. */
   read: (answer: HttpAnswer) => Result;

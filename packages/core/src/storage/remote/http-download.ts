@@ -8,6 +8,7 @@ export interface StoredChecksum {
   name: string;
   /** In base64. */
   value: string;
+  /** A fresh hash of the same algorithm, which is fed the downloaded bytes. */
   running: { update(chunk: Uint8Array): unknown; digest(): Buffer };
 }
 

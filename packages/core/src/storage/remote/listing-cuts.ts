@@ -1,11 +1,11 @@
-/** Length of a stretch in multiples of the known run, if there is no other limit. */
+/** Size of each key range when the listing has no upper bound, as a multiple of the span of the sample (`run`). */
 const RUNS_OF_A_STRETCH = 8;
 
 /**
- * Chooses keys after `last` at which a list is cut, so that the stretches between them can be listed in parallel. Our names contain
- * ascending numbers of constant width. The cuts assume that the numbers continue to grow as they do within the known run of keys (from
- * `first` to `last`). A wrong guess costs requests, but loses no keys. `until`: end of the wanted keys; absent: the end of the folder.
- * `pieces`: maximum number of stretches.
+ * Chooses the keys (cuts) that split the rest of a bucket listing into key ranges (stretches), which can be listed in parallel. Our object
+ * names contain ascending, zero-padded numbers, so the cuts are extrapolated from `run`, a sample of keys that were just listed. For a run
+ * from `d/0100` to `d/0200`, they are `d/1000`, `d/1800` and so on. A wrong guess costs requests, but loses no keys.
+ * `until` is the last wanted key, or undefined for the end of the folder. `pieces` is the maximum number of ranges.
  */
 export function listingCuts(
   run: { first: string; last: string },

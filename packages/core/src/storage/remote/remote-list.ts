@@ -4,7 +4,7 @@ import { listingCuts } from './listing-cuts.ts';
 import type { ObjectInfo } from '../common/object-store.ts';
 import type { RemoteBucket } from './remote-bucket.ts';
 
-/** Maximum number of stretches of one list that are read in parallel. */
+/** Maximum number of key ranges (stretches) of one listing that are fetched in parallel. */
 const STRETCHES_MAX = 8;
 /** Maximum numbers of pages waiting for the reader, of the current stretch and of all stretches: they limit memory. */
 const PAGES_AHEAD_MAX = 4;
@@ -38,14 +38,14 @@ export async function* listKeys(
   try {
     for await (const page of listing.pages(options.after)) yield* page;
   } finally {
-    listing.leave();
+    listing.stop();
   }
 }
 
 class Listing {
   readonly #bucket: RemoteBucket;
   readonly #prefix: string;
-  readonly #left = new AbortController();
+  readonly #stopped = new AbortController();
   readonly #signal: AbortSignal;
   /** In key order; the first one is being read. */
   readonly #stretches: Stretch[] = [];
@@ -56,7 +56,7 @@ class Listing {
   constructor(bucket: RemoteBucket, prefix: string, signal: AbortSignal | undefined) {
     this.#bucket = bucket;
     this.#prefix = prefix;
-    this.#signal = signal === undefined ? this.#left.signal : AbortSignal.any([signal, this.#left.signal]);
+    this.#signal = signal === undefined ? this.#stopped.signal : AbortSignal.any([signal, this.#stopped.signal]);
   }
 
   async *pages(after: string | undefined): AsyncGenerator<ObjectInfo[]> {
@@ -75,8 +75,8 @@ class Listing {
   }
 
   /** Stops listing: requests in flight are aborted, and no new ones start. */
-  leave(): void {
-    this.#left.abort();
+  stop(): void {
+    this.#stopped.abort();
     this.#wake();
   }
 
@@ -99,8 +99,8 @@ class Listing {
     let last = '';
     let page: Page = { objects: [] };
     while (!stretch.done) {
-      while (this.#isFull(stretch) && !this.#left.signal.aborted) await this.#changed.promise;
-      if (this.#left.signal.aborted) return;
+      while (this.#isFull(stretch) && !this.#stopped.signal.aborted) await this.#changed.promise;
+      if (this.#stopped.signal.aborted) return;
       // Stretches finished in the meantime may have made room for new ones.
       this.#cut(stretch, page);
       page = await this.#bucket.listPage(this.#prefix, { signal: this.#signal, next, after: stretch.after });

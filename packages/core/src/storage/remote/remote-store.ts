@@ -76,7 +76,7 @@ export class RemoteStore implements ObjectStore {
     options: WriteOptions & { ifAbsent?: boolean } = {},
   ): Promise<'created' | 'exists'> {
     const { signal, ifAbsent = false } = options;
-    const whole = this.#enter('Writing', key, signal);
+    const whole = this.#checkedFullKey('Writing', key, signal);
     const outcome = ifAbsent
       ? await this.#conditionalPuts.put(whole, body, signal)
       : await this.#bucket.put(whole, body, { signal });
@@ -85,7 +85,7 @@ export class RemoteStore implements ObjectStore {
   }
 
   async putFile(key: string, path: string, options: WriteOptions & { move?: boolean } = {}): Promise<void> {
-    const whole = this.#enter('Writing', key, options.signal);
+    const whole = this.#checkedFullKey('Writing', key, options.signal);
     const { file, bytes } = await openSource(path);
     try {
       await this.#upload(whole, fileParts(file, path, bytes), bytes, options, { handle: file, bytes });
@@ -96,7 +96,7 @@ export class RemoteStore implements ObjectStore {
   }
 
   async putStream(key: string, source: AsyncIterable<Uint8Array>, options: StreamWriteOptions = {}): Promise<number> {
-    const whole = this.#enter('Writing', key, options.signal);
+    const whole = this.#checkedFullKey('Writing', key, options.signal);
     return await withStreamParts(source, options, async (parts, bytesMax) => {
       await this.#upload(whole, parts, bytesMax, options);
       return parts.bytes;
@@ -104,7 +104,7 @@ export class RemoteStore implements ObjectStore {
   }
 
   async get(key: string, options: ReadOptions & { bytesMax?: number } = {}): Promise<Buffer> {
-    const whole = this.#enter('Reading', key, options.signal);
+    const whole = this.#checkedFullKey('Reading', key, options.signal);
     const chunks: Uint8Array[] = [];
     const bytesMax = options.bytesMax ?? GET_BYTES_MAX_DEFAULT;
     for await (const chunk of readRange(this.#bucket, whole, { ...options, bytesMax })) chunks.push(chunk);
@@ -112,12 +112,12 @@ export class RemoteStore implements ObjectStore {
   }
 
   async *stream(key: string, options: ReadOptions = {}): AsyncGenerator<Buffer> {
-    const whole = this.#enter('Reading', key, options.signal);
+    const whole = this.#checkedFullKey('Reading', key, options.signal);
     yield* readRange(this.#bucket, whole, options);
   }
 
   async stat(key: string): Promise<ObjectInfo | undefined> {
-    const found = await this.#bucket.stat(this.#enter('Reading', key), {});
+    const found = await this.#bucket.stat(this.#checkedFullKey('Reading', key), {});
     return found === undefined ? undefined : { key, bytes: found.bytes, modifiedAtMs: found.modifiedAtMs };
   }
 
@@ -132,7 +132,7 @@ export class RemoteStore implements ObjectStore {
   }
 
   async delete(keys: readonly string[]): Promise<void> {
-    const whole = keys.map((key) => this.#enter('Deleting', key));
+    const whole = keys.map((key) => this.#checkedFullKey('Deleting', key));
     const { deleteKeysMax } = this.#bucket.limits;
     const failures: DeleteFailure[] = [];
     // One batch after the other, because callers rely on the order of deletions.
@@ -148,14 +148,14 @@ export class RemoteStore implements ObjectStore {
   }
 
   async objectLock(key: string, version: VersionChoice = {}): Promise<ObjectLock | undefined> {
-    return await this.#bucket.objectLock?.(this.#enter('Reading', key), version);
+    return await this.#bucket.objectLock?.(this.#checkedFullKey('Reading', key), version);
   }
 
   async extendLock(key: string, lock: LockExtension, version: VersionChoice = {}): Promise<void> {
     if (this.#bucket.extendLock === undefined) {
       throw new EtcdOpsError('STORE_REFUSED', { message: `${this.description} cannot lock single objects` });
     }
-    await this.#bucket.extendLock(this.#enter('Locking', key), lock, version);
+    await this.#bucket.extendLock(this.#checkedFullKey('Locking', key), lock, version);
   }
 
   async bucketFacts({ signal }: { signal?: AbortSignal } = {}): Promise<BucketFacts> {
@@ -208,7 +208,7 @@ export class RemoteStore implements ObjectStore {
   }
 
   /** @returns the complete key in the bucket. */
-  #enter(action: string, key: string, signal?: AbortSignal): string {
+  #checkedFullKey(action: string, key: string, signal?: AbortSignal): string {
     assertKey(key);
     throwIfAborted(signal, action, key);
     return this.#options.prefix + key;

@@ -25,7 +25,7 @@ export async function sweepUploads(
     for (const upload of page.uploads) {
       const ageMs = nowMs - upload.startedAtMs;
       if (ageMs <= olderThanMs) continue;
-      if (ageMs < AGES_MAX * olderThanMs && (await mayLive(bucket, upload, nowMs - olderThanMs, signal))) continue;
+      if (ageMs < AGES_MAX * olderThanMs && (await mayBeActive(bucket, upload, nowMs - olderThanMs, signal))) continue;
       await bucket.abortUpload({ key: upload.key, uploadId: upload.uploadId }, { signal });
       swept++;
     }
@@ -35,7 +35,7 @@ export async function sweepUploads(
 }
 
 /** Returns whether a part has arrived since then; also true when this is unknown. */
-async function mayLive(
+async function mayBeActive(
   bucket: RemoteBucket,
   { key, uploadId }: UnfinishedUpload,
   sinceMs: number,

@@ -6,19 +6,22 @@ import type { KeyHistory, ObjectVersion } from '../common/object-versions.ts';
 import type { RemoteBucket, RemoteVersion } from './remote-bucket.ts';
 import { readRange } from './remote-read.ts';
 
-/** Implements `StoreVersions` on a bucket's paginated listing of versions. `above` is the store's key prefix in the bucket. */
-export function remoteVersions(bucket: RemoteBucket, above: string): StoreVersions {
+/** Implements `StoreVersions` on a bucket's paginated listing of versions. `storePrefix` is the store's key prefix in the bucket. */
+export function remoteVersions(bucket: RemoteBucket, storePrefix: string): StoreVersions {
   return {
     async *list(prefix, { signal } = {}) {
       assertPrefix(prefix);
-      for await (const { key, versions } of listHistories(bucket, above + prefix, signal)) {
+      for await (const { key, versions } of listHistories(bucket, storePrefix + prefix, signal)) {
         // Like `list` of objects, this skips what the store could not read by its key.
-        if (isKey(key.slice(above.length))) yield { key: key.slice(above.length), versions };
+        if (isKey(key.slice(storePrefix.length))) yield { key: key.slice(storePrefix.length), versions };
       }
     },
     async page(prefix, { after, signal }) {
-      const { versions, next } = await bucket.listVersionsPage!(above + prefix, { after: above + after, signal });
-      const groups = [...Map.groupBy(versions.toSorted(byKey), ({ key }) => key.slice(above.length))];
+      const { versions, next } = await bucket.listVersionsPage!(storePrefix + prefix, {
+        after: storePrefix + after,
+        signal,
+      });
+      const groups = [...Map.groupBy(versions.toSorted(byKey), ({ key }) => key.slice(storePrefix.length))];
       // The versions of the last key may go on in the next page.
       const histories = (next === undefined ? groups : groups.slice(0, -1))
         .filter(([key]) => key > after && isKey(key))
@@ -28,19 +31,19 @@ export function remoteVersions(bucket: RemoteBucket, above: string): StoreVersio
     async ofKey(key, { signal } = {}) {
       assertKey(key);
       // A key sorts before all longer keys that begin with it.
-      for await (const first of listHistories(bucket, above + key, signal)) {
-        return first.key === above + key ? first.versions : [];
+      for await (const first of listHistories(bucket, storePrefix + key, signal)) {
+        return first.key === storePrefix + key ? first.versions : [];
       }
       return [];
     },
     async isHidden(key) {
       assertKey(key);
-      return await bucket.hasDeleteMarker?.(above + key, {});
+      return await bucket.hasDeleteMarker?.(storePrefix + key, {});
     },
     async *stream(key, versionId, options = {}) {
       assertKey(key);
       throwIfAborted(options.signal, 'Reading', key);
-      yield* readRange(bucket, above + key, { ...options, versionId });
+      yield* readRange(bucket, storePrefix + key, { ...options, versionId });
     },
   };
 }
@@ -75,7 +78,9 @@ function byKey(left: Pick<RemoteVersion, 'key'>, right: Pick<RemoteVersion, 'key
   return left.key === right.key ? 0 : Buffer.compare(Buffer.from(left.key), Buffer.from(right.key));
 }
 
-/** Amazon S3 and OSS tell whole seconds. Within one, the listing has the newer version first, and the sort is stable. */
+/**
+ * Sorts a key's versions by time. S3 and OSS give whole seconds and list the newer version first, so ties take the reversed listing order.
+ */
 function oldestFirst({ key, versions }: KeyHistory): KeyHistory {
   const order = (left: ObjectVersion, right: ObjectVersion): number =>
     left.createdAtMs - right.createdAtMs ||

@@ -16,7 +16,7 @@ const DOUBTFUL_ATTEMPTS_MAX = 3;
 export interface RetryPolicy {
   /** No attempt starts later than this after the first failure. */
   deadlineMs: number;
-  /** The same for a store that cannot be reached and has never answered: a typing error is more likely than an outage. */
+  /** A shorter deadline for an unreachable store that has never answered, where a typing error is more likely than an outage. */
   firstAnswerMs?: number;
   delayMs?: number;
   delayMsMax?: number;
@@ -38,7 +38,7 @@ export function retryingBucket(inner: RemoteBucket, policy: RetryPolicy): Remote
     failedMs ??= clock.now();
     return !hasAnswered && clock.now() - failedMs > firstAnswerMs;
   };
-  const again = async <Result>(
+  const withRetries = async <Result>(
     { name, signal }: { name: RequestName; signal: AbortSignal | undefined },
     attempt: (attemptNumber: number) => Promise<Result>,
   ): Promise<Result> => {
@@ -58,26 +58,29 @@ export function retryingBucket(inner: RemoteBucket, policy: RetryPolicy): Remote
     });
   };
 
-  const bucket = aroundEachRequest(inner, async (request, send) => await again(request, async () => await send()));
+  const bucket = aroundEachRequest(
+    inner,
+    async (request, send) => await withRetries(request, async () => await send()),
+  );
   bucket.put = async (key, body, options) =>
-    await again({ name: 'put', signal: options.signal }, async (attemptNumber) => {
+    await withRetries({ name: 'put', signal: options.signal }, async (attemptNumber) => {
       const outcome = await inner.put(key, body, options);
       // An earlier attempt may have succeeded although its answer was lost: then the existing object is our own.
       if (outcome !== 'exists' || attemptNumber === 1) return outcome;
-      return (await holds(inner, key, { body, signal: options.signal })) ? 'created' : 'exists';
+      return (await hasContent(inner, key, { body, signal: options.signal })) ? 'created' : 'exists';
     });
   if (inner.appendUpload !== undefined) {
     bucket.appendUpload = async (piece, options) => {
       const send = async (): Promise<number | 'complete'> => await inner.appendUpload!(piece, options);
       return piece.body instanceof Uint8Array
-        ? await again({ name: 'uploadPart', signal: options.signal }, send)
+        ? await withRetries({ name: 'uploadPart', signal: options.signal }, send)
         : await send();
     };
   }
   bucket.deleteBatch = async (keys, options) => {
     let left = keys;
     const denied: DeleteFailure[] = [];
-    await again({ name: 'delete', signal: options.signal }, async () => {
+    await withRetries({ name: 'delete', signal: options.signal }, async () => {
       const failures = await inner.deleteBatch(left, options);
       denied.push(...failures.filter((failure) => failure.denied));
       const others = failures.filter((failure) => !failure.denied);
@@ -104,7 +107,7 @@ function notYetDeleted(bucket: RemoteBucket, failures: readonly DeleteFailure[])
   });
 }
 
-async function holds(
+async function hasContent(
   bucket: RemoteBucket,
   key: string,
   { body, signal }: { body: Uint8Array; signal: AbortSignal | undefined },

@@ -19,19 +19,19 @@ export async function configuredPlace(
   files: { configFilepath?: string; filepath?: string } = {},
 ): Promise<ConfiguredPlace> {
   const { configFile, credentialsFile } = await loadSharedConfigFiles(files);
-  const name = profile ?? given(environment['AWS_PROFILE']) ?? 'default';
+  const name = profile ?? nonEmpty(environment['AWS_PROFILE']) ?? 'default';
   const settings: Readonly<Record<string, string | undefined>> = { ...credentialsFile[name], ...configFile[name] };
   const region =
-    given(environment['AWS_REGION']) ?? given(settings['region']) ?? given(environment['AWS_DEFAULT_REGION']);
+    nonEmpty(environment['AWS_REGION']) ?? nonEmpty(settings['region']) ?? nonEmpty(environment['AWS_DEFAULT_REGION']);
   const ignored =
-    given(environment['AWS_IGNORE_CONFIGURED_ENDPOINT_URLS']) ?? settings['ignore_configured_endpoint_urls'];
+    nonEmpty(environment['AWS_IGNORE_CONFIGURED_ENDPOINT_URLS']) ?? settings['ignore_configured_endpoint_urls'];
   if (ignored?.toLowerCase() === 'true') return { region };
   const services = configFile[`services.${settings['services'] ?? ''}`];
   const endpoint =
-    given(environment['AWS_ENDPOINT_URL_S3']) ??
-    given(environment['AWS_ENDPOINT_URL']) ??
-    given(services?.['s3.endpoint_url']) ??
-    given(settings['endpoint_url']);
+    nonEmpty(environment['AWS_ENDPOINT_URL_S3']) ??
+    nonEmpty(environment['AWS_ENDPOINT_URL']) ??
+    nonEmpty(services?.['s3.endpoint_url']) ??
+    nonEmpty(settings['endpoint_url']);
   return { endpoint, region };
 }
 
@@ -41,16 +41,16 @@ export async function configuredKeys(
   profile: string | undefined,
 ): Promise<(string | undefined)[]> {
   const names = ['aws_access_key_id', 'aws_secret_access_key', 'aws_session_token'];
-  const named = profile ?? given(environment['AWS_PROFILE']);
-  const ofVariables = names.map((name) => given(environment[name.toUpperCase()]));
+  const named = profile ?? nonEmpty(environment['AWS_PROFILE']);
+  const ofVariables = names.map((name) => nonEmpty(environment[name.toUpperCase()]));
   if (named === undefined && ofVariables[0] !== undefined) return ofVariables;
   const { configFile, credentialsFile } = await loadSharedConfigFiles();
   const settings = { ...configFile[named ?? 'default'], ...credentialsFile[named ?? 'default'] };
   // The keys of such a profile only serve to assume its role.
-  return 'role_arn' in settings ? [] : names.map((name) => given(settings[name]));
+  return 'role_arn' in settings ? [] : names.map((name) => nonEmpty(settings[name]));
 }
 
-function given(value: string | undefined): string | undefined {
+function nonEmpty(value: string | undefined): string | undefined {
   const text = value?.trim();
   return text === '' ? undefined : text;
 }

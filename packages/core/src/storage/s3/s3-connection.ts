@@ -60,7 +60,7 @@ export class S3Connection {
         if (readS3Failure(error).clockCorrected) {
           return await request(client, options);
         }
-        if (!this.#adoptRegion(await this.#explain(error, client, options), settings)) {
+        if (!this.#adoptRegion(await this.#fetchErrorWithRegion(error, client, options), settings)) {
           throw error;
         }
         ({ client, settings } = await this.#connect(action, signal));
@@ -86,7 +86,11 @@ export class S3Connection {
   }
 
   /** The refusal of a HEAD has no body that could name the region, so a listing fetches one. */
-  async #explain(error: unknown, client: S3Client, options: { abortSignal?: AbortSignal }): Promise<unknown> {
+  async #fetchErrorWithRegion(
+    error: unknown,
+    client: S3Client,
+    options: { abortSignal?: AbortSignal },
+  ): Promise<unknown> {
     if (readS3Failure(error).reason !== 'HTTP 400' || regionToFollow(error, this.#environment) !== undefined) {
       return error;
     }
@@ -123,8 +127,8 @@ export class S3Connection {
   async #connect(action: string, signal: AbortSignal | undefined, mayFollow = true): Promise<Opened> {
     const settings = inRegion(await this.#source.read(), this.#region);
     this.#rememberSecrets(settings);
-    if (this.#current !== undefined && sameWay(this.#current.settings, settings)) return this.#current;
-    if (this.#opening === undefined || !sameWay(this.#opening.settings, settings)) {
+    if (this.#current !== undefined && canShareClient(this.#current.settings, settings)) return this.#current;
+    if (this.#opening === undefined || !canShareClient(this.#opening.settings, settings)) {
       const opening = { settings, opened: this.#open(settings) };
       this.#opening = opening;
       // Requests of the old client finish normally; its idle connections close after their keep-alive time.
@@ -196,7 +200,7 @@ interface Opened {
   client: S3Client;
 }
 
-function sameWay(left: S3Settings, right: S3Settings): boolean {
+function canShareClient(left: S3Settings, right: S3Settings): boolean {
   const connectionKey = ({ identity, ...rest }: S3Settings): string =>
     JSON.stringify([rest, identity.kind === 'keys' ? 'keys' : identity]);
   return connectionKey(left) === connectionKey(right);

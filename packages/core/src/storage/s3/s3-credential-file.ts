@@ -5,7 +5,10 @@ import { credentialValue } from '../common/credential-value.ts';
 import type { Environment } from '../common/proxy-environment.ts';
 import { parseKeyRecords, type KeyRecord } from './s3-key-records.ts';
 
-/** Our names, with those of other tools. MinIO's `url` is not among them, because its download has the address of the console there. */
+/**
+ * Maps each of our credential fields to the names that other tools use for it, normalised by `normalName`. MinIO's `url` is no alias of
+ * `endpoint`, because in its downloaded key file it is the address of the web console.
+ */
 const SPELLINGS: Readonly<Record<string, readonly string[]>> = {
   accessKeyID: ['accesskey', 'rootuser'],
   secretAccessKey: ['secretkey', 'accesskeysecret', 'rootpassword'],
@@ -52,7 +55,7 @@ async function parseFile(path: string, content: string, profile: string): Promis
   }
   const top = records.find(({ label }) => label === '')?.fields ?? [];
   const has = (wanted: string): boolean => top.some(([name]) => name === wanted);
-  // In our own form, other names mean nothing, so that such a file keeps its meaning.
+  // A file in etcd-ops' own JSON format is read without aliases, so that extra fields cannot change its meaning.
   if (isJson && (has('roleARN') || (has('accessKeyID') && has('secretAccessKey')))) {
     return Object.fromEntries(top.map(([name, value]) => [name, credentialValue(name, value)]));
   }
@@ -63,6 +66,7 @@ async function parseFile(path: string, content: string, profile: string): Promis
   return values;
 }
 
+/** Picks one access key from a file's records (profiles, CSV rows or JSON objects): the one named `profile`, or else the only one. */
 function chooseRecord(path: string, records: readonly KeyRecord[], profile: string): CredentialValues {
   const candidates = records
     .map((record) => ({ label: record.label, values: valuesOf(path, record) }))

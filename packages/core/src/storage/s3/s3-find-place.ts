@@ -9,13 +9,20 @@ const STYLE_REFUSED = ['SecondLevelDomainForbidden', 'PathStyleDomainForbidden',
 const NO_SUCH_HOST = ['ENOTFOUND', 'ERR_TLS_CERT_ALTNAME_INVALID'];
 const OTHER_STYLE = [...STYLE_REFUSED, ...NO_SUCH_HOST];
 
+/**
+ * What a failed probe means:
+ * - `here`: the bucket was reached, and only the permission to list it is missing.
+ * - `another style`: try the next addressing style (bucket name in the path, or in the host name).
+ * - `another way`: the proxy did not reach the store, so try a direct connection.
+ * - `unknown`: the failure has some other cause, so stop.
+ */
 type Verdict = 'here' | 'another style' | 'another way' | 'unknown';
 
 /**
- * Finds out how to reach a bucket, with one read per candidate; the first that S3 answers is used. Another style is tried only after an
- * answer that does not come from a bucket, never after a refusal (403) or a timeout. The direct connection is tried only if the proxy does
- * not reach the store.
- * @throws a refusal that names the bucket's region; the first error, if no candidate decides; WrongAnswer when no answer comes from S3. An error never means "no backups".
+ * Finds out how to reach a bucket. Each candidate (place) combines an endpoint, an addressing style and a proxy setting, and is probed with
+ * one read. The first that reaches the bucket is returned. Denied access or a timeout never leads to another addressing style.
+ * @throws the S3 error that names the bucket's region; WrongAnswer when no response comes from S3; otherwise the first error. An error
+ * never means "no backups".
  */
 export async function findPlace(places: readonly S3Place[], read: (place: S3Place) => Promise<void>): Promise<S3Place> {
   const failures: { place: S3Place; error: unknown }[] = [];

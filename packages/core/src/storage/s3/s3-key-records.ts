@@ -2,8 +2,9 @@ import { randomUUID } from 'node:crypto';
 import { externalDataInterceptor, loadSharedConfigFiles } from '@smithy/core/config';
 import { plainValue } from '../../base/plain-value.ts';
 
-/** A profile, a row or an object, with the names and values that the file has. */
+/** One candidate for an access key in a credentials file: an INI profile, a CSV row or a JSON object. */
 export interface KeyRecord {
+  /** The profile's name, the row's number (`#2`) or the JSON property's name; '' for the top level of the file. */
   label: string;
   fields: (readonly [name: string, value: string])[];
 }
@@ -13,7 +14,10 @@ const SECTION = /^[ \t]*\[[^[\]\n]+\][ \t]*(?:[#;].*)?$/m;
 /** It matches a line of an environment file, of sh, cmd or PowerShell, of flat YAML, and of what `mc` prints. */
 const ASSIGNMENT = /^(?:export |declare -x |set |\$env:)?([a-z][\w .-]{0,63})[=:](.*)$/i;
 
-/** Splits a file without comment lines into records, by its syntax alone. JSON that does not parse has none. */
+/**
+ * Splits a credentials file into records. It detects JSON, INI profiles, tables such as CSV, and `NAME=value` lines. The caller has removed
+ * comment lines. Invalid JSON gives no records. `isKnownName` recognises credential fields, to find the header of a table.
+ */
 export async function parseKeyRecords(text: string, isKnownName: (name: string) => boolean): Promise<KeyRecord[]> {
   if (/^\s*(?:\[\s*)?\{/.test(text)) {
     try {

@@ -52,6 +52,7 @@ export function leaveLargeBodiesUnsigned(client: S3Client, { announced }: { anno
  */
 class ProvenUploads {
   readonly #announced: boolean;
+  /** Whether the server returns the CRC-32 of an upload; undefined until the first one has shown it. */
   #proven: boolean | undefined;
   /** Multipart uploads that announced CRC-32 at their start: each of their parts must carry one. */
   readonly #withCrc32 = new Set<string>();
