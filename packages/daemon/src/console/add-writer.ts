@@ -7,8 +7,8 @@ import { systemClock, type Clock } from '@etcd-ops/service-kit';
 const WAIT_MS = 10_000;
 
 /**
- * Gives a fleet's console its second NATS connection, which carries the requests to running clusters. It waits only `WAIT_MS` for that
- * connection, because the console can show backups without it.
+ * Sets `fleet.writer`, the web console's second NATS connection. It has its own NATS user and carries the requests to live etcd clusters.
+ * Waits at most `WAIT_MS` and then lets it connect in the background, because the console can show backups without it.
  * @throws what `connecting` throws meanwhile: CONFIG_INVALID for a wrong setting.
  * @returns `failure`, which never resolves and rejects when `connecting` fails later.
  */

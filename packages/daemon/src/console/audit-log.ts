@@ -3,6 +3,7 @@ import type { Audit, AuditLine } from '@etcd-ops/gateway';
 import { createLogger, type Logger } from '@etcd-ops/service-kit';
 
 export interface AuditLogOptions {
+  /** Whether the console requires a sign-in. */
   hasUsers: boolean;
   /** In a fleet, audit lines are also stored in this NATS. */
   bus?: Bus | undefined;
@@ -12,8 +13,8 @@ export interface AuditLogOptions {
 
 /** A page reads the value that it shows every few seconds: the same read is recorded once in this time. */
 const REPEATED_MS = 600_000;
-const KNOWN_MAX = 1_000;
-/** A search in values is sent with POST, so that its text is in no address. */
+const REMEMBERED_READS_MAX = 1_000;
+/** Matches read-only actions. The search in values (`/value-keys`) is one too: it uses POST only to keep the search text out of URLs. */
 const READS = /^GET |\/value-keys$/;
 
 /**
@@ -22,14 +23,14 @@ const READS = /^GET |\/value-keys$/;
  */
 export function auditLog({ hasUsers, bus, logger }: AuditLogOptions): Audit {
   const log = logger ?? createLogger({ level: 'info', name: 'ui', pretty: process.stderr.isTTY });
-  const known = new Map<string, number>();
+  const lastLoggedMs = new Map<string, number>();
   const isRepeated = (line: AuditLine): boolean => {
     if (line.outcome !== 'ok' || !READS.test(line.action)) return false;
     const read = JSON.stringify(line);
     const nowMs = performance.now();
-    if (nowMs - (known.get(read) ?? -Infinity) < REPEATED_MS) return true;
-    if (known.size === KNOWN_MAX) known.clear();
-    known.set(read, nowMs);
+    if (nowMs - (lastLoggedMs.get(read) ?? -Infinity) < REPEATED_MS) return true;
+    if (lastLoggedMs.size === REMEMBERED_READS_MAX) lastLoggedMs.clear();
+    lastLoggedMs.set(read, nowMs);
     return false;
   };
   return (line) => {

@@ -14,7 +14,7 @@ import type { EtcdAccess } from '@etcd-ops/etcd-client';
 export interface ClusterAccess {
   /** Whether the pages may write to a cluster. */
   mayWrite: (cluster: string) => boolean;
-  /** Returns the login of the user for writing, if one is named. Its password file may end with `opened`. */
+  /** Returns the etcd login for writes, if one is configured. A temporary password file lasts until `opened` is disposed. */
   writerAuth: (spec: ClusterSpec, opened: AsyncDisposableStack) => Promise<EtcdAccess['auth']>;
   /** Returns the flags with which a command reads the backups of a cluster, writes its keys, or repairs it. */
   commandFlags: (spec: ClusterSpec) => { store: string[]; etcd: string[]; repair: string[] };
@@ -23,42 +23,46 @@ export interface ClusterAccess {
 }
 
 export interface DaemonClustersOptions extends ClusterAccess {
-  /** Certificates and passwords go where these settings say, so they must come from the daemon of the same user. */
+  /** Returns a cluster's spec. It decides where certificates and passwords are sent, so it must come from a daemon of the same OS user. */
   specOf: (cluster: string) => Promise<ClusterSpec | undefined>;
-  /** Whether the pages show a running cluster. */
+  /** Whether the console connects to this cluster's live etcd. Otherwise it shows only the backups. */
   reaches: (cluster: string) => boolean;
 }
 
-interface Known {
+interface OpenedCluster {
   spec: ClusterSpec;
   flags: { store: string[]; etcd: string[] };
   live: LiveCluster | undefined;
   opened: AsyncDisposableStack;
 }
 
-/** The requests of one page share a reading of the settings. */
+/** Cache TTL of a cluster's spec, so that the requests of one page read it only once. */
 const FRESH_MS = 2_000;
 
 /** Gives the console direct access to a daemon's clusters and stores, with the daemon's settings. It connects on first use. */
 export class DaemonClusters implements NearbyClusters, AsyncDisposable {
   readonly #options: DaemonClustersOptions;
-  readonly #known = new Map<string, Known>();
+  readonly #known = new Map<string, OpenedCluster>();
   readonly #readings = new Map<string, { atMs: number; done: Promise<void> }>();
   readonly #files: LocalReads;
 
   readonly snapshots: NearbyClusters['snapshots'] = {
-    planSnapshot: async (place, choice) => await (await this.#filesOf(place.cluster)).planSnapshot(place, choice),
-    snapshot: async (place, choice) => await (await this.#filesOf(place.cluster)).snapshot(place, choice),
-    openSnapshot: async (place, choice) => await (await this.#filesOf(place.cluster)).openSnapshot(place, choice),
+    planSnapshot: async (place, choice) =>
+      await (await this.#backupReaderOf(place.cluster)).planSnapshot(place, choice),
+    snapshot: async (place, choice) => await (await this.#backupReaderOf(place.cluster)).snapshot(place, choice),
+    openSnapshot: async (place, choice) =>
+      await (await this.#backupReaderOf(place.cluster)).openSnapshot(place, choice),
   };
 
-  readonly #withSource = new WeakSet<Known>();
+  /** The clusters whose repository has been added to `#files`, the reader of backups. */
+  readonly #withSource = new WeakSet<OpenedCluster>();
 
   constructor(options: DaemonClustersOptions) {
     this.#options = options;
     this.#files = new LocalReads([], options.cache);
   }
 
+  /** Refreshes a cluster's spec, and reconnects if it has changed. `live` and `flags` return the result. */
   async prepare(cluster: string): Promise<void> {
     const last = this.#readings.get(cluster);
     if (last !== undefined && performance.now() - last.atMs < FRESH_MS) return await last.done;
@@ -76,7 +80,7 @@ export class DaemonClusters implements NearbyClusters, AsyncDisposable {
     return this.#known.get(cluster)?.live;
   }
 
-  flags(cluster: string): Known['flags'] | undefined {
+  flags(cluster: string): OpenedCluster['flags'] | undefined {
     return this.#known.get(cluster)?.flags;
   }
 
@@ -97,7 +101,7 @@ export class DaemonClusters implements NearbyClusters, AsyncDisposable {
     await known?.opened.disposeAsync();
   }
 
-  async #open(spec: ClusterSpec): Promise<Known> {
+  async #open(spec: ClusterSpec): Promise<OpenedCluster> {
     const { reaches, writerAuth, commandFlags, identities, cache } = this.#options;
     const mayWrite = this.#options.mayWrite(spec.name);
     const { repair: repairFlags, ...flags } = commandFlags(spec);
@@ -122,7 +126,7 @@ export class DaemonClusters implements NearbyClusters, AsyncDisposable {
     return { spec, flags, live, opened };
   }
 
-  async #filesOf(name: string): Promise<LocalReads> {
+  async #backupReaderOf(name: string): Promise<LocalReads> {
     const known = this.#known.get(name);
     if (known === undefined || this.#withSource.has(known)) return this.#files;
     const [store, identities] = await Promise.all([openStore(known.spec.store), this.#options.identities()]);

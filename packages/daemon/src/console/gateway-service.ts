@@ -27,7 +27,7 @@ import { openSignIn } from './open-sign-in.ts';
 
 /** `etcd-ops service gateway`: serves the console of a fleet to people who sign in. Never returns. */
 export async function runGateway(): Promise<never> {
-  // By default V8 lets the heap double between two collections, which lists of a thousand clusters do within seconds: 20 MB more.
+  // By default V8 lets the heap double between two collections. With lists of a thousand clusters, that costs 20 MB within seconds.
   setFlagsFromString('--heap-growing-percent=25');
   return await runMain({
     name: 'gateway',
@@ -69,7 +69,7 @@ function createGatewayService(
           onCertificateFailure: (error) =>
             logger.warn({ error }, 'Could not use the renewed certificate of the console; the old one stays in use'),
         });
-      // The labels of clusters limit some roles, and only a restorer knows them.
+      // Some roles are limited to clusters with certain labels. Only the restorer service can supply those labels, so wait for it.
       const onRetry = ({ error }: { error: unknown }): void =>
         logger.warn({ error }, 'The console waits for a restorer');
       const gateway = opened.use(await retry(create, { signal, onRetry }));
@@ -85,7 +85,7 @@ function createGatewayService(
   };
 }
 
-/** Returns the connection for running clusters, which have a user of their own. Undefined: the console has only backups. */
+/** Opens the second NATS connection, whose user may reach live etcd clusters. Without that user, the console shows only backups. */
 async function connectWriter(settings: GatewaySettings, connectAs: ConnectAs): Promise<Bus | undefined> {
   const access = {
     nkeyFile: settings.gatewayWriterNkeyFile,

@@ -15,8 +15,9 @@ import { readReplicas } from '../fleet/fleet-bus.ts';
 const USERS_FILE = 'users.json';
 
 /**
- * Loads the console's sign-in settings and users. With the `bus` of a fleet, users and ended sessions are in NATS, so that every replica
- * knows them. Beside a daemon, the file that `ui-user` writes by default counts, too.
+ * Loads the console's sign-in settings and chooses where its users are kept. Returns undefined without an access file.
+ * With a `bus`, users and signed-out (ended) sessions are kept in NATS, so that every replica knows them. A daemon's console also accepts
+ * the users in users.json, which `ui-user` writes by default.
  * @throws EtcdOpsError CONFIG_INVALID, BUS_FAILED
  */
 export async function openSignIn(

@@ -14,13 +14,13 @@ export interface BesideDaemonOptions {
   writeClusters: readonly string[] | undefined;
   port: number;
   accessFile: string | undefined;
-  /** Gets the address of the pages. Without users, `another` has the flags with which `etcd-ops ui` opens a further console. */
+  /** Called with the console's URL. Without sign-in that link works once, so `another` has the flags for `etcd-ops ui` to get a new one. */
   onServed: (link: string, another: string[] | undefined) => void;
   onFailure: (error: unknown) => void;
   signal: AbortSignal;
 }
 
-/** The restorer of the daemon starts at the same time. */
+/** Timeout for connecting to NATS and for the first list of clusters, which comes from a restorer that is still starting. */
 const START_MS = 60_000;
 
 /** Serves the console in the process of a daemon, until the signal ends it. */

@@ -11,7 +11,7 @@ interface ServedConsole extends Pick<GatewayOptions, 'reads' | 'fleet' | 'live' 
   isDaemon: boolean;
   port: number;
   accessFile: string | undefined;
-  /** Gets the failures that no request is answered with. */
+  /** Receives errors that the HTTP responses do not report, such as an unusable renewed certificate. */
   onFailure: (error: unknown) => void;
 }
 

@@ -17,6 +17,7 @@ export interface StoredEnd {
   revision: number;
   /** When a writer last captured a change; 0 if none has. */
   observedMs: number;
+  /** Whether the local etcd has the `same` changes at that revision as the backups, `other` ones, or cannot tell (`unknown`). */
   rows: HistoryOutcome;
 }
 
@@ -40,11 +41,12 @@ const TIMEOUT_MS = 5_000;
 export class DivergenceCheck {
   #samples: EtcdSample[] = [];
   #first: EtcdSample | undefined;
-  /** What the first comparison of the series found. */
+  /** From the first comparison of the series: when the writer had last reached its etcd, and the timeline of the backups. */
   #baseline: { aliveMs: number; timeline: number } | undefined;
+  /** The latest comparison. `equalAt` is the stored revision if no difference was found; `isProven` means that the verdict was `same`. */
   #last: { atMs: number; seenAt: string; equalAt: number | undefined; isProven: boolean } | undefined;
 
-  /** Adds a sample. Without one, or after an election or a step back, a new series begins. */
+  /** Adds a sample. A failed poll (undefined), a leader election or a lower revision starts a new series. */
   note(sample: EtcdSample | undefined): void {
     const before = this.#samples.at(-1);
     if (sample === undefined || before === undefined || !continues(before, sample)) {

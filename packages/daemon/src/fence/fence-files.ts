@@ -8,9 +8,9 @@ import { z } from 'zod';
 
 const writerStateSchema = z.object({
   writer: z.string(),
-  /** The count of the last renewal that was begun from this state directory. */
+  /** Counter of this daemon's renewals of its writer record. A higher count in the store means that this directory is outdated. */
   count: z.number(),
-  /** The digest of a record of another process that is known to have ended. */
+  /** Digest of a writer record whose process is known to have ended, so that a restart need not wait for it again. */
   outlived: z.string().optional(),
   /** The event stream is older than the repository, and is removed at the next start. */
   isOutdated: z.boolean().optional(),
@@ -29,6 +29,7 @@ export type Fencing = z.infer<typeof fencingSchema>;
 /**
  * The files in the state directory that record whether this daemon may write to a repository. Each pair of store and cluster name has its
  * own.
+ * A daemon is fenced when it finds that it may run on a cloned host, so that it cannot mix a second history into the backups.
  */
 export class FenceFiles {
   /** While this file exists, nothing is written to the repository. An administrator may remove it at any time. */

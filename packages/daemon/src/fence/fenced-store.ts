@@ -3,7 +3,11 @@ import type { ObjectStore } from '@etcd-ops/core';
 import { cancelled } from '@etcd-ops/service-kit';
 import type { WriterFence } from './writer-fence.ts';
 
-/** Returns a view of a store in which each write and each deletion must first pass the fence of its key, if that has one. */
+/**
+ * Wraps a store so that each write and deletion first waits for `WriterFence.admit`, which rejects on a cloned or reverted host. `fenceOf`
+ * returns the fence of the repository that holds a key, if any. The daemon's own writer record (`fence.key`) is also stamped with a counter
+ * and a nonce, by which the fence recognises it later.
+ */
 export function fencedStore(store: ObjectStore, fenceOf: (key: string) => WriterFence | undefined): ObjectStore {
   const admit = async (key: string, signal?: AbortSignal): Promise<void> => {
     // Several writes share one check, so a cancelled write only stops waiting for it.

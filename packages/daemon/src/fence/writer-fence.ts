@@ -66,7 +66,9 @@ const NO_RECORD = ['STORE_NOT_FOUND', 'MANIFEST_DAMAGED', 'LIMIT_EXCEEDED'] as c
 export class WriterFence {
   readonly key: string;
   readonly #options: WriterFenceOptions;
+  /** Digests of the writer records that this process wrote most recently. */
   #written: string[] = [];
+  /** Digest of the stored record that passed the last check. */
   #accepted: string | undefined;
   #count = 0;
   #admittedMs = -Infinity;
@@ -87,7 +89,7 @@ export class WriterFence {
     await (this.#checking ??= this.#check().finally(() => (this.#checking = undefined)));
   }
 
-  /** Returns the bytes to store for a record of this writer. */
+  /** Adds the next count and a nonce to a writer record that is about to be stored, and saves the count in the state directory. */
   async stamp(body: Uint8Array): Promise<Buffer> {
     const { files, writer, process } = this.#options;
     // A record that is missing now may return with its disk, and must not look newer then.
@@ -105,14 +107,14 @@ export class WriterFence {
     if (refusal !== undefined) throw refusal;
     const stored = await this.#read();
     if (stored !== undefined && stored.digest !== this.#accepted && !this.#written.includes(stored.digest)) {
-      await this.#succeed(stored);
+      await this.#takeOverFrom(stored);
     }
     this.#accepted = stored?.digest;
     this.#admittedMs = clock.now();
   }
 
   /** Takes over from the process that wrote a record, unless it still runs. */
-  async #succeed(stored: StoredRecord): Promise<void> {
+  async #takeOverFrom(stored: StoredRecord): Promise<void> {
     const { files, writer, clock, onFenced, onOutdated } = this.#options;
     const saved = await files.readState().then((state) => (state?.writer === writer ? state : undefined));
     const { host, renewal: { count = 0 } = {} } = stored.record;
@@ -132,6 +134,10 @@ export class WriterFence {
     throw this.#outdated;
   }
 
+  /**
+   * Returns whether another process still uses this writer id, if necessary by waiting to see whether the record is renewed. `isNewcomer`:
+   * this process has written no record yet, and the host was not fenced before.
+   */
   async #isInUse(
     { record, digest }: StoredRecord,
     { isOutdated, isNewcomer }: Record<'isOutdated' | 'isNewcomer', boolean>,
@@ -146,7 +152,7 @@ export class WriterFence {
     const isSameHost = record.host === hostname();
     if (isNewcomer && isOutdated && !isSameHost && nowMs - entry.modifiedAtMs < REBOOT_MS_MAX) return true;
     const renewalMs = isLiveWriter(entry, nowMs) ? renewalDueMs(entry) - nowMs : 0;
-    // A person waits for a single backup.
+    // `snapshot --once` has no `onOutdated`. It is interactive, so it does not wait for a possible origin to boot.
     const mayBeClone = isNewcomer && onOutdated !== undefined && isPossibleOrigin(record);
     let leftMs = isSameHost
       ? Math.min(renewalMs, SAME_HOST_WAIT_MS_MAX)

@@ -22,7 +22,9 @@ export async function connectFleet(options: FleetBusOptions): Promise<Bus> {
   return await connectBus({ ...access, name: 'etcd-ops cluster', inboxPrefix: inboxPrefix(role) });
 }
 
-/** Returns the state directory of `up` next to the repositories, or else that of a `snapshot` for the cluster. */
+/**
+ * Finds the local daemon's state directory. `etcd-ops up` keeps its own under the name `up`; `etcd-ops snapshot` uses the cluster's name.
+ */
 async function daemonDirectory({ stateDir, storageProvider, bucket, clusterName }: FleetBusOptions): Promise<string> {
   if (stateDir !== undefined) return stateDir;
   const ofUp = stateDirectory({ storageProvider, bucket, clusterName: 'up' });

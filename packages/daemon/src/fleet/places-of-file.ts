@@ -4,7 +4,7 @@ import { natsAccess } from '../run/nats-access.ts';
 import type { Fleet } from './fleet-file.ts';
 import type { NatsAccess } from '../run/start-daemon.ts';
 
-/** Returns the access to the NATS that a file of clusters names, if it names one. */
+/** Converts the `nats:` section of a fleet file to connection settings. Returns undefined without that section. */
 export function natsOfFile({ settings: { nats } }: Fleet): NatsAccess | undefined {
   if (nats === undefined) return undefined;
   const { url, tokenFile, user, passwordFile, nkeyFile, credsFile, caFile, certFile, keyFile } = nats;
@@ -21,7 +21,7 @@ export function natsOfFile({ settings: { nats } }: Fleet): NatsAccess | undefine
   });
 }
 
-/** Returns the default state directory of `up`. It lies beside the first local repository, as that of `snapshot` does. */
+/** Returns the default state directory of `etcd-ops up`: `.etcd-ops/up` in the first local store, or else in the working directory. */
 export function defaultStateDir({ clusters }: Fleet): string {
   const local = clusters.map(({ store }) => store).find(({ provider }) => provider === 'Local');
   const root = local === undefined ? resolve('.') : local.bucket;

@@ -17,7 +17,7 @@ import { readSpecs } from './read-specs.ts';
 import { sharedEndpoints } from './cluster-warnings.ts';
 
 export interface RebuildOptions extends NatsOptions, OpsOptions {
-  /** Whether the clusters store where their records were found, whatever those say. */
+  /** `--this-store`: back the clusters up to the store that is being read, instead of the store named in their saved specs. */
   thisStore: boolean;
   dryRun: boolean;
   /** This applies only to new streams. The default is the fleet's current number of replicas. */
@@ -29,13 +29,14 @@ export interface RebuildStep {
   cluster: string;
   action: 'add' | 'known' | 'unreadable';
   spec?: ClusterSpec;
+  /** When the spec was saved in the store. */
   specAt?: string;
   warnings: LocalizedText[];
 }
 
 /**
- * Compares the configurations in a store with the clusters that NATS knows. Unless it is a dry run, it first creates the streams and
- * buckets that a NATS without data lacks.
+ * Plans `fleet rebuild`, which registers clusters again after NATS has lost its data. Each cluster's spec is also saved beside its backups;
+ * `found` has those specs and their store. Unless it is a dry run, the missing NATS streams and buckets are created first.
  */
 export async function planFleetRebuild(
   bus: Bus,

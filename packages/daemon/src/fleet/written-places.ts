@@ -5,7 +5,10 @@ import { ValueError } from '@etcd-ops/texts';
 import type { SpecFault } from '../run/spec-faults.ts';
 import { type Path, valueAt, withValueAt } from './value-paths.ts';
 
-/** Splits the bucket text of each store into provider, bucket and prefix: `s3://bucket/folder`, `~/backups`. */
+/**
+ * Parses the `bucket` of every store in a hand-written cluster spec. Users may write a whole location there, such as `s3://bucket/folder`
+ * or `~/backups`, which is split into provider, bucket and prefix. Invalid locations are returned as `faults`.
+ */
 export function withPlaces(written: unknown, directory: string): { value: unknown; faults: SpecFault[] } {
   const faults: SpecFault[] = [];
   const destinations = valueAt(written, ['destinations']);
@@ -17,7 +20,7 @@ export function withPlaces(written: unknown, directory: string): { value: unknow
     if (typeof store !== 'object' || store === null || !('bucket' in store)) continue;
     const { bucket, mistakenFor, ...rest } = store as Record<string, unknown>;
     if (typeof bucket !== 'string') continue;
-    // A stored spec has the resolved path, and keeps its mark until that path is changed.
+    // `mistakenFor` marks a local folder that was probably meant as a remote store. The mark is kept until the folder's path is changed.
     const marked = typeof mistakenFor === 'string' && bucket.endsWith(resolve('/', mistakenFor)) ? { mistakenFor } : {};
     try {
       value = withValueAt(value, path, { ...rest, ...marked, ...parseStoreLocation(bucket, rest, directory) });
@@ -47,6 +50,7 @@ function parseStoreLocation(
       zh: `${text} 指的是本机目录，而其他设置属于远程存储；请写 ${intended}。`,
     });
   }
+  // Earlier versions took a text such as `~/b` literally. If backups exist in that literal folder, the new meaning would hide them.
   const old = provider === 'Local' ? oldBucket(written, resolve(directory, bucket), directory) : undefined;
   if (old !== undefined) {
     const { message, remedy } = old;

@@ -19,6 +19,7 @@ import { withPlaces } from './written-places.ts';
 const VERBATIM = /^(?:labels|notifications|clusters|defaults)(?:\.|$)/;
 /** Fields that name files and folders of the hosts. */
 const PATHS = /(?:File|Files|Dir|Roots)(?:\.\d+)?$|credentials\.(?:file|directory)$/;
+/** Maximum passes of validating and converting. One conversion, such as that of `provider`, can reveal further fields to convert. */
 const ROUNDS_MAX = 4;
 
 /**

@@ -18,8 +18,8 @@ const ATTEMPTS_MAX = 3;
 const NO_CONFIGURATION = 'http://localhost:8080';
 
 /**
- * Keeps each secret in the Secret `nats-<owner>`, which the manifests and the chart mount. The nodes of NATS do this at the same moment, and
- * all get the secrets of whichever was first.
+ * Keeps each NATS user's password or nkey in the Secret `nats-<owner>`, which the manifests and the chart mount. All NATS pods run this
+ * concurrently: the first to create a Secret wins, and the others read its value.
  * @throws UsageError without a kubeconfig or the token of a pod.
  */
 export function secretsInKubernetes(namespace: string): NatsSecrets {

@@ -4,7 +4,7 @@ import { EtcdOpsError, makeDirectories } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 
 export interface WantedSecret {
-  /** A role, or `routes`. */
+  /** The NATS user (role) that the secret belongs to, such as `uploader`, or `routes` for the connections between NATS servers. */
   owner: string;
   name: 'user.nk' | 'password';
   create: () => string;
@@ -16,8 +16,9 @@ export interface WantedSecret {
 export interface NatsSecrets {
   /** Returns the existing secret, or stores and returns a new one. */
   keep(wanted: WantedSecret): Promise<string>;
+  /** Returns the secret's folder or Kubernetes Secret, for messages. */
   placeOf(owner: string): string;
-  /** Explains a failure of `keep` that only means that this installation has no place for that owner. Undefined for other failures. */
+  /** Explains an error of `keep` that only means a missing volume or RBAC rule for this owner. Returns undefined for other errors. */
   refusalOf(owner: string, error: unknown): LocalizedText | undefined;
 }
 

@@ -6,10 +6,13 @@ const POLL_MS = 50;
 const POLL_SHARE = 0.01;
 const POLL_MS_MAX = 1_000;
 const GRACE_MS = 60_000;
-/** Time for the watcher to begin a new timeline after a full snapshot was refused as one of another history. */
+/**
+ * A snapshot fails with CLUSTER_FORKED when etcd's history no longer continues the backups, for example after a restore. The watcher then
+ * gets this long to begin a new timeline and request a snapshot itself.
+ */
 const FORK_GRACE_MS = 15_000;
 const FORKS_MAX = 2;
-const IF_FORKED = {
+const FORKED_REMEDY = {
   en: 'The members may hold different data: `etcd-ops members --hash` compares them.',
   zh: '各成员的数据可能不一致：可用 `etcd-ops members --hash` 比较。',
 };
@@ -22,7 +25,7 @@ export interface FullTasks {
   newest: () => Promise<LastDone | undefined>;
   /** Returns the same, but undefined if NATS is too busy to answer in time. */
   newestUnlessBusy: () => Promise<LastDone | undefined>;
-  /** Returns the failure of the store for which a task waits. Such a task does not end by itself. */
+  /** Returns the store error that a task is waiting out, if any. Such a task does not end while the outage lasts. */
   readOutage: () => Promise<Failure | undefined>;
 }
 
@@ -64,7 +67,7 @@ export async function awaitFull(
         const isOverdue = clock.now() - failedMs > FORK_GRACE_MS;
         forked.set(done.taskId, isOverdue ? Infinity : failedMs);
         if (forked.size > FORKS_MAX) {
-          throw EtcdOpsError.relayed(failure.code, { message: failure.message, remedy: IF_FORKED });
+          throw EtcdOpsError.relayed(failure.code, { message: failure.message, remedy: FORKED_REMEDY });
         }
         if (isOverdue) accepted = false;
       } else if (failure !== undefined && failure.code !== 'REPOSITORY_GONE') {

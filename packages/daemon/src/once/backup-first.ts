@@ -20,7 +20,9 @@ export interface BackupFirstOptions extends NatsOptions, OpsOptions {
 }
 
 /**
- * Stores a full before the cluster is changed: through the services of a fleet, the daemon of this host, or else directly.
+ * Takes the safety snapshot before a command changes the cluster: through a fleet's services, this host's daemon, or else directly.
+ * `wanted` may restrict it to healthy members, or allow a stale snapshot from a cluster without a quorum. In the result, `captured` is the
+ * last revision that deltas have stored.
  * @throws EtcdOpsError as `runOnce`; BUS_* of a fleet.
  */
 export async function backupFirst(

@@ -31,7 +31,7 @@ import { unlessBusy } from '../run/unless-busy.ts';
 import { awaitFull } from './await-full.ts';
 import { followProgress, type FullProgress } from './follow-progress.ts';
 
-/** The store may be unreachable; the record then expires by itself. */
+/** Timeout for marking the writer record as ended. If the store is unreachable, the record expires by itself. */
 const LEAVE_TIMEOUT_MS = 3_000;
 
 const POLL_MS = 50;
@@ -51,9 +51,10 @@ export interface OnceOptions {
 }
 
 /**
- * Takes one full, and stores the changes since the last backup as deltas, so that no revision between two runs is lost. If a daemon runs on
- * the state directory, it is asked for the full. It cannot take a stale one: its own endpoints may be the dead ones, and only this command
- * has `--allow-stale`.
+ * Implements `snapshot --once`. Takes one full snapshot, and stores the changes since the last backup as deltas, so that no revision
+ * between two runs is lost. If a daemon runs on the state directory, it is asked for the snapshot; otherwise services start in this
+ * process.
+ * With `--allow-stale` the daemon is bypassed, because it lacks that setting and its endpoints may be the dead members.
  * @throws EtcdOpsError ETCD_* when the cluster cannot be reached, BACKUP_RUNNING, else the failure of the full.
  */
 export async function runOnce(options: OnceOptions): Promise<LastDone> {

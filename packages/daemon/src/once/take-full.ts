@@ -77,7 +77,7 @@ export async function storedByServices(
   }
 }
 
-/** Throws the failure of the store for which an earlier full waits. Such a full keeps the queue occupied, and renews its record. */
+/** Throws the store's error if an earlier snapshot task is waiting out an outage. That task blocks new requests until the store is back. */
 async function requireStore(bus: Bus, cluster: string): Promise<void> {
   const { clusters } = await callApi(bus, 'status', { cluster }, { answer: statusAnswerSchema });
   const outage = clusters[0]?.failures?.find(

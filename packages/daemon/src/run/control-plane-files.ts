@@ -4,7 +4,8 @@ import { processEnvironment } from '@etcd-ops/service-kit';
 import { sealFiles, type SealedFiles } from './sealed-files.ts';
 
 /**
- * Reads and encrypts the files of this host's control plane. They are derived each time, because a manifest may name a new one.
+ * Reads and encrypts (seals) the Kubernetes control-plane files of this host. The list of files is derived anew each time, because a
+ * manifest may name a new one. While a recovery is under way on this host, the `previous` result is kept.
  * @throws EtcdOpsError HOST_FILES_REFUSED, also on a host that has lost its manifests, whose remains must not become the newest backup.
  */
 export async function sealControlPlaneFiles(

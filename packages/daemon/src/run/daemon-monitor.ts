@@ -27,20 +27,21 @@ export interface DaemonMonitorOptions extends Pick<DaemonOptions, 'stateDir' | '
   /** The only cluster of `snapshot`, whose repository other daemons may share. */
   cluster?: ClusterSpec;
   isStandby?: boolean;
+  /** Supplies the flags for the commands that alerts suggest, so that those commands reach the right cluster. */
   reach: CommandContext;
 }
 
-/** A daemon that has failed exits at most this much later for its last message. */
+/** Timeout for the final alert that a failed daemon sends before it exits. */
 const LAST_MESSAGE_MS = 20_000;
 /** The members of clusters without deltas are asked this often, and less often where that would exceed two clusters a second. */
-const ASK_MS = { min: 10_000, each: 500 };
+const MEMBER_POLL_MS = { min: 10_000, each: 500 };
 
 /**
- * Judges and sends problems for as long as the process lives: while it stands by, while it backs up, and while its private NATS is away. On
- * an existing NATS, the scheduler does that as in a fleet.
+ * Evaluates a daemon's health and sends alerts for as long as the process lives: on standby, while it backs up, and while its private NATS
+ * is down. With an external NATS it sends none, because the scheduler service does that, as in a fleet.
  */
 export class DaemonMonitor implements AsyncDisposable {
-  /** What the election of a standby shares with its monitor. It is absent without a `cluster`. */
+  /** The cached writer records and the fence files, which the standby election uses too. Undefined without a `cluster`. */
   readonly shared: { writers: WriterPoll; fenceFiles: FenceFiles } | undefined;
   readonly #options: DaemonMonitorOptions;
   readonly #ofHost: HostProblems | undefined;
@@ -70,6 +71,7 @@ export class DaemonMonitor implements AsyncDisposable {
       observe: (confirm) =>
         this.#ofHost?.addTo(() => this.#observe(confirm), { isStandby: this.#daemon === undefined && isStandby }) ??
         this.#observe(confirm),
+      // Identifies the current role as the sender of alerts: the running daemon, or 'standby'. Undefined while this host is no sender.
       term: () =>
         this.#daemon ??
         (this.#standby?.isActiveSender === true || this.#ofHost?.isReporting === true ? 'standby' : undefined),
@@ -149,8 +151,8 @@ export class DaemonMonitor implements AsyncDisposable {
 
   /** Returns the last answers of the members, and asks again when that is due. */
   #membersOf(spec: ClusterSpec): Assessment | undefined {
-    const pauseMs = Math.max(ASK_MS.min, this.#asked.size * ASK_MS.each);
-    const asked = this.#asked.get(spec.name) ?? { dueMs: Date.now() + this.#asked.size * ASK_MS.each };
+    const pauseMs = Math.max(MEMBER_POLL_MS.min, this.#asked.size * MEMBER_POLL_MS.each);
+    const asked = this.#asked.get(spec.name) ?? { dueMs: Date.now() + this.#asked.size * MEMBER_POLL_MS.each };
     this.#asked.set(spec.name, asked);
     if (Date.now() >= asked.dueMs) {
       asked.dueMs = Date.now() + pauseMs;

@@ -6,7 +6,7 @@ import type { NatsAccess } from './start-daemon.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** How the commands of its user reach a daemon. It names files, and holds no secret. */
+/** What CLI commands of the same OS user need to connect to a local daemon. It holds file paths, never secrets. */
 export interface RegisteredDaemon {
   pid: number;
   stateDir: string;
@@ -16,8 +16,9 @@ export interface RegisteredDaemon {
 }
 
 interface Entry extends RegisteredDaemon {
-  /** The start time and `place` distinguish the daemon from a later process with its pid, and from one on another host. */
+  /** Start time of the process, which tells the daemon from a later process with the same pid. */
   started: string | undefined;
+  /** Identifies the host and PID namespace in which `pid` is valid. */
   place: string;
 }
 
@@ -32,8 +33,8 @@ export interface DaemonRecord extends RegisteredDaemon {
 const RECORD = 'daemon.json';
 
 /**
- * Announces this process to the commands of its user, and in its state directory. Both entries outlast it, because a daemon is often
- * stopped for a repair. A daemon also runs where they cannot be written: commands then need flags.
+ * Writes two files by which CLI commands find this daemon without flags: `<pid>.json` in the user's XDG state folder, and daemon.json in
+ * the state directory. Both outlast the process, because a daemon is often stopped for a repair. Write errors are ignored.
  */
 export function registerDaemon(
   daemon: Omit<RegisteredDaemon, 'pid'> & { clusters: readonly ClusterSpec[] },

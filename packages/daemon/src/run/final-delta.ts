@@ -37,8 +37,8 @@ async function flushOne(bus: Bus, cluster: string, logger: Logger): Promise<void
 }
 
 /**
- * Makes a delta of everything that the stream holds now. Events that need no storage (a beginning, rows that a full has) move no position,
- * so the end of the task counts as well.
+ * Requests a delta of all events now in the cluster's stream, and waits until the stored position reaches them or the task has ended. The
+ * position alone is not enough, because events that need no storage, such as changes that a full snapshot has, do not advance it.
  */
 export async function flush(bus: Bus, cluster: string): Promise<void> {
   const { lastSequence, messages } = await streamFacts(bus, cluster);

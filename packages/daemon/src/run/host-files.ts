@@ -32,6 +32,7 @@ const HOST_BYTES_MAX = 64;
 /** Named like the flags of `snapshot`. */
 export interface HostFilesOptions {
   controlPlaneFiles?: boolean;
+  /** Path of the control-plane files that root has already read and encrypted (sealed) for this daemon. */
   sealedFiles?: string;
   withFiles?: string[];
   filesExclude?: string[];
@@ -55,7 +56,10 @@ export interface HostFilesContext {
   logger: Logger;
 }
 
-/** Backs up the files of this host beside the fulls of a cluster. Only this process reads them: services and NATS never see them. */
+/**
+ * Backs up files of this host, such as certificates and manifests, as an encrypted archive beside each full snapshot. Only this process
+ * reads them: services and NATS never see them.
+ */
 export class HostFilesBackup {
   readonly #options: HostFilesOptions;
   readonly #host: string;
@@ -115,7 +119,10 @@ export class HostFilesBackup {
     return this.#sealed;
   }
 
-  /** Secrets that were written with a new encryption key cannot wait for the next full, so each change of a control plane is stored. */
+  /**
+   * Returns whether the newest full snapshot already has this host's files. Control-plane files must also be their latest version, because
+   * Secrets written with a new encryption key would be unreadable without that key.
+   */
   #isStoredBeside({ hosts, versions }: NewestFull): boolean {
     return this.#sealed === undefined
       ? hosts.includes(this.#host)

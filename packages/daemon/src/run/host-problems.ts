@@ -8,6 +8,7 @@ import type { FenceFiles } from '../fence/fence-files.ts';
 import { readHostFilesFailures } from './host-files-alert.ts';
 import type { WriterPoll } from './writer-poll.ts';
 
+/** The log of sent alerts that all daemons of a cluster share in its repository. */
 type SharedLog = ReturnType<typeof repositoryLog>;
 
 export interface HostProblemsOptions {
@@ -23,7 +24,7 @@ const ENDING_MS = 180_000;
 const RECIPIENTS_PERIOD_MS = 60_000;
 const TIMEOUT_MS = 5_000;
 
-/** Returns the problem of a fenced host, or none. */
+/** Returns a problem if this host is fenced, which means barred from writing backups because it may be a clone. */
 export async function readFenceProblems(files: FenceFiles): Promise<HealthProblem[]> {
   const refusal = await files.readRefusal();
   if (refusal === undefined) return [];

@@ -3,7 +3,9 @@ import { isEtcdOpsError } from '@etcd-ops/core';
 import { isRetriable, retry } from '@etcd-ops/service-kit';
 import { startDaemon, type Daemon, type DaemonOptions } from './start-daemon.ts';
 
-/** The disk that ended the server may still be full. After the deadline the process ends, so that its supervisor shows the failure. */
+/**
+ * Retry policy for a restart, because a full disk that killed NATS may still be full. After the deadline the process exits with the error.
+ */
 const RESTARTS = { delayMs: 1_000, delayMsMax: 5_000, deadlineMs: 600_000 };
 
 type Start = (options: DaemonOptions) => Promise<Daemon>;

@@ -1,6 +1,6 @@
 import type { NatsOptions } from './nats-access.ts';
 
-/** Credentials of the OPS account, which operators' requests use. */
+/** The `--nats-ops-*` flags: credentials for OPS, a second NATS account that keeps operators' requests apart from the backup services. */
 export interface OpsOptions {
   natsOpsUser?: string;
   natsOpsPasswordFile?: string;

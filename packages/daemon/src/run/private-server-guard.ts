@@ -5,7 +5,10 @@ import { EtcdOpsError } from '@etcd-ops/core';
 import type { Clock, Service } from '@etcd-ops/service-kit';
 
 const POLL_PERIOD_MS = 5_000;
-/** A single probe may fail on a busy host. A stuck nats-server 2.9 answers now and then, so the failures need not come in a row. */
+/**
+ * Writes count as failing when `failedMax` of the last `kept` probes failed. A single probe may fail on a busy host, and a stuck
+ * nats-server 2.9 answers now and then, so the failures need not be consecutive.
+ */
 const PROBES = { kept: 8, failedMax: 3 };
 /** With less free space, a restart would not help. */
 const ROOM_BYTES_MIN = 16 * 1024 * 1024;

@@ -10,6 +10,7 @@ export interface SpecFault {
   message: LocalizedText;
 }
 
+/** A valid cluster spec, or its mistakes: `issues` from the zod schema, and in `schedules` all others, chiefly invalid cron schedules. */
 export type ReadSpec =
   | { spec: ClusterSpec }
   | { spec?: never; issues: readonly z.core.$ZodIssue[]; schedules: readonly SpecFault[] };
@@ -28,7 +29,7 @@ export function readSpecOrFaults(schema: z.ZodType<ClusterSpec>, value: unknown)
   const reported = new Set(issues.map(({ path }) => path.join('.')));
   const isUnreported = ({ path }: { path: readonly PropertyKey[] }): boolean => !reported.has(path.join('.'));
   return {
-    issues: [...issues, ...joinIssues(value).filter(isUnreported)],
+    issues: [...issues, ...storeConflictIssues(value).filter(isUnreported)],
     schedules: scheduleProblems(schedulesOf(value)).filter(isUnreported),
   };
 }
@@ -60,7 +61,7 @@ function schedulesOf(value: unknown): Schedules {
 }
 
 /** Checks conflicts between stores, each of which must be valid by itself. */
-function joinIssues(value: unknown): z.core.$ZodIssue[] {
+function storeConflictIssues(value: unknown): z.core.$ZodIssue[] {
   const { shape } = clusterSpecFields;
   const given = objectOf(value);
   const store = shape.store.safeParse(given['store']);

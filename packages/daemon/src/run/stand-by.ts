@@ -33,9 +33,10 @@ const POLLS_PER_LISTING = 6;
 const OWN_WRITER = 'writer-id';
 
 /**
- * Runs the daemon while no other one backs the cluster up into the same repository, and otherwise waits. Of several that start at the same
- * moment, the one that has written longest stays, and the others stop and wait. Settles when a signal ended the wait, or when the daemon
- * ended by itself.
+ * Leader election among the daemons of one cluster. The active daemon renews a writer record in the repository, like a lease. This daemon
+ * stands by while another's record is live, and starts otherwise. If several start together, the one that has written longest stays and the
+ * others return to standby. So does a fenced daemon, which may be a clone.
+ * Settles when a signal arrives, or when the daemon ends by itself.
  */
 export async function runWhenElected(options: StandbyOptions): Promise<void> {
   // The evidence is kept across takeovers, because a clone that starts together with its origin is active for a few seconds.

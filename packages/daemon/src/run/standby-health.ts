@@ -12,11 +12,14 @@ import type { Invariants } from '@etcd-ops/texts';
 import { assess } from './standby-observer.ts';
 import type { WriterPoll } from './writer-poll.ts';
 
-/** A reading lists the store, so a standby makes no more of them than the daemon that backs up does. */
+/** Cache TTL of a healthy (`well`) result and of any other. It is long, because each evaluation lists the store. */
 const PAUSE_MS = { well: 600_000, otherwise: 60_000 };
 const TIMEOUT_MS = 30_000;
 
-/** Judges the invariants for the metrics of a standby, as `status` does on its host. Nothing is read unless they are scraped. */
+/**
+ * Evaluates a cluster's health checks (invariants) for the Prometheus metrics of a standby daemon, as `etcd-ops status` does. The store and
+ * etcd are read only during a scrape, and the result is cached.
+ */
 export class StandbyHealth {
   readonly #readFacts: () => Promise<HealthFacts>;
   readonly #clock: Clock;

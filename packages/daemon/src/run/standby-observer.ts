@@ -33,6 +33,7 @@ export class StandbyObserver {
   #renewals = new Map<string, { storedMs: number; ownMs: number }>();
   #probeDueMs = -Infinity;
   #hasNoQuorum = false;
+  /** Since when no daemon has been backing the cluster up (it is unattended); undefined while one does. An outage restarts the count. */
   #unattendedSinceMs: number | undefined;
 
   constructor(spec: ClusterSpec, writers: WriterPoll, clock: Clock) {
@@ -42,17 +43,19 @@ export class StandbyObserver {
     this.#unattendedSinceMs = clock.now();
   }
 
+  /** Whether this standby sends alerts itself, instead of leaving that to the active daemon. */
   get isActiveSender(): boolean {
     return this.#unattendedSinceMs !== undefined || this.#hasNoQuorum;
   }
 
+  /** Records that a daemon was active until just now. */
   noteAttended(): void {
     this.#unattendedSinceMs = undefined;
   }
 
   async observe(): Promise<Observation> {
     const problems: HealthProblem[] = [];
-    // While the store is away, the last reading stands: the daemon that was active then reports the store.
+    // While the store is unreachable, the last result is kept. The daemon that was active then alerts on the store.
     await this.#readWriters().catch((error: unknown) => {
       problems.push({ id: 'store-unreadable', facts: { failure: failureOf(error) } });
     });
@@ -74,7 +77,7 @@ export class StandbyObserver {
     return partialObservation(isStuck ? [...findings, { problem: { id: 'no-daemon', facts: {} } }] : findings);
   }
 
-  /** The active daemon may have died with the majority, which its record shows only after a minute. */
+  /** Probes the quorum even while a daemon seems active. It may have died with the majority, which its record shows only after a minute. */
   async #checkQuorum(): Promise<HealthProblem[]> {
     const nowMs = this.#clock.now();
     if (!this.#hasNoQuorum) {
@@ -113,7 +116,7 @@ export async function assess(spec: ClusterSpec, quotas?: QuotaCache): Promise<As
   const access = await readAccessWithRecord(spec);
   const cluster = await surveyCluster(access, undefined, 'never', quotas).catch(() => undefined);
   if (cluster?.facts.failure === undefined || cluster.facts.elsewhere !== undefined) return cluster;
-  // The record leads only to a majority, but a lone survivor also shows that etcd is not dead.
+  // The survey above falls back to the recorded members only if a majority runs. A lone survivor also shows that etcd is not dead.
   const endpoints = urlsFromHere(
     access.recorded?.members.flatMap(({ clientUrls }) => clientUrls) ?? [],
     access.endpoints,

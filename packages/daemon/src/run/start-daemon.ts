@@ -37,18 +37,20 @@ const DRAIN_TIMEOUT_MS = 30_000;
 const ONCE_ATTEMPTS_MAX = 2;
 
 /**
- * `capture`: the services of a single backup; `full`: without the watcher, for a cluster without a quorum; `guest`: the same, beside a
- * daemon that captures elsewhere.
+ * Which services a daemon starts. All sets but `all` serve a single backup:
+ * - `capture`: the watcher and the uploader, for a full snapshot and deltas.
+ * - `full`: only the uploader, when deltas are off or the cluster has no quorum.
+ * - `guest`: only the uploader, which adds a full snapshot to a repository that another daemon writes.
  */
 export type ServiceSet = 'all' | 'capture' | 'full' | 'guest';
 
-/** An existing NATS. */
+/** Connection settings for an external NATS. */
 export type NatsAccess = Omit<BusOptions, 'name'>;
 
 export interface DaemonOptions {
   stateDir: string;
   clusters: readonly ClusterSpec[];
-  /** The clusters that may get less than the default `eventBytesMax` where NATS lacks the room. */
+  /** The clusters without an explicit `eventBytesMax`. They may get less than the default if JetStream is short of storage. */
   unsized?: readonly string[];
   /** Default: all. */
   services?: ServiceSet;

@@ -21,12 +21,16 @@ export interface TakeoverOptions {
   signal: AbortSignal;
 }
 
-/** Decides at each poll of a standby whether it may take over. */
+/**
+ * Decides at each poll whether a standby daemon may take over the backups. It may if no other daemon's writer record is live and this host
+ * is not fenced. A host is fenced (barred from writing) when its etcd has diverged from the backed-up one, as on a cloned VM. The "origin"
+ * is the host of which this one may be a clone.
+ */
 export class TakeoverCheck {
   readonly #options: TakeoverOptions;
   readonly #divergence: DivergenceCheck;
   #wasFenced = false;
-  /** The given endpoints may not lead to the recorded members. */
+  /** Set when the configured endpoints may not lead to the members recorded in the backups. `#connect` then checks that first. */
   #isInDoubt = false;
   /** Until this time, it does not take over from a host of which it may be a clone. */
   #yieldsUntilMs: number;

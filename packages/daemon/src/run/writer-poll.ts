@@ -52,7 +52,8 @@ export class WriterPoll {
   async list(signal?: AbortSignal): Promise<WriterEntry[]> {
     const store = await this.openStore();
     const listed = await listWriters(store, this.#cluster, { signal });
-    // A claim becomes a record of the same size within a second, which the times of some stores do not show.
+    // A record changes from `claims` to `writes` within a second and keeps its size. A listing may not show that, so it is always read
+    // again.
     const unchanged = this.#entries.filter(
       ({ key, bytes, modifiedAtMs, record }) =>
         record.state !== 'claims' &&

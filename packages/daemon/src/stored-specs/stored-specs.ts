@@ -95,7 +95,7 @@ function reasonOf({ message, cause }: EtcdOpsError): string {
   return cause.issues.map((issue) => `${issue.path.map(String).join('.')}: ${issue.message}`).join('; ');
 }
 
-/** Returns whether a spec stores where its record was found; the way to reach that place may differ. */
+/** Returns whether two store specs name the same provider, bucket and prefix. Endpoints and credentials may differ. */
 export function isSamePlace(left: ClusterSpec['store'], right: ClusterSpec['store']): boolean {
   return isDeepStrictEqual(storeIdentity(left), storeIdentity(right));
 }

@@ -43,7 +43,8 @@ const ROOM_UNKNOWN = {
 };
 
 /**
- * Brings a fleet to the state of its file. `onPlan` gets the plan before any change, and a new one if the fleet turned out to differ.
+ * Implements `etcd-ops apply`: makes the clusters and streams in NATS match a fleet file. `onPlan` gets the plan before any change, and a
+ * new one if the state in NATS turned out to differ. "Room" is the JetStream storage that can still be reserved.
  * @throws NatsCapacityError, also with `plan`; EtcdOpsError of the bus.
  */
 export async function applyFleet(
@@ -54,7 +55,7 @@ export async function applyFleet(
   await using ops =
     opsOptions(options) === undefined ? undefined : await connect(opsAccess(options, fleet), fleet, 'operator-ops');
   await using core = await connect(options, fleet, 'operator');
-  // The cluster of an EtcdBackup goes with its resource.
+  // A cluster that an EtcdBackup resource registered is never pruned: it is removed when that resource is deleted.
   const isPruned = (_: string, spec: ClusterSpec | undefined): boolean =>
     options.prune && (spec === undefined || backupOfCluster(spec) === undefined);
   const { replicas } = options;

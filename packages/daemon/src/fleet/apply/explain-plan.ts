@@ -9,7 +9,7 @@ import { growthOf, type ClusterStep, type FleetPlan, type StreamStep } from './p
 /** Clusters whose stores and members are asked at the same time. */
 const READS_MAX = 16;
 
-/** One paragraph of a plan: a cluster, or the streams that change alike. */
+/** One paragraph of the plan that `apply` prints: a cluster, or a group of NATS streams that get the same change. */
 export interface PlanEntry {
   kind: 'cluster' | 'streams';
   names: string[];

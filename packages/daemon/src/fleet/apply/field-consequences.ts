@@ -14,7 +14,7 @@ export interface SpecChange {
 
 type Explain = (change: SpecChange) => LocalizedText[] | Promise<LocalizedText[]>;
 
-const nextTask: Explain = () => [
+const appliesFromNextTask: Explain = () => [
   { en: 'The services use the new settings from their next task on.', zh: '各服务从下一个任务起使用新设置。' },
 ];
 
@@ -37,7 +37,7 @@ const CONSEQUENCES: Record<Exclude<keyof ClusterSpec, 'name' | 'version'>, Expla
   ],
   retention: ({ before, after, stores }) => explainRetention(before, after, stores),
   destinations: explainDestinations,
-  defrag: switched(
+  defrag: explainToggle(
     'defrag',
     {
       en: 'The members are defragmented on this schedule, and each is blocked meanwhile.',
@@ -48,7 +48,7 @@ const CONSEQUENCES: Record<Exclude<keyof ClusterSpec, 'name' | 'version'>, Expla
       zh: '不再整理成员的碎片，其文件不会缩小。',
     },
   ),
-  proof: switched(
+  proof: explainToggle(
     'proof',
     { en: 'The restorers prove the backups on this schedule.', zh: 'restorer 将按该计划验证备份。' },
     {
@@ -56,7 +56,7 @@ const CONSEQUENCES: Record<Exclude<keyof ClusterSpec, 'name' | 'version'>, Expla
       zh: '定时验证停止，损坏的备份可能到恢复时才被发现。',
     },
   ),
-  merging: switched(
+  merging: explainToggle(
     'merging',
     { en: 'The restorers merge small deltas.', zh: 'restorer 将合并小的增量备份。' },
     {
@@ -78,7 +78,7 @@ const CONSEQUENCES: Record<Exclude<keyof ClusterSpec, 'name' | 'version'>, Expla
   deletionAlarm: () => [
     { en: 'These rules decide which later deletions raise an alarm.', zh: '此后的删除是否告警，由这些规则决定。' },
   ],
-  timeouts: nextTask,
+  timeouts: appliesFromNextTask,
   timezone: async ({ before, after, stores }) => [
     {
       en: `Schedules, and the days that retention counts, follow ${after.timezone}.`,
@@ -146,10 +146,10 @@ export async function explainLeftBehind(spec: ClusterSpec, stores: SpecChange['s
   ];
 }
 
-function switched(field: 'defrag' | 'proof' | 'merging', on: LocalizedText, off: LocalizedText): Explain {
+function explainToggle(field: 'defrag' | 'proof' | 'merging', on: LocalizedText, off: LocalizedText): Explain {
   return (change) => {
     const { enabled } = change.after[field];
-    return enabled === change.before[field].enabled ? nextTask(change) : [enabled ? on : off];
+    return enabled === change.before[field].enabled ? appliesFromNextTask(change) : [enabled ? on : off];
   };
 }
 
@@ -171,7 +171,7 @@ async function explainConnection({ before, after }: SpecChange): Promise<Localiz
 
 async function explainStore(change: SpecChange): Promise<LocalizedText[]> {
   const { before, after, stores } = change;
-  if (storePlace(before.store) === storePlace(after.store)) return await nextTask(change);
+  if (storePlace(before.store) === storePlace(after.store)) return await appliesFromNextTask(change);
   const place = describeStoreSpec(after.store);
   const promoted = before.destinations?.find(({ store }) => storePlace(store) === storePlace(after.store));
   const isStillUsed = after.destinations?.some(({ store }) => storePlace(store) === storePlace(before.store)) === true;
@@ -189,7 +189,7 @@ async function explainStore(change: SpecChange): Promise<LocalizedText[]> {
 
 async function explainSnapshots(change: SpecChange): Promise<LocalizedText[]> {
   const [before, after] = [change.before.snapshots, change.after.snapshots];
-  if (before.deltaPeriodMs === after.deltaPeriodMs) return await nextTask(change);
+  if (before.deltaPeriodMs === after.deltaPeriodMs) return await appliesFromNextTask(change);
   const period = describeDuration(after.deltaPeriodMs);
   return [
     after.deltaPeriodMs === 0
@@ -203,7 +203,7 @@ async function explainSnapshots(change: SpecChange): Promise<LocalizedText[]> {
 
 async function explainEncryption(change: SpecChange): Promise<LocalizedText[]> {
   const { before, after, stores } = change;
-  if (encryptionDigest(before) === encryptionDigest(after)) return await nextTask(change);
+  if (encryptionDigest(before) === encryptionDigest(after)) return await appliesFromNextTask(change);
   const texts = [
     after.encryption === undefined
       ? {
@@ -234,7 +234,7 @@ async function explainEncryption(change: SpecChange): Promise<LocalizedText[]> {
   return texts;
 }
 
-/** A file that this host cannot read stands for its recipients. */
+/** Returns the fingerprints of a spec's age recipients. If this host cannot read the recipients file, its path is shown instead. */
 async function readFingerprints({ encryption }: ClusterSpec): Promise<readonly string[]> {
   if (encryption === undefined) return [];
   const { recipients = [], recipientsFile = [] } = encryption;
@@ -242,7 +242,9 @@ async function readFingerprints({ encryption }: ClusterSpec): Promise<readonly s
   return read?.fingerprints ?? [recipients.map(fingerprintOf), recipientsFile].flat();
 }
 
-/** One key of each set opens the backups of that set. */
+/**
+ * Lists the keys that are needed, as "A or B, and of C". Each set holds the recipients of some backups, and any one of them decrypts those.
+ */
 function keyNames(sets: readonly (readonly string[])[]): LocalizedText | undefined {
   const used = sets.filter((set) => set.length > 0);
   const joined = (or: string, and: string): string =>
@@ -310,5 +312,5 @@ async function explainDestinations(change: SpecChange): Promise<LocalizedText[]>
       );
     }
   }
-  return texts.length === 0 ? await nextTask(change) : texts;
+  return texts.length === 0 ? await appliesFromNextTask(change) : texts;
 }

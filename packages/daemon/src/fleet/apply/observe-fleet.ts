@@ -16,6 +16,7 @@ import { readSpecs, type ListedSpec } from '../read-specs.ts';
 
 const ELECTION_MS = 20_000;
 
+/** Connections to the NATS accounts of a fleet. `core` is that of the backup services; `ops` carries operators' requests. */
 export interface Accounts {
   core: Bus;
   /** The connection to the OPS account. It is unset if NATS has one account, or no OPS user was given. */
@@ -39,7 +40,7 @@ export interface ObservedFleet {
   /** The registered clusters, except those of a later version, which this version must leave alone. */
   clusters: ListedSpec[];
   streams: { core: Map<string, ObservedStream>; ops?: Map<string, ObservedStream> };
-  /** The streams of removed clusters, which can give their room back. */
+  /** The event streams of removed clusters, whose reserved JetStream storage can be released. */
   orphaned: string[];
 }
 

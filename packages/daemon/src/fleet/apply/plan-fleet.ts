@@ -13,8 +13,8 @@ import type { Accounts, DesiredFleet, ObservedFleet } from './observe-fleet.ts';
 
 const MIB = 1024 * 1024;
 /**
- * The sizes that replace the default `eventBytesMax` where NATS lacks the room, and that later runs keep. They are no round numbers, so that
- * a size that is taken out of a file still returns to the default.
+ * Smaller sizes for event streams, tried in order when JetStream has too little storage for the default `eventBytesMax`. Later runs
+ * recognise and keep them. They are deliberately not round, so that a size that a user removes from the file still returns to the default.
  */
 const REDUCED_BYTES = [240 * MIB, 120 * MIB, 60 * MIB];
 
@@ -46,11 +46,14 @@ export interface FleetPlan {
   reduced?: { clusters: string[]; bytesMax: number };
   /** The streams that keep their size, because they hold more than the desired one. */
   overfull: { cluster: string; bytes: number }[];
-  /** The plan does not fit. It would with `fittingBytes` for each desired cluster. */
+  /** Set if the plan needs more than the `roomBytes` available. It would fit with an `eventBytesMax` of `fittingBytes` per cluster. */
   shortage?: { roomBytes: number; fittingBytes: number };
 }
 
-/** Compares a desired fleet with the observed one. `roomBytes` is what NATS can still reserve. */
+/**
+ * Plans `apply`: which cluster specs to write or remove, and which NATS streams to create or resize. Each cluster has an event stream that
+ * reserves `eventBytesMax` of JetStream storage. `roomBytes` is the storage that can still be reserved.
+ */
 export function planFleet(observed: ObservedFleet, desired: DesiredFleet, roomBytes = Infinity): FleetPlan {
   const plan = planWithDefault(observed, desired);
   if (plan.neededBytes <= roomBytes) return plan;
@@ -72,7 +75,7 @@ export function growthOf({ before, after }: StreamStep): number {
   return Math.max(0, after.bytesMax) - Math.max(0, before?.bytesMax ?? 0);
 }
 
-/** Returns the room that the streams of removed clusters give back. */
+/** Returns the reserved storage that the streams of removed clusters can release. */
 export function orphanedBytes({ orphaned, streams }: ObservedFleet): number {
   return orphaned.reduce((sum, name) => sum + releasableBytes(streams.core.get(name)!), 0);
 }

@@ -58,7 +58,11 @@ export async function findUnregistered(
 }
 
 /** Warns of what the plan leaves undone in NATS. */
-export function natsWarnings(bus: Bus, { observed, replicas }: FleetPlan, named: number | undefined): LocalizedText[] {
+export function natsWarnings(
+  bus: Bus,
+  { observed, replicas }: FleetPlan,
+  requestedReplicas: number | undefined,
+): LocalizedText[] {
   const { core, ops } = observed.streams;
   const warnings: LocalizedText[] = [];
   const isNew = !core.has(TASKS_STREAM);
@@ -69,7 +73,7 @@ export function natsWarnings(bus: Bus, { observed, replicas }: FleetPlan, named:
     });
   }
   const hasOneCopy =
-    named === undefined &&
+    requestedReplicas === undefined &&
     (replicas === 1 || [...core.values(), ...(ops?.values() ?? [])].some((one) => one.replicas === 1));
   if (bus.nc.info?.cluster === undefined) return warnings;
   if (hasOneCopy) {

@@ -46,8 +46,9 @@ export async function planWithinRoom(
 }
 
 /**
- * Sets the size and replicas of every stream in a plan, and rolls back after a failure. New fixed streams then stay, because services may
- * already use them. If NATS ran out of storage, it returns the bytes that were available for this plan.
+ * Sets the size and replicas of every stream in a plan, and rolls back after a failure. New streams that belong to no cluster are kept,
+ * because services may already use them.
+ * @returns undefined on success. If JetStream ran out of storage, `roomBytes` is what was available for this plan.
  */
 export async function reserveStreams(
   accounts: Accounts,
