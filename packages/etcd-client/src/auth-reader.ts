@@ -34,7 +34,7 @@ export class AuthReader {
     };
   }
 
-  /** Returns undefined when a client certificate may have logged in. */
+  /** Detects whether auth is on by reading without a login. A success proves nothing (undefined) if a client certificate was sent. */
   async #refusesAnonymous({ endpoint }: EtcdMember, options: CallOptions): Promise<boolean | undefined> {
     const { auth: _, maintenanceAuth: __, ...access } = this.#access;
     using anonymous = new EtcdMember(endpoint, access);

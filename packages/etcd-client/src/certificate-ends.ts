@@ -5,6 +5,7 @@ import { CONNECT_TIMEOUT_DEFAULT_MS, parseEndpoint, type EtcdAccess, type EtcdAd
 import { openTls } from './grpc/open-socket.ts';
 import { readTlsFiles, TlsFiles, type TlsMaterial } from './grpc/tls-files.ts';
 
+/** The expiry time (`endMs`, its notAfter) of one TLS certificate of a cluster. */
 export interface CertificateEnd {
   /** `ca` stands for the issuer that expires first in the chain of a server or peer certificate. */
   certificate: 'client' | 'server' | 'peer' | 'ca';

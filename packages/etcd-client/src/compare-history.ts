@@ -4,7 +4,7 @@ import type { EtcdMember } from './etcd-member.ts';
 /** A captured revision and the digest of its rows. */
 export interface HistoryPoint {
   revision: number;
-  /** RevisionDigest of its rows, plain or sealed; null when unknown. */
+  /** `RevisionDigest` of the revision's rows (its puts and deletions), in plain or sealed form; null when unknown. */
   digest: string | null;
 }
 
@@ -16,8 +16,8 @@ export interface HistoryPoint {
 export type HistoryOutcome = 'same' | 'other' | 'unknown';
 
 /**
- * Checks whether a member continues the captured history. A restore with the same token keeps the cluster id, so only the rows can tell;
- * they come by a watch that begins at the point, as in the watcher's overlap check.
+ * Checks whether a member has the history that was backed up. The cluster id cannot tell, because a restore with the same token keeps it.
+ * So this watches from the captured revision, hashes that revision's events, and compares the result with the recorded digest.
  */
 export async function compareHistory(
   member: EtcdMember,

@@ -37,7 +37,10 @@ export interface WatchChoice {
   head: ResponseHeader;
 }
 
-/** Connections to the given endpoints of one cluster. Which member answers at which is for `MemberReader` in actions to find out. */
+/**
+ * Holds one client for each configured endpoint of a cluster, and chooses the member for a call. It does not discover further members or
+ * map endpoints to member ids; `MemberReader` in the package actions does that.
+ */
 export class EtcdCluster implements AsyncDisposable {
   readonly clusterId: bigint;
   readonly access: EtcdAccess;

@@ -30,7 +30,7 @@ import {
 import { decodeAlarms, decodeKeysOfLease, decodeLeaseTimeToLive, type EtcdAlarm } from './wire/responses.ts';
 
 /** Keys per request, below etcd's default `--max-txn-ops` of 128. Halved while an answer is too large. */
-const KEYS_A_REQUEST = 100;
+const KEYS_PER_REQUEST = 100;
 /** Approximate size of a page, derived from the one before: values further on can be much larger. The limits below apply to `scan`. */
 const PAGE_BYTES = 1024 * 1024;
 const PAGE_KEYS_MAX = 1_000;
@@ -76,7 +76,7 @@ export class EtcdKeys implements Disposable {
 
   /** As `read`, one request at a time. */
   async *readPages(keys: readonly Uint8Array[], revision = 0): AsyncGenerator<FoundKey[], void, undefined> {
-    let sizeMax = KEYS_A_REQUEST;
+    let sizeMax = KEYS_PER_REQUEST;
     for (let start = 0, size = sizeMax; start < keys.length;) {
       const questions = keys.slice(start, start + size).map((key) => ({ key, revision }));
       const answer = await this.#smaller(() => this.#call('KV', 'Txn', encodeRanges(questions)), size);
@@ -90,7 +90,7 @@ export class EtcdKeys implements Disposable {
     }
   }
 
-  /** Returns those of a few keys that exist, all at one revision, and that revision of which cluster. */
+  /** Reads a few keys in one transaction. Returns those that exist, with the revision and the cluster id of the response. */
   async readTogether(keys: readonly Uint8Array[]): Promise<{ clusterId: bigint; revision: number; found: FoundKey[] }> {
     const answer = decodeTransaction(await this.#call('KV', 'Txn', encodeRanges(keys.map((key) => ({ key })))));
     const { clusterId, revision } = answer;
@@ -108,7 +108,7 @@ export class EtcdKeys implements Disposable {
     const scope = new PageScope(prefixRange(prefix).to);
     const limitMax = keysOnly ? PAGE_NAMES_MAX : valuesMax;
     let key = from.length === 0 ? LOWEST_KEY : Buffer.from(from);
-    for (let limit = keysOnly ? PAGE_NAMES_MAX : KEYS_A_REQUEST; ;) {
+    for (let limit = keysOnly ? PAGE_NAMES_MAX : KEYS_PER_REQUEST; ;) {
       const page = await this.#range({ key, rangeEnd: scope.to ?? LOWEST_KEY, limit, keysOnly, revision });
       if (page === undefined) {
         limit = Math.ceil(limit / 2);

@@ -10,7 +10,9 @@ const REST_MS_MAX = 5;
 /** On two cores, a page of 1,000 values of 1 kB held other writers up for about 10 ms. */
 const PAGE_VALUES_MAX = 250;
 
-/** Adapts the live cluster to the interface that the steps of undelete use. */
+/**
+ * Adapts an etcd client (`keys`) to `TargetStore`, through which undelete reads a live cluster and writes keys back. Reads are throttled.
+ */
 export function liveCluster(keys: EtcdKeys, clock: Clock = systemClock): TargetStore {
   return {
     read: async (wanted) => {
@@ -35,7 +37,7 @@ export function liveCluster(keys: EtcdKeys, clock: Clock = systemClock): TargetS
   };
 }
 
-/** Leaves at least as much time between two requests as the first one took, so that other clients keep most of etcd. */
+/** Pauses after each page for as long as its request took, up to `REST_MS_MAX`, so that etcd's other clients are not slowed down. */
 async function* throttled<Page>(pages: AsyncIterable<Page>, clock: Clock): AsyncGenerator<Page, void, undefined> {
   let asked = clock.now();
   for await (const page of pages) {

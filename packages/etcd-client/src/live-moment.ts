@@ -26,7 +26,10 @@ export interface LiveMomentOptions {
   callTimeoutMs?: number;
 }
 
-/** A live cluster at one revision, read page by page. Never writes. */
+/**
+ * Implements `Moment`, the read-only view of all keys at one revision, with paginated Range requests to a live cluster. Backups offer the
+ * same interface. What a Range response does not tell is left empty: `storedBytes` and `sub` are 0, and lease TTLs are undefined.
+ */
 export class LiveMoment implements Moment {
   readonly facts: MomentFacts;
   readonly #client: Etcd3;

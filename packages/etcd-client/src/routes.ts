@@ -1,7 +1,9 @@
 /** A tunnel to an etcd address, such as through ssh. Clients connect to its local socket without TLS, and the tunnel adds TLS. */
 export interface Route {
   socketPath: string;
-  /** The socket accepts every connection, so only the route can tell how the address answers. */
+  /**
+   * Tests the remote address: it accepts connections, refuses them, or does not answer. The local socket cannot tell, as it accepts all.
+   */
   probe: () => Promise<'listens' | 'refuses' | 'silent'>;
 }
 

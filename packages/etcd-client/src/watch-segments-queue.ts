@@ -30,9 +30,10 @@ export interface SegmentLimits {
 }
 
 /**
- * Controls the order of segmented catch-up, without I/O: which segment to open next, what a response means, and which response to deliver.
- * Responses of later segments wait here. When they exceed `bytesMax`, the farthest segments are dropped and requested again later, so the
- * memory is bounded and the first segment always completes.
+ * The reorder buffer of `SegmentedWatch`, without I/O. To catch up quickly, a backlog of revisions is split into ranges (segments) that are
+ * watched in parallel. The last one, the tail, stays open for live events.
+ * This class decides which segment to open next and releases responses in revision order. When waiting responses exceed `bytesMax`, the
+ * farthest segments are dropped and requested again later, so memory is bounded and the first segment always completes.
  */
 export class SegmentQueue {
   readonly #limits: SegmentLimits;

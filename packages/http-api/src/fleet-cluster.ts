@@ -4,6 +4,7 @@ import { clusterPathSchema } from './common.ts';
 import { revisionSchema, timeSchema, warningsShape } from '@etcd-ops/actions/browse/schemas';
 import { describedFailureSchema, fleetClusterSchema, serviceProblemsSchema } from './fleet.ts';
 
+/** A running or finished background task of a cluster, such as a snapshot or a proof (test restore). */
 export const taskSchema = z.object({
   kind: z.string(),
   state: z.enum(['running', 'done', 'failed']),
@@ -32,6 +33,7 @@ const mirrorSchema = z.object({
 });
 export type ClusterMirror = z.infer<typeof mirrorSchema>;
 
+/** The response behind the web console's page for one cluster of a fleet. */
 export const clusterDetailsSchema = z.object({
   asOf: timeSchema,
   cluster: fleetClusterSchema,
@@ -79,6 +81,7 @@ export const taskStateSchema = z.object({
 });
 export type TaskState = z.infer<typeof taskStateSchema>;
 
+/** Request to pin a revision, so that retention keeps the backups that are needed to restore it. */
 export const newPinSchema = z.strictObject({
   revision: revisionSchema.min(1),
   timeline: z.int().min(1),
@@ -89,6 +92,7 @@ export const pinAnsweredSchema = z.object({ id: z.string(), ...warningsShape });
 
 export const clusterTokenSchema = z.string().min(1).max(128);
 
+/** Request to restore a backup into the data directories of new members. */
 export const restoreOrderSchema = z.strictObject({
   changes: z
     .record(z.string(), z.union([z.string(), z.number(), z.boolean(), z.array(z.string())]))
@@ -119,6 +123,7 @@ export const restoreOrderSchema = z.strictObject({
 });
 export type RestoreOrder = z.infer<typeof restoreOrderSchema>;
 
+/** Preview of a restore, which the user sees before starting it. */
 export const restorePlanSchema = z.object({
   starts: z
     .array(z.object({ member: z.string(), command: z.array(z.string()) }))

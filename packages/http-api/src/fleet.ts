@@ -2,7 +2,10 @@ import { z } from 'zod';
 import { revisionSchema, timeSchema } from '@etcd-ops/actions/browse/schemas';
 import { healthProblemSchema } from '@etcd-ops/actions/live/schemas';
 
-/** States of a cluster, the worst first. */
+/**
+ * The states of a cluster, worst first, each with its urgency: `bad` is critical, `look` is a warning, and `fine` is healthy. Changes are
+ * first captured (from etcd into NATS) and then stored (in the backup store). A proof is a test restore.
+ */
 export const CLUSTER_STATES = {
   'no-quorum': 'bad',
   corrupt: 'bad',
@@ -37,6 +40,7 @@ export const describedFailureSchema = z.object({
 });
 export type DescribedFailure = z.infer<typeof describedFailureSchema>;
 
+/** An unresolved alarm about the deletion of a namespace, a CRD (`definition`) or many keys. */
 const openDeletionSchema = z.object({
   id: z.string().exactOptional().describe('For the selection `deletion` of a plan; absent: several deletions added up'),
   at: timeSchema,
@@ -71,6 +75,7 @@ export const serviceProblemsSchema = z
   .exactOptional()
   .describe('The services that do not run');
 
+/** One row of the web console's list of clusters. */
 export const fleetClusterSchema = z.object({
   name: z.string(),
   labels: z.record(z.string(), z.string()),

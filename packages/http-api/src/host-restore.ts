@@ -11,6 +11,10 @@ export type RestoreHost = z.infer<typeof hostSchema>;
 
 const initialClusterSchema = z.string().min(1).max(65_536).describe('All members, as for --initial-cluster of etcd');
 
+/**
+ * Request to plan a restore in which each member's data directory is written by the restorer service on that member's own host. The
+ * response is a `HostRestorePlan`. The client then sends one `HostRestoreStart` for each member.
+ */
 export const hostRestoreOrderSchema = restoreOrderSchema
   .pick({ revision: true, timeline: true, isWatched: true, changes: true })
   .extend({ initialCluster: initialClusterSchema, hosts: z.array(hostSchema).min(1).max(64) });
@@ -21,6 +25,7 @@ export const hostRestorePlanSchema = restorePlanSchema.omit({ command: true }).e
 });
 export type HostRestorePlan = z.infer<typeof hostRestorePlanSchema>;
 
+/** Starts the restore of one member. `continuesAt` is the bumped revision, and `token` is etcd's --initial-cluster-token. */
 export const hostRestoreStartSchema = z
   .strictObject({
     revision: revisionSchema.min(1),

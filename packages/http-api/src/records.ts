@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { timeSchema } from '@etcd-ops/actions/browse/schemas';
 import { taskSchema } from './fleet-cluster.ts';
 
+/** The web console's list of background tasks across all clusters. */
 export const fleetTasksSchema = z.object({
   asOf: timeSchema,
   tasks: z
@@ -15,6 +16,7 @@ export const auditQuerySchema = z.object({
   before: z.coerce.number().int().min(1).exactOptional().describe('`next` of the page before'),
 });
 
+/** One page of the console's audit log. */
 export const auditPageSchema = z.object({
   actions: z
     .array(
@@ -36,6 +38,7 @@ export const auditPageSchema = z.object({
 });
 export type AuditPage = z.infer<typeof auditPageSchema>;
 
+/** The text of a search. The server keeps it for an hour under a random id, so that a URL can name the search without containing it. */
 export const keptTextSchema = z.strictObject({ text: z.string().max(1_000) });
 export const keptTextPathSchema = z.object({
   id: z

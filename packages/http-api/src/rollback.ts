@@ -4,11 +4,16 @@ import { planRequestSchema, undeleteSummarySchema } from '@etcd-ops/actions/brow
 import { undeleteOrderSchema } from './undelete.ts';
 
 const guardedSchema = rollbackOptionsShape.keep.unwrap().element;
+/** A kind of object that a rollback deletes only with explicit consent, because the deletion may take data with it. */
 export type GuardedDeletion = z.infer<typeof guardedSchema>;
 
 const { select, registryPrefix } = planRequestSchema.shape;
 const { release, lastChange } = rollbackRequestSchema.shape;
 
+/**
+ * Request to plan a rollback, which returns the selected keys of a live cluster to their state at an earlier revision. It creates deleted
+ * keys again, reverts changed ones and deletes newer ones. Fields shared with undelete are described in the schemas they come from.
+ */
 export const rollbackPlanRequestSchema = z.strictObject({
   select: select.refine(({ deletion, since }) => (deletion ?? since) === undefined, 'A deletion is undone by undelete'),
   release: release.describe('Only this Helm release of the selected namespace'),
@@ -18,6 +23,7 @@ export const rollbackPlanRequestSchema = z.strictObject({
 });
 export type RollbackPlanRequest = z.infer<typeof rollbackPlanRequestSchema>;
 
+/** Request to execute a rollback. `plan` is the token from the summary that the user confirmed. */
 export const rollbackOrderSchema = rollbackPlanRequestSchema.extend({ plan: undeleteOrderSchema.shape.plan });
 export type RollbackOrder = z.infer<typeof rollbackOrderSchema>;
 
@@ -25,6 +31,7 @@ const { equal, leftOut, command, plan, terminating, notFound, otherCluster } = u
 const { skipsTerminating, holders, missingReferences } = undeleteSummarySchema.shape;
 const { volumes, keepCommands, keepPlan, pendingDeletions, emptyClaims, manualSteps } = undeleteSummarySchema.shape;
 
+/** The planned rollback, as shown for confirmation. Before writing, the current state is pinned in the backups so that it can be undone. */
 export const rollbackSummarySchema = z.object({
   counts: z.object({ create: z.int(), revert: z.int(), delete: z.int() }),
   revision: z.int().describe('The one that the keys go back to'),

@@ -2,6 +2,10 @@ import { keySchema, momentIdSchema, planRequestSchema } from '@etcd-ops/actions/
 import { z } from 'zod';
 import { problemSchema } from './common.ts';
 
+/**
+ * Request to execute an undelete, which writes deleted keys from a backup back into the live cluster. `plan` is the token of the plan that
+ * the user confirmed.
+ */
 export const undeleteOrderSchema = planRequestSchema.omit({ now: true }).extend({
   plan: z
     .string()
@@ -10,7 +14,10 @@ export const undeleteOrderSchema = planRequestSchema.omit({ now: true }).extend(
 });
 export type UndeleteOrder = z.infer<typeof undeleteOrderSchema>;
 
-/** One line of the answer while keys are written. The last line is `done` or `failed`. */
+/**
+ * One line of the streamed response of an undelete or rollback. The last line is `done` or `failed`. A "moment" is the backed-up state at
+ * one revision.
+ */
 export const undeleteLineSchema = z.discriminatedUnion('state', [
   z.object({ state: z.literal('opening').describe('The moment is being opened again') }),
   z.object({ state: z.literal('writing'), written: z.int(), keys: z.int() }),

@@ -14,8 +14,8 @@ export interface CallBesideOptions extends CallHead {
 }
 
 /**
- * Makes one call with a small answer over the connection of a long call. Neither delays the other, because each has its own flow-control
- * window. Returns undefined when the connection closed before an answer.
+ * Makes a unary gRPC call over the HTTP/2 connection of an open stream, such as a watch, which saves a second connection. Neither delays
+ * the other, because each has its own flow-control window. Returns undefined when the connection closed before a response.
  * @throws Error when the connection accepts no further call.
  */
 export function callBeside(

@@ -1,6 +1,6 @@
 import type { EtcdAccess, EtcdAuth } from '../access.ts';
 
-/** The two credentials of a cluster. */
+/** The two etcd users of a cluster: `capture` (`auth`) reads and watches keys, and `maintenance` (`maintenanceAuth`) has the role root. */
 export type CredentialName = 'capture' | 'maintenance';
 
 /**

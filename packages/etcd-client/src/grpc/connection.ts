@@ -106,18 +106,18 @@ export class EtcdConnection implements Disposable {
 
   /** @throws EtcdOpsError naming the endpoint and the call. */
   async unary(method: RpcMethod, request: Buffer, options: UnaryOptions = {}): Promise<Buffer> {
-    const first = await this.#loggedIn(method, request, options);
+    const first = await this.#callWithLogin(method, request, options);
     if (first.ok) return first.message;
     if (!this.#logins.needsRoot(method.name, first.failure)) {
       throw await this.explained(method, first.failure, options.signal);
     }
-    const second = await this.#loggedIn(method, request, options);
+    const second = await this.#callWithLogin(method, request, options);
     if (second.ok) return second.message;
     throw await this.explained(method, second.failure, options.signal);
   }
 
   /** Logs in again, once, when etcd no longer accepts the token. */
-  async #loggedIn(method: RpcMethod, request: Buffer, options: UnaryOptions): Promise<UnaryOutcome> {
+  async #callWithLogin(method: RpcMethod, request: Buffer, options: UnaryOptions): Promise<UnaryOutcome> {
     const token = await this.token(options.signal, method);
     const first = await this.#attempt(method, request, token, options);
     if (!first.ok) this.#logins.noteFailure(first.failure, token);
@@ -130,16 +130,16 @@ export class EtcdConnection implements Disposable {
    * connection is closed.
    */
   stream(method: RpcMethod, token: CallToken, options: StreamOptions): MessageCall {
-    const beside = this.#beside(method, token);
+    const callSettings = this.#callSettings(method, token);
     const stream = new MessageCall({
-      ...beside,
+      ...callSettings,
       ...options,
       onEnd: (outcome) => {
         this.#streams.delete(stream);
         options.onEnd(outcome);
       },
     });
-    this.#streams.set(stream, beside.tls.material);
+    this.#streams.set(stream, callSettings.tls.material);
     return stream;
   }
 
@@ -149,7 +149,7 @@ export class EtcdConnection implements Disposable {
     token: CallToken,
     options: Pick<ByteCallOptions, 'request' | 'onData' | 'onEnd'>,
   ): ByteCall {
-    return new ByteCall({ ...this.#beside(method, token), ...options });
+    return new ByteCall({ ...this.#callSettings(method, token), ...options });
   }
 
   /** Returns the token of the credential for this call; logs in first where needed. */
@@ -186,7 +186,7 @@ export class EtcdConnection implements Disposable {
     return (await this.#channel.diagnose(outcome.details)) ?? error;
   }
 
-  #beside(method: RpcMethod, { value: token }: CallToken): Omit<ByteCallOptions, 'request' | 'onData' | 'onEnd'> {
+  #callSettings(method: RpcMethod, { value: token }: CallToken): Omit<ByteCallOptions, 'request' | 'onData' | 'onEnd'> {
     const { tls, connectTimeoutMs = CONNECT_TIMEOUT_DEFAULT_MS } = this.#access;
     return {
       address: this.#address,

@@ -6,7 +6,7 @@ import type { CallToken } from './member-logins.ts';
 
 /** The only text after which the `etcd3` client repeats a call (its lib/errors.js). */
 const EXPIRED = 'etcdserver: invalid auth token';
-/** Any call of the credential that reads and writes keys. */
+/** Tokens are chosen by RPC method. Range selects the user that reads and writes keys, instead of the maintenance user. */
 const RANGE = { service: 'KV', name: 'Range' };
 
 /** Logs the `etcd3` client in. Its own login fails while etcd's auth is off, and never reads a changed password. */

@@ -16,19 +16,22 @@ export interface CallToken {
 
 export const NO_TOKEN: CallToken = { value: undefined, login: undefined, isReused: false };
 
-interface StandIn {
+interface FallbackUser {
   user: string;
   because: string;
 }
 
-/** Manages the logins at one member, and chooses the credential for each call. */
+/**
+ * Manages the auth tokens for one member. A cluster may have two etcd users: `capture` reads keys, and `maintenance` has the role root.
+ * This class chooses the user for each RPC, logs in when needed, and drops tokens that etcd no longer accepts.
+ */
 export class MemberLogins {
   readonly #access: EtcdAccess;
   readonly #authenticate: (auth: EtcdAuth) => Promise<string | undefined>;
   /** One login per credential. */
   readonly #logins = new Map<EtcdAuth, Login>();
   /** The user that replaces a credential whose password is not on this host. */
-  readonly #standIns = new Map<CredentialName, StandIn>();
+  readonly #fallbackUsers = new Map<CredentialName, FallbackUser>();
   /** Calls that this member denied to the capture credential. */
   readonly #rootCalls = new Set<string>();
 
@@ -49,8 +52,8 @@ export class MemberLogins {
       const isReused = login.isLoggedIn;
       try {
         const value = await login.token();
-        if (missing === undefined) this.#standIns.delete(name);
-        else this.#standIns.set(name, { user: auth.username, because: describeError(missing) });
+        if (missing === undefined) this.#fallbackUsers.delete(name);
+        else this.#fallbackUsers.set(name, { user: auth.username, because: describeError(missing) });
         return { value, login, isReused };
       } catch (error) {
         if (!isPasswordMissing(error)) throw error;
@@ -97,9 +100,9 @@ export class MemberLogins {
   /** Returns the user of the call, and the right that it needs. */
   describe(call: string): Pick<CallPlace, 'user' | 'needs'> {
     const name = this.#credentialFor(call);
-    const standIn = this.#standIns.get(name);
-    const user = standIn?.user ?? credentialsOf(this.#access, name)[0]?.username;
-    const needs = rightNeeded(call) + (standIn === undefined ? '' : `. ${standIn.because}`);
+    const fallback = this.#fallbackUsers.get(name);
+    const user = fallback?.user ?? credentialsOf(this.#access, name)[0]?.username;
+    const needs = rightNeeded(call) + (fallback === undefined ? '' : `. ${fallback.because}`);
     return { needs, ...(user !== undefined && { user }) };
   }
 

@@ -64,13 +64,13 @@ export class SecureChannel implements Disposable {
 
   /** The channel for the next call. */
   get channel(): Channel {
-    this.#follow();
+    this.#checkForNewTlsFiles();
     return this.#channel;
   }
 
   /** The TLS files for the next connection beside the channel. */
   get material(): TlsMaterial | undefined {
-    this.#follow();
+    this.#checkForNewTlsFiles();
     return this.#material;
   }
 
@@ -118,7 +118,7 @@ export class SecureChannel implements Disposable {
     });
   }
 
-  #follow(): void {
+  #checkForNewTlsFiles(): void {
     const { files, onWarning } = this.#options;
     if (files === undefined || this.#closed) return;
     const bad = files.poll();

@@ -24,6 +24,7 @@ export class TlsFiles {
   #signature: string;
   #newest: TlsMaterial;
   #nextPollMs: number;
+  /** The error message of the previous check, with the prefix `told ` once it has been reported; '' if the files were usable. */
   #badSeen = '';
   #last: Poll = { kind: 'same' };
 

@@ -11,6 +11,7 @@ const checkpointSchema = z.object({
   /** The key prefixes at the source and at the target, formatted by `keyText`. */
   prefix: z.string(),
   toPrefix: z.string(),
+  /** `keep`: leased keys get a corresponding lease at the target. `none`: they are written without a lease. */
   leases: z.enum(['keep', 'none']),
   /** The target has every change of the source up to this revision. */
   revision,
@@ -19,7 +20,7 @@ const checkpointSchema = z.object({
    * written again.
    */
   part: revision.exactOptional(),
-  /** The target is between two states: keys of `revision` and older ones are mixed. */
+  /** Set during a full copy of the source at `revision`. Until it ends, the target has a mix of new and old keys. */
   copying: z.literal(true).exactOptional(),
   /** While copying: the state that the target had before, apart from skipped changes, which the copy keeps out. */
   skippedUpTo: z.object({ timeline, revision }).exactOptional(),
@@ -29,7 +30,7 @@ const checkpointSchema = z.object({
   observedMs: z.number().int().min(0).exactOptional(),
   /** A key of the range that another client wrote. Set when the mirror refuses to go on. */
   changedKey: z.string().exactOptional(),
-  /** The last `repair` of the orders that was carried out. */
+  /** The value of `Orders.repair` that was last carried out. */
   repaired: z.string().exactOptional(),
   /** The id of the mirror at this target, fixed at its first checkpoint. A source that holds the same id is the target itself. */
   id: z.string().exactOptional(),
@@ -41,7 +42,10 @@ const checkpointSchema = z.object({
   writer: z.string(),
 });
 
-/** Position of a mirror: a key at the target, written in the same transaction as the changes up to there. */
+/**
+ * The position of a mirror, which replicates keys from a source etcd to a target etcd. It is stored in a key at the target, in the same
+ * transaction as the changes that it covers.
+ */
 export type Checkpoint = z.infer<typeof checkpointSchema>;
 
 const skipSchema = z.union([

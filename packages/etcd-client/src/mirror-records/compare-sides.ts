@@ -9,7 +9,7 @@ import type { ReadableState } from './source-state.ts';
 export interface Difference {
   /** The key as it is named at the target. */
   key: Buffer;
-  /** `missing` and `extra` are seen from the target. */
+  /** `missing`: only the source has the key. `extra`: only the target has it. `value`, `lease`: both have it, and that part differs. */
   kind: 'missing' | 'extra' | 'value' | 'lease';
   /** The value at the source; undefined for `extra`. */
   value: Buffer | undefined;
@@ -20,6 +20,7 @@ export interface Difference {
 export interface CompareOptions {
   /** The source at one revision. */
   moment: Pick<ReadableState, 'range'>;
+  /** The client of the target cluster. */
   keys: EtcdKeys;
   mapping: KeyMapping;
   /** Whether a lease of the target belongs to that of the source. Default: leases are not compared. */
@@ -45,14 +46,14 @@ export async function* comparePages(options: CompareOptions): AsyncGenerator<Dif
   while ((await Promise.all([left.fill(), right.fill()])).some((hasMore) => hasMore)) {
     const differences: Difference[] = [];
     while (left.isKnown && right.isKnown) {
-      const [here, there] = [left.current, right.current];
-      if (here === undefined && there === undefined) break;
+      const [sourceKey, targetKey] = [left.current, right.current];
+      if (sourceKey === undefined && targetKey === undefined) break;
       onKey?.();
-      const order = here === undefined ? 1 : there === undefined ? -1 : here.key.compare(there.key);
-      if (order > 0) differences.push({ key: there!.key, kind: 'extra', value: undefined, lease: 0n });
-      else if (order < 0) differences.push({ ...here!, kind: 'missing' });
-      else if (!here!.value.equals(there!.value)) differences.push({ ...here!, kind: 'value' });
-      else if (!isSameLease(here!.lease, there!.lease)) differences.push({ ...here!, kind: 'lease' });
+      const order = sourceKey === undefined ? 1 : targetKey === undefined ? -1 : sourceKey.key.compare(targetKey.key);
+      if (order > 0) differences.push({ key: targetKey!.key, kind: 'extra', value: undefined, lease: 0n });
+      else if (order < 0) differences.push({ ...sourceKey!, kind: 'missing' });
+      else if (!sourceKey!.value.equals(targetKey!.value)) differences.push({ ...sourceKey!, kind: 'value' });
+      else if (!isSameLease(sourceKey!.lease, targetKey!.lease)) differences.push({ ...sourceKey!, kind: 'lease' });
       if (order <= 0) left.advance();
       if (order >= 0) right.advance();
     }

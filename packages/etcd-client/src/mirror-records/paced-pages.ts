@@ -1,6 +1,6 @@
 import type { Clock } from '@etcd-ops/core';
 
-/** Share of the time in which an etcd reads for a copy or a command: an operator waits for these. */
+/** Fraction of the time that etcd may spend on our reads during a copy or a command, for which an operator waits. */
 export const FOREGROUND_SHARE = 0.5;
 /** The share for a mirror's scheduled comparison, which runs in the background. */
 export const BACKGROUND_SHARE = 0.1;
@@ -14,7 +14,10 @@ export interface Pace {
   signal: AbortSignal;
 }
 
-/** Passes on the pages of a running cluster, with pauses that leave it to its other clients. The caller's own work counts as a pause. */
+/**
+ * Throttles a paginated read of a live cluster, to protect its other clients. With a `share` of 0.1, a page that took 10 ms is followed by
+ * a pause of 90 ms. The time that the caller spends on the page counts towards the pause.
+ */
 export async function* paced<Page>(
   pages: AsyncIterable<Page>,
   { share, clock, signal }: Pace,

@@ -7,6 +7,7 @@ type Position = Pick<Checkpoint, 'revision' | 'source'>;
 /**
  * Returns whether the target has reached or passed the revision at which the mirror is to be promoted. A promotion ends the mirror and
  * hands the target over to its clients.
+ * `Orders` are the operator's stored instructions to the mirror.
  */
 export function hasReachedEnd({ promoteAt, promoteTimeline }: Orders, { revision, source }: Position): boolean {
   if (typeof promoteAt !== 'number') return false;
@@ -15,8 +16,9 @@ export function hasReachedEnd({ promoteAt, promoteTimeline }: Orders, { revision
 }
 
 /**
- * Returns whether a partly written revision must be rolled back, because the mirror is to end before it or to skip it. It is false after
- * earlier skips: the comparison that rolls back would also bring back the skipped changes.
+ * A large revision is mirrored in several transactions, and `part` is set while it is incomplete. Returns whether that partial revision
+ * must be rolled back, because the mirror is to end before it or to skip it. Returns false after earlier skips: the rollback resynchronises
+ * with the source, which would apply the skipped changes too.
  */
 export function mustUndoPart(orders: Orders, position: Position & Pick<Checkpoint, 'part'>): boolean {
   const { revision, source, part } = position;
@@ -27,8 +29,8 @@ export function mustUndoPart(orders: Orders, position: Position & Pick<Checkpoin
 }
 
 /**
- * Returns whether the promotion revision is on a later timeline, which only the repository leads to. The event stream would reach the same
- * revision number on the current timeline first.
+ * Returns whether the promotion revision is on a later timeline (a new history of the source, as after a restore). The mirror must then
+ * read the backups, because the live event stream would reach the same revision number on the current timeline first.
  */
 export function endsOnLaterTimeline({ promoteTimeline = 0 }: Orders, { source }: Position): boolean {
   return promoteTimeline > source.timeline;

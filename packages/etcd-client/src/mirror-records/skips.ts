@@ -19,7 +19,7 @@ export function lacksHead(skip: Skip): boolean {
   return !('revision' in skip) && skip.upTo === undefined;
 }
 
-/** Whether a skip can leave out changes after a checkpoint. */
+/** Returns whether a skip can still affect changes that come after the mirror's checkpoint. */
 export function liesAhead(
   skip: Skip,
   { revision, observedMs = 0 }: { revision: number; observedMs?: number | undefined },
@@ -28,12 +28,12 @@ export function liesAhead(
   return skip.beforeMs > observedMs || (skip.upTo?.revision ?? 0) > revision;
 }
 
-/** Whether changes up to a revision may have been left out: the difference of two states would contain them. */
+/** Returns whether the mirror may have skipped changes up to `revision`. If so, the target may differ from the source on purpose. */
 export function mayHaveSkipped(skips: readonly Skip[], revision: number): boolean {
   return skips.some((skip) => !('revision' in skip) || skip.revision <= revision);
 }
 
-/** Whether the deletion of a key of the target may have been left out up to a revision. */
+/** Returns whether a key may still exist at the target only because the mirror skipped its deletion, at or before `revision`. */
 export function mayHaveKept(
   key: Buffer,
   revision: number,

@@ -37,8 +37,9 @@ export type NewCheckpoint = Omit<Checkpoint, 'version' | 'id' | 'writer'>;
 export type WriteOutcome = 'done' | 'changed' | 'too-large' | 'no-lease';
 
 /**
- * The target of a mirror. Each transaction requires that checkpoint and orders are as they were last read, so a paused or second mirror
- * cannot write, and a repeated transaction has no effect.
+ * Writes to the etcd into which a mirror replicates. Two keys there control the mirror: the checkpoint (its position in the source) and the
+ * orders (the operator's pause, skip, repair or promote). Each transaction requires that both are unchanged since they were read, so a
+ * paused or second mirror cannot write, and a repeated transaction has no effect.
  */
 export class MirrorTarget {
   readonly #keys: EtcdKeys;
@@ -173,7 +174,7 @@ export class MirrorTarget {
 
   /** Writes changes without moving the checkpoint: while whole states are compared, their order does not matter. */
   async write(writes: readonly KeyWrite[]): Promise<{ outcome: WriteOutcome; revision: number }> {
-    // Not those of a later checkpoint: a repeated write must not reach the next copy.
+    // The guards are fixed before the first attempt, so that a retry fails once the checkpoint has moved on to another copy.
     const guards = this.#guards();
     return await this.#retry(async (_, attempt) => {
       const { outcome, revision } = await this.#keys.write(guards, writes);

@@ -1,8 +1,9 @@
 import { WIRE_BYTES, WIRE_VARINT } from './byte-reader.ts';
 
 /**
- * Returns how many bytes at the beginning of an incomplete protobuf message are whole fields. Those are a message of their own, and so is
- * the rest. Stops at a field of another type than number or bytes: etcd sends none, and the reader of the rest judges it.
+ * Returns the length of the complete fields at the start of a partly received protobuf message. Splitting there gives two valid messages,
+ * so a large response can be decoded while it arrives. Stops at any wire type other than varint or length-delimited, which etcd never
+ * sends.
  */
 export function wholeFieldsLength(bytes: Buffer, available: number): number {
   let position = 0;

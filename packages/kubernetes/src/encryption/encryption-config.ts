@@ -3,7 +3,10 @@ import { decryptValue, encryptValue, type EncryptionKey } from './ciphers.ts';
 import type { ObjectLocation } from '../objects/object-key.ts';
 import { resourceNamed } from '../objects/resources.ts';
 
-/** One provider's way to store a value. Only the API server can reach a KMS plugin. */
+/**
+ * How a value is stored: encrypted with a local key, `plain` (the provider identity), or by a `kms` plugin, which only the API server
+ * reaches.
+ */
 export type Transformer = EncryptionKey | 'plain' | 'kms';
 
 /** An entry of `resources` in an EncryptionConfiguration, with one transformer for each key. The first one writes. */
@@ -20,10 +23,14 @@ export interface Decrypted {
 /** How protobuf and JSON of an API server begin. */
 const PLAIN_STARTS = ['k8s\0', '{"'].map((start) => Buffer.from(start));
 
-/** The keys of API servers. The first file is their current one; later files add retired keys, for reading. */
+/**
+ * Decrypts and encrypts etcd values as kube-apiserver does, from its EncryptionConfiguration files. The first file is the current one;
+ * later files only add retired keys for decryption. In all methods, `path` is the object's key in etcd.
+ */
 export class EncryptionConfig {
   /** One instance for equal keys, so that they can be compared by identity. */
   readonly #keys = new Map<string, EncryptionKey>();
+  /** The transformer for new writes, by `resource.group`, such as `secrets.` or `*.apps`. */
   readonly #writers = new Map<string, Transformer>();
 
   constructor(files: readonly (readonly EncryptionRule[])[]) {

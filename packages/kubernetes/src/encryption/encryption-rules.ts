@@ -4,6 +4,7 @@ import type { EncryptionRule, Transformer } from './encryption-config.ts';
 
 /** What is wrong with an EncryptionConfiguration. It never holds a value of the file, which could be a secret. */
 export interface RulesFault {
+  /** `kind`: the file is no EncryptionConfiguration. `secret`: a key is not base64 of a valid length. `field`: any other invalid field. */
   fault: 'kind' | 'field' | 'secret';
   path: readonly PropertyKey[];
 }

@@ -3,14 +3,17 @@ import { fieldAt, listIn, objectIn, textIn } from './object-facts.ts';
 import { readStoredObject } from './read-stored-object.ts';
 import type { JsonObject } from './stored-object.ts';
 
-/** Its controller deletes the resources of a definition. Source: REST.Delete in k8s.io/apiextensions-apiserver, customresourcedefinition/etcd.go. */
+/**
+ * The finalizer by which the custom resources of a deleted CRD are removed. Source: REST.Delete in k8s.io/apiextensions-apiserver,
+ * customresourcedefinition/etcd.go.
+ */
 const DEFINITION_CLEANUP = 'customresourcecleanup.apiextensions.k8s.io';
 const POD_GRACE_SECONDS = 30;
 /** Field numbers of Namespace.status and NamespaceStatus.phase. */
 const NAMESPACE_STATUS = 3;
 const PHASE = 1;
 
-/** Returns what an object waits for once it is deleted. Empty: the API server would remove its key at once. */
+/** Lists what delays an object's deletion: its finalizers, and `kubelet` for a running pod. If empty, the key is removed at once. */
 export function awaitedBy(object: JsonObject, kind: string | undefined): string[] {
   const finalizers = listIn(fieldAt(object, 'metadata', 'finalizers')).map(textIn);
   if (kind === 'Namespace') return [...listIn(fieldAt(object, 'spec', 'finalizers')).map(textIn), ...finalizers];
@@ -18,9 +21,9 @@ export function awaitedBy(object: JsonObject, kind: string | undefined): string[
 }
 
 /**
- * Returns the value that an API server stores when it is asked to delete a readable object, so that finalizers run and a kubelet stops
- * the pod. Undefined: it would remove the key.
- * @param kind Of a built-in object.
+ * Sets `deletionTimestamp` in an object's etcd value, as the API server does on DELETE, so that finalizers run and the kubelet stops a pod.
+ * Returns undefined if nothing delays the deletion, in which case the API server would remove the key.
+ * @param kind The kind of a built-in object; undefined for a custom resource.
  */
 export function beginDeletion(value: Uint8Array, kind: string | undefined, nowMs: number): Buffer | undefined {
   const stored = readStoredObject(value);

@@ -24,7 +24,7 @@ const EVENT_FIELDS = new Map(
 /** Version 1 keeps further metrics, the behaviour and the conditions of an autoscaler in annotations of this prefix. */
 const SCALER_ANNOTATIONS = 'autoscaling.alpha.kubernetes.io/';
 
-const fitting = new Map<string, boolean>();
+const compatibilityCache = new Map<string, boolean>();
 
 /** Converts a built-in object to another version of its kind. It stays in its version if the fields differ in an unknown way. */
 export function convertObject(given: JsonObject, apiVersion: string): Converted {
@@ -47,18 +47,19 @@ export function convertObject(given: JsonObject, apiVersion: string): Converted 
 /** Whether each field of one message has the same name and shape in the other. */
 function fitsInto(from: string, to: string): boolean {
   if (from === to) return true;
+  // Only message types, named like `core.v1.PodSpec`, can be compared field by field. Different scalar types never fit.
   if (![from, to].every((type) => type.split('.').length === 3)) return false;
   const pair = `${from} ${to}`;
-  if (!fitting.has(pair)) {
+  if (!compatibilityCache.has(pair)) {
     // A message may contain itself.
-    fitting.set(pair, true);
+    compatibilityCache.set(pair, true);
     const others = [...messageType(to).fields.values()];
     const fits = [...messageType(from).fields.values()].every(({ jsonName, shape, type }) =>
       others.some((other) => other.jsonName === jsonName && other.shape === shape && fitsInto(type, other.type)),
     );
-    fitting.set(pair, fits);
+    compatibilityCache.set(pair, fits);
   }
-  return fitting.get(pair)!;
+  return compatibilityCache.get(pair)!;
 }
 
 function scalerOfVersion2(scaler: JsonObject): Converted {

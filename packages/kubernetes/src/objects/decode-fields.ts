@@ -22,7 +22,12 @@ export interface DecodedFields {
   unknownFields: readonly string[];
 }
 
-/** Decodes the message of an object to the JSON that an API server answers. @throws EtcdOpsError, RangeError, Error when it is damaged or of an unknown kind. */
+/**
+ * Decodes the protobuf of a built-in Kubernetes object to the JSON that an API server would return. It follows a table of message types, in
+ * which a field's type is `s` (string), `i` (integer), `b` (bool), `B` (bytes) or the name of a message. Unknown fields are kept as
+ * `?<field number>`.
+ * @throws EtcdOpsError, RangeError, Error when the object is damaged or of an unknown kind.
+ */
 export function decodeFields(given: { apiVersion: string; kind: string; message: Uint8Array }): DecodedFields {
   const { apiVersion, kind, message } = given;
   const type = messageOfKind(apiVersion, kind);
