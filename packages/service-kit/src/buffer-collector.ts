@@ -19,8 +19,8 @@ export interface BufferCollectorOptions {
 }
 
 /**
- * Full collections take at most this fraction of the process's CPU time. Wall time would delay them on a busy machine while buffers keep
- * arriving.
+ * Full collections take at most one part in this many of the process's CPU time. A limit in wall time would delay them on a busy machine
+ * while buffers keep arriving.
  */
 const TIME_SHARE = 5;
 /** A faster change means that buffers are in heavy use. */
@@ -41,28 +41,28 @@ export function startBufferCollector(options: BufferCollectorOptions = {}): Disp
     cpuMs = ownCpuMs,
   } = options;
   if (collect === undefined) return { [Symbol.dispose]: () => {} };
-  let least = bufferBytes();
-  let before = least;
-  let notBefore = 0;
+  let baselineBytes = bufferBytes();
+  let previousBytes = baselineBytes;
+  let nextFullAtCpuMs = 0;
   let pauseMs = pollMs;
   const poll = (): void => {
     let bytes = bufferBytes();
-    least = Math.min(least, bytes);
-    const isBusy = Math.abs(bytes - before) > BUSY_BYTES_PER_MS * pauseMs;
-    if (bytes - least >= growthBytesMax) {
+    baselineBytes = Math.min(baselineBytes, bytes);
+    const isBusy = Math.abs(bytes - previousBytes) > BUSY_BYTES_PER_MS * pauseMs;
+    if (bytes - baselineBytes >= growthBytesMax) {
       collectYoung();
-      // `least` stays as it is; otherwise the leftovers of such collections would add up.
+      // `baselineBytes` stays as it is; otherwise the leftovers of such collections would add up.
       bytes = bufferBytes();
       const begun = cpuMs();
-      if (bytes - least >= growthBytesMax / 2 && begun >= notBefore) {
+      if (bytes - baselineBytes >= growthBytesMax / 2 && begun >= nextFullAtCpuMs) {
         collect();
         const ended = cpuMs();
-        notBefore = ended + (ended - begun) * (TIME_SHARE - 1);
+        nextFullAtCpuMs = ended + (ended - begun) * (TIME_SHARE - 1);
         bytes = bufferBytes();
-        least = bytes;
+        baselineBytes = bytes;
       }
     }
-    before = bytes;
+    previousBytes = bytes;
     // Heavy use has short breaks, so the pause grows step by step.
     pauseMs = isBusy ? busyPollMs : Math.min(pollMs, 4 * pauseMs);
     timer = setTimeout(poll, pauseMs).unref();

@@ -17,8 +17,8 @@ export interface ClusterJobsOptions {
   clock?: Clock;
 }
 
-const AGAIN_DELAY_MS = 1_000;
-const AGAIN_DELAY_MS_MAX = 60_000;
+const RESTART_DELAY_MS = 1_000;
+const RESTART_DELAY_MS_MAX = 60_000;
 
 interface Job {
   stop: AbortController;
@@ -70,8 +70,8 @@ async function keepRunning(
         return;
       }
       // After a long successful run, the pause is short again.
-      if (clock.now() - startedMs > AGAIN_DELAY_MS_MAX) attempt = 1;
-      const delayMs = retryDelayMs(attempt, { delayMs: AGAIN_DELAY_MS, delayMsMax: AGAIN_DELAY_MS_MAX });
+      if (clock.now() - startedMs > RESTART_DELAY_MS_MAX) attempt = 1;
+      const delayMs = retryDelayMs(attempt, { delayMs: RESTART_DELAY_MS, delayMsMax: RESTART_DELAY_MS_MAX });
       logger.error({ cluster: spec.name, error, delayMs }, 'The job of a cluster failed and is restarted');
       await clock.sleep(delayMs, signal).catch(() => undefined);
     }

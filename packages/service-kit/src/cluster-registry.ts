@@ -39,7 +39,7 @@ export interface ClusterRegistryOptions {
 }
 
 const COMPARE_EVERY_MS = 30_000;
-/** In a larger fleet, the comparison reads at most this many specs per interval. */
+/** Up to this many clusters, all specs are reread in every interval. A fleet of 300 is reread in every third interval. */
 const COMPARED_AT_FULL_RATE = 100;
 /** Maximum number of changed specs read one by one; beyond it, all are read. */
 const CHANGED_MAX = 1_000;
@@ -53,9 +53,9 @@ export class ClusterRegistry {
   readonly #specs = new Map<string, ClusterSpec>();
   readonly #listeners = new Set<ClusterListener>();
   readonly #unreadable = new Set<string>();
-  #comparing: Promise<void> | undefined;
+  #refreshing: Promise<void> | undefined;
   /** The specs to read once the current read has ended. */
-  #wanted: 'all' | Set<string> = new Set();
+  #pending: 'all' | Set<string> = new Set();
   /** A read failed, so changes may be missing: everything is read soon. */
   #hasFailed = false;
 
@@ -84,7 +84,7 @@ export class ClusterRegistry {
   /** Reports every known cluster as `added`, then all changes. Returns a function that ends the subscription. */
   subscribe(listener: ClusterListener): () => void {
     this.#listeners.add(listener);
-    for (const spec of this.all()) this.#tell(listener, { kind: 'added', spec });
+    for (const spec of this.all()) this.#notify(listener, { kind: 'added', spec });
     return () => this.#listeners.delete(listener);
   }
 
@@ -121,15 +121,15 @@ export class ClusterRegistry {
       await clock.sleep(compareEveryMs, signal).catch(() => undefined);
     }
     await watching;
-    await this.#comparing;
+    await this.#refreshing;
   }
 
   /** One reading at a time; further requests join the next one. */
   #refreshSoon(key?: string): void {
-    if (key === undefined || this.#options.source.read === undefined) this.#wanted = 'all';
-    else if (this.#wanted !== 'all') this.#wanted = this.#wanted.size < CHANGED_MAX ? this.#wanted.add(key) : 'all';
-    if (this.#comparing !== undefined) return;
-    this.#comparing = this.#readWanted()
+    if (key === undefined || this.#options.source.read === undefined) this.#pending = 'all';
+    else if (this.#pending !== 'all') this.#pending = this.#pending.size < CHANGED_MAX ? this.#pending.add(key) : 'all';
+    if (this.#refreshing !== undefined) return;
+    this.#refreshing = this.#readPending()
       .then(
         () => {
           this.#hasFailed = false;
@@ -140,15 +140,15 @@ export class ClusterRegistry {
         },
       )
       .finally(() => {
-        this.#comparing = undefined;
+        this.#refreshing = undefined;
       });
   }
 
-  async #readWanted(): Promise<void> {
+  async #readPending(): Promise<void> {
     const { read } = this.#options.source;
-    while (this.#wanted === 'all' || this.#wanted.size > 0) {
-      const wanted = this.#wanted;
-      this.#wanted = new Set();
+    while (this.#pending === 'all' || this.#pending.size > 0) {
+      const wanted = this.#pending;
+      this.#pending = new Set();
       if (wanted === 'all' || read === undefined) {
         await this.refresh();
         continue;
@@ -170,14 +170,14 @@ export class ClusterRegistry {
     this.#specs.set(spec.name, spec);
     this.#options.metrics?.addCluster(spec.name);
     this.#options.logger.info({ cluster: spec.name }, previous === undefined ? 'Cluster added' : 'Cluster changed');
-    this.#tellAll(previous === undefined ? { kind: 'added', spec } : { kind: 'changed', spec, previous });
+    this.#notifyAll(previous === undefined ? { kind: 'added', spec } : { kind: 'changed', spec, previous });
   }
 
   #remove(spec: ClusterSpec): void {
     this.#specs.delete(spec.name);
     this.#unreadable.delete(spec.name);
     this.#options.logger.info({ cluster: spec.name }, 'Cluster removed');
-    this.#tellAll({ kind: 'removed', spec });
+    this.#notifyAll({ kind: 'removed', spec });
     this.#options.metrics?.removeCluster(spec.name);
   }
 
@@ -190,11 +190,11 @@ export class ClusterRegistry {
     );
   }
 
-  #tellAll(change: ClusterChange): void {
-    for (const listener of [...this.#listeners]) this.#tell(listener, change);
+  #notifyAll(change: ClusterChange): void {
+    for (const listener of [...this.#listeners]) this.#notify(listener, change);
   }
 
-  #tell(listener: ClusterListener, change: ClusterChange): void {
+  #notify(listener: ClusterListener, change: ClusterChange): void {
     try {
       listener(change);
     } catch (error) {

@@ -9,8 +9,9 @@ import { retry } from './retry.ts';
 const OPS_SUFFIX = '-ops';
 
 export interface Buses extends AsyncDisposable {
+  /** The NATS connection on which the services work with each other. */
   bus: Bus;
-  /** Same as `bus` unless the OPS account is configured. */
+  /** The connection to the OPS account of NATS, in which people send requests. Same as `bus` unless that account is configured. */
   ops: Bus;
 }
 

@@ -41,7 +41,7 @@ export class EtcdConnections implements AsyncDisposable {
   readonly #idleMs: number;
   readonly #locate: Locate;
   /** Maps each cluster to the access data whose permissions were checked. */
-  readonly #tried = new Map<string, string>();
+  readonly #rightsChecked = new Map<string, string>();
   /** By cluster: the endpoints that are used in place of the configured ones. */
   readonly #fallbacks = new Map<string, { configured: string; endpoints: string[] }>();
   readonly #rightsPace = new Pace({ periodMs: RIGHTS_PERIOD_MS });
@@ -71,8 +71,8 @@ export class EtcdConnections implements AsyncDisposable {
       const logger = this.#logger.child({ cluster: spec.name });
       const connecting = this.#connect({ ...access, onWarning: warnOnce(logger) });
       entry = { fingerprint, connecting, loans: 0, retired: false, idle: undefined };
-      if (this.#tried.get(spec.name) !== fingerprint) {
-        this.#tried.set(spec.name, fingerprint);
+      if (this.#rightsChecked.get(spec.name) !== fingerprint) {
+        this.#rightsChecked.set(spec.name, fingerprint);
         void this.#warnOfMissingRights(connecting, spec.name, logger);
       }
       this.#entries.set(spec.name, entry);
@@ -145,7 +145,7 @@ export class EtcdConnections implements AsyncDisposable {
   /** Makes the next `borrow` open a new connection: after a wrong cluster, changed certificates, or a removed spec. */
   forget(name: string): void {
     const entry = this.#entries.get(name);
-    this.#tried.delete(name);
+    this.#rightsChecked.delete(name);
     if (entry !== undefined) this.#retire(name, entry);
   }
 
@@ -170,7 +170,7 @@ export class EtcdConnections implements AsyncDisposable {
       }
     } catch (error) {
       // There is no connection, or it broke: its borrowers get the error, and the next connection is tried.
-      this.#tried.delete(name);
+      this.#rightsChecked.delete(name);
       logger.debug({ error }, 'Could not check the permissions in etcd');
     }
   }
@@ -209,10 +209,10 @@ export class EtcdConnections implements AsyncDisposable {
 
 /** Each call meets the same problem again; it is logged once. */
 function warnOnce(logger: Logger): (error: EtcdOpsError) => void {
-  let said = '';
+  let lastMessage = '';
   return (error) => {
-    logger[error.message === said ? 'debug' : 'warn']({ error }, 'etcd is reachable but has problems');
-    said = error.message;
+    logger[error.message === lastMessage ? 'debug' : 'warn']({ error }, 'etcd is reachable but has problems');
+    lastMessage = error.message;
   };
 }
 

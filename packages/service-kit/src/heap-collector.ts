@@ -24,9 +24,9 @@ export interface HeapCollectorOptions {
 
 /** A collection is followed by a pause of this many times its own length, in CPU time: a busy machine adds wall time but no garbage. */
 const TIME_SHARE = 50;
-/** Number of pauses after which memory is returned without any growth, since objects of a busy time may have died since. */
+/** After this many times `compactPauseMs`, a heap that was collected meanwhile is compacted even without growth, to return freed pages. */
 const PAUSES_MAX = 2;
-/** Unused heap may be this fraction of the memory in use: a large heap is not compacted for a small gain. */
+/** Unused heap up to `heapUsed / EMPTY_SHARE` is tolerated, so that a large heap is not compacted for a small gain. */
 const EMPTY_SHARE = 4;
 
 /**
@@ -48,32 +48,32 @@ export function startHeapCollector(options: HeapCollectorOptions = {}): Disposab
     cpuMs = () => process.cpuUsage().user / 1_000,
   } = options;
   if (collect === undefined) return { [Symbol.dispose]: () => {} };
-  // Part of what was loaded at the start is garbage, too.
-  let least = -Infinity;
-  let leastResident = -Infinity;
+  // The lowest sizes since the last collection or compaction. -Infinity forces a first run, which frees the garbage of startup.
+  let baselineHeap = -Infinity;
+  let baselineRss = -Infinity;
   let notBefore = 0;
   let compactedAt = -Infinity;
   let hasCollectedSince = false;
   const timer = setInterval(() => {
     const { rss, heapTotal, heapUsed } = memory();
-    least = Math.min(least, heapUsed);
-    leastResident = Math.min(leastResident, rss);
+    baselineHeap = Math.min(baselineHeap, heapUsed);
+    baselineRss = Math.min(baselineRss, rss);
     if (now() < notBefore) return;
-    const isScattered = heapTotal - heapUsed >= Math.max(emptyBytesMax, heapUsed / EMPTY_SHARE);
+    const isFragmented = heapTotal - heapUsed >= Math.max(emptyBytesMax, heapUsed / EMPTY_SHARE);
     const pauses = (now() - compactedAt) / compactPauseMs;
-    const isLate = hasCollectedSince && pauses >= PAUSES_MAX;
-    const hasGrown = rss - leastResident >= residentGrowthBytesMax;
-    const isCompaction = pauses >= 1 && (isScattered || hasGrown || isLate);
-    if (!isCompaction && heapUsed - least < growthBytesMax) return;
+    const isOverdue = hasCollectedSince && pauses >= PAUSES_MAX;
+    const hasGrown = rss - baselineRss >= residentGrowthBytesMax;
+    const isCompaction = pauses >= 1 && (isFragmented || hasGrown || isOverdue);
+    if (!isCompaction && heapUsed - baselineHeap < growthBytesMax) return;
     const begunMs = cpuMs();
     if (isCompaction) compact();
     else collect();
     notBefore = now() + (cpuMs() - begunMs) * (TIME_SHARE - 1);
     const left = memory();
-    least = left.heapUsed;
+    baselineHeap = left.heapUsed;
     hasCollectedSince = !isCompaction;
     if (!isCompaction) return;
-    leastResident = left.rss;
+    baselineRss = left.rss;
     compactedAt = now();
   }, pollMs);
   timer.unref();

@@ -20,8 +20,8 @@ export interface KeepSpecOptions {
   /** The previous task of the same kind. If it stored the same configuration, the repository is not read again. */
   lastDone?: LastDone | undefined;
   /**
-   * True after a full of a cluster without a quorum. Its configuration may be for that full alone, with only the live endpoints, so it
-   * replaces no stored one.
+   * True after a full snapshot of a cluster without a quorum. The spec may have been written for that snapshot alone, with only the live
+   * endpoints, so it must not replace a stored spec.
    */
   isStale?: boolean;
   clock: Clock;
@@ -35,8 +35,8 @@ export interface KeptSpec {
 }
 
 /**
- * Stores the current configuration beside the backups, from which a fleet that lost its NATS is rebuilt. Costs nothing while the last task
- * of the kind kept the same one. Never fails: the task itself has succeeded.
+ * Stores the spec of a cluster beside its backups after a task, so that a fleet that lost its NATS can be rebuilt from the store. Skips the
+ * store if the previous task of this kind recorded the same fingerprint. Never throws, because the task itself has succeeded.
  */
 export async function keepSpec(spec: ClusterSpec, options: KeepSpecOptions): Promise<KeptSpec> {
   const { store, lastDone, isStale = false, clock, logger, signal } = options;

@@ -1,6 +1,6 @@
 import { METRICS_PREFIX, type Metrics } from './metrics.ts';
 
-/** Tools whose metric names are served beside ours. */
+/** Tools whose metric names can be served beside ours: `seed` is the Go etcd-ops, and `gardener` is etcd-backup-restore. */
 export const METRICS_COMPAT = ['off', 'seed', 'gardener'] as const;
 export type MetricsCompat = (typeof METRICS_COMPAT)[number];
 
@@ -97,24 +97,24 @@ class CompatPage {
 
   #gauges(): void {
     const { revision, timestamp, required, deltas, deltaRevisions } = this.#names;
-    const ofKinds = (own: string): Sample[] => [
-      ...Object.entries(KINDS).flatMap(([kind, said]) => this.#take(own, { kind }, { kind: said })),
-      ...this.#perCluster({ kind: CHUNK }),
+    const ofKinds = (ourMetric: string): Sample[] => [
+      ...Object.entries(KINDS).flatMap(([kind, said]) => this.#relabel(ourMetric, { kind }, { kind: said })),
+      ...this.#zeroPerCluster({ kind: CHUNK }),
     ];
     this.#write(revision, 'gauge', 'Revision of the newest snapshot of a kind.', ofKinds('last_revision'));
     const made = ofKinds('last_success_timestamp_seconds');
     this.#write(timestamp, 'gauge', 'When the newest snapshot of a kind was made.', made);
     this.#write(required, 'gauge', '1 while etcd has revisions that no snapshot of the kind holds.', this.#required());
-    this.#write(deltas, 'gauge', 'Deltas since the newest full.', this.#take('chain_deltas', {}, {}));
-    const revisions = this.#take('chain_delta_revisions', {}, {});
+    this.#write(deltas, 'gauge', 'Deltas since the newest full.', this.#relabel('chain_deltas', {}, {}));
+    const revisions = this.#relabel('chain_delta_revisions', {}, {});
     this.#write(deltaRevisions, 'gauge', 'Revisions in deltas since the newest full.', revisions);
   }
 
   /** Reports for each kind of snapshot whether etcd has revisions that it lacks. A full also covers the deltas before it. */
   #required(): Sample[] {
     return this.#clusters().flatMap((cluster) => {
-      const one = (own: string, labels: LabelMap = {}): number =>
-        this.#find(own, { cluster, ...labels })[0]?.value ?? 0;
+      const one = (ourMetric: string, labels: LabelMap = {}): number =>
+        this.#find(ourMetric, { cluster, ...labels })[0]?.value ?? 0;
       const head = one('watcher_head_revision');
       const full = one('last_revision', { kind: 'full' });
       const stored = { full, delta: Math.max(full, one('last_revision', { kind: 'delta' })) };
@@ -130,8 +130,8 @@ class CompatPage {
   #counters(): void {
     const { gc, failure } = this.#names;
     const collected = this.#clusters().flatMap((cluster) => {
-      const sum = (own: string, labels: LabelMap): number =>
-        this.#find(own, { cluster, ...labels }).reduce((all, { value }) => all + value, 0);
+      const sum = (ourMetric: string, labels: LabelMap): number =>
+        this.#find(ourMetric, { cluster, ...labels }).reduce((all, { value }) => all + value, 0);
       return [
         ...Object.entries({ ...KINDS, chunk: CHUNK }).map(([kind, said]) =>
           this.#sample(cluster, { kind: said, succeeded: 'true' }, sum('gc_removed_total', { kind })),
@@ -152,31 +152,31 @@ class CompatPage {
   #histograms(): void {
     const { duration, defrag, restoration } = this.#names;
     const snapshots = Object.entries(KINDS).flatMap(([kind, said]) =>
-      this.#take('task_duration_seconds', { kind }, { kind: said, succeeded: 'true' }),
+      this.#relabel('task_duration_seconds', { kind }, { kind: said, succeeded: 'true' }),
     );
     this.#write(duration, 'histogram', 'Duration of stored snapshots.', snapshots);
-    const blocked = this.#take('defrag_duration_seconds', {}, { succeeded: 'true', endpoint: '' });
+    const blocked = this.#relabel('defrag_duration_seconds', {}, { succeeded: 'true', endpoint: '' });
     this.#write(defrag, 'histogram', 'Duration of defragmentations.', blocked);
     if (restoration === undefined) return;
     const restored = { restore: 'single_node', succeeded: 'true' };
-    const restores = this.#take('task_duration_seconds', { kind: 'restore' }, restored);
+    const restores = this.#relabel('task_duration_seconds', { kind: 'restore' }, restored);
     this.#write(restoration, 'histogram', 'Duration of restores.', restores);
   }
 
   /** The samples of one of our metrics with these labels, relabelled. */
-  #take(own: string, labels: LabelMap, as: LabelMap): Sample[] {
-    return this.#find(own, labels).map(({ suffix, value, labels: { cluster, le } }) => {
+  #relabel(ourMetric: string, labels: LabelMap, as: LabelMap): Sample[] {
+    return this.#find(ourMetric, labels).map(({ suffix, value, labels: { cluster, le } }) => {
       const sample = this.#sample(cluster, as, value);
       return { ...sample, suffix, labels: { ...sample.labels, ...(le === undefined ? {} : { le }) } };
     });
   }
 
-  #find(own: string, wanted: LabelMap): Sample[] {
-    const samples = this.#samples.get(METRICS_PREFIX + own) ?? [];
+  #find(ourMetric: string, wanted: LabelMap): Sample[] {
+    const samples = this.#samples.get(METRICS_PREFIX + ourMetric) ?? [];
     return samples.filter(({ labels }) => Object.entries(wanted).every(([name, value]) => labels[name] === value));
   }
 
-  #perCluster(labels: LabelMap): Sample[] {
+  #zeroPerCluster(labels: LabelMap): Sample[] {
     return this.#clusters().map((cluster) => this.#sample(cluster, labels, 0));
   }
 

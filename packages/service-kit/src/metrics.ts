@@ -21,8 +21,8 @@ export interface MetricOptions<L extends Labels> {
   help: string;
   labels: L;
   /**
-   * Which series exist before they have a value. `all`, the default of counters and gauges: every one of every cluster. `expected`, the
-   * default of histograms: those requested with `expect`. A thousand clusters times all values of a metric take much memory.
+   * Which series are exported as zero before their first value: `all` combinations of labels (the default), or only the `expected` ones,
+   * which were requested with `expect`. The latter keeps the output small in a fleet of a thousand clusters.
    */
   zeros?: 'all' | 'expected';
 }

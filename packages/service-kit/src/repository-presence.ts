@@ -15,7 +15,8 @@ export class RepositoryPresence {
   }
 
   /**
-   * Refuses to go on in a repository that has lost all its fulls and timelines, also when that happened before this process started.
+   * Throws if the cluster's backup folder once held backups, and now has no full snapshot and no timeline record. The result of the last
+   * full snapshot task, kept in NATS, reveals a loss from before this process started.
    * @throws EtcdOpsError REPOSITORY_GONE; STORE_....
    */
   async require(spec: ClusterSpec, store: ObjectStore): Promise<void> {
@@ -32,7 +33,7 @@ export class RepositoryPresence {
     const place = repositoryId(spec, store);
     const known = this.#seen.get(place) ?? (await this.#lastFull(spec))['key'];
     let found = typeof known === 'string' && (await store.stat(known)) !== undefined ? known : undefined;
-    // Retention removes each full in its time.
+    // Retention may have removed the known object, so look for another one.
     found ??= await findLastingKey(store, spec.name);
     if (found !== undefined) this.#seen.set(place, found);
     return found !== undefined;

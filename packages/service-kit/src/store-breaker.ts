@@ -14,7 +14,8 @@ export interface BreakerOptions {
 /** Silence is counted in ticks, not read from the clock, so that a process without CPU does not take its own delay for an outage. */
 const TICK_MS = 1_000;
 /** The store is probed when requests have got no answer for this long. */
-const DOUBT_TICKS = 2;
+const PROBE_AFTER_TICKS = 2;
+/** A probe without an answer opens the breaker after this many ticks, or later for a store that is always slow. */
 const SILENT_TICKS_MIN = 8;
 const FAILED_PROBES_MIN = 2;
 const PROBE_PAUSE_MS_MAX = 4_000;
@@ -75,7 +76,7 @@ export class StoreBreaker {
     try {
       while (this.#inFlight > 0 || this.#hasLastFailed) {
         const answers = this.#answers;
-        for (let tick = 0; tick < DOUBT_TICKS; tick++) await clock.sleep(TICK_MS, signal);
+        for (let tick = 0; tick < PROBE_AFTER_TICKS; tick++) await clock.sleep(TICK_MS, signal);
         if (answers === this.#answers && (this.#inFlight > 0 || this.#hasLastFailed)) await this.#probeUntilAnswered();
       }
     } catch {
@@ -102,7 +103,7 @@ export class StoreBreaker {
       await clock.sleep(Math.min(probes * TICK_MS, PROBE_PAUSE_MS_MAX), signal);
     }
     // A late answer may be the end of a hang, so a second probe measures the usual latency.
-    if (this.#latencyTicks >= DOUBT_TICKS) await this.#probe();
+    if (this.#latencyTicks >= PROBE_AFTER_TICKS) await this.#probe();
   }
 
   /** Returns the probe's failure. Silence opens the breaker before that, while the probe waits for as long as the store's timeout allows. */

@@ -1,17 +1,22 @@
 import type { RunTasksOptions, TaskKind } from '@etcd-ops/bus';
 
+/**
+ * The limits of one worker for one kind of task. `concurrencyMax` is its number of slots, of which `reserved` are kept free for other
+ * clusters or stores. `sizeLimits` cap large tasks: `above(16, 8)` allows 8 tasks of more than 16 MiB. `intake` paces the worker: it takes
+ * `tasks` at a time, and more once those have run for `patienceMs`.
+ */
 type Capacity = Pick<RunTasksOptions<TaskKind>, 'concurrencyMax' | 'reserved' | 'sizeLimits' | 'usesDisk' | 'memory'> &
   Required<Pick<RunTasksOptions<TaskKind>, 'intake'>>;
 
 const MIB = 1024 * 1024;
 /** At this pace a worker gets past 30 slow tasks in two seconds, or in six if it is busy. */
-const URGENT = { tasks: 4, patienceMs: 250 };
+const FAST_INTAKE = { tasks: 4, patienceMs: 250 };
 
-const DATABASES: Capacity = {
+const DATABASE_TRANSFERS: Capacity = {
   ...slots(48),
   sizeLimits: [above(16, 8), above(256, 3)],
   usesDisk: true,
-  intake: URGENT,
+  intake: FAST_INTAKE,
 };
 
 /** A proof may start an etcd, so few run at once. */
@@ -24,9 +29,9 @@ const REBUILDS: Capacity = {
 
 /** The default concurrency limits for each kind of task. docs/operations/scheduling.md shows the same table. */
 const DEFAULTS: Readonly<Record<TaskKind, Capacity>> = {
-  delta: { ...slots(48), sizeLimits: [above(4, 8)], intake: URGENT },
-  full: DATABASES,
-  restore: DATABASES,
+  delta: { ...slots(48), sizeLimits: [above(4, 8)], intake: FAST_INTAKE },
+  full: DATABASE_TRANSFERS,
+  restore: DATABASE_TRANSFERS,
   verify: REBUILDS,
   merge: REBUILDS,
   gc: { ...slots(8), intake: { tasks: 2, patienceMs: 1_000 } },
@@ -36,7 +41,7 @@ const DEFAULTS: Readonly<Record<TaskKind, Capacity>> = {
   witness: { ...slots(80), intake: { tasks: 64, patienceMs: 1_000 } },
 };
 
-/** The share of a container's memory limit that the tasks of a kind may use, and the MiB that one needs: twice its size, within this range. */
+/** The tasks of a kind may use `share` of the container's memory limit. One task needs `min` MiB plus twice its size, up to `max` MiB. */
 const MEMORY: Partial<Record<TaskKind, { share: number; min: number; max: number }>> = {
   delta: { share: 0.3, min: 1, max: 32 },
   full: { share: 0.4, min: 3, max: 48 },

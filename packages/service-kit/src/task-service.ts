@@ -77,7 +77,7 @@ export function createTaskService<K extends Task['kind']>(options: TaskServiceOp
   const capacity = capacityOf(options.kind, options.concurrencyMax);
   const stores = new TaskStores(context);
   const logger = context.logger.child({ service: name });
-  const watch = new TaskWatch(logger, context.metrics, taskOptions.kind);
+  const telemetry = new TaskTelemetry(logger, context.metrics, taskOptions.kind);
   let state: 'not started' | 'running' | 'stopped' = 'not started';
   return {
     name,
@@ -93,7 +93,7 @@ export function createTaskService<K extends Task['kind']>(options: TaskServiceOp
           confirmOutage: async (task, error) => waitsForStores && (await stores.confirmOutage(task, error)),
           signal,
           now: () => context.clock.now(),
-          onEvent: (event) => watch.note(event),
+          onEvent: (event) => telemetry.note(event),
         });
       } finally {
         state = 'stopped';
@@ -102,7 +102,7 @@ export function createTaskService<K extends Task['kind']>(options: TaskServiceOp
     health(): ServiceHealth {
       const { connected } = bus;
       const detail = connected
-        ? `${state}, ${watch.running} of ${capacity.concurrencyMax} slots in use`
+        ? `${state}, ${telemetry.running} of ${capacity.concurrencyMax} slots in use`
         : 'NATS is away';
       return { live: state !== 'stopped', ready: state === 'running' && connected, detail };
     },
@@ -110,7 +110,7 @@ export function createTaskService<K extends Task['kind']>(options: TaskServiceOp
 }
 
 /** Turns task events into log lines and metrics. */
-class TaskWatch {
+class TaskTelemetry {
   /** Subjects of running tasks. */
   readonly #running = new Set<string>();
   /** Reasons of the waiting tasks. */
@@ -132,16 +132,16 @@ class TaskWatch {
   }
 
   note(event: TaskEvent): void {
-    this.#tell(event);
+    this.#record(event);
     this.#metrics.running.set({ kind: this.#kind }, this.running);
   }
 
-  #tell(event: TaskEvent): void {
+  #record(event: TaskEvent): void {
     switch (event.type) {
       case 'waiting':
         this.#waiting.set(event.task, event.reason);
         this.#countWaiting();
-        this.#logger.info({ ...facts(event.task), reason: event.reason, detail: event.message }, 'Task waiting');
+        this.#logger.info({ ...logFields(event.task), reason: event.reason, detail: event.message }, 'Task waiting');
         return;
       case 'waited':
         if (this.#waiting.delete(event.task)) this.#countWaiting();
@@ -149,17 +149,20 @@ class TaskWatch {
       case 'cancelled':
         this.#running.delete(taskSubject(event.task));
         this.#count(event.task.cluster, 'cancelled');
-        this.#logger.info(facts(event.task), 'Task cancelled');
+        this.#logger.info(logFields(event.task), 'Task cancelled');
         return;
       case 'started':
         this.#running.add(taskSubject(event.task));
-        this.#logger.info({ ...facts(event.task), attempt: event.attempt }, 'Task started');
+        this.#logger.info({ ...logFields(event.task), attempt: event.attempt }, 'Task started');
         return;
       case 'done':
         this.#running.delete(taskSubject(event.task));
         this.#count(event.task.cluster, event.changed ? 'done' : 'unchanged');
         this.#metrics.seconds.observe({ kind: this.#kind }, event.durationMs / 1000);
-        this.#logger.info({ ...facts(event.task), durationMs: event.durationMs, changed: event.changed }, 'Task done');
+        this.#logger.info(
+          { ...logFields(event.task), durationMs: event.durationMs, changed: event.changed },
+          'Task done',
+        );
         return;
       case 'already-done':
         this.#count(event.task.cluster, 'already-done');
@@ -169,7 +172,7 @@ class TaskWatch {
         this.#count(event.task.cluster, 'failed');
         this.#metrics.failures.add({ code: event.failure.code });
         this.#logger.warn(
-          { ...facts(event.task), attempt: event.attempt, error: event.error, retryInMs: event.retryInMs },
+          { ...logFields(event.task), attempt: event.attempt, error: event.error, retryInMs: event.retryInMs },
           'Task failed',
         );
         return;
@@ -181,7 +184,7 @@ class TaskWatch {
         );
         return;
       case 'left':
-        this.#logger.info(facts(event.task), 'Task left to the worker that is running it');
+        this.#logger.info(logFields(event.task), 'Task left to the worker that is running it');
         return;
       case 'released':
         this.#running.delete(event.subject);
@@ -230,7 +233,7 @@ class TaskWatch {
   }
 }
 
-function facts(task: Task): Record<string, unknown> {
+function logFields(task: Task): Record<string, unknown> {
   const { id, kind, cluster, tick } = task;
   return {
     taskId: id,

@@ -7,7 +7,10 @@ type Context = Pick<ServiceContext, 'clusters' | 'breakers' | 'clock'>;
 
 const RECOUNT_MS = 1_000;
 
-/** Tells the task loop which stores a task depends on, and whether they answer. It follows changes of a spec while the task waits. */
+/**
+ * Tells the task loop which object stores a task needs, and whether their circuit breakers are open. It looks up the cluster's spec at each
+ * call, because the spec may change while the task waits.
+ */
 export class TaskStores {
   readonly #context: Context;
   #counted = { atMs: -Infinity, stores: 0 };
@@ -38,6 +41,7 @@ export class TaskStores {
     return (await Promise.all(breakers.map((breaker) => breaker.confirmOutage()))).includes(true);
   }
 
+  /** Whether more than one cluster, or more than one bucket, competes for the slots of a worker. */
   hasSeveral(what: 'clusters' | 'stores', kind: Task['kind']): boolean {
     const { clusters, clock } = this.#context;
     if (what === 'clusters') return clusters.size > 1;
@@ -52,7 +56,7 @@ export class TaskStores {
   #storesOf(task: Task): ClusterSpec['store'][] {
     const spec = this.#context.clusters.get(task.cluster);
     if (spec === undefined || task.kind === 'defrag') return [];
-    // This task also compacts etcd, which would otherwise fill up during an outage of the store.
+    // A `witness` task records etcd's hashes, but also compacts etcd. It must not wait for the store, or etcd would fill up.
     if (task.kind === 'witness' && spec.compaction !== undefined) return [];
     if (!('destination' in task)) return [spec.store];
     const destination = spec.destinations?.find(({ name }) => name === task.destination);

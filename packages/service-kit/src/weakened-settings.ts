@@ -14,8 +14,9 @@ const IS_WEAKER: Record<string, (spec: ClusterSpec, before: ClusterSpec) => bool
 };
 
 /**
- * Returns the settings in which a spec protects the backups less than the spec that the repository has recorded. An earlier entry stays
- * until its setting is back, so that a second change cannot hide the first.
+ * Compares a new spec with the one stored beside the backups, and returns how it protects them less: encryption was turned off, a recipient
+ * (a public key) was removed, or retention is shorter. An earlier finding stays until its setting is restored, so that a second change
+ * cannot hide the first.
  */
 export function findWeakenings(
   record: ClusterRecord,

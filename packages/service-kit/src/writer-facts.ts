@@ -3,9 +3,12 @@ import type { ClusterSpec } from '@etcd-ops/bus';
 import { machineId, placeOfPids, processStart, type WriterFacts } from '@etcd-ops/core';
 
 export interface WriterOfCluster {
-  /** Id of the fleet. */
+  /** Id of the installation, a single daemon or a fleet of services, that writes the backups. */
   writer: string;
-  /** Whether this process is the whole writer. Once it is gone, others on this machine need not wait for its record to expire. */
+  /**
+   * True if the installation is this one process. The record then names the process, so that a successor on this machine can see that it
+   * has ended, and need not wait for the record to expire.
+   */
   isAlone: boolean;
   seenAtMs: number;
   cluster: Pick<WriterFacts, 'clusterId' | 'timeline' | 'members' | 'formerMembers' | 'auth' | 'headRevision'>;

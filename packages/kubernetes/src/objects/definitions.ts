@@ -4,7 +4,7 @@ import type { StoredObject } from './stored-object.ts';
 
 export const DEFINITIONS_PATH = 'apiextensions.k8s.io/customresourcedefinitions';
 
-/** True for an object that lies below its group, as custom resources do. */
+/** True for a custom resource: its kind is not built in, and its key names an API group (`/registry/<group>/<plural>/...`). */
 export function isCustom({ kind, group }: ObjectLocation): boolean {
   return kind === undefined && group !== '';
 }
@@ -16,7 +16,7 @@ export function definitionKeyOf(location: ObjectLocation): string | undefined {
   return `${kindPrefix.slice(0, -`${group}/${plural}/`.length)}${DEFINITIONS_PATH}/${plural}.${group}`;
 }
 
-/** Returns the prefix of the keys of a definition's resources. Its name is always `<plural>.<group>`. */
+/** Returns the key prefix of the custom resources that a CRD defines. The name of a CRD is always `<plural>.<group>`. */
 export function resourcesPrefixOf({ kind, kindPrefix, name }: ObjectLocation): string | undefined {
   const dot = name.indexOf('.');
   if (kind !== 'CustomResourceDefinition' || dot === -1) return undefined;

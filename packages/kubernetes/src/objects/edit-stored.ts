@@ -5,6 +5,7 @@ import { listIn, objectIn, textIn } from './object-facts.ts';
 import { readStoredObject } from './read-stored-object.ts';
 import type { JsonObject } from './stored-object.ts';
 
+/** Length of the prefix `k8s\0`, with which every stored protobuf object begins. */
 const MAGIC_BYTES = 4;
 /** Field numbers: the object in runtime.Unknown, its metadata, and fields of ObjectMeta. */
 const OBJECT = 2;
@@ -39,7 +40,7 @@ export function removeOwnerReferences(value: Uint8Array): Buffer | undefined {
   if (!('object' in stored)) return undefined;
   if (stored.form === 'protobuf') {
     return editObject(value, (message) =>
-      editField(message, METADATA, (metadata) => pick(metadata, (field) => field !== OWNER_REFERENCES)),
+      editField(message, METADATA, (metadata) => filterFields(metadata, (field) => field !== OWNER_REFERENCES)),
     );
   }
   delete objectIn(stored.object['metadata'])['ownerReferences'];
@@ -52,9 +53,9 @@ export function removeOwnerReferences(value: Uint8Array): Buffer | undefined {
  * @returns undefined unless both can be opened and are stored in the same form and version.
  */
 export function replaceContent(live: Uint8Array, old: Uint8Array, parts: readonly OldPart[] = []): Buffer | undefined {
-  const [current, then] = [readStoredObject(live), readStoredObject(old)];
-  if (!('object' in current && 'object' in then) || current.apiVersion !== then.apiVersion) return undefined;
-  if ((current.form === 'protobuf') !== (then.form === 'protobuf')) return undefined;
+  const [current, previous] = [readStoredObject(live), readStoredObject(old)];
+  if (!('object' in current && 'object' in previous) || current.apiVersion !== previous.apiVersion) return undefined;
+  if ((current.form === 'protobuf') !== (previous.form === 'protobuf')) return undefined;
   const metadata = objectIn(current.object['metadata']);
   const names = ['labels', 'annotations', ...parts.filter((part) => part !== 'status')] as const;
   const { generation } = metadata;
@@ -67,10 +68,10 @@ export function replaceContent(live: Uint8Array, old: Uint8Array, parts: readonl
       names.map((name) => FIELD_NUMBERS[name]),
     );
   }
-  const { status: _status, ...object } = then.object;
-  for (const name of names) copyField(name, objectIn(then.object['metadata']), metadata);
+  const { status: _status, ...object } = previous.object;
+  for (const name of names) copyField(name, objectIn(previous.object['metadata']), metadata);
   if (next !== undefined) metadata['generation'] = next;
-  copyField('status', parts.includes('status') ? then.object : current.object, object);
+  copyField('status', parts.includes('status') ? previous.object : current.object, object);
   return jsonValue({ ...object, metadata });
 }
 
@@ -90,20 +91,23 @@ function replaceFields(
   generation: number | undefined,
   oldFields: readonly number[],
 ): Buffer {
-  const { apiVersion, kind, message: then } = readEnvelope(old)!;
+  const { apiVersion, kind, message: previous } = readEnvelope(old)!;
   const { fields } = messageType(messageOfKind(apiVersion, kind)!);
   const isLive = (field: number): boolean => field === METADATA || fields.get(field)?.jsonName === 'status';
   const isOld = (field: number): boolean => oldFields.includes(field);
-  const oldMetadata = fieldsOf(then).find(({ number }) => number === METADATA)?.content ?? new Uint8Array();
+  const oldMetadata = fieldsOf(previous).find(({ number }) => number === METADATA)?.content ?? new Uint8Array();
   const raised = generation === undefined ? [] : [numberField(GENERATION, generation)];
   const mergeMetadata = (metadata: Uint8Array): Buffer =>
     Buffer.concat([
-      pick(metadata, (field) => !isOld(field) && field !== GENERATION),
+      filterFields(metadata, (field) => !isOld(field) && field !== GENERATION),
       ...raised,
-      pick(oldMetadata, isOld),
+      filterFields(oldMetadata, isOld),
     ]);
   return editObject(live, (message) =>
-    Buffer.concat([editField(pick(message, isLive), METADATA, mergeMetadata), pick(then, (field) => !isLive(field))]),
+    Buffer.concat([
+      editField(filterFields(message, isLive), METADATA, mergeMetadata),
+      filterFields(previous, (field) => !isLive(field)),
+    ]),
   );
 }
 
@@ -119,7 +123,7 @@ export function withDeletionFields(
   return editObject(value, (message) =>
     editField(message, METADATA, (metadata) =>
       Buffer.concat([
-        pick(metadata, (field) => !replaced.includes(field)),
+        filterFields(metadata, (field) => !replaced.includes(field)),
         numberField(GENERATION, mark.generation ?? 0),
         bytesField(DELETION_TIMESTAMP, numberField(1, Math.floor(mark.timeMs / 1_000))),
         numberField(DELETION_GRACE_PERIOD, mark.graceSeconds),
@@ -131,11 +135,11 @@ export function withDeletionFields(
 /** Replaces a field of bytes at the top of a stored protobuf object, or adds it. */
 export function withBytesField(value: Uint8Array, field: number, content: Uint8Array): Buffer {
   return editObject(value, (message) =>
-    Buffer.concat([pick(message, (number) => number !== field), bytesField(field, content)]),
+    Buffer.concat([filterFields(message, (number) => number !== field), bytesField(field, content)]),
   );
 }
 
-/** Takes a readable object out of its deletion, which no API server does. */
+/** Cancels a pending deletion: removes the deletionTimestamp, the grace period and the finalizers of the garbage collector. */
 export function withoutDeletion(value: Uint8Array): Buffer {
   return editMetadata(value, {
     json: (metadata) => {
@@ -170,7 +174,7 @@ export function withAnnotation(value: Uint8Array, name: string, text: string | u
 
 /** Sets a field of text in the spec of a readable object. */
 export function withSpecText(value: Uint8Array, name: string, text: string): Buffer {
-  const { object, isProtobuf } = opened(value);
+  const { object, isProtobuf } = decodeOrThrow(value);
   if (!isProtobuf) return jsonValue({ ...object, spec: { ...objectIn(object['spec']), [name]: text } });
   const { apiVersion, kind } = readEnvelope(value)!;
   const fieldIn = (message: string, wanted: string) =>
@@ -178,11 +182,11 @@ export function withSpecText(value: Uint8Array, name: string, text: string): Buf
   const spec = fieldIn(messageOfKind(apiVersion, kind)!, 'spec');
   const { number } = fieldIn(spec.type, name);
   const edit: Edit = (fields) =>
-    Buffer.concat([pick(fields, (field) => field !== number), bytesField(number, Buffer.from(text))]);
+    Buffer.concat([filterFields(fields, (field) => field !== number), bytesField(number, Buffer.from(text))]);
   return editObject(value, (message) => editField(message, spec.number, edit));
 }
 
-/** The same edit for both forms of an object. */
+/** One edit of metadata in both encodings. `json` changes JSON in place; `isKept` and `added` filter and extend protobuf fields. */
 interface MetadataEdit {
   json: (metadata: JsonObject) => void;
   isKept: (field: Field) => boolean;
@@ -190,7 +194,7 @@ interface MetadataEdit {
 }
 
 function editMetadata(value: Uint8Array, { json, isKept, added = [] }: MetadataEdit): Buffer {
-  const { object, isProtobuf } = opened(value);
+  const { object, isProtobuf } = decodeOrThrow(value);
   if (isProtobuf) {
     const edit: Edit = (metadata) =>
       Buffer.concat([...fieldsOf(metadata).flatMap((one) => (isKept(one) ? [one.bytes] : [])), ...added]);
@@ -200,7 +204,7 @@ function editMetadata(value: Uint8Array, { json, isKept, added = [] }: MetadataE
   return jsonValue(object);
 }
 
-function opened(value: Uint8Array): { object: JsonObject; isProtobuf: boolean } {
+function decodeOrThrow(value: Uint8Array): { object: JsonObject; isProtobuf: boolean } {
   const stored = readStoredObject(value);
   if (!('object' in stored)) throw new TypeError('only a readable object can be edited');
   return { object: stored.object, isProtobuf: stored.form === 'protobuf' };
@@ -232,7 +236,7 @@ export function bytesField(field: number, content: Uint8Array): Buffer {
   return Buffer.concat([encodeVarint(field * 8 + 2), encodeVarint(content.length), content]);
 }
 
-function pick(message: Uint8Array, isKept: (field: number) => boolean): Buffer {
+function filterFields(message: Uint8Array, isKept: (field: number) => boolean): Buffer {
   return Buffer.concat(fieldsOf(message).flatMap(({ number, bytes }) => (isKept(number) ? [bytes] : [])));
 }
 

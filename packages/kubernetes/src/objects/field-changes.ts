@@ -7,7 +7,7 @@ export interface FieldChange {
   after?: string;
 }
 
-/** A number that a reader kept as it is written. Node has this function, and TypeScript's library does not declare it yet. */
+/** Recognizes a number that was parsed with `JSON.rawJSON` to keep its digits. TypeScript's library does not declare this function yet. */
 const { isRawJSON } = JSON as unknown as { isRawJSON: (value: unknown) => boolean };
 
 const CHANGES_MAX = 50;

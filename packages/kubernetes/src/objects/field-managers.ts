@@ -11,12 +11,13 @@ import type { JsonObject, JsonValue } from './stored-object.ts';
 export function managersOf(before: JsonObject | undefined, after: JsonObject): string[] {
   const known = new Set(entriesOf(before).map(identityOf));
   const entries = entriesOf(after);
-  // Undelete and rollback write old records back, and those name the writers of that time.
+  // Undelete and rollback write old `managedFields` entries back. Those name earlier writers, not the author of this write.
   if (before === undefined ? entries.length > 1 : entries.some((entry) => isOlder(entry, entriesOf(before)))) return [];
-  // A manager that only loses fields to another one keeps its time.
+  // An entry with a new time identifies the writer. A manager that only loses fields to another one keeps its old time.
   const renewed = entries.filter((entry) => !known.has(identityOf(entry)));
   if (renewed.length > 0) return [...new Set(renewed.map(managerName))];
-  // Times have whole seconds, and entries of the subresource `scale` have none. A writer owns what it changed.
+  // No entry has a new time: times have whole seconds, and entries of the subresource `scale` have none. So look for the one manager that
+  // owns a changed field.
   const owners = new Set(entries.filter((entry) => ownsChange(entry['fieldsV1'], before, after)).map(managerName));
   if (owners.size === 0 && before !== undefined && isScaledToZero(before, after)) return ['unknown (scale)'];
   return owners.size === 1 ? [...owners] : [];

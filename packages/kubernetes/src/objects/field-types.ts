@@ -1,6 +1,6 @@
 import table from './types.json' with { type: 'json' };
 
-/** A field of a message, as tools/build/kubernetes-types.ts derives it. */
+/** A field of a Kubernetes protobuf message. tools/build/kubernetes-types.ts generates the table of all messages. */
 export interface FieldType {
   number: number;
   jsonName: string;
@@ -35,6 +35,10 @@ const REMOVED_LAST: Readonly<Record<string, number>> = {
   'networking.v1.NetworkPolicy': 3,
 };
 const parsed = new Map<string, MessageType>();
+/**
+ * A field in the generated table: `<number><flags><JSON name>:<type>`. The flags are `*` list, `%` map, `^` inline, `?` zero value omitted,
+ * and `!` null when empty. A type that begins with a dot is in the same package as its message.
+ */
 const FIELD = /^(\d+)([*%]?)(\^?)(\??)(!?)(.+):([\w.]+)$/;
 const SHAPES = { '': 'one', '*': 'list', '%': 'map' } as const;
 
@@ -61,11 +65,11 @@ export function messageType(name: string): MessageType {
 
 function parseField(text: string, message: string): FieldType & { isNullWhenEmpty: boolean } {
   const [, number, shape, inline, omits, never, jsonName, type] = FIELD.exec(text)!;
-  const home = message.slice(0, message.lastIndexOf('.'));
+  const packageName = message.slice(0, message.lastIndexOf('.'));
   return {
     number: Number(number),
     jsonName: jsonName!,
-    type: type!.startsWith('.') ? home + type : type!,
+    type: type!.startsWith('.') ? packageName + type : type!,
     shape: SHAPES[shape as keyof typeof SHAPES],
     isInline: inline !== '',
     omitsZero: omits !== '',

@@ -14,7 +14,7 @@ const FLUX_KINDS = [
   { group: 'helm.toolkit.fluxcd.io', kind: 'helmrelease', manager: 'helm-controller' },
   { group: 'kustomize.toolkit.fluxcd.io', kind: 'kustomization', manager: 'kustomize-controller' },
 ];
-/** Anyone who may edit an object writes these marks, and they end up in a command. */
+/** Restricts the names taken from labels and annotations: any editor of the object controls them, and they end up in a printed command. */
 const NAME = /^[a-z0-9][\w.-]{0,320}$/i;
 
 /** Reads the marks of Argo CD ("Resource Tracking" in its user guide) and of Flux (the labels that its controllers add). */

@@ -5,13 +5,13 @@ import type { JsonObject } from './stored-object.ts';
 /** Kubelets and cloud controllers describe the present machine with these. Source: "Well-Known Labels, Annotations and Taints". */
 const MACHINE_LABEL = /^(?:(?:beta|node|topology|failure-domain\.beta)\.)?kubernetes\.io\/(?!exclude-from)/;
 /** Controllers set these while a node starts, fails or is drained. */
-const PASSING_TAINT = /^node\.(?:(?:cloudprovider\.)?kubernetes|cilium)\.io\/|ClusterAutoscaler$|^karpenter\.sh\//;
+const TRANSIENT_TAINT = /^node\.(?:(?:cloudprovider\.)?kubernetes|cilium)\.io\/|ClusterAutoscaler$|^karpenter\.sh\//;
 
 function settingsOf(node: JsonObject): { labels: JsonObject; taints: JsonObject[] } {
   const labels = Object.entries(factsOf(node).labels).filter(([name]) => !MACHINE_LABEL.test(name));
   return {
     labels: Object.fromEntries(labels),
-    taints: taintsOf(node).filter(({ key }) => !PASSING_TAINT.test(textIn(key))),
+    taints: taintsOf(node).filter(({ key }) => !TRANSIENT_TAINT.test(textIn(key))),
   };
 }
 
@@ -21,7 +21,10 @@ export function nodeSettingNames(node: JsonObject): string[] {
   return [...Object.keys(labels), ...taints.map(nameOfTaint)];
 }
 
-/** Returns a node that has registered again with the labels and taints of its predecessor added, or undefined if it has them all. */
+/**
+ * Copies the user-set labels and taints of a deleted Node (`old`) to the Node that its kubelet has registered since (`now`). Returns
+ * undefined if none is missing.
+ */
 export function withNodeSettings(now: JsonObject, old: JsonObject): JsonObject | undefined {
   const wanted = settingsOf(old);
   const labels = { ...factsOf(now).labels, ...wanted.labels };

@@ -5,17 +5,19 @@ import { objectFormOf } from './peek-object.ts';
 import type { JsonObject } from './stored-object.ts';
 
 const FIELDS_MAX = 10;
-/** Limit for the last values of objects. Beyond it they are forgotten, and the next change of each has no note. */
+/**
+ * Size limit of the cache of previous values. When it is exceeded, the cache is cleared, and the next change of each object gets no note.
+ */
 const HELD_BYTES_MAX = 256 * 1024 * 1024;
-/** They change along with the fields that matter. */
+/** Metadata fields that change as a side effect of other changes. */
 const BYPRODUCTS =
   /^metadata\.(?:generation$|resourceVersion$|annotations\.kubectl\.kubernetes\.io\/last-applied-conf)/;
 
 /** What a write did to a Kubernetes object. */
 export interface ChangeNote {
-  /** See `managersOf`. */
+  /** The field managers that made the write, such as `kubectl-edit`. */
   managers?: string[];
-  /** The first fields that differ. Those of a Secret have neither value. */
+  /** The first `FIELDS_MAX` changed fields. For a Secret, only their paths are given. */
   fields?: FieldChange[];
   moreFields?: number;
 }
@@ -30,7 +32,10 @@ export interface NoteOptions {
   decrypt?: ((key: Buffer, value: Uint8Array) => Uint8Array) | undefined;
 }
 
-/** Adds a note to each entry of a history that wrote a readable object. Other values are not decoded. */
+/**
+ * Annotates a history of etcd writes: each write of a readable Kubernetes object gets a note that says which client changed which fields.
+ * Other entries pass through without being decoded.
+ */
 export async function* notedHistory(
   entries: AsyncIterable<HistoryEntry>,
   options: NoteOptions = {},
@@ -63,13 +68,13 @@ export async function* notedHistory(
   }
 }
 
-/** Returns the fields of an object that a write changed, without those that merely follow. */
+/** Returns the fields that a write changed, with metadata and status last. `BYPRODUCTS` are listed only if nothing else changed. */
 export function changedFields(before: JsonObject, after: JsonObject): FieldChange[] {
   const all = fieldChanges(before, after);
   const own = all.filter(({ path }) => !BYPRODUCTS.test(path));
-  const isLate = ({ path }: FieldChange): number => Number(/^(?:metadata|status)\b/.test(path));
+  const sortRank = ({ path }: FieldChange): number => Number(/^(?:metadata|status)\b/.test(path));
   return (own.length === 0 ? all : own)
-    .toSorted((left, right) => isLate(left) - isLate(right))
+    .toSorted((left, right) => sortRank(left) - sortRank(right))
     .map((change) =>
       // The annotations of a Secret may repeat its data.
       after['kind'] === 'Secret' ? { path: change.path } : change,
@@ -117,7 +122,10 @@ class LastObjects {
     return value;
   }
 
-  /** A key that was deleted meanwhile gets its old value back, which is harmless: its next write has version 1. */
+  /**
+   * Adds the earlier values of keys that are not cached. A key that was deleted meanwhile gets its old value back, which is harmless: its
+   * next write has version 1.
+   */
   fallBackOn(earlierObjects: LastObjects): void {
     for (const [name, value] of earlierObjects.#values) {
       if (this.#values.has(name)) continue;

@@ -3,7 +3,7 @@ import { readEnvelope } from './envelope.ts';
 import { factsOf } from './object-facts.ts';
 import { readStoredObject } from './read-stored-object.ts';
 
-/** The metadata that says why and since when an object goes. */
+/** The metadata needed to trace a cascading deletion: the object's owners, and whether it has a deletionTimestamp. */
 export interface ObjectLifecycle {
   uid: string;
   ownerUids: string[];
@@ -37,6 +37,7 @@ export function readLifecycle(value: Uint8Array): ObjectLifecycle | undefined {
 /** Quick enough for every write of a day: JSON and CBOR are decoded only if they contain the name of the field. */
 export function hasDeletionTimestamp(value: Uint8Array): boolean {
   const bytes = Buffer.from(value.buffer, value.byteOffset, value.length);
+  // Protobuf values begin with `k8s\0` and contain no field names, so they are always scanned.
   const mayHave = bytes[3] === 0 || bytes.includes('deletionTimestamp');
   return mayHave && readLifecycle(value)?.isBeingDeleted === true;
 }

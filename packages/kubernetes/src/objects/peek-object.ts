@@ -16,7 +16,7 @@ const CLAIMS = Buffer.from('/persistentvolumeclaims/');
 const SLASH = 0x2f;
 
 /** Field numbers: runtime.Unknown.raw, an object's metadata, and ObjectMeta.deletionTimestamp. */
-const PATH_TO_MARK = [2, 1, 9];
+const DELETION_TIMESTAMP_PATH = [2, 1, 9];
 
 /** Returns how an API server would have stored the value; `text` is JSON or CBOR. Undefined for any other value. */
 export function objectFormOf(bytes: Buffer, start: number, end: number): ObjectForm | undefined {
@@ -44,21 +44,21 @@ export function mayBeMarked(bytes: Buffer, start: number, end: number, form: Obj
       number += (byte & 0x7f) * scale;
       if (byte < 0x80) break;
     }
-    const [field, wanted] = [tag >>> 3, PATH_TO_MARK[depth]!];
+    const [field, wanted] = [tag >>> 3, DELETION_TIMESTAMP_PATH[depth]!];
     if (field > wanted) return false;
     if (field < wanted) at += (tag & 7) === 2 ? number : 0;
-    else if (++depth === PATH_TO_MARK.length) return true;
+    else if (++depth === DELETION_TIMESTAMP_PATH.length) return true;
     else limit = Math.min(limit, at + number);
   }
   return false;
 }
 
-/** Whether a key is that of one of Helm's records. */
+/** Whether a key is that of a Secret or ConfigMap in which Helm stores a revision of a release. */
 export function namesReleaseRecord(bytes: Buffer, start: number, end: number): boolean {
   return beginsWith(bytes, nameStart(bytes, start, end), end, RECORD_NAME);
 }
 
-/** Whether a key ends like that of a namespace or a CustomResourceDefinition. */
+/** Whether a key looks like that of a Namespace or a CRD. These are called containers, because deleting one deletes the objects in it. */
 export function namesContainer(bytes: Buffer, start: number, end: number): boolean {
   return isInFolder(bytes, start, end, NAMESPACES) || isInFolder(bytes, start, end, DEFINITIONS);
 }

@@ -8,23 +8,27 @@ import type { ObjectLocation } from './object-key.ts';
 import { readStoredObject } from './read-stored-object.ts';
 import type { JsonObject } from './stored-object.ts';
 
-/** A kept volume notes its own policy here, so that any later run can give it back. */
+/**
+ * To "keep" a volume is to switch its reclaim policy to Retain, so that its disk survives the deletion of its claim. This annotation
+ * records the original policy, so that any later run can restore it.
+ */
 const FORMER_POLICY = 'etcd-ops.io/reclaim-policy';
-/** Marks a volume that was kept only after its release, until a person has checked its disk. */
+/** Annotates a volume that was already Released when it was switched to Retain. It stays until a person has checked the disk. */
 const WAS_RELEASED = 'etcd-ops.io/released-before-kept';
 const RETAIN = 'Retain';
 /** With these policies, the data goes when the claim does. */
 const ERASING = ['Delete', 'Recycle'];
 
 const SNAPSHOTS = 'snapshot.storage.k8s.io';
-const OF_DISKS = {
+/** The names that differ between volumes and snapshots: two fields of the spec, two key folders, and the kind for kubectl (`word`). */
+const VOLUME_NAMES = {
   policy: 'persistentVolumeReclaimPolicy',
   reference: 'claimRef',
   path: 'persistentvolumes/',
   claimPath: 'persistentvolumeclaims/',
   word: 'pv',
 };
-const OF_SNAPSHOTS: typeof OF_DISKS = {
+const SNAPSHOT_NAMES: typeof VOLUME_NAMES = {
   policy: 'deletionPolicy',
   reference: 'volumeSnapshotRef',
   path: `${SNAPSHOTS}/volumesnapshotcontents/`,
@@ -32,19 +36,19 @@ const OF_SNAPSHOTS: typeof OF_DISKS = {
   word: 'volumesnapshotcontent',
 };
 
-function namesIn(volume: JsonObject): typeof OF_DISKS {
-  return volume['kind'] === 'VolumeSnapshotContent' ? OF_SNAPSHOTS : OF_DISKS;
+function namesIn(volume: JsonObject): typeof VOLUME_NAMES {
+  return volume['kind'] === 'VolumeSnapshotContent' ? SNAPSHOT_NAMES : VOLUME_NAMES;
 }
 
 export function isVolume({ kind, kindPrefix }: ObjectLocation): boolean {
-  return kind === 'PersistentVolume' || kindPrefix.endsWith(`/${OF_SNAPSHOTS.path}`);
+  return kind === 'PersistentVolume' || kindPrefix.endsWith(`/${SNAPSHOT_NAMES.path}`);
 }
 
 /** The reclaim policy of a PersistentVolume, and the one that it is to get back. */
 export interface Policies {
   policy: string;
   former: string | undefined;
-  /** Undefined leaves that mark as it is. */
+  /** Sets or removes the annotation `WAS_RELEASED`. Undefined leaves it as it is. */
   wasReleased?: boolean | undefined;
 }
 
@@ -65,7 +69,7 @@ export function keeping(former: string, wasReleased?: boolean): Policies {
   return { policy: RETAIN, former, wasReleased };
 }
 
-/** Returns the policies that end the keeping of a volume. */
+/** Returns the change that restores the original policy of a kept volume and removes both annotations. */
 export function returning(policy: string): Policies {
   return { policy, former: undefined, wasReleased: false };
 }
@@ -116,12 +120,12 @@ type NamedVolume = { name: string; key?: string } & Omit<Policies, 'former'>;
 
 function patchCommands(volumes: readonly NamedVolume[], policiesOf: (one: NamedVolume) => Policies): string[][] {
   const kindOf = ({ key = '' }: NamedVolume): JsonObject =>
-    key.includes(`/${OF_SNAPSHOTS.path}`) ? { kind: 'VolumeSnapshotContent' } : {};
+    key.includes(`/${SNAPSHOT_NAMES.path}`) ? { kind: 'VolumeSnapshotContent' } : {};
   const byPatch = Map.groupBy(volumes, (one) => JSON.stringify(policyPatch(policiesOf(one), kindOf(one))));
   return [...byPatch].map(([patch, own]) => {
     const names = namesIn(kindOf(own[0]!));
     // Custom resources do not take kubectl's default type of patch.
-    const type = names === OF_DISKS ? [] : ['--type', 'merge'];
+    const type = names === VOLUME_NAMES ? [] : ['--type', 'merge'];
     return ['kubectl', 'patch', names.word, ...own.map(({ name }) => name), ...type, '-p', patch];
   });
 }
@@ -131,13 +135,13 @@ function patchCommands(volumes: readonly NamedVolume[], policiesOf: (one: NamedV
  * Source: `shouldDelete` in sig-storage-lib-external-provisioner, controller/controller.go, and in the sidecar of external-snapshotter.
  */
 export function isReleased(volume: JsonObject): boolean {
-  if (namesIn(volume) === OF_SNAPSHOTS) return factsOf(volume).isBeingDeleted;
+  if (namesIn(volume) === SNAPSHOT_NAMES) return factsOf(volume).isBeingDeleted;
   return ['Released', 'Failed'].includes(textIn(fieldAt(volume, 'status', 'phase')));
 }
 
 /** A VolumeSnapshotContent has no phase, so it always counts as bound. */
 export function isBound(volume: JsonObject): boolean {
-  return namesIn(volume) === OF_SNAPSHOTS || fieldAt(volume, 'status', 'phase') === 'Bound';
+  return namesIn(volume) === SNAPSHOT_NAMES || fieldAt(volume, 'status', 'phase') === 'Bound';
 }
 
 /** Returns the volume that a claim names; empty if it has none. */

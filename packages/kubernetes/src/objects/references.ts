@@ -3,15 +3,15 @@ import type { ObjectLocation } from './object-key.ts';
 import { resourceNamed } from './resources.ts';
 import type { JsonObject, JsonValue } from './stored-object.ts';
 
-/** An object that another one names. */
+/** A dependency of an object, such as a Secret that a pod mounts. */
 export interface Reference {
-  /** As latin1 text. */
+  /** The etcd key of the dependency, as latin1 text. */
   key: string;
-  /** The other object works without it, or a controller usually makes it. */
+  /** True if the referring object works without the dependency, or if a controller usually creates the dependency. */
   isOptional: boolean;
 }
 
-interface Named {
+interface NamedReference {
   plural: string;
   name: JsonValue | undefined;
   /** The default is the namespace of the object that names it. */
@@ -22,10 +22,10 @@ interface Named {
 const CLUSTER_WIDE = new Set(['priorityclasses', 'runtimeclasses', 'storageclasses', 'ingressclasses', 'clusterroles']);
 /** Controllers put these into every namespace. */
 const STANDARD = new Set(['serviceaccounts/default', 'configmaps/kube-root-ca.crt']);
-const inTemplate = (object: JsonObject): Named[] => inPod(fieldAt(object, 'spec', 'template', 'spec'));
+const inTemplate = (object: JsonObject): NamedReference[] => inPod(fieldAt(object, 'spec', 'template', 'spec'));
 
 /** By kind. The fields are those of https://kubernetes.io/docs/reference/kubernetes-api/. */
-const READERS: Readonly<Record<string, ((object: JsonObject) => Named[]) | undefined>> = {
+const READERS: Readonly<Record<string, ((object: JsonObject) => NamedReference[]) | undefined>> = {
   Pod: (pod) => inPod(pod['spec']),
   Deployment: inTemplate,
   DaemonSet: inTemplate,
@@ -36,7 +36,7 @@ const READERS: Readonly<Record<string, ((object: JsonObject) => Named[]) | undef
   CronJob: (job) => inTemplate(objectIn(fieldAt(job, 'spec', 'jobTemplate'))),
   StatefulSet: (set) => [
     ...inTemplate(set),
-    // Its claims exist as a rule, and then they say themselves whether they need the class.
+    // Optional, because the claims usually exist already, and each of them is checked for its own StorageClass.
     ...objectsIn(fieldAt(set, 'spec', 'volumeClaimTemplates')).map((one) => ({ ...inClaim(one), isOptional: true })),
   ],
   PersistentVolumeClaim: (claim) => [inClaim(claim)],
@@ -69,7 +69,7 @@ export function referencesOf(location: ObjectLocation, object: JsonObject): Refe
   });
 }
 
-function inPod(value: JsonValue | undefined): Named[] {
+function inPod(value: JsonValue | undefined): NamedReference[] {
   const spec = objectIn(value);
   const containers = [...objectsIn(spec['initContainers']), ...objectsIn(spec['containers'])];
   const volumes = objectsIn(spec['volumes']);
@@ -92,12 +92,12 @@ function inPod(value: JsonValue | undefined): Named[] {
   ];
 }
 
-function selectedBy(value: JsonValue | undefined, plural: string): Named {
+function selectedBy(value: JsonValue | undefined, plural: string): NamedReference {
   const { name, secretName, optional } = objectIn(value);
   return { plural, name: secretName ?? name, isOptional: optional === true };
 }
 
-function pullSecretsIn(holder: JsonObject): Named[] {
+function pullSecretsIn(holder: JsonObject): NamedReference[] {
   return objectsIn(holder['imagePullSecrets']).map((one) => selectedBy(one, 'secrets'));
 }
 
@@ -105,12 +105,12 @@ function pullSecretsIn(holder: JsonObject): Named[] {
  * Returns a claim's reference to its StorageClass. It is optional once the claim has a volume, because the class of a static volume often
  * does not exist.
  */
-function inClaim(claim: JsonObject): Named {
+function inClaim(claim: JsonObject): NamedReference {
   const { storageClassName: name, volumeName } = objectIn(claim['spec']);
   return { plural: 'storageclasses', name, isOptional: textIn(volumeName) !== '' };
 }
 
-function inBinding(binding: JsonObject): Named[] {
+function inBinding(binding: JsonObject): NamedReference[] {
   const { kind, name } = objectIn(binding['roleRef']);
   const accounts = objectsIn(binding['subjects']).filter((subject) => subject['kind'] === 'ServiceAccount');
   return [

@@ -9,11 +9,11 @@ export interface ObjectSelection {
   /** As `parseKindWord` reads them: `Deployment`, `svc`, `certificates.cert-manager.io`, `deploy/web`. */
   kinds?: readonly string[] | undefined;
   names?: readonly string[] | undefined;
-  /** Only these keys, which have the wanted labels. */
+  /** Restricts the selection to these etcd keys. The caller computes them from a label selector. */
   keys?: ReadonlySet<string> | undefined;
   /** Default `/registry`. */
   registryPrefixes?: readonly string[] | undefined;
-  /** With namespaces: their own objects, too, which are cluster-wide. */
+  /** Also selects the Namespace objects of `namespaces`, although they are cluster-scoped. */
   withNamespaceObjects?: boolean;
 }
 

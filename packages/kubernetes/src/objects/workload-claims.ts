@@ -24,8 +24,8 @@ export function claimKeysOf(location: ObjectLocation, object: JsonObject): strin
 }
 
 /**
- * Returns the pod with which the claim of a StatefulSet will go. With `whenScaled: Delete`, the controller hands each claim of a surplus
- * replica to its pod (`updateClaimOwnerRefForSetAndPod`).
+ * Returns the name of the pod whose deletion will also delete this StatefulSet claim. On a scale-down with `whenScaled: Delete`, the
+ * controller makes each surplus pod the owner of its claims (`updateClaimOwnerRefForSetAndPod`).
  */
 export function condemningPodOf(claim: JsonObject): string | undefined {
   const [owner, ...others] = factsOf(claim).owners;

@@ -27,8 +27,9 @@ export interface ApiServer extends AsyncDisposable {
 }
 
 /**
- * Serves a moment as a read-only Kubernetes API on a free port of 127.0.0.1. It opens no connection of its own.
- * @param moment A text instead is the reason why there is no cluster to show, and the answer to every request.
+ * Serves a moment (the state of a cluster at one revision of its backups) as a read-only Kubernetes API, on a free port of 127.0.0.1. It
+ * opens no outgoing connection.
+ * @param moment The state to serve, or a message that says why there is none. Authenticated requests then get that message with 403.
  */
 export async function serveMoment(moment: ServedMoment | LocalizedText, options: ApiServerOptions): Promise<ApiServer> {
   const { tls, language, onWatchWarning } = options;

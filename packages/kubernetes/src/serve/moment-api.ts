@@ -10,6 +10,7 @@ import { ResourceCatalog } from './resource-catalog.ts';
 import { continueToken, selectEntries, type Collection } from './select-entries.ts';
 import type { StoredObjects } from './stored-objects.ts';
 
+/** A moment is the state of a cluster at one revision of its backups. */
 export interface ServedMoment {
   objects: StoredObjects;
   revision: number;
@@ -59,7 +60,7 @@ export class MomentApi {
     const versionLength = root === 'api' ? 1 : 2;
     const apiVersion = rest.slice(0, versionLength).join('/');
     const target = targetOf(isApi ? rest.slice(versionLength) : []);
-    // A client posts some of these, but they are no writes.
+    // Checked before the method: clients POST to `exec` and the like, and "read-only" would be the wrong explanation.
     if (LIVE_SUBRESOURCES.has(target.subresource ?? '')) throw neverStored(`${target.plural}/${target.subresource}`);
     if (request.method !== 'GET') return await this.#review(request);
     if (root === 'version') return json(await readVersion(this.#moment.objects));

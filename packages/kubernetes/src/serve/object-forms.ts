@@ -10,7 +10,9 @@ const META = 'meta.k8s.io/v1';
 
 /** Renders objects as JSON in the form that a client accepts. Each item becomes text at once, which takes less memory than its object. */
 export interface ObjectForm {
+  /** Renders one object as a list item or a table row. */
   item: (entry: { path: string; object: JsonObject }) => string;
+  /** Wraps a rendered item as the response to a GET, or as the object of a watch event. */
   one: (item: string, resourceVersion: string) => string;
   list: (items: readonly string[], metadata: object) => string;
 }
@@ -19,6 +21,7 @@ export interface FormRequest {
   accept: string;
   includeObject: string | null;
   nowMs: number | undefined;
+  /** Collects warnings about objects that cannot be converted exactly to the requested version. */
   omissions: Omissions;
 }
 
@@ -28,13 +31,13 @@ export interface FormRequest {
  */
 export function chooseForm(resource: ServedResource, request: FormRequest): ObjectForm {
   const { accept, includeObject, nowMs, omissions } = request;
-  const complete = (object: JsonObject): JsonObject => {
+  const withDefaults = (object: JsonObject): JsonObject => {
     fillDefaults(object, resource.defaults?.get(textIn(object['apiVersion'])));
     return object;
   };
   const convert = ({ path, object }: Parameters<ObjectForm['item']>[0]): JsonObject => {
     const stored = textIn(object['apiVersion']);
-    const converted = resource.convert(complete(object));
+    const converted = resource.convert(withDefaults(object));
     if (!converted.isExact) omissions.noteUnconverted(path, { stored, wanted: resource.apiVersion });
     return converted.object;
   };
@@ -51,7 +54,7 @@ export function chooseForm(resource: ServedResource, request: FormRequest): Obje
   const list = listOf({ kind: 'Table', apiVersion: META, columnDefinitions: table.columns }, 'rows');
   return {
     item: (entry) => {
-      const cells = table.cells(complete(entry.object), nowMs);
+      const cells = table.cells(withDefaults(entry.object), nowMs);
       if (includeObject === 'Object') return formatJson({ cells, object: convert(entry) });
       // No table shows the managers of fields, and they are half of a row.
       const { managedFields: _, ...metadata } = objectIn(entry.object['metadata']);

@@ -27,6 +27,7 @@ export class StatusError extends Error {
   }
 }
 
+/** Returns the message for an attempt to write. `moment` names the point of the backups that the API serves. */
 export function readOnly(moment: string): LocalizedText {
   return {
     en: `this is the past (${moment}), which is read-only. To change the running cluster, leave it, and run etcd-ops undelete or etcd-ops rollback`,

@@ -5,7 +5,7 @@ import { Omissions } from './omissions.ts';
 import type { ServedResource } from './served-resource.ts';
 import type { StoredObjects } from './stored-objects.ts';
 
-/** The kinds that a cluster had at a moment. Its definitions are read only for discovery and for custom kinds. */
+/** The API resources of a backed-up cluster, built-in and custom. Its CRDs are read only when discovery or a custom kind needs them. */
 export class ResourceCatalog {
   readonly #objects: StoredObjects;
   #builtIn: ServedResource[] | undefined;

@@ -14,7 +14,7 @@ export interface Collection {
   query: URLSearchParams;
 }
 
-/** Makes the token with which a client asks for the objects behind this one. A moment never changes, so the token never expires. */
+/** Makes the `continue` token for the page after the object at `path`. The served backup never changes, so the token never expires. */
 export function continueToken(path: string): string {
   return Buffer.from(path).toString('base64url');
 }

@@ -5,7 +5,7 @@ import { readEncryption, readStoredObject } from '../objects/read-stored-object.
 import type { JsonObject } from '../objects/stored-object.ts';
 import { fillPhase } from './read-defaults.ts';
 
-/** What the API needs of a moment. */
+/** Read access to a moment: the keys of a cluster at one revision of its backups. */
 export type MomentKeys = Pick<Moment, 'get' | 'keys' | 'range'>;
 
 /** A key below the registry, with its object or the reason why it cannot be read. */

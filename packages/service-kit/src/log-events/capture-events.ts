@@ -1,6 +1,6 @@
 import { type LogEvents } from './log-event.ts';
 
-/** The log events of watchers, by name. */
+/** The log events of watchers, by name. Each is `[level, message, explanation for operators?, runbook section?]`. */
 export const CAPTURE_EVENTS = {
   'other-members-used': [
     'info',

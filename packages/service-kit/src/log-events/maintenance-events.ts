@@ -1,6 +1,9 @@
 import { type LogEvents } from './log-event.ts';
 
-/** The log events of garbage collectors, maintainers and restorers, by name. */
+/**
+ * The log events of garbage collectors, maintainers and restorers, by name. Each is `[level, message, explanation for operators?, runbook
+ * section?]`.
+ */
 export const MAINTENANCE_EVENTS = {
   removed: ['info', 'Removed by retention'],
   removable: ['info', 'Would be removed by retention'],

@@ -1,6 +1,6 @@
 import { type LogEvents } from './log-event.ts';
 
-/** The log events of `etcd-ops mirror`, by name. */
+/** The log events of `etcd-ops mirror`, by name. Each is `[level, message, explanation for operators?, runbook section?]`. */
 export const MIRROR_EVENTS = {
   mirroring: ['info', 'Mirroring'],
   'mirror-compared': ['info', 'The mirror compares its target with a state of the source'],

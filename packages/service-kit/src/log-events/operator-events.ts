@@ -1,6 +1,6 @@
 import { type LogEvents } from './log-event.ts';
 
-/** The log events of the Kubernetes operator, by name. */
+/** The log events of the Kubernetes operator, by name. Each is `[level, message, explanation for operators?, runbook section?]`. */
 export const OPERATOR_EVENTS = {
   'operator-leads': ['info', 'This replica of the operator leads'],
   'operator-task-advanced': ['info', 'A task of the operator has advanced'],

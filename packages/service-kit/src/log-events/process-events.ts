@@ -1,6 +1,6 @@
 import { type LogEvents } from './log-event.ts';
 
-/** The log events that any service process may write, by name. */
+/** The log events that any service process may write, by name. Each is `[level, message, explanation for operators?, runbook section?]`. */
 export const PROCESS_EVENTS = {
   'console-action-not-stored': [
     'error',

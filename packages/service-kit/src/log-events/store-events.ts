@@ -1,6 +1,6 @@
 import { type LogEvents } from './log-event.ts';
 
-/** The log events of uploaders, by name. */
+/** The log events of uploaders, by name. Each is `[level, message, explanation for operators?, runbook section?]`. */
 export const STORE_EVENTS = {
   'last-state-pinned': [
     'warn',

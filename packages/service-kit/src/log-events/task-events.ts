@@ -1,6 +1,8 @@
 import { type LogEvents } from './log-event.ts';
 
-/** The log events of schedules, tasks and notifications, by name. */
+/**
+ * The log events of schedules, tasks and notifications, by name. Each is `[level, message, explanation for operators?, runbook section?]`.
+ */
 export const TASK_EVENTS = {
   'task-dispatched': ['info', 'Task dispatched'],
   'task-waiting': ['info', 'Task waiting', 'It has no slot, and uses up no attempt. `reason` says what it waits for.'],

@@ -9,7 +9,7 @@ const MINUTE_MS = 60_000;
 const QUARTER_HOUR_MS = 15 * MINUTE_MS;
 const DAY_MS = 86_400_000;
 /** 29 February on a given day of the week comes every 28 years. */
-const SIGHT_MS = 29 * 366 * DAY_MS;
+const SEARCH_HORIZON_MS = 29 * 366 * DAY_MS;
 /** The largest value of each field, from seconds to the day of the week. */
 const FIELD_MAXIMA = [59, 59, 23, 31, 12, 6];
 const FIELDS_ZH: Readonly<Record<string, string>> = {
@@ -48,7 +48,11 @@ export function cronSchedule(expression: string, timezone = 'UTC'): Schedule {
   const search = (from: number, step: 1 | -1, accept: (tickMs: number) => boolean): number | undefined => {
     const firstQuarter = Math.floor(from / QUARTER_HOUR_MS) * QUARTER_HOUR_MS;
     let day: { startMs: number; open: boolean } | undefined;
-    for (let quarter = firstQuarter; Math.abs(quarter - firstQuarter) <= SIGHT_MS; quarter += step * QUARTER_HOUR_MS) {
+    for (
+      let quarter = firstQuarter;
+      Math.abs(quarter - firstQuarter) <= SEARCH_HORIZON_MS;
+      quarter += step * QUARTER_HOUR_MS
+    ) {
       const candidates = candidatesIn(quarter, wallClock, times);
       if (candidates.length === 0) continue;
       // Checked once per day, because most days of a sparse schedule do not match.

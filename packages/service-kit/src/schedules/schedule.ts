@@ -1,4 +1,4 @@
-/** A schedule defines ticks independently of who asks when: schedulers with different clocks and start times name the same ticks. */
+/** A series of ticks: the times at which work is due. Ticks do not depend on when a process started, so all schedulers agree on them. */
 export interface Schedule {
   /** The first tick after `afterMs` (milliseconds since the epoch); undefined when there is none in sight. */
   next(afterMs: number): number | undefined;
@@ -21,8 +21,8 @@ export function periodSchedule(period: number | (() => number)): Schedule {
 }
 
 /**
- * The shortest whole fraction of a period that is at least `msMin`, so that each tick of the period is one of the fraction. A shorter
- * period stays as it is.
+ * Returns the smallest divisor of `periodMs` that is at least `msMin`: 15 s for a period of 60 s and a minimum of 14 s. Each tick of the
+ * period is then also a tick of the result. A period below `msMin` is returned unchanged.
  */
 export function partOfPeriod(periodMs: number, msMin: number): number {
   let parts = Math.max(1, Math.floor(periodMs / msMin));

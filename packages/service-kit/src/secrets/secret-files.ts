@@ -37,7 +37,7 @@ interface ResolveOptions {
   provider?: string;
 }
 
-interface Kept {
+interface CachedSecret {
   reference: SecretReference;
   /** The resourceVersion and the folder of the files, once they are written. */
   written?: { version: string; folder: string } | undefined;
@@ -68,8 +68,8 @@ export async function readSecret(
  */
 export class SecretFiles implements AsyncDisposable {
   readonly #options: SecretFilesOptions;
-  /** By their place below the root. */
-  readonly #kept = new Map<string, Kept>();
+  /** By `relativeSecretPath`. */
+  readonly #cache = new Map<string, CachedSecret>();
   #root: Promise<string> | undefined;
   #api: KubernetesApi | undefined;
 
@@ -104,11 +104,11 @@ export class SecretFiles implements AsyncDisposable {
         },
       });
     }
-    const place = relativeSecretPath(reference);
-    const kept = this.#kept.get(place) ?? { reference, isTransient };
-    this.#kept.set(place, kept);
-    if (isFresh || kept.written === undefined) await this.#refresh(place, kept);
-    return join(await this.#rootFolder(), place, reference.key ?? '');
+    const relativePath = relativeSecretPath(reference);
+    const cached = this.#cache.get(relativePath) ?? { reference, isTransient };
+    this.#cache.set(relativePath, cached);
+    if (isFresh || cached.written === undefined) await this.#refresh(relativePath, cached);
+    return join(await this.#rootFolder(), relativePath, reference.key ?? '');
   }
 
   /** Keeps the files current, and removes those that no cluster refers to, until the signal is aborted. */
@@ -117,17 +117,19 @@ export class SecretFiles implements AsyncDisposable {
     const pause = (ms: number) => clock.sleep(ms, signal).catch(() => undefined);
     while (this.isEnabled && !signal.aborted) {
       await pause(refreshMs);
-      const known = [...this.#kept];
+      const known = [...this.#cache];
       if (known.length === 0) continue;
       const used = new Set(clusters().flatMap((spec) => Object.values(secretsOf(spec)).flat().map(relativeSecretPath)));
-      for (const [place, kept] of known) {
+      for (const [relativePath, cached] of known) {
         if (signal.aborted) return;
-        const hadFiles = kept.written !== undefined;
+        const hadFiles = cached.written !== undefined;
         try {
-          await (used.has(place) || (kept.isTransient && hadFiles) ? this.#refresh(place, kept) : this.#drop(place));
+          await (used.has(relativePath) || (cached.isTransient && hadFiles)
+            ? this.#refresh(relativePath, cached)
+            : this.#drop(relativePath));
         } catch (error) {
-          const isKept = kept.written !== undefined;
-          if (hadFiles && !kept.isTransient) logger.warn({ error, isKept }, 'Could not read a Secret again');
+          const isKept = cached.written !== undefined;
+          if (hadFiles && !cached.isTransient) logger.warn({ error, isKept }, 'Could not read a Secret again');
         }
         await pause(READ_PAUSE_MS);
       }
@@ -145,37 +147,37 @@ export class SecretFiles implements AsyncDisposable {
     return (this.#root ??= makeDirectories(directory, 0o700).then(() => mkdtemp(join(directory, 'p'))));
   }
 
-  #refresh(place: string, kept: Kept): Promise<void> {
-    return (kept.reading ??= this.#readAndWrite(place, kept).finally(() => (kept.reading = undefined)));
+  #refresh(relativePath: string, cached: CachedSecret): Promise<void> {
+    return (cached.reading ??= this.#readAndWrite(relativePath, cached).finally(() => (cached.reading = undefined)));
   }
 
-  async #readAndWrite(place: string, kept: Kept): Promise<void> {
-    const { reference } = kept;
+  async #readAndWrite(relativePath: string, cached: CachedSecret): Promise<void> {
+    const { reference } = cached;
     let secret: Secret | undefined;
     try {
       secret = await this.#read(reference);
     } catch (error) {
       if (!isKubernetesError(error)) throw error;
       // The permission was withdrawn: what was read before must not be used either.
-      if (error.status === 403) await this.#removeFiles(kept);
+      if (error.status === 403) await this.#removeFiles(cached);
       throw unreadable(reference, error.message);
     }
     if (secret === undefined) {
-      await this.#removeFiles(kept);
+      await this.#removeFiles(cached);
       throw unreadable(reference, 'it does not exist');
     }
-    const before = kept.written;
+    const before = cached.written;
     if (secret.version === before?.version) return;
     const { namespace, name, key: wanted, provider = '' } = reference;
     const values = wanted === undefined ? storeValues(provider, secret.values, `${namespace}/${name}`) : secret.values;
-    const link = join(await this.#rootFolder(), place);
+    const link = join(await this.#rootFolder(), relativePath);
     await makeDirectories(dirname(link));
     const folder = await mkdtemp(`${link}_`);
     for (const [key, value] of values) await writeFile(join(folder, key), value, { mode: 0o600 });
     // One rename changes all files, so that a certificate never stands beside the key of another one.
     await symlink(basename(folder), `${folder}_link`);
     await rename(`${folder}_link`, link);
-    kept.written = { version: secret.version, folder };
+    cached.written = { version: secret.version, folder };
     if (before === undefined) return;
     await rm(before.folder, { recursive: true, force: true });
     this.#options.logger.info({ reference: secretPath({ namespace, name }) }, 'A Secret has changed');
@@ -188,16 +190,16 @@ export class SecretFiles implements AsyncDisposable {
     return await readSecret((this.#api ??= api), reference);
   }
 
-  async #drop(place: string): Promise<void> {
-    const kept = this.#kept.get(place);
-    if (kept === undefined || kept.reading !== undefined) return;
-    await this.#removeFiles(kept);
-    if (kept.written === undefined && kept.reading === undefined) this.#kept.delete(place);
+  async #drop(relativePath: string): Promise<void> {
+    const cached = this.#cache.get(relativePath);
+    if (cached === undefined || cached.reading !== undefined) return;
+    await this.#removeFiles(cached);
+    if (cached.written === undefined && cached.reading === undefined) this.#cache.delete(relativePath);
   }
 
-  async #removeFiles(kept: Kept): Promise<void> {
-    const { written } = kept;
-    kept.written = undefined;
+  async #removeFiles(cached: CachedSecret): Promise<void> {
+    const { written } = cached;
+    cached.written = undefined;
     // The link stays without its target: removing it could remove one that was made meanwhile.
     if (written !== undefined) await rm(written.folder, { recursive: true, force: true });
   }

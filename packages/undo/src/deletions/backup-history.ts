@@ -35,7 +35,10 @@ export interface BackupHistoryOptions {
   signal?: AbortSignal | undefined;
 }
 
-/** The history of a timeline and of those that it came from, read from their objects without a restore. Holds the full that it read last until it is disposed. */
+/**
+ * Reads the revision history of a cluster directly from its full snapshots and deltas, without a restore. A timeline is a history without
+ * forks, and its `lineage` adds the older timelines from which it was restored. The last snapshot read stays open until disposal.
+ */
 export class BackupHistory implements AsyncDisposable {
   readonly lineage: Lineage;
   readonly timeline: TimelineInventory;

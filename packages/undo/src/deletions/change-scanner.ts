@@ -33,15 +33,18 @@ const REMEMBERED_MAX = 500_000;
 const SAMPLES_A_STEP = 512;
 
 export interface ScannerOptions {
-  /** Explains a tombstone by an earlier row of its key. This is costly, and for callers that cannot ask the cluster. */
+  /** Keeps earlier writes in memory, to know the lease or the owners of a deleted key. Costly: for callers that cannot ask the cluster. */
   remembers: boolean;
   /** Limits memory: of further tombstones, only a sample is kept, and those of namespaces and definitions. */
   eventsMax?: number;
-  /** Lists the tombstones of queues in `queueTombstones` instead of `events`, up to twice `eventsMax`, so that a review can skip them. */
+  /** Puts the tombstones of work queues (folders with constant churn) in `queueTombstones` instead of `events`, up to twice `eventsMax`. */
   setsQueuesApart?: boolean;
 }
 
-/** Scans MVCC rows, and collects their deletions into a `ChangeSummary`. Only a few bytes of an ordinary write are read. */
+/**
+ * Scans MVCC rows, and collects their deletions into a `ChangeSummary`. Only a few bytes of an ordinary write are read. Besides tombstones,
+ * it collects hashes of created keys, and "marks": the writes that set a deletionTimestamp or Helm's status `uninstalling`.
+ */
 export class ChangeScanner {
   readonly #registries = new KnownRegistries();
   readonly #key = new UserKey();
@@ -201,8 +204,8 @@ export class ChangeScanner {
 
   #addMark(block: RowBlock, row: number, isHidden: boolean): void {
     const key = this.#name(block.data);
-    const isContainer = namesContainer(block.data, this.#key.start, this.#key.end);
-    if (!isContainer && (this.#marked.has(key) || this.#events.length >= this.#eventsMax)) return;
+    const isNamespaceOrCrd = namesContainer(block.data, this.#key.start, this.#key.end);
+    if (!isNamespaceOrCrd && (this.#marked.has(key) || this.#events.length >= this.#eventsMax)) return;
     const pair = scanKeyValue(block.value(row));
     const write = writeOf(pair);
     if (!isHidden && write.lifecycle?.isBeingDeleted !== true) return;

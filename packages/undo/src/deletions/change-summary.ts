@@ -2,7 +2,7 @@ import type { Revision } from '@etcd-ops/core';
 import type { RevisionTime } from './deletion-types.ts';
 import type { ObjectLife } from './object-life.ts';
 
-/** What a write says about the life of its key. It has no part of the value but the uids of an object and its owners, and the name of its release. */
+/** The facts about a write that help to explain the later deletion of its key. Of the value, only metadata such as uids is kept. */
 export interface KeyWrite {
   created: Revision;
   /** The key's lease. It is 0n without one, and also if the lease outlived the key and thus did not cause its removal. */
@@ -21,7 +21,7 @@ export interface KeyEvent {
   hiddenBytes?: number | undefined;
 }
 
-/** What the revisions from `first` to `last` say about deletions. */
+/** An index of the deletions and creations in the revisions `first` to `last`, so that deletions can be listed without reading deltas. */
 export interface ChangeSummary {
   first: Revision;
   last: Revision;

@@ -3,7 +3,10 @@ import type { EncryptionConfig } from '@etcd-ops/kubernetes/encryption';
 import type { ObjectLocation } from '@etcd-ops/kubernetes/objects';
 import type { SelectionWords } from '../undelete/resolve-selection.ts';
 
-/** Where deletions are searched. Keys are latin1 text, one character for each byte. */
+/**
+ * What a search for deletions looks for. A *target* is one key, prefix, object or namespace that the user selected. Keys are latin1 text,
+ * one character for each byte.
+ */
 export interface DeletionScope {
   /** Contains the selected keys, and the registries in which the causes of their deletion may be. */
   range: KeyRange;

@@ -15,7 +15,10 @@ const QUEUE_GAP_MS = 60_000;
 /** The deletions that followed each other closely, oldest first. */
 export type AccidentParts = readonly [ListedDeletion, ...ListedDeletion[]];
 
-/** Groups deletions into accidents. Each deletion is in exactly one of them, and most accidents have one part. */
+/**
+ * Groups deletions into accidents. A deletion is what one command removed. An accident is a run of deletions in quick succession, as from a
+ * script, which a user wants to undo together. Each deletion is a *part* of exactly one accident, and most accidents have one part.
+ */
 export function groupAccidents(deletions: readonly ListedDeletion[]): AccidentParts[] {
   const chains = chainsOf(deletions);
   const linked = new Set(chains.flat());
@@ -39,7 +42,7 @@ export function accidentAround(part: ListedDeletion, deletions: readonly ListedD
   return [first, ...rest];
 }
 
-/** Returns the API server of a deletion, or '' for plain keys. No accident spans two of these. */
+/** Returns the registry prefix of the deleted objects, such as `/registry`, or '' for plain keys. No accident spans two prefixes. */
 export function scopeOfDeletion({ removals }: ListedDeletion): string {
   const { registry = '' } = removals[0]!;
   return OPENSHIFT_PREFIXES.includes(registry) ? OPENSHIFT_PREFIXES[0]! : registry;

@@ -5,7 +5,7 @@ import { DELETION_GAP_MS } from './revision-times.ts';
 /** Where no times are recorded, two batches of one deletion are at most this many revisions apart. */
 const UNTIMED_GAP_REVISIONS = 100;
 
-/** A removal with its root cause. That is the removal itself, or that of its namespace, definition or owner. */
+/** The removal of one key, with its root cause. That is the removal itself, or that of its namespace, CRD or owner. */
 export interface CausedRemoval {
   removal: Removal;
   root: Removal;
@@ -39,7 +39,10 @@ export function endedLease({ removals }: DeletionBatch): bigint | undefined {
     : undefined;
 }
 
-/** Builds a deletion backwards in time, starting from its last batch. */
+/**
+ * Reconstructs a deletion: all that one command removed, possibly over many revisions. It starts from the newest batch, and prepends
+ * earlier ones as long as they are close in time.
+ */
 export class DeletionBuilder {
   readonly #timeOf: TimeOf;
   /** Newest first. */

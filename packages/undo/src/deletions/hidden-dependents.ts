@@ -5,9 +5,10 @@ import type { CausedRemoval, TimeOf } from './group-removals.ts';
 const COLLECTOR_MS = 60_000;
 
 /**
- * Returns the objects that may have gone because of a deletion, although encryption hides the link: they went soon after it, in its
- * namespace, and either they or their owners cannot be read.
- * @param others removals outside of the scope, each with its first known cause.
+ * Guesses which objects the Kubernetes garbage collector removed because of a deletion, where encryption at rest hides uids or
+ * ownerReferences. It returns the objects that were deleted soon afterwards in the same namespace, if they or their owners are encrypted.
+ * @param own The removals of the keys that the user selected.
+ * @param others All other removals. Each has its root cause in `root`.
  */
 export async function hiddenDependents(
   { revision, lastRevision }: Deletion,

@@ -26,8 +26,9 @@ export interface HiddenUninstalls {
 }
 
 /**
- * Judges the encrypted records of Helm releases that a deletion removed. Encryption hides Helm's mark (`isUninstalling`), which it writes
- * before each hook and before it deletes the release's objects. Source: helm/pkg/action/uninstall.go, hooks.go.
+ * Finds the version to restore of each deleted Helm release record (a Secret) that is encrypted at rest. `helm uninstall` "marks" the
+ * record with the status `uninstalling` before each hook and before it deletes the objects. Restored with that mark, the release is
+ * unusable. Encryption hides the mark, so it is inferred from the timing of the writes. Source: helm/pkg/action/uninstall.go, hooks.go.
  */
 export async function beforeHiddenUninstalls(deletion: Deletion, context: UninstallContext): Promise<HiddenUninstalls> {
   const found: HiddenUninstalls = { older: [], doubtful: [] };

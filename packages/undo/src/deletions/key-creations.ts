@@ -1,9 +1,12 @@
 import { KeyHash, KeyTable, type Revision } from '@etcd-ops/core';
 import { CREATION_BYTES, type ChangeSummary } from './change-summary.ts';
 
+/**
+ * The keys that were created from revision `first` on. Each entry of `creations` is a 64-bit key hash and the low 32 bits of a revision.
+ */
 type Created = Pick<ChangeSummary, 'first' | 'creations'>;
 
-/** Identifies a key as summaries do, without naming it: 16 hex digits. */
+/** Returns the hash under which `creations` lists a key, as 16 hex digits. */
 export function hashOfKey(key: string): string {
   const hash = new KeyHash();
   hash.update(Buffer.from(key, 'latin1'), 0, key.length);

@@ -6,8 +6,9 @@ const LEARNED_MAX = 1_000;
 const USUAL = [REGISTRY_PREFIX, ...OPENSHIFT_PREFIXES];
 
 /**
- * The prefixes of API servers, learned from their writes. The name of a key is no evidence: `/app/events/1` may be anyone's, and its
- * deletion must not pass for routine.
+ * Tracks the registries of an etcd: the prefixes, such as `/registry`, below which Kubernetes API servers store objects. Unusual ones are
+ * learned only from values that are objects. A key alone proves nothing: `/app/events/1` may belong to any program, and its deletion must
+ * not be dismissed as that of a Kubernetes Event.
  */
 export class KnownRegistries {
   readonly #learned: Set<string>;

@@ -6,7 +6,7 @@ import { DeletionBuilder, endedLease, groupIntoBatches, type DeletionBatch, type
 import { closeMs } from './revision-times.ts';
 import type { SummaryRemoval } from './summary-removals.ts';
 
-/** A deletion among those of the whole key space. */
+/** A deletion (all keys that one command removed) as `etcd-ops deleted` lists it. */
 export interface ListedDeletion extends Deletion {
   id: string;
   timeline: number;
@@ -24,8 +24,8 @@ export interface ListedDeletion extends Deletion {
 export const FINALIZING_MS = 120_000;
 
 /**
- * Groups removals into deletions by the rules of `findDeletions`, newest first. Where that has the targets that a user named, this has
- * areas: each deleted namespace or definition, the objects of each namespace, and each top folder of plain keys.
+ * Groups the removals of single keys into deletions, newest first. Removals are joined if they are close in time and in the same *area*. An
+ * area is one deleted namespace or CRD, the objects of one namespace, or one top-level folder of plain keys.
  */
 export async function listDeletions(
   removals: readonly SummaryRemoval[],

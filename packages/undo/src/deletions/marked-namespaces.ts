@@ -2,7 +2,7 @@ import { prefixRange, type RowBlock } from '@etcd-ops/core';
 import { hasDeletionTimestamp, isStoredNamespace, NAMESPACE_KEY } from '@etcd-ops/kubernetes/objects';
 import { visitRows } from './stored-segments.ts';
 
-/** Names the namespaces that the rows up to revision `to` leave marked for deletion. */
+/** Replays MVCC rows up to revision `to`, and returns the names of the namespaces that have a deletionTimestamp at that revision. */
 export async function markedNamespaces(
   rows: AsyncIterable<RowBlock> | Iterable<RowBlock>,
   to: number,

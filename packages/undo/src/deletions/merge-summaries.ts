@@ -7,7 +7,8 @@ import { putSummary, readSummary, type PutSummaryOptions } from './stored-summar
 const JOINED_BYTES_MAX = 4 * 1024 * 1024;
 
 /**
- * Joins the neighbouring summaries that end within the revisions of a merged delta. Retention then removes them.
+ * Merges summaries after their deltas were merged. A summary is a small stored index of the deletions in a range of revisions. Adjacent
+ * ones that end between `first` and `last` are stored again as one, and retention later removes the originals.
  * @returns the number of new summaries.
  * @throws EtcdOpsError IDENTITY_MISSING, STORE_FAILED, CANCELLED.
  */

@@ -13,7 +13,10 @@ interface Folder {
   matched: number;
 }
 
-/** Recognises the folders in which keys are created as fast as they are deleted. Makes no string of a key. */
+/**
+ * Recognises work queues: folders (a key up to its last slash) in which keys are created as fast as they are deleted. Such deletions are
+ * routine and raise no alarm. It runs for every row, so it hashes bytes and allocates no strings.
+ */
 export class QueueFolders {
   readonly #hash = new KeyHash();
   readonly #folders = new Map<number, Folder>();

@@ -60,7 +60,8 @@ export interface ReadChanges {
 }
 
 /**
- * Reads what a span of revisions says about deletions: from summaries, and from the deltas where one is missing or damaged.
+ * Collects the deletions and creations in a span of revisions. It prefers summaries, the small indexes that are stored beside the deltas.
+ * Where a summary is missing or damaged, it scans the deltas. Revisions that no source covers are reported as `unread`.
  * @throws EtcdOpsError IDENTITY_MISSING, LIMIT_EXCEEDED, STORE_FAILED, CANCELLED.
  */
 export async function readChanges(store: ObjectStore, span: Span, options: ReadChangesOptions): Promise<ReadChanges> {
@@ -77,8 +78,8 @@ export async function readChanges(store: ObjectStore, span: Span, options: ReadC
     else if (!isUnusable(result.reason)) throw result.reason;
   }
   const runs = new DeltaCoverage(timeline.deltas).runs.map(({ from, to }) => ({ first: from, last: to }));
-  const open = without(span, summaries);
-  let unread: UnreadSpan[] = open.flatMap((one) => without(one, runs));
+  const unsummarized = without(span, summaries);
+  let unread: UnreadSpan[] = unsummarized.flatMap((one) => without(one, runs));
   for (const full of options.fulls) {
     const held = { first: Math.max(1, full.manifest.compactRevision) + 1, last: full.revision };
     try {
@@ -91,7 +92,7 @@ export async function readChanges(store: ObjectStore, span: Span, options: ReadC
       if (!isUnusable(asDamageOf(full.key, error))) throw error;
     }
   }
-  const parts = open.flatMap((one) => runs.flatMap((run) => partsOf(timeline.deltas, one, run)));
+  const parts = unsummarized.flatMap((one) => runs.flatMap((run) => partsOf(timeline.deltas, one, run)));
   const deltaBytes = parts.reduce((sum, { delta }) => sum + delta.bytes, 0);
   const scanner = new ChangeScanner({ remembers: true });
   const openPart = ({ delta }: Part): Promise<DeltaReader> =>

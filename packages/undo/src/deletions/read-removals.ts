@@ -30,8 +30,9 @@ interface ReadOptions {
 }
 
 /**
- * Returns the removals of selected keys in a segment, and those of objects that may be their causes or dependents. Reads the segment's
- * full only if there are any.
+ * Returns the removals of selected keys in a segment (a range of backed-up revisions), and those of objects that may be their causes or
+ * dependents. A first pass finds the deleted keys. Only if there are any, a second pass reads their *lives*, from creation to tombstone,
+ * which needs the full snapshot.
  */
 export async function readRemovals(
   segment: HistorySegment,
@@ -136,6 +137,7 @@ export function isRoutineObject(location: ObjectLocation, hasController: boolean
 interface Life {
   created: Revision;
   written: Revision;
+  /** The revision that set the deletionTimestamp, or Helm's status `uninstalling`. */
   marked: Revision | undefined;
   lease: bigint;
   location: ObjectLocation | undefined;

@@ -31,6 +31,7 @@ const LOOK_BACK_MS = 15 * 60_000;
 const LOOK_AHEAD_MS = 60 * 60_000;
 
 export interface RecentOptions extends Pick<ReadChangesOptions, 'identities' | 'signal' | 'onBytes'> {
+  /** One timeline (a history without forks), or a lineage: a timeline with its ancestors, each contributing a *stretch* of revisions. */
   timeline: TimelineInventory | Lineage;
   /** Prefixes of API servers, besides those that the data shows. */
   registryPrefixes?: readonly string[] | undefined;
@@ -51,6 +52,7 @@ export interface RecentDeletions {
 export interface LocatedDeletion {
   deletion: ListedDeletion;
   timeline: number;
+  /** The deletion together with those just before and after it, which are probably parts of the same mistake. */
   accident: AccidentParts;
   /** The revisions just after the known parts cannot be read, so the accident may have more. */
   isCutOff: boolean;
@@ -118,15 +120,16 @@ export async function findDeletionAt(
   return await findAround(store, inventory, { revision, choose }, options);
 }
 
-interface Sought {
+interface DeletionQuery {
   revision: Revision;
   choose: (deletions: readonly ListedDeletion[]) => ListedDeletion | undefined;
 }
 
+/** Reads the deletions around a revision, and lets `choose` pick one. Reads further ahead while that deletion may still continue. */
 async function findAround(
   store: ObjectStore,
   inventory: Inventory,
-  { revision, choose }: Sought,
+  { revision, choose }: DeletionQuery,
   options: RecentOptions & { timeline: TimelineInventory },
 ): Promise<LocatedDeletion | undefined> {
   const { timeline } = options;

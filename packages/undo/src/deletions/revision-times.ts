@@ -52,7 +52,10 @@ export function timeAmong(times: readonly ObservedTime[], revision: Revision): R
   };
 }
 
-/** Looks up when revisions were reached. Neighbouring revisions cost one read. */
+/**
+ * Looks up when revisions were written. etcd records no times, so these are the times at which the backup's watch received them. `isClose`
+ * in a result says that this was probably soon after the write. The times of the last delta read are cached.
+ */
 export class RevisionTimes {
   readonly #store: ObjectStore;
   readonly #timeline: TimelineInventory;

@@ -17,7 +17,7 @@ import {
 } from '@etcd-ops/core';
 import type { HistorySegment, VisitRow } from './deletion-types.ts';
 
-/** Revisions above `after` up to `to`: those of deltas above a full, or without deltas those in the full itself. */
+/** Where to read the revisions in (`after`, `to`]: in the deltas that follow a full snapshot, or, without deltas, in that snapshot. */
 export interface SegmentPlan {
   full: FullEntry;
   deltas: readonly DeltaEntry[];
@@ -31,6 +31,7 @@ export interface SegmentPlan {
  */
 export function planSegments(timeline: TimelineInventory): SegmentPlan[] {
   const all = chains(timeline);
+  // A chain is a full snapshot with the deltas that follow it without a gap. It can restore the revisions `from` to `to`.
   const endBelow = (limit: Revision): Revision => Math.max(0, ...all.map(({ to }) => (to < limit ? to : 0)));
   const plans: SegmentPlan[] = [];
   for (let top = endBelow(Infinity); top > 1;) {

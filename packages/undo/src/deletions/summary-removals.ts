@@ -19,8 +19,8 @@ export interface SummaryRemoval extends CausedRemoval {
 const UNKNOWN_WRITE: KeyWrite = { created: 0, lease: 0n };
 
 /**
- * Returns the removals in summaries, each with its cause.
- * @param restores Those that raised the revision. Each has undone what happened between its two revisions.
+ * Replays summaries (indexes of tombstones and related writes), and returns each removal of a key with its root cause.
+ * @param restores Restores that bumped the revision. Each has undone the changes between its `revision` and its `startsAt`.
  */
 export function removalsOf(
   summaries: readonly Pick<ChangeSummary, 'first' | 'events' | 'creations'>[],
@@ -70,6 +70,7 @@ function isMark({ write }: KeyEvent): boolean {
   return write?.lifecycle?.isBeingDeleted === true;
 }
 
+/** Follows each key from write to tombstone. `cancelled` has the claims and volumes whose deletionTimestamp was removed again. */
 function followLives(
   events: readonly KeyEvent[],
   registryPrefixes: readonly string[],

@@ -33,16 +33,19 @@ export interface Circumstances {
   options: UndeleteOptions;
   /** The uids of the objects that the rollback deletes. */
   removedUids: ReadonlySet<string>;
+  /** Also reverts the status. This is for custom resources without a status subresource. */
   withStatus: boolean;
 }
 
 /**
- * Compares an object with the existing one, and reverts it as an update through the API server would: its generation rises, and its
- * status and finalizers stay. So controllers see an ordinary change.
+ * Decides what a rollback does with an object that is both in the backup (`saved`) and in the cluster (`current`). It is reverted as by an
+ * update through the API server: its generation rises, and its status and finalizers stay. So controllers see an ordinary change.
+ * @returns `present` if nothing differs, the unencrypted bytes to write (`plain`), or the `reason` to leave the object alone.
  */
 export function compareVersions(saved: SavedObject, current: LiveKey, circumstances: Circumstances): Comparison {
   const { options, removedUids, withStatus } = circumstances;
   const live = { value: current.value, ...openValue(saved.key, current.value, options.encryption) };
+  // An object with a `role` was not selected, and is only related to a selected one. The rules of undelete apply to it.
   if (saved.role !== undefined || isBeingDeleted(live.stored)) return compareWithLive(saved, current, options);
   if (!('object' in saved.stored && 'object' in live.stored)) {
     const isEncrypted = saved.stored.form === 'encrypted' || live.stored.form === 'encrypted';
@@ -57,7 +60,7 @@ export function compareVersions(saved: SavedObject, current: LiveKey, circumstan
   if (moved !== undefined) return moved;
   const takesOwners = takesOldOwners(saved, { old, now }, { orphans: options.orphans, removedUids });
   if (!takesOwners && hasSameContent(old, now, withStatus)) return 'present';
-  const refusal = refusalOf(saved.location.kind ?? '', { old, now, isRecreated });
+  const refusal = whyNotRevertible(saved.location.kind ?? '', { old, now, isRecreated });
   if (refusal !== undefined) return refusal;
   const parts: OldPart[] = ['managedFields'];
   if (takesOwners) parts.push('ownerReferences');
@@ -66,7 +69,7 @@ export function compareVersions(saved: SavedObject, current: LiveKey, circumstan
   return plain === undefined ? { reason: isRecreated ? 'identity' : 'immutable', detail: 'apiVersion' } : { plain };
 }
 
-/** True if an object has got other owners, or one with which the garbage collector would delete it. */
+/** Whether to restore the old ownerReferences: the object's owners have changed, or the rollback deletes one of its current owners. */
 export function takesOldOwners(
   saved: SavedObject,
   { old, now }: Record<'old' | 'now', JsonObject>,
@@ -79,7 +82,7 @@ export function takesOldOwners(
   return hasOtherOwners || owners.some((owner) => removedUids.has(owner.uid));
 }
 
-function refusalOf(
+function whyNotRevertible(
   kind: string,
   { old, now, isRecreated }: { old: JsonObject; now: JsonObject; isRecreated: boolean },
 ): LeftOutCause | undefined {

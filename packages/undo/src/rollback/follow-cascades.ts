@@ -38,8 +38,9 @@ export function containersOf(location: ObjectLocation, registryPrefixes: readonl
 }
 
 /**
- * Finds the claims, volumes, namespaces and definitions that go with the removals, selected or not: a StatefulSet can own its claims, and
- * an operator's resource that StatefulSet. It follows the owners of these few kinds upwards, so it reads no other objects.
+ * Finds the claims, volumes, namespaces and CRDs that Kubernetes would delete in a cascade after a rollback's `removals`, so that the user
+ * can confirm them. For example, a custom resource owns a StatefulSet, which owns its claims. The search goes upwards from these few kinds
+ * through their owners, so it reads no other objects.
  */
 export async function followCascades(removals: readonly Removal[], scope: Scope): Promise<Cascade[]> {
   const { store, registryPrefixes, encryption } = scope;
@@ -83,7 +84,10 @@ class CauseSearch {
     this.#scope = scope;
   }
 
-  /** Returns the removals with which an object goes. The garbage collector deletes it only when none of its owners is left. */
+  /**
+   * Returns the keys of the removals that cascade to an object. The garbage collector deletes it only when none of its owners is left.
+   * @param path The keys visited so far, which ends cycles of owners.
+   */
   async causesAbove(name: string, today: LiveKey, path: ReadonlySet<string>): Promise<string[]> {
     const { registryPrefixes, encryption, reverted } = this.#scope;
     const location = locateIn(name, registryPrefixes)!;

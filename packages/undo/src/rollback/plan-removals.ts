@@ -26,18 +26,18 @@ export function guardOf({ kind = '' }: ObjectLocation): Guarded | undefined {
   return GUARDS[kind];
 }
 
-/** An object of the running cluster that the moment does not have. */
+/** An object of the running cluster that did not exist at the revision to which the rollback returns. */
 export interface NewObject extends SavedObject {
   /** The live key when the plan was made. */
   today: LiveKey;
 }
 
 export interface RemovalOptions extends UndeleteOptions {
-  /** Helm's resource policy applies. */
+  /** A Helm release is rolled back, so objects with `helm.sh/resource-policy: keep` stay. */
   isRelease?: boolean;
 }
 
-/** Decides which of the objects that were created since the moment are deleted. */
+/** Splits the new objects into those that the rollback deletes, and those that it leaves alone (`leftOut`), each with a reason. */
 export function judgeNewObjects(
   objects: readonly NewObject[],
   options: RemovalOptions,
@@ -46,8 +46,8 @@ export function judgeNewObjects(
   const [removals, leftOut]: [Removal[], LeftOutKey[]] = [[], []];
   for (const one of objects) {
     const { key, location: object, stored, today } = one;
-    const made = generated.reasonOf(one) ?? (isMadeWithNamespace(object) ? 'generated' : undefined);
-    const reason = (options.generated ? undefined : made) ?? reasonToStay(one, options);
+    const generatedReason = generated.reasonOf(one) ?? (isMadeWithNamespace(object) ? 'generated' : undefined);
+    const reason = (options.generated ? undefined : generatedReason) ?? reasonToStay(one, options);
     if (reason !== undefined) {
       leftOut.push({ key, object, reason });
       continue;
@@ -59,7 +59,7 @@ export function judgeNewObjects(
       today,
       guard: stored.form === 'encrypted' ? 'encrypted' : guardOf(object),
       isPending: isBeingDeleted(stored),
-      isGenerated: made !== undefined || hasController,
+      isGenerated: generatedReason !== undefined || hasController,
     });
   }
   return { removals, leftOut };
@@ -73,7 +73,7 @@ function reasonToStay({ location, stored }: NewObject, { isRelease }: RemovalOpt
   return isRelease === true && isKeptByHelm(stored.object) ? 'kept' : undefined;
 }
 
-/** Returns the value that begins the deletion of a key, encrypted as it is now. Undefined: the key is removed at once. */
+/** Returns the object with a deletionTimestamp, encrypted as it is now. Returns undefined if the key can be deleted at once. */
 export function deletionValue(
   { key, object, today }: Pick<Removal, 'key' | 'object' | 'today'>,
   encryption: UndeleteOptions['encryption'],

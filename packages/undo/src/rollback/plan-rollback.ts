@@ -21,14 +21,17 @@ export interface RollbackInput {
   selected: ReadonlyMap<string, LiveKey>;
   moment: Pick<Moment, 'get'>;
   store: ReadableStore;
-  /** `isNamed`: the request names kinds or keys. */
+  /** `keep` lists what must not be deleted, such as `claims`. `isNamed` is true if the request names kinds or keys. */
   options: RemovalOptions & { keep: readonly Guarded[]; isNamed: boolean };
   nowMs: number;
   /** Plans the creations and reverts of objects, for a target other than etcd. */
   planWrites?: (saved: readonly SavedObject[], removedUids: ReadonlySet<string>) => Promise<PlannedWrites>;
 }
 
-/** Finds the writes that make the selected keys equal to the moment. Creations and reverts pass all guards of undelete. Writes nothing. */
+/**
+ * Plans the creations, reverts and deletions that return the selected keys to the *moment*, a past revision in the backups. `saved` is a
+ * key as it was then, and `today` is its live state. Creations and reverts pass all safety checks of undelete. Writes nothing.
+ */
 export async function planRollback(input: RollbackInput): Promise<RollbackSteps> {
   return await new RollbackPlanner(input).plan();
 }

@@ -7,9 +7,10 @@ import { deletionValue } from './plan-removals.ts';
 import type { RollbackStep } from './rollback-types.ts';
 
 /**
- * Repeats a step on an object that was written since the plan, if only its status or finalizers changed; the new step keeps them.
- * Controllers write a status many times a second while a release fails, which is just when it is rolled back.
- * @returns undefined when anything else changed: that write is not overwritten.
+ * Adapts a planned write of a rollback after a conflict. `step.today` is the object as the plan saw it, and `today` is the object now. If
+ * only its status or finalizers changed, the returned step keeps those changes. This is common: controllers write a status many times a
+ * second while a release fails.
+ * @returns `done` if an object to delete is already terminating; undefined when anything else changed, which is not overwritten.
  */
 export function rebaseStep(
   step: RollbackStep,

@@ -13,7 +13,10 @@ const INFRASTRUCTURE = new Set<string | undefined>([
   'CertificateSigningRequest',
 ]);
 
-/** Returns why a rollback neither creates, reverts nor deletes a key. `isAsked`: its kind or key was named. */
+/**
+ * Returns why a rollback must leave a key alone, or undefined if it may change the key.
+ * @param isAsked The user named the key or its kind, which allows changes to `INFRASTRUCTURE` kinds.
+ */
 export function untouchedReason(
   key: string,
   location: ObjectLocation | undefined,

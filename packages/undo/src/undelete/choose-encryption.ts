@@ -8,25 +8,29 @@ export type Sealing = EncryptionKey | 'plain' | 'as-it-is';
 
 /**
  * Chooses how to encrypt a restored object so that the API server can read it. One value that it cannot decrypt breaks the listing of the
- * whole kind.
- * @returns undefined when there is no evidence for any.
+ * whole kind. The evidence is how the live objects of that kind are stored. Their *form* is `plain`, or a provider with a key name, such as
+ * `aescbc:v1:key1`.
+ * @returns undefined if no choice is known to be readable, and the user has not accepted that risk.
  */
 export function chooseSealing(
   saved: SavedObject,
   evidence: ClusterEvidence,
   { encryption, accept }: UndeleteOptions,
 ): Sealing | undefined {
-  const own = evidence.formsByKind.get(saved.location.kindPrefix);
-  const live = own ?? evidence.standInsByKind.get(saved.location.kindPrefix);
+  const formsOfKind = evidence.formsByKind.get(saved.location.kindPrefix);
+  // A kind without live objects is judged by a stand-in: another kind that falls under the same encryption rule.
+  const live = formsOfKind ?? evidence.standInsByKind.get(saved.location.kindPrefix);
   if (encryption !== undefined && saved.stored.form !== 'encrypted') {
     const sealing = configuredSealing(saved, live, encryption);
     if (sealing !== undefined) return sealing;
   }
   const form = encryptionOf(saved.value);
+  // `unchanged` has the forms whose key is proven to be the same secret as at the time of the backup.
   const isReadable = form === PLAIN ? live?.encryptions.has(PLAIN) !== false : live?.unchanged.has(form) === true;
-  // Without a key name, the acceptance covers only a lack of evidence, not existing objects that point to a rotation.
+  // `--accept encryption-key` without a name applies only to kinds without live objects. Otherwise the key was probably rotated.
   const isAccepted =
-    accept.includes(`encryption-key=${keyNameOf(form)}`) || (accept.includes('encryption-key') && own === undefined);
+    accept.includes(`encryption-key=${keyNameOf(form)}`) ||
+    (accept.includes('encryption-key') && formsOfKind === undefined);
   if (!isReadable && !isAccepted) return undefined;
   return form === PLAIN ? PLAIN : (saved.decrypted?.key ?? 'as-it-is');
 }
@@ -40,6 +44,7 @@ function configuredSealing(
   live: LiveForms | undefined,
   encryption: EncryptionConfig,
 ): Sealing | undefined {
+  // The provider with which the EncryptionConfiguration writes this kind. Only the API server can encrypt with KMS.
   const writer = encryption.writerOf(saved.location);
   if (live === undefined) return writer === 'kms' ? undefined : writer;
   if (writer === PLAIN ? live.encryptions.has(PLAIN) : writer !== 'kms' && live.keys.has(writer)) {

@@ -15,7 +15,7 @@ export interface ClusterEvidence {
   extensionGroups: ReadonlySet<string>;
   /** Maps each service IP and node port in use to the name of its Service. */
   takenAddresses: ReadonlyMap<string, string>;
-  /** A service that was written since the moment is encrypted, so its addresses are unknown. */
+  /** A Service that was written after the restored revision is encrypted, so its addresses are unknown. */
   hasHiddenAddresses: boolean;
 }
 
@@ -29,6 +29,7 @@ export const NO_EVIDENCE: ClusterEvidence = {
   hasHiddenAddresses: false,
 };
 
+/** How the live objects of one kind are stored. A *form* is `plain`, or an encryption provider with a key name: `aescbc:v1:key1`. */
 export interface LiveForms {
   /** Maps each form, as {@link encryptionOf} names it, to the highest revision of an object in that form. */
   encryptions: ReadonlyMap<string, number>;

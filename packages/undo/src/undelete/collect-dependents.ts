@@ -10,9 +10,9 @@ interface Search extends Pick<UndeleteOptions, 'registryPrefixes' | 'encryption'
 }
 
 /**
- * Returns the objects of a moment that the garbage collector removes with some owners, each as a range of one key. It removes an object
- * when all of its owners are gone, and an owner is in the namespace of its dependents or in none.
- * Source: https://kubernetes.io/docs/concepts/architecture/garbage-collection/#owners-dependents
+ * Returns the direct and indirect dependents of `owners` in a moment (the backed-up state at one revision), each as a range of one key. The
+ * garbage collector removes an object when all of its owners are gone. An owner is cluster-scoped, or in its dependents' namespace. Source:
+ * https://kubernetes.io/docs/concepts/architecture/garbage-collection/#owners-dependents
  */
 export async function findDependentRanges(owners: readonly SavedObject[], search: Search): Promise<KeyRange[]> {
   const gone = new Set(owners.flatMap(({ stored }) => ('object' in stored ? [factsOf(stored.object).uid] : [])));

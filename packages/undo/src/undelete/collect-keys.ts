@@ -12,7 +12,7 @@ const PAST_BYTES_MAX = 1024 ** 3;
 const KEY_MEMORY = 300;
 const OBJECT_MEMORY_FACTOR = 3;
 
-/** The part of a moment that undelete reads. */
+/** Read access to a moment: the keys of a cluster at one revision of its backups. */
 export type ReadableMoment = Pick<Moment, 'get' | 'range' | 'versions'>;
 
 export interface RangeSelection {
@@ -23,7 +23,7 @@ export interface RangeSelection {
 }
 
 interface CollectOptions {
-  /** For a process that also serves other requests. */
+  /** A memory budget, for a process that also serves other requests. */
   memory?: Pick<PlanShare, 'take'> | undefined;
   encryption?: EncryptionConfig | undefined;
   /** Takes objects that were waiting for their finalizers as they were then. */
@@ -83,17 +83,17 @@ async function beforeDeletion(
   moment: ReadableMoment,
   read: (found: KeyValue) => DecodedKey,
 ): Promise<DecodedKey> {
-  if (!isMarked(saved)) return saved;
+  if (!hasDeletionBegun(saved)) return saved;
   for await (const { put } of moment.versions(saved.key)) {
     // An earlier version belongs to another object of the same name.
     if (put === undefined) break;
     const older = read(put);
-    if (!isMarked(older)) return older;
+    if (!hasDeletionBegun(older)) return older;
   }
   return saved;
 }
 
-function isMarked({ stored }: DecodedKey): boolean {
+function hasDeletionBegun({ stored }: DecodedKey): boolean {
   return stored !== undefined && (isBeingDeleted(stored) || isUninstalling(stored));
 }
 

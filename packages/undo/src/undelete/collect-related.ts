@@ -37,7 +37,11 @@ interface Collecting {
   withClaims: boolean;
 }
 
-/** Finds what the selected objects need or bring along: their namespaces, the resources of definitions, volumes, and parts of releases. */
+/**
+ * Yields the backed-up keys that an undelete needs besides the selected objects, each with its role. `implied` keys are restored if
+ * missing: namespaces, the resources of a CRD, and the claims of workloads. So are `outside` keys, the cluster-scoped objects of a Helm
+ * release. `context` keys, the volumes of claims, are only consulted.
+ */
 export async function* relatedKeys(
   selected: readonly SavedObject[],
   collecting: Collecting,
@@ -45,8 +49,8 @@ export async function* relatedKeys(
   const { moment } = collecting;
   const roots = collecting.registryPrefixes.map(normalPrefix);
   const namespaces = new Set(selected.flatMap(({ location }) => location.namespace ?? []));
-  const single = new Map<string, KeyRole>();
-  for (const root of roots) for (const name of namespaces) single.set(`${root}/namespaces/${name}`, 'implied');
+  const rolesByKey = new Map<string, KeyRole>();
+  for (const root of roots) for (const name of namespaces) rolesByKey.set(`${root}/namespaces/${name}`, 'implied');
   for (const prefix of selected.flatMap(({ location }) => resourcesPrefixOf(location) ?? [])) {
     for await (const found of moment.range(prefixRange(Buffer.from(prefix, 'latin1')))) yield [found, 'implied'];
   }
@@ -58,8 +62,8 @@ export async function* relatedKeys(
     claims.push(collecting.read(found) as SavedObject);
     yield [found, 'implied'];
   }
-  for (const key of selected.concat(claims).flatMap((one) => volumeKeyOf(one) ?? [])) single.set(key, 'context');
-  for (const [key, role] of single) {
+  for (const key of selected.concat(claims).flatMap((one) => volumeKeyOf(one) ?? [])) rolesByKey.set(key, 'context');
+  for (const [key, role] of rolesByKey) {
     const found = await moment.get(Buffer.from(key, 'latin1'));
     if (found !== undefined) yield [found, role];
   }

@@ -38,34 +38,38 @@ const IMMUTABLE: Readonly<Record<string, readonly string[] | undefined>> = {
 /** `present` means that no write is needed. Otherwise it has the plain bytes that revert the object, or why it is left out. */
 export type Comparison = 'present' | LeftOutCause | { plain: Buffer };
 
-/** Compares an object with the existing one of the same name, whose bytes differ. */
+/**
+ * Decides what an undelete does with a backed-up object (`saved`) whose key exists in the cluster with other bytes. An object with a `role`
+ * was not selected itself, and is never overwritten. If the object was created anew, the reason is `recreated` where `--overwrite` would
+ * help, and `identity` where the new object cannot take the old content.
+ */
 export function compareWithLive(saved: SavedObject, current: LiveKey, options: UndeleteOptions): Comparison {
   const live = { value: current.value, ...openValue(saved.key, current.value, options.encryption) };
   const kind = saved.location.kind ?? '';
   const old = 'object' in saved.stored ? saved.stored.object : undefined;
   const now = 'object' in live.stored ? live.stored.object : undefined;
-  const isOpen = old !== undefined && now !== undefined;
-  const isRecreated = isOpen
+  const areReadable = old !== undefined && now !== undefined;
+  const isRecreated = areReadable
     ? factsOf(old).uid !== factsOf(now).uid
     : (current.createRevision ?? 0) > saved.modRevision;
   const overwrites = options.overwrite && saved.role === undefined;
   if (isBeingDeleted(live.stored)) {
     // Reverting ends a deletion that waits for a finalizer. That of a definition has begun to remove its resources.
-    const canEnd = overwrites && !isRecreated && kind !== 'CustomResourceDefinition' && kind !== 'Namespace';
-    return canEnd && !VOLUME_KINDS.has(kind) ? { plain: plainValue(saved) } : { reason: 'terminating' };
+    const canCancelDeletion = overwrites && !isRecreated && kind !== 'CustomResourceDefinition' && kind !== 'Namespace';
+    return canCancelDeletion && !VOLUME_KINDS.has(kind) ? { plain: plainValue(saved) } : { reason: 'terminating' };
   }
   if (saved.role !== undefined) return 'present';
-  if (isOpen && isRecreated && kind === 'Node') {
+  if (areReadable && isRecreated && kind === 'Node') {
     const node = withNodeSettings(now, old);
     if (node === undefined) return 'present';
     return overwrites ? { plain: jsonValue(node) } : { reason: 'recreated', detail: 'labels, taints' };
   }
-  const moved = isOpen && isRecreated ? movedAddresses(kind, old, now) : undefined;
+  const moved = areReadable && isRecreated ? movedAddresses(kind, old, now) : undefined;
   if (moved !== undefined) return moved;
-  if (isOpen && hasSameContent(saved, { old, now, isRecreated, options })) return 'present';
+  if (areReadable && hasSameContent(saved, { old, now, isRecreated, options })) return 'present';
   if (VOLUME_KINDS.has(kind)) return { reason: 'volume' };
   if (!isRecreated) return overwrites ? { plain: plainValue(saved) } : { reason: changeOf(saved, live.stored) };
-  if (!isOpen) return { reason: 'identity', detail: 'encrypted' };
+  if (!areReadable) return { reason: 'identity', detail: 'encrypted' };
   const obstacle = obstacleOf(kind, old, now);
   const plain = obstacle === undefined ? replaceContent(plainValue(live), plainValue(saved)) : undefined;
   if (plain === undefined) return { reason: 'identity', detail: obstacle ?? 'apiVersion' };

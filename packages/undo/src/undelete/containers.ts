@@ -11,8 +11,7 @@ import { openValue, type SavedObject } from './decode-key.ts';
 import { namespaceOf } from './held-namespace.ts';
 import { nameOfKey, type LiveKey, type LeftOutCause, type UndeleteOptions } from './undelete-types.ts';
 
-/** True for namespaces and definitions: other objects cannot exist without them. */
-export function isContainer({ location: { kind } }: { location: ObjectLocation }): boolean {
+export function isNamespaceOrCrd({ location: { kind } }: { location: ObjectLocation }): boolean {
   return kind === 'Namespace' || kind === 'CustomResourceDefinition';
 }
 
@@ -24,13 +23,17 @@ export interface Place {
   isNew: boolean;
 }
 
-/** Tracks the namespaces and CRDs that exist or that an undelete restores, because other objects cannot exist without them. */
+/**
+ * Tracks the namespaces and CRDs that exist or that an undelete restores, because other objects cannot exist without them. They "contain"
+ * those objects, and have nothing to do with the containers of a pod.
+ */
 export class Containers {
   readonly #live: ReadonlyMap<string, LiveKey>;
   /** By name, because OpenShift stores the objects of a namespace under several prefixes. */
   readonly #namespaces = new Set<string>();
   readonly #terminating = new Set<string>();
   readonly #definitions = new Map<string, Place | 'terminating'>();
+  /** Terminating namespaces are left out of the plan, instead of being awaited and then restored. */
   readonly #skipsTerminating: boolean;
 
   constructor(
@@ -42,15 +45,15 @@ export class Containers {
     this.#skipsTerminating = skipsTerminating;
     for (const [key, { value }] of live) {
       const location = locateIn(key, registryPrefixes);
-      if (location === undefined || !isContainer({ location })) continue;
+      if (location === undefined || !isNamespaceOrCrd({ location })) continue;
       const { stored } = openValue(key, value, encryption);
-      const isGoing = isBeingDeleted(stored);
-      if (location.kind === 'Namespace') (isGoing ? this.#terminating : this.#namespaces).add(location.name);
-      else this.#definitions.set(key, isGoing ? 'terminating' : placeIn(stored, false));
+      const isTerminating = isBeingDeleted(stored);
+      if (location.kind === 'Namespace') (isTerminating ? this.#terminating : this.#namespaces).add(location.name);
+      else this.#definitions.set(key, isTerminating ? 'terminating' : placeIn(stored, false));
     }
   }
 
-  /** Returns the existing key, unless it goes with a namespace that is being deleted: a plan is for the time after that. */
+  /** Returns the live key of an object. A key in a terminating namespace counts as absent, because it will be gone before the writes. */
   outlastingKey({ key, location }: SavedObject): LiveKey | undefined {
     const namespace = namespaceOf(location);
     return namespace !== undefined && this.#terminating.has(namespace) ? undefined : this.#live.get(nameOfKey(key));
@@ -62,6 +65,7 @@ export class Containers {
     if (location.kind === 'CustomResourceDefinition') this.#definitions.set(nameOfKey(key), placeIn(stored, true));
   }
 
+  /** Checks that an object's namespace and CRD exist or will be restored. Returns the facts about its CRD, or why it must be left out. */
   placeOf({ location }: SavedObject, { extensionGroups }: ClusterEvidence): Place | LeftOutCause {
     const { namespace, plural, group } = location;
     if (this.#skipsTerminating && location.kind === 'Namespace' && this.#terminating.has(location.name)) {

@@ -15,7 +15,8 @@ const DEPTH_MAX = 4;
 const FOLDERS_MAX = 2_000;
 
 /**
- * Returns the registry prefixes for a selection: those that it names, or else those that the data has.
+ * Returns the registry prefixes (kube-apiserver's `--etcd-prefix`) for the user's selection, `words`. Prefixes that the user gave win.
+ * Otherwise they are detected in the data, with `/registry` as the default.
  * @param find Returns the prefixes in the data; called only when they matter.
  * @throws EtcdOpsError USAGE when objects are selected and the data is of several Kubernetes clusters.
  */
@@ -29,24 +30,24 @@ export async function settleRegistries(
   const paths = [...(words.keys ?? []), ...(words.prefix === undefined ? [] : [words.prefix])].map((text) =>
     nameOfKey(keyBytes(text)),
   );
-  const mayBeElsewhere = (path: string): boolean =>
+  const mayBeInOtherRegistry = (path: string): boolean =>
     !path.startsWith(`${REGISTRY_PREFIX}/`) &&
     (words.prefix === undefined ? looksLikeObject(path) : /^(\/|$)/.test(path));
-  if (paths.length > 0 && !paths.some(mayBeElsewhere)) return given;
+  if (paths.length > 0 && !paths.some(mayBeInOtherRegistry)) return given;
   const clusters = (await find()).map(prefixesOfCluster);
   const touches = (root: string): boolean =>
     paths.some((path) => path.startsWith(`${root}/`) || `${root}/`.startsWith(path));
-  const meant = paths.length === 0 ? clusters : clusters.filter((roots) => roots.some(touches));
-  if (meant.length === 0 || (paths.length === 0 && meant.flat().includes(REGISTRY_PREFIX))) return given;
-  if (meant.length === 1 || paths.length > 0) return meant.flat();
+  const matching = paths.length === 0 ? clusters : clusters.filter((roots) => roots.some(touches));
+  if (matching.length === 0 || (paths.length === 0 && matching.flat().includes(REGISTRY_PREFIX))) return given;
+  if (matching.length === 1 || paths.length > 0) return matching.flat();
   throw new EtcdOpsError('USAGE', {
     message: {
-      en: `This etcd has the objects of ${meant.length} Kubernetes clusters, below ${meant.flat().join(', ')}`,
-      zh: `此 etcd 中有 ${meant.length} 个 Kubernetes 集群的对象，位于 ${meant.flat().join('、')} 之下`,
+      en: `This etcd has the objects of ${matching.length} Kubernetes clusters, below ${matching.flat().join(', ')}`,
+      zh: `此 etcd 中有 ${matching.length} 个 Kubernetes 集群的对象，位于 ${matching.flat().join('、')} 之下`,
     },
     remedy: {
-      en: `Choose one, such as --registry-prefix ${meant[0]!.join(',')}, or name a key or prefix.`,
-      zh: `请选择其一，如 --registry-prefix ${meant[0]!.join(',')}；或指定 key 或前缀。`,
+      en: `Choose one, such as --registry-prefix ${matching[0]!.join(',')}, or name a key or prefix.`,
+      zh: `请选择其一，如 --registry-prefix ${matching[0]!.join(',')}；或指定 key 或前缀。`,
     },
   });
 }

@@ -7,12 +7,18 @@ import type { ReadableStore } from './target-store.ts';
 
 export interface Scope {
   store: ReadableStore;
+  /** Registry prefixes, such as `/registry`. */
   roots: readonly string[];
   encryption: EncryptionConfig | undefined;
+  /** The backed-up state from which objects are restored. */
   moment: Pick<Moment, 'get'> | undefined;
 }
 
-/** Reads how the live objects of each kind to be restored are encrypted at rest, so that restored ones get a readable form. */
+/**
+ * Reads how the live objects of each kind to be restored are encrypted at rest, to learn what the API server can decrypt. A *form* is
+ * `plain`, or a provider with a key name, such as `aescbc:v1:key1`. For a kind without live objects, a *stand-in* is read: another kind
+ * under the same encryption rule.
+ */
 export async function gatherForms(
   objects: readonly SavedObject[],
   scope: Scope,
@@ -80,24 +86,24 @@ async function readForms(kindPrefix: string, { wanted, scope }: { wanted: Wanted
   for await (const page of scope.store.scan(Buffer.from(kindPrefix, 'latin1'))) {
     for (const [key, { value, modRevision }] of page) {
       const form = encryptionOf(value);
-      raise(encryptions, form, modRevision);
-      const isOpen = wanted.encryptions.has(form) && !unchanged.has(form);
-      if (isOpen && (await provesSecret(key, value, scope))) unchanged.add(form);
+      keepHighest(encryptions, form, modRevision);
+      const needsProof = wanted.encryptions.has(form) && !unchanged.has(form);
+      if (needsProof && (await provesSecret(key, value, scope))) unchanged.add(form);
       const { stored, decrypted } = openValue(key, value, scope.encryption);
-      if (decrypted !== undefined) raise(keys, decrypted.key, modRevision);
+      if (decrypted !== undefined) keepHighest(keys, decrypted.key, modRevision);
       if (stored.form !== 'encrypted' && stored.apiVersion !== undefined) apiVersions.add(stored.apiVersion);
     }
-    const hasKeys = isWithin(wanted.encryptions, unchanged) && isWithin(wanted.keys, keys);
-    if (hasKeys && isWithin(wanted.apiVersions, apiVersions)) break;
+    const hasKeys = isSubset(wanted.encryptions, unchanged) && isSubset(wanted.keys, keys);
+    if (hasKeys && isSubset(wanted.apiVersions, apiVersions)) break;
   }
   return { encryptions, unchanged, keys, apiVersions };
 }
 
-function isWithin<Item>(wanted: ReadonlySet<Item>, seen: { has: (item: Item) => boolean }): boolean {
+function isSubset<Item>(wanted: ReadonlySet<Item>, seen: { has: (item: Item) => boolean }): boolean {
   return [...wanted].every((item) => seen.has(item));
 }
 
-function raise<Key>(revisions: Map<Key, number>, key: Key, revision: number): void {
+function keepHighest<Key>(revisions: Map<Key, number>, key: Key, revision: number): void {
   revisions.set(key, Math.max(revisions.get(key) ?? 0, revision));
 }
 

@@ -19,7 +19,7 @@ const REMAINING_KIND = /(?<![a-z0-9.-])([a-z0-9-]+)\.([a-z0-9.-]*) has \d+ resou
 
 export type StoredKind = Pick<ObjectLocation, 'plural' | 'group' | 'kindPrefix'>;
 
-/** A namespace whose deletion has not ended. Its keys are latin1 text. */
+/** A namespace that is still Terminating. Its `holders` are the objects whose finalizers block it, with etcd keys as latin1 text. */
 export interface HeldNamespace {
   name: string;
   /** When its deletion began. */
@@ -45,10 +45,10 @@ export async function findHolders(
   { root, likelyKinds, list }: NamespaceSearch,
 ): Promise<HeldNamespace> {
   const conditions = listIn(fieldAt(namespace, 'status', 'conditions')).map(objectIn);
-  const open = new Map(
+  const activeConditions = new Map(
     conditions.flatMap(({ type, status, message }) => (status === 'True' ? [[textIn(type), textIn(message)]] : [])),
   );
-  const kinds = conditions.length === 0 ? likelyKinds : kindsIn(open.get(CONTENT_REMAINING) ?? '', root);
+  const kinds = conditions.length === 0 ? likelyKinds : kindsIn(activeConditions.get(CONTENT_REMAINING) ?? '', root);
   const own = [...finalizersIn(namespace, 'metadata'), ...finalizersIn(namespace, 'spec')];
   const holders = [{ key: `${root}/namespaces/${name}`, finalizers: own.filter((one) => one !== OWN_FINALIZER) }];
   for (const kind of kinds) {
@@ -56,18 +56,20 @@ export async function findHolders(
   }
   const held = holders.filter(({ finalizers }) => finalizers.length > 0);
   if (held.some((one) => one !== holders[0])) {
-    for (const type of [CONTENT_REMAINING, FINALIZERS_REMAINING]) open.delete(type);
+    for (const type of [CONTENT_REMAINING, FINALIZERS_REMAINING]) activeConditions.delete(type);
   }
   const sinceMs = Date.parse(textIn(fieldAt(namespace, 'metadata', 'deletionTimestamp')));
   return {
     name,
     ...(Number.isNaN(sinceMs) ? {} : { since: new Date(sinceMs).toISOString() }),
     holders: held.slice(0, HOLDERS_MAX),
-    ...(open.size > 0 && { message: [...open.values()].join('; ').slice(0, MESSAGE_LENGTH_MAX) }),
+    ...(activeConditions.size > 0 && {
+      message: [...activeConditions.values()].join('; ').slice(0, MESSAGE_LENGTH_MAX),
+    }),
   };
 }
 
-/** Whether some objects are in other namespaces than those named. Their return then does not wait for these. */
+/** Whether any object belongs to a namespace other than `names`. An undelete can then proceed without waiting for those namespaces. */
 export function reachesBeyond(objects: readonly (ObjectLocation | undefined)[], names: readonly string[]): boolean {
   return objects.some((object) => {
     const namespace = object && namespaceOf(object);
@@ -75,7 +77,7 @@ export function reachesBeyond(objects: readonly (ObjectLocation | undefined)[], 
   });
 }
 
-/** Returns the namespace that an object is in, or that it is. */
+/** Returns the namespace of an object. For a Namespace object, that is its own name. */
 export function namespaceOf({ kind, name, namespace }: ObjectLocation): string | undefined {
   return kind === 'Namespace' ? name : namespace;
 }

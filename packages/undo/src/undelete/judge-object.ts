@@ -14,13 +14,16 @@ interface Circumstances {
   versions: readonly string[] | 'unknown' | undefined;
 }
 
-/** Returns the risk of an object that the user has not accepted: a version that cannot be decoded, or an address in use. */
+/**
+ * Checks whether a backed-up object is safe to write into the live cluster. Returns the first risk that `--accept` does not cover: an API
+ * version that the API server may not decode, or a Service IP or node port that may be in use.
+ */
 export function firstRisk(saved: SavedObject, circumstances: Circumstances): LeftOutCause | undefined {
   const { accept } = circumstances;
   const { stored } = saved;
   if (stored.form !== 'encrypted' && !accept.includes('api-version')) {
     const { apiVersion } = stored;
-    if (apiVersion === undefined || !isDecoded(saved, apiVersion, circumstances)) {
+    if (apiVersion === undefined || !canServerDecode(saved, apiVersion, circumstances)) {
       return { reason: 'api-version', detail: apiVersion ?? ('problem' in stored ? stored.problem : undefined) };
     }
   }
@@ -28,7 +31,11 @@ export function firstRisk(saved: SavedObject, circumstances: Circumstances): Lef
   return addressRisk(saved, circumstances);
 }
 
-function isDecoded({ location }: SavedObject, apiVersion: string, { evidence, versions }: Circumstances): boolean {
+function canServerDecode(
+  { location }: SavedObject,
+  apiVersion: string,
+  { evidence, versions }: Circumstances,
+): boolean {
   if (versions !== undefined) return versions === 'unknown' || versions.includes(apiVersion);
   if (ALWAYS_DECODED.has(apiVersion) || evidence.servedVersions.has(apiVersion)) return true;
   if (evidence.formsByKind.get(location.kindPrefix)?.apiVersions.has(apiVersion) === true) return true;

@@ -20,8 +20,8 @@ export function isFinished(kind: string | undefined, object: JsonObject): boolea
 }
 
 /**
- * Returns whether an object can get an `Ending` after the moment, so that its later versions must be read. A pod that is always
- * restarted never finishes.
+ * Returns whether the versions of an object after the *moment*, the revision to restore, must be checked for an *ending*. There are two: a
+ * Job or pod has `finished`, or the disk of a volume was `erased`. A pod that is always restarted never finishes.
  */
 export function hasEnding(one: DecodedKey): one is SavedObject {
   if (one.location === undefined || one.role === 'context' || !('object' in one.stored)) return false;
@@ -55,8 +55,9 @@ export function hasFinished({ location, stored, ending }: SavedObject): boolean 
 }
 
 /**
- * True for a Job or pod that must not return. One that had finished at the moment returns with its status, which keeps Helm and GitOps from
- * creating it anew, unless its time to live would remove it again.
+ * True for a Job or pod that must not be restored, because it finished after the moment and would run again. One that had finished before
+ * is restored with its status, which keeps Helm and GitOps from creating it anew. The exception is a Job with `ttlSecondsAfterFinished`,
+ * which would be removed again.
  */
 export function isOver({ location, stored, ending }: SavedObject): boolean {
   if (ending === 'finished') return true;

@@ -19,12 +19,18 @@ import { nameOfKey } from './undelete-types.ts';
 import { needsItsIdentity } from './volume-snapshots.ts';
 import { byNeed } from './write-order.ts';
 
-/** In JSON: the number in place of a name, which no name in a built-in object looks like. */
+/** Matches a protobuf field that this version does not know. The decoder names it after its number, such as `?42`. */
 const UNKNOWN_FIELD = /"(\?\d+)":\[/;
 
-/** Why a key has no manifest. */
+/**
+ * Why a key has no manifest. `generated`: Kubernetes creates the object itself. `finished`: the Job or pod would run again. `deleted-then`:
+ * it was already terminating in the backup. `snapshot`: a volume snapshot needs its original uid.
+ */
 export type ManifestOmission = 'generated' | 'finished' | 'deleted-then' | 'encrypted' | 'unreadable' | 'snapshot';
-/** How a manifest differs from the object, or may fail, beyond the fields that servers set. */
+/**
+ * A warning about a manifest. `token`: it is the Secret of a service account token. `volume-retained`, `volume-deleted`: the claim keeps or
+ * loses its `volumeName`. `unknown-field`: see `UNKNOWN_FIELD`. `old-version`: it has an alpha or beta API version.
+ */
 export type ManifestCaveat = 'token' | 'volume-retained' | 'volume-deleted' | 'unknown-field' | 'old-version';
 
 export interface ManifestNote<Reason> {

@@ -8,7 +8,7 @@ export interface PlanShare extends Disposable {
   take: (bytes: number) => void;
 }
 
-/** Limits the memory that all plans of a process take at the same time. */
+/** A memory budget that the concurrent requests of a process share. Planning an undelete holds all selected keys and values in memory. */
 export class PlanMemory {
   readonly #bytesMax: number;
   #taken = 0;

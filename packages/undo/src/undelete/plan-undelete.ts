@@ -3,7 +3,7 @@ import { chooseSealing, seal, type Sealing } from './choose-encryption.ts';
 import { judgeClaim, volumeKeyOf, wasBound } from './claim-volumes.ts';
 import { encryptionOf, type ClusterEvidence } from './cluster-evidence.ts';
 import { compareWithLive } from './compare-live.ts';
-import { Containers, isContainer } from './containers.ts';
+import { Containers, isNamespaceOrCrd } from './containers.ts';
 import { adopterOf, GeneratedObjects, internalReason, isHistory, isPublishedCa } from './generated-objects.ts';
 import { reachesBeyond } from './held-namespace.ts';
 import { firstRisk } from './judge-object.ts';
@@ -39,6 +39,7 @@ export interface PlanInput {
   compare?: typeof compareWithLive;
 }
 
+/** An object that has passed its own checks, and is written unless its owners are gone. `sealing` says how to encrypt it. */
 interface Wanted extends Candidate {
   saved: SavedObject;
   /** The live key, or undefined if the object is to be created. */
@@ -47,7 +48,11 @@ interface Wanted extends Candidate {
   isGenerated: boolean;
 }
 
-/** Compares the chosen moment with the running cluster and orders the necessary writes. Pure: reads and writes nothing. */
+/**
+ * Compares the keys of a past revision (the *moment*) with the running cluster. Each key becomes a write step, is already `present`, or is
+ * `leftOut` with a reason. Steps are grouped into *stages*, which are written one after the other, owners before dependents. Pure: reads
+ * and writes nothing.
+ */
 export function planUndelete(input: PlanInput): UndeletePlan {
   const ownerless = new Set<SavedObject>();
   const volumes = new VolumePlanner(input);
@@ -84,8 +89,11 @@ class Planner {
       if (one.location === undefined) this.#planKey(one);
       else if (one.role !== 'context') objects.push(one);
     }
-    const inTurn = [...objects.filter(isContainer), ...objects.filter((one) => !isContainer(one))];
-    const wanted = this.#withHistory(inTurn.flatMap((one) => this.#consider(one) ?? []));
+    const namespacesAndCrdsFirst = [
+      ...objects.filter(isNamespaceOrCrd),
+      ...objects.filter((one) => !isNamespaceOrCrd(one)),
+    ];
+    const wanted = this.#withHistory(namespacesAndCrdsFirst.flatMap((one) => this.#consider(one) ?? []));
     const resolve = () => resolveOwners(wanted, { evidence, orphans: options.orphans });
     let { returning, leftOut } = resolve();
     for (let delays = 0; delays < DELAYS_MAX && delayBehindOwners(returning); delays++) {
@@ -93,8 +101,8 @@ class Planner {
     }
     const finished = new Set(objects.filter(isOver).map(({ stored }) => factsIn(stored)?.uid));
     for (const { candidate, ...refusal } of leftOut) {
-      if (isContainer(candidate.saved)) this.#ownerless.add(candidate.saved);
-      if (this.#isUnasked(candidate)) refusal.reason = 'generated';
+      if (isNamespaceOrCrd(candidate.saved)) this.#ownerless.add(candidate.saved);
+      if (this.#isUnrequestedHistory(candidate)) refusal.reason = 'generated';
       else if (factsIn(candidate.stored)?.owners.every(({ uid }) => finished.has(uid))) refusal.reason = 'finished';
       this.#leaveOut(candidate.saved, refusal.reason === 'generated' ? { reason: 'generated' } : refusal);
     }
@@ -122,6 +130,7 @@ class Planner {
   /** Judges an object on its own; its owners are checked afterwards. */
   #consider(saved: SavedObject): Wanted | undefined {
     const today = this.#containers.outlastingKey(saved);
+    // Encryption hides whether `doubtful` and `suspected` objects should be restored, so they are only reported.
     if (saved.role === 'doubtful') {
       if (today === undefined) this.#leaveOut(saved, { reason: 'release-unknown' });
       return undefined;
@@ -146,7 +155,7 @@ class Planner {
   #judge(saved: SavedObject, today: LiveKey | undefined): Wanted | LeftOutCause | 'present' {
     const { evidence, options, compare = compareWithLive } = this.#input;
     if (today?.value.equals(saved.value) === true && !isBeingDeleted(saved.stored)) return 'present';
-    const unwanted = this.#unwanted(saved, today);
+    const unwanted = this.#reasonToSkip(saved, today);
     if (unwanted !== undefined) return { reason: unwanted };
     const isNamed = options.namesEach === true && saved.role === undefined;
     if (today === undefined && !isNamed && isOver(saved)) return { reason: 'finished' };
@@ -181,31 +190,31 @@ class Planner {
     return { saved, today, sealing, isGenerated, location, plain, stored, earliest };
   }
 
-  #unwanted(saved: SavedObject, today: LiveKey | undefined): LeftOutCause['reason'] | undefined {
+  #reasonToSkip(saved: SavedObject, today: LiveKey | undefined): LeftOutCause['reason'] | undefined {
     const { location } = saved;
     const internal = internalReason(location);
-    if (internal !== undefined || this.#isAsked(saved)) return internal;
+    if (internal !== undefined || this.#includesGenerated(saved)) return internal;
     if (today === undefined) return isHistory(location) ? undefined : this.#generated.reasonOf(saved);
     return isPublishedCa(location) ? 'generated' : this.#generated.reasonOf(saved);
   }
 
-  #isAsked({ role }: SavedObject): boolean {
+  #includesGenerated({ role }: SavedObject): boolean {
     return this.#input.options.generated && role === undefined;
   }
 
-  #isUnasked({ saved, isGenerated }: Wanted): boolean {
-    return isGenerated && isHistory(saved.location) && !this.#isAsked(saved);
+  #isUnrequestedHistory({ saved, isGenerated }: Wanted): boolean {
+    return isGenerated && isHistory(saved.location) && !this.#includesGenerated(saved);
   }
 
   /**
-   * Keeps the revisions of workloads that return; an existing workload has moved on. Workloads then follow their revisions and claims by
-   * one stage, because their controllers would create new ones first.
+   * Keeps ReplicaSets and ControllerRevisions only for workloads that the plan creates; an existing workload has moved on. Workloads are
+   * then written one stage after these and their claims, because their controllers would otherwise create new ones.
    */
   #withHistory(wanted: readonly Wanted[]): Wanted[] {
     const created = createdUids(wanted);
     const hasEncryptedWorkloads = wanted.some(isNewEncryptedWorkload);
     const kept = wanted.filter((one) => {
-      if (!this.#isUnasked(one)) return true;
+      if (!this.#isUnrequestedHistory(one)) return true;
       const hasOwner =
         one.stored.form === 'encrypted' ? hasEncryptedWorkloads : created.has(adopterOf(one.saved) ?? '');
       if (!hasOwner) this.#leaveOut(one.saved, { reason: 'generated' });
@@ -247,7 +256,7 @@ class Planner {
     const present = new Set(this.#plan.present.map(nameOfKey));
     const written = new Set(this.#plan.steps.map(({ key }) => nameOfKey(key)));
     const erased = new Set(objects.flatMap(({ key, ending }) => (ending === 'erased' ? nameOfKey(key) : [])));
-    // A claim that an earlier run has restored is no better off.
+    // A claim that exists, perhaps from an earlier run, is still reported if its volume is gone.
     const hasLostVolume = (claim: SavedObject): boolean => wasBound(claim) && !live.has(volumeKeyOf(claim)!);
     const missing = claims.filter((claim) => !present.has(nameOfKey(claim.key)) || hasLostVolume(claim));
     return missing.map((claim) => {

@@ -47,7 +47,8 @@ interface Compared {
 }
 
 /**
- * Tells whether a volume must be kept, or was kept and must get its policy back.
+ * Classifies a volume. It is `endangered` if its reclaim policy will erase it along with its claim. It is `kept` if an earlier run has
+ * switched it to Retain, so that its original policy must be restored. Returns undefined if there is nothing to do.
  * @param isClaimGoing The claim is gone, or it or its namespace is being deleted.
  */
 export function judgeVolume(volume: JsonObject, isClaimGoing: boolean): Omit<KeptVolume, 'key' | 'claim'> | undefined {
@@ -75,7 +76,10 @@ export function replacementOf(key: string, old: JsonObject, current: JsonObject 
   return volume === newVolume ? [] : [{ key, volume, ...(newVolume !== '' && { newVolume }) }];
 }
 
-/** Returns the plain bytes that take a claim away from the stopping pod to which a later scaling has handed it. */
+/**
+ * Saves the claim of a StatefulSet that was scaled down with `whenScaled: Delete`. The stopping pod now owns the claim, which would be
+ * deleted with it. Returns the unencrypted claim without that owner reference.
+ */
 export function reprieveClaim(
   saved: SavedObject,
   current: LiveKey | undefined,
@@ -89,6 +93,7 @@ export function reprieveClaim(
     : undefined;
 }
 
+/** Whether a scale-down since the backup has made a stopping pod the owner of the claim. */
 export function isCondemnedSince(old: JsonObject, current: JsonObject): boolean {
   return condemningPodOf(current) !== undefined && condemningPodOf(old) === undefined;
 }
@@ -118,7 +123,10 @@ export function withAwaitedClaims(
   );
 }
 
-/** Plans what happens to volumes before and after the other writes. */
+/**
+ * Protects disks during an undelete. It finds the volumes that must be "kept", that is, switched to Retain until their claims are back. It
+ * also decides whether the pending deletion of a claim or volume is cancelled, awaited or left alone.
+ */
 export class VolumePlanner {
   /** The cluster as the other writes are compared with it: cancelled deletions are gone, and kept volumes have their own policy. */
   readonly live: ReadonlyMap<string, LiveKey>;
@@ -157,11 +165,11 @@ export class VolumePlanner {
     const [name, { kind, namespace }] = [nameOfKey(claim.key), claim.location];
     const root = rootOf(claim.location, this.#input.options.registryPrefixes.map(normalPrefix));
     const current = this.#objectAt(name);
-    const space = this.#objectAt(`${root}/namespaces/${namespace}`);
-    const isSpaceGoing = space !== undefined && factsOf(space).isBeingDeleted;
+    const namespaceObject = this.#objectAt(`${root}/namespaces/${namespace}`);
+    const isNamespaceTerminating = namespaceObject !== undefined && factsOf(namespaceObject).isBeingDeleted;
     if (isScratchClaim(old)) return;
     // The controller of a namespace that is being deleted would delete the claim again.
-    const isStayingClaim = kind === 'PersistentVolumeClaim' && !isSpaceGoing;
+    const isStayingClaim = kind === 'PersistentVolumeClaim' && !isNamespaceTerminating;
     if (isStayingClaim) this.#notePending(claim, old);
     const location = locateIn(key, this.#input.options.registryPrefixes);
     const holder = volume && location && claimOf(volume, location);
@@ -175,7 +183,7 @@ export class VolumePlanner {
       now.uid !== uid ||
       now.isBeingDeleted ||
       isCondemnedSince(old, current!) ||
-      isSpaceGoing ||
+      isNamespaceTerminating ||
       (hasLostOwner && now.owners.length > 0);
     const verdict = judgeVolume(volume, isGoing && holder.uid === uid);
     if (verdict !== undefined) this.#volumes.set(key, { key, claim: name, ...verdict });
@@ -252,6 +260,7 @@ export class VolumePlanner {
   }
 }
 
+/** True for a key that is to be restored, and false for one that was read only for information. */
 function isWanted({ role }: DecodedKey): boolean {
   return role === undefined || role === 'implied' || role === 'outside';
 }

@@ -32,7 +32,8 @@ export interface Relocated {
 }
 
 /**
- * Renames keys, and leaves their values as they are. No API server reads such copies of objects, so they serve only for inspection.
+ * Implements `undelete --to-prefix`. Renames keys, and leaves their values as they are. No API server reads such copies of objects, so they
+ * serve only for inspection.
  * @param from The part of each key that `to` replaces.
  * @throws EtcdOpsError USAGE when a copy would land among the originals, the objects of an API server, or our own keys.
  */
@@ -51,7 +52,7 @@ export async function belowPrefix(
     const rest = one.key.subarray(from.length);
     const hasTwoSlashes = from.length === 0 && to.at(-1) === 0x2f && rest[0] === 0x2f;
     const key = Buffer.concat([to, rest.subarray(Number(hasTwoSlashes))]);
-    if (originals.has(nameOfKey(key)) || isProtectedKey(nameOfKey(key))) throw notBeside(key);
+    if (originals.has(nameOfKey(key)) || isProtectedKey(nameOfKey(key))) throw nameCollision(key);
     // These providers bind a ciphertext to its key.
     const isBound = ['aesgcm', 'kms'].includes(readEncryption(one.value)?.provider ?? '');
     const decrypted = isBound ? encryption?.decrypt(one.key, one.value) : undefined;
@@ -98,7 +99,7 @@ async function refuseRegistries(keys: readonly DecodedKey[], store: ReadableStor
   }
 }
 
-function notBeside(key: Buffer): EtcdOpsError {
+function nameCollision(key: Buffer): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: {
       en: `The copy ${keyText(key)} would take the name of a selected key, or of one that etcd-ops never writes`,
@@ -109,8 +110,8 @@ function notBeside(key: Buffer): EtcdOpsError {
 }
 
 /**
- * Makes new objects for another namespace. They are stored as JSON, which an API server reads for every kind (the recognizer in
- * k8s.io/apiserver, server/storage/storage_codec.go).
+ * Implements `undelete --to-namespace`. Makes new objects for another namespace. They are stored as JSON, which an API server reads for
+ * every kind (the recognizer in k8s.io/apiserver, server/storage/storage_codec.go).
  */
 export function intoNamespace(
   saved: readonly DecodedKey[],

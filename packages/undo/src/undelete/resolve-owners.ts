@@ -15,10 +15,11 @@ export interface Candidate {
   /** What would be written, before encryption, and the same decoded. */
   plain: Buffer;
   stored: StoredObject;
-  /** The lowest stage in which it may be written. */
+  /** The lowest stage in which it may be written. Stages are groups of writes that run one after the other, from 0 upwards. */
   earliest: number;
 }
 
+/** A candidate that will be restored. */
 export interface Returning<One extends Candidate> {
   candidate: One;
   /** The unencrypted value to write. That of an orphaned object has no ownerReferences. */
@@ -33,12 +34,12 @@ export interface ResolvedOwners<One extends Candidate> {
   leftOut: (LeftOutCause & { candidate: One })[];
 }
 
-interface Member<One extends Candidate> {
+interface OwnerNode<One extends Candidate> {
   candidate: One;
   owners: readonly OwnerReference[];
   /** Its owners among the candidates, and the candidates that it owns. */
-  above: Member<One>[];
-  below: Member<One>[];
+  above: OwnerNode<One>[];
+  below: OwnerNode<One>[];
   /** Number of those above that are not decided yet. */
   undecided: number;
   /** Set once it is known to return. */
@@ -53,11 +54,11 @@ export function resolveOwners<One extends Candidate>(
   candidates: readonly One[],
   { evidence, orphans }: { evidence: ClusterEvidence; orphans: boolean },
 ): ResolvedOwners<One> {
-  const members = linkMembers(candidates);
+  const nodes = buildOwnerGraph(candidates);
   const result: ResolvedOwners<One> = { returning: [], leftOut: [] };
-  const ready = members.filter(({ undecided }) => undecided === 0);
-  for (const member of ready) {
-    const { candidate, owners, above } = member;
+  const ready = nodes.filter(({ undecided }) => undecided === 0);
+  for (const node of ready) {
+    const { candidate, owners, above } = node;
     const stages = above.flatMap(({ stage }) => stage ?? []);
     const [first] = owners;
     const isOrphaned =
@@ -65,37 +66,37 @@ export function resolveOwners<One extends Candidate>(
     if (isOrphaned && !orphans) {
       result.leftOut.push({ candidate, reason: 'no-owner', detail: `${first.kind} ${first.name}` });
     } else {
-      member.stage = Math.max(candidate.earliest, ...stages.map((stage) => stage + 1));
+      node.stage = Math.max(candidate.earliest, ...stages.map((stage) => stage + 1));
       const plain = isOrphaned ? removeOwnerReferences(candidate.plain)! : candidate.plain;
-      result.returning.push({ candidate, plain, isOrphaned, stage: member.stage });
+      result.returning.push({ candidate, plain, isOrphaned, stage: node.stage });
     }
-    for (const next of member.below) if (--next.undecided === 0) ready.push(next);
+    for (const next of node.below) if (--next.undecided === 0) ready.push(next);
   }
   // The remaining objects own each other in a cycle, or depend on one: they all return together, after everything else.
-  const circle = members.filter(({ undecided }) => undecided > 0).map(({ candidate }) => candidate);
-  const stage = circle.reduce(
+  const cycle = nodes.filter(({ undecided }) => undecided > 0).map(({ candidate }) => candidate);
+  const stage = cycle.reduce(
     (lowest, { earliest }) => Math.max(lowest, earliest),
     result.returning.reduce((highest, one) => Math.max(highest, one.stage), -1) + 1,
   );
-  for (const candidate of circle) {
+  for (const candidate of cycle) {
     result.returning.push({ candidate, plain: candidate.plain, isOrphaned: false, stage });
   }
   return result;
 }
 
-function linkMembers<One extends Candidate>(candidates: readonly One[]): Member<One>[] {
-  const members = candidates.map((candidate): Member<One> => {
+function buildOwnerGraph<One extends Candidate>(candidates: readonly One[]): OwnerNode<One>[] {
+  const nodes = candidates.map((candidate): OwnerNode<One> => {
     const owners = 'object' in candidate.stored ? factsOf(candidate.stored.object).owners : [];
     return { candidate, owners, above: [], below: [], undecided: 0 };
   });
-  const byIdentity = Map.groupBy(members, ({ candidate }) => identityOf(candidate));
-  for (const member of members) {
-    const identities = member.owners.flatMap((owner) => identitiesOf(owner, member.candidate.location));
-    member.above = identities.flatMap((identity) => byIdentity.get(identity) ?? []);
-    member.undecided = member.above.length;
-    for (const owner of member.above) owner.below.push(member);
+  const byIdentity = Map.groupBy(nodes, ({ candidate }) => identityOf(candidate));
+  for (const node of nodes) {
+    const identities = node.owners.flatMap((owner) => identitiesOf(owner, node.candidate.location));
+    node.above = identities.flatMap((identity) => byIdentity.get(identity) ?? []);
+    node.undecided = node.above.length;
+    for (const owner of node.above) owner.below.push(node);
   }
-  return members;
+  return nodes;
 }
 
 /** Identifies an object by its uid, or by its key if it is encrypted. The key of a custom resource has its group, but not its kind. */

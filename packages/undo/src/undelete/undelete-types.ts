@@ -1,12 +1,12 @@
 import type { EncryptionConfig } from '@etcd-ops/kubernetes/encryption';
 import type { ObjectLocation } from '@etcd-ops/kubernetes/objects';
 
-/** A key as it was at the chosen moment. */
+/** A key as it was at the chosen *moment*: the revision of the backups from which an undelete restores. */
 export interface SavedKey {
   key: Buffer;
   value: Buffer;
   modRevision: number;
-  /** An owner is created before its dependents, which shows also where they are encrypted. */
+  /** Orders encrypted objects, whose ownerReferences cannot be read: an owner is created before its dependents. */
   createRevision?: number | undefined;
   /** The lease id, or 0n for none. */
   lease: bigint;

@@ -1,5 +1,5 @@
 import { isCustom, isDefaultAccount, type ObjectLocation } from '@etcd-ops/kubernetes/objects';
-import { isContainer } from './containers.ts';
+import { isNamespaceOrCrd } from './containers.ts';
 import { isPublishedCa } from './generated-objects.ts';
 import type { Candidate, Returning } from './resolve-owners.ts';
 import type { SavedKey } from './undelete-types.ts';
@@ -19,10 +19,11 @@ const FIRST_KINDS = [
 ];
 
 /**
- * The order of keys within a stage, and of manifests. It matters even within a transaction: the garbage collector remembers the uids of owners
- * that were gone, and deletes a dependent that it sees before its owner.
+ * Sorts objects so that those which others need come first. It orders manifests, and the keys within a *stage*: an undelete writes in
+ * numbered stages, with a pause after each, so that Kubernetes sees owners before their dependents. The order matters even within a
+ * transaction: the garbage collector remembers the uids of missing owners, and deletes a dependent that it sees before its owner.
  */
-export function byNeed(left: Placed, right: Placed): number {
+export function byNeed(left: Sortable, right: Sortable): number {
   return (
     byNamespace(left, right) ||
     rankOf(left) - rankOf(right) ||
@@ -31,29 +32,33 @@ export function byNeed(left: Placed, right: Placed): number {
   );
 }
 
-interface Placed {
+interface Sortable {
   key: Buffer;
   object: ObjectLocation | undefined;
+  /** The createRevision of an encrypted object. Owners are older than their dependents. */
   created?: number | undefined;
 }
 
 /** Keeps each namespace next to the objects that controllers would create in it. */
-function byNamespace(left: Placed, right: Placed): number {
-  const [one, other] = [foundedNamespaceOf(left.object), foundedNamespaceOf(right.object)];
+function byNamespace(left: Sortable, right: Sortable): number {
+  const [one, other] = [namespaceOfInitialObject(left.object), namespaceOfInitialObject(right.object)];
   if (one === undefined || other === undefined || one === other) return 0;
   return one < other ? -1 : 1;
 }
 
-/** Returns the namespace that an object is, or that it is made with. */
-export function foundedNamespaceOf(object: ObjectLocation | undefined): string | undefined {
+/**
+ * Returns the name of the namespace for the three objects that every new namespace begins with: the Namespace itself, its ServiceAccount
+ * `default` and its ConfigMap `kube-root-ca.crt`. Returns undefined for all others.
+ */
+export function namespaceOfInitialObject(object: ObjectLocation | undefined): string | undefined {
   if (object?.kind === 'Namespace') return object.name;
   return object !== undefined && isMadeWithNamespace(object) ? object.namespace : undefined;
 }
 
-function rankOf({ object }: Placed): number {
+function rankOf({ object }: Sortable): number {
   const rank = FIRST_KINDS.indexOf(object?.kind ?? '');
   if (object === undefined || rank === -1) return 2 * FIRST_KINDS.length;
-  return isContainer({ location: object }) || isMadeWithNamespace(object) ? rank : FIRST_KINDS.length + rank;
+  return isNamespaceOrCrd({ location: object }) || isMadeWithNamespace(object) ? rank : FIRST_KINDS.length + rank;
 }
 
 export function isMadeWithNamespace(location: ObjectLocation): boolean {
@@ -74,14 +79,14 @@ const WITH_WORKLOADS = ['CronJob', 'Service', 'Endpoints', 'ReplicaSet', 'Contro
  */
 export function earliestEncrypted(location: ObjectLocation): number {
   const { kind = '' } = location;
-  if (isContainer({ location }) || isMadeWithNamespace(location)) return 0;
+  if (isNamespaceOrCrd({ location }) || isMadeWithNamespace(location)) return 0;
   if (isCustom(location)) return TIER;
   return WORKLOADS.has(kind) || WITH_WORKLOADS.includes(kind) ? 2 * TIER : 3 * TIER;
 }
 
 /**
- * Delays encrypted objects behind the older, readable ones that wait for an encrypted owner themselves: these may own them. Returns whether
- * any has moved.
+ * Handles chains of owners such as encrypted A, readable B, encrypted C. B waits for A, and C may belong to B without showing it. So each
+ * encrypted object moves to a stage after the older readable objects of its namespace and tier. Returns whether any has moved.
  */
 export function delayBehindOwners(returning: readonly Returning<Candidate & { saved: SavedKey }>[]): boolean {
   const createdOf = ({ candidate }: (typeof returning)[number]): number => candidate.saved.createRevision ?? 0;
@@ -89,20 +94,20 @@ export function delayBehindOwners(returning: readonly Returning<Candidate & { sa
   const highest = new Map<string, number>();
   let hasMoved = false;
   for (const { candidate, stage } of late.toSorted((left, right) => createdOf(left) - createdOf(right))) {
-    const place = `${Math.floor(stage / TIER)} ${candidate.location.namespace}`;
-    const before = highest.get(place) ?? 0;
-    if (candidate.stored.form !== 'encrypted') highest.set(place, Math.max(before, stage));
+    const tierAndNamespace = `${Math.floor(stage / TIER)} ${candidate.location.namespace}`;
+    const before = highest.get(tierAndNamespace) ?? 0;
+    if (candidate.stored.form !== 'encrypted') highest.set(tierAndNamespace, Math.max(before, stage));
     else if (before >= stage) [candidate.earliest, hasMoved] = [before + 1, true];
   }
   return hasMoved;
 }
 
 /** Sorts steps, and numbers their stages from 0 without gaps. */
-export function putInOrder(steps: (Placed & { stage: number })[]): void {
+export function putInOrder(steps: (Sortable & { stage: number })[]): void {
   steps.sort((left, right) => left.stage - right.stage || byNeed(left, right));
-  let [given, number] = [steps[0]?.stage, 0];
+  let [previousStage, number] = [steps[0]?.stage, 0];
   for (const step of steps) {
-    if (step.stage !== given) [given, number] = [step.stage, number + 1];
+    if (step.stage !== previousStage) [previousStage, number] = [step.stage, number + 1];
     step.stage = number;
   }
 }

@@ -2,7 +2,7 @@ import { cancelled, EtcdOpsError, retry, systemClock, type Clock } from '@etcd-o
 import type { ObjectLocation } from '@etcd-ops/kubernetes/objects';
 import type { ConditionalPut, TargetStore } from './target-store.ts';
 import { nameOfKey, type LiveKey } from './undelete-types.ts';
-import { foundedNamespaceOf } from './write-order.ts';
+import { namespaceOfInitialObject } from './write-order.ts';
 import { WritePace } from './write-pace.ts';
 
 /** Half of etcd's default limits of 128 operations and 1.5 MiB per request, so that other writers are not blocked for long. */
@@ -58,7 +58,7 @@ export async function writeSteps(steps: readonly WriteStep[], options: WriteOpti
   const writer = new StepWriter(options, report);
   const pace = new WritePace();
   // A failed transaction stays in the set, so that the next wait throws its error.
-  const underWay = new Set<Promise<void>>();
+  const inFlight = new Set<Promise<void>>();
   // It may also fail during a pause, when nothing waits for it: unhandled, that would end the process.
   const failed: Promise<void>[] = [];
   let stage = steps[0]?.stage ?? 0;
@@ -67,11 +67,11 @@ export async function writeSteps(steps: readonly WriteStep[], options: WriteOpti
       if (signal?.aborted === true) throw cancelled(signal.reason);
       const next = batch[0]!.stage;
       if (next > stage) {
-        await Promise.all(underWay);
+        await Promise.all(inFlight);
         await clock.sleep(STAGE_PAUSE_MS, signal);
         if ((await options.beforeStage?.(next, report.changedMeanwhile)) === 'stop') break;
       } else {
-        while (underWay.size >= pace.atOnce) await Promise.race(underWay);
+        while (inFlight.size >= pace.atOnce) await Promise.race(inFlight);
         if (pace.restMs > 0) await clock.sleep(pace.restMs, signal);
         await Promise.all(failed);
       }
@@ -79,15 +79,15 @@ export async function writeSteps(steps: readonly WriteStep[], options: WriteOpti
       const beganMs = performance.now();
       const writing: Promise<void> = writer.write(batch).then(() => {
         pace.answered(performance.now() - beganMs);
-        underWay.delete(writing);
+        inFlight.delete(writing);
       });
-      underWay.add(writing);
+      inFlight.add(writing);
       writing.catch(() => failed.push(writing));
     }
-    await Promise.all(underWay);
+    await Promise.all(inFlight);
     return report;
   } finally {
-    await Promise.allSettled(underWay);
+    await Promise.allSettled(inFlight);
   }
 }
 
@@ -104,9 +104,9 @@ function* batchesOf(
   for (const step of steps) {
     const size = step.key.length + (step.value?.length ?? 0);
     const isFull = batch.length >= BATCH_KEYS_MAX * pace.share || bytes + size > BATCH_BYTES_MAX * pace.share;
-    // A controller would create the default service account between two transactions.
-    const namespace = foundedNamespaceOf(step.object);
-    const isAttached = namespace !== undefined && namespace === foundedNamespaceOf(batch.at(-1)?.object);
+    // A Namespace shares a transaction with its default ServiceAccount and CA ConfigMap, or controllers would create them first.
+    const namespace = namespaceOfInitialObject(step.object);
+    const isAttached = namespace !== undefined && namespace === namespaceOfInitialObject(batch.at(-1)?.object);
     if (batch.length > 0 && ((isFull && !isAttached) || step.stage !== batch[0]!.stage)) {
       yield batch;
       batch = [];
