@@ -39,7 +39,7 @@ export interface CollectReport {
   waiting: number;
   /** Marked and due, but still being read. */
   held: number;
-  /** Since when the first of those has been due, how many of them are fulls, and one of their readers. */
+  /** Details of the `held` backups: since when the first has been due, how many are full snapshots, and one of their readers. */
   blocked?: { since: string; fulls: number; by: string };
   /** Objects that the store refused to delete, now or recently; deletion is retried later. */
   refused: { count: number; problems: { key: string; problem: string }[] };
@@ -66,8 +66,9 @@ export interface DecisionSummary {
 const SHOWN_MAX = 20;
 
 /**
- * Plans from a fresh listing and removes what is due. Between runs, only the marks in the repository itself are kept: after a crash the
- * next run plans again.
+ * Applies the retention policy to a cluster's backups, in two phases. Expired backups are first *marked* in the store. A later run removes
+ * them, once the grace period is over and no reader holds them. The marks are the only state between runs, so after a crash the next run
+ * plans again from a fresh listing.
  * @throws EtcdOpsError STORE_..., MANIFEST_DAMAGED, CONFIG_INVALID, CANCELLED; objects deleted before the error stay deleted.
  */
 export async function collectGarbage(options: CollectOptions): Promise<CollectReport> {

@@ -19,8 +19,8 @@ export interface CopyTaskOptions {
 const KEYS_MAX = 8;
 
 /**
- * Copies what a destination lacks, then applies its retention. Objects that its retention would remove again are not copied, so the two
- * steps never work against each other. Pins are not copied: what they keep at the source may be large.
+ * Copies the backups that a destination (a secondary store) lacks, then applies its retention. Objects that this retention would remove are
+ * not copied. Neither are pins, which exempt restore points from retention, because the backups that they keep may be large.
  * @throws EtcdOpsError of `copyRepository` and `collectGarbage`; objects copied before the error stay.
  */
 export async function runCopyTask(options: CopyTaskOptions): Promise<TaskOutcome> {

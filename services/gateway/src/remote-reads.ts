@@ -41,10 +41,14 @@ export interface RemoteReadsOptions {
   place: string;
   /** Flags with which a command reaches the same NATS: `--nats`, `nats://...`. */
   flags: readonly string[];
+  /** Set if the console runs on the same host as a daemon, and can read its stores directly. */
   nearby?: NearbyClusters | undefined;
 }
 
-/** Reads backups through the restorers of a fleet, which have the stores and the keys. */
+/**
+ * Reads backups over NATS through the restorer service, which has the credentials of the stores and the decryption keys. A *moment* is the
+ * state of a cluster at one backed-up revision, and a `MomentPlace` names the cluster and the moment.
+ */
 export class RemoteReads implements Reads {
   readonly #options: RemoteReadsOptions;
   /** Maps each cluster to the restorer that has its moments open. */

@@ -8,13 +8,13 @@ type Compaction = NonNullable<ClusterSpec['compaction']>;
 export interface HistoryFacts {
   /** The newest revision. */
   head: number;
-  /** The newest revision that the store holds; undefined when there is none of this history. */
+  /** The newest revision that is backed up. Undefined if no backup continues into the cluster's present history, as after a restore. */
   stored: number | undefined;
   /** The newest revision known to be older than `keepMs`; undefined when none is. */
   aged?: number | undefined;
 }
 
-/** Returns the revision to compact to; undefined when that would remove nothing, or what is not in the store. */
+/** Returns the revision to compact to. It is never beyond the backups, and is undefined when nothing may be compacted. */
 export function compactionTarget(
   { head, stored = 0, aged = 0 }: HistoryFacts,
   { keepMs, keepRevisions }: Compaction,

@@ -1,12 +1,12 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import type { CallOptions, EtcdMember, WatchSink } from '@etcd-ops/etcd-client';
 
-const NOTHING: WatchSink = { created: () => {}, row: () => {}, batch: () => {}, progress: () => {} };
+const IGNORE_EVENTS: WatchSink = { created: () => {}, row: () => {}, batch: () => {}, progress: () => {} };
 
 /**
- * Finds the compact revision C of a member without a scan of its rows; -1 when it was never compacted. `known`: an earlier C; if the state
- * there can still be read, nothing was compacted since. The state at C can be read, the one below cannot, and a watch from below C is
- * refused at once with C. Without a compaction such a watch must not be tried: it would deliver the whole history.
+ * Returns the compact revision of a member, or -1 if it was never compacted. etcd reveals it by cancelling a watch from revision 1. Without
+ * a compaction, that watch would deliver the whole history, so a read first checks that there was a new one.
+ * @param known The result of an earlier call, or -1. If that revision can still be read, nothing was compacted since.
  * @throws EtcdOpsError of etcd.
  */
 export async function readCompactRevision(member: EtcdMember, known: number, options: CallOptions): Promise<number> {
@@ -15,7 +15,7 @@ export async function readCompactRevision(member: EtcdMember, known: number, opt
     startRevision: 1,
     signal: options.signal,
     createTimeoutMs: options.timeoutMs,
-    sink: NOTHING,
+    sink: IGNORE_EVENTS,
   });
   const end = await watch.closed;
   if (end.kind === 'canceled' && end.compactRevision !== undefined) return end.compactRevision;

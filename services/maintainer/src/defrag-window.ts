@@ -4,7 +4,7 @@ export const ATTEMPTS_MAX = 3;
 /** Gives a member time to restart or catch up. */
 export const FIRST_PAUSE_MS = 30_000;
 const PAUSE_MS_MAX = 600_000;
-/** How long after its tick a maintainer may start, and still take a task that has no window. */
+/** A task without a window expires if the maintainer process started more than this long after the task's `tick`, its scheduled time. */
 const RESTART_MS_MAX = 600_000;
 
 /**

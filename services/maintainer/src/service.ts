@@ -23,6 +23,7 @@ export function createMaintainerService(
   return joinServices(NAME, [createDefragLoop(context, settings), createWitnessLoop(context, settings)]);
 }
 
+/** Processes `witness` tasks. A witness is a member's HashKV result, which is stored so that backups can later be verified against it. */
 function createWitnessLoop(context: ServiceContext, settings: MaintainerSettings): Service {
   const metrics = createWitnessMetrics(context.metrics);
   const { bus, clock, logger } = context;
@@ -37,7 +38,7 @@ function createWitnessLoop(context: ServiceContext, settings: MaintainerSettings
       const spec = specOf(context, task.cluster);
       const store = await context.openStore(spec.store);
       return await context.etcd.use(spec, { signal }, async (etcd) => {
-        // First: a compaction leaves hashes that cost nothing.
+        // Compacts first, because etcd caches the hash that it computes during a compaction, which makes HashKV cheap.
         const compactedTo = await compactHistory(etcd, spec, { ...context, signal });
         const witness = { spec, positions: positions(bus), store, etcd, logger, metrics, clock, signal, lastDone };
         const { summary, ...outcome } = await runWitnessTask(witness);

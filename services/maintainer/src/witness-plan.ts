@@ -16,6 +16,7 @@ export interface WitnessPlanInput {
   /** When a member last had to read all its rows; undefined: never. */
   lastScanMs: number | undefined;
   nowMs: number;
+  /** `free` allows only the hashes that compactions leave. `follower` also allows a full scan on a follower. */
   mode: 'free' | 'follower';
 }
 

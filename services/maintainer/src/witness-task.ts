@@ -91,20 +91,20 @@ export async function runWitnessTask(options: WitnessTaskOptions): Promise<TaskO
   const asked = plan.kind === 'free' ? plan.members : [plan.member];
   // Checked before a member reads all its rows for a hash that could not be stored.
   const history = await checkHistory(memberOf(etcd, asked[0]!), { ...options, timeline });
-  if (history !== 'same') return nothing(NOT_OURS[history], { timeline, ...last });
+  if (history !== 'same') return nothing(HISTORY_MISMATCH[history], { timeline, ...last });
   if (plan.kind === 'free') await clock.sleep(COMPACTION_MS, signal);
-  const given: WitnessRecord[] = [];
+  const collected: WitnessRecord[] = [];
   for (const view of asked) {
     const record = await requestWitness(view, plan.kind === 'free' ? compactRevision : 0, {
       ...options,
       timeline,
       call,
     });
-    if (record !== undefined) given.push(record);
+    if (record !== undefined) collected.push(record);
   }
   // A fork happened meanwhile: the hashes could belong to either history.
   if ((await readPosition(options))?.timeline !== timeline) return nothing('a new timeline began meanwhile');
-  const distinct = distinctOf(given);
+  const distinct = distinctOf(collected);
   if (distinct.some((one) => distinct.some((other) => contradicts(one, other)))) {
     options.metrics.disagreements.add({ cluster });
     logger.error(
@@ -140,7 +140,7 @@ async function requestWitness(
     const history = await checkHistory(member, options);
     if (history !== 'same') {
       logger.warn(
-        { cluster: spec.name, endpoint: view.endpoint, reason: NOT_OURS[history] },
+        { cluster: spec.name, endpoint: view.endpoint, reason: HISTORY_MISMATCH[history] },
         'The hash of a member was not stored',
       );
       return undefined;
@@ -182,7 +182,7 @@ async function readPosition({
   return (await positions.get(positionKey(spec.name)))?.value;
 }
 
-const NOT_OURS: Readonly<Record<Exclude<HistoryOutcome, 'same'>, string>> = {
+const HISTORY_MISMATCH: Readonly<Record<Exclude<HistoryOutcome, 'same'>, string>> = {
   other: 'the cluster does not hold what was captured of it last: it was restored, or this member lags',
   unknown: 'nothing that was captured can be compared with what the cluster holds',
 };

@@ -2,7 +2,10 @@ import { keyBytes } from '@etcd-ops/core';
 import { atTarget, type KeyMapping, type Skip, startsWith } from '@etcd-ops/etcd-client/mirror-records';
 import type { SourceRevision } from './source-revision.ts';
 
-/** Returns a revision without the changes that an operator wants to skip. */
+/**
+ * Removes from a revision of the source the changes that the user told the mirror to skip. A skip names either one whole revision, or the
+ * deletions below a prefix up to a time (`beforeMs`) or a revision (`upTo`). A change without a value is a deletion.
+ */
 export function withoutSkipped(
   revision: SourceRevision,
   { skips, mapping }: { skips: readonly Skip[]; mapping: KeyMapping },

@@ -14,15 +14,18 @@ import {
 export interface ClaimOptions {
   name: string;
   cluster: string;
+  /** The client of the target cluster. */
   keys: EtcdKeys;
   mapping: KeyMapping;
   foreignWrites: 'refuse' | 'overwrite' | 'report';
+  /** `--replace`: existing keys in the range may be overwritten. */
   replace: boolean;
 }
 
 /**
- * Checks that this mirror may write its range: it continues what it began, or the range is free. Returns whether the whole range has to be
- * compared first.
+ * Checks that this mirror may write its key range in the target cluster: it continues its own checkpoint, or the range is free. `orders`
+ * are the user's commands, such as repair or promote. `checkpoint.changedKey` records a write by another client. Returns whether the whole
+ * range must first be compared with the source.
  * @throws EtcdOpsError MIRROR_RANGE_OCCUPIED, MIRROR_RANGE_CHANGED, MIRROR_PROMOTED
  */
 export async function claimRange(target: MirrorTarget, options: ClaimOptions): Promise<{ mustCompare: boolean }> {

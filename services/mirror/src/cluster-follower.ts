@@ -5,7 +5,7 @@ import type { LiveSource } from './live-source.ts';
 /** Maximum attempts of a copy whose revision the source compacts meanwhile. A retry only compares the keys that were already copied. */
 const COPIES_MAX = 5;
 
-/** Brings the target to the newest state of the running source. */
+/** Resyncs a mirror's target by copying the newest state of the running source cluster. It serves mirrors that read no backups. */
 export class ClusterFollower {
   readonly #live: LiveSource;
   readonly #options: CopyWholeOptions;
@@ -32,6 +32,7 @@ export class ClusterFollower {
     }
   }
 
+  /** Repairs the target with another copy. `again` tells the mirror's loop to continue without waiting. */
   async compareAgain(): Promise<'again'> {
     await this.catchUp();
     return 'again';

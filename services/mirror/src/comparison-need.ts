@@ -3,10 +3,13 @@ import type { MirrorLeases } from './mirror-leases.ts';
 import type { RangeGuard } from './range-guard.ts';
 import { OrdersChanged } from './state-copier.ts';
 
-/** How long a promotion waits for the comparison. Backups usually have a revision some seconds after the event stream. */
+/** How long a promotion (the failover to the target) waits for a due resync. Backups usually lag the event stream by some seconds. */
 const PROMOTION_WAIT_MS = 2 * 60_000;
 
-/** Tracks whether the mirror must compare its whole range with the source, as after foreign writes, lost leases or an operator's order. */
+/**
+ * Tracks whether the mirror must resync, that is, compare its whole range with the source and write the differences. That is due after
+ * writes by other clients, after leases expired at the target, or when the user orders a repair.
+ */
 export class ComparisonNeed {
   readonly #guard: RangeGuard;
   readonly #leases: MirrorLeases;
@@ -50,7 +53,10 @@ export class ComparisonNeed {
     this.isDue = true;
   }
 
-  /** Checks whether another client wrote to the range. MUST be called while no transaction is in flight. */
+  /**
+   * Checks whether another client wrote to the range. MUST be called while no transaction is in flight.
+   * @param upTo The target revision up to which to check. `isPatient` waits longer for the watch to get there.
+   */
   async judge(upTo?: number, { isPatient = false } = {}): Promise<void> {
     const { isDue } = this;
     const found =
@@ -58,10 +64,10 @@ export class ComparisonNeed {
     if (found === 'changed') this.isDue = true;
   }
 
-  /** Reads checkpoint and orders again. */
+  /** Reads the mirror's checkpoint and the user's commands from the target again. */
   async reload(): Promise<void> {
     if ((await this.#guard.reload()) === 'changed') this.isDue = true;
-    // Nothing else renews the leases of a run that ends.
+    // Another process of this mirror has written meanwhile. Adopt its leases, because nothing renews them once it ends.
     if (this.#guard.takeTakeover()) await this.#leases.load();
   }
 }

@@ -9,7 +9,7 @@ export interface WriteDifferencesOptions {
   write: (batch: readonly Difference[]) => Promise<void>;
 }
 
-/** Writes differences in transactions of limited size, several at a time. Returns their number. */
+/** Writes the puts and deletes that make a mirror's target equal to its source, in concurrent transactions. Returns the number of keys. */
 export async function writeDifferences(
   pages: AsyncIterable<readonly Difference[]>,
   { limits = LIMITS_DEFAULT, pace, write }: WriteDifferencesOptions,

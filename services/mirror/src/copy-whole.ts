@@ -12,17 +12,19 @@ import type { MirrorMetrics } from './metrics.ts';
 import type { StateCopier } from './state-copier.ts';
 
 export interface CopyWholeOptions {
-  /** See `StateCopier.copy`. */
+  /** The source state at the checkpoint. If given, changes that the user skipped up to that state stay out of the target. */
   base?: SourceState | undefined;
   target: MirrorTarget;
   copier: StateCopier;
+  /** Tracks whether a resync is due, and checks for writes by other clients. */
   need: ComparisonNeed;
   logger: Logger;
   metrics: MirrorMetrics;
 }
 
 /**
- * Resyncs the target to a state of the source with `StateCopier`, and updates the log and the metrics.
+ * Resyncs a mirror's target to a state of the source by writing all differences, and updates the log and the metrics. Warns if this may
+ * have applied *skips*: changes that the user told the mirror to leave out.
  * @param lacking The reason to log if the copy is needed only because the changes up to this state cannot be replayed.
  */
 export async function copyWhole(state: SourceState, options: CopyWholeOptions, lacking: string): Promise<void> {
@@ -31,7 +33,7 @@ export async function copyWhole(state: SourceState, options: CopyWholeOptions, l
   metrics.state('copying');
   const reason = reasonFor(state, options) ?? lacking;
   logger.info({ timeline, revision, reason }, 'The mirror compares its target with a state of the source');
-  // A new timeline can continue the old one after what was skipped there.
+  // A restore of the source begins a new timeline, which may contain changes that were skipped on the old one. So both count.
   const skips = [...new Set([timeline, target.checkpoint?.source.timeline ?? timeline])].flatMap((one) =>
     skipsOn(one, target.orders).filter((skip) => base === undefined || isBeyond(skip, one, base)),
   );

@@ -11,7 +11,7 @@ export interface FollowEventsOptions extends FeedOptions {
   target: Pick<MirrorTarget, 'isOwnCheckpoint'>;
 }
 
-/** The event stream of a cluster as a feed. */
+/** Adapts a cluster's event stream, the JetStream stream in which the watcher service publishes etcd's changes, to a mirror's feed. */
 export function eventFeed(
   bus: Bus,
   target: FollowEventsOptions['target'],
@@ -38,11 +38,12 @@ export async function followEvents(options: FollowEventsOptions): Promise<'behin
   /** Repeated events can name a TTL that a later one replaces, so only the last one of them counts. */
   const ttls = new Map<bigint, number>();
   for await (const { sequence, headers, data, pending } of followStream(bus, stream)) {
-    // An old start sets the assembler back, but not the reader.
+    // A `start` event marks where a capture began. An old one rewinds the assembler, but not the mirror's position.
     const known = Math.max(from.revision, assembler.expected!.revision - 1);
     const payload = Buffer.from(data.buffer, data.byteOffset, data.byteLength);
     const { event, skipped } = assembler.push({ sequence, headers, payload });
     for (const { reason, lastSequence } of skipped) {
+      // The stream has a gap or belongs to another cluster, so the mirror must catch up from the backups.
       if (reason === 'beyond' || reason === 'missing' || reason === 'foreign-cluster') return 'behind';
       if (reason === 'foreign-timeline' && decodeHeaders(headers).timeline > from.timeline) return 'behind';
       // A trim leaves the last message, which can be a part of an event. On a quiet source, no later one would show what is missing.

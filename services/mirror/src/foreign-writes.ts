@@ -9,7 +9,7 @@ const PROGRESS_MS = 20;
  * watch that begins in the past ignores this many answers. They are counted, because a clock would also run while etcd stands still.
  */
 const EARLY_ANSWERS = 15;
-/** Enough to name; a client that writes more is noticed all the same. */
+/** Maximum number of suspect revisions to remember. One is enough to detect another writer. */
 const UNCLAIMED_MAX = 10_000;
 
 export interface ForeignWrite {
@@ -24,7 +24,7 @@ export interface ForeignWrite {
  * transactions. An event can arrive before the answer to its transaction, so it is judged only between transactions.
  */
 export class ForeignWrites implements Disposable {
-  readonly #keys: EtcdKeys;
+  readonly #client: EtcdKeys;
   readonly #mapping: KeyMapping;
   readonly #clock: Clock;
   readonly #since: number;
@@ -48,7 +48,7 @@ export class ForeignWrites implements Disposable {
 
   /** @param options `since`: revision of the last own transaction; `head`: the target's revision when that was read. */
   constructor(keys: EtcdKeys, options: { mapping: KeyMapping; since: number; head: number; clock: Clock }) {
-    this.#keys = keys;
+    this.#client = keys;
     this.#mapping = options.mapping;
     this.#clock = options.clock;
     this.#since = options.since;
@@ -118,14 +118,15 @@ export class ForeignWrites implements Disposable {
    * the source finds foreign deletions.
    */
   async #scanForForeignPuts(): Promise<void> {
-    for await (const page of this.#keys.scan(this.#mapping.toPrefix, { keysOnly: true, revision: this.#head })) {
-      for (const { key, modRevision } of page) if (modRevision > this.#since) this.#see(modRevision, false, () => key);
+    for await (const page of this.#client.scan(this.#mapping.toPrefix, { keysOnly: true, revision: this.#head })) {
+      for (const { key, modRevision } of page)
+        if (modRevision > this.#since) this.#noteEvent(modRevision, false, () => key);
     }
   }
 
   #open(): Watch {
     let answersToIgnore = 0;
-    return this.#keys.watch({
+    return this.#client.watch({
       startRevision: this.#next,
       range: watchedRange(this.#mapping.toPrefix),
       signal: this.#stop.signal,
@@ -135,7 +136,7 @@ export class ForeignWrites implements Disposable {
         },
         row: (revision, isDeletion, value) => {
           this.#seen = revision;
-          this.#see(revision, isDeletion, () => Buffer.from(scanKeyValue(value.view()).key));
+          this.#noteEvent(revision, isDeletion, () => Buffer.from(scanKeyValue(value.view()).key));
         },
         // The header's revision is that of the store, which can be ahead of the events.
         batch: () => this.#passed(this.#seen),
@@ -149,7 +150,7 @@ export class ForeignWrites implements Disposable {
     });
   }
 
-  #see(revision: number, isDeletion: boolean, keyOf: () => Buffer): void {
+  #noteEvent(revision: number, isDeletion: boolean, keyOf: () => Buffer): void {
     if (revision < this.#next || this.#own.has(revision)) return;
     const known = this.#unclaimed.get(revision);
     if (known !== undefined && (isDeletion || !known.isDeletion)) return;

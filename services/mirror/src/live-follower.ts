@@ -32,7 +32,7 @@ export interface LiveFollowerOptions {
   onTtl: (lease: bigint, ttlSeconds: number) => void;
   /** Called before each transaction; true ends it as `changed`. */
   mustEnd: () => Promise<boolean>;
-  /** Called about once a second while nothing is written. */
+  /** Checks for new *orders*: the user's commands, such as pause or promote. Called about once a second while nothing is written. */
   hasNewOrders: () => Promise<boolean>;
   /** Called about once a second while nothing waits. */
   onCaughtUp?: (() => void) | undefined;

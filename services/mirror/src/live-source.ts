@@ -24,19 +24,19 @@ const RETRY_MS = 1_000;
 
 export interface LiveSourceOptions {
   mapping: KeyMapping;
-  /** Takes a source with another cluster id for the same one, after a restore. */
+  /** Accepts a changed cluster id, and treats it as a restore of the same source. */
   mayBeOther: boolean;
   clock: Clock;
 }
 
 /** The running source itself, for a mirror without backups and without an event stream. It is only read. */
 export class LiveSource implements ChangeFeed {
-  readonly #keys: EtcdKeys;
+  readonly #client: EtcdKeys;
   readonly #options: LiveSourceOptions;
   #connected = false;
 
   constructor(keys: EtcdKeys, options: LiveSourceOptions) {
-    this.#keys = keys;
+    this.#client = keys;
     this.#options = options;
   }
 
@@ -46,7 +46,7 @@ export class LiveSource implements ChangeFeed {
 
   /** TTL that a lease was granted with; undefined when it does not exist (any more). */
   async leaseTtlSeconds(lease: bigint): Promise<number | undefined> {
-    return (await this.#keys.grantedTtl(lease)) || undefined;
+    return (await this.#client.grantedTtl(lease)) || undefined;
   }
 
   /** The newest state. A source that was restored has another history: that gets the next timeline. */
@@ -64,7 +64,7 @@ export class LiveSource implements ChangeFeed {
       isLive: true,
       open: async (signal) => ({
         range: () => this.#range(revision, signal),
-        get: async (key) => (await this.#keys.read([Buffer.from(key)]))[0],
+        get: async (key) => (await this.#client.read([Buffer.from(key)]))[0],
         leaseTtlSeconds: (lease) => this.leaseTtlSeconds(lease),
         [Symbol.asyncDispose]: () => Promise.resolve(),
       }),
@@ -73,13 +73,13 @@ export class LiveSource implements ChangeFeed {
 
   async #head(): Promise<{ clusterId: string; revision: number }> {
     const { prefix } = this.#options.mapping;
-    const { clusterId, revision } = await this.#keys.readTogether([watchedRange(prefix).key]);
+    const { clusterId, revision } = await this.#client.readTogether([watchedRange(prefix).key]);
     return { clusterId: clusterId.toString(16), revision };
   }
 
   async *#range(revision: number, signal: AbortSignal): AsyncGenerator<FoundKey, void, undefined> {
     const { mapping, clock } = this.#options;
-    const pages = this.#keys.scan(mapping.prefix, { revision });
+    const pages = this.#client.scan(mapping.prefix, { revision });
     for await (const page of paced(pages, { share: FOREGROUND_SHARE, clock, signal })) yield* page;
   }
 
@@ -132,15 +132,17 @@ export class LiveSource implements ChangeFeed {
     };
     /** The last revision continues in the next response. */
     let isSplit = false;
-    let room = Promise.resolve();
+    let backpressure = Promise.resolve();
     /** `head`: the newest revision of the source that may have changed the range. */
     const deliver = (gathered: SourceRevision[], head: number): void => {
       position.revision = gathered.at(-1)?.revision ?? position.revision;
       watch.pause();
-      room = Promise.resolve(onRevisions(gathered, Math.max(0, head - position.revision))).then(() => watch.resume());
+      backpressure = Promise.resolve(onRevisions(gathered, Math.max(0, head - position.revision))).then(() =>
+        watch.resume(),
+      );
       if (fragment && position.revision > start) watch.cancel();
     };
-    const watch: Watch = this.#keys.watch({
+    const watch: Watch = this.#client.watch({
       // Begins with the known revision, which the writer leaves out. Before etcd 3.4.36 and 3.5.18, a watch from exactly the compacted
       // revision lacks its deletions; from the one before it, etcd refuses.
       startRevision: Math.max(1, start),
@@ -169,11 +171,11 @@ export class LiveSource implements ChangeFeed {
         },
       },
     });
-    const asking = setInterval(() => watch.requestProgress(), PROGRESS_MS);
+    const progressTimer = setInterval(() => watch.requestProgress(), PROGRESS_MS);
     const end = await watch.closed;
-    clearInterval(asking);
+    clearInterval(progressTimer);
     this.#connected = false;
-    await room;
+    await backpressure;
     return cancelled ?? end;
   }
 }

@@ -13,8 +13,9 @@ export interface MirrorMetrics {
   reached(timeMs: number): void;
   /** Nothing of the source waits. Called again and again while that is known. */
   caughtUp(): void;
-  /** Newest revision of the source that is known but not at the target. */
+  /** Records how many revisions were read from the source and are not yet at the target. */
   behind(revisions: number): void;
+  /** Counts transactions of other clients in the mirrored range. */
   foreign(count: number): void;
   /** Result of the last scheduled comparison. */
   compared(result: { atMs: number; differences: number }): void;

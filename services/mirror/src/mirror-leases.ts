@@ -37,10 +37,11 @@ export interface MirrorLeasesOptions {
 
 /**
  * The leases of mirrored keys. Each gets a lease of its own at the target, with the same TTL, which the mirror renews. A record at the
- * target for each of them lets the next process continue.
+ * target for each of them lets the next process continue. Throughout, `source` is a lease id at the source, and `id` is its counterpart at
+ * the target. If the TTL changes, the keys *move* from the old counterpart (`before`) to a new one.
  */
 export class MirrorLeases {
-  readonly #keys: EtcdKeys;
+  readonly #client: EtcdKeys;
   readonly #options: MirrorLeasesOptions;
   readonly #bySource = new Map<bigint, MirroredLease>();
   /** Grants in progress, by lease of the source: transactions in parallel must get the same lease. */
@@ -56,7 +57,7 @@ export class MirrorLeases {
   #grants = 0;
 
   constructor(keys: EtcdKeys, options: MirrorLeasesOptions) {
-    this.#keys = keys;
+    this.#client = keys;
     this.#options = options;
   }
 
@@ -65,7 +66,7 @@ export class MirrorLeases {
     const { name, clock, signal, onError } = this.#options;
     const retries = { signal, clock, onRetry: ({ error }: RetryFailure) => onError(error) };
     const usedMs = clock.now();
-    for (const lease of await retry(() => readLeaseRecords(this.#keys, name), retries)) {
+    for (const lease of await retry(() => readLeaseRecords(this.#client, name), retries)) {
       const known = this.#bySource.get(lease.source);
       if (known?.id === lease.id) continue;
       // Two processes have each granted a lease. Ours counts as lost, so that its keys are compared with the source.
@@ -173,10 +174,10 @@ export class MirrorLeases {
   async #replace(source: bigint, ttlSeconds: number): Promise<void> {
     const known = this.#bySource.get(source);
     if (known === undefined || known.ttlSeconds === ttlSeconds) return;
-    if ((await this.#keys.keysOfLease(known.id)).length === 0) return await this.#forget(known);
+    if ((await this.#client.keysOfLease(known.id)).length === 0) return await this.#forget(known);
     const { signal, clock } = this.#options;
     const now = clock.now();
-    const id = await retry(() => this.#keys.grantLease(ttlSeconds), { signal, clock, deadlineMs: RETRY_DEADLINE_MS });
+    const id = await retry(() => this.#client.grantLease(ttlSeconds), { signal, clock, deadlineMs: RETRY_DEADLINE_MS });
     const before = { id: known.id, ttlSeconds: known.ttlSeconds };
     const lease = { source, id, ttlSeconds, before, usedMs: now, renewMs: now };
     await this.#store(lease);
@@ -186,11 +187,11 @@ export class MirrorLeases {
 
   async #moveKeys(lease: MirroredLease, target: Pick<MirrorTarget, 'rewrite'>): Promise<'done' | 'changed'> {
     const before = lease.before!.id;
-    const names = await this.#keys.keysOfLease(before);
+    const names = await this.#client.keysOfLease(before);
     for (let start = 0, count = MOVED_KEYS_MAX; start < names.length;) {
       // Both leases are renewed, because an expiry during the move would delete keys.
-      await Promise.all([this.#keys.renewLease(before), this.#keys.renewLease(lease.id)]);
-      const found = await this.#keys.read(names.slice(start, start + count));
+      await Promise.all([this.#client.renewLease(before), this.#client.renewLease(lease.id)]);
+      const found = await this.#client.read(names.slice(start, start + count));
       const writes = found
         .filter((one) => one.lease === before)
         .map(({ key, value }) => ({ key, value, lease: lease.id }));
@@ -218,7 +219,7 @@ export class MirrorLeases {
     const { signal, clock } = this.#options;
     const ttlSeconds = await ttlOf(source);
     const now = clock.now();
-    const id = await retry(() => this.#keys.grantLease(ttlSeconds), { signal, clock, deadlineMs: RETRY_DEADLINE_MS });
+    const id = await retry(() => this.#client.grantLease(ttlSeconds), { signal, clock, deadlineMs: RETRY_DEADLINE_MS });
     const lease = { source, id, ttlSeconds, usedMs: now, renewMs: nextRenewal(now, ttlSeconds) };
     this.#grants++;
     await this.#store(lease);
@@ -228,7 +229,7 @@ export class MirrorLeases {
 
   async #store(lease: LeaseRecord): Promise<void> {
     const { name, signal, clock } = this.#options;
-    await retry(() => this.#keys.write([], [recordOf(name, lease)]), { signal, clock });
+    await retry(() => this.#client.write([], [recordOf(name, lease)]), { signal, clock });
   }
 
   /** Returns whether a lease at the target is the one that mirrors this lease of the source. */
@@ -256,9 +257,9 @@ export class MirrorLeases {
 
   async #renew(lease: MirroredLease): Promise<void> {
     const now = this.#options.clock.now();
-    const ttlSeconds = await this.#keys.renewLease(lease.id);
+    const ttlSeconds = await this.#client.renewLease(lease.id);
     const { before } = lease;
-    if (before !== undefined && (await this.#keys.renewLease(before.id)) === 0 && lease.before !== undefined) {
+    if (before !== undefined && (await this.#client.renewLease(before.id)) === 0 && lease.before !== undefined) {
       // The old lease has expired, and deleted the keys that were not moved yet.
       this.#lost++;
       await this.#endMove(lease);
@@ -281,7 +282,7 @@ export class MirrorLeases {
     // The keys of a lease that is being replaced have the other one of the two.
     const isUnused = (): boolean =>
       now - lease.usedMs >= unusedMsMax && lease.before === undefined && this.#bySource.get(lease.source) === lease;
-    if (isUnused() && (await this.#keys.countKeysOfLease(lease.id)) === 0 && isUnused()) await this.#forget(lease);
+    if (isUnused() && (await this.#client.countKeysOfLease(lease.id)) === 0 && isUnused()) await this.#forget(lease);
   }
 
   async #forget({ source }: Pick<LeaseRecord, 'source'>): Promise<void> {
@@ -289,7 +290,7 @@ export class MirrorLeases {
     if (known !== undefined) this.#moving.delete(known);
     this.#bySource.delete(source);
     const key = recordKey(this.#options.name, source);
-    await this.#keys.write([], [{ key, value: undefined, lease: 0n }]);
+    await this.#client.write([], [{ key, value: undefined, lease: 0n }]);
   }
 }
 

@@ -16,7 +16,7 @@ export interface MirrorOptions {
   mapping: KeyMapping;
   /** This client reaches the target cluster. */
   keys: EtcdKeys;
-  /** Without a repository, states are read from the running source. */
+  /** The backups of the source. Without them, states are read from the running source. */
   repository: RepositorySource | undefined;
   /** The running source, where neither backups nor the event stream are read. */
   live?: LiveSource | undefined;
@@ -25,13 +25,14 @@ export interface MirrorOptions {
    * the repository.
    */
   events?: (() => Promise<Bus | undefined>) | undefined;
+  /** `keep` gives leased keys a lease with the same TTL at the target. `none` writes them without a lease. */
   leases: 'keep' | 'none';
   leaseUnknownTtlSeconds: number;
   /** What to do about keys of the range that other clients wrote. */
   foreignWrites: 'refuse' | 'overwrite' | 'report';
   /** Makes a range that holds data equal to the source. */
   replace: boolean;
-  /** An operator knows that source and target are two clusters. */
+  /** The user confirms that source and target are different clusters, although they look alike. */
   isOtherCluster: boolean;
   /** The target stays this far behind. */
   delayMs: number;

@@ -32,13 +32,17 @@ import { OrdersChanged, StateCopier } from './state-copier.ts';
 const ORDERS_POLL_MS = 1_000;
 const RETRY_MS = 1_000;
 
-/** Keeps a range of one etcd equal to a range of another: from its backups, and from its event stream where there is one. */
+/**
+ * Keeps a range of one etcd equal to a range of another: from its backups, and from its event stream where there is one. Two records at the
+ * target drive it. The *checkpoint* has the last source revision applied; `copying` marks an unfinished resync, and `part` a half-written
+ * revision. The *orders* are the user's commands: pause, skip, repair, and promote, which ends the mirroring for a failover.
+ */
 export class Mirror implements Disposable {
   readonly #options: MirrorOptions;
   readonly #target: MirrorTarget;
   readonly #leases: MirrorLeases;
   readonly #guard: RangeGuard;
-  readonly #need: ComparisonNeed;
+  readonly #resync: ComparisonNeed;
   readonly #ttls: SourceTtls;
   readonly #survey: SourceSurvey;
   /** It exists only if the mirror has a repository. */
@@ -79,9 +83,9 @@ export class Mirror implements Disposable {
       onPlanned: (differences) => this.#surveyAll(differences),
       onBegun: () => this.#guard.watch(),
     });
-    this.#need = new ComparisonNeed(this.#guard, this.#leases, logger);
+    this.#resync = new ComparisonNeed(this.#guard, this.#leases, logger);
     this.#ttls = new SourceTtls({ ...options, onLearned: (lease, ttl) => this.#leases.learn(lease, ttl) });
-    const parts = { target: this.#target, copier, need: this.#need };
+    const parts = { target: this.#target, copier, need: this.#resync };
     this.#backups =
       repository &&
       new RepositoryFollower({
@@ -111,28 +115,29 @@ export class Mirror implements Disposable {
   async bringTo(restoreTo: RestoreTarget, { allowOlder = false } = {}): Promise<boolean> {
     await this.#begin();
     if (this.#target.orders.paused === true && restoreTo.kind === 'latest') throw paused(this.#options.name);
-    if (this.#target.orders.promoteAt !== undefined && restoreTo.kind === 'latest') return await this.#bringToEnd();
+    if (this.#target.orders.promoteAt !== undefined && restoreTo.kind === 'latest')
+      return await this.#runUntilPromoted();
     const point = await this.#options.repository!.find(restoreTo, { signal: this.#options.signal, allowOlder });
-    await this.#need.judge(this.#head);
+    await this.#resync.judge(this.#head);
     const { checkpoint } = this.#target;
-    const isThere = checkpoint !== undefined && isWhole(checkpoint) && !this.#need.isDue;
+    const isThere = checkpoint !== undefined && isWhole(checkpoint) && !this.#resync.isDue;
     if (isThere && checkpoint.revision === point.plan.revision && isSameHistory(checkpoint, point)) return false;
     if (checkpoint !== undefined) await this.#options.heartbeat?.start();
     await this.#backups!.moveTo(point);
-    await this.#need.judge(this.#target.checkpointRevision);
-    this.#need.noteLostLeases();
+    await this.#resync.judge(this.#target.checkpointRevision);
+    this.#resync.noteLostLeases();
     // Keys were lost or changed by others meanwhile. The next run would look only at later changes.
-    if (this.#need.isDue) await this.#backups!.moveTo(point);
+    if (this.#resync.isDue) await this.#backups!.moveTo(point);
     return true;
   }
 
-  async #bringToEnd(): Promise<boolean> {
+  async #runUntilPromoted(): Promise<boolean> {
     const before = this.#target.checkpointRevision;
     for (;;) {
-      const outcome = await this.#turn();
+      const outcome = await this.#step();
       if (outcome === 'promoted') return this.#target.checkpointRevision !== before;
       if (outcome === 'wait') throw endNotStored(this.#target.orders);
-      await this.#need.reload();
+      await this.#resync.reload();
     }
   }
 
@@ -146,14 +151,14 @@ export class Mirror implements Disposable {
     try {
       while (!signal.aborted) {
         try {
-          const outcome = await this.#turn();
+          const outcome = await this.#step();
           if (outcome === 'promoted') return outcome;
           if (outcome === 'wait') await this.#waitForOrders();
-          await this.#need.reload();
+          await this.#resync.reload();
         } catch (error) {
           if (signal.aborted) break;
           if (error instanceof OrdersChanged) {
-            await this.#need.reload();
+            await this.#resync.reload();
             continue;
           }
           if (!isOutage(error)) throw error;
@@ -170,7 +175,7 @@ export class Mirror implements Disposable {
   }
 
   /** One step of `run`: what to do depends on checkpoint and orders. */
-  async #turn(): Promise<'promoted' | 'wait' | 'again'> {
+  async #step(): Promise<'promoted' | 'wait' | 'again'> {
     const { orders, checkpoint } = this.#target;
     const { metrics, delayMs, clock, signal, heartbeat } = this.#options;
     // Another mirror can have begun under the same name at the same time.
@@ -179,18 +184,18 @@ export class Mirror implements Disposable {
     const position = checkpoint !== undefined && checkpoint.copying !== true ? checkpoint : undefined;
     const hasEnded = position !== undefined && hasReachedEnd(orders, position);
     // At the ordered end, clients may have moved to the target already.
-    if (!hasEnded) await this.#need.judge();
+    if (!hasEnded) await this.#resync.judge();
     if (!hasEnded && (await this.#boundSkips())) return 'again';
     metrics.state(orders.paused === true ? 'paused' : 'following');
     if (orders.paused === true) {
       heartbeat?.progress();
       return 'wait';
     }
-    this.#need.noteLostLeases();
-    if (isRepairOrdered(this.#target) || this.#hasOtherLeaseMode) this.#need.isDue = true;
-    // Only a backup has the state before that part.
-    if (position !== undefined && this.#backups && mustUndoPart(orders, position)) this.#need.isDue = true;
-    const mustWait = this.#need.isDue && !(hasEnded && this.#need.isOverdue(clock.now()));
+    this.#resync.noteLostLeases();
+    if (isRepairOrdered(this.#target) || this.#hasOtherLeaseMode) this.#resync.isDue = true;
+    // A half-written revision has to be taken back, and only a backup has the state before it.
+    if (position !== undefined && this.#backups && mustUndoPart(orders, position)) this.#resync.isDue = true;
+    const mustWait = this.#resync.isDue && !(hasEnded && this.#resync.isOverdue(clock.now()));
     if (position !== undefined && mustWait) return await this.#compareAgain(position);
     // Needs neither NATS nor the repository: the source may be lost.
     if (hasEnded) return await this.#promote();
@@ -224,7 +229,9 @@ export class Mirror implements Disposable {
     return true;
   }
 
-  /** Stores the need first: opening a backup can take minutes, and the next process would not know of it. */
+  /**
+   * Resyncs the range. Sets `mustCompare` in the checkpoint first, so that a restart during the slow opening of a backup does not lose it.
+   */
   async #compareAgain(position: Checkpoint): Promise<'wait' | 'again'> {
     const { version: _, writer: __, ...rest } = position;
     const isStored = position.mustCompare === true;
@@ -240,16 +247,16 @@ export class Mirror implements Disposable {
   async #checkRange(): Promise<void> {
     const { signal, clock } = this.#options;
     if (this.#target.checkpoint === undefined) await retry(() => refuseOccupied(this.#options), { signal, clock });
-    else await this.#need.judge(await this.#target.head(), { isPatient: true });
+    else await this.#resync.judge(await this.#target.head(), { isPatient: true });
   }
 
   /** Checks that the range may be written, and starts to watch it. */
   async #begin(): Promise<void> {
     this.#head = await loadTarget(this.#target, this.#options.keys);
     const { mustCompare } = await claimRange(this.#target, this.#options);
-    this.#need.isDue = mustCompare;
+    this.#resync.isDue = mustCompare;
     await this.#leases.load();
-    await this.#need.begin(this.#head, this.#options);
+    await this.#resync.begin(this.#head, this.#options);
     const { checkpoint } = this.#target;
     if (checkpoint === undefined || checkpoint.copying === true) return;
     noteReached(this.#target, this.#options.metrics);
@@ -259,8 +266,8 @@ export class Mirror implements Disposable {
     const { leases } = this.#options;
     const isOtherMode = this.#hasOtherLeaseMode;
     // Without leases at the target, its keys are as the mode `none` writes them.
-    if (isOtherMode && (leases === 'keep' || [...this.#leases.sources].length > 0)) this.#need.isDue = true;
-    const { isDue } = this.#need;
+    if (isOtherMode && (leases === 'keep' || [...this.#leases.sources].length > 0)) this.#resync.isDue = true;
+    const { isDue } = this.#resync;
     if (changedKey === undefined && !mustRepeat && !isOtherMode && (!isDue || rest.mustCompare === true)) return;
     const next: NewCheckpoint = { ...rest, leases, ...(part === undefined ? {} : { part: mustRepeat ? 0 : part }) };
     await this.#target.advance([], isDue ? { ...next, mustCompare: true } : next);
@@ -290,8 +297,8 @@ export class Mirror implements Disposable {
       onTtl: (lease, ttlSeconds) => this.#ttls.learn(lease, ttlSeconds),
       onCaughtUp: () => this.#options.heartbeat?.progress(),
       mustEnd: async () => {
-        await this.#need.judge();
-        return this.#need.isDue || this.#leases.hasLost;
+        await this.#resync.judge();
+        return this.#resync.isDue || this.#leases.hasLost;
       },
       hasNewOrders: async () => (await this.#target.hasChanged()) || (await this.#origin()) !== origin,
     });
@@ -306,7 +313,7 @@ export class Mirror implements Disposable {
       throw new OrdersChanged();
     }
     metrics.state('promoted');
-    const facts = { revision: this.#target.checkpoint?.revision, isComplete: !this.#need.isDue };
+    const facts = { revision: this.#target.checkpoint?.revision, isComplete: !this.#resync.isDue };
     logger.info(facts, 'The mirror is promoted: its target now belongs to its clients');
     return 'promoted';
   }

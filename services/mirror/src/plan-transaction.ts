@@ -4,7 +4,7 @@ import type { SourceChange, SourceRevision } from './source-revision.ts';
 export interface Position {
   /** Everything up to this revision is at the target. */
   revision: number;
-  /** Rows of the next revision with a lower `sub` are there, too. */
+  /** If the next revision was split, its changes with a sub-revision (`sub`) below this are at the target, too. Otherwise 0. */
   part: number;
 }
 
@@ -53,15 +53,15 @@ export function planTransaction(
     // One change beyond the limit shows that a revision does not fit. Reading all of them for each part would take quadratic time.
     const { part } = position;
     const start = firstIndex(next.changes.length, (index) => next.changes[index]!.sub >= part);
-    const left = next.changes.slice(start, start + limits.changes + 1);
-    const size = left.reduce((sum, change) => sum + sizeOf(change), 0);
-    const fits = changes.length + left.length <= limits.changes && bytes + size <= limits.bytes;
-    const names = left.map(({ key }) => key.toString('latin1'));
+    const remaining = next.changes.slice(start, start + limits.changes + 1);
+    const size = remaining.reduce((sum, change) => sum + sizeOf(change), 0);
+    const fits = changes.length + remaining.length <= limits.changes && bytes + size <= limits.bytes;
+    const names = remaining.map(({ key }) => key.toString('latin1'));
     if (!fits || names.some((name) => keys.has(name))) {
       if (changes.length > 0) break;
-      if (left.length > 1) return { ...firstPart(left, next, limits), taken };
+      if (remaining.length > 1) return { ...firstPart(remaining, next, limits), taken };
     }
-    changes.push(...left);
+    changes.push(...remaining);
     for (const name of names) keys.add(name);
     bytes += size;
     taken++;
@@ -73,16 +73,16 @@ export function planTransaction(
 
 /** The beginning of a revision that does not fit into one transaction. */
 function firstPart(
-  left: readonly SourceChange[],
+  remaining: readonly SourceChange[],
   { revision, observedMs }: SourceRevision,
   limits: TransactionLimits,
 ): Omit<PlannedTransaction, 'taken'> {
-  let bytes = sizeOf(left[0]!);
+  let bytes = sizeOf(remaining[0]!);
   let count = 1;
-  while (count < left.length - 1 && count < limits.changes && bytes + sizeOf(left[count]!) <= limits.bytes) {
-    bytes += sizeOf(left[count++]!);
+  while (count < remaining.length - 1 && count < limits.changes && bytes + sizeOf(remaining[count]!) <= limits.bytes) {
+    bytes += sizeOf(remaining[count++]!);
   }
-  const changes = left.slice(0, count);
+  const changes = remaining.slice(0, count);
   return { changes, position: { revision: revision - 1, part: changes.at(-1)!.sub + 1 }, observedMs };
 }
 

@@ -13,6 +13,7 @@ const FOREIGN_WAIT_MS = 3_000;
 const PAST_WAIT_MS = 60_000;
 
 export interface RangeGuardOptions {
+  /** The client of the target cluster. */
   keys: EtcdKeys;
   mapping: KeyMapping;
   foreignWrites: 'refuse' | 'overwrite' | 'report';
@@ -23,7 +24,11 @@ export interface RangeGuardOptions {
   metrics: MirrorMetrics;
 }
 
-/** Decides what happens when another client writes to the mirrored range. */
+/**
+ * Handles writes by other clients to the mirrored range of the target. Depending on `foreignWrites`, the mirror stops (`refuse`), resyncs
+ * the range (`overwrite`), or only logs them (`report`). The checks return `changed` if the range must be compared with the source and
+ * resynced, and `equal` otherwise.
+ */
 export class RangeGuard implements Disposable {
   readonly #options: RangeGuardOptions;
   readonly #target: MirrorTarget;
@@ -56,8 +61,8 @@ export class RangeGuard implements Disposable {
   }
 
   /**
-   * Watches the range, and looks for what other clients wrote while no mirror ran: a comparison would overwrite it, and lost leases demand
-   * one. An operator who asked for a comparison wants that.
+   * Starts the watch, and checks for writes by other clients while no mirror ran, before a resync can overwrite them unnoticed. `replace`
+   * skips the check, because the user wants them overwritten.
    * @throws as `judge`.
    */
   async begin(head: number, { replace }: { replace: boolean }): Promise<'equal' | 'changed'> {

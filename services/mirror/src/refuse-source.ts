@@ -17,6 +17,7 @@ export interface CopiedOnto {
   name: string;
   cluster: string;
   mapping: KeyMapping;
+  /** The client of the target cluster. */
   keys: EtcdKeys;
   target: MirrorTarget;
   /** An operator knows that source and target are two clusters. */
@@ -53,13 +54,13 @@ async function mayBeSource(
   const found = await oldestKeys(keys, mapping);
   let compared = 0;
   let equal = 0;
-  for (const there of found) {
+  for (const targetKey of found) {
     // The source did not have it yet.
-    if (there.createRevision > revision) continue;
-    const answer = await unlessDenied(async () => [await opened.get(there.key)]);
+    if (targetKey.createRevision > revision) continue;
+    const answer = await unlessDenied(async () => [await opened.get(targetKey.key)]);
     if (answer === undefined) continue;
     compared++;
-    if (answer[0]?.createRevision === there.createRevision) equal++;
+    if (answer[0]?.createRevision === targetKey.createRevision) equal++;
   }
   if (compared === 0) return found.length > 0 && target.clusterId.toString(16) === clusterId;
   // After a restore of the source to an earlier revision, later keys differ.

@@ -38,7 +38,11 @@ interface Changes {
   to: number;
 }
 
-/** Brings the target to states that the repository has. */
+/**
+ * Advances a mirror's target from the source's backups: it replays deltas where it can, and otherwise copies the difference to a backed-up
+ * state. A *skip* is a change that the user told the mirror to leave out, which a replay can filter and a copy cannot. A *timeline* is a
+ * history of the source without forks; a restore begins a new one.
+ */
 export class RepositoryFollower {
   readonly #options: RepositoryFollowerOptions;
   readonly #target: MirrorTarget;

@@ -22,6 +22,7 @@ export function keysForMirror(
   { clusterId, leases }: RestoredStore,
 ): { key: Uint8Array; value: Uint8Array }[] {
   const { revision, timeline, full } = plan;
+  // Empty prefixes mirror all keys under their own names. `givesSigns` says that a running mirror keeps a heartbeat key.
   const checkpoint = encodeRecord({
     version: 1,
     source: { cluster, clusterId: full.manifest.clusterId, timeline },

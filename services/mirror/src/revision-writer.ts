@@ -21,6 +21,7 @@ export interface RevisionWriterOptions {
   target: MirrorTarget;
   leases: MirrorLeases;
   mapping: KeyMapping;
+  /** The changes that the user told the mirror to leave out. */
   skips: readonly Skip[];
   clock: Clock;
   /** TTL of a lease of the source, in seconds. `arrivedMs`: as given to `add`. */
@@ -30,7 +31,11 @@ export interface RevisionWriterOptions {
   onWritten?: ((transaction: PlannedTransaction) => void) | undefined;
 }
 
-/** Applies revisions of the source to the target, in order, one transaction after the other. */
+/**
+ * Applies revisions of the source to the target, in order, one transaction after the other. Each transaction also advances the mirror's
+ * checkpoint, whose `part` says how much of a split revision is written. The outcome `changed` means that another process changed the
+ * checkpoint or the user's commands, so the caller must reload them.
+ */
 export class RevisionWriter {
   readonly #options: RevisionWriterOptions;
   readonly #queue: (SourceRevision & { arrivedMs: number | undefined })[] = [];

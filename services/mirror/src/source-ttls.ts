@@ -35,7 +35,7 @@ export class SourceTtls {
   }
 
   /**
-   * Records the TTL of a lease. 0 means that the lease ended before the watcher asked, which is common for locks.
+   * Records the TTL of a lease.
    * @param ttlSeconds 0: the lease had ended before the watcher asked, as those of locks often have.
    */
   learn(lease: bigint, ttlSeconds: number): void {

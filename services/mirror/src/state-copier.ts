@@ -19,7 +19,7 @@ import { LIMITS_DEFAULT, type TransactionLimits } from './plan-transaction.ts';
 import { selfMirrorError, refuseSource, unlessDenied } from './refuse-source.ts';
 import { SkippedChanges } from './skipped-changes.ts';
 
-/** Another process changed the orders or the checkpoint: both have to be read again. */
+/** Another process changed the mirror's checkpoint or its orders (the user's commands, such as pause). Both must be read again. */
 export class OrdersChanged extends EtcdOpsError {
   constructor() {
     super('MIRROR_RANGE_OCCUPIED', {
@@ -37,6 +37,7 @@ export interface StateCopierOptions {
   name: string;
   cluster: string;
   mapping: KeyMapping;
+  /** The client of the target cluster. */
   keys: EtcdKeys;
   target: MirrorTarget;
   leases: MirrorLeases;
@@ -71,8 +72,8 @@ export class StateCopier {
   async copy(state: SourceState, base?: SourceState): Promise<number> {
     const { cluster, mapping, keys, target, leases, leaseMode, signal, beforeBegin, onBegun } = this.#options;
     const { clusterId, timeline, revision, observedMs } = state;
-    this.#refuseOther(state);
-    const hasOther = this.#hasOther(state);
+    this.#refuseOtherCluster(state);
+    const isAtOtherState = this.#isAtOtherState(state);
     const next: NewCheckpoint = {
       source: { cluster, clusterId, timeline },
       prefix: keyText(mapping.prefix),
@@ -85,14 +86,14 @@ export class StateCopier {
     const before = target.checkpoint;
     const skipped = base && (await this.#skippedUpTo(base));
     await using opened = await state.open(signal);
-    const canAsk = await this.#canAsk(state, opened);
-    if (!canAsk && mapping.overlapsItself) await refuseSource(state, opened, this.#options);
+    const canProbeSource = await this.#canProbeSource(state, opened);
+    if (!canProbeSource && mapping.overlapsItself) await refuseSource(state, opened, this.#options);
     await beforeBegin(opened);
     const ofBase = base && { skippedUpTo: { timeline: base.timeline, revision: base.revision } };
     if ((await target.advance([], { ...next, ...ofBase, copying: true })) !== 'done') throw new OrdersChanged();
     onBegun();
-    if (canAsk) await this.#refuseItself(opened, before);
-    else if (hasOther) await this.#renewTtls(opened);
+    if (canProbeSource) await this.#refuseSelfMirror(opened, before);
+    else if (isAtOtherState) await this.#renewTtls(opened);
     await leases.forgetExpired();
     const isSameLease = (source: bigint, there: bigint): boolean => leases.isSame(source, there);
     const differences = comparePages({ moment: opened, keys, mapping, isSameLease, signal });
@@ -116,7 +117,7 @@ export class StateCopier {
   }
 
   /** Refuses a source whose cluster id has changed within one timeline, which means that the repository now holds another cluster. */
-  #refuseOther({ timeline, clusterId }: SourceState): void {
+  #refuseOtherCluster({ timeline, clusterId }: SourceState): void {
     const source = this.#options.target.checkpoint?.source;
     if (source === undefined || source.timeline !== timeline || source.clusterId === clusterId) return;
     throw new EtcdOpsError('MIRROR_RANGE_OCCUPIED', {
@@ -135,7 +136,7 @@ export class StateCopier {
   /**
    * Returns whether the target is at a state other than this one. The backup of its current state may lack a TTL that was learned later.
    */
-  #hasOther({ timeline, revision }: SourceState): boolean {
+  #isAtOtherState({ timeline, revision }: SourceState): boolean {
     const known = this.#options.target.checkpoint;
     if (known === undefined || known.copying === true) return true;
     return known.source.timeline !== timeline || known.revision !== revision;
@@ -154,8 +155,8 @@ export class StateCopier {
     if ((await leases.moveRegranted(target)) === 'changed') throw new OrdersChanged();
   }
 
-  /** Whether the running source can show the key of the checkpoint. */
-  async #canAsk({ isLive }: SourceState, opened: ReadableState): Promise<boolean> {
+  /** Whether the checkpoint key can be read at the running source, which reveals for certain whether source and target are one cluster. */
+  async #canProbeSource({ isLive }: SourceState, opened: ReadableState): Promise<boolean> {
     if (isLive !== true) return false;
     const key = checkpointKey(this.#options.name);
     return (await unlessDenied(async () => [await opened.get(key)])) !== undefined;
@@ -165,7 +166,7 @@ export class StateCopier {
    * Refuses to copy a cluster into its own range: the source then has the checkpoint that was just written. `before`: the one that it
    * replaced.
    */
-  async #refuseItself(opened: ReadableState, before: Checkpoint | undefined): Promise<void> {
+  async #refuseSelfMirror(opened: ReadableState, before: Checkpoint | undefined): Promise<void> {
     const { name, keys, target, mapping, signal } = this.#options;
     if (!mapping.overlapsItself) return;
     const key = checkpointKey(name);

@@ -98,14 +98,14 @@ export async function readAccessConfig(path: string): Promise<AccessConfig> {
     });
     throw invalid(path, joinTexts(reasons));
   }
-  const near = (file: string): string => resolve(dirname(path), file);
+  const resolvePath = (file: string): string => resolve(dirname(path), file);
   const { tls, usersFile, sessionKeyFile, oidc, ...rest } = data;
   return {
     ...rest,
-    ...(tls === undefined ? {} : { tls: { certFile: near(tls.certFile), keyFile: near(tls.keyFile) } }),
-    ...(usersFile === undefined ? {} : { usersFile: near(usersFile) }),
-    ...(sessionKeyFile === undefined ? {} : { sessionKeyFile: near(sessionKeyFile) }),
-    ...(oidc === undefined ? {} : { oidc: withSecretNear(oidc, near) }),
+    ...(tls === undefined ? {} : { tls: { certFile: resolvePath(tls.certFile), keyFile: resolvePath(tls.keyFile) } }),
+    ...(usersFile === undefined ? {} : { usersFile: resolvePath(usersFile) }),
+    ...(sessionKeyFile === undefined ? {} : { sessionKeyFile: resolvePath(sessionKeyFile) }),
+    ...(oidc === undefined ? {} : { oidc: withResolvedSecret(oidc, resolvePath) }),
   };
 }
 
@@ -130,8 +130,8 @@ async function readSettings(path: string): Promise<unknown> {
   }
 }
 
-function withSecretNear(oidc: OidcConfig, near: (file: string) => string): OidcConfig {
-  return oidc.clientSecretFile === undefined ? oidc : { ...oidc, clientSecretFile: near(oidc.clientSecretFile) };
+function withResolvedSecret(oidc: OidcConfig, resolvePath: (file: string) => string): OidcConfig {
+  return oidc.clientSecretFile === undefined ? oidc : { ...oidc, clientSecretFile: resolvePath(oidc.clientSecretFile) };
 }
 
 function invalid(path: string, reason: LocalizedText): EtcdOpsError {

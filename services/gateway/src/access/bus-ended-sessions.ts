@@ -4,7 +4,10 @@ import type { EndedSessions, Ending } from './ended-sessions.ts';
 
 const RETRY_MS = 1_000;
 
-/** Ended sessions of a fleet. Each replica follows the bucket, whose entries expire after the longest life of a session. */
+/**
+ * Shares sign-outs between the replicas of the gateway through a NATS KV bucket, which each replica watches. Entries expire after the
+ * maximum lifetime of a session.
+ */
 export class BusEndedSessions implements EndedSessions, Disposable {
   readonly #bus: Bus;
   readonly #endings = new Map<string, number>();

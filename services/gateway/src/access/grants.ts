@@ -12,6 +12,7 @@ export const grantSchema = z.strictObject({
 });
 export type Grant = z.infer<typeof grantSchema>;
 
+/** `see` covers status and metadata, and `read` the stored keys and values. `operate` starts tasks, and `write` changes keys. */
 const RIGHTS: Readonly<Record<Role, readonly Right[]>> = {
   viewer: ['see'],
   reader: ['see', 'read'],

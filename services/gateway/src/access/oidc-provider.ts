@@ -27,7 +27,7 @@ export class OidcProvider {
   readonly #config: OidcConfig;
   readonly #redirectUri: string;
   readonly #discovered = new Map<ClientAuthMethod, Promise<Configuration>>();
-  #way: ClientAuthMethod = 'offered';
+  #authMethod: ClientAuthMethod = 'offered';
   /** The provider has the scope `groups`, but not for this client. */
   #refusesGroups = false;
 
@@ -69,8 +69,8 @@ export class OidcProvider {
     const { userClaim, groupsClaim, grants } = this.#config;
     const identity = tokens.claims()!;
     // Many providers send claims of scopes only from their userinfo endpoint (OpenID Connect Core 1.0, section 5.4).
-    const isWhole = userClaim in identity && groupsClaim in identity;
-    const hasMore = !isWhole && configuration.serverMetadata().userinfo_endpoint !== undefined;
+    const hasAllClaims = userClaim in identity && groupsClaim in identity;
+    const hasMore = !hasAllClaims && configuration.serverMetadata().userinfo_endpoint !== undefined;
     const more = hasMore ? await fetchUserInfo(configuration, tokens.access_token, identity.sub) : {};
     const claims: Record<string, unknown> = { ...more, ...identity };
     // Dex and Google often send no preferred_username, and their `sub` tells a reader of the audit trail nothing.
@@ -80,9 +80,10 @@ export class OidcProvider {
     // Only groups with a grant are kept, because some users have hundreds and a cookie holds 4 KiB.
     const named = new Set(grants.flatMap((grant) => grant.groups ?? []));
     // Microsoft Entra sends a pointer to its own API in place of more than 200 groups: "Configure group claims for applications" in its manual.
-    const isElsewhere = Object.hasOwn(claims['_claim_names'] ?? {}, groupsClaim) || claims['hasgroups'] !== undefined;
+    const hasGroupOverage =
+      Object.hasOwn(claims['_claim_names'] ?? {}, groupsClaim) || claims['hasgroups'] !== undefined;
     return {
-      hasTooManyGroups: isElsewhere && named.size > 0 && claims[groupsClaim] === undefined,
+      hasTooManyGroups: hasGroupOverage && named.size > 0 && claims[groupsClaim] === undefined,
       way: 'oidc',
       user: name ?? identity.sub,
       groups: groups.filter((group): group is string => typeof group === 'string' && named.has(group)),
@@ -116,7 +117,7 @@ export class OidcProvider {
     const checks = { expectedState: state, expectedNonce: nonce, pkceCodeVerifier: verifier, idTokenExpected: true };
     const redeem = async (way: ClientAuthMethod) =>
       await authorizationCodeGrant(await this.#configuration(way), new URL(`${this.#redirectUri}?${query}`), checks);
-    const way = this.#way;
+    const way = this.#authMethod;
     try {
       return await redeem(way);
     } catch (error) {
@@ -124,12 +125,12 @@ export class OidcProvider {
       if (code === 'invalid_scope') this.#refusesGroups = true;
       if (way === 'basic' || code !== 'invalid_client' || this.#config.clientSecretFile === undefined) throw error;
       const tokens = await redeem('basic').catch(() => Promise.reject(error as Error));
-      this.#way = 'basic';
+      this.#authMethod = 'basic';
       return tokens;
     }
   }
 
-  async #configuration(way = this.#way): Promise<Configuration> {
+  async #configuration(way = this.#authMethod): Promise<Configuration> {
     const discovered = this.#discovered.get(way) ?? this.#discover(way);
     this.#discovered.set(way, discovered);
     discovered.catch(() => this.#discovered.delete(way));

@@ -14,20 +14,20 @@ export interface Checked {
 /** Checks passwords. The answer for an unknown user takes as long as for a wrong password. */
 export class PasswordCheck {
   readonly #users: Users;
-  readonly #ofUnknown: Promise<string>;
+  readonly #dummyHash: Promise<string>;
   #last: Promise<unknown> = Promise.resolve();
   #waiting = 0;
 
   constructor(users: Users) {
     this.#users = users;
-    this.#ofUnknown = hashPassword(randomBytes(32).toString('base64'));
+    this.#dummyHash = hashPassword(randomBytes(32).toString('base64'));
   }
 
   /** Returns undefined if too many checks wait. */
-  async check(written: string, password: string): Promise<Checked | undefined> {
+  async check(typedName: string, password: string): Promise<Checked | undefined> {
     if (this.#waiting >= WAITING_MAX) return undefined;
     this.#waiting += 1;
-    const turn = this.#last.then(async () => await this.#checkNow(written, password));
+    const turn = this.#last.then(async () => await this.#checkNow(typedName, password));
     this.#last = turn.catch(() => undefined);
     try {
       return await turn;
@@ -36,10 +36,10 @@ export class PasswordCheck {
     }
   }
 
-  async #checkNow(written: string, password: string): Promise<Checked> {
-    const { data: name = '' } = userNameSchema.safeParse(written);
+  async #checkNow(typedName: string, password: string): Promise<Checked> {
+    const { data: name = '' } = userNameSchema.safeParse(typedName);
     const user = await this.#users.find(name);
-    const isRight = await isPassword(password, user?.password ?? (await this.#ofUnknown));
+    const isRight = await isPassword(password, user?.password ?? (await this.#dummyHash));
     return { isRight: isRight && user !== undefined, name: user === undefined ? undefined : name };
   }
 }

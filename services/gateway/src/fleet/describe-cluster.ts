@@ -101,6 +101,10 @@ function lastTasks(report: ClusterReport, describe: Describe): ClusterTask[] {
     .toSorted((left, right) => Date.parse(right.at) - Date.parse(left.at));
 }
 
+/**
+ * Says why a completed `verify` task did not prove the backups: the check `failed`, there was `no-key` to decrypt them, or the result was
+ * inconclusive (`open`).
+ */
 function whyUnproven({ last, proven }: ClusterReport): ClusterTask['unproven'] {
   if (proven?.verdict === 'failed') return 'failed';
   if (last['verify']?.isUnreadable === true) return 'no-key';

@@ -27,23 +27,23 @@ import { nextTicks } from '@etcd-ops/service-kit/schedules';
 import type { Language } from '@etcd-ops/texts';
 import type { FleetReports } from './fleet-lines.ts';
 
-interface Known {
+interface CachedTick {
   fromMs: number;
   tick: string;
 }
 
-const KNOWN_MAX = 1_000;
+const CACHED_TICKS_MAX = 1_000;
 /** The next tick is cached per schedule, because most clusters share one and computing it takes a millisecond. */
-const known = new Map<string, Known>();
+const tickCache = new Map<string, CachedTick>();
 
 /** Returns when the next full is due; undefined if never. */
 function nextFull(schedules: ClusterReport['schedules'], nowMs: number): string | undefined {
   const key = `${schedules.timezone} ${schedules.full}`;
-  const found = known.get(key);
+  const found = tickCache.get(key);
   if (found !== undefined && found.fromMs <= nowMs && nowMs < Date.parse(found.tick)) return found.tick;
   const { full: tick } = nextTicks(schedules, nowMs);
-  if (known.size >= KNOWN_MAX) known.clear();
-  if (tick !== undefined) known.set(key, { fromMs: nowMs, tick });
+  if (tickCache.size >= CACHED_TICKS_MAX) tickCache.clear();
+  if (tick !== undefined) tickCache.set(key, { fromMs: nowMs, tick });
   return tick;
 }
 
@@ -160,8 +160,8 @@ export function describeReport(
 }
 
 /**
- * Derives the urgency from the first problem. The cluster's state cannot be used, because it may reflect a warning and miss a critical
- * problem.
+ * Maps the first problem to `bad` (critical) or `look` (needs attention). The cluster's state cannot be used, because it may reflect a
+ * warning and miss a critical problem.
  */
 function urgencyOf([first]: FleetCluster['problems']): FleetCluster['urgency'] {
   if (first === undefined) return 'fine';
@@ -172,6 +172,7 @@ function proofOf({ at, verdict, revision }: NonNullable<ClusterReport['proven']>
   return { at, verdict, ...(revision === undefined ? {} : { revision }) };
 }
 
+/** Describes a failure that a service has reported, in the reader's language. `of` names what failed: a kind of task, or `capture`. */
 export function describeStanding(failure: ClusterReport['failures'][number], describe: Describe): DescribedFailure {
   const { of, at, code, message, remedy } = failure;
   // A service of a later version may have codes that this one does not know.

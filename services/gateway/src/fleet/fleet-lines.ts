@@ -10,7 +10,7 @@ const FRESH_MS_EACH = 4;
 const FRESH_MS_MAX = 5_000;
 /** Up to this age, a stale listing is served while the next one is read. That takes a second for a thousand clusters on a busy machine. */
 const USABLE_MS = 10_000;
-/** While a page is open, the stores are listed this often. */
+/** This often, a request sets `confirm`, which makes the restorer check its oldest cached states against the object stores. */
 const CONFIRM_MS = 30_000;
 
 export interface FleetReports {
@@ -24,11 +24,11 @@ interface Listing {
   answer: FleetReports;
 }
 
-/** Fetches the reports of all clusters from the restorers, and caches them briefly. */
+/** Fetches the status reports ("lines") of all clusters over NATS from the restorer service, and caches them briefly. */
 export class FleetLines {
   readonly #bus: Bus;
   #confirmedMs = -Infinity;
-  #known: Listing | undefined;
+  #cached: Listing | undefined;
   #next: Promise<Listing> | undefined;
 
   constructor(bus: Bus) {
@@ -37,27 +37,27 @@ export class FleetLines {
 
   /** @throws EtcdOpsError BUS_UNREACHABLE when no restorer answers. */
   async read(): Promise<FleetReports> {
-    const ageMs = this.#known === undefined ? Infinity : performance.now() - this.#known.readMs;
-    const sizeMs = Math.min((this.#known?.answer.clusters.length ?? 0) * FRESH_MS_EACH, FRESH_MS_MAX);
-    if (ageMs <= Math.max(FRESH_MS, sizeMs)) return this.#known!.answer;
+    const ageMs = this.#cached === undefined ? Infinity : performance.now() - this.#cached.readMs;
+    const sizeMs = Math.min((this.#cached?.answer.clusters.length ?? 0) * FRESH_MS_EACH, FRESH_MS_MAX);
+    if (ageMs <= Math.max(FRESH_MS, sizeMs)) return this.#cached!.answer;
     this.#next ??= this.#readNext();
     if (ageMs > USABLE_MS) return (await this.#next).answer;
     // A failed refresh is ignored while the cached listing is still usable.
     this.#next.catch(() => undefined);
-    return this.#known!.answer;
+    return this.#cached!.answer;
   }
 
   async #readNext(): Promise<Listing> {
     const readMs = performance.now();
     try {
-      this.#known = { readMs, answer: await this.#ask() };
-      return this.#known;
+      this.#cached = { readMs, answer: await this.#fetchAllPages() };
+      return this.#cached;
     } finally {
       this.#next = undefined;
     }
   }
 
-  async #ask(): Promise<FleetReports> {
+  async #fetchAllPages(): Promise<FleetReports> {
     const clusters: ClusterReport[] = [];
     let page: FleetAnswer | undefined;
     let atMs = Infinity;

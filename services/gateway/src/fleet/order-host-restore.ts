@@ -8,7 +8,10 @@ import {
   type CommandReach,
 } from './order-restore.ts';
 
-/** Builds the `etcdops.plan` request for a member that is restored on its own host. It is refused if no restorer serves that pool. */
+/**
+ * Builds the NATS request `etcdops.plan` for a member that is restored on its own host. `order` is the console's form, and `pool` names the
+ * restorers of that host. If clients watch the cluster (`isWatched`), the restore bumps the revision (`safeBump`).
+ */
 export function hostPlanRequest(
   cluster: string,
   order: HostRestoreOrder,
@@ -27,7 +30,7 @@ export function hostPlanRequest(
   };
 }
 
-/** Builds the `etcdops.restore` request for the restorer on one member's host. */
+/** Builds the `etcdops.restore` request for the restorer on one member's host. `continuesAt` is the bumped revision, if any. */
 export function hostStartRequest(cluster: string, start: HostRestoreStart): ReturnType<typeof hostRestoreRequest> {
   const { revision, timeline, continuesAt, token: planned = 'etcd-ops', initialCluster, host } = start;
   const state = { cluster, revision, timeline };

@@ -75,7 +75,7 @@ export function summarizePlan(
   expectedMs: number | undefined,
 ): Omit<RestorePlan, 'command' | 'token'> {
   const { revision, timeline, deltas, bytesToFetch, expectedDbBytes, latestObserved, bumped } = plan;
-  // The page shows the members as its own fields, whereas these warnings advise fields of a request.
+  // These two warnings advise on fields of a NATS request, which the page's own form for members replaces.
   const isShown = (_: unknown, index: number): boolean =>
     !['otherMembers', 'sameRevisionForOthers'].includes(plan.warningFacts?.[index]?.id ?? '');
   return {

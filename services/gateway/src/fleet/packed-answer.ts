@@ -5,8 +5,8 @@ import { joinEntries, readPages, viewAnswerSchema, type Bus } from '@etcd-ops/bu
 const decompress = promisify(gunzip);
 
 /**
- * Sends a request whose answer is JSON that restorers compress with gzip and send in pages.
- * @param onBegin Called once a restorer has begun, with its own subject if the answer names one.
+ * Sends a NATS request to the restorer service, and joins the pages of its answer. Returns gzipped JSON, which `unpack` decodes.
+ * @param onBegin Called at each progress message and page. `reader` is the endpoint of the replica that answers, if the page names it.
  */
 export async function requestPacked(
   bus: Bus,

@@ -9,7 +9,7 @@ import { requestPacked, unpack } from './packed-answer.ts';
 
 /** Room for the subjects and headers of a message. */
 const OVERHEAD_BYTES = 4 * 1024;
-/** Connections over which a restorer has answered. If none does later, they are restarting: they do have credentials. */
+/** The NATS connections over which a restorer has answered. A later lack of responders then means a restart, not missing credentials. */
 const answered = new WeakSet<Bus>();
 
 export interface RemoteLiveOptions {
@@ -19,7 +19,7 @@ export interface RemoteLiveOptions {
   flags: readonly string[];
 }
 
-/** A running cluster of a fleet, which restorers read and change with their credential. */
+/** Reads and changes a running etcd without connecting to it: each call goes over NATS to a restorer, which holds the etcd credentials. */
 export class RemoteLive implements Live {
   readonly #cluster: string;
   readonly #options: RemoteLiveOptions;

@@ -6,14 +6,14 @@ import type { FleetReports } from './fleet-lines.ts';
 
 const compress = promisify(gzip);
 
-interface Written extends Omit<Fleet, 'clusters'> {
+interface SerializedFleet extends Omit<Fleet, 'clusters'> {
   /** JSON by cluster, in the order of the list. */
   clusters: readonly (readonly [name: string, json: string])[];
 }
 
-interface Reading {
+interface CacheEntry {
   /** The serialised list for each language. */
-  written: Map<string, Promise<Written>>;
+  written: Map<string, Promise<SerializedFleet>>;
   /** The response bodies, by language, encoding and visible clusters. */
   bodies: Map<string, Promise<Buffer>>;
 }
@@ -30,30 +30,30 @@ export interface FleetResponseOptions {
  * describe and 0.5 MB to send.
  */
 export class FleetResponseCache {
-  readonly #readings = new WeakMap<FleetReports, Reading>();
+  readonly #entries = new WeakMap<FleetReports, CacheEntry>();
 
-  async of(read: FleetReports, wording: Wording, options: FleetResponseOptions): Promise<Buffer> {
+  async of(reports: FleetReports, wording: Wording, options: FleetResponseOptions): Promise<Buffer> {
     const { language } = wording;
     const { maySee, isCompressed } = options;
-    const reading: Reading = this.#readings.get(read) ?? { written: new Map(), bodies: new Map() };
-    this.#readings.set(read, reading);
-    const writing = reading.written.get(language) ?? describeFleet(read, wording).then(write);
-    reading.written.set(language, writing);
-    const written = await writing;
+    const entry: CacheEntry = this.#entries.get(reports) ?? { written: new Map(), bodies: new Map() };
+    this.#entries.set(reports, entry);
+    const serializing = entry.written.get(language) ?? describeFleet(reports, wording).then(serialize);
+    entry.written.set(language, serializing);
+    const written = await serializing;
     const visible = written.clusters.map(([name]) => maySee(name));
     const key = `${language} ${isCompressed} ${visible.map(Number).join('')}`;
-    const body = reading.bodies.get(key) ?? bodyOf(written, visible, isCompressed);
-    reading.bodies.set(key, body);
+    const body = entry.bodies.get(key) ?? bodyOf(written, visible, isCompressed);
+    entry.bodies.set(key, body);
     return await body;
   }
 }
 
-function write({ clusters, ...head }: Fleet): Written {
+function serialize({ clusters, ...head }: Fleet): SerializedFleet {
   return { ...head, clusters: clusters.map((cluster) => [cluster.name, JSON.stringify(cluster)]) };
 }
 
 async function bodyOf(
-  { clusters, ...head }: Written,
+  { clusters, ...head }: SerializedFleet,
   visible: readonly boolean[],
   isCompressed: boolean,
 ): Promise<Buffer> {

@@ -38,8 +38,8 @@ declare module 'fastify' {
   }
 }
 
-/** Parts of an address that name what was read or changed. */
-const NAMED = ['moment', 'key', 'prefix', 'namespace', 'pin', 'secrets'];
+/** The path and query parameters that name what was read or changed. */
+const AUDITED_PARAMS = ['moment', 'key', 'prefix', 'namespace', 'pin', 'secrets'];
 /** A key may have hundreds of kilobytes; longer names are cut. */
 const NAME_LENGTH_MAX = 500;
 
@@ -57,9 +57,11 @@ export function recordActions(app: FastifyInstance, audit: Audit): void {
     const { session, routeOptions, ip, auditFacts, problemCode } = request;
     const { needs = 'nothing', isAudited = needs !== 'nothing' && needs !== 'see' } = routeOptions.config;
     if (!isAudited) return;
-    const given = { ...(request.params as object), ...(request.query as object) } as Record<string, unknown>;
-    const { cluster } = given;
-    const named = NAMED.flatMap((name) => (typeof given[name] === 'string' ? [[name, given[name]] as const] : []));
+    const parameters = { ...(request.params as object), ...(request.query as object) } as Record<string, unknown>;
+    const { cluster } = parameters;
+    const named = AUDITED_PARAMS.flatMap((name) =>
+      typeof parameters[name] === 'string' ? [[name, parameters[name]] as const] : [],
+    );
     const about = shortened({ ...Object.fromEntries(named), ...auditFacts });
     const role = session.roleFor(typeof cluster === 'string' ? cluster : undefined);
     const line: AuditLine = {

@@ -17,18 +17,19 @@ export interface FleetConnection {
   bus: Bus;
   /** Connection of a user who may order reads and writes of running clusters; absent by default. It may be added later. */
   writer?: Bus | undefined;
-  /** Without a writer: why there is no access to running clusters, and what gives it. */
+  /** The error to answer with when a request needs a running cluster and there is no `writer`. */
   absence?: RefusalCode;
+  /** The cached status reports of all clusters. */
   lines: FleetLines;
   /** Flags with which a command reaches the same NATS: `--nats`, `nats://...`. */
   flags: readonly string[];
   /** The connection settings for a printed `nats` command. They are absent for a daemon's private NATS. */
   nats?: NatsReach | undefined;
-  /** It is set if the console runs on the same host as a daemon. */
+  /** Direct access to the stores and endpoints of a daemon's clusters. It is set if the console runs on the same host as that daemon. */
   nearby?: NearbyClusters | undefined;
 }
 
-/** Returns how a command reaches the backups of a cluster. The flags do not name the cluster. */
+/** Returns the connection flags for a command that the console prints: those of the cluster's store if known, or else those of NATS. */
 export function commandReach(
   { flags, nats, nearby }: Pick<FleetConnection, 'flags' | 'nats' | 'nearby'>,
   cluster: string,
@@ -44,7 +45,7 @@ export interface FleetRoutesOptions extends FleetConnection {
 /** Routes of the pages about running clusters. */
 export function fleetRoutes(options: FleetRoutesOptions): FastifyPluginAsyncZod {
   const { lines } = options;
-  const written = new FleetResponseCache();
+  const responseCache = new FleetResponseCache();
   return async (app) => {
     app.get(
       '/fleet',
@@ -58,7 +59,7 @@ export function fleetRoutes(options: FleetRoutesOptions): FastifyPluginAsyncZod 
       async (request, reply) => {
         const { headers, session } = request;
         const isCompressed = acceptsGzip(request);
-        const body = await written.of(await lines.read(), wordingFor(headers, options), {
+        const body = await responseCache.of(await lines.read(), wordingFor(headers, options), {
           maySee: (name) => session.can('see', name),
           isCompressed,
         });

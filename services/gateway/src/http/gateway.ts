@@ -36,6 +36,7 @@ import type { KubeTarget } from '../undo/kube-target.ts';
 import { PlanSeal } from '../undo/plan-seal.ts';
 
 export interface GatewayOptions {
+  /** Read access to the backups. */
   reads: Reads;
   /** The running fleet that `reads` asks; undefined for repositories and files. */
   fleet?: FleetConnection | undefined;
@@ -68,7 +69,7 @@ export interface Gateway extends AsyncDisposable {
 const HEADER_BYTES_MAX = 512 * 1024;
 const SECRET_BYTES = 32;
 
-/** Creates the server without listening. It logs no requests, because addresses contain keys. */
+/** Creates the HTTP server of the web console, without listening. It logs no requests, because URLs contain etcd keys. */
 export async function createGateway(options: GatewayOptions): Promise<Gateway> {
   const { reads, fleet, live: own = new Map(), version, pages, signIn, audit, describeFailure, onFault } = options;
   await using opened = new AsyncDisposableStack();

@@ -19,6 +19,7 @@ export interface Access extends Disposable {
   /** @throws HttpProblem for requests from pages of other sites. */
   checkOrigin(request: FastifyRequest): void;
   find(request: FastifyRequest, reply: FastifyReply): Promise<Session | undefined>;
+  /** The sign-in methods to offer, and the name of the OIDC provider. */
   ways: Pick<SessionFacts, 'ways' | 'provider'>;
   addRoutes(app: FastifyInstance): Promise<void>;
 }

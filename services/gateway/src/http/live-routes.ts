@@ -96,7 +96,7 @@ export function liveRoutes(clusters: LiveClusters, reads: Pick<Reads, 'continued
       async ({ params, query }) => await liveIn(clusters, params).keys.value(query, { reveals: true }),
     );
     await app.register(historyRoutes(clusters, reads));
-    await app.register(wholeRoutes(clusters));
+    await app.register(fullScanRoutes(clusters));
     await app.register(writeRoutes(clusters));
   };
 }
@@ -144,7 +144,7 @@ async function fetchLiveState(
 }
 
 /** Routes that read all keys or values. */
-function wholeRoutes(clusters: LiveClusters): FastifyPluginAsyncZod {
+function fullScanRoutes(clusters: LiveClusters): FastifyPluginAsyncZod {
   return async (app) => {
     app.get(
       '/usage',

@@ -3,7 +3,10 @@ import { sentWarningsIn, type Language } from '@etcd-ops/texts';
 import type { FastifyInstance } from 'fastify';
 import { languageOf } from './problems.ts';
 
-/** Adds a hook that translates the `warnings` of each response, or those of its `moment`, into the language of the request. */
+/**
+ * Adds a hook that translates the `warnings` of a response into the language of the request. `warningFacts` has the id and the parameters
+ * of each warning. Both may be nested in `moment`, which describes a point of the backups.
+ */
 export function translateWarnings(app: FastifyInstance): void {
   app.addHook('preSerialization', async ({ headers }, _reply, payload) => {
     return translated(payload, languageOf(headers['accept-language']));

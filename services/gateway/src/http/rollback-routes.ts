@@ -28,7 +28,10 @@ import { answerWithProgress, PROGRESS } from './progress-lines.ts';
 import { refuseFor } from './refusal.ts';
 import { auditFacts, checkSelector, openConfirmation, sealPlan } from './undo-requests.ts';
 
-/** Routes that plan and apply a rollback of the running cluster's keys to a past moment. */
+/**
+ * Routes that plan and apply a rollback of the running cluster's keys to a moment, which is a revision of its backups. The plan carries a
+ * digest, encrypted by `seal`, that the browser sends back to confirm exactly that plan.
+ */
 export function rollbackRoutes(clusters: LiveClusters, seal: PlanSeal): FastifyPluginAsyncZod {
   return async (app) => {
     app.post(
@@ -76,7 +79,7 @@ export function rollbackRoutes(clusters: LiveClusters, seal: PlanSeal): FastifyP
           const { context, flags } = await openContext(clusters, params, { opened, writer: { user: session.user } });
           const request = rollbackRequestAt(params, body);
           const confirmation = openConfirmation(seal, body.plan);
-          // The first line begins the answer, and with it the audit. The pin may have to wait for the next delta.
+          // Starts the response, and with it the audit entry, now: pinning the present state in the backups may wait for the next delta.
           send({ state: 'opening' });
           const onProgress = progressLines(send);
           const { result } = await applyRollback({ request, confirmation }, { ...context, onProgress });
@@ -97,7 +100,7 @@ export function rollbackRoutes(clusters: LiveClusters, seal: PlanSeal): FastifyP
 
 function rollbackRequestAt(place: MomentPlace, body: RollbackPlanRequest): RollbackRequest {
   const request: RollbackRequest = undeleteRequestAt(place, body);
-  // The newest change of a key names its own moment.
+  // `lastChange` undoes the newest change of a key, so the revision is looked up instead of taken from the URL.
   const { revision: _revision, timeline: _timeline, ...withoutMoment } = request;
   return body.lastChange === true ? withoutMoment : request;
 }

@@ -111,6 +111,7 @@ export function routes(reads: Reads): FastifyPluginAsyncZod {
   };
 }
 
+/** Routes that browse a moment: the keys of a cluster at one revision of its backups. */
 function momentRoutes(reads: Reads): FastifyPluginAsyncZod {
   return async (app) => {
     const ofMoment = { params: momentPathSchema };
@@ -140,7 +141,7 @@ function momentRoutes(reads: Reads): FastifyPluginAsyncZod {
         return await reply.header('content-encoding', 'gzip').type('application/json').send(body);
       },
     );
-    await app.register(wholeRoutes(reads));
+    await app.register(fullScanRoutes(reads));
     app.get(
       '/keys',
       {
@@ -174,7 +175,7 @@ function momentRoutes(reads: Reads): FastifyPluginAsyncZod {
 }
 
 /** Routes that read all keys or values. */
-function wholeRoutes(reads: Reads): FastifyPluginAsyncZod {
+function fullScanRoutes(reads: Reads): FastifyPluginAsyncZod {
   return async (app) => {
     // A part of a value must not be in an address, which proxies log.
     app.post(

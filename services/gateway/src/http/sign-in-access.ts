@@ -102,7 +102,7 @@ export class SignInAccess implements Access {
 
   async find(request: FastifyRequest, reply: FastifyReply): Promise<Session | undefined> {
     const found = await this.#read(request);
-    if (found?.renewed !== undefined) this.#give(request, reply, found.renewed);
+    if (found?.renewed !== undefined) this.#setSessionCookie(request, reply, found.renewed);
     return found?.session;
   }
 
@@ -143,7 +143,7 @@ export class SignInAccess implements Access {
         },
         async (request, reply) => {
           checkEncrypted(request);
-          for (const limit of limits) await keepLimit(limit, request, reply);
+          for (const limit of limits) await enforceRateLimit(limit, request, reply);
           const { user, password } = request.body;
           if (this.#passwords === undefined) throw new HttpProblem('SIGN_IN_REFUSED');
           const checked = await this.#passwords.check(user, password);
@@ -196,7 +196,7 @@ export class SignInAccess implements Access {
       const secrets = secretsOf(request, name);
       void reply.clearCookie(name, options);
       if (secrets === undefined) throw new HttpProblem('PROVIDER_FAILED');
-      await keepLimit(limit, request, reply);
+      await enforceRateLimit(limit, request, reply);
       const [, query = ''] = request.url.split('?');
       const { hasTooManyGroups, ...identity } = await orRefusal(request, provider.finish(query, secrets));
       const hasRole = provider.grantsOf(identity.groups).length > 0;
@@ -211,7 +211,7 @@ export class SignInAccess implements Access {
 
   async #begin(request: FastifyRequest, reply: FastifyReply, identity: Identity): Promise<void> {
     const content = this.#sessions.begin(identity);
-    this.#give(request, reply, content);
+    this.#setSessionCookie(request, reply, content);
     request.session = (await this.#sessions.find(content))?.session ?? ANONYMOUS;
   }
 
@@ -220,7 +220,7 @@ export class SignInAccess implements Access {
     return content === undefined ? undefined : await this.#sessions.find(content);
   }
 
-  #give(request: FastifyRequest, reply: FastifyReply, content: string): void {
+  #setSessionCookie(request: FastifyRequest, reply: FastifyReply, content: string): void {
     const { name, options } = this.#cookieOf(request);
     void reply.setCookie(name, content, options);
   }
@@ -236,7 +236,7 @@ export class SignInAccess implements Access {
 }
 
 /** @throws HttpProblem TOO_MANY_SIGN_INS */
-async function keepLimit(
+async function enforceRateLimit(
   limit: ReturnType<FastifyInstance['createRateLimit']>,
   request: FastifyRequest,
   reply: FastifyReply,

@@ -16,40 +16,44 @@ const FILE = {
   content: { 'application/octet-stream': { schema: z.string() } },
 };
 
-interface Asked {
+interface SnapshotRequest {
   params: MomentPlace;
   query: SnapshotQuery;
 }
 
 /** Routes that export a past moment as an etcd snapshot file. The file has all values, including those of Secrets. */
 export function snapshotRoutes(reads: Reads): FastifyPluginAsyncZod {
-  const wanted = ({ params, query }: Asked) => [params, { safeBump: query.watched === 'true' }] as const;
+  // If clients watch the cluster, the revision in the file is bumped, so that they never see it go backwards.
+  const argumentsOf = ({ params, query }: SnapshotRequest) => [params, { safeBump: query.watched === 'true' }] as const;
   return async (app) => {
-    const asked = { params: momentPathSchema, querystring: snapshotQuerySchema };
+    const requestSchemas = { params: momentPathSchema, querystring: snapshotQuerySchema };
     app.get(
       '/snapshot-plan',
       {
         config: { needs: 'see' },
-        schema: { ...answer('Size and time of a snapshot file', snapshotPlanSchema), ...asked },
+        schema: { ...answer('Size and time of a snapshot file', snapshotPlanSchema), ...requestSchemas },
       },
-      async (request) => await reads.planSnapshot(...wanted(request)),
+      async (request) => await reads.planSnapshot(...argumentsOf(request)),
     );
     app.get(
       '/snapshot',
       {
         config: { needs: 'read-secrets' },
-        schema: { ...answer('Writes the snapshot file, and tells how far that is', snapshotStateSchema), ...asked },
+        schema: {
+          ...answer('Writes the snapshot file, and tells how far that is', snapshotStateSchema),
+          ...requestSchemas,
+        },
       },
-      async (request) => await reads.snapshot(...wanted(request)),
+      async (request) => await reads.snapshot(...argumentsOf(request)),
     );
     app.get(
       '/snapshot/file',
       {
         config: { needs: 'read-secrets' },
-        schema: { summary: 'The snapshot file', ...asked, response: { 200: FILE, default: problemSchema } },
+        schema: { summary: 'The snapshot file', ...requestSchemas, response: { 200: FILE, default: problemSchema } },
       },
       async (request, reply) => {
-        const opened = reads.openSnapshot(...wanted(request));
+        const opened = reads.openSnapshot(...argumentsOf(request));
         const { name, bytes, content } = await opened.catch(refuseFor('STORE_NOT_FOUND', 'SNAPSHOT_GONE'));
         return await reply
           .type('application/octet-stream')

@@ -39,7 +39,10 @@ export interface UndeleteServices {
   kubeTarget?: KubeTarget | undefined;
 }
 
-/** Routes of a moment that undelete its keys in the running cluster, or through an API server. */
+/**
+ * Routes that restore keys from a moment (a revision of the backups) into the running etcd, or through the Kubernetes API server
+ * `kubeTarget`. `/plan` previews the writes and returns their digest, encrypted by `seal`. `/return` takes that digest and writes.
+ */
 export function undeleteRoutes(services: UndeleteServices): FastifyPluginAsyncZod {
   const { clusters, kubeTarget } = services;
   return async (app) => {
@@ -91,6 +94,7 @@ export function undeleteRoutes(services: UndeleteServices): FastifyPluginAsyncZo
 async function plan(services: UndeleteServices, place: MomentPlace, body: PlanRequest): Promise<UndeleteSummary> {
   const { reads, clusters, seal } = services;
   const kubeTarget = chosenKubeTarget(services, body);
+  // Compares with a later backup instead if the request names one (`now`), or if this server has no access to the cluster.
   if (kubeTarget === undefined && (body.now !== undefined || clusters.get(place.cluster) === undefined)) {
     const summary = await reads.planAgainstBackup(place, body);
     return { ...summary, command: [...summary.command, ...(clusters.flagsOf?.(place.cluster) ?? [])] };
@@ -114,7 +118,7 @@ async function plan(services: UndeleteServices, place: MomentPlace, body: PlanRe
 
 async function apply(
   services: UndeleteServices,
-  asked: Asked & { body: UndeleteOrder },
+  asked: RouteInput & { body: UndeleteOrder },
   send: (line: UndeleteLine) => void,
 ): Promise<UndeleteDone> {
   const { place, body } = asked;
@@ -137,14 +141,14 @@ async function apply(
   });
 }
 
-interface Asked {
+interface RouteInput {
   place: MomentPlace;
   body: PlanRequest;
   /** The request is to be written, in the name of this user. */
   writer?: { user: string | undefined };
 }
 
-interface Reached {
+interface OpenedContext {
   context: UndeleteContext;
   /** The flags with which a command reaches the same backups and the same target. */
   flags: readonly string[];
@@ -155,11 +159,11 @@ interface Reached {
 /** Holds the backups and the target of a request while `use` runs. */
 async function withContext<Result>(
   services: UndeleteServices,
-  { place, body, writer }: Asked,
-  use: (reached: Reached) => Promise<Result>,
+  { place, body, writer }: RouteInput,
+  use: (reached: OpenedContext) => Promise<Result>,
 ): Promise<Result> {
   await using opened = new AsyncDisposableStack();
-  const here = (target: UndeleteTarget, flags: readonly string[], revision?: number): Promise<Result> =>
+  const runLocally = (target: UndeleteTarget, flags: readonly string[], revision?: number): Promise<Result> =>
     services.reads.withBackups(place, body, async ({ backups, flags: ofBackups }) => {
       const context = { backups, target, memory: opened.use(SERVICE_PLANS.begin()), allowsEmpty: true };
       return await use({ context, flags: [...ofBackups, ...flags], revision });
@@ -167,12 +171,12 @@ async function withContext<Result>(
   const kubeTarget = chosenKubeTarget(services, body);
   if (kubeTarget !== undefined) {
     if (writer !== undefined && !kubeTarget.mayWrite(place.cluster)) throw new HttpProblem('WRITES_OFF');
-    return await here({ kind: 'api-server', api: kubeTarget.api }, kubeTarget.flags);
+    return await runLocally({ kind: 'api-server', api: kubeTarget.api }, kubeTarget.flags);
   }
   const access = await liveIn(services.clusters, place).undoAccess(opened, writer);
   const { flags, revision } = access;
   if ('restorers' in access) return await use({ context: { restorers: access.restorers }, flags, revision });
-  return await here({ kind: 'etcd', cluster: access.cluster }, flags, revision);
+  return await runLocally({ kind: 'etcd', cluster: access.cluster }, flags, revision);
 }
 
 function chosenKubeTarget({ kubeTarget }: UndeleteServices, body: PlanRequest): KubeTarget | undefined {

@@ -7,7 +7,10 @@ import type { RollbackSummary } from '@etcd-ops/http-api';
 export const CHANGES_MAX = 100;
 const EXAMPLES_MAX = 12;
 
-/** Sums up the plan of a rollback for the pages. */
+/**
+ * Condenses the plan of a rollback into counts and examples for the web console. `confirm` groups the deletions that need a confirmation of
+ * their own, such as claims. `leftOut` groups the keys that stay unchanged by their reason.
+ */
 export function summarizeRollback({ request, result }: RollbackPlan): Omit<RollbackSummary, 'command' | 'plan'> {
   const { changes, confirm = [], notFound, otherCluster } = result;
   const shortName = keyNamer(result);

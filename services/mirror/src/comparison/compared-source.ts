@@ -26,13 +26,13 @@ export interface ComparedSource {
 export class ComparedCluster implements ComparedSource {
   readonly keysAtOnce = KEYS_AT_ONCE;
   readonly hidesDeletions = true;
-  readonly #keys: EtcdKeys;
+  readonly #client: EtcdKeys;
   readonly #prefix: Buffer;
   readonly #pace: Omit<Pace, 'signal'>;
 
   /** @param options `prefix` is that of the mirrored keys. The user may have no right to read others. */
   constructor(keys: EtcdKeys, { prefix, ...pace }: { prefix: Buffer } & Omit<Pace, 'signal'>) {
-    this.#keys = keys;
+    this.#client = keys;
     this.#prefix = prefix;
     this.#pace = pace;
   }
@@ -58,7 +58,7 @@ export class ComparedCluster implements ComparedSource {
 
   async *#range(revision: number, { from, to }: KeyRange = {}, signal: AbortSignal): ReturnType<Moment['range']> {
     const first = from === undefined ? {} : { from: Buffer.from(from) };
-    const pages = this.#keys.scan(this.#prefix, { revision, ...first });
+    const pages = this.#client.scan(this.#prefix, { revision, ...first });
     for await (const page of paced(pages, { ...this.#pace, signal })) {
       for (const found of page) {
         if (to !== undefined && found.key.compare(to) >= 0) return;
@@ -73,7 +73,7 @@ export class ComparedCluster implements ComparedSource {
   }
 
   async #at(key: Uint8Array, revision: number): Promise<FoundKey | undefined> {
-    for await (const page of this.#keys.scan(key, { revision })) return page.find((one) => one.key.equals(key));
+    for await (const page of this.#client.scan(key, { revision })) return page.find((one) => one.key.equals(key));
     return undefined;
   }
 }

@@ -54,7 +54,7 @@ const STORED_POLL_MS_MAX = 30_000;
 const NAME_LENGTH_MAX = 500;
 
 /** Revisions of both sides that have the same contents. */
-interface Pair {
+interface MatchingRevisions {
   checkpoint: Checkpoint;
   targetRevision: number;
   /** How `source` names the state. */
@@ -133,8 +133,11 @@ export class ScheduledComparison {
     }
   }
 
-  /** Returns undefined while the target is not in a state of the source. */
-  async #findPair(): Promise<Pair | undefined> {
+  /**
+   * Finds the source state that the target should equal. Returns undefined if there is none: during a copy, while a revision is half
+   * written (`part`), after a write by another client (`changedKey`), or after a promotion.
+   */
+  async #findPair(): Promise<MatchingRevisions | undefined> {
     const { keys, name, signal, source: states, clock } = this.#options;
     const target = new MirrorTarget(keys, { name, signal, deadlineMs: PAUSE_MS });
     const targetRevision = await target.load();
@@ -169,7 +172,11 @@ export class ScheduledComparison {
   }
 
   /** Compares the keys from `from` on. Returns the first one that it did not reach, because the target compacted its revision. */
-  async #compareFrom(from: Buffer | undefined, pair: Pair, found: Found): Promise<Buffer | undefined | 'end'> {
+  async #compareFrom(
+    from: Buffer | undefined,
+    pair: MatchingRevisions,
+    found: Found,
+  ): Promise<Buffer | undefined | 'end'> {
     const { source, signal } = this.#options;
     const open = async (): Promise<ComparedState> => await source.open(pair.point, signal);
     /** The first key that is left to a later revision. */
@@ -205,7 +212,7 @@ export class ScheduledComparison {
   async #nameDifferences(
     moment: ComparedState,
     range: UnequalRange,
-    { pair, found }: { pair: Pair; found: Found },
+    { pair, found }: { pair: MatchingRevisions; found: Found },
   ): Promise<void> {
     for await (const { key, left, right } of sideBySide(this.#digestsOfSource(moment, range, pair), range.found)) {
       const difference = differenceOf(left, right);
@@ -217,7 +224,7 @@ export class ScheduledComparison {
   }
 
   /** Whether the last change of a key was left out on purpose. */
-  async #isSkipped(moment: ComparedState, key: Buffer, { skips, checkpoint }: Pair): Promise<boolean> {
+  async #isSkipped(moment: ComparedState, key: Buffer, { skips, checkpoint }: MatchingRevisions): Promise<boolean> {
     if (skips.length === 0) return false;
     const { mapping } = this.#options;
     for await (const { revision, sub, put } of moment.versions(mapping.toSource(key))) {
@@ -232,7 +239,7 @@ export class ScheduledComparison {
   async *#digestsOfSource(
     moment: ComparedState,
     { from, end }: Pick<UnequalRange, 'from' | 'end'>,
-    { checkpoint, leases }: Pair,
+    { checkpoint, leases }: MatchingRevisions,
   ): AsyncGenerator<KeyDigest, void, undefined> {
     const { mapping } = this.#options;
     const all = prefixRange(mapping.prefix);
@@ -242,16 +249,16 @@ export class ScheduledComparison {
     };
     for await (const { key, value, lease } of moment.range(range)) {
       const mapped = mapping.toTarget(key);
-      // No lease of etcd has a negative id, unless a client chose it.
-      const there = lease === 0n || checkpoint.leases === 'none' ? 0n : (leases.get(lease) ?? -1n);
-      if (mapped !== undefined) yield digestOf(mapped, value, there);
+      // -1n stands for a lease without a counterpart, and so gives a difference: etcd itself assigns no negative ids.
+      const targetLease = lease === 0n || checkpoint.leases === 'none' ? 0n : (leases.get(lease) ?? -1n);
+      if (mapped !== undefined) yield digestOf(mapped, value, targetLease);
     }
   }
 
   async *#digestsOfTarget(
     from: Buffer | undefined,
     end: Buffer | undefined,
-    { targetRevision }: Pair,
+    { targetRevision }: MatchingRevisions,
   ): AsyncGenerator<KeyDigest, void, undefined> {
     const { keys, mapping, clock, signal } = this.#options;
     const first = from === undefined ? {} : { from };

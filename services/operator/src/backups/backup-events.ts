@@ -4,8 +4,8 @@ import { withFieldNames } from '../control/field-names.ts';
 import type { BackupStatus } from '../resources/etcd-backup.ts';
 import type { BackupProblem } from './judge-backup.ts';
 
-const BEGINNINGS = ['Starting', 'FirstBackup'];
-const NORMAL = ['Current', 'Suspended', 'Restoring', 'ReplacingMember', 'Proven'];
+const STARTUP_REASONS = ['Starting', 'FirstBackup'];
+const NORMAL_REASONS = ['Current', 'Suspended', 'Restoring', 'ReplacingMember', 'Proven'];
 
 /**
  * Returns the Kubernetes Events for a status update of an EtcdBackup: one for each change of Ready and Proven, and a warning for each new
@@ -29,6 +29,6 @@ export function backupEvents(
     return isWatched && isChanged && !warnings.some(({ reason }) => reason === now.reason);
   });
   return [...changes, ...warnings]
-    .filter(({ reason }) => !BEGINNINGS.includes(reason))
-    .map(({ reason, message }) => ({ reason, message, isWarning: !NORMAL.includes(reason) }));
+    .filter(({ reason }) => !STARTUP_REASONS.includes(reason))
+    .map(({ reason, message }) => ({ reason, message, isWarning: !NORMAL_REASONS.includes(reason) }));
 }

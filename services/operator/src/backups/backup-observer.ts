@@ -25,7 +25,7 @@ const POLL_MS_MIN = 1_000;
 const POLL_MS_EACH = 10;
 /** Statuses stay while restorers are away for less than this, as during an update. */
 const SILENCE_MS_MAX = 30_000;
-/** Retention moves the beginning of a range. */
+/** Maximum age of a listing of the store, which gives the restorable range of revisions. Retention moves the start of that range. */
 const LIST_AGE_MS_MAX = 10 * 60_000;
 /** A range that grows is listed as often as its status is written, but the whole fleet at most four times a second. */
 const LIST_MS_EACH = 250;
@@ -35,9 +35,10 @@ const CONFIRM_MS_MIN = 60_000;
 const CONFIRM_MS_EACH = 1_000;
 
 interface Observed {
+  /** The latest status report of the cluster, from the restorer service. */
   line: ClusterReport;
   storedUntilMs?: number | undefined;
-  /** `mark` changes with whatever makes a listing stale. */
+  /** The last listing of the store. `mark` is its cache key, which changes with the spec, the last full snapshot and the timeline. */
   listed?: { atMs: number; mark: string; range: NonNullable<BackupFacts['listed']>['range']; problem?: string };
   /** The mark of a listing that waits, runs or is being retried. */
   listing?: string | undefined;
@@ -233,7 +234,7 @@ export class BackupObserver {
 
 /** Summarises the parts of a status that `kubectl wait` can wait for. */
 function outline(status: BackupStatus | undefined): string {
-  // A fleet that starts would otherwise write each status once more, when its evidence comes.
+  // Healthy counts only when False. Otherwise each change from Unknown to True after a start would cost an urgent write.
   const conditions = (status?.conditions ?? [])
     .filter((one) => one.type !== 'Healthy' || one.status === 'False')
     .map((one) => `${one.type} ${one.status} ${one.reason}`);

@@ -17,8 +17,8 @@ import { allows, storeIdentity, storeNameOf } from './store-of.ts';
 
 const CONCURRENCY_MAX = 8;
 /** Secrets are not watched, so each EtcdBackup is resynced after this time. A large fleet is resynced at three per second. */
-const AGAIN_MS_MIN = 30_000;
-const AGAIN_MS_EACH = 333;
+const RESYNC_MS_MIN = 30_000;
+const RESYNC_MS_PER_BACKUP = 333;
 /** A Secret that is applied with its backup may come a moment later, and one of cert-manager some seconds later. */
 const SECRET_WAIT_MS_MIN = 500;
 
@@ -30,7 +30,7 @@ export interface Acceptance extends Finding {
   sinceMs: number;
   /** When this replica changed the cluster's spec; absent if it did not. */
   changedAtMs?: number | undefined;
-  /** The place of the accepted spec's store. */
+  /** The location of the object store in the accepted spec. */
   store?: string | undefined;
 }
 
@@ -91,40 +91,46 @@ export class BackupRegistrar {
       this.#acceptances.delete(key);
       return undefined;
     }
-    const againMs = Math.max(AGAIN_MS_MIN, this.#acceptances.size * AGAIN_MS_EACH) * (1 + Math.random() / 2);
+    const resyncMs = Math.max(RESYNC_MS_MIN, this.#acceptances.size * RESYNC_MS_PER_BACKUP) * (1 + Math.random() / 2);
     try {
       if (backup.spec.suspend === true) {
         await this.#unregister(clusterOfBackup(backup.metadata));
-        this.#note(backup, { status: 'True', reason: 'Suspended', message: 'The services leave this etcd alone.' });
+        this.#recordAcceptance(backup, {
+          status: 'True',
+          reason: 'Suspended',
+          message: 'The services leave this etcd alone.',
+        });
         return undefined;
       }
-      const spec = await this.#declared(backup);
+      const spec = await this.#resolveSpec(backup);
       const store = storeIdentity(spec.store);
       checkStore(backup, store);
       const isChanged = await this.#register(spec);
-      this.#note(
+      this.#recordAcceptance(
         backup,
         { status: 'True', reason: 'Registered', message: 'The services use this spec.', store },
         isChanged,
       );
-      return againMs;
+      return resyncMs;
     } catch (error) {
       if (!(error instanceof ConditionError)) {
         // A passing failure does not put a registered spec in doubt.
         if (this.acceptanceOf(backup)?.status !== 'True') {
-          this.#note(backup, { status: 'Unknown', reason: 'Retrying', message: describeThrown(error) });
+          this.#recordAcceptance(backup, { status: 'Unknown', reason: 'Retrying', message: describeThrown(error) });
         }
         throw error;
       }
       const isKept = await this.#keepOrUnregister(backup, error);
       const message = isKept ? `${error.message} The last accepted spec stays in force.` : error.message;
-      const { sinceMs } = this.#note(backup, { status: 'False', reason: error.reason, message });
+      const { sinceMs } = this.#recordAcceptance(backup, { status: 'False', reason: error.reason, message });
       const waitedMs = context.clock.now() - sinceMs;
-      return error.reason === 'SecretMissing' ? Math.min(againMs, Math.max(SECRET_WAIT_MS_MIN, waitedMs / 2)) : againMs;
+      return error.reason === 'SecretMissing'
+        ? Math.min(resyncMs, Math.max(SECRET_WAIT_MS_MIN, waitedMs / 2))
+        : resyncMs;
     }
   }
 
-  #note(backup: EtcdBackup, finding: Finding & Pick<Acceptance, 'store'>, isChanged = false): Acceptance {
+  #recordAcceptance(backup: EtcdBackup, finding: Finding & Pick<Acceptance, 'store'>, isChanged = false): Acceptance {
     const { uid, generation } = backup.metadata;
     const [before, nowMs] = [this.acceptanceOf(backup), this.#operator.context.clock.now()];
     const sinceMs = before?.reason === finding.reason ? before.sinceMs : nowMs;
@@ -139,7 +145,7 @@ export class BackupRegistrar {
   }
 
   /** @throws ConditionError */
-  async #declared(backup: EtcdBackup): Promise<ClusterSpec> {
+  async #resolveSpec(backup: EtcdBackup): Promise<ClusterSpec> {
     const { api, settings } = this.#operator;
     const { namespace } = backup.metadata;
     const store = this.#allowedStore(backup);

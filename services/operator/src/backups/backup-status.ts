@@ -5,7 +5,10 @@ import { buildConditions, timeOf, type Finding } from '../control/conditions.ts'
 import type { BackupStatus, EtcdBackup } from '../resources/etcd-backup.ts';
 import { judgeBackup, type BackupFacts } from './judge-backup.ts';
 
-/** Builds the `status` of an EtcdBackup. Unknown figures are left out. */
+/**
+ * Builds the `status` of an EtcdBackup. Unknown figures are left out. In `facts`, `accepted` is the result of reconciling the spec, `line`
+ * is the services' report on the cluster, and `listed` is the last listing of its store.
+ */
 export function backupStatus(backup: EtcdBackup, facts: BackupFacts, nowMs: number): BackupStatus {
   const { generation } = backup.metadata;
   const { accepted, line } = facts;
@@ -29,7 +32,8 @@ export function backupStatus(backup: EtcdBackup, facts: BackupFacts, nowMs: numb
 }
 
 /**
- * Returns the location for `status.store`. It is recorded only once it holds a backup, so a typo can be corrected without the annotation.
+ * Returns the location for `status.store`. Changing a recorded location needs a confirming annotation. So it is recorded only once it holds
+ * a backup, and a typo can be corrected freely before that.
  */
 function storeOf({ status }: EtcdBackup, { accepted, listed }: BackupFacts): string | undefined {
   return (listed?.isCurrent === true && listed.range !== undefined ? accepted.store : undefined) ?? status?.store;
@@ -66,6 +70,7 @@ function restorableOf({ listed, line }: BackupFacts): BackupStatus['restorable']
   };
 }
 
+/** Returns how far the stored backups (`durable`) are behind etcd, as its watch (`capture`) last saw it. */
 function lagOf({ line, storedUntilMs }: BackupFacts, nowMs: number): Pick<BackupStatus, 'lag' | 'lagRevisions'> {
   if (line === undefined || storedUntilMs === undefined) return {};
   const { capture, durable } = line;
