@@ -43,7 +43,10 @@ import { summarizePlan } from './undelete/summarize-plan.ts';
 
 const USAGES_KEPT = 32;
 
-/** Reads repositories and files directly, in this process. */
+/**
+ * Answers the console's queries by reading backup repositories and snapshot files in this process. Most queries are about a moment, which
+ * is a cluster's key space at one revision. A `place` names the cluster and the moment.
+ */
 export class LocalReads implements Reads {
   readonly #sources: Map<string, ClusterSource>;
   readonly #moments: OpenedMoments;
@@ -252,7 +255,10 @@ export class LocalReads implements Reads {
     return await opened.promise;
   }
 
-  /** Opens the later moment first, because its database usually contains the earlier one. */
+  /**
+   * Runs `read` with the moment open, and with the later moment `since` if there is one. The later one is opened first, because its
+   * database usually contains the earlier one.
+   */
   async #withBoth<Result>(
     { cluster, moment }: MomentPlace,
     since: string | undefined,

@@ -20,7 +20,7 @@ import type { SavedKeys } from '../undelete/read-saved-keys.ts';
 import type { UndeleteBackups } from '../undelete/undelete-backups.ts';
 
 export interface SnapshotChoice {
-  /** Revisions continue above all that clients may have seen. */
+  /** Bumps the snapshot's revision above any that clients may have seen, as `etcdutl snapshot restore --bump-revision` does. */
   safeBump: boolean;
 }
 
@@ -32,7 +32,7 @@ export interface PageBackups {
   flags: readonly string[];
 }
 
-/** A moment of a cluster, such as `48210377@2`. */
+/** Names a cluster and a moment of it. A moment is the key space at one revision, written as revision@timeline: `48210377@2`. */
 export interface MomentPlace {
   cluster: string;
   moment: string;

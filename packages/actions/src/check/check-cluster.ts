@@ -84,7 +84,8 @@ const NO_ENDPOINTS = {
 };
 
 /**
- * Probes etcd and the store, reads the repository, and judges their health.
+ * Runs `etcd-ops check` for one cluster: probes etcd and the store, and reads the backups. Returns a finding for each probe, and the health
+ * problems that follow from the same observations.
  * @throws EtcdOpsError CONFIG_INVALID, CANCELLED.
  */
 export async function checkCluster(request: CheckRequest): Promise<CheckResult> {
@@ -101,22 +102,27 @@ export async function checkCluster(request: CheckRequest): Promise<CheckResult> 
   const pins = backups instanceof EtcdOpsError ? undefined : backups.alarmPins.map(({ pin }) => pin);
   const services = await request.askReport(pins);
   const { store, cluster } = request;
-  const isPresent = store.asOfMs === undefined;
-  const compared = request.etcd && isPresent ? await compareChain(request.etcd, etcd?.cluster, backups) : undefined;
-  const isRemote = services?.report === undefined && isPresent;
-  const { writerHead, found = [] } = isRemote ? await readRemoteFacts(store, cluster, stored.writers ?? []) : {};
-  const ofHost = (isRemote && (await request.findHostProblems?.(backups))) || [];
+  // With --store-as-of, the bucket is read as it was in the past, which cannot be compared with the running etcd.
+  const isStoreCurrent = store.asOfMs === undefined;
+  const compared =
+    request.etcd && isStoreCurrent ? await compareChain(request.etcd, etcd?.cluster, backups) : undefined;
+  // Without a report from the services, their state is taken from the records that they have left in the store.
+  const needsStoredReport = services?.report === undefined && isStoreCurrent;
+  const { writerHead, found = [] } = needsStoredReport
+    ? await readRemoteFacts(store, cluster, stored.writers ?? [])
+    : {};
+  const ofHost = (needsStoredReport && (await request.findHostProblems?.(backups))) || [];
   const facts = {
     report: services?.report,
     members: etcd?.cluster,
     backups,
     compared,
     writerHead,
-    recovery: isPresent ? await readHostRecovery(cluster, Date.now()) : undefined,
+    recovery: isStoreCurrent ? await readHostRecovery(cluster, Date.now()) : undefined,
     found: [...found, ...ofHost],
   };
   const { problems, invariants } = judgeCluster(facts, { nowMs: Date.now(), limits });
-  const isUnattended = isRemote && stored.isUnattended === true;
+  const isUnattended = needsStoredReport && stored.isUnattended === true;
   const ofServices = services?.problems.length ? services.problems : isUnattended ? judgeServices(undefined) : [];
   return {
     findings,

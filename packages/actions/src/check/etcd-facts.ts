@@ -11,7 +11,8 @@ import type { EtcdFacts } from './judge-etcd.ts';
 const TIMEOUT_MS_MAX = 10_000;
 
 /**
- * Assesses the cluster, and tests the rights of the user and the clocks of the endpoints.
+ * Collects what `etcd-ops check` needs from the running etcd: the members' health, the user's missing permissions, and each endpoint's
+ * clock skew. `recorded` is the membership that was saved with the backups.
  * @throws EtcdOpsError CANCELLED, CONFIG_INVALID.
  */
 export async function readEtcdFacts(

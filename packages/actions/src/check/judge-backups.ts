@@ -38,7 +38,10 @@ export const REPORTED_AS: Partial<Record<ProblemId, readonly [FindingId, typeof 
   'not-proven': ['backup.proof', fail, 'BACKUP_STALE'],
 };
 
-/** Shows the problems of a repository as findings, and says what was found where there is no problem. */
+/**
+ * Returns the findings of `etcd-ops check` about the backups. Each of the `SUBJECTS` gets a warning or failure for each of its problems. A
+ * subject without problems reports what was observed, such as the age of the newest full snapshot.
+ */
 export function judgeBackups(facts: BackupFacts, context: RepositoryContext): CheckFinding[] {
   // The age of a proof decides the exit code only when the user has given a limit for it.
   const counts = ({ id }: HealthProblem): boolean => id !== 'not-proven' || context.limits?.maxProofAgeMs !== undefined;

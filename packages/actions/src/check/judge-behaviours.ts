@@ -3,10 +3,12 @@ import type { LocalizedText } from '@etcd-ops/texts';
 import { failureLine } from '@etcd-ops/texts/failures';
 import { fail, ok, skip, warn, type CheckFinding } from './check-finding.ts';
 
+/** The result of the full probe, which tests each object store behaviour that backups rely on, such as range reads and paging. */
 export interface BehaviourFacts {
   /** The objects of the probe were written below it. */
   prefix: string;
   results: BehaviourResult[];
+  /** All objects of the probe were deleted again. */
   isClean: boolean;
 }
 

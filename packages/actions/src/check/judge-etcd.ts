@@ -117,6 +117,7 @@ function isOlder(version: string): boolean {
   return major < OLDEST_VERSION[0]! || (major === OLDEST_VERSION[0] && minor < OLDEST_VERSION[1]!);
 }
 
+/** Fails for a member without a leader, and warns of one that lags. `listed` says whether the member list could be read. */
 function judgeLag(cluster: Assessment): CheckFinding {
   const about = { id: 'etcd.lag', what: { en: 'followers', zh: 'follower' } };
   const { members, listed } = cluster;
@@ -148,7 +149,7 @@ function judgeMembers(cluster: Assessment): CheckFinding {
   if (facts.sides !== undefined) return skip({ ...about, why: listed.reason });
   if (listed.value !== 'yes') {
     const why = { en: `their list cannot be read: ${listed.reason.en}`, zh: listed.reason.zh };
-    // The only list that fails in this way is that of a proxy.
+    // ETCD_FAILED here means that the endpoint is a proxy, which does not list the real members. Only that case gets a warning.
     if (facts.failure !== undefined || facts.listFailure?.code !== 'ETCD_FAILED') return skip({ ...about, why });
     return warn({ ...about, why, remedy: remedyFor(cluster, 'not-listed'), code: 'ETCD_FAILED' });
   }

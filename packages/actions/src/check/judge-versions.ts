@@ -24,7 +24,10 @@ export function judgeChanges(view: VersionsView): CheckFinding[] {
   return [fail({ ...about, why: described.what, remedy: described.remedy, code: 'OBJECT_DAMAGED' })];
 }
 
-/** Judges until when the store protects the backups. */
+/**
+ * Reports until when the bucket's object locks protect the backups. A revision is protected only while its full snapshot and all deltas up
+ * to it are locked. Warns if the newest revision is unprotected, or loses its protection long before its own delta does.
+ */
 export function judgeProtection(protection: Protection, nowMs: number): CheckFinding[] {
   const about = { id: 'backup.protection', what: { en: 'protected by locks', zh: '锁定保护' } };
   if (protection.kind === 'unlocked') return [];
@@ -42,12 +45,13 @@ export function judgeProtection(protection: Protection, nowMs: number): CheckFin
     return [warn({ ...about, why, remedy: EXTEND, code: 'BACKUP_STALE' })];
   }
   const until = shown(newest.untilMs);
-  const older = olderOnes(ranges);
+  const older = describeOlderRanges(ranges);
   const why = {
     en: `revision ${revision} until ${until}${older.en}${isLiftable ? '; a special permission lifts these locks' : ''}`,
     zh: `revision ${revision} 保护至 ${until}${older.zh}${isLiftable ? '；拥有特殊权限者可解除这些锁定' : ''}`,
   };
-  // Without extensions a full is always released a little before its deltas. That matters once it costs half of the time.
+  // Unless locks are extended, a full snapshot's lock ends before those of its later deltas (`couldBeMs`). The warning begins when that
+  // halves the remaining protection.
   const isShort = newest.couldBeMs !== undefined && newest.untilMs - nowMs < (newest.couldBeMs - nowMs) / 2;
   if (!isShort) return [ok({ ...about, why })];
   const newer = shown(newest.couldBeMs!);
@@ -61,7 +65,7 @@ const EXTEND = {
 };
 
 /** Describes the unbroken run of protected revisions that ends with the newest one. */
-function olderOnes(ranges: readonly ProtectedRange[]): LocalizedText {
+function describeOlderRanges(ranges: readonly ProtectedRange[]): LocalizedText {
   const { timeline, untilMs: newestMs } = ranges.at(-1)!;
   const breaks = (range: ProtectedRange, at: number): boolean =>
     range.untilMs === undefined ||

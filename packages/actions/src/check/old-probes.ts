@@ -26,8 +26,8 @@ export async function listOldProbes(store: ObjectStore, cluster: string, signal:
 }
 
 /**
- * Deletes old probes until the store refuses one.
- * @returns true if it keeps a probe of the last day locked, as Azure does. A monitor that went on writing would fill the repository.
+ * Deletes the test objects that earlier checks have left, and stops at the first deletion that the store refuses.
+ * @returns true if a probe of the last day is still locked, as on Azure. The caller then writes no new one, because they would pile up.
  */
 export async function removeOldProbes(store: ObjectStore, probes: readonly ObjectInfo[]): Promise<boolean> {
   const keys = probes.map(({ key }) => key);

@@ -10,7 +10,7 @@ const OUTAGES: readonly ProblemId[] = [
   'majority-elsewhere',
 ];
 
-/** The problems that are the cause of a finding, beside those that `REPORTED_AS` names. */
+/** Maps the id of a finding to the health problems that would explain it. `REPORTED_AS` has further pairs, for the backups. */
 const CAUSES: Readonly<Record<string, readonly ProblemId[]>> = {
   'etcd.endpoint': [...OUTAGES, 'member-down', 'member-returned', 'member-joining'],
   'etcd.quorum': OUTAGES,
@@ -24,7 +24,10 @@ const CAUSES: Readonly<Record<string, readonly ProblemId[]>> = {
   'backup.deletion': ['deletion'],
 };
 
-/** Returns a problem for each warning and failure that none of the given problems explains, so that a new probe needs only its finding. */
+/**
+ * Turns the warnings and failures of `etcd-ops check` (findings) into generic health problems. A finding is skipped if one of `problems`
+ * already explains it, as `no-quorum` explains a failed `etcd.quorum`. So a new check needs no kind of problem of its own.
+ */
 export function probeProblems(findings: readonly CheckFinding[], problems: readonly HealthProblem[]): HealthProblem[] {
   return findings.flatMap((finding): HealthProblem[] => {
     const { id: check, level, what, why, remedy } = finding;

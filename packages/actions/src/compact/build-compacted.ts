@@ -53,6 +53,7 @@ export async function buildCompacted(options: BuildOptions): Promise<BuiltStore>
   return await layeredIfSound((isLayered) => build(options, isLayered));
 }
 
+/** With `isLayered`, the restore does not copy a local full snapshot. The pages that its database lacks are read from `lower`. */
 async function build(options: BuildOptions, isLayered: boolean): Promise<BuiltStore> {
   const { store, inventory, plan, compactAt, identities, scratch, signal, onProgress } = options;
   const [dataDir, path] = [join(scratch, 'restored'), join(scratch, 'compacted.db')];
@@ -76,8 +77,8 @@ async function build(options: BuildOptions, isLayered: boolean): Promise<BuiltSt
   const report = await compactStore(restored, path, { revision: compactAt, lower, signal, onProgress });
   const { revision } = report;
   const range = { revision, compactRevision: compactAt, signal };
-  // Compacted at its head, a store holds exactly the rows that HashKV counts: the copy has hashed those of the source, and the check of the
-  // new file hashes its own.
+  // A database that is compacted at its newest revision holds exactly the rows that HashKV covers. In that case, the copy and the integrity
+  // check compute the two hashes as they go, which saves two more reads.
   const isAtHead = compactAt === revision;
   const expected = isAtHead ? report.hash : await computeHash(restored, range, lower);
   using file = BoltFile.open(path);

@@ -29,8 +29,9 @@ interface PlanContext {
 }
 
 /**
- * Returns the revision to compact at, and what to build the new full from. A newest full that was compacted at a later revision holds less
- * history than requested; then the base is an older full with more deltas after it.
+ * Plans `etcd-ops compact`, which merges a full snapshot and its deltas into a new full snapshot without contacting etcd. Returns the
+ * revision to compact at, and the backups to build from. If the newest full has already lost the requested history to compaction, the plan
+ * starts from an older full and applies more deltas.
  * @throws EtcdOpsError NO_BACKUP, USAGE, REVISION_NOT_RESTORABLE, NEWEST_NOT_RESTORABLE.
  */
 export async function planCompaction(request: CompactRequest, context: PlanContext): Promise<CompactPlan> {

@@ -1,7 +1,8 @@
 import { EtcdOpsError, type Inventory, type RestorePlan } from '@etcd-ops/core';
 
 /**
- * Refuses objects with a failed proof: the new full would have another name, which no failed proof mentions.
+ * Refuses to build a compacted full snapshot from a backup object that has failed verification. `doubts` lists such objects by key. The new
+ * snapshot would hold the same suspect data under a new key, and so would look sound.
  * @throws EtcdOpsError PROOF_FAILED naming the first object in doubt.
  */
 export function refuseDoubts(

@@ -15,6 +15,7 @@ export interface MemberView {
   failure: string | undefined;
 }
 
+/** The members and alarms of a running cluster, from which a rolling defragmentation chooses its next step. */
 export interface ClusterView {
   members: MemberView[];
   alarms: EtcdAlarm[];

@@ -4,11 +4,12 @@ import { clusterIdsOf } from '../undelete/undelete-backups.ts';
 import { namesMoment, type UndeleteRequest } from '../undelete/undelete-request.ts';
 import { listDeleted } from './list-deleted.ts';
 
-/** Each deletion is read from a moment of its own. */
+/** Maximum number of deletions in one undelete. For each, the state just before it must be opened from the backups. */
 const DELETIONS_MAX = 200;
 
 /**
- * Returns the ids of the deletions that a request names by `deletion` or `since`, newest first.
+ * Returns the ids of the deletions that an undelete is to undo, newest first. The request either lists them in `deletion`, such as
+ * `48213-a3f9`, or asks for all `since` a time.
  * @throws EtcdOpsError USAGE for none, and for a request that also names a moment; as `idsSince`.
  */
 export async function deletionIds(request: UndeleteRequest, context: SearchContext): Promise<string[]> {
@@ -24,7 +25,8 @@ export async function deletionIds(request: UndeleteRequest, context: SearchConte
 }
 
 /**
- * Returns the deletions since a time that are neither routine nor undone.
+ * Returns the ids of the deletions since a time, without routine ones (such as expired leases) and those whose keys exist again. If the
+ * backups lag behind etcd, it first waits for them to catch up.
  * @throws EtcdOpsError NEWEST_NOT_RESTORABLE or REVISION_NOT_RESTORABLE when the backups do not show all that was deleted since then.
  */
 async function idsSince(request: UndeleteRequest, context: SearchContext): Promise<string[]> {

@@ -24,7 +24,9 @@ import { givenRegistries, selectedAmong } from './select-deleted.ts';
 const SINGLE_KEYS_MAX = 1_000;
 
 /**
- * Finds the deletion or accident that a request names by its id, in the form of a search by keys. A selection narrows it.
+ * Resolves `undelete --deletion ID` to the keys to restore, in the same form as a search by key returns them. The id names one deletion
+ * (`48213-a3f9`) or a whole accident (`48213-a3f9-all`), which is several deletions in quick succession. Other selectors of the request
+ * narrow the keys. If the deletion may have continued after the newest backup, this waits for the backups and searches again.
  * @throws EtcdOpsError USAGE for an id that names nothing.
  */
 export async function deletionToUndo(
@@ -96,17 +98,18 @@ async function findById(
 
   const { what, name } = nameDeletion(deletion);
   const keys = new Set(deletion.members.map(({ key }) => key));
-  // The content of a namespace or definition belongs to its deletion, also where the backups do not show it go yet.
+  // All objects of a deleted namespace or CRD belong to the deletion, even if the backups do not show their removal yet.
   const [namespaces, definitions] = [rootNames(deletion, 'Namespace'), rootNames(deletion, 'CustomResourceDefinition')];
   const isContent = (key: string): boolean => {
     const object = locateIn(key, registryPrefixes);
     return namespaces.has(object?.namespace ?? '') || definitions.has(`${object?.plural}.${object?.group}`);
   };
-  const isContainer = namespaces.size + definitions.size > 0;
-  const isWanted = (key: string): boolean => (keys.has(key) || (isContainer && isContent(key))) && isSelected(key);
+  const hasNamespaceOrCrd = namespaces.size + definitions.size > 0;
+  const isWanted = (key: string): boolean =>
+    (keys.has(key) || (hasNamespaceOrCrd && isContent(key))) && isSelected(key);
   const range = rangeOfPrefix(commonFolder([...keys]));
   const single = (): KeyRange[] => (keys.size > SINGLE_KEYS_MAX ? [range] : [...keys].toSorted().map(rangeOfKey));
-  const ranges = isContainer ? registryPrefixes.map((prefix) => rangeOfPrefix(`${prefix}/`)) : single();
+  const ranges = hasNamespaceOrCrd ? registryPrefixes.map((prefix) => rangeOfPrefix(`${prefix}/`)) : single();
   const members = (await withLastValues(deletion, history, range)).filter(({ key }) => isWanted(key));
   const target =
     what === 'keys' || what === 'key'
@@ -137,7 +140,10 @@ function rootNames({ removals }: ListedDeletion, kind: string): Set<string> {
   );
 }
 
-/** Summaries have no ordinary writes, so the deltas must tell which keys were edited while a loop was on its way to them. */
+/**
+ * Returns the deleted keys, each with the revision to restore it from. A `series` deletes keys one by one, so a key may be edited after the
+ * series began, and must get that last value back. The deltas are read for this, because deletion summaries omit such writes.
+ */
 async function withLastValues(
   deletion: ListedDeletion,
   history: BackupHistory,

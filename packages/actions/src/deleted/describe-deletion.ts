@@ -16,7 +16,9 @@ const KINDS_MAX = 4;
 interface Surroundings {
   /** Newest first; with the deletions that are not shown. */
   all: readonly ListedDeletion[];
+  /** An accident is a group of deletions in quick succession, which are called its parts. */
   accidents: readonly AccidentParts[];
+  /** The revision ranges that could not be read, so that their changes are unknown. */
   unread: DeletedList['gaps'];
   /** This is the cluster's current timeline. */
   timeline: number;
@@ -71,6 +73,7 @@ export async function describeDeletions(
   });
 }
 
+/** Returns the removals that matter, leaving out routine objects that controllers replace. A wholly routine deletion keeps them all. */
 function lastingOf({ removals, isRoutine }: ListedDeletion): readonly SummaryRemoval[] {
   return isRoutine ? removals : removals.filter(({ removal }) => removal.object?.isRoutine !== true);
 }
@@ -81,7 +84,7 @@ function stateOf(lasting: readonly SummaryRemoval[], back: number): ListedDeleti
   return lasting.some(({ removal, recreated }) => (removal.ended ?? recreated) === undefined) ? 'deleting' : 'deleted';
 }
 
-/** Names what was asked for, and not what Kubernetes removed because of it. */
+/** Names a deletion after its roots, which are the objects that the user deleted, and not after the dependents that went with them. */
 export function nameDeletion({
   removals,
 }: ListedDeletion): Pick<ListedDeletionFacts, 'what' | 'name' | 'namespace' | 'registryPrefix'> {
@@ -105,7 +108,7 @@ export function nameDeletion({
     roots.map(({ object }) => (object!.location.name.startsWith('sh.helm.release.') ? object!.release : undefined)),
   );
   const [release] = releases;
-  // A record alone goes with each upgrade, when Helm prunes its history.
+  // It is an uninstall only if more than the release records went, because Helm also prunes old records at each upgrade.
   if (release !== undefined && releases.size === 1 && removals.length > roots.length) {
     return { what: 'release', name: textOf(release.slice(release.indexOf('/') + 1)), ...place };
   }

@@ -18,8 +18,8 @@ export interface DeletedContext extends Pick<SearchContext, 'encryption' | 'sign
 }
 
 /**
- * Lists what was deleted, newest first, from summaries and deltas. A full is read only to resolve labels and kinds, and to distinguish an
- * empty list from a misspelt name.
+ * Implements `etcd-ops deleted`: lists the deletions in the backups, newest first. It reads the stored deletion summaries, and the deltas
+ * that have none. A full snapshot is read only to resolve labels and kinds, and to tell an empty list from a misspelt name.
  * @throws EtcdOpsError NO_BACKUP, IDENTITY_MISSING, LIMIT_EXCEEDED, STORE_FAILED, CANCELLED; SelectionError.
  */
 export async function listDeleted(
@@ -31,6 +31,7 @@ export async function listDeleted(
   const { timeline } = lineageOf(inventory, request.timeline);
   const newest = newestOf(timeline);
   const sinceMs = request.since === undefined ? newest.ms - SINCE_MS : Date.parse(request.since);
+  // The lineage adds the earlier timelines that this one descends from, so that deletions from before a restore are found, too.
   const lineage = await openLineage(store, inventory, {
     timeline: timeline.timeline,
     identities,

@@ -19,7 +19,7 @@ const ACCIDENTS_MAX = 5;
 /** The keys that an undelete has read so far. */
 type ReadKeys = ReadonlyMap<string, DecodedKey>;
 
-/** Returns what the objects refer to, and is not among them. */
+/** Returns the references from the given objects to objects outside that set, such as a Secret that a Deployment mounts. */
 export function outsideReferences(keys: ReadKeys): Reference[] {
   return [...keys.values()]
     .flatMap(({ location, stored, role }) =>
@@ -29,8 +29,9 @@ export function outsideReferences(keys: ReadKeys): Reference[] {
 }
 
 /**
- * Returns the accidents that the deletions of some objects belong to. If an object needs another one that is gone, this waits for backups
- * that may not show the whole accident yet.
+ * Finds the accidents that the selected deletions belong to, so that an undelete can point out what else was deleted. An accident is a
+ * group of deletions in quick succession. If a selected object refers to one that is missing from etcd, the backups may not show the whole
+ * accident yet. This then waits for them to catch up, and searches again.
  */
 export async function readAccidents(
   found: FoundDeletions,
@@ -42,8 +43,8 @@ export async function readAccidents(
   if (!hasObjects || repository.isImitated === true) return located === undefined ? [] : [located];
   const known = located === undefined ? await locate(found, repository, context) : [located];
   const isAfterBackups = newestOfEach(found).some(({ revision }) => revision >= history.newest);
-  const isOpen = isAfterBackups || (known[0] !== undefined && (await mayHaveMoreParts(known[0], history)));
-  if (!isOpen || context.cluster === undefined) return known;
+  const mayBeIncomplete = isAfterBackups || (known[0] !== undefined && (await mayHaveMoreParts(known[0], history)));
+  if (!mayBeIncomplete || context.cluster === undefined) return known;
   const removed = new Set(known.flatMap((one) => removalsIn(one).map(({ removal }) => removal.key)));
   const needed = new Set(
     outsideReferences(keys).flatMap(({ key, isOptional }) => (isOptional || removed.has(key) ? [] : [key])),
@@ -82,7 +83,7 @@ async function locate(
   return located;
 }
 
-/** Describes the accidents that were named as a whole, and those of which the keys lack a part. */
+/** Describes the accidents for an undelete's result. If the request covers only a part of one, `left` tells how many keys stay deleted. */
 export function describeAccidents(
   located: readonly LocatedDeletion[],
   keys: readonly DecodedKey[],

@@ -12,6 +12,7 @@ type Selection = Pick<
   'keys' | 'prefix' | 'namespace' | 'kind' | 'objectName' | 'selector' | 'registryPrefix'
 >;
 
+/** Returns the request's Kubernetes key prefixes (`--etcd-prefix`) in the form `/registry`: with a leading slash and no trailing one. */
 export function givenRegistries({ registryPrefix = [REGISTRY_PREFIX] }: Selection): string[] {
   return registryPrefix.map((prefix) => `/${prefix.split('/').filter(Boolean).join('/')}`);
 }
@@ -24,7 +25,8 @@ export interface SelectedAmong {
 }
 
 /**
- * Returns the keys that a request selects; undefined when it selects nothing in particular.
+ * Turns a request's selectors (keys, prefix, namespace, kind, name, labels) into a filter for the keys of the given deletions. Returns
+ * undefined if the request has no selector.
  * @throws SelectionError; EtcdOpsError USAGE.
  */
 export async function selectedAmong(

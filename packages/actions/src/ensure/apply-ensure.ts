@@ -24,7 +24,8 @@ import { inventoryOf, type EnsureContext, type EnsureRestore, type EnsureStep } 
 export type Ensured = EnsureStep & { movedTo: string[]; report?: RestoreAroundReport };
 
 /**
- * Restores the member into its data directory, if the plan says so. Previous data is moved aside, and moved back if the restore fails.
+ * Carries out the plan of `etcd-ops ensure`, which checks a member's data directory before etcd starts. Restores the member into its data
+ * directory, if the plan says so. Previous data is moved aside, and moved back if the restore fails.
  * @throws EtcdOpsError of the restore.
  */
 export async function applyEnsure(plan: EnsureStep, context: EnsureContext): Promise<Ensured> {
@@ -55,6 +56,7 @@ export async function applyEnsure(plan: EnsureStep, context: EnsureContext): Pro
   }
 }
 
+/** Restores from the backups, or from the state that was `salvaged` from the damaged directory if the plan chose that. */
 async function restore({ request, members, backups, salvaged }: EnsureRestore, { signal, onProgress }: EnsureContext) {
   const { target, allowOlder, changes } = request;
   const wanted = { to: wantedMoment(request), target, allowOlder, ...changes };

@@ -29,7 +29,7 @@ const REMOVED: Decision = {
   },
 };
 
-/** Decides what to do with a data directory. A pure function, so that tests can cover every case. */
+/** Decides what `etcd-ops ensure` does with a member's data directory before etcd starts. It is pure, so tests can cover every case. */
 export function decide(state: DataDirState, backup: NewestBackup | undefined, known: KnownClusters): Decision {
   switch (state.kind) {
     case 'running': {

@@ -4,6 +4,10 @@ import type { WantedChanges } from '../restore/restore-changes.ts';
 
 const flag = (meaning: string) => z.boolean().default(false).describe(meaning);
 
+/**
+ * The options of `etcd-ops ensure`, which runs before etcd starts and restores a missing or damaged data directory. The fields from `name`
+ * to `initialClusterState` mirror etcd's flags of the same names.
+ */
 export const ensureRequestSchema = z.object({
   name: z.string().describe('of the member'),
   dataDir: z.string().optional(),
@@ -27,4 +31,5 @@ export const ensureRequestSchema = z.object({
   changes: z.custom<WantedChanges>().default({}).describe('as in a request for a restore, which checks them'),
 });
 export type EnsureRequest = z.input<typeof ensureRequestSchema>;
+/** A request with its defaults filled in. */
 export type SettledEnsureRequest = z.output<typeof ensureRequestSchema>;

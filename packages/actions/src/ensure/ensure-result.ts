@@ -1,6 +1,10 @@
 import { z } from 'zod';
 import { restoreResultSchema } from '../restore/restore-result.ts';
 
+/**
+ * The JSON result of `etcd-ops ensure`, which runs before etcd starts and restores a missing or damaged data directory. `movedTo` says
+ * where the old data was moved. `salvaged` describes the attempt to recover the damaged directory's state by replaying its WAL.
+ */
 export const ensureResultSchema = z.object({
   action: z
     .enum(['left', 'restored', 'new', 'joins'])

@@ -20,9 +20,10 @@ export interface OwnCluster {
 }
 
 /**
- * Returns why the backups of a timeline belong to another cluster; undefined without evidence. A new host, name or token is no evidence,
- * because all of them may be new after a disaster. Evidence is a record of another writer that fits this host better, or a daemon that
- * still runs elsewhere and backs up an etcd on its own host.
+ * Detects that two clusters were backed up under one name, so that `ensure` does not restore the wrong one. Returns why a timeline's
+ * backups belong to another cluster, or undefined without evidence. `writers` are the records that backup daemons leave in the store.
+ * A new host, name or token is no evidence, because all may be new after a disaster. Evidence is an earlier daemon's record that matches
+ * this host better, or a daemon that still backs up a local etcd on another host.
  */
 export function whyForeign(
   writers: readonly WriterEntry[],
@@ -37,7 +38,7 @@ export function whyForeign(
     (['host', 'clusterId', 'machine'] as const).some(
       (by) => one[by] !== undefined && one[by] === ours[by] && record[by] !== undefined && record[by] !== ours[by],
     );
-  // A writer that had continued an earlier timeline before it began this one belongs to the cluster of both: the daemon had moved.
+  // Only timelines before the newest daemon's first one count. If it continued a timeline, it is the same cluster's daemon on a new host.
   const begun = record.firstTimeline ?? timeline;
   const own = writers.find((one) => one.writer !== newest.writer && one.record.timeline < begun && fitsBetter(one));
   if (own !== undefined) {

@@ -70,7 +70,10 @@ export interface EnsureRestore extends Found {
   salvaged?: SalvagedMember;
 }
 
-/** What `applyEnsure` will do; only `restored` changes anything. */
+/**
+ * What `applyEnsure` will do. Only `restored` changes anything. With `left`, the directory is intact. With `new`, etcd begins an empty
+ * cluster, and with `joins` it gets its data from the other members.
+ */
 export type EnsureStep = (Found & { action: 'left' | 'new' | 'joins' }) | EnsureRestore;
 
 /** Disposing of it removes the salvaged state. */
@@ -223,6 +226,7 @@ function nothingToRestore({ dataDir, reason, members }: EnsureRestore, notes: re
   });
 }
 
+/** Checks that a restore is safe, and chooses its source: the backups, or a newer state salvaged from the damaged directory. */
 async function planRestoring(wanted: EnsureRestore, states: DirectoryStates, signal: AbortSignal): Promise<EnsureStep> {
   const { dataDir, state, reason, request, members, backups, newest } = wanted;
   // An intact database is replaced only when it is an old copy of what was backed up. Backups of other tools are not read for this.
@@ -239,16 +243,17 @@ async function planRestoring(wanted: EnsureRestore, states: DirectoryStates, sig
   const isOnlyMember = members.initialCluster.length === 1;
   if (newest === undefined && !isOnlyMember) throw nothingToRestore(wanted, []);
   const inventory = inventoryOf(backups);
+  // An open loss means that etcd once restarted without its data, so the newest backups may be of an empty cluster.
   const [loss] = openLosses(inventory);
   const advised = loss?.before ?? newest;
   await refuseAlone({ reason: reason.en, found: state.kind }, { options: request, members, newest: advised });
   // A named revision is restored as it is named, also because several members must get the same one.
-  const isOpen = request.revision === undefined && request.timeline === undefined;
+  const wantsNewest = request.revision === undefined && request.timeline === undefined;
   const isOwnLoss =
-    isOpen && loss !== undefined && !isTakeover(loss, await readBackupWriters(backups.store, inventory, signal));
+    wantsNewest && loss !== undefined && !isTakeover(loss, await readBackupWriters(backups.store, inventory, signal));
   if (isOwnLoss) refuseOpenLoss(inventory);
   const salvaged =
-    isOpen && state.kind === 'broken' ? await salvageMember(members.members[0]!, states, newest) : undefined;
+    wantsNewest && state.kind === 'broken' ? await salvageMember(members.members[0]!, states, newest) : undefined;
   const notes = salvaged?.notes ?? [];
   if (salvaged?.state !== undefined) {
     const { revision } = salvaged.state;
@@ -264,7 +269,7 @@ async function planRestoring(wanted: EnsureRestore, states: DirectoryStates, sig
   if (!request.allowOtherCluster && request.timeline === undefined) refuseForeignBackups(plan, writers, members);
   return {
     ...wanted,
-    ...(isOpen && loss !== undefined && { request: { ...request, timeline: plan.timeline } }),
+    ...(wantsNewest && loss !== undefined && { request: { ...request, timeline: plan.timeline } }),
     ...(salvaged && { salvaged }),
     warnings: [...notes, ...plan.warnings],
     origin: backups.kind === 'repository' ? originOf(plan, writers) : undefined,

@@ -18,7 +18,10 @@ export interface SalvagedMember {
   notes: LocalizedText[];
 }
 
-/** Works out what a damaged directory still holds, and chooses between that and the newest backup. */
+/**
+ * Recovers what it can from the database and WAL of a damaged data directory. That state is chosen over the newest backup only if it is
+ * newer and no check casts doubt on it. `notes` explain the choice to the user.
+ */
 export async function salvageMember(
   paths: MemberPaths,
   states: DirectoryStates,

@@ -14,7 +14,10 @@ import { rejoinWords, splitAdvice } from './split-advice.ts';
 
 type Assessed = Omit<Assessment, 'advice'>;
 
-/** Returns a diagnosis for each problem, in the order in which they can be solved. Pure. */
+/**
+ * Returns a message and a remedy for each problem of an etcd cluster, in the order in which they can be solved. A remedy is a `manual`
+ * step, an etcd-ops `command`, or both. Pure.
+ */
 export function adviceFor(cluster: Assessed): Advice[] {
   if (cluster.facts.sides !== undefined) return [splitAdvice(cluster.facts.sides)];
   const hasQuorum = cluster.quorum.value === 'yes';
@@ -29,6 +32,7 @@ export function adviceFor(cluster: Assessed): Advice[] {
   return found.toSorted((left, right) => PROBLEMS.indexOf(left.problem) - PROBLEMS.indexOf(right.problem));
 }
 
+/** Lists members for a sentence in each language. `words` are their names, or ids, as command-line arguments. */
 function named(members: readonly AssessedMember[]): LocalizedText & { words: string[] } {
   const words = members.map(({ word }) => word);
   return { en: words.join(', '), zh: words.join('、'), words };

@@ -21,6 +21,9 @@ export async function askEndpoint(client: EtcdMember, call: CallOptions, electio
   }
 }
 
+/**
+ * In the result, `readRevision` shows that a linearizable read succeeded. `isMixed` shows that two members answered, as behind a balancer.
+ */
 async function askOnce(client: EtcdMember, call: CallOptions): Promise<EndpointFacts> {
   const { endpoint } = client;
   const status = await orError(async () => await client.status(call));

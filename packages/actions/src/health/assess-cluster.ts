@@ -11,7 +11,7 @@ import { countVotes } from './votes.ts';
 interface Comparison {
   /** Two members are proven to hold different data. */
   isDifferent: boolean;
-  /** The members whose hash is that of a majority of all voters. Silent voters count, because theirs is unknown. */
+  /** The members whose HashKV is shared by a majority of all voters, including the voters that did not answer. */
   sound: MemberFacts[];
   /** The members that agree with a majority of all voters, by hash or else by revision; empty without such a majority. */
   majority: MemberFacts[];
@@ -26,7 +26,11 @@ export const LAG_ENTRIES_MAX = 5_000;
 
 type UndatedFact = Omit<Fact, 'atMs'>;
 
-/** Turns observations into the verdict that every command, service and page shows. Pure. */
+/**
+ * Judges an etcd cluster from its members' answers, for every command, service and page. Each verdict is yes, no or unknown, with a reason.
+ * `listed` says that the member list is known, `equal` that the members hold the same data, and `room` that they are well below their
+ * quota. `facts.sides` is set only in a split brain, and holds the clusters into which the members have split. Pure.
+ */
 export function assessCluster(facts: ClusterFacts): Assessment {
   const dated = (judged: UndatedFact): Fact => ({ ...judged, atMs: facts.atMs });
   const isFree = (name: string): boolean => !facts.members.some((member) => member.name === name);
@@ -76,7 +80,7 @@ export function assessCluster(facts: ClusterFacts): Assessment {
     quorum: dated(quorum),
     leader: dated(judgeLeader(facts, quorum)),
     equal: dated(judgeEqual(members, comparison, facts)),
-    room: dated(judgeRoom(members, facts)),
+    room: dated(judgeQuota(members, facts)),
     writable: dated(judgeWrites(facts, quorum)),
     ...(sides && splitVerdict(dated({ value: 'no', reason: describeSplit(sides) }))),
   };
@@ -216,7 +220,7 @@ function judgeEqual(members: readonly AssessedMember[], { isDifferent }: Compari
   return unknown(explain(unhashed.length > 0 ? unhashed : undecided));
 }
 
-function judgeRoom(members: readonly AssessedMember[], { alarms }: ClusterFacts): UndatedFact {
+function judgeQuota(members: readonly AssessedMember[], { alarms }: ClusterFacts): UndatedFact {
   if (alarms.some(({ kind }) => kind === 'NOSPACE')) return no({ en: 'NOSPACE is raised', zh: '存在 NOSPACE 告警' });
   const [fullest] = members.toSorted((left, right) => (right.quotaShare ?? -1) - (left.quotaShare ?? -1));
   if (fullest === undefined) return NOT_LISTED;

@@ -4,6 +4,7 @@ import type { ClusterFacts, MemberFacts } from './member-facts.ts';
 
 export const FACT_VALUES = ['yes', 'no', 'unknown'] as const;
 
+/** The answer to one question about a cluster, such as whether it has a quorum, with the evidence for it. */
 export interface Fact {
   value: (typeof FACT_VALUES)[number];
   reason: LocalizedText;
@@ -49,6 +50,7 @@ export interface ClusterVerdict {
   writable: Fact;
 }
 
+/** The judged health of a running etcd cluster. `facts` are the raw observations from which `assessCluster` derives the rest. */
 export interface Assessment extends ClusterVerdict {
   facts: ClusterFacts;
   members: AssessedMember[];
@@ -74,6 +76,16 @@ export interface Votes {
   mayFail: number;
 }
 
+/**
+ * The problems of an etcd cluster, in the order in which they are to be solved. The less obvious ones:
+ * - `split`: the members form several clusters (split brain)
+ * - `access`: a certificate or login is refused
+ * - `not-listed`: the member list cannot be read
+ * - `member-removed`: a removed member still runs
+ * - `member-foreign`: an etcd of another cluster runs at a member's address
+ * - `member-address`: a member is listed with a wrong peer URL
+ * - `member-differs`: a member's data differs from the majority's; with `members-differ`, no majority agrees
+ */
 export const PROBLEMS = [
   'split',
   'access',

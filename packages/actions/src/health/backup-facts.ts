@@ -35,12 +35,13 @@ export interface BackupFacts {
   /** `to` is the last revision up to which the chain that begins with this full was proven against the cluster. */
   proven?: { full: string; to: number; timeMs: number } | undefined;
   /**
-   * It is set when the newest full is encrypted. `sinceMs` is when the backups began, and `decryptedMs` and `refusedMs` are those of the
-   * newest proofs that had a key and that had none.
+   * Set when the newest full is encrypted. `sinceMs` is when the backups began. `decryptedMs` is when a test restore last decrypted them,
+   * and `refusedMs` when one last could not.
    */
   sealed?: { sinceMs: number; decryptedMs: number; refusedMs: number } | undefined;
   /** The newest failed proof of a full, unless a newer proof of it succeeded. */
   failedProof?: { at?: string | undefined; problem?: string | undefined } | undefined;
+  /** The occasions on which the cluster lost its data, each with the last backed-up state before the loss. */
   lost: LostState[];
   /** The objects of the newest timeline that are dated in the future. */
   future: { key: string; timeMs: number }[];
@@ -74,7 +75,8 @@ export interface BackupFactsOptions {
 }
 
 /**
- * Completes the listing and the proofs of a repository with the ends of its newest deltas.
+ * Collects the facts from which the health of the backups is judged. Most come from the repository's listing (`inventory`) and the results
+ * of test restores (`proofs`). It also reads `cluster.json` and the ends of the newest deltas.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function readBackupFacts(store: ObjectStore, options: BackupFactsOptions): Promise<BackupFacts> {
@@ -137,7 +139,8 @@ async function readRecordedRecipients(record: FoundRecord): Promise<readonly str
 }
 
 /**
- * Notes that the store lacks what the services have stored. Nothing in a listing shows that its newest object was deleted.
+ * Sets `later` if the backups end before the revision that the services report as stored. A listing alone cannot show that its newest
+ * object was deleted.
  * @param stored It MUST have been reported before the listing began.
  */
 export function withStoredEnd(

@@ -12,6 +12,7 @@ import { AdvisedError } from './way-out.ts';
 /** A member that is slower than this is left out of the comparison: it must not delay every backup. */
 const READ_TIMEOUT_MS = 2_000;
 
+/** The members that are safe to back up from, when not all are. */
 export interface BackupMembers {
   endpoints: string[];
   /** How the others differ. */
@@ -19,7 +20,9 @@ export interface BackupMembers {
 }
 
 /**
- * Compares the members before a backup. Returns undefined unless they differ: the backup itself reports a cluster that does not answer.
+ * Keeps a backup from being taken from a diverged member. If the members hold different data, it returns the majority's endpoints. In a
+ * split brain, it returns those of the side (one of the separate clusters) that was being backed up. Otherwise it returns undefined, also
+ * for an unreachable cluster, which the backup itself reports.
  * @param options.captured The revision that a watcher has captured last.
  * @throws EtcdOpsError as `soundEndpoints`; ETCD_WRONG_CLUSTER for members that have split, unless a watcher follows one side.
  */

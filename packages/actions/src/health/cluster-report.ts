@@ -33,7 +33,10 @@ export function reportFromStatus(
 
 type Optional<Fields> = { [Name in keyof Fields]?: Fields[Name] | undefined };
 
-/** What the services have recorded of a cluster. */
+/**
+ * What the services have recorded of a cluster. `owner` is the watcher that captures its changes, and `durable` the position up to which
+ * they are stored.
+ */
 export interface ReportParts
   extends
     Pick<ClusterReport, 'cluster' | 'schedules' | 'failures'>,
@@ -136,8 +139,9 @@ interface ProofSummary {
 }
 
 /**
- * Returns the failed proof of a verification, or else its newest one since the cluster was last restored: the revisions of an earlier one
- * mean other states. A verification that only read the backups has none.
+ * Picks the proof (the result of a test restore) to report from the last verify task, `done`. A failed proof wins. Otherwise it is the
+ * newest one since the cluster was last restored, because earlier ones are about another history. The verdict `open` means undecided. A
+ * task that only read the backups has no proof.
  */
 export function lastProof(
   done: LastDone | undefined,
@@ -145,12 +149,12 @@ export function lastProof(
   timeline: number | undefined,
 ): ClusterReport['proven'] {
   const restoredAt = ((newestFull?.summary['origins'] ?? []) as Origin[]).at(-1)?.startsAt ?? 0;
-  const isPresent = ({ full = '', to = Infinity }: ProofSummary): boolean => {
+  const isOfCurrentHistory = ({ full = '', to = Infinity }: ProofSummary): boolean => {
     const parsed = parseObjectKey(full);
     return to >= restoredAt && (parsed?.kind !== 'full' || parsed.timeline === (timeline ?? parsed.timeline));
   };
   const all = (done?.summary['proofs'] ?? []) as ProofSummary[];
-  const proofs = all.filter((proof) => proof.verdict === 'failed' || isPresent(proof));
+  const proofs = all.filter((proof) => proof.verdict === 'failed' || isOfCurrentHistory(proof));
   const worst = proofs.find(({ verdict }) => verdict === 'failed') ?? proofs.at(-1);
   if (done === undefined || worst === undefined) return undefined;
   const { verdict = 'open', problem } = worst;

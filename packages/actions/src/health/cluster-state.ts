@@ -7,14 +7,15 @@ import { kindOf, type HealthProblem } from './problems/problem.ts';
 export interface StateOfCluster {
   state: ClusterState;
   since?: string | undefined;
-  /** Members that work, keys that are left or bytes that are used, and the whole. */
+  /** A part and its total, depending on the problem: working members of all voters, keys left of the keys before, or bytes of the quota. */
   counts?: [number, number] | undefined;
   failure?: StandingFailure | undefined;
 }
 
 /**
- * Derives the state only from problems that the services report. Those of the repository are left out, because programs wait for
- * a state, and an intended loss of keys would block them for days.
+ * Reduces a cluster's health problems to one state: the first of `CLUSTER_STATES` that a problem maps to, or else `fine`. Only problems
+ * that the running services report count, and not those found by reading the repository. Programs wait for this state, and the repository
+ * would still show an intended mass deletion as a problem for days.
  */
 export function clusterState(all: readonly HealthProblem[], report: ClusterReport, nowMs: number): StateOfCluster {
   const { repository, ...ofServices } = report;

@@ -15,7 +15,11 @@ export interface ChainComparison {
   ahead: number;
 }
 
-/** Asks a member for the rows of the newest stored revision, because a clone has the same ids. Returns undefined if none answers. */
+/**
+ * Checks that the running etcd has the same history as the backups, by comparing the changes (`rows`) of the newest backed-up revision.
+ * Cluster ids cannot show that, because a clone has the same ones. Returns undefined without backups, without an answer, or in a split
+ * brain.
+ */
 export async function compareChain(
   spec: ClusterSpec,
   members: Assessment | undefined,

@@ -4,8 +4,10 @@ import { lowestQuota } from './health-result.ts';
 import { memberName } from './member-facts.ts';
 
 /**
- * Returns an assessment in the form that a watcher reports. A member that is only hidden from here is left out, because earlier
- * gateways show every member without a version as down.
+ * Converts a cluster's assessment to the message that a watcher (the service that captures changes) publishes. A member that this host
+ * merely cannot reach is left out, because older gateways show every member without a version as down.
+ * `sides` are the groups of a split brain, and `elsewhere` is a majority that runs but cannot be queried from here. In `verdict`, `equal`
+ * says whether the members hold the same data, and `room` whether they are well below their quota.
  */
 export function describeEtcd(cluster: Assessment): EtcdFacts {
   const { facts, members, alarms, quorum, equal, room } = cluster;

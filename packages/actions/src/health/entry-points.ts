@@ -21,7 +21,11 @@ export interface EntryPoints {
   impostors?: { clusterId: bigint; endpoint: string; peerUrls: string[] }[];
 }
 
-/** Adds the recorded members to the given endpoints, unless one of those serves a consistent read of the recorded cluster. */
+/**
+ * Chooses the connections through which a cluster is inspected. The configured endpoints (`given`) may be down, or may lead to an etcd that
+ * restarted as another cluster. Unless one of them serves a linearizable read with the expected cluster id, the members that were
+ * `recorded` with the backups are tried, too. If nothing answers at all, `askReturned` tries former members.
+ */
 export async function findEntryPoints(
   given: Link[],
   access: EtcdAccess,
@@ -107,8 +111,9 @@ export async function findReturned(
 }
 
 /**
- * Returns the returned members as removed ones if a rebuild has superseded their cluster, which gives it a new id and a higher revision. An
- * etcd that only came back empty has a lower one, and that is a split for a person to decide.
+ * Returns those former members that run again in an outdated cluster, so that they are reported as removed. Their cluster is outdated if
+ * `current` has another id and a higher revision, as after a rebuild. If `current` only restarted empty, its revision is lower, and the
+ * user must resolve that split brain.
  */
 export function superseded(
   returned: readonly Link[],

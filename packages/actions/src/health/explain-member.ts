@@ -5,7 +5,10 @@ import { isLoopback, sharesPeerUrl, urlsFromHere } from './member-urls.ts';
 
 export type Explanation = Pick<MemberFacts, 'peer' | 'isConnected' | 'isHanging' | 'otherClusterId'>;
 
-/** Finds out what can be known of a member that gave no status. `connected` are the members to which one of the quorum is connected. */
+/**
+ * Finds out why a member did not answer a Status call, by probing its peer URLs: it may be stopped, frozen, hidden by a firewall, or
+ * replaced by an etcd of another cluster. `known.connected` has the ids of the peers to which a member of the quorum is connected.
+ */
 export async function explainSilence(
   { id, peerUrls }: MemberInfo,
   { endpoints, tls }: EtcdAccess,

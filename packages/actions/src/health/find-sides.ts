@@ -34,8 +34,8 @@ export function mostCurrentFirst<One extends Pick<Link, 'facts'>>(links: readonl
 }
 
 /**
- * Finds out whether the members that answer are one cluster. `--force-new-cluster` keeps the cluster id, so only their member lists tell.
- * Asks nothing while all are listed and follow one leader.
+ * Detects a split brain, in which the members form several clusters, called sides. It compares their member lists, because
+ * `--force-new-cluster` keeps the cluster id. It sends no request if all members that answer are in `list` and follow one leader.
  */
 export async function findSides(
   links: readonly Link[],
@@ -43,7 +43,7 @@ export async function findSides(
   call: CallOptions,
 ): Promise<FoundSides> {
   const answering = mostCurrentFirst(links).filter(({ facts }) => facts.status !== undefined && facts.isMixed !== true);
-  const leaders = new Set(answering.filter(hasServed).map(({ facts }) => facts.status!.leaderId));
+  const leaders = new Set(answering.filter(hasServedRead).map(({ facts }) => facts.status!.leaderId));
   if (leaders.size <= 1 && answering.every((link) => isListed(link, list))) return { sides: [], removed: [] };
   const listing = await Promise.all(
     answering.map(async (link) => {
@@ -54,7 +54,7 @@ export async function findSides(
   // A member that was removed a moment ago has served a read, too, but it serves no second one.
   const confirmed = await Promise.all(
     listing.flat().map(async (link): Promise<ListingLink> => {
-      if (!hasServed(link)) return link;
+      if (!hasServedRead(link)) return link;
       const { readRevision: _, ...unserved } = link.facts;
       const read = await orError(async () => await link.client.linearizableRead(call));
       return isEtcdOpsError(read) ? { ...link, facts: unserved } : link;
@@ -68,7 +68,7 @@ export function sidesOf(links: readonly ListingLink[]): FoundSides {
   const groups: ListingLink[][] = [];
   for (const link of mostCurrentFirst(links)) {
     const group = groups.find(
-      ([first]) => isSameId(first!, link) && isListed(link, first!.list) && isListed(first!, link.list),
+      ([first]) => hasSameClusterId(first!, link) && isListed(link, first!.list) && isListed(first!, link.list),
     );
     if (group === undefined) groups.push([link]);
     else group.push(link);
@@ -80,8 +80,8 @@ export function sidesOf(links: readonly ListingLink[]): FoundSides {
   const isInPlace = (one: ListingLink, other: ListingLink): boolean =>
     groups.some((group) => group[0] === one && group.some((link) => takesPlaceIn(link, other.list)));
   const isRival = (one: ListingLink, other: ListingLink): boolean =>
-    isSameId(one, other)
-      ? one !== other && hasServed(one) && hasServed(other)
+    hasSameClusterId(one, other)
+      ? one !== other && hasServedRead(one) && hasServedRead(other)
       : isInPlace(one, other) || isInPlace(other, one);
   const split = groups.filter(([first]) => firsts.some((other) => isRival(first!, other)));
   if (split.length > 0) {
@@ -91,7 +91,9 @@ export function sidesOf(links: readonly ListingLink[]): FoundSides {
       removed: [],
     };
   }
-  const outside = links.filter((link) => hasServed(main) && isSameId(link, main) && !isListed(link, main.list));
+  const outside = links.filter(
+    (link) => hasServedRead(main) && hasSameClusterId(link, main) && !isListed(link, main.list),
+  );
   const removed = outside.flatMap(({ list, facts }) =>
     list.filter(({ id }) => id === facts.status!.memberId).map((info) => ({ ...info, ...facts })),
   );
@@ -131,7 +133,7 @@ function takesPlaceIn({ list, facts }: ListingLink, others: readonly MemberInfo[
   );
 }
 
-function hasServed({ facts }: Link): boolean {
+function hasServedRead({ facts }: Link): boolean {
   return facts.readRevision !== undefined;
 }
 
@@ -139,7 +141,7 @@ function isListed({ facts }: Link, list: readonly MemberInfo[]): boolean {
   return list.some(({ id }) => id === facts.status!.memberId);
 }
 
-function isSameId(one: Link, other: Link): boolean {
+function hasSameClusterId(one: Link, other: Link): boolean {
   return one.facts.status!.clusterId === other.facts.status!.clusterId;
 }
 

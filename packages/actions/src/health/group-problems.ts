@@ -12,8 +12,8 @@ const SERVICE_CODES = new Set(['BUS_UNREACHABLE', 'BUS_FAILED', 'SPOOL_FULL', 'D
 const ALIKE_CODES = /^(?:ETCD|IDENTITY|SECRET)_/;
 
 /**
- * Returns the group in which a problem is shown to people. The problems of a group have one cause, such as a store, or are alike: they
- * have the same error or the same words. So one of them can stand for all.
+ * Returns the key by which a fleet's problems are grouped, so that 30 clusters with the same problem are shown once. With `isOneCause`,
+ * they share a cause, such as a store that is down. Otherwise they only have the same error code or the same text.
  */
 export function groupOf(problem: HealthProblem, stores: Stores = {}): ProblemGroup {
   const { id, facts } = problem;

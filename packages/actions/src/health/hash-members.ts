@@ -8,6 +8,7 @@ export interface HashOptions {
   access: EtcdAccess;
   clusterId: bigint;
   signal: AbortSignal | undefined;
+  /** Skips the leader if a majority agrees without it, because all writes wait while the leader hashes. */
   isMajorityEnough: boolean;
 }
 
@@ -117,9 +118,9 @@ async function requestHash(
 }
 
 /**
- * Asks for the newest revision where that is the wanted one. Asked by number for the revision of a compaction, etcd answers with the hash that
- * it kept from before that compaction, which shows no later damage, and which a member that has restarted no longer has
- * (server/storage/mvcc/hash.go).
+ * Requests HashKV at `revision`, but as revision 0 (the newest) if that is the member's `head`. Asked by number for the revision of a
+ * compaction, etcd returns a hash that it cached at that compaction. That hash shows no later damage, and a restarted member no longer has
+ * it (server/storage/mvcc/hash.go).
  */
 async function hashAt(
   revision: number | undefined,

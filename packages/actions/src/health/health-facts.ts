@@ -6,19 +6,21 @@ import type { ChainComparison } from './compare-chain.ts';
 import type { HealthProblem } from './problems/problem.ts';
 import type { RecoveryFacts } from './problems/recovery-problems.ts';
 
-/** What is known of one cluster. Each caller gives the sources that it reaches, and an absent source causes no problem. */
+/** The input from which one cluster's health is judged. Each caller fills in the sources that it can reach, and may omit the others. */
 export interface HealthFacts {
-  /** What the services report. */
+  /** What the running backup services report about their work on this cluster. */
   report?: ClusterReport | undefined;
-  /** What the members have answered just now. It takes the place of what the watcher saw last. */
+  /** A fresh reading of the etcd members. It overrides the older one in `report`. */
   members?: Assessment | undefined;
   /** What the repository holds, or why it cannot be read. */
   backups?: BackupFacts | EtcdOpsError | undefined;
+  /** Whether the running etcd has the same history as the newest backup. */
   compared?: ChainComparison | undefined;
-  /** The head of etcd, as the host that backs up has recorded it in the repository. */
+  /** The newest revision of etcd, as the backup daemon last recorded it in the repository. */
   writerHead?: { revision: number; at: string } | undefined;
-  /** An outage that a daemon has announced, and not yet its end. It counts where the members cannot be asked. */
+  /** A daemon's firing alert about an etcd outage, used if the members cannot be queried. `isOfRecovery`: a recovery stopped etcd. */
   alertedOutage?: { since: string; isOfRecovery: boolean } | undefined;
+  /** An `etcd-ops recover` over SSH that still runs or was interrupted. */
   recovery?: RecoveryFacts | undefined;
   /** The problems that the caller has found by itself, such as those of its host. */
   found?: readonly HealthProblem[] | undefined;

@@ -1,31 +1,31 @@
 const MINUTE_MS = 60_000;
 const DAY_MS = 24 * 60 * MINUTE_MS;
 
-/** The watcher renews its facts every few seconds; in a large fleet, every half minute. */
+/** Age at which the report of a watcher (the service that captures changes) is stale. It reports at least every half minute. */
 export const WATCHER_SILENT_MS = 2 * MINUTE_MS;
-/** The watcher of a large fleet asks the members every one to two minutes, and reports within half a minute. */
+/** Age at which the reported member health is stale. A large fleet polls every one to two minutes, and reports within half a minute. */
 export const MEMBERS_SILENT_MS = 3 * MINUTE_MS;
-/** Changes may wait this long for a slow store, beyond three periods of deltas. */
+/** How long changes may wait for a slow store, in addition to three delta periods. */
 export const UNSTORED_MS = 3 * MINUTE_MS;
 /** A capture that lags less than this shows that NATS takes writes. */
 export const CAPTURE_LAG_MS = MINUTE_MS;
-/** A full may begin up to an hour after its tick, and take as long. */
+/** Delay at which a full snapshot is overdue. It may start an hour after its scheduled time, and take another hour. */
 export const FULL_LATE_MS = 120 * MINUTE_MS;
-/** By default, backups are proven once a day. */
+/** Maximum age of the last successful test restore, which runs once a day by default. */
 export const UNPROVEN_MS = 3 * DAY_MS;
-/** A new installation has this long to hand over the key or record a proof, before a proof without the key is tried. */
+/** Grace period for a new installation to supply the decryption key. After it, a test restore records that the key is missing. */
 export const KEYLESS_MS = 15 * MINUTE_MS;
-/** The services keep the alarm of a deletion this long. Its pin lasts longer. */
+/** How long the alarm about a suspicious deletion is reported. The state before the deletion stays pinned for longer. */
 export const DELETION_ALARM_MS = DAY_MS;
-/** How long a repaired loss is reported. A rewritten record has no lasting effect, so its warning only has to reach the receivers. */
+/** How long a warning lasts after objects vanished from the store. Metadata `records` are simply rewritten, so theirs is brief. */
 export const LOSS_MS = { backups: DAY_MS, records: 15 * MINUTE_MS };
-/** A mirror reports every five seconds. */
+/** Age at which a mirror's report is stale. It reports every five seconds. */
 export const MIRROR_SILENT_MS = MINUTE_MS;
-/** A backup may wait this long for its copy, beyond three periods of the destination. */
+/** How long a backup may wait to be copied to another store, in addition to three copy periods. */
 export const UNCOPIED_MS = 5 * MINUTE_MS;
-/** A collection follows each full within three periods and this time, which allows for the queue of a large fleet. */
+/** How long garbage collection may lag behind a full snapshot, in addition to three of its periods. Large fleets queue it. */
 export const UNCOLLECTED_MS = 15 * MINUTE_MS;
-/** Readers may block retention for `ms`, or only for `withFullsMs` once `fulls` expired fulls have piled up. */
+/** How long a reader of old backups may delay their deletion: `ms`, or only `withFullsMs` once `fulls` expired snapshots are waiting. */
 export const BLOCKED = { fulls: 3, withFullsMs: MINUTE_MS, ms: 6 * 60 * MINUTE_MS };
 /** The alert rule `EtcdOpsCertificateExpires` has the same limit. */
 export const CERTIFICATE_MS = 30 * DAY_MS;

@@ -12,7 +12,15 @@ import { ruleOf } from './problems/problem-rules.ts';
 import type { HealthProblem } from './problems/problem.ts';
 import { recordedSettings } from './recorded-facts.ts';
 
-/** The evidence for each invariant. None is true merely because no problem was found. */
+/**
+ * An invariant is a condition that must hold for a cluster to be protected. Each function here looks for positive evidence of one:
+ * - `chain`: the newest state can be restored from the store
+ * - `history`: the backups are recent, and are of the running etcd's history
+ * - `keys`: the configured encryption keys open the newest backups
+ * - `records`: the repository's `cluster.json` is intact
+ * - `etcd`: the cluster has a quorum and space
+ * - `alerts`: notifications are delivered
+ */
 const EVIDENCE: Readonly<Record<InvariantId, (facts: HealthFacts, nowMs: number) => Truth>> = {
   chain: (facts, nowMs) => storedEvidence('chain', facts, nowMs),
   history: (facts, nowMs) => combine(comparedHistory(facts, nowMs), capturedHistory(facts, nowMs)),
@@ -85,7 +93,7 @@ function storedEvidence(id: 'chain' | 'keys' | 'records', facts: HealthFacts, no
   return reported === 'no' && isReadingSuperseded(facts) ? own : combine(own, reported);
 }
 
-/** Returns whether a full has followed the reading of the services. A command may list that full before they report it. */
+/** Returns whether the services' last scan of the repository is outdated, because a full snapshot has been stored since. */
 export function isReadingSuperseded(facts: HealthFacts): boolean {
   const { report } = facts;
   if (report?.repository === undefined) return false;

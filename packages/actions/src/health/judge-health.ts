@@ -18,6 +18,7 @@ import { outlineOf } from './split-advice.ts';
 import { withRecovery } from './unfinished-recovery.ts';
 
 export interface Health {
+  /** Yes, no or unknown for each condition that must hold, such as that the newest state can be restored. */
   invariants: Invariants;
   /** The most urgent first. Each false invariant has at least one. */
   problems: HealthProblem[];
@@ -31,7 +32,11 @@ export interface JudgeOptions {
 /** The failures with which an etcd does not answer at all. */
 const SILENCE_CODES = ['ETCD_UNREACHABLE', 'ETCD_TIMEOUT'];
 
-/** Judges a cluster, its backups and its deletion alarms. It is the only judgement of health. */
+/**
+ * Judges the health of a cluster and its backups, for all commands, pages and alerts. It merges up to three sources: the services'
+ * `report`, a fresh reading of the etcd `members`, and the `backups` in the store. Without the last one, it uses the services' own periodic
+ * scan of the store, `report.repository`, which this file calls the reading.
+ */
 export function judgeCluster(facts: HealthFacts, options: JudgeOptions): Health {
   const { report } = facts;
   const reported =
@@ -75,7 +80,7 @@ function judgeEtcd(
   const endpoints = asked?.facts.endpoints ?? [];
   if (endpoints.some(({ status }) => status !== undefined) || asked?.facts.elsewhere !== undefined) {
     const { problemsSince = {} } = report?.capture?.etcd ?? {};
-    // A watcher reports only the names of the sides.
+    // In a split brain, the watcher's format has only the member names of each side, so their revisions and writes are added here.
     const states = asked!.facts.sides?.map(outlineOf) ?? [];
     return judgeMembers({ ...describeEtcd(asked!), problemsSince }).map((problem) =>
       problem.id === 'split' ? { ...problem, facts: { ...problem.facts, states } } : problem,

@@ -6,7 +6,11 @@ import type { HealthProblem } from './problems/problem.ts';
 
 type Member = EtcdFacts['members'][number];
 
-/** Returns the problems of the running cluster, from what a watcher or a command has seen of its members. */
+/**
+ * Returns the problems of the running cluster, from what a watcher or a command has seen of its members. In a split brain, `sides` lists
+ * the member names of each separate cluster. `elsewhere` names a majority of members that still runs, although the endpoints no longer lead
+ * to it. A member without a `version` did not answer.
+ */
 export function judgeMembers(etcd: EtcdFacts): HealthProblem[] {
   const { sides, removed, elsewhere } = etcd;
   if (elsewhere !== undefined) {
@@ -35,7 +39,10 @@ function names(members: readonly Member[]): string[] {
   return members.map(({ name }) => name);
 }
 
-/** Returns the members that a recovery left out and that run again outside of the cluster. A placeholder learner shows such a recovery. */
+/**
+ * Returns the members that were down during a recovery, and now run again outside the recovered cluster. Such a recovery is recognised by
+ * the learner that it adds as a placeholder (`replacement`).
+ */
 function returnedMembers({ members, removed = [] }: EtcdFacts): string[] {
   const awaited = members.find(({ learner, replacement }) => learner === true && replacement === true);
   return [...new Set(awaited && [...(awaited.foreign === true ? [awaited.name] : []), ...removed])];

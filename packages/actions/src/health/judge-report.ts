@@ -5,7 +5,11 @@ import type { HealthProblem } from './problems/problem.ts';
 
 const BACKUP_KINDS = ['full', 'delta'];
 
-/** Returns the problems of the capture and the tasks of a cluster, from what its services report. */
+/**
+ * Returns the problems of the capture and the tasks of a cluster, from what its services report. The capture is the watch that records
+ * etcd's changes, and `durable` the position up to which they are in the store. `last` has the last finished task of each kind, and a tick
+ * is a task's scheduled time.
+ */
 export function judgeReport(report: ClusterReport, nowMs: number): HealthProblem[] {
   return [
     ...judgeCapture(report, nowMs),

@@ -16,7 +16,7 @@ export interface RepositoryContext {
   limits?: AgeLimits | undefined;
 }
 
-/** Returns the problems of what the store holds. */
+/** Returns the problems of the stored backups: their age, damage and gaps, lost data, failed test restores (proofs) and wrong keys. */
 export function judgeRepository(backups: BackupFacts, context: RepositoryContext): HealthProblem[] {
   const { newestFull, opens, future, refusedDeletions } = backups;
   const { live } = context;
@@ -46,7 +46,7 @@ export function judgeRepository(backups: BackupFacts, context: RepositoryContext
   return problems;
 }
 
-/** Returns what the repository alone shows of the invariants. */
+/** Returns whether the newest state is restorable (`chain`), the configured `keys` decrypt it, and `cluster.json` is intact (`records`). */
 export function repositoryEvidence(backups: BackupFacts): Pick<Invariants, 'chain' | 'keys' | 'records'> {
   const { chain, later, record, recipients = [], opens } = backups;
   if (chain === undefined) return { chain: 'no', keys: 'unknown', records: 'unknown' };
@@ -58,7 +58,10 @@ export function repositoryEvidence(backups: BackupFacts): Pick<Invariants, 'chai
   };
 }
 
-/** Returns the recipients that cannot open the whole chain. Where the settings are unknown, the newest object shows what they were. */
+/**
+ * Returns the recipients (public keys) to which some object of the newest backup chain is not encrypted. If the configured recipients are
+ * unknown, those of the newest object are assumed.
+ */
 function lockedOut({ chain, recipients = chain?.recipients.at(-1) ?? [] }: BackupFacts): string[] {
   return recipients.filter((one) => chain?.recipients.some((ofObject) => !ofObject.includes(one)));
 }
@@ -156,6 +159,7 @@ export function judgeProofs(
     const reason = problem === undefined ? undefined : { en: problem, zh: problem };
     return [{ id: 'proof-failed', since: at, facts: { reason } }];
   }
+  // The backups are encrypted, and test restores have lacked the private key for too long.
   const isRefused =
     sealed !== undefined && sealed.refusedMs > sealed.decryptedMs && nowMs - sealed.decryptedMs > UNPROVEN_MS;
   const keyless: HealthProblem[] = isRefused

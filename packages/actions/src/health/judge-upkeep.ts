@@ -3,7 +3,10 @@ import { parseSchedule } from '@etcd-ops/service-kit/schedules';
 import { BLOCKED, CERTIFICATE_MS, MIRROR_SILENT_MS, UNCOLLECTED_MS, UNCOPIED_MS } from './health-limits.ts';
 import type { HealthProblem } from './problems/problem.ts';
 
-/** Returns the problems that no failure announces: work that is not done, a misplaced store, and a certificate near its end. */
+/**
+ * Returns the problems that produce no error: overdue retention or copies, a mirror that stopped reporting, a certificate that expires
+ * soon, and backups that go to a local folder which was probably meant to be a remote store.
+ */
 export function judgeUpkeep(report: ClusterReport, nowMs: number): HealthProblem[] {
   const { mistakenFolders = [], mirrors = [], capture } = report;
   const problems = [
@@ -29,6 +32,7 @@ export function expiresSoon(endMs: number, nowMs: number): boolean {
   return endMs - nowMs < CERTIFICATE_MS;
 }
 
+/** Reports that expired backups are not being deleted: either a reader still holds them, or garbage collection has not run. */
 function judgeRetention(report: ClusterReport, nowMs: number): HealthProblem[] {
   if (report.failures.some(({ of }) => of === 'gc')) return [];
   const { at, blocked } = report.last['gc'] ?? {};

@@ -98,9 +98,9 @@ export function isAccessFailure(failure: EtcdOpsError | undefined): failure is E
 }
 
 /**
- * Compares the revisions at one raft index: the one that was committed between the two rounds of consistent reads. A sound member's first read
- * cannot show more than that index, and its second one no less, however busy the cluster is. The revision and index in a status cannot be
- * used for this, because etcd reads them at different moments.
+ * Returns whether two members have diverged in their revisions. All members serve one linearizable read (`readRevision`), and then a second
+ * one (`laterRevision`). However busy a healthy cluster is, no second read can be lower than any first read. The revision and raft index of
+ * a Status response cannot be used instead, because etcd reads them at different moments.
  */
 export function revisionsDiffer(one: MemberFacts, other: MemberFacts): boolean {
   return one !== other && (isAhead(one, other) || isAhead(other, one));

@@ -30,7 +30,8 @@ export interface NewestChain {
 }
 
 /**
- * Plans a restore of the newest state, and reads the ends of its newest deltas. Returns undefined without a full.
+ * Checks cheaply that the newest state can be restored. It plans the restore, and reads only the metadata at the end of the newest delta
+ * files. Returns undefined without a full snapshot.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function readNewestChain(

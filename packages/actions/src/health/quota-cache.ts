@@ -1,7 +1,7 @@
 import type { MemberStatus } from '@etcd-ops/etcd-client';
 import { QUOTA_SHARE_HIGH } from './assess-cluster.ts';
 
-/** A follower can restart unseen between two readings, so a quota that is unknown, or that raises an alarm, is read again. */
+/** A follower can restart with a new quota unnoticed. So a quota that is unknown or almost used up is read again after these times. */
 const AGE_MS_MAX = { unknown: 300_000, almostFull: 30_000 };
 
 interface Entry {
@@ -11,7 +11,10 @@ interface Entry {
   quotaBytes: number | undefined;
 }
 
-/** Keeps the quota of each member until it restarts, because the metrics that contain it are large. */
+/**
+ * Caches each member's `--quota-backend-bytes`, because reading it downloads all its metrics. A new raft term may mean a restart, and
+ * invalidates the entry.
+ */
 export class QuotaCache {
   readonly #entries = new Map<string, Entry>();
 

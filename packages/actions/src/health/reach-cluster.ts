@@ -23,7 +23,7 @@ const RECORD_MS = 5_000;
 /** A member that is slower than this is not chosen. The time includes a TLS handshake on a busy host. */
 const MEMBER_MS = 5_000;
 
-/** Returns the recorded members, or undefined if there are none or the store does not give them in time. */
+/** Returns the cluster id and members that were recorded with the backups. Undefined means none, or that the store failed or was slow. */
 export async function tryReadRecordedCluster(
   store: ObjectStore,
   cluster: string,
@@ -31,7 +31,7 @@ export async function tryReadRecordedCluster(
   return await readRecordedCluster(store, cluster, { signal: responseTimeout(RECORD_MS) }).catch(() => undefined);
 }
 
-/** Returns the access to a cluster with the members that its backups name, as far as those can be read. */
+/** Returns a cluster's connection settings. They include the recorded members, which are tried if the configured endpoints fail. */
 export async function readAccessWithRecord(
   spec: ClusterSpec,
   open: (place: ClusterSpec['store']) => Promise<ObjectStore> = openStore,
@@ -43,8 +43,9 @@ export async function readAccessWithRecord(
 }
 
 /**
- * Assesses a cluster just enough to choose members. Failures of etcd are among the facts.
- * @param quotas With it, the room of the members is judged, too.
+ * Assesses a cluster just enough to choose which members to connect to. An etcd failure is returned in `facts.failure`. A split brain is
+ * returned in `facts.sides`, one side for each separate cluster. `split: 'sides'` skips the slow comparison of what each has written.
+ * @param quotas If given, the size of each database is also compared with its quota.
  * @throws EtcdOpsError as `MemberReader.observe`.
  */
 export async function surveyCluster(
@@ -65,7 +66,8 @@ export async function findReachableEndpoints(access: EtcdAccess, signal?: AbortS
 }
 
 /**
- * Directs this process's next connection to the majority. Each service does so itself, as the watcher may run in another process.
+ * Keeps backups going when the configured member is down or has left the cluster, by pointing this process's next connection at the
+ * majority. Each service calls this itself, because the services may run in separate processes.
  * @throws EtcdOpsError ETCD_* while the majority runs and cannot be reached from here.
  */
 export async function followMajority(
@@ -75,14 +77,17 @@ export async function followMajority(
 ): Promise<void> {
   const recorded = await tryReadRecordedCluster(await context.openStore(spec.store), spec.name);
   const voters = recorded === undefined ? [] : recordedVoters(recorded);
-  const isGiven = voters.every(({ clientUrls }) => spec.endpoints.some((endpoint) => isAmong(endpoint, clientUrls)));
+  const areAllVotersConfigured = voters.every(({ clientUrls }) =>
+    spec.endpoints.some((endpoint) => isAmong(endpoint, clientUrls)),
+  );
   // With `allowStale`, the user wants the state of the configured member, even without a quorum.
   if (spec.snapshots.allowStale === true || recorded === undefined) return;
-  if ((voters.length <= 1 || isGiven) && context.etcd.fallbackEndpoints(spec) === undefined) return;
+  if ((voters.length <= 1 || areAllVotersConfigured) && context.etcd.fallbackEndpoints(spec) === undefined) return;
   const access = { ...(await context.etcd.accessOf(spec)), recorded };
   const cluster = await surveyCluster(access, signal, 'auto');
   const { elsewhere, failure } = cluster.facts;
-  // Without deltas, the full itself would begin a new history.
+  // `elsewhere` is a majority that still runs but cannot be queried from here. A snapshot of the configured endpoint would then start a new
+  // backup history from the wrong etcd.
   if (elsewhere !== undefined && failure !== undefined) throw failure;
   context.etcd.setFallback(spec, chooseFallback(cluster, access));
 }

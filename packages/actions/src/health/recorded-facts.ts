@@ -35,11 +35,12 @@ export async function findClusterRecord(
   }
 }
 
+/** Returns the backup settings that the daemon has saved in `cluster.json`, or an empty object if they cannot be read. */
 export function recordedSettings(record: FoundRecord | undefined): Settings {
   return (typeof record === 'object' && settingsSchema.safeParse(record.spec).data) || {};
 }
 
-/** Returns the fingerprints of the recipients: none without encryption, and undefined if they cannot be read on this host. */
+/** Returns the fingerprints of the public keys that backups are encrypted to: none without encryption, undefined if unreadable here. */
 export async function readFingerprints({
   encryption,
 }: Pick<Settings, 'encryption'>): Promise<readonly string[] | undefined> {

@@ -5,7 +5,11 @@ import { OUTAGE_IDS } from './problems/problem-rules.ts';
 
 const NOTICES_BYTES_MAX = 1024 * 1024;
 
-/** Reads what the daemon that backs up has left in the repository, for a standby or a workstation that cannot ask it. */
+/**
+ * Reads the backup daemon's state from the repository, for a standby or a workstation that cannot query the daemon. `writers` are the
+ * daemons' heartbeat records. Returns the etcd revision that the active daemon saw last (`writerHead`), and its firing alerts about an etcd
+ * outage or undelivered notifications.
+ */
 export async function readRemoteFacts(
   store: ObjectStore,
   cluster: string,

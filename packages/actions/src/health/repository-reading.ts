@@ -15,6 +15,7 @@ import { judgeRepository, repositoryEvidence } from './judge-repository.ts';
 import type { HealthProblem } from './problems/problem.ts';
 import { reviewKey, type Prover } from './review-key.ts';
 
+/** The result of one scan of a cluster's backups, which the restorer service publishes in that cluster's health report. */
 export type RepositoryReading = NonNullable<ClusterReport['repository']>;
 
 /** What a reading was judged from. */
@@ -36,8 +37,8 @@ interface ReadingOptions {
 }
 
 /**
- * Reads a repository as `status` does, and returns its problems for the report of its cluster. Their facts thus cross processes and
- * versions: a field may be added, but none removed.
+ * Scans a repository as `status` does, and returns its problems. Other processes, possibly of other versions, read the `facts` of those
+ * problems, so fields may be added to them but never removed.
  */
 export async function readRepositoryProblems(
   openStore: () => Promise<ObjectStore>,
@@ -84,16 +85,17 @@ export async function readRepositoryProblems(
 }
 
 /**
- * Leaves out the deletions that the services know, because they also know whether the keys are back. The pin alone counts where the alarm
- * was raised before this daemon took over, or before NATS lost its data.
+ * Removes duplicate deletion alarms from a report. A scan finds an alarm by its pin in the store, but the services' own alarm is better,
+ * because it knows whether the keys are back. So a scanned alarm stays only if it is not `known` and predates the current watcher, as after
+ * a takeover or after NATS lost its data.
  */
-export function withoutKnownAlarms(line: ClusterReport, known: readonly DeletionAlarm[]): ClusterReport {
-  const { repository, watchedSince = '' } = line;
-  if (repository === undefined) return line;
+export function withoutKnownAlarms(report: ClusterReport, known: readonly DeletionAlarm[]): ClusterReport {
+  const { repository, watchedSince = '' } = report;
+  if (repository === undefined) return report;
   const problems = repository.problems.filter(
     ({ id, since = '', facts }) =>
       id !== 'deletion' ||
       (Date.parse(since) < Date.parse(watchedSince) && !known.some(({ pin }) => pin === facts['pin'])),
   );
-  return { ...line, repository: { ...repository, problems } };
+  return { ...report, repository: { ...repository, problems } };
 }

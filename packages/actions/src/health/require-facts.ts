@@ -18,7 +18,7 @@ export function splitRefusal(sides: readonly Side[]): AdvisedError {
   return new AdvisedError('ETCD_WRONG_CLUSTER', { message: { en: en.slice(0, -1), zh: zh.slice(0, -1) }, wayOut });
 }
 
-/** Returns the certificate or login that a given endpoint has refused. */
+/** Returns the first TLS or authentication error of the endpoints, if there is one. */
 export function accessFailureOf({ facts }: Assessment): EtcdOpsError | undefined {
   return facts.endpoints.map(({ failure }) => failure).find(isAccessFailure);
 }

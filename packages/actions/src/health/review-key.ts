@@ -2,7 +2,7 @@ import { canOpenNewest, type Identities, type ObjectStore } from '@etcd-ops/core
 import type { BackupFacts } from './backup-facts.ts';
 import { KEYLESS_MS, UNPROVEN_MS } from './health-limits.ts';
 
-/** A restorer's access to its decryption keys and to proofs. Neither function may reject. */
+/** The restorer service's private keys (`identities`), and its way to request a proof, which is a test restore. Neither may reject. */
 export interface Prover {
   identities: () => Promise<Identities | undefined>;
   /** It is absent when proofs are switched off. */
@@ -10,9 +10,10 @@ export interface Prover {
 }
 
 /**
- * Checks whether this restorer can decrypt the backups, and updates `sealed` accordingly. Other hosts learn that only from
- * recorded proofs. So a proof is ordered if the key has arrived since the last one failed, or if no proof has recorded its
- * absence yet.
+ * Checks whether this restorer has the key for the encrypted backups. Other hosts learn that only from the proofs recorded in the store, so
+ * a new proof is requested if those are outdated: the key has arrived since, or its absence is not recorded yet.
+ * `sealed` is undefined for unencrypted backups. Otherwise it says when the backups began (`sinceMs`), when a proof last decrypted them
+ * (`decryptedMs`), and when one last could not (`refusedMs`).
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function reviewKey(

@@ -3,7 +3,7 @@ import { isEtcdOpsError, keyText, orError, responseTimeout, scanKeyValue } from 
 import { findCompactRevision, type CallOptions, type EtcdMember, type WatchSink } from '@etcd-ops/etcd-client';
 import type { SideWrites } from './member-facts.ts';
 
-/** Revisions that are compared, counted down from the newest one of the side that has fewest. */
+/** How many revisions back the comparison starts, counted from the lowest current revision of the sides. */
 const COMPARED_REVISIONS_MAX = 10_000;
 const READ_BYTES_MAX = 64 * 1024 * 1024;
 const KEYS_NAMED_MAX = 5;
@@ -15,7 +15,8 @@ export interface RevisionRows {
 }
 
 /**
- * Reads the newest revisions of each side of a split, and finds what each has written since they parted.
+ * Finds what each side of a split brain has written since they diverged, so that the user can choose which to keep. A side is one of the
+ * separate clusters. Their recent revisions are replayed with a watch and compared.
  * @returns undefined if a side does not show its history: it has no quorum, or the user may not watch all keys.
  */
 export async function readSideWrites(

@@ -8,7 +8,7 @@ export function isStoreOutage({ code }: { code: string }): boolean {
   return OUTAGE_CODES.has(code);
 }
 
-/** Returns what clusters have in common that share a store. Their folders and credentials are no part of it. */
+/** Returns the bucket and server of a store, without prefix and credentials, so that clusters which share it get the same result. */
 export function locateStore(spec: StoreSpec): StoreLocation {
   if (spec.provider === 'Local') return { bucket: placeOfObject(spec, '') };
   const { prefix: _, ...whole } = spec;
@@ -24,8 +24,8 @@ export function serverOf({ store }: Pick<ClusterReport, 'store'>): string {
 }
 
 /**
- * Adds to each report the outage that any cluster has met at its store, because a task that still waits has no failure of its own. A
- * backup that was stored there afterwards disproves the outage.
+ * If one cluster's backup found a storage server down, sets `storeOutage` in the reports of all clusters on that server. Their tasks may
+ * still be queued, and so have no error to explain their delay. A later successful backup to that server ends the outage.
  */
 export function withStoreOutages(reports: readonly ClusterReport[]): ClusterReport[] {
   const outages = new Map([...Map.groupBy(reports, serverOf)].map(([server, all]) => [server, findOutage(all)]));

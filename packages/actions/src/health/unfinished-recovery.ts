@@ -6,7 +6,10 @@ import { OUTAGE_IDS } from './problems/problem-rules.ts';
 import type { HealthProblem } from './problems/problem.ts';
 import type { RecoveryFacts } from './problems/recovery-problems.ts';
 
-/** Describes a recovery by its recorded step alone. */
+/**
+ * Describes an unfinished `etcd-ops recover --ssh` from the progress record that it keeps on each host. Which services are stopped is
+ * inferred from the recorded step.
+ */
 export function recoveryFactsOf(record: HostRecord): RecoveryFacts {
   const { step, wish: targetFlags, ssh = [] } = record;
   const hostFlags = ssh.length === 0 ? [] : ['--ssh', ssh.join(',')];
@@ -41,7 +44,10 @@ export async function readHostRecovery(
   return { ...facts, stopped: ['start-etcd', 'await-members'].includes(record.step) ? 'starting' : 'nothing' };
 }
 
-/** Returns undefined for a record of 0.5, or if this user may not see the files. */
+/**
+ * Returns what is really stopped, judged by the files with which a recovery disables services. Returns undefined if this user may not see
+ * them, or if the record is from version 0.5, which does not list them.
+ */
 function observeStopped({ stopFiles }: HostRecord): RecoveryFacts['stopped'] | undefined {
   if (stopFiles === undefined) return undefined;
   const exists = (path: string): boolean => statSync(path, { throwIfNoEntry: false }) !== undefined;
@@ -53,7 +59,9 @@ function observeStopped({ stopFiles }: HostRecord): RecoveryFacts['stopped'] | u
   }
 }
 
-/** Lets a recovery explain the outage that it causes. Otherwise it is appended as a problem of its own. */
+/**
+ * Attaches an unfinished recovery to the outage that it causes, whose advice then is to resume it. Otherwise adds it as its own problem.
+ */
 export function withRecovery(problems: readonly HealthProblem[], recovery: RecoveryFacts | undefined): HealthProblem[] {
   if (recovery === undefined) return [...problems];
   const isCaused = ({ id }: HealthProblem): boolean => recovery.stopped !== 'nothing' && OUTAGE_IDS.includes(id);

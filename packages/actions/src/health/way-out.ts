@@ -4,7 +4,7 @@ import type { Advice, WayOut } from './assessment.ts';
 
 /**
  * Renders a remedy as sentences: its manual step, and then its commands.
- * @param flags Words with which the user has reached the cluster and its backups; the command gets them, too.
+ * @param flags The connection flags that the user gave, such as `--endpoints`. They are appended to each command.
  */
 export function describeWayOut(wayOut: WayOut, flags: readonly string[] = []): LocalizedText {
   const { manual, command, alternative, choices = [] } = wayOut;

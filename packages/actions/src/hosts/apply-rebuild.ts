@@ -37,10 +37,12 @@ import { removePlaceholderLearner, addPlaceholderLearner } from './placeholder-l
 /** A standby takes over from a daemon on a lost host after about three minutes. */
 const BACKUPS_MS_MAX = 600_000;
 const COMPARE_MS_MAX = 60_000;
+/** Moves a host's old data aside and the new data into place. The recovery's `token` names the folder in which the new data is staged. */
 const SWAP = 'swap "$data/$token" "$token"';
 
 /**
- * Runs the steps of a plan. After any failure, the same request continues.
+ * Carries out `recover cluster`, `recover quorum` or `recover undo` on the members' hosts over SSH. Each step is first saved in a `record`
+ * on every host, so that the same request can resume after any failure.
  * @throws EtcdOpsError HOST_*, ETCD_*, PROOF_FAILED, BACKUP_STALE, those of a restore, CANCELLED.
  */
 export async function applyRebuild(plan: RebuildPlan, context: HostsContext): Promise<HostsResult> {
@@ -73,11 +75,11 @@ export async function applyRebuild(plan: RebuildPlan, context: HostsContext): Pr
   });
   await context.onRecord?.(recordAt('done'));
   // The old disks may have been empty, so that only the restored data shows Kubernetes.
-  const isUnseen =
+  const mayHideKubernetes =
     steps.includes('swap') &&
     !plan.isKubernetes &&
     !hosts.some(({ disk }) => plan.known.clusterIds.includes(disk.identity?.clusterId ?? 0n));
-  const { otherApiServers } = isUnseen ? await inspectKubernetes(hosts, record.absent, context.signal) : plan;
+  const { otherApiServers } = mayHideKubernetes ? await inspectKubernetes(hosts, record.absent, context.signal) : plan;
   const result = { ...describeRebuild({ ...plan, record, otherApiServers }), isPlan: false };
   return request.action === 'undo' ? result : { ...result, backups: record.hadDaemon ? 'continue' : 'unknown' };
 }
@@ -259,8 +261,8 @@ async function compare(run: Run): Promise<void> {
     ...wait,
     timeoutMs: Math.min(wait.timeoutMs, COMPARE_MS_MAX),
   }).catch((error: unknown) => {
-    const isOpen = isEtcdOpsError(error, 'ETCD_UNREACHABLE') || isEtcdOpsError(error, 'ETCD_AUTH');
-    throw isOpen ? uncompared(failureTexts(error).message, error.code) : error;
+    const isInconclusive = isEtcdOpsError(error, 'ETCD_UNREACHABLE') || isEtcdOpsError(error, 'ETCD_AUTH');
+    throw isInconclusive ? uncompared(failureTexts(error).message, error.code) : error;
   });
   if (equal.value !== 'yes' && hosts.length > 1) throw uncompared(equal.reason);
   using member = new EtcdMember(access.endpoints[0]!, access);

@@ -19,11 +19,16 @@ import type { RebuildPlan } from './plan-rebuild.ts';
 /** A snapshot file does not show which revision its cluster reached later. This is the bump that OpenShift's restore uses. */
 const BUMP_OF_FILES = 1_000_000_000;
 
+/** Returns the local folder that holds the copy of a host's old data directory. */
 export function copyOf(host: MemberHost, { hosts }: RebuildPlan, scratch: string): string {
   return join(scratch, `${hosts.indexOf(host)}.disk`);
 }
 
-/** Restores the planned state in `scratch`, or the newest of the disks that were copied there. */
+/**
+ * Builds the database that all members get in a recovery, in the local folder `scratch`. Its source is the backups or, for a lost quorum or
+ * an undo, the newest usable copy of the members' data directories ("disks"). Its revision is bumped to `raisedTo`, above any that clients
+ * may have seen.
+ */
 export async function buildData(
   plan: RebuildPlan,
   scratch: string,
@@ -83,7 +88,7 @@ export async function buildData(
   };
 }
 
-/** Returns undefined if no disk can be used. */
+/** Plans a restore of the newest state among the copied data directories and the backups. Returns undefined if no copy can be used. */
 async function planNewestDisk(
   plan: RebuildPlan,
   scratch: string,

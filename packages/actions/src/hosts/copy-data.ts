@@ -22,6 +22,7 @@ export interface BuiltData {
   bytes: number;
   /** The checksum has the format of `cksum`. */
   checksum: string;
+  /** The text of a small file in `member`, by which a resumed recovery recognises the data that it has put there. */
   receipt: string;
   target: EtcdTarget;
 }
@@ -52,7 +53,7 @@ sync snap/* wal/* ./* . .. "$data"
 cksum <snap/db`;
 
 /**
- * Writes the new data of a member into a folder of its data directory, so that the swap is a rename.
+ * Copies the restored database to a host, into `<data dir>/<token>`, so that it can later replace the old data by a rename.
  * @throws EtcdOpsError PROOF_FAILED if the host reads back other bytes; HOST_*.
  */
 export async function sendData(

@@ -9,7 +9,10 @@ import { hostOfUrl } from './reach/destinations.ts';
 
 export interface KubernetesFacts {
   isKubernetes: boolean;
-  /** The addresses of API servers that a recovery cannot stop. Empty if none was found at all; undefined if nothing is missing. */
+  /**
+   * The addresses of API servers on other hosts, which a recovery cannot stop. It is empty if the data is of Kubernetes but no API server
+   * was found anywhere, and undefined if there is nothing to warn about.
+   */
   otherApiServers: string[] | undefined;
 }
 
@@ -21,7 +24,10 @@ const FIND_KEYS = String.raw`timeout 60 grep -saozE "/(masterleases/[0-9a-f.:]+|
   tr '\0\020' '\n\n' | sort -u | head -n 100`;
 const LIST_ADDRESSES = 'ip -o address 2>/dev/null || hostname -I 2>/dev/null || :';
 
-/** Recognises Kubernetes by the keys in the largest database, and compares the API servers there with those on the hosts. */
+/**
+ * Finds out whether an etcd belongs to Kubernetes, and whether API servers run outside its hosts, where a recovery cannot stop them. It
+ * searches the largest member's database file. `absent` are the members that the recovery leaves out.
+ */
 export async function inspectKubernetes(
   hosts: readonly MemberHost[],
   absent: readonly MemberSpec[],

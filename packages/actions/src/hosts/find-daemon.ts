@@ -11,8 +11,9 @@ const INSPECT = `part daemon service; systemctl is-active etcd-ops-snapshot.serv
 part daemon uptime; awk 'NR == 1 { up = $1 } NR == 2 { print up - $22 / 100 }' "$root/proc/uptime" "$root/proc/1/stat" 2>/dev/null || :`;
 
 /**
- * Whether a daemon will back the recovered cluster up. A writer's record outlives its host by some minutes, and a standby has none, so the
- * hosts are asked, too.
+ * Returns whether a backup daemon will back up the recovered cluster, so that the recovery can wait for that backup. `writers` are the
+ * daemons' heartbeat records in the store. A record outlives its host by some minutes, and a standby has none, so the hosts are asked, too.
+ * `isAllNew` means that every host replaces a lost one.
  * @param lost The members that are left out or replaced.
  */
 export async function findDaemon(

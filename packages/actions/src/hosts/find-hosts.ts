@@ -20,8 +20,9 @@ export interface AbsentMember {
 }
 
 /**
- * Finds the host of each member that the backups, a running etcd or the request names. A member that is overlooked would go on with the old
- * cluster, so all these lists count. Returns the members that are left out.
+ * Connects to the host of every member before a recovery, and adds it to `site`. Members are taken from the request, the backups, the last
+ * recovery's record and any running etcd, because an overlooked member would keep the old cluster alive. Returns the members that have no
+ * usable host and are left out.
  * @throws EtcdOpsError HOST_UNREACHABLE without consent to leave one out; DATA_DIR_IN_USE if its etcd runs; HOST_*, USAGE.
  */
 export async function findHosts(
@@ -34,11 +35,11 @@ export async function findHosts(
   const hasOpenLoss = known.inventory !== undefined && openLosses(known.inventory).length > 0;
   const listed = (): MemberSpec[] => {
     const { record } = site;
-    const isAhead =
+    const isRecordNewerThanBackups =
       record !== undefined && (record.step !== 'done' || !known.clusterIds.includes(newClusterId(record)));
     return [
       ...given,
-      ...(isAhead ? record.members : []),
+      ...(isRecordNewerThanBackups ? record.members : []),
       ...site.hosts.flatMap(({ running }) => running?.members ?? []),
       ...(known.recorded?.members ?? []),
       // After a data loss, the backups may list only a member that restarted empty.

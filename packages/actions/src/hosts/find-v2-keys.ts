@@ -12,7 +12,10 @@ export interface V2Finding {
   names: string[];
 }
 
-/** Asks the members that serve the v2 API for its keys, and reads the raft log of those that do not answer. */
+/**
+ * Looks for keys of etcd's v2 API, which a recovery would lose because snapshots do not contain them. Asks the members that serve the v2
+ * API for its keys, and reads the raft log of those that do not answer.
+ */
 export async function findV2Keys(site: HostSite, context: HostsContext): Promise<V2Finding | undefined> {
   let unknown: V2Finding | undefined;
   for (const host of site.hosts) {

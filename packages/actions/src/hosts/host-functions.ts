@@ -6,8 +6,9 @@ import { FIND_FUNCTIONS, PARKED } from './inspect/survey-host.ts';
 export const JOIN_MARK = '# etcd-ops: only until this member has joined';
 
 /**
- * What a host does in a recovery, both over `--ssh` and in the scripts. Each function can be repeated after an interruption at any point.
- * They read `data`, `log` (empty if it is inside `member`), `peer` (the member's peer URL) and `owner`.
+ * The shell functions with which a recovery stops etcd on a host and swaps its data, both over `--ssh` and in generated scripts. Each can
+ * be repeated after an interruption at any point. A static pod is stopped by parking it: its manifest moves to a sibling folder.
+ * They read the variables `data` (the data directory), `log` (a separate WAL directory, or empty), `peer` (the peer URL) and `owner`.
  */
 export const SWAP_FUNCTIONS = String.raw`${FIND_FUNCTIONS}
 fail() { printf '%s\n' "$*" >&2; exit 1; }

@@ -4,8 +4,8 @@ import { z } from 'zod';
 import { hasSwapped, STEP_NAMES, type HostAction } from './host-steps.ts';
 
 /**
- * The folder of the recovery record. It is on the hosts, so that any workstation can continue. Only root may write there, and the
- * daemon may read it.
+ * The folder of the record in which `etcd-ops recover --ssh` saves its progress. Every host has a copy, so that any workstation can resume
+ * the recovery. Only root may write there, and the daemon may read it.
  */
 export const RECORD_FOLDER = '/var/lib/etcd-ops-recover';
 export const RECORD_FILE = `${RECORD_FOLDER}/record.json`;
@@ -21,21 +21,23 @@ const recordSchema = z.object({
   /** Grows with each step, across recoveries. The highest one of all hosts counts. */
   serial: z.int(),
   action: z.enum(['cluster', 'quorum', 'undo']),
-  /** The target flags, which chose the state, as they were typed. The name is that of the stored field. */
+  /** The flags that chose the state to restore, as typed, such as `--time 10m`. */
   wish: z.array(z.string()),
   step: z.enum([...STEP_NAMES, 'done']),
   /** The initial cluster token of the new cluster. */
   token,
-  /** The token in the name of the old data. A recovery that replaces an unfinished one inherits it. */
+  /** The old data is kept as `member.lost-<keptAs>`. A recovery that replaces an unfinished one inherits this value. */
   keptAs: token,
   /** The id of the cluster that is replaced, in hex. */
   previousId: clusterId.optional(),
   members,
   /** The members that were left out. */
   absent: members,
-  /** `--time 10m` means another moment in each call, so the first one is kept. */
+  /** The state that is restored. It is saved because `--time 10m` would mean a later state when the recovery is resumed. */
   state: z.object({ timeline: z.int(), revision: z.int() }).optional(),
+  /** The bumped revision at which the new cluster starts. */
   raisedTo: z.int().optional(),
+  /** A backup daemon was running, so the recovery waits for the new cluster's first backup. */
   hadDaemon: z.boolean(),
   // Version 0.5 writes none of the following fields, and ignores them.
   /** When the step began, by the clock of the machine that ran the command. */

@@ -14,7 +14,7 @@ import { destinationsOf, parseNamedHost, type NamedHost } from './reach/destinat
 import type { Port } from './reach/dial-from-host.ts';
 import { routePorts } from './reach/route-ports.ts';
 
-/** What is found at a destination. A blank host answers, and has no etcd. */
+/** What is found at an SSH destination: a member's host, a `blank` host that has no etcd set up, or an error. */
 export type HostProbe = { host: MemberHost } | { blank: HostShell; why?: LocalizedText } | { failure: EtcdOpsError };
 
 /** Cloned machines share their machine id, and containers share the boot id of their kernel, so no single value identifies a host. */
@@ -22,7 +22,10 @@ const IDENTIFY = `echo "$root"; uname -n
 cat "$root/etc/machine-id" /proc/sys/kernel/random/boot_id 2>/dev/null || :
 readlink /proc/self/ns/net || :`;
 
-/** The hosts of one call, with their connections and locks. Each is locked before it is read, so what was read stays true. */
+/**
+ * The SSH connections to a cluster's hosts during one `recover` command. It starts from the hosts that `--ssh` names, and finds those of
+ * the other members. Each host is locked against other recoveries before it is inspected, so the findings stay true.
+ */
 export class HostSite implements AsyncDisposable {
   /** The named ones come first. */
   readonly hosts: MemberHost[] = [];

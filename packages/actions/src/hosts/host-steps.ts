@@ -1,6 +1,6 @@
 import type { LocalizedText } from '@etcd-ops/texts';
 
-/** The steps of a recovery of all members. */
+/** The steps with which `etcd-ops recover --ssh` rebuilds all members. "Here" is the machine that runs the command. */
 export const STEPS = {
   'read-disks': { en: 'Copy the old data of each member here.', zh: '把每个成员的旧数据复制到本机。' },
   build: { en: 'Restore the state here, with a raised revision.', zh: '在本机恢复该状态，并提升 revision。' },
@@ -36,7 +36,7 @@ const START = ['start-etcd', 'await-members', 'start-kubernetes'] as const;
 const OBSERVE = ['compare', 'await-backups'] as const;
 
 const ORDERS = {
-  /** The moment is fixed, so the slow steps come before the outage. */
+  /** Restores a state from the backups. That does not depend on the running etcd, so the slow steps come before the outage. */
   cluster: ['build', 'prepare', 'restore-files', ...STOP, 'swap', ...START, ...OBSERVE],
   /** The disks are read after the stop, because a running etcd may still write. */
   quorum: [...STOP, 'read-disks', 'build', 'prepare', 'swap', ...START, ...OBSERVE],

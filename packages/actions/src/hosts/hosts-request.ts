@@ -10,10 +10,11 @@ import type { HostRecord } from './host-record.ts';
 import { STEP_NAMES, type HostAction } from './host-steps.ts';
 import type { Connect } from './reach/connect-host.ts';
 
+/** The options of the `etcd-ops recover` commands that work on the members' hosts over SSH. */
 export interface HostsRequest {
-  /** Destinations of ssh, each optionally after `member=`. */
+  /** SSH destinations, as `user@host` or `member=user@host`. */
   ssh: readonly string[];
-  /** Members whose hosts are off for certain. */
+  /** Members whose hosts the user declares to be off, so that the recovery may leave them out. */
   stopped?: readonly string[] | undefined;
   allowOtherCluster?: boolean | undefined;
   /** The timeout of each single wait. */
@@ -22,6 +23,7 @@ export interface HostsRequest {
   isPreview?: boolean | undefined;
 }
 
+/** A request to replace the data of all members. `wanted` says which state to restore. */
 export interface RebuildRequest extends HostsRequest, ResumeChoice {
   action: HostAction;
   wanted: WantedRestore;
@@ -35,9 +37,9 @@ export interface RebuildRequest extends HostsRequest, ResumeChoice {
 
 export interface HostsContext extends BackupsContext, Pick<MemberContext, 'onProgress'> {
   connect: Connect;
-  /** The backups are opened as they were at an earlier time, so no new one can be seen. */
+  /** The bucket is read as it was in the past (`--store-as-of`), so the recovery cannot wait for a new backup. */
   isStoreAsOf?: boolean | undefined;
-  /** ssh may ask questions on the terminal, which must not mix. */
+  /** ssh may prompt on the terminal, so the hosts are connected one at a time. */
   isInteractive?: boolean | undefined;
   /** Asks the user whether hosts that do not answer are off. Without it, only `stopped` leaves a host out. */
   confirmStopped?: ((risk: LocalizedText) => Promise<boolean>) | undefined;

@@ -44,8 +44,10 @@ export function clusterIdsOf({ timelines }: Pick<Inventory, 'timelines'>): bigin
 }
 
 /**
- * Whether a disk may belong to a timeline after the one that is restored, so that its revisions say nothing about that one. An etcd that has
- * started anew can have the old cluster id, as kubeadm's first member does. The members that it has left behind are not part of it.
+ * Returns whether a data directory may belong to a later timeline than the restored one, so that their revisions cannot be compared. A new
+ * timeline begins when the cluster's history diverges, as when etcd restarts empty. `identity` has the ids from the directory's WAL.
+ * The cluster id alone is not enough, because kubeadm's first member keeps it when it restarts empty. The former members then still hold
+ * the earlier timeline.
  */
 export function mayBeLater(
   identity: HostDisk['identity'],

@@ -11,12 +11,14 @@ import type { KnownBackups } from './known-backups.ts';
 import { probeLeader, type MemberHost } from './member-host.ts';
 import type { StandIns } from './stand-ins.ts';
 
-/** The hosts and the backups, as one call has found them. */
+/** What `etcd-ops recover --ssh` has found on the hosts (`site`) and in the backups (`known`). Its plan is made from this. */
 export interface ObservedState {
   request: RebuildRequest;
   site: HostSite;
   known: KnownBackups;
+  /** The members without a usable host, which the recovery leaves out. */
   absent: AbsentMember[];
+  /** The hosts at new addresses that replace lost members. */
   standIns: StandIns;
   /** The statuses of the members that answer. */
   statuses: MemberStatus[];
@@ -24,11 +26,12 @@ export interface ObservedState {
   liveRevision: number | undefined;
 }
 
+/** The steps that a recovery has to run, and the progress `record` to save on the hosts. `isContinued` means that it resumes. */
 export interface StepPlan {
   record: HostRecord;
   steps: StepName[];
   isContinued: boolean;
-  /** The restore of the backups. Absent where no data is made, or only the disks have a state. */
+  /** The planned restore from the backups. It is absent if no new data is built, or if there are only data directories to build from. */
   restore?: PlannedRestore | undefined;
   notes?: LocalizedText[];
 }

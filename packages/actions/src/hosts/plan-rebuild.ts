@@ -34,7 +34,9 @@ export interface RebuildPlan extends ObservedState, StepPlan, KubernetesFacts, A
 export const LOG_BYTES = 128_000_000;
 
 /**
- * Inspects all hosts, and plans a recovery of all members, the rest of an interrupted one, or its undoing. Changes nothing.
+ * Inspects all hosts over SSH, and plans to replace the data of all members. The action `cluster` restores a backup, `quorum` takes the
+ * newest state of the members' disks and the backups, and `undo` returns to the data from before the last recovery. An interrupted recovery
+ * is resumed from the `record` that it left on the hosts. Changes nothing.
  * @throws EtcdOpsError HOST_*, RECOVERY_RUNNING, DATA_DIR_*, NOTHING_TO_DO, IDENTITY_MISSING, DISK_FAILED, those of a restore plan.
  */
 export async function planRebuild(request: RebuildRequest, context: HostsContext): Promise<RebuildPlan> {
@@ -171,6 +173,7 @@ async function planRecovery(
   const absent = new Map(
     [...(earlier?.absent ?? []), ...observed.absent.map(({ member }) => member)].map((one) => [one.name, one]),
   );
+  // If clients never used the earlier recovery's cluster, an undo must still return to the data from before that recovery.
   const open = earlier !== undefined && earlier.action !== 'undo' && !wasInUse(observed, earlier) ? earlier : undefined;
   const lost = [...absent.values(), ...standIns.replaced];
   const hasDaemon = await findDaemon(
@@ -238,7 +241,10 @@ async function planBackups(
   return planned;
 }
 
-/** Returns the cluster whose disks continue the backups. A recovery that no backup has seen yet is newer than all of them. */
+/**
+ * Returns the id of the cluster that is being replaced, which decides whose data directories may be used. That is normally the id in the
+ * backups, unless an earlier recovery has made a cluster that is not backed up yet.
+ */
 function idOfDisks(
   { site: { hosts, record }, known }: ObservedState,
   restore: PlannedRestore | undefined,

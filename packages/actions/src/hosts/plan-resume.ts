@@ -9,7 +9,9 @@ import { isSameMember, type MemberHost } from './member-host.ts';
 import type { ObservedState, StepPlan } from './observed-state.ts';
 
 /**
- * Compares the cluster with the unfinished recovery that its hosts have recorded.
+ * Decides what to do about an unfinished recovery that the hosts have recorded. `none` means to start afresh, and `interrupted` that it is
+ * safe to resume. `diverged` means that the cluster may have changed since, so the user must choose.
+ * The turning point is the swap, the step that replaces the members' data. `record.wish` has the flags that chose the state to restore.
  * @throws EtcdOpsError RECOVERY_RUNNING if that one has to be finished first, because the hosts may have data of two clusters.
  */
 export function judgeUnfinished(observed: ObservedState, nowMs: number): UnfinishedState {

@@ -7,7 +7,9 @@ import type { ObservedState, StepPlan } from './observed-state.ts';
 import { planResume, wasInUse } from './plan-resume.ts';
 
 /**
- * Plans the return to the data from before the last recovery.
+ * Plans `etcd-ops recover undo`, which returns to the data that the last recovery kept on each host as `member.lost-<keptAs>`. Normally
+ * that folder is moved back. If Kubernetes has used the recovered cluster, the data is restored with a bumped revision instead, and
+ * `record.undoes` marks such an undo.
  * @throws EtcdOpsError NOTHING_TO_DO; USAGE if that data is gone, or the members have changed.
  */
 export function planUndo(observed: ObservedState, { isKubernetes }: { isKubernetes: boolean }): StepPlan {
@@ -24,6 +26,7 @@ export function planUndo(observed: ObservedState, { isKubernetes }: { isKubernet
     : undefined;
   if (rest !== undefined) return rest;
   const undo = { ...record, action: 'undo' as const, wish: [] };
+  // No data was replaced yet, so the services only have to be started again.
   if (undoes === undefined && !hasSwapped(record.step) && record.keptAs === record.token) {
     return { record: undo, steps: stepsLeft('undo', 'start-etcd'), isContinued: false };
   }

@@ -60,7 +60,8 @@ export interface ReplacePlan extends Replacement, AsyncDisposable {
 }
 
 /**
- * Inspects the hosts, and plans the replacement of members. Changes nothing.
+ * Plans `etcd-ops recover member --ssh`, which removes lost or damaged members and lets them rejoin with empty data directories. It
+ * inspects the hosts, and changes nothing.
  * @throws EtcdOpsError HOST_*, RECOVERY_RUNNING, DATA_DIR_FOREIGN, and those of `planMemberRecovery`.
  */
 export async function planReplacement(request: ReplaceRequest, context: HostsContext): Promise<ReplacePlan> {
@@ -209,6 +210,10 @@ function isJoining({ facts, disk: { identity } }: MemberHost, { members }: Runni
   return facts.services.some(({ isDisabled }) => isDisabled) && members.some(({ id }) => id === identity?.memberId);
 }
 
+/**
+ * Returns the members that an earlier recovery left out, except those that are replaced now. A learner that never starts is kept in the
+ * member list as a placeholder for them, so that they are reported as missing.
+ */
 function othersAbsent({ site, targets }: Replacement): MemberSpec[] {
   return (
     site.record?.absent.filter(

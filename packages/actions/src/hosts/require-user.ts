@@ -12,7 +12,8 @@ const MAY_NEED_USER = {
 };
 
 /**
- * Checks that a restored cluster with authentication could be verified, and returns the notes for the plan.
+ * Checks early that a recovery can log in to a cluster with authentication, because its last step compares the members' HashKV, which needs
+ * the role root. Without credentials, the hosts' certificates may or may not do, so a warning for the plan is returned.
  * @throws EtcdOpsError ETCD_AUTH if it certainly could not, unless the plan is only shown.
  */
 export async function requireUser(

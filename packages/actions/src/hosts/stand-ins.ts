@@ -8,15 +8,15 @@ import { isSameMember, type MemberHost } from './member-host.ts';
 import { parseNamedHost } from './reach/destinations.ts';
 import { probePort } from './reach/dial-from-host.ts';
 
-/** Hosts with a configured etcd at new addresses, and the recorded members whose place they take. */
+/** A stand-in is a new host, at a new address, that replaces a lost member in a recovery. `replaced` are those lost members. */
 export interface StandIns {
   hosts: MemberHost[];
   replaced: MemberSpec[];
 }
 
 /**
- * Matches new hosts to the members that they replace. A new host replaces the recorded member of its name, or the one that `--ssh
- * member=host` names. New hosts whose own settings mention no recorded member replace them all.
+ * Matches new hosts to the members that were `recorded` with the backups. A new host replaces the member of the same name, or the one that
+ * `--ssh member=host` names. If all hosts are new and their settings mention no recorded member, they replace all members.
  */
 export function findStandIns(
   site: Pick<HostSite, 'hosts' | 'record'>,

@@ -3,8 +3,8 @@ import { TargetCluster } from '../undelete/target-cluster.ts';
 import type { LiveEtcd } from './live-etcd.ts';
 
 /**
- * Returns the versions that etcd still has of a key that does not exist, newest first. No read names the revision of a deletion, so this
- * needs a watch.
+ * Returns the uncompacted history of a deleted key from a running etcd, newest first. `head` is the current revision. It replays a watch,
+ * because a Range request does not reveal when a key was deleted.
  * @returns undefined if the history is too long for that, or the user may not watch all keys.
  */
 export async function deletedVersions(etcd: LiveEtcd, key: Buffer, head: number): Promise<HistoryEntry[] | undefined> {

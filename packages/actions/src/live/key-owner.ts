@@ -9,7 +9,10 @@ const REGISTRIES = [REGISTRY_PREFIX, ...OPENSHIFT_PREFIXES];
 /** How long a cluster counts as one with or without Kubernetes. */
 const KNOWN_MS = 60_000;
 
-/** Tells which keys belong to API servers of Kubernetes. They cache, validate and encode objects, so a raw write can break them. */
+/**
+ * Tells which keys belong to API servers of Kubernetes. They cache, validate and encode objects, so a raw write can break them. The console
+ * refuses to write such keys. A registry is an API server's `--etcd-prefix`.
+ */
 export class KeyOwners {
   readonly #etcd: LiveEtcd;
   readonly #others: OtherRegistries;
@@ -55,7 +58,7 @@ export class KeyOwners {
     const registry = usual ?? (await this.#others.above(firstName)) ?? (await this.#others.below(prefix));
     if (registry === undefined) return false;
     if ((await this.ownerOf(first)) !== undefined) return true;
-    // Above the prefix of one kind of custom objects, there may be others.
+    // The first key is not protected. That settles it only if the prefix stays within one kind of custom resource.
     const location = locateIn(firstName, [registry]);
     return location === undefined || !name.startsWith(location.kindPrefix);
   }

@@ -16,7 +16,7 @@ export interface LiveClusterOptions extends LiveEtcdOptions {
   repairFlags?: readonly string[];
 }
 
-/** A running cluster that this process connects to. */
+/** The console's direct connection to a running etcd, for reading and editing its keys, leases and users. */
 export class LiveCluster implements Live, AsyncDisposable {
   readonly keys: LiveKeys;
   readonly writes: LiveWrites;

@@ -91,7 +91,7 @@ export class LiveEtcd implements AsyncDisposable {
     return new LiveMoment(await this.client(), facts, { callTimeoutMs: TIMEOUT_MS });
   }
 
-  /** Connects for undelete: with the access for writing if there is one, as only that may read all keys that it writes. */
+  /** Connects for an undelete. It prefers the write credentials, because the read credentials may not cover the keys to restore. */
   undeleteTarget(): TargetCluster {
     return new TargetCluster(this.#options.write ?? this.#options.read);
   }

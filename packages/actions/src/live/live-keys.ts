@@ -67,7 +67,7 @@ export class LiveKeys {
     }
   }
 
-  /** Readers who ask the same share one measurement: it reads the names of all keys, also when a browser has left. */
+  /** Measures the space that keys use. Identical requests share one measurement, because it lists all keys and cannot be cancelled. */
   async usage(query: LiveUsageQuery): Promise<Usage> {
     const question = JSON.stringify(query);
     const running = this.#usages.get(question) ?? this.#measure(query).finally(() => this.#usages.delete(question));
@@ -97,7 +97,10 @@ export class LiveKeys {
     return { ...facts, value: withoutContent(shown), isHidden: true };
   }
 
-  /** Returns the versions of a key that etcd has not compacted: since its creation, or of a deleted key all. */
+  /**
+   * Returns the uncompacted versions of a key: those since its creation, or all if it is deleted. `begins` says why there are no older
+   * ones, where `cut` means that `VERSIONS_MAX` was reached.
+   */
   async history({ key }: { key: string }): Promise<LiveHistory> {
     const bytes = keyBytes(key);
     const moment = await this.#etcd.moment();

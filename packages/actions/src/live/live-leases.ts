@@ -118,7 +118,7 @@ export class LeaseAdmin {
           const answered = once(stream as unknown as NodeJS.EventEmitter, 'data') as Promise<[ILeaseKeepAliveResponse]>;
           stream.write({ ID });
           const [{ TTL }] = await answered;
-          // Only here does etcd answer for a lease that has ended; other calls fail with this text.
+          // KeepAlive reports an expired lease by its TTL. This turns that into the error that other lease calls return.
           if (Number(TTL) <= 0) throw new Error('5 NOT_FOUND: etcdserver: requested lease not found');
         } finally {
           stream.end();

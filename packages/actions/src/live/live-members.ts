@@ -9,7 +9,10 @@ import { describeAdvice } from '../health/way-out.ts';
 import { describeProblem } from '../health/describe-problem.ts';
 import { judgeHealth } from '../health/judge-health.ts';
 
-/** Assesses the cluster for the console. The page asks every few seconds, so the members are compared by revision only. */
+/**
+ * Reads the members' health for the console. The page polls every few seconds, so the costly checks are skipped: HashKV, and in a split
+ * brain the comparison of what each side has written (`split: 'sides'`).
+ */
 export async function liveMembers(access: EtcdAccess, flags: readonly string[]): Promise<LiveMembers> {
   return describeMembers(assessCluster(await readMembers(access, { hash: 'never', split: 'sides' })), flags);
 }

@@ -15,9 +15,10 @@ import { LiveChangeError } from './live-refusal.ts';
 import type { ChangesEvent, Live } from './live.ts';
 import { LiveCluster } from './live-cluster.ts';
 
-/** How long a request for changes waits for one: below the time in which restorers answer with a page. */
+/** How long a long poll waits for a change. It is below the time within which the restorer service must answer a request. */
 const WATCH_MS = 2_500;
 
+/** `reveals` says whether the answer may contain the values of Secrets. */
 const reveals = { reveals: z.boolean() };
 const membersSchema = z.object({ flags: z.array(z.string()).optional() });
 const watchSchema = liveWatchQuerySchema.extend({ after: z.string().max(32).exactOptional() });
@@ -25,7 +26,7 @@ const watchSchema = liveWatchQuerySchema.extend({ after: z.string().max(32).exac
 /** Changes after a position. */
 export interface WatchedChanges {
   events: ChangesEvent[];
-  /** Without events: where a watch may continue, although etcd may have compacted the revision of the last change by then. */
+  /** Set if nothing changed. The next poll continues from this revision, because that of the last change may be compacted by then. */
   quietUntil?: string;
   /** etcd ended the watch. */
   hasEnded: boolean;
@@ -84,7 +85,7 @@ export async function openLivePages(access: EtcdAccess): Promise<LiveHandlers> {
   };
 }
 
-/** Returns the first changes after a position, or none after a while. Without a position: where the watch begins. */
+/** Long-polls for the next changes after the revision `after`. Without `after`, it returns at once with the revision to start from. */
 async function readChanges(
   live: Live,
   { prefix, after }: z.output<typeof watchSchema>,

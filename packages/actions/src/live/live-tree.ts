@@ -2,7 +2,7 @@ import { keyAfter, prefixRange, type KeyRange } from '@etcd-ops/core';
 import type { TreePage } from '../browse/schemas/moments.ts';
 import { type Child, childOf, endOfChild, itemOf, type TreeOptions } from '../browse/keys/key-tree.ts';
 
-/** After this many keys of one folder, etcd counts the rest. */
+/** After this many keys of one folder have been listed, the rest is counted with a count-only Range request. */
 const READ_OF_FOLDER_MAX = 5_000;
 /** After this time, a page is returned with the folders found so far. */
 const PAGE_MS_MAX = 2_500;

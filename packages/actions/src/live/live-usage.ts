@@ -21,8 +21,9 @@ export interface MeasurableKeys {
 }
 
 /**
- * Measures the space used on one level of the usage map in a running cluster. It counts all keys, and estimates their size from an
- * even sample of each part. With up to a few thousand keys, all values are read.
+ * Estimates the space used on one level of the console's usage map, in a running cluster. The parts of a level are folders, kinds,
+ * namespaces or single keys. It counts all keys, and reads an evenly spaced sample of each part's values. With up to a few thousand keys,
+ * all values are read.
  */
 export async function liveUsage(moment: MeasurableKeys, level: UsageLevel, limit: number): Promise<Usage> {
   const { groups, rest } = await countKeys(moment, level);

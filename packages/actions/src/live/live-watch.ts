@@ -63,8 +63,8 @@ function rangeOf(prefix: string): WatchedRange {
 }
 
 /**
- * Returns the newest revision if the user may read all keys of the range. Reads none of them: etcd checks the rights for both branches of
- * a transaction, and never takes the second one of this.
+ * Checks that the user may read the whole range, and returns the newest revision. The range is put in the failure branch of a transaction
+ * that always succeeds, so etcd checks the permission without reading any key.
  * @throws EtcdOpsError ETCD_...
  */
 async function readableRevision(etcd: LiveEtcd, { start: key, end }: WatchedRange): Promise<number> {
@@ -80,7 +80,7 @@ async function openWatcher(
   { range, from }: { range: WatchedRange; from: number },
   queue: ChangeQueue,
 ): Promise<Watcher> {
-  // A namespace has a stream of its own. On a shared one, a watch that etcd refuses would block all later ones.
+  // In the etcd3 client, a namespace gets its own watch stream. On the shared one, a refused watch would block all later ones.
   const keys = (await etcd.client()).namespace('');
   const watcher = keys.watch().inRange(range).startRevision(String(from)).watcher();
   watcher.on('data', (response) => queue.add(response));

@@ -25,7 +25,10 @@ interface UndoOptions {
   reveals: boolean;
 }
 
-/** Writes keys of a running cluster, each only if it is still as the user saw it. */
+/**
+ * Applies the console's edits to a running cluster by compare-and-swap: a change's `expect` is the mod revision that the user saw. Keys
+ * that a Kubernetes API server owns are refused.
+ */
 export class LiveWrites {
   readonly #etcd: LiveEtcd;
   readonly #owners: KeyOwners;

@@ -43,7 +43,7 @@ export interface Live {
   undoAccess(opened: AsyncDisposableStack, writer?: { user: string | undefined }): Promise<UndoAccess>;
 }
 
-/** How this process reaches the backups of a cluster itself. A rollback needs that, because it pins the present. */
+/** This process's direct access to a cluster's backups. A rollback needs it, to protect the current state from retention first. */
 export interface OwnBackups {
   /** @param opened Closes what a request has opened. */
   open(cluster: string, opened: AsyncDisposableStack): UndeleteBackups;
@@ -51,6 +51,7 @@ export interface OwnBackups {
   flags(cluster: string): string[];
 }
 
+/** How an undelete or rollback is carried out: by a fleet's `restorers` over NATS, or by this process directly on the `cluster`. */
 export type UndoAccess = {
   /** The revision that the cluster has now. */
   revision: number;

@@ -4,7 +4,7 @@ import type { LiveEtcd } from './live-etcd.ts';
 import { liveTree } from './live-tree.ts';
 
 const SLASH = 0x2f;
-/** How long a folder counts as one with or without objects. */
+/** How long the answer for one prefix is cached. */
 const KNOWN_MS = 60_000;
 const KNOWN_MAX = 1_000;
 /** Prefixes are seldom more than one folder: `/registry`, `/tenants/a`. */
@@ -13,7 +13,10 @@ const DEPTH_MAX = 4;
 const FOLDERS_MAX = 100;
 const SEARCH_MS_MAX = 1_000;
 
-/** Finds API servers of Kubernetes with any `--etcd-prefix`, by their namespace `default`, which always exists. */
+/**
+ * Finds Kubernetes data under a non-default `--etcd-prefix`, which is called a registry. A key prefix is one if
+ * `<prefix>/namespaces/default` holds a Namespace, because every Kubernetes cluster has that object.
+ */
 export class OtherRegistries {
   readonly #etcd: Pick<LiveEtcd, 'read' | 'moment'>;
   readonly #known = new Map<string, { atMs: number; isRegistry: Promise<boolean> }>();

@@ -73,7 +73,7 @@ export async function planMemberChange(given: MemberChangeRequest, context: Memb
 }
 
 /**
- * Names what may stop a join, where only etcd or the new host can tell for certain.
+ * Warns of what may block a join: an existing learner, or a single member that is unreachable at its listed peer URL.
  * @throws EtcdOpsError MEMBER_CHANGE_REFUSED when a lone member on this host does not listen at its listed peer URL.
  */
 async function checkJoin(cluster: Assessment, { access, onProgress }: MemberContext): Promise<void> {
@@ -93,6 +93,7 @@ async function checkJoin(cluster: Assessment, { access, onProgress }: MemberCont
   await onProgress({ kind: 'note', text });
 }
 
+/** Returns whether `word` may mean a learner that has just started, and whose name is not in the member list yet. */
 function mayGetName({ members }: Assessment, word: string): boolean {
   const found = findMember(members, word);
   return (found === undefined ? members : [found]).some(({ name, isLearner }) => name === '' && isLearner);

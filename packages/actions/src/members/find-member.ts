@@ -49,7 +49,7 @@ export function requireMember<Member extends MemberInfo>(
 
 export function unknownMember(members: readonly MemberInfo[], word: string, hint = { en: '', zh: '' }): EtcdOpsError {
   const names = members.map(memberName);
-  // etcd02 is no misspelt etcd01: a repeated removal must not lead to the next member.
+  // Names that differ only in digits are not suggested. Otherwise, repeating `remove etcd02` would suggest removing etcd01.
   const letters = (name: string): string => name.replaceAll(/\d+/g, '0');
   const nearest = nearestName(
     word,

@@ -82,7 +82,7 @@ export function describeMember(member: AssessedMember): {
 /** Returns the sentences below the table of members: the votes, the advice, and what was not compared. */
 export function membersNotes(cluster: Assessment, flags: readonly string[] | undefined): LocalizedText[] {
   const { equal, facts, advice, members } = cluster;
-  // The failure that follows the table has the commands.
+  // In a split brain, only the sides are described here. The repair commands are in the error that is printed after the table.
   if (facts.sides !== undefined) return splitSentences(facts.sides);
   const { en, zh } = equal.reason;
   const hasFailed =

@@ -18,12 +18,13 @@ export type MemberEvent =
   /** The member was added: etcd must now be started on its host with these settings and an empty data directory. */
   | { kind: 'start'; start: MemberStart };
 
+/** The options for the full snapshot that is taken before a membership change or a repair. */
 export interface WantedFull {
   /** The only members that may serve it; undefined: any. */
   endpoints?: readonly string[] | undefined;
   /** There is no quorum, and the last state of a member is wanted. */
   allowStale?: boolean;
-  /** Without a quorum, etcd accepts the client certificate, and no password. */
+  /** Authenticates by client certificate alone, because etcd cannot check a password without a quorum. */
   isWithoutUser?: boolean;
 }
 
@@ -59,7 +60,7 @@ export class ClusterSession implements Disposable {
   constructor(context: MemberContext, known?: Assessment) {
     const { access } = context;
     const found = known?.members.flatMap(({ endpoint, status }) => (status === undefined ? [] : [endpoint!])) ?? [];
-    // An etcd that has taken a member's place would otherwise pass for a side of a split.
+    // Endpoints that answered as another cluster are dropped, because they would be mistaken for a split brain.
     const foreign = known?.facts.endpoints.filter(({ failure }) => failure?.code === 'ETCD_WRONG_CLUSTER') ?? [];
     const given = access.endpoints.filter((url) => !foreign.some(({ endpoint }) => endpoint === url));
     this.context = context;
@@ -93,7 +94,9 @@ export class ClusterSession implements Disposable {
   }
 }
 
-/** Reads again while enough members answer to elect a leader: no repair may take an election for a lost quorum. */
+/**
+ * Repeats `read` while there is no leader but enough members answer to elect one, so that an election is not mistaken for a lost quorum.
+ */
 export async function readAfterElection(read: () => Promise<Assessment>, signal: AbortSignal): Promise<Assessment> {
   const deadline = performance.now() + ELECTION_MS_MAX;
   for (;;) {

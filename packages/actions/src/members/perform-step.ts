@@ -117,6 +117,7 @@ export function memberAt({ members }: Assessment, peerUrls: readonly string[]): 
   return members.find((member) => peerUrls.some((url) => isAmong(url, member.peerUrls)));
 }
 
+/** Chooses the member to send the request to: the leader or another healthy voter, but preferably not the member that is changed. */
 function actorOf(step: ChangeStep, { members }: Assessment): AssessedMember {
   if (step.kind === 'move-leader') return step.from;
   const subject = 'member' in step ? step.member.id : undefined;

@@ -23,7 +23,7 @@ export interface ChangeSteps {
   why: LocalizedText;
 }
 
-/** The first release of each line with a change; later lines have it, too. */
+/** Maps a minor version of etcd 3 to its first patch release with a fix: `{ 5: 30 }` means 3.5.30. Later minor versions have it, too. */
 type Fix = Readonly<Record<number, number>>;
 /** Before it, a member is added only while all voters are connected (`mayAddMember` in server/etcdserver/server.go). */
 export const ADDS_WITH_QUORUM: Fix = { 5: 30, 6: 11 };

@@ -22,13 +22,14 @@ export interface PromoteOptions {
   isSourceSound?: boolean;
 }
 
-/** Comparisons of a learner that says it is up to date, before their failure counts. */
+/** Number of inconclusive comparisons after which a learner that has caught up is refused. */
 const COMPARISONS_MAX = 5;
-/** Members serve no writes while they hash, so they get this many times as long without it. */
+/** The pause between two comparisons, as a multiple of the time that one took. A member serves no writes while it hashes. */
 const REST_FACTOR = 4;
 
 /**
- * Compares a member that has just joined with the others, promotes it if it is a learner, and reports how it is afterwards.
+ * Waits until a new learner has caught up, compares its HashKV with the voters', and promotes it. A member that already votes is only
+ * checked. A member is `sound` if it has the same data as the majority.
  * @throws EtcdOpsError PROOF_FAILED when it differs; MEMBER_CHANGE_REFUSED when that cannot be told and other members differ.
  */
 export async function promoteLearner(

@@ -4,12 +4,14 @@ import type { LocalizedText } from '@etcd-ops/texts';
 import type { LoadedMirror } from './mirror-context.ts';
 
 const POLL_MS = 200;
-/** A running mirror reads its orders every second. */
+/** If the checkpoint does not move for this long, the mirror process may be gone. A running one polls for orders every second. */
 const UNATTENDED_MS = 5_000;
 
 /**
- * Returns when the ordered promotion is carried out. That does not need a running mirror, which may be lost with the site of its source:
- * with `source.catchUp` this process catches up, and a target that is at its end already is promoted as it is.
+ * Waits until a mirror is promoted: it has copied the source up to the requested revision and stopped, so clients can use the target. The
+ * request (`orders`) and the mirror's progress (`checkpoint`) are keys in the target cluster.
+ * The mirror process may have been lost together with the source. Then `source.catchUp` does its work in this process, or a target that
+ * already has the requested revision is promoted as it is.
  */
 export async function awaitPromotion(context: LoadedMirror): Promise<void> {
   const { target, source, waitMs, signal, name } = context;
@@ -41,7 +43,10 @@ export async function awaitPromotion(context: LoadedMirror): Promise<void> {
   }
 }
 
-/** Promotes a target that is at the ordered end. One that waits for a comparison gets the whole of --wait for it. */
+/**
+ * Marks the target as promoted without a mirror process, if it has reached the requested revision. If it still needs a comparison with the
+ * source (`mustCompare`), or has only a `part` of the next revision, that is done only once --wait has run out.
+ */
 async function promoteInPlace(context: LoadedMirror, { isOverdue }: { isOverdue: boolean }): Promise<boolean> {
   const { target, source, onProgress } = context;
   const { checkpoint, orders } = target;

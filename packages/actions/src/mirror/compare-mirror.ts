@@ -3,16 +3,17 @@ import { compareSides, KeyMapping, readLeaseRecords } from '@etcd-ops/etcd-clien
 import { loadBegunMirror, type MirrorContext } from './mirror-context.ts';
 import type { MirrorComparison } from './mirror-result.ts';
 
-/** A revision is in the backups after the next delta. */
+/** Retry interval while the backups lack the checkpoint's revision, which arrives with the next delta. */
 const STORED_POLL_MS = 1_000;
 
 /**
- * Compares the target with the source at the revision of its checkpoint, while the mirror goes on: the target is read at one revision of its
- * own. Never writes.
+ * Compares a mirror's target cluster with its source, and returns the keys that differ. The checkpoint names the last source revision that
+ * the target has completely. Both clusters are read at fixed revisions, so the mirror can keep running. Never writes.
  */
 export async function compareMirror(context: MirrorContext): Promise<MirrorComparison> {
   const { name, keys, source, target, targetRevision, waitMs, signal } = await loadBegunMirror(context);
   const checkpoint = target.checkpoint!;
+  // The target matches no source revision during a full copy, or while only a `part` of a large revision has been written.
   if (checkpoint.copying === true || checkpoint.part !== undefined) {
     throw new EtcdOpsError('USAGE', {
       message: 'The mirror is between two states',
@@ -34,6 +35,7 @@ export async function compareMirror(context: MirrorContext): Promise<MirrorCompa
       remedy: 'Start or resume the mirror, and compare when it follows again.',
     });
   }
+  // Lease ids differ between the clusters, so the mirror records which target lease stands for each source lease.
   const stored = await readLeaseRecords(keys, name, targetRevision);
   const records = new Map(stored.map((lease) => [lease.source, lease.id]));
   const isSameLease = (lease: bigint, there: bigint): boolean =>

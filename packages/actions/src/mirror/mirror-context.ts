@@ -40,9 +40,14 @@ export interface MirrorSource {
   catchUp?: ((checkpoint: Checkpoint) => Promise<void>) | undefined;
 }
 
-/** What the actions on a mirror work with. Only the target is needed: the mirror itself reads its orders there. */
+/**
+ * The context of the `etcd-ops mirror` subcommands. A mirror continuously copies a source etcd into a target etcd. It keeps two records in
+ * the target: its checkpoint, which is how far it has copied, and its orders, such as pause or promote. The subcommands control a mirror by
+ * writing orders, so they never contact its process.
+ */
 export interface MirrorContext {
   name: string;
+  /** The client of the target cluster. */
   keys: EtcdKeys;
   /** These are the endpoints of the target cluster. */
   endpoints: readonly string[];
@@ -132,7 +137,10 @@ export function storedEnd({ fulls, deltas }: Pick<StoredTimeline, 'fulls' | 'del
   return fulls.reduce((end, { revision }) => Math.max(end, revision), ofDeltas);
 }
 
-/** Whether a timeline had begun by a revision: after a fork of the source, the same number is another revision. */
+/**
+ * Returns whether a timeline has a backup at or below this revision. A restore of the source begins a new timeline, which may reuse
+ * numbers.
+ */
 export function hasBegun({ fulls, deltas }: StoredTimeline, revision: number): boolean {
   return fulls.some((full) => full.revision <= revision) || deltas.some(({ first }) => first <= revision);
 }

@@ -6,6 +6,10 @@ const difference = z.object({
   difference: z.string().describe('missing, extra, value or lease'),
 });
 
+/**
+ * How far a mirror has copied its source etcd into its target etcd. `part` is set while a large revision is written in several
+ * transactions.
+ */
 const positionSchema = z.object({
   cluster: z.string().describe('name of the source'),
   clusterId: z.string().describe('of the source'),
@@ -36,6 +40,10 @@ const clientChangesSchema = z.object({
 /** What clients have to change when they move from the source to a promoted target. */
 export type ClientChanges = z.infer<typeof clientChangesSchema>;
 
+/**
+ * The result of `etcd-ops mirror status`. A mirror is `copying` a whole state, or `following` single changes. It is `promoted` once it has
+ * ended so that clients can use the target. `foreign-write` means that another client changed a mirrored key at the target.
+ */
 export const mirrorStatusSchema = z.object({
   name: z.string().describe('of the mirror'),
   state: z

@@ -3,7 +3,10 @@ import { readCompared, readLeaseRecords, readSignsOfLife, type Checkpoint } from
 import { loadMirror, sourceHead, type LoadedMirror, type MirrorContext } from './mirror-context.ts';
 import type { MirrorPosition, MirrorStatus } from './mirror-result.ts';
 
-/** Reads the status of a mirror from its target cluster, and measures its lag behind the source. */
+/**
+ * Reads the status of a mirror from its target cluster, and measures its lag behind the source. The target holds the mirror's `checkpoint`
+ * (how far it has copied) and its `orders` (the operator's requests, such as pause, skip or promote).
+ */
 export async function readMirrorStatus(context: MirrorContext): Promise<MirrorStatus> {
   const { keys, name } = context;
   const mirror = await loadMirror(context);
@@ -57,6 +60,7 @@ async function observeState(
   const { checkpoint, orders } = mirror.target;
   if (orders.promotedMs !== undefined) return { state: 'promoted' };
   if (checkpoint === undefined) return { state: 'new' };
+  // Signs of life are heartbeats. Older versions send none (`givesSigns` is unset), so it is unknown whether they run.
   const signs = await readSignsOfLife(keys, name);
   const isRunning = signs.length > 0 || (checkpoint.givesSigns === true ? false : undefined);
   if (checkpoint.changedKey !== undefined) return { state: 'stopped', reason: 'foreign-write', isRunning };

@@ -10,7 +10,11 @@ import { orderSkips } from './order-skip.ts';
 import { planSkips, type SkipPlan } from './plan-skips.ts';
 import { clientChanges, planPromotion, promote, type PromotionPlan } from './promote-mirror.ts';
 
-/** An order whose revisions have their timelines. `take-back` resumes a promoted mirror. */
+/**
+ * A validated order, which is an operator's request to a mirror. It is stored in the target cluster, where the mirror polls for it.
+ * `promote` ends the mirror so that clients can use the target, and `take-back` resumes mirroring after that. `repair` makes the target
+ * equal to the source again, and `skip` keeps chosen changes from being copied.
+ */
 export type MirrorOrderPlan = { kind: 'pause' | 'resume' | 'take-back' | 'repair' } | SkipPlan | PromotionPlan;
 
 export interface MirrorOrderResult {
@@ -50,7 +54,7 @@ export async function applyMirrorOrder(plan: MirrorOrderPlan, context: MirrorCon
 
 const CHANGES = {
   pause: (orders) => ({ ...orders, paused: true }),
-  // Also withdraws a promotion that has not arrived: until then, it suspends the delay.
+  // Also cancels a pending promotion, during which a delayed mirror ignores its configured delay.
   resume: (orders) => {
     const { paused: _, promoteAt: __, promoteTimeline: ___, ...others } = orders;
     return others;
@@ -59,6 +63,7 @@ const CHANGES = {
   repair: (orders) => ({ ...orders, repair: newRepair() }),
 } satisfies Record<string, (orders: Orders) => Orders>;
 
+/** Returns a random id, by which the mirror tells a new repair request from one that it has already carried out. */
 function newRepair(): string {
   return randomBytes(8).toString('hex');
 }

@@ -4,7 +4,8 @@ import type { LocalizedText } from '@etcd-ops/texts';
 import { changeOrders } from './mirror-context.ts';
 
 /**
- * Tells the mirror to leave out changes. Returns what to tell the operator when the target may have all or a part of one already.
+ * Tells a mirror not to copy certain source changes, such as an accidental deletion. A skip names one revision, or the deletions below a
+ * prefix. It works only if the mirror's checkpoint has not passed the change yet. Returns warnings for skips that may come too late.
  * @throws EtcdOpsError USAGE when the target has one already; LIMIT_EXCEEDED.
  */
 export async function orderSkips(target: MirrorTarget, added: readonly Skip[]): Promise<LocalizedText[]> {
@@ -14,7 +15,7 @@ export async function orderSkips(target: MirrorTarget, added: readonly Skip[]): 
     ...orders,
     skips: withSkips(skips, added, checkpoint),
   }));
-  // The mirror may have written it just before the order. One that passes it afterwards leaves it out.
+  // The mirror may have advanced meanwhile, so the skips are checked again against its checkpoint at the time that they were stored.
   const atOrder = (await target.checkpointAtOrder())!;
   for (const skip of added) requireAhead(skip, atOrder);
   return added.flatMap((skip) => noteOfLateness(skip, atOrder) ?? noteOfPart(skip, atOrder) ?? []);
@@ -41,8 +42,8 @@ function noteOfPart(skip: Skip, { revision, part, source }: Checkpoint): Localiz
 }
 
 /**
- * Adds skips. Those whose revision has passed stay, because comparisons do not count what they left out; only above the limit, the oldest of
- * them go.
+ * Adds skips to the stored ones. Those that the mirror has passed are kept, so that a comparison does not report the skipped changes as
+ * differences. The oldest of them are dropped only above `SKIPS_MAX`.
  */
 function withSkips(skips: readonly Skip[], added: readonly Skip[], checkpoint: Checkpoint): Skip[] {
   const all = [...new Map([...skips, ...added].map((skip) => [JSON.stringify(skip), skip])).values()];

@@ -34,7 +34,9 @@ export interface ReplayRange {
 }
 
 /**
- * Plans which changes a mirror skips. That works only while it replays single changes, because a diff of two states already includes them.
+ * Plans `etcd-ops mirror skip`, which keeps source changes, such as an accidental deletion, from reaching the mirror's target. That works
+ * only if the mirror replays those changes one by one. After a gap, or a restore of the source (a new timeline), it copies a whole later
+ * state instead, which already includes them.
  * @throws EtcdOpsError USAGE when the order would have no effect.
  */
 export async function planSkips(

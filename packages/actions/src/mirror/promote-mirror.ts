@@ -10,6 +10,7 @@ const STORED_POLL_MS = 1_000;
 /** Every Kubernetes has this key. */
 const KUBERNETES_KEY = `${REGISTRY_PREFIX}/namespaces/kube-system`;
 
+/** The source revision at which the mirror is to stop. It comes with its timeline, because revision numbers can repeat after a restore. */
 type Goal = Pick<Orders, 'promoteAt' | 'promoteTimeline'>;
 
 export interface PromotionPlan {
@@ -92,6 +93,7 @@ async function goalAt(mirror: LoadedMirror, timeMs: number): Promise<Goal> {
   return { promoteAt: plan.revision, promoteTimeline: plan.timeline };
 }
 
+/** Returns what clients must change to move to the promoted target: endpoints, key prefix, the revision to watch from, and leases. */
 export async function clientChanges({ endpoints, target, keys, name }: LoadedMirror): Promise<ClientChanges> {
   const { prefix, toPrefix, revision } = target.checkpoint!;
   const leases = await readLeaseRecords(keys, name);

@@ -7,7 +7,10 @@ import type { KeysResult } from './read-results.ts';
 
 const GET = { read: 'get', answer: getAnswerSchema } as const;
 
-/** Asks a restorer over NATS for the selected keys of a moment. */
+/**
+ * Runs `etcd-ops get` through a restorer, the service that reads the backups, over NATS. The answer is wrapped as a moment (the keys at one
+ * revision), so that callers treat it like a local read. It is streamed, and can be iterated only once.
+ */
 export async function askForKeys(
   { live: _live, ...request }: KeysReadRequest,
   context: RemoteReadContext,

@@ -16,7 +16,10 @@ import type { RemoteReadContext } from './read-context.ts';
 import type { DiffReadRequest, HistoryReadRequest, UsageReadRequest } from './read-requests.ts';
 import type { DiffResult, EarlierWrite, HistoryResult, UsageResult, ValuesOfChange } from './read-results.ts';
 
-/** Asks a restorer over NATS for the history of keys. */
+/**
+ * Asks a restorer, the service that reads the backups, over NATS for the history of keys. With `needsEarlier`, it first fetches their
+ * values at `since`, with which the first changes can be compared.
+ */
 export async function askForHistory(
   { live: _live, needsEarlier = false, ...request }: HistoryReadRequest,
   context: RemoteReadContext,
@@ -123,7 +126,10 @@ export async function askForUsage(request: UsageReadRequest, context: RemoteRead
   return { report, facts, since: first.since, explainMissing: missingExplainer(request, context) };
 }
 
-/** @throws EtcdOpsError USAGE for `live`, because restorers do not read the running cluster for a comparison. */
+/**
+ * Formats a point in the history for a request: `latest`, an ISO time, or a revision such as `48213` or `48213@2` (with its timeline).
+ * @throws EtcdOpsError USAGE for `live`, because restorers do not read the running cluster for a comparison.
+ */
 function encodeWord(word: MomentWord): string {
   if (word.kind === 'latest') return word.kind;
   if (word.kind === 'time') return new Date(word.timeMs).toISOString();

@@ -8,7 +8,10 @@ import type { KeysResult } from './read-results.ts';
 const BATCH_KEYS = 500;
 const FIRST_KEY = Buffer.of(0);
 
-/** Opens a moment that a restorer serves over NATS. It is resolved once, and every later read names its revision and timeline. */
+/**
+ * Opens a moment (the key space at one revision of the backups) that the restorer service serves over NATS. A first read of a dummy key
+ * resolves `point`, such as a time, to a revision. All later reads name that revision, so newer backups do not change their results.
+ */
 export async function askForMoment(
   point: MomentReadRequest,
   context: RemoteReadContext,

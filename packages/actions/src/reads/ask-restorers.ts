@@ -8,7 +8,10 @@ import type { ReadResult } from './read-results.ts';
 
 type Page = Parameters<typeof readPages>[3]['answer'] extends z.ZodType<infer Answer> ? Answer : never;
 
-/** Sends a read to the restorers, and waits for the first page, which has the facts. `pages` begins with that page. */
+/**
+ * Sends a read over NATS to the restorers, the services that read the backups. It waits for the first page of the answer, which has the
+ * metadata, such as the revision. `pages` yields all pages, including that one.
+ */
 export async function askRestorers<Answer extends Page>(
   { read, answer }: { read: 'get' | 'history' | 'diff' | 'usage'; answer: z.ZodType<Answer> },
   request: KeysRequest & Record<string, unknown>,
@@ -59,7 +62,9 @@ export function receiveMoment(sent: MomentDescription | undefined, { onHint }: R
   };
 }
 
-/** Returns a function that asks the restorers, after an empty answer, whether what a request names has ever existed. */
+/**
+ * Returns a function that checks an empty result for a typo. It gives a hint if the named key, object or namespace is not in the history.
+ */
 export function missingExplainer(
   request: KeysRequest & { destination?: string },
   context: RemoteReadContext,

@@ -15,7 +15,7 @@ import type { SelectionWords } from '@etcd-ops/undo/undelete';
 import type { LocalizedText } from '@etcd-ops/texts';
 import type { Restorers } from './restorers.ts';
 
-/** The fields of a request that name a moment. */
+/** The fields of a request that choose a moment, which is the cluster's key space at one revision of the backups. */
 export type MomentPoint = Pick<
   GetRequest,
   | 'revision'

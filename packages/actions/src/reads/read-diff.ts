@@ -18,12 +18,13 @@ import type { DiffReadRequest } from './read-requests.ts';
 import type { DiffResult, ReadResult, ValuesOfChange } from './read-results.ts';
 import { historyOfBackups, selectForRead, type ReadSelection } from './select-for-read.ts';
 
-/** Opens the running cluster. An API server needs the other side, to tell which of its objects are as stored. */
+/** Opens the running cluster as one side of a diff. Read through an API server, it needs the other side to recognise unchanged objects. */
 type OpenLive = (openOther: () => Promise<Moment>) => Promise<Moment>;
 type Compared = ReadResult & { compared: Comparison };
 
 /**
- * Finds the selected keys that were created, changed and deleted between two moments.
+ * Implements `etcd-ops diff`: finds the selected keys that were created, changed and deleted between two moments (states of the cluster).
+ * `from` and `to` are each a revision, a time, `latest` for the newest backup, or `live` for the running cluster.
  * @throws SelectionError; EtcdOpsError of the backups.
  */
 export async function readDiff(request: DiffReadRequest, context: ReadContext): Promise<DiffResult> {

@@ -66,8 +66,8 @@ async function readHere(request: HistoryReadRequest, context: LocalReadContext):
 }
 
 /**
- * Opens the history of a timeline, by default the newest, with those that it came from. The command, the restorers and the console all read
- * it from here.
+ * Opens the change history in the backups, for the command, the restorers and the console. Each restore begins a new timeline, so the
+ * history is followed from the chosen timeline (by default the newest) back through those that it was restored from.
  * @throws EtcdOpsError NO_BACKUP
  */
 export async function openHistory(

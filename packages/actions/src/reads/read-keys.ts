@@ -5,11 +5,11 @@ import type { KeysResult } from './read-results.ts';
 import { selectAtMoment } from './select-for-read.ts';
 
 /**
- * Opens the selected keys as they were at a moment.
+ * Implements `etcd-ops get`: opens the selected keys at one revision (a moment) of the backups or, with `live`, of the running cluster.
  * @throws SelectionError; EtcdOpsError of the backups.
  */
 export async function readKeys(request: KeysReadRequest, context: ReadContext): Promise<KeysResult> {
-  // The client of the bus is loaded only for restorers, because it is as much code as a read of backups needs.
+  // With `restorers`, a service does the read. The NATS client is imported only then, because it would double the code to load.
   if ('restorers' in context) return await (await import('./ask-for-keys.ts')).askForKeys(request, context);
   const open = async (point: ReadPoint): Promise<Moment> => {
     if (request.live !== true) return await context.backups.open(point);
@@ -24,7 +24,7 @@ export async function readKeys(request: KeysReadRequest, context: ReadContext): 
 async function countKeys(moment: Moment | StoredMoment): Promise<number> {
   let count = 0;
   if ('visitRows' in moment) {
-    // Deleted keys have rows, too. Awaiting each of a million keys would take four times as long.
+    // A callback is four times as fast as awaiting each key. It also visits deleted keys, which have no stored bytes.
     await moment.visitRows({}, ({ storedBytes }) => void (count += storedBytes > 0 ? 1 : 0));
   } else for await (const _ of moment.keys()) count++;
   return count;

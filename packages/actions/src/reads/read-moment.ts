@@ -2,7 +2,7 @@ import type { Moment, MomentFacts } from '@etcd-ops/core';
 import type { MomentPoint, ReadContext } from './read-context.ts';
 import type { MomentReadRequest } from './read-requests.ts';
 
-/** A moment that can be read many times, in ascending order. It stays the same while newer backups arrive. */
+/** The key space at one revision of the backups. It can be read many times, and does not change when newer backups arrive. */
 export interface ReadableMoment extends Pick<Moment, 'facts' | 'get' | 'keys' | 'range'> {
   /** The time at which the cluster had this state; undefined for a file, which records none. */
   timeMs: number | undefined;
@@ -28,8 +28,8 @@ export async function readMoment(point: MomentReadRequest, context: ReadContext)
 }
 
 /**
- * Returns the time that was asked for, or else the time at which the revision was reached. A warning can mean that the backups do not show
- * the state of the asked time, so the latter counts then, too.
+ * Returns the time to show for a moment: the requested time, or else the time at which etcd reached the revision. After a warning it is
+ * always the latter, because the backups may not have the state of the requested time.
  */
 export function timeOfMoment(
   { time }: Pick<MomentPoint, 'time'>,

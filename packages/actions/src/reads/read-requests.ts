@@ -3,10 +3,13 @@ import type { MomentWord } from '@etcd-ops/texts/parse';
 import type { KeysRequest } from '../selection/select-keys.ts';
 import type { MomentPoint } from './read-context.ts';
 
-/** The schemas of these requests are those of the bus. The cluster is named by the context, and the keys as in every selection. */
+/**
+ * The requests of `get`, `history`, `diff` and `usage` reuse the fields of their NATS messages. The cluster comes from the context instead,
+ * and the keys are selected by the shared `KeysRequest`.
+ */
 type Fields<Message> = Omit<Message, 'cluster' | keyof KeysRequest> & KeysRequest;
 
-/** A moment of the backups, as people write it. */
+/** A point in the backups as the user names it: a revision, a time, or `latest`. */
 export type BackupWord = Exclude<MomentWord, { kind: 'live' }>;
 
 export interface KeysReadRequest extends Fields<GetRequest> {
@@ -19,7 +22,10 @@ export type MomentReadRequest = MomentPoint & Pick<GetRequest, 'destination'>;
 export interface HistoryReadRequest extends Fields<HistoryRequest> {
   /** Continues with what the running cluster has written since the newest backup. */
   live?: boolean;
-  /** The caller will ask for `earlier`. Restorers are asked for it first, because they forget a read that rests for a minute. */
+  /**
+   * The caller also wants the values from before the first change (`HistoryResult.earlier`). Over NATS they are fetched first, because the
+   * restorer service drops a history read that is idle for a minute.
+   */
   needsEarlier?: boolean;
 }
 

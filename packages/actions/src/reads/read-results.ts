@@ -1,6 +1,7 @@
 import type { ComparedSide, HistoryEntry, KeyChange, Moment, MomentFacts, UsageReport } from '@etcd-ops/core';
 import type { NotedEntry } from '@etcd-ops/kubernetes/objects';
 
+/** What the results of `get`, `history`, `diff` and `usage` have in common. */
 export interface ReadResult {
   /**
    * Gives a hint about a key, object or namespace that is found nowhere. Call it after reading. It may read the whole history.
@@ -9,7 +10,9 @@ export interface ReadResult {
   explainMissing: (read: { isEmpty: boolean }) => Promise<void>;
 }
 
-/** The selected keys of a moment. If a restorer streams them, they can be iterated only once, and only for the requested selection. */
+/**
+ * The selected keys at one revision (a moment). If they are streamed over NATS, they can be iterated only once, and not narrowed further.
+ */
 export interface KeysResult extends ReadResult {
   moment: Pick<Moment, 'facts' | 'keys' | 'range'>;
   count: () => Promise<number>;

@@ -23,7 +23,10 @@ export async function readUsage(request: UsageReadRequest, context: ReadContext)
   return { report, facts: moment.facts, since: earlier?.facts.revision, explainMissing };
 }
 
-/** Opens the earlier moment of a usage comparison. A revision is looked for on the timeline of the measured moment first. */
+/**
+ * Opens the earlier state that `since` names by time or revision. Revision numbers can repeat after a restore, which begins a new timeline,
+ * so the timeline of the measured state is tried first.
+ */
 async function openEarlier(
   word: BackupWord & { timeline?: number },
   moment: StoredMoment,

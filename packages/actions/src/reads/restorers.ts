@@ -1,7 +1,7 @@
 import type { Bus, MomentDescription } from '@etcd-ops/bus';
 import { sendWarnings, type MomentFacts } from '@etcd-ops/core';
 
-/** The restorers of a fleet. They run an action with their own access to the backups and to etcd. */
+/** The NATS connection to a fleet's restorer services. They run an action for the caller, with their own access to the backups and etcd. */
 export interface Restorers {
   bus: Bus;
   cluster: string;
@@ -13,7 +13,7 @@ export interface Restorers {
   onAnswer?: (() => void) | undefined;
 }
 
-/** Returns the facts of a moment in the form that the answers of restorers have. */
+/** Converts the metadata of an opened backup state for a restorer's answer. `reached` is when etcd reached that revision. */
 export function describeMoment(facts: MomentFacts): MomentDescription {
   const { cluster = '', timeline = 1, revision, compactRevision, observedMs, databaseBytes, warnings } = facts;
   return {

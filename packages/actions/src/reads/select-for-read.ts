@@ -31,7 +31,7 @@ export function historyOfBackups({ backups, signal, scratchDir, progress }: Loca
 }
 
 /**
- * Returns the keys that a request selects. Kinds and labels are looked up in the sources.
+ * Resolves a request's selectors to keys. Kubernetes kinds and labels can only be resolved against stored data, which `sources` provide.
  * @throws SelectionError
  */
 export async function selectForRead(
@@ -50,7 +50,7 @@ export async function selectForRead(
   };
 }
 
-/** Opens the moment that a request names, and selects its keys there. */
+/** Opens the moment (the key space at one revision) that a request names, and resolves the request's selectors in it. */
 export async function selectAtMoment<Opened extends Moment>(
   request: KeysReadRequest,
   open: (point: ReadPoint) => Promise<Opened>,
@@ -67,7 +67,8 @@ export async function selectAtMoment<Opened extends Moment>(
     );
     return { ...selected, moment: await openNamed() };
   }
-  // The moment before a deletion is known only after the selection, so the words are looked up in the newest one and in the history.
+  // The request wants the state just before the selected objects were deleted, so the selection has to come first. Its kinds and labels are
+  // resolved in the newest backup and in the history.
   const { timeline } = request;
   const newest = momentSource(() => open({ allowOlder: true, ...(timeline !== undefined && { timeline }) }));
   const lookup = { sources: { moments: [newest], history }, labels: history && { sources: [history] } };

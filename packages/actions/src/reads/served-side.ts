@@ -86,14 +86,15 @@ export class ServedSide {
     });
   }
 
+  /** Returns the value to compare for a served object: the bytes from the backup if it is unchanged, or else its current JSON. */
   async #valueOf({ key, value, modRevision }: ServedPair, other: Moment): Promise<Uint8Array> {
     const then = await other.get(key);
     if (then === undefined) return value;
     const { stored } = openValue(key, Buffer.from(then.value), this.#context.encryption);
     const listed = objectIn(parseJson(value));
     // An equal modRevision proves an object unchanged, even if it is encrypted or a newer server adds defaults to it.
-    const isSameLife = !('object' in stored) || factsOf(stored.object).uid === factsOf(listed).uid;
-    if (isSameLife && then.modRevision === modRevision) return then.value;
+    const hasSameUid = !('object' in stored) || factsOf(stored.object).uid === factsOf(listed).uid;
+    if (hasSameUid && then.modRevision === modRevision) return then.value;
     if (!('object' in stored)) return value;
     const version = textIn(toServedVersion(structuredClone(stored.object))['apiVersion']);
     const current = version === listed['apiVersion'] ? listed : ((await this.#readIn(version, key)) ?? listed);

@@ -9,8 +9,8 @@ export function newestOf({ timeline }: SettledQuorumRequest): { kind: 'latest'; 
 }
 
 /**
- * Checks what a restore on this host will need, while the survivors still run. Missing backups pass, because the last state of a survivor or
- * its data directory can take their place.
+ * Checks that `recover quorum` could restore on this host, before the user is told to stop the surviving members. It needs writable
+ * directories and the decryption key. Having no backup is accepted, because a survivor's data can be used instead.
  * @throws EtcdOpsError IDENTITY_MISSING, USAGE, STORE_..., CANCELLED.
  */
 export async function checkRebuild(

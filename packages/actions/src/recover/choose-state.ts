@@ -11,7 +11,7 @@ import { planDirectoryRestore } from './restore-directory.ts';
 export interface StateSources extends Omit<DataDirSearch, 'states'> {
   /** Undefined if the directories are not to be compared with any. */
   backups: RestoreBackups | undefined;
-  /** The timeline that the directories continue. */
+  /** The timeline (unbroken history of revisions) in the backups to which the directories belong. */
   timeline: number | undefined;
   /** The planned restore of the backups, if they have a state. */
   ofBackups: PlannedRestore | undefined;
@@ -19,7 +19,8 @@ export interface StateSources extends Omit<DataDirSearch, 'states'> {
 }
 
 /**
- * Plans the restore of the newest data directory, or returns that of the backups if no directory has more.
+ * Chooses the data for a cluster that is rebuilt after a lost quorum. The old members' data directories may hold writes that were never
+ * backed up, so the newest usable one wins if it is ahead of the backups. Otherwise this returns `ofBackups`. `notes` explain the choice.
  * @param opened Takes the temporary files that the plan needs.
  * @throws EtcdOpsError of `newestDataDir`.
  */

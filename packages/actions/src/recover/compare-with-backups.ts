@@ -19,8 +19,9 @@ export interface BackupsContext {
 }
 
 /**
- * Tells whether a store has the rows of the backups up to their newest revision. The backups are a witness where no other member is.
- * @param hashAt Returns the HashKV of the store at a revision.
+ * Checks a member's data against the backups, for when there is no majority to compare it with. It restores the newest backup in a
+ * temporary folder, and compares the HashKV of both at that backup's revision. `yes` means that they are equal.
+ * @param hashAt Returns the HashKV of the member at a revision.
  */
 export async function compareWithBackups(
   backups: RestoreBackups | undefined,

@@ -35,11 +35,12 @@ export interface DirectoryState extends MemberPaths {
   database: string;
   info: StoreInfo;
   revision: number;
+  /** The last raft entry that the state includes. */
   end: { index: number; term: number | undefined };
   salvage?: Salvage;
 }
 
-/** The end of the backups. They have the users of their full, and older manifests do not record those. */
+/** The newest backed-up revision, and the auth state of the full snapshot below it. Older manifests do not record that state. */
 export interface BackupsEnd {
   revision: number;
   users: { authRevision?: number | undefined; authEnabled?: boolean | undefined };
@@ -50,7 +51,10 @@ type Comparison = Awaited<ReturnType<typeof compareWithBackups>>;
 /** An older full needs more of the log, so it helps only where a newer one is damaged or of another log. */
 const FULLS_MAX = 3;
 
-/** Reads the states of data directories, and checks them against the backups. Disposing of it removes the salvaged files. */
+/**
+ * Reads the newest state from the data directories of stopped members, and checks it against the backups. A damaged directory is salvaged:
+ * its raft log (WAL) is replayed onto what is left of its database, or onto a backup. Disposing of this removes the salvaged files.
+ */
 export class DirectoryStates implements AsyncDisposable {
   readonly #backups: RestoreBackups | undefined;
   readonly #context: Omit<BackupsContext, 'openBackups'>;
@@ -102,7 +106,7 @@ export class DirectoryStates implements AsyncDisposable {
     return { salvage, state: { ...state, salvage } };
   }
 
-  /** Returns why the backups speak against a state, or fail to clear a database with the alarm CORRUPT. */
+  /** Returns a reason to distrust a state: it differs from the backups, or it has a CORRUPT alarm and the backups cannot confirm it. */
   async doubtAbout(state: DirectoryState): Promise<LocalizedText | undefined> {
     const { value, reason } = await this.#compare(state);
     const isAlarmed = restsOnDatabase(state) && state.info.alarms.some(({ alarm }) => alarm === 'CORRUPT');
@@ -114,7 +118,9 @@ export class DirectoryStates implements AsyncDisposable {
     return (await this.#compare(state)).value === 'yes';
   }
 
-  /** If the database of a state is in doubt, returns what the log proves without it. Otherwise returns the state itself. */
+  /**
+   * If a state's database is distrusted, tries to rebuild the state from the raft log without it. Otherwise returns the state unchanged.
+   */
   async withoutDoubtfulDatabase(state: DirectoryState): Promise<DirectoryState> {
     if (!restsOnDatabase(state) || (await this.doubtAbout(state)) === undefined) return state;
     const { state: proved } = await this.salvage(state, true);
@@ -179,6 +185,7 @@ function restsOnDatabase({ salvage }: DirectoryState): boolean {
   return kind !== 'log' && kind !== 'backup' && kind !== 'deltas';
 }
 
+/** Ignores an error about a damaged backup, which has exit code 4, and rethrows any other. */
 function unlessDamage(error: unknown): undefined {
   if (!isEtcdOpsError(error) || error.exitCode !== 4) throw error;
   return undefined;

@@ -69,8 +69,10 @@ if [ -n "$pod" ]; then start_pod "$pod"; else systemctl start --no-block etcd; f
 `;
 
 /**
- * Returns the script that puts the restored data of a member into place on its host. It can be repeated, after an interruption and after
- * etcd has started: the old data is moved aside once, and the new data is never replaced by a copy of an earlier state.
+ * For `recover quorum` without `--ssh`, the user runs a generated script for each member. Returns the script that puts the restored data of
+ * a member into place on its host. It can be repeated, after an interruption and after etcd has started: the old data is moved aside once,
+ * and the new data is never replaced by a copy of an earlier state. `isOnHosts` means that the data was restored on that host, and need not
+ * be copied. `token` identifies the recovery.
  */
 export function hostScript(
   { member, made, place }: RestoredMember,

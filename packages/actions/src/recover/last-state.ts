@@ -17,7 +17,7 @@ import { compareWithBackups, type BackupsContext } from './compare-with-backups.
 export interface LastState {
   /** The old cluster, or why no member of it can be asked. */
   cluster: Assessment | EtcdOpsError;
-  /** The backup of what its live members still have, or why none is to be taken. */
+  /** The snapshot to take of the surviving members, or a text that says why none is taken. */
   backup: WantedFull | LocalizedText;
 }
 
@@ -60,7 +60,8 @@ export async function readLastState(access: EtcdAccess, signal: AbortSignal): Pr
 }
 
 /**
- * Leaves out the live members that contradict the backups: without a majority to outvote it, the damage of one would become the newest backup.
+ * Narrows the endpoints for a last snapshot to the survivors whose HashKV does not contradict the backups. Without a majority to compare
+ * with, a damaged member's data would otherwise become the newest backup.
  * @returns undefined when none is left.
  */
 export async function withoutDamaged(

@@ -12,7 +12,10 @@ import { AdvisedError } from '../health/way-out.ts';
 import { until } from '../members/member-context.ts';
 import { clusterIdOf, type QuorumRecord } from './quorum-record.ts';
 
-/** `starting`: some of its members run, and it took no write yet. `over`: it took writes, and has lost its quorum again. */
+/**
+ * The state of the cluster that `recover quorum` has built. `absent`: it is not seen to run. `starting`: some members run, and it has taken
+ * no write yet. `running`: it has a quorum. `over`: it was in service, and has lost its quorum again.
+ */
 export type NewClusterState = 'absent' | 'starting' | 'running' | 'over';
 
 export interface NewCluster {

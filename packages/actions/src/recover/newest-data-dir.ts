@@ -32,9 +32,9 @@ export interface DataDirChoice {
 }
 
 /**
- * Chooses among the data directories of stopped members as raft chooses a leader: the last log entry with the highest term, then index, wins.
- * That log has every acknowledged write that any of them has; a longer one of an older term has not. A damaged directory takes part with the
- * newest state that it proves. The directories are only read.
+ * Chooses the stopped member's data directory from which to rebuild a cluster, as raft chooses a leader: by the term and then the index of
+ * the last log entry. That log has every acknowledged write that any of them has. A damaged directory competes with the state that can be
+ * salvaged from it. A directory is passed over if the backups or most other directories contradict it. Nothing is written to them.
  * @throws EtcdOpsError DATA_DIR_BROKEN when directories were named and none is usable; PROOF_FAILED when they differ and nothing decides;
  * DATA_DIR_IN_USE, DATA_DIR_FOREIGN, DISK_FAILED.
  */

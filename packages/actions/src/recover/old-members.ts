@@ -6,6 +6,7 @@ import { askAddresses, readPeerCluster, type PeerAnswer } from '../health/ask-pe
 import { isAmong } from '../health/member-urls.ts';
 import { AdvisedError } from '../health/way-out.ts';
 
+/** What `recover quorum` knows of the cluster that it replaces, in order to check that all its members are stopped. */
 export interface OldCluster {
   /** The members of the new cluster. Their addresses are usually the old ones. */
   members: readonly MemberSpec[];
@@ -49,8 +50,8 @@ export async function askOldAddresses(
 }
 
 /**
- * Returns why no new cluster may be made yet: an old member runs or hangs, at its old or a new address, or gives no answer and the operator has
- * not named it as stopped. A firewall may hide an etcd that runs, and old members that return could form a second cluster. Pure.
+ * Returns an error if an old member may still run, because old members could form a second cluster beside the new one. An address that
+ * neither accepts nor refuses connections (`silent`) may be an etcd behind a firewall, so the user must confirm it with `--stopped`. Pure.
  * @throws EtcdOpsError USAGE when `stopped` names nothing known.
  */
 export function obstacleOf(old: OldCluster, answers: ReadonlyMap<string, AddressAnswer>): EtcdOpsError | undefined {
@@ -58,7 +59,8 @@ export function obstacleOf(old: OldCluster, answers: ReadonlyMap<string, Address
   const all = [...members, ...oldMembers];
   const names = [...new Set(all.map(({ name }) => name))];
   const peerUrls = [...new Set(all.flatMap((member) => member.peerUrls))];
-  const isVouched = (url: string): boolean => stopped.some((word) => isAmong(word, [url]) || isAmong(url, [word]));
+  const isDeclaredStopped = (url: string): boolean =>
+    stopped.some((word) => isAmong(word, [url]) || isAmong(url, [word]));
   const unknown = stopped.find((word) => !names.includes(word) && !isAmong(word, [...peerUrls, ...endpoints]));
   if (unknown !== undefined) {
     throw new EtcdOpsError('USAGE', {
@@ -76,8 +78,8 @@ export function obstacleOf(old: OldCluster, answers: ReadonlyMap<string, Address
     urls.filter((url) => answers.get(url) === answer);
   const newUrls = members.flatMap((member) => member.peerUrls);
   const running = [...new Set([...answering, ...having('ours', peerUrls), ...having('listens', newUrls)])];
-  const hanging = having('listens', peerUrls).filter((url) => !running.includes(url) && !isVouched(url));
-  const silent = all.filter((member) => having('silent', member.peerUrls).some((url) => !isVouched(url)));
+  const hanging = having('listens', peerUrls).filter((url) => !running.includes(url) && !isDeclaredStopped(url));
+  const silent = all.filter((member) => having('silent', member.peerUrls).some((url) => !isDeclaredStopped(url)));
   // The hosts of known members are judged by their peer URLs.
   const hosts = new Set(peerUrls.map(hostOf));
   const hidden = having('silent', endpoints).filter((url) => oldMembers.length === 0 && !hosts.has(hostOf(url)));
@@ -107,7 +109,7 @@ export function obstacleOf(old: OldCluster, answers: ReadonlyMap<string, Address
   if (running.length + hanging.length > 0) return refuse(stillRuns([...running, ...hanging], old), stop);
   const unconfirmed = [
     ...silent.filter(({ name }) => !stopped.includes(name)).map((one) => `${one.name} (${one.peerUrls.join(', ')})`),
-    ...hidden.filter((url) => !isVouched(url)),
+    ...hidden.filter((url) => !isDeclaredStopped(url)),
   ];
   if (unconfirmed.length > 0) {
     const places = [...new Set(unconfirmed)].join(', ');
@@ -117,7 +119,7 @@ export function obstacleOf(old: OldCluster, answers: ReadonlyMap<string, Address
     };
     return refuse(message, stop);
   }
-  const open = having('listens', endpoints).filter((url) => !isVouched(url));
+  const open = having('listens', endpoints).filter((url) => !isDeclaredStopped(url));
   if (open.length === 0) return undefined;
   const message = {
     en: `${open.join(', ')} accepts connections and does not answer: an old member may hang there, and return`,

@@ -25,7 +25,7 @@ import { MEMBER_STEPS } from './recover-result.ts';
 
 export type MemberStep = (typeof MEMBER_STEPS)[number];
 
-/** One member, and what it takes until it votes with the data of the others. */
+/** The steps that make one member a voter with the majority's data again. */
 export interface Rejoin {
   name: string;
   peerUrls: readonly string[];
@@ -61,8 +61,9 @@ const IF_REMOVED = {
 };
 
 /**
- * Plans how lost or damaged members rejoin with the data of a sound leader. The state of the cluster shows which steps an interrupted call has
- * done: removed, added but not started, still copying as a learner, or healthy with the alarm left. Pure.
+ * Plans `etcd-ops recover member`: a lost or damaged member is removed, added as a learner, started empty, and promoted. The steps that an
+ * interrupted call has already done are inferred from the cluster's state, and left out. A member is `sound` if it has the majority's data,
+ * and its `word` is the name or id by which commands address it. Pure.
  * @throws EtcdOpsError NOTHING_TO_DO; MEMBER_CHANGE_REFUSED when a fact that it needs is unknown, or the others have no quorum; USAGE.
  */
 export function planMembers(cluster: Assessment, wanted: Wanted): MemberSteps {

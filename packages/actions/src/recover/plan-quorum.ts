@@ -70,7 +70,9 @@ export type QuorumStep =
   | { kind: 'compare'; record: QuorumRecord }
   /** Old members may run. Applying it stores their last state, and throws the obstacle. */
   | { kind: 'stop-first'; backup: WantedFull | undefined; obstacle: EtcdOpsError }
+  /** A restorer service on each member's host restores its data. `pools` maps each member to the pool of that restorer. */
   | ({ kind: 'on-hosts'; newest: PlanAnswer; pools: ReadonlyMap<string, string> } & Rebuild)
+  /** This machine restores the data directories of all members. */
   | ({ kind: 'here'; restore: PlannedRestore; directories: MemberPlan } & Rebuild);
 
 /** Disposing of it removes converted backups and salvaged states. */
@@ -86,7 +88,9 @@ const NOT_INTO_THE_PAST = {
 };
 
 /**
- * Plans the next step towards a new cluster with the newest state that a live member, a data directory or the backups have. Changes nothing.
+ * Plans the next step of `etcd-ops recover quorum` without `--ssh`. It builds a new cluster from the newest state that a surviving member,
+ * a data directory or the backups have. The user stops and starts etcd by hand and repeats the command, which keeps its progress in a
+ * record in `stateDir`. Changes nothing.
  * @throws EtcdOpsError NOTHING_TO_DO, NO_BACKUP, USAGE, DATA_DIR_*, ETCD_TLS, ETCD_AUTH, those of a restore plan, CANCELLED.
  */
 export async function planQuorumRecovery(given: QuorumRequest, context: QuorumContext): Promise<QuorumPlan> {
@@ -107,7 +111,7 @@ async function nextStep(
   const record = request.isPreview ? undefined : await readRecord(stateDir);
   const found =
     record?.startRevision === undefined ? undefined : await findNewCluster(newClusterOf(record), access, signal);
-  // A cluster that is over has taken writes which the directories do not have. One that runs is what this recovery waits for.
+  // `over` means that the new cluster was in service and lost its quorum again. The restored data is then stale, so nothing is resumed.
   const kind = record === undefined || found === 'over' ? 'none' : 'interrupted';
   const earlier = !request.isPreview && shouldResume({ kind }, request) ? record : undefined;
   if (earlier !== undefined && (found === 'running' || found === 'starting')) {

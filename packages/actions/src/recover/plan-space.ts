@@ -12,7 +12,8 @@ export interface SpaceSteps {
 }
 
 /**
- * Plans the steps that remain, so that a repeated call continues an interrupted one: once the files are small, only the alarm is left. Pure.
+ * Plans `etcd-ops recover space` for a cluster at or near its quota: back up, compact, defragment, disarm NOSPACE, and `prove` that a write
+ * succeeds. If all databases are already well below the quota, as after an interrupted call, only the last two steps are left. Pure.
  * @throws EtcdOpsError NOTHING_TO_DO; DEFRAG_REFUSED unless every member is known to be healthy, because a defragmentation stops one.
  */
 export function planSpace(cluster: Assessment): SpaceSteps {
@@ -21,10 +22,10 @@ export function planSpace(cluster: Assessment): SpaceSteps {
   const isAlarmed = alarms.some(({ kind }) => kind === 'NOSPACE');
   const fullest = members.toSorted((left, right) => shareOf(right) - shareOf(left))[0]!;
   const why = describeFullest(fullest, isAlarmed);
-  const isSmall = shareOf(fullest) < QUOTA_SHARE_HIGH;
+  const isBelowThreshold = shareOf(fullest) < QUOTA_SHARE_HIGH;
   const obstacle = advice.find(({ problem }) => !['learner', 'no-space', 'almost-full'].includes(problem));
-  // A lost member raises no alarm; one that only cannot be asked may be the full one.
-  const away = members.filter(({ state }) => (isSmall ? state === 'unreachable' : state !== 'healthy'));
+  // A defragmentation needs all members healthy. Otherwise only an unreachable member matters, because it may run and be the full one.
+  const away = members.filter(({ state }) => (isBelowThreshold ? state === 'unreachable' : state !== 'healthy'));
   if (away.length > 0) {
     const words = away.map(({ word }) => word);
     const message = {
@@ -35,18 +36,18 @@ export function planSpace(cluster: Assessment): SpaceSteps {
       accessFailureOf(cluster) ?? new AdvisedError('DEFRAG_REFUSED', { message, wayOut: obstacle ?? advice[0] ?? {} })
     );
   }
-  if (isSmall && !isAlarmed) {
+  if (isBelowThreshold && !isAlarmed) {
     const message = { en: `There is room: ${why.en}`, zh: `空间充足：${why.zh}` };
     throw new AdvisedError('NOTHING_TO_DO', { message, wayOut: obstacle ?? {} });
   }
-  if (alarms.some(({ kind }) => kind === 'CORRUPT') || (!isSmall && equal.value === 'no')) {
+  if (alarms.some(({ kind }) => kind === 'CORRUPT') || (!isBelowThreshold && equal.value === 'no')) {
     const message = {
       en: 'No space is freed while the members may hold different data',
       zh: '各成员的数据可能不一致，此时不释放空间',
     };
     throw new AdvisedError('DEFRAG_REFUSED', { message, wayOut: obstacle ?? {} });
   }
-  if (isSmall) return { steps: ['disarm', 'prove'], why, diskNeeded: [] };
+  if (isBelowThreshold) return { steps: ['disarm', 'prove'], why, diskNeeded: [] };
   const diskNeeded = members.map(({ word, status }) => ({ name: word, bytes: status?.dbInUseBytes ?? 0 }));
   return {
     steps: ['backup', 'compact', 'defragment', ...(isAlarmed ? (['disarm'] as const) : []), 'prove'],

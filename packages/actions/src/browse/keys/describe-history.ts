@@ -41,7 +41,7 @@ export async function describeHistory(
       shown?.kind === undefined ? undefined : objectOf(fields),
     ];
     const managers = object === undefined || (isChange && old === undefined) ? [] : managersOf(old, object);
-    // Only those who may read a Secret get its history, so its values are not left out.
+    // `changedFields` leaves out the values of a Secret. They may be shown here, because its history needs the right to read it.
     const comparesAllFields = old === undefined || object === undefined || isSecret;
     const changes =
       !isChange || previous === undefined

@@ -11,6 +11,7 @@ import type { TreeItem, TreePage } from '../schemas/moments.ts';
 
 const SLASH = '/';
 
+/** Key counts of a folder. `keys` existed at the shown revision. The others count the keys deleted, changed and added since then. */
 export interface Counts {
   keys: number;
   gone: number;
@@ -38,8 +39,8 @@ export interface Child extends Counts {
 }
 
 /**
- * Returns one level of the key tree, in which slashes separate folders: each folder with its number of keys, and of those deleted, changed
- * and added since.
+ * Returns one page of the console's key tree: the folders and keys directly below `prefix`, with their key counts. A moment is the key
+ * space at one revision. `then` is the moment that is shown, and `now` an optional later one to compare it with.
  */
 export async function keyTree(
   then: Moment,
@@ -69,7 +70,7 @@ export async function keyTree(
     child.keys++;
   }
   if (now !== undefined) {
-    // Keys that were added since may be many more.
+    // Added keys can bring any number of new children, so the page may grow by at most another `limit`.
     const max = children.size + limit;
     for await (const [key, change] of countedChanges(then, now, { from, to: end })) {
       const child = childWith(key, max);

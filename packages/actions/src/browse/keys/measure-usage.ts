@@ -8,18 +8,21 @@ interface Measured {
   sum: Sum;
 }
 
-/** Sums the space used by each part of one level of the console's usage map, at a moment and optionally at an earlier one. */
+/**
+ * Sums keys and bytes for one level of the console's usage map, and returns its `limit` largest parts. A part is a folder, kind, namespace
+ * or single key. With `before`, an earlier state of the cluster, the parts are ranked by their change in size.
+ */
 export async function measureUsage(
   moment: StoredMoment,
   before: Moment | undefined,
   { level, limit }: { level: UsageLevel; limit: number },
 ): Promise<Usage> {
-  const total = nothing();
+  const total = emptySum();
   const largest = new LargestFirst<Measured>(limit, ({ sum: { liveBytes, liveBytesBefore } }) =>
     before === undefined ? liveBytes : Math.abs(liveBytes - liveBytesBefore),
   );
   const sums = new Map<LevelPart, Sum>();
-  const finish = (): void => {
+  const rankSums = (): void => {
     for (const [part, sum] of sums) if (sum.keys + sum.keysBefore > 0) largest.add({ part, sum });
     sums.clear();
   };
@@ -31,15 +34,15 @@ export async function measureUsage(
       if (item.keys + item.keysBefore > 0) largest.add({ part, sum: item });
       return;
     }
-    // There may be millions of folders.
-    if (level.isInOrder && !sums.has(part)) finish();
-    const sum = sums.get(part) ?? nothing();
+    // There may be millions of folders, so each sum is ranked and dropped as soon as the next folder begins.
+    if (level.isInOrder && !sums.has(part)) rankSums();
+    const sum = sums.get(part) ?? emptySum();
     addTo(sum, item);
     sums.set(part, sum);
   };
   if (before === undefined) await moment.visitRows(level.range, (rows) => add(usageOf(rows)));
   else for await (const item of usageItems(moment, before, level.range)) add(item);
-  finish();
+  rankSums();
   const shown = largest.list();
   const amounts = (sum: Sum): UsageAmounts => amountsOf(sum, before !== undefined);
   return {
@@ -51,7 +54,7 @@ export async function measureUsage(
   };
 }
 
-function nothing(): Sum {
+function emptySum(): Sum {
   return { keys: 0, liveBytes: 0, keysBefore: 0, liveBytesBefore: 0 };
 }
 

@@ -12,6 +12,7 @@ import {
 } from './object-tree.ts';
 import { quickTree, type ReadPage } from './quick-tree.ts';
 
+/** An outline holds the number of Kubernetes objects of each kind in each namespace. */
 const OUTLINES_KEPT = 8;
 /** A page has at most 10,000 items, and usually a few. */
 const PAGES_KEPT = 16;
@@ -21,7 +22,10 @@ export class MomentTrees {
   readonly #outlines = new KeptAnswers<ObjectOutline>(OUTLINES_KEPT);
   readonly #pages = new KeptAnswers<TreePage>(PAGES_KEPT);
 
-  /** Returns one page of a tree. `name` is the cache key for the pair of moments. */
+  /**
+   * Returns one page of a tree. `moments` are the state to show and an optional later state to compare with, and `name` is their cache key.
+   * With `counts: 'if-quick'`, a page that is not cached and would be slow to count is returned without folder counts.
+   */
   async page(name: string, moments: readonly [Moment, Moment | undefined], query: TreeQuery): Promise<TreePage> {
     const { counts, ...wanted } = query;
     const { by, node, separator, limit } = wanted;

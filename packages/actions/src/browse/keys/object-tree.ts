@@ -7,7 +7,10 @@ import { onceForFolder } from './once-for-folder.ts';
 
 const REGISTRIES = new WeakMap<Moment, Promise<string[]>>();
 
-/** Returns the prefixes of the objects in a moment. Of several Kubernetes clusters in one etcd, only the one below the default is shown. */
+/**
+ * Returns the key prefixes under which Kubernetes stores its objects (the API server's `--etcd-prefix`), as found in the data. If several
+ * Kubernetes clusters share the etcd, it returns the default, `/registry`.
+ */
 export function registriesOf(moment: Moment): Promise<string[]> {
   const find = async (): Promise<string[]> => {
     const found = await findRegistries(moment);
@@ -28,7 +31,7 @@ interface Kind extends Counts {
 /** Kinds by namespace and key prefix. Objects without a namespace are under ''. */
 export type ObjectOutline = ReadonlyMap<string, ReadonlyMap<string, Kind>>;
 
-/** Counts the objects of each kind in each namespace, and how many were deleted, changed and added since. */
+/** Counts the objects of each kind in each namespace in the state `then`, and how many were deleted, changed and added until `now`. */
 export async function outlineObjects(
   then: Moment,
   now: Moment | undefined,
@@ -59,7 +62,10 @@ export async function outlineObjects(
   return outline;
 }
 
-/** Returns one level of the tree of namespaces, kinds and objects. */
+/**
+ * Returns one level of the tree of namespaces, kinds and objects. `node` names the level: '' lists the namespaces, `["shop"]` the kinds in
+ * that namespace, and `["shop","/registry/pods/"]` the objects of that kind.
+ */
 export async function objectTree(
   then: Moment,
   outline: ObjectOutline,

@@ -11,7 +11,7 @@ interface Opened extends OpenProgress {
   name: string;
   moment: Promise<StoredMoment>;
   hasFailed: boolean;
-  /** A file below it proved damaged while it was read. */
+  /** A backup file that the moment reads from turned out to be damaged. */
   isDamaged: boolean;
   /** Number of reads in progress. */
   readers: number;
@@ -22,7 +22,10 @@ const KEPT = 8;
 /** How long a request waits for a moment before it returns the progress. */
 const SOON_MS = 100;
 
-/** Moments that are being read. Opens one at a time, because each opening restores a database; closes the least recently used ones. */
+/**
+ * An LRU cache of open moments. A moment is a cluster's key space at one revision, restored from the backups, with an id such as
+ * `48210377@2` (revision@timeline). Only one is opened at a time, because each opening restores a database.
+ */
 export class OpenedMoments implements AsyncDisposable {
   readonly #cache: MomentCacheOptions;
   readonly #cancel = new AbortController();

@@ -25,6 +25,7 @@ export async function quickTree(
 ): Promise<TreePage> {
   const readBy = async (scan: Scan): Promise<TreePage> => await read(scanned(then, scan), now && scanned(now, scan));
   let reads = 0;
+  // The first pass counts every key, and gives up after `readsMax` reads.
   const counted = await readBy(async function* (entries, range) {
     for await (const entry of entries(range)) {
       if (++reads > readsMax) return;
@@ -32,6 +33,7 @@ export async function quickTree(
     }
   });
   if (reads <= readsMax) return counted;
+  // The second pass reads the first key of each folder, and then seeks past that folder.
   const page = await readBy(async function* (entries, range) {
     let rest: KeyRange | undefined = range;
     while (rest !== undefined) {
@@ -50,6 +52,7 @@ export async function quickTree(
   return { ...page, items, isUncounted: true };
 }
 
+/** Decides which entries of a range a reader gets. `entries` performs the real range read. */
 type Scan = <Entry extends { key: Uint8Array }>(
   entries: (range: KeyRange) => AsyncIterable<Entry>,
   range: KeyRange,

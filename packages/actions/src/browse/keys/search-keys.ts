@@ -33,7 +33,7 @@ function unescaped(text: string): Buffer {
 
 /** Finds keys whose value contains a text, ignoring case. Protobuf stores its texts as they are, so they are found, too. */
 export async function searchValues(moment: Pick<Moment, 'range'>, query: ValueSearchQuery): Promise<SearchPage> {
-  // Lower case may have another length, so places in it are not those in the value.
+  // A regular expression is used because `toLowerCase` can change a text's length, which would shift the excerpt's offsets.
   const wanted = new RegExp(query.text.replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`), 'i');
   const excerpts: NonNullable<SearchPage['excerpts']> = [];
   const matches = (pair: KeyValue): boolean => {
@@ -41,7 +41,7 @@ export async function searchValues(moment: Pick<Moment, 'range'>, query: ValueSe
     const text = Buffer.from(pair.value).toString();
     const found = wanted.exec(text);
     if (found === null) return false;
-    // A copy of a Secret may have any key.
+    // Secrets get no excerpt. The value is checked as well as the key, because a copy of a Secret may be stored under any key.
     if (isSecretKey(pair.key) || readValue(pair).shown.kind === 'Secret') return query.secrets;
     if (isSecretValue(pair.value)) return true;
     const [start, end] = [found.index, found.index + found[0].length];

@@ -5,6 +5,7 @@ import { formatYaml, withWrittenNumbers } from './written-json.ts';
 
 const TEXT_BYTES_MAX = 1_000_000;
 const HEX_BYTES_MAX = 4_096;
+/** The magic number with which the Kubernetes API server begins an object that it stores as protobuf. */
 const OBJECT_PREFIX = 'k8s\0';
 const CBOR_PREFIX = '\u00d9\u00d9\u00f7';
 
@@ -19,7 +20,7 @@ export interface ReadValue {
 export function readValue(pair: KeyValue): ReadValue {
   const { value, lease, modRevision, createRevision, version } = pair;
   const isCut = value.length > TEXT_BYTES_MAX;
-  const { fields: parsed, ...form } = formOf(value);
+  const { fields: parsed, ...form } = detectEncoding(value);
   const isJson = parsed !== undefined && form.stored === 'json';
   const fields = isJson ? withWrittenNumbers(parsed, Buffer.from(value).toString()) : parsed;
   const text = shownText(isCut ? withoutCutCharacter(value.subarray(0, TEXT_BYTES_MAX)) : value);
@@ -51,6 +52,7 @@ export function withoutContent({ text: _text, json: _json, yaml: _yaml, ...facts
   return { ...facts, hex: '' };
 }
 
+/** How a value is encoded, and what could be decoded from it. It is empty for plain text, unknown binary data and oversized values. */
 interface Form {
   stored?: ShownValue['stored'];
   kind?: string;
@@ -58,7 +60,7 @@ interface Form {
   fields?: JsonValue;
 }
 
-function formOf(value: Uint8Array): Form {
+function detectEncoding(value: Uint8Array): Form {
   if (value.length > TEXT_BYTES_MAX) return {};
   const head = Buffer.from(value.subarray(0, OBJECT_PREFIX.length)).toString('latin1');
   if (head.startsWith('k8s') || head.startsWith('{') || head.startsWith(CBOR_PREFIX)) {

@@ -82,6 +82,10 @@ function pathOf(prefix: Buffer): Usage['path'] {
   return path;
 }
 
+/**
+ * Returns a level that groups Kubernetes objects. `first` and `second` are what the user has opened so far: a kind's key prefix and then a
+ * namespace for `by: 'kind'`, or the reverse for `by: 'namespace'`. Once both are chosen, the level lists single objects.
+ */
 function levelOfObjects(by: 'kind' | 'namespace', [first, second]: readonly string[]): UsageLevel {
   const path = [first, second]
     .filter((name) => name !== undefined)
@@ -129,6 +133,7 @@ function levelOfObjects(by: 'kind' | 'namespace', [first, second]: readonly stri
 /** Name of the part with all keys that belong to no object; the only one without `node` and `key`. */
 const OTHERS = '…';
 
+/** Returns the name of the kind with this key prefix, such as `pods`. The `x` is a dummy object name, which makes the prefix a key. */
 function kindName(kindPrefix: string): string {
   const { plural = kindPrefix, group = '', kind } = locateIn(`${kindPrefix}x`, [REGISTRY_PREFIX]) ?? {};
   return kind === undefined && group !== '' ? `${plural}.${group}` : plural;

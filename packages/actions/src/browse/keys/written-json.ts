@@ -10,7 +10,7 @@ const { rawJSON, isRawJSON } = JSON as unknown as {
 /** A fraction, an exponent or a negative zero after a character that may precede a number. */
 const MAY_BE_REWRITTEN = /[:,[]\s*(?:-?\d+[.eE]|-0)/;
 
-/** Returns the document of a JSON text with its numbers as they are written: to many programs, `1.0` and `1` differ. */
+/** Returns parsed JSON whose numbers keep their spelling in `text`. `JSON.parse` turns `1.0` into `1`, and to many programs they differ. */
 export function withWrittenNumbers(parsed: JsonValue, text: string): JsonValue {
   if (!MAY_BE_REWRITTEN.test(text)) return parsed;
   const keep = (_name: string, value: unknown, context?: { source?: string }): unknown =>

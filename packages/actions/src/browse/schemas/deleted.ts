@@ -12,7 +12,11 @@ export const deletedQuerySchema = z.object({
 });
 export type DeletedQuery = z.infer<typeof deletedQuerySchema>;
 
-/** The fields of `etcd-ops deleted -o json` that the pages show. */
+/**
+ * The fields of `etcd-ops deleted -o json` that the pages show. A deletion is a group of keys that were removed together, such as a
+ * namespace with its objects. In `what`, `definition` is a CRD and `release` a Helm release. An accident is several deletions in quick
+ * succession.
+ */
 export const deletedSchema = z.object({
   timeline: z.int(),
   since: timeSchema,

@@ -2,7 +2,10 @@ import { z } from 'zod';
 import { keySchema, momentIdSchema, revisionSchema, timeSchema } from './common.ts';
 import { warningsShape } from './warnings-shape.ts';
 
-/** Selects a moment by revision, by time, or as the last one before a deletion. */
+/**
+ * Selects a moment by revision, by time, or as the last one before a deletion. A moment is a cluster's key space at one revision. A
+ * timeline is one unbroken history of revisions, and a new one begins when the cluster's history diverges, as after a restore.
+ */
 export const findMomentQuerySchema = z.object({
   revision: z.coerce.number().int().min(1).exactOptional(),
   timeline: z.coerce.number().int().min(0).exactOptional(),
@@ -24,6 +27,7 @@ export const momentSchema = z.object({
 });
 export type Moment = z.infer<typeof momentSchema>;
 
+/** The progress of opening a moment, which may have to be restored from the backups before it can be read. */
 export const openingSchema = z.discriminatedUnion('state', [
   z.object({
     state: z.literal('opening'),

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { revisionSchema } from './common.ts';
 import { warningsShape } from './warnings-shape.ts';
 
+/** Options for downloading a past state from the console as an etcd snapshot file. `watched` turns on the revision bump. */
 export const snapshotQuerySchema = z.object({
   watched: z
     .enum(['true', 'false'])
@@ -12,6 +13,7 @@ export const snapshotQuerySchema = z.object({
 });
 export type SnapshotQuery = z.infer<typeof snapshotQuerySchema>;
 
+/** What the console shows before it writes the snapshot file. `continuesAt` is the revision after the bump. */
 export const snapshotPlanSchema = z.object({
   deltas: z.int(),
   bytesToFetch: z.number(),

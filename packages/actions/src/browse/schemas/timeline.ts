@@ -18,6 +18,10 @@ const pointSchema = z.object({
 });
 export type Point = z.infer<typeof pointSchema>;
 
+/**
+ * What a cluster's backups can restore, as the console draws it on a time axis. `fulls` are full snapshots, and `gaps` are revisions that
+ * no backup has. A fork starts a new numbered timeline, as after a restore. A pin keeps retention from deleting a revision.
+ */
 export const timelineSchema = z.object({
   asOf: timeSchema,
   newest: pointSchema.exactOptional().describe('The newest state that can be restored; absent: none'),

@@ -29,6 +29,10 @@ export const planRequestSchema = z.strictObject({
 });
 export type PlanRequest = z.infer<typeof planRequestSchema>;
 
+/**
+ * An undelete plan as the console shows it: which keys would be written back from a backup, which are left out, and what needs attention
+ * first. `returns` counts the deleted keys that would be recreated.
+ */
 export const undeleteSummarySchema = z.object({
   returns: z.int().describe('Keys that are not there now'),
   overwritten: z.int().describe('Keys that are written over what changed since'),

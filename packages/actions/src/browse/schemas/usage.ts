@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { keySchema, momentIdSchema } from './common.ts';
 
+/** Asks for one level of the console's usage map, which shows what takes up space. Its parts are kinds, namespaces, folders or keys. */
 export const usageQuerySchema = z.object({
   by: z
     .enum(['kind', 'namespace', 'key'])

@@ -10,6 +10,7 @@ import type {
   StoredMoment,
 } from '@etcd-ops/core';
 
+/** Identifies a past state. The timeline is needed because revision numbers can repeat after a restore. */
 export interface StateId {
   revision: number;
   timeline: number;
@@ -22,7 +23,7 @@ export interface OpenOptions {
 }
 
 export interface SnapshotOptions extends Pick<OpenOptions, 'signal' | 'onProgress'> {
-  /** Revisions continue above all that clients may have seen. */
+  /** Bumps the snapshot's revision above any that clients may have seen. */
   safeBump: boolean;
 }
 
@@ -42,7 +43,7 @@ export interface SnapshotWriter {
   write(path: string, state: StateId, options: SnapshotOptions & SnapshotSource): Promise<{ bytes: number }>;
 }
 
-/** Source of the moments of one cluster: a repository or a file. */
+/** The backups of one cluster as the console reads them, from a repository or a file. A moment is the key space at one revision. */
 export interface ClusterSource {
   readonly facts: Cluster;
   /** Writes states as snapshot files. */

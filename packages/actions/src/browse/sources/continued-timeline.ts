@@ -11,8 +11,9 @@ export interface RunningKeys {
 }
 
 /**
- * Returns the timeline that a running cluster continues. Undefined: none, as after a restore that no backup has followed yet. Its revisions
- * then mean other states than those of the backups, although they have the same numbers.
+ * Returns the number of the backups' newest timeline (an unbroken history of revisions), if the running cluster continues it. The test is
+ * whether etcd has the last change that was backed up. Returns undefined otherwise, as after a restore that has not been backed up yet: the
+ * same revision number then means different data in etcd and in the backups.
  */
 export async function continuedTimeline(source: Source, running: RunningKeys): Promise<number | undefined> {
   const { newest } = await source.timeline();
@@ -43,7 +44,7 @@ async function readLastChange(source: Source, newest: StateId): Promise<HistoryE
   return undefined;
 }
 
-/** Whether the cluster has had this change, as far as it can tell. */
+/** Returns whether etcd made this change at this revision. A compacted or forbidden read cannot disprove it, and counts as true. */
 async function hasChange(running: RunningKeys, { key, revision, put }: HistoryEntry): Promise<boolean> {
   try {
     const found = await running.readAt(key, revision);

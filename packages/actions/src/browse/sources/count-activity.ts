@@ -31,7 +31,10 @@ interface Span {
   beginsMs: number;
 }
 
-/** Counts puts and deletions by time, and names the large deletions. */
+/**
+ * Builds the console's activity chart from the deltas (incremental backups): puts and deletes in each of `steps` equal time buckets, and
+ * `bursts`, the largest deletions.
+ */
 export async function countActivity(
   inventory: Inventory,
   { from, to, steps }: ActivityQuery,
@@ -105,6 +108,7 @@ async function count({ delta, after }: Span, { fromMs, toMs, writes, deletes }: 
   }
 }
 
+/** Returns the size of the deltas that no stored deletion summary covers. They must be read to find their deletions. */
 function unsummarizedBytes({ summaries = [] }: Inventory, { timeline }: Timeline, spans: readonly Span[]): number {
   const own = summaries.filter((one) => one.timeline === timeline).toSorted((left, right) => left.first - right.first);
   let [next, reached, bytes] = [0, 0, 0];

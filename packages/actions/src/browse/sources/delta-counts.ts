@@ -21,10 +21,13 @@ interface TimeSpan {
   toMs: number;
 }
 
-/** The span is infinite on each side on which the delta was read to its end. */
+/** Tallies, with the time span for which they are complete. A bound is infinite if the delta has no changes beyond it. */
 type Counted = TimeSpan & { tallies: Tally[] };
 
-/** Counts the changes in deltas, and remembers them: a delta never changes, and an open timeline asks again after each new one. */
+/**
+ * Counts the puts and deletes in a delta (an incremental backup) by time, for the console's activity chart. Results are cached, because a
+ * stored delta never changes and the console repeats its query after each new delta.
+ */
 export class DeltaCounts {
   readonly #known = new RecentlyUsed<Counted>(TALLIES_MAX);
 

@@ -17,7 +17,11 @@ export interface Retention {
   orphanGraceMs: number;
 }
 
-/** Describes what a repository can restore, with fulls, proofs, gaps, forks and pins. */
+/**
+ * Builds the data of the console's timeline from a repository's listing: the restorable revision ranges, the gaps between them, and the
+ * full snapshots. It also marks forks, where the cluster's history diverged, and pins, which keep retention from deleting a revision.
+ * `proofs` are the recorded results of test restores.
+ */
 export function describeTimeline(inventory: Inventory, proofs: Proofs, retention?: Retention): Timeline {
   const ranges = restorableRanges(inventory);
   const newest = ranges.at(-1);

@@ -17,9 +17,9 @@ type Burst = Activity['bursts'][number];
 const KEYS_MIN = 10;
 const FEW_DELETIONS = 3;
 const LABELS_MAX = 5;
-/** More keys are named by their namespace or folder. */
+/** A deletion of more keys than this is selected by its namespace or folder, instead of key by key. */
 const NAMED_KEYS_MAX = 20;
-/** The limit of a selection. */
+/** Maximum number of keys that `selectionSchema` accepts. */
 const SELECTED_KEYS_MAX = 1_000;
 /** A deletion that begins in the time span may end this much later. */
 const LOOK_AHEAD_MS = 15 * 60_000;
@@ -29,7 +29,10 @@ interface Reading {
   identities: Identities | undefined;
 }
 
-/** Returns the largest of the deletions that `etcd-ops deleted` lists for a time span. */
+/**
+ * Returns the largest of the deletions that `etcd-ops deleted` lists for a time span. The console shows them as labels ("bursts") on its
+ * activity chart. A deleted namespace or CRD always counts as large.
+ */
 export async function largeDeletions(
   inventory: Inventory,
   timelines: readonly Timeline[],
@@ -40,7 +43,7 @@ export async function largeDeletions(
   for (const timeline of timelines) {
     const wanted = { timeline: upTo(timeline, toMs + LOOK_AHEAD_MS), identities: reading.identities, sinceMs: fromMs };
     const { deletions } = await deletionsSince(reading.store, inventory, wanted).catch((error: unknown) => {
-      // The bars of a long range are still of use, and a shorter one has the labels.
+      // A range with too many deletions is charted without labels. They appear when the user picks a shorter range.
       if (isEtcdOpsError(error, 'LIMIT_EXCEEDED')) return { deletions: [] };
       throw error;
     });
@@ -82,6 +85,10 @@ function upTo(timeline: Timeline, timeMs: number): Timeline {
   };
 }
 
+/**
+ * Returns where the deleted keys were, and the selection with which an undelete restores them. The `root` of a removed key is the object
+ * whose deletion caused its removal, such as the Deployment of a Pod.
+ */
 function describeBurst({ removals }: ListedDeletion): Pick<Burst, 'under' | 'namespace' | 'select'> {
   const asText = (key: string): string => keyText(Buffer.from(key, 'latin1'));
   const { root } = removals[0]!;
@@ -89,7 +96,7 @@ function describeBurst({ removals }: ListedDeletion): Pick<Burst, 'under' | 'nam
   const all = [...new Set(removals.map(({ removal }) => removal.key))];
   const under = asText(commonFolder(all));
   const namespace = kind === 'Namespace' ? name : isContainer(root.object?.location) ? undefined : own;
-  // Controllers make the dependents of an object again, but not the objects of a definition.
+  // Controllers recreate an object's dependents, so the roots are enough. That is not so for the content of a namespace or CRD.
   const keys = isContainer(root.object?.location) ? all : [...new Set(removals.map((one) => one.root.key))];
   const isFolder = root.object === undefined && under !== '';
   const isWide =

@@ -49,7 +49,7 @@ const LISTING_MS = 2_000;
 const TIMED_PINS_MAX = 50;
 const NO_PROOFS: Proofs = { chains: [], edges: [], provenChains: [], damaged: [] };
 
-/** Reads moments from a repository. */
+/** Serves the console from one cluster's backup repository: its timeline, key histories, and moments (the key space at one revision). */
 export class RepositorySource implements ClusterSource {
   readonly facts: Cluster;
   readonly flags: readonly string[];

@@ -65,7 +65,7 @@ export class SnapshotFiles implements AsyncDisposable {
       throw error;
     }
     const { ready, progress, expiry } = entry;
-    // The reader of this answer, too, has the whole time for the download.
+    // Restarts the expiry, so that this caller also has the full time to download the file.
     expiry?.refresh();
     if (ready === undefined) return { state: 'writing', ...progress };
     return { state: 'ready', name: fileName(wanted), bytes: ready.bytes, sha256: ready.sha256 };

@@ -13,7 +13,7 @@ export function undeleteRequestAt(place: MomentPlace, body: PlanRequest & { plan
     keys,
     kind,
     namespace: typeof namespace === 'string' ? [namespace] : namespace,
-    // A deletion names its own moment, and a file has no timelines.
+    // A deletion's id already implies the revision to restore from. Timeline 0 stands for a snapshot file, which has no timelines.
     revision: (selection.deletion ?? selection.since) === undefined ? revision : undefined,
     timeline: timeline === 0 ? undefined : timeline,
     ...options,

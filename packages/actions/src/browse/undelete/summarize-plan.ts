@@ -7,7 +7,10 @@ import { summarizeVolumes } from './summarize-volumes.ts';
 const EXAMPLES_MAX = 12;
 const DIFFERENT_MAX = 100;
 
-/** Condenses an undelete plan into the counts and example keys that the console shows. */
+/**
+ * Condenses an undelete plan into the counts and example keys that the console shows. In the plan, `returns` are the keys to write,
+ * `leftOut` those that are skipped for a reason, and `present` counts those that etcd already has unchanged.
+ */
 export function summarizePlan(result: UndeleteResult): Omit<UndeleteSummary, 'comparedWith' | 'command'> {
   const { returns, leftOut, present, otherCluster, notFound } = result;
   const nameOf = keyNamer(result);

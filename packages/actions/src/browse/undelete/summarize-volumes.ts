@@ -8,7 +8,10 @@ type VolumeSummary = Pick<
   'volumes' | 'keepCommands' | 'pendingDeletions' | 'emptyClaims' | 'manualSteps'
 >;
 
-/** Summarizes for the console how an undelete or a rollback affects PersistentVolumes and their claims. */
+/**
+ * Summarizes for the console how an undelete or a rollback affects PersistentVolumes and their claims. A volume is `endangered` while its
+ * reclaim policy may still delete its disk. `keepCommands` prevent that by setting the policy to Retain.
+ */
 export function summarizeVolumes(report: VolumeReport, nameOf: (key: string) => string): VolumeSummary {
   const { claims = [], pendingDeletions = [] } = report;
   const volumes = (report.volumes ?? []).map(({ key, claim, policy, state }) => ({
@@ -19,6 +22,7 @@ export function summarizeVolumes(report: VolumeReport, nameOf: (key: string) => 
   }));
   const endangered = report.volumes?.filter(({ state }) => state === 'endangered') ?? [];
   const commands = keepCommands(endangered.map((one) => ({ ...one, name: one.key.split('/').at(-1)! })));
+  // These claims return without their data: the volume is `gone`, is `taken` by another claim, or will be a new, `empty` one.
   const emptied = claims.filter(({ data }) => ['gone', 'taken', 'empty'].includes(data));
   const manualSteps = [...pauseSteps(report), ...oldDiskSteps(report, []), ...policySteps(report)];
   return {

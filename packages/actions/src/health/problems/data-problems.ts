@@ -13,7 +13,9 @@ import {
 } from '@etcd-ops/texts';
 import { problemKind, type ProblemTexts } from './problem-kind.ts';
 
-/** The repository alone knows only the id and the pin of an alarm. An older restorer sends no command and no pin. */
+/**
+ * An alarm about a suspicious deletion. Read from the repository, it has little more than id and pin. Older restorers omit pin and command.
+ */
 export type DeletionFacts = Partial<DeletionAlarm>;
 
 /** The state before a data loss. Only a process that has read the repository knows it. */
@@ -31,7 +33,7 @@ const NAME_FLAG = '--cluster-name';
 
 const HISTORY_LOST = { en: 'etcd came back without its earlier data.', zh: 'etcd 重新启动后丢失了此前的数据。' };
 
-/** The problems of keys that may be gone by accident. */
+/** The message and advice for each health problem about lost or deleted keys. A pin keeps retention from deleting the state before. */
 export const DATA_PROBLEMS = {
   'keys-lost': problemKind<{ keys: number; keysBefore: number } & Before>({
     severity: 'critical',

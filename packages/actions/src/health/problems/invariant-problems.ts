@@ -52,7 +52,10 @@ const WEAKENINGS: Readonly<Record<string, LocalizedText>> = {
   retention: { en: 'keeps backups for less time than before', zh: '保留备份的时间比以前短' },
 };
 
-/** The problems that a comparison of the repository and the receivers with the settings shows. */
+/**
+ * The message and advice for problems in which the backups or notifications are not as configured. An invariant is a condition that must
+ * always hold, such as `chain` (the newest state is restorable) or `history` (the backups are of this etcd).
+ */
 export const INVARIANT_PROBLEMS = {
   /** It stands for a false invariant that no other problem explains. */
   'invariant-broken': problemKind<{ invariant: InvariantId }>({

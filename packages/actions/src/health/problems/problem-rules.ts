@@ -1,11 +1,14 @@
 import type { InvariantId } from '@etcd-ops/texts';
 import type { HealthProblem, ProblemId } from './problem.ts';
 
-/** How a kind of problem bears on the invariants, and how it becomes an alert. */
+/**
+ * How a kind of health problem becomes an alert, and how it affects the invariants. Those are the conditions that must hold for a cluster,
+ * such as `etcd` (it serves), `chain` (the newest backup is restorable) and `history` (the backups follow this etcd).
+ */
 export interface ProblemRule {
-  /** The invariant that it shows to be false, and thereby explains. */
+  /** The invariant that is false while this problem lasts. */
   breaks?: InvariantId;
-  /** The invariant that it explains if that is false. It may also concern only older backups. */
+  /** An invariant that this problem does not prove false, but accounts for if it is. Damage, for example, may affect only old backups. */
   explains?: InvariantId;
   /** These invariants cannot be reported as true while the problem lasts. */
   obscures?: readonly InvariantId[];
@@ -13,9 +16,9 @@ export interface ProblemRule {
   delayMs: number;
   /** Problems of one group share an alert. By default, each kind is a group. */
   group?: string;
-  /** The fact of which each value has an alert of its own. */
+  /** Works like a label of the alert: with `service`, each missing service gets its own alert. */
   per?: 'id' | 'service' | 'task' | 'mirror' | 'destination' | 'invariant' | 'channel' | 'what' | 'host';
-  /** The fact for whose new values a firing alert is sent again. */
+  /** A firing alert is sent again when this fact gets a new value, as when a second member goes down. */
   extent?: 'members' | 'after' | 'since';
   /** The groups that cause it, and inhibit its alert. One that begins with a slash is of the whole daemon or fleet. */
   causes?: readonly string[];

@@ -3,7 +3,9 @@ import { problemKind, type ProblemTexts } from './problem-kind.ts';
 
 /** A recovery over SSH that runs, or was interrupted. */
 export interface RecoveryFacts {
+  /** The subcommand of `recover`, such as `cluster`. */
   action: string;
+  /** The flags that chose the state to restore, such as `--time 10m`. */
   targetFlags: string[];
   /** The flags that lead to the hosts. */
   hostFlags: string[];

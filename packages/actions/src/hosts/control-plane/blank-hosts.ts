@@ -23,12 +23,15 @@ import { compareFiles } from './write-files.ts';
 
 type Repository = Extract<RestoreBackups, { kind: 'repository' }>;
 
-/** A version lacks a manifest if that was moved away for a while. This many versions are tried. */
+/** Number of backed-up versions of a host's files to try. A version lacks a static pod manifest if that was moved away at the time. */
 const VERSIONS_MAX = 10;
 const INSPECT = `part host kubelet; systemctl show -p LoadState kubelet 2>/dev/null || :
 part host addresses; grep -sB1 'host LOCAL' "$root/proc/net/fib_trie" || :`;
 
-/** Plans the return of a kubeadm control plane to hosts without etcd, from the files that the backups have under their hostnames. */
+/**
+ * Plans the restore of a kubeadm control plane onto blank hosts, which have no etcd set up, as after a reinstallation. Their certificates,
+ * manifests and kubelet settings come from the files that were backed up under the same hostname.
+ */
 export class BlankHosts {
   readonly #backups: KnownBackups['backups'];
   readonly #request: RebuildRequest;

@@ -9,7 +9,7 @@ import { namedPaths, pathsInFlags } from './named-paths.ts';
 export interface ControlPlaneFiles {
   /** The files and folders. A required file is listed even if it is missing, so that its backup fails. */
   paths: string[];
-  /** A recovery has parked manifests, so the files are not in their usual state. */
+  /** A recovery has stopped services, as by moving their manifests away, so the files are not in their usual state. */
   isRecovering: boolean;
 }
 
@@ -27,7 +27,10 @@ const SYSTEM_FILES =
 const TEXT_BYTES_MAX = 1024 * 1024;
 const KUBELET_FILES = `${FIND_FUNCTIONS}for flag in config kubeconfig; do part path "$(kubelet_flag $flag)"; done`;
 
-/** Derives the files that a restore of this machine's Kubernetes needs besides etcd. Returns undefined if no API server is set up here. */
+/**
+ * Lists the files to back up, besides etcd's data, to rebuild this control plane node: certificates, kubeconfigs, manifests and kubelet
+ * settings. Returns undefined if no API server is set up here. `root` is prepended to all system paths.
+ */
 export async function findControlPlaneFiles(
   root = '',
   shell: HostShell = { ...localShell(), root },

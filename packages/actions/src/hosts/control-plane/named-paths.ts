@@ -31,7 +31,10 @@ export function pathsInFlags(
   );
 }
 
-/** Returns every path that the programs name: in their flags, in their manifests, and in the files that their flags name. */
+/**
+ * Returns the host paths that these static pods and systemd units refer to, so that the files can be backed up and restored. It searches
+ * their flags, their manifests, and the files that their flags name, such as a kubeconfig.
+ */
 export function namedPaths(services: readonly HostService[], readText: (path: string) => string): string[] {
   return [
     ...services.flatMap(({ text }) => pathsInText(text)),

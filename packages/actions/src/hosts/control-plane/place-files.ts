@@ -9,9 +9,9 @@ export interface PlacedFile extends Pick<HostFile, 'type' | 'mode' | 'uid' | 'gi
   path: string;
   /** The content of a file, or the target of a link. */
   content: Buffer;
-  /** The folder of Kubernetes that it lies in. Without one, it is written only where the host has no such file. */
+  /** The well-known folder that it lies in, such as `/etc/kubernetes`. A file outside those never replaces an existing one. */
   place: string | undefined;
-  /** A file that would start etcd or Kubernetes is parked until the data is in place. */
+  /** A control plane manifest is first written outside the kubelet's folder, so that its pod does not start before etcd has its data. */
   isParked: boolean;
 }
 
@@ -47,7 +47,8 @@ const UNSAFE_NAME = /[\p{Cc}\uFFFD]|\/\.{0,2}(?:\/|$)/u;
 const LINKS_MAX = 8;
 
 /**
- * Decides which stored files are written to a host, and with which rights. The archive proves no origin, because recipients are public.
+ * Decides which backed-up control plane files may be written to a reinstalled host, and with which owner and mode. The archive is not
+ * trusted, because the public key is enough to forge one. So only well-known folders and data files that the manifests name are allowed.
  * @param root Where the host has its system folders, which manifests then name, too.
  */
 export function placeFiles(stored: readonly HostFile[], root = ''): Placement {
@@ -76,7 +77,7 @@ export function placeFiles(stored: readonly HostFile[], root = ''): Placement {
   };
   const isAllowed = (path: string, { type }: HostFile): boolean =>
     follow(path) !== undefined && (type !== 'symlink' || !path.startsWith(MANIFESTS));
-  // On a new host, a number may belong to another user. It means the same only where the manifests run pods under numbers.
+  // A uid may belong to another user on a new host. Owners are kept only if the manifests run the control plane under non-root uids.
   const keepsOwners = pods.some((pod) => isControlPlane(pod) && Number(pod.user ?? 0) > 0);
   const runs = (path: string, is: (pod: HostService) => boolean): boolean =>
     pods.some((pod) => pod.id === path && is(pod));

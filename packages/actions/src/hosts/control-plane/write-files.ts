@@ -6,7 +6,10 @@ import { PARKED } from '../inspect/survey-host.ts';
 import type { MemberHost } from '../member-host.ts';
 import { MANIFESTS, type FileState, type PlacedFile } from './place-files.ts';
 
-/** `compare_file` sets `state`. It fails for a link on the way, and for a file outside the folders of Kubernetes that would be replaced. */
+/**
+ * `compare_file` sets `state` to new, same or replaced. `place` is the file's well-known folder, such as /etc/kubernetes, or empty. It
+ * fails if a parent folder below `place` is a symlink, or if a file without a `place` would be replaced.
+ */
 const COMPARE_FUNCTION = String.raw`compare_file() {
   file=$root$1 parent=$(dirname "$1") state=replaced
   while [ "$parent" != "$place" ] && [ "$parent" != / ]; do
@@ -74,7 +77,10 @@ export async function compareFiles(
   return (await runScript(shell, COMPARE_FUNCTION + script, { signal })).trim().split('\n') as FileState[];
 }
 
-/** Writes the files, and starts the kubelet. The control plane stays parked. An interrupted call can be repeated. */
+/**
+ * Writes the backed-up control plane files to a reinstalled host, and starts the kubelet. The control plane's manifests are parked in a
+ * folder that the kubelet does not read, so their pods do not start yet. An interrupted call can be repeated.
+ */
 export async function writeFiles(
   host: Pick<MemberHost, 'change'>,
   files: readonly PlacedFile[],

@@ -19,8 +19,8 @@ const LIST = String.raw`for file in "$ca" "$server" "$peer" "$folder"/*.crt "$fo
 done`;
 
 /**
- * Chooses a certificate of the host that its etcd accepts from a client. That of the user root comes first, then one that was made for
- * clients, such as kubeadm's healthcheck-client, and then those of the member. Without any, the result has only the CA.
+ * Finds a client certificate on a host that its etcd accepts. It prefers `CN=root`, then a file named like a client's, such as kubeadm's
+ * healthcheck-client, and then any other, such as the member's own. If none is usable, the result has only the CA.
  */
 export async function findClientTls(
   shell: HostShell,

@@ -1,5 +1,6 @@
 import type { ClientTls } from './client-certificate.ts';
 
+/** A Kubernetes distribution that runs etcd itself, and how to recognise its hosts. `way` is its name. */
 export interface Distribution {
   way: 'k3s' | 'rke2' | 'k0s' | 'talos' | 'openshift' | 'kops';
   /** A path that exists on its hosts with etcd. */

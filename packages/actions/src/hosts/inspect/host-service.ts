@@ -1,4 +1,4 @@
-/** A program as a host starts it. */
+/** A program on a host, such as etcd or kube-apiserver, as its static pod, systemd unit or running process defines it. */
 export interface HostService {
   kind: 'pod' | 'unit' | 'process';
   /** The path of the manifest in the kubelet's folder, the name of the unit, or the folder in /proc. */
@@ -15,7 +15,7 @@ export interface HostService {
   user?: string | undefined;
   group?: string | undefined;
   image?: string | undefined;
-  /** Returns where the host has a path of the program; undefined for one that exists only in a container. */
+  /** Maps a path as the program sees it to the path on the host. Returns undefined if it exists only inside a container. */
   onHost(path: string): string | undefined;
 }
 

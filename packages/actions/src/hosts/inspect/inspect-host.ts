@@ -10,7 +10,10 @@ import { readUnits, variablesOf } from './read-units.ts';
 import { readHostFiles, surveyHost, type Parts } from './survey-host.ts';
 
 export interface HostFacts {
-  /** `process`: etcd is started by hand, or by a script. `none`: no etcd was found with the rights of the shell. */
+  /**
+   * How etcd is run: as a static `pod`, a systemd `unit`, in a `container`, or by a distribution such as k3s. A `process` is started by
+   * hand or by a script. `none` means that no etcd was found with the shell's permissions.
+   */
   way: 'pod' | 'unit' | 'container' | 'process' | 'none' | Distribution['way'];
   hostname: string;
   /** How a client on that host reaches etcd, with loopback URLs first. Absent where that cannot be read. */
@@ -72,7 +75,7 @@ export async function inspectHost(
   const read = await Promise.all(candidates.map((service) => readEtcd(shell, service, signal)));
   const found = read.filter((one) => one !== undefined);
   const etcd = found.find((one) => one.peerUrls.some((url) => peerUrls.includes(url))) ?? found[0];
-  if (etcd === undefined) return { ...host, way: hiddenWay(parts, markers, [...candidates, ...services]) };
+  if (etcd === undefined) return { ...host, way: guessWay(parts, markers, [...candidates, ...services]) };
   const { service } = etcd;
   const client = await findClientAccess(shell, etcd, signal);
   const way = service.kind === 'process' && CONTAINERS.test(service.text) ? 'container' : service.kind;
@@ -106,7 +109,8 @@ function rankOf({ kind, id, text, isIdle }: HostService): number {
   return kind === 'process' ? 2 + Number(CONTAINERS.test(text)) : Number(posix.parse(id).name !== 'etcd');
 }
 
-function hiddenWay(parts: Parts, markers: ReadonlySet<string>, services: readonly HostService[]): HostFacts['way'] {
+/** Guesses how etcd is run when its settings cannot be read, as behind a wrapper script. */
+function guessWay(parts: Parts, markers: ReadonlySet<string>, services: readonly HostService[]): HostFacts['way'] {
   if (/^ID="?talos/m.test(parts('host').get('system') ?? '')) return 'talos';
   const trace = [...TRACES].find(([path]) => markers.has(path));
   if (trace !== undefined) return trace[1];

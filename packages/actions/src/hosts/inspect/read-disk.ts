@@ -11,18 +11,19 @@ export interface HostDisk {
   entries: string[];
   usedBytes: number;
   freeBytes: number;
-  /** New data that an interrupted call has left. */
+  /** The size of the restored data that an interrupted recovery has left in the data directory. */
   stagedBytes: number;
   isWritable: boolean;
   hasSnapshot: boolean;
   /** The owner has the format that chown takes. */
   owner: string;
-  /** The program of a unit; a script hides what it starts. */
+  /** What the systemd unit executes. With a wrapper `script`, etcd's real flags are unknown. */
   program: 'binary' | 'script' | 'missing';
   version: string | undefined;
   record: HostRecord | undefined;
 }
 
+/** `part KIND NAME` labels the output that follows it, for `fetchParts`. `near` is the data directory or its nearest existing parent. */
 const READ = String.raw`near=$data; while [ ! -d "$near" ]; do near=$(dirname "$near"); done
 for file in "$wal"/*.wal; do if [ -f "$file" ]; then part log "$file"; od -An -v -tx1 -N128 "$file" || :; fi; done
 part disk entries; ls "$data" 2>/dev/null || :

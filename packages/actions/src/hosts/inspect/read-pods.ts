@@ -29,7 +29,10 @@ const podSchema = z.object({
   }),
 });
 
-/** Returns the containers of the static pods. Of a pod that was stopped, the parked manifest counts. */
+/**
+ * Parses the static pod manifests in a host's inspection output (`parts`), and returns one service for each container. A recovery stops a
+ * pod by parking its manifest in a sibling folder. If a manifest is in both folders, the parked one is used.
+ */
 export function readPods(parts: Parts): HostService[] {
   const folder = parts('host').get('manifests') ?? '';
   return [...parts('manifest')].flatMap(([path, text]) => {

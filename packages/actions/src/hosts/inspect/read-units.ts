@@ -5,10 +5,13 @@ import type { Parts } from './survey-host.ts';
 
 /** The drop-in that keeps a unit stopped. */
 export const DISABLE_FILE = 'zz-etcd-ops-hold.conf';
-/** The drop-in with which a member joins. It sorts after the other one, whose condition it lifts. */
+/** The temporary drop-in with the flags for joining a cluster. It sorts after `DISABLE_FILE`, and so overrides it. */
 export const JOIN_FILE = 'zz-etcd-ops-join.conf';
 
-/** Returns the units as systemd would start them, by the rules of systemd.service(5) and systemd.exec(5). */
+/**
+ * Works out each unit's command line and environment from the output of `systemctl show` and `systemctl cat` in `parts`. It follows the
+ * rules of systemd.service(5) and systemd.exec(5).
+ */
 export function readUnits(parts: Parts): HostService[] {
   const units = new Map<string, HostService>();
   for (const [name, shown] of parts('unit')) {
@@ -69,6 +72,7 @@ function commandOf(text: string, specifiers: Record<string, string>, variables: 
   return splitWords(words[2]!.replace(/^(?:GOMAXPROCS=\S+ +|exec +)+/, '')).flatMap(expand);
 }
 
+/** Returns the values of systemd's specifiers, such as `%H` for the hostname. */
 function specifiersOf(unit: string, parts: Parts): Record<string, string> {
   const [host = '', m = ''] = ['name', 'machine'].map((key) => parts('host').get(key)?.trim());
   const name = unit.replace(/\.service$/, '');

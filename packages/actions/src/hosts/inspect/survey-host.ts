@@ -49,7 +49,7 @@ done 2>/dev/null
   done
 done 2>/dev/null`;
 
-/** Returns the texts of one kind in a host's answer, by their names. */
+/** The labelled sections of a script's output. `parts('host').get('name')` is what the script printed after `part host name`. */
 export type Parts = (kind: string) => ReadonlyMap<string, string>;
 
 /** Runs a script that answers with `part` and `text`. What a login prints before the first part is ignored. */
@@ -62,13 +62,14 @@ export async function fetchParts(shell: HostShell, script: string, options: Scri
   return (kind) => kinds.get(kind) ?? new Map();
 }
 
-/** Collects the static pods, units and processes that may be etcd, and which of the marking paths exist. */
+/** Collects a host's static pods, and the units and processes that may be etcd. It also reports which of the paths in `markers` exist. */
 export async function surveyHost(shell: HostShell, markers: readonly string[], signal?: AbortSignal): Promise<Parts> {
   const parts = await fetchParts(shell, SURVEY, { values: { markers: markers.join('\n') }, signal });
   const manifests = new Map([...parts('manifest'), ...plannedFilesIn(shell, parts('host').get('manifests'))]);
   return (kind) => (kind === 'manifest' ? manifests : parts(kind));
 }
 
+/** Returns the files that a recovery is going to restore into this folder. An inspection treats them as if they existed already. */
 export function plannedFilesIn({ plannedFiles }: HostShell, folder: string | undefined): [string, string][] {
   return [...(plannedFiles ?? [])].filter(([path]) => posix.dirname(path) === folder);
 }

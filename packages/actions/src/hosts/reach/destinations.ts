@@ -44,8 +44,8 @@ export function hostOfUrl(url: string): string {
 }
 
 /**
- * Returns where to look for the host of a member, with the user and the port of the first host. If that one was called by its member's name,
- * the names are probably what the user's ssh knows.
+ * Returns the SSH destinations to try for a member that `--ssh` does not name: the hosts of its peer URLs, with the user and port of the
+ * `first` named host. If that host was addressed by its member's name, as in `admin@m1`, this member's name is tried first.
  */
 export function destinationsOf({ name, peerUrls }: MemberSpec, first: { destination: string; name: string }): string[] {
   const [, before = '', host, port = ''] = partsOf(first.destination) ?? [];
@@ -55,6 +55,7 @@ export function destinationsOf({ name, peerUrls }: MemberSpec, first: { destinat
     .filter((one) => partsOf(one) !== null);
 }
 
+/** Splits a destination into three groups: all before the host (`ssh://user@`), the host, and `:port`. */
 function partsOf(destination: string): RegExpExecArray | null {
   return URI.exec(destination) ?? PLAIN.exec(destination);
 }

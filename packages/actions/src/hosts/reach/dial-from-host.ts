@@ -6,7 +6,7 @@ import type { PeerAnswer } from '../../health/ask-peers.ts';
 import { endScript, firstOutput, startScript, type HostShell } from '../host-shell.ts';
 import { hostOfUrl } from './destinations.ts';
 
-/** An address as one host sees it. */
+/** A URL that is dialled from a remote host through its shell, such as an etcd that listens only on that host's loopback address. */
 export interface Port {
   shell: HostShell;
   url: string;

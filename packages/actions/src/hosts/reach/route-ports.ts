@@ -7,8 +7,8 @@ import { SOCKET_FOLDER } from './connect-host.ts';
 import { dialPort, probePort, type Port } from './dial-from-host.ts';
 
 /**
- * Makes the etcd clients of this process reach each URL through a host. The sockets lie in a private folder, because a connection to one
- * has the rights of the host's certificate.
+ * Tunnels this process's etcd connections through the members' hosts. Each URL gets a local Unix socket, which relays to the port as the
+ * host sees it. The sockets lie in a private folder, because the relay authenticates with the host's client certificate.
  */
 export async function routePorts(ports: ReadonlyMap<string, Port>): Promise<AsyncDisposable> {
   await using opened = new AsyncDisposableStack();
@@ -29,7 +29,7 @@ export async function routePorts(ports: ReadonlyMap<string, Port>): Promise<Asyn
 }
 
 async function relay(client: Socket, first: Buffer, port: Port): Promise<void> {
-  // HTTP/2 begins with these letters, and TLS has to announce it.
+  // An HTTP/2 connection begins with "PRI", and the TLS handshake must announce that protocol by ALPN.
   const server = await dialPort(port, first.toString('latin1', 0, 3) === 'PRI' ? 'h2' : 'http/1.1');
   if (server !== undefined) {
     server.write(first);

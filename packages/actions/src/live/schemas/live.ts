@@ -3,6 +3,7 @@ import { keySchema, revisionSchema } from '../../browse/schemas/common.ts';
 import { searchQuerySchema, treeQuerySchema } from '../../browse/schemas/moments.ts';
 import { historySchema, shownValueSchema } from '../../browse/schemas/values.ts';
 
+/** What the console learns when it connects to a running etcd. "Live" in these schemas means that cluster, as opposed to its backups. */
 export const reachedStateSchema = z.object({
   state: z.literal('live'),
   revision: revisionSchema.describe('The newest'),
