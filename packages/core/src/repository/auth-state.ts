@@ -28,8 +28,8 @@ export function authDiffers(left: AuthState, right: AuthState): boolean {
 }
 
 /**
- * Returns the date and the auth setting of the users in a full. A compacted full has the users of the full that it was made from. The time
- * of a file is only that of its last copy.
+ * Returns when the cluster had the users in a full, and whether auth was enabled. That is normally the full's creation time. It is not for
+ * a full built from older backups (`compact`), which has their users, or for a snapshot file (`file`), which may have been copied since.
  */
 export function usersOf({ cause, createdAt, authSeenAt, authEnabled }: FullManifest): RestoredUsers {
   const asOf = cause === 'compact' || cause === 'file' ? authSeenAt : createdAt;

@@ -45,7 +45,7 @@ export async function canOpenNewest(
     try {
       await assertOpens(entry.key, storedDeltaSource(store, entry, options.signal), identities);
     } catch (error) {
-      if (!isOfTheObject(error)) throw error;
+      if (!isObjectProblem(error)) throw error;
       return { ...facts, opens: false, reason: error.message };
     }
   }
@@ -63,7 +63,7 @@ export async function requireIdentity(
 ): Promise<void> {
   for (const entry of encryptedEnds(plan)) {
     await assertOpens(entry.key, storedDeltaSource(store, entry, signal), identities).catch((error: unknown) => {
-      if (!isOfTheObject(error) || error.code === 'IDENTITY_MISSING') throw error;
+      if (!isObjectProblem(error) || error.code === 'IDENTITY_MISSING') throw error;
     });
   }
 }
@@ -76,7 +76,7 @@ function isEncrypted(entry: FullEntry | DeltaEntry): boolean {
   return 'manifest' in entry ? entry.manifest.encryption !== undefined : entry.encryption !== undefined;
 }
 
-function isOfTheObject(error: unknown): error is EtcdOpsError {
+function isObjectProblem(error: unknown): error is EtcdOpsError {
   return (
     isEtcdOpsError(error, 'IDENTITY_MISSING') ||
     isEtcdOpsError(error, 'OBJECT_DAMAGED') ||

@@ -31,13 +31,14 @@ interface Sample {
   compactRevision: number;
   databaseBytes: number;
   quotaBytes: number | undefined;
-  /** False for a full of a version that recorded no facts: nothing describes the revisions after it. */
+  /** Whether sampling continued after this sample. It is false for a full from a version of etcd-ops that took no samples. */
   isFollowed: boolean;
 }
 
 /**
- * Reads what the backups say about the cluster at a revision, from the samples and fulls around it. Returns nothing for backups of versions
- * and tools that record no facts. Skips a record that is damaged or gone, because a restore is exact without it.
+ * Returns the compact revision, database size and quota that the cluster had at a revision. They come from the nearest manifests and facts
+ * records, which hold periodic samples of a member. Backups of older versions and other tools have none. A damaged or missing record is
+ * skipped, because a restore is exact without it.
  * @throws EtcdOpsError STORE_FAILED, CANCELLED.
  */
 export async function readClusterFacts(

@@ -70,7 +70,7 @@ export function findOverlaps(deltas: readonly DeltaEntry[], { from, to }: { from
   return overlaps;
 }
 
-/** Returns the deltas that end with the revision and the millisecond of a smaller one, as the result of a merge does. */
+/** Returns the deltas that look merged: they have the same last revision and the same timestamp as a smaller delta. */
 export function mergedDeltas(sorted: readonly DeltaEntry[]): DeltaEntry[] {
   const byEnd = Map.groupBy(sorted, ({ last, lastObservedMs }) => `${last} ${lastObservedMs}`);
   return [...byEnd.values()].flatMap((group) => group.slice(0, -1));

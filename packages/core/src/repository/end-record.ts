@@ -1,7 +1,10 @@
 import { isEtcdOpsError } from '../base/errors.ts';
 import type { ObjectStore } from '../storage/common/object-store.ts';
 
-/** Takes the place of a pin, hold or mark that cannot be deleted yet. No record is as short, so a listing shows which ones have ended. */
+/**
+ * A tombstone that overwrites a retention record (pin, hold or mark) that cannot be deleted yet. It is shorter than any real record, so its
+ * size identifies it in a listing.
+ */
 export const ENDED_RECORD = Buffer.from('{"version":1,"kind":"ended"}\n');
 
 /**

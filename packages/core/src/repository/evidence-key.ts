@@ -2,6 +2,7 @@ import { decodeClusterName, encodeClusterName } from './cluster-name.ts';
 import { digits, REVISION_DIGITS, TIME_DIGITS, TIMELINE_DIGITS } from './key-digits.ts';
 import { PROOF_KINDS, PROOF_VERDICTS, type ProofKind, type ProofVerdict } from './proof-record.ts';
 
+/** The fields in the object key of a proof, which is the stored result of verifying a full snapshot and its deltas. */
 export interface ProofKeyFacts {
   cluster: string;
   timeline: number;
@@ -14,6 +15,7 @@ export interface ProofKeyFacts {
   verdict: ProofVerdict;
 }
 
+/** The fields in the object key of a witness, which is a member's HashKV response, stored to verify backups against. */
 export interface WitnessKeyFacts {
   cluster: string;
   timeline: number;

@@ -2,14 +2,17 @@ import type { FullEntry, TimelineInventory } from './inventory.ts';
 
 type TimedFull = Pick<FullEntry, 'createdAtMs' | 'manifest'>;
 
-/** Time by which the last revision of a full had certainly been reached: every row of it is at least as old. */
+/**
+ * Returns a time by which the cluster had certainly reached the last revision of a full. A full that was built from other backups has that
+ * time in `seenAt`, because it was created later.
+ */
 export function reachedMsOf({ createdAtMs, manifest }: TimedFull): number {
   return manifest.seenAt === undefined ? createdAtMs : Date.parse(manifest.seenAt);
 }
 
 /**
- * Last observation of the cluster for this full. Undefined when that was at an unknown time before its creation: a stale full comes from a
- * member that may have fallen behind long before, and older versions of `compact` did not record the time of their sources.
+ * Returns when the cluster was last known to be in the state of this full, or undefined if that is unknown. A `stale` full comes from a
+ * member without quorum, which may have fallen behind long before. Older versions of `compact` did not record the time of their sources.
  */
 export function seenMsOf(full: TimedFull): number | undefined {
   const { manifest } = full;

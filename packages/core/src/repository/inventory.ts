@@ -45,7 +45,7 @@ export interface DeltaEntry {
   encryption?: Encryption | undefined;
 }
 
-/** A lease object as its name and size describe it. */
+/** A lease object as its name and size describe it. It holds the lease TTLs that were captured while no key changed. */
 export interface LeaseEntry {
   key: string;
   timeline: number;
@@ -67,7 +67,9 @@ export interface TimelineInventory {
   deltas: DeltaEntry[];
   /** The lease objects, if any, sorted by revision and then by time. */
   leases?: LeaseEntry[];
-  /** Origins that a reader has found where the manifests have none, or only a lower bound. */
+  /**
+   * The states from which the cluster was restored, as found by comparing rows. Set only where the manifests do not record them exactly.
+   */
   traced?: Origin[];
 }
 
@@ -102,9 +104,9 @@ export interface Inventory {
   doubts?: Doubt[];
   /** Pins, holds and marks, if they were read. */
   retention?: RetentionRecords;
-  /** Records of writers, if they were listed. */
+  /** The heartbeat records of the daemons that write to this repository, if they were listed. */
   writers?: ListedWriter[];
-  /** Records of facts, if any, sorted by key. */
+  /** The records with samples of a member's database size and compact revision, if any, sorted by key. */
   facts?: FactsEntry[];
   /** Summaries of deletions, if any, sorted by key. */
   summaries?: SummaryEntry[];

@@ -10,7 +10,10 @@ export interface Stretch {
   to: number;
 }
 
-/** The history of a timeline, followed back through restores into the timelines that it came from. Its revisions ascend. */
+/**
+ * The history of a cluster across restores. If timeline 2 was restored from revision 500 of timeline 1 (its origin), its lineage has two
+ * stretches: timeline 1 up to 500, and timeline 2 above 500.
+ */
 export interface Lineage {
   inventory: Inventory;
   timeline: TimelineInventory;

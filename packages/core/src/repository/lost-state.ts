@@ -46,17 +46,18 @@ export function isOtherCluster(before: string | undefined, now: string): boolean
 }
 
 /**
- * Detects a sudden loss of most keys, or a different cluster than before. A cluster that was restored from these backups is no other
- * cluster, whatever its id, and one that has their last state has lost nothing. The alarm lasts until the keys are back, or the old state is
- * released: by `unpin` after a fork, otherwise by retention. New keys do not end that of a lost history.
- * Fulls of version 0.1 have no key count. Pure.
+ * Detects from the backups that a cluster suddenly lost most of its keys, or was replaced by a different cluster. A cluster that was
+ * restored from these backups does not count as different, whatever its id. If it has their last state, it has lost nothing.
+ *
+ * The alarm lasts until the keys are back or the old state is released: by `unpin` after a fork (a new timeline), otherwise by retention.
+ * If etcd came back without its history, new keys do not end the alarm. Fulls of version 0.1 have no key count.
  */
 export function lostStates(inventory: Inventory): LostState[] {
   const newest = inventory.timelines.flatMap(({ fulls }) => fulls.toSorted(byTime)).at(-1);
   if (newest === undefined) return [];
   const found = inventory.timelines.flatMap(({ fulls }) => fulls);
   const pinned: TimelineEnd[] = (inventory.retention?.pins ?? []).map(({ record }) => record);
-  const chosen = inventory.timelines.findLast((one) => one.fulls.length > 0 && !beganAnew(one, inventory))!;
+  const lastWithHistory = inventory.timelines.findLast((one) => one.fulls.length > 0 && !beganAnew(one, inventory))!;
   const forks = [...pinned, ...endsNotPinned(inventory, newest, pinned)].flatMap((record): LostState[] => {
     const before = found.find(({ key }) => key === record.full);
     if (record.endedBy === undefined || before === undefined || newest.timeline < record.endedBy) return [];
@@ -70,7 +71,7 @@ export function lostStates(inventory: Inventory): LostState[] {
           : undefined;
     const { timeline, revision } = record;
     // An etcd at revision 1 was never written to.
-    const isOpen = timeline >= chosen.timeline && revision > 1;
+    const isOpen = timeline >= lastWithHistory.timeline && revision > 1;
     if (what === undefined && !isOpen) return [];
     // The next loss would otherwise bring a repaired one back, with the advice to restore its outdated state.
     const between = found.filter((full) => full.timeline > timeline && full.timeline < newest.timeline);

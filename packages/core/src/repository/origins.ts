@@ -7,7 +7,11 @@ const SAFE_BUMP_STEP = 1_000;
 /** People raise by a round number, such as the 1,000,000,000 of etcd's own guide. */
 const ROUND_BUMP_STEP = 100_000;
 
-/** Returns the restores that a timeline has gone through: the one that began it, and those that raised its revision. */
+/**
+ * Returns one `Origin` for each restore in a timeline. An origin names the restored timeline and revision, and the revision at which the
+ * restored cluster began (`startsAt`). At most one restore began the timeline (`fork`), and the others bumped the revision within it. An
+ * origin that was found by comparing rows (`traced`) overrides that of a manifest.
+ */
 export function originsOf({ timeline, fulls, traced = [] }: TimelineInventory): Origin[] {
   const all = [...fulls.flatMap(({ manifest }) => manifest.origins ?? []), ...traced];
   return [...new Map(all.map((one) => [one.timeline === timeline ? one.startsAt : 'fork', one])).values()];

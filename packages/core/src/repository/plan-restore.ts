@@ -16,7 +16,7 @@ import { describeTimeBehindEnd } from './time-behind-end.ts';
 import { describeResolved, resolveTimeByPoints } from './time-points.ts';
 import { Warning } from '../base/warnings.ts';
 
-const NOTHING: TimelineInventory = { timeline: 0, fulls: [], deltas: [] };
+const EMPTY_TIMELINE: TimelineInventory = { timeline: 0, fulls: [], deltas: [] };
 
 export type RestoreTarget =
   | { kind: 'latest'; timeline?: number }
@@ -81,7 +81,7 @@ function avoidMarkedObjects(inventory: Inventory, plan: RestorePlan, { isFixed }
   const avoided = new Set([...marked, ...(inventory.doubts ?? []).map(({ key }) => key)]);
   const timeline = without(inventory, avoided).timelines.find((found) => found.timeline === plan.timeline);
   const { revision } = plan;
-  const isPossible = rangesOf(timeline ?? NOTHING).some(({ from, to }) => from <= revision && revision <= to);
+  const isPossible = rangesOf(timeline ?? EMPTY_TIMELINE).some(({ from, to }) => from <= revision && revision <= to);
   if (timeline === undefined || !isPossible || isFixed) {
     const warning = new Warning('markedForRemoval', { count: hit.length, key: hit[0]!.key });
     return { ...plan, warnings: [...plan.warnings, warning] };
@@ -102,7 +102,7 @@ function avoidDoubtedObjects(inventory: Inventory, plan: RestorePlan, { isFixed 
   const trusted = without(inventory, new Set(doubts.map(({ key }) => key)));
   const timeline = trusted.timelines.find((found) => found.timeline === plan.timeline);
   const { revision } = plan;
-  const isPossible = rangesOf(timeline ?? NOTHING).some(({ from, to }) => from <= revision && revision <= to);
+  const isPossible = rangesOf(timeline ?? EMPTY_TIMELINE).some(({ from, to }) => from <= revision && revision <= to);
   if (timeline !== undefined && isPossible && !isFixed) {
     const avoidedWarnings = doubtsByReason(hit).map((facts) => new Warning('doubtedNotUsed', facts));
     const others = plan.warnings.filter(({ id }) => id !== 'fullCut');
@@ -127,7 +127,7 @@ function planOf(
       const place = { timeline: timeline.timeline, revision };
       const later = capturedLater(inventory, place, { only: target.timeline !== undefined });
       if (later !== undefined && allowOlder !== true) throw newestNotRestorable(later);
-      const begun = target.timeline === undefined ? begunWarnings(usable, timeline) : [];
+      const begun = target.timeline === undefined ? emptyTimelineWarnings(usable, timeline) : [];
       const warnings = later === undefined ? begun : [laterWarning(later)];
       return planAt(usable, timelines, timeline, revision, warnings);
     }
@@ -213,8 +213,8 @@ function planAt(
 }
 
 /**
- * Deltas hold no users and roles. An interim full that was merged while a full with newer ones was still being stored lies above that full,
- * and has the old ones.
+ * Returns whether a full has outdated users and roles. An interim full is built from an older full and deltas, which hold no auth data. So
+ * it can have a higher revision than a real snapshot of the cluster, and yet older users.
  */
 function missesAuthChange({ manifest }: FullEntry, leading: readonly { full: FullEntry }[]): boolean {
   if (manifest.interim !== true || isOfCluster({ manifest })) return false;
@@ -291,7 +291,7 @@ function earliestTimeReached({ fulls, deltas }: TimelineInventory, revision: num
 }
 
 /** Warns about newer timelines that are still empty. */
-function begunWarnings(inventory: Inventory, { timeline }: TimelineInventory): Warning[] {
+function emptyTimelineWarnings(inventory: Inventory, { timeline }: TimelineInventory): Warning[] {
   return inventory.timelines
     .filter((found) => found.timeline > timeline)
     .map((found) => new Warning('newerTimelineEmpty', { newer: found.timeline, timeline }));

@@ -3,8 +3,8 @@ import type { DeltaEntry, LeaseEntry, TimelineInventory } from './inventory.ts';
 type Span = Pick<DeltaEntry, 'first' | 'last'>;
 
 /**
- * Whether a delta contains the records of a lease object: a merge includes what was learned between its rows, never what follows its last
- * row.
+ * Returns whether a delta already contains the records of a lease object. A lease object holds the lease TTLs that were captured while the
+ * cluster stayed at `revision`. Merging deltas takes in the lease objects between their revisions, but not those at the last revision.
  */
 export function foldsIn({ first, last }: Span, { revision }: Pick<LeaseEntry, 'revision'>): boolean {
   return first <= revision && revision < last;

@@ -14,7 +14,7 @@ import type { ProofRecord } from './proof-record.ts';
  * Deltas are in doubt by their content, not by name: a delta that was merged from doubted ones, or from which a doubted one was merged, has
  * the same rows. `deltas`: all current ones.
  */
-export function doubtsOf(edges: readonly ProofRecord[], deltas: readonly HeldRevisions[] = []): Doubt[] {
+export function doubtsOf(edges: readonly ProofRecord[], deltas: readonly DeltaRange[] = []): Doubt[] {
   const doubts = new Map<string, string>();
   const newest = newestOfEach(edges);
   for (const failed of newest.filter(({ verdict }) => verdict === 'failed')) {
@@ -22,13 +22,13 @@ export function doubtsOf(edges: readonly ProofRecord[], deltas: readonly HeldRev
     if (difference === undefined) continue;
     const others = newest.filter((other) => other.full !== full && other.timeline === failed.timeline);
     const fullsAgree = others.some((other) => agrees(other, failed));
-    const deltasHold = others.some(
+    const areDeltasConfirmed = others.some(
       ({ verdict, from, to }) => verdict === 'ok' && from <= difference.revision && difference.revision <= to,
     );
     const what = `at revision ${difference.revision}, ${difference.rule}`;
     // One full agrees with the deltas, another disagrees: both sides stay in doubt.
-    if (!fullsAgree || deltasHold) doubts.set(full, `it differs from the deltas before it: ${what}`);
-    if (deltasHold && !fullsAgree) continue;
+    if (!fullsAgree || areDeltasConfirmed) doubts.set(full, `it differs from the deltas before it: ${what}`);
+    if (areDeltasConfirmed && !fullsAgree) continue;
     const concerned = deltas.filter(({ timeline, first, last }) => {
       return timeline === failed.timeline && first <= failed.to && last >= difference.revision;
     });
@@ -62,7 +62,7 @@ export function deltasNotInDoubt({ timelines, doubts = [] }: Inventory, timeline
   return deltas.filter(({ key }) => !doubted.has(key));
 }
 
-type HeldRevisions = Pick<DeltaEntry, 'key' | 'timeline' | 'first' | 'last'>;
+type DeltaRange = Pick<DeltaEntry, 'key' | 'timeline' | 'first' | 'last'>;
 
 /** End of the revisions settled by the edges of a timeline, so that a later full need not compare them again; 0 for none. */
 export function settledTo(edges: readonly ProofRecord[], timeline: number): number {

@@ -1,7 +1,10 @@
 import type { ProofEntry } from './evidence-key.ts';
 import type { ProofRecord, StoredProof } from './proof-record.ts';
 
-/** A chain that the cluster confirmed: a full from the cluster, a witness or the cluster itself gave the same hash. */
+/**
+ * A chain (a full and its deltas) whose trial restore had the same HashKV as the cluster. The cluster's hash came from a later snapshot, a
+ * running member, or a witness, which is a stored HashKV response. A proof is the stored result of such a check.
+ */
 export interface ProvenChain extends StoredProof {
   /** Last confirmed revision; the chain may continue after it. */
   provenTo: number;

@@ -28,7 +28,7 @@ export interface StoredDelta {
   storedBytes: number;
 }
 
-/** This many unreadable objects in a row are no coincidence. */
+/** Maximum number of keys to try for one delta when the earlier ones are occupied. */
 const NAMES_MAX = 8;
 
 /**
@@ -60,8 +60,8 @@ export async function putDelta(
 }
 
 /**
- * Stores it under the next free name, which has a newest observed time one millisecond later, in the content as well. The time means that
- * everything before it had been observed by then, which remains true.
+ * Stores a delta whose key is occupied by an unreadable object. The key contains the delta's last observation time, so this adds a
+ * millisecond to that time, in key and content, until a key is free. The time is an upper bound, so it stays true.
  */
 async function putBeside(
   store: ObjectStore,

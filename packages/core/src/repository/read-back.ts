@@ -9,13 +9,14 @@ const CACHE_BYTES = 256 * 1024;
 
 export interface ReadBackOptions {
   path: string;
-  /** Checksums from when the file was written; without them it is only inspected. */
+  /** The CRC of each fixed-size block (run), computed while the file was written. Without them the file is only inspected. */
   runs: RunChecksums | undefined;
   signal?: AbortSignal | undefined;
 }
 
 /**
- * Lets `inspect` read a spooled snapshot, and compares the whole file with its checksums in the same pass.
+ * Detects whether the local disk corrupted a snapshot that waits there for its upload (the spool). `inspect` reads the database, and the
+ * whole file is compared with its checksums in the same pass.
  * @throws EtcdOpsError SPOOL_DAMAGED when the file has changed since it was written, DISK_FAILED, CANCELLED, and what `inspect` throws.
  */
 export async function readBack(
@@ -28,6 +29,7 @@ export async function readBack(
     return;
   }
   const runs = new SingleRuns(expected);
+  // Opening the file as its own `lower` layer makes each page read verify the CRC of its block.
   const lower = { path, bytes: runs.count * runs.runBytes, runs };
   const yielder = new Yielder({ signal });
   try {

@@ -148,7 +148,7 @@ class InventoryBuilder {
   readonly #incomplete: IncompleteEntry[] = [];
   readonly #damaged: DamagedEntry[] = [];
   /** Fulls whose manifests name another cluster: the folder was renamed, or they were misplaced. */
-  readonly #others: { full: FullObject; manifest: FullManifest }[] = [];
+  readonly #fullsWithOtherName: { full: FullObject; manifest: FullManifest }[] = [];
 
   constructor(cluster: string, foreign: string[]) {
     this.#cluster = cluster;
@@ -194,7 +194,7 @@ class InventoryBuilder {
     } else if (manifest.storedBytes !== bytes) {
       this.#damaged.push({ key, reason: `it has ${bytes} bytes and its manifest records ${manifest.storedBytes}` });
     } else if (manifest.cluster === full.cluster) this.#push(full, manifest);
-    else this.#others.push({ full, manifest });
+    else this.#fullsWithOtherName.push({ full, manifest });
   }
 
   #push({ key, timeline, revision, createdAtMs, bytes, modifiedAtMs }: FullObject, manifest: FullManifest): void {
@@ -202,10 +202,10 @@ class InventoryBuilder {
   }
 
   /** Adds the fulls of a renamed folder, under its present name. */
-  #settleOthers(): string | undefined {
-    if (this.#others.length === 0) return undefined;
+  #adoptRenamedFulls(): string | undefined {
+    if (this.#fullsWithOtherName.length === 0) return undefined;
     const own = [...this.#timelines.values()].flatMap(({ fulls }) => fulls);
-    const all = [...own, ...this.#others.map(({ full, manifest }) => ({ ...full, manifest }))];
+    const all = [...own, ...this.#fullsWithOtherName.map(({ full, manifest }) => ({ ...full, manifest }))];
     const named = all.map(({ timeline, createdAtMs, manifest }) => {
       const { cluster, cause } = manifest;
       return { cluster, timeline, createdAtMs, cause };
@@ -214,7 +214,7 @@ class InventoryBuilder {
       const startedAt = this.#timelines.get(timeline)?.record?.startedAt;
       return startedAt === undefined ? undefined : Date.parse(startedAt);
     });
-    for (const { full, manifest } of this.#others) {
+    for (const { full, manifest } of this.#fullsWithOtherName) {
       if (former !== undefined) this.#push(full, { ...manifest, cluster: this.#cluster });
       else {
         const reason = `it is a backup of ${manifest.cluster}, among those of ${this.#cluster}`;
@@ -249,7 +249,7 @@ class InventoryBuilder {
   }
 
   finish(): Inventory {
-    const formerCluster = this.#settleOthers();
+    const formerCluster = this.#adoptRenamedFulls();
     const timelines = [...this.#timelines.values()].sort((left, right) => left.timeline - right.timeline);
     for (const { fulls, deltas, leases } of timelines) {
       leases?.sort(

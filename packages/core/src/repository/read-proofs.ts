@@ -30,7 +30,10 @@ export interface StoredWitness {
   record: WitnessRecord;
 }
 
-/** The proofs of a repository. */
+/**
+ * The stored verification results (proofs) of a repository. A chain proof restores a full with its deltas, and compares its HashKV with the
+ * cluster's. An edge proof compares a full with the deltas before it. The verdict `open` means inconclusive.
+ */
 export interface Proofs {
   /**
    * The newest chain proof of each full that has one, newest first; at most `CHAINS_READ_MAX`. A proof that says `ok` but was compared only

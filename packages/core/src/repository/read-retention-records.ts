@@ -21,7 +21,10 @@ export interface StoredRecord<T> {
   record: T;
 }
 
-/** Records of users, readers and the garbage collector in a repository. */
+/**
+ * The records that steer garbage collection. A pin keeps a revision restorable, a hold protects objects while they are read, and a mark
+ * lists objects that are about to be deleted.
+ */
 export interface RetentionRecords {
   pins: StoredRecord<PinRecord>[];
   holds: StoredRecord<HoldRecord>[];

@@ -12,7 +12,10 @@ import {
   type WriterRecord,
 } from './writer-record.ts';
 
-/** A writer record as listed. */
+/**
+ * A writer record as listed. A writer is a process that stores backups in the repository. It renews its own record as a heartbeat, with the
+ * state `claims` (about to start), `writes` or `ended`.
+ */
 export type ListedWriter = ObjectInfo & { writer: string };
 
 export interface WriterEntry extends ListedWriter {
@@ -102,7 +105,7 @@ export function isAtSameAddress({ record }: WriterEntry, own: Pick<WriterRecord,
 }
 
 /**
- * Writes into a writer's own record that it has ended, if the record says that it writes. For a single backup, which no watcher ends.
+ * Changes a writer's own record from `writes` to `ended`. A one-off backup needs this, because it has no watcher service to do so.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function endWriter(

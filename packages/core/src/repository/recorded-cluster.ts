@@ -13,7 +13,7 @@ export interface RecordedMember {
   isLearner: boolean;
 }
 
-/** The members of a cluster, as the writers of its backups saw them last. */
+/** The last known members of a cluster, from the heartbeat records that its backup daemons (writers) keep in the repository. */
 export interface RecordedCluster {
   clusterId: bigint;
   timeline: number;
@@ -43,6 +43,7 @@ export async function readRecordedCluster(
 
 /** Returns the members that were seen last on the newest timeline that has any. */
 export function recordedCluster(writers: readonly { record: WriterRecord }[]): RecordedCluster | undefined {
+  // A writer in the state `claims` has only asked for the repository, and may belong to another cluster.
   const records = writers.map(({ record }) => record).filter(({ state }) => state !== 'claims');
   // Versions up to 0.4 renew the list of their first start, so its date says nothing.
   const isKeptCurrent = ({ members }: WriterRecord): number => Number(members?.[0]?.clientUrls !== undefined);

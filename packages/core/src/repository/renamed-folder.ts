@@ -1,7 +1,7 @@
 import { decodeClusterName } from './cluster-name.ts';
 import { clusterPrefix } from './object-key.ts';
 
-/** A full whose folder name differs from the cluster name in its manifest. */
+/** A full snapshot with the cluster name that its manifest records. */
 interface NamedFull {
   /** The cluster name in the manifest. */
   cluster: string;
@@ -11,12 +11,11 @@ interface NamedFull {
 }
 
 /**
- * The former name of a folder that was copied or renamed: its manifests still have it. Undefined when the fulls that name another cluster
- * were not in such a folder, but were copied into this one.
+ * Decides why a repository folder has fulls whose manifests name another cluster. Returns the former name if the folder was renamed or
+ * copied as a whole, and undefined if stray fulls were copied into it.
  *
- * A folder is renamed as a whole, so its names follow each other in time, the present one last. A copy of an old full among younger ones
- * looks the same, except that the timeline did not exist yet when it was taken.
- *
+ * After a rename, the names follow each other in time, with the present one last. A stray old full looks the same, except that it was taken
+ * before its timeline began.
  * @param startedAtMs when a timeline began, by its record; undefined where there is none.
  */
 export function formerName(

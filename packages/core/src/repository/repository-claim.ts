@@ -47,9 +47,12 @@ const CLAIM_TTL_MS = 30_000;
 const SETTLE_MS = 2_000;
 
 /**
- * One writer's claim to one repository, made through the store alone. Needs no conditional put, because each writer has its own record. If
- * two start at the same time, each writes its claim before it looks for others, so at least one sees the other; the lower id continues.
- * Whether another writer is running is decided by the store's clock, which this writer reads from its own record.
+ * One backup daemon's (writer's) claim to a repository, which keeps two different clusters from sharing it. Each writer keeps its own
+ * record with a TTL in the store, so no conditional put is needed. Its state goes from `claims` (checking for others) to `writes` to
+ * `ended`.
+ *
+ * If two writers start at the same time, each writes its claim before it looks for others. So at least one sees the other, and the lower id
+ * continues. Whether another writer is running is decided by the store's clock, which this writer reads from its own record.
  */
 export class RepositoryClaim {
   readonly #options: RepositoryClaimOptions;
@@ -60,7 +63,7 @@ export class RepositoryClaim {
   #isConfirmed = true;
   #writtenAtMs: number | undefined;
   /** This writer's record from before its first write; null when there was none. */
-  #before: WriterRecord | null | undefined;
+  #previousRecord: WriterRecord | null | undefined;
   #firstTimeline = Infinity;
   /** True since another writer was found at work: this one then does not use its restart to take over. */
   #wasRefused = false;
@@ -193,15 +196,15 @@ export class RepositoryClaim {
   }
 
   /** Reads the record that this writer left before, once. */
-  async #recall(signal: AbortSignal | undefined): Promise<void> {
-    if (this.#before !== undefined) return;
-    this.#before =
+  async #loadPreviousRecord(signal: AbortSignal | undefined): Promise<void> {
+    if (this.#previousRecord !== undefined) return;
+    this.#previousRecord =
       (await this.own(signal).catch((error: unknown) => {
         if (isEtcdOpsError(error, 'CANCELLED')) throw error;
       })) ?? null;
     // A claim is no proof that it wrote.
-    if (this.#before === null || this.#before.state === 'claims') return;
-    this.#firstTimeline = this.#before.firstTimeline ?? this.#before.timeline;
+    if (this.#previousRecord === null || this.#previousRecord.state === 'claims') return;
+    this.#firstTimeline = this.#previousRecord.firstTimeline ?? this.#previousRecord.timeline;
   }
 
   async #write(
@@ -210,7 +213,7 @@ export class RepositoryClaim {
     more: Pick<WriterRecord, 'graceMs'> = {},
   ): Promise<void> {
     const { store, onProblem } = this.#options;
-    await this.#recall(signal);
+    await this.#loadPreviousRecord(signal);
     const record = { ...this.#record(state), ...more };
     const atMs = this.#monotonicMs();
     try {
@@ -232,7 +235,7 @@ export class RepositoryClaim {
     this.#heldUntilMs = atMs + record.ttlMs;
     this.#isConfirmed = true;
     this.#firstTimeline = record.firstTimeline ?? record.timeline;
-    this.#before = record;
+    this.#previousRecord = record;
     this.#wasRefused = false;
   }
 
@@ -240,7 +243,7 @@ export class RepositoryClaim {
   async #withdraw(): Promise<void> {
     const { store, facts } = this.#options;
     const key = writerKey(facts());
-    const { graceMs: _, ...before } = this.#before ?? this.#record('claims');
+    const { graceMs: _, ...before } = this.#previousRecord ?? this.#record('claims');
     this.#writtenAtMs = this.#monotonicMs();
     const undone =
       before.state === 'claims' ? store.delete([key]) : store.put(key, encodeWriter({ ...before, state: 'ended' }));

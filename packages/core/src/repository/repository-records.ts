@@ -6,7 +6,10 @@ import { lazily } from '../base/lazily.ts';
 import type { ObjectStore } from '../storage/common/object-store.ts';
 import { clusterRecordKey } from './object-key.ts';
 
-/** How long a weaker setting is reported. Keys and retention are often changed on purpose, whereas encryption is seldom given up. */
+/**
+ * How long a configuration change that weakens the backups is reported. Turning encryption off is reported longer, because it is seldom
+ * intended, unlike a change of recipients or retention.
+ */
 const WEAKENING_MS = { encryption: 7 * 86_400_000, other: 86_400_000 };
 
 /**

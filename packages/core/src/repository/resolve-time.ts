@@ -74,7 +74,9 @@ async function planWithTimes(
   target: RestoreTarget,
   options: Omit<ResolveTimeOptions, 'timeline'>,
 ): Promise<RestorePlan> {
-  if (target.kind !== 'time') return await observed(store, inventory, planRestore(inventory, target, options), options);
+  if (target.kind !== 'time') {
+    return await withPreciseTime(store, inventory, planRestore(inventory, target, options), options);
+  }
   const { timeMs } = target;
   const resolved = await resolveTime(store, inventory, timeMs, { ...options, timeline: target.timeline });
   const { timeline, revision, observedMs } = resolved;
@@ -89,8 +91,8 @@ async function planWithTimes(
   };
 }
 
-/** The times in a delta show more precisely than its end when a revision in it had been reached. */
-async function observed(
+/** Refines the plan's `latestObservedMs` from the timestamps inside the delta that contains its revision. */
+async function withPreciseTime(
   store: ObjectStore,
   inventory: Inventory,
   plan: RestorePlan,
@@ -106,7 +108,13 @@ async function observed(
   return seen === undefined ? plan : { ...plan, latestObservedMs: seen.observedMs };
 }
 
-const NAME_MUST_DO: readonly ErrorCode[] = ['DELTA_DAMAGED', 'OBJECT_DAMAGED', 'STORE_NOT_FOUND', 'IDENTITY_MISSING'];
+/** After these errors, the time in a delta's name is used instead of the times inside it. */
+const UNREADABLE_DELTA_CODES: readonly ErrorCode[] = [
+  'DELTA_DAMAGED',
+  'OBJECT_DAMAGED',
+  'STORE_NOT_FOUND',
+  'IDENTITY_MISSING',
+];
 
 async function readTimes(
   store: ObjectStore,
@@ -127,7 +135,7 @@ async function loadTimes(
     const reader = await openStoredDelta(store, delta, { identities, signal });
     return await reader.times();
   } catch (error) {
-    if (!isEtcdOpsError(error) || !NAME_MUST_DO.includes(error.code)) throw error;
+    if (!isEtcdOpsError(error) || !UNREADABLE_DELTA_CODES.includes(error.code)) throw error;
     if (error.code === 'IDENTITY_MISSING') locked.push(delta.key);
     return [];
   }

@@ -1,7 +1,10 @@
 import { decodeClusterName, encodeClusterName } from './cluster-name.ts';
 import { digits, TIME_DIGITS } from './key-digits.ts';
 
-/** Records through which users, readers and the garbage collector coordinate, using only the store. */
+/**
+ * The records in the store that steer garbage collection. A `pin` keeps a revision restorable, a `hold` protects objects while they are
+ * read, and a `mark` lists objects that are about to be deleted.
+ */
 export const RETENTION_RECORDS = ['pin', 'hold', 'mark'] as const;
 export type RetentionRecordKind = (typeof RETENTION_RECORDS)[number];
 

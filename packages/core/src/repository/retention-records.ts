@@ -30,7 +30,7 @@ export const pinRecordSchema = lazily(() =>
     until: timeField().exactOptional(),
     /** For a pin that etcd-ops created itself: the timeline that began when the pinned one ended. */
     endedBy: timelineField().exactOptional(),
-    /** For a pin of the alarm: the id of the deletion that followed the revision. */
+    /** Set if etcd-ops pinned this revision because a mass deletion of keys followed it: the id of that deletion. */
     deletion: z.string().min(1).max(64).exactOptional(),
     /** The id of a deletion whose keys are back. This pin ends the alarm of that deletion's own pin, and expires with the alarm. */
     undone: z.string().min(1).max(64).exactOptional(),

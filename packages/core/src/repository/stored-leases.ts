@@ -19,7 +19,10 @@ import type { LeaseObject } from '../formats/lease-object/lease-object.ts';
 const STORED_BYTES_MAX = LEASE_OBJECT_BYTES_MAX + LEASE_OBJECT_BYTES_MAX / 1024 + 2 * AGE_HEADER_BYTES_MAX;
 const READS_PARALLEL = 16;
 
-/** The name of a lease object, derived from its content: two writers with the same facts use the same name. */
+/**
+ * Returns the key of a lease object, which holds the lease TTLs that were captured while no key changed. The key is derived from the
+ * content, so two writers with the same records use the same key.
+ */
 export function nameOfLeases(cluster: string, object: LeaseObject, packing: Packing): string {
   const { timeline, revision, observedMs } = object;
   const tag = leaseObjectTag(object);

@@ -11,6 +11,9 @@ import type { PhaseProgress } from '../../base/phase-progress.ts';
 /**
  * Copies the rows that survive a compaction to the new database, taking adjacent rows of a bbolt leaf together. Checks the order of rows
  * inside each leaf. `hash` is CRC-32C over the bucket's name and the copied rows as they were read, as HashKV computes it.
+ *
+ * `edge` appends to the end of the bucket `key` in the new database. `dropped` marks the rows to leave out by their position in the source.
+ * It covers only the first `rowCount` rows, and all later rows are kept.
  */
 export async function copyRows(
   source: BoltFile,
@@ -18,7 +21,7 @@ export async function copyRows(
   dropped: SupersededRows | undefined,
   progress: PhaseProgress,
 ): Promise<{ rowsKept: number; rowsDropped: number; hash: number }> {
-  const marked = dropped?.rowCount ?? 0;
+  const coveredRows = dropped?.rowCount ?? 0;
   let ordinal = 0;
   let rowsDropped = 0;
   let hash = crc32c(Buffer.from(ROW_BUCKET));
@@ -29,9 +32,9 @@ export async function copyRows(
   };
   for (const leaf of source.bucket(ROW_BUCKET)!.leaves()) {
     requireRowsInOrder(leaf);
-    const judged = Math.min(leaf.count, Math.max(0, marked - ordinal));
+    const coveredInLeaf = Math.min(leaf.count, Math.max(0, coveredRows - ordinal));
     let runStart = 0;
-    for (let entry = 0; entry < judged; entry++) {
+    for (let entry = 0; entry < coveredInLeaf; entry++) {
       if (!dropped!.has(ordinal + entry)) continue;
       copy(leaf, runStart, entry);
       runStart = entry + 1;

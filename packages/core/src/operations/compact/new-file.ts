@@ -5,7 +5,7 @@ import { EtcdOpsError } from '../../base/errors.ts';
 
 /** Errors of file systems without hard links. */
 const NO_LINKS: readonly unknown[] = ['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EMLINK'];
-let names = 0;
+let workFileCount = 0;
 
 /** A file that appears under its name complete and durable, or not at all. Never replaces an existing file. */
 export class NewFile implements AsyncDisposable {
@@ -15,7 +15,7 @@ export class NewFile implements AsyncDisposable {
 
   private constructor(path: string) {
     this.path = path;
-    this.workPath = `${path}.${process.pid}-${++names}.part`;
+    this.workPath = `${path}.${process.pid}-${++workFileCount}.part`;
   }
 
   /**
@@ -52,7 +52,7 @@ export class NewFile implements AsyncDisposable {
   }
 }
 
-/** Leaves the file of another run that is still working on the same target. */
+/** Removes the `.part` files of this target whose process has exited. */
 async function removeStale(path: string): Promise<void> {
   const prefix = `${basename(path)}.`;
   for (const name of await readdir(dirname(path))) {

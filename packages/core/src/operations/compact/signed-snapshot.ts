@@ -71,6 +71,7 @@ export async function finishKilledSnapshot(target: string, id: string): Promise<
   return receipt.result;
 }
 
+/** Removes the staging directory in which the killed process built the file. */
 async function removeLeftovers(path: string, id: string): Promise<void> {
   const left = await StagedDirectory.leftAt(path);
   if (left === undefined) return;

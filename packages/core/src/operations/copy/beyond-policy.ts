@@ -12,13 +12,13 @@ export interface BeyondPolicyOptions {
 }
 
 /**
- * Returns the objects that the target's policy would remove there once everything was copied, so they need not be copied. Looks at both
- * sides together: otherwise, objects that retention removed from the target would come back while the source still has them. Pure.
+ * Returns the keys of the objects that need not be copied, because the target's retention policy would delete them right away. The policy
+ * is applied to the union of source and target. Otherwise each copy would bring back what retention has deleted from the target.
  */
 export function beyondPolicy({ source, target }: CopySides, options: BeyondPolicyOptions): Set<string> {
   const inventory: Inventory = {
     cluster: source.inventory.cluster,
-    timelines: joined(
+    timelines: mergeTimelines(
       source.inventory.timelines.map((one) => ({ ...one, ...withoutSuperseded(one) })),
       target.inventory.timelines,
     ),
@@ -36,7 +36,7 @@ export function beyondPolicy({ source, target }: CopySides, options: BeyondPolic
 }
 
 /** Merges the objects of both sides without duplicates, in inventory order. */
-function joined(left: readonly TimelineInventory[], right: readonly TimelineInventory[]): TimelineInventory[] {
+function mergeTimelines(left: readonly TimelineInventory[], right: readonly TimelineInventory[]): TimelineInventory[] {
   const numbers = [...new Set([...left, ...right].map(({ timeline }) => timeline))].toSorted((one, two) => one - two);
   return numbers.map((timeline) => {
     const sides = [right, left].flatMap((side) => side.find((one) => one.timeline === timeline) ?? []);

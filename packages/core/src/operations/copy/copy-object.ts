@@ -43,7 +43,7 @@ export class SourceProblem extends Error {
  */
 export async function copyObject(item: CopyItem, options: CopyObjectOptions): Promise<boolean> {
   if (item.isInDoubt === true) {
-    await assertSame(item, options);
+    await assertTargetHasSameFull(item, options);
     options.onBytes(item.bytes);
     return false;
   }
@@ -58,13 +58,13 @@ async function copyWhole(item: CopyItem, options: CopyObjectOptions): Promise<bo
   const body = Buffer.concat(chunks);
   assertDocument(item, body);
   if ((await target.put(item.key, body, { ifAbsent: true, signal })) === 'created') return true;
-  const found = await target.get(item.key, { bytesMax: Math.max(body.length, 1), signal }).catch(asLonger);
+  const found = await target.get(item.key, { bytesMax: Math.max(body.length, 1), signal }).catch(ignoreSizeLimit);
   if (found === undefined || !found.equals(body)) throw otherObject(item.key, target.description);
   return false;
 }
 
 /** An object over the size limit is longer than the source's, so it is a different object. */
-function asLonger(error: unknown): undefined {
+function ignoreSizeLimit(error: unknown): undefined {
   if (!isEtcdOpsError(error, 'LIMIT_EXCEEDED')) throw error;
 }
 
@@ -183,7 +183,7 @@ function decodeDocument(key: string, body: Buffer): void {
 }
 
 /** Checks the data of a full without a manifest in the target, left by an interrupted copy or by another writer. */
-async function assertSame(item: CopyItem, { target, signal, pace }: CopyObjectOptions): Promise<void> {
+async function assertTargetHasSameFull(item: CopyItem, { target, signal, pace }: CopyObjectOptions): Promise<void> {
   const hash = createHash('sha256');
   for await (const chunk of target.stream(item.key, { signal })) {
     await pace(chunk.length);

@@ -32,7 +32,7 @@ export interface CopyPlan {
   present: { objects: number; bytes: number };
 }
 
-/** Both sides, as listed. */
+/** The listings of the source and target repositories. `objects` has every listed object by its key. */
 export interface CopySides {
   source: { inventory: Inventory; objects: ReadonlyMap<string, ObjectInfo> };
   target: { inventory: Inventory; objects: ReadonlyMap<string, ObjectInfo> };
@@ -80,8 +80,8 @@ export function planCopy(sides: CopySides, options: CopyPlanOptions): CopyPlan {
 }
 
 /**
- * Two clusters can have equal names and ids, and their objects other keys: then only the records of how the timelines began show that the
- * target has backups of another history. They are written once and copied byte for byte.
+ * Refuses a target that holds backups of a different cluster under the same name. Two clusters can share name and id without any of their
+ * fulls or deltas colliding. Only their timeline records tell them apart, because those are written once and copied byte for byte.
  */
 function assertOneOrigin({ source, target }: CopySides, targetName: string): void {
   for (const { timeline, record } of target.inventory.timelines) {
@@ -162,12 +162,12 @@ class CopyPlanner {
     const sha256 = manifest.storedSha256;
     const record = manifestKey(key);
     const found = this.#targetFulls.get(key);
-    if (target.objects.has(record) && found?.manifest.storedSha256 !== sha256) throw this.#isOther(record);
+    if (target.objects.has(record) && found?.manifest.storedSha256 !== sha256) throw this.#conflictAt(record);
     const isThere = target.objects.has(key);
-    if (isThere && target.objects.get(key)!.bytes !== bytes) throw this.#isOther(key);
+    if (isThere && target.objects.get(key)!.bytes !== bytes) throw this.#conflictAt(key);
     if (found !== undefined) {
-      this.#isPresent(bytes);
-      return this.#isPresent(source.objects.get(record)?.bytes ?? 0);
+      this.#countPresent(bytes);
+      return this.#countPresent(source.objects.get(record)?.bytes ?? 0);
     }
     this.#add([{ kind: 'full', key, bytes, sha256, ...(isThere ? { isInDoubt: true } : {}) }]);
     this.#add([{ kind: 'manifest', key: record, bytes: source.objects.get(record)?.bytes ?? 0, sha256 }]);
@@ -181,8 +181,8 @@ class CopyPlanner {
       const there = target.objects.get(key);
       if (there === undefined) missing.push({ kind, key, bytes });
       // The cluster record is rewritten when its configuration changes; the copy keeps the one it has.
-      else if (there.bytes === bytes || parseObjectKey(key)?.kind === 'cluster') this.#isPresent(bytes);
-      else throw this.#isOther(key);
+      else if (there.bytes === bytes || parseObjectKey(key)?.kind === 'cluster') this.#countPresent(bytes);
+      else throw this.#conflictAt(key);
     }
     this.#add(missing);
   }
@@ -198,16 +198,17 @@ class CopyPlanner {
     this.#plan.bytes += items.reduce((sum, { bytes }) => sum + bytes, 0);
   }
 
-  #isPresent(bytes: number): void {
+  #countPresent(bytes: number): void {
     this.#plan.present.objects++;
     this.#plan.present.bytes += bytes;
   }
 
-  #isOther(key: string): EtcdOpsError {
+  #conflictAt(key: string): EtcdOpsError {
     return otherObject(key, this.#targetName);
   }
 }
 
+/** Builds the error for a key under which source and target hold different content. */
 export function otherObject(key: string, targetName: string): EtcdOpsError {
   return new EtcdOpsError('STORE_EXISTS', {
     message: {

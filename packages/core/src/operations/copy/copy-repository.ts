@@ -98,7 +98,7 @@ export interface CopyReport {
 export async function copyRepository(options: CopyOptions): Promise<CopyReport> {
   const { source, target, cluster, scope = { kind: 'all' }, pins = true, dryRun = false, signal } = options;
   const clock = options.clock ?? systemClock;
-  // Retention cannot remove anything from the past.
+  // A source with `asOfMs` is a view of a versioned bucket at a past time, which retention cannot change.
   const needsHold = !dryRun && source.asOfMs === undefined;
   await using hold = needsHold ? await holdObjects(source, { cluster, purpose: 'copy' }) : undefined;
   const sides: CopySides = {
@@ -109,7 +109,7 @@ export async function copyRepository(options: CopyOptions): Promise<CopyReport> 
   const planning: CopyPlanOptions = {
     scope,
     pins,
-    exclude: await leftBehind(sides, options, clock.now()),
+    exclude: await findExcludedKeys(sides, options, clock.now()),
     nowMs: clock.now(),
     targetName: target.description,
   };
@@ -153,7 +153,7 @@ function deltasOf(keys: ReadonlySet<string>): Set<string> {
   return new Set([...keys].filter((key) => parseObjectKey(key)?.kind === 'delta'));
 }
 
-async function leftBehind(sides: CopySides, options: CopyOptions, nowMs: number): Promise<Set<string>> {
+async function findExcludedKeys(sides: CopySides, options: CopyOptions, nowMs: number): Promise<Set<string>> {
   const chosen = new Set(await options.exclude?.(sides));
   const { policy, source, target, cluster, signal } = options;
   if (policy === undefined) return chosen;
@@ -203,8 +203,8 @@ class CopyRun {
     for (const stage of this.#plan.stages) {
       const small = stage.filter((item) => item.kind !== 'full' && item.bytes <= COPIED_WHOLE_BYTES_MAX);
       const large = stage.filter((item) => !small.includes(item));
-      await this.#runSide(small, parallel);
-      await this.#runSide(large, 1);
+      await this.#copyConcurrently(small, parallel);
+      await this.#copyConcurrently(large, 1);
     }
   }
 
@@ -218,7 +218,7 @@ class CopyRun {
   }
 
   /** Stops at the first failure, after the copies in progress have ended. */
-  async #runSide(items: readonly CopyItem[], parallel: number): Promise<void> {
+  async #copyConcurrently(items: readonly CopyItem[], parallel: number): Promise<void> {
     let next = 0;
     const failures: unknown[] = [];
     const worker = async (): Promise<void> => {
@@ -251,7 +251,7 @@ class CopyRun {
       onBytes: (count) => {
         bytes += count;
         this.#bytes += count;
-        this.#tell();
+        this.#reportProgress();
       },
     };
     try {
@@ -281,10 +281,10 @@ class CopyRun {
   #done(restBytes: number): void {
     this.#objects++;
     this.#bytes += restBytes;
-    this.#tell();
+    this.#reportProgress();
   }
 
-  #tell(): void {
+  #reportProgress(): void {
     const { objects: objectsTotal, bytes: bytesTotal } = this.#plan;
     this.#options.onProgress?.({ objects: this.#objects, objectsTotal, bytes: this.#bytes, bytesTotal });
   }

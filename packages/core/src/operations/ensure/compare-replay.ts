@@ -10,7 +10,7 @@ import { decodeRaftRequest } from '../replay/raft-request.ts';
 
 export interface RowDifference {
   revision: Revision;
-  /** etcd cannot have written what the database has there, so no flaw of the replay explains the difference. */
+  /** True if etcd cannot have written the database's row, which proves the database damaged. If false, the replay may be wrong instead. */
   isDamage: boolean;
 }
 

@@ -23,7 +23,7 @@ export interface StoredHistory {
 
 export interface ContinueOptions {
   stored: StoredHistory;
-  /** The last entry in the newest full, from which the backups have their users. */
+  /** The raft index of the newest full. Deltas carry no users or roles, so the backups have those as of this index. */
   fullIndex: number;
   /** The path to which the resulting database is written. */
   path: string;
@@ -50,7 +50,8 @@ const UNKNOWN_TTL_SECONDS = 60;
 /**
  * Rebuilds a damaged member's database by restoring the backups and applying the rest of the member's raft log on top. A delta does not
  * record its raft index, so its position in the log is found by content: a put that occurs once in the newest revisions and once in the
- * log. The log is applied from there, and must give every later revision of the backups.
+ * log. The log is applied from there, and must give every later revision of the backups. That put is the anchor. Each of `runs` is a
+ * gapless sequence of intact log entries.
  * @returns the applied entries; undefined if no place is proved.
  */
 export async function continueBackups(
@@ -117,8 +118,8 @@ async function findAnchors(
 }
 
 /**
- * Returns what deltas lack: the changes of leases, users, alarms and compactions up to the anchor, and a grant for each lease that a later
- * put uses although nothing names it before.
+ * Returns the requests to apply before the replay, because deltas do not record them. `earlier` has the changes of leases, users, alarms
+ * and compactions up to the anchor. `assumed` has a made-up grant for each unknown lease that a later put uses.
  */
 function requestsWithoutRows(
   entries: readonly LogEntry[],

@@ -34,8 +34,8 @@ export function readSnapDir(snapDir: string): { databases: string[]; lastIndex: 
 }
 
 /**
- * Checks a database, and finds its place in the log. A backup must be confirmed by the log, because a restored cluster may have the same
- * id as before, and counts its entries from 1 again.
+ * Checks a database, and finds the log entries that continue it. `log.runs` are the gapless sequences of intact entries. For a backup, the
+ * log must also contain the entry that wrote its last revision, because a restored cluster may keep its id and restarts its raft index.
  * @throws EtcdOpsError BOLT_DAMAGED, MVCC_DAMAGED, CANCELLED.
  */
 export async function openBase(

@@ -8,7 +8,7 @@ export interface NewestFull extends FullKeyFacts {
   key: string;
   /** The hosts whose files are stored beside this full. */
   hosts: string[];
-  /** The newest `changedAtMs` of each host that has one. */
+  /** For each host that stored its files again because they changed, the time of the latest change in milliseconds. */
   versions: Map<string, number>;
 }
 
@@ -50,6 +50,7 @@ export class FullFollower {
 
   /** Returns the number of the next timeline in the store, or 0 if the current one is the newest. */
   async #nextTimeline(): Promise<number> {
+    // Timeline folders are named like `t00000001/`. `~` sorts after every key inside one, so the listing skips the current timeline.
     const after =
       this.#timeline === 0 ? `${clusterPrefix(this.#cluster)}t` : `${timelinePrefix(this.#cluster, this.#timeline)}~`;
     for await (const { key } of this.#store.list(clusterPrefix(this.#cluster), { after })) {

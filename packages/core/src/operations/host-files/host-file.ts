@@ -32,6 +32,7 @@ export function shownPath(path: Uint8Array): string {
 }
 
 export interface FileProblem {
+  /** `rights`: permission denied. `kind`: a socket, pipe or device. `size`: over a limit above. `changing`: modified during every read. */
   problem: 'missing' | 'rights' | 'kind' | 'size' | 'changing' | 'unreadable';
   /** Completes the sentence: `/etc/x cannot be backed up: ...`. */
   why: string;

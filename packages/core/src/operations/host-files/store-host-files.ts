@@ -55,7 +55,8 @@ export async function carryHostFiles(store: ObjectStore, from: FullEntry, toKey:
 }
 
 /**
- * Adds the files that the newest full lacks because `carryHostFiles` failed after the compaction that made it. Returns false when none do.
+ * Finishes an interrupted `carryHostFiles`. If the newest full was made by compacting an older full and its deltas, this copies the host
+ * files that it still lacks from that older full. Returns whether anything was copied.
  */
 export async function completeHostFiles(store: ObjectStore, { timelines }: Inventory): Promise<boolean> {
   const newest = timelines.findLast(({ fulls }) => fulls.length > 0)?.fulls.at(-1);

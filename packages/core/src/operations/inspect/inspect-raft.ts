@@ -53,7 +53,8 @@ export async function inspectWal(segments: readonly WalSegment[], signal?: Abort
 }
 
 /**
- * A length field lies within one sector, so a crash leaves it complete or zero. A complete one never spans zeros up to the end of the file.
+ * Throws if what looks like a torn last write is a corrupt length field. The field lies within one sector, so a crash leaves it either
+ * correct or zero. A correct length cannot point past the end of a file that still ends in preallocated zeros.
  */
 function refuseDamagedLength({ path, offset, rule }: NonNullable<WalSummary['torn']>): void {
   using source = fileSource(path);

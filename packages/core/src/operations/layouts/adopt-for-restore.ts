@@ -17,6 +17,7 @@ import type { ForeignObject, ForeignRepository } from './foreign-repository.ts';
 /** What to import of a foreign repository: the objects for one restore target, or everything in one timeline. */
 export type AdoptScope = RestoreTarget | { kind: 'timeline'; timeline?: number | undefined };
 
+/** To adopt an object is to convert it from a foreign repository (written by the Go etcd-ops or gardener) to our native format. */
 export interface AdoptOptions extends AdoptTarget {
   source: ObjectStore;
   repository: ForeignRepository;
@@ -53,10 +54,10 @@ export async function adoptForRestore(options: AdoptOptions): Promise<Adopted> {
       break;
     } catch (error) {
       if (!(error instanceof DamagedObjectError) || scope.kind === 'snapshot') throw error;
-      wanted = settled(repository.inventory, wanted);
+      wanted = resolveLatest(repository.inventory, wanted);
       exclude.add(error.objectKey);
       damaged.push({ key: error.objectKey, problem: error.rule });
-      requireAnotherWay(without(repository.inventory, exclude), wanted, error);
+      requireStillRestorable(without(repository.inventory, exclude), wanted, error);
     }
   }
   const inventory = await readInventory(store, cluster, { signal });
@@ -65,13 +66,13 @@ export async function adoptForRestore(options: AdoptOptions): Promise<Adopted> {
 }
 
 /** Resolves `latest` to a revision from the object names, so that damage never silently gives an older state. */
-function settled(inventory: Inventory, scope: AdoptScope): AdoptScope {
+function resolveLatest(inventory: Inventory, scope: AdoptScope): AdoptScope {
   if (scope.kind !== 'latest') return scope;
   const { revision, timeline } = planRestore(inventory, scope, { allowOlder: true });
   return { kind: 'revision', revision, timeline };
 }
 
-function requireAnotherWay(inventory: Inventory, scope: AdoptScope, damage: DamagedObjectError): void {
+function requireStillRestorable(inventory: Inventory, scope: AdoptScope, damage: DamagedObjectError): void {
   if (scope.kind === 'timeline') return;
   try {
     keysFor(inventory, scope);
@@ -99,9 +100,9 @@ function keysFor(inventory: Inventory, scope: AdoptScope): Set<string> {
     case 'snapshot':
       return keysOf(planRestore(inventory, scope, { allowOlder: true }));
     case 'revision':
-      return keysAt(inventory, scope);
+      return keysForRevision(inventory, scope);
     case 'time':
-      return keysAround(inventory, scope);
+      return keysForTime(inventory, scope);
   }
 }
 
@@ -110,7 +111,7 @@ function keysOf({ full, deltas }: RestorePlan): Set<string> {
 }
 
 /** Names do not show how far back the history of a full reaches: where no delta has the revision, the next full above may. */
-function keysAt(inventory: Inventory, target: Extract<RestoreTarget, { kind: 'revision' }>): Set<string> {
+function keysForRevision(inventory: Inventory, target: Extract<RestoreTarget, { kind: 'revision' }>): Set<string> {
   try {
     return keysOf(planRestore(inventory, target));
   } catch (error) {
@@ -128,7 +129,7 @@ function keysAt(inventory: Inventory, target: Extract<RestoreTarget, { kind: 're
  * The moment lies within the period of a delta, and names do not show which of its revisions came before the moment. Selects what gives the
  * state before that delta, and the delta itself.
  */
-function keysAround(inventory: Inventory, target: Extract<RestoreTarget, { kind: 'time' }>): Set<string> {
+function keysForTime(inventory: Inventory, target: Extract<RestoreTarget, { kind: 'time' }>): Set<string> {
   const keys = new Set<string>();
   let refusal: unknown;
   try {

@@ -61,8 +61,8 @@ export function importIdOf(key: string): string {
 }
 
 /**
- * The release line that wrote a file: 3.6 records its storage version, 3.5 the raft term; the cluster version is the lowest of all members'
- * versions.
+ * Infers the etcd release line, such as `3.5`, that wrote a database. etcd stores a storage version since 3.6, and the raft term since 3.5.
+ * The cluster version is only a lower bound, because it is that of the oldest member.
  */
 export function targetOfStore(info: Pick<StoreInfo, 'storageVersion' | 'clusterVersion' | 'term'>): EtcdTarget {
   const written = info.storageVersion ?? info.clusterVersion;

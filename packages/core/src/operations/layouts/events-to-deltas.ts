@@ -23,8 +23,8 @@ export interface EventsToDeltasOptions {
 }
 
 /**
- * Makes native deltas from foreign events: one row per event, with the event's position in its revision as sub, as in a watch and in etcd's
- * storage. Revisions must be contiguous from the first to the last in the name.
+ * Converts the watch events in another backup tool's delta into one or more deltas of our format. Each event becomes one MVCC row, whose
+ * sub-revision is the event's position within its revision. The events must cover every revision from `first` to `last`.
  * @throws EtcdOpsError DELTA_DAMAGED naming the revisions that are missing or out of order.
  */
 export async function* eventsToDeltas(
@@ -33,7 +33,7 @@ export async function* eventsToDeltas(
 ): AsyncGenerator<FinishedDelta, void, undefined> {
   const { first, last, bytesMax, signal } = options;
   const yielder = new Yielder({ signal });
-  let piece = new Piece(options.identity);
+  let piece = new DeltaBuilder(options.identity);
   let revision = first - 1;
   let sub = -1;
   for await (const event of events) {
@@ -42,7 +42,7 @@ export async function* eventsToDeltas(
       requireNext(modRevision, revision, last);
       if (piece.byteLength >= bytesMax) {
         yield piece.finish();
-        piece = new Piece(options.identity);
+        piece = new DeltaBuilder(options.identity);
       }
       revision = modRevision;
       sub = 0;
@@ -63,7 +63,7 @@ function requireNext(found: number, revision: number, last: number): void {
   throw damaged(missingRevisionsText(revision + 1, found - 1));
 }
 
-class Piece {
+class DeltaBuilder {
   readonly #encoder: DeltaEncoder;
   readonly #builder = new RowBlockBuilder();
   /** Latest observed revision and time, not yet passed to the encoder. */
@@ -88,13 +88,13 @@ class Piece {
     );
     this.#builder.append(modRevision, sub, isDelete, value);
     if (this.#builder.byteLength >= BLOCK_BYTES) this.#flush();
-    if (observedMs !== undefined) this.#note(modRevision, observedMs);
+    if (observedMs !== undefined) this.#recordTime(modRevision, observedMs);
     return value.length;
   }
 
   finish(): FinishedDelta {
     this.#flush();
-    this.#tellTime();
+    this.#flushTime();
     return this.#encoder.finish();
   }
 
@@ -102,16 +102,16 @@ class Piece {
     if (this.#builder.rowCount > 0) this.#encoder.addRows(RowBlock.parse(this.#builder.take()));
   }
 
-  #note(revision: number, observedMs: number): void {
+  #recordTime(revision: number, observedMs: number): void {
     const known = this.#time;
     if (known === undefined || (revision !== known.revision && observedMs - this.#timeFromMs >= TIME_STEP_MS)) {
-      this.#tellTime();
+      this.#flushTime();
       this.#timeFromMs = observedMs;
     }
     this.#time = { revision, observedMs: Math.max(observedMs, this.#time?.observedMs ?? 0) };
   }
 
-  #tellTime(): void {
+  #flushTime(): void {
     if (this.#time !== undefined) this.#encoder.addTime(this.#time.revision, this.#time.observedMs);
     this.#time = undefined;
   }

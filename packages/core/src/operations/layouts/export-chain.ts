@@ -35,8 +35,8 @@ export interface ExportLink {
 }
 
 /**
- * Plans what to write so that the other tool has the fulls of a timeline and, between and after them, every revision that deltas hold.
- * Skips what the target already has.
+ * Plans the export of a timeline to the repository of another backup tool (the Go etcd-ops or gardener). Returns one link per full, with
+ * the revisions to write as deltas after it. Skips what the target already has.
  * @throws EtcdOpsError TARGET_OCCUPIED when the target is ahead of the source: it has a different history.
  */
 export function planExport(
@@ -44,13 +44,16 @@ export function planExport(
   options: { upTo: number; onlyNewest: boolean; target: ForeignRepository | undefined },
 ): ExportLink[] {
   const { upTo, onlyNewest, target } = options;
-  const there = target?.inventory.timelines ?? [];
+  const targetTimelines = target?.inventory.timelines ?? [];
   const coverage = new DeltaCoverage(deltas);
   const usable = newestOfEach(fulls.filter(({ revision }) => revision <= upTo));
   const end = Math.min(upTo, Math.max(...usable.map(({ revision }) => coverage.reachFrom(revision))));
   const known = Math.max(
     0,
-    ...there.flatMap((one) => [...one.fulls.map((full) => full.revision), ...one.deltas.map(({ last }) => last)]),
+    ...targetTimelines.flatMap((one) => [
+      ...one.fulls.map((full) => full.revision),
+      ...one.deltas.map(({ last }) => last),
+    ]),
   );
   const head = Math.max(...fulls.map(({ revision }) => coverage.reachFrom(revision)));
   if (known > head) {
@@ -65,14 +68,16 @@ export function planExport(
       },
     });
   }
-  const reachThere = new DeltaCoverage(
-    there.flatMap((one) => one.deltas).toSorted((left, right) => left.first - right.first || left.last - right.last),
+  const targetCoverage = new DeltaCoverage(
+    targetTimelines
+      .flatMap((one) => one.deltas)
+      .toSorted((left, right) => left.first - right.first || left.last - right.last),
   );
   const links = usable.map((full, index) => {
     const next = usable[index + 1]?.revision ?? end;
     const to = Math.max(full.revision, Math.min(next, coverage.reachFrom(full.revision)));
-    const isThere = there.some((one) => one.fulls.some(({ revision }) => revision === full.revision));
-    return { full, writesFull: !isThere, to, reached: Math.min(to, reachThere.reachFrom(full.revision)) };
+    const isThere = targetTimelines.some((one) => one.fulls.some(({ revision }) => revision === full.revision));
+    return { full, writesFull: !isThere, to, reached: Math.min(to, targetCoverage.reachFrom(full.revision)) };
   });
   return onlyNewest ? links.slice(-1) : links;
 }
@@ -161,7 +166,7 @@ async function exportDeltas(link: ExportLink, options: ExportOptions, report: Ex
   for (const entry of chooseDeltas(timeline.deltas, reached, to)!) {
     await blaming(entry.key, async () => {
       const reader = await openStoredDelta(source, entry, { identities, signal });
-      requireSame(entry, reader.facts, full);
+      requireSameHistory(entry, reader.facts, full);
       const times = new Times(await reader.times(), reachedMsOf(full));
       for await (const block of reader.rowBlocks({ fromRevision: writer.last + 1, toRevision: to, signal })) {
         for (let row = block.firstRowAbove(writer.clip(entry)); row < block.firstRowAbove(to); row++) {
@@ -178,7 +183,11 @@ async function exportDeltas(link: ExportLink, options: ExportOptions, report: Ex
   await writer.flush();
 }
 
-function requireSame(entry: DeltaEntry, facts: { clusterId: bigint; timeline: number }, { manifest }: FullEntry): void {
+function requireSameHistory(
+  entry: DeltaEntry,
+  facts: { clusterId: bigint; timeline: number },
+  { manifest }: FullEntry,
+): void {
   if (facts.timeline === entry.timeline && facts.clusterId.toString(16) === manifest.clusterId) return;
   throw new DamagedObjectError('DELTA_DAMAGED', entry.key, { rule: 'it belongs to another cluster or timeline' });
 }

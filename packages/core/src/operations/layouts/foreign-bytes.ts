@@ -39,7 +39,7 @@ export async function writeNewFile(source: Bytes, path: string, signal: AbortSig
 }
 
 /**
- * Yields the JSON in the file of a delta: its plain bytes without the last 32, which are the SHA-256 of the rest.
+ * Yields the JSON of a delta file of the Go etcd-ops or gardener. Decompressed, such a file is JSON followed by its SHA-256.
  * @throws EtcdOpsError DELTA_DAMAGED, for a hash that does not match only at the end; OBJECT_DAMAGED.
  */
 export async function* readDeltaJson(

@@ -58,7 +58,7 @@ export interface ImportReport {
  */
 export async function planImport(job: ImportJob, { store, cluster, signal }: AdoptTarget): Promise<ImportStep[]> {
   const inventory = await readInventory(store, cluster, { signal });
-  requireOwn(inventory, store);
+  requireOnlyImports(inventory, store);
   const there = new Map(
     inventory.timelines.flatMap(({ timeline, fulls }) => fulls.map(({ manifest }) => [manifest.taskId, timeline])),
   );
@@ -101,7 +101,7 @@ function numberTimelines(
   return numbers;
 }
 
-function requireOwn(inventory: Inventory, store: ObjectStore): void {
+function requireOnlyImports(inventory: Inventory, store: ObjectStore): void {
   const captured = inventory.timelines.find(
     ({ fulls, deltas }) =>
       fulls.some(({ manifest }) => manifest.cause !== 'import') || (fulls.length === 0 && deltas.length > 0),

@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 
-/** Layouts of other tools that can be read and written. `seed`: one folder per day. `gardener`: the flat folder v2; v1 is only read. */
+/**
+ * Repository layouts of other backup tools. `seed` is that of the Go etcd-ops, with one folder per day, such as `Backup-20240202/`.
+ * `gardener` is that of gardener's etcd-backup-restore, with the flat folder `v2/`. Its older `v1/` is read but never written.
+ */
 export const FOREIGN_LAYOUTS = ['seed', 'gardener'] as const;
 export type ForeignLayout = (typeof FOREIGN_LAYOUTS)[number];
 

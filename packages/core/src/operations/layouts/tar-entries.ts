@@ -4,7 +4,7 @@ import { OTHER_FILE } from './foreign-bytes.ts';
 
 type Bytes = AsyncIterable<Buffer>;
 
-/** The library limits each header to 4 MiB, but would read zeros without end. */
+/** Limit on all headers and padding of an archive. tar-stream limits each header to 4 MiB, but would read zero padding forever. */
 const OVERHEAD_BYTES_MAX = 128 * 1024 * 1024;
 
 /**
@@ -23,7 +23,7 @@ export async function* tarEntries(path: string, bytes: Bytes): AsyncGenerator<{ 
     overhead += length;
     if (overhead > OVERHEAD_BYTES_MAX) source.destroy(new Error('Its headers and padding take more than 128 MiB'));
   });
-  const blame = (cause: unknown): never => {
+  const rethrowAsDamage = (cause: unknown): never => {
     if (isEtcdOpsError(cause) || (cause instanceof Error && 'syscall' in cause)) throw cause;
     const message = { en: `${path} is not a usable tar archive`, zh: `${path} 不是可用的 tar 归档` };
     throw new EtcdOpsError('OBJECT_DAMAGED', { message, facts: { path }, remedy: OTHER_FILE, cause });
@@ -40,11 +40,11 @@ export async function* tarEntries(path: string, bytes: Bytes): AsyncGenerator<{ 
       const chunks = (async function* () {
         yield* entry as Bytes;
       })();
-      yield { name, content: { [Symbol.asyncIterator]: () => ({ next: () => chunks.next().catch(blame) }) } };
+      yield { name, content: { [Symbol.asyncIterator]: () => ({ next: () => chunks.next().catch(rethrowAsDamage) }) } };
       for await (const _ of chunks);
     }
   } catch (error) {
-    blame(error);
+    rethrowAsDamage(error);
   } finally {
     source.destroy();
   }

@@ -21,7 +21,7 @@ export async function* zipEntries(path: string): AsyncGenerator<{ name: string; 
       }
     }
   } catch (error) {
-    throw blame(path, error);
+    throw asArchiveDamage(path, error);
   } finally {
     archive?.close();
   }
@@ -35,12 +35,12 @@ async function* readEntry(path: string, archive: ZipFile, entry: Entry): AsyncGe
     }
     yield* await archive.openReadStreamPromise(entry);
   } catch (error) {
-    throw blame(path, error);
+    throw asArchiveDamage(path, error);
   }
 }
 
 /** An error of the file system is no damage of the archive. */
-function blame(path: string, error: unknown): unknown {
+function asArchiveDamage(path: string, error: unknown): unknown {
   if (!(error instanceof Error) || isEtcdOpsError(error) || 'syscall' in error) return error;
   return new EtcdOpsError('OBJECT_DAMAGED', {
     message: { en: `${path} is not a usable zip archive: ${error.message}`, zh: `${path} 不是可用的 zip 归档` },

@@ -56,7 +56,7 @@ export interface MergedDelta {
 
 const FETCHERS = 4;
 /** Four blocks, each with header and padding: handing a write to another thread costs as much as hashing a block. */
-const PARTS_A_WRITE = 12;
+const PARTS_PER_WRITE = 12;
 
 /**
  * Merges several deltas into one: the same rows, leases and times, in an object of the same format. Streams the rows. Keeps the inputs:
@@ -104,8 +104,8 @@ async function mergeIn(scratch: string, job: MergeJob, options: MergeOptions): P
   const merged = await writeMerged(path, scratch, job, options);
   const { facts } = merged;
   const { firstRevision: first, lastRevision: last, lastObservedMs } = facts;
-  const isSealed = recipients === undefined ? {} : { encryption: 'age' as const };
-  const name = { cluster: job.cluster, timeline: job.timeline, first, last, lastObservedMs, ...isSealed };
+  const encryptionField = recipients === undefined ? {} : { encryption: 'age' as const };
+  const name = { cluster: job.cluster, timeline: job.timeline, first, last, lastObservedMs, ...encryptionField };
   const key = deltaKey(name);
   const sum = { key, inputs: job.inputs.length, inputBytes: job.bytes, rows: facts.rowCount, first, last };
   const spoolDir = scratch;
@@ -115,7 +115,7 @@ async function mergeIn(scratch: string, job: MergeJob, options: MergeOptions): P
   }
   const aborting = signal === undefined ? {} : { signal };
   if (recipients === undefined) await store.putFile(key, path, { move: true, ...aborting });
-  else await store.putStream(key, await sealed(path, merged, recipients), aborting);
+  else await store.putStream(key, await encryptMerged(path, merged, recipients), aborting);
   // Check what the store returns, not what was sent: retention may remove the inputs because of this object.
   const stored = (await entryOf(store, { ...name, key }))!;
   try {
@@ -130,7 +130,7 @@ async function mergeIn(scratch: string, job: MergeJob, options: MergeOptions): P
 }
 
 /** The merged delta as an age file, with its unencrypted header fields. */
-async function sealed(
+async function encryptMerged(
   path: string,
   { facts, contentSha256 }: FinishedDelta,
   recipients: Recipients,
@@ -217,7 +217,7 @@ async function writeMerged(
       const reached = Math.max(first - 1, encoder.lastRevision);
       for await (const block of reader.rowBlocks({ fromRevision: reached + 1, toRevision: last, signal })) {
         encoder.addRows(block, block.firstRowAbove(reached), block.firstRowAbove(last));
-        if (parts.length >= PARTS_A_WRITE) await writeParts();
+        if (parts.length >= PARTS_PER_WRITE) await writeParts();
         await yielder.tick(block.bytes.length);
       }
       leases.add(await reader.leases());

@@ -58,6 +58,7 @@ export function planMerges(
   assertPolicy(policy);
   return inventory.timelines.flatMap((timeline) => {
     const { cluster } = inventory;
+    // True for a window that is skipped because its merge failed recently.
     const isLeft = ({ first, last }: Span): boolean =>
       windows.has(windowName({ timeline: timeline.timeline, first, last }));
     const mergeable = timeline.deltas.filter(({ key }) => !keys.has(key));
@@ -69,6 +70,7 @@ export function planMerges(
 
 type Span = Pick<MergeJob, 'first' | 'last'>;
 
+/** Deltas that cover the revisions from `from` on without a gap. */
 interface Run {
   from: number;
   /** By last revision. */
@@ -121,7 +123,7 @@ class NearbyDeltas {
 function closedWindows(
   { from, deltas, timesMs }: Run,
   windowMs: number,
-  overMs: number,
+  closedByMs: number,
 ): { first: number; last: number }[] {
   const windows: { first: number; last: number }[] = [];
   let first = from;
@@ -129,7 +131,7 @@ function closedWindows(
     const window = Math.floor(timesMs[index]! / windowMs);
     const next = timesMs[index + 1];
     if (next !== undefined && Math.floor(next / windowMs) === window) continue;
-    if ((window + 1) * windowMs > overMs) break;
+    if ((window + 1) * windowMs > closedByMs) break;
     if (last >= first) windows.push({ first, last });
     first = Math.max(first, last + 1);
   }

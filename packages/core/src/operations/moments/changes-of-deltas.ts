@@ -49,7 +49,10 @@ export async function changesOfDeltas(options: ChangesOfDeltasOptions): Promise<
   return changes.list();
 }
 
-/** The first and the last row of each key, stored in the fields of an index record. */
+/**
+ * Tracks the net change of each key. It borrows the table of the key index, and gives three fields of a record its own meaning: KEY_ROWS is
+ * ABSENT or PRESENT (0 for an unseen key), KEY_MAIN is the revision of the last change, and KEY_SIZE is the stored size (0 if deleted).
+ */
 class ChangedKeys {
   readonly #keys: UserKeys;
   readonly #userKey = new UserKey();

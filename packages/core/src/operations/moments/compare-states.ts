@@ -12,7 +12,10 @@ import { selectedMoment, spanOf, type KeySelection } from './selected-moment.ts'
 
 export type ComparedSide = Pick<MomentFacts, 'revision' | 'timeline' | 'observedMs'>;
 
-/** The two compared states. `moments` is set only where they had to be opened. */
+/**
+ * The differences between two states of a cluster. A `Moment` is a readable view of the key space at one revision. `moments` is absent if
+ * the changes came from deltas alone, so that neither state was opened.
+ */
 export interface Comparison {
   before: ComparedSide;
   after: ComparedSide;

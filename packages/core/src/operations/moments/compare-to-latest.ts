@@ -8,7 +8,7 @@ import { sideBySide } from './side-by-side.ts';
 export interface CompareToLatestOptions extends CompareStatesOptions {
   before: RestorePlan;
   after: RestorePlan;
-  /** How the earlier state was named. */
+  /** The earlier state as the user specified it, such as a revision or a time. `before` is its restore plan. */
   from: RestoreTarget;
 }
 
@@ -20,7 +20,8 @@ export interface CompareToLatestOptions extends CompareStatesOptions {
 export async function compareToLatest(options: CompareToLatestOptions): Promise<Comparison> {
   const { inventory, before, after, from } = options;
   const compared = await compareStates(options);
-  const first = from.kind === 'revision' && from.timeline === undefined ? inherited(inventory, before) : before;
+  const first =
+    from.kind === 'revision' && from.timeline === undefined ? planInOriginalTimeline(inventory, before) : before;
   const ended = inventory.timelines.filter(
     ({ timeline, fulls }) => timeline >= first.timeline && timeline < after.timeline && fulls.length > 0,
   );
@@ -44,13 +45,16 @@ export async function compareToLatest(options: CompareToLatestOptions): Promise<
  * Plans the same revision in the timeline that originally wrote it. A bare revision resolves to the newest timeline that has it, but that
  * timeline may only have inherited it through a restore.
  */
-function inherited(inventory: Inventory, plan: RestorePlan): RestorePlan {
+function planInOriginalTimeline(inventory: Inventory, plan: RestorePlan): RestorePlan {
   const { revision } = plan;
   const timelines = inventory.timelines.filter(({ timeline, fulls }) => timeline <= plan.timeline && fulls.length > 0);
   const [own, earlier] = timelines.toReversed();
   if (earlier === undefined || revision > own!.fulls[0]!.revision) return plan;
   if (!rangesOf(earlier).some(({ from, to }) => from <= revision && revision <= to)) return plan;
-  return inherited(inventory, planRestore(inventory, { kind: 'revision', revision, timeline: earlier.timeline }));
+  return planInOriginalTimeline(
+    inventory,
+    planRestore(inventory, { kind: 'revision', revision, timeline: earlier.timeline }),
+  );
 }
 
 async function* withEarlier(

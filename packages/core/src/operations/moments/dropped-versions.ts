@@ -5,7 +5,7 @@ import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { keyHistory, type StoredHistoryEntry } from './key-history.ts';
 import { keyAfter, type KeyVersion, type Moment } from './moment.ts';
 
-/** Memory for the versions of one reading; older ones are read again when they are asked for. */
+/** Memory limit for the versions kept from one pass over the backups. Older versions take another pass when they are needed. */
 const READ_BYTES_MAX = 16 * 1024 * 1024;
 const VERSION_OVERHEAD_BYTES = 300;
 /** Callers ask in key order, so one read also prefetches the next keys. These limit their number and the size of their values. */
@@ -40,7 +40,7 @@ export class DroppedVersions {
     this.#compactRevision = compactRevision;
   }
 
-  /** Yields the versions of a key below the revision `below` that are not above the compaction, newest first. */
+  /** Yields the versions of a key that are older than the revision `below` and at or below the compact revision, newest first. */
   async *of(key: Buffer, below: Revision, moment: Pick<Moment, 'keys'>): AsyncGenerator<KeyVersion, void, undefined> {
     const name = key.toString('latin1');
     let read = this.#lastRead;

@@ -28,10 +28,10 @@ export function planHistory(
       reached = Math.min(entry.last, end);
     }
     if (reached >= to) break;
-    const behind = (deltas.find(({ first }) => first > reached)?.first ?? Infinity) - 1;
+    const gapEnd = (deltas.find(({ first }) => first > reached)?.first ?? Infinity) - 1;
     const full = nextFull(fulls, reached);
-    if (full === undefined && behind === Infinity) break;
-    const last = Math.min(full?.revision ?? Infinity, behind, to);
+    if (full === undefined && gapEnd === Infinity) break;
+    const last = Math.min(full?.revision ?? Infinity, gapEnd, to);
     if (full !== undefined) steps.push({ kind: 'full', entry: full, after: reached, to: last });
     reached = last;
   }

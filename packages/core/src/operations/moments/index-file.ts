@@ -18,7 +18,7 @@ import {
   type IndexedRow,
 } from './index-format.ts';
 
-/** Some adjacent records. Earlier rows of keys are spread over the file: larger windows would mostly read what is not needed. */
+/** The file is read and cached in windows of this size. They are small because the rows of one key are scattered over the file. */
 const WINDOW_BYTES = 8 * 1024;
 /** Overlap, so that a record that begins at the end of a window is completely in it. */
 const OVERLAP_BYTES = 64;
@@ -39,7 +39,10 @@ export interface IndexedKey {
   newest: IndexedRow;
 }
 
-/** Reads an index written by `buildIndex`. Memory: at most 4 MiB, whatever the size of the index. */
+/**
+ * Reads an index written by `buildIndex`, which maps each user key to its MVCC rows in a database file. index-format.ts describes the
+ * layout. The reader caches about 4 MiB at most, whatever the size of the index.
+ */
 export class IndexFile implements Disposable {
   readonly keyCount: number;
   readonly rowCount: number;

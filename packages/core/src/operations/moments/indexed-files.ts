@@ -5,7 +5,7 @@ import type { LowerFile } from '../../formats/bolt/lower-file.ts';
 import { buildIndex, type BuildIndexOptions } from './build-index.ts';
 import { IndexFile } from './index-file.ts';
 
-/** File names in the folder of a moment. */
+/** File names in the cache folder of a moment, which is a restored database with an index of its rows by user key. */
 export const DATABASE_NAME = 'db';
 export const INDEX_NAME = 'keys';
 
@@ -19,7 +19,7 @@ export interface IndexedFiles extends Disposable {
 export interface DatabaseFiles {
   /** Default: the one in the folder of the moment. */
   database?: string;
-  /** The underlying file that holds the pages which the database file lacks. */
+  /** Set if the database file is an overlay that holds only changed pages. All other pages are read from this file. */
   lower?: LowerFile | undefined;
 }
 

@@ -60,7 +60,8 @@ export interface KeyHistoryOptions {
 
 /**
  * Yields every revision of a timeline or a lineage that changed a key of the range, oldest first, as far back as the repository reaches.
- * Reads deltas, and fulls only where no delta has the revisions. Restores nothing.
+ * Reads deltas, and fulls only where no delta has the revisions. Restores nothing. A lineage is a timeline together with the earlier
+ * timelines from which the cluster was restored.
  * @throws EtcdOpsError DamagedObjectError, IDENTITY_MISSING, STORE_FAILED, CANCELLED.
  */
 export async function* keyHistory(
@@ -160,7 +161,7 @@ async function* matching(
       const tombstone = block.isTombstone(row);
       const start = offsets[row]! + (tombstone ? TOMBSTONE_KEY_BYTES : REVISION_KEY_BYTES);
       userKey.find(data, start, offsets[row + 1]!);
-      // The row of a bump has no key.
+      // A restore that bumps the revision writes a placeholder row without a key.
       if (userKey.start === userKey.end || !matches(data, userKey.start, userKey.end)) continue;
       const value = Buffer.from(data.subarray(start, offsets[row + 1]));
       const revision = block.main(row);

@@ -5,7 +5,7 @@ export class LargestFirst<Item> {
   readonly #limit: number;
   readonly #sizeOf: (item: Item) => number;
   #items: Item[] = [];
-  /** Size of the smallest of `limit` items: a later one of this size has no chance. */
+  /** Size of the smallest kept item, once `limit` items are kept. Later items must be larger to be kept. */
   #least = -Infinity;
 
   /** @param limit 0: all items. */

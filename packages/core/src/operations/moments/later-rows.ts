@@ -5,7 +5,7 @@ import type { RowBlock } from '../../formats/rows/row-block.ts';
 import type { KeyRange, KeyVersion } from './moment.ts';
 import { readDeltaRows, type DeltaSpan } from './read-delta-rows.ts';
 
-/** Memory for rows. Above this, the moment is restored anew, which then serves as the next base. */
+/** Memory limit for the rows. Above it, the caller restores the revision from scratch instead of overlaying a cached restore. */
 const ROW_BYTES_MAX = 48 * 1024 * 1024;
 /** Memory overhead of the objects for each row. */
 const ROW_OVERHEAD_BYTES = 300;
@@ -19,7 +19,7 @@ export interface LaterRow extends KeyVersion {
   storedBytes: number;
 }
 
-/** A key that was written after the base, with its rows, newest first. */
+/** A key that was written after the cached restore, with its rows, newest first. */
 export interface LaterKey {
   key: Buffer;
   rows: LaterRow[];
@@ -47,6 +47,7 @@ export class LaterRows {
       },
       rest: async (delta) => {
         for (const { id, source, grantedTtlSeconds } of await delta.leases()) {
+          // Only these records carry a TTL: it was queried from etcd (`ttl`) or read from etcd's files (`file`).
           if (source === 'ttl' || source === 'file') later.leaseTtls.set(id, grantedTtlSeconds);
         }
       },

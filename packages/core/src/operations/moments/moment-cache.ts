@@ -19,7 +19,7 @@ export interface MomentCacheOptions {
 
 /** What a cached moment was made from: it serves later requests for the same data. */
 export interface CachedFacts {
-  /** A store and a repository in it, or a file in its current state. */
+  /** Identifies the source: either a store and a cluster name, or a database file by its path, size and modification time. */
   origin: string;
   timeline: number;
   /** Key and SHA-256 of the full it is based on, or ''. */
@@ -30,7 +30,7 @@ export interface CachedFacts {
   revision: number;
   /** Ids (decimal) of leases whose TTL is in no backup. */
   leasesUnknown: string[];
-  /** The full in a local store that has most pages. */
+  /** Set if the cached database is an overlay that holds only changed pages. The others are read from this full in a local store. */
   lower?: CachedLower | undefined;
 }
 
@@ -72,13 +72,13 @@ export class MomentCache {
 
   /** Returns the most recently used entry that `fits` accepts. */
   find(fits: (entry: CacheEntry) => boolean): CacheEntry | undefined {
-    return this.#used(this.#entries().findLast(({ entry }) => fits(entry))?.entry);
+    return this.#touch(this.#entries().findLast(({ entry }) => fits(entry))?.entry);
   }
 
   /** Returns the entry with the highest revision that `fits` accepts. */
   newest(fits: (entry: CacheEntry) => boolean): CacheEntry | undefined {
     const found = this.#entries().flatMap(({ entry }) => (fits(entry) ? [entry] : []));
-    return this.#used(found.toSorted((left, right) => left.revision - right.revision).at(-1));
+    return this.#touch(found.toSorted((left, right) => left.revision - right.revision).at(-1));
   }
 
   /** Creates a directory to build a moment in. Removes what killed runs left behind. */
@@ -117,7 +117,7 @@ export class MomentCache {
   }
 
   /** Notes the use of an entry, which keeps it from being removed. */
-  #used(found: CacheEntry | undefined): CacheEntry | undefined {
+  #touch(found: CacheEntry | undefined): CacheEntry | undefined {
     if (found === undefined) return undefined;
     try {
       const now = new Date();

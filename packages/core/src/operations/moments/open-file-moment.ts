@@ -20,8 +20,8 @@ export interface OpenFileMomentOptions {
 }
 
 /**
- * Opens a plain database file, or a snapshot of one, in place: writes only its index, into the cache. The file must not change meanwhile,
- * so take a snapshot of a running etcd.
+ * Opens a local database or snapshot file as a moment: a read-only view of its keys at one revision. The file is read in place, and only
+ * its key index is written to the cache. It must not change meanwhile, so take a snapshot of a running etcd.
  * @throws EtcdOpsError BOLT_DAMAGED, MVCC_DAMAGED, REVISION_NOT_RESTORABLE, ETCD_COMPACTED, DISK_FAILED, CONFIG_INVALID, CANCELLED.
  */
 export async function openFileMoment(path: string, options: OpenFileMomentOptions): Promise<StoredMoment> {
@@ -37,6 +37,7 @@ export async function openFileMoment(path: string, options: OpenFileMomentOption
   await mkdir(folder, { mode: 0o700 });
   const files = await makeIndexed(folder, { database: path }, options);
   const { revision, compactRevision } = revisions;
+  // A loose file belongs to no repository, so the timeline and the full get placeholder values. The entry is found by `origin` alone.
   const cached: CachedFacts = {
     origin,
     timeline: 0,

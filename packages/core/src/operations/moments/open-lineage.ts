@@ -41,7 +41,9 @@ export async function openLineage(
   for (const { timeline } of given.timelines.filter((one) => one.timeline <= wanted)) {
     const own = inventory.timelines.find((one) => one.timeline === timeline)!;
     const found: Origin[] = [];
-    for (const full of untraced(inventory, own).filter(({ createdAtMs }) => createdAtMs >= (options.sinceMs ?? 0))) {
+    for (const full of findUntracedFulls(inventory, own).filter(
+      ({ createdAtMs }) => createdAtMs >= (options.sinceMs ?? 0),
+    )) {
       const origin = await traceFull(store, inventory, full, options);
       if (origin !== undefined) found.push(origin);
     }
@@ -55,19 +57,20 @@ export async function openLineage(
 }
 
 /** Returns the first fulls after the restores whose origin is not known exactly. */
-function untraced({ timelines }: Inventory, timeline: TimelineInventory): FullEntry[] {
+function findUntracedFulls({ timelines }: Inventory, timeline: TimelineInventory): FullEntry[] {
   const [first] = timeline.fulls;
   if (first === undefined || timeline.traced !== undefined) return [];
   const origin = forkOriginOf(timeline);
   const earlier = timelines.filter((one) => one.timeline < timeline.timeline && one.fulls.length > 0);
-  const isOpen =
+  const isStartUnknown =
     origin === undefined
       ? first.manifest.origins === undefined && earlier.length > 0
       : origin.isLowerBound && earlier.some((one) => one.timeline === origin.timeline && origin.revision < endOf(one));
+  // A raise is a restore with a revision bump, after which the cluster continues in the same timeline.
   const raises = raisesOf(timeline).filter(
     (raise) => raise.origin.isLowerBound && raise.origin.revision <= raise.after,
   );
-  return [...(isOpen ? [first] : []), ...raises.map(({ full }) => full)];
+  return [...(isStartUnknown ? [first] : []), ...raises.map(({ full }) => full)];
 }
 
 async function traceFull(
@@ -93,7 +96,7 @@ async function traceFull(
 }
 
 /**
- * Returns the revision that a lineage had at a time. A time after the state that was restored gives that state.
+ * Returns the revision that a lineage had at a time. If a later restore discarded that revision, this returns the restored revision.
  * @throws EtcdOpsError as `resolveTime`.
  */
 export async function revisionAtTime(

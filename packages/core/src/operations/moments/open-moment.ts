@@ -56,9 +56,9 @@ export interface PlannedMoment {
   isCurrent(entry: CachedFacts): boolean;
   /** Reads the rows from an older cached moment up to the plan's revision; undefined when that is impossible, or not worth it. */
   readLater?: ((entry: CachedFacts) => Promise<LaterRows | undefined>) | undefined;
-  /** Has the plan's objects as long as the moment is open, for versions of keys that its database leaves out. */
+  /** The store from which old key versions are read if the restore compacted them away. It must stay readable while the moment is open. */
   source?: VersionSource | undefined;
-  /** `isLayered`: as for `restore`, if the store's files outlive the call. */
+  /** Runs the restore. With `isLayered`, the database may be an overlay that reads its unchanged pages from a local full (`lower`). */
   restore(
     target: RestoreInto,
     isLayered: boolean,

@@ -9,7 +9,7 @@ import { openStoredDelta } from '../../repository/delta-source.ts';
 import type { DeltaEntry } from '../../repository/inventory.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 
-/** Up to this size, one read costs less than several of the parts. Two such deltas are in memory at a time. */
+/** A delta up to this size is cheaper to fetch in one request than by ranges. Two such deltas are in memory at a time. */
 const WHOLE_BYTES_MAX = 4 * 1024 * 1024;
 
 export interface DeltaSpan {

@@ -10,6 +10,7 @@ import { RowScanner, type ScannedRows } from './scan-rows.ts';
 /** Same extension as this file: JavaScript in the bundle, TypeScript in the sources. */
 const THREAD = new URL(`./scan-thread${extname(import.meta.url)}`, import.meta.url);
 
+/** The database to scan. If it is an overlay, `lower` is the full snapshot with its unchanged pages, and `runs` has that file's CRCs. */
 export interface ScanJob {
   path: string;
   lower: { path: string; bytes: number; runs: RunChecksums | undefined } | undefined;
@@ -26,6 +27,7 @@ interface Thread {
 export class ScanBeside implements AsyncDisposable {
   readonly #bytesMin: number;
   readonly #workers: Worker[] = [];
+  /** The thread that `beginWith` started before the restore was finished. */
   #early: Thread | undefined;
 
   constructor(bytesMin = BESIDE_BYTES_MIN) {

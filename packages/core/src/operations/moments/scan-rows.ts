@@ -7,7 +7,10 @@ import { encodeRevisionKey } from '../../formats/rows/revision.ts';
 import { UserKey } from '../restore/user-key.ts';
 import { PACKED_BYTES, packKey, wordsFor } from './packed-key.ts';
 
-/** The words of a scanned row. `SIZE` is as in the index: the length of the value, times 2, plus 1 for a tombstone. */
+/**
+ * Offsets of the fields of a scanned row, in 32-bit words: main revision (two words), sub-revision, size, and bbolt page. The size is the
+ * length of the value times 2, plus 1 for a tombstone.
+ */
 const MAIN_HIGH = 0;
 const MAIN_LOW = 1;
 export const SCANNED_SUB = 2;

@@ -12,8 +12,10 @@ const CACHE_BYTES = 256 * 1024;
 const AHEAD_MAX = 32;
 
 /**
- * Runs the worker thread of `ScanBeside`. It sends the rows of the full snapshot, if one is given, then the remaining rows of the database,
- * and then null. The first message that it receives names the database; later ones return the memory of used batches.
+ * Runs the worker thread that scans MVCC rows for the key index (see `ScanBeside`). If `full` is given, it starts on that snapshot while
+ * the database is still being restored from it. It then sends the remaining rows of the database, and finally null.
+ *
+ * The first message from the parent names the database. Later messages return the buffers of used batches.
  */
 async function sendRows(full: ScanJob | undefined, port: NonNullable<typeof parentPort>): Promise<void> {
   const messages = on(port, 'message');

@@ -16,7 +16,9 @@ export function spanOf({ ranges }: KeySelection): KeyRange {
   return { from: ranges[0]?.from, to: ranges.at(-1)?.to };
 }
 
-/** Limits the iterations of a moment to the selected keys; reads nothing outside of their ranges. */
+/**
+ * Wraps a moment (the key space at one revision) so that its iterators yield only the selected keys. `get` and `versions` are not filtered.
+ */
 export function selectedMoment(moment: StoredMoment, selection: KeySelection): StoredMoment;
 export function selectedMoment(moment: Moment, selection: KeySelection): Moment;
 export function selectedMoment(moment: Moment, selection: KeySelection): Moment {

@@ -3,7 +3,7 @@ import type { UserKeys } from './user-keys.ts';
 /** Keys are sorted by this many bytes at a time: half of a 64-bit number, whose other half is the number of the key. */
 const WORD_BYTES = 4;
 /** Up to this number of keys, comparing them with one another is faster. */
-const FEW = 12;
+const INSERTION_SORT_MAX = 12;
 /** Position of the upper half of a 64-bit number in its two 32-bit words: depends on the byte order of the processor. */
 const UPPER = new Uint32Array(new BigUint64Array([1n]).buffer)[0] === 1 ? 1 : 0;
 const LOWER = 1 - UPPER;
@@ -30,13 +30,13 @@ export function sortKeys(keys: UserKeys): Uint32Array {
   const groups: Group[] = [{ start: 0, end: order.length, shared: 0 }];
   for (let group = groups.pop(); group !== undefined; group = groups.pop()) {
     const { start, end, shared } = group;
-    if (end - start <= FEW) {
-      sortFew(keys, order, group);
+    if (end - start <= INSERTION_SORT_MAX) {
+      insertionSort(keys, order, group);
       continue;
     }
     const depth = keys.sharedLength(order, start, end, shared);
     if (depth < shared) {
-      groups.push({ start: endedFirst(keys, order, group), end, shared });
+      groups.push({ start: moveShortKeysFirst(keys, order, group), end, shared });
       continue;
     }
     for (let index = start; index < end; index++) {
@@ -72,7 +72,7 @@ function endOfEqual(halves: Uint32Array, first: number, end: number): number {
 }
 
 /** Sorts the keys that are shorter than what their group shares to its beginning: at most eight. Returns where the others begin. */
-function endedFirst(keys: UserKeys, order: Uint32Array, { start, end, shared }: Group): number {
+function moveShortKeysFirst(keys: UserKeys, order: Uint32Array, { start, end, shared }: Group): number {
   let others = start;
   for (let index = start; index < end; index++) {
     const number = order[index]!;
@@ -80,11 +80,11 @@ function endedFirst(keys: UserKeys, order: Uint32Array, { start, end, shared }: 
     order[index] = order[others]!;
     order[others++] = number;
   }
-  sortFew(keys, order, { start, end: others, shared });
+  insertionSort(keys, order, { start, end: others, shared });
   return others;
 }
 
-function sortFew(keys: UserKeys, order: Uint32Array, { start, end, shared }: Group): void {
+function insertionSort(keys: UserKeys, order: Uint32Array, { start, end, shared }: Group): void {
   for (let index = start + 1; index < end; index++) {
     const moving = order[index]!;
     let place = index;

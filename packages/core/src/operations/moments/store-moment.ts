@@ -26,7 +26,10 @@ export function revisionMissing(
   });
 }
 
-/** A moment of a database file, read in place and on demand. */
+/**
+ * A read-only view of an etcd database file (an MVCC store) at one revision. It finds a key's rows in a separate index file, and reads
+ * values from the database on demand. `StoredMoment` is the interface for any such view that can also report space usage.
+ */
 export class StoreMoment implements StoredMoment {
   readonly facts: MomentFacts;
   readonly #store: IndexedFiles;
@@ -34,6 +37,7 @@ export class StoreMoment implements StoredMoment {
   readonly #newest: Revision;
   readonly #rootPage: number;
   readonly #page: RowPage;
+  /** Reads from the backups the old versions that were compacted away when this file was restored. */
   readonly #dropped: DroppedVersions | undefined;
   #leases: Map<bigint, StoredLease> | undefined;
 
@@ -47,7 +51,7 @@ export class StoreMoment implements StoredMoment {
   }
 
   async get(key: Uint8Array): Promise<KeyValue | undefined> {
-    const row = this.#rowOf(key);
+    const row = this.#liveRowOf(key);
     return row === undefined ? undefined : this.#read(row);
   }
 
@@ -92,14 +96,14 @@ export class StoreMoment implements StoredMoment {
   }
 
   async *rows(range: KeyRange = {}): AsyncGenerator<KeyRows, void, undefined> {
-    for await (const found of this.#indexed(range)) yield this.#rowsOf(found);
+    for await (const found of this.#indexed(range)) yield this.#usageOf(found);
   }
 
   async visitRows(range: KeyRange, visit: (rows: KeyRows) => void): Promise<void> {
     const yielder = new Yielder();
     for (const position of this.#positions(range)) {
       const found = this.#store.index.at(position);
-      visit(this.#rowsOf(found));
+      visit(this.#usageOf(found));
       if (yielder.due(found.key.length + found.newest.valueBytes)) await yielder.turn();
     }
   }
@@ -129,12 +133,12 @@ export class StoreMoment implements StoredMoment {
     for (let step = 0; step < end - first; step++) yield descending ? end - 1 - step : first + step;
   }
 
-  #rowsOf({ key, rows, rowBytes, newest }: IndexedKey): KeyRows {
+  #usageOf({ key, rows, rowBytes, newest }: IndexedKey): KeyRows {
     const row = this.#atRevision(newest);
     return { key, rows, rowBytes, storedBytes: row === undefined || row.tombstone ? 0 : row.valueBytes };
   }
 
-  #rowOf(key: Uint8Array): IndexedRow | undefined {
+  #liveRowOf(key: Uint8Array): IndexedRow | undefined {
     const row = this.#newestOf(key);
     return row === undefined || row.tombstone ? undefined : row;
   }

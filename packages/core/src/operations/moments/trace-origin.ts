@@ -40,7 +40,8 @@ export function raisedTo(file: BoltFile): Revision | undefined {
 }
 
 /**
- * Finds the state of the backups from which a file was restored, by its rows: that works for the restores of every tool.
+ * Finds the timeline and revision from which a cluster was restored. It compares the rows of the cluster's first snapshot with the backups,
+ * so it works whichever tool did the restore. A row that both have is shared. A file is raised if the restore used `--bump-revision`.
  * @returns undefined when the file shares no history with them.
  * @throws EtcdOpsError IDENTITY_MISSING, DamagedObjectError, STORE_FAILED, CANCELLED.
  */

@@ -28,13 +28,14 @@ const SLASH = 0x2f;
  */
 export class PrefixGroups {
   readonly #depth: number;
-  /** Each is a prefix of the next one. */
+  /** The prefixes that can still get more keys, shortest first. Each is a prefix of the next one. */
   readonly #open: { start: Buffer; sum: PrefixUsage }[] = [];
 
   constructor(depth: number) {
     this.#depth = depth;
   }
 
+  /** Adds a key, and returns the prefixes that are now complete. */
   add(item: UsageItem): readonly PrefixUsage[] {
     const open = this.#open;
     let closed: PrefixUsage[] | undefined;
@@ -52,6 +53,7 @@ export class PrefixGroups {
     return closed ?? NONE;
   }
 
+  /** Returns the remaining prefixes after the last key. */
   rest(): PrefixUsage[] {
     return this.#open
       .splice(0)

@@ -14,9 +14,9 @@ const RESERVED_WORDS_MAX = 2 ** 26;
 const WORDS_MAX = 2 ** 31;
 
 /**
- * The user keys of a store without duplicates, numbered by first appearance. Each has a record in the format of the index, followed by its
- * bytes, so that a lookup waits for memory only twice. The position of a record in `words` is its place. Memory: the bytes of each key plus
- * about 64.
+ * A hash set of user keys in flat memory, for building the key index. A key has a number (its order of first appearance) and a place (the
+ * offset of its record in `words`). The record has the layout of index-format.ts and is followed by the key's bytes, so a lookup costs only
+ * two cache misses. Each key takes its length plus about 64 bytes.
  */
 export class UserKeys {
   count = 0;

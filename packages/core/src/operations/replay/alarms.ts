@@ -10,9 +10,11 @@ const ACTIVATE = 1;
 const DEACTIVATE = 2;
 
 /**
- * Tracks the alarms of a store while its raft log is replayed, and which of them etcd enforces. Before 3.6, the first alarm of a type
- * replaces all other checks, also those of permissions before 3.5.36, and the end of its last one lifts all alarms. A restart brings every
- * check back, and the log does not show one. Source: applierV3backend.Alarm in etcdserver/apply.go of release-3.5.
+ * Tracks etcd's alarms while a raft log is replayed, and which of them etcd enforces.
+ *
+ * Before 3.6, etcd replaces its request applier when an alarm type is first raised. It then enforces only that type, and before 3.5.36 it
+ * also stops checking permissions. Clearing the last alarm of a type stops the enforcement of all types. A restart restores every check,
+ * but the log does not show restarts. Source: applierV3backend.Alarm in etcdserver/apply.go of release-3.5.
  */
 export class Alarms {
   active: { memberId: bigint; alarm: number }[];
@@ -35,6 +37,7 @@ export class Alarms {
     return this.#has(type) && (this.#onlyEnforced ?? type) === type;
   }
 
+  /** Applies an alarm request. `keepsChecks` is true for etcd 3.6 and later, where alarms do not displace other checks. */
   apply({ action, memberId, alarm }: Extract<RaftRequest, { kind: 'alarm' }>, keepsChecks: boolean): void {
     if (alarm === NONE || (action !== ACTIVATE && action !== DEACTIVATE)) return;
     const wasActive = this.#has(alarm);

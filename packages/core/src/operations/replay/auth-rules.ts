@@ -13,9 +13,10 @@ const PERMISSION_TYPES: Readonly<Record<Right, readonly number[]>> = { read: [0,
  * range_perm_cache.go.
  */
 export class AuthRules {
-  /** While this is set, everything is allowed, and what would have been refused is a reason for doubt. */
+  /** Set while etcd may have skipped permission checks, as old releases do during an alarm. Every request is then allowed. */
   isWaived = false;
   readonly #store: AuthStore;
+  /** Collects the reasons why etcd may have decided the current request differently. The replay reports them as doubts. */
   readonly #reasons: Reasons;
   /** The key ranges of each right and user, as of `#cachedRevision`. */
   readonly #spans = new Map<string, KeySpan[]>();
@@ -38,7 +39,7 @@ export class AuthRules {
     // For a range that ends before it begins, etcd's interval tree finds at most the permissions for its key.
     const isEmpty = rangeEnd !== '\0' && rangeEnd <= key;
     if (!this.#permits(caller, right, spanOf(key, isEmpty ? '' : rangeEnd))) return this.#waive();
-    // etcd refuses some of those ranges, by the shape of that tree.
+    // Whether etcd accepts such a range depends on the shape of its interval tree, which the replay does not model.
     if (isEmpty && rangeEnd !== '' && !this.isRoot(caller)) this.#reasons.add('reversedRange');
     return true;
   }

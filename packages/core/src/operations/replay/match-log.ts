@@ -9,8 +9,10 @@ import { covers, spanOf } from './key-span.ts';
 import { decodeRaftRequest, latin1, type RaftRequest, type RequestOp } from './raft-request.ts';
 
 /**
- * `contradicts`: the database lacks the write of that entry, or holds other bytes for it. `unconfirmed`: the log has writes, and none of them
- * gives the newest revision, which is normal only if all of them failed. `fits`: one does, or there is nothing to compare.
+ * The result of comparing a database with a raft log:
+ * - `fits`: an entry wrote the database's newest revision, or there is nothing to compare.
+ * - `unconfirmed`: the log has writes, but none matches the newest revision. That is normal only if all of them failed.
+ * - `contradicts`: the database lacks the write of the entry at `index`, or holds other bytes for it.
  */
 export type LogMatch = { kind: 'fits' | 'unconfirmed' } | { kind: 'contradicts'; index: number };
 
@@ -39,7 +41,7 @@ export function matchLog(file: BoltFile, runs: readonly (readonly LogEntry[])[],
   const rows = new Map<Revision, Row[]>();
   const rowsAt = (revision: Revision): Row[] =>
     rows.get(revision) ?? rows.set(revision, readRows(file, revision)).get(revision)!;
-  // Each alignment is the newest revision that is not explained yet.
+  // An alignment is one possible pairing of entries with revisions. It is stored as the newest revision that has no entry yet.
   let alignments = [info.revision];
   const applied = appliedIndex ?? Number(info.consistentIndex);
   // etcd 3.4, which stores no term, advances its index only with a write, so its database may show the effect of later requests.

@@ -52,6 +52,7 @@ export class RequestApplier {
   readonly #auth: AuthStore;
   readonly #rules: AuthRules;
   readonly #onRow: RowSink;
+  /** The version-dependent checks that this etcd makes for `certain`, and those that are `possible` if its patch release is unknown. */
   #checks: ReturnType<typeof txnChecksOf>;
 
   constructor({ info, keyspace, auth, leases, onRow, etcdVersion }: ApplierOptions) {
@@ -117,7 +118,7 @@ export class RequestApplier {
         if (this.alarms.enforces(NO_SPACE) || request.lease === 0n || this.#leases.has(request.lease)) return;
         if (request.ttlSeconds > TTL_SECONDS.max) return;
         this.#leases.add(request.lease);
-        this.#record(request.lease, Math.max(request.ttlSeconds, TTL_SECONDS.min));
+        this.#recordLease(request.lease, Math.max(request.ttlSeconds, TTL_SECONDS.min));
         return;
       case 'revoke':
         if (this.#leases.has(request.lease) && this.#mayUseLease(caller, request.lease)) this.#revoke(request.lease);
@@ -132,8 +133,8 @@ export class RequestApplier {
     const { certain, possible } = this.#checks;
     const chosen = this.#accepted(caller, txn);
     if (chosen === undefined) {
-      const elsewhere = certain.reads ? undefined : this.#accepted(caller, withoutReads(txn));
-      if (elsewhere?.some(isWrite) === true) addDoubts(this.doubts, { failedRead: 1 });
+      const chosenWithoutReads = certain.reads ? undefined : this.#accepted(caller, withoutReads(txn));
+      if (chosenWithoutReads?.some(isWrite) === true) addDoubts(this.doubts, { failedRead: 1 });
       return;
     }
     if (this.#refuses(caller, txn, possible)) this.#reasons.add('patchRelease');
@@ -156,12 +157,13 @@ export class RequestApplier {
 
   /** Returns the operations that the comparisons select, with nested transactions replaced by their selected operations. */
   #choose({ compares, success, failure }: TxnOp): Exclude<RequestOp, TxnOp>[] {
-    const ops = compares.every((compare) => this.#holds(compare)) ? success : failure;
+    const ops = compares.every((compare) => this.#isCompareTrue(compare)) ? success : failure;
     return ops.flatMap((op) => (op.kind === 'txn' ? this.#choose(op) : [op]));
   }
 
-  #holds(compare: Compare): boolean {
+  #isCompareTrue(compare: Compare): boolean {
     const keys = this.#keyspace.inSpan(spanOf(compare.key, compare.rangeEnd));
+    // Compare targets: 0 version, 1 create revision, 2 mod revision, 3 value, 4 lease. A missing key fails every value comparison.
     if (keys.length === 0) return compare.target !== 3 && fits(compare, Number(-compare.number));
     return keys.every((key) => {
       const state = this.#keyspace.get(key)!;
@@ -214,7 +216,7 @@ export class RequestApplier {
   #revoke(lease: bigint): void {
     for (const key of this.#keyspace.keysOfLease(lease)) this.#deleteKey(key);
     this.#leases.delete(lease);
-    this.#record(lease, 0);
+    this.#recordLease(lease, 0);
   }
 
   #endRevision(): void {
@@ -222,7 +224,7 @@ export class RequestApplier {
     this.#changes = 0;
   }
 
-  #record(id: bigint, grantedTtlSeconds: number): void {
+  #recordLease(id: bigint, grantedTtlSeconds: number): void {
     // Revoking a lease deleted its keys in the revision being written.
     const askedAtRevision = this.revision + (this.#changes > 0 ? 1 : 0);
     this.leaseRecords.push({

@@ -10,6 +10,7 @@ import { leaseOfRow } from './row-lease.ts';
 
 export interface AppendDeltasOptions {
   deltas: AsyncIterable<FetchedDelta>;
+  /** Appends to the end of the database's bucket `key`. */
   edge: RightEdge;
   /** Gets the lease records. */
   leases?: ChainLeases;

@@ -32,6 +32,8 @@ export async function appendToFull(job: RowsJob): Promise<WrittenRows> {
     await beginFull({ store, full, identities, signal, ...checks, ...place, onBytes: onCopied, onWhole }),
   );
   const syncing = await syncBehind(job);
+  // Both name the stored full as the source of pages that the new file lacks: `pages` at least until the copy ends, and `lower` for good if
+  // the restore is an overlay (`isLayered`). `plan.cutFull` means that the full has rows above the wanted revision.
   const { lower, pages } = fetched;
   if (lower !== undefined && !plan.cutFull) options.onLower?.(lower);
   const facts = await blaming(full.key, async () => {

@@ -29,26 +29,28 @@ export interface BegunFull extends FetchedFull, AsyncDisposable {
 export async function beginFull(options: BeginFullOptions): Promise<BegunFull> {
   const { full, signal, onWhole } = options;
   const check = createFullCheck(full, options);
-  const isLater = options.isLayered !== true && isCopiedByRuns(check, full.manifest.storedBytes);
-  const fetched = await fetchFull(isLater ? { ...options, isLayered: true } : options);
+  const copiesInBackground = options.isLayered !== true && isCopiedByRuns(check, full.manifest.storedBytes);
+  // A layered fetch writes only the meta pages, and returns the stored full as `lower`. `copyPages` then fills in the other pages.
+  const fetched = await fetchFull(copiesInBackground ? { ...options, isLayered: true } : options);
   const { lower: pages, databaseBytes } = fetched;
-  if (!isLater || pages === undefined) {
+  if (!copiesInBackground || pages === undefined) {
     onWhole();
     return { ...fetched, pages, finish: async () => undefined, [Symbol.asyncDispose]: async () => undefined };
   }
   const stop = new AbortController();
-  const { promise: busyUntil, resolve: rest } = Promise.withResolvers<void>();
+  // The copy leaves a CPU core to the caller until the caller waits in `finish`.
+  const { promise: busyUntil, resolve: markIdle } = Promise.withResolvers<void>();
   const stopping = signal === undefined ? stop.signal : AbortSignal.any([signal, stop.signal]);
   const copying = { ...options, busyUntil, signal: stopping };
-  const whole = blaming(full.key, () => copyPages(pages, check.runs, copying)).then(onWhole);
-  const ended = whole.catch(() => undefined);
+  const copyDone = blaming(full.key, () => copyPages(pages, check.runs, copying)).then(onWhole);
+  const ended = copyDone.catch(() => undefined);
   return {
     method: 'copied',
     databaseBytes,
     pages,
     finish: async () => {
-      rest();
-      await whole;
+      markIdle();
+      await copyDone;
     },
     [Symbol.asyncDispose]: async () => {
       stop.abort();

@@ -74,7 +74,7 @@ export async function writeStoreBuckets(
     const sources = { deltas: leaseDeltas, leases: leaseObjects };
     const hints = await readLeaseHints(options.store, sources, new Set(leases.unknown), options);
     warnings.push(...hints.warnings);
-    leaseIndex.add(hints.records.filter(isLater(revision)));
+    leaseIndex.add(hints.records.filter(isUsefulHint(revision)));
     leases = planLeases(input);
   }
   const rows = leaseRows(leases, facts, settings);
@@ -96,7 +96,7 @@ export async function writeStoreBuckets(
   return { leases, warnings };
 }
 
-/** Writes the keys that follow the restored state. */
+/** Writes the caller's extra keys (`lastKeys`) in one new revision after the restored one. */
 export function writeLastKeys(
   writer: BoltWriter,
   { lastKeys, plan }: RestoreOptions,
@@ -180,6 +180,6 @@ function entriesOf(bucket: Bucket | undefined): BucketEntry[] {
  * Keeps the records that have a TTL or are later than the revision. The others only show that a lease was gone earlier, which adds nothing
  * for a lease in use.
  */
-function isLater(revision: Revision): (record: LeaseRecord) => boolean {
+function isUsefulHint(revision: Revision): (record: LeaseRecord) => boolean {
   return (record) => record.grantedTtlSeconds > 0 || record.askedAtRevision > revision;
 }

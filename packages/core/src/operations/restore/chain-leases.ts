@@ -10,7 +10,10 @@ const OBJECTS_AT_ONCE = 32;
 
 type Source = Pick<RestoreOptions, 'store' | 'plan' | 'identities' | 'signal'>;
 
-/** Gathers the lease records of a plan, from its deltas and its lease objects, in the order in which they were learned. */
+/**
+ * Collects the lease records (granted TTLs and expiries) that a restore needs, in the order in which they were captured. They come from the
+ * plan's deltas, and from lease objects, which hold the records captured while no key changed.
+ */
 export class ChainLeases {
   leaseIndex: LeaseIndex;
   warnings: Warning[] = [];

@@ -80,8 +80,8 @@ export function isStoredPlain({ manifest }: FullEntry): boolean {
 /** The checksums by which a layered full is checked later. */
 function runsOf({ full, isLayered, verify, sha256 }: FetchFullOptions): SingleRuns | undefined {
   const { plainCrc32 } = full.manifest;
-  const isLater = isLayered === true && verify && sha256 !== true && plainCrc32 !== undefined;
-  return isLater ? new SingleRuns(plainCrc32) : undefined;
+  const isCheckedOnRead = isLayered === true && verify && sha256 !== true && plainCrc32 !== undefined;
+  return isCheckedOnRead ? new SingleRuns(plainCrc32) : undefined;
 }
 
 interface TakenFull {
@@ -108,12 +108,12 @@ async function copyLocalFull(local: string, check: FullCheck, options: FetchFull
     if (runs !== undefined) return { method: 'layered', bytes: size, runs };
   }
   let bytes = 0;
-  const isThere = cloned || isLayered;
-  if (!isThere && isCopiedByRuns(check, size)) {
+  const needsNoCopy = cloned || isLayered;
+  if (!needsNoCopy && isCopiedByRuns(check, size)) {
     await using target = await openFile(path, 'wx', 0o600);
     bytes = await copyByRuns(source.file, target.file, check.runs, { ...options, bytes: size });
   } else {
-    for await (const chunk of isThere ? readAhead(source.file, { signal }) : copied(source.file, options)) {
+    for await (const chunk of needsNoCopy ? readAhead(source.file, { signal }) : copied(source.file, options)) {
       if (check.needsBytes) check.addPlain(chunk);
       bytes += chunk.length;
       onBytes?.(bytes);

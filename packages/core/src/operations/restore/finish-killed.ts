@@ -13,10 +13,9 @@ export async function isBeingRestored(members: readonly RestoreMember[], id: str
 }
 
 /**
- * Returns the result of the restore with this id if it was killed after its first directory had appeared, and publishes the members that
- * are still missing: they were complete and durable before the first one appeared. Does not touch the published members, because an etcd
- * may have started from them meanwhile.
- *
+ * Completes a restore that was killed while it published its members, and returns its result. A restore builds each data directory in a
+ * staging directory with a receipt (its id and result), and publishes it by a rename. All members are durable before the first rename, so
+ * the remaining ones only need renaming. Published members are not touched, because etcd may have started from them.
  * @returns undefined unless all directories belong to that restore: it then runs, or is refused, like any other.
  * @throws EtcdOpsError TARGET_OCCUPIED when another restore works there.
  */

@@ -1,7 +1,7 @@
 import type { LeaseRecord } from '../../formats/mvcc/lease-record.ts';
 import type { Revision } from '../../formats/rows/revision.ts';
 
-/** New leases between two searches for ended ones; about 2 MB. */
+/** Minimum number of new leases (about 2 MB) between two sweeps that remove expired leases from the index. */
 const SWEEP_LEASES_MIN = 8_192;
 
 export interface LeasePlanInput {
@@ -16,6 +16,7 @@ export interface LeasePlanInput {
 export interface LeasePlan {
   /** TTL in seconds by lease, sorted by id as bytes: the rows to write. */
   ttlSeconds: Map<bigint, number>;
+  /** Numbers of leases whose TTL comes from the full (`kept`) and from captured lease records (`fromDeltas`). */
   kept: number;
   fromDeltas: number;
   /** Leases whose TTL is unknown. */
@@ -51,7 +52,7 @@ interface LeaseFacts {
   known?: LeaseRecord;
   /** Fallback: the oldest later record with a TTL, or the newest one from before the full. */
   hint?: LeaseRecord;
-  /** The newest revision, not later, at which the lease was gone. */
+  /** The newest revision, up to the restored one, at which etcd reported the lease as expired or revoked. */
   gone?: Revision;
 }
 
@@ -64,7 +65,10 @@ export interface LeaseIndexScope {
   ofFull: ReadonlyMap<bigint, unknown>;
 }
 
-/** What lease records say about each lease at one revision. */
+/**
+ * Summarises lease records by lease, as of the revision to restore. A record gives a lease's TTL, or says that the lease was gone, at the
+ * revision at which etcd was queried (`askedAtRevision`).
+ */
 export class LeaseIndex {
   readonly facts = new Map<bigint, LeaseFacts>();
   /** Leases that had ended by this revision may be missing. */

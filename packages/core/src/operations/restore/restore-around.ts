@@ -94,7 +94,7 @@ export async function restoreAround(options: RestoreAroundOptions): Promise<Rest
     await using held = await holdPlan(store, inventory, { plan, purpose: 'restore', exclude, isFixed, signal });
     const used = held.plan;
     plan = used;
-    // A chain from another full has further revisions.
+    // Only the first plan was checked for diverged deltas, and a plan with another full covers other revisions.
     if (used.full.key !== compared) await requireOneHistory(store, inventory, used, options);
     const withChoices = <Report extends BuiltReport>(report: Report) => {
       const warnings = damaged.map(({ key, problem }) => new Warning('damagedNotUsed', { key, problem }));

@@ -193,24 +193,24 @@ async function hashOf(path: string, signal: AbortSignal | undefined): Promise<No
 }
 
 /**
- * Removes the full's NOSPACE alarm from a database that has room below its quota, and returns the alarms that stay. etcd raises it again if
- * it is wrong. It stays where nothing shows that it is outdated: the quota is only assumed, and the file is still the full's.
+ * Removes the full's NOSPACE alarm if the restored database is well below its quota, and returns the remaining alarms. etcd raises the
+ * alarm again if needed. It is kept if the quota is only assumed and the restore compacted nothing, because it may then still apply.
  */
 function keepLastingAlarms({ writer, facts, compaction }: WrittenRows, quota: Quota): StoredAlarm[] {
   const { alarms } = facts.info;
-  const isJudged = quota.quotaSource !== 'default' || compaction !== undefined;
-  if (!isJudged || writer.fileBytes > roomOf(quota) || !alarms.some(isOfSpace)) return alarms;
+  const canBeOutdated = quota.quotaSource !== 'default' || compaction !== undefined;
+  if (!canBeOutdated || writer.fileBytes > roomOf(quota) || !alarms.some(isNoSpace)) return alarms;
   const kept = [];
   const cursor = writer.bucket('alarm')!.cursor();
   for (let found = cursor.first(); found; found = cursor.next()) {
-    if (!isOfSpace(decodeAlarm(cursor.key))) {
+    if (!isNoSpace(decodeAlarm(cursor.key))) {
       kept.push({ key: Buffer.from(cursor.key), value: Buffer.from(cursor.value) });
     }
   }
   writer.replaceBucket('alarm', kept);
-  return alarms.filter((alarm) => !isOfSpace(alarm));
+  return alarms.filter((alarm) => !isNoSpace(alarm));
 }
 
-function isOfSpace({ alarm }: StoredAlarm): boolean {
+function isNoSpace({ alarm }: StoredAlarm): boolean {
   return alarm === 'NOSPACE';
 }

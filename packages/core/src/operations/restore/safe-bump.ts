@@ -53,9 +53,9 @@ interface Point {
 }
 
 /**
- * Computes a bump from what was captured. Watchers of the old cluster may have seen revisions that were never captured: those between the
- * last capture and the cluster's end, which is now at the latest. Their number is at most the highest rate times that period. Merging
- * deltas never lowers the bump. Pure.
+ * Computes a `--bump-revision` that puts a restored cluster above every revision that a watcher of the old cluster can have seen. The old
+ * cluster may have kept writing from the last capture until now. So the bump allows for the highest write rate over that whole period.
+ * Merging deltas never lowers the result.
  */
 export function planSafeBump(inventory: Inventory, options: SafeBumpOptions): SafeBump {
   const points = inventory.timelines.map(pointsOf);
@@ -144,9 +144,8 @@ function unusablePoints({ incomplete, damaged }: Inventory): Point[] {
 }
 
 /**
- * The highest number of revisions that may have occurred within one second. A name has the time of its last revision, not the distribution
- * of those before it: any of them may have occurred at any time since the previous name. Merging removes names, so it can only raise this
- * number.
+ * Returns an upper bound on the revisions written in any one second. An object's name has only the time of its last revision, so its other
+ * revisions may have come at any time since the previous object. Merging deltas removes such times, which can only raise the bound.
  * @param points of the timeline, by revision.
  */
 function densestSecond({ fulls, deltas }: TimelineInventory, points: readonly Point[]): number {

@@ -7,16 +7,16 @@ import { writeFileAtomic } from '../../base/atomic-file.ts';
 import { keepTouched } from '../../base/keep-touched.ts';
 import { placeOfPids, processStart } from '../../base/process-start.ts';
 
-/** A working directory with this file is ours, whatever else is in it. */
+/** A restore builds its result in a working directory (`work` below). This file in it names the process that owns the directory. */
 export const MARKER = 'etcd-ops-restore.json';
 
 /** Heartbeat interval of a running restore. */
-const BEAT_MS = 2_000;
+const HEARTBEAT_MS = 2_000;
 /** A restore without a heartbeat for this long counts as dead: several intervals, plus time for a slow disk that blocks the process. */
 const SILENCE_MS = 15_000;
 const POLLS = 30;
 /** Last heartbeats of restores that were found dead: one without a newer heartbeat need not be checked again. */
-const silent = new Map<string, number>();
+const deadHeartbeats = new Map<string, number>();
 
 /** Content of the marker in a working directory: the owner, and the facts added by `note`. */
 export interface StageMarker {
@@ -51,7 +51,7 @@ export class Claim implements Disposable {
   readonly id = randomUUID();
   readonly #work: string;
   readonly #request: string | undefined;
-  #beating: Disposable | undefined;
+  #heartbeat: Disposable | undefined;
 
   constructor(work: string, request?: string) {
     this.#work = work;
@@ -60,15 +60,15 @@ export class Claim implements Disposable {
 
   /** Names of the claim's files. */
   get names(): string[] {
-    return [MARKER, beatOf(this.id)];
+    return [MARKER, heartbeatFileName(this.id)];
   }
 
   /** Takes ownership and starts the heartbeat. `note` keeps the previous owner's facts until they have been handled. */
   async take(note?: StageMarker['note']): Promise<void> {
-    const beat = join(this.#work, beatOf(this.id));
+    const beat = join(this.#work, heartbeatFileName(this.id));
     await writeFile(beat, '');
     await this.note(note);
-    this.#beating = keepTouched(beat, BEAT_MS);
+    this.#heartbeat = keepTouched(beat, HEARTBEAT_MS);
   }
 
   /** Writes the marker, with facts that a later run needs if this one is killed. */
@@ -88,7 +88,7 @@ export class Claim implements Disposable {
 
   async isLost(): Promise<boolean> {
     const { id } = await readMarker(this.#work);
-    return id !== this.id && (id !== undefined || this.#beating !== undefined);
+    return id !== this.id && (id !== undefined || this.#heartbeat !== undefined);
   }
 
   /** Removes the working directory, which must otherwise be empty. */
@@ -100,7 +100,7 @@ export class Claim implements Disposable {
 
   /** Stops the heartbeat. */
   [Symbol.dispose](): void {
-    this.#beating?.[Symbol.dispose]();
+    this.#heartbeat?.[Symbol.dispose]();
   }
 }
 
@@ -119,19 +119,19 @@ export async function isAtWork(
   // Markers of older versions have no `place`.
   const place = marker.place ?? (host === hostname() ? here : '');
   if (place === here && here !== '' && start !== undefined) return pid !== process.pid && processStart(pid) === start;
-  const path = join(work, id === undefined ? MARKER : beatOf(id));
+  const path = join(work, id === undefined ? MARKER : heartbeatFileName(id));
   const before = await touchedAt(path);
-  if (before === undefined || silent.get(id ?? work) === before) return false;
+  if (before === undefined || deadHeartbeats.get(id ?? work) === before) return false;
   for (let poll = 0; poll < POLLS; poll++) {
     await delay(silenceMs / POLLS, undefined, { signal });
     // A heartbeat file that disappeared was removed by a running restore.
     if ((await touchedAt(path)) !== before) return true;
   }
-  silent.set(id ?? work, before);
+  deadHeartbeats.set(id ?? work, before);
   return false;
 }
 
-function beatOf(id: string): string {
+function heartbeatFileName(id: string): string {
   return `${MARKER}.${id}`;
 }
 

@@ -9,7 +9,8 @@ import { Claim, isAtWork, MARKER, readMarker, type StageMarker } from './stage-m
 const OWN_NAME = /^(?:content|gone)-[0-9a-f-]{36}$/;
 
 /**
- * Returns the marker of a working directory that a killed restore left; undefined when there is none.
+ * Inspects the working directory `work`, in which a restore builds its result, for leftovers of a killed restore. Returns the content of
+ * the marker file, which names the previous owner. Returns `foreign` if no restore made the path, and undefined if it does not exist.
  * @throws EtcdOpsError TARGET_OCCUPIED when a process is working there.
  */
 export async function remainsAt(
@@ -48,6 +49,7 @@ export async function clearRemains(work: string, kept: readonly string[]): Promi
 
 /**
  * Claims the leftovers of a killed restore before clearing them: if that restore resumes meanwhile, it finds that it has lost its claim.
+ * `left` is the killed restore's marker. `onStale` lets the caller clean up what that restore left outside of this directory.
  */
 export async function inheritRemains(
   work: string,

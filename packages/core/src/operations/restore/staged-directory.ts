@@ -32,6 +32,7 @@ interface PrepareOptions {
 export class StagedDirectory {
   readonly target: string;
   readonly #work: string;
+  /** True if the target already exists, so that the working directory is inside it rather than beside it. */
   readonly #inside: boolean;
   /** Parent directories created for the target, the lowest first. */
   readonly #madeParents: string[];

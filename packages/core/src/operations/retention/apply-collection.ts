@@ -13,7 +13,7 @@ import { liveHolds, stageRemoval } from './stage-removal.ts';
 
 /** Holds and pins are read again after this many removals. */
 const REMOVALS_BETWEEN_CHECKS = 200;
-/** Locks end in the order of writing. After this many ended records that stay, the younger ones are not tried. */
+/** Deleting ended pins, holds and marks stops after this many refusals. Object locks expire oldest first, so the rest is locked too. */
 const STAYING_RECORDS_MAX = 5;
 
 export interface CollectionReport {
@@ -40,6 +40,8 @@ export interface ApplyCollectionOptions extends CollectionOptions {
 }
 
 /**
+ * Runs garbage collection. A mark announces a deletion, a hold protects what a reader is using, and a pin keeps one revision restorable.
+ *
  * Executes a collection, in two phases over two runs: marks the objects that are not marked yet, and removes those that were marked long
  * enough ago, are still to be removed, and are not being read. The marks are stored before the holds are read, and a reader stores its hold
  * before it reads the marks, so at least one of the two sees the other (docs/internals/DESIGN.md, "Removal in two phases").

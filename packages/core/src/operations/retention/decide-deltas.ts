@@ -4,7 +4,10 @@ import type { RetentionOptions } from './retention-options.ts';
 import type { ObjectDecision, RetentionCode } from './retention-decision.ts';
 import { RevisionSpans } from './revision-spans.ts';
 
-/** Decides which deltas of a timeline its kept fulls, pins and the window need. In inventory order. */
+/**
+ * Decides for each delta of a timeline, in inventory order, whether retention keeps or removes it. `kept` has the fulls that stay, and the
+ * revision ranges that they, the pins and the point-in-time window need. A delta that no full connects to stays for `orphanGraceMs`.
+ */
 export function decideDeltas(
   timeline: TimelineInventory,
   kept: KeptChains,
@@ -19,20 +22,20 @@ export function decideDeltas(
   const newest = timeline.fulls.at(-1)?.revision ?? 0;
   const inWindow = new RevisionSpans(kept.window?.restorable ?? []);
 
-  const judge = (delta: DeltaEntry): { remove: boolean; code: RetentionCode; reason: string } => {
+  const decide = (delta: DeltaEntry): { remove: boolean; code: RetentionCode; reason: string } => {
     const keep = (code: RetentionCode, reason: string) => ({ remove: false, code, reason });
     const remove = (code: RetentionCode, reason: string) => ({ remove: true, code, reason });
     if (inWindow.meets(delta)) return keep('window', 'inside of the point-in-time window');
     const need = needed.find(({ set }) => set.meets(delta));
     if (need !== undefined) return keep(need.code === 'rule' ? 'needed' : need.code, whyNeeded(need));
-    // The gap before it may still be filled, or a full may follow. Not in a timeline that has ended.
+    // A delta beyond the newest full stays while its timeline is active, because the gap before it may be filled, or a full may follow.
     if (delta.last > newest && !kept.isClosed) return keep('unrecorded', 'nothing newer replaces it yet');
     if (usable.meets(delta) || delta.last <= oldestKept) return remove('unneeded', 'no kept full needs it');
     if (!isOld(delta)) return keep('young', 'no chain reaches it, but it is young');
     return remove('stranded', 'no chain reaches it');
   };
   return timeline.deltas.map((delta) => {
-    const { remove, code, reason } = judge(delta);
+    const { remove, code, reason } = decide(delta);
     return { decision: { keys: [delta.key], kind: 'delta' as const, bytes: delta.bytes, code, reason }, remove };
   });
 }

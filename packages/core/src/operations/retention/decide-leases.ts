@@ -9,8 +9,9 @@ export interface LeaseContext {
 }
 
 /**
- * Decides which lease objects of a timeline stay: those that follow a kept delta or full, those that nothing newer replaces, and young
- * ones. A lease object merged into a larger delta is removed together with the deltas of that merge.
+ * Decides which lease objects of a timeline retention keeps. A lease object holds the lease TTLs captured while the cluster stayed at one
+ * revision. It is kept if it is younger than `orphanGraceMs`, if a kept full or delta ends at its revision, or if it is beyond all of them.
+ * One that was merged into a larger delta is removed together with the inputs of that merge.
  */
 export function decideLeases(timeline: TimelineInventory, context: LeaseContext): ObjectDecision[] {
   const { leases = [], fulls, deltas } = timeline;
@@ -25,7 +26,7 @@ export function decideLeases(timeline: TimelineInventory, context: LeaseContext)
     0,
   );
   const folded = new Set(foldedLeases(leases, keptDeltas));
-  const judge = (entry: LeaseEntry): { remove: boolean; code: RetentionCode; reason: string } => {
+  const decide = (entry: LeaseEntry): { remove: boolean; code: RetentionCode; reason: string } => {
     if (context.nowMs - entry.modifiedAtMs < context.orphanGraceMs) {
       return { remove: false, code: 'young', reason: 'it is young' };
     }
@@ -35,7 +36,7 @@ export function decideLeases(timeline: TimelineInventory, context: LeaseContext)
     return { remove: true, code: 'unneeded', reason: 'no kept full needs it' };
   };
   return leases.map((entry) => {
-    const { remove, code, reason } = judge(entry);
+    const { remove, code, reason } = decide(entry);
     return { decision: { keys: [entry.key], kind: 'leases' as const, bytes: entry.bytes, code, reason }, remove };
   });
 }

@@ -21,7 +21,10 @@ export interface KeptChains {
   isClosed: boolean;
 }
 
-/** Selects the fulls to keep, and the revisions for which they need deltas; by timeline. */
+/**
+ * Selects, for each timeline, the fulls that retention keeps and the revisions whose deltas they need. A chain is a full with the deltas
+ * that continue it. An interim full is an extra one that only shortens a long chain, so the policy does not count it.
+ */
 export function keptChains(
   inventory: Inventory,
   policy: RetentionPolicy,
@@ -29,14 +32,14 @@ export function keptChains(
 ): Map<number, KeptChains> {
   const chainsOf = new Map(inventory.timelines.map((timeline) => [timeline.timeline, chains(timeline)]));
   const all = inventory.timelines.flatMap(({ fulls }) => fulls);
-  const lastBased = inventory.timelines.findLast(({ fulls }) => fulls.length > 0);
-  const newestChain = chainsOf.get(lastBased?.timeline ?? 0)?.at(-1);
-  const clock = clockOf(newestChain, lastBased?.deltas ?? [], options.nowMs);
+  const lastWithFull = inventory.timelines.findLast(({ fulls }) => fulls.length > 0);
+  const newestChain = chainsOf.get(lastWithFull?.timeline ?? 0)?.at(-1);
+  const clock = clockOf(newestChain, lastWithFull?.deltas ?? [], options.nowMs);
   // Interim fulls must not push out others, or a busy cluster would lose history that a calm one keeps.
   const counted = all.filter(({ manifest }) => manifest.interim !== true);
   const wanted = wantedFulls(counted, policy, clock);
   const keys = new Set(all.map(({ key }) => key));
-  const held: Held = {
+  const held: RequiredFulls = {
     newest: newestChain?.full.key,
     newestCounted: counted.at(-1)?.key,
     proven: options.provenFullKeys?.find((key) => keys.has(key)),
@@ -55,12 +58,13 @@ export function keptChains(
       const window = needs.get(timeline);
       const pins = (options.pins ?? []).filter((pin) => pin.timeline === timeline);
       const kept = keptOf(own, held, { window, pins, withBase: policy.deltaRetention === 'with-base' });
-      return [timeline, { ...kept, chains: own, window, isClosed: timeline < (lastBased?.timeline ?? 0) }];
+      return [timeline, { ...kept, chains: own, window, isClosed: timeline < (lastWithFull?.timeline ?? 0) }];
     }),
   );
 }
 
-interface Held {
+/** The keys of the fulls that must stay, by reason. `wanted` maps those that the policy selects to the text of its rule. */
+interface RequiredFulls {
   newest: string | undefined;
   /** The newest full that is not interim. */
   newestCounted: string | undefined;
@@ -79,7 +83,7 @@ function newestHostFiles(fulls: readonly FullEntry[]): Map<string, string[]> {
 
 function keptOf(
   own: readonly Chain[],
-  { newest, newestCounted, proven, wanted, hosts }: Held,
+  { newest, newestCounted, proven, wanted, hosts }: RequiredFulls,
   { window, pins, withBase }: { window: WindowNeed | undefined; pins: readonly PinnedPoint[]; withBase: boolean },
 ): Pick<KeptChains, 'fulls' | 'spans'> {
   const fulls = new Map<string, { code: RetentionCode; reason: string }>();
@@ -130,9 +134,9 @@ function keptOf(
  * must be truncated.
  */
 function chainOfPin(own: readonly Chain[], preferred: Chain | undefined, revision: number): Chain | undefined {
-  const makes = ({ from, to }: Chain): boolean => from <= revision && revision <= to;
-  if (preferred !== undefined && makes(preferred)) return preferred;
-  return own.findLast((chain) => chain.full.revision <= revision && makes(chain)) ?? own.find(makes);
+  const canRestore = ({ from, to }: Chain): boolean => from <= revision && revision <= to;
+  if (preferred !== undefined && canRestore(preferred)) return preferred;
+  return own.findLast((chain) => chain.full.revision <= revision && canRestore(chain)) ?? own.find(canRestore);
 }
 
 /**

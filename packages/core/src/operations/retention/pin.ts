@@ -23,8 +23,9 @@ export interface PinOptions {
   nowMs: number;
   /** 8 hex digits at the end of the id; default: random. */
   tag?: string;
-  /** See `PinRecord`. */
+  /** Set for the automatic pin of a timeline's last state: the number of the timeline that followed it. */
   endedBy?: number;
+  /** Set for the automatic pin of the state before a mass deletion of keys: the id of that deletion. */
   deletion?: string;
   /** Keys to decrypt deltas: without them, a time is only as precise as the object names. */
   identities?: Identities | undefined;

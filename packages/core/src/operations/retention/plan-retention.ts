@@ -20,23 +20,23 @@ export function planRetention(inventory: Inventory, policy: RetentionPolicy, opt
   const decided = decideObjects(inventory, policy, options);
   // With wrong clocks, a removed object may have supplied the time that was the reason to keep another one. Plan again without the removed
   // objects until nothing changes.
-  for (let left = inventory, found = removed(decided, options); found.length > 0;) {
+  for (let left = inventory, found = removableKeys(decided, options); found.length > 0;) {
     left = without(left, new Set(found));
     const again = decideObjects(left, policy, options);
-    found = removed(again, options);
+    found = removableKeys(again, options);
     for (const key of found) decided.set(key, again.get(key)!);
   }
   const plan: RetentionPlan = { keep: [], remove: [] };
   const fulls = inventory.timelines.flatMap((timeline) => timeline.fulls);
   const deltas = inventory.timelines.flatMap((timeline) => timeline.deltas);
-  const sorted = ({ key }: { key: string }): RetentionDecision[] => {
+  const keepOrReturnRemoval = ({ key }: { key: string }): RetentionDecision[] => {
     const { decision, remove } = decided.get(key)!;
     if (remove) return [decision];
     plan.keep.push(decision);
     return [];
   };
   // Deltas newest first; the inventory has them oldest first.
-  plan.remove.push(...fulls.flatMap(sorted), ...deltas.flatMap(sorted).toReversed());
+  plan.remove.push(...fulls.flatMap(keepOrReturnRemoval), ...deltas.flatMap(keepOrReturnRemoval).toReversed());
   const isKept = ({ key }: { key: string }): boolean => !decided.get(key)!.remove;
   for (const { decision, remove } of inventory.timelines.flatMap((one) => decideLeases(one, { ...options, isKept }))) {
     (remove ? plan.remove : plan.keep).push(decision);
@@ -45,11 +45,11 @@ export function planRetention(inventory: Inventory, policy: RetentionPolicy, opt
   return keepLockedObjects(plan, options.locked);
 }
 
-/** Leaves out what the store protects. */
-function removed(decided: ReadonlyMap<string, ObjectDecision>, { locked }: RetentionOptions): string[] {
-  const goes = ({ decision, remove }: ObjectDecision): boolean =>
+/** Returns the keys of the objects to remove, without those under an object lock. */
+function removableKeys(decided: ReadonlyMap<string, ObjectDecision>, { locked }: RetentionOptions): string[] {
+  const isRemovable = ({ decision, remove }: ObjectDecision): boolean =>
     remove && !decision.keys.some((key) => locked?.has(key) === true);
-  return [...decided].filter(([, one]) => goes(one)).map(([key]) => key);
+  return [...decided].filter(([, one]) => isRemovable(one)).map(([key]) => key);
 }
 
 /** Decides for every full and delta whether it is kept. The result is indexed by object key. */

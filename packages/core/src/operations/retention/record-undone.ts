@@ -4,12 +4,14 @@ import { retentionRecordId, retentionRecordKey } from '../../repository/retentio
 import { encodePin } from '../../repository/retention-records.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 
-/** Readers of the repository take the pin of a deletion for an alarm during this time. */
+/** How long after its creation the pin of a mass deletion counts as an active alarm. */
 const ALARM_MS = 86_400_000;
 
 /**
- * Records that deletions of keys were undone, for readers that have only the repository. Each deletion gets a second, short pin of the same
- * state. Its first pin is not rewritten, because `copy` and `check` take a changed pin for the work of an intruder.
+ * Records in the repository that mass deletions of keys were undone, which ends their alarms. `deletions` are their ids.
+ *
+ * When etcd-ops detects such a deletion, it pins the revision before it, and readers of the repository treat that pin as an alarm. The pin
+ * cannot be edited, because `copy` and `check` treat a changed pin as tampering. So this adds a short-lived second pin with `undone` set.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function recordUndone(

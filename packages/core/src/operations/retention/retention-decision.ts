@@ -1,4 +1,22 @@
-/** Machine-readable reason why an object is kept or removed; a fixed set, so that it can label a metric. */
+/**
+ * The reason why retention keeps or removes an object. The set is fixed, so that it can label a metric.
+ *
+ * Kept:
+ * - `newest`, `proven`: it belongs to the newest chain (a full and its deltas), or to the last one that was verified.
+ * - `pinned`, `rule`, `window`: a pin, a rule of the policy, or the point-in-time window needs it.
+ * - `host-files`: the newest files of a host are stored with this full.
+ * - `needed`: a kept backup needs this delta or lease object.
+ * - `young`: it is still within the grace period for orphans.
+ * - `unrecorded`: no newer backup covers its revisions yet.
+ * - `locked`, `damaged`: it is under an object lock, or it is unusable and left for an operator.
+ *
+ * Removed:
+ * - `beyond-policy`: no rule keeps this full.
+ * - `unneeded`: no kept full needs it.
+ * - `superseded`: a merged delta has the same content.
+ * - `stranded`: a gap separates this delta from the fulls before it.
+ * - `orphan`: it is part of an incomplete or deleted full.
+ */
 export type RetentionCode =
   | 'newest'
   | 'proven'

@@ -31,7 +31,10 @@ export interface RemovalStage {
   remove: RetentionDecision[];
 }
 
-/** Groups the removals of a retention plan by their stage: to be marked, in the grace period, held, refused, or due. Pure. */
+/**
+ * Sorts the removals of a retention plan by what this run may do about them. An object is deleted in two phases: a mark record first
+ * announces it, and the deletion follows after a grace period. A reader, such as a restore, delays that with a hold record.
+ */
 export function stageRemoval(plan: RetentionPlan, records: RetentionRecords, options: StageOptions): RemovalStage {
   const dueMs = dueTimes(records, options);
   const retryMs = retryTimes(records);
@@ -50,7 +53,7 @@ export function stageRemoval(plan: RetentionPlan, records: RetentionRecords, opt
   return stage;
 }
 
-/** Holds that are valid now. An unreadable hold counts as a hold on everything, for the longest TTL that a hold may have. */
+/** Returns the holds that are valid now. An unreadable hold counts as a hold on everything, for an hour after it was last written. */
 export function liveHolds({ holds, damaged }: RetentionRecords, nowMs: number): HoldRecord[] {
   const isLive = ({ record, modifiedAtMs }: StoredRecord<HoldRecord>): boolean =>
     nowMs < modifiedAtMs + record.ttlMs + CLOCK_SKEW_MS;

@@ -1,14 +1,16 @@
 import type { Inventory } from '../../repository/inventory.ts';
 import type { PinRecord } from '../../repository/retention-records.ts';
 
-/** This many of the pins that forks create always stay. */
+/** Number of the newest automatic pins that are always kept. */
 const FORK_PINS_KEPT = 10;
 const FORK_PIN_AGE_MS_MIN = 30 * 86_400_000;
 
 /**
- * Returns the keys of pins that etcd-ops created at forks and that are no longer needed: each fork leaves one, and a cluster may be restored
- * every day by a test. The newest ones stay, and so does any state that has more than twice the keys of the newest backup: it may be the
- * last useful one. Ages count from the newest backup, so a dead cluster loses nothing. Pins made by users are never returned. Pure.
+ * Returns the keys of the automatic pins that can be released. Whenever a cluster is restored or replaced (a fork), etcd-ops pins the last
+ * state of the old timeline, with the new timeline's number in `endedBy`. A daily restore test would pile up such pins.
+ *
+ * Recent pins stay, and so does any state with more than twice the keys of the newest backup, because it may be the last useful one. Ages
+ * count from the newest backup, so a dead cluster loses nothing. Pins made by users are never returned.
  */
 export function supersededPins({ timelines, retention }: Inventory): string[] {
   const fulls = timelines.flatMap((timeline) => timeline.fulls);

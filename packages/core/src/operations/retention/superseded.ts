@@ -5,8 +5,8 @@ import type { DeltaEntry } from '../../repository/inventory.ts';
 const UPLOAD_MS_MAX = 60_000;
 
 /**
- * Returns the keys of the deltas that a merge may have made. Any other delta was never compared with those that it covers: it may be a
- * clone's, and their removal would hide that.
+ * Returns the keys of the deltas that look like the output of a merge. Only those may supersede smaller deltas, because a merge compares
+ * its inputs. Another overlapping delta may come from a cloned host, and deleting the smaller ones would hide that they differ.
  */
 export function resultsOfMerges(deltas: readonly DeltaEntry[]): string[] {
   const late = deltas.filter(({ modifiedAtMs, lastObservedMs }) => modifiedAtMs - lastObservedMs > UPLOAD_MS_MAX);
@@ -28,14 +28,14 @@ export function supersededDeltas(
   let larger: DeltaEntry[] = [];
   for (const delta of byFirstThenFarthest(deltas)) {
     larger = larger.filter(({ last }) => last >= delta.first);
-    const isHeld = larger.some((one) => holds(one, delta));
-    if (isHeld) superseded.add(delta.key);
+    const isSuperseded = larger.some((one) => supersedes(one, delta));
+    if (isSuperseded) superseded.add(delta.key);
     else if (mayReplace(delta)) larger.push(delta);
   }
   return superseded;
 }
 
-function holds(larger: DeltaEntry, { first, last, lastObservedMs }: DeltaEntry): boolean {
+function supersedes(larger: DeltaEntry, { first, last, lastObservedMs }: DeltaEntry): boolean {
   const isLarger = larger.first < first || larger.last > last;
   return isLarger && larger.first <= first && larger.last >= last && larger.lastObservedMs >= lastObservedMs;
 }

@@ -11,7 +11,7 @@ export interface WindowNeed {
   fulls: Set<string>;
   /** The restorable revisions from `from` on: deltas that contain any of them are kept, for their rows or for their times. */
   restorable: { first: number; last: number }[];
-  /** From the revision above each full to the next `from`: deltas that lead from a full before the window into it. */
+  /** Revision ranges before the window whose deltas are kept, because they connect an older full to it. */
   leads: { first: number; last: number }[];
 }
 
@@ -63,8 +63,8 @@ export function windowNeeds(
 }
 
 /**
- * Of the restorable points with a known time: the lowest one in the window, and the last one before it. Of several at one revision the
- * earliest counts, because the revision already existed then.
+ * Returns the restorable points on both sides of the window's start: `entry` is the first inside it, and `before` the last outside. If a
+ * revision has several known times, the earliest counts, because the revision already existed then.
  */
 function bordersOf(
   timeline: TimelineInventory,
@@ -153,8 +153,9 @@ function unionOf(chains: readonly Chain[]): (revision: number) => number | undef
 }
 
 /**
- * Returns a function for the lowest restorable revision at or above `revision`, with the best chain for it: that of the nearest full at or
- * below, because the leases are known then, otherwise the one that reaches farthest. Call it with ascending revisions only.
+ * Returns the lowest restorable revision at or above `revision`, with the best chain for it. That is the chain of the nearest full at or
+ * below it, because the leases are known then, or else a later full that is truncated (`cut`). `cursor` keeps the positions in both lists
+ * between calls, so revisions must ascend.
  */
 function nextRestorable(
   byFrom: readonly Chain[],

@@ -43,9 +43,10 @@ export async function readV2Keys({ dataDir, walDir, signal }: ReadV2Options): Pr
   const snapshot = listSnapFiles(join(member, 'snap')).usable[0];
   const tree = snapshot === undefined ? new V2Tree() : treeOf(snapshot.path);
   const { entries } = await readWholeTail(listWalSegments(log), snapshot?.index ?? 0, signal);
+  // etcd's own writes, such as membership changes (type other than 0), advance the v2 index too. `skip` counts them.
   for (const { type, data } of entries) {
     if (type !== 0) {
-      const kind = fieldTwo(data);
+      const kind = confChangeTypeOf(data);
       tree.skip(kind === REMOVE_NODE ? WRITES_OF_REMOVAL : 1);
       continue;
     }
@@ -67,6 +68,6 @@ function treeOf(path: string): V2Tree {
 }
 
 /** The type of a raftpb.ConfChange. */
-function fieldTwo(data: Buffer): number {
+function confChangeTypeOf(data: Buffer): number {
   return new ProtoMessage(data, [1, 2, 3, 4]).number(2);
 }

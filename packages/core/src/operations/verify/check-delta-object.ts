@@ -31,7 +31,7 @@ export interface CheckDeltaOptions {
 /** The digest that another object recorded for the rows of a revision. */
 export interface DigestClaim {
   revision: number;
-  /** Sealed when the other object is encrypted. */
+  /** If the other object is encrypted, the digest is sealed (hashed again with scrypt). `digestFits` compares either form. */
   digest: string;
   /** The object that recorded it. */
   key: string;

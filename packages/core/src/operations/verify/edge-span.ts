@@ -17,12 +17,12 @@ export interface EdgeTimeline {
 }
 
 /**
- * Returns the revision spans for an edge proof, which compares a full snapshot with the deltas before it. They cover everything that deltas
- * contain up to the full's revision and that no earlier edge proof settled. This includes revisions that no delta contained yet when the
- * previous full was proved. Between two spans there is a gap.
+ * Returns the revision ranges in which a full snapshot is to be compared with the deltas before it. That comparison is called an edge
+ * proof. The ranges are all that deltas cover above `settledTo` and up to the full's revision, so there are several only if deltas have
+ * gaps.
  *
- * If no edge was settled, the spans begin after the last full that came from the cluster: a full made from these deltas is not compared
- * with them. `settledTo`: end of the revisions settled by earlier edges, 0 for none.
+ * `settledTo` is the last revision that earlier edge proofs have decided. If it is 0, the ranges begin after the previous full that was
+ * taken from the cluster. Fulls that were built from these same deltas do not count, because they confirm nothing.
  */
 export function edgeSpans(timeline: EdgeTimeline, full: { revision: number }, settledTo: number): RevisionSpan[] {
   const before = timeline.fulls.reduce(

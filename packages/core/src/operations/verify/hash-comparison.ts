@@ -6,8 +6,9 @@ import { readStoreRevisions, ROW_BUCKET } from '../../formats/mvcc/store-info.ts
 import { markSupersededRows } from '../../formats/mvcc/superseded-rows.ts';
 import type { ProofComparison } from '../../repository/proof-record.ts';
 
-/** A hash from another source for a revision of the same history. */
+/** A HashKV result that a database restored from a chain (a full and its deltas) must reproduce. */
 export interface ExpectedHash {
+  /** The source of the hash: a later `full`, the running `cluster`, or a `witness`, which is a member's stored HashKV response. */
   with: ProofComparison['with'];
   /** Key of the full or witness. */
   key?: string;

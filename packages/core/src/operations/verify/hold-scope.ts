@@ -5,9 +5,9 @@ import { holdObjects } from '../retention/hold.ts';
 import { scopeOf, type VerifyScope } from './verify-scope.ts';
 
 /**
- * Lists a repository, and protects the objects that a verification of this scope reads from garbage collection until the result is
- * disposed. For the newest state, only its chains stay held: scheduled proofs that follow each other closely would otherwise stop
- * retention.
+ * Lists a repository for `verify`, and writes holds that keep garbage collection from deleting its objects until the result is disposed.
+ * The whole repository is held at first. For the scope `newest`, that hold is then replaced by holds on the verified fulls and their
+ * deltas, because frequent scheduled verifications would otherwise block retention forever.
  * @throws EtcdOpsError NO_BACKUP, STORE_..., CANCELLED.
  */
 export async function holdScope(

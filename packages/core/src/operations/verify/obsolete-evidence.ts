@@ -14,13 +14,14 @@ const WITNESSES_MAX = 10_000;
 const PROOFS_MAX = 5;
 
 /**
- * Finds proofs, witnesses and records of facts that are no longer of use. Pure.
+ * Returns the keys of the auxiliary records in a repository that can be deleted:
+ * - Witnesses (stored HashKV responses) from before the oldest restorable revision, and all but the newest 10,000 of each timeline.
+ * - Facts (samples of a member's size and compact revision) that describe no restorable revision.
+ * - Summaries of key deletions that can no longer be undone, and those that a merged summary contains.
+ * - Proofs (verification results) of removed fulls, and all but the newest few of each full. Inconclusive (`open`) ones count separately.
  *
- * - Witnesses from before the oldest restorable revision, and all but the newest 10,000 of each timeline.
- * - Facts that describe no restorable revision.
- * - Summaries of deletions that cannot be undone any more, and those that a merged one contains.
- * - Proofs of removed fulls, and all but the newest few of each full; `open` proofs displace only `open` ones. If an edge failed, all edges
- *   of the timeline are kept, because each of them may help to resolve the doubt.
+ * An `edge` proof compares a full with the deltas before it. If one failed, all edge proofs of its timeline are kept, because they may show
+ * which side is wrong.
  */
 export function obsoleteEvidence(
   inventory: Inventory,

@@ -43,17 +43,17 @@ export interface ProveChainOptions {
   onProgress?: ((phase: string, bytesDone: number, bytesTotal: number) => void) | undefined;
 }
 
-/** A member that never runs: HashKV depends only on rows. */
+/** Name of the placeholder member for the restore. No etcd is started, because HashKV depends only on the rows. */
 const MEMBER = 'proof';
 const CLUSTER = [{ name: MEMBER, peerUrls: ['http://localhost:2380'] }];
 /** Space left free on the scratch disk for its other users. */
 const SPACE_LEFT_MIN = 64 * 1024 * 1024;
 
 /**
- * The chain proof: restores a full and its deltas in scratch space as an operator would, checks the structure of the result, and compares
- * its HashKV with those of later fulls and of witnesses. A difference, or a failed restore, is the record's verdict and not an error;
- * objects that cannot be read here make it `open`. Disk space: the database, or the largest full to compare with if that is larger.
- *
+ * Verifies a chain (a full and its deltas): restores it in scratch space, checks the structure of the result, and compares its HashKV with
+ * those of later fulls and of witnesses (stored HashKV responses of members). A difference or a failed restore gives the verdict `failed`,
+ * not an error. The verdict is `open` (inconclusive) if there is no hash to compare, or no key to decrypt an object. It needs disk space
+ * for the database, or for the largest compared full if that is larger.
  * @throws EtcdOpsError LIMIT_EXCEEDED and DISK_FAILED about the scratch space, STORE_FAILED, CANCELLED.
  */
 export async function proveChain(options: ProveChainOptions): Promise<ProofRecord> {

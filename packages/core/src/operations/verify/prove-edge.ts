@@ -25,7 +25,7 @@ export interface ProveEdgeOptions {
   full: FullEntry;
   /** The checked database of the full; it has no other reader meanwhile. */
   file: BoltFile;
-  /** End of the revisions settled by earlier edges; 0: none. */
+  /** The last revision that the proofs of earlier fulls have decided, or 0. The comparison begins after it. */
   settledTo: number;
   /** Directory for deltas that are too large for memory; must exist. */
   spoolDir: string;
@@ -38,7 +38,7 @@ export interface ProveEdgeOptions {
 
 const FETCHERS = 4;
 /** Rows are compared byte for byte: a CRC of them would only cost time. */
-const EVERY_BYTE = { crc: false } as const;
+const WITHOUT_CRC = { crc: false } as const;
 const DELTA_KEYS_MAX = 1_000;
 
 /**
@@ -139,7 +139,7 @@ async function compareSpan(
     requireSameHistory(entry, reader.facts, full);
     tally.deltas++;
     noteLeases(tally.leases, await reader.leases());
-    const range = { ...EVERY_BYTE, fromRevision: reached + 1, toRevision: span.to, signal };
+    const range = { ...WITHOUT_CRC, fromRevision: reached + 1, toRevision: span.to, signal };
     for await (const block of blamingRows(entry.key, reader.rowBlocks(range))) {
       if (!rows.compare(block, block.firstRowAbove(reached), block.firstRowAbove(span.to))) break;
     }

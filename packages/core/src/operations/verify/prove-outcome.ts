@@ -7,7 +7,7 @@ import type { RestoreOptions } from '../restore/restore-options.ts';
 import type { Finding } from './verify-report.ts';
 import type { ChainTarget, VerifyScope } from './verify-scope.ts';
 
-/** What a rehearsal needs to restore as an operator would. */
+/** The input of a rehearsal: a trial restore with default options, from which a real etcd is started. */
 export interface RehearsedRestore extends Pick<
   RestoreOptions,
   'store' | 'plan' | 'identities' | 'quotaBackendBytes' | 'signal'
@@ -18,12 +18,15 @@ export interface RehearsedRestore extends Pick<
   onProgress?: ((phase: string, bytesDone: number, bytesTotal: number) => void) | undefined;
 }
 
-/** Restores, starts an etcd on the result and writes to it. This is not done here, because core knows no etcd. */
+/** Restores, starts an etcd on the result and writes to it. The caller supplies it, because this package cannot run or contact etcd. */
 export type Rehearsal = (
   restore: RehearsedRestore,
 ) => Promise<{ database: DatabaseOutcome } & Pick<ProofOutcome, 'recovery' | 'failure'>>;
 
-/** Plans the restore of the last state in the scope, for `proveOutcome`. `target` is the chain whose proof record gets the outcome. */
+/**
+ * Plans the restore of the last state that `verify` covers. Its outcome says whether the restored database is usable (`proveOutcome`).
+ * `target` is the verified chain in whose proof record that outcome is stored.
+ */
 export function planOutcome(
   inventory: Inventory,
   scope: VerifyScope,

@@ -23,7 +23,7 @@ export interface ProveStoredEdgeOptions {
   signal?: AbortSignal | undefined;
 }
 
-/** Limit for the edges to read. If one failed, all of them count; otherwise, the newest shows how far everything is settled. */
+/** Maximum number of earlier edge proofs to read if one of them failed. Otherwise only the newest is read. */
 const EDGES_READ_MAX = 200;
 
 /**
@@ -73,6 +73,7 @@ async function newestOfCluster(
   return [];
 }
 
+/** Returns the last revision that earlier edge proofs have decided, or 0. Proofs with the verdict `open` were inconclusive. */
 async function settledBefore({ store, full, signal }: ProveStoredEdgeOptions): Promise<number> {
   const { timeline, revision, manifest } = full;
   const entries = (await listProofs(store, manifest.cluster, { signal })).filter((entry) => {

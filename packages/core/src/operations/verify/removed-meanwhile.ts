@@ -5,8 +5,8 @@ import { DamagedObjectError } from '../../base/damaged-object.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 
 /**
- * Whether a listed object that is now missing was removed because it is no longer needed, as retention does. True when the current
- * repository restores everything that it restored before, from the oldest kept full on.
+ * Returns whether a not-found error during `verify` is explained by retention running at the same time, rather than by data loss. It lists
+ * the repository again. The removal is harmless if every revision that was restorable still is, from the oldest remaining full on.
  */
 export async function wasRemovedMeanwhile(
   error: unknown,
@@ -15,7 +15,7 @@ export async function wasRemovedMeanwhile(
   if (!(error instanceof DamagedObjectError) || error.code !== 'STORE_NOT_FOUND') return false;
   const { store, cluster, timeline: listed, signal } = options;
   const fresh = await readInventory(store, cluster, { signal });
-  const isListed = fresh.timelines.some(({ fulls, deltas }) => [...fulls, ...deltas].some(isOf(error.objectKey)));
+  const isListed = fresh.timelines.some(({ fulls, deltas }) => [...fulls, ...deltas].some(hasKey(error.objectKey)));
   if (isListed) return false;
   const now = fresh.timelines.find(({ timeline }) => timeline === listed.timeline);
   const oldest = now?.fulls.reduce((least, { revision }) => Math.min(least, revision), Infinity) ?? Infinity;
@@ -23,16 +23,16 @@ export async function wasRemovedMeanwhile(
   if (now === undefined || oldest === Infinity) {
     return fresh.timelines.some(({ timeline, fulls }) => timeline > listed.timeline && fulls.length > 0);
   }
-  const still = restorableRanges(alone(fresh, now));
-  return restorableRanges(alone(fresh, listed)).every(({ from, to }) => {
+  const still = restorableRanges(withOnlyTimeline(fresh, now));
+  return restorableRanges(withOnlyTimeline(fresh, listed)).every(({ from, to }) => {
     return to < oldest || still.some((range) => range.from <= Math.max(from, oldest) && range.to >= to);
   });
 }
 
-function isOf(wanted: string): (object: { key: string }) => boolean {
+function hasKey(wanted: string): (object: { key: string }) => boolean {
   return ({ key }) => key === wanted;
 }
 
-function alone(inventory: Inventory, timeline: TimelineInventory): Inventory {
+function withOnlyTimeline(inventory: Inventory, timeline: TimelineInventory): Inventory {
   return { ...inventory, timelines: [timeline] };
 }

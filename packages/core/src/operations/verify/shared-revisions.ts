@@ -2,7 +2,7 @@ import { firstIndex } from '../../base/first-index.ts';
 import type { DeltaEntry } from '../../repository/inventory.ts';
 import type { RevisionSpan } from './edge-span.ts';
 
-type Held = Pick<DeltaEntry, 'key' | 'timeline' | 'first' | 'last'>;
+type DeltaRange = Pick<DeltaEntry, 'key' | 'timeline' | 'first' | 'last'>;
 
 /** Two deltas with different rows for revisions that both contain. */
 export interface Disagreement<Entry> {
@@ -20,11 +20,11 @@ interface Cuts {
 }
 
 /**
- * Revisions that several deltas of a timeline contain: those of a merge and its inputs, of two uploaders, or of a history that was
- * continued twice. Plans may use any of them, so their rows must be equal, byte for byte. Compares the digests of each shared span as the
- * deltas are read, in any order. Keeps one digest per span.
+ * Checks that overlapping deltas of a timeline have the same rows, because a restore may use any of them. Deltas overlap after a merge,
+ * with two uploaders, or if two clusters continued one history. The caller reads the deltas in any order, and passes a digest of each span
+ * from `spansOf` to `compare`. Only one digest per span is kept.
  */
-export class SharedRevisions<Entry extends Held> {
+export class SharedRevisions<Entry extends DeltaRange> {
   readonly #cuts: Map<number, Cuts>;
   readonly #known = new Map<string, { entry: Entry; digest: string }>();
 
@@ -51,7 +51,7 @@ export class SharedRevisions<Entry extends Held> {
   }
 }
 
-function cutsOf(deltas: readonly Held[]): Cuts {
+function cutsOf(deltas: readonly DeltaRange[]): Cuts {
   const changes = new Map<number, number>();
   for (const { first, last } of deltas) {
     changes.set(first, (changes.get(first) ?? 0) + 1);

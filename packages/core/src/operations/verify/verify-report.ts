@@ -15,7 +15,15 @@ export type VerifyDepth = (typeof VERIFY_DEPTHS)[number];
 export const FINDING_KINDS = ['damaged', 'failed', 'partial', 'note'] as const;
 export type FindingKind = (typeof FINDING_KINDS)[number];
 
-/** What was found, for texts in other languages. The last four are the steps of an outcome that can fail. */
+/**
+ * Identifies a finding, so that its text can be translated. The less obvious ones are:
+ * - `gone`, `removed`: an object disappeared during the check, and was still needed (`gone`) or not (`removed`).
+ * - `in-doubt`: an earlier comparison of a full with its deltas failed.
+ * - `foreign`: files that etcd-ops did not write.
+ * - `unreadable`: no available key decrypts the object.
+ * - `left`: what can still be restored despite the damage.
+ * - `quota`, `boot`, `write`, `check`: the step at which a trial restore failed.
+ */
 export type FindingId =
   | 'unusable'
   | 'full-gone'

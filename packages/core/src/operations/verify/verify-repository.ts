@@ -110,7 +110,7 @@ class Verification {
   async run(): Promise<VerifyReport> {
     const { inventory, depth, scratchDir } = this.#options;
     const beganMs = performance.now();
-    for (const finding of listingFindings(inventory, this.#scoped.timeline)) this.#note(finding);
+    for (const finding of listingFindings(inventory, this.#scoped.timeline)) this.#addFinding(finding);
     if (depth !== 'quick') {
       await makeDirectories(scratchDir, 0o700);
       await this.#readFulls();
@@ -119,7 +119,7 @@ class Verification {
     }
     if (depth === 'prove') await this.#prove();
     const restorable = restorableRanges(without(inventory, this.#damagedKeys));
-    if (this.#damagedKeys.size > 0) this.#note(leftFinding(restorableRanges(inventory), restorable));
+    if (this.#damagedKeys.size > 0) this.#addFinding(leftFinding(restorableRanges(inventory), restorable));
     return {
       cluster: inventory.cluster,
       depth,
@@ -138,12 +138,12 @@ class Verification {
     const { store, scratchDir, identities, signal } = this.#options;
     for (const full of this.#scoped.fulls) {
       const before = this.#bytesRead;
-      const onBytes = (bytes: number): void => this.#tell('fulls', before + bytes);
-      await this.#judging(
+      const onBytes = (bytes: number): void => this.#reportProgress('fulls', before + bytes);
+      await this.#checkObject(
         full,
         async () => await checkFullObject({ store, full, scratchDir, identities, signal, onBytes }),
       );
-      this.#tell('fulls', before + full.bytes);
+      this.#reportProgress('fulls', before + full.bytes);
     }
   }
 
@@ -163,7 +163,7 @@ class Verification {
             const pair = `${one.one.key} ${one.other.key}`;
             if (!disagreements.has(pair)) disagreements.set(pair, one);
           }
-          this.#tell('deltas', this.#bytesRead + entry.bytes);
+          this.#reportProgress('deltas', this.#bytesRead + entry.bytes);
         }
       });
     };
@@ -180,25 +180,25 @@ class Verification {
       } catch (error) {
         this.#noteLeases(entry, error);
       }
-      this.#tell('leases', this.#bytesRead + entry.bytes);
+      this.#reportProgress('leases', this.#bytesRead + entry.bytes);
     }
   }
 
   #noteLeases({ key: what }: LeaseEntry, error: unknown): void {
     if (isUnreadableHere(error)) {
-      this.#note(unreadableFinding(what, error));
+      this.#addFinding(unreadableFinding(what, error));
     } else if (!(error instanceof DamagedObjectError)) {
       throw error;
     } else if (error.code === 'STORE_NOT_FOUND') {
       const why = 'it was removed meanwhile';
-      this.#note({
+      this.#addFinding({
         id: 'removed',
         kind: 'note',
         what,
         why,
         remedy: 'Nothing: a larger delta holds its records, or nothing needs them.',
       });
-    } else this.#note({ id: 'leases-damaged', kind: 'damaged', what, why: error.rule, remedy: LEASES_REMEDY });
+    } else this.#addFinding({ id: 'leases-damaged', kind: 'damaged', what, why: error.rule, remedy: LEASES_REMEDY });
   }
 
   /** Returns the spans for which it differs from a delta that was read before it, ascending. */
@@ -209,7 +209,7 @@ class Verification {
   ): Promise<Disagreement<DeltaEntry>[]> {
     const { store, identities, signal } = this.#options;
     const found: Disagreement<DeltaEntry>[] = [];
-    await this.#judging(entry, async () => {
+    await this.#checkObject(entry, async () => {
       const spans = shared.spansOf(entry);
       const checked = await checkDeltaObject({ store, entry, ...context, identities, shared: spans, signal });
       for (const { key, revision } of checked.contradicted) this.#noteDiffering(entry, revision, key);
@@ -226,7 +226,7 @@ class Verification {
     const { store, identities, signal } = this.#options;
     await this.#withSpool(async (spoolDir) => {
       for (const found of disagreements) {
-        await this.#judging(found.other, async () => {
+        await this.#checkObject(found.other, async () => {
           const revision = await findDisagreement(found, { store, spoolDir, identities, signal });
           this.#noteDiffering(found.other, revision, found.one.key);
         });
@@ -236,7 +236,7 @@ class Verification {
 
   #noteDiffering({ key: what }: DeltaEntry, revision: number, other: string): void {
     const why = `its rows of revision ${revision} are not those of ${other}`;
-    this.#note({ id: 'differs', kind: 'failed', what, why, remedy: PROOF_REMEDY });
+    this.#addFinding({ id: 'differs', kind: 'failed', what, why, remedy: PROOF_REMEDY });
   }
 
   async #withSpool(work: (directory: string) => Promise<void>): Promise<void> {
@@ -275,14 +275,14 @@ class Verification {
         onProgress,
         witnesses: [...clusterHashes, ...(await witnesses.of(target, { witnessesMax, signal }))],
       });
-      for (const finding of proofFindings(chain)) this.#note(finding);
+      for (const finding of proofFindings(chain)) this.#addFinding(finding);
       const isRebuilt = chain.verdict !== 'failed' && chain.restoreMs !== undefined;
       const record = target === last.target && isRebuilt ? await this.#proveOutcome(chain, last.plan) : chain;
       this.#proofs.push(record);
       await onProof?.(record);
     }
     for (const { key, reason } of witnesses.damaged) {
-      this.#note({
+      this.#addFinding({
         id: 'not-comparable',
         kind: 'note',
         what: key,
@@ -296,28 +296,28 @@ class Verification {
     const { store, inventory, identities, quotaBackendBytes, scratchDir, signal, onProgress, rehearse } = this.#options;
     const restore = { store, inventory, plan, identities, quotaBackendBytes, scratchDir, signal, onProgress };
     let record = chain;
-    await this.#judging(plan.full, async () => {
+    await this.#checkObject(plan.full, async () => {
       const outcome = await proveOutcome(restore, rehearse);
-      for (const finding of outcomeFindings(outcome)) this.#note(finding);
+      for (const finding of outcomeFindings(outcome)) this.#addFinding(finding);
       record = withOutcome(chain, outcome);
     });
     return record;
   }
 
   /** Checks one object and converts its problems to findings. */
-  async #judging({ key, timeline }: { key: string; timeline: number }, work: () => Promise<void>): Promise<void> {
+  async #checkObject({ key, timeline }: { key: string; timeline: number }, work: () => Promise<void>): Promise<void> {
     try {
       await work();
     } catch (error) {
       if (isUnreadableHere(error)) {
-        this.#note(unreadableFinding(key, error));
+        this.#addFinding(unreadableFinding(key, error));
       } else if (await this.#wasRemoved(error, timeline)) {
         const why = 'it was removed meanwhile, and nothing needs it any more';
-        this.#note({ id: 'removed', kind: 'note', what: key, why, remedy: 'Nothing: retention did it.' });
+        this.#addFinding({ id: 'removed', kind: 'note', what: key, why, remedy: 'Nothing: retention did it.' });
       } else if (error instanceof DamagedObjectError) {
         this.#damagedKeys.add(key);
         const remedy = error.code === 'STORE_NOT_FOUND' ? GONE_REMEDY : DAMAGE_REMEDY;
-        this.#note({
+        this.#addFinding({
           id: error.code === 'STORE_NOT_FOUND' ? 'gone' : 'damaged',
           kind: 'damaged',
           what: key,
@@ -334,12 +334,12 @@ class Verification {
     return await wasRemovedMeanwhile(error, { store, cluster: inventory.cluster, timeline, signal });
   }
 
-  #note(finding: Finding): void {
+  #addFinding(finding: Finding): void {
     this.#findings.push(finding);
     this.#options.onFinding?.(finding);
   }
 
-  #tell(phase: string, bytesRead: number): void {
+  #reportProgress(phase: string, bytesRead: number): void {
     this.#bytesRead = bytesRead;
     this.#options.onProgress?.(phase, bytesRead, this.#bytesTotal);
   }
@@ -392,14 +392,14 @@ function leftFinding(before: readonly RestorableRange[], left: readonly Restorab
 
 /** Findings from the proof of a chain: why it failed or is open, and which comparisons were not possible. */
 function proofFindings(record: ProofRecord): Finding[] {
-  const { verdict, full, to, problem, comparisons = [], isUnreadable: isLocked = false } = record;
+  const { verdict, full, to, problem, comparisons = [], isUnreadable: lacksKey = false } = record;
   const findings: Finding[] = [];
   const what = `the chain ${full} to ${to}`;
   const why = problem === undefined ? verdict : withoutObjectKey(full, problem);
   if (verdict === 'failed') findings.push({ id: 'differs', kind: 'failed', what, why, remedy: PROOF_REMEDY });
   else if (verdict === 'open') {
-    const remedy = isLocked ? UNREADABLE_REMEDY : 'The next full of the cluster, or the next witness, proves it.';
-    findings.push({ id: isLocked ? 'unreadable' : 'unproven', kind: isLocked ? 'partial' : 'note', what, why, remedy });
+    const remedy = lacksKey ? UNREADABLE_REMEDY : 'The next full of the cluster, or the next witness, proves it.';
+    findings.push({ id: lacksKey ? 'unreadable' : 'unproven', kind: lacksKey ? 'partial' : 'note', what, why, remedy });
   }
   for (const { outcome, key, with: other, revision, reason } of comparisons) {
     if (outcome !== 'unusable') continue;

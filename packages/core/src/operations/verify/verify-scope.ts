@@ -32,7 +32,8 @@ export interface Scoped {
 }
 
 /**
- * Resolves the scope of a verification to the fulls and deltas to read, and the chains to prove.
+ * Resolves the scope of a verification to the fulls and deltas to read, and the chains to prove. To prove a chain is to restore it and
+ * compare its hash with a later one from the cluster. A derived full, which was computed from other backups, cannot supply that hash.
  * @throws EtcdOpsError NO_BACKUP, REVISION_NOT_RESTORABLE, STORE_NOT_FOUND for an unknown snapshot.
  */
 export function scopeOf(inventory: Inventory, scope: VerifyScope): Scoped {
@@ -91,17 +92,18 @@ function newestOf(inventory: Inventory): Scoped {
   if (timeline === undefined) throw noBackup(inventory);
   const newest = timeline.fulls.at(-1)!;
   const end = rangesOf(timeline).at(-1)!.to;
-  const given = timeline.fulls.findLast(isOfCluster);
+  const newestFromCluster = timeline.fulls.findLast(isOfCluster);
   const all = chains(timeline);
-  const bases = new Set([newest.key, given?.key]);
+  const bases = new Set([newest.key, newestFromCluster?.key]);
   const targets = all
     .filter(({ full }) => bases.has(full.key))
     .map(({ full, to }) => targetOf(timeline, full, to))
     .toReversed();
   const before = all.findLast(
-    ({ full, to }) => given !== undefined && full.revision < given.revision && to >= given.revision,
+    ({ full, to }) =>
+      newestFromCluster !== undefined && full.revision < newestFromCluster.revision && to >= newestFromCluster.revision,
   );
-  if (before !== undefined) targets.push(targetOf(timeline, before.full, given!.revision));
+  if (before !== undefined) targets.push(targetOf(timeline, before.full, newestFromCluster!.revision));
   const fulls = targets.map(({ full }) => full);
   const from = Math.min(...fulls.map(({ revision }) => revision));
   return { fulls, deltas: chooseDeltas(timeline.deltas, from, end) ?? [], targets, timeline: timeline.timeline };
@@ -113,7 +115,7 @@ function chainOf(timeline: TimelineInventory, full: FullEntry): Scoped {
   return { fulls: [full], deltas, targets: [targetOf(timeline, full, to)], timeline: timeline.timeline };
 }
 
-/** Each full is read and hashed: more than this cost more than they prove. */
+/** Maximum number of later fulls to compare with one chain. Each has to be read and hashed. */
 const FULLS_MAX = 2;
 
 function targetOf(timeline: TimelineInventory, full: FullEntry, to: number): ChainTarget {

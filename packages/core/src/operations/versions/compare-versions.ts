@@ -12,16 +12,17 @@ import type { ObjectVersion } from '../../storage/common/object-versions.ts';
 const HEAD_BYTES = 128;
 const AGE_MAGIC = Buffer.from('age-encryption.org/v1\n');
 /** Two services that merge or upload the same deltas do so within this time of each other. */
-const TWIN_MS_MAX = 15 * 60_000;
+const DUPLICATE_UPLOAD_MS_MAX = 15 * 60_000;
 const PIECE_BYTES = 8 * 1024 * 1024;
-/** A record that was overwritten more often counts as spoiled since the oldest of these. */
+/** Maximum number of a record's newest versions that are searched for a valid one. */
 const RECORD_VERSIONS_READ_MAX = 50;
 
 type Signal = AbortSignal | undefined;
 
 /**
- * Returns whether a later version in a versioned bucket is the same object again: after a retry, from a second service, or put back by a
- * copy. Equal tags settle it. With a key service or other part sizes, equal bytes have different tags, so the bytes decide then.
+ * Returns whether a later version in a versioned bucket is a harmless second upload of the same object, as after a retry or a copy. Equal
+ * content tags (such as ETags) prove that. KMS encryption or other part sizes give equal bytes different tags, so the bytes are compared
+ * then. Two age encryptions always differ, so encrypted deltas count as equal if they have one size and were stored close in time.
  */
 export async function isSameObject(
   versions: StoreVersions,
@@ -37,7 +38,9 @@ export async function isSameObject(
   const heads = await read(0, HEAD_BYTES);
   if (!heads[0]!.equals(heads[1]!)) {
     const areEncrypted = heads.every((head) => head.subarray(0, AGE_MAGIC.length).equals(AGE_MAGIC));
-    return areEncrypted && later.createdAtMs - original.createdAtMs <= TWIN_MS_MAX && key.includes('/delta/');
+    return (
+      areEncrypted && later.createdAtMs - original.createdAtMs <= DUPLICATE_UPLOAD_MS_MAX && key.includes('/delta/')
+    );
   }
   for (let offset = HEAD_BYTES; offset < original.bytes; offset += PIECE_BYTES) {
     const [left, right] = await read(offset, PIECE_BYTES);
@@ -53,7 +56,7 @@ const DECODERS: Partial<Record<ParsedKey['kind'], (bytes: Uint8Array) => unknown
   mark: decodeMark,
 };
 
-/** Returns the version from which on a record's key has held no valid record. */
+/** Returns the version that corrupted a record: the first of the undecodable versions at the end of `contents`, if there are any. */
 export async function firstUnreadableRecord(
   versions: StoreVersions,
   { key, kind, contents }: { key: string; kind: ParsedKey['kind']; contents: readonly ObjectVersion[] },

@@ -8,8 +8,9 @@ const DAY_MS = 86_400_000;
 type DefaultLock = Pick<NonNullable<BucketFacts['objectLock']>, 'defaultDays' | 'defaultMode'>;
 
 /**
- * Finds the lock that a bucket gives each new object, for a store that does not show this setting. Backups cannot tell it, because their
- * locks are extended. A record of the last day can, and where there is none, a hold is written for the purpose.
+ * Infers a bucket's default object lock period from the lock on a recent object, for stores that do not expose the setting. Backups are
+ * unsuitable, because their locks get extended. It uses a small record from the last day, or else writes a temporary hold record as a
+ * probe.
  * @returns undefined when new objects show no lock, or none can be written.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */

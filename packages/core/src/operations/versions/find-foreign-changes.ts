@@ -26,7 +26,7 @@ export interface ForeignChanges {
   changes: ForeignChange[];
   /** The bucket has a version of a full's manifest, be it current or not: backups were made here. */
   hadBackups: boolean;
-  /** The moment before the first change. Absent without changes. */
+  /** The state of the bucket just before the first change, when the repository was still intact. It is absent without changes. */
   whole?: PastState;
   /** A later moment that restores more, because backups went on after the first change. */
   newest?: PastState;
@@ -63,8 +63,8 @@ interface History extends KeyHistory {
 }
 
 /**
- * Compares what happened to the objects of a repository with what etcd-ops does to them. Lists all versions, and reads marks and objects
- * only where something was deleted or replaced.
+ * Finds the objects in a versioned bucket that something other than etcd-ops deleted or overwrote. Retention announces its deletions in
+ * mark records, so a deleted backup without a mark is foreign. It lists all versions, and reads content only where something changed.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function findForeignChanges(
@@ -117,7 +117,7 @@ interface Evidence {
 async function judgeHistory(history: History, evidence: Evidence): Promise<ForeignChange | undefined> {
   const { key, parsed, versions } = history;
   if (ENDED_IN_PLACE.has(parsed.kind) && versions.at(-1)!.bytes === ENDED_RECORD.length) return undefined;
-  const replacedAtMs = await (REWRITTEN.has(parsed.kind) ? spoiledRecord : spoiledObject)(history, evidence);
+  const replacedAtMs = await (REWRITTEN.has(parsed.kind) ? findCorruptionTime : findOverwriteTime)(history, evidence);
   const deletions = DELETED_BY_MARK.has(parsed.kind) ? deletionTimes(versions) : [];
   // An object that retention has removed is no loss, whatever happened to it before.
   if (isDeleted(versions) && evidence.own.has(key, deletions.at(-1))) return undefined;
@@ -148,7 +148,7 @@ function deletionTimes(versions: readonly ObjectVersion[]): number[] {
 }
 
 /** Returns since when an object that is written once has another content; undefined when its last content is the original. */
-async function spoiledObject({ key, parsed, versions }: History, evidence: Evidence): Promise<number | undefined> {
+async function findOverwriteTime({ key, parsed, versions }: History, evidence: Evidence): Promise<number | undefined> {
   let contents = versions.filter(({ isDeleteMarker }) => !isDeleteMarker);
   if (parsed.kind === 'full') {
     // An upload may be repeated until the manifest is written, which describes the last attempt.
@@ -167,7 +167,7 @@ async function spoiledObject({ key, parsed, versions }: History, evidence: Evide
 }
 
 /** Returns since when a record that is rewritten cannot be read. Holds and marks that are gone are too many to read, and harm nothing. */
-async function spoiledRecord({ key, parsed, versions }: History, evidence: Evidence): Promise<number | undefined> {
+async function findCorruptionTime({ key, parsed, versions }: History, evidence: Evidence): Promise<number | undefined> {
   const contents = versions.filter(({ isDeleteMarker }) => !isDeleteMarker);
   if (contents.length < 2 || (parsed.kind !== 'cluster' && isDeleted(versions))) return undefined;
   const first = await firstUnreadableRecord(evidence.versions, { key, kind: parsed.kind, contents }, evidence.signal);

@@ -16,7 +16,7 @@ const LISTING_MS_MAX = 30_000;
 /** Sorts after every character of a key. */
 const LAST = '~';
 
-interface Place {
+interface HistoryPosition {
   timeline: number;
   revision: number;
 }
@@ -25,7 +25,7 @@ export type HiddenNewer =
   | { kind: 'none' }
   | { kind: 'unknown'; code: ErrorCode }
   /** The place that the deleted backups reach. `changes` is absent when the versions can be listed, but not read. */
-  | ({ kind: 'hidden'; changes?: ForeignChanges } & Place);
+  | ({ kind: 'hidden'; changes?: ForeignChanges } & HistoryPosition);
 
 export interface HiddenNewerOptions {
   /** The timeline was asked for by its number, so newer ones do not matter. */
@@ -40,9 +40,9 @@ interface Search extends HiddenNewerOptions {
 }
 
 /**
- * Looks in the versions of a bucket for deleted backups beyond a plan of the newest state. Their loss leaves no gap, so the listing of
- * objects cannot show it. Merges and retention delete only below that state, so an intact bucket costs one listing that begins there. Only
- * if it finds something are all versions read, to learn whose deletion it was.
+ * Checks a versioned bucket for deleted backups that are newer than the state that `plan` restores. Deleting the newest backups leaves no
+ * gap, so an ordinary listing cannot show it. Merges and retention delete only older objects, so an intact bucket costs one version listing
+ * from that state on. All versions are read only after a hit, to tell whether etcd-ops made the deletion.
  * @throws EtcdOpsError CANCELLED.
  */
 export async function findHiddenNewer(
@@ -54,13 +54,16 @@ export async function findHiddenNewer(
   if (store.versions === undefined) return { kind: 'none' };
   const { signal } = options;
   const search = { ...options, store, inventory, plan };
-  const patience = AbortSignal.any([AbortSignal.timeout(LISTING_MS_MAX), ...(signal === undefined ? [] : [signal])]);
+  const listingSignal = AbortSignal.any([
+    AbortSignal.timeout(LISTING_MS_MAX),
+    ...(signal === undefined ? [] : [signal]),
+  ]);
   let deleted: string[];
   try {
-    deleted = await listDeleted(store.versions, search, patience);
+    deleted = await listDeleted(store.versions, search, listingSignal);
   } catch (error) {
     if (!isEtcdOpsError(error) || signal?.aborted === true) throw error;
-    return await withoutListing(store, error, patience);
+    return await withoutListing(store, error, listingSignal);
   }
   if (deleted.length === 0) return { kind: 'none' };
   const view = await readVersionsView(store, { cluster: inventory.cluster, nowMs: Date.now(), signal });
@@ -122,7 +125,7 @@ function deletionTest(search: Search): (history: KeyHistory) => boolean {
 }
 
 /** A full counts by its manifest: without one it was never finished. */
-function placeBeyond(key: string, { plan, only }: Search): (Place & { timeMs: number }) | undefined {
+function placeBeyond(key: string, { plan, only }: Search): (HistoryPosition & { timeMs: number }) | undefined {
   const parsed = parseObjectKey(key);
   if (parsed?.kind !== 'delta' && parsed?.kind !== 'manifest') return undefined;
   const { timeline } = parsed;
@@ -133,6 +136,6 @@ function placeBeyond(key: string, { plan, only }: Search): (Place & { timeMs: nu
   return byPlace(place, plan) > 0 && (!only || timeline === plan.timeline) ? place : undefined;
 }
 
-function byPlace(left: Place, right: Place): number {
+function byPlace(left: HistoryPosition, right: HistoryPosition): number {
   return left.timeline - right.timeline || left.revision - right.revision;
 }

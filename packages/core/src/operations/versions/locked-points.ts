@@ -132,9 +132,9 @@ export interface LockEnds {
 }
 
 /**
- * Returns until when the revisions of a delta in this part are meant to be protected. A merged delta may reach into the next part, and be
- * extended for its sake. Only the lock from its upload counts then, or each chain would keep the one before it locked, and so all of them
- * for ever.
+ * Returns the time until which a delta's revisions should be protected, which is normally the end of its own lock. A merged delta may reach
+ * into the next part, and have its lock extended for that part. Only its original lock counts then. Otherwise each chain would keep the
+ * previous one locked, and no lock would ever expire.
  */
 export function meantUntilMs({ to }: ChainPart, { key, last, modifiedAtMs }: DeltaEntry, ends: LockEnds): number {
   if (last <= to) return ends.of(key);

@@ -48,14 +48,14 @@ export class ChainDeltas {
   readonly #fetching: Fetching;
   readonly #onBytes: ((bytes: number) => void) | undefined;
   /** The first position of each delta that was opened, and of the one after them. */
-  readonly #firsts: number[];
+  readonly #startPositions: number[];
   #bytesOpened = 0;
 
   /** `first`: a position above those of the full's rows. `onBytes` gets the size of the deltas that were opened so far. */
   constructor(plan: RestorePlan, first: number, fetching: Fetching, onBytes?: (bytes: number) => void) {
     this.#plan = plan;
     this.#links = linksOf(plan);
-    this.#firsts = [first];
+    this.#startPositions = [first];
     this.#fetching = fetching;
     this.#onBytes = onBytes;
   }
@@ -65,7 +65,7 @@ export class ChainDeltas {
    * @throws DamagedObjectError naming the delta; EtcdOpsError IDENTITY_MISSING, STORE_FAILED, CANCELLED.
    */
   async *blocks(isWanted: IsWanted = () => true): AsyncGenerator<ChainBlock, void, undefined> {
-    const firsts = this.#firsts;
+    const firsts = this.#startPositions;
     const wanted = [...this.#links.entries()].filter(
       ([index, { to }]) => index + 1 >= firsts.length || isWanted(firsts[index]!, firsts[index + 1]!, to),
     );
@@ -76,7 +76,7 @@ export class ChainDeltas {
     })) {
       const [index, link] = wanted[next++]!;
       try {
-        if (index + 1 === firsts.length) await this.#takeFirst(link, reader);
+        if (index + 1 === firsts.length) await this.#checkOnFirstRead(link, reader);
         yield* this.#blocksOf(link, reader, firsts[index]!, isWanted);
       } catch (error) {
         throw asDamageOf(entry.key, error);
@@ -86,18 +86,20 @@ export class ChainDeltas {
 
   /** Makes the next reading the first one again. */
   restart(): void {
-    this.#firsts.length = 1;
+    this.#startPositions.length = 1;
     this.#bytesOpened = 0;
     this.leases?.restart();
   }
 
-  async #takeFirst({ entry, after, to }: ChainLink, reader: DeltaReader): Promise<void> {
+  async #checkOnFirstRead({ entry, after, to }: ChainLink, reader: DeltaReader): Promise<void> {
     const { full, timeline } = this.#plan;
     requireOfChain({ entry, reader }, { clusterId: BigInt(`0x${full.manifest.clusterId}`), timeline });
     const records = await reader.leases();
     await this.leases?.takeDelta(after, records);
     await reader.checkUnread({ fromRevision: after + 1, toRevision: to, signal: this.#fetching.signal });
-    this.#firsts.push(this.#firsts.at(-1)! + reader.index.reduce((sum, { rowCount }) => sum + rowCount, 0));
+    this.#startPositions.push(
+      this.#startPositions.at(-1)! + reader.index.reduce((sum, { rowCount }) => sum + rowCount, 0),
+    );
     this.#onBytes?.((this.#bytesOpened += entry.bytes));
   }
 

@@ -10,27 +10,32 @@ export interface CheckBeside extends AsyncDisposable {
   finish(): Promise<void>;
 }
 
-/** Checks a local full on another thread, while the caller reads its rows. */
+/**
+ * Verifies a local full snapshot on another thread while the caller reads its rows. `runs` compares each fixed-size block with its CRC in
+ * the manifest.
+ */
 export function checkBeside(
   { key, manifest }: FullEntry,
   { path, runs, signal }: { path: string; runs: RunChecker; signal: AbortSignal | undefined },
 ): CheckBeside {
   const stop = new AbortController();
-  const { promise: busyUntil, resolve: rest } = Promise.withResolvers<void>();
+  // The check leaves a CPU core to the caller until the caller waits in `finish`.
+  const { promise: busyUntil, resolve: markIdle } = Promise.withResolvers<void>();
   const stopping = signal === undefined ? stop.signal : AbortSignal.any([signal, stop.signal]);
-  const whole = blaming(key, async () => {
+  const checked = blaming(key, async () => {
     await using file = await open(path, 'r').catch((error: unknown) => {
       throw asUnopened(key, error);
     });
+    // With `writtenBytes: 0`, the copy routine only reads and checksums the file.
     const readOnly = { bytes: manifest.storedBytes, writtenBytes: 0, isDurable: false };
     await copyByRuns(file, file, runs, { ...readOnly, busyUntil, signal: stopping });
     runs.finish();
   });
-  const ended = whole.catch(() => undefined);
+  const ended = checked.catch(() => undefined);
   return {
     finish: async () => {
-      rest();
-      await whole;
+      markIdle();
+      await checked;
     },
     [Symbol.asyncDispose]: async () => {
       stop.abort();

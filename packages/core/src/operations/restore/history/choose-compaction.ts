@@ -8,6 +8,7 @@ import type { KeptBy } from './keep-history.ts';
 /** A compaction, and the rows at or below it that stay. All later rows stay too. Sizes are those of entries in leaves. */
 export interface Compaction {
   revision: Revision;
+  /** What determined the revision, such as the quota or the cluster's own compaction. */
   keptBy: KeptBy;
   /** Positions of the newest row of each key that is alive at the revision, ascending. */
   survivors: Float64Array;
@@ -27,7 +28,7 @@ export interface ChainSizes {
   otherBytes: number;
 }
 
-/** Where the compaction lies, as far as the rows of the full snapshot tell. */
+/** The result of a survey: a first pass over the full snapshot that measures its rows, and shows where the compact revision lies. */
 export type SurveyOutcome =
   /** The database fits with the lowest allowed compaction. */
   | { kind: 'at-lowest'; compaction: Compaction }
@@ -45,9 +46,10 @@ interface ChooserOptions {
 }
 
 /**
- * Finds the lowest compaction at which a database stays within its limits, while its rows are read in order. Compacted at C, it holds the
- * rows that are alive at C and those above C, whose total is known beforehand. So the reading stops at C, and memory is that of the live
- * keys.
+ * Chooses the compact revision of a restored database: the lowest one, from `limits.lowest` on, at which the file fits its size limits.
+ *
+ * The caller passes in the rows of the full and the deltas in order. Compacted at revision C, a database holds the rows that are live at C
+ * plus all later rows, whose total size is known beforehand. So reading stops at the first C that fits, and only live keys are in memory.
  */
 export class CompactionChooser {
   readonly #limits: HistoryLimits;
@@ -60,7 +62,9 @@ export class CompactionChooser {
   /** The deletions of the last revision that was read. */
   readonly #tombstones = { rows: 0, bytes: 0 };
   #revision: Revision = -1;
+  /** The limit that the last rejected revision exceeded. */
   #exceeded: KeptBy | undefined;
+  /** The compaction at `limits.lowest`. It is saved because later rows may show that it is acceptable after all. */
   #atLowest: Compaction | undefined;
   #isSurvey: boolean;
   #surveyedBytes = 0;
@@ -84,7 +88,7 @@ export class CompactionChooser {
     if (main > lowest && this.#isSurvey) {
       this.#atLowest ??= this.#compaction(lowest, lowestBy, this.#keepsTombstonesAt(lowest));
     } else if (main > lowest) {
-      const found = this.#judge(Math.max(this.#revision, lowest));
+      const found = this.#tryCompactAt(Math.max(this.#revision, lowest));
       if (found !== undefined) return found;
     }
     this.#revision = main;
@@ -132,7 +136,7 @@ export class CompactionChooser {
     const revision = Math.max(this.#revision, this.#limits.lowest);
     this.#sizes.unreadBytes = 0;
     const liveEntryBytes = this.#live.bytes + this.#sizes.otherBytes;
-    const found = this.#judge(revision);
+    const found = this.#tryCompactAt(revision);
     // The cluster's file held at least its live keys, whatever its size was before.
     const atLowest = this.#atLowest;
     const bytesMax = Math.min(toleratedForLiveKeys(liveEntryBytes, this.#limits), this.#limits.roomBytes);
@@ -144,7 +148,7 @@ export class CompactionChooser {
     };
   }
 
-  #judge(revision: Revision): Compaction | undefined {
+  #tryCompactAt(revision: Revision): Compaction | undefined {
     const { lowest, lowestBy, highest, roomBytes } = this.#limits;
     const keepsTombstones = this.#keepsTombstonesAt(revision);
     const entryBytes = this.#entryBytes(keepsTombstones);

@@ -19,7 +19,9 @@ export interface RowTarget {
 }
 
 /**
- * The second pass: appends the rows that a compaction keeps to an empty bucket. Skips the leaves, deltas and blocks that have none of them.
+ * Copies the rows that survive a compaction from a full and its deltas into the empty bucket `key` of a new database. This is the second
+ * pass of a restore that drops history. The first pass (`scanChain`) listed the survivors by position, a number that ascends through all
+ * rows of the chain. Leaves, deltas and blocks without a kept row are skipped.
  * @throws DamagedObjectError naming the full or the delta.
  */
 export async function copyKeptRows(
@@ -110,10 +112,10 @@ function copyOfBlock(rows: ChainBlock, kept: KeptRows, edge: RightEdge, appended
     countRows(block, start, end, appended);
     edge.appendRows(block, start, end);
   };
-  const judged = Math.max(from, Math.min(to, block.firstRowAbove(kept.compaction.revision)));
-  appended.lastRevision = requireContiguous(block, judged, to, appended.lastRevision, objectKey);
+  const compactedEnd = Math.max(from, Math.min(to, block.firstRowAbove(kept.compaction.revision)));
+  appended.lastRevision = requireContiguous(block, compactedEnd, to, appended.lastRevision, objectKey);
   let runStart = from;
-  for (let row = from; row < judged; row++) {
+  for (let row = from; row < compactedEnd; row++) {
     if (kept.takes(first + row, block.main(row), block.isTombstone(row))) continue;
     copy(runStart, row);
     runStart = row + 1;

@@ -15,15 +15,15 @@ const SAMPLE_ERROR_BYTES = 2_000_000;
 /** A restored file has no free pages, so every write enlarges it until the first compaction: a tenth of the quota stays free for that. */
 const QUOTA_SHARE = 0.9;
 /**
- * Where backups record no quota, only the size of the full is known to have fitted it. A file below this size stays within that, because a
- * small quota may lie just above it, and a second pass costs little. A larger one is taken to have etcd's default quota.
+ * If backups record no quota, only the size of the full is known to fit it. A restore of a full below this size does not grow the file,
+ * because the cluster may have a small quota, and compacting a small file is cheap. For a larger full, etcd's default quota is assumed.
  */
 const SMALL_FILE_BYTES = DEFAULT_QUOTA_BYTES / 8;
-/** Changes of this share of a small full are still appended: a cluster with less room than that was about to stop anyway. */
+/** Deltas up to this share of a small full are still appended: a cluster that close to its quota was about to hit it anyway. */
 const SMALL_GROWTH_SHARE = 0.01;
-/** The most that stays free for writes below the size of a small full; etcd's largest request has 1.5 MiB by default. */
+/** Maximum headroom for new writes when a small full is compacted. etcd's largest request has 1.5 MiB by default. */
 const SMALL_ROOM_BYTES = 2_000_000;
-/** etcd fills its leaves to nine tenths at most, so its file of the live keys had room for this much history in dense ones. */
+/** etcd fills bbolt leaves to 90% at most, and a restore packs them densely. So this share of history fits without a larger file. */
 const DENSE_GAIN_SHARE = 1 / 16;
 
 export type HistoryOptions = Pick<
@@ -46,6 +46,7 @@ export interface HistoryLimits extends Quota {
   appendedBytesMax: number;
   /** Otherwise the database is compacted at least here; never below the full's own compaction. */
   lowest: Revision;
+  /** What set `lowest`: the caller (`request`), the cluster's own compaction (`cluster`), or only that of the full (`all`). */
   lowestBy: KeptBy;
   /** The cluster certainly had the rows after this revision, so only the quota compacts further. Infinity: unknown. */
   highest: Revision;

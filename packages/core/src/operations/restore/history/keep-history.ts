@@ -21,10 +21,18 @@ export const DEFAULT_QUOTA_BYTES = 2 * 1024 ** 3;
 export interface Quota {
   /** The backend quota, or undefined if it is switched off. */
   quotaBytes: number | undefined;
+  /** Whether the caller gave the quota, the backups recorded it, or etcd's default is assumed. */
   quotaSource: 'given' | 'recorded' | 'default';
 }
 
-/** What decided the compaction: nothing was dropped, the cluster's own, the size of its file, the quota, or `keepHistory`. */
+/**
+ * What determined the compact revision of a restored database:
+ * - `all`: no history was dropped.
+ * - `cluster`: the original cluster had compacted there.
+ * - `size`: more history would have made the file larger than the cluster's was.
+ * - `quota`: more history would have left too little of the backend quota.
+ * - `request`: the caller's options, such as `keepHistory`.
+ */
 export type KeptBy = 'all' | 'cluster' | 'size' | 'quota' | 'request';
 
 /** The size and history of a restored database, beside the quota that etcd will apply to it. */

@@ -17,8 +17,8 @@ const HELD_TOTAL_BYTES_MAX = 8 * 1024 * 1024;
 const READERS = 16;
 
 /**
- * Measures the rows of a plan's deltas as entries of a leaf, from their footers. A delta that cannot be read counts with its stored size:
- * the restore reports it when it gets there, and a plan needs no key.
+ * Computes how many bytes the rows of a restore plan's deltas will take in bbolt leaves, mostly from the deltas' footers. An unreadable
+ * delta counts with its stored size, so planning needs no decryption key. The restore reports the error when it reads that delta.
  */
 export class DeltaSizes {
   /** Stored bytes of small deltas by key, so that they are fetched only once. */

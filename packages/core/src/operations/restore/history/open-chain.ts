@@ -33,8 +33,8 @@ export interface OpenedChain extends Chain, AsyncDisposable {
 }
 
 /**
- * Opens the objects of a plan for reading. A plain local full is read in place. Any other is unpacked into the spool, because the pages of a
- * tree lie in no order; that copy is never synced.
+ * Opens the full and the deltas of a restore plan for reading. A local full without compression or encryption is read in place. Any other
+ * full is unpacked into `spoolDir`, because bbolt needs random access. That copy is never synced.
  * @throws as `fetchFull`.
  */
 export async function openChain(options: OpenChainOptions): Promise<OpenedChain> {
@@ -53,6 +53,8 @@ export async function openChain(options: OpenChainOptions): Promise<OpenedChain>
     ...place,
     onBytes: options.onFullBytes,
   });
+  // `lower` is the stored full if it is read in place. Its `runs` verify the CRC of each block on first read. A large full is verified on
+  // another thread instead, so its leaves are read without `runs`.
   const { lower } = fetched;
   const deltaBytes = await sizes.exactly();
   await using opened = new AsyncDisposableStack();
@@ -60,11 +62,11 @@ export async function openChain(options: OpenChainOptions): Promise<OpenedChain>
     opened.use(await blaming(full.key, async () => BoltFile.open(path, { lower: pages, cacheBytes: CACHE_BYTES })));
   const file = await openFull(lower);
   const check = createFullCheck(full, checks);
-  const beside =
+  const backgroundCheck =
     lower?.runs !== undefined && isCopiedByRuns(check, full.manifest.storedBytes)
       ? opened.use(checkBeside(full, { path: lower.path, runs: check.runs, signal }))
       : undefined;
-  const leaves = new FullLeaves(beside === undefined ? file : await openFull({ ...lower!, runs: undefined }));
+  const leaves = new FullLeaves(backgroundCheck === undefined ? file : await openFull({ ...lower!, runs: undefined }));
   const fetching = {
     store,
     spoolDir,
@@ -88,8 +90,8 @@ export async function openChain(options: OpenChainOptions): Promise<OpenedChain>
     deltas,
     deltaBytes,
     fetched,
-    checkRead: async () => await beside?.finish(),
-    checkUnread: () => checkUnreadRuns(beside === undefined ? lower : undefined, signal),
+    checkRead: async () => await backgroundCheck?.finish(),
+    checkUnread: () => checkUnreadRuns(backgroundCheck === undefined ? lower : undefined, signal),
     [Symbol.asyncDispose]: () => kept.disposeAsync(),
   };
 }

@@ -42,7 +42,7 @@ export async function scanChain(chain: Chain, limits: HistoryLimits, options: Hi
     // Damage in the full is the cause of whatever else went wrong.
     await chain.checkRead();
   }
-  // The end of the chain can show that its early history fits after all, and those rows name leases that have ended.
+  // The scan forgets expired leases as it advances. If it chose an earlier compact revision after all, those leases must be read again.
   if (compaction.revision < (chain.deltas.leases?.leaseIndex.forgottenUpTo ?? -1)) chain.deltas.restart();
   const { plan, onlyPrefix } = options;
   if (onlyPrefix === undefined || compaction.survivors.length > 0) return compaction;
@@ -86,7 +86,7 @@ async function chooseInFull(
   const span = { after: limits.lowest, to: plan.revision };
   const rules = { keepsTombstones: keepsTombstonesAtCompaction(plan.full.manifest.etcdVersion), onlyPrefix };
   let sizes = { unreadBytes: deltaBytes, otherBytes: bytesOfOtherBuckets(full) };
-  // Behind so many changes the compaction seldom lies in the full, so one reading both measures it and takes its rows.
+  // With this many deltas, the compact revision is rarely inside the full. So one pass (the survey) both measures and collects its rows.
   if (deltaBytes > limits.clusterBytes / 2) {
     const survey = new CompactionChooser(limits, sizes, { ...rules, isSurvey: true });
     await scanFull(leaves, survey, span, yielder);
