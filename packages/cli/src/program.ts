@@ -21,7 +21,7 @@ export interface ProgramContext {
   hideArguments?(command: Command, args: readonly string[]): void;
 }
 
-/** A longer line of a failure quotes a wrong value. Commands to paste are far shorter. */
+/** Lines of an error are cut at this length. Only a quoted invalid value gets that long; suggested commands are far shorter. */
 const FAILURE_LINE_MAX = 8_000;
 
 /** Runs one command line and returns the exit code of the process. */
@@ -63,6 +63,7 @@ async function dispatch(args: readonly string[], context: ProgramContext): Promi
   await using target = await targetOf(command, line, host);
   try {
     const { options, idleFlags } = target;
+    // `idleFlags` records which options the command reads, in order to warn of flags that had no effect.
     const exitCode = await command.run(idleFlags?.watch(options) ?? options, line.argument, line.more);
     if (!exitCode) {
       idleFlags?.reportUnread();
@@ -85,6 +86,7 @@ function hostOf({ environment, stderr, service = serviceFolders(environment) }: 
   return { environment, service, tell, stderr, isTerminal: stderr.isTTY === true };
 }
 
+/** Parses the command line, and applies the default configuration file that `init` wrote. */
 async function readCall(command: Command, args: readonly string[], host: TargetHost): Promise<CommandLine> {
   const line = await readCommandLine(command, args, host.environment);
   if (line.kind === 'help' || command.task === 'shell') return line;
@@ -99,12 +101,13 @@ async function readCall(command: Command, args: readonly string[], host: TargetH
   return { ...completed, options: await withoutPlainText(command, completed.options) };
 }
 
+/** Finds the cluster and backups that the call is about, for example from a running daemon, and fills in their options. */
 async function targetOf(
   command: Command,
   { options, used, ...line }: Extract<CommandLine, { kind: 'run' }>,
   host: TargetHost,
 ): Promise<Target> {
-  // These need no cluster, and must start as quickly as help.
+  // Commands such as `version` and `completion` need no cluster, and must start as quickly as help.
   if (command.task === 'shell') return { options, [Symbol.asyncDispose]: async () => undefined };
   const { resolveTarget } = await import('./target/resolve-target.ts');
   return await resolveTarget(command, { options, words: wordsOf(line), used }, host);

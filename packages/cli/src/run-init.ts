@@ -5,8 +5,8 @@
  * The plan (`init/plan-init.ts`) fills a draft. Flags come first, then an earlier file, then the bucket, and last this machine and the defaults.
  * 1. It reaches the store, and lists its clusters.
  * 2. It finds the etcd of this machine, which makes it a host. Any other machine is a workstation.
- * 3. A new cluster gets two keys. For a known one, the recovery key opens the key of the daemons and their receivers.
- * 4. A host of Kubernetes derives the files of its control plane, which only the recovery key opens.
+ * 3. A new cluster gets two keys. For a known one, the user's recovery key decrypts the daemons' key and alert receivers.
+ * 4. On a Kubernetes host, it finds the certificates, keys and manifests to back up. Only the recovery key decrypts those.
  * The steps of `init/apply-init.ts` write the files, and run ordinary commands with them. A workstation then rehearses a recovery.
  *
  * This always holds:
@@ -15,7 +15,7 @@
  * - No private key is removed, not even by a rotation, and no setting is replaced without consent.
  * - The file has no secret, and names private files instead.
  * - No host joins without a receiver where the others have one, because it may be the only one that survives.
- * - A host that joins keeps what the other hosts keep, because its daemon may one day run the retention.
+ * - A host that joins adopts the retention policy of the others, because its daemon may one day run the garbage collection.
  */
 import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

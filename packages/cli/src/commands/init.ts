@@ -2,8 +2,8 @@ import type { CommandSpec } from '../options/define-command.ts';
 import { initFlags } from '../options/init-options.ts';
 
 /**
- * `etcd-ops init` sets up the backups on a host of etcd, or access to them on another machine. Its code parses settings, for which it needs
- * the list of all commands. So `load-command.ts` adds that code, and the list holds only this description.
+ * `etcd-ops init` sets up the backups on a host of etcd, or access to them on another machine. This definition has no `run`, to avoid an
+ * import cycle: the implementation parses configuration files, for which it imports the list of all commands. `load-command.ts` adds `run`.
  */
 export const initCommand: Omit<CommandSpec<typeof initFlags>, 'run'> = {
   name: 'init',

@@ -1,6 +1,6 @@
 import { defineCommand, type RunnableCommand } from '../options/define-command.ts';
 
-/** A command loads only its own description: those of the others take longer than `version`. */
+/** Lazy imports by command name. Importing all definitions would take longer than a quick command such as `version` runs. */
 const LOADERS: Readonly<Record<string, () => Promise<RunnableCommand>>> = {
   apply: async () => (await import('./apply.ts')).applyCommand,
   at: async () => (await import('./at.ts')).atCommand,

@@ -12,6 +12,7 @@ import { repositoryFlags } from '../options/repository-options.ts';
 import { sshFlags } from '../options/ssh-options.ts';
 import { historyFlags } from '../options/history-options.ts';
 
+/** Adapts a shared flag for `recover`: its help text says that only the actions `quorum` and `cluster` use it. */
 function forQuorum<Value>({ section: _section, en, zh, ...flag }: Flag<Value>): Flag<Value> {
   return { ...flag, en: `quorum, cluster: ${en}`, zh: `quorum、cluster：${zh}` };
 }
@@ -43,7 +44,8 @@ const clusterFlags = {
   ),
 };
 
-function refuseMisfits(action: string | undefined, options: Readonly<Record<string, unknown>>): void {
+/** Checks that only `recover cluster` is given a restore point such as --time, and that `cluster` and `undo` have --ssh. */
+function checkFlagsOfAction(action: string | undefined, options: Readonly<Record<string, unknown>>): void {
   const moment = Object.keys(clusterFlags).find((key) => (options[key] ?? false) !== false);
   if (action !== 'cluster' && moment !== undefined) {
     const flag = `--${flagName(moment)}`;
@@ -338,7 +340,7 @@ export const recoverCommand = defineCommand({
   ],
   exitCodes: [3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13],
   run: async (options, action, members) => {
-    refuseMisfits(action, options);
+    checkFlagsOfAction(action, options);
     const { ssh } = options;
     if (ssh !== undefined && (action === 'cluster' || action === 'quorum' || action === 'undo')) {
       const { runRebuild } = await import('../recover/run-on-hosts.ts');

@@ -1,7 +1,7 @@
 import { defineCommand } from '../options/define-command.ts';
 import { outputFlags } from '../options/general-flags.ts';
 
-/** `etcd-ops setup`: the launcher (bin/etcd-ops) has fetched what was missing before this runs; this says what there is. */
+/** `etcd-ops setup`: lists the external programs in use. The launcher (bin/etcd-ops) has fetched the missing ones before this runs. */
 export const setupCommand = defineCommand({
   name: 'setup',
   task: 'shell',

@@ -31,7 +31,7 @@ export async function runCompact(options: CompactOptions): Promise<void> {
   const { signal } = cancel;
   const store = await openGivenStore(storeSpec(options));
   const found = await readInventory(store, options.clusterName, { signal });
-  // Even if nothing else is left to do: an earlier run may have failed after it stored its full.
+  // An earlier run may have stored its full and failed before it copied the host files (such as certificates) to it. Finish that first.
   const all = (await completeHostFiles(store, found))
     ? await readInventory(store, options.clusterName, { signal })
     : found;

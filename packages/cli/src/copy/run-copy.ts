@@ -43,6 +43,7 @@ export interface CopyOptions
   progress: ProgressMode;
 }
 
+/** Maximum number of objects that the report lists for each kind of problem. */
 const SHOWN_MAX = 20;
 
 /**
@@ -56,7 +57,7 @@ export async function runCopy(options: CopyOptions): Promise<void> {
       message: { en: '--parallel is a count from 1 to 64', zh: '--parallel 应为 1 到 64' },
     });
   }
-  const specs = await specsOf(options);
+  const specs = await resolveStoreSpecs(options);
   using cancel = cancelOnSignal();
   const [source, target] = [await openGivenStore(specs.source, options), await openGivenStore(specs.target)];
   const line = new ProgressLine(process.stderr, options.progress);
@@ -85,7 +86,7 @@ export async function runCopy(options: CopyOptions): Promise<void> {
   }
 }
 
-async function specsOf(options: CopyOptions): Promise<{ source: StoreSpec; target: StoreSpec }> {
+async function resolveStoreSpecs(options: CopyOptions): Promise<{ source: StoreSpec; target: StoreSpec }> {
   const { clusterName, toBucket } = options;
   if (toBucket === undefined) {
     throw new EtcdOpsError('USAGE', {
@@ -96,10 +97,11 @@ async function specsOf(options: CopyOptions): Promise<{ source: StoreSpec; targe
       },
     });
   }
+  // The upload flags apply only to the target.
   const { minChunkSize: _, maxParallelChunkUploads: __, storeSse: ___, storeSseKmsKeyId: ____, ...read } = options;
-  const to = { ...repositoryOf(options, { clusterName, bucket: toBucket }), ...partsOf(options) };
+  const to = { ...repositoryOf(options, { clusterName, bucket: toBucket }), ...uploadOptionsOf(options) };
   const specs = { source: await chosenStoreSpec(read), target: storeSpec(to, 'to-') };
-  // From its own past, a bucket gets back what was deleted.
+  // With --store-as-of, a versioned bucket may be copied onto itself. That brings back the objects that were deleted since that time.
   if (options.storeAsOf === undefined && storePlace(specs.source) === storePlace(specs.target)) {
     throw new EtcdOpsError('USAGE', {
       message: { en: 'Source and target are the same place', zh: '源与目标是同一位置' },
@@ -109,7 +111,7 @@ async function specsOf(options: CopyOptions): Promise<{ source: StoreSpec; targe
   return specs;
 }
 
-function partsOf(options: CopyOptions): Partial<UploadOptions> {
+function uploadOptionsOf(options: CopyOptions): Partial<UploadOptions> {
   const { minChunkSize, maxParallelChunkUploads, storeSse, storeSseKmsKeyId } = options;
   return {
     ...(minChunkSize === undefined ? {} : { minChunkSize }),
@@ -119,7 +121,7 @@ function partsOf(options: CopyOptions): Partial<UploadOptions> {
   };
 }
 
-/** Reads the flags in the same way as `gc`. */
+/** Returns the retention policy for --kept-only, which copies only the backups that `gc` would keep with the same flags. */
 async function readPolicy(source: ObjectStore, options: CopyOptions): Promise<RetentionPolicy | undefined> {
   if (!options.keptOnly) return undefined;
   const timeZone = await retentionZone(source, options);

@@ -4,8 +4,9 @@ import type { CommandContext } from '@etcd-ops/scheduler';
 import { reachFlags, withReachInText } from '../output/reach-flags.ts';
 
 /**
- * Returns the flags to add to the commands that the daemon's alerts suggest. A local bucket gets an absolute path, because users paste
- * these commands in another directory.
+ * Completes the commands that the daemon's alerts suggest, so that they can be pasted. "Reach" flags are those that locate the backups and
+ * etcd, such as --bucket and --endpoints. A local bucket gets an absolute path, because users paste these commands in another directory.
+ * `hasKey` says whether the daemon has a private key that decrypts the backups.
  */
 export function daemonReach({ name, store, encryption }: ClusterSpec, hasKey: boolean): CommandContext {
   // The command of a problem already has --cluster-name, so that flag is left out here.

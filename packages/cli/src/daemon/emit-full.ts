@@ -5,7 +5,7 @@ import type { ProgressLine } from '../output/progress-line.ts';
 import { formatBytes, formatCount, formatNumberOf, ownText, revisionOfTimeline } from '@etcd-ops/texts';
 import type { StoredHostFiles } from '@etcd-ops/daemon';
 
-interface FullAudience {
+interface OutputOptions {
   output: 'table' | 'json';
   progress: ProgressLine;
 }
@@ -14,7 +14,7 @@ interface FullAudience {
 export function emitFull(
   { name: cluster, store }: ClusterSpec,
   { summary }: Pick<LastDone, 'summary'>,
-  { output, progress }: FullAudience,
+  { output, progress }: OutputOptions,
 ): void {
   if (output === 'json') return emitJson({ cluster, full: summary });
   const { key, revision, timeline, bytes } = summary;

@@ -13,9 +13,9 @@ import { openGivenStore } from '../store/open-given-store.ts';
 import { readRecordedEtcd, sharesAddress } from '../store/recorded-etcd.ts';
 import { writeStderr } from '../output/say.ts';
 
-type Reach = Partial<EtcdOptions>;
-type ReachKey = 'endpoints' | 'cacert' | 'cert' | 'key' | 'etcdUsername' | 'etcdPassword';
-type Found = Partial<Record<ReachKey, unknown>>;
+type ConnectionOptions = Partial<EtcdOptions>;
+type ConnectionKey = 'endpoints' | 'cacert' | 'cert' | 'key' | 'etcdUsername' | 'etcdPassword';
+type VariableValues = Partial<Record<ConnectionKey, unknown>>;
 
 /** Environment variables of etcdctl. Source: etcdctl/README.md of etcd. */
 const VARIABLES = {
@@ -27,14 +27,15 @@ const VARIABLES = {
   etcdPassword: { name: 'ETCDCTL_PASSWORD', form: 'verbatim', parse: String },
 } as const;
 const NO_REASON: LocalizedText = { en: '', zh: '' };
-const TLS_KEYS: readonly ReachKey[] = ['cacert', 'cert', 'key'];
+const TLS_KEYS: readonly ConnectionKey[] = ['cacert', 'cert', 'key'];
 
 export interface EtcdctlContext {
   environment?: Readonly<Record<string, string | undefined>>;
+  /** Prints a notice for the user. By default it writes to standard error. */
   tell?: (line: string) => void;
   /** Gets the line that names the variables that were used; default: `tell`. */
   tellUsed?: (line: string) => void;
-  /** False: the command accepts a password only as a file, and these variables name none. */
+  /** If false, ETCDCTL_USER and ETCDCTL_PASSWORD are ignored, because the command accepts a password only as a file. */
   withUser?: boolean;
 }
 
@@ -43,7 +44,7 @@ export interface EtcdctlContext {
  * cluster, even if the variables now name another one.
  * @throws UsageError for a variable that cannot be read; EtcdOpsError when the store cannot be searched for the repository.
  */
-export async function withEtcdctlVariables<Options extends Reach & ChosenStoreOptions>(
+export async function withEtcdctlVariables<Options extends ConnectionOptions & ChosenStoreOptions>(
   options: Options,
   { environment = processEnvironment(), tell = printNotice, tellUsed = tell, withUser = true }: EtcdctlContext = {},
 ): Promise<Options> {
@@ -54,7 +55,7 @@ export async function withEtcdctlVariables<Options extends Reach & ChosenStoreOp
   // With --destination, --store-as-of is meant for that store, and this one may keep no versions.
   const store = await openGivenStore(storeSpec(options), options.destination === undefined ? options : {});
   try {
-    const { used, reason } = await fitting(store, options, found);
+    const { used, reason } = await selectCompatibleValues(store, options, found);
     const taken = namesOf(Object.keys(used));
     const left = namesOf(Object.keys(found).filter((key) => !(key in used)));
     if (taken !== '') tellUsed(usedSentence(taken, environment));
@@ -67,10 +68,10 @@ export async function withEtcdctlVariables<Options extends Reach & ChosenStoreOp
 }
 
 /**
- * Like `withEtcdctlVariables`, for a command without a repository: nothing contradicts the variables.
+ * Like `withEtcdctlVariables`, for a command without a repository. There is no recorded cluster to check the variables against.
  * @throws UsageError for a variable that cannot be read.
  */
-export function withEtcdctlReach<Options extends Reach>(
+export function withEtcdctlReach<Options extends ConnectionOptions>(
   options: Options,
   { environment = processEnvironment(), tell = printNotice, tellUsed = tell }: EtcdctlContext = {},
 ): Options {
@@ -81,7 +82,10 @@ export function withEtcdctlReach<Options extends Reach>(
 }
 
 /** Returns the options that etcdctl's variables add. */
-export function etcdctlOptions(options: Reach, environment: NonNullable<EtcdctlContext['environment']>): Found {
+export function etcdctlOptions(
+  options: ConnectionOptions,
+  environment: NonNullable<EtcdctlContext['environment']>,
+): VariableValues {
   return variablesFor(options, environment, true);
 }
 
@@ -90,17 +94,17 @@ function usedSentence(names: string, environment: NonNullable<EtcdctlContext['en
 }
 
 function variablesFor(
-  options: Reach,
+  options: ConnectionOptions,
   environment: NonNullable<EtcdctlContext['environment']>,
   withUser: boolean,
-): Found {
-  const found: Found = {};
+): VariableValues {
+  const found: VariableValues = {};
   for (const [key, { name, form, parse }] of Object.entries(VARIABLES)) {
     const text = readValue(environment[name] ?? '', form);
     const isUser = key === 'etcdUsername' || key === 'etcdPassword';
-    if (text === '' || options[key as ReachKey] !== undefined || (isUser && !withUser)) continue;
+    if (text === '' || options[key as ConnectionKey] !== undefined || (isUser && !withUser)) continue;
     try {
-      found[key as ReachKey] = parse(text);
+      found[key as ConnectionKey] = parse(text);
     } catch (error) {
       if (!(error instanceof ValueError)) throw error;
       throw new UsageError([invalidValueProblem(name, [text], error)]);
@@ -115,21 +119,21 @@ function variablesFor(
   return found;
 }
 
-function isDefault({ endpoints, ...others }: Found): boolean {
+function isDefault({ endpoints, ...others }: VariableValues): boolean {
   const known = ENDPOINTS_DEFAULT.map(addressOf);
   const named = (endpoints as string[] | undefined) ?? [];
   return Object.keys(others).length === 0 && named.every((endpoint) => known.includes(addressOf(endpoint)));
 }
 
 /** Selects the values that do not switch an existing repository to another cluster. */
-async function fitting(
+async function selectCompatibleValues(
   store: ObjectStore,
-  options: Reach & RepositoryOptions,
-  found: Found,
-): Promise<{ used: Found; reason: LocalizedText }> {
+  options: ConnectionOptions & RepositoryOptions,
+  found: VariableValues,
+): Promise<{ used: VariableValues; reason: LocalizedText }> {
   const { clusterName } = options;
   const stored = await readStoredSpec(store, clusterName);
-  if (stored === undefined && !(await isBegun(store, clusterName))) return { used: found, reason: NO_REASON };
+  if (stored === undefined && !(await repositoryExists(store, clusterName))) return { used: found, reason: NO_REASON };
   const recorded = stored?.spec;
   const known = new Set((recorded?.endpoints ?? ENDPOINTS_DEFAULT).map(addressOf));
   const wanted = options.endpoints ?? (found.endpoints as string[] | undefined) ?? ENDPOINTS_DEFAULT;
@@ -146,7 +150,7 @@ async function fitting(
     return { used: {}, reason };
   }
   if (recorded === undefined || recorded.tls !== undefined) return { used: found, reason: NO_REASON };
-  const used = Object.fromEntries(Object.entries(found).filter(([key]) => !TLS_KEYS.includes(key as ReachKey)));
+  const used = Object.fromEntries(Object.entries(found).filter(([key]) => !TLS_KEYS.includes(key as ConnectionKey)));
   const reason = {
     en: `${clusterName} has been backed up without certificates so far, and --cacert, --cert and --key name some`,
     zh: `${clusterName} 此前未使用证书备份；如需使用，请给出 --cacert、--cert 与 --key`,
@@ -169,13 +173,13 @@ function otherCluster(cluster: string, of: string): UsageError {
   ]);
 }
 
-async function isBegun(store: ObjectStore, cluster: string): Promise<boolean> {
+async function repositoryExists(store: ObjectStore, cluster: string): Promise<boolean> {
   for await (const _ of store.list(clusterPrefix(cluster))) return true;
   return false;
 }
 
 function namesOf(keys: readonly string[]): string {
-  return keys.map((key) => VARIABLES[key as ReachKey].name).join(', ');
+  return keys.map((key) => VARIABLES[key as ConnectionKey].name).join(', ');
 }
 
 function printNotice(line: string): void {

@@ -23,7 +23,7 @@ const FLAGS_OF_FIELDS: Readonly<Record<string, string>> = {
 /**
  * Builds the notification settings from the flags, or returns undefined if none is given. It reads their files at once, so that a mistake
  * shows at the start and not with the first alert.
- * @param onAmbiguous Gets this fault in place of a refusal, so that an upgrade does not stop the backups of a daemon.
+ * @param onAmbiguous If given, an ambiguous URL file is reported to it instead of thrown, so that a daemon still starts after an upgrade.
  * @throws UsageError; EtcdOpsError CONFIG_INVALID.
  */
 export async function notificationsFromOptions(
@@ -31,15 +31,15 @@ export async function notificationsFromOptions(
   onAmbiguous?: (error: AmbiguousUrlError) => void,
 ): Promise<Notifications | undefined> {
   const path = (given: string | undefined): string | undefined => given && resolve(given);
-  const webhook = defined({
+  const webhook = definedFields({
     url: options.notifyUrl,
     urlFile: path(options.notifyUrlFile),
     headersFile: path(options.notifyHeadersFile),
     secretFile: path(options.notifySecretFile),
     format: options.notifyFormat,
   });
-  const heartbeat = defined({ url: options.heartbeatUrl, urlFile: path(options.heartbeatUrlFile) });
-  const input = defined({
+  const heartbeat = definedFields({ url: options.heartbeatUrl, urlFile: path(options.heartbeatUrlFile) });
+  const input = definedFields({
     heartbeat,
     webhook,
     command: options.notifyCommand,
@@ -86,7 +86,8 @@ export function noReceiver(): UsageError {
   ]);
 }
 
-function defined(fields: Record<string, unknown>): Record<string, unknown> | undefined {
+/** Drops the fields whose value is undefined. Returns undefined if none is left. */
+function definedFields(fields: Record<string, unknown>): Record<string, unknown> | undefined {
   const entries = Object.entries(fields).filter(([, value]) => value !== undefined);
   return entries.length === 0 ? undefined : Object.fromEntries(entries);
 }

@@ -20,9 +20,9 @@ export interface PasswordFile extends AsyncDisposable {
 }
 
 /**
- * Writes a password given in clear to a file that only its owner can read and that is removed with the scope: specs, messages and logs name
- * files, never secrets. Prompts for the password on a terminal when a user has none.
- * @throws EtcdOpsError USAGE when two are given.
+ * Moves an etcd password that was given as text into a temporary file, which only its owner can read. Specs, messages and logs then hold a
+ * path, never the secret. Disposing of the result removes the file. On a terminal, a missing password is prompted for.
+ * @throws EtcdOpsError USAGE when both a password and a password file are given.
  */
 export async function passwordFileOf(
   options: PasswordOptions,
@@ -41,16 +41,16 @@ export async function passwordFileOf(
       },
     });
   }
-  if (etcdPasswordFile !== undefined) return nothing({});
+  if (etcdPasswordFile !== undefined) return withoutTemporaryFile({});
   const { name, password = etcdPassword } = splitUser(options);
-  if (name === undefined) return nothing({});
+  if (name === undefined) return withoutTemporaryFile({});
   const given =
     password ??
     (await askHidden(
       ownText({ en: `Password of the etcd user ${name}: `, zh: `etcd 用户 ${name} 的密码：` }),
       terminal,
     ));
-  if (given === undefined) return nothing({});
+  if (given === undefined) return withoutTemporaryFile({});
   const directory = await mkdtemp(join(tmpdir(), 'etcd-ops-secret-'));
   const path = join(directory, 'password');
   await writeFile(path, given, { mode: OWNER_ONLY });
@@ -68,6 +68,6 @@ function splitUser({ etcdUsername, etcdPassword }: PasswordOptions): { name?: st
   return { name: etcdUsername.slice(0, colon), password: etcdUsername.slice(colon + 1) };
 }
 
-function nothing(options: PasswordFile['options']): PasswordFile {
+function withoutTemporaryFile(options: PasswordFile['options']): PasswordFile {
   return { options, [Symbol.asyncDispose]: async () => undefined };
 }

@@ -53,8 +53,12 @@ export interface SnapshotOptions
   verbose?: boolean;
 }
 
-/** Runs the daemon until SIGTERM or SIGINT; a second signal forces the exit. */
-export async function runSnapshot(options: SnapshotOptions, beside = ALONE): Promise<void> {
+/**
+ * Runs `etcd-ops snapshot`. With --once it takes one backup. Otherwise it runs the daemon until SIGTERM or SIGINT, and a second signal
+ * forces the exit. With --standby, the daemon first waits until no other host backs up the cluster. `withCompanion` wraps the daemon's run,
+ * so that --ui can serve the web console beside it. The default adds nothing.
+ */
+export async function runSnapshot(options: SnapshotOptions, withCompanion = ALONE): Promise<void> {
   const cluster = clusterFromOptions(options);
   const { output = 'table', progress = 'auto', once = false } = options;
   const line = new ProgressLine(process.stderr, progress);
@@ -67,7 +71,7 @@ export async function runSnapshot(options: SnapshotOptions, beside = ALONE): Pro
     stream: isInteractive ? line.aside() : process.stderr,
   });
   warnOfPlainText(cluster, logger);
-  const v2 = warnOfV2Keys(cluster, logger);
+  const v2Check = warnOfV2Keys(cluster, logger);
   // Report a typing error in a key now, not at the first backup.
   if (cluster.encryption !== undefined) await readRecipients(cluster.encryption);
   const identities = await identitiesAtStart(options, logger);
@@ -85,7 +89,7 @@ export async function runSnapshot(options: SnapshotOptions, beside = ALONE): Pro
       throw error;
     });
     emitFull(cluster, files === undefined ? full : { summary: { ...full.summary, hostFiles: files } }, audience);
-    return await v2;
+    return await v2Check;
   }
   const notifications = await notificationsFromOptions(options, ({ message }) =>
     logger.warn({ reason: message }, 'A receiver cannot be called until its file is corrected'),
@@ -93,9 +97,9 @@ export async function runSnapshot(options: SnapshotOptions, beside = ALONE): Pro
   for (const { en: reason } of notifications === undefined ? [] : await readUrlWarnings(notifications)) {
     logger.warn({ reason }, 'Several lines of a file are read as one URL');
   }
-  const waitsFor = await checkEtcd(cluster);
-  if (waitsFor !== undefined) {
-    logger.warn({ error: waitsFor }, 'etcd cannot be backed up yet; the daemon starts and retries until it can');
+  const etcdError = await checkEtcd(cluster);
+  if (etcdError !== undefined) {
+    logger.warn({ error: etcdError }, 'etcd cannot be backed up yet; the daemon starts and retries until it can');
   }
   using _announcement = announceDefaultStorage([cluster], logger);
   const alert = new HostFilesAlert(cluster.name, stateDir);
@@ -131,7 +135,7 @@ export async function runSnapshot(options: SnapshotOptions, beside = ALONE): Pro
       nats,
     });
   const run = (daemon: Daemon): Promise<boolean> =>
-    beside(daemon, { stateDir, nats, identityFiles: options.identityFile }, () =>
+    withCompanion(daemon, { stateDir, nats, identityFiles: options.identityFile }, () =>
       runUntilSignal(daemon, { logger, announce: { cluster: cluster.name, endpoints: cluster.endpoints } }),
     );
   if (!isStandby) {

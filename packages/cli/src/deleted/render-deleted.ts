@@ -57,7 +57,10 @@ const ZH: typeof EN = {
 
 const TEXTS: Record<Language, typeof EN> = { en: EN, zh: ZH };
 
-/** Renders the table of `etcd-ops deleted`, followed by an undo command. Related deletions are grouped as one accident. */
+/**
+ * Renders the table of `etcd-ops deleted`, followed by an undo command. Related deletions are grouped as one accident. The column "back"
+ * says whether the deleted keys exist again. A time with `<` means that only an upper bound is known.
+ */
 export function renderDeleted(
   { deletions, total, gaps, since, until }: DeletedList,
   { language, withRoutine, showAll }: { language: Language; withRoutine: boolean; showAll: boolean },
@@ -66,7 +69,9 @@ export function renderDeleted(
   const span = [formatTime(since), formatTime(until)] as const;
   const entries = Map.groupBy(deletions, ({ id, accident }) => accident?.id ?? id);
   const rows = [...entries.values()].flatMap((parts) => rowsOf(parts, { language, showAll }));
-  const open = deletions.find(({ state, isRestorable, isRoutine }) => state !== 'back' && isRestorable && !isRoutine);
+  const undoable = deletions.find(
+    ({ state, isRestorable, isRoutine }) => state !== 'back' && isRestorable && !isRoutine,
+  );
   return [
     ...(total === 0
       ? [texts.none(...span)]
@@ -74,7 +79,7 @@ export function renderDeleted(
     ...gaps.map(({ first, last }) => texts.gap(formatCount(first), formatCount(last))),
     ...(deletions.length < total ? [texts.more] : []),
     ...(withRoutine ? [] : [texts.hidden]),
-    ...(open === undefined ? [] : [texts.undo(undoCommand(open.accident?.id ?? open.id))]),
+    ...(undoable === undefined ? [] : [texts.undo(undoCommand(undoable.accident?.id ?? undoable.id))]),
   ].join('\n');
 }
 

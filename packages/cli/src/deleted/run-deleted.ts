@@ -25,7 +25,8 @@ export interface DeletedOptions
 }
 
 /**
- * Runs `etcd-ops deleted`: lists the deletions in the backups, which are read here or by the restorers of --nats.
+ * Runs `etcd-ops deleted`: lists the deletions of etcd keys that the backups record. This process reads the backups, or with --nats the
+ * fleet's restorer services do. `words` are the positional arguments: keys, or Kubernetes objects such as `deploy/web`.
  * @throws DamagedObjectError after the list, when a delta in the time range cannot be read.
  */
 export async function runDeleted(typed: DeletedOptions, words: readonly string[]): Promise<void> {

@@ -32,6 +32,7 @@ export function emitEnsured(ensured: Ensured, output: 'table' | 'json'): void {
   ]);
 }
 
+/** Returns whether the data was salvaged from the damaged directory itself, instead of restored from a backup. */
 function isRebuilt(ensured: Ensured): boolean {
   return ensured.action === 'restored' && ensured.salvaged?.state !== undefined;
 }

@@ -20,6 +20,7 @@ export interface EnsureOptions
   progress?: ProgressMode;
 }
 
+/** The flags that matter only for a restore, such as --time. If none is needed, the user is told that they had no effect. */
 const RESTORE_FLAGS: IdleFlags = {
   sections: ['point', 'change'],
   options: ['owner'],

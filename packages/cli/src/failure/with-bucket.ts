@@ -5,8 +5,8 @@ import type { Options } from '../store/places.ts';
 import { clustersIn, severalStored } from '../store/stored-clusters.ts';
 
 /**
- * Extends an error about missing or damaged backups with the remote bucket's object versions, or the names of its clusters.
- * `explainFailure` lists the clusters of a local folder.
+ * Adds a likely cause to an error about missing or damaged backups in a remote bucket. The bucket's object versions may show that backups
+ * were deleted or overwritten, or the bucket may hold only clusters with other names. For a local folder, `explainFailure` lists the names.
  */
 export async function withBucket(error: unknown, options: Options): Promise<unknown> {
   const { storageProvider = 'Local', clusterName: cluster, fromFile, versions } = options;

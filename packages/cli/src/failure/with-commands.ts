@@ -6,7 +6,10 @@ import { readsConfigFile } from '../options/flag-index.ts';
 import { withoutSecrets } from '../options/hide-secrets.ts';
 import { reachFlags, withReachInText } from '../output/reach-flags.ts';
 
-/** Completes the commands in the remedy of a failure with the flags of the call that failed, so that they work as they stand. */
+/**
+ * Makes the commands that an error's remedy suggests ready to paste, by adding the connection flags of the call that failed. For example,
+ * `etcd-ops list` becomes `etcd-ops list --bucket /backups`.
+ */
 export function withCommands(error: unknown, command: Command, args: readonly string[]): unknown {
   if (!isEtcdOpsError(error) || !readsConfigFile(command)) return error;
   const call = [command.name, ...args];
@@ -14,6 +17,8 @@ export function withCommands(error: unknown, command: Command, args: readonly st
   const complete = (text: string): string => withReachInText(text, (advised) => reachFlags(advised, call));
   const remedy = { en: complete(given.en), zh: complete(given.zh) };
   const { code, message, facts, cause, retriable } = error;
+  // LOSS_OPEN means that etcd lost data that an earlier timeline of the backups still has. Suggest the same call for that timeline, unless
+  // it contains a secret: `withoutSecrets` returns undefined when there is none to hide.
   if (code === 'LOSS_OPEN' && withoutSecrets(args, command) === undefined) {
     const again = shellLine(['etcd-ops', ...call, '--timeline', String(facts['timeline'])]);
     remedy.en += ` To get the lost data back: \`${again}\`.`;

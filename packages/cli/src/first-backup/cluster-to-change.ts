@@ -25,14 +25,15 @@ export interface ClusterToChange<Options> extends AsyncDisposable {
 }
 
 /**
- * Returns the configuration of the cluster to change: encryption, compression and endpoints from the fleet (--nats) or from the repository,
- * overridden by the options.
+ * Returns the configuration of a cluster that a command is about to back up and change, as `recover` and `members remove` do. That safety
+ * backup must match the daemon's backups. So encryption, compression and endpoints come from the fleet (--nats) or from the record in the
+ * repository, and flags override them.
  * @throws EtcdOpsError of the store and the bus, USAGE, CONFIG_INVALID.
  */
 export async function clusterToChange<Options extends ClusterOptions>(
   given: Options,
 ): Promise<ClusterToChange<Options>> {
-  const managed = given.nats === undefined ? undefined : await managedSpec(given);
+  const managed = given.nats === undefined ? undefined : await readManagedSpec(given);
   const located = managed === undefined ? given : { ...given, ...optionsOfStore(managed.store) };
   const options = await withEtcdctlVariables(located);
   await using opened = new AsyncDisposableStack();
@@ -40,13 +41,13 @@ export async function clusterToChange<Options extends ClusterOptions>(
   const place = managed?.store ?? storeSpec(options);
   const own = etcdSpecOf({ ...options, ...password.options });
   const { endpoints, tls, auth, maintenanceAuth } = own;
-  const stored = managed === undefined ? await recordedSpec(place, options) : withoutReplacedUsers(managed, own);
-  const isNamed = options.endpoints !== undefined || stored === undefined;
+  const stored = managed === undefined ? await readRecordedSpec(place, options) : withoutReplacedUsers(managed, own);
+  const usesGivenEndpoints = options.endpoints !== undefined || stored === undefined;
   const cluster = clusterSpecSchema.parse({
     ...(stored ?? { version: 1, name: options.clusterName }),
     store: withRecordedSse(place, stored),
     ...(await encryptionFromHere(stored, options)),
-    ...(isNamed ? { endpoints } : {}),
+    ...(usesGivenEndpoints ? { endpoints } : {}),
     ...(tls === undefined ? {} : { tls }),
     ...(auth === undefined ? {} : { auth }),
     ...(maintenanceAuth === undefined ? {} : { maintenanceAuth }),
@@ -79,12 +80,15 @@ async function encryptionFromHere(
   return own === undefined ? {} : { encryption: { recipients: [...recipients, ...own] } };
 }
 
-async function managedSpec(options: ClusterOptions): Promise<ClusterSpec> {
+async function readManagedSpec(options: ClusterOptions): Promise<ClusterSpec> {
   await using bus = await connectFleet(options);
   return (await readFleetSpec(bus, options.clusterName)).spec;
 }
 
-async function recordedSpec(place: ClusterSpec['store'], options: ClusterOptions): Promise<ClusterSpec | undefined> {
+async function readRecordedSpec(
+  place: ClusterSpec['store'],
+  options: ClusterOptions,
+): Promise<ClusterSpec | undefined> {
   // The record is read as of --store-as-of, because it names the endpoints and may have been forged since.
   const store = await openGivenStore(place, options);
   try {

@@ -17,7 +17,8 @@ export function renderPlan(entries: readonly PlanEntry[], width = Infinity): str
     .flatMap((entry) => [
       `${ACTIONS[entry.action].mark} ${ownText(subjectOf(entry))}${ownText(COLON)}${ownText(ACTIONS[entry.action])}`,
       ...entry.fields.map(
-        ({ path, before, after }) => `${INDENT}${path.join('.')}: ${shown(path, before)} -> ${shown(path, after)}`,
+        ({ path, before, after }) =>
+          `${INDENT}${path.join('.')}: ${formatValue(path, before)} -> ${formatValue(path, after)}`,
       ),
       ...entry.consequences.flatMap((text) => wrap(ownText(text), width - INDENT.length)).map((line) => INDENT + line),
     ])
@@ -30,10 +31,12 @@ function subjectOf({ kind, names: [name, ...others] }: PlanEntry): LocalizedText
   return { en: `${others.length + 1} streams`, zh: `${others.length + 1} 个流` };
 }
 
-/** Shows a value as a file may have it. Nothing is rounded, so that two values never look equal. */
-function shown(path: readonly string[], value: unknown): string {
+/**
+ * Formats a value as it is written in the configuration file, such as `10MiB`. Nothing is rounded, so different values never look equal.
+ */
+function formatValue(path: readonly string[], value: unknown): string {
   if (value === undefined) return ownText({ en: '(not set)', zh: '（未设置）' });
-  if (Array.isArray(value)) return `[${value.map((one) => shown(path, one)).join(', ')}]`;
+  if (Array.isArray(value)) return `[${value.map((one) => formatValue(path, one)).join(', ')}]`;
   if (typeof value === 'string' && /^\S+$/.test(value)) return value;
   if (typeof value !== 'number' || value <= 0) return JSON.stringify(value);
   const field = path.at(-1) ?? '';

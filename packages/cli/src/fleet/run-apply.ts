@@ -53,7 +53,7 @@ export async function runApply(options: ApplyOptions): Promise<void> {
     warnings.add(warning.en);
   };
   (await fleetWarnings(fleet)).forEach(warn);
-  // A later plan lacks what is already done, and may repeat what is not.
+  // Each retry makes a new plan, which may repeat unfinished entries. They are collected here, so that each is printed only once.
   const entries = new Map<string, PlanEntry>();
   let unregistered: string[] = [];
   const onPlan = (plan: ExplainedPlan): void => {

@@ -55,6 +55,7 @@ function actionUsage(name: string, { argument }: ActionHelp): string {
   return argument === undefined ? name : `${name} ${argument}`;
 }
 
+/** Returns the help rows of the flags in `keys`. On the page of one action, a prefix such as `member, quorum: ` is dropped. */
 function flagRows(
   command: Command,
   { keys, action, language }: { keys: readonly string[]; action: string | undefined; language: Language },
@@ -70,8 +71,11 @@ function flagRows(
   const hasShortForms = rows.some(({ left }) => left.startsWith('-'));
   return rows.map(({ left, right }) => {
     const [start = '', actions = ''] = ACTIONS_OF_FLAG.exec(right) ?? [];
-    const isObvious = actions.split(/, |、/).includes(action!);
-    return { left: hasShortForms ? left : left.trimStart(), right: isObvious ? right.slice(start.length) : right };
+    const isPrefixRedundant = actions.split(/, |、/).includes(action!);
+    return {
+      left: hasShortForms ? left : left.trimStart(),
+      right: isPrefixRedundant ? right.slice(start.length) : right,
+    };
   });
 }
 

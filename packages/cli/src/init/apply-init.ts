@@ -21,11 +21,13 @@ const POLL_MS = 2_000;
 const START_MS_MAX = 180_000;
 const BACKUP_TRIES = { count: 4, pauseMsMax: 15_000 };
 
+/** One step of `init`. Its `en` and `zh` texts are the progress message, and `isDue` says whether this machine needs it. */
 interface Step extends LocalizedText {
   isDue(plan: InitPlan): boolean;
   run(plan: InitPlan, context: InitContext): Promise<void>;
 }
 
+/** A host backs up an etcd. The other role is a workstation, which only reads the backups. */
 const isHost = ({ etcd }: InitPlan): boolean => etcd !== undefined;
 const hasKey = ({ draft }: InitPlan): boolean => draft.has('identityFile', 'identityCommand');
 
@@ -52,7 +54,7 @@ const STEPS: Record<InitStep, Step> = {
       const { service, draft, storeSpec: spec } = plan;
       await writeFiles(plan, context);
       if (draft.has('sealedFiles')) {
-        // A file must not keep the backups of etcd from starting. The step that stores the files reports this failure.
+        // An unreadable control-plane file must not keep the backups of etcd from starting. The step `host-files` reports this failure.
         await orError(async () => await runSealFiles(await parseSettings(draft.values)));
       }
       if (service !== undefined) {
@@ -142,7 +144,10 @@ async function backUpWithRetries(plan: InitPlan, context: InitContext): Promise<
   }
 }
 
-/** A permanent failure, such as an object lock, is only a warning, because this host's backups do not depend on this step. */
+/**
+ * Stores the daemons' key and the notification settings in the bucket, encrypted, for hosts that join later. A permanent failure, such as
+ * an object lock, is only a warning, because this host's backups do not depend on this step.
+ */
 async function shareOrWarn({ store, name, draft }: InitPlan, { warnings }: InitContext): Promise<void> {
   const failure = await orError(() => shareWithHosts(store, name, draft));
   if (!isEtcdOpsError(failure)) return;

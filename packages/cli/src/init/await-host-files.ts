@@ -9,7 +9,10 @@ const POLL_MS = 2_000;
 /** The daemon checks for new files every 30 seconds. */
 const TIMEOUT_MS = 120_000;
 
-/** Waits until the bucket has the current files of this host. */
+/**
+ * Waits until the daemon has uploaded the current control-plane files of this host (certificates, keys and manifests). `sealedFiles` is the
+ * local encrypted archive of them. The newest full snapshot has one version of that archive per host, and a version is a timestamp.
+ */
 export async function awaitHostFiles({ draft, store, name }: InitPlan, { signal }: InitContext): Promise<void> {
   const host = draft.get('filesHost') ?? hostname();
   const { changedAtMs } = await readSealedFiles(draft.get('sealedFiles')!);

@@ -25,24 +25,26 @@ export interface ChosenCluster {
 }
 
 /** These errors mean that etcd is down, not that its settings are wrong. */
-const DOWN = new Set(['ETCD_UNREACHABLE', 'ETCD_TIMEOUT', 'ETCD_NO_LEADER', 'ETCD_NO_LOGIN']);
+const ETCD_DOWN_CODES = new Set(['ETCD_UNREACHABLE', 'ETCD_TIMEOUT', 'ETCD_NO_LEADER', 'ETCD_NO_LOGIN']);
 const NON_KUBERNETES_RUNTIMES = new Set(['unit', 'process', 'container', 'none']);
 
 /**
- * Decides whether this machine backs a cluster up or only reads its backups, and which cluster of the bucket that is.
+ * Decides for `etcd-ops init` whether this machine backs up an etcd (role `host`) or only reads its backups (role `workstation`), and which
+ * cluster of the bucket that is. The first host "claims" a new cluster by writing its record into the bucket.
  * @throws EtcdOpsError USAGE; that of etcd where it must be backed up; ETCD_WRONG_CLUSTER.
  */
 export async function chooseCluster(context: InitContext, reached: ReachedStore): Promise<ChosenCluster> {
   const { given, draft, ask, warnings } = context;
+  // `init` writes the setting `standby` on every host, so an existing file that has it belongs to a host.
   const role = given.role ?? (draft.earlier.has('standby') || given.installService ? 'host' : undefined);
   const named = draft.get('clusterName');
   const hasBackups = reached.clusters.some(({ cluster }) => named === undefined || cluster === named);
   if (role === 'workstation') return await chooseStoredCluster(context, reached);
   const found =
     role === 'host' && draft.has('endpoints') ? undefined : await findEtcd(context, role === undefined && hasBackups);
-  const way = found?.way ?? 'none';
+  const runtime = found?.way ?? 'none';
   const mayBeNew = reached.clusters.length === 0 || (draft.has('endpoints') && !hasBackups);
-  if (role === undefined && way === 'none' && !mayBeNew) return await chooseStoredCluster(context, reached);
+  if (role === undefined && runtime === 'none' && !mayBeNew) return await chooseStoredCluster(context, reached);
 
   if (!draft.has('endpoints')) {
     draft.setDefault(
@@ -56,7 +58,7 @@ export async function chooseCluster(context: InitContext, reached: ReachedStore)
   }
   const etcd = await tryEtcd(context);
   if (etcd instanceof EtcdOpsError) {
-    if (role === 'host' || !hasBackups || !DOWN.has(etcd.code)) throw etcd;
+    if (role === 'host' || !hasBackups || !ETCD_DOWN_CODES.has(etcd.code)) throw etcd;
     const { en, zh } = failureLine(etcd);
     warnings.push({
       en: `This host takes no backups yet: ${en}. \`etcd-ops status\` names the repair; afterwards, run init again.`,
@@ -64,7 +66,7 @@ export async function chooseCluster(context: InitContext, reached: ReachedStore)
     });
     return await chooseStoredCluster(context, reached);
   }
-  const isKubernetes = !NON_KUBERNETES_RUNTIMES.has(way);
+  const isKubernetes = !NON_KUBERNETES_RUNTIMES.has(runtime);
   const name = named ?? (await chooseName(context, reached, etcd)) ?? (isKubernetes ? 'kubernetes' : 'etcd');
   const stored = reached.clusters.find(({ cluster }) => cluster === name);
   // A restore may have given the cluster another id, which the user confirms.
@@ -104,11 +106,11 @@ async function chooseStoredCluster(
   throw missingAnswer(message, '--cluster-name');
 }
 
-/** Returns undefined for an empty bucket, where any name will do. */
+/** Returns the name under which the bucket has this etcd's backups, or asks for one. Returns undefined for an empty bucket. */
 async function chooseName({ ask }: InitContext, reached: ReachedStore, etcd: RunningEtcd): Promise<string | undefined> {
   const names = reached.clusters.map(({ cluster }) => cluster);
   if (names.length === 0) return undefined;
-  // All lone members with etcd's default settings have one id, so only a person can say which of them this is.
+  // All single-member clusters with etcd's default settings have the same cluster id, so only the user can tell them apart.
   for (const name of etcd.members.length > 1 ? names : []) {
     if (await checkBackupsMatch(reached, name, etcd)) return name;
   }
@@ -124,13 +126,14 @@ async function chooseName({ ask }: InitContext, reached: ReachedStore, etcd: Run
   );
 }
 
+/** Returns whether the backups stored under `name` belong to this etcd, judging by the cluster id. */
 async function checkBackupsMatch(
   { store }: ReachedStore,
   name: string,
   { clusterId, members }: RunningEtcd,
 ): Promise<boolean> {
   const writers = await readWriters(store, name, await listWriters(store, name));
-  const isTaken = writers.some(
+  const hasOtherLiveWriter = writers.some(
     (entry) => entry.record.state === 'writes' && isLiveWriter(entry, Date.now()) && entry.record.host !== hostname(),
   );
   const newest = (await readInventory(store, name)).timelines.flatMap(({ fulls }) => fulls).at(-1);
@@ -140,7 +143,7 @@ async function checkBackupsMatch(
   if (recovered?.to === clusterId && recovered.from?.toString(16) === recorded?.clusterId) {
     return true;
   }
-  if (isTaken && members.length === 1) {
+  if (hasOtherLiveWriter && members.length === 1) {
     return false;
   }
   return recorded === undefined || recorded.clusterId === clusterId.toString(16);

@@ -6,7 +6,9 @@ import type { InitContext } from './init-context.ts';
 const PAGE = { en: 'docs/operations/compose.md', zh: 'docs/zh/operations/compose.md' };
 
 /**
- * Returns the container whose etcd is backed up, or undefined for an etcd outside of them.
+ * Chooses the container whose etcd `init` backs up. Returns undefined for an etcd that runs directly on the host. A container's `address`
+ * says how its endpoint was found: `published` is a port on the host, `private` is the container's own IP address, and `guessed` means that
+ * the container engine could not be asked.
  * @param mayOnlyRead The machine can become a workstation, so containers that cannot be used are no failure.
  * @throws EtcdOpsError USAGE if there are several and none is chosen, or if the host cannot reach the chosen one.
  */
@@ -61,29 +63,30 @@ async function askWhich(
   containers: readonly EtcdContainer[],
   mayOnlyRead: boolean,
 ): Promise<EtcdContainer | undefined> {
-  const isOutside = etcd?.service.isIdle === false && !containers.some(({ process }) => process === etcd.service.id);
-  if (containers.length === 0 || (!isOutside && (containers.length === 1 || isOneCluster(containers)))) {
+  const runsOnHostToo =
+    etcd?.service.isIdle === false && !containers.some(({ process }) => process === etcd.service.id);
+  if (containers.length === 0 || (!runsOnHostToo && (containers.length === 1 || isOneCluster(containers)))) {
     return containers.find(({ address }) => address === 'published') ?? containers[0];
   }
   const labels = containers.map(labelOf);
   const outside = `${ownText({ en: 'this host', zh: '本机' })} (${client?.endpoints[0] ?? etcd?.name})`;
   const answer = await ask.choice(
     { en: 'Several etcds run here. Which one is to be backed up?', zh: '本机运行着多个 etcd。要备份哪一个？' },
-    isOutside ? [outside, ...labels] : labels,
+    runsOnHostToo ? [outside, ...labels] : labels,
   );
-  // Without a question, the etcd of the host itself is meant.
-  if (answer !== undefined || isOutside) {
+  // A non-interactive call gets no answer, and then prefers the etcd that runs directly on the host.
+  if (answer !== undefined || runsOnHostToo) {
     return containers.find((container) => labelOf(container) === answer);
   }
-  // Scripts rely on getting the etcd that this host serves at the port on which the first one listens.
-  const usual = client?.endpoints[0];
+  // Scripts rely on this default: the container that is reachable at the endpoint that the inspection of the host found.
+  const defaultEndpoint = client?.endpoints[0];
   const served = containers.find((one) =>
-    one.client?.endpoints.some((url) => addressOf(url) === addressOf(usual ?? '')),
+    one.client?.endpoints.some((url) => addressOf(url) === addressOf(defaultEndpoint ?? '')),
   );
-  if (usual !== undefined && (served !== undefined || mayOnlyRead)) {
+  if (defaultEndpoint !== undefined && (served !== undefined || mayOnlyRead)) {
     warnings.push({
-      en: `Several containers run etcd here: ${labels.join(', ')}. Without --endpoints, ${usual} is meant.`,
-      zh: `本机有多个容器在运行 etcd：${labels.join('、')}。未给出 --endpoints 时，使用 ${usual}。`,
+      en: `Several containers run etcd here: ${labels.join(', ')}. Without --endpoints, ${defaultEndpoint} is meant.`,
+      zh: `本机有多个容器在运行 etcd：${labels.join('、')}。未给出 --endpoints 时，使用 ${defaultEndpoint}。`,
     });
     return served?.address === 'guessed' ? undefined : served;
   }
@@ -99,6 +102,7 @@ async function askWhich(
   });
 }
 
+/** Returns whether all containers are members of one etcd cluster, judging by their --initial-cluster. */
 function isOneCluster(containers: readonly EtcdContainer[]): boolean {
   const members = containers[0]?.initialCluster ?? '';
   // Two copies of one Compose project have the same list, but more containers than it names.

@@ -17,7 +17,7 @@ import type { ChosenCluster } from './choose-cluster.ts';
 import type { InitContext } from './init-context.ts';
 import type { SettingsDraft } from './settings-draft.ts';
 
-const LACK = {
+const NOT_BACKED_UP = {
   en: 'This host does not back up the certificates and encryption keys of Kubernetes, which are not in etcd',
   zh: '本机不备份 Kubernetes 的证书与加密密钥，而它们不在 etcd 中',
 };
@@ -41,8 +41,8 @@ const QUESTION = {
 };
 
 /**
- * Decides whether this host backs up the files of its control plane, and returns their paths. That is the default for a new cluster, and
- * for a new host among hosts that do. An existing installation needs consent.
+ * Decides during `init` whether this host also backs up the certificates, keys and manifests of its Kubernetes control plane, and returns
+ * their paths. That is the default for a new cluster, and for a new host if the other hosts do so. An existing installation needs consent.
  * @throws EtcdOpsError USAGE if they were asked for, and cannot be backed up.
  */
 export async function chooseHostFiles(
@@ -57,38 +57,39 @@ export async function chooseHostFiles(
   if (chosen === undefined && (isKubernetes !== true || withFiles.length > 0)) {
     return [];
   }
-  const without = (remedy: LocalizedText): string[] => {
+  const skipFiles = (remedy: LocalizedText): string[] => {
     if (chosen === true) {
-      throw new EtcdOpsError('USAGE', { message: LACK, remedy });
+      throw new EtcdOpsError('USAGE', { message: NOT_BACKED_UP, remedy });
     }
-    warnings.push({ en: `${LACK.en}. ${remedy.en}`, zh: `${LACK.zh}。${remedy.zh}` });
+    warnings.push({ en: `${NOT_BACKED_UP.en}. ${remedy.en}`, zh: `${NOT_BACKED_UP.zh}。${remedy.zh}` });
     return [];
   };
   if (chosen === false) {
     draft.set('controlPlaneFiles', 'false');
     draft.values.delete('sealedFiles');
-    return without(REMEDIES.off);
+    return skipFiles(REMEDIES.off);
   }
   const found = await findControlPlaneFiles(environment['ETCD_OPS_SYSTEM_ROOT']);
   if (found === undefined) {
-    return without(REMEDIES.elsewhere);
+    return skipFiles(REMEDIES.elsewhere);
   }
   const recorded = (await readClusterRecord(store, name))?.filesRecipients;
   const recipients = await chooseRecipients(context, recorded);
   if (recipients.length === 0) {
-    return without(REMEDIES.noKey);
+    return skipFiles(REMEDIES.noKey);
   }
+  // The setting `standby` in the existing file shows that `init` has set up this host before.
   const isDefault = !draft.earlier.has('standby') && (stored === undefined || recorded !== undefined);
   const wanted = chosen ?? (given.plan ? undefined : await ask.yesOrNo(QUESTION, isDefault));
   if (!(wanted ?? isDefault)) {
-    return without(REMEDIES.off);
+    return skipFiles(REMEDIES.off);
   }
   // Files that nobody has asked for must not fail the set-up of the backups.
   const paths = found.paths.filter((path) => !isExcludedHostFile(path, filesExclude));
   const failure = wanted === undefined ? await orError(() => readHostFiles(paths, filesExclude)) : undefined;
   if (isEtcdOpsError(failure)) {
     const { en, zh } = failureLine(failure);
-    return without({ en: `${REMEDIES.off.en} First correct this: ${en}`, zh: `${REMEDIES.off.zh}请先解决：${zh}` });
+    return skipFiles({ en: `${REMEDIES.off.en} First correct this: ${en}`, zh: `${REMEDIES.off.zh}请先解决：${zh}` });
   }
   draft.set('controlPlaneFiles', 'true');
   draft.set('filesRecipients', recipients);
@@ -107,7 +108,10 @@ export function planSealedFiles(draft: SettingsDraft): void {
   }
 }
 
-/** Returns the recipients of the backups whose keys no daemon holds, unless the user has given the files a key of their own. */
+/**
+ * Returns the public keys to which the files are encrypted. These are the user's --files-recipients, or else the recovery keys: those
+ * recipients of the backups whose private keys no daemon holds.
+ */
 async function chooseRecipients(
   { given, draft }: InitContext,
   recorded: readonly string[] = [],

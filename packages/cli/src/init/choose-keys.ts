@@ -38,8 +38,9 @@ export interface RecoveryKey {
 }
 
 /**
- * Encrypts a new cluster to two keys: one that the daemons keep for their proofs, and a recovery key for the day on which the hosts are gone.
- * @throws EtcdOpsError CONFIG_INVALID for a given key that is none.
+ * Chooses the age keys of a new cluster during `init`. Backups are encrypted to two recipients (public keys): the daemons' key, which stays
+ * on the hosts for test restores, and a recovery key, which the user keeps elsewhere. A key that the user gives serves as the recovery key.
+ * @throws EtcdOpsError CONFIG_INVALID for a given key that is invalid.
  */
 export async function createKeys({ given, draft }: InitContext, cluster: string): Promise<RecoveryKey | undefined> {
   if (!given.encrypt) return undefined;
@@ -95,6 +96,7 @@ export async function obtainKey(
       draft.setDefault('encryptionRecipients', encryption?.recipients);
     }
   }
+  // Returns the error if the keys do not fit. Before the first backup, they can only be compared with the recorded recipients.
   const checkKey = async (identities: Identities | undefined) => {
     if (!lacksBackup) return await findDecryptionError(store, name, identities);
     const fits = recorded.length === 0 || recorded.some((one) => identities?.recipients.includes(one));
@@ -198,19 +200,19 @@ async function obtainFromUser(
   { given, ask }: InitContext,
   checkKey: (key: Identities) => Promise<EtcdOpsError | undefined>,
 ): Promise<Identities | undefined> {
-  const tried = async (key: Identities): Promise<Identities> => {
-    const closed = await checkKey(key);
-    if (closed !== undefined) throw closed;
+  const requireWorkingKey = async (key: Identities): Promise<Identities> => {
+    const decryptionError = await checkKey(key);
+    if (decryptionError !== undefined) throw decryptionError;
     return key;
   };
-  if (given.identityFile !== undefined) return await tried(await Identities.fromFiles(given.identityFile));
+  if (given.identityFile !== undefined) return await requireWorkingKey(await Identities.fromFiles(given.identityFile));
   // A playbook may give all hosts the same file, whichever of them is first.
   const files = [given.recoveryKeyFile ?? []].flat().filter((path) => existsSync(path));
-  if (files.length > 0) return await tried(await Identities.fromFiles(files));
+  if (files.length > 0) return await requireWorkingKey(await Identities.fromFiles(files));
   for (;;) {
     const text = await ask.key(WHICH_KEY);
     if (text === undefined) return undefined;
-    const key = await orError(async () => await tried(await readTypedKey(text)));
+    const key = await orError(async () => await requireWorkingKey(await readTypedKey(text)));
     if (!isEtcdOpsError(key)) return key;
     say(failureLine(key));
   }

@@ -16,7 +16,8 @@ const ASK_JOINING_HOST = {
 };
 
 /**
- * Asks for a webhook, unless a flag, the file or the secrets of the other hosts have named a receiver.
+ * Asks during `init` for the webhook that receives alerts. It does not ask if a flag, the configuration file or the settings that the other
+ * hosts share already name a receiver.
  * @throws EtcdOpsError USAGE when this host would be silent among hosts that notify.
  */
 export async function chooseReceiver(
@@ -24,8 +25,8 @@ export async function chooseReceiver(
   store: ObjectStore,
   { name, stored }: ChosenCluster,
 ): Promise<void> {
-  const isExpected = stored?.spec !== undefined && (await readHostsNotify(store, name));
-  const url = hasReceiver(draft) ? undefined : await ask.secret(isExpected ? ASK_JOINING_HOST : ASK_FIRST_HOST);
+  const otherHostsNotify = stored?.spec !== undefined && (await readHostsNotify(store, name));
+  const url = hasReceiver(draft) ? undefined : await ask.secret(otherHostsNotify ? ASK_JOINING_HOST : ASK_FIRST_HOST);
   if (url !== undefined) {
     draft.setSecret('notifyUrlFile', url);
     draft.setDefault('notifyLanguage', terminalLanguage());
@@ -38,12 +39,12 @@ export async function chooseReceiver(
     }
   }
   if (!hasReceiver(draft)) {
-    if (isExpected) throw missingReceiver(draft, stored.spec?.encryption !== undefined);
+    if (otherHostsNotify) throw missingReceiver(draft, stored.spec?.encryption !== undefined);
     warnings.push({
       en: 'Nobody is told of problems. Run init again with --notify-url.',
       zh: '出现问题时不会通知任何人。请带上 --notify-url 再次运行 init。',
     });
-  } else if (stored !== undefined && !isExpected) {
+  } else if (stored !== undefined && !otherHostsNotify) {
     warnings.push({
       en: 'If other hosts back this cluster up, they may notify nobody. Run init on each of them afterwards.',
       zh: '若还有其他主机在备份该集群，它们可能不会通知任何人。请随后在每台主机上运行 init。',

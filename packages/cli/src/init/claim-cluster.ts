@@ -18,7 +18,7 @@ import type { InitPlan } from './plan-init.ts';
 import { parseSettings } from './settings-draft.ts';
 import { withSharedSecrets } from './shared-secrets.ts';
 
-/** In a store without conditional puts, the record of a host that started at the same moment has arrived after this time. */
+/** In a store without conditional puts, the time to wait for a competing host's write before the record is read back. */
 const SETTLE_MS = 3_000;
 
 /** Another host has claimed the cluster since the plan was made. */
@@ -32,7 +32,8 @@ export class ClaimLost extends EtcdOpsError {
 }
 
 /**
- * Creates the record of a new cluster, with its recipients and shared secrets. Of several hosts, only one succeeds.
+ * Claims a new cluster for this run of `init`, by creating its record in the bucket with the public keys and shared secrets. If several
+ * hosts run `init` at once, only one succeeds, so that all of them end up with the same keys.
  * @throws ClaimLost, after removing a recovery key that nothing is encrypted to; EtcdOpsError of the store.
  */
 export async function claimCluster(plan: InitPlan, { signal }: InitContext): Promise<void> {
@@ -47,7 +48,7 @@ export async function claimCluster(plan: InitPlan, { signal }: InitContext): Pro
   // A retried put reports a conflict with its own first attempt, so the content decides who has won.
   const winner = await readClusterRecord(store, cluster, { signal });
   if (isDeepStrictEqual(winner, decodeClusterRecord(body))) return;
-  // In a folder that the hosts share, the winner may have taken this very key.
+  // If the hosts share a folder, the winner may have adopted this host's recovery key file. That file must then stay.
   const theirs = parseRecordedSpec(winner?.spec)?.encryption?.recipients ?? [];
   const isUsed = spec.encryption?.recipients?.some((one) => theirs.includes(one)) === true;
   if (recoveryKey?.text !== undefined && !isUsed) await rm(recoveryKey.path, { force: true });

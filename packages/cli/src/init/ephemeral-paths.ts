@@ -10,10 +10,11 @@ const CONTAINER_MARKERS = [IMAGE_MARKER, '/.dockerenv', '/run/.containerenv'];
 /** `docker run --rm` removes a volume without a name, and an emptyDir ends with its pod. */
 const EPHEMERAL_VOLUME = /\/[0-9a-f]{64}\/_data(?:\/|$)|\/kubernetes\.io~empty-dir\//;
 
-const FLAGS = '--config /keys/config.yaml --recovery-key-file /keys/recovery-key.txt';
+const SUGGESTED_FLAGS = '--config /keys/config.yaml --recovery-key-file /keys/recovery-key.txt';
 
 /**
- * Refuses to put new keys, or their backups, on paths that vanish with the container. A copy of a key that the user has may go there.
+ * When `init` runs in a container, checks whether keys or a local bucket would be written to paths that vanish with it. In our own image,
+ * it throws if a new recovery key or its backups would be lost as soon as `init` exits. In the other cases it warns.
  * @throws EtcdOpsError USAGE
  */
 export function refuseEphemeralPaths(
@@ -38,19 +39,19 @@ export function refuseEphemeralPaths(
     zh: `${lost.join(' 与 ')} 会随本容器一起丢失`,
   };
   const remedy = {
-    en: `Keep keys and backups in folders of the host or in named volumes. For the keys, mount one at /keys and add ${FLAGS}`,
-    zh: `请把密钥和备份放在主机目录或具名卷中。对于密钥，可挂载到 /keys 并加上 ${FLAGS}`,
+    en: `Keep keys and backups in folders of the host or in named volumes. For the keys, mount one at /keys and add ${SUGGESTED_FLAGS}`,
+    zh: `请把密钥和备份放在主机目录或具名卷中。对于密钥，可挂载到 /keys 并加上 ${SUGGESTED_FLAGS}`,
   };
   // The recovery key opens the backups without the key of the daemon.
   const isFatal = newRecoveryKey !== undefined && lost.some((path) => path !== daemonKey);
-  if (marker === IMAGE_MARKER && isFatal && endsContainer(environment)) {
+  if (marker === IMAGE_MARKER && isFatal && isContainerMainProcess(environment)) {
     throw new EtcdOpsError('USAGE', { message, remedy });
   }
   warnings.push({ en: `${message.en}. ${remedy.en}`, zh: `${message.zh}。${remedy.zh}` });
 }
 
-/** After `docker exec`, or within a script, the container runs on, and the keys can still be copied out. */
-function endsContainer(environment: InitContext['environment']): boolean {
+/** Returns whether the container ends with this command. After `docker exec`, or within a script, the keys can still be copied out. */
+function isContainerMainProcess(environment: InitContext['environment']): boolean {
   const path = systemPath('/proc/1/cmdline', environment);
   return process.pid === 1 || !existsSync(path) || readFileSync(path, 'utf8').split('\0').includes('init', 1);
 }

@@ -25,12 +25,16 @@ export interface RunningEtcd {
 }
 
 interface FoundEtcd {
+  /** How etcd is run on this machine, such as `unit` (systemd), `container` or `none`. */
   way: HostFacts['way'];
   client?: HostFacts['client'];
   container?: string;
 }
 
-/** Returns how etcd runs on this machine. The draft gets its endpoint and certificates, unless the user has given endpoints. */
+/**
+ * Detects for `init` how etcd runs on this machine. Its endpoint and certificates go into the draft of the configuration file, unless the
+ * user has given endpoints. With `mayOnlyRead`, the machine may just read existing backups, so an unusable container is no failure.
+ */
 export async function findEtcd(context: InitContext, mayOnlyRead = false): Promise<FoundEtcd> {
   const { draft } = context;
   const facts = await inspectMachine(context, mayOnlyRead);
@@ -48,7 +52,7 @@ export async function findEtcd(context: InitContext, mayOnlyRead = false): Promi
 async function inspectMachine(context: InitContext, mayOnlyRead: boolean): Promise<FoundEtcd> {
   const { signal } = context;
   const host = await inspectHost(localShell(), { signal });
-  // A distribution has its own etcd, whatever else runs beside it.
+  // A Kubernetes distribution such as k3s has its own etcd, whatever else runs beside it.
   if (host.etcd === undefined && host.way !== 'container') {
     return host;
   }

@@ -6,12 +6,16 @@ import type { InitContext } from './init-context.ts';
 const FIRST_BACKUP_MS = 180_000;
 const POLL_MS = 2_000;
 
+/** Returns whether the cluster was ever backed up: it has a full snapshot, or a second timeline (history). Only object names are read. */
 export async function hasBackup(store: ObjectStore, cluster: string, signal: AbortSignal): Promise<boolean> {
   const { newestTimeline, fullsTo } = await readRepositoryNames(store, cluster, { signal });
   return newestTimeline > 1 || fullsTo > 0;
 }
 
-/** Waits for the first backup of the host that has claimed the cluster, and returns whether it came. */
+/**
+ * When several hosts run `init` at once, the one that creates the cluster's record has "claimed" it. The others wait here for its first
+ * backup. Returns whether that backup came in time; --plan does not wait.
+ */
 export async function awaitFirstBackup(
   store: ObjectStore,
   cluster: string,

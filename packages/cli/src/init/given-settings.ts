@@ -4,6 +4,7 @@ import { settingFlags } from '../options/init-options.ts';
 import { bucketUrl } from '../store/bucket-url.ts';
 import type { InitContext } from './init-context.ts';
 
+/** These options are saved together as one URL, such as `s3://bucket/folder`. */
 const BUCKET_URL_PARTS = new Set(['bucket', 'storageProvider', 'storeFolder']);
 
 /** Copies the flags of `init` into the draft of its configuration file. Paths become absolute, and each secret moves into a file. */
@@ -13,6 +14,7 @@ export function takeGivenSettings({ given, draft }: InitContext): void {
     if (!(key in settingFlags) || BUCKET_URL_PARTS.has(key) || value === undefined || value === flag.defaultValue) {
       continue;
     }
+    // A flag with `completes` (shell completion of files or directories) holds a path.
     draft.set(
       key,
       [value].flat().map((one) => (flag.completes === undefined ? String(one) : resolve(String(one)))),
@@ -22,10 +24,10 @@ export function takeGivenSettings({ given, draft }: InitContext): void {
     for (const key of BUCKET_URL_PARTS) draft.values.delete(key);
     draft.set('bucket', bucketUrl({ ...given, bucket: given.bucket }));
   }
-  const [, user, behindColon] = /^([^:]*):(.*)$/s.exec(given.etcdUsername ?? '') ?? [];
+  const [, user, inlinePassword] = /^([^:]*):(.*)$/s.exec(given.etcdUsername ?? '') ?? [];
   if (user !== undefined) draft.set('etcdUsername', user);
   const secrets = [
-    ['etcdPassword', given.etcdPassword ?? behindColon],
+    ['etcdPassword', given.etcdPassword ?? inlinePassword],
     ['notifyUrl', given.notifyUrl],
     ['heartbeatUrl', given.heartbeatUrl],
   ] as const;

@@ -21,7 +21,8 @@ const USER = 'etcd-ops';
 const NOBODY = { uid: 65_534, gid: 65_534 };
 
 /**
- * Returns the service of a host, with `unitSource` if its units are to be installed. That needs the flag, or consent in a terminal.
+ * Plans the systemd service that `init` configures: the installed one, a new one, or none. The result has `unitSource`, the folder of the
+ * unit files, if these still have to be installed. Installing needs --install-service, or consent in a terminal.
  * @throws EtcdOpsError HOST_FAILED if --install-service cannot be done.
  */
 export async function planService(
@@ -74,10 +75,12 @@ function findUnits(config: string): string | LocalizedText {
     };
   }
   const options = { ...NOBODY, cwd: '/', env: { PATH: [...SEARCH_PATH, '/bin'].join(':') } };
-  const closed = [process.execPath, launcher!].find(
+  const unrunnable = [process.execPath, launcher!].find(
     (program) => HIDDEN.test(realpathSync(program)) || spawnSync(program, ['--version'], options).status !== 0,
   );
-  return closed === undefined ? source : { en: `its user could not run ${closed}`, zh: `其用户无法运行 ${closed}` };
+  return unrunnable === undefined
+    ? source
+    : { en: `its user could not run ${unrunnable}`, zh: `其用户无法运行 ${unrunnable}` };
 }
 
 /** Creates the user and the units as the Debian package does, and returns the ids of that user. */

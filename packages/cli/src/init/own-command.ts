@@ -19,7 +19,8 @@ export class CommandFailure extends Error {
 }
 
 /**
- * Runs a command of this program with the written file alone, and as the user of the service. So what succeeds here works for the daemon, too.
+ * Runs an etcd-ops command, such as `list`, in a child process to test the configuration file that `init` wrote. The child gets no other
+ * settings, and runs as the user of the systemd service if there is one. So what succeeds here works for the daemon, too.
  * @throws CommandFailure.
  */
 export async function runOwnCommand(

@@ -13,16 +13,20 @@ export const UNIT = 'etcd-ops-snapshot.service';
 /** The daemon's pods on a Kubernetes control plane listen on the same port. */
 export const SERVICE_HTTP = '127.0.0.1:9379';
 const VARIABLES_FILE = join(SERVICE_FOLDERS.settings, 'snapshot.env');
-/** Variables win over the file, and the unit sets one for the bucket. An empty one counts as unset. */
-const pointerTo = (config: string): string =>
+/**
+ * Returns the lines for snapshot.env that point the service to the configuration file. They also clear ETCD_OPS_BUCKET, which the unit
+ * sets, because a variable would override the file.
+ */
+const configPointer = (config: string): string =>
   `\n# The settings are in this file, which \`etcd-ops init\` wrote.\nETCD_OPS_CONFIG=${config}\nETCD_OPS_BUCKET=\n`;
 
 /** The unit of the Debian package, or its copy that `init` installs. */
 export interface PackagedService {
   uid: number;
   gid: number;
+  /** The environment variables in snapshot.env. */
   variables: Record<string, string>;
-  /** What the user has set in its variables. These move into the file. */
+  /** The settings that the user has made in those variables. `init` moves them into the configuration file. */
   settings: Settings;
   /** The folder from which the units are still to be installed. */
   unitSource?: string;
@@ -56,11 +60,13 @@ export async function configureService(
   folder: string | undefined,
 ): Promise<void> {
   const moved = new Set(flagsOf(snapshotCommand).flatMap(variablesOf));
-  const earlier = existsSync(VARIABLES_FILE) ? readFileSync(VARIABLES_FILE, 'utf8').replace(pointerTo(config), '') : '';
+  const earlier = existsSync(VARIABLES_FILE)
+    ? readFileSync(VARIABLES_FILE, 'utf8').replace(configPointer(config), '')
+    : '';
   const rest = earlier.replaceAll(/^[ \t]*(\w+)[ \t]*=/gm, (line, name: string) =>
     moved.has(name) ? `#${line}` : line,
   );
-  await writeFileAtomic(VARIABLES_FILE, Buffer.from(rest + pointerTo(config)));
+  await writeFileAtomic(VARIABLES_FILE, Buffer.from(rest + configPointer(config)));
   for (const path of [SERVICE_FOLDERS.state, folder].filter((one) => one !== undefined)) {
     await makeDirectories(resolve(path, '..'), 0o755);
     if ((await makeDirectories(path, 0o700)) !== undefined) chownSync(path, uid, gid);

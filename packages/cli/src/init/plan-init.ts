@@ -23,6 +23,7 @@ export interface InitPlan extends ChosenCluster, ReachedStore {
   draft: SettingsDraft;
   /** The files of the control plane that this host backs up. */
   hostFiles?: string[];
+  /** Whether --rotate-key replaces the encryption keys. */
   isRotation: boolean;
   recoveryKey?: RecoveryKey | undefined;
   /** The service that is given the settings, and the files that it gets a copy of. */
@@ -30,7 +31,8 @@ export interface InitPlan extends ChosenCluster, ReachedStore {
 }
 
 /**
- * Plans `etcd-ops init`: inspects the store and this machine, and asks the user for what is missing. It changes nothing.
+ * Plans `etcd-ops init`: inspects the store and this machine, and asks the user for what is missing. It changes nothing. The settings are
+ * collected in `draft`, the future configuration file. `installed` is the systemd service, if this machine has it.
  * @throws UsageError; EtcdOpsError of the store, of etcd and of the keys.
  */
 export async function planInit(context: InitContext, installed: PackagedService | undefined): Promise<InitPlan> {
@@ -43,12 +45,14 @@ export async function planInit(context: InitContext, installed: PackagedService 
   if (plan.isRotation) await rotateKeys(context, reached.store, chosen);
   else if (chosen.stored === undefined) plan.recoveryKey = await createKeys(context, chosen.name);
   else await obtainKey(context, reached.store, chosen);
+  // A workstation only reads backups, so it needs no daemon settings.
   if (chosen.etcd === undefined) return plan;
 
   refuseEphemeralPaths(context, {
     newRecoveryKey: plan.recoveryKey?.text === undefined ? undefined : plan.recoveryKey.path,
     localBucket: reached.storeSpec.provider === 'Local' ? draft.get('bucket') : undefined,
   });
+  // An existing file with `standby` shows that this host was set up before. It keeps its schedule.
   if (!draft.earlier.has('standby')) await chooseSchedule(context, chosen);
   await warnOfV2Keys(context);
   await chooseReceiver(context, reached.store, chosen);
@@ -74,6 +78,7 @@ export async function planInit(context: InitContext, installed: PackagedService 
   return { ...plan, service: { ...packaged, isStarted, copies: planCopies(draft, packaged) } };
 }
 
+/** Sets schedules and retention: the recommended preset for a new cluster, or else what the other hosts have recorded in the bucket. */
 async function chooseSchedule({ draft }: InitContext, { name, stored }: ChosenCluster): Promise<void> {
   draft.set('standby', 'true');
   if (stored === undefined) return draft.setDefault('preset', 'recommended');

@@ -24,20 +24,22 @@ export const NON_INTERACTIVE: Questions = {
   yesOrNo: unanswered,
 };
 
-const about = (question: LocalizedText, terminal: Terminal) => ({ message: ownText(question), ...terminal });
+const promptOptions = (question: LocalizedText, terminal: Terminal) => ({ message: ownText(question), ...terminal });
 
 /** Ctrl-C and Ctrl-D throw EtcdOpsError CANCELLED. */
 export const TERMINAL: Questions = {
-  text: async (question) => typed(await runPrompt((terminal) => text(about(question, terminal)))),
-  secret: async (question) => typed(await runPrompt((terminal) => password(about(question, terminal)))),
-  key: async (question) => typed(await askKey(question)),
+  text: async (question) => textAnswer(await runPrompt((terminal) => text(promptOptions(question, terminal)))),
+  secret: async (question) => textAnswer(await runPrompt((terminal) => password(promptOptions(question, terminal)))),
+  key: async (question) => textAnswer(await askKey(question)),
   choice: async (question, choices) => {
     const options = choices.map((value) => ({ value }));
-    return answered(await runPrompt((terminal) => select({ ...about(question, terminal), options })));
+    return throwIfCancelled(await runPrompt((terminal) => select({ ...promptOptions(question, terminal), options })));
   },
   yesOrNo: async (question, initialValue) => {
     const labels = { active: ownText({ en: 'Yes', zh: '是' }), inactive: ownText({ en: 'No', zh: '否' }) };
-    return answered(await runPrompt((terminal) => confirm({ ...about(question, terminal), ...labels, initialValue })));
+    return throwIfCancelled(
+      await runPrompt((terminal) => confirm({ ...promptOptions(question, terminal), ...labels, initialValue })),
+    );
   },
 };
 
@@ -50,11 +52,11 @@ export function declined(): EtcdOpsError {
   return new EtcdOpsError('CANCELLED', { message: { en: 'Nothing was set up', zh: '未做任何设置' } });
 }
 
-function typed(answer: string | symbol | undefined): string | undefined {
-  return plainValue(answered(answer) ?? '') || undefined;
+function textAnswer(answer: string | symbol | undefined): string | undefined {
+  return plainValue(throwIfCancelled(answer) ?? '') || undefined;
 }
 
-function answered<Answer>(answer: Answer): Exclude<Answer, symbol> {
+function throwIfCancelled<Answer>(answer: Answer): Exclude<Answer, symbol> {
   if (isCancel(answer)) {
     throw new EtcdOpsError('CANCELLED', {
       message: {

@@ -21,27 +21,28 @@ export interface ReachedStore {
   store: ObjectStore;
   storeSpec: StoreSpec;
   clusters: StoredConfiguration[];
-  /** It is set if the bucket has folders, but no cluster that may be read. So it is unknown whether there are backups. */
+  /** The "access denied" error, if the bucket has folders but none may be read. It is then unknown whether there are backups. */
   denial?: EtcdOpsError | undefined;
 }
 
-const WHERE = {
+const BUCKET_QUESTION = {
   en: 'Where do the backups go? Name s3://bucket, oss://, az://, gs:// or a folder.',
   zh: '备份存放在哪里？请填写 s3://bucket、oss://、az://、gs:// 或一个目录。',
 };
-const SERVICE = {
+const ENDPOINT_QUESTION = {
   en: "What is the bucket's region, or the address of your own server (https://host:port)?",
   zh: 'bucket 所在的区域，或自建服务器的地址（https://主机:端口）是什么？',
 };
 
 /**
- * Completes the settings of the store, so that they work without this shell's variables, and lists its clusters.
+ * Connects to the backup store for `init`, and lists its clusters. The endpoint and credentials are taken from this shell's variables or
+ * asked for, and saved in the draft of the configuration file, because the daemon will not have those variables.
  * @throws EtcdOpsError USAGE, or that of the store.
  */
 export async function reachStore(context: InitContext): Promise<ReachedStore> {
   const { draft, ask } = context;
   if (!draft.has('bucket')) {
-    draft.setDefault('bucket', await ask.text(WHERE));
+    draft.setDefault('bucket', await ask.text(BUCKET_QUESTION));
     if (!draft.has('bucket')) {
       throw missingAnswer({ en: 'The backups have no place', zh: '尚未指定备份位置' }, '--bucket');
     }
@@ -67,7 +68,7 @@ export async function reachStore(context: InitContext): Promise<ReachedStore> {
   // A file of credentials may contain the endpoint or the region.
   const needsEndpoint = (provider === 'S3' || provider === 'OSS') && !hasFiles && found.path === undefined;
   if (needsEndpoint && !draft.has('storeEndpoint', 'storeRegion')) {
-    const answer = await ask.text(SERVICE);
+    const answer = await ask.text(ENDPOINT_QUESTION);
     draft.setDefault(/[.:]/.test(answer ?? '') ? 'storeEndpoint' : 'storeRegion', answer);
   }
   if (

@@ -24,7 +24,7 @@ const COMMENT = {
 /**
  * Rehearses a recovery on the hosts of --ssh, or offers to do so on a workstation. It saves all hosts in the configuration file, because
  * any one may be the only survivor.
- * @param config The words by which a command finds the file.
+ * @param config The `--config` flag for printed commands; empty for a default file.
  * @returns The hosts that were tried, as `member=destination`.
  * @throws EtcdOpsError of the recovery's plan, for the hosts of --ssh.
  */
@@ -35,7 +35,7 @@ export async function rehearseSsh(
 ): Promise<string[] | undefined> {
   const { given, draft, warnings, signal } = context;
   const isShown = given.output !== 'json';
-  // The hosts of the cluster that this file was for must not be repaired in the name of another.
+  // If the file now names another cluster, drop its saved hosts. Otherwise `recover` would change the hosts of the wrong cluster.
   if (!given.plan && (draft.earlier.get('clusterName')?.[0] ?? plan.name) !== plan.name) {
     await saveHosts(draft.path, []);
   }

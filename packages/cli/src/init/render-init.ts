@@ -163,7 +163,9 @@ export function renderOutcome(
   const texts = TEXTS[language];
   const { name, draft, service } = plan;
   const line = (...words: string[]): string => shellLine([...(service === undefined ? [] : ['sudo']), ...words]);
-  const way = LOCATION_SETTINGS.flatMap((key) => (draft.has(key) ? [`--${flagName(key)}`, draft.get(key)!] : []));
+  const locationFlags = LOCATION_SETTINGS.flatMap((key) =>
+    draft.has(key) ? [`--${flagName(key)}`, draft.get(key)!] : [],
+  );
   const key = result.recoveryKeyFile === undefined ? texts.ownKey : texts.moveKey(result.recoveryKeyFile);
   const safe = [
     result.recipients.length > 0 && key,
@@ -179,7 +181,7 @@ export function renderOutcome(
       [
         lacksFiles ? texts.safeForEtcd : texts.safe,
         ...safe.map((item) => `  - ${item}`),
-        `      ${shellLine(['etcd-ops', 'init', ...way])}`,
+        `      ${shellLine(['etcd-ops', 'init', ...locationFlags])}`,
       ].join('\n'),
     lacksFiles && texts.kubernetes,
     plan.isRotation && texts.rotated,

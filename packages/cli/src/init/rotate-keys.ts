@@ -5,8 +5,9 @@ import type { InitContext } from './init-context.ts';
 import { readSharedSecrets } from './shared-secrets.ts';
 
 /**
- * Replaces all recipients of this host by a new recovery key and a new key for the daemons, because the old recovery key opens their old
- * one. The daemons' key is derived from the recovery key, so hosts agree on it in any order, and need not trust the bucket for it.
+ * Plans `init --rotate-key`. Backups are encrypted to two age keys: the user's recovery key, and a key that the daemons hold. Both are
+ * replaced, because the old recovery key decrypts the copy of the daemons' old key in the bucket. The daemons' new key is derived from the
+ * new recovery key, so all hosts get the same one in any order, without trusting the bucket.
  * @throws EtcdOpsError USAGE, CONFIG_INVALID.
  */
 export async function rotateKeys(

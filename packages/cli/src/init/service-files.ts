@@ -5,7 +5,10 @@ import { decodeLines } from '@etcd-ops/core';
 import { snapshotCommand } from '../commands/snapshot.ts';
 import type { SettingsDraft } from './settings-draft.ts';
 
-/** `ProtectHome` and `PrivateTmp` hide these from the service. Others than root may write there, so their files are copied only once. */
+/**
+ * Paths that systemd's `ProtectHome` and `PrivateTmp` hide from the service. Users other than root may write there, so files from these
+ * paths are copied once and never renewed.
+ */
 export const HIDDEN = /^\/(?:home|root|tmp|var\/tmp|run\/user|dev)\//;
 
 /** A copy that etcd-ops-files.timer renews, so that a new certificate reaches the service. */
@@ -21,13 +24,14 @@ export function planCopies(draft: SettingsDraft, user: { uid: number; gid: numbe
     !HIDDEN.test(path) &&
     !HIDDEN.test(realpathSync(path)) &&
     spawnSync('test', ['-r', path], { uid: user.uid, gid: user.gid }).status === 0;
-  // A renewed certificate beside the old copy of its key would be refused.
+  // A TLS certificate and its key are copied together. Otherwise a renewed certificate would not match the old copy of its key.
   const isPairUnreadable = [draft.get('cert'), draft.get('key')].some(
     (path) => path !== undefined && !isReadable(path),
   );
   for (const [key, [path = '']] of draft.values) {
-    const isRead = snapshotCommand.flags[key]?.value === 'file' || key === 'storeCredentialsDir';
-    if (!isRead || path.startsWith(`${draft.secretsFolder}/`) || !existsSync(path)) continue;
+    const isInputPath = snapshotCommand.flags[key]?.value === 'file' || key === 'storeCredentialsDir';
+    if (!isInputPath || path.startsWith(`${draft.secretsFolder}/`) || !existsSync(path)) continue;
+    // For a single file, the list has one empty name, so that `join(path, name)` is the file itself.
     const names = statSync(path).isDirectory()
       ? readdirSync(path).filter((name) => statSync(join(path, name)).isFile())
       : [''];

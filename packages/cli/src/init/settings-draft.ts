@@ -8,15 +8,18 @@ import { flagName } from '../options/define-command.ts';
 
 export type SettingKey = keyof SnapshotOptions;
 
-/** Settings of `snapshot` as they would be typed, by the keys of their options. */
+/** Unparsed settings of `etcd-ops snapshot` by option key, such as `maxBackups` -> `['7']`. */
 export type Settings = Map<string, readonly string[]>;
 
 /** The settings and secrets that `init` is going to write. They can be tested before they are installed. */
 export class SettingsDraft {
+  /** The path of the configuration file. */
   readonly path: string;
   /** The private folder beside the file. */
   readonly secretsFolder: string;
+  /** The settings as they were before this run of `init`. */
   readonly earlier: Settings;
+  /** The settings that will be written. */
   readonly values: Settings;
   /** The texts of private files, by their paths. */
   readonly secrets = new Map<string, string>();
@@ -77,19 +80,22 @@ export class SettingsDraft {
     return [...new Set([...changed, ...rewritten].map(([key]) => flagName(key)))];
   }
 
-  /** @throws UsageError for a value that `snapshot` would refuse. */
+  /**
+   * Parses the draft into the options of `snapshot`. Secrets that are not installed yet are written to scratch files for that.
+   * @throws UsageError for a value that `snapshot` would refuse.
+   */
   async options(): Promise<SnapshotOptions> {
-    const tried = (text: string): string => {
+    const withScratchPath = (text: string): string => {
       if (!this.secrets.has(text)) return text;
       const path = join(this.#scratch, parse(text).base);
       writeFileSync(path, this.secrets.get(text)!, { mode: 0o600 });
       return path;
     };
-    return await parseSettings(new Map([...this.values].map(([key, texts]) => [key, texts.map(tried)])));
+    return await parseSettings(new Map([...this.values].map(([key, texts]) => [key, texts.map(withScratchPath)])));
   }
 }
 
-/** Returns what `snapshot` makes of these settings alone. */
+/** Parses settings into the options of `snapshot`, ignoring the command line and the environment. */
 export async function parseSettings(settings: Settings): Promise<SnapshotOptions> {
   const values = [...settings].map(([key, texts]) => ({ key, texts, where: `--${flagName(key)}` }));
   const line = await readCommandLine(snapshotCommand, [], {}, values);

@@ -54,7 +54,10 @@ export async function readSettings(path: string): Promise<Settings> {
   return new Map(values.map(({ key, texts }) => [key, texts]));
 }
 
-/** Returns the text of the file with these settings. Its comments, and the settings of other commands, stay. */
+/**
+ * Returns the YAML of the configuration file at `path`, updated to `settings`. Existing entries are changed or removed in place, and new
+ * ones are added in commented paragraphs. The user's comments and the settings of other commands stay.
+ */
 export async function renderSettings(path: string, settings: Settings): Promise<string> {
   const earlier = await readSettings(path);
   const text = existsSync(path) ? await readConfigText(path) : '';
@@ -84,15 +87,15 @@ export async function renderSettings(path: string, settings: Settings): Promise<
     flagsOf(snapshotCommand).filter(({ key }) => settings.has(key) && !earlier.has(key)),
     ({ flag }) => PARAGRAPHS.find(({ sections }) => sections.includes(flag.section ?? '')),
   );
-  const begin = (name: string, comment: LocalizedText) =>
+  const commentedKey = (name: string, comment: LocalizedText) =>
     Object.assign(new Scalar(name), { commentBefore: ` ${ownText(comment)}`, spaceBefore: top.items.length > 0 });
   for (const paragraph of PARAGRAPHS) {
     for (const [index, { key, name }] of (added.get(paragraph) ?? []).entries()) {
-      top.add(new Pair(index === 0 ? begin(name, paragraph) : name, nodeOf(settings.get(key)!)));
+      top.add(new Pair(index === 0 ? commentedKey(name, paragraph) : name, nodeOf(settings.get(key)!)));
     }
   }
   for (const { key } of added.get(undefined) ?? []) {
-    if (!top.has('snapshot')) top.add(new Pair(begin('snapshot', DAEMON_COMMENT), new YAMLMap()));
+    if (!top.has('snapshot')) top.add(new Pair(commentedKey('snapshot', DAEMON_COMMENT), new YAMLMap()));
     const section: unknown = top.get('snapshot', true);
     if (isScalar(section) && !section.value) {
       top.set('snapshot', Object.assign(new YAMLMap(), { commentBefore: section.comment }));

@@ -17,15 +17,20 @@ import { identitiesOf } from '../options/packing-options.ts';
 import type { SettingsDraft } from './settings-draft.ts';
 
 const RECORD_BYTES_MAX = 1024 * 1024;
-/** No command is among these, because write access to the store must not be enough to make a host run a program. */
-const FILES = ['notifyUrlFile', 'notifySecretFile', 'notifyHeadersFile', 'heartbeatUrlFile'] as const;
-const WORDS = ['notifyFormat', 'notifyLanguage'] as const;
+/**
+ * Settings whose files are shared between hosts. --notify-command is never shared, because write access to the store must not be enough to
+ * make a host run a program.
+ */
+const FILE_SETTINGS = ['notifyUrlFile', 'notifySecretFile', 'notifyHeadersFile', 'heartbeatUrlFile'] as const;
+const TEXT_SETTINGS = ['notifyFormat', 'notifyLanguage'] as const;
 
 /**
  * The daemons' private key and notification receivers. They are stored encrypted in the repository, so that a further host needs only the
  * recovery key.
  */
-export type SharedSecrets = Partial<Record<'identity' | (typeof FILES)[number] | (typeof WORDS)[number], string>>;
+export type SharedSecrets = Partial<
+  Record<'identity' | (typeof FILE_SETTINGS)[number] | (typeof TEXT_SETTINGS)[number], string>
+>;
 
 /**
  * Reads the shared secrets from the cluster's record in the repository, and decrypts them.
@@ -45,10 +50,10 @@ export async function readSharedSecrets(
 /** Gives the draft the receivers of the other hosts, except where it has its own. */
 export function adoptReceivers(draft: SettingsDraft, shared: SharedSecrets): void {
   const hasWebhook = draft.has('notifyUrlFile');
-  const isAdopted = (key: (typeof FILES)[number] | (typeof WORDS)[number]): boolean =>
+  const isAdopted = (key: (typeof FILE_SETTINGS)[number] | (typeof TEXT_SETTINGS)[number]): boolean =>
     shared[key] !== undefined && !draft.has(key) && !(hasWebhook && key.startsWith('notify'));
-  for (const key of FILES.filter(isAdopted)) draft.setSecret(key, shared[key]!);
-  for (const key of WORDS.filter(isAdopted)) draft.set(key, shared[key]!);
+  for (const key of FILE_SETTINGS.filter(isAdopted)) draft.setSecret(key, shared[key]!);
+  for (const key of TEXT_SETTINGS.filter(isAdopted)) draft.set(key, shared[key]!);
 }
 
 export function hasReceiver(draft: SettingsDraft): boolean {
@@ -60,7 +65,7 @@ export async function readHostsNotify(store: ObjectStore, cluster: string): Prom
   return (await readRecord(store, cluster)).hostsNotify === true;
 }
 
-/** Only a key in the private folder is shared, because any other one belongs to the user. */
+/** Returns whether the private key may be shared with other hosts. Only the key that `init` keeps in its secrets folder may be. */
 export function hasSharedKey(draft: SettingsDraft): boolean {
   return draft.has('encryptionRecipients') && draft.get('identityFile') === draft.secretPath('identityFile');
 }
@@ -91,8 +96,8 @@ async function sealSecrets(record: ClusterRecord, draft: SettingsDraft): Promise
     // An age file does not reveal its recipients. Listing them here makes a new recipient cause a new encryption.
     recipients: recipients.toSorted().join(),
     ...Object.fromEntries([
-      ...FILES.map((key) => [key, draft.readSecret(key)]),
-      ...WORDS.map((key) => [key, draft.get(key)]),
+      ...FILE_SETTINGS.map((key) => [key, draft.readSecret(key)]),
+      ...TEXT_SETTINGS.map((key) => [key, draft.get(key)]),
     ]),
   });
   const earlier = await orError(async () => await unseal(record, (await identitiesOf(await draft.options()))!));

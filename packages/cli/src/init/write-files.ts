@@ -12,8 +12,9 @@ import { renderSettings } from './settings-file.ts';
 const ORIGINALS = 'originals';
 
 /**
- * Writes the recovery key first and the settings last, so that no backup is ever encrypted to a key that was not saved. A new cluster is
- * claimed in between, so that a host that loses has no settings yet.
+ * Writes the files that `init` has planned. The recovery key comes first and the settings last, so that no backup is ever encrypted to a
+ * key that was not saved. In between, a new cluster's record is created in the bucket. If another host wins that race, this one has no
+ * settings yet.
  * @throws ClaimLost; EtcdOpsError DISK_FAILED, or that of the store.
  */
 export async function writeFiles(plan: InitPlan, context: InitContext): Promise<void> {
@@ -66,7 +67,7 @@ async function linkRecoveryKey({ draft, etcd }: InitPlan, { given }: InitContext
 }
 
 async function writeSettings({ draft, service }: InitPlan): Promise<void> {
-  const share = async (path: string, mode: number): Promise<void> => {
+  const setPermissions = async (path: string, mode: number): Promise<void> => {
     if (service !== undefined) await chown(path, 0, service.gid);
     await chmod(path, service === undefined ? mode & 0o700 : mode);
   };
@@ -87,11 +88,11 @@ async function writeSettings({ draft, service }: InitPlan): Promise<void> {
     .flat()
     .filter((path) => dirname(path) === draft.secretsFolder && !path.endsWith('.d'));
   for (const path of new Set([...named, ...draft.secrets.keys()])) {
-    await share(path, 0o640);
-    for (const folder of [dirname(path), draft.secretsFolder]) await share(folder, 0o750);
+    await setPermissions(path, 0o640);
+    for (const folder of [dirname(path), draft.secretsFolder]) await setPermissions(folder, 0o750);
   }
   await writeFileAtomic(draft.path, Buffer.from(await renderSettings(draft.path, draft.values)));
-  await share(draft.path, 0o640);
+  await setPermissions(draft.path, 0o640);
   if (!draft.has('sealedFiles')) {
     await rm(draft.secretPath('sealedFiles'), { force: true });
   }

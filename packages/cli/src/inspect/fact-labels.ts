@@ -5,7 +5,7 @@ import type { INSPECT_DOCUMENTS } from './inspect-documents.ts';
 type KeysOf<Schema> = Schema extends z.ZodObject<infer Shape, z.core.$ZodObjectConfig> ? keyof Shape : never;
 type InspectedFact = KeysOf<(typeof INSPECT_DOCUMENTS)[keyof typeof INSPECT_DOCUMENTS]>;
 
-/** The English label of a fact is its name in JSON. Fields of stored records that are not listed keep that name. */
+/** Chinese labels of the fields that `inspect` and `info` print. English labels, and unlisted ones, are derived from the JSON name. */
 const LABELS_ZH: Record<Exclude<InspectedFact, 'kind' | 'warnings' | 'damages'>, string> & Record<string, string> = {
   path: '路径',
   sound: '完好',

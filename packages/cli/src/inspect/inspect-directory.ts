@@ -12,15 +12,15 @@ import {
 import { hex, type InspectContext, type Inspection } from './inspection.ts';
 import { snapFacts, snapWarnings, storeFacts, storeWarnings, walFacts, walWarnings } from './store-facts.ts';
 
-const SEGMENT = /^[0-9a-f]{16}-[0-9a-f]{16}\.wal$/;
+const WAL_SEGMENT = /^[0-9a-f]{16}-[0-9a-f]{16}\.wal$/;
 
-/** Inspects a data directory, its `member`, or a directory of log segments. */
+/** Inspects a directory for `etcd-ops inspect`: an etcd data directory, its `member` folder, or a folder of WAL segments. */
 export async function inspectDirectory(
   path: string,
   context: InspectContext & { walDir?: string | undefined },
 ): Promise<Inspection> {
   const names = readdirSync(path);
-  if (names.some((name) => SEGMENT.test(name))) return await inspectLog(path, context);
+  if (names.some((name) => WAL_SEGMENT.test(name))) return await inspectLog(path, context);
   const isMember = basename(resolve(path)) === 'member' && names.some((name) => name === 'snap' || name === 'wal');
   const dataDir = isMember ? dirname(resolve(path)) : path;
   return describe(await inspectMember({ ...context, dataDir }), dataDir);
@@ -32,15 +32,16 @@ async function inspectLog(path: string, { signal }: InspectContext): Promise<Ins
     const wal = await inspectWal(listWalSegments(path), signal);
     return { ...base, facts: walFacts(wal), warnings: walWarnings(wal) };
   } catch (error) {
+    // Exit code 4 means damaged data, which is a finding and not a failure of the inspection.
     if (!isEtcdOpsError(error) || error.exitCode !== 4) throw error;
     return { ...base, damages: [error] };
   }
 }
 
 function describe({ state, store, wal, snapshot, damages }: InspectedMember, dataDir: string): Inspection {
-  refuse(state, dataDir);
+  requireStoppedDataDir(state, dataDir);
   // Each part reports its own damage; only contradictions between parts are added here.
-  const judged =
+  const contradictions =
     state.kind === 'broken' && !damages.some(({ code }) => code === state.damage)
       ? [new EtcdOpsError('DATA_DIR_BROKEN', { message: `${dataDir}: ${state.reason}` })]
       : [];
@@ -68,12 +69,12 @@ function describe({ state, store, wal, snapshot, damages }: InspectedMember, dat
       ...(wal === undefined ? [] : walWarnings(wal)),
       ...(snapshot === undefined ? [] : snapWarnings(snapshot)),
     ]),
-    damages: [...damages, ...judged],
+    damages: [...damages, ...contradictions],
   };
 }
 
 /** @throws EtcdOpsError for a path that cannot be inspected as a data directory. */
-function refuse(state: InspectedMember['state'], dataDir: string): void {
+function requireStoppedDataDir(state: InspectedMember['state'], dataDir: string): void {
   if (state.kind === 'missing') {
     throw new EtcdOpsError('STORE_NOT_FOUND', {
       message: { en: `${dataDir} is empty`, zh: `${dataDir} 是空的` },

@@ -149,7 +149,7 @@ const dataDirectory = z.object({
   raftSnapshot,
 });
 
-/** The JSON of `inspect` depends on what it finds. */
+/** Schemas of `etcd-ops inspect -o json`, by their headings in the manual. Each kind of file adds its fields to the common ones. */
 export const INSPECT_DOCUMENTS = {
   '`-o json` of anything': anything,
   'Also of a full, a delta or a lease object': packing,

@@ -54,7 +54,7 @@ const RECORDS = {
 
 type Part = Partial<Pick<Inspection, 'kind' | 'facts' | 'warnings'>>;
 
-/** Recognises a file and reads all of it. Damage is part of the result; other failures are thrown. */
+/** Detects the kind of a file for `etcd-ops inspect`, and checks all of it. Damage is part of the result; other failures are thrown. */
 export async function inspectFile(path: string, context: InspectContext): Promise<Inspection> {
   const recognised = recogniseFile(path);
   const base = { kind: KINDS[recognised.kind], warnings: [], damages: [] };
@@ -63,8 +63,9 @@ export async function inspectFile(path: string, context: InspectContext): Promis
     const part = await inspectAs(path, recognised, context);
     return { ...base, ...part, facts: { ...facts, ...part.facts } };
   } catch (error) {
-    const tellsOfIt = isEtcdOpsError(error) && (error.exitCode === 4 || error.code === 'IDENTITY_MISSING');
-    if (!tellsOfIt) throw error;
+    // Exit code 4 means damaged data, and IDENTITY_MISSING that no key decrypts the file.
+    const isFinding = isEtcdOpsError(error) && (error.exitCode === 4 || error.code === 'IDENTITY_MISSING');
+    if (!isFinding) throw error;
     return { ...base, facts, damages: [error] };
   }
 }
@@ -107,7 +108,7 @@ async function inspectFull(path: string, recognised: RecognisedFile, context: In
   const damage = codec === 'none' && (encryption ?? archive) === undefined ? transferDamage(path) : undefined;
   if (damage !== undefined) throw damage;
   const manifest = manifestBeside(path);
-  if (manifest !== undefined) await checkStored(path, bytes, manifest, context);
+  if (manifest !== undefined) await checkSizeAndHash(path, bytes, manifest, context);
   const plainBytes = manifest?.plainBytes;
   await using plain = await plainDatabase(path, { ...context, ...recognised, plainBytes });
   const store = await inspectStore(plain.path, context);
@@ -134,7 +135,7 @@ function manifestBeside(path: string): FullManifest | undefined {
   return decodeManifest(readBounded(beside, statSync(beside).size));
 }
 
-async function checkStored(
+async function checkSizeAndHash(
   path: string,
   bytes: number,
   manifest: FullManifest,

@@ -63,7 +63,10 @@ function repositoryFacts(store: ObjectStore, { layout, objects, inventory }: For
   };
 }
 
-/** Converts the object in scratch space to get the same facts as for native ones; reports them under its original name. */
+/**
+ * Converts ("adopts") the object into a temporary repository of our own format, and reads its facts there. The cluster name and id of that
+ * repository are placeholders, so they are left out of the result.
+ */
 async function objectFacts(store: ObjectStore, object: ForeignObject, tempDir: string | undefined): Promise<Facts> {
   await using scratch = await makeScratch(resolve(tempDir ?? tmpdir()));
   const scratchDir = join(scratch.path, 'work');

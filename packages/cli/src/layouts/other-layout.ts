@@ -12,11 +12,12 @@ import { failureTexts } from '@etcd-ops/texts/failures';
 import { flagWords } from '../options/flag-words.ts';
 import { repositoryFlags, type RepositoryOptions } from '../options/repository-options.ts';
 
+/** The tool behind each foreign layout. A layout is the way in which a backup tool names and formats its objects in a bucket. */
 export const LAYOUT_NAMES: Record<ForeignLayout, LocalizedText> = {
   seed: { en: 'the Go etcd-ops', zh: 'Go 版 etcd-ops' },
   gardener: { en: 'gardener etcd-backup-restore', zh: 'gardener etcd-backup-restore' },
 };
-const NOT_THERE: readonly ErrorCode[] = ['NO_BACKUP', 'TIME_NOT_RESTORABLE', 'REVISION_NOT_RESTORABLE'];
+const MISSING_BACKUP_CODES: readonly ErrorCode[] = ['NO_BACKUP', 'TIME_NOT_RESTORABLE', 'REVISION_NOT_RESTORABLE'];
 
 /** Backups that another tool wrote for a cluster, in the folder with exactly its name. */
 export interface OtherLayout {
@@ -71,7 +72,10 @@ export function otherLayoutLine({ layout, fulls, deltas, fromTime, toTime, comma
   };
 }
 
-/** When our own backups do not reach the requested point, adds any backups of a previous tool to the error. */
+/**
+ * Runs `work`. If it fails because our backups lack the requested revision or time, and another tool has backups of the cluster in the same
+ * store, the error's remedy gets the command that restores those.
+ */
 export async function orOtherLayout<T>(
   work: () => Promise<T>,
   { store, options, signal }: { store: ObjectStore; options: RepositoryOptions; signal: AbortSignal | undefined },
@@ -79,7 +83,7 @@ export async function orOtherLayout<T>(
   try {
     return await work();
   } catch (error) {
-    if (!isEtcdOpsError(error) || !NOT_THERE.includes(error.code)) throw error;
+    if (!isEtcdOpsError(error) || !MISSING_BACKUP_CODES.includes(error.code)) throw error;
     const foreign = await findForeign(store, options.clusterName, signal);
     if (foreign === undefined) throw error;
     const { code, message, facts, cause, remedy } = error;

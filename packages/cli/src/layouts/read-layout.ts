@@ -22,8 +22,9 @@ export interface ReadLayout {
 }
 
 /**
- * Reads the repository of a cluster in any layout. `auto` prefers our own layout if it has any objects, and otherwise looks for those of
- * other tools in the folder with exactly the cluster's name.
+ * Opens the store and lists a cluster's backups. --layout says which tool wrote them: `native` (this one), `seed` (the earlier Go etcd-ops)
+ * or `gardener` (etcd-backup-restore). `auto` prefers native backups, and otherwise looks for those of the other tools in the folder with
+ * exactly the cluster's name.
  * @throws EtcdOpsError NO_BACKUP when a layout was named and has no objects; STORE_..., CANCELLED.
  */
 export async function readLayout(
@@ -35,17 +36,17 @@ export async function readLayout(
   if (layout === 'seed' || layout === 'gardener') {
     const foreign = await readForeignRepository(store, clusterName, { layout, signal });
     if (foreign !== undefined) return { store, inventory: foreign.inventory, foreign };
-    throw nothingOf(layout, store, clusterName);
+    throw noBackupsInLayout(layout, store, clusterName);
   }
   const inventory = await readInventory(store, clusterName, { signal });
-  if (layout === 'native' || isBegun(inventory)) return { store, inventory };
+  if (layout === 'native' || hasObjects(inventory)) return { store, inventory };
   const copied = await readCopiedFolder(store, clusterName, signal);
   if (copied !== undefined) return copied;
   const foreign = await findForeign(store, clusterName, signal);
   return foreign === undefined ? { store, inventory } : { store, inventory: foreign.inventory, foreign };
 }
 
-function isBegun({ timelines, incomplete, damaged }: Inventory): boolean {
+function hasObjects({ timelines, incomplete, damaged }: Inventory): boolean {
   return timelines.length + incomplete.length + damaged.length > 0;
 }
 
@@ -62,10 +63,10 @@ async function readCopiedFolder(
   if (shown === `${name}/` || !isKeyPart(name)) return undefined;
   const view = folderView(store, { shown, real: `${name}/` });
   const inventory = await readInventory(view, name, { signal });
-  return isBegun(inventory) ? { store: view, inventory } : undefined;
+  return hasObjects(inventory) ? { store: view, inventory } : undefined;
 }
 
-function nothingOf(layout: ForeignLayout, store: ObjectStore, folder: string): EtcdOpsError {
+function noBackupsInLayout(layout: ForeignLayout, store: ObjectStore, folder: string): EtcdOpsError {
   const place = layout === 'seed' ? `${folder}/Backup-<date>/` : `${folder}/v2/`;
   return new EtcdOpsError('NO_BACKUP', {
     message: {

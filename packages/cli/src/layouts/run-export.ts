@@ -58,10 +58,11 @@ export async function runExport(options: ExportOptions): Promise<void> {
   const target = await openTarget(options);
   const folder = options.toClusterName ?? options.clusterName;
   const timeline = timelineOf(await readInventory(source, options.clusterName, { signal }), options.timeline);
-  const there = await readForeignRepository(target, folder, { layout, signal });
+  const alreadyExported = await readForeignRepository(target, folder, { layout, signal });
   const upTo = options.revision ?? Infinity;
   requireBase(timeline, upTo);
-  const links = planExport(timeline, { upTo, onlyNewest: options.newest, target: there });
+  // A link is one full snapshot with the deltas after it. Its revisions above `reached`, up to `to`, still have to be written.
+  const links = planExport(timeline, { upTo, onlyNewest: options.newest, target: alreadyExported });
   const work = links.filter(({ writesFull, reached, to }) => writesFull || reached < to);
   if (work.length === 0) {
     throw new EtcdOpsError('NOTHING_TO_DO', {

@@ -60,6 +60,7 @@ export async function runImport(options: ImportOptions): Promise<void> {
   await mkdir(scratchDir);
   const target: AdoptTarget = { store, cluster: options.clusterName, clusterId, packing, scratchDir, signal };
   const plan = await planImport(job, target);
+  // The action `there` means that an earlier run has imported the snapshot.
   if (plan.every(({ action }) => action === 'there')) {
     throw new EtcdOpsError('NOTHING_TO_DO', {
       message: {

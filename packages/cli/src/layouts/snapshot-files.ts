@@ -46,6 +46,7 @@ export const snapshotFileSource: ImportSource = {
 async function itemOf(path: string): Promise<ImportItem> {
   const seconds = K3S_NAME.exec(path)?.[1];
   const createdAtMs = seconds === undefined ? Math.floor((await stat(path)).mtimeMs) : Number(seconds) * 1000;
+  // The revision (`last`) is unknown until the file is read. There is no codec, because `snapshotFileSource` unpacks the file itself.
   return { kind: 'full', key: path, timeline: 1, createdAtMs, codec: 'none', last: 0 };
 }
 

@@ -22,7 +22,11 @@ export interface StartMemberOptions {
   memberConfig?: string;
 }
 
-/** Prints the progress of a change or repair. For a member that is to be started, writes its files and prints the commands for its host. */
+/**
+ * Prints one progress event of a membership change or repair. For a `start` event, the operator must start a member: this writes its start
+ * files (systemd unit, static pod and so on) if --start-files is given, and prints the commands for its host. A `command` event suggests an
+ * etcd-ops command, which gets the connection flags of the current call.
+ */
 export async function showEvent(event: MemberEvent, { startFiles, etcdImage }: StartMemberOptions = {}): Promise<void> {
   if (event.kind === 'start') {
     const { start } = event;

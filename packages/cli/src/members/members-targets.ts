@@ -17,6 +17,7 @@ export interface TargetOptions extends Partial<EtcdOptions>, NatsOptions, Omit<R
   stateDir?: string;
 }
 
+/** A cluster whose members `etcd-ops members` lists or changes. */
 export interface Target {
   /** Name of the cluster in a fleet or daemon. */
   cluster?: string;
@@ -24,6 +25,7 @@ export interface Target {
   access?: EtcdAccess;
   /** Its configuration in a fleet or daemon. */
   spec?: ClusterSpec;
+  /** Why its configuration cannot be read. */
   problem?: string;
 }
 
@@ -48,6 +50,7 @@ export async function findTargets(options: TargetOptions): Promise<Targets> {
   };
 }
 
+/** Reads the cluster id and members that the backups have recorded. */
 async function readRecordedMembers({
   clusterName = DEFAULT_CLUSTER,
   ...options
@@ -68,7 +71,7 @@ async function fleetTargets(options: TargetOptions): Promise<Targets> {
     const spec = { ...withoutReplacedUsers(target.spec, own), ...own };
     return { ...target, spec, access: etcdAccess(spec) };
   });
-  // The list of a whole fleet would otherwise wait for each of its stores.
+  // The members recorded in the backups are read only for a single cluster. Listing a fleet would otherwise wait for every store.
   const [only, ...more] = targets;
   if (only?.spec !== undefined && more.length === 0) {
     only.access = await readAccessWithRecord(only.spec, openGivenStore);
@@ -79,6 +82,7 @@ async function fleetTargets(options: TargetOptions): Promise<Targets> {
 
 async function readTargets(options: TargetOptions): Promise<Target[]> {
   const labels = labelsOf(options.label);
+  // The store options are placeholders, because --nats or --state-dir already says where NATS is.
   await using bus = await connectFleet({ ...options, storageProvider: 'Local', bucket: '.' });
   const target = ({ name, spec }: { name: string; spec: ClusterSpec }): Target => ({ cluster: name, spec });
   if (options.clusterName !== undefined) return [target(await readFleetSpec(bus, options.clusterName))];

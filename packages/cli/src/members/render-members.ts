@@ -46,6 +46,7 @@ export function renderMembers(
   if (clusters.length === 0) return NO_CLUSTER[language];
   const isFleet = clusters.some(({ cluster }) => cluster !== undefined);
   const rows = clusters.flatMap((one) => rowsOf(one, language));
+  // The first column names the cluster, which only a fleet needs.
   const from = isFleet ? 0 : 1;
   const table = renderFoldedTable(
     HEADINGS.slice(from).map((heading) => heading[language]),
@@ -97,12 +98,12 @@ function rowsOf({ cluster = '', assessment, failure }: ListedCluster, language: 
 function describeMemberProblems(member: AssessedMember, language: Language): string[] {
   const { status, failure, alarms, sound } = member;
   const reported = (status?.errors ?? []).filter((error) => !/alarm:/.test(error));
-  // Without a leader, the failed read would only repeat that.
-  const isNew = failure !== undefined && !(failure.code === 'ETCD_NO_LEADER' && reported.length > 0);
+  // If the member reports errors itself, our own "no leader" failure would only repeat them.
+  const addsInformation = failure !== undefined && !(failure.code === 'ETCD_NO_LEADER' && reported.length > 0);
   return [
     ...alarms,
     ...(sound.value === 'no' ? [{ en: 'data differs', zh: '数据不一致' }[language]] : []),
     ...reported,
-    ...(isNew ? [describeFailure(failure, language).message] : []),
+    ...(addsInformation ? [describeFailure(failure, language).message] : []),
   ];
 }

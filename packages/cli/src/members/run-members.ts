@@ -34,6 +34,8 @@ export async function runMembers(options: MembersOptions): Promise<void> {
   const quotas = new QuotaCache();
   // Hashing every few seconds would slow the members down.
   const hash = options.watch !== undefined && options.hash === 'auto' ? 'never' : options.hash;
+  // If members have split into separate clusters, `sides` only shows the groups. `writes` also reads what each group wrote, which is too
+  // costly to repeat.
   const split = options.watch === undefined ? 'writes' : 'sides';
   const targets = found.targets.map((target) => {
     const { cluster } = target;

@@ -31,7 +31,7 @@ export interface MergeOptions extends RepositoryOptions, Partial<UploadOptions>,
 }
 
 /**
- * Runs `etcd-ops merge`: merges the deltas of each completed time window.
+ * Runs `etcd-ops merge`: combines the small incremental backups (deltas) of each completed time window, such as an hour, into one.
  * @throws EtcdOpsError NOTHING_TO_DO; DamagedObjectError naming a delta that prevents the merge of its window.
  */
 export async function runMerge(options: MergeOptions): Promise<void> {
@@ -39,6 +39,7 @@ export async function runMerge(options: MergeOptions): Promise<void> {
   const { signal } = cancel;
   const store = await openGivenStore(storeSpec(options));
   const cluster = options.clusterName;
+  // The hold keeps garbage collection from removing the deltas while they are read.
   await using _hold = options.dryRun ? undefined : await holdObjects(store, { cluster, purpose: 'merge' });
   const inventory = await readInventory(store, cluster, { signal });
   const { summaries } = inventory;
@@ -65,6 +66,7 @@ export async function runMerge(options: MergeOptions): Promise<void> {
   try {
     for (const job of jobs) {
       const onBytes = (done: number): void => line.update('merge', before + done, total);
+      // Summaries index the deletions in the deltas, so they are merged along with them.
       if (summaries !== undefined) {
         const { mergeSummaries } = await import('@etcd-ops/undo/deletions');
         await mergeSummaries(store, summaries, { ...job, identities, recipients, signal });

@@ -23,7 +23,11 @@ import { forgetMirror } from './report-mirror.ts';
 import { runMirror } from './run-mirror.ts';
 import { emitComparison, emitMirror } from './show-mirror.ts';
 
-/** Runs one of the actions of `etcd-ops mirror`. `words` follow the action on the command line. */
+/**
+ * Runs an action of `etcd-ops mirror`, which replicates a cluster into a second etcd (the target). `run` is the replication itself. Actions
+ * such as `pause`, `skip` and `promote` store an order in the target, where the running mirror reads it. `words` are the arguments after
+ * the action, and `keys` is the target's KV client.
+ */
 export async function runMirrorCommand(
   options: MirrorCommandOptions,
   action: MirrorAction,
@@ -56,7 +60,7 @@ export async function runMirrorCommand(
   const comparison = await compareMirror(context);
   line.clear();
   emitComparison(comparison, output);
-  if (comparison.differences.length > 0) throw differs(comparison.differences.length);
+  if (comparison.differences.length > 0) throw targetDiffersError(comparison.differences.length);
 }
 
 /** Returns the mirror's name. If the user named no cluster and the target has only one mirror, that one is used. */
@@ -68,7 +72,7 @@ async function mirrorOfCluster(cluster: string, keys: MirrorContext['keys']): Pr
   return only;
 }
 
-function differs(count: number): EtcdOpsError {
+function targetDiffersError(count: number): EtcdOpsError {
   return new EtcdOpsError('PROOF_FAILED', {
     message: `The target differs from the source in ${formatNumberOf(count, 'key')}`,
     facts: { ofMirror: 'differs', count },

@@ -20,20 +20,25 @@ interface SourceScope {
 }
 
 /**
- * Returns the source of a mirror: the live cluster with --from-cluster, or else its backups. The source is opened lazily, so that actions
- * such as `promote` also work when it is lost.
+ * Gives actions such as `mirror status`, `compare` and `promote` access to the mirrored cluster: directly with --from-cluster, or else
+ * through its backups. `liveHead` returns the source's newest revision if it can be learned, and `open` reads the source at the mirror's
+ * checkpoint. The source is opened lazily, so that `promote` also works when it is lost.
  */
 export function mirrorSource(options: MirrorCommandOptions, scope: SourceScope): MirrorSource {
   return options.fromCluster ? runningSource(options, scope) : storedSource(options, scope);
 }
 
 function runningSource(options: MirrorCommandOptions, { opened, signal }: SourceScope): MirrorSource {
-  const keys = once(async () => opened.use(await openSource(options, signal)).keys);
+  const connect = once(async () => opened.use(await openSource(options, signal)).keys);
   return {
     backups: undefined,
     async liveHead(known) {
       try {
-        const live = new LiveSource(await keys(), { mapping: mappingOf(known), mayBeOther: true, clock: systemClock });
+        const live = new LiveSource(await connect(), {
+          mapping: mappingOf(known),
+          mayBeOther: true,
+          clock: systemClock,
+        });
         const { timeline, revision } = await live.newest(known);
         return { timeline, revision };
       } catch {
@@ -42,7 +47,7 @@ function runningSource(options: MirrorCommandOptions, { opened, signal }: Source
     },
     async open(checkpoint) {
       const { prefix } = mappingOf(checkpoint);
-      const cluster = new ComparedCluster(await keys(), { prefix, share: FOREGROUND_SHARE, clock: systemClock });
+      const cluster = new ComparedCluster(await connect(), { prefix, share: FOREGROUND_SHARE, clock: systemClock });
       const point = await cluster.find(checkpoint);
       return point && (await cluster.open(point, signal));
     },
@@ -71,6 +76,7 @@ function storedSource(options: MirrorCommandOptions, { opened, line, signal }: S
       const source = await repository();
       return await source.open(await source.find({ kind: 'revision', revision, timeline }, { signal }), signal);
     },
+    // With --from-repository, no mirror process may be running, so the action applies the missing changes itself.
     catchUp: options.fromRepository
       ? ({ prefix, toPrefix, leases }) =>
           runMirror({ ...others, prefix, toPrefix, leases, delay: 0 }, { isSilent: true })

@@ -6,6 +6,7 @@ import type { EtcdOptions } from '../options/etcd-options.ts';
 import type { MirrorFlags, TargetEtcdOptions } from '../options/mirror-options.ts';
 
 interface OpenEtcd extends AsyncDisposable {
+  /** The client that reads and writes keys. */
   keys: EtcdKeys;
 }
 
@@ -56,6 +57,7 @@ export async function openSource(options: Partial<EtcdOptions>, signal: AbortSig
   };
 }
 
+/** Returns how a mirror renames keys: --prefix at the source becomes --to-prefix at the target. */
 export function mappingOf({ prefix = '', toPrefix = prefix }: Pick<MirrorFlags, 'prefix' | 'toPrefix'>): KeyMapping {
   return new KeyMapping(prefix, toPrefix);
 }

@@ -4,18 +4,18 @@ import { UsageError, type LocalizedText } from '@etcd-ops/texts';
 import type { MirrorAction } from '../options/mirror-options.ts';
 import type { MirrorCommandOptions } from './mirror-command-options.ts';
 
-type Given = Pick<MirrorCommandOptions, 'revision' | 'time' | 'deletionsBelow' | 'repair' | 'replace'>;
+type OrderFlags = Pick<MirrorCommandOptions, 'revision' | 'time' | 'deletionsBelow' | 'repair' | 'replace'>;
 
-/** A number as our tables print it. */
+/** A number with thousands separators, such as `184,467`, as users copy it from our tables. */
 const GROUPED = /^[1-9]\d{0,2}(?:,\d{3})+(?:@t?\d+)?$/;
-/** A revision, or a range of them, with a timeline as in `restore --revision`. */
+/** A revision or a range, with an optional timeline: `47`, `47-50`, `47..50` or `47@2`. */
 const REVISIONS = /^(\d{1,15})(?:(?:-|\.\.)(\d{1,15}))?(?:@t?0*([1-9]\d{0,8}))?$/;
 
 /**
  * Parses an action such as `mirror pause` or `mirror skip` into an order for the running mirror. Returns undefined for other actions.
  * @throws UsageError
  */
-export function readOrder(given: Given, action: MirrorAction, words: readonly string[]): MirrorOrder | undefined {
+export function readOrder(given: OrderFlags, action: MirrorAction, words: readonly string[]): MirrorOrder | undefined {
   if (action === 'skip') return readSkip(given, words);
   if (action === 'promote') {
     const [at, ...more] = namedRevisions(given, words.length === 1 && words[0] === 'latest' ? [] : words);
@@ -62,7 +62,7 @@ export async function refuseAmbiguousRevisions(
   }
 }
 
-function readSkip(given: Given, words: readonly string[]): MirrorOrder {
+function readSkip(given: OrderFlags, words: readonly string[]): MirrorOrder {
   const { deletionsBelow: prefix } = given;
   const revisions = namedRevisions(given, words);
   if (revisions.length > 0 && prefix === undefined) return { kind: 'skip', revisions };
@@ -77,7 +77,7 @@ function readSkip(given: Given, words: readonly string[]): MirrorOrder {
 }
 
 /** The revisions behind the action, or that of --revision. */
-function namedRevisions({ revision, time }: Given, words: readonly string[]): NamedRevision[] {
+function namedRevisions({ revision, time }: OrderFlags, words: readonly string[]): NamedRevision[] {
   if (words.length === 0) return revision === undefined ? [] : [{ revision }];
   if (revision !== undefined || time !== undefined) {
     throw usage(

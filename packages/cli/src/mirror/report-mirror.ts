@@ -17,21 +17,24 @@ export interface ReportedMirror {
   cluster: string;
   endpoints: readonly string[];
   delayMs: number;
+  /** The KV client of the target etcd. */
   keys: EtcdKeys;
+  /** Returns the source revision up to which the target is complete. */
   checkpoint: () => Checkpoint | undefined;
   metrics: Pick<MirrorMetrics, 'lag'>;
+  /** Returns the connection to the NATS of the source cluster, if there is one. */
   events: () => Promise<Bus | undefined>;
   logger: Logger;
   signal: AbortSignal;
 }
 
 /**
- * Reports the lag of a mirror to the NATS of its source every few seconds, for `etcd-ops status` and the console. A mirror works without it:
- * the role of an older configuration of NATS may not write reports.
+ * Publishes the replication lag of a mirror to NATS every few seconds, for `etcd-ops status` and the console. A failure does not stop the
+ * mirror, because an older NATS configuration may not permit these reports.
  */
 export class MirrorReporter {
   readonly #mirror: ReportedMirror;
-  #isRefused = false;
+  #hasLoggedFailure = false;
 
   constructor(mirror: ReportedMirror) {
     this.#mirror = mirror;
@@ -43,10 +46,11 @@ export class MirrorReporter {
     while (!signal.aborted) {
       try {
         await this.#report();
-        this.#isRefused = false;
+        this.#hasLoggedFailure = false;
       } catch (error) {
-        if (!this.#isRefused && !signal.aborted) logger.info({ error }, 'Could not report the lag of the mirror');
-        this.#isRefused = true;
+        if (!this.#hasLoggedFailure && !signal.aborted)
+          logger.info({ error }, 'Could not report the lag of the mirror');
+        this.#hasLoggedFailure = true;
       }
       await systemClock.sleep(REPORT_MS, signal).catch(() => undefined);
     }

@@ -24,14 +24,16 @@ import { MirrorReporter, type ReportedMirror } from './report-mirror.ts';
 import { terminalLanguage } from '@etcd-ops/texts';
 import { parseAddress, stateDirectory } from '@etcd-ops/daemon';
 
-type Helpers = Omit<ReportedMirror, 'signal' | 'checkpoint'> & Omit<ScheduledComparisonOptions, 'clock' | 'signal'>;
+type BackgroundTaskOptions = Omit<ReportedMirror, 'signal' | 'checkpoint'> &
+  Omit<ScheduledComparisonOptions, 'clock' | 'signal'>;
 
 /** Runs a mirror until it ends; beside it, reports its lag and compares both sides on schedule. */
-async function runWithReports(mirror: Mirror, helpers: Helpers, signal: AbortSignal): Promise<void> {
+async function runWithReports(mirror: Mirror, helpers: BackgroundTaskOptions, signal: AbortSignal): Promise<void> {
   const ended = new AbortController();
-  const beside = { ...helpers, signal: AbortSignal.any([signal, ended.signal]) };
-  const comparison = helpers.periodMs === 0 ? undefined : new ScheduledComparison({ ...beside, clock: systemClock });
-  const reporter = new MirrorReporter({ ...beside, checkpoint: () => mirror.checkpoint });
+  const taskOptions = { ...helpers, signal: AbortSignal.any([signal, ended.signal]) };
+  const comparison =
+    helpers.periodMs === 0 ? undefined : new ScheduledComparison({ ...taskOptions, clock: systemClock });
+  const reporter = new MirrorReporter({ ...taskOptions, checkpoint: () => mirror.checkpoint });
   const running = [reporter.run(), ...(comparison === undefined ? [] : [comparison.run()])];
   let outcome: Awaited<ReturnType<Mirror['run']>>;
   try {
@@ -48,7 +50,12 @@ const POLLS_PER_DELAY = 20;
 const POLL_MS_MIN = 5_000;
 const POLL_MS_MAX = 60_000;
 
-/** Brings the target to one state, or follows the source until a signal arrives or the mirror is promoted. `isSilent`: the caller prints the result. */
+/**
+ * Runs `etcd-ops mirror`, which replicates a cluster into a second etcd (the target). By default it reads the backups and then the daemon's
+ * event stream. --from-repository reads only the backups, and --from-cluster only the live source.
+ * It runs until a signal or `mirror promote`. With --from-repository and no --delay, it reaches one state, prints the result unless
+ * `isSilent`, and exits.
+ */
 export async function runMirror(options: MirrorCommandOptions, { isSilent = false } = {}): Promise<void> {
   const { delay, clusterName, mirrorName = clusterName, progress } = options;
   const isOnce = options.fromRepository && delay === 0;

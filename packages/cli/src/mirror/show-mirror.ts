@@ -29,9 +29,10 @@ export function emitMirrored(
   if (output === 'json') return emitJson({ changed: hasChanged, ...position });
   const { cluster, revision, observedAt } = position;
   const { mirrored } = MIRROR_TEXTS[terminalLanguage()];
-  emitText(mirrored(endpoints.join(', '), hasChanged, cluster, reached(revision, observedAt)));
+  emitText(mirrored(endpoints.join(', '), hasChanged, cluster, formatPosition(revision, observedAt)));
 }
 
+/** Prints `mirror status`: the state of the replication, how far the target has got, pending orders, and the last comparison. */
 export function emitMirror(status: MirrorStatus, output: Output): void {
   if (output === 'json') return emitJson(status);
   const texts = MIRROR_TEXTS[terminalLanguage()];
@@ -66,7 +67,7 @@ function stateRows(
   { labels, states, reasons }: MirrorTexts,
 ): Row[] {
   if (reason === undefined) {
-    // A paused mirror would not go on when it is resumed.
+    // Say so if the process is not running, because `mirror resume` alone would not continue a paused mirror then.
     return [[labels.state, isRunning === false ? `${states[state]} (${reasons['not-running'][0]})` : states[state]]];
   }
   const [why, remedy] = reasons[reason];
@@ -94,7 +95,7 @@ function positionRows(status: MirrorStatus, texts: MirrorTexts): Row[] {
   const rows: Row[] = [
     [labels.source, texts.onTimeline(cluster, timeline)],
     [labels.keys, `${prefix === '' ? texts.all : prefix}${prefix === toPrefix ? '' : ` -> ${toPrefix}`}`],
-    [labels.revision, reached(revision, observedAt)],
+    [labels.revision, formatPosition(revision, observedAt)],
   ];
   const age = lagSeconds === undefined ? '' : `, ${formatCount(Math.round(lagSeconds))} s`;
   if (behindRevisions !== undefined) rows.push([labels.behind, `${texts.revisions(behindRevisions)}${age}`]);
@@ -102,6 +103,7 @@ function positionRows(status: MirrorStatus, texts: MirrorTexts): Row[] {
   return rows;
 }
 
+/** Returns rows for the operator's orders (`promote`, `skip`), the lease count, and a key that another client changed at the target. */
 function orderRows({ promoteAt, leases, skips, changedKey, timeline: own }: MirrorStatus, texts: MirrorTexts): Row[] {
   const { labels } = texts;
   const rows: Row[] = [];
@@ -134,6 +136,6 @@ function differenceWord(kind: string, { differences }: MirrorTexts): string {
   return (differences as Record<string, string>)[kind] ?? kind;
 }
 
-function reached(revision: number, observedAt: string | undefined): string {
+function formatPosition(revision: number, observedAt: string | undefined): string {
   return `${formatCount(revision)}${observedAt === undefined ? '' : `, ${formatReached(Date.parse(observedAt))}`}`;
 }

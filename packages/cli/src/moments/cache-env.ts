@@ -5,8 +5,8 @@ import type { MomentCacheOptions } from '@etcd-ops/core';
 import type { CacheOptions } from '../options/keys-options.ts';
 
 /**
- * Returns the settings of the cache of restored moments. Its default directory is next to the user's other caches. Source: XDG Base
- * Directory Specification, which ignores relative paths.
+ * Returns the settings of the cache in which commands such as `get` keep databases restored to a past revision ("moments"). The default
+ * directory follows the XDG Base Directory Specification, which ignores relative paths.
  */
 export function momentCacheOf({ cacheDir, cacheSize, cacheAge }: CacheOptions): MomentCacheOptions {
   return {
@@ -21,7 +21,7 @@ function defaultDirectory(): string {
   if (named.startsWith('/')) return join(named, 'etcd-ops');
   const home = homedir();
   if (isWritable(join(home, '.cache', 'etcd-ops')) && existsSync(home)) return join(home, '.cache', 'etcd-ops');
-  // A pod has a read-only root. The image names its volumes, of which the spool is the larger one.
+  // In a pod, the root file system is read-only. The image's variables name its writable volumes, of which the spool is the larger.
   const volume = [process.env['ETCD_OPS_SPOOL_DIR'], process.env['ETCD_OPS_STATE_DIR']].find(
     (path) => path !== undefined && existsSync(path) && isWritable(path),
   );

@@ -5,7 +5,10 @@ import { formatCount, formatNumberOf, UsageError } from '@etcd-ops/texts';
 
 const ENCRYPTED = Buffer.from('k8s:enc:');
 
-/** Decrypts values with `--encryption-config` as they are printed, and counts those that stay encrypted. */
+/**
+ * Decrypts values that Kubernetes has encrypted at rest, with the keys of `--encryption-config`. A value that no key fits is returned as it
+ * is, and `assertAllDecrypted` reports it after the output.
+ */
 export class DecryptedValues {
   readonly config: EncryptionConfig;
   #failed: { first: string; count: number } | undefined;

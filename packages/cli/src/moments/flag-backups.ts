@@ -8,16 +8,18 @@ import { momentOptionsAt, openSource, type SourceOptions } from './open-source.t
 import { identitiesOf } from '../options/packing-options.ts';
 
 /**
- * Returns the repository, file or data directory that the flags name.
- * @param opened Closes all that is opened on the way.
+ * Gives `undelete` and `rollback` access to the backups that the flags name: a repository, a snapshot file or a data directory.
+ * `open` reads the keys at one point in time. `repository` lists the backups. A file or another tool's backups must first be converted to
+ * look like our repository (`isImitated`). That is costly, so it is done only to search the history (`isForSearch`).
+ * @param opened Collects the resources to close when the command ends.
  */
 export function backupsOfFlags(
   options: SourceOptions,
   opened: AsyncDisposableStack,
   signal: AbortSignal,
 ): UndeleteBackups {
-  let imitated: BackupRepository | undefined;
-  const imitate = async (): Promise<BackupRepository> => {
+  let converted: BackupRepository | undefined;
+  const convertToRepository = async (): Promise<BackupRepository> => {
     if (!namesFile(options)) return { ...opened.use(await openRepository(options, signal)), isImitated: true };
     const { path } = opened.use(await openDatabaseFile(options, { signal, onProgress: () => undefined }));
     return {
@@ -30,9 +32,9 @@ export function backupsOfFlags(
     isFile: namesFile(options),
     open: async (point) => opened.use(await openSource(momentOptionsAt(point, options), signal)),
     repository: async (isForSearch) => {
-      const layout = namesFile(options) || imitated !== undefined ? undefined : await readLayout(options, signal);
+      const layout = namesFile(options) || converted !== undefined ? undefined : await readLayout(options, signal);
       if (layout === undefined || layout.foreign !== undefined) {
-        return isForSearch ? (imitated ??= await imitate()) : undefined;
+        return isForSearch ? (converted ??= await convertToRepository()) : undefined;
       }
       return { store: layout.store, inventory: layout.inventory, identities: await identitiesOf(options) };
     },

@@ -10,9 +10,10 @@ import { formatCount, formatNumberOf, type LocalizedText } from '@etcd-ops/texts
 
 /** The field managers of Kubernetes' own programs. */
 const CONTROLLERS = /^(?:kube-controller-manager|kube-scheduler|kube-apiserver|kubelet|k3s)\b/;
-const RECORDS = new Set(['Event', 'Lease', 'Endpoints', 'EndpointSlice']);
+const BOOKKEEPING_KINDS = new Set(['Event', 'Lease', 'Endpoints', 'EndpointSlice']);
 /** Kinds that controllers replace. A tombstone does not show whether its object had a controller, but nearly all of these have one. */
-const REPLACED = new Set(['Pod', 'ReplicaSet', 'ControllerRevision']);
+const REPLACED_KINDS = new Set(['Pod', 'ReplicaSet', 'ControllerRevision']);
+/** A run is a series of similar changes, each within `RUN_GAP_MS` of the previous one. Only its first entries are shown. */
 const RUN_SHOWN_MAX = 3;
 const RUN_GAP_MS = 10_000;
 
@@ -21,7 +22,7 @@ export class HistoryFolder {
   readonly #registryPrefixes: readonly string[];
   /** Keys of replaced kinds that were seen without a controller. */
   readonly #standalone = new Set<string>();
-  #routine = 0;
+  #routineCount = 0;
   #run = { like: '', length: 0, lastMs: 0 };
 
   constructor(registryPrefixes: readonly string[] = [REGISTRY_PREFIX]) {
@@ -33,10 +34,11 @@ export class HistoryFolder {
     const location = locateIn(entry.key.toString('latin1'), this.#registryPrefixes);
     if (location === undefined) return { isShown: true, before: this.#endRun() };
     if (this.#isRoutine(entry, location)) {
-      this.#routine++;
+      this.#routineCount++;
       return { isShown: false };
     }
     const { put, note, reachedMs = 0 } = entry;
+    // Changes are similar if they have the same resource, operation, field managers and changed fields.
     const like = JSON.stringify([
       location.plural,
       put && put.version === 1,
@@ -50,7 +52,7 @@ export class HistoryFolder {
 
   /** Returns the last lines, which count what was not shown. */
   end(): LocalizedText[] {
-    const count = this.#routine;
+    const count = this.#routineCount;
     const routine = {
       en: `Not shown: ${formatNumberOf(count, 'change')} by controllers, such as events, pods and status; --show-all lists them.\n`,
       zh: `未显示控制器的 ${formatCount(count)} 次变更，如事件、Pod 和 status；--show-all 可列出。\n`,
@@ -79,8 +81,8 @@ export class HistoryFolder {
     // A write that only removes a field leaves no manager, and the status is listed last.
     const isStatus = fields.length > 0 && fields.every(({ path }) => /^status\b/.test(path));
     if (isByController || (isStatus && (moreFields === undefined || managers.length > 0))) return true;
-    if (RECORDS.has(kind)) return kind === 'Event' || kind === 'Lease' || managers.length === 0;
-    if (!REPLACED.has(kind)) return false;
+    if (BOOKKEEPING_KINDS.has(kind)) return kind === 'Event' || kind === 'Lease' || managers.length === 0;
+    if (!REPLACED_KINDS.has(kind)) return false;
     const name = key.toString('latin1');
     if (put !== undefined && readLifecycle(put.value)?.hasController === false) this.#standalone.add(name);
     return managers.length === 0 && !this.#standalone.has(name);

@@ -5,6 +5,7 @@ import type { SelectionOptions } from './key-selection.ts';
 import type { SourceOptions } from './open-source.ts';
 import type { SortTarget } from './sorted-keys.ts';
 
+/** The parsed flags of `etcd-ops get`. Most have the same meaning as in `etcdctl get`. */
 export interface GetOptions
   extends
     SourceOptions,
@@ -23,6 +24,6 @@ export interface GetOptions
   sortBy: SortTarget;
   order: 'ASCEND' | 'DESCEND';
   output: 'simple' | 'json' | 'fields' | 'yaml' | 'wide';
-  /** The format as it was given, if it was. */
+  /** The value of --output as typed. It tells an explicit `simple` from the default, which shows objects as tables on a terminal. */
   outputText?: string;
 }

@@ -20,8 +20,8 @@ interface LiveHistoryOptions {
 }
 
 /**
- * Reads what the running cluster wrote after a revision, by a watch over its whole history up to now. Its compaction limits how far back
- * that reaches.
+ * Reads the changes that the live cluster made after a revision, for `history --live`. It watches from that revision up to the current one.
+ * Revisions that etcd has already compacted are skipped with a notice.
  * @throws EtcdOpsError ETCD_...
  */
 export async function readLiveHistory(
@@ -53,7 +53,7 @@ export async function readLiveHistory(
   return entries;
 }
 
-/** Keeps the wanted keys of a watch, and reports when a revision is complete. */
+/** Collects the watch events of the selected keys, and calls `onEnd` once the revision `last` has arrived completely. */
 class HistorySink implements WatchSink {
   readonly entries: HistoryEntry[] = [];
   readonly #matches: ReturnType<typeof keyMatcher>;
@@ -79,6 +79,7 @@ class HistorySink implements WatchSink {
     const key = Buffer.from(found.key.buffer, found.key.byteOffset, found.key.length);
     if (revision > this.#last || !this.#matches(key, 0, key.length)) return;
     const put = tombstone ? undefined : found;
+    // Watch events carry no timestamps, so the time of the change is unknown.
     this.entries.push({ revision, key, put, storedBytes: stored.length, isTimeClose: false });
   }
 

@@ -3,7 +3,8 @@ import { accessFromFlags } from '../daemon/etcd-access.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 
 /**
- * Reads the live cluster at its current revision, page by page. Never writes.
+ * Opens a read-only view of the live cluster at its current revision. It has the interface of a state restored from the backups (a
+ * "moment"), so that `get --live` and `diff` treat both alike.
  * @throws EtcdOpsError ETCD_...
  */
 export async function openLiveMoment(options: Partial<EtcdOptions>, signal: AbortSignal): Promise<LiveMoment> {
@@ -16,6 +17,7 @@ export async function openLiveMoment(options: Partial<EtcdOptions>, signal: Abor
   return new LiveMoment(client, {
     source: `the running cluster at ${access.endpoints.join(', ')}`,
     revision: head.revision,
+    // The view offers only this one revision, as if everything before it were compacted.
     compactRevision: head.revision,
     leasesUnknown: [],
     warnings: [],

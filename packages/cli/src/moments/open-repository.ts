@@ -17,12 +17,16 @@ export interface RepositorySourceOptions
 export interface ReadableRepository extends AsyncDisposable {
   store: ObjectStore;
   inventory: Inventory;
+  /** The private age keys that decrypt the backups. */
   identities: Identities | undefined;
-  /** The converted copy is removed with the scope, so results based on it cannot be cached. */
+  /** Whether this is a temporary copy, converted from another tool's backups. Results based on it cannot be cached. */
   isTranslated: boolean;
 }
 
-/** Opens a repository; converts one timeline first if another tool wrote it. */
+/**
+ * Opens a cluster's backups for reading. If another tool wrote them, one timeline (an unbroken history of revisions) is first converted
+ * into our format, in a temporary folder that is removed on disposal.
+ */
 export async function openRepository(
   options: RepositorySourceOptions,
   signal: AbortSignal,

@@ -35,8 +35,8 @@ export interface SourceOptions
 }
 
 /**
- * Opens the moment that the flags name, from a repository in any layout, a file, or a data directory. Shows progress while it is restored,
- * and prints its warnings to standard error.
+ * Opens a "moment" for reading: the keys of etcd at the revision or time that the flags name. It comes from a repository of backups, a
+ * snapshot file or a data directory. Shows progress while it is restored, and prints its warnings to standard error.
  */
 export async function openSource(options: SourceOptions, signal: AbortSignal): Promise<StoredMoment> {
   const line = new ProgressLine(process.stderr, options.progress);
@@ -52,7 +52,7 @@ export async function openSource(options: SourceOptions, signal: AbortSignal): P
   return moment;
 }
 
-/** Returns the flags with the moment of `point` in place of their own. Their timeline stays, unless the point names one. */
+/** Returns the options with --revision, --time and the like replaced by those of `point`. --timeline stays unless `point` has one. */
 export function momentOptionsAt(point: ReadPoint, options: SourceOptions): SourceOptions {
   const { revision, snapshot, beforeDelete, beforeDeletePrefix, beforeDeleteNamespace, beforeDeleteObjects } = point;
   const { time, timeline = options.timeline, allowOlder = options.allowOlder } = point;
@@ -76,7 +76,7 @@ async function openRepository(options: SourceOptions, context: Context): Promise
   return await openMoment({ ...context, store, inventory, restoreTo, identities, allowOlder: options.allowOlder });
 }
 
-/** Converts, restores and caches the moment like any other. */
+/** Opens a moment from another tool's backups, which are converted first. The result is cached like any other moment. */
 async function openForeign(options: SourceOptions, context: Context, store: string): Promise<StoredMoment> {
   const { fromFile: _, ...rest } = options;
   await using source = await planSource({ ...rest, skipHashCheck: false }, context.signal);

@@ -33,14 +33,15 @@ export async function printHistory(
   const output = new ByteOutput(process.stdout);
   const values = new LastValues();
   let count = 0;
-  const opened = <Entry extends Pick<HistoryEntry, 'put'>>(entry: Entry): Entry =>
+  const withPlainValue = <Entry extends Pick<HistoryEntry, 'put'>>(entry: Entry): Entry =>
     decryption && entry.put ? { ...entry, put: decryption.pair(entry.put) } : entry;
   if (format === 'json') await output.write(documentStart(origin));
+  // `earlier` yields the values from before the listed range, with which the first change of each key is compared.
   else if (diff && earlier !== undefined) for await (const entry of earlier()) values.replace(entry);
   for await (const stored of entries) {
-    const entry = diff ? opened(stored) : stored;
+    const entry = diff ? withPlainValue(stored) : stored;
     const replaced = diff ? values.replace(stored) : undefined;
-    const before = replaced && opened({ put: replaced }).put.value;
+    const before = replaced && withPlainValue({ put: replaced }).put.value;
     if (format === 'table' && count === 0) await output.write(ownText(HEAD));
     const { isShown = true, before: summary } = folder?.next(stored) ?? {};
     if (summary !== undefined) await output.write(ownText(summary));

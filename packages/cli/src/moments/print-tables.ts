@@ -9,19 +9,19 @@ import { renderTables } from './render-tables.ts';
 interface TableJob {
   options: GetOptions;
   request: KeysRequest;
-  /** The moment as it was asked for. */
+  /** The point in time as the flags name it, such as --time or --revision. */
   asked: ReturnType<typeof momentFields>;
-  /** The moment that was found. */
+  /** The revision and timeline that this point resolved to. */
   facts: KeysResult['moment']['facts'];
   context: ReadContext;
   decrypt: (pair: KeyValue) => KeyValue;
   output: ByteOutput;
 }
 
-/** Prints objects as the tables of kubectl, and returns their number. */
+/** Prints Kubernetes objects for `etcd-ops get` as kubectl's tables, and returns their number. Ages count from the time that is read. */
 export async function printTables(pairs: AsyncIterable<KeyValue>, job: TableJob): Promise<number> {
   const { options, request, asked, facts, output } = job;
-  const { text, count } = await renderTables(firstDecrypted(pairs, job), {
+  const { text, count } = await renderTables(decryptUpToLimit(pairs, job), {
     registryPrefixes: options.registryPrefix,
     isWide: options.output === 'wide',
     showsNamespace: request.namespace?.length !== 1,
@@ -32,7 +32,7 @@ export async function printTables(pairs: AsyncIterable<KeyValue>, job: TableJob)
   return count;
 }
 
-async function* firstDecrypted(
+async function* decryptUpToLimit(
   pairs: AsyncIterable<KeyValue>,
   { options, decrypt }: TableJob,
 ): AsyncGenerator<KeyValue, void, undefined> {
@@ -43,9 +43,10 @@ async function* firstDecrypted(
   }
 }
 
+/** Reads another key at the same point in time, such as the CRD that defines the columns of a custom resource. */
 async function readValue(key: string, job: TableJob): Promise<Uint8Array | undefined> {
   const { options, asked, facts, context, decrypt } = job;
-  // A deletion of the selected objects names no moment for other keys.
+  // A bare --before-delete would now refer to the deletion of this other key, so the resolved revision is used instead.
   const point =
     asked.beforeDeleteSelected === true ? given({ revision: facts.revision, timeline: facts.timeline }) : asked;
   const source = given({ live: options.live, destination: options.destination });

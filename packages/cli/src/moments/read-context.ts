@@ -24,7 +24,10 @@ interface Scope extends Pick<ReadContext, 'encryption' | 'signal'> {
   opened: AsyncDisposableStack;
 }
 
-/** Returns the context in which commands such as `get` and `diff` read backups: on the restorers of --nats, or in this process. */
+/**
+ * Returns the context in which commands such as `get` and `diff` read backups. With --nats, the fleet's restorer services read them.
+ * Otherwise this process does, and opens the repository, the live cluster and each "moment" (the keys at one revision) on first use.
+ */
 export async function openReadContext(options: ReadOptions, scope: Scope): Promise<ReadContext> {
   if (options.nats === undefined) return localContext(options, scope);
   const { opened, ...shared } = scope;
@@ -53,7 +56,7 @@ function localContext(options: ReadOptions, { opened, ...shared }: Scope): Local
 }
 
 function backupsOfFlags(options: ReadOptions, { opened, signal }: Scope, line: ProgressLine): ReadBackups {
-  // `history` has no flags of a cache, and opens no moment.
+  // `history` lacks the cache flags of `SourceOptions`. The cast is safe, because that command never opens a moment.
   const source = options as ReadOptions & SourceOptions;
   const onProgress = (phase: string, done: number, total: number): void => line.update(phase, done, total);
   const moments = new Map<string, Promise<StoredMoment>>();
@@ -80,6 +83,7 @@ function backupsOfFlags(options: ReadOptions, { opened, signal }: Scope, line: P
     openPlanned: async ({ revision, timeline }): Promise<Moment> => {
       const { store, inventory, identities, isTranslated } = await repository();
       const restoreTo = { kind: 'revision' as const, revision, timeline };
+      // A temporary conversion of another tool's backups is not cached.
       const cache = { ...momentCacheOf(source), ...(isTranslated && { bytesMax: 0 }) };
       const opening = openMoment({ store, inventory, restoreTo, identities, cache, signal, onProgress });
       return opened.use(await opening.finally(() => line.clear()));

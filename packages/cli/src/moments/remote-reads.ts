@@ -17,12 +17,13 @@ export interface RemoteOptions extends RemoteReadOptions {
 /** The connection through which one command lets the restorers of a fleet read backups. */
 export interface RemoteReader extends AsyncDisposable {
   bus: Bus;
+  /** The request fields that select the backups. `destination` names a secondary store that holds copies of them. */
   cluster: { cluster: string; destination?: string };
   onProgress: (phase: string, done: number, total: number) => void;
   clearProgress: () => void;
 }
 
-/** Connects to the restorers that --nats names. */
+/** Connects to the NATS of --nats, so that the fleet's restorer services read the backups in place of this process. */
 export async function connectReader(options: RemoteOptions): Promise<RemoteReader> {
   const asked = requestOptions(options);
   const access = natsAccess(asked);
@@ -61,11 +62,11 @@ export function sayWarnings(moment: Pick<MomentDescription, 'warnings' | 'warnin
   for (const warning of sentWarningsIn(terminalLanguage(), moment)) writeStderr(`etcd-ops: ${warning}\n`);
 }
 
-/** Returns the fields of a request that name a moment. */
+/** Converts the flags that select a point in time, such as --revision, --time and --before-delete, into the fields of a request. */
 export function momentFields(options: MomentOptions): MomentPoint & { beforeDeleteSelected?: true } {
   const { revision, time, snapshot, beforeDelete, beforeDeletePrefix, timeline, allowOlder } = options;
   const isOlder = allowOlder ? true : undefined;
-  // Without a value, it means the selected keys, which is the default of undelete.
+  // A bare --before-delete ('') refers to the selected keys. That is the default of undelete, so the field is left out.
   const ofKey = beforeDelete === '' ? undefined : beforeDelete;
   const named = { revision, time: isoTime(time), snapshot, beforeDelete: ofKey, beforeDeletePrefix, timeline };
   const ofObjects = {

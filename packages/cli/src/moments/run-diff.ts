@@ -33,11 +33,15 @@ export interface DiffOptions
   output: 'table' | 'json';
 }
 
-/** Prints which keys were created, changed and deleted between two moments. */
+/**
+ * Runs `etcd-ops diff FROM [TO] [KEYS]`: prints which keys were created, changed and deleted between two moments. A moment is a time, a
+ * revision, `latest` (the newest backup) or `live` (the running cluster).
+ */
 export async function runDiff(typed: DiffOptions, first: string | undefined, more: readonly string[]): Promise<void> {
-  const isFileAlone = namesFile(typed) && !namesMomentOfFile(first);
-  if (first === undefined && !isFileAlone) throw noMoment();
-  const [from, to, words] = isFileAlone
+  // `diff --from-file FILE` without a moment compares the file with the live cluster.
+  const isFileWithoutMoment = namesFile(typed) && !namesMomentOfFile(first);
+  if (first === undefined && !isFileWithoutMoment) throw noMoment();
+  const [from, to, words] = isFileWithoutMoment
     ? ['latest', 'live', first === undefined ? [] : [first, ...more]]
     : [first!, ...splitArguments(typed, more)];
   const [before, after] = [await readMomentWord(from, typed), await readMomentWord(to, typed)];

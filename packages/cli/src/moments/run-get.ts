@@ -14,15 +14,19 @@ import { given, momentFields } from './remote-reads.ts';
 import { settleWords } from './selection-words.ts';
 import { sortedRange } from './sorted-keys.ts';
 
-const NOTHING = new Uint8Array(0);
+const EMPTY_VALUE = new Uint8Array(0);
 
-/** Prints keys and values of a moment as `etcdctl get` does. */
+/**
+ * Runs `etcd-ops get`: prints keys and values as `etcdctl get` does, from a past state in the backups (a "moment") or from the live
+ * cluster. `words` are the positional arguments: keys, or Kubernetes objects such as `deploy/web`.
+ */
 export async function runGet(options: GetOptions, words: readonly string[]): Promise<void> {
   const decryption = await openDecryption(options);
   using cancel = cancelOnSignal();
   await using opened = new AsyncDisposableStack();
   const context = await openReadContext(options, { opened, signal: cancel.signal, encryption: decryption?.config });
-  // The moment before a deletion is known only after the selection, so the words are looked up in the newest one then.
+  // The existing keys decide whether a word such as `pods` is a key or a kind. With a bare --before-delete (''), the moment depends on that
+  // decision, so the newest restorable state is consulted instead.
   const stored = keysAt(options.beforeDelete === '' ? { allowOlder: true } : momentFields(options), context);
   const known = options.live && 'backups' in context ? momentSource(context.cluster!.moment) : stored;
   const settled = await settleWords(options, words, known);
@@ -117,7 +121,7 @@ async function* pairsOf(moment: KeysResult['moment'], options: GetOptions): Asyn
   const descending = order === 'DESCEND';
   if (!printsOnlyKeys(options)) return yield* sortedRange(moment, {}, { sortBy, descending });
   for await (const { key, modRevision } of moment.keys({ descending })) {
-    yield { key, modRevision, createRevision: 0, version: 0, value: NOTHING, lease: 0n };
+    yield { key, modRevision, createRevision: 0, version: 0, value: EMPTY_VALUE, lease: 0n };
   }
 }
 

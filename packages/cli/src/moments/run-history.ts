@@ -46,17 +46,17 @@ export async function runHistory(options: HistoryOptions, words: readonly string
   const detail = given({ values: diff || undefined, fields: fields ? undefined : false });
   const needsEarlier = diff && output === 'table';
   const history = await readHistory({ ...requestOf(settled), ...span, ...detail, needsEarlier }, context);
-  // A user who names kinds or objects asks for exactly their changes.
+  // For a whole namespace, routine changes by controllers are hidden ("folded"). A user who names kinds or objects sees every change.
   const { namespace, kind, objectName, registryPrefix } = settled.options;
   const isFolded =
     output === 'table' && !options.showAll && namespace !== undefined && (kind ?? objectName) === undefined;
   const folder = isFolded ? new (await import('./fold-history.ts')).HistoryFolder(registryPrefix) : undefined;
-  await printHistory({ ...history, entries: explained(history, context) }, { diff, output, decryption, folder });
+  await printHistory({ ...history, entries: withHints(history, context) }, { diff, output, decryption, folder });
   noteEarlierTimeline(history.origin.timeline!, history.earlierTimeline);
 }
 
-/** Clears the progress line before each entry is printed, and explains an empty history before the report calls it empty. */
-async function* explained({ entries, explainMissing }: HistoryResult, context: ReadContext): HistoryResult['entries'] {
+/** Passes the entries through, and clears the progress line before each. At the end, prints hints on why keys may be missing. */
+async function* withHints({ entries, explainMissing }: HistoryResult, context: ReadContext): HistoryResult['entries'] {
   const progress = 'backups' in context ? context.progress : undefined;
   let isEmpty = true;
   for await (const entry of entries) {

@@ -43,6 +43,7 @@ export async function runUsage(typed: UsageOptions, words: readonly string[]): P
   using cancel = cancelOnSignal();
   await using opened = new AsyncDisposableStack();
   const context = await openReadContext(typed, { opened, signal: cancel.signal });
+  // The keys at this point decide whether an argument is a key or a Kubernetes kind. A bare --before-delete ('') uses the newest state.
   const point = typed.beforeDelete === '' ? { allowOlder: true } : momentFields(typed);
   const settled = await settleWords(typed, words, keysAt(point, context));
   // The space of one key says little, so a key is a prefix here.
@@ -154,7 +155,10 @@ function signed(change: number, format: (size: number) => string): string {
   return change === 0 ? '' : `${change > 0 ? '+' : '-'}${format(Math.abs(change))}`;
 }
 
-/** @throws UsageError, EtcdOpsError USAGE for `latest` and `live`, which are never the earlier moment. */
+/**
+ * Parses --since, the time or revision from which growth is measured.
+ * @throws UsageError, EtcdOpsError USAGE for `latest` and `live`, which are never the earlier moment.
+ */
 async function readEarlier(since: string, options: UsageOptions): Promise<EarlierWord> {
   const word = await readMomentWord(since, options);
   if (word.kind === 'time' || word.kind === 'revision') return word;

@@ -3,7 +3,10 @@ import { describeSalvage } from '@etcd-ops/actions/recover';
 import { makeScratch, salvageDataDir, type PlainDatabase } from '@etcd-ops/core';
 import { say } from '../output/say.ts';
 
-/** Salvages the newest provable state from a damaged data directory, and warns of what it lacks. Returns undefined if there is none. */
+/**
+ * Rebuilds a temporary database from what is still intact in a damaged etcd data directory, so that its keys can be read. Prints what is
+ * missing from it. Returns undefined if no consistent state can be recovered.
+ */
 export async function openSalvaged(
   dataDir: string,
   { tempDir = tmpdir(), signal }: { tempDir: string | undefined; signal: AbortSignal },

@@ -15,7 +15,7 @@ export interface SettledWords<Options> {
 
 /**
  * Parses the arguments that select keys, as etcdctl and kubectl do: `KEY --prefix`, `deploy web -n shop`, `deploy/web svc/web`.
- * @param moment Its keys decide whether a bare `deploy web` names keys or objects. Without it, such words are keys.
+ * @param moment The stored keys, which decide whether a bare `deploy web` names keys or objects. Without them, it names keys.
  * @throws SelectionError
  */
 export async function settleWords<Options extends WordOptions>(
@@ -29,12 +29,12 @@ export async function settleWords<Options extends WordOptions>(
   const [first] = words;
   if (first === undefined) return { options, keys: [] };
   if (options.prefix !== undefined) return withPrefixSwitch(options, words);
-  const isMarked = given.allNamespaces || namesObjects(given);
+  const hasKubernetesFlags = given.allNamespaces || namesObjects(given);
   if (!/^[a-z]/i.test(first) || options.fromKey === true) return { options, keys: words };
-  if (!isMarked && (moment === undefined || !(await meansObjects(first, options, moment)))) {
+  if (!hasKubernetesFlags && (moment === undefined || !(await meansObjects(first, options, moment)))) {
     return { options, keys: words };
   }
-  if (!isMarked) {
+  if (!hasKubernetesFlags) {
     say({
       en: `${first} is no key here, and is read as for kubectl`,
       zh: `${first} 在此不是 key，按 kubectl 的写法理解`,

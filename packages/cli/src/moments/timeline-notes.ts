@@ -1,7 +1,10 @@
 import { formatCount, localize, terminalLanguage, type LocalizedText } from '@etcd-ops/texts';
 import { writeStderr } from '../output/say.ts';
 
-/** Explains the changes that `diff` marked with a timeline. */
+/**
+ * Explains the changes that `diff` marked with a timeline. A timeline is one unbroken history of revisions, and restoring the cluster to an
+ * earlier state starts a new one. The marked changes exist only in an earlier timeline.
+ */
 export function noteDroppedChanges(count: number, timeline: number): void {
   const number = formatCount(count);
   note({

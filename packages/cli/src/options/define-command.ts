@@ -12,7 +12,7 @@ export type OptionsOf<F extends Flags> = { [Key in RequiredKeys<F>]: ValueOf<F[K
   [Key in Exclude<keyof F, RequiredKeys<F>>]?: Exclude<ValueOf<F[Key]>, undefined>;
 };
 
-/** Flags that have one of the same name and type for each of these options. */
+/** Requires a flag of the same name and type for each property of `Options`. */
 export type FlagsFor<Options> = Flags & { readonly [Name in keyof Options]-?: Flag<Options[Name] | undefined> };
 
 export interface ArgumentSpec extends LocalizedText {
@@ -66,18 +66,23 @@ export const TASKS = {
 
 export type TaskName = keyof typeof TASKS;
 
-/** The options of a call, and all that they were chosen from. */
+/** A parsed call with its raw sources, for `CommandSpec.check`. */
 export interface ResolvedCall {
+  /** The final values, after flags, variables, the configuration file and defaults were merged. */
   readonly options: Readonly<Record<string, unknown>>;
   readonly argument: string | undefined;
+  /** Each flag on the command line. `-o json` has the key `output`, the spelling `-o` and the text `json`. */
   readonly given: readonly { named: { key: string }; spelling: string; text: string }[];
   readonly environment: Readonly<Record<string, string | undefined>>;
+  /** Each setting of the configuration file, with its position (`etcd-ops.yaml, line 3`) and its unparsed values. */
   readonly file: readonly { name?: string; where: string; texts: readonly string[] }[];
+  /** Removes quotes and blanks around a raw value. */
   readonly read?: (text: string, form: 'word') => string;
 }
 
 export interface CommandSpec<F extends Flags = Flags> {
   readonly name: string;
+  /** The heading under which `etcd-ops help all` lists the command. */
   readonly task: TaskName;
   /** Half a line for lists of commands, without a full stop. */
   readonly summary: LocalizedText;
@@ -92,7 +97,7 @@ export interface CommandSpec<F extends Flags = Flags> {
   readonly examples: readonly Example[];
   /** Specific exit codes of this command, in addition to 0, 1, 2 and 130. */
   readonly exitCodes?: readonly number[];
-  /** Finds mistakes that the options no longer show, such as a value that another one has replaced. */
+  /** Validates the raw call, for mistakes that the merged options hide, such as a flag that was given twice. */
   readonly check?: (call: ResolvedCall) => UsageProblem[];
   /** Loads its dependencies with `import()` when it is called, so that help and completion stay fast. */
   run(options: OptionsOf<F>, argument: string | undefined, more: readonly string[]): Promise<number | void>;

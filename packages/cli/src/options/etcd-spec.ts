@@ -17,18 +17,18 @@ export function addressOf(endpoint: string): string {
 }
 
 /** Some commands that connect to etcd have only a part of the flags. */
-type EtcdReach = Partial<EtcdOptions>;
+type ConnectionOptions = Partial<EtcdOptions>;
 
 /**
  * Converts the connection flags to the fields of a cluster spec.
  * @throws EtcdOpsError USAGE, CONFIG_INVALID.
  */
-export function etcdSpecOf(options: EtcdReach): EtcdSpec {
+export function etcdSpecOf(options: ConnectionOptions): EtcdSpec {
   return { endpoints: endpointsOf(options), ...tlsOf(options), ...authOf(options) };
 }
 
 /** `--insecure-transport false` has the same meaning as in etcdctl: no unencrypted connections. */
-function endpointsOf({ endpoints = [...ENDPOINTS_DEFAULT], insecureTransport }: EtcdReach): string[] {
+function endpointsOf({ endpoints = [...ENDPOINTS_DEFAULT], insecureTransport }: ConnectionOptions): string[] {
   if (insecureTransport !== false) return endpoints;
   const plain = endpoints.filter((endpoint) => endpoint.startsWith('http://'));
   if (plain.length > 0) {
@@ -46,7 +46,7 @@ function endpointsOf({ endpoints = [...ENDPOINTS_DEFAULT], insecureTransport }: 
   return endpoints.map((endpoint) => (endpoint.includes('://') ? endpoint : `https://${endpoint}`));
 }
 
-function tlsOf(options: EtcdReach): Pick<EtcdSpec, 'tls'> {
+function tlsOf(options: ConnectionOptions): Pick<EtcdSpec, 'tls'> {
   const tls = {
     ...(options.cacert === undefined ? {} : { caFile: resolve(options.cacert) }),
     ...(options.cert === undefined ? {} : { certFile: resolve(options.cert) }),
@@ -57,7 +57,7 @@ function tlsOf(options: EtcdReach): Pick<EtcdSpec, 'tls'> {
 }
 
 /** Returns the etcd logins. One user may do everything, or capture has a read-only user and maintenance has one with the role root. */
-function authOf(options: EtcdReach): Pick<EtcdSpec, 'auth' | 'maintenanceAuth'> {
+function authOf(options: ConnectionOptions): Pick<EtcdSpec, 'auth' | 'maintenanceAuth'> {
   const auth = credential(options.etcdUsername, options.etcdPasswordFile, '--etcd-password-file');
   const maintenanceAuth = credential(
     options.maintenanceUsername,

@@ -8,14 +8,14 @@ export interface Respelt {
 }
 
 /** Commands of etcdctl and etcdutl that etcd-ops does not provide. */
-const THEIR_COMMANDS: ReadonlySet<string> = new Set(
+const ETCDCTL_COMMANDS: ReadonlySet<string> = new Set(
   'alarm auth backup check compact compaction defrag del downgrade elect endpoint hashkv lease lock make-mirror member migrate move-leader put role set txn user watch'.split(
     ' ',
   ),
 );
 
 /** Commands of etcd-ops that do the same work. */
-const OURS_FOR_THEIRS: Readonly<Record<string, string>> = {
+const EQUIVALENT_COMMANDS: Readonly<Record<string, string>> = {
   alarm: 'recover space',
   compaction: 'recover space',
   defrag: 'recover space',
@@ -28,8 +28,8 @@ const OURS_FOR_THEIRS: Readonly<Record<string, string>> = {
 };
 
 /**
- * Accepts arguments in the form of etcdctl: `snapshot restore FILE`, `snapshot status FILE`, with flags on either side. For unsupported
- * commands, the error names the alternative.
+ * Rewrites a command line in etcdctl's style into that of etcd-ops. For example, `snapshot restore FILE` becomes `restore --from-file
+ * FILE`, and `snapshot status FILE` becomes `inspect FILE`. For unsupported commands, the error names the alternative.
  * @throws UsageError for `snapshot save` and for etcdctl's other commands.
  */
 export function respell(args: readonly string[], isOurs: (name: string) => boolean): Respelt {
@@ -40,8 +40,8 @@ export function respell(args: readonly string[], isOurs: (name: string) => boole
   const [first, ...rest] = args;
   if (first === 'member' && rest[0] === 'list') return { args: ['members', ...rest] };
   if (first?.startsWith('-') === true) return withCommandFirst(args, isOurs);
-  if (first === undefined || isOurs(first) || !THEIR_COMMANDS.has(first)) return { args };
-  const ours = OURS_FOR_THEIRS[first];
+  if (first === undefined || isOurs(first) || !ETCDCTL_COMMANDS.has(first)) return { args };
+  const ours = EQUIVALENT_COMMANDS[first];
   throw new UsageError([
     {
       message: { en: `${first} is a command of etcdctl`, zh: `${first} 是 etcdctl 的命令` },

@@ -29,35 +29,35 @@ export interface FlagSpec extends LocalizedText {
   /** Names of flags that cannot be combined with this one. */
   readonly conflicts?: readonly string[];
   /**
-   * With this flag, the spelling `by`, otherwise that of another flag, is a switch without a value that turns this flag into `to`. For
-   * users of etcdctl, who write `KEY --prefix`.
+   * Lets the switch `by` turn this flag into the flag `to`. For example, `--before-delete KEY --prefix` is read as `--before-delete-prefix
+   * KEY`, because users of etcdctl write `KEY --prefix`.
    */
   readonly widened?: { readonly by: string; readonly to: string };
-  /** A number behind an `@` in its value belongs to this other flag: `--revision 184467@2`. */
+  /** The flag that gets the number after an `@`. With `timeline`, `--revision 184467@2` also sets `--timeline 2`. */
   readonly behindAt?: string;
   /** Text in help instead of the plain default. */
   readonly defaultText?: LocalizedText;
   /** Printed to standard error when the flag is used. */
   readonly warning?: LocalizedText;
-  /** The same for a remark that depends on the values. `origin` is the flag, variable or line that has set it. */
+  /** Like `warning`, but computed from the options. `origin` is the flag, variable or line of the file that set the value. */
   readonly note?: (origin: string, options: Readonly<Record<string, unknown>>) => LocalizedText | undefined;
   /** Shell completion for its value. */
   readonly completes?: 'file' | 'directory';
   /** Part of the value to hide from the process list: all of it, or what follows a colon. */
   readonly secret?: 'whole' | 'behind-colon';
-  /** Format of its value; by default a word, or what the kind of the flag needs. */
+  /** How the raw value is cleaned before parsing. The default `word` strips quotes and blanks around it, and `verbatim` keeps them. */
   readonly form?: ValueForm;
   /** Accepted on the command line and in the environment only, not in the configuration file. */
   readonly notInFile?: boolean;
   /** Accepted on the command line only: in variables and configuration files its name means another flag. */
   readonly lineOnly?: boolean;
-  /** Despite `lineOnly`, its name below the command's own section of a file means this flag for these values. */
+  /** An exception to `lineOnly`: the values for which the command's own section of the configuration file may set this flag. */
   readonly claims?: (text: string) => boolean;
-  /** Names in variables and configuration files that have another meaning on the command line of this command. */
+  /** Aliases that apply only to variables and configuration files, because on this command's line they name another flag. */
   readonly settingNames?: readonly string[];
   /** Value when none follows: `--flag` at the end of the line or before another flag. */
   readonly bare?: string;
-  /** Values of other options, by the value of this flag. They replace the defaults, and yield to every other source. */
+  /** For a preset: maps each value of this flag to new defaults of other options. */
   readonly implies?: Readonly<Record<string, Readonly<Record<string, string>>>>;
   /** A second short form, for users of etcdctl. */
   readonly otherShort?: string;
@@ -119,7 +119,7 @@ export function directory(spec: FlagSpec): Flag<string | undefined> {
   return flagOf<string | undefined>({ value: 'path', completes: 'directory', ...spec }, 'value', parsePath);
 }
 
-/** Defines a flag for the location of repositories. `settlePlaces` evaluates it together with the provider. */
+/** Defines a flag for a bucket or folder, such as `s3://backups/etcd`. `settlePlaces` later splits it into its parts. */
 export function place(spec: Defaulted<string>): Flag<string>;
 export function place(spec: FlagSpec): Flag<string | undefined>;
 export function place(spec: FlagSpec): Flag<string | undefined> {

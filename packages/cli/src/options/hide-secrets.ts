@@ -44,8 +44,8 @@ function withoutSignatures(text: string): string {
 }
 
 /**
- * Returns a function that masks the passwords of a call in the text of its failure. Messages repeat the values that they refuse, also those
- * of unknown and misplaced flags, so this goes by the names of flags and variables and not by a command.
+ * Returns a function that masks this call's passwords in a message. Errors quote the values that they refuse, even those of unknown flags.
+ * So secrets are recognised by the names of flags and variables, and not by the command's definition.
  */
 export function secretMask(
   args: readonly string[],

@@ -3,7 +3,7 @@ import { historyOfAutoCompaction, parseHistory, parseQuota } from '@etcd-ops/tex
 import type { OptionsOf } from './define-command.ts';
 import { bytes, choice, text, type Flag } from './flag.ts';
 
-/** An empty database is larger. */
+/** Even an empty database is larger than this, so a smaller quota probably lacks its unit. */
 const QUOTA_BYTES_MIN = 16_384;
 
 const keepHistory: Flag<string | undefined> = {

@@ -1,5 +1,5 @@
 /**
- * A typed flag that has no effect is named once on standard error. The exit code does not change. There are three ways to know of one:
+ * Warns once of each "idle" flag: one on the command line that has no effect. The exit code stays. Such a flag is found in three ways:
  *
  * 1. Before the command runs, from its action and its other flags (`target/flag-scopes.ts` and `target/command-uses.ts`).
  * 2. From what the command finds, such as an intact directory (`noteIdleFlags`).
@@ -11,7 +11,7 @@ import type { LocalizedText } from '@etcd-ops/texts';
 import type { UsedFlag } from './resolve-options.ts';
 import type { SectionName } from './sections.ts';
 
-/** Flags that have no effect in this call. */
+/** Flags that have no effect in this call, by their section in the help or by their option keys, and the reason. */
 export interface IdleFlags {
   sections?: readonly SectionName[];
   options?: readonly string[];
@@ -73,7 +73,7 @@ export class IdleFlagReporter {
   watch(options: Options): Options {
     const watched = { ...options };
     reporters.set(watched, this);
-    // A preview is typed with the flags of the real call.
+    // Users add --plan to the flags of the real call, so unread flags are expected in a preview.
     if (['plan', 'dryRun', 'check'].some((key) => options[key] === true)) {
       return watched;
     }

@@ -80,7 +80,7 @@ export const pairOutputFlags = {
   },
 };
 
-/** Cache of opened moments for later calls. */
+/** Flags for the cache of "moments": databases that were restored to a past revision, and that later calls can reuse. */
 export const cacheFlags = {
   cacheDir: directory({
     section: 'source',
@@ -105,7 +105,7 @@ export const cacheFlags = {
 export type FileSourceOptions = OptionsOf<typeof fileSourceFlags>;
 export type CacheOptions = OptionsOf<typeof cacheFlags>;
 
-/** Tells a moment from a key or a kind in the first argument of `diff --from-file`. */
+/** Returns whether the first argument of `diff --from-file` is a point in time (`1h`, `184467`, `live`) rather than a key or a kind. */
 export function namesMomentOfFile(word = ''): boolean {
   return /^\s*(?:[-\d]|(?:latest|live|now|today|yesterday)\b)/i.test(word);
 }

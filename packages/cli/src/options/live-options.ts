@@ -26,7 +26,7 @@ export const liveReadFlags = {
   }),
 };
 
-/** A switch that includes the running cluster. */
+/** Defines the switch --live, which makes a command read the running cluster, together with the connection flags that it needs. */
 export function liveFlag(spec: Pick<FlagSpec, 'en' | 'zh' | 'conflicts'>) {
   return { live: boolean({ section: 'point', ...spec }), ...liveReadFlags };
 }

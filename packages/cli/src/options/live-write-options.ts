@@ -18,7 +18,7 @@ const {
   ...readerFlags
 } = etcdFlags;
 
-/** Flags of the commands that write keys of a past moment into the live cluster. */
+/** Flags shared by `undelete` and `rollback`, which write keys from the backups into the live cluster. */
 export const liveWriteFlags = {
   orphans: boolean({
     en: 'restore objects whose owner is gone without ownerReferences; by default they are left out, because Kubernetes would delete them',

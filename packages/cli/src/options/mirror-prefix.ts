@@ -7,15 +7,20 @@ export function looksLikeKeys(text: string): boolean {
 }
 
 /**
- * Refuses prefixes that a mirror could misread. With a wider range than was meant, `--replace` would delete keys outside of it.
- * As a setting, `prefix` is also a name of `cluster-name`, which other commands read from the same file and environment.
+ * Checks that the key prefix of `etcd-ops mirror` is unambiguous, because `--replace` with too wide a range deletes other keys. It finds
+ * two mistakes. One is a prefix flag with several values. The other is `prefix` in the environment or the configuration file, where it is
+ * also an alias of `cluster-name`.
  */
 export function checkMirrorPrefixes(call: ResolvedCall): UsageProblem[] {
   const isRun = (call.argument ?? 'run') === 'run';
-  return [...repeated(call, 'prefix'), ...repeated(call, 'toPrefix'), ...(isRun ? twoMeanings(call) : [])];
+  return [
+    ...findRepeatedPrefix(call, 'prefix'),
+    ...findRepeatedPrefix(call, 'toPrefix'),
+    ...(isRun ? findAmbiguousSetting(call) : []),
+  ];
 }
 
-function repeated(call: ResolvedCall, key: string): UsageProblem[] {
+function findRepeatedPrefix(call: ResolvedCall, key: string): UsageProblem[] {
   const given = call.given.filter(({ named }) => named.key === key);
   const texts = [...new Set(given.map(({ text }) => `"${text}"`))];
   if (texts.length < 2) return [];
@@ -34,7 +39,7 @@ function repeated(call: ResolvedCall, key: string): UsageProblem[] {
   ];
 }
 
-function twoMeanings({ options, environment, file, read = (text) => text }: ResolvedCall): UsageProblem[] {
+function findAmbiguousSetting({ options, environment, file, read = (text) => text }: ResolvedCall): UsageProblem[] {
   if (options['prefix'] !== undefined) return [];
   const settings = [
     { where: 'ETCD_OPS_PREFIX', text: environment['ETCD_OPS_PREFIX'] ?? '' },
@@ -42,7 +47,7 @@ function twoMeanings({ options, environment, file, read = (text) => text }: Reso
   ];
   return settings.flatMap(({ where, text: written }) => {
     const text = read(written, 'word');
-    // Taken for the name of backups, a prefix of keys finds none, and nothing is written.
+    // It is safe if the value is in use as the cluster name. Had a key prefix been meant, no backups would be found, and nothing written.
     const isName = !looksLikeKeys(text) && options['fromCluster'] !== true && options['clusterName'] === text;
     if (text === '' || isName) return [];
     const word = shellWord(text);

@@ -68,8 +68,8 @@ export const natsOpsFlags = {
 };
 
 /**
- * For commands that read backups themselves, or ask the restorers of a fleet. Only the command line can say so: the variable for the services
- * of a host must not change where its commands read.
+ * Flags of commands that either read backups themselves or, with --nats, let a fleet's restorer services read them. Here --nats counts only
+ * on the command line, so that a variable meant for a host's services does not redirect its commands.
  */
 export const remoteReadFlags = {
   ...natsFlags,
@@ -87,7 +87,7 @@ export const remoteReadFlags = {
 
 export type RemoteReadOptions = OptionsOf<typeof remoteReadFlags>;
 
-const ofFinding = <Value>(flag: Flag<Value>): Flag<Value> => ({ ...flag, section: 'finding' });
+const inFindingSection = <Value>(flag: Flag<Value>): Flag<Value> => ({ ...flag, section: 'finding' });
 
 /** Flags of commands that use a daemon only to find the cluster and its backups. */
 export const findingDaemonFlags = {
@@ -112,12 +112,12 @@ export const findingFlags = {
     en: 'without --bucket: take them from the fleet of this NATS, such as nats://host:4222',
     zh: '未给出 --bucket 时：从该 NATS 上的多集群配置获取，如 nats://host:4222',
   }),
-  natsTokenFile: ofFinding(natsFlags.natsTokenFile),
-  natsUser: ofFinding(natsFlags.natsUser),
-  natsPasswordFile: ofFinding(natsFlags.natsPasswordFile),
-  natsNkey: ofFinding(natsFlags.natsNkey),
-  natsCreds: ofFinding(natsFlags.natsCreds),
-  natsCacert: ofFinding(natsFlags.natsCacert),
-  natsCert: ofFinding(natsFlags.natsCert),
-  natsKey: ofFinding(natsFlags.natsKey),
+  natsTokenFile: inFindingSection(natsFlags.natsTokenFile),
+  natsUser: inFindingSection(natsFlags.natsUser),
+  natsPasswordFile: inFindingSection(natsFlags.natsPasswordFile),
+  natsNkey: inFindingSection(natsFlags.natsNkey),
+  natsCreds: inFindingSection(natsFlags.natsCreds),
+  natsCacert: inFindingSection(natsFlags.natsCacert),
+  natsCert: inFindingSection(natsFlags.natsCert),
+  natsKey: inFindingSection(natsFlags.natsKey),
 };

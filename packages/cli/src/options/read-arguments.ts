@@ -47,7 +47,10 @@ class ArgumentReader implements ReadArguments {
   readonly #rest: string[];
   readonly #byName: ReadonlyMap<string, NamedFlag>;
   readonly #byShort: ReadonlyMap<string, NamedFlag>;
-  /** The flag on the line that a switch can widen, and whether that switch was given. */
+  /**
+   * The given flag that a switch can turn into another: with `--prefix`, `--before-delete KEY` becomes `--before-delete-prefix KEY`.
+   * `#isWide` says whether that switch was given.
+   */
   readonly #widened: NamedFlag | undefined;
   #isWide = false;
 
@@ -134,7 +137,7 @@ class ArgumentReader implements ReadArguments {
     }
   }
 
-  /** Gives the number behind the `@` to the flag that it belongs to. */
+  /** Splits a value such as `--revision 184467@2` into `--revision 184467` and `--timeline 2`. */
   #splitAtSign(value: GivenValue): void {
     const { named, spelling, text } = value;
     const other = named.flag.behindAt === undefined ? undefined : this.#byName.get(named.flag.behindAt);
@@ -142,7 +145,7 @@ class ArgumentReader implements ReadArguments {
     if (other === undefined || before === undefined || behind === undefined) return;
     const index = this.given.indexOf(value);
     this.given[index] = { named, spelling, text: before };
-    // The last value of a flag counts: an earlier one must not leave its timeline to it.
+    // Only the last value of a repeated flag counts, so an earlier value must not set the timeline.
     if (this.given.findLastIndex((one) => one.named === named) !== index) return;
     const explicit = this.given.findLast((one) => one.named === other);
     if (explicit !== undefined && Number(explicit.text) !== Number(behind)) {
@@ -155,7 +158,7 @@ class ArgumentReader implements ReadArguments {
       });
       return;
     }
-    // Refusals of the timeline name the whole value: the revision alone may be allowed.
+    // The spelling includes the value, so that an error about the timeline shows the `@` that set it.
     this.given.push({ named: other, spelling: `${spelling} ${text}`, text: behind });
   }
 

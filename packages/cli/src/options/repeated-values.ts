@@ -2,12 +2,12 @@ import type { LocalizedText } from '@etcd-ops/texts';
 import type { Flag } from './flag.ts';
 import type { GivenValue } from './read-arguments.ts';
 
-/** The placeholders of values that only tune a command. Any other value names something, such as a key, a cluster, a file or a moment. */
+/** Help placeholders, as in `--limit <count>`, of flags that only tune a command. These may be repeated without a warning. */
 const TUNING = new Set(['count', 'bytes', 'size', 'duration', 'percent', 'level', 'cron', 'zone', 'port', 'host:port']);
 
 /**
- * Returns a note for each value that names something and is replaced by a later value of the same flag. The last one counts, so that users
- * can override the flags of a script.
+ * Returns a warning for each value that a repeated flag overrides, such as `a` in `--bucket a --bucket b`. The last value wins, so that
+ * users can override the flags of a script. Only flags that name something (a key, cluster, file or time) are reported.
  */
 export function replacedValueNotes(given: readonly GivenValue[]): LocalizedText[] {
   const replaced = given.filter(

@@ -17,6 +17,7 @@ export interface FileValue {
 
 export interface OptionSources {
   readonly flags: readonly NamedFlag[];
+  /** The flags on the command line. */
   readonly given: readonly GivenValue[];
   readonly environment: Readonly<Record<string, string | undefined>>;
   readonly file: readonly FileValue[];
@@ -61,7 +62,7 @@ export function resolveOptions({ flags, ...sources }: OptionSources): ResolvedOp
       if (named.flag.textOption !== undefined) options[named.flag.textOption] = source.texts.at(-1);
       const time = named.flag.readTime?.(source.texts.at(-1)!);
       if (time === undefined) continue;
-      // A time that counts from now differs with each reading: the one that is shown must be the one that is used.
+      // A relative time such as `10m` gives a new result each time it is parsed. Use the same result that is shown to the user.
       options[named.key] = time.timeMs;
       used.set(named.key, { ...used.get(named.key)!, time });
     } catch (error) {

@@ -12,14 +12,18 @@ import {
 import { invalidValueProblem, type ResolvedOptions } from './resolve-options.ts';
 import { type LocalizedText, type UsageProblem, ValueError } from '@etcd-ops/texts';
 
-/** Options that together describe a location; a second store has separate ones. */
+/** The option keys of each store that a command can name: --bucket, --to-bucket and --from-bucket. `store` is a prefix of further keys. */
 const PLACES = [
   { bucket: 'bucket', provider: 'storageProvider', folder: 'storeFolder', store: 'store' },
   { bucket: 'toBucket', provider: 'toStorageProvider', folder: 'toStoreFolder', store: 'toStore' },
   { bucket: 'fromBucket', provider: 'fromStorageProvider', folder: 'fromStoreFolder', store: 'fromStore' },
 ] as const;
 
-/** Splits a location such as `s3://bucket/folder` into provider, bucket and folder, and stores them in `options`. */
+/**
+ * Splits a location such as `s3://bucket/folder` into provider, bucket and folder, and stores them in `options`. It warns if a value is
+ * read as a local folder although a remote bucket seems to be meant, and saves that bucket in `storeMistakenFor`. It reports a problem if
+ * an earlier version read the same text as another folder, such as a literal `~/b`, and has left backups there.
+ */
 export function settlePlaces(
   { options, used }: Pick<ResolvedOptions, 'options' | 'used'>,
   encode: typeof encodeClusterName,
@@ -31,38 +35,40 @@ export function settlePlaces(
     const text = options[keys.bucket];
     if (given === undefined || typeof text !== 'string') continue;
     // A bucket without its own provider option uses the provider of --bucket.
-    const isOwn = keys.provider in options;
-    const named = isOwn ? used.get(keys.provider) && options[keys.provider] : options['storageProvider'];
+    const hasOwnProvider = keys.provider in options;
+    const givenProvider = hasOwnProvider
+      ? used.get(keys.provider) && options[keys.provider]
+      : options['storageProvider'];
     try {
-      const place = parsePlace(text, named as StoreProvider | undefined);
+      const place = parsePlace(text, givenProvider as StoreProvider | undefined);
       const { provider, bucket, folder } = place;
       const mistakenFor =
-        place.mistakenFor ?? (named === undefined ? meantBucket(options, text, keys.store) : undefined);
+        place.mistakenFor ?? (givenProvider === undefined ? guessRemoteBucket(options, text, keys.store) : undefined);
       if (mistakenFor !== undefined) {
         warnings.push(describeMistakenFolder(resolve(bucket), mistakenFor).whole);
         options[`${keys.store}MistakenFor`] = mistakenFor;
       }
-      if (isOwn) settleAccount(options, place, keys.store);
+      if (hasOwnProvider) settleAccount(options, place, keys.store);
       else if (place.account !== undefined && place.account !== options['storeAccount']) {
         throw otherAccount(place.account);
       }
       const old = oldBucket(given.written, provider === 'Local' ? resolve(bucket) : undefined);
-      if (old !== undefined && (named === undefined || named === 'Local')) problems.push(old);
+      if (old !== undefined && (givenProvider === undefined || givenProvider === 'Local')) problems.push(old);
       options[keys.bucket] = bucket;
-      if (isOwn) options[keys.provider] = provider;
+      if (hasOwnProvider) options[keys.provider] = provider;
       if (folder === undefined) continue;
-      if (!isOwn || options[keys.folder] !== undefined) throw twoFolders(text);
+      if (!hasOwnProvider || options[keys.folder] !== undefined) throw twoFolders(text);
       options[keys.folder] = folder;
     } catch (error) {
       if (!(error instanceof ValueError)) throw error;
       problems.push(invalidValueProblem(given.origin, [text], error));
     }
   }
-  const repository = problems.length === 0 ? oldName({ options, used }, encode) : undefined;
+  const repository = problems.length === 0 ? findBackupsUnderRawName({ options, used }, encode) : undefined;
   return { problems: repository === undefined ? problems : [...problems, repository], warnings };
 }
 
-function meantBucket(options: ResolvedOptions['options'], text: string, store: string): string | undefined {
+function guessRemoteBucket(options: ResolvedOptions['options'], text: string, store: string): string | undefined {
   const of = (name: string): unknown => options[`${store}${name}`];
   const credentials = of('CredentialsDir') ?? of('CredentialsFile') ?? of('Profile');
   return intendedBucket(text, { endpoint: of('Endpoint'), region: of('Region'), account: of('Account'), credentials });
@@ -85,7 +91,8 @@ function settleAccount(options: ResolvedOptions['options'], { account, endpoint 
   if (endpoint !== undefined) options[`${store}Endpoint`] ??= endpoint;
 }
 
-function oldName(
+/** Finds backups under the cluster name as it was typed. Earlier versions kept quotes and blanks as part of the name. */
+function findBackupsUnderRawName(
   { options, used }: Pick<ResolvedOptions, 'options' | 'used'>,
   encode: typeof encodeClusterName,
 ): UsageProblem | undefined {

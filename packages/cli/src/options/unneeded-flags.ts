@@ -7,7 +7,10 @@ const NO_EMBEDDED_ETCD: LocalizedText = {
 };
 const NO_CHUNKS: LocalizedText = { en: 'restore uploads nothing', zh: '恢复不上传任何内容' };
 
-/** Flags of tools that replay deltas through an embedded etcd. */
+/**
+ * Flags of other backup tools, which replay deltas through an embedded etcd. Like all flags in this file, they are accepted so that
+ * existing scripts keep working, but have no effect. Their text tells the user why.
+ */
 export const embeddedEtcdFlags = {
   maxTxnOps: unneeded(NO_EMBEDDED_ETCD),
   maxCallSendMessageSize: unneeded(NO_EMBEDDED_ETCD),

@@ -1,15 +1,15 @@
 import type { Writable } from 'node:stream';
 
 const CHUNK_BYTES = 64 * 1024;
-const ENDS = ['drain', 'close', 'error'] as const;
+const WAKE_EVENTS = ['drain', 'close', 'error'] as const;
 
 /** Joins many small writes into larger ones, and waits for a slow reader. */
 export class ByteOutput {
   readonly #stream: Writable;
   #parts: Buffer[] = [];
-  /** Text behind the parts: encoding it at once costs less than piece by piece. */
+  /** Buffered text that follows `#parts`. Encoding it in one go is cheaper than piece by piece. */
   #text = '';
-  /** Size of all of it, a character counted as a byte. */
+  /** The approximate size of the buffer, with each character counted as one byte. */
   #size = 0;
 
   constructor(stream: Writable) {
@@ -38,7 +38,7 @@ export class ByteOutput {
     this.#parts = [];
     this.#size = 0;
     if (this.#stream.destroyed) return false;
-    if (chunk.length > 0 && !this.#stream.write(chunk)) await this.#room();
+    if (chunk.length > 0 && !this.#stream.write(chunk)) await this.#waitForDrain();
     return !this.#stream.destroyed;
   }
 
@@ -48,11 +48,11 @@ export class ByteOutput {
     this.#text = '';
   }
 
-  async #room(): Promise<void> {
+  async #waitForDrain(): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>();
     const done = (): void => resolve();
-    for (const end of ENDS) this.#stream.on(end, done);
+    for (const end of WAKE_EVENTS) this.#stream.on(end, done);
     await promise;
-    for (const end of ENDS) this.#stream.off(end, done);
+    for (const end of WAKE_EVENTS) this.#stream.off(end, done);
   }
 }

@@ -12,43 +12,50 @@ import { beforeDashes } from '../options/read-arguments.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
 import { sshFlags } from '../options/ssh-options.ts';
 
-/** Stands for a flag with a value, of which only the name matters here. */
+/** A placeholder for any flag that takes a value. Only the names of the flags matter in this file. */
 const VALUE = directory({ en: '', zh: '' });
 const clientFlags = Object.fromEntries(
   Object.entries(etcdFlags).filter(([name]) => !/^(?:maintenance|etcdSnapshot|etcdDefrag)/.test(name)),
 );
 const { clusterName: _, ...storeFlags } = repositoryFlags;
 const { endpoints, cacert, cert, key } = etcdFlags;
-const BACKUPS = { ...repositoryFlags, ...findingFlags };
-const DATA = { ...BACKUPS, ...identityFlags };
-const REACH = { ...etcdFlags, ...DATA, ...natsFlags, ...natsOpsFlags };
-const VIEW = { ...asOfFlags, ...destinationFlags };
-const UNDO = { ...DATA, ...VIEW, encryptionConfig: VALUE, registryPrefix: VALUE, ...natsOpsFlags, ...clientFlags };
+const LOCATE_BACKUPS = { ...repositoryFlags, ...findingFlags };
+const READ_BACKUPS = { ...LOCATE_BACKUPS, ...identityFlags };
+const BACKUPS_AND_ETCD = { ...etcdFlags, ...READ_BACKUPS, ...natsFlags, ...natsOpsFlags };
+const STORE_VIEW = { ...asOfFlags, ...destinationFlags };
+const UNDO = {
+  ...READ_BACKUPS,
+  ...STORE_VIEW,
+  encryptionConfig: VALUE,
+  registryPrefix: VALUE,
+  ...natsOpsFlags,
+  ...clientFlags,
+};
 /** For each suggested command, the flags that it inherits from the current call. Unlisted commands inherit none. */
 export const TAKEN: Readonly<Record<string, Record<string, Flag>>> = {
-  check: { ...DATA, ...natsOpsFlags, ...etcdFlags, ...sshFlags },
-  copy: BACKUPS,
-  deleted: { ...DATA, ...VIEW, ...natsOpsFlags },
+  check: { ...READ_BACKUPS, ...natsOpsFlags, ...etcdFlags, ...sshFlags },
+  copy: LOCATE_BACKUPS,
+  deleted: { ...READ_BACKUPS, ...STORE_VIEW, ...natsOpsFlags },
   fleet: { ...storeFlags, ...natsFlags, ...natsOpsFlags },
-  gc: BACKUPS,
-  info: DATA,
-  list: { ...BACKUPS, ...VIEW },
-  members: REACH,
-  recover: { ...REACH, ...sshFlags },
-  restore: { ...DATA, ...VIEW },
+  gc: LOCATE_BACKUPS,
+  info: READ_BACKUPS,
+  list: { ...LOCATE_BACKUPS, ...STORE_VIEW },
+  members: BACKUPS_AND_ETCD,
+  recover: { ...BACKUPS_AND_ETCD, ...sshFlags },
+  restore: { ...READ_BACKUPS, ...STORE_VIEW },
   rollback: UNDO,
-  snapshot: { ...DATA, ...etcdFlags },
-  status: { ...DATA, ...natsOpsFlags, endpoints, cacert, cert, key },
+  snapshot: { ...READ_BACKUPS, ...etcdFlags },
+  status: { ...READ_BACKUPS, ...natsOpsFlags, endpoints, cacert, cert, key },
   undelete: UNDO,
-  unpin: BACKUPS,
-  usage: { ...DATA, ...natsOpsFlags },
-  verify: DATA,
+  unpin: LOCATE_BACKUPS,
+  usage: { ...READ_BACKUPS, ...natsOpsFlags },
+  verify: READ_BACKUPS,
 };
 /** In these commands --prefix selects keys. Elsewhere it is an old name of --cluster-name. */
 export const WITH_KEY_PREFIX = ['deleted', 'diff', 'get', 'history', 'mirror', 'rollback', 'undelete', 'usage'];
-/** A daemon's advice keeps only these flags, because it is also pasted on hosts that lack its files and its endpoint. */
+/** Commands in a daemon's alerts keep only these flags, because they are also pasted on hosts without its files and its endpoint. */
 const PORTABLE_FLAGS = /^(?:bucket|cluster-name|storage-provider|store-(?:folder|endpoint|region|account|addressing))$/;
-/** The commands that a sentence may name, and that need no further word. */
+/** Matches the commands that a message may quote, such as `etcd-ops list`, and that are complete except for connection flags. */
 const NAMED_IN_TEXT =
   /`etcd-ops (check|deleted(?: --since \w+)?|gc plan|info|list|members(?: --hash)?|recover (?:quorum|space|undo(?: --ssh [\w@=,.:/-]+)?)|restore|snapshot --once --like-daemon|status|undelete --deletion [\w-]+|unpin [\w-]+|usage|verify(?: --[a-z]+)*)`/g;
 const START = {
@@ -58,7 +65,7 @@ const START = {
   owner: VALUE,
   memberConfig: VALUE,
 };
-/** Further flags that a repair keeps when it advises to run it again. */
+/** Further flags that `recover member` and `recover quorum` keep when they suggest running the same action again. */
 const REPEATED: Readonly<Record<string, Record<string, Flag>>> = {
   member: START,
   quorum: {

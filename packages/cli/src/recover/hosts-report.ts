@@ -35,7 +35,7 @@ export function emitRebuildPlan(plan: RebuildPlan, { hasSteps }: { hasSteps: boo
       zh: `不包含 ${name}（${why.zh}）。`,
     })),
     ...newHostsLines(plan),
-    ...stateOf(plan),
+    ...describeTargetState(plan),
     ...(restore?.plan.warnings.map(warningTexts) ?? []),
     ...warningsBefore(plan),
   ];
@@ -45,7 +45,13 @@ export function emitRebuildPlan(plan: RebuildPlan, { hasSteps }: { hasSteps: boo
   emitText(['', ...sentences.map((one) => ownText(one)), ...numbered].join('\n'));
 }
 
-function stateOf({ record: { action, undoes }, restore, steps, liveRevision }: RebuildPlan): LocalizedText[] {
+/** Says which state the cluster will have. Returns nothing if the step `build`, which prepares the new data, is not due. */
+function describeTargetState({
+  record: { action, undoes },
+  restore,
+  steps,
+  liveRevision,
+}: RebuildPlan): LocalizedText[] {
   if (!steps.includes('build')) return [];
   if (undoes !== undefined) {
     return [
@@ -101,7 +107,10 @@ export function replacementLines({
   ];
 }
 
-/** Describes what the recovery will do to the cluster, for the confirmation prompt. */
+/**
+ * Describes what the recovery will do to the cluster, for the confirmation prompt. The step `swap` installs the new data, and `put-back`
+ * returns to the old data.
+ */
 export function describeConsequence({ hosts, steps, absent, record }: RebuildPlan): LocalizedText {
   const names = hosts.map(({ name }) => name);
   const [en, zh] = [names.join(', '), names.join('、')];
@@ -128,7 +137,7 @@ export function describeConsequence({ hosts, steps, absent, record }: RebuildPla
   };
 }
 
-/** Whether some host has data from before this recovery, which an undo could put back. */
+/** Returns whether some host has old data that `recover undo` could put back. A recovery keeps it in `member.lost-<keptAs>`. */
 export function hasOldData({ hosts, steps, record }: RebuildPlan): boolean {
   const names = [`member.lost-${record.keptAs}`, ...(steps.includes('swap') ? ['member'] : [])];
   return hosts.some(({ disk }) => names.some((name) => disk.entries.includes(name)));

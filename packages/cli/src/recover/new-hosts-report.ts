@@ -4,23 +4,26 @@ import { flagName } from '../options/define-command.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { bucketUrl } from '../store/bucket-url.ts';
 
-const STATES = {
+const FILE_STATE_NOTES = {
   new: { en: '', zh: '' },
   same: { en: ' (is there already)', zh: '（已存在）' },
   replaced: { en: ' (REPLACES another file)', zh: '（将替换现有文件）' },
   skipped: { en: ' (NOT written: not an expected place)', zh: '（不写入：不是预期的位置）' },
 };
 
-/** Returns the lines of a recovery plan about replacement hosts and blank hosts. A file that several hosts get is listed once. */
+/**
+ * Returns the lines of a recovery plan about new hosts. They say which new members (`standIns`) replace lost ones, and which files, such as
+ * certificates and manifests, are restored onto freshly installed hosts. A file that several hosts get is listed once.
+ */
 export function newHostsLines({ hosts, standIns }: RebuildPlan): LocalizedText[] {
-  const [taking, replaced] = [standIns.hosts, standIns.replaced].map((members) =>
+  const [newMembers, replaced] = [standIns.hosts, standIns.replaced].map((members) =>
     members
       .map(({ name, peerUrls }) => `${name} (${peerUrls[0]})`)
       .toSorted()
       .join(', '),
   );
   const ofStandIns = [
-    { en: `New members: ${taking}.`, zh: `新成员：${taking}。` },
+    { en: `New members: ${newMembers}.`, zh: `新成员：${newMembers}。` },
     {
       en: `They replace these, which do not answer and must stay off: ${replaced}.`,
       zh: `它们将替代以下成员；这些成员没有响应，且必须保持停机：${replaced}。`,
@@ -40,8 +43,8 @@ export function newHostsLines({ hosts, standIns }: RebuildPlan): LocalizedText[]
   const ofFiles = [...byHosts].flatMap(([names, files]) => [
     { en: `Files from the backups for ${names}:`, zh: `从备份写入 ${names} 的文件：` },
     ...files.map(([file]) => ({
-      en: `  ${file!.path}${STATES[file!.state].en}`,
-      zh: `  ${file!.path}${STATES[file!.state].zh}`,
+      en: `  ${file!.path}${FILE_STATE_NOTES[file!.state].en}`,
+      zh: `  ${file!.path}${FILE_STATE_NOTES[file!.state].zh}`,
     })),
   ]);
   return [...(replaced === '' ? [] : ofStandIns), ...ofFiles];

@@ -2,7 +2,10 @@ import { keptFolders, type HostsResult, type RebuildPlan } from '@etcd-ops/actio
 import { describeV2Keys } from '@etcd-ops/actions/recover';
 import type { LocalizedText } from '@etcd-ops/texts';
 
-/** Returns the warnings in a recovery plan about manual steps, such as stopping API servers on other hosts. */
+/**
+ * Returns the warnings in a recovery plan about manual steps, such as stopping API servers on other hosts. `v2` is set if the cluster has
+ * keys of etcd's v2 API, which no backup includes.
+ */
 export function warningsBefore({ notes = [], otherApiServers, v2 }: RebuildPlan): LocalizedText[] {
   const stop = {
     en: 'Stop them before the recovery, and start them afterwards.',
@@ -28,6 +31,7 @@ export function warningsAfter({ v2, record }: RebuildPlan, { otherApiServers }: 
   return [...warnings, describeV2Keys(names, { host: host.shell.label, dataDir: member, logDir: host.logDir && wal })];
 }
 
+/** Warns of API servers that the recovery cannot stop itself. An empty list means that their addresses are unknown. */
 function describeApiServers(addresses: readonly string[] | undefined, advice: LocalizedText): LocalizedText[] {
   if (addresses === undefined) return [];
   const at = addresses.length === 0 ? '' : ` (${addresses.join(', ')})`;

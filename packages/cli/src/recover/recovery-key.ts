@@ -14,7 +14,11 @@ const QUESTION = {
   zh: '空白主机的文件需要恢复密钥。请粘贴它（AGE-SECRET-KEY-1...），或其文件的路径。',
 };
 
-/** Returns the recovery key from the file that `init` was given, or else from the terminal. An empty answer gives up. */
+/**
+ * Obtains the recovery key: the private age key that the user keeps outside the cluster. A recovery needs it to decrypt the certificates
+ * and manifests for a freshly installed host. It tries the file that `init` linked to, and then asks on the terminal until `opens` accepts
+ * a key. An empty answer returns undefined.
+ */
 export async function obtainRecoveryKey(
   { identityFile = [] }: { identityFile?: string[] },
   opens: (key: Identities) => Promise<boolean>,

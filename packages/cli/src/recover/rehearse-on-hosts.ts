@@ -17,7 +17,8 @@ export interface Rehearsal {
 }
 
 /**
- * Plans `recover cluster`, which tries the logins, sudo, the hosts' settings, their free space and the key of the backups. Changes nothing.
+ * Tests whether a recovery over ssh would work, by planning `recover cluster` without applying it. The plan checks the logins, sudo, the
+ * hosts' settings, their free space and the key of the backups.
  * @throws EtcdOpsError of that plan.
  */
 export async function rehearseOnHosts(
@@ -33,13 +34,14 @@ export async function rehearseOnHosts(
       ssh: options.ssh,
       timeoutMs: 0,
       isPreview: true,
+      // Plan from the beginning, even if the hosts have an unfinished recovery.
       restart: true,
     },
     {
       ...sshConnector(options),
       credentials,
       signal,
-      // A refusal would advise a real recovery without those hosts.
+      // An unreachable host fails the rehearsal. Answering "no" instead would give an error that suggests a real recovery without it.
       confirmStopped: (risk) => Promise.reject(unreachable(risk)),
       onProgress() {},
       openBackups: () => openBackups({ ...options, layout: 'auto' }, signal),

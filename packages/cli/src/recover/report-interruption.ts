@@ -16,7 +16,7 @@ export async function reportInterruption(
     const text = { en: 'to return to the old data', zh: '若要回到旧数据' };
     await onProgress({ kind: 'command', text, words: ['recover', 'undo', ...facts.hostFlags] });
   }
-  // Ctrl-C also ends ssh, which may be noticed first.
+  // Ctrl-C also kills ssh, so the error may be an ssh failure. The signal tells whether the user cancelled.
   if (!signal.aborted) return error;
   return new EtcdOpsError('CANCELLED', {
     message: { en: 'The recovery was cancelled before its end', zh: '恢复在完成之前被取消' },

@@ -48,7 +48,10 @@ export type HostsOptions = RecoverOptions &
     resume: boolean;
   };
 
-/** Runs `recover cluster`, `recover quorum` or `recover undo` with --ssh. */
+/**
+ * Runs `recover cluster`, `recover quorum` or `recover undo` with --ssh. It prints the plan, asks for confirmation, and replaces etcd's
+ * data on the hosts. Progress is also saved on this machine (the "recovery note"), so that `status` can show an unfinished recovery.
+ */
 export async function runRebuild(action: HostAction, options: HostsOptions): Promise<void> {
   const { ssh, timeline, allowOlder, skipHashCheck, yes } = options;
   const isJson = options.output === 'json';
@@ -82,12 +85,16 @@ export async function runRebuild(action: HostAction, options: HostsOptions): Pro
       const words = ['recover', 'undo', '--ssh', ssh.join(','), ...(off === '' ? [] : ['--stopped', off])];
       await context.onProgress({ kind: 'command', text, words });
     }
-    let reached: HostRecord | undefined;
-    const onRecord = (record: HostRecord): Promise<void> => saveRecoveryNote(options, (reached = record));
+    let lastRecord: HostRecord | undefined;
+    const onRecord = (record: HostRecord): Promise<void> => saveRecoveryNote(options, (lastRecord = record));
     const result = await applyRebuild(plan, { ...context, onRecord }).catch(async (error: unknown) => {
-      throw reached === undefined || reached.step === 'done'
+      throw lastRecord === undefined || lastRecord.step === 'done'
         ? error
-        : await reportInterruption(error, { record: reached, canUndo: action !== 'undo' && hasOldData(plan) }, context);
+        : await reportInterruption(
+            error,
+            { record: lastRecord, canUndo: action !== 'undo' && hasOldData(plan) },
+            context,
+          );
     });
     if (isJson) emitJson(result);
     else emitOutcome(plan, result, initLine(options));

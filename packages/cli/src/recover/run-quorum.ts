@@ -34,10 +34,11 @@ export async function runRecoverQuorum(given: RecoverOptions): Promise<void> {
       timeoutMs: options.timeout,
       fromDataDirs: options.fromDataDir,
       isPreview: options.plan,
-      // A program reads where the data is, and starts the members itself.
+      // A caller that asks for JSON only wants the data directories, and starts the members itself.
       isDataOnly: options.output === 'json',
       history: wantedHistoryOf(options),
     };
+    // A plan of the kind `stop-first` is that first call. With `here`, the data directories are restored on this machine.
     await using plan = await withProgress(options.progress, (onRestoreProgress) =>
       planQuorumRecovery(request, { ...context, onRestoreProgress }),
     );
@@ -50,7 +51,10 @@ export async function runRecoverQuorum(given: RecoverOptions): Promise<void> {
   });
 }
 
-/** Fails for start files that could not be written, and names their guesses, while the survivors still run. */
+/**
+ * Checks early, while the surviving members still run, that --start-files can be written, and prints the settings that had to be guessed.
+ * Nothing is written, so the data directory, token and version are placeholders.
+ */
 function checkStartFiles({ newMembers }: QuorumPlan, { startFiles, memberConfig }: RecoverOptions): void {
   if (startFiles === undefined || newMembers === undefined) return;
   const { members: initialCluster, clientUrls, isBegun } = newMembers;

@@ -47,7 +47,10 @@ export interface Recovery {
   context: MemberRecoveryContext & QuorumContext;
 }
 
-/** Finds the cluster and its backups, and runs one of the repairs with them. */
+/**
+ * The shared setup of `recover space`, `member` and `quorum`. It resolves the cluster's configuration, and calls `repair` with a context
+ * that can connect to etcd, take a safety backup and open the existing backups.
+ */
 export async function runRecovery(given: RecoverOptions, repair: (recovery: Recovery) => Promise<void>): Promise<void> {
   using cancel = cancelOnSignal();
   const { signal } = cancel;

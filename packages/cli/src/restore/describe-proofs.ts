@@ -45,6 +45,7 @@ export function describeProofs(proofs: Proofs): unknown {
   };
 }
 
+/** Returns the failed proofs. `chains` test a full snapshot with its deltas, and `edges` compare neighbouring backups. */
 function failedOf({ chains: records, edges }: Proofs): ProofRecord[] {
   return [...records, ...edges].map(({ record }) => record).filter(({ verdict }) => verdict === 'failed');
 }

@@ -3,7 +3,10 @@ import { hashPasswords } from '@etcd-ops/actions/restore';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { readPassword, type EtcdAuth } from '@etcd-ops/etcd-client';
 
-/** Reads the files of `--keep-password [USER=]FILE`, and returns the hashes by user. */
+/**
+ * Reads the files of `--keep-password [USER=]FILE`, and returns the hashes by user. A restore writes them over the password hashes in the
+ * backup, so that a password that was changed since then keeps working.
+ */
 export async function readKeptPasswords(values: readonly string[]): Promise<Record<string, string>> {
   const users = values.map((value) => {
     const at = existsSync(value) ? -1 : value.indexOf('=');

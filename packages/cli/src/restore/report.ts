@@ -38,7 +38,10 @@ import { describeBeforeDelete } from './before-delete.ts';
 
 type Output = 'table' | 'json';
 
-/** Programs may take any entry of `warnings` for a failure, so in JSON this warning has a field of its own. */
+/**
+ * The warning that clients' watches may miss changes, because the restore lowers the revision. In JSON it has a field of its own, because
+ * programs may take any entry of `warnings` for a failure.
+ */
 interface WatchNote {
   staleWatches?: Warning | undefined;
 }
@@ -155,7 +158,7 @@ export function emitFile(
   ]);
 }
 
-/** Reports the restore of an interrupted call from its receipt, which `describeRestore` made. */
+/** Reports a restore that an earlier, interrupted call had already completed. `finished` is the JSON result that it saved. */
 export function emitFinished(
   finished: Readonly<Record<string, unknown>>,
   startFiles: readonly StartFiles[],
@@ -207,6 +210,7 @@ const QUOTA_SOURCES: Record<DatabaseOutcome['quotaSource'], LocalizedText> = {
   default: { en: "etcd's default; the backups record none", zh: 'etcd 的默认值；备份中没有记录' },
 };
 
+/** What decided how much revision history the restored database keeps. */
 const KEPT_BY: Record<DatabaseOutcome['keptBy'], LocalizedText> = {
   all: { en: 'all that the backups hold', zh: '备份中的全部历史' },
   cluster: { en: 'as the cluster had it', zh: '与集群当时一致' },

@@ -23,7 +23,8 @@ export interface RestoreFilesOptions extends SourceOptions {
 }
 
 /**
- * Restores the files of a host that were stored beside a full. With --plan, lists them.
+ * Runs `restore --files-to`: restores a host's files, such as certificates and manifests, that were backed up with a full snapshot. With
+ * --plan, it only lists them.
  * @throws EtcdOpsError HOST_FILES_MISSING, IDENTITY_MISSING, TARGET_OCCUPIED; errors of the store.
  */
 export async function runRestoreFiles(options: RestoreFilesOptions): Promise<void> {

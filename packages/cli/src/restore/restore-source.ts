@@ -36,7 +36,7 @@ export async function planSource(options: SourceOptions, signal: AbortSignal): P
     allowOlder,
     skipHashCheck,
     maxFetchers,
-    // Passwords are read by the client of etcd, which a restore otherwise does not load.
+    // Imported lazily, because it loads the etcd client, which a restore otherwise does not need.
     passwordHashes: keepPassword && (await (await import('./kept-passwords.ts')).readKeptPasswords(keepPassword)),
     ...wantedChangesOf(options),
   };
@@ -52,7 +52,7 @@ export async function planSource(options: SourceOptions, signal: AbortSignal): P
   return await orOtherLayout(() => plan(backups), { store: backups.store, options, signal });
 }
 
-/** The moment that the flags name. */
+/** Returns the restore point that the flags name. A `before-delete` point still has to be searched for in the backups. */
 export function wantedMomentOf(options: MomentOptions): WantedRestore['to'] {
   const {
     beforeDelete: key,
@@ -68,6 +68,7 @@ export function wantedMomentOf(options: MomentOptions): WantedRestore['to'] {
   return targetOf(options, undefined);
 }
 
+/** Returns the snapshot, revision or time to restore. `beforeDelete` is the result of a search for a deletion, and takes precedence. */
 export function targetOf(options: MomentOptions, beforeDelete: BeforeDelete | undefined): RestoreTarget {
   if (beforeDelete !== undefined) {
     return { kind: 'revision', revision: beforeDelete.revision, timeline: beforeDelete.timeline };

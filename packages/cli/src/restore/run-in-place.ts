@@ -27,7 +27,10 @@ const NEXT = {
   zh: '下一步：照常启动 etcd。旧数据不再需要时即可删除。',
 };
 
-/** Runs `restore --replace`. It asks no question, because the flag is the request and the old data is kept. */
+/**
+ * Runs `restore --replace`: replaces the data of a stopped single-member etcd with a state from the backups. It asks for no confirmation,
+ * because the flag is explicit and the old data is kept.
+ */
 export async function runInPlace(options: RestoreOptions): Promise<void> {
   const { output, verbose, tempDir, plan: isPreview = false } = options;
   const owner = options.owner === undefined ? undefined : parseOwner(options.owner);
@@ -35,7 +38,7 @@ export async function runInPlace(options: RestoreOptions): Promise<void> {
   using cancel = cancelOnSignal();
   const { signal } = cancel;
   await using old = await openStoppedMember(given.members[0]!, { isPreview });
-  // `planInPlace` chooses the safe bump, for which it needs all backups, also in a preview.
+  // `planInPlace` decides how far to raise the revision, so `safeBump` is off here. It needs all backups for that, so `plan` is off too.
   const bump = { safeBump: false, markCompacted: Boolean(options.bumpRevision), plan: false };
   await using source = await planSource({ ...options, ...bump }, signal);
   const inPlace = planInPlace(source, old, given);

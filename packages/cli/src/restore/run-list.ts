@@ -44,7 +44,10 @@ import { ownWarnings } from '../output/own-warnings.ts';
 const SHOWN_MAX = 20;
 const NO_PROOFS: Proofs = { chains: [], edges: [], provenChains: [], damaged: [] };
 
-/** Prints what is stored and what can be restored. @throws EtcdOpsError NO_BACKUP for a repository without a full, OBJECT_DAMAGED or MANIFEST_DAMAGED when all of its fulls are damaged. */
+/**
+ * Runs `etcd-ops list`: prints the stored backups and the restorable revisions. `foreign` is set if another tool wrote the backups.
+ * @throws EtcdOpsError NO_BACKUP without a full snapshot; OBJECT_DAMAGED or MANIFEST_DAMAGED when all of them are damaged.
+ */
 export async function runList(
   options: ChosenStoreOptions & LayoutOptions & { output: 'table' | 'json' },
 ): Promise<void> {
@@ -132,7 +135,7 @@ export function renderInventory(inventory: Inventory, terminalWidth?: number): s
   const fulls = inventory.timelines.flatMap((timeline) =>
     withNotes(timeline.fulls).map(({ full, isSuperseded }) => {
       const { revision, bytes, manifest, key } = full;
-      const followers = deltasBehind(timeline, full);
+      const followers = deltasAfter(timeline, full);
       return [
         String(timeline.timeline),
         formatCount(revision),
@@ -317,7 +320,7 @@ function notesOf({ cause, stale }: FullManifest, isSuperseded: boolean): string[
 }
 
 /** Returns the deltas that follow this full and no later one. */
-function deltasBehind({ fulls, deltas }: TimelineInventory, full: FullEntry): { count: number; bytes: number } {
+function deltasAfter({ fulls, deltas }: TimelineInventory, full: FullEntry): { count: number; bytes: number } {
   const next = fulls.find(({ revision }) => revision > full.revision)?.revision ?? Infinity;
   const isLast = fulls.findLast(({ revision }) => revision === full.revision) === full;
   const own = isLast ? deltas.filter(({ last }) => last > full.revision && last <= next) : [];

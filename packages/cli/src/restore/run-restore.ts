@@ -34,7 +34,7 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
   await using source = await planSource(options, cancel.signal);
   const { signal } = cancel;
   const { toFile, output } = options;
-  // The target of a mirror is a second cluster, which has no clients yet.
+  // Warn that clients' watches may miss changes after the restore. A mirror's target is a second cluster, which has no clients yet.
   const staleWatches = options.forMirror === undefined ? staleWatchesWarning(source, asFlags) : undefined;
   if (toFile !== undefined) {
     const written = await withProgress(options.progress, (onProgress) =>
@@ -44,7 +44,7 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
   }
   const plan = withSameRevisionHint(source, members, options);
   const others = otherMembersWarnings(source, members, options, asFlags);
-  // Programs that restore into a scratch member may take any warning for a failure, so they get this in `origin`.
+  // In JSON, the note about the cluster's other members goes into `origin`, because programs may take any warning for a failure.
   const restoring =
     output === 'json'
       ? {
@@ -94,6 +94,7 @@ async function lastKeysFor(
   return (restored) => keysForMirror({ name, cluster, plan }, restored);
 }
 
+/** If only some members are restored here, adds a warning with the flags that give the other members exactly the same data. */
 function withSameRevisionHint(planned: PlannedRestore, directories: MemberPlan, options: RestoreOptions): RestorePlan {
   const { plan } = planned;
   const { members, initialCluster } = directories;
@@ -112,10 +113,10 @@ function withSameRevisionHint(planned: PlannedRestore, directories: MemberPlan, 
     };
   }
   // The keys of a mirror are part of the data that all members must share.
-  const word = sameRevisionWarnings(planned, directories, (state) =>
+  const hints = sameRevisionWarnings(planned, directories, (state) =>
     asFlags({ ...state, forMirror: options.forMirror, keepPassword: options.keepPassword }),
   );
-  return { ...plan, warnings: [...warnings, ...word] };
+  return { ...plan, warnings: [...warnings, ...hints] };
 }
 
 /** Adds to a preview, as a warning, why the restore itself would be refused. A preview must also work while the old data is in use. */

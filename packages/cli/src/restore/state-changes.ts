@@ -4,6 +4,7 @@ import { flagName } from '../options/define-command.ts';
 import type { ChangeOptions } from '../options/moment-options.ts';
 import { wantedHistoryOf } from '../options/history-options.ts';
 
+/** Formats a field of the request as its flag, such as `--bump-revision 1000`, for error messages. */
 const asFlag: SayChange = (name, value) => `--${flagName(name)}${value === undefined ? '' : ` ${value}`}`;
 
 /**
@@ -26,6 +27,7 @@ export function wantedChangesOf(options: Partial<ChangeOptions>): WantedChanges 
     onlyPrefix,
     quotaBackendBytes,
   } satisfies Record<keyof RestoreChanges, unknown>;
+  // Called only to validate the combination.
   settleChanges(wanted, asFlag);
   return wanted;
 }

@@ -4,7 +4,7 @@ import { formatCount, formatTime, ownText, renderTable } from '@etcd-ops/texts';
 const ROWS_MAX = 12;
 const DAY_MS = 86_400_000;
 
-/** Shows until when the store protects which revisions; nothing for a store without locks. */
+/** Renders until when the bucket's object locks protect each range of revisions from deletion. Returns no lines without locks. */
 export function protectionLines(protection: Protection): string[] {
   if (protection.kind === 'unlocked') return [];
   if (protection.kind === 'unknown') {
@@ -51,7 +51,10 @@ export function protectionLines(protection: Protection): string[] {
   ];
 }
 
-/** Returns whether protection ends over a day earlier than it could. A few hours are normal, because a full is older than its deltas. */
+/**
+ * Returns whether a range loses its protection over a day before its newest object does (`couldBeMs`). A restore also needs the older full
+ * snapshot, whose lock expires first. A few hours are normal.
+ */
 function endsEarly({ untilMs = Date.now(), couldBeMs = 0 }: ProtectedRange): boolean {
   return couldBeMs - untilMs > DAY_MS;
 }

@@ -29,6 +29,7 @@ interface GcContext {
   output: 'table' | 'json';
 }
 
+/** Garbage collection first marks a backup, and removes it after a grace period. These are the labels of the stages on that way. */
 const STAGES: Readonly<Record<StagedDecision['stage'], LocalizedText>> = {
   mark: { en: 'not marked', zh: '未标记' },
   remove: { en: 'due', zh: '已到期' },

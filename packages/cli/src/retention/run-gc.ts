@@ -23,7 +23,7 @@ export interface GcOptions extends ChosenStoreOptions, RetentionFlagOptions {
   output: 'table' | 'json';
 }
 
-/** The same as in the service: parts of uploads may belong to an upload that is still running. */
+/** Minimum age of an incomplete backup before it is removed, because its upload may still be running. The service uses the same. */
 const ORPHAN_GRACE_MS = 86_400_000;
 
 /**
@@ -56,7 +56,7 @@ export async function runGc(options: GcOptions, action: 'plan' | 'apply'): Promi
   const report = await applyCollection(collection, collecting);
   emitApplied(collection, report, { settings, output: options.output });
   const refusals = [...report.refused, ...report.recordsRefused];
-  // Summaries name deleted keys, so they are removed with their backups, as the garbage collector does.
+  // Also remove the records about removed backups, as the service does. Their deletion summaries contain the names of keys.
   await removeObsoleteEvidence(store, collection.inventory, { signal: cancel.signal }).catch((error: unknown) => {
     if (refusals.length === 0) throw error;
   });

@@ -87,7 +87,7 @@ export async function runUnpin(options: ChosenStoreOptions & { output: 'table' |
   );
 }
 
-/** The names of fulls have a long run of digits behind letters, or an extension, which no time has. */
+/** Tells the name of a full snapshot from a time: it has a timeline folder, the word `full`, an extension or a 20-digit revision. */
 const NAME_OF_FULL = /(?:^|\/)t\d{8}|full|\.[a-z]{2,4}$|\d{20}/i;
 
 /** Reads the argument of `pin` and `protect`. */

@@ -23,6 +23,10 @@ const DIFF_LINES_MAX = 12;
 const FEW_CHANGES_MAX = 5;
 const ACTIONS = ['create', 'revert', 'delete'] as const;
 
+/**
+ * Renders the plan of `etcd-ops rollback`: the keys that it would create, revert and delete, with diffs and warnings. `continues` is set
+ * when an interrupted rollback is resumed. `unpinnable` means that the present state cannot be pinned in the backups for an undo.
+ */
 export function renderRollbackPlan(result: RollbackResult, style: ReportStyle): string {
   const report = rollbackReportOf(result, style);
   const texts = ROLLBACK_TEXTS[style.language];
@@ -92,11 +96,12 @@ function changeLines(changes: readonly RollbackChange[], report: Report): string
     return orphaned === true ? texts.orphaned : leased === true ? texts.leased : '';
   };
   const rows = shown.map((one) => [texts.action[one.action], one.namespace ?? '', nameOf(one.key), noteOf(one)]);
-  const used = (row: readonly string[]): string[] => row.filter((_, column) => rows.some((one) => one[column] !== ''));
+  const withoutEmptyColumns = (row: readonly string[]): string[] =>
+    row.filter((_, column) => rows.some((one) => one[column] !== ''));
   const { action, namespace, key } = report.texts.headings;
   return tableLines(
-    used([action, namespace, key, texts.note]),
-    rows.map(used),
+    withoutEmptyColumns([action, namespace, key, texts.note]),
+    rows.map(withoutEmptyColumns),
     { ...report, showAll: true },
     changes.length,
   );
@@ -118,6 +123,7 @@ function diffLines(changes: readonly RollbackChange[], { fullNameOf, language, s
   return [texts.diffs, ...lines, ...others];
 }
 
+/** Lists the risky ("guarded") deletions, such as those of volumes and namespaces, which need their own confirmation or --allow-delete. */
 function guardLines({ confirm = [], changes }: RollbackResult, { fullNameOf, language }: Report): string[] {
   if (confirm.length === 0) return [];
   const texts = ROLLBACK_TEXTS[language];

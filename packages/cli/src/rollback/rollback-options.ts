@@ -11,7 +11,7 @@ import {
   type UndoCommandOptions,
 } from '../undelete/undelete-options.ts';
 
-/** The values of these options are converted. Every other option is the value of the flag with its name. */
+/** Request fields whose name or type differs from their flag. All other fields are copied from the flag of the same name. */
 export type ConvertedRollbackOption = 'allowDelete' | 'keep' | 'withoutPin' | 'pinSeconds' | 'waitSeconds';
 
 export interface RollbackCommandOptions
@@ -30,7 +30,7 @@ export interface RollbackCommandOptions
 const DIFFS = 40;
 const ALL_DIFFS = 1_000_000;
 const WAIT_SECONDS_MAX = 86_400;
-/** The flags also take the names that kubectl has for these kinds. */
+/** What --allow-delete and --keep accept for each "guarded" kind, whose deletion needs explicit consent. kubectl's names work too. */
 const SPELLINGS: Readonly<Record<Guarded, RegExp>> = {
   claims: /^(claim|pvc|persistentvolumeclaim)s?$/i,
   volumes: /^(volume|pv|persistentvolume)s?$/i,
@@ -54,7 +54,7 @@ export function rollbackRequestOf(options: RollbackCommandOptions, words: readon
   const request = {
     ...sharedRequestOf(options, words, ['release', 'lastChange', 'timeText', ...Object.keys(rollbackOptionsShape)]),
     ...requestFields(converted),
-    ...ownDeletion(options, words),
+    ...resolveBareBeforeDelete(options, words),
     diffs: options.showAll ? ALL_DIFFS : DIFFS,
   };
   checkRollbackRequest(request);
@@ -62,7 +62,7 @@ export function rollbackRequestOf(options: RollbackCommandOptions, words: readon
 }
 
 /** `--before-delete` without a value means the selected key, prefix or namespace. */
-function ownDeletion(
+function resolveBareBeforeDelete(
   { beforeDelete, prefix, namespace = [] }: RollbackCommandOptions,
   words: readonly string[],
 ): Pick<MomentPoint, 'beforeDelete' | 'beforeDeletePrefix' | 'beforeDeleteNamespace'> {

@@ -39,7 +39,10 @@ interface RollbackRun {
   signal: AbortSignal;
 }
 
-/** Runs `etcd-ops rollback`: shows the plan, asks for confirmation, and reports the outcome with the command that undoes it. */
+/**
+ * Runs `etcd-ops rollback`, which returns selected keys of the live cluster to a past state. It shows the plan, asks for confirmation, and
+ * reports the outcome with the command that undoes it. The "registry" is the key prefix of Kubernetes, usually `/registry`.
+ */
 export async function runRollback(
   typed: WithoutRegistry<RollbackCommandOptions>,
   words: readonly string[],
@@ -82,7 +85,10 @@ async function withEndOfFile(options: RollbackCommandOptions, signal: AbortSigna
   return { ...options, revision: moment.facts.revision };
 }
 
-/** Each kind of guarded deletion has a question of its own, which --yes does not answer. */
+/**
+ * Asks for confirmation, and returns the request with the permissions that the user gave. Each kind of risky ("guarded") deletion, such as
+ * that of volumes or namespaces, has a question of its own, which --yes does not answer.
+ */
 async function askToWrite(
   result: RollbackResult,
   target: string,

@@ -20,7 +20,7 @@ export interface ServicesAnswer {
   status: StatusAnswer;
   /** The specs of up to `SPECS_MAX` clusters of this host's daemon. For a fleet the list is empty. */
   specs: ClusterSpec[];
-  /** The restorers' report on each cluster, which adds what they have read in the stores. It is undefined if they gave none. */
+  /** The restorer services' reports by cluster name, with what they have read in the stores. Undefined if they gave none. */
   lines?: Map<string, ClusterReport> | undefined;
 }
 
@@ -29,7 +29,7 @@ export interface ServicesPlace {
   stateDir: string;
   /** Asks for this cluster alone. */
   cluster?: string;
-  /** The cluster that matters most, where all are asked for. */
+  /** The cluster that the user named. All clusters are still requested. */
   named?: string;
 }
 
@@ -57,8 +57,8 @@ export async function askServices(place: ServicesPlace): Promise<ServicesAnswer 
 }
 
 /**
- * Merges the status of one cluster with the restorers' report on it. A deletion alarm ends when its pin is released, which only the
- * repository shows.
+ * Merges the status of one cluster with the restorers' report on it. An alarm about a mass deletion pins the backup from before it, and
+ * ends when that pin is removed. Only the repository shows the pins.
  * @param pins The ids of the pins, if the repository was read. Otherwise the restorers, which read it, say which alarms are open.
  */
 export function reportOf(

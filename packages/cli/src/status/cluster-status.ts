@@ -56,7 +56,7 @@ export function describeCluster(
 }
 
 /**
- * Removes expired and released pins from the deletion alarms.
+ * Removes expired and released pins from the deletion alarms. Such a pin keeps the backup from before a mass deletion.
  * @param pins The ids of the pins in the repository, if that was read.
  */
 export function withPinsLeft(

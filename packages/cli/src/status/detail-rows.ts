@@ -9,7 +9,10 @@ export type Row = [name: string, value: string];
 /** Older alarms are only counted. */
 const ALARMS_MAX = 5;
 
-/** The rows of `status --verbose` for one cluster. They state facts, and judge nothing. */
+/**
+ * Builds the rows of `status --verbose` for one cluster. They follow a change on its way: a watcher captures it from etcd, it waits in a
+ * NATS stream, and it is durable once it is in the backup store. The rows only state facts; problems are reported elsewhere.
+ */
 export class DetailRows {
   readonly #cluster: ClusterStatus;
   readonly #nowMs: number;
@@ -100,8 +103,8 @@ export class DetailRows {
   }
 
   /**
-   * Counts TTLs that are not stored yet, because a restore has only stored ones. The watcher's count for the stream is some seconds old, so
-   * it is ignored when the stream is empty.
+   * Counts the leases whose TTL is not in the backups yet: still requested from etcd (`ttlsAsked`), or in the stream (`ttlsWaiting`). The
+   * second count is some seconds old, so it is ignored when the stream is empty.
    */
   #ttls(): Row[] {
     const { owner, backlog } = this.#cluster;

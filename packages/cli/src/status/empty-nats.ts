@@ -9,7 +9,7 @@ import { withoutMissingCredentials } from '../store/daemon-specs.ts';
 
 type Remembered = Pick<ClusterSpec, 'name' | 'store'>;
 
-/** A fleet with more stores is rebuilt from its file. */
+/** Maximum number of stores for which `fleet rebuild` is suggested. A larger fleet is better rebuilt from its configuration file. */
 const STORES_MAX = 5;
 
 /**
@@ -26,7 +26,7 @@ export async function isNatsEmpty(options: NatsOptions): Promise<boolean> {
   }
 }
 
-/** Returns the clusters that a restorer still has in its memory. */
+/** Returns the clusters that a running restorer service still knows from before NATS lost its data. */
 export function rememberedClusters(status: StatusAnswer | undefined): Remembered[] {
   return (status?.clusters ?? []).flatMap(({ cluster: name, store }) => {
     const parsed = storeSpecSchema().safeParse(store);
@@ -34,7 +34,7 @@ export function rememberedClusters(status: StatusAnswer | undefined): Remembered
   });
 }
 
-/** Returns one problem for each store, because the fleet is rebuilt from one at a time. */
+/** Returns a `nats-empty` problem for each backup store, with the flags for `fleet rebuild`, which reads one store at a time. */
 export function emptyNatsProblems(clusters: readonly Remembered[]): HealthProblem[] {
   const all = clusters.map(({ store }) => flagWords(optionsOfStore(store), repositoryFlags));
   const distinct = [...new Map(all.map((words) => [words.join(' '), words])).values()].slice(0, STORES_MAX);

@@ -27,19 +27,23 @@ export async function findRepositories(
 ): Promise<FoundRepositories> {
   const named = await readRepository(options);
   if (hasBackups(named) || named.status.repository === undefined) return { readings: [named], isImplied: false };
-  const isNamed = options.clusterName !== DEFAULT_CLUSTER;
-  const isKnown = [...known.reported, ...known.specs.map(({ name }) => name)].includes(options.clusterName);
-  const isDefault = basename(options.bucket) === DEFAULT_BUCKET;
-  const stored = isKnown || (isDefault && known.specs.length > 0) ? [] : await storedClusters(options);
-  if (isDefault && stored.length === 0) {
-    const specs = known.specs.filter(({ name }) => !isNamed || name === options.clusterName).slice(0, REPOSITORIES_MAX);
+  const hasClusterName = options.clusterName !== DEFAULT_CLUSTER;
+  const isKnownToDaemon = [...known.reported, ...known.specs.map(({ name }) => name)].includes(options.clusterName);
+  const isDefaultBucket = basename(options.bucket) === DEFAULT_BUCKET;
+  const stored = isKnownToDaemon || (isDefaultBucket && known.specs.length > 0) ? [] : await storedClusters(options);
+  // The user has named no bucket, so read the stores that the daemon is configured with.
+  if (isDefaultBucket && stored.length === 0) {
+    const specs = known.specs
+      .filter(({ name }) => !hasClusterName || name === options.clusterName)
+      .slice(0, REPOSITORIES_MAX);
     const readings = specs.map(({ name, store }) => readRepository({ ...options, clusterName: name }, store));
     return { readings: await Promise.all(readings), isImplied: true };
   }
-  const isMissed =
+  const hasOnlyOtherClusters =
     stored.length > 0 && stored.every(({ name, store }) => store !== undefined || name !== options.clusterName);
-  const others = isMissed ? severalStored(stored, options) : undefined;
-  if (isNamed || !isMissed) return { readings: [named], isImplied: false, others };
+  const others = hasOnlyOtherClusters ? severalStored(stored, options) : undefined;
+  if (hasClusterName || !hasOnlyOtherClusters) return { readings: [named], isImplied: false, others };
+  // The user has named no cluster, so read all clusters of the bucket.
   const readings = stored
     .slice(0, REPOSITORIES_MAX)
     .map(({ name, store }) => readRepository({ ...options, ...store, clusterName: name }));

@@ -4,18 +4,24 @@ import type { ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { FenceFiles, readFenceProblems, readHostFilesProblems } from '@etcd-ops/daemon';
 
-/** Returns the problems of a host whose daemon stands by or is down, given the settings of that daemon. */
+/**
+ * Returns the problems that `status` can find on a host whose backup daemon stands by or is down. `localSpec` is that daemon's
+ * configuration. There are three kinds:
+ * - The daemon is fenced, which means that it has stopped writing to the repository. This hides the other two.
+ * - It would not encrypt to all public keys (recipients) that the backups use.
+ * - The backup of this host's files, such as certificates, has a problem.
+ */
 export async function findHostProblems(
-  own: ClusterSpec | undefined,
+  localSpec: ClusterSpec | undefined,
   backups: HealthFacts['backups'],
   stateDir: string,
 ): Promise<HealthProblem[]> {
-  if (own === undefined) return [];
-  const fenced = await readFenceProblems(new FenceFiles(stateDir, own));
+  if (localSpec === undefined) return [];
+  const fenced = await readFenceProblems(new FenceFiles(stateDir, localSpec));
   if (fenced.length > 0 || backups === undefined || backups instanceof EtcdOpsError) return fenced;
-  const configured = await readFingerprints(own);
+  const configured = await readFingerprints(localSpec);
   const inUse = backups.recipients ?? backups.chain?.recipients.at(-1) ?? [];
-  const lacksOne = configured !== undefined && inUse.some((recipient) => !configured.includes(recipient));
+  const lacksRecipient = configured !== undefined && inUse.some((recipient) => !configured.includes(recipient));
   const ofFiles = await readHostFilesProblems(stateDir);
-  return lacksOne ? [{ id: 'recipients-differ', facts: { host: hostname() } }, ...ofFiles] : ofFiles;
+  return lacksRecipient ? [{ id: 'recipients-differ', facts: { host: hostname() } }, ...ofFiles] : ofFiles;
 }

@@ -11,7 +11,7 @@ import type { RepositoryReading } from './repository-status.ts';
 
 export type EtcdReach = Pick<Partial<EtcdOptions>, 'endpoints' | 'cacert' | 'cert' | 'key'>;
 
-/** The watcher of a large fleet asks etcd every one to two minutes. */
+/** Maximum time since a working daemon last reached etcd. In a large fleet, it asks only every one to two minutes. */
 const UNSEEN_MS_MAX = 180_000;
 
 /** Returns whether a daemon or fleet has renewed its record in the repository, and reached etcd shortly before. */
@@ -31,11 +31,12 @@ export async function membersFromHere(
   given: EtcdReach,
 ): Promise<Pick<HealthFacts, 'members' | 'compared'>> {
   const { cluster: name, place, backups } = reading;
-  const withChain = async (spec: ClusterSpec, members: Assessment | undefined) => ({
+  const withBackupComparison = async (spec: ClusterSpec, members: Assessment | undefined) => ({
     members,
     compared: await compareChain(spec, members, backups),
   });
-  if (own !== undefined) return await withChain(own, (await askMembers([own], { withSilent: true })).get(name));
+  if (own !== undefined)
+    return await withBackupComparison(own, (await askMembers([own], { withSilent: true })).get(name));
   const recorded =
     place &&
     (await fromStore({}, { openStore: () => openGivenStore(place) }, (store) => readRecordedEtcd(store, name)));
@@ -46,20 +47,20 @@ export async function membersFromHere(
   if (reach === undefined) return {};
   const spec = clusterSpecSchema.parse({ version: 1, name, store: place, ...etcdSpecOf({ ...tls, ...reach }) });
   const members = (await askMembers([spec], { withSilent: true })).get(name);
-  // One recorded address may lead to an etcd that has lost its disk and started alone. The others then tell what it is.
+  // A member that lost its disk may have restarted as a new cluster. If only some endpoints have the recorded cluster id, ask just those.
   const answers = members?.facts.endpoints.filter(({ status }) => status !== undefined) ?? [];
   const ours = answers.filter(({ status }) => status!.clusterId.toString(16) === recorded.clusterId);
   if (ours.length > 0 && ours.length < answers.length) {
-    return await withChain(
+    return await withBackupComparison(
       spec,
       (await askMembers([{ ...spec, endpoints: ours.map(({ endpoint }) => endpoint) }])).get(name),
     );
   }
   // Variables may name the etcd of another cluster.
   if (members !== undefined && answers.length > 0) {
-    return members.facts.clusterId.toString(16) === recorded.clusterId ? await withChain(spec, members) : {};
+    return members.facts.clusterId.toString(16) === recorded.clusterId ? await withBackupComparison(spec, members) : {};
   }
-  // While the daemon reaches the members, their silence only shows a firewall, unless the user has named one of them.
-  const isMeant = endpoints === undefined ? !isBackedUp(reading) : sharesAddress(endpoints, recorded.endpoints);
-  return isMeant ? { members } : {};
+  // No member answered. If a daemon elsewhere still reaches them, assume a firewall, unless the user has named one of their endpoints.
+  const isOutage = endpoints === undefined ? !isBackedUp(reading) : sharesAddress(endpoints, recorded.endpoints);
+  return isOutage ? { members } : {};
 }

@@ -11,8 +11,9 @@ const CONTROL_PLANE_PATHS = [
 ];
 
 /**
- * Returns a note for backups of Kubernetes that have no files of hosts. It is no problem that would alert, because the user may keep those
- * files elsewhere. `status` reads no keys, so it knows Kubernetes by this host, or by the name that `init` gives it.
+ * Returns a note for each Kubernetes cluster whose backups lack the control plane's certificates and keys. This raises no alert, because
+ * the user may keep those files elsewhere. `status` reads no etcd keys, so it assumes Kubernetes if the cluster is backed up by this host
+ * and a control plane is installed here, or if it has the name `kubernetes`, which `init` gives by default.
  */
 export function missingFilesNotes(
   readings: readonly RepositoryReading[],

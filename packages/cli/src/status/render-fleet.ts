@@ -47,8 +47,9 @@ export function clustersOf(cause: readonly FleetProblem[]): string[] {
 }
 
 /**
- * Renders a fleet on one screen. The most urgent cause always has its advice and its command. The others have theirs while there is room,
- * then take a line each, and are at last only counted. The verdict comes last, so that it stays on any screen.
+ * Renders the status of many clusters on one screen. A "cause" is a group of problems with the same origin, such as one failing store. The
+ * most urgent cause is always shown in full, with advice and a command. If space runs out, the others shrink to one line each, and then to
+ * a count. The summary (`verdict`) comes last, so that it never scrolls away.
  */
 export function renderFleet(causes: readonly FleetProblem[][], verdict: string, options: FleetOptions): string {
   const texts = STATUS_TEXTS[options.language];

@@ -19,11 +19,11 @@ import { STATUS_TEXTS, type StatusTexts } from './status-texts.ts';
 
 export interface ShownCluster {
   status: ClusterStatus;
-  /** What its problems were judged from. */
+  /** The observations from which its problems were derived. */
   facts: HealthFacts;
   /** The group of each of its problems. */
   groups?: readonly ProblemGroup[];
-  /** Takes the place of a name that is only the default. */
+  /** A heading to show instead of the cluster's name, if that name is only the default of --cluster-name. */
   title?: string | undefined;
 }
 
@@ -42,8 +42,8 @@ const DEFAULT_SCREEN: Screen = { rows: 24, columns: 80 };
 const FEW_CLUSTERS = 3;
 
 /**
- * Renders the verdict and the problems, the most urgent first, and then what can be restored. The clusters beside a named one
- * are only counted. Those that share a problem, or exceed the screen, are shown by cause.
+ * Renders `etcd-ops status`: the verdict, the problems by urgency, and what can be restored. If the user has named a cluster, the others
+ * are only counted. If several clusters share a problem, or do not fit the screen, the problems are grouped by cause.
  * @param ofServices The problems of the daemon or fleet as a whole.
  */
 export function renderStatus(
@@ -56,9 +56,11 @@ export function renderStatus(
   const only = clusters.length === 1 ? clusters[0] : clusters.find(({ status }) => status.cluster === options.named);
   const troubled = clusters.filter((cluster) => cluster !== only && cluster.status.problems.length > 0);
   if (only !== undefined) {
-    // No daemon can help before etcd is back.
-    const isOut = ({ id }: DescribedProblem): number => Number(id === 'etcd-unreachable' || id === 'no-quorum');
-    const problems = bySeverity([...ofServices, ...only.status.problems].toSorted((a, b) => isOut(b) - isOut(a)));
+    // An etcd outage comes first, because the other problems cannot be fixed before it.
+    const isEtcdDown = ({ id }: DescribedProblem): number => Number(id === 'etcd-unreachable' || id === 'no-quorum');
+    const problems = bySeverity(
+      [...ofServices, ...only.status.problems].toSorted((a, b) => isEtcdDown(b) - isEtcdDown(a)),
+    );
     const others = clusters.length === 1 ? [] : [texts.notShown(troubled.length, clusters.length - 1)];
     return [renderCluster(only, problems, options), ...others, ...hint].join('\n\n');
   }
@@ -140,7 +142,10 @@ function renderCluster(cluster: ShownCluster, problems: readonly DescribedProble
   return [head, alignRows(rows), ...more].join('\n\n');
 }
 
-/** Returns the verdict on a cluster without problems. It claims no more than the invariants do. */
+/**
+ * Returns the verdict on a cluster without problems. Invariants are health checks that may also be unknown: `chain` is about the stored
+ * backups, and `history` about whether they match the live cluster. "All is well" needs confirmed checks.
+ */
 function verdictOf(
   { status: { cluster, invariants }, facts }: ShownCluster,
   { nowMs, language }: RenderOptions,

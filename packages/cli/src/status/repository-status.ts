@@ -52,7 +52,7 @@ export interface RepositoryStatus {
   gaps: number;
   incomplete: number;
   damaged: number;
-  /** States that the cluster lost at once. It is unset if there are none. */
+  /** Sudden data losses that the backups show: most keys vanished, or another cluster answered. Unset if there are none. */
   lost?: LostState[];
   /** The newest chain that was restored in scratch space and compared; `to`: last revision that was proven against the cluster. */
   proven?: { timeline: number; from: number; to: number; provedAt: string };
@@ -78,7 +78,7 @@ export interface RepositoryReading {
   hasHostFiles?: boolean;
   status: RepositoryAnswer;
   backups: BackupFacts | EtcdOpsError;
-  /** What the daemon that backs up has left there for other hosts. */
+  /** What the active daemon has recorded in the repository, so that `status` on other hosts can show it. */
   remote?: Pick<HealthFacts, 'writerHead' | 'found' | 'alertedOutage'>;
   /** The ids of its pins, if it holds backups. */
   pins?: string[] | undefined;

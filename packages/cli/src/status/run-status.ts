@@ -92,9 +92,12 @@ export async function runStatus(options: StatusOptions): Promise<void> {
   ]);
   const context: StatusContext = { ...found, options, language, stateDir, isFleet, isEmpty, specs };
   if (found.others !== undefined) say(found.others);
-  // A cluster without backups or a report is shown only where it is all that could be meant.
-  const isAllThereIs = answer === undefined && !isFleet && (found.others === undefined || options.output === 'json');
-  const stored = found.readings.filter((one) => !reported.includes(one.cluster) && (isAllThereIs || hasBackups(one)));
+  // A repository without backups is shown only if no daemon answered and there is no other cluster to suggest.
+  const showsEmptyRepositories =
+    answer === undefined && !isFleet && (found.others === undefined || options.output === 'json');
+  const stored = found.readings.filter(
+    (one) => !reported.includes(one.cluster) && (showsEmptyRepositories || hasBackups(one)),
+  );
   const clusters = await Promise.all([
     ...(answer?.status.clusters ?? []).map((one) => reportedCluster(one, answer!, members.get(one.cluster), context)),
     ...stored.map((one) => storedCluster(one, context)),
@@ -129,7 +132,7 @@ export async function runStatus(options: StatusOptions): Promise<void> {
   }
 }
 
-/** Says what it means that no services have answered. Beside a standby and on a workstation, that is as it should be. */
+/** Decides whether it is a problem that no daemon answered. It is normal on a standby host or a workstation while another host backs up. */
 async function judgeAbsence({
   options,
   readings,
@@ -170,6 +173,7 @@ function noDaemon(clusters: readonly string[]): EtcdOpsError {
   });
 }
 
+/** Builds the status of a cluster that no daemon has reported, from its repository and by asking its members directly. */
 async function storedCluster(reading: RepositoryReading, context: StatusContext): Promise<ShownCluster> {
   const { options, language, specs, readings } = context;
   const { cluster: name, backups } = reading;
@@ -181,17 +185,23 @@ async function storedCluster(reading: RepositoryReading, context: StatusContext)
   const recovery = isPresent ? await findRecovery({ ...options, clusterName: name }, seenAt) : undefined;
   const facts = { ...reading.remote, recovery, backups, members, compared, found };
   const { invariants, problems: ofCluster } = judgeCluster(facts, { nowMs: Date.now() });
-  // Where no cluster is backed up, that is one problem of the whole.
-  const isLeftOut = isPresent && !isBackedUp(reading) && readings.some(isBackedUp);
-  const judged = [...(isLeftOut ? judgeServices(undefined) : []), ...ofCluster];
-  const isGuess = name === DEFAULT_CLUSTER && own === undefined && !hasBackups(reading);
-  const problems = describeProblems(judged, isGuess ? undefined : name, language, keyOf(reading, context));
+  // A missing daemon is this cluster's problem only if others are backed up. Otherwise it is reported once, for all of them.
+  const lacksDaemon = isPresent && !isBackedUp(reading) && readings.some(isBackedUp);
+  const judged = [...(lacksDaemon ? judgeServices(undefined) : []), ...ofCluster];
+  const isPlaceholderName = name === DEFAULT_CLUSTER && own === undefined && !hasBackups(reading);
+  const problems = describeProblems(
+    judged,
+    isPlaceholderName ? undefined : name,
+    language,
+    checkDecryptionKey(reading, context),
+  );
   const etcd = members === undefined || members.facts.failure !== undefined ? {} : { etcd: describeMembers(members) };
   const status = { cluster: name, problems, invariants, last: {}, failures: [], ...reading.status, ...etcd };
   const groups = judged.map((problem) => groupOf(problem));
-  return { status, facts, groups, title: isGuess ? describeStore({ ...options }) : undefined };
+  return { status, facts, groups, title: isPlaceholderName ? describeStore({ ...options }) : undefined };
 }
 
+/** Builds the status of a cluster that the daemon or fleet has reported, and adds what its repository shows. */
 async function reportedCluster(
   given: StatusAnswer['clusters'][number],
   answer: ServicesAnswer,
@@ -201,18 +211,19 @@ async function reportedCluster(
   const { cluster: name, deletions } = given;
   const { store: _, ...own } = given;
   const found = context.readings.find(({ cluster }) => cluster === name);
-  // The credentials or the folder of a store that was not named may be the services' alone. Their own reading then counts.
+  // A store that the user did not name may be accessible only to the services. If it cannot be read here, their report is used.
   const isUsable = found && (!context.isImplied || (context.isFleet ? hasBackups(found) : found.place !== undefined));
   const reading = isUsable === true ? found : undefined;
   const isOfHost = name === context.options.clusterName || answer.status.clusters.length === 1;
   const hostFailures = isOfHost ? await readHostFilesFailures(context.stateDir) : [];
   const reported = { ...own, failures: [...hostFailures, ...(given.failures ?? [])] };
   const { backups: read, pins, status: stored } = reading ?? {};
-  // A copy and the past of a bucket are behind by their nature.
-  const isWritten = stored?.repository?.writer !== undefined && context.options.storeAsOf === undefined;
-  const backups = isWritten && read && !(read instanceof EtcdOpsError) ? withStoredEnd(read, given.durable) : read;
+  // Only the repository that a daemon writes to is compared with etcd. A copy, or a view with --store-as-of, is expected to lag.
+  const isActiveRepository = stored?.repository?.writer !== undefined && context.options.storeAsOf === undefined;
+  const backups =
+    isActiveRepository && read && !(read instanceof EtcdOpsError) ? withStoredEnd(read, given.durable) : read;
   const spec = answer.specs.find((one) => one.name === name);
-  const compared = spec && isWritten ? await compareChain(spec, members, backups) : undefined;
+  const compared = spec && isActiveRepository ? await compareChain(spec, members, backups) : undefined;
   const nowMs = Date.now();
   const recovery = context.isFleet ? undefined : await readHostRecovery(name, nowMs);
   const facts = {
@@ -227,13 +238,16 @@ async function reportedCluster(
     ...describeCluster(reported, nowMs, reading?.status ?? {}),
     ...(deletions === undefined ? {} : { deletions: withPinsLeft(deletions, pins, nowMs) }),
     ...(members === undefined ? {} : { etcd: describeMembers(members) }),
-    problems: describeProblems(judged, name, context.language, keyOf(reading, context)),
+    problems: describeProblems(judged, name, context.language, checkDecryptionKey(reading, context)),
     invariants,
   };
   return { status, facts, groups: judged.map((problem) => groupOf(problem, facts.report)) };
 }
 
-function keyOf(reading: RepositoryReading | undefined, { options, stateDir }: StatusContext): { lacksKey: boolean } {
+function checkDecryptionKey(
+  reading: RepositoryReading | undefined,
+  { options, stateDir }: StatusContext,
+): { lacksKey: boolean } {
   const key = options.identityFile ?? options.identityCommand ?? readDaemonRecord(stateDir)?.identityFiles;
   return { lacksKey: reading?.isEncrypted === true && key === undefined };
 }

@@ -5,7 +5,7 @@ import type { RepositoryOptions } from '../options/repository-options.ts';
 import { storeSpec } from './store-spec.ts';
 import { openGivenStore } from './open-given-store.ts';
 
-const BY_ITSELF = {
+const NAME_DIRECTLY_REMEDY = {
   en: "Name the destination's own --storage-provider and --bucket instead of --destination.",
   zh: '请去掉 --destination，直接给出该副本位置的 --storage-provider 与 --bucket。',
 };
@@ -18,8 +18,8 @@ export async function openChosenStore(options: ChosenStoreOptions): Promise<Obje
 }
 
 /**
- * Returns the store that the flags name, or the cluster's destination for `--destination`, whose location is in the configuration stored
- * with the backups.
+ * Returns the backup store that a command works on. That is the primary store of --bucket, unless --destination names a secondary store to
+ * which the backups are copied. The location of a destination is read from the cluster's configuration in the primary store.
  * @throws EtcdOpsError CONFIG_INVALID when the configuration is missing, or has no such destination; errors of the first store.
  */
 export async function chosenStoreSpec(options: ChosenStoreOptions): Promise<StoreSpec> {
@@ -31,7 +31,8 @@ export async function chosenStoreSpec(options: ChosenStoreOptions): Promise<Stor
     import('@etcd-ops/daemon/stored-specs'),
     import('@etcd-ops/bus'),
   ]);
-  // The record may have been deleted or forged as well. A first store without versions can only be read as it is.
+  // --store-as-of also applies to that configuration, which may have been deleted or forged since. If the primary store keeps no object
+  // versions, its current state is read.
   const store = await openGivenStore(first, options).catch(async (error: unknown) => {
     if (!isEtcdOpsError(error, 'CONFIG_INVALID')) throw error;
     return await openGivenStore(first);
@@ -47,7 +48,7 @@ export async function chosenStoreSpec(options: ChosenStoreOptions): Promise<Stor
           en: `${store.description} has no record of the destination ${name}: ${problem}`,
           zh: `${store.description} 中没有副本位置 ${name} 的记录：${stored === undefined ? `其中没有 ${cluster} 的仓库` : '无法读取其中记录的配置'}`,
         },
-        remedy: BY_ITSELF,
+        remedy: NAME_DIRECTLY_REMEDY,
       });
     }
     const remedy = {
@@ -65,5 +66,5 @@ function withDestinationRemedy(error: unknown, name: string): unknown {
   if (!isEtcdOpsError(error) || error.code === 'CANCELLED') return error;
   const { code, message, facts } = error;
   const why = `${message}; the first store records where the destination ${name} is`;
-  return EtcdOpsError.relayed(code, { message: why, remedy: BY_ITSELF, facts, cause: error });
+  return EtcdOpsError.relayed(code, { message: why, remedy: NAME_DIRECTLY_REMEDY, facts, cause: error });
 }

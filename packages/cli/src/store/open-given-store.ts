@@ -4,14 +4,15 @@ import type { AsOfOptions } from '../options/as-of-option.ts';
 /** Timeout for the store's first response. It is short, because a user is waiting and a wrong address never answers. */
 const FIRST_ANSWER_MS = 2_000;
 /** The store's clock may be this much ahead of ours. */
-const CLOCKS_APART_MS = 15 * 60_000;
+const CLOCK_SKEW_MS = 15 * 60_000;
 
 /**
- * Opens a store for an interactive command. Unlike in a service, an unreachable store fails within seconds.
+ * Opens a store for an interactive command. Unlike in a service, an unreachable store fails within seconds. With --store-as-of, it returns
+ * a view of a versioned bucket as it was at that time.
  * @throws EtcdOpsError USAGE or CONFIG_INVALID when it cannot be read as of the given time.
  */
 export async function openGivenStore(spec: StoreSpec, { storeAsOf: asOfMs }: AsOfOptions = {}): Promise<ObjectStore> {
-  if (asOfMs !== undefined && asOfMs > Date.now() + CLOCKS_APART_MS) throw inFuture(new Date(asOfMs).toISOString());
+  if (asOfMs !== undefined && asOfMs > Date.now() + CLOCK_SKEW_MS) throw inFuture(new Date(asOfMs).toISOString());
   const store = await openStore(spec, { firstAnswerMs: FIRST_ANSWER_MS });
   return asOfMs === undefined ? store : await storeAsOf(store, asOfMs);
 }

@@ -14,7 +14,8 @@ interface MomentWordOptions extends ChosenStoreOptions {
 }
 
 /**
- * Reads an argument that names a moment, and says which instant a time was read as.
+ * Parses an argument that names a point in time: a time (`10m`), a revision (`184467`), `latest` or `live`. For a time, it prints the
+ * instant that it understood. A large number may be a revision or a Unix time, so it is compared with the newest stored revision.
  * @throws UsageError
  */
 export async function readMomentWord(typed: string, options: MomentWordOptions): Promise<MomentWord> {

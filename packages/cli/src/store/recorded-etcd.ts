@@ -30,7 +30,7 @@ export async function readRecordedEtcd(store: ObjectStore, name: string): Promis
   const ofMembers = (recorded?.members ?? [])
     .filter(({ isLearner }) => !isLearner)
     .flatMap(({ clientUrls, peerUrls }) =>
-      clientUrls.length > 0 ? clientUrls : peerUrls.flatMap((peerUrl) => atHostOf(peerUrl, own[0]!)),
+      clientUrls.length > 0 ? clientUrls : peerUrls.flatMap((peerUrl) => guessClientUrl(peerUrl, own[0]!)),
     );
   // Many members advertise etcd's default, localhost:2379, without listening there.
   const usable = ofMembers.filter((one) => !/\/\/(?:localhost:2379|0\.0\.0\.0)/.test(one));
@@ -40,7 +40,7 @@ export async function readRecordedEtcd(store: ObjectStore, name: string): Promis
 }
 
 /** Versions up to 0.4 recorded only peer URLs. Members usually serve clients on the same host, and all on the same port. */
-function atHostOf(peerUrl: string, endpoint: string): string[] {
+function guessClientUrl(peerUrl: string, endpoint: string): string[] {
   const [peer, own] = [URL.parse(peerUrl), URL.parse(endpoint)];
   return peer === null || own === null || isLoopback(peerUrl) ? [] : [`${own.protocol}//${peer.hostname}:${own.port}`];
 }
@@ -50,18 +50,25 @@ export function sharesAddress(left: readonly string[], right: readonly string[])
 }
 
 /**
- * Returns the options that lead from this host to a recorded cluster, or undefined if none may be used. Anyone who can write to the store
- * can change the record. So it never names a password or weakens TLS, and a password goes only to a server that the user's own CA vouches for.
+ * Returns the endpoints and TLS options for connecting to the cluster that a repository records, or undefined if that is unsafe. Anyone who
+ * can write to the store can forge the record. So it never supplies a password or weakens TLS, and the user's password is sent only to a
+ * server that the user's own CA verifies.
  */
 export function reachOfRecord({ spec, endpoints }: RecordedEtcd, given: Options): Options | undefined {
-  const hasOwn = ['cacert', 'cert', 'etcdUsername', 'writeUsername'].some((key) => given[key] !== undefined);
+  const hasOwnCredentials = ['cacert', 'cert', 'etcdUsername', 'writeUsername'].some((key) => given[key] !== undefined);
   const hasPassword = (given['etcdUsername'] ?? given['writeUsername']) !== undefined;
   if (hasPassword && (given['cacert'] === undefined || given['insecureSkipTlsVerify'] === true)) return undefined;
-  const allowed = endpoints.filter((one) => one.startsWith('https://') || !(hasOwn || spec.tls !== undefined));
+  const allowed = endpoints.filter(
+    (one) => one.startsWith('https://') || !(hasOwnCredentials || spec.tls !== undefined),
+  );
   // A loopback address is that of the daemon's host.
   const remote = allowed.filter((one) => !isLoopback(one));
   if (allowed.length === 0) return undefined;
-  const { caFile: cacert, certFile: cert, keyFile: key } = (hasOwn ? undefined : withoutMissingFiles(spec).tls) ?? {};
+  const {
+    caFile: cacert,
+    certFile: cert,
+    keyFile: key,
+  } = (hasOwnCredentials ? undefined : withoutMissingFiles(spec).tls) ?? {};
   return { ...(cacert && { cacert }), ...(cert && { cert, key }), endpoints: remote.length > 0 ? remote : allowed };
 }
 

@@ -5,7 +5,10 @@ import { providerOf, type RemoteProviderName } from '@etcd-ops/core/providers';
 import { flagName } from '../options/define-command.ts';
 import type { RepositoryOptions, UploadOptions } from '../options/repository-options.ts';
 
-/** `storeMistakenFor` is no flag: `settlePlaces` adds it. */
+/**
+ * `storeMistakenFor` is not a flag. The parser sets it when --bucket was read as a local folder although a remote bucket seems to be meant,
+ * and it holds that bucket's location for later warnings.
+ */
 type StoreOptions = RepositoryOptions & Partial<UploadOptions> & { storeMistakenFor?: string };
 
 /** Flag for each field of the spec, to name it in errors. */
@@ -24,10 +27,10 @@ const FLAG_OF_FIELD: Readonly<Record<string, keyof StoreOptions>> = {
 
 /**
  * Converts the store flags into a validated store spec.
- * @param before Prefix of the flag names: `to-` for the flags of a second store.
+ * @param flagPrefix Prefix of the flag names: `to-` for the flags of a second store.
  * @throws EtcdOpsError CONFIG_INVALID naming the flag with the invalid value.
  */
-export function storeSpec(options: StoreOptions, before = ''): ClusterSpec['store'] {
+export function storeSpec(options: StoreOptions, flagPrefix = ''): ClusterSpec['store'] {
   const { storageProvider, bucket, storeMistakenFor: mistakenFor } = options;
   if (storageProvider === 'Local') {
     return { provider: 'Local', bucket: resolve(bucket), ...(mistakenFor === undefined ? {} : { mistakenFor }) };
@@ -36,7 +39,7 @@ export function storeSpec(options: StoreOptions, before = ''): ClusterSpec['stor
     provider: storageProvider,
     bucket,
     ...fieldsOf(options),
-    ...ownFieldsOf(storageProvider, options, before),
+    ...providerFieldsOf(storageProvider, options, flagPrefix),
   });
   if (parsed.success) return resolveStorePaths(parsed.data, '.');
   const issue = parsed.error.issues[0]!;
@@ -45,8 +48,8 @@ export function storeSpec(options: StoreOptions, before = ''): ClusterSpec['stor
   const field = own?.[0] ?? FLAG_OF_FIELD[setting];
   throw new EtcdOpsError('CONFIG_INVALID', {
     message: {
-      en: `${field === undefined ? 'The store' : `--${before}${flagName(field)}`} cannot be used: ${issue.message}`,
-      zh: `${field === undefined ? '存储设置' : `--${before}${flagName(field)} `}无法使用：${issueText(issue).zh}`,
+      en: `${field === undefined ? 'The store' : `--${flagPrefix}${flagName(field)}`} cannot be used: ${issue.message}`,
+      zh: `${field === undefined ? '存储设置' : `--${flagPrefix}${flagName(field)} `}无法使用：${issueText(issue).zh}`,
     },
   });
 }
@@ -67,10 +70,10 @@ function fieldsOf(options: StoreOptions): Record<string, unknown> {
 }
 
 /** Returns the settings that only this provider has. */
-function ownFieldsOf(
+function providerFieldsOf(
   provider: RemoteProviderName,
   options: Readonly<Record<string, unknown>>,
-  before: string,
+  flagPrefix: string,
 ): Record<string, unknown> {
   const fields: Record<string, unknown> = {};
   for (const [key, { setting, values }] of Object.entries(providerOf(provider).flags)) {
@@ -79,8 +82,8 @@ function ownFieldsOf(
     if (values !== undefined && !Object.hasOwn(values, given)) {
       throw new EtcdOpsError('CONFIG_INVALID', {
         message: {
-          en: `--${before}${flagName(key)} ${given} is not for ${provider}, which has ${Object.keys(values).join(' and ')}`,
-          zh: `--${before}${flagName(key)} ${given} 不适用于 ${provider}，它支持 ${Object.keys(values).join(' 和 ')}`,
+          en: `--${flagPrefix}${flagName(key)} ${given} is not for ${provider}, which has ${Object.keys(values).join(' and ')}`,
+          zh: `--${flagPrefix}${flagName(key)} ${given} 不适用于 ${provider}，它支持 ${Object.keys(values).join(' 和 ')}`,
         },
       });
     }

@@ -22,10 +22,10 @@ export interface StoreHost {
 /** Each folder costs a request. In a bucket with more, every folder is taken for a cluster. */
 const FOLDERS_MAX = 32;
 const NAMES_SHOWN_MAX = 32;
-/** The folders of a repository, in our layout and in those of Gardener. */
-const OF_REPOSITORY = /^(?:t\d{8}|Backup-\d+|v2)$/;
+/** Subfolders that mark a repository: one of our timelines (`t00000001`), or another tool's `Backup-<date>` or `v2`. */
+const REPOSITORY_SUBFOLDER = /^(?:t\d{8}|Backup-\d+|v2)$/;
 
-/** Reads from the store that options name. Returns undefined on a failure, which the command meets again and reports. */
+/** Opens the store, calls `read` and closes it. Returns undefined on a failure, because the command itself will hit and report it. */
 export async function fromStore<Result>(
   options: Options,
   { openStore = openNamedStore }: StoreHost,
@@ -75,7 +75,7 @@ export async function clustersIn(store: ObjectStore, options: Options): Promise<
   const isCluster = async (one: string): Promise<boolean> =>
     clusterNameOfFolder(one) === wanted ||
     folders.length > FOLDERS_MAX ||
-    (await listFolders(store, `${one}/`)).some((inner) => OF_REPOSITORY.test(inner));
+    (await listFolders(store, `${one}/`)).some((inner) => REPOSITORY_SUBFOLDER.test(inner));
   const usable = folders.filter(isKeyPart);
   const verdicts = await Promise.all(usable.map(isCluster));
   return usable.filter((_, index) => verdicts[index]).map((one) => ({ name: clusterNameOfFolder(one) }));
@@ -86,7 +86,7 @@ function clusterNameOfFolder(folder: string): string {
   return decodeClusterName(folder) ?? folder;
 }
 
-/** Names the clusters of a bucket. */
+/** Returns a hint that lists the clusters of a bucket, or gives the right flags if --bucket points into one cluster's folder. */
 export function severalStored(stored: readonly StoredCluster[], store: Options): LocalizedText {
   if (stored[0]?.store !== undefined) {
     const flags = shellLine([

@@ -23,27 +23,28 @@ export interface FleetPlace {
 }
 
 /**
- * Returns the clusters of a fleet or daemon. For a daemon that does not answer, they are those with which it has started.
+ * Asks a fleet or a local daemon over NATS which clusters it backs up, so that a command can take its store and endpoints from them. If a
+ * daemon does not answer, the configuration that it saved in its state directory at startup is used.
  * @throws EtcdOpsError of the bus.
  */
 export async function clustersOfFleet({ options, stateDir, ...given }: FleetPlace): Promise<KnownCluster[]> {
   const record = stateDir === undefined ? undefined : readDaemonRecord(stateDir);
   const { access = record?.nats, identityFile = record?.identityFiles?.filter((file) => existsSync(file)) } = given;
   const directory = stateDir === undefined ? {} : { stateDir };
-  const asked = await orError(async () => {
+  const specsOrError = await orError(async () => {
     await using bus = await (access === undefined || record?.hasEnded === true
       ? connectFleet({ ...options, ...directory, storageProvider: 'Local', bucket: '.' })
       : connectTo(access));
     return (await readSpecs(bus)).flatMap(({ spec }) => spec ?? []);
   });
-  if (isEtcdOpsError(asked) && record === undefined) throw asked;
+  if (isEtcdOpsError(specsOrError) && record === undefined) throw specsOrError;
   const source =
     stateDir === undefined
       ? { en: 'the fleet', zh: '多集群配置' }
       : { en: `the daemon of ${stateDir}`, zh: `${stateDir} 的守护进程` };
   const reach = access === undefined ? { stateDir } : { nats: natsOptionsOf(access) };
   const about = { source, identityFile: identityFile?.length === 0 ? undefined : identityFile, ...reach };
-  const specs = isEtcdOpsError(asked) ? specsOfStateDir(stateDir!) : asked;
+  const specs = isEtcdOpsError(specsOrError) ? specsOfStateDir(stateDir!) : specsOrError;
   return specs.map((spec) =>
     knownBySpec(record === undefined ? spec : withoutMissingFiles(spec), {
       ...about,
@@ -63,7 +64,7 @@ function readableKeyOf({ identityFile }: ClusterSpec): string[] | undefined {
   }
 }
 
-/** Returns only the names, which a user of the account OPS may ask for. */
+/** Returns only the names of a fleet's clusters. Unlike their configuration, these are available to users of the NATS account OPS. */
 export async function namesOfFleet(options: RemoteOptions): Promise<string[]> {
   await using reader = await connectReader(options);
   const { clusters } = await askFleetStatus(reader.bus);

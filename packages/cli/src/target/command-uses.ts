@@ -7,11 +7,14 @@ export type { Options };
 
 /** The resources that one call of a command uses: a repository, a live etcd or a fleet. `resolveTarget` fills in their options. */
 export interface Uses {
-  /** `finds`: the only known cluster will do. `named`: a known cluster only by its name. `creates`: only flags and defaults count. */
+  /**
+   * How the backups are located when flags are missing. `finds` takes those of the only cluster known on this host, for example from its
+   * daemon. `named` takes a known cluster only if --cluster-name names it. `creates` uses only flags and defaults.
+   */
   repository?: 'finds' | 'named' | 'creates' | undefined;
   /**
-   * `alone`: the running cluster, whatever the backups hold. `of-backups`: the one that the repository belongs to, so that etcdctl's variables
-   * cannot name another one. `if-named`: the same, but never at the default address.
+   * Which live etcd is used. `alone` is any cluster, independent of backups. `of-backups` is the cluster that the repository belongs to, so
+   * etcdctl's variables cannot name another one. `if-named` is like `of-backups`, but never falls back to the default address.
    */
   etcd?: 'alone' | 'of-backups' | 'if-named' | undefined;
   /**
@@ -29,7 +32,7 @@ export interface Uses {
   asksRecordedMembers?: boolean;
   /** It maintains or copies a repository, often from cron, so it never leaves the default folder for the backups of a daemon. */
   tendsBackups?: boolean;
-  /** A user who is named as for etcdctl also writes the keys. */
+  /** The etcd user of --user is also the one that writes the keys. */
   writesAsUser?: boolean;
   /** It takes the state directory of a known cluster only while its daemon runs. */
   needsRunningDaemon?: boolean;
@@ -37,6 +40,7 @@ export interface Uses {
   takesNats?: boolean;
   /** Its standard error is a log for programs, unless it is a terminal. */
   logs?: boolean;
+  /** The flags that have no effect in this call. The user is warned if one of them is given. */
   idle?: readonly IdleFlags[];
 }
 
@@ -157,7 +161,10 @@ function diff(options: Options, words: readonly string[]): Uses {
   return readsLive(options, isFileAlone || words.slice(0, 2).some((word) => word.toLowerCase() === 'live'), 'live');
 }
 
-/** @param idleWithApi The further options that an API server does without. */
+/**
+ * Describes what `undelete` and `rollback` use.
+ * @param idleWithApi Further options that have no effect with --kubeconfig.
+ */
 function undo(options: Options, idleWithApi: readonly string[]): Uses {
   if (isOn(options, 'kubeconfig') && options['output'] !== 'yaml') {
     const because = { en: 'with --kubeconfig, the API server writes', zh: '使用 --kubeconfig 时由 API server 写入' };
@@ -273,10 +280,10 @@ function ui(options: Options): Uses {
   return { repository: 'finds', etcd, fleet: when(!isDirect || isOn(options, 'stateDir'), 'all-clusters') };
 }
 
-const TENDS = { repository: 'finds', tendsBackups: true } as const;
+const MAINTAINS_BACKUPS = { repository: 'finds', tendsBackups: true } as const;
 const reads = (): Uses => ({ repository: 'finds' });
 const changesBackups = (options: Options): Uses => ({
-  ...TENDS,
+  ...MAINTAINS_BACKUPS,
   writes: when(!isOn(options, 'dryRun'), 'repository'),
 });
 
@@ -290,7 +297,7 @@ export const COMMAND_USES: Readonly<Record<string, (options: Options, words: rea
     writes: when(action !== 'list' && action !== 'show' && !isOn(options, 'check', 'dryRun'), 'fleet'),
   }),
   compact: changesBackups,
-  copy: (options) => ({ ...TENDS, writes: when(!isOn(options, 'dryRun'), { options: ['toBucket'] }) }),
+  copy: (options) => ({ ...MAINTAINS_BACKUPS, writes: when(!isOn(options, 'dryRun'), { options: ['toBucket'] }) }),
   deleted: (options) => readsMoments(options),
   diff,
   // It runs unattended before etcd starts, so it must not take the backups of whichever cluster is known.
@@ -300,11 +307,11 @@ export const COMMAND_USES: Readonly<Record<string, (options: Options, words: rea
     idle: idleHistory(options),
   }),
   export: (options) => ({
-    ...TENDS,
+    ...MAINTAINS_BACKUPS,
     writes: when(!isOn(options, 'dryRun'), { options: ['toDir', 'toBucket'] }),
   }),
   fleet: (options) => ({ writes: when(!isOn(options, 'dryRun'), 'fleet') }),
-  gc: (_, [action]) => ({ ...TENDS, writes: when(action === 'apply', 'repository') }),
+  gc: (_, [action]) => ({ ...MAINTAINS_BACKUPS, writes: when(action === 'apply', 'repository') }),
   get,
   history: (options) => readsLive(options, isOn(options, 'live'), '--live'),
   import: (options) => ({ repository: 'creates', writes: when(!isOn(options, 'dryRun'), 'repository') }),
@@ -323,7 +330,7 @@ export const COMMAND_USES: Readonly<Record<string, (options: Options, words: rea
   mirror,
   'nats-config': () => ({ writes: { options: ['dir'] } }),
   pin: changesBackups,
-  protect: (options) => ({ ...TENDS, writes: when(!isOn(options, 'plan'), 'repository') }),
+  protect: (options) => ({ ...MAINTAINS_BACKUPS, writes: when(!isOn(options, 'plan'), 'repository') }),
   recover,
   restore,
   rollback: (options) => undo(options, ['leaseUnknownTtl']),
@@ -354,7 +361,7 @@ export const COMMAND_USES: Readonly<Record<string, (options: Options, words: rea
     return { idle: [{ sections: ['etcd'], because }] };
   },
   verify: (options) => ({
-    ...TENDS,
+    ...MAINTAINS_BACKUPS,
     etcd: when(isOn(options, 'againstCluster'), 'of-backups'),
     writes: when(isOn(options, 'record'), 'repository'),
     idle: idleIf(!isOn(options, 'againstCluster'), without('--against-cluster')),

@@ -41,9 +41,11 @@ export async function withDefaultConfig(
 ): Promise<Line> {
   const { options, used, argument, more } = line;
   if (!readsConfigFile(command) || used.has('config') || used.has('nats')) return line;
+  // The file matters only to commands that use backups or etcd, and to a `notify test` that names no receiver.
   const uses = COMMAND_USES[command.name]?.(options, argument === undefined ? [] : [argument, ...more]) ?? {};
-  const isTest = command.name === 'notify' && ![...used.keys()].some((key) => /^(?:notify|heartbeat|file)/.test(key));
-  if ((uses.repository ?? uses.etcd) === undefined && !isTest) return line;
+  const testsSavedReceivers =
+    command.name === 'notify' && ![...used.keys()].some((key) => /^(?:notify|heartbeat|file)/.test(key));
+  if ((uses.repository ?? uses.etcd) === undefined && !testsSavedReceivers) return line;
   const path = Object.values(defaultConfigPaths(host)).find(isReadable);
   if (path === undefined) return line;
 
@@ -64,6 +66,7 @@ export async function withDefaultConfig(
     }
   }
 
+  // For another etcd, the file's endpoints and logins are not used, nor are its certificates for a plain HTTP endpoint.
   const isWithheld = ({ key }: FileValue): boolean =>
     isOtherEtcd &&
     (key === 'endpoints' ||

@@ -7,7 +7,10 @@ import type { KnownCluster } from './known-cluster.ts';
 import { describeStore } from '../store/places.ts';
 import type { Call, Found } from './find-cluster.ts';
 
-/** Says what a call is going to change; undefined when it changes nothing, or its options do not say. */
+/**
+ * Returns a line that tells the user what a command is about to change, such as `Target: etcd at 10.0.0.1:2379`. `uses.writes` is the kind
+ * of resource that the command writes to. Returns undefined if it changes nothing, or if the options name no target.
+ */
 export function describeTarget(options: Options, uses: Uses): LocalizedText | undefined {
   const target = describeWritten(options, uses);
   return target && { en: `Target: ${target.en}`, zh: `目标：${target.zh}` };
@@ -108,6 +111,7 @@ function describeFleet({ nats, stateDir }: Options): LocalizedText {
   return { en: `the daemon of ${resolve(stateDir)}`, zh: `${resolve(stateDir)} 的守护进程` };
 }
 
+/** Describes a target that a flag names, such as --data-dir or --to-bucket. The first of `writes.options` that is set counts. */
 function describePlace(
   options: Options,
   writes: Exclude<Uses['writes'], string | undefined>,
