@@ -18,7 +18,7 @@ import type { ServiceContext } from '@etcd-ops/service-kit';
 import { scopeOfRequest } from './restore-request.ts';
 
 /** NATS does not answer while its nodes elect a new leader. Retrying saves the caller from repeating the request. */
-const ELECTION = { deadlineMs: 6_000, delayMsMax: 500 };
+const ELECTION_RETRY = { deadlineMs: 6_000, delayMsMax: 500 };
 
 /** Handles `etcdops.snapshot`: queues a full, or a delta of all events captured so far. */
 export async function acceptSnapshot(
@@ -80,7 +80,10 @@ function taskBase(spec: ClusterSpec, { clock }: ServiceContext, id: string = ran
   return { version: 1 as const, id, cluster: spec.name, createdAt };
 }
 
-/** Records a job and then queues its task, so that a returned id can always be looked up. */
+/**
+ * Records a job and then queues its task, so that a returned id can always be looked up. The task is the message for a worker, and the job
+ * is the record that clients poll. `bus` is the NATS connection for the task, and `ops` that of the account which clients use.
+ */
 export async function queue(
   task: TaskInput,
   { bus, ops, signal }: { bus: Bus; ops: Bus; signal: AbortSignal },
@@ -96,7 +99,7 @@ export async function queue(
     signal.throwIfAborted();
     return await dispatchTask(bus, task);
   };
-  const outcome = await retry(attempt, { ...ELECTION, signal });
+  const outcome = await retry(attempt, { ...ELECTION_RETRY, signal });
   // Ids are unique: an earlier attempt queued it, and its answer was lost.
   if (outcome === 'accepted' || outcome === 'duplicate') return 'accepted';
   await known.delete(jobKey(id)).catch(() => false);

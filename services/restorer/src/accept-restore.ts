@@ -25,15 +25,15 @@ const POLL_MS_MIN = 100;
 const POLL_MS_MAX = 2_000;
 const OPEN_STATES: readonly string[] = ['waiting', 'running', 'retrying'];
 
-/** Returns the time for the reply to a request that needs more than the service's usual one. */
+/** Returns the reply timeout for a request that has to wait, or undefined for the service's default. */
 export function restoreTimeoutMs(request: RestoreRequest): number | undefined {
   if (request.wait === true) return WAIT_MS_MAX + SPARE_MS;
   return needsRecordedMembers(request) ? MEMBERS_MS_MAX + SPARE_MS : undefined;
 }
 
 /**
- * Plans and queues a restore. One that the plan refuses is queued, too, because programs follow its id and expect its failure in the job,
- * the history and the notifications.
+ * Handles `etcdops.restore`: plans the restore and queues it. A restore whose plan fails is queued, too, with the failure in `refusal`.
+ * Clients poll its id, and expect the failure in the job, the history and the notifications.
  * @param signal Aborted when the time for the answer is over.
  */
 export async function acceptRestore(

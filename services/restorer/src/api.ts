@@ -61,7 +61,7 @@ export function createApi(
   identitiesAtHand: IdentityLoader,
 ): ApiEndpoint[] {
   const parts = { memory, identitiesAtHand };
-  return [...orders(context, settings, parts), ...questions(context, settings, parts)];
+  return [...taskEndpoints(context, settings, parts), ...readEndpoints(context, settings, parts)];
 }
 
 type ApiSettings = Pick<RestorerSettings, 'restoreRoots' | 'restorePool'>;
@@ -71,12 +71,12 @@ interface ApiParts {
   identitiesAtHand: IdentityLoader;
 }
 
-/** Each request that waits for its result reads its job every two seconds. */
+/** Maximum number of concurrent restore requests. Each request that waits for its result reads its job every two seconds. */
 const RESTORE_REQUESTS_MAX = 128;
 /** A plan for the moment before a deletion searches deltas and fulls for it. */
 const PLAN_TIMEOUT_MS = 60_000;
 
-function orders(context: ServiceContext, settings: ApiSettings, parts: ApiParts): ApiEndpoint[] {
+function taskEndpoints(context: ServiceContext, settings: ApiSettings, parts: ApiParts): ApiEndpoint[] {
   return [
     apiEndpoint({
       name: 'restore',
@@ -110,7 +110,7 @@ function orders(context: ServiceContext, settings: ApiSettings, parts: ApiParts)
   ];
 }
 
-function questions(
+function readEndpoints(
   context: ServiceContext,
   settings: ApiSettings,
   { memory, identitiesAtHand }: ApiParts,

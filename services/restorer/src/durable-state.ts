@@ -4,8 +4,8 @@ import { parseObjectKey } from '@etcd-ops/core';
 type DurableState = NonNullable<ClusterReport['durable']>;
 
 /**
- * Returns the newest state in the repository. The recorded position follows only deltas: without them, or after they were turned off, the
- * last full is newer.
+ * Returns the newest revision that is stored in the repository. The uploader's `position` advances only with deltas, so the last full
+ * snapshot is newer if deltas are off. States are ordered by timeline first, because revisions start over when etcd is restored.
  */
 export function durableState(position: Position | undefined, lastFull: LastDone | undefined): DurableState | undefined {
   const full = stateOfFull(lastFull);

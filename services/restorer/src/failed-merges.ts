@@ -12,8 +12,8 @@ const PAUSE_MS_MAX = 24 * 3_600_000;
 const FORGOTTEN_AFTER_MS = 2 * PAUSE_MS_MAX;
 
 /**
- * Windows that failed to merge, so that their deltas are not fetched again each time. Kept in memory only: another process finds out with
- * one attempt.
+ * Backs off from merges that have failed, so that their inputs are not downloaded again at every run. A merge joins the small deltas of one
+ * time window into one object. The backoff is kept in memory only: another process finds out with one attempt.
  */
 export class FailedMerges {
   readonly #clock: Pick<Clock, 'now'>;
@@ -23,7 +23,7 @@ export class FailedMerges {
     this.#clock = clock;
   }
 
-  /** Remembers the delta that the failure names, else the window. */
+  /** Starts or doubles a backoff: for the object key of a damaged delta if the error names one, and otherwise for the whole window. */
   note(job: MergeJob, error: unknown): void {
     const isOfInput = error instanceof DamagedObjectError && job.inputs.some(({ key }) => key === error.objectKey);
     const kind = isOfInput ? 'keys' : 'windows';

@@ -2,7 +2,7 @@ import { Identities } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 
 /**
- * Reads the private keys for the backups of a cluster: the restorer's own, and those that the cluster names.
+ * Loads the private age keys (identities) that decrypt a cluster's backups: the restorer's own, and the one in the cluster's spec.
  * @throws EtcdOpsError CONFIG_INVALID or SECRET_UNREADABLE for an unreadable file, which must not look like a missing key.
  */
 export type IdentityLoader = (cluster: string) => Promise<Identities | undefined>;

@@ -25,8 +25,9 @@ export interface InterimTaskOptions {
 }
 
 /**
- * Merges the newest full and its deltas into an interim full, with the history that the cluster had. Whatever prevents this is an outcome
- * without `base`, not a failure: the scheduler then has the full taken from etcd, which is sooner than any retry.
+ * Shortens restores when many deltas have piled up. It merges the newest full snapshot and its deltas into a new, interim full, without
+ * reading etcd. The summary has that full as `base`, or else the `reason` why none was made. The latter is no task failure: the scheduler
+ * then requests a full from etcd, which is faster than a retry.
  */
 export async function runInterimTask(options: InterimTaskOptions): Promise<TaskOutcome> {
   try {

@@ -34,7 +34,7 @@ export interface MergeTaskOptions {
 }
 
 /** Failures that concern one window only. */
-const OF_ONE_WINDOW = [
+const WINDOW_ERROR_CODES = [
   'DELTA_DAMAGED',
   'OBJECT_DAMAGED',
   'STORE_NOT_FOUND',
@@ -48,8 +48,9 @@ const OF_ONE_WINDOW = [
 const KEYS_MAX = 8;
 
 /**
- * Merges the deltas of all finished windows. Asks nothing of the cluster and removes nothing: retention removes the deltas that a larger
- * one replaces.
+ * Joins the many small deltas of each finished time window into one object, so that a restore needs fewer downloads. It does not contact
+ * etcd, and leaves deleting the small deltas to retention. In the summary, `skipped` counts the windows that failed, and `locked` the
+ * encrypted ones for which this restorer has no keys.
  */
 export async function runMergeTask({ spec, store, clock, context, ...rest }: MergeTaskOptions): Promise<TaskOutcome> {
   const { signal, progress } = context;
@@ -124,7 +125,7 @@ async function mergeOne(
     return merged;
   } catch (error) {
     // Other windows can still be merged; this one stays as it is and can be restored.
-    if (!OF_ONE_WINDOW.some((code) => isEtcdOpsError(error, code))) throw error;
+    if (!WINDOW_ERROR_CODES.some((code) => isEtcdOpsError(error, code))) throw error;
     failed.note(job, error);
     logger.warn({ cluster, first, last, reason: describeError(error) }, 'Could not merge the deltas of a window');
     return undefined;

@@ -5,7 +5,7 @@ import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { assertBelowRoots, refused, type PlaceBelowRoot } from './restore-roots.ts';
 
 /** Linux lists open files here by descriptor; such a path leads to that very directory, wherever its name leads meanwhile. */
-const OPENED = '/proc/self/fd';
+const PROC_FD_DIR = '/proc/self/fd';
 const DIRECTORY = constants.O_RDONLY | constants.O_DIRECTORY | constants.O_NOFOLLOW;
 
 export interface Target {
@@ -14,7 +14,7 @@ export interface Target {
   walDir?: string;
 }
 
-/** Real paths that restores of this process write to. By their pinned paths they would not notice each other. */
+/** The real paths that restores of this process write to. Their pinned paths, such as `/proc/self/fd/17`, would not reveal a clash. */
 const inUse = new Set<string>();
 
 /**
@@ -49,7 +49,7 @@ export async function withPinnedTargets<Result>(
 }
 
 async function canPin(): Promise<boolean> {
-  return stat(OPENED).then(
+  return stat(PROC_FD_DIR).then(
     () => true,
     () => false,
   );
@@ -69,13 +69,13 @@ async function openPlace({ root, path }: PlaceBelowRoot, pins: AsyncDisposableSt
   // Without /proc, the same steps and checks go by name, so a link that is placed afterwards is followed.
   const isPinned = await canPin();
   const enter = async (way: string, named: string): Promise<string> => {
-    const { fd } = await keep(open(way, DIRECTORY), named, pins);
-    return isPinned ? join(OPENED, String(fd)) : way;
+    const { fd } = await holdOpen(open(way, DIRECTORY), named, pins);
+    return isPinned ? join(PROC_FD_DIR, String(fd)) : way;
   };
   let at = await enter(root, root);
   for (const name of relative(root, path).split(sep)) {
     const next = join(at, name);
-    const made = await makeOrFind(next, path);
+    const made = await createIfMissing(next, path);
     // Removes directories that were created and stayed empty.
     if (made) pins.defer(() => rmdir(next).catch(() => undefined));
     at = await enter(next, path);
@@ -83,7 +83,7 @@ async function openPlace({ root, path }: PlaceBelowRoot, pins: AsyncDisposableSt
   return at;
 }
 
-async function makeOrFind(path: string, target: string): Promise<boolean> {
+async function createIfMissing(path: string, target: string): Promise<boolean> {
   try {
     await mkdir(path, { mode: 0o700 });
     return true;
@@ -96,7 +96,7 @@ async function makeOrFind(path: string, target: string): Promise<boolean> {
   }
 }
 
-async function keep(opening: Promise<FileHandle>, path: string, pins: AsyncDisposableStack): Promise<FileHandle> {
+async function holdOpen(opening: Promise<FileHandle>, path: string, pins: AsyncDisposableStack): Promise<FileHandle> {
   try {
     return pins.use(await opening);
   } catch (error) {
@@ -112,7 +112,7 @@ async function keep(opening: Promise<FileHandle>, path: string, pins: AsyncDispo
   }
 }
 
-/** Users know the paths that they asked for. */
+/** Replaces the `/proc/self/fd` paths in an error by the real paths, which the user knows. */
 function withRealNames(error: unknown, names: ReadonlyMap<string, string>): unknown {
   if (!isEtcdOpsError(error)) return error;
   const named = (text: string): string => {

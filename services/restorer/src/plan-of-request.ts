@@ -20,7 +20,9 @@ export interface RequestHost {
 }
 
 /**
- * Builds the restore task of a request, and makes the checks that need no backups.
+ * Builds the restore task of a request, and makes the checks that need no backups. The request's `pool` selects the restorers that may run
+ * it, and `any` is the default pool. The roots are the directories below which a restorer may write. `recorded` lists the members that the
+ * backups name, once those are read.
  * @throws EtcdOpsError USAGE, CONFIG_INVALID, TARGET_REFUSED; BUS_UNREACHABLE when no restorer serves the pool.
  */
 export async function checkedTask(
@@ -38,7 +40,7 @@ export async function checkedTask(
   return task;
 }
 
-/** Plans the moment of a request from the cluster's store. */
+/** Resolves the requested point in time to a revision, and finds the full snapshot and the deltas that restore it. */
 export async function planRequestedMoment(
   request: RestoreRequest,
   { context, identitiesAtHand }: RequestHost,
@@ -56,7 +58,7 @@ export async function planRequestedMoment(
   }
 }
 
-/** Answers `etcdops.plan` with what the same request to `etcdops.restore` would do. It refuses the same requests, but needs no key. */
+/** Answers `etcdops.plan`, the dry run of `etcdops.restore`. It refuses the same requests, but needs no decryption key. */
 export async function answerPlan(request: RestoreRequest, host: RequestHost, signal: AbortSignal): Promise<PlanAnswer> {
   const hasTargets = request.dataDir !== undefined || request.dataDirs !== undefined || request.allMembers === true;
   let task = hasTargets ? await checkedTask(request, host) : undefined;
@@ -65,7 +67,7 @@ export async function answerPlan(request: RestoreRequest, host: RequestHost, sig
   if (isHere && !needsRecordedMembers(request)) await refuseTakenTargets(task!);
   await using planned = await planRequestedMoment(request, host, signal);
   if (needsRecordedMembers(request)) task = await checkedTask(request, host, planned.recordedMembers ?? []);
-  const ofTask = task && (await planTask(task, planned, { isHere, isPreview: true }));
+  const taskPlan = task && (await planTask(task, planned, { isHere, isPreview: true }));
   const forecast = await forecastRestore(planned, { members: isHere ? task?.dataDirs : [], signal });
   const { plan } = forecast;
   const { cluster, timeline, revision, full, cutFull, deltas, bytesToFetch, expectedDbBytes, warnings } = plan;
@@ -80,6 +82,6 @@ export async function answerPlan(request: RestoreRequest, host: RequestHost, sig
     expectedDbBytes,
     ...(task && { initialCluster: task.initialCluster }),
     ...describeChosen({ ...forecast, latestObservedMs: plan.latestObservedMs }),
-    ...sendWarnings([...warnings, ...(ofTask?.warnings ?? [])]),
+    ...sendWarnings([...warnings, ...(taskPlan?.warnings ?? [])]),
   };
 }

@@ -5,9 +5,12 @@ import { checkedTask, planRequestedMoment, type RequestHost } from './plan-of-re
 import { needsRecordedMembers } from './request-members.ts';
 import { assertTargetsAllowed, planTask, refuseTakenTargets } from './restore-plan.ts';
 
-/** `nats req` waits 5 s by default, and a slow store must not cost the caller the id of its job. */
+/** Time limit for the preflight. `nats req` waits 5 s by default, and the caller must get its job id even if the store is slow. */
 const PLAN_MS_MAX = 2_000;
-/** Without its members a request has no task, so it waits longer. Finding a deletion can take this long. */
+/**
+ * The longer limit for a request whose member list comes from the backups, because no task can be built without it. Searching the backups
+ * for the revision before a deletion can take this long.
+ */
 export const MEMBERS_MS_MAX = 60_000;
 
 /** These failures follow from the request and the backups. Others may be due to this host's disks, keys or credentials. */
@@ -21,8 +24,8 @@ const ON_EVERY_HOST: readonly ErrorCode[] = [
 ];
 
 /**
- * Plans a restore before it is queued. A failure that the worker would meet becomes the task's `refusal`. Where the plan stays open, as in
- * an outage of the store, a warning says so, and the worker decides.
+ * Plans a restore before it is queued, so that the first reply can report mistakes. An error that the worker would certainly meet is put
+ * into the task as its `refusal`. If planning cannot finish, as in an outage of the store, the task gets only a warning.
  * @throws EtcdOpsError as `checkedTask`, and the store's failure if the members cannot be read.
  */
 export async function preflightRestore(
@@ -34,6 +37,7 @@ export async function preflightRestore(
   let task = await checkedTask(request, host);
   let hasMembers = !needsRecordedMembers(request);
   let warnings: string[] = [];
+  // Only a restorer of the task's pool sees the target directories.
   const isHere = task.pool === settings.restorePool;
   const ended = new AbortController();
   const signal = AbortSignal.any([stop, ended.signal]);
@@ -53,7 +57,7 @@ export async function preflightRestore(
     }
     const own = (await planTask(task, planned, { isHere })).warnings;
     warnings = [...planned.plan.warnings, ...own].map(String);
-    // Reading the namespaces may unpack the whole full, and the result warns of them anyway.
+    // Skip the search for terminating Kubernetes namespaces. It may unpack the whole full, and the restore's result warns of them anyway.
     const { readTerminating: _, ...quick } = planned;
     const forecast = await forecastRestore(quick, { members: isHere ? task.dataDirs : [], signal });
     warnings = [...forecast.plan.warnings, ...own].map(String);

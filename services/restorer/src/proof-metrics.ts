@@ -5,7 +5,10 @@ export type ProofMetrics = ReturnType<typeof createProofMetrics>;
 
 const VERDICTS = ['sound', 'partial', 'failed', 'damaged'] as const;
 
-/** Metrics of proofs and merges. */
+/**
+ * Creates the metrics of verifications and delta merges. A chain is a full snapshot with its deltas. A proof restores a chain as a test,
+ * and compares the result with hashes that etcd gave.
+ */
 export function createProofMetrics(metrics: Metrics) {
   const labels = { cluster: 'cluster' } as const;
   const reports = metrics.counter({

@@ -33,7 +33,7 @@ export async function readDestinations(bus: Bus, spec: ClusterSpec, stored: Stor
       const of = `copy ${name}`;
       const attempted = attempt === undefined ? [] : standingAttempt(of, attempt.value);
       const standing = attempted.length > 0 ? attempted : failuresOfCopy(of, last?.value);
-      const behindMs = behind(last?.value, stored);
+      const behindMs = copyLagMs(last?.value, stored);
       const destination = {
         name,
         store: describeStoreSpec(store),
@@ -52,7 +52,8 @@ export async function readDestinations(bus: Bus, spec: ClusterSpec, stored: Stor
 /** The last tasks that stored objects in the cluster's own store. */
 type Stored = readonly (LastDone | undefined)[];
 
-function behind(copy: LastDone | undefined, stored: Stored): number | undefined {
+/** Returns how much newer the last backup is than the last copy. A copy covers all that was stored before its scheduled time, `tick`. */
+function copyLagMs(copy: LastDone | undefined, stored: Stored): number | undefined {
   if (copy?.tick === undefined) return undefined;
   const newestMs = Math.max(0, ...stored.map((done) => (done?.ok === true ? Date.parse(done.finishedAt) : 0)));
   return Math.max(0, newestMs - Date.parse(copy.tick));
@@ -61,15 +62,18 @@ function behind(copy: LastDone | undefined, stored: Stored): number | undefined 
 const damagedSchema = z.object({ count: z.number().min(1), keys: z.array(z.string()) });
 
 /** Reports a damaged object that a copy has skipped. The task itself still counts as successful. */
-function leftOut(of: string, { summary, finishedAt: at }: LastDone): StandingFailure[] {
+function skippedObjectFailures(of: string, { summary, finishedAt: at }: LastDone): StandingFailure[] {
   const key = damagedSchema.safeParse(summary['damaged']).data?.keys[0];
   if (key === undefined) return [];
   return [{ of, at, code: 'OBJECT_DAMAGED', message: `${key} is damaged, and was not copied`, facts: { key } }];
 }
 
+/** Returns the failures of the last copy task. `of` names the task in each failure, such as `copy offsite`. */
 export function failuresOfCopy(of: string, last: LastDone | undefined): StandingFailure[] {
   if (last === undefined) return [];
-  if (last.ok) return [...leftOut(of, last), ...refusedDeletions(of, last.summary['retention'], last.finishedAt)];
+  if (last.ok) {
+    return [...skippedObjectFailures(of, last), ...refusedDeletions(of, last.summary['retention'], last.finishedAt)];
+  }
   const failure = failureSchema.safeParse(last.summary['failure']);
   return failure.success
     ? [{ of, ...failure.data, at: last.finishedAt, ...(last.failingSince && { since: last.failingSince }) }]

@@ -25,7 +25,9 @@ import type { ProgressMemory } from './progress-memory.ts';
 import { checkExpiry } from './start-deadline.ts';
 
 /**
- * Returns the state of a request.
+ * Returns the state of a job, which is a client's request for a restore, snapshot or verification. It is derived from the task history, the
+ * queue, the record of attempts and the progress messages. `unknown` means that the task is neither queued nor recorded as ended. Restores
+ * are queued in the clients' NATS account (`ops`), and other tasks in that of the services (`bus`).
  * @throws EtcdOpsError STORE_NOT_FOUND for an unknown or expired id.
  */
 export async function readJob(
@@ -36,7 +38,7 @@ export async function readJob(
 ): Promise<JobAnswer> {
   const job = (await jobs(context.ops).get(jobKey(id)))?.value;
   const kind = TASK_KINDS.find((one) => one === job?.kind);
-  if (job === undefined || kind === undefined) throw unknown(id);
+  if (job === undefined || kind === undefined) throw unknownIdError(id);
   const bus = kind === 'restore' ? context.ops : context.bus;
   const { cluster, acceptedAt } = job;
   const base = { id, kind, cluster, acceptedAt };
@@ -115,7 +117,7 @@ function endOfLast({ ok, finishedAt, summary }: LastDone): Ended {
   return { state: ok ? 'done' : 'failed', attempts: 0, finishedAt, summary };
 }
 
-function unknown(id: string): EtcdOpsError {
+function unknownIdError(id: string): EtcdOpsError {
   return new EtcdOpsError('STORE_NOT_FOUND', {
     message: {
       en: `No request with the id ${JSON.stringify(id)} is known`,

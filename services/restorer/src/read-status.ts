@@ -36,11 +36,11 @@ import { readable } from './readable.ts';
 type ClusterStatus = StatusAnswer['clusters'][number];
 type Done = readonly (readonly [string, LastDone | undefined])[];
 
-/** The queue holds at most one of these per cluster, so its attempts are recorded in one place. */
+/** The task kinds whose failed attempts are shown. A cluster has at most one queued task of each, so the record needs no task id. */
 const COUNTED_KINDS: readonly TaskKind[] = ['full', 'delta', 'gc', 'merge', 'defrag'];
 const UNSCHEDULED_FAILURE_MS = 3_600_000;
 
-/** Restores are recorded in the account that requests come from. */
+/** The connections to two NATS accounts. `bus` has the state of the services. `ops` has clients' requests and the records of restores. */
 interface Buses {
   bus: Bus;
   ops: Bus;
@@ -83,6 +83,7 @@ async function readStatus(buses: Buses, clusters: readonly ClusterSpec[]): Promi
   return statuses;
 }
 
+/** Reads one cluster's status. `owner` is the watcher that captures its events, and `position` is how far the uploader has stored them. */
 async function readOne({ bus, ops }: Buses, spec: ClusterSpec): Promise<ClusterStatus> {
   const cluster = spec.name;
   const [owner, position, events, last, attempted, watch] = await Promise.all([
@@ -184,7 +185,7 @@ async function readAttempts(bus: Bus, cluster: string): Promise<StandingFailure[
   return found.flat();
 }
 
-/** Tasks that failed for good and have not succeeded since, and collections that ended with deletions refused. */
+/** Returns the tasks that were given up and have not succeeded since, and garbage collections in which the store refused deletions. */
 export function endedFailures(last: Done): StandingFailure[] {
   return last.flatMap(([kind, done]) => {
     if (done === undefined) return [];

@@ -8,7 +8,12 @@ const summarySchema = z.object({
   refused: z.object({ count: z.number().min(1), problems: z.array(z.object({ problem: z.string() })) }),
 });
 
-/** Reports the deletions that the store refused. Garbage collection still counts as successful, but the repository keeps growing. */
+/**
+ * Returns a failure for the status if the store refused to delete expired backups. The garbage collection still counts as successful, but
+ * the repository keeps growing.
+ * @param of The task that the failure is attributed to, such as `gc`.
+ * @param at When that task ended.
+ */
 export function refusedDeletions(of: string, summary: unknown, at: string): StandingFailure[] {
   const { count, problems } = summarySchema.safeParse(summary).data?.refused ?? {};
   if (count === undefined) return [];

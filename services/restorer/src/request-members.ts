@@ -41,7 +41,9 @@ export function membersOfRequest(request: RestoreRequest, id: string, { recorded
   const { dataDir = root && join(root, `${fileName(request.cluster)}-${shortId}`, '{name}') } = request;
   if (dataDir === undefined) throw noDirectory();
   const known =
-    recorded !== undefined && needsRecordedMembers(request) ? ofRecord(recorded, request) : { initialCluster };
+    recorded !== undefined && needsRecordedMembers(request)
+      ? membersFromBackups(recorded, request)
+      : { initialCluster };
   return {
     ...known,
     dataDirs: dataDirsOf({ ...request, ...known, dataDir }),
@@ -51,7 +53,7 @@ export function membersOfRequest(request: RestoreRequest, id: string, { recorded
   };
 }
 
-function ofRecord(
+function membersFromBackups(
   recorded: readonly RecordedMember[],
   request: RestoreRequest,
 ): Pick<Members, 'initialCluster' | 'clientUrls'> {

@@ -32,7 +32,7 @@ export interface RestoreSource {
   identities?: Identities | undefined;
 }
 
-/** The members, warnings and start files of a restore task. */
+/** The members, warnings and start files of a restore task. Start files hold the configuration with which a restored member starts. */
 export interface TaskPlan {
   members: MemberPlan;
   warnings: Warning[];
@@ -44,9 +44,10 @@ export interface TaskPlan {
   startNotes: string[];
 }
 
+/** Formats the options that a warning suggests as JSON fields, such as `"allMembers":true`, and not as flags. */
 const asFields: FormatOptions = (options) => JSON.stringify(options).slice(1, -1);
 
-/** Resolves the moment of a request or a task, as `etcd-ops restore` does. */
+/** Resolves the requested point in time to a revision and the backups that restore it, as `etcd-ops restore` does. */
 export async function planMoment(
   wanted: WantedRestore & { cluster: string },
   { store, identities }: RestoreSource,
@@ -61,6 +62,7 @@ export async function planMoment(
 
 /**
  * Completes the plan with the checks, warnings and start files of the command. The first reply, `etcdops.plan` and the worker all call it.
+ * `isPreview` marks the dry run, which checks neither the decryption key nor the revision bump.
  * @param isHere It is true if the restore uses the directories and decryption keys of this process, so that they can be checked.
  */
 export async function planTask(

@@ -1,7 +1,7 @@
 import type { Obstacle, TaskOf } from '@etcd-ops/bus';
 import type { Clock } from '@etcd-ops/service-kit';
 
-/** Neither one slow restore nor a series of them may stop the proofs and merges of the whole fleet. */
+/** Longest wait for restores. Neither one slow restore nor a series of them may stop the proofs and merges of the whole fleet. */
 const YIELD_MS_MAX = 60_000;
 
 /** Keeps scheduled proofs and merges from starting while a restore needs the processor and the disk. */
@@ -21,6 +21,7 @@ export class RestorePriority {
     return { [Symbol.dispose]: () => void this.#restores.delete(restore) };
   }
 
+  /** Returns why a verification or merge must wait, or undefined if it may start. One that a user requested never waits. */
   obstacleOf(task: Pick<TaskOf<'verify' | 'merge'>, 'cause'>): Obstacle | undefined {
     const nowMs = this.#clock.now();
     const isRestoring = [...this.#restores].some(({ startedMs }) => nowMs - startedMs < YIELD_MS_MAX);

@@ -33,7 +33,10 @@ type Moment = Pick<
   | 'allowOlder'
 >;
 
-/** @throws EtcdOpsError USAGE when more than one moment is named. */
+/**
+ * Returns the point in time (moment) that a request wants restored. The default is the newest state.
+ * @throws EtcdOpsError USAGE when more than one moment is named.
+ */
 export function targetOfRequest(request: Moment): RestoreTarget {
   const { revision, timeline } = revisionOf(request);
   const { time, snapshot, beforeDelete, beforeDeleteNamespace: namespace, prefix, allowOlder } = request;
@@ -90,7 +93,7 @@ function revisionOf({ revision, timeline }: Moment): Record<'revision' | 'timeli
 }
 
 /**
- * Which chains a request refers to.
+ * Returns which backups a `verify` request covers.
  * @throws EtcdOpsError USAGE when it names more than one thing.
  */
 export function scopeOfRequest({ revision, snapshot, all, timeline }: VerifyRequest): VerifyTask['scope'] {

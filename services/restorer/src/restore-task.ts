@@ -23,7 +23,7 @@ import {
   type TaskPlan,
 } from './restore-plan.ts';
 
-/** A receipt lies where other users may write, so its file names must not lead out of their folder. */
+/** The start files in a receipt. Other users may be able to edit a receipt, so its file names must not lead out of their folder. */
 const startTextsSchema = z.array(z.record(z.string().regex(/^etcd[\w.-]+$/), z.string()));
 
 export interface RestoreTaskOptions {
@@ -34,8 +34,9 @@ export interface RestoreTaskOptions {
 }
 
 /**
- * Restores into the directories that the task names. The roots are checked again: the task may not come from a checked request, and a link
- * may have changed since.
+ * Restores into the directories that the task names. They must be below `roots`, which is checked again here: the task may not come from a
+ * checked request, and a symlink may have changed since. A receipt with the task's id and result is written with the data, so that a
+ * redelivered task can report that result.
  */
 export async function runRestoreTask(
   task: RestoreTask,
@@ -53,7 +54,7 @@ export async function runRestoreTask(
 
 /**
  * A restore is delivered again when its worker was killed after the directories appeared, or lost its connection and still runs. Reports a
- * finished restore, and leaves a running one alone.
+ * finished restore, and leaves a running one alone. It returns `working` for the latter, and undefined if the restore still has to be done.
  */
 export async function findUnreportedRestore(
   task: RestoreTask,
@@ -71,8 +72,8 @@ export async function findUnreportedRestore(
 }
 
 /**
- * Writes the start files once the data is there, so a restore that fails leaves none. Their texts are part of the receipt, from which the
- * next worker takes them if this one is killed in between.
+ * Writes the start files, which configure each restored member. They come after the data, so a failed restore leaves none. Their texts are
+ * in the receipt, from which the next worker takes them if this one is killed in between.
  */
 async function finishRestore(
   task: RestoreTask,

@@ -45,8 +45,8 @@ import { runVerifyTask } from './verify-task.ts';
 const CHECK_MS_MAX = 30 * 60_000;
 
 /**
- * Returns the rehearsal for this restorer's proofs; undefined where no etcd is installed. The output of the check is discarded, because it
- * may hold values.
+ * Returns the step of a verification that starts a real etcd on a test restore, and runs the user's check command against it. Returns
+ * undefined if no etcd is installed. The command's output is discarded, because it may hold values.
  * @throws EtcdOpsError BINARY_MISSING when an etcd or a check is configured and no etcd runs: the check must not seem to pass.
  */
 function scheduledRehearsal({ proofEtcd, proofCommand }: RestorerSettings): Rehearsal | undefined {
@@ -89,7 +89,7 @@ export function createRestorerService(context: ServiceContext, settings: Restore
         endpoints: createApi(context, settings, memory, createIdentityLoader(context, settings)),
         onError,
       });
-      // Later subjects have services of their own: a NATS whose rights are of an older version refuses them, and that ends the whole service.
+      // Subjects added in later versions get NATS services of their own. Older permissions refuse them, which ends the whole service.
       await using _cancel = await serveApi(context.ops, {
         name: 'etcdops-cancel',
         version: etcdOpsVersion(),
@@ -145,7 +145,7 @@ interface LiveOptions extends Pick<ServeApiOptions, 'onError'> {
   settings: RestorerSettings;
 }
 
-/** Serves the console's requests to running clusters if there are credentials for them. Apart, for the same reason as those to backups. */
+/** Serves the console's requests to running clusters, if there are credentials. It is a separate NATS service, as explained in `run`. */
 async function serveLive(
   reads: ReadSessions | undefined,
   { context, settings: { undeleteAuthDir: credentials }, ...options }: LiveOptions,
@@ -294,7 +294,7 @@ async function prepareTask<Context>(
 
 type TaskControl = Pick<TaskContext, 'signal' | 'progress'>;
 
-/** Runs a task in a scratch directory of its own, and ends it before it takes from the reserve of that disk. */
+/** Runs a task in a scratch directory of its own, and aborts it before the disk's free space falls below the reserve. */
 async function inScratch(
   { scratchRoot, context }: { scratchRoot: string; context: TaskControl },
   run: (scratch: { scratchDir: string; context: TaskControl }) => Promise<TaskOutcome>,

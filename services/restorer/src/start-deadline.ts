@@ -8,8 +8,8 @@ const POLLS_MAX = 6;
 const POLL_PAUSE_MS = 500;
 
 /**
- * Refuses a restore whose deadline passed before this worker started. A worker that was running all along begins it when its turn comes:
- * the task only waited in the queue.
+ * Refuses a restore whose `startBefore` deadline passed before this worker started, so that a forgotten request does not run days later. A
+ * worker that was running all along accepts it, because the task only waited in the queue.
  * @throws EtcdOpsError REQUEST_EXPIRED
  */
 export function assertStillExpected(
@@ -32,7 +32,10 @@ export async function checkExpiry(
   return { code: 'REQUEST_EXPIRED', message: expiredMessage(pool, startBefore) };
 }
 
-/** @throws EtcdOpsError BUS_UNREACHABLE when no restorer serves the pool. */
+/**
+ * Checks that a restorer takes tasks from this pool, which is a named queue of restores.
+ * @throws EtcdOpsError BUS_UNREACHABLE when no restorer serves the pool.
+ */
 export async function assertServed(bus: Bus, pool: string): Promise<void> {
   for (let poll = 1; poll <= POLLS_MAX; poll++) {
     if (await isPoolServed(bus, { kind: 'restore', pool })) return;

@@ -38,7 +38,7 @@ const KEYLESS_RECORD_MS = 12 * 3_600_000;
 
 /**
  * Verifies a repository and stores each chain proof in it. Damage is logged as an error but does not fail the task: a retry would find the
- * same.
+ * same. A chain is a full snapshot with its deltas, and its proof is the result of restoring it and comparing that with etcd's hashes.
  */
 export async function runVerifyTask(task: VerifyTask, options: VerifyTaskOptions): Promise<TaskOutcome> {
   const { spec, store, scratchDir, identities, logger, metrics, clock, context } = options;
@@ -66,7 +66,7 @@ export async function runVerifyTask(task: VerifyTask, options: VerifyTaskOptions
     },
     onProof: async (record) => {
       const full = parseObjectKey(record.full);
-      if (full?.kind === 'full' && (await isNews(record, store, signal))) {
+      if (full?.kind === 'full' && (await shouldStoreProof(record, store, signal))) {
         await writeProof(store, record, full, { signal });
       }
       metrics.noteProof(record);
@@ -88,8 +88,11 @@ export async function runVerifyTask(task: VerifyTask, options: VerifyTaskOptions
   return { summary: summaryOf(report) };
 }
 
-/** Readers take the newest proof of each of the newest fulls, so attempts without a key must not cover the proofs of a host that has it. */
-async function isNews(proof: ProofRecord, store: ObjectStore, signal: AbortSignal): Promise<boolean> {
+/**
+ * Decides whether to store a proof record. An attempt without the decryption key (`isUnreadable`) is stored only rarely, and never for a
+ * full that has a real proof. Readers use the newest records, so it would hide the proof from a host that has the key.
+ */
+async function shouldStoreProof(proof: ProofRecord, store: ObjectStore, signal: AbortSignal): Promise<boolean> {
   if (proof.isUnreadable !== true) return true;
   const { chains } = await readProofs(store, proof.cluster, { signal });
   const recentMs = Date.parse(proof.provedAt) - KEYLESS_RECORD_MS;

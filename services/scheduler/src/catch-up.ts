@@ -35,14 +35,17 @@ export class CatchUpLoop {
   }
 }
 
-/** Compares the last task of a job with its schedule after each disruption, and dispatches what is missing. */
+/**
+ * Compares the last task of a job with its schedule after each disruption, and dispatches what is missing. A disruption is anything that
+ * may have cost a task, such as a lost connection to NATS or a failed task. A tick is a scheduled time.
+ */
 class CatchUp {
   readonly #job: RecurringJob;
   readonly #options: ClusterScheduleOptions;
   readonly #startMs: number;
   #ownDisruptions = 0;
   /** The count of disruptions when the job was last found up to date. */
-  #reconciledAt: number | undefined;
+  #reconciledDisruptions: number | undefined;
   /** The consecutive failures, for the backoff. A restart or a changed spec resets them, because either may have fixed the cause. */
   #failures: { count: number; lastId: string } | undefined;
 
@@ -60,7 +63,9 @@ class CatchUp {
     const { signal, disruptions } = this.#options;
     const count = disruptions() + this.#ownDisruptions;
     try {
-      if (count !== this.#reconciledAt && (await this.#dispatchMissing()) === 'up-to-date') this.#reconciledAt = count;
+      if (count !== this.#reconciledDisruptions && (await this.#dispatchMissing()) === 'up-to-date') {
+        this.#reconciledDisruptions = count;
+      }
     } catch (error) {
       if (!signal.aborted) this.#job.onReadError?.(error);
     }
@@ -85,7 +90,7 @@ class CatchUp {
     const untilMs = await coveredUntilMs(last);
     if (untilMs === undefined) return 'behind';
     const tickMs = schedule.last(Math.max(this.#startMs, clock.now() - createJitter(kind, schedule, this.#options)()));
-    // The past ticks of a changed schedule were never due.
+    // `managedUntilMs` is when the spec last changed. Earlier ticks of the new schedule were never due.
     const isMissed = tickMs !== undefined && tickMs > Math.max(untilMs, last === undefined ? 0 : managedUntilMs);
     if (!isMissed || (await hasWork?.()) === false) return 'up-to-date';
     await this.#dispatch({ tickMs });

@@ -14,6 +14,7 @@ interface StoredDeltas {
   plainBytes: number;
 }
 
+/** The size of a cluster's newest chain: a full snapshot, called its base, and the deltas after it. */
 export interface Growth {
   /** Id of the task of the newest full, interim or not. */
   base: string;
@@ -37,9 +38,10 @@ export type DueBase =
   | { kind: 'merge'; cause: 'request'; isInterim: true };
 
 /**
- * Decides how a long chain ends. Once its rows outweigh the full, a restore takes twice as long as that of the full alone, and an interim
- * full is due: from the backups, so that etcd is not read, or from etcd where no restorer makes one before the chain has doubled again.
- * Once the deltas outweigh the full in the store too, an ordinary full is due, which lets retention remove older ones.
+ * Returns the task that gives a long chain a new base, if one is due.
+ * - Once the uncompressed deltas outweigh the full, a restore takes twice as long, and an interim full is due. A restorer merges it from
+ *   the backups. It is taken from etcd only if that is impossible, or has not happened before the deltas double again.
+ * - Once the deltas outweigh the full in stored bytes too, an ordinary full is due, which lets retention remove older ones.
  */
 export function dueBase(
   { plain, stored, isMergeRefused }: Growth,

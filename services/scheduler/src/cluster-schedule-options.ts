@@ -9,10 +9,12 @@ import type { TickDispatcher } from './tick-dispatcher.ts';
 export interface ClusterScheduleOptions {
   spec: ClusterSpec;
   settings: SchedulerSettings;
+  /** The scheduler's access to NATS. */
   port: SchedulerPort;
   dispatcher: TickDispatcher;
-  /** The metric that exposes the next tick of each kind. */
+  /** The metric that exposes the next scheduled time (tick) of each kind of task. */
   gauges: Pick<SchedulerMetrics, 'nextTick'>;
+  /** Detects that the last full snapshot was encrypted to other public keys than the current ones. */
   recipients: Pick<RecipientChanges, 'isOutdated'>;
   clock: Clock;
   logger: Logger;
@@ -21,6 +23,6 @@ export interface ClusterScheduleOptions {
   fleetSize: () => number;
   /** Counts lost connections to NATS, failed tasks of this cluster, and changes of its recipients. An increase triggers a catch-up. */
   disruptions: () => number;
-  /** Until when this schedule covered all ticks under an earlier spec; undefined at first. */
+  /** When the schedule of the cluster's previous spec stopped. Earlier ticks do not count as missed. Undefined for the first spec. */
   managedUntilMs: number | undefined;
 }

@@ -9,7 +9,7 @@ import { DISPATCH_DEADLINE_MS_MAX, dispatchTick, kindTicks } from './kind-ticks.
 import { CatchUpLoop } from './catch-up.ts';
 import { ticks } from './ticks.ts';
 
-/** Interval between checks of streams over the whole fleet; shorter if the delta periods require it. */
+/** Each cluster of the fleet adds this much to the poll interval of event streams. The interval never exceeds the delta period. */
 const POLL_SPACING_MS = 10;
 
 /** Requests the tasks of one cluster until the signal is aborted: fulls, deltas, proofs and maintenance. */
@@ -56,7 +56,7 @@ async function runJob(job: RecurringJob, catchUps: CatchUpLoop, options: Cluster
   }
 }
 
-/** Returns false when the tick may still need a task. */
+/** Dispatches the task for one scheduled time (tick). Returns false if it may still be needed, so that the catch-up loop checks. */
 async function serveTick(job: RecurringJob, tickMs: number, options: ClusterScheduleOptions): Promise<boolean> {
   try {
     if ((await job.hasWork?.()) === false) return true;
@@ -68,6 +68,10 @@ async function serveTick(job: RecurringJob, tickMs: number, options: ClusterSche
   return outcome === 'accepted' || outcome === 'duplicate';
 }
 
+/**
+ * Polls the cluster's event stream in NATS, and requests a delta when the period is over or the stream has grown too large. The delta
+ * stores the events up to the stream sequence `cutSequence`.
+ */
 async function scheduleDeltas(catchUps: CatchUpLoop, options: ClusterScheduleOptions): Promise<void> {
   const { spec, settings, port, dispatcher, gauges, clock, signal, logger } = options;
   const { deltaPeriodMs, deltaBytesMax } = spec.snapshots;

@@ -25,7 +25,7 @@ export function dueDelta(
   return bytes >= options.bytesMax ? 'bytes' : undefined;
 }
 
-/** Growth of the chain since its base. */
+/** The sizes of the newest full snapshot (the base) and of the deltas after it. */
 export interface ChainGrowth {
   deltaBytes: number;
   /** Bytes of the base; undefined when there is none yet. */
@@ -76,9 +76,9 @@ export interface GcState {
 }
 
 /**
- * Returns whether a garbage collection would find work. Only a new full can make older objects obsolete; leftovers of interrupted uploads
- * are swept now and then. What the last collection had to leave is retried after a while; otherwise readers that come as regularly as fulls
- * would keep it for ever.
+ * Returns whether a garbage collection would find work. It is due after each new full, which alone makes older objects obsolete, and every
+ * `sweepEveryMs` for leftovers of interrupted uploads. Objects that the last run had to leave are retried after `retryAfterMs`. Otherwise a
+ * reader that runs after every full would block their deletion for ever.
  */
 export function gcIsDue(
   state: GcState,
@@ -126,8 +126,8 @@ export interface MergeState {
 }
 
 /**
- * Merging is due when a window that holds deltas has ended since the last merge, so a calm cluster is left alone. It also runs now and
- * then, since the store may hold deltas that were not reported.
+ * Returns whether small deltas should be merged. They are merged by time window, `settleMs` after the window's end. So a merge is due when
+ * a window with deltas has ended since the last one. It also runs every `sweepEveryMs`, for deltas that were not reported.
  */
 export function mergeIsDue(
   { lastStoredMs, lastMerge }: MergeState,

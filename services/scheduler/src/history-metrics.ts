@@ -19,6 +19,7 @@ export function noteResult(metrics: SchedulerMetrics, result: TaskResult): void 
     if (bytes !== undefined) metrics.bytes.set({ cluster, kind: stored }, bytes);
     if (revision !== undefined) metrics.revision.set({ cluster, kind: stored }, revision);
   }
+  // A start is a point at which capture began or resumed, such as after a gap in the revisions.
   for (const { cause: reported } of startsOf(result)) {
     const cause = START_CAUSES.find((one) => one === reported);
     if (cause !== undefined) metrics.started.set({ cluster, cause }, atSeconds);
@@ -28,6 +29,7 @@ export function noteResult(metrics: SchedulerMetrics, result: TaskResult): void 
   for (const what of LOSSES) if (loss[what] !== undefined) metrics.lost.set({ cluster, what }, atSeconds);
   const keys = kind === 'full' ? numberOf(summary['keys']) : undefined;
   if (keys !== undefined) metrics.keys.set({ cluster }, keys);
+  // The edge proof compares a new full snapshot with the previous one plus its deltas.
   const edge = PROOF_VERDICTS.find((one) => one === edgeVerdict(result));
   if (edge !== undefined) metrics.edge.set({ cluster, verdict: edge }, atSeconds);
   if (kind !== 'verify') return;

@@ -42,7 +42,7 @@ export function createJitter(kind: DispatchedKind, schedule: Schedule, options: 
   const next = schedule.next(clock.now());
   const after = next === undefined ? undefined : schedule.next(next);
   const periodMs = next === undefined || after === undefined ? Infinity : after - next;
-  // Witnesses are not urgent, so those of a fleet are spread as far as their period allows.
+  // A `witness` task records etcd's HashKV for later verification. It is not urgent, so it is spread as far as its period allows.
   const jitterMsMax = kind === 'witness' ? periodMs : settings.schedulerJitterMsMax;
   return () => jitterMs(spec.name, { clusters: fleetSize(), jitterMsMax, periodMs });
 }

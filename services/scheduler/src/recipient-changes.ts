@@ -1,11 +1,14 @@
 import { encryptionDigest, type ClusterSpec, type LastDone, type TaskResult } from '@etcd-ops/bus';
 
-/** Uploaders with different files of recipients would otherwise cause a full after almost every delta. */
+/**
+ * The same recipients count as a change only once in this time. Uploaders with different files of recipients would otherwise cause a full
+ * after almost every delta.
+ */
 const SAME_CHANGE_PAUSE_MS = 3_600_000;
 
 interface Observed {
   specDigest?: string;
-  /** The recipients with which the newest chain began. */
+  /** The recipients of the newest full snapshot, sorted and joined by spaces. */
   ofChain?: string | undefined;
   changedAtMs: number;
   /** The full that a change has outdated. */
@@ -15,8 +18,9 @@ interface Observed {
 }
 
 /**
- * Notices that a cluster has other recipients than its newest full, so that a restore of the newest state would need two keys. The scheduler
- * cannot read a file of recipients, and learns of its new content from the next delta.
+ * Detects a rotation of a cluster's recipients, the public age keys to which backups are encrypted. A new full snapshot is then due,
+ * because restoring the old full with new deltas would need both private keys. The scheduler cannot read a file of recipients, so it learns
+ * of a change there from the result of the next delta task.
  */
 export class RecipientChanges {
   readonly #clusters = new Map<string, Observed>();

@@ -4,7 +4,7 @@ import type { ClusterScheduleOptions } from './cluster-schedule-options.ts';
 import { copyIsDue, gcIsDue, leavesWork, mergeIsDue } from './decisions.ts';
 import type { DispatchedKind } from './dispatched-kinds.ts';
 
-/** One kind of recurring task of a cluster. */
+/** One kind of recurring task of a cluster. A tick is one of its scheduled times, and is covered once a task has done its work. */
 export interface RecurringJob {
   kind: DispatchedKind;
   destination?: string;
@@ -78,6 +78,7 @@ function garbageCollections(options: ClusterScheduleOptions): RecurringJob[] {
   return [job];
 }
 
+/** Returns the job that restores the newest backups as a test, and compares the result with etcd's hashes. */
 function proofs(options: ClusterScheduleOptions): RecurringJob[] {
   const { spec, port, clock, logger } = options;
   if (!spec.proof.enabled) return [];

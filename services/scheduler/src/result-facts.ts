@@ -2,10 +2,13 @@ import { deletionAlarmSchema, type DeletionAlarm, type TaskResult } from '@etcd-
 
 /** Reads the summaries in the history, whose fields differ by task kind. Unexpected values are ignored. */
 
+/** A point at which the capture of etcd's changes began or resumed. */
 export interface StartFact {
+  /** For example `gap` (etcd compacted revisions before they were captured) or `fork` (etcd was restored or replaced). */
   cause: string;
   timeline?: number | undefined;
   revision?: number | undefined;
+  /** The last revision that was captured before. */
   after?: number | undefined;
   compacted?: number | undefined;
 }
@@ -59,7 +62,7 @@ export function edgeVerdict({ kind, ok, summary }: TaskResult): unknown {
   return kind === 'full' && ok ? recordOf(summary['edge'])['verdict'] : undefined;
 }
 
-/** The chains that a verification rebuilt. `unusable`: why no working cluster starts from one whose rows are right. */
+/** Returns the test restores of a verification. `to` is the restored revision, and `unusable` says why no working etcd started on it. */
 export function chainProofs({
   kind,
   ok,

@@ -23,7 +23,7 @@ export interface SchedulerPort {
   /** Whether such a task waits or runs. */
   isQueued(kind: TaskKind, cluster: string, destination?: string): Promise<boolean>;
   streamState(cluster: string): Promise<StreamState>;
-  /** Whether the repository holds everything that the stream held then, as far as that is recorded. */
+  /** Returns whether the uploader's recorded position has reached the stream's last message in `state`, so that no delta is needed. */
   isRecorded(cluster: string, state: StreamState): Promise<boolean>;
 }
 
@@ -48,7 +48,8 @@ export function busPort(bus: Bus): SchedulerPort {
       // Most clusters are idle, and an unchanged head needs no read.
       if (cached?.sequence === headSequence && cached.storedAt === storedAt) return true;
       const stored = await recorded.get(positionKey(cluster));
-      // The recorded sequence belongs to another message: the stream's end was lost and rewritten, and nothing was recorded since.
+      // Same sequence, other timestamp: NATS lost its last messages and reused the number. An unchanged position refers to the lost
+      // message.
       if (cached?.sequence === headSequence && cached.revision === stored?.revision) return false;
       // A server that lost the newest messages assigns their sequences again: its head may be below the recorded one.
       const isRecorded = stored?.value.sequence === headSequence;

@@ -13,17 +13,17 @@ export interface TaskOrder<K extends DispatchedKind> {
   kind: K;
   cluster: string;
   cause: CauseOf<K>;
-  /** The tick behind the request, in milliseconds; without one, `occasion` names the cause. */
+  /** The scheduled time (tick) that the task is for. An unscheduled task has an `occasion` instead. */
   tickMs?: number | undefined;
-  /** Part of the message id, with kind and cluster: the same occasion seen by two schedulers is one task. */
+  /** What triggered the task, such as `sequence-42`. It goes into the message id, by which JetStream drops duplicates. */
   occasion?: string;
   /** Only copy tasks have a destination. */
   destination?: string | undefined;
-  /** Only delta tasks have this sequence. */
+  /** For a delta task, the sequence in the event stream up to which it stores events. */
   cutSequence?: number;
   /** It marks a full or a merge that was requested to shorten a long chain. */
   isInterim?: boolean;
-  /** The task before it was given up. */
+  /** True if this task repeats one that failed all its attempts. */
   isRepeated?: boolean;
   /** How long a failing bus is retried; a later tick makes this one obsolete. */
   deadlineMs: number;
@@ -37,13 +37,13 @@ export class TickDispatcher {
   readonly #port: SchedulerPort;
   readonly #clock: Clock;
   readonly #logger: Logger;
-  readonly #ticks;
+  readonly #taskCounter;
 
   constructor(options: { port: SchedulerPort; clock: Clock; logger: Logger; metrics: Metrics }) {
     this.#port = options.port;
     this.#clock = options.clock;
     this.#logger = options.logger;
-    this.#ticks = createSchedulerMetrics(options.metrics).tasks;
+    this.#taskCounter = createSchedulerMetrics(options.metrics).tasks;
   }
 
   /** Throws only CANCELLED: a request that could not be dispatched is logged and counted, and the next tick follows. */
@@ -86,7 +86,7 @@ export class TickDispatcher {
         deadlineMs: order.deadlineMs,
         shouldRetry: isRetriable,
       });
-      this.#ticks.add({ cluster, kind, outcome });
+      this.#taskCounter.add({ cluster, kind, outcome });
       this.#logger[outcome === 'accepted' && kind !== 'delta' ? 'info' : 'debug'](
         { ...facts, outcome },
         'Task dispatched',
@@ -94,7 +94,7 @@ export class TickDispatcher {
       return outcome;
     } catch (error) {
       if (isEtcdOpsError(error, 'CANCELLED')) throw error;
-      this.#ticks.add({ cluster, kind, outcome: 'failed' });
+      this.#taskCounter.add({ cluster, kind, outcome: 'failed' });
       this.#logger.error({ ...facts, error }, 'Could not dispatch a task');
       return 'failed';
     }

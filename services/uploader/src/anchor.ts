@@ -2,7 +2,7 @@ import { lastEvent, positionKey, positions, type Bus } from '@etcd-ops/bus';
 import { repositoryHead, type ObjectStore, type Revision } from '@etcd-ops/core';
 import { clusterIdOfTimeline } from './repository-records.ts';
 
-/** The known history that a full snapshot must belong to. */
+/** The newest known point of a cluster's history. A new full snapshot is checked against it, to detect a stale or restored etcd. */
 export interface HistoryAnchor {
   timeline: number;
   /** This is the last captured revision, which the full must contain. */
@@ -13,9 +13,9 @@ export interface HistoryAnchor {
 }
 
 /**
- * Returns the newest state known to the watcher or the uploader, else the one in the repository; undefined for a cluster without any
- * record. The uploader knows more than the watcher when the stream lost its tail. For a cluster without a watcher, the state known to these
- * two is outdated, so the repository counts as well.
+ * Returns the newer of the watcher's last event in NATS and the uploader's recorded position. The latter is newer if the stream has lost
+ * its last messages. The repository is read, too, if neither exists or no watcher keeps them current. Returns undefined for a cluster
+ * without any record.
  */
 export async function findAnchor(
   bus: Bus,

@@ -14,10 +14,10 @@ import type { HistoryAnchor } from './anchor.ts';
 
 export interface FullCheckOptions {
   path: string;
-  /** Compare the file with these checksums, too, in the same pass. */
+  /** Checksums of the bytes as etcd sent them. If given, the file on disk is compared with them, too. */
   runs: RunChecksums | undefined;
   cluster: string;
-  /** The history that the snapshot must belong to. */
+  /** The last revision that was backed up, with a digest of its rows. A snapshot with other rows there is of a forked history. */
   anchor: HistoryAnchor | undefined;
   /** Revision of a linearizable read on the same member just before the snapshot. */
   headRevision: Revision;
@@ -63,7 +63,7 @@ export async function checkFull({
     if (stale) return { info, compared: false };
     throw forked(cluster, anchor, `it ends at revision ${info.revision}`);
   }
-  return { info, compared: assertHolds(file, info, cluster, anchor) };
+  return { info, compared: assertContainsAnchor(file, info, cluster, anchor) };
 }
 
 /**
@@ -78,11 +78,11 @@ export function checkFullAgain(
 ): void {
   if (now.revision <= before.revision || now.revision > info.revision) return;
   using file = BoltFile.open(path);
-  assertHolds(file, info, cluster, now);
+  assertContainsAnchor(file, info, cluster, now);
 }
 
 /** Returns true when there was a digest to compare. */
-function assertHolds(file: BoltFile, info: StoreInfo, cluster: string, anchor: HistoryAnchor): boolean {
+function assertContainsAnchor(file: BoltFile, info: StoreInfo, cluster: string, anchor: HistoryAnchor): boolean {
   // Rows at or below the compaction revision may be missing.
   if (anchor.digest === null || info.compactRevision >= anchor.revision) return false;
   const found = digestOfRevision(file, anchor.revision);

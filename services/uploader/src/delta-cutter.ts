@@ -60,7 +60,8 @@ export interface CutOptions {
 
 /**
  * Turns events into delta objects. The result depends only on the position and the events, never on the clock or the process: two uploaders
- * on one task, or one that restarts after a crash, create the same objects under the same keys.
+ * on one task, or one that restarts after a crash, create the same objects under the same keys. The events are the watcher's messages in
+ * NATS. `rows` has etcd's changes and lease TTLs, and `start` says where capture began or resumed.
  */
 export async function* cutDeltas(options: CutOptions): AsyncGenerator<CutStep> {
   const cutter = new DeltaCutter(options);
@@ -191,7 +192,7 @@ class DeltaCutter {
   }
 }
 
-/** Repeats the reader's rule, because a reader that starts without an expectation accepts the first message it reads. */
+/** Returns whether the rows continue the position without a gap. The stream's reader may have accepted its first message unchecked. */
 function isAnchored({ timeline, first }: RowsRead, position: CutPosition): boolean {
   return timeline === position.timeline && first <= position.revision + 1;
 }

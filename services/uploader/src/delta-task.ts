@@ -35,7 +35,7 @@ export interface DeltaTaskOptions {
 const STARTS_MAX = 16;
 /** How often another uploader may be faster before the task is returned to the queue. */
 const RACES_MAX = 20;
-/** A task that is older has kept the next ones out of the queue, as in an outage of the store. */
+/** A task older than this is late, as after an outage of the store. No other delta task of its cluster could be queued meanwhile. */
 const LATE_MS = 30_000;
 
 /** Moves the cut of a late task to the end of the stream, so that a fleet catches up in one pass through the queue. */
@@ -48,8 +48,9 @@ export async function extendLateCut(task: DeltaTask, { bus, clock }: DeltaTaskOp
 }
 
 /**
- * Makes the events up to the task's cut durable: object, then position, then trim. A crash between any two steps is harmless: the same
- * events create the same object again, and everything a position covers is durable before the position is updated.
+ * Moves a cluster's events from its NATS stream into the object store, up to the stream sequence `cutSequence` (the cut). For each delta it
+ * stores the object, records the new position in NATS, and then trims the stream. A crash between two steps is harmless, because the same
+ * events create the same object again.
  */
 export async function runDeltaTask(task: DeltaTask, options: DeltaTaskOptions): Promise<TaskOutcome> {
   const summary: DeltaSummary = { deltas: [], leases: 0, starts: [], bytes: 0, plainBytes: 0, revision: 0 };
@@ -79,6 +80,10 @@ interface DeltaSummary {
   revision: number;
 }
 
+/**
+ * Makes one pass over the stream. `overtaken` means that the position must be read again, usually because another uploader moved it.
+ * `alone` is true if the position has not moved since the last pass, so that missing messages are lost and were not trimmed.
+ */
 async function cutOnce(
   task: DeltaTask,
   recorded: Recorded,
@@ -95,8 +100,8 @@ async function cutOnce(
   const { disconnects } = bus;
   const facts = await streamFacts(bus, cluster);
   const { firstSequence, lastSequence } = facts;
-  const position = await provenPosition(recorded, firstSequence, cluster, options);
-  const expected = await expectation(cluster, position, recorded, options.store);
+  const position = await recoverPosition(recorded, firstSequence, cluster, options);
+  const expected = await expectedNextEvent(cluster, position, recorded, options.store);
   const isRecordMissing = position !== undefined && expected === undefined;
   const read = readEvents(bus, cluster, {
     from: firstSequence,
@@ -116,7 +121,7 @@ async function cutOnce(
   const steps = cutDeltas({
     cluster,
     from: position,
-    events: recordingKnown(
+    events: withTimelineRecorded(
       untilTrimmed(read, () => trimmed),
       isRecordMissing ? position : undefined,
       cluster,
@@ -163,7 +168,7 @@ async function cutOnce(
  * Returns the recorded position, unless the bus lost the newest one. In that case the rows that exist only in the repository have to be
  * included, or no later event would continue the history.
  */
-async function provenPosition(
+async function recoverPosition(
   { position }: Recorded,
   firstSequence: number,
   cluster: string,
@@ -196,7 +201,7 @@ async function* untilTrimmed(events: AsyncIterable<EventRead>, isTrimmed: () => 
  * A full may record a new history before its first delta is cut. The start is then already known, but the record of how it began is still
  * missing.
  */
-async function* recordingKnown(
+async function* withTimelineRecorded(
   events: AsyncIterable<EventRead>,
   position: CutPosition | undefined,
   cluster: string,
@@ -211,9 +216,9 @@ async function* recordingKnown(
 }
 
 /**
- * Returns the sequence to record after a task that stored nothing. A stream that lost its tail assigns its sequences again: with the old
- * one recorded, the next events would seem to be stored. Repetitions by a writer after the position, even below the recorded sequence,
- * would be read again by each task. Recording them as covered lets an idle cluster stay idle.
+ * Returns the stream sequence to record after a task that stored nothing, if any. It moves back if NATS has lost its last messages, because
+ * new events reuse those sequences and would seem stored. It moves forward past duplicates of stored events, which would otherwise cause a
+ * task in every period.
  */
 function coveredSequence(
   recorded: number,
@@ -224,7 +229,7 @@ function coveredSequence(
   return isAllKnown && covered >= recorded ? covered : undefined;
 }
 
-async function expectation(
+async function expectedNextEvent(
   cluster: string,
   position: CutPosition | undefined,
   recorded: Recorded,

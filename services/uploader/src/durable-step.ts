@@ -11,9 +11,9 @@ export interface StepOptions {
   signal: AbortSignal;
 }
 
-const STORED = Buffer.alloc(0);
+const RELEASED_BYTES = Buffer.alloc(0);
 
-/** Returns whether a start event begins a timeline. A gap or a resumed capture stays within one. */
+/** Returns whether a start event begins a timeline, a separate history of revisions: at the first backup, or after etcd was restored. */
 export function beginsTimeline({ cause }: StartEvent): boolean {
   return cause === 'first' || cause === 'fork';
 }
@@ -55,7 +55,7 @@ async function storeDelta(
   });
   // The step stays referenced until the next one is created, so its bytes are released here: otherwise two objects would be in memory at a
   // time.
-  step.delta.bytes = STORED;
+  step.delta.bytes = RELEASED_BYTES;
   if (key !== step.key) {
     logger.error(
       { cluster, unreadable: step.key, key },
@@ -63,6 +63,7 @@ async function storeDelta(
     );
     return { step: { ...step, key }, storedBytes };
   }
+  // With `same-rows`, the existing object may lack later lease records. The position then stops at the last message with rows.
   if (outcome !== 'same-rows') return { step, storedBytes };
   return { step: { ...step, position: { ...step.position, sequence: step.rowsSequence } }, storedBytes };
 }

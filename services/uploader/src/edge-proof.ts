@@ -41,9 +41,9 @@ export interface EdgeSummary {
 }
 
 /**
- * Makes an *edge proof*: compares a stored full with the deltas before it. The full is already durable and stays, whatever the result: a
- * failed edge is recorded in the repository, where plans and the next edges take it into account. What cannot be proved now is compared
- * with the next full.
+ * Makes an *edge proof*: checks that a new full snapshot has the same rows as the deltas before it. The full stays stored, whatever the
+ * result. A mismatch is recorded in the repository, where restore plans take it into account. The verdict `open` means that something was
+ * missing, and the comparison is left to the next full.
  */
 export async function proveEdgeOfFull(
   { key, manifest, file }: StoredFull,

@@ -43,9 +43,8 @@ export interface StoredFileDeltas {
 }
 
 /**
- * Writes the rows after the last captured revision from a database file as ordinary deltas: row for row what the watch would have
- * delivered, without the load of a watch on etcd. Their times say only that all rows are older than the snapshot. The same file gives the
- * same objects, unless they are encrypted: then their epoch is random, because the manifest contains the hash of the file unencrypted.
+ * Extracts the revisions that the watcher has missed from a full snapshot's database file, and stores them as ordinary deltas. They have
+ * the rows that a watch would have delivered, without its load on etcd. The file has no times, so all get the snapshot's start time.
  */
 export async function storeFileDeltas(options: FileDeltasOptions): Promise<StoredFileDeltas> {
   const { path, after, store, review, signal } = options;
@@ -70,6 +69,8 @@ export async function storeFileDeltas(options: FileDeltasOptions): Promise<Store
     review?.addRows(block, { from, to }, { last: encoder.lastRevision, observedMs: options.beganMs });
   };
   const isEncrypted = options.packing.recipients !== undefined;
+  // The epoch identifies a delta's writer. Deriving it from the file makes a retry write the same objects. Encrypted deltas get a random
+  // one, because the manifest shows the file's hash unencrypted.
   const epoch = isEncrypted ? randomBytes(16).toString('hex') : options.fileSha256.slice(0, 32);
   let encoder = newEncoder({ ...options, epoch });
   for (const block of rowsAbove(file, after)) {

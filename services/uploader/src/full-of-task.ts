@@ -20,9 +20,9 @@ export interface FullOfTask {
 }
 
 /**
- * Finds the full that an uploader already took for this task but could not report, because it crashed or lost the bus. For a catch-up, the
- * full of another task will do: a watcher cannot look for it and ask for one in a single step, so it may ask just after that full was
- * stored. For other tasks, only manifests that are as young as the task are read.
+ * Finds a full snapshot that makes this task unnecessary, as when an uploader stored it and crashed before reporting. Manifests name their
+ * task, so the recent ones are searched for its id. A task with `after` comes from a watcher that has fallen behind at that revision.
+ * Another task's full beyond that revision will do for it, because the watcher may have asked just after that one was stored.
  */
 export async function findFullOfTask(
   { id, cluster, createdAt, after }: FullTask,

@@ -53,16 +53,17 @@ export interface FullTaskOptions {
   logger: Logger;
   metrics: UploaderMetrics;
   clock: Clock;
-  /** A guest's endpoints and files are those of its own host, so its configuration is not stored. */
+  /** True for a one-off backup into a repository that another host writes. This host's configuration is then not stored. */
   isGuest?: boolean | undefined;
-  /** For the rows of a catch-up. */
+  /** Looks for accidental deletions in the revisions that `catchUp` extracts. */
   review?: DeletionReview | undefined;
   context: Pick<TaskContext, 'signal' | 'progress' | 'lastDone'>;
 }
 
 /**
- * Takes a full snapshot: spooled, proved, and only then stored. The manifest is written last, because a full without one does not exist.
- * Two uploaders at the same time create two fulls.
+ * Takes a full snapshot: downloads it to the local spool directory, checks it, and only then stores it. The manifest is written last,
+ * because a full without one does not count. The snapshot must contain the anchor, the last revision that was backed up. Otherwise the
+ * cluster has forked, as after a restore, and needs a new timeline. Two uploaders at the same time create two fulls.
  */
 export async function runFullTask(task: FullTask, options: FullTaskOptions): Promise<TaskOutcome> {
   const { spec, bus, store, logger } = options;

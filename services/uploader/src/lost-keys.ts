@@ -48,8 +48,8 @@ export async function readFullBefore(
 }
 
 /**
- * Compares a new full with the previous one, and reports if most keys are gone or the cluster id has changed.
- * @param restored The state of these backups from which the cluster was restored since.
+ * Compares a new full snapshot with the previous one, and reports if most keys are gone or the cluster id has changed.
+ * @param restored Set if the cluster was restored from these backups in between. That explains a new cluster id.
  */
 export function findLoss(
   before: FullBefore,

@@ -16,10 +16,13 @@ interface ManifestInput {
   task: FullTask;
   spec: ClusterSpec;
   source: SnapshotSource;
+  /** The file as etcd sent it. */
   spooled: SpooledSnapshot;
   checked: CheckedFull;
+  /** The file after the compression and encryption that `packing` describes. */
   stored: PackedFile;
   timeline: number;
+  /** The backed-up states from which the cluster was restored, if known. */
   origins: Origin[] | undefined;
   packing: Packing;
   finishedMs: number;

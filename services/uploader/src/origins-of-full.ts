@@ -33,8 +33,9 @@ interface OriginOptions {
 }
 
 /**
- * Finds the states from which the cluster was restored on this timeline. Each manifest repeats them, so that they outlast the first full. Reads the
- * repository only for the first full of a new timeline, or after a bump.
+ * Detects from a new full snapshot that the cluster was restored, and finds the origin: the backed-up timeline and revision that it was
+ * restored from. It searches only on a new timeline, or after a revision bump. It first compares rows, within a time limit, and falls back
+ * to recorded digests. Each manifest repeats the origins of its timeline, so that they outlast the first full.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function findOrigins(

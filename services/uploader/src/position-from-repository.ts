@@ -10,10 +10,10 @@ import {
 import type { CutPosition } from './delta-cutter.ts';
 
 /**
- * Returns where to continue cutting when the bus has no position, because it lost its state or nothing was cut yet. The repository contains
- * its own end, and events in the stream before that are clipped. But only deltas count while the stream still has the events after them: a
- * full that was faster than the first delta contains the state of its revisions, not the captured history. Returns undefined when only the
- * stream is known.
+ * Derives the revision after which the next delta begins, when NATS has no recorded position. Normally that is the repository's newest
+ * revision (`head`). But if a full snapshot is ahead of the deltas, and the event stream still has revisions in between, those are stored,
+ * too: the full may lack their history. Returns undefined to begin at the stream's start event. `sequence` is 0, because no message of the
+ * stream is known to be stored.
  */
 export async function positionFromRepository({
   bus,

@@ -3,9 +3,9 @@ import { isOfCluster, listProofs, readInventory, type FullEntry, type ObjectStor
 
 /** What the repository shows about earlier backups when NATS has no record of them. */
 export interface RecalledBackups {
-  /** A full that was taken since the tick of the task, so that no other is needed. */
+  /** A full snapshot that was taken since the task's scheduled time (`tick`), so that no other is needed. */
   full?: FullEntry;
-  /** The time of the newest proof, or else of the oldest full. The scheduler uses it to decide whether a proof was missed. */
+  /** The time of the newest test restore (proof), or else of the oldest full. From it the scheduler sees whether one was missed. */
   unprovenSince?: string;
 }
 

@@ -34,6 +34,7 @@ export interface FullAgainstHistory {
   timeline: number;
   /** This is the revision of the snapshot. */
   revision: number;
+  /** The last revision that was backed up before this snapshot. */
   anchor: HistoryAnchor | undefined;
   /** True when the file contains the rows recorded for the anchor. */
   compared: boolean;
@@ -44,12 +45,13 @@ export interface FullAgainstHistory {
 const UNWATCHED_TTL_MS = 180_000;
 /** A guest waits for two deltas of the writer, but a repair must not wait long. */
 const GUEST_WAIT_MS = { extra: 10_000, max: 60_000, poll: 1_000 };
-/** Heads of clusters without deltas when another active writer was first seen; see `Kinship`. */
+/** For each cluster without deltas, its revision when a rival was first seen. A clone shares earlier rows, so only later ones are proof. */
 const FIRST_HEADS = new WeakMap<Bus, Map<string, number>>();
 
 /**
- * Refuses a full while another active writer in the repository may back up a different cluster. A full that adds nothing to the recorded
- * history is stored in any case. Where deltas are off, no capture claims the repository, so the full does.
+ * Keeps two different clusters, such as an original and its clone, from writing into one repository. Each installation announces itself
+ * there with a writer record. While another writer (a rival) is active, a full snapshot is stored only if it adds no new revision, or if
+ * both provably back up the same cluster. With deltas off, no watcher creates our writer record, so this does.
  * @throws EtcdOpsError REPOSITORY_IN_USE; STORE_..., CANCELLED.
  */
 export async function guardFull(full: FullAgainstHistory, options: GuardedFull): Promise<void> {
@@ -112,8 +114,9 @@ function provesOneCluster(
 }
 
 /**
- * Returns whether the file has the rows that were stored last, and the writer goes on to store its revision. Such a full adds nothing to the
- * history. A clone that was written to fails one of the two: it lacks the newest rows of a busy cluster, and a quiet one never follows it.
+ * Returns whether the repository's writer backs up the cluster of this snapshot. The snapshot must contain the last stored rows, and the
+ * writer must soon reach the snapshot's revision. A modified clone fails the first test if the original is busy, and the second if it is
+ * idle.
  */
 async function isCapturedByWriter(
   { revision, timeline, compared, isWatched }: FullAgainstHistory,

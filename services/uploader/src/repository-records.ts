@@ -13,6 +13,7 @@ import {
 
 const RECORD_BYTES_MAX = 1024 * 1024;
 
+/** The beginning of a timeline, which is one history of revisions. A new one begins at a fork, when etcd is restored or replaced. */
 export interface TimelineStart {
   cluster: string;
   timeline: number;

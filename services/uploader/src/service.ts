@@ -21,9 +21,9 @@ import type { UploaderSettings } from './settings.ts';
 import { Spool } from './spool.ts';
 
 export interface UploaderOptions extends UploaderSettings {
-  /** Set for a single backup that a person has asked for: it begins a lost repository anew. */
+  /** Set for a one-off backup that a user has requested. It may recreate a repository that has disappeared. */
   isOnRequest?: boolean;
-  /** Set for a single full beside the writer of the repository, which runs elsewhere. */
+  /** Set for a one-off full snapshot into a repository that a daemon on another host writes to. */
   isGuest?: boolean;
 }
 
@@ -86,9 +86,10 @@ function createDeltaService(context: ServiceContext, settings: UploaderOptions, 
       const review = await startReview({ spec, taskId: task.id, context, store, packing, signal });
       const outcome = await runDeltaTask(await extendLateCut(task, options), { ...options, review });
       const alarms = await review.alarms({ isRepeated: isRedelivered });
-      // Such a configuration may be for one stale full only; a full knows, and stores it if it is not.
-      const isForOne = spec.snapshots.allowStale === true;
-      const kept = isForOne ? {} : await keepSpec(spec, { store, lastDone, clock, logger, signal });
+      // `keepSpec` saves the cluster's settings in the repository. `allowStale` may be set for one emergency backup, so the full task
+      // decides.
+      const mayBeTemporary = spec.snapshots.allowStale === true;
+      const kept = mayBeTemporary ? {} : await keepSpec(spec, { store, lastDone, clock, logger, signal });
       const summary = { ...outcome.summary, ...kept };
       return alarms.length === 0 ? { ...outcome, summary } : { changed: true, summary: { ...summary, alarms } };
     },

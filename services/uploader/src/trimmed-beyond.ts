@@ -11,8 +11,9 @@ export function isTrimmedBeyond(position: CutPosition, firstSequence: number): b
 }
 
 /**
- * Reconstructs the lost position from the repository, because events are stored before they are trimmed. Returns the end of the contiguous
- * deltas in the position's timeline, or in one that began after it; the position itself when there are none.
+ * Reconstructs the position, up to which events are stored, after NATS has lost it. The repository has it, because events are stored before
+ * they are trimmed. Returns the end of the contiguous deltas in the position's timeline, or in one that began after it. Returns the
+ * position itself if there are none.
  */
 export async function readPositionFromDeltas(
   store: ObjectStore,

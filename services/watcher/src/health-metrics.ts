@@ -57,7 +57,7 @@ export class HealthMetrics {
 
 function healthOf({ leader, equal, members, majority, alarms }: Assessment): Health {
   const shares = members.flatMap(({ quotaShare }) => quotaShare ?? []);
-  // Without hashes the verdict on all data stays unknown, also where all revisions agree.
+  // The poll takes no hashes, so `equal` can stay unknown. The gauge is 0 if all voters are in the majority by their revisions.
   const agree = majority.length > 0 && members.every((member) => member.isLearner || majority.includes(member));
   return {
     hasLeader: leader.value === 'unknown' ? undefined : leader.value === 'yes',

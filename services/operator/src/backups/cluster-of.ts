@@ -24,6 +24,7 @@ const FIELD_NAMES: Readonly<Record<string, string>> = {
   'compaction.keepMs': 'maintenance.compaction.keep',
 };
 
+/** The resources that a user has declared for one etcd, and the operator's settings that apply to them. */
 export interface Declaration {
   backup: EtcdBackup;
   store: EtcdStore;
@@ -90,7 +91,7 @@ async function resolveTls(declaration: Declaration): Promise<object | undefined>
   if (tls === undefined) return undefined;
   const { secretName } = tls;
   const keys = secretName === undefined ? [] : await readSecretKeys(secretName, declaration);
-  const usual = (key: string, isThere = keys.includes(key)) =>
+  const defaultReference = (key: string, isThere = keys.includes(key)) =>
     isThere && secretName !== undefined ? { secretName, key } : undefined;
   // Half a pair is a mistake, and is reported as the missing key.
   const hasPair = keys.includes('tls.crt') || keys.includes('tls.key');
@@ -100,7 +101,11 @@ async function resolveTls(declaration: Declaration): Promise<object | undefined>
       `The Secret ${secretName} has none of the keys ca.crt, tls.crt and tls.key.`,
     );
   }
-  const { ca = usual('ca.crt'), cert = usual('tls.crt', hasPair), key = usual('tls.key', hasPair) } = tls;
+  const {
+    ca = defaultReference('ca.crt'),
+    cert = defaultReference('tls.crt', hasPair),
+    key = defaultReference('tls.key', hasPair),
+  } = tls;
   return {
     caFile: ca && (await secretFile(ca, declaration)),
     certFile: cert && (await secretFile(cert, declaration)),

@@ -10,7 +10,10 @@ export interface EndpointRules extends Pick<OperatorSettings, 'operatorNamespace
 /** `<service>.<namespace>.svc`, also with a pod before it and the domain of the cluster after it. */
 const IN_CLUSTER = /\.([^.]+)(?=\.(?:svc|pod)(?:\.|$))/g;
 const SERVICE = /\.svc(?:\.cluster\.local\.?)?$/;
-/** The longest name below a namespace is `<port>.<protocol>.<service>` ("Kubernetes DNS-Based Service Discovery", 1.1.0). */
+/**
+ * Most DNS labels in a host that a pod's search domains can turn into a Service's name. The longest form is
+ * `<port>.<protocol>.<service>.<namespace>` ("Kubernetes DNS-Based Service Discovery", 1.1.0).
+ */
 const COMPLETED_LABELS_MAX = 4;
 
 /**
@@ -45,8 +48,8 @@ export async function checkEndpoints(urls: readonly string[], namespace: string,
 }
 
 /**
- * Refuses a host that the endpoint rules forbid for this namespace. The resolver of a pod first completes a name by `<own namespace>.svc`
- * and by `svc`, unless it ends with a dot.
+ * Refuses a host that the endpoint rules forbid for this namespace. Unless a host ends with a dot, a pod's resolver first appends its
+ * search domains, `<own namespace>.svc` and `svc`. So `etcd.team-b` would reach a Service of the namespace `team-b`.
  */
 async function checkHost(host: string, namespace: string, rules: EndpointRules): Promise<void> {
   const refuse = (why: string) => new ConditionError('EndpointNotAllowed', `etcd.endpoints: ${host} ${why}`);

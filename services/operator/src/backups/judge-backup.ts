@@ -16,15 +16,17 @@ import { explains, type Repair } from './running-repair.ts';
 
 /** What the operator knows of a backup. */
 export interface BackupFacts {
+  /** The condition Accepted, which says whether the services run with the resource's spec. */
   accepted: Finding & { changedAtMs?: number | undefined; store?: string | undefined };
   /** The cluster's status report. It is absent if the restorers do not know the cluster, or do not answer. */
   line?: ClusterReport | undefined;
   /** Why the restorers give no answer. */
   fleetProblem?: string | undefined;
-  /** The newest range in the store. `isCurrent`: no full has been stored since it was listed. */
+  /** The newest range of restorable revisions in the store. `isCurrent` is true if no full snapshot was stored since the listing. */
   listed?: { range: ListAnswer['ranges'][number] | undefined; isCurrent: boolean; problem?: string } | undefined;
   /** Every change before this time is known to be stored. */
   storedUntilMs?: number | undefined;
+  /** The EtcdTask that has stopped members on purpose, if any. The problems that it causes are not reported. */
   repair?: Repair | undefined;
   operatorNamespace: string;
 }
@@ -63,7 +65,11 @@ interface Judgement {
   problems?: BackupProblem[];
 }
 
-/** Derives the conditions and the warnings of a backup from the invariants and problems that `status` shows. Pure. */
+/**
+ * Derives an EtcdBackup's conditions Ready (backups are current) and Healthy (there is no problem at all), and its warnings. It does no
+ * I/O. The input is what `etcd-ops status` shows: a list of problems, and invariants such as `chain`, which hold, are broken or are
+ * unknown.
+ */
 export function judgeBackup(backup: EtcdBackup, facts: BackupFacts, nowMs: number): Judgement {
   const { line, listed, repair, operatorNamespace } = facts;
   const unjudged = (ready: Finding): Judgement => ({ ready, healthy: { ...ready, status: 'Unknown' } });
@@ -82,9 +88,9 @@ export function judgeBackup(backup: EtcdBackup, facts: BackupFacts, nowMs: numbe
     (state === 'fine' || state === 'first-backup' || (state === 'not-captured' && line.durable === undefined));
   const verdict = verdictOf(state, all, invariants);
   const pending = verdict.status === 'True' ? missingEvidence(line, facts) : undefined;
-  const left = all.filter((problem) => repair === undefined || !explains(repair, problem));
+  const unexplained = all.filter((problem) => repair === undefined || !explains(repair, problem));
   const isRunning = repair !== undefined && repair.endedMs === undefined;
-  const isCatchingUp = (verdict.status !== 'True' || pending !== undefined) && !left.some(isCritical);
+  const isCatchingUp = (verdict.status !== 'True' || pending !== undefined) && !unexplained.some(isCritical);
   if (repair?.reason === 'Restoring' && (isRunning || isCatchingUp)) {
     return unjudged({ status: 'False', reason: repair.reason, message: repair.message });
   }
@@ -92,8 +98,8 @@ export function judgeBackup(backup: EtcdBackup, facts: BackupFacts, nowMs: numbe
     const message = describeForKubectl({ id: 'first-backup', facts: {} }, context);
     return unjudged({ status: 'False', reason: 'FirstBackup', message });
   }
-  const isReplacing = repair?.reason === 'ReplacingMember' && (isRunning || left.length < all.length);
-  const problems = (isReplacing ? left : all).map((problem) => ({
+  const isReplacing = repair?.reason === 'ReplacingMember' && (isRunning || unexplained.length < all.length);
+  const problems = (isReplacing ? unexplained : all).map((problem) => ({
     key: keyOf(problem),
     reason: reasonOf(problem.id),
     message: describeForKubectl(problem, context),
@@ -103,7 +109,7 @@ export function judgeBackup(backup: EtcdBackup, facts: BackupFacts, nowMs: numbe
   const ready = pending ?? {
     status: verdict.status,
     reason:
-      isReplacing && verdict.status === 'True' && left.every(({ id }) => kindOf(id).state === undefined)
+      isReplacing && verdict.status === 'True' && unexplained.every(({ id }) => kindOf(id).state === undefined)
         ? repair.reason
         : verdict.reason,
     message: [...(verdict.status === 'True' ? ['Backups are current.'] : []), ...lines].join('\n'),
@@ -114,6 +120,7 @@ export function judgeBackup(backup: EtcdBackup, facts: BackupFacts, nowMs: numbe
   return { ready, healthy: pending ?? healthWithoutProblems(invariants), problems };
 }
 
+/** Returns why the backup cannot be assessed: its spec is not accepted, it is suspended, or the services do not answer. */
 function obstacleOf({ accepted, fleetProblem }: BackupFacts): Finding | undefined {
   if (accepted.status !== 'True') {
     return accepted;
@@ -126,7 +133,11 @@ function obstacleOf({ accepted, fleetProblem }: BackupFacts): Finding | undefine
     : { status: 'Unknown', reason: 'FleetUnreachable', message: fleetProblem };
 }
 
-/** Derives the Ready condition. Each cluster state keeps its released reason, and the invariants add what only the repository shows. */
+/**
+ * Derives the condition Ready from the cluster's state, and then from two invariants of the repository. `chain`: the store has a full
+ * snapshot and unbroken deltas after it. `history`: the backups end near this etcd's current revision. A problem `obscures` an invariant if
+ * it keeps that from being confirmed.
+ */
 function verdictOf(
   state: ClusterState,
   problems: readonly HealthProblem[],
@@ -195,11 +206,15 @@ function starting(message: string): Finding {
   return { status: 'Unknown', reason: 'Starting', message };
 }
 
+/** Converts an id such as `keys-lost` into a condition's reason, `KeysLost`. */
 function reasonOf(id: string): string {
   return id.replaceAll(/(?:^|-)(\w)/g, (_, first: string) => first.toUpperCase());
 }
 
-/** Returns a key for a problem that changes whenever its alert would be sent again. */
+/**
+ * Returns a key for a problem that changes whenever its alert would be sent again. The rule's `per` names the fact that tells two problems
+ * of one kind apart. Its `extent` names the fact that shows a problem spreading, such as `members`.
+ */
 function keyOf(problem: HealthProblem): string {
   const { per = '', extent = '' } = ruleOf(problem);
   const task = problem.id === 'task-fails' ? problem.facts.failure.of : undefined;

@@ -38,7 +38,10 @@ export function describeForKubectl(problem: HealthProblem, context: RemedyContex
   return `${message} ${remedyOf(problem, command.slice(1), context)}`;
 }
 
-/** Most remedies follow from the command that `status` advises, so a new kind of problem has one, too. */
+/**
+ * Translates the etcd-ops command that `status` advises, such as `recover quorum`, into advice with kubectl. Most cases match on that
+ * command and not on the problem's id, so a new kind of problem gets a remedy, too.
+ */
 function remedyOf(problem: HealthProblem, command: readonly string[], context: RemedyContext): string {
   const { backup, members, operatorNamespace } = context;
   const { metadata } = backup;
@@ -137,6 +140,7 @@ function remedyOfDeletion({ facts }: Problem<'deletion'>, command: readonly stri
   return `${keep}To undo it: ${taskCommand(context.backup.metadata, work)}.${acceptance(facts.pin, context)}`;
 }
 
+/** Returns the advice for a loss that was intended. Releasing the pin that keeps the earlier state ends the alarm. */
 function acceptance(pin: string | undefined, { backup }: RemedyContext): string {
   return pin === undefined ? '' : ` If it was meant: ${taskCommand(backup.metadata, { unpin: { pin } })}.`;
 }

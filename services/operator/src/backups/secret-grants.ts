@@ -7,13 +7,14 @@ import { servedNamespaces } from '../settings.ts';
 import { RBAC, SecretAccess } from './secret-access.ts';
 
 const USE_LABEL = `${GROUP}/secrets-for`;
+/** What a Secret is for: connecting to etcd, signing in to the object store, or decrypting backups (`identity`, a private age key). */
 const USES = ['etcd', 'store', 'identity'] as const satisfies readonly SecretUse[];
-/** How often Roles are compared with the API server, because their namespaces belong to others. */
+/** Resync period. The Roles are in tenants' namespaces, where they may be edited or deleted. */
 const COMPARE_MS = 60_000;
 /** An object of the chart. It owns the Roles, so Kubernetes removes them when the chart is uninstalled. */
 const OWNER_PATH = `/apis/${RBAC}/v1/clusterroles/etcd-ops-installation`;
 
-interface Granted {
+interface RoleOrBinding {
   metadata: { namespace: string; labels: Record<string, string>; ownerReferences?: { uid: string }[] };
   rules?: { resourceNames?: string[] }[];
   subjects?: { name: string }[];
@@ -21,10 +22,11 @@ interface Granted {
 
 /** The Secrets of one namespace that are needed for one use. */
 interface Grant {
-  /** Names of Secrets by who needs them. */
+  /** The names of the Secrets that each holder needs. */
   needs: Map<string, string[]>;
-  /** What the Role and its binding name, as far as known; undefined if there is none. */
+  /** The Role's Secret names, joined by commas. Undefined if there is no Role, and empty if it must be written again. */
   secrets?: string | undefined;
+  /** The same for the RoleBinding's service accounts. */
   accounts?: string | undefined;
   writing: Promise<void>;
 }
@@ -32,26 +34,28 @@ interface Grant {
 /**
  * Gives each service the right to read exactly the Secrets that registered clusters need it for: a Role with `resourceNames` for each
  * namespace and use. The services have no other right in the API server.
+ *
+ * A holder is a user of Secrets, such as a cluster. A place is the key of one Role, `<namespace>/<use>`, such as `team-a/etcd`.
  */
 export class SecretGrants {
   readonly #operator: Operator;
   /** By `<namespace>/<use>`. */
   readonly #grants = new Map<string, Grant>();
-  readonly #placesOf = new Map<string, string[]>();
+  readonly #placesByHolder = new Map<string, string[]>();
   readonly #compared = Promise.withResolvers<void>();
   #owner: ReturnType<typeof ownerReference> | undefined;
 
   constructor(operator: Operator) {
     this.#operator = operator;
     for (const spec of operator.context.clusters.all()) {
-      if (backupOfCluster(spec) !== undefined) this.#note(spec.name, spec);
+      if (backupOfCluster(spec) !== undefined) this.#recordNeeds(spec.name, spec);
     }
   }
 
   /** Sets what `holder` needs, and resolves when the Roles say so. Without a spec, it needs nothing. */
   async set(holder: string, spec: ClusterSpec | undefined): Promise<void> {
     await this.#compared.promise;
-    await Promise.all(this.#note(holder, spec).map((place) => this.#write(place)));
+    await Promise.all(this.#recordNeeds(holder, spec).map((place) => this.#write(place)));
   }
 
   async run(): Promise<void> {
@@ -59,7 +63,7 @@ export class SecretGrants {
     const warn = (error: unknown): void =>
       context.logger.warn({ error }, 'Could not compare the permissions to read Secrets');
     while (!signal.aborted) {
-      await this.#read().catch(warn);
+      await this.#refreshFromApiServer().catch(warn);
       this.#compared.resolve();
       // One namespace that refuses must not keep the others from being corrected.
       for (const place of [...this.#grants.keys()]) if (!signal.aborted) await this.#write(place).catch(warn);
@@ -68,9 +72,9 @@ export class SecretGrants {
     this.#compared.resolve();
   }
 
-  /** Returns the places that it needs or has needed. */
-  #note(holder: string, spec: ClusterSpec | undefined): string[] {
-    const before = this.#placesOf.get(holder) ?? [];
+  /** Records which Secrets the holder needs now. Returns its old and new places, whose Roles may have to change. */
+  #recordNeeds(holder: string, spec: ClusterSpec | undefined): string[] {
+    const before = this.#placesByHolder.get(holder) ?? [];
     for (const place of before) this.#grantAt(place).needs.delete(holder);
     const used = spec && secretsOf(spec);
     const needed = USES.flatMap((use) =>
@@ -83,8 +87,8 @@ export class SecretGrants {
         secrets.map(({ name }) => name),
       );
     }
-    if (places.size === 0) this.#placesOf.delete(holder);
-    else this.#placesOf.set(holder, [...places.keys()]);
+    if (places.size === 0) this.#placesByHolder.delete(holder);
+    else this.#placesByHolder.set(holder, [...places.keys()]);
     return [...new Set([...before, ...places.keys()])];
   }
 
@@ -94,14 +98,14 @@ export class SecretGrants {
     return grant;
   }
 
-  async #read(): Promise<void> {
+  async #refreshFromApiServer(): Promise<void> {
     const { api, settings } = this.#operator;
     const owner = await api.get<Resource<unknown, unknown>>(OWNER_PATH).catch(unlessForbidden);
     this.#owner = owner && ownerReference(owner);
     const list = async (plural: string) => {
       const lists = servedNamespaces(settings).map((namespace) =>
         api
-          .list<Granted>(`${collectionPath(`${RBAC}/v1`, plural, namespace)}?labelSelector=${USE_LABEL}`)
+          .list<RoleOrBinding>(`${collectionPath(`${RBAC}/v1`, plural, namespace)}?labelSelector=${USE_LABEL}`)
           .catch(unlessForbidden),
       );
       const all = (await Promise.all(lists)).flatMap((found) => found ?? []);
@@ -121,7 +125,7 @@ export class SecretGrants {
   }
 
   /** Checks the owner reference. Objects of earlier versions lack it, and are written again. */
-  #isOwned({ metadata: { ownerReferences = [] } }: Granted): boolean {
+  #isOwned({ metadata: { ownerReferences = [] } }: RoleOrBinding): boolean {
     return this.#owner === undefined || ownerReferences.some(({ uid }) => uid === this.#owner?.uid);
   }
 

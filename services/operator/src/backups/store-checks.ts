@@ -10,9 +10,9 @@ import { ConditionError } from './refusal.ts';
 import { storeSpecOf } from './store-of.ts';
 
 const CONCURRENCY_MAX = 4;
-const READY_AGAIN_MS = 5 * 60_000;
+const RECHECK_PERIOD_MS = 5 * 60_000;
 /** A failed check is retried after half the time for which it has been failing. */
-const AGAIN_MS_MIN = 2_000;
+const RETRY_MS_MIN = 2_000;
 const TIMEOUT_MS = 10_000;
 /** No repository has this name, so the answer is empty in a bucket of any size. */
 const PROBED_FOLDER = 'etcd-ops.probe/';
@@ -29,7 +29,7 @@ export async function runStoreChecks(operator: Operator): Promise<void> {
     const conditions = buildConditions({ Ready }, { before: store.status?.conditions, generation, nowMs });
     const ready = conditions[0]!;
     const isWritten = before?.reason === ready.reason && before.observedGeneration === generation;
-    const isRecent = nowMs - Date.parse(store.status?.observedAt ?? '') < READY_AGAIN_MS / 2;
+    const isRecent = nowMs - Date.parse(store.status?.observedAt ?? '') < RECHECK_PERIOD_MS / 2;
     if (!isWritten || !isRecent) {
       statuses.offer(STORES, store, {
         urgency: isWritten ? 'figures' : 'condition',
@@ -38,7 +38,7 @@ export async function runStoreChecks(operator: Operator): Promise<void> {
       });
     }
     const ageMs = nowMs - Date.parse(ready.lastTransitionTime);
-    return ready.status === 'True' ? READY_AGAIN_MS : Math.min(READY_AGAIN_MS, Math.max(AGAIN_MS_MIN, ageMs / 2));
+    return ready.status === 'True' ? RECHECK_PERIOD_MS : Math.min(RECHECK_PERIOD_MS, Math.max(RETRY_MS_MIN, ageMs / 2));
   };
   const queue = new WorkQueue({
     of: 'EtcdStore',

@@ -8,6 +8,7 @@ import { withFieldNames, withoutCommands } from './field-names.ts';
 const MESSAGE_LENGTH_MAX = 6_000;
 const SEE_BACKUP = '`kubectl describe etcdbackups` in this namespace shows what can be restored, and what to repair.';
 
+/** A condition as a check returns it, before it gets its type, time and generation. */
 export type Finding = Pick<Condition, 'status' | 'reason' | 'message'>;
 
 /** Builds the `status.conditions` of a resource. A condition keeps its `lastTransitionTime` while its status is unchanged. */

@@ -73,6 +73,7 @@ export class Leadership {
     clearTimeout(deadline);
   }
 
+  /** Acquires or renews the Lease. `held`: this replica has it. `taken`: another replica has it. `unknown`: the request failed. */
   async #claim(): Promise<'held' | 'taken' | 'unknown'> {
     const { api, logger, seconds } = this.#options;
     // The field has microseconds.

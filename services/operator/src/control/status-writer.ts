@@ -3,11 +3,11 @@ import { cancelled } from '@etcd-ops/service-kit';
 import { pathOf, type Kind, type Resource } from '../resources/fields.ts';
 import type { LoopTools } from './loop-tools.ts';
 
-/** Between the end of one write and the next, so that a fleet of any size writes fewer than five statuses a second. */
+/** Pause between two writes, so that a fleet of any size writes fewer than five statuses a second. */
 const PAUSE_MS = 250;
 const IDLE_MS = 100;
 
-/** Status updates are written in this order of priority. */
+/** The kinds of status update, highest priority first: that of an EtcdTask, a changed condition, and new numbers only (`figures`). */
 const URGENCIES = ['task', 'condition', 'figures'] as const;
 export type Urgency = (typeof URGENCIES)[number];
 

@@ -14,7 +14,7 @@ import { applyRecovery, observeMember, planRecovery } from './member-recovery.ts
 import { describeOtherRemovals, joinsAsVoter, needsNewData, planReplacement } from './plan-replacement.ts';
 
 const POLL_MS = 1_000;
-/** Members serve no writes while they hash, so a step that has compared them in vain rests this long. */
+/** Delay before a failed step is retried. It is long, because a step may compare hashes, and members serve no writes while they hash. */
 const RETRY_MS = 10_000;
 
 const STEPS: Partial<Record<NonNullable<TaskStatus['step']>, { advance: Advance; minutesMax: number }>> = {
@@ -26,8 +26,13 @@ const STEPS: Partial<Record<NonNullable<TaskStatus['step']>, { advance: Advance;
 };
 
 /**
- * Replaces one member of a StatefulSet by the action of `recover member`. The pod is stopped before the member list changes, so that
- * neither its start script nor its preStop hook interferes. Every end releases the pod, and another task continues from the member list.
+ * Reconciles a `replaceMember` task with the logic of `etcd-ops recover member`, and returns the delay until the next reconciliation.
+ *
+ * Save takes a full snapshot. Stop holds the pod: it deletes the pod, and a finalizer keeps it from being recreated. Add replaces the
+ * member in etcd's member list. Swap moves its old data aside. Check releases the pod, and waits until the member votes.
+ *
+ * The pod is stopped before the member list changes, so that neither its start script nor its preStop hook interferes. After a failure,
+ * Undo releases the pod, and another task can continue from the member list.
  */
 export async function advanceReplacement(run: TaskRun): Promise<number | undefined> {
   const { phase = 'Pending', step = 'Save' } = run.status;

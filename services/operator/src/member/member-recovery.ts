@@ -53,7 +53,7 @@ async function openContext(run: TaskRun): Promise<MemberRecoveryContext> {
   return {
     access: await context.etcd.accessOf({ ...cluster, ...(root && { auth: root }) }),
     signal,
-    // The step Save has stored the full before the pod was stopped.
+    // The task's step Save has already stored a full snapshot, so this takes none. It returns that revision, without an object key.
     takeFull: async () => ({
       key: '',
       place: cluster.name,

@@ -54,9 +54,12 @@ const STEPS: Record<Step, Advance> = {
 };
 
 /**
- * Restores a StatefulSet, one recorded step after the other. etcd is stopped only after Jobs of the same shape have reached the backups.
- * Every volume is filled beside its old data before any old data is moved. Until then, a failure or the cancellation of the task starts the
- * old etcd again; from then on, the restore is always completed.
+ * Reconciles a `restore` task, and returns the delay until the next reconciliation. The current step is recorded in the task's status.
+ *
+ * Probe tests that Jobs can run and read the backups. Save pins the target revision against retention. Stop scales the StatefulSet to 0.
+ * Fill restores each volume beside its old data, and Swap moves the restored data into place. Start and Check bring etcd back.
+ *
+ * A failure or cancellation in Stop or Fill leads to Undo, which starts the old etcd again. From Swap on, the restore is always completed.
  */
 export async function advanceRestore(run: TaskRun): Promise<number | undefined> {
   const { phase = 'Pending' } = run.status;
@@ -122,13 +125,13 @@ async function areDone(
   doing: string,
 ): Promise<boolean> {
   if (failed !== undefined) throw new TaskFailure(`The Job ${failed.name} failed: ${failed.why}`);
-  if (done === sizeOf(run)) return true;
+  if (done === memberCount(run)) return true;
   // Under a quota, the Jobs may run one after the other.
   const idleMs = Math.min(stepMs(run), run.operator.context.clock.now() - doneAtMs);
   if (!isRunning && heldUp !== undefined && idleMs > JOB_START_MS_MAX) {
     throw new TaskFailure(`No Job could start for ${JOB_START_MS_MAX / 60_000} minutes. ${heldUp.why} ${JOBS_REMEDY}`);
   }
-  await run.showProgress(`${run.status.step}: ${done}/${sizeOf(run)}`, `${doing} ${heldUp?.why ?? ''}`.trim());
+  await run.showProgress(`${run.status.step}: ${done}/${memberCount(run)}`, `${doing} ${heldUp?.why ?? ''}`.trim());
   return false;
 }
 
@@ -137,7 +140,7 @@ async function save(run: TaskRun): Promise<number | undefined> {
   await new VolumeJobs(run).removeStep('probe');
   const set = await findStatefulSet(run);
   // A user may have scaled the StatefulSet to 0 since the plan.
-  const size = set?.spec.replicas === 0 ? { replicas: sizeOf(run) } : {};
+  const size = set?.spec.replicas === 0 ? { replicas: memberCount(run) } : {};
   const members = set && planMembers(set, { ...run.task.spec.restore!, ...size }).members;
   const isAsPlanned = set?.metadata.uid === plan?.statefulSetUid && isDeepStrictEqual(members, plan?.members);
   if (set === undefined || !isAsPlanned || (await isUnplannedOther(run, set))) {
@@ -216,18 +219,18 @@ async function swap(run: TaskRun): Promise<number | undefined> {
   // A quota that had room for the probe has room for one Job of each member.
   await jobs.removeStep('fill');
   const { done, failed, heldUp } = await jobs.ensure('swap', set);
-  if (done === sizeOf(run)) return await goTo(run, 'Start', { message: 'Starting the members.' });
-  const progress = `Swap: ${done}/${sizeOf(run)}`;
-  const state = `etcd stays stopped until all members have the restored data, which ${done} of ${sizeOf(run)} have.`;
+  if (done === memberCount(run)) return await goTo(run, 'Start', { message: 'Starting the members.' });
+  const progress = `Swap: ${done}/${memberCount(run)}`;
+  const state = `etcd stays stopped until all members have the restored data, which ${done} of ${memberCount(run)} have.`;
   if (failed !== undefined) {
     await run.save({
       progress,
-      message: `${state} The Job ${failed.name} is repeated after: ${failed.why} ${oldData(run)}`,
+      message: `${state} The Job ${failed.name} is repeated after: ${failed.why} ${describeOldData(run)}`,
     });
     await jobs.remove(failed.name);
     return SWAP_AGAIN_MS;
   }
-  await run.showProgress(progress, heldUp && `${state} ${heldUp.why} ${oldData(run)}`);
+  await run.showProgress(progress, heldUp && `${state} ${heldUp.why} ${describeOldData(run)}`);
   return POLL_MS;
 }
 
@@ -260,7 +263,7 @@ async function check(run: TaskRun): Promise<number | undefined> {
   const { state, why } = await examine(run);
   if (state === 'wrong') return await fail(why);
   if (state === 'serves') {
-    const message = `etcd serves the state of revision ${plan?.revision} at revision ${raisedRevision}. ${why} ${oldData(run)}`;
+    const message = `etcd serves the state of revision ${plan?.revision} at revision ${raisedRevision}. ${why} ${describeOldData(run)}`;
     return await run.finish('Succeeded', message, { timeline: plan?.timeline, revision: plan?.revision });
   }
   if (stepMs(run) > CHECK_MS_MAX) return await fail(`The restored etcd did not pass its check. ${why}`);
@@ -311,7 +314,7 @@ async function undo(run: TaskRun): Promise<number | undefined> {
     return await end('The data of etcd is unchanged, and the StatefulSet was stopped before the task.');
   }
   // If another controller or a user has chosen a different size, that size stays.
-  if (set.spec.replicas !== 0 && set.spec.replicas !== sizeOf(run)) {
+  if (set.spec.replicas !== 0 && set.spec.replicas !== memberCount(run)) {
     return await unchecked(`The StatefulSet has ${set.spec.replicas} replicas now.`);
   }
   const missing = await podsOf(run, set).start();
@@ -331,7 +334,7 @@ async function undo(run: TaskRun): Promise<number | undefined> {
   return POLL_MS;
 }
 
-function oldData(run: TaskRun): string {
+function describeOldData(run: TaskRun): string {
   const where = run.status.step === 'Swap' ? 'still in its place, or in' : 'in';
   return `The old data is ${where} ${asideName(restoreId(run))} in each data directory.`;
 }
@@ -340,10 +343,10 @@ function oldData(run: TaskRun): string {
 function describeUndo(run: TaskRun): string {
   const { pin: last } = run.status.result ?? {};
   const byPin = last === undefined ? '' : `create a restore with to: { pin: ${last} }, or `;
-  return `${oldData(run)} To go back, ${byPin}stop all members and move the content of that folder up in place of the restored files.`;
+  return `${describeOldData(run)} To go back, ${byPin}stop all members and move the content of that folder up in place of the restored files.`;
 }
 
-function sizeOf({ status }: TaskRun): number {
+function memberCount({ status }: TaskRun): number {
   return status.plan?.members?.length ?? 0;
 }
 

@@ -5,7 +5,7 @@ import { taskCommand } from '../control/task-command.ts';
 import { planMoment } from '../tasks/moments.ts';
 import { TaskWaits, type TaskRun } from '../tasks/task-run.ts';
 
-/** /tmp has room for one full, so they are fetched one at a time. */
+/** Serialises the comparisons. Each downloads a full snapshot, and /tmp has space for only one. */
 let lastComparison: Promise<unknown> = Promise.resolve();
 
 export interface PasswordCheck {
@@ -23,7 +23,10 @@ interface Moment {
   revision: number;
 }
 
-/** Compares the passwords in the Secrets of the backup with those of the state that is restored. */
+/**
+ * Compares the passwords in the Secrets of the backup with those of the state that is restored. A restore also brings back etcd's old users
+ * and passwords, so a password that was rotated since then would stop working.
+ */
 export async function checkPasswords(run: TaskRun, moment: Moment): Promise<PasswordCheck> {
   const { auth, maintenanceAuth } = run.cluster();
   const names = [auth, maintenanceAuth].flatMap((user) => user?.username ?? []);

@@ -10,14 +10,15 @@ export interface DefaultMoment {
 }
 
 /**
- * Chooses the moment of a restore that names none. A StatefulSet that has lost its volumes starts an empty etcd at once, which is backed up
- * as a new timeline. So the newest state is then the very one that the restore is to replace. Pure.
- * @param ranges The oldest first.
+ * Chooses the point in time for a restore that names none. Normally that is the newest state, `to: {}`. But a StatefulSet that has lost its
+ * volumes starts an empty etcd at once, which is backed up as a new timeline (a separate history of revisions). If that happened within the
+ * last day, the end of the timeline before it is chosen.
+ * @param ranges The ranges of restorable revisions, oldest first.
  */
 export function defaultMoment(ranges: ListAnswer['ranges'], nowMs: number): DefaultMoment {
   const losses = ranges.flatMap((lost, index) => {
     const later = ranges.slice(index + 1);
-    // A restore, with or without a raised revision, goes on near the old revision or above it.
+    // A restored etcd continues near its old revision or above it. One that continues below half of it is taken to have started empty.
     const isLost = later.every(({ timeline, from }) => timeline > lost.timeline && from < lost.to / 2);
     return isLost && later[0] !== undefined ? { lost, next: later[0] } : [];
   });

@@ -50,11 +50,11 @@ export class EtcdFlags {
 
   /** etcd ignores all flags and variables when it has a file of settings. */
   get hasConfigFile(): boolean {
-    return this.#given('config-file') !== undefined;
+    return this.#flagOrVariable('config-file') !== undefined;
   }
 
   get(flag: string): Setting {
-    return this.hasConfigFile ? undefined : this.#given(flag);
+    return this.hasConfigFile ? undefined : this.#flagOrVariable(flag);
   }
 
   /** Replaces `$(NAME)` by earlier variables; an unknown one stays, as in Kubernetes. */
@@ -64,7 +64,7 @@ export class EtcdFlags {
     );
   }
 
-  #given(flag: string): Setting {
+  #flagOrVariable(flag: string): Setting {
     const variable = this.#variables.get(`ETCD_${flag.toUpperCase().replaceAll('-', '_')}`);
     const found = new Set(this.#script === undefined ? this.#inWords(flag).slice(-1) : this.#inScript(flag));
     const [value = variable, other] = found;

@@ -13,7 +13,7 @@ const CLUSTER_TOKEN = 'etcd-cluster';
 const LONE_PEER_URL = 'http://localhost:2380';
 
 /** Bitnami's chart has such a hook. */
-const PRE_STOP =
+const PRE_STOP_WARNING =
   'etcd has a preStop hook. If that removes a member from the cluster, the old etcd cannot start again after a restore that is given up.';
 
 export interface PlannedMembers {
@@ -57,15 +57,15 @@ export function planMembers(set: StatefulSet, restore: Restore): PlannedMembers 
       `With ETCD_DISASTER_RECOVERY, ${name} would replace the restored data by a snapshot of its own. Set disasterRecovery.enabled=false in its chart first.`,
     );
   }
-  const isHidden = flags.hasConfigFile || container.envFrom !== undefined;
+  const hasUnreadSettings = flags.hasConfigFile || container.envFrom !== undefined;
   return {
     members,
     clusterToken: known(flags.get('initial-cluster-token')) ?? CLUSTER_TOKEN,
     warnings: [
-      ...(isHidden
+      ...(hasUnreadSettings
         ? ['etcd has settings in a file or in envFrom, which were not read. Check the members of this plan.']
         : []),
-      ...(container.lifecycle?.preStop === undefined ? [] : [PRE_STOP]),
+      ...(container.lifecycle?.preStop === undefined ? [] : [PRE_STOP_WARNING]),
     ],
   };
 }
@@ -82,7 +82,7 @@ export function runningMembers(
     return memberOf(pod, flags, { set, container, options, isAlone: replicas === 1 });
   });
   if (replicas > 0) {
-    checkDistinct(members, fieldOf(options));
+    checkDistinct(members, taskFieldName(options));
   }
   return members;
 }
@@ -93,7 +93,7 @@ function podAt({ metadata: { name, namespace }, spec }: StatefulSet, container: 
   return { pod, flags: new EtcdFlags(container, pod) };
 }
 
-function fieldOf(options: VolumeOptions): string {
+function taskFieldName(options: VolumeOptions): string {
   return 'podName' in options ? 'replaceMember' : 'restore';
 }
 
@@ -107,7 +107,7 @@ export function etcdContainer({ metadata, spec }: StatefulSet, options: VolumeOp
   if (found !== undefined) return found;
   const names = containers.map(({ name }) => name).join(', ');
   throw new TaskFailure(
-    `Name the container of ${metadata.name} that runs etcd in ${fieldOf(options)}.container: ${names}.`,
+    `Name the container of ${metadata.name} that runs etcd in ${taskFieldName(options)}.container: ${names}.`,
   );
 }
 
@@ -121,19 +121,19 @@ function initialSize(flags: EtcdFlags): number {
   return new Set(entries.map((entry) => entry.split('=')[0])).size;
 }
 
-interface Surroundings {
+interface MemberContext {
   set: StatefulSet;
   container: Container;
   options: VolumeOptions;
   isAlone: boolean;
 }
 
-function memberOf(pod: Pod, flags: EtcdFlags, surroundings: Surroundings): PlannedMember {
+function memberOf(pod: Pod, flags: EtcdFlags, surroundings: MemberContext): PlannedMember {
   const { options, isAlone, container } = surroundings;
   const named = (template: string | undefined) => template?.replaceAll('{pod}', pod.name);
   const unknown = (what: string, field: string) =>
     new TaskFailure(
-      `The ${what} of ${pod.name} cannot be read from the StatefulSet. Name it in ${fieldOf(options)}.${field}.`,
+      `The ${what} of ${pod.name} cannot be read from the StatefulSet. Name it in ${taskFieldName(options)}.${field}.`,
     );
   // etcd takes its identity from the data directory and announces its name anew, so a wrong name does no harm.
   const name = named(options.memberName) ?? known(flags.get('name')) ?? pod.name;
@@ -163,7 +163,13 @@ function memberOf(pod: Pod, flags: EtcdFlags, surroundings: Surroundings): Plann
   };
 }
 
-function volumePlace(path: string, pod: Pod, flags: EtcdFlags, { set, container, isAlone }: Surroundings): VolumePlace {
+/** Finds the PersistentVolumeClaim and the mount that hold a directory of etcd's container. */
+function volumePlace(
+  path: string,
+  pod: Pod,
+  flags: EtcdFlags,
+  { set, container, isAlone }: MemberContext,
+): VolumePlace {
   const [mount] = (container.volumeMounts ?? [])
     .filter(({ mountPath }) => `${path}/`.startsWith(posix.join(mountPath, '/')))
     .toSorted((left, right) => right.mountPath.length - left.mountPath.length);

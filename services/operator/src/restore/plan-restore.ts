@@ -37,7 +37,7 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
   }
   const set = await findStatefulSet(run);
   if (set === undefined) throw new TaskWaits(`There is no StatefulSet ${name} in this namespace.`);
-  const { members, clusterToken, warnings: ofSet } = planMembers(set, restore);
+  const { members, clusterToken, warnings: statefulSetWarnings } = planMembers(set, restore);
   for (const claim of new Set(members.flatMap(({ data, wal = data }) => [data.claim, wal.claim]))) {
     const found = await operator.api.get(
       `/api/v1/namespaces/${task.metadata.namespace}/persistentvolumeclaims/${claim}`,
@@ -48,37 +48,41 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
     );
   }
   const pods = await new MemberPods(operator.api, set, members).existing();
-  const { target, sentence, warnings: ofTarget } = await planTarget(run, { api: operator.api, set, members, pods });
+  const {
+    target,
+    sentence,
+    warnings: targetWarnings,
+  } = await planTarget(run, { api: operator.api, set, members, pods });
   const isCurrent = (await storeWaitingChanges(run)) || to !== undefined;
   const chosen = to === undefined ? await chooseMoment(run) : { to, warnings: [] };
-  // A plan that warns of the loss leaves the choice to its approval.
+  // After a data loss, the restorers demand an explicit timeline. If the plan warns of the loss, approving it is that choice.
   const plan = chosen.warnings.length > 0 ? planDespiteLoss : planMoment;
   const {
     timeline,
     revision,
     latestObserved,
     database,
-    warnings: ofBackups,
+    warnings: backupWarnings,
   } = await plan(run, await momentFields(run, chosen.to));
   if (database?.overQuota === 'live-keys') {
     throw new TaskFailure(
       `The keys of revision ${revision} exceed the quota of etcd, which would refuse all writes. Restore it by command.`,
     );
   }
-  const { kept, lockout, warnings: ofPasswords } = await checkPasswords(run, { timeline, revision });
+  const { kept, lockout, warnings: passwordWarnings } = await checkPasswords(run, { timeline, revision });
   const warnings = [
-    ...ofPasswords,
-    ...ofTarget,
+    ...passwordWarnings,
+    ...targetWarnings,
     ...chosen.warnings,
-    ...ofSet,
+    ...statefulSetWarnings,
     ...(await peerWarnings(run, set, members)),
-    ...ofBackups,
+    ...backupWarnings,
     ...(isCurrent ? [] : [NOT_THE_PRESENT]),
   ];
   const owners = pauseFirst(set);
   const reached = latestObserved === undefined ? '' : `, reached by ${latestObserved}`;
   return {
-    summary: `Replaces the data of ${name} by revision ${revision} of timeline ${timeline}${reached}. ${sentence} All later changes are undone, and etcd is down meanwhile.${lockout === undefined ? '' : ` ${ofPasswords[0]}`}`,
+    summary: `Replaces the data of ${name} by revision ${revision} of timeline ${timeline}${reached}. ${sentence} All later changes are undone, and etcd is down meanwhile.${lockout === undefined ? '' : ` ${passwordWarnings[0]}`}`,
     timeline,
     revision,
     changes: [
@@ -104,7 +108,10 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
   };
 }
 
-/** @throws TaskFailure for another etcd than that of the backup, unless the task allows it. */
+/**
+ * Checks whether the StatefulSet runs the etcd that was backed up, and describes the result for the plan.
+ * @throws TaskFailure for another etcd than that of the backup, unless the task allows it.
+ */
 async function planTarget(run: TaskRun, found: Target) {
   const { backupName, restore } = run.task.spec;
   const { endpoints } = run.cluster();

@@ -18,7 +18,7 @@ type ServerOptions = Pick<Operator, 'api' | 'context' | 'settings' | 'signal'>;
 const TLS_SECRET = 'etcd-ops-operator-tls';
 /** Jobs trust this one certificate. Deleting its Secret and restarting the operator replaces it. */
 const CERTIFICATE_MS = 20 * 365 * 86_400_000;
-/** A Job reads thousands of deltas, and not each may cost two requests to the API server. */
+/** How long an accepted token is cached. A Job reads thousands of deltas, and each check costs two requests to the API server. */
 const ADMITTED_MS = 5_000;
 const ROUTE = /^\/([a-z0-9][-a-z0-9]*)\/([a-z0-9][-.a-z0-9]*)\/(list|stat|object)$/;
 

@@ -8,8 +8,9 @@ import { leadTo, type Target } from './restore-target.ts';
 const CLIENT_PORT = '2379';
 
 /**
- * Returns how to reach a StatefulSet that is not the etcd of the task's backup. It has the users of the restored data and certificates of
- * its own, which only an EtcdBackup of it can name. Without one, its pods are asked with the certificates of the task's backup.
+ * Returns the connection settings for a StatefulSet into which another cluster's backup was restored. Users and passwords come from the
+ * task's EtcdBackup, because they were restored with the data. Endpoints and certificates come from the target's own EtcdBackup. If it has
+ * none, the pods' addresses and the certificates of the task's EtcdBackup are used.
  */
 export async function accessToOther(run: TaskRun, target: Target): Promise<ClusterSpec> {
   const { tls, ...source } = run.cluster();

@@ -12,6 +12,10 @@ import { etcdContainer, initialClusterOf } from './plan-members.ts';
 import { asSentence, isQuotaUsedUp, isRefusedForGood, lastWarning, whyPodWaits } from './pod-trouble.ts';
 import { corePath, type Pod, type StatefulSet } from './stateful-set.ts';
 
+/**
+ * What a Job does. `probe` tests that it can read the backups. `fill` restores a member beside its old data, and `swap` moves the result
+ * into place. `join` prepares the volume of a replaced member.
+ */
 type Step = JobSettings['jobStep'];
 
 const TASK_LABEL = `${GROUP}/task`;
@@ -26,6 +30,7 @@ interface Job {
 }
 
 export interface JobsState {
+  /** Number of Jobs that have completed. */
   done: number;
   /** When the last of those ended; 0 if none has. */
   doneAtMs: number;
@@ -42,7 +47,7 @@ export function accessSecretName({ metadata }: EtcdTask): string {
   return `etcd-ops-restore-${metadata.uid}`;
 }
 
-/** Names Jobs and folders. It differs between plans, so that what was restored for an earlier one is never taken as done. */
+/** Returns the id in the names of a task's Jobs and folders. It differs between plans, so that an earlier plan's data is never reused. */
 export function restoreId(run: TaskRun): string {
   return run.tag(`restore ${run.status.plan?.id}`);
 }
@@ -66,7 +71,7 @@ export class VolumeJobs {
       if (why !== undefined) state.heldUp ??= { why: `${what}: ${why}`, isRefused: isRefusedForGood(why) };
     };
     const selector = encodeURIComponent(`${TASK_LABEL}=${this.#run.task.metadata.name}`);
-    let ofTask: Pod[] | undefined;
+    let taskPods: Pod[] | undefined;
     for (const [index, member] of this.#members.entries()) {
       const name = this.#nameOf(step, index);
       let job = await api.get<Job>(`${this.#jobs}/${name}`);
@@ -85,8 +90,8 @@ export class VolumeJobs {
         state.doneAtMs = Math.max(state.doneAtMs, Date.parse(completionTime) || 0);
         continue;
       }
-      ofTask ??= await api.list<Pod>(`${corePath(this.#namespace, 'pods')}?labelSelector=${selector}`);
-      const pods = ofTask.filter((pod) => pod.metadata.ownerReferences?.some(({ uid }) => uid === metadata.uid));
+      taskPods ??= await api.list<Pod>(`${corePath(this.#namespace, 'pods')}?labelSelector=${selector}`);
+      const pods = taskPods.filter((pod) => pod.metadata.ownerReferences?.some(({ uid }) => uid === metadata.uid));
       const failure = reached('Failed');
       const pending = pods.find(({ status }) => status?.phase === 'Pending');
       if (failure !== undefined) {
@@ -156,11 +161,11 @@ export class VolumeJobs {
       priorityClassName,
       imagePullSecrets,
       affinity,
-      securityContext: ofPod,
+      securityContext: podSecurity,
     } = set.spec.template.spec;
     const options = task.spec.restore ?? task.spec.replaceMember!;
     const { resources = RESOURCES, podLabels, podAnnotations, ...placement } = options.jobs ?? {};
-    const ofEtcd = etcdContainer(set, options).securityContext;
+    const etcdSecurity = etcdContainer(set, options).securityContext;
     const mounts = new Mounts(step !== 'probe');
     const settings = {
       jobStep: step,
@@ -184,14 +189,14 @@ export class VolumeJobs {
       workingDir: '/tmp',
       volumeMounts: mounts.mounts,
       resources,
-      securityContext: securityOf({ ...ofPod, ...ofEtcd }, ofEtcd),
+      securityContext: securityOf({ ...podSecurity, ...etcdSecurity }, etcdSecurity),
       terminationMessagePolicy: 'FallbackToLogsOnError',
     };
     const pod = {
       restartPolicy: 'Never',
       automountServiceAccountToken: false,
       enableServiceLinks: false,
-      securityContext: ofPod,
+      securityContext: podSecurity,
       nodeSelector,
       tolerations,
       priorityClassName,
@@ -260,11 +265,11 @@ function lastLine(pods: readonly Pod[]): string | undefined {
  */
 function securityOf(
   { runAsUser, runAsNonRoot }: { runAsUser?: number; runAsNonRoot?: boolean },
-  ofEtcd: object | undefined,
+  etcdSecurity: object | undefined,
 ): object {
   const isRoot = runAsUser === 0 || (runAsUser === undefined && runAsNonRoot !== true);
   return {
-    ...ofEtcd,
+    ...etcdSecurity,
     // The image names its user, and a kubelet cannot tell by a name that it is not root.
     runAsUser: isRoot ? 0 : (runAsUser ?? 1000),
     privileged: false,

@@ -14,6 +14,7 @@ const LINE_LENGTH_MAX = 300;
 
 /** The answer of a restorer to a request that plans, or that writes a plan. */
 export interface LiveAnswer {
+  /** Identifies the plan. It is sent back after the approval, so that exactly this plan is written. */
   confirmation: string;
   timeline: number;
   revision: number;
@@ -22,7 +23,7 @@ export interface LiveAnswer {
   warnings: readonly string[];
   /** Why the plan cannot be written as it is. */
   obstacle?: string | undefined;
-  /** Says what was asked for and is not so afterwards. */
+  /** Set if some of the requested keys do not end up in the requested state. */
   failure: EtcdOpsError | undefined;
   written?: number | undefined;
   /** The pinned state before the first write. */
@@ -79,7 +80,7 @@ async function plan(run: TaskRun, change: LiveChange, why: string, refusal?: Etc
   const answer = await ask(run, change, undefined);
   const { confirmation, timeline, revision, changes, leftOut, warnings, obstacle, failure } = answer;
   if (obstacle !== undefined) return await run.finish('Failed', obstacle);
-  // The same plan again: its refusal had another cause than a change.
+  // The new plan equals the refused one, so a change in etcd was not the cause of the refusal.
   if (refusal !== undefined && confirmation === run.status.plan?.confirmation) throw refusal;
   if (changes.length === 0) {
     if (failure !== undefined) return await run.finish('Failed', describeThrown(failure));
@@ -157,6 +158,7 @@ async function finishWritten(
   );
 }
 
+/** Returns the user name under which the task appears in the audit trail. */
 function userOf({ task: { metadata } }: TaskRun): string {
   return `EtcdTask ${metadata.namespace}/${metadata.name} ${metadata.uid}`;
 }

@@ -18,7 +18,7 @@ const PINS_NAMED_MAX = 10;
 
 type MomentFields = Pick<PlanRequest, Exclude<keyof Moment, 'pin'>>;
 
-/** Returns a moment as the fields of a request, which knows no pins, and takes times in UTC only. */
+/** Converts a task's point in time into request fields. The restorers' API takes only UTC, and a revision in place of a pin's id. */
 export async function momentFields(run: TaskRun, { time, pin, ...rest }: Moment = {}): Promise<MomentFields> {
   if (pin !== undefined) {
     const { timeline, revision } = await fetchPin(run, pin);
@@ -27,7 +27,10 @@ export async function momentFields(run: TaskRun, { time, pin, ...rest }: Moment 
   return { ...(rest as MomentFields), ...(time === undefined ? {} : { time: new Date(time).toISOString() }) };
 }
 
-/** @throws TaskFailure that names the newest pins. */
+/**
+ * Finds a pin, which protects a revision from retention, by its id or the last part of that.
+ * @throws TaskFailure that names the newest pins.
+ */
 export async function fetchPin(run: TaskRun, wanted: string): Promise<PinRecord> {
   const { context, signal } = run.operator;
   const { name, store } = run.cluster();
@@ -50,6 +53,7 @@ export async function planDespiteLoss(run: TaskRun, request: MomentFields): Prom
   }
 }
 
+/** Asks the restorers for a restore plan, which resolves a point in time to a timeline and a revision. Nothing is restored. */
 export async function planMoment(run: TaskRun, request: Omit<PlanRequest, 'cluster' | 'token'>): Promise<PlanAnswer> {
   const options = { answer: planAnswerSchema, timeoutMs: PLAN_TIMEOUT_MS };
   return await callApi(run.operator.context.ops, 'plan', { cluster: run.cluster().name, ...request }, options);

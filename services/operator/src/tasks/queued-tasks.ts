@@ -32,7 +32,7 @@ export async function advanceSnapshot(run: TaskRun): Promise<number | undefined>
 
 /** Orders the full snapshot of a task once. Returns undefined until it is stored. */
 export async function takeFull(run: TaskRun): Promise<z.infer<typeof fullSchema> | undefined> {
-  const job = await follow(run, 'Taking a full snapshot.', async (request) => {
+  const job = await submitAndPoll(run, 'Taking a full snapshot.', async (request) => {
     const { outcome } = await callApi(run.operator.context.ops, 'snapshot', request, { answer: snapshotAnswerSchema });
     if (outcome === 'busy') throw new TaskWaits('Another full snapshot of this etcd is being taken.');
   });
@@ -47,7 +47,7 @@ export async function takeFull(run: TaskRun): Promise<z.infer<typeof fullSchema>
 /** Reconciles a `prove` task: requests a verification of the backups, and reports its verdict. */
 export async function advanceProof(run: TaskRun): Promise<number | undefined> {
   const scope = run.task.spec.prove?.all === true ? { all: true } : {};
-  const job = await follow(run, 'Proving the backups.', async (request) => {
+  const job = await submitAndPoll(run, 'Proving the backups.', async (request) => {
     await storeWaitingChanges(run);
     await callApi(run.operator.context.ops, 'verify', { ...request, ...scope }, { answer: verifyAnswerSchema });
   });
@@ -94,7 +94,7 @@ async function fetchJob({ operator }: TaskRun, id: string): Promise<JobAnswer | 
 }
 
 /** Sends a request under the uid of the task, so that restorers do it once however often they get it. Returns its job when that is done. */
-async function follow(
+async function submitAndPoll(
   run: TaskRun,
   message: string,
   send: (request: { cluster: string; id: string }) => Promise<void>,

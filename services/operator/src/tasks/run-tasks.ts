@@ -72,11 +72,12 @@ export async function runTasks(
     throw new TaskWaits(`The EtcdBackup ${name} ${why}`);
   };
 
+  /** Takes the write lock on the task's etcd. Throws TaskWaits while another task holds it. */
   const takeTurn = (task: EtcdTask): void => {
     const running = tasks
       .list(task.metadata.namespace)
       .filter(({ status }) => status?.phase === 'Running' && status.plan !== undefined);
-    const rival = [...running, ...writing.values()].find((other) => isRival(other, task));
+    const rival = [...running, ...writing.values()].find((other) => writesToSameEtcd(other, task));
     if (rival !== undefined) throw new TaskWaits(`The task ${rival.metadata.name} is writing to the same etcd.`);
     writing.set(keyOf(task.metadata), task);
   };
@@ -118,9 +119,9 @@ export async function runTasks(
     signal,
     work,
   });
-  /** What others can change of a task that is not finished. */
+  /** The last seen uid, approval and deletion of each task. Only their change or a lost status enqueues it, not each status update. */
   const seen = new Map<string, string>();
-  const poll = (task: EtcdTask): void => {
+  const enqueueIfChanged = (task: EtcdTask): void => {
     const { uid, annotations, deletionTimestamp, finalizers = [] } = task.metadata;
     const key = keyOf(task.metadata);
     const state = `${uid} ${annotations?.[APPROVAL]} ${deletionTimestamp} ${task.status?.phase === undefined}`;
@@ -131,7 +132,7 @@ export async function runTasks(
       queue.add(key);
     }
   };
-  tasks.follow(poll);
+  tasks.follow(enqueueIfChanged);
   tasks.onDelete(({ metadata }) => {
     seen.delete(keyOf(metadata));
     if (writing.has(keyOf(metadata))) queue.add(keyOf(metadata));
@@ -139,7 +140,7 @@ export async function runTasks(
   await queue.ended();
 }
 
-function isRival(other: EtcdTask, task: EtcdTask): boolean {
+function writesToSameEtcd(other: EtcdTask, task: EtcdTask): boolean {
   if (other.metadata.namespace !== task.metadata.namespace || other.metadata.name === task.metadata.name) return false;
   const set = statefulSetNameOf(task.spec);
   return other.spec.backupName === task.spec.backupName || (set !== undefined && set === statefulSetNameOf(other.spec));
@@ -162,7 +163,7 @@ async function advance(run: TaskRun): Promise<number | undefined> {
       againMs = await ADVANCE[typeOf(run.task)](run);
       reportOtherApproval(run);
     } catch (error) {
-      againMs = await handle(error, run);
+      againMs = await handleFailure(error, run);
     }
   }
   if (isFinished(run.task) && !isDeleted) await run.recordOutcome();
@@ -186,7 +187,7 @@ function reportOtherApproval(run: TaskRun): void {
 }
 
 /** Shows a failure in the status. Rethrows one that may pass, so that the step is retried. */
-async function handle(error: unknown, run: TaskRun): Promise<number | undefined> {
+async function handleFailure(error: unknown, run: TaskRun): Promise<number | undefined> {
   if (run.operator.signal.aborted || isKubernetesError(error, 409)) throw error;
   const isBeforeFirstFull = isEtcdOpsError(error, 'NO_BACKUP') && run.status.phase !== 'Running';
   if (error instanceof TaskWaits || isBeforeFirstFull) {

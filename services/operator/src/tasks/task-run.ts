@@ -75,11 +75,17 @@ function outcomeText({ metadata: { namespace, name }, spec }: EtcdTask, phase: s
 
 export interface TaskSurroundings {
   operator: Operator;
-  /** @throws TaskWaits while the backup is missing, not accepted, or unknown to the restorers. */
+  /**
+   * Returns the cluster spec of the task's EtcdBackup.
+   * @throws TaskWaits while the backup is missing, not accepted, or unknown to the restorers.
+   */
   cluster: () => ClusterSpec;
   /** The members of the backup's etcd as they were last seen; empty if they are not known. */
   reportedMembers: () => EtcdFacts['members'];
-  /** @throws TaskWaits while another task writes to the same etcd. Otherwise this one does, until it stops running. */
+  /**
+   * Takes the write lock on the task's etcd.
+   * @throws TaskWaits while another task writes to the same etcd. Otherwise this one does, until it stops running.
+   */
   takeTurn: () => void;
   /** When the status of this task was last written, by the monotonic clock. */
   savedAt: { ms: number };

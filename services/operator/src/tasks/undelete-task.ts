@@ -15,7 +15,7 @@ import type { TaskSpec } from '../resources/etcd-task.ts';
 import type { LiveChange } from './live-change.ts';
 import { momentFields } from './moments.ts';
 
-/** Returns the selection and the options of a task as a request. Only the lists of objects and the registry have other names there. */
+/** Converts a task's spec into a request to the restorers. A few fields have other names there, such as `objectName` for `names`. */
 export function requestOfTask(spec: Omit<NonNullable<TaskSpec['undelete']>, 'from'>): UndeleteRequest {
   const { namespaces, kinds, names, registryPrefix, since, ...fields } = spec;
   return requestFields({
@@ -36,7 +36,10 @@ export function obstacleOf({ otherCluster }: { otherCluster?: { backups: string;
   );
 }
 
-/** Returns what a plan does to volumes, which comes before its other changes. */
+/**
+ * Lists what a plan does before its other changes: it keeps PersistentVolumes whose disks are about to be deleted (`endangered`), binds the
+ * others again, and cancels deletions that are still pending.
+ */
 export function volumeChanges({
   volumes = [],
   pendingDeletions = [],

@@ -4,8 +4,9 @@ import { fetchPin } from './moments.ts';
 import { TaskFailure, type TaskRun } from './task-run.ts';
 
 /**
- * Reconciles an `unpin` task, which releases the automatic pin of a data loss or a deletion. Other pins may be the platform's, so a tenant
- * cannot release them.
+ * Reconciles an `unpin` task. When keys are lost or deleted by accident, the services pin the revision before that, so that retention keeps
+ * it. Releasing the pin accepts the loss, and ends its alarm. Only such automatic pins, which have `endedBy` or `deletion`, can be released
+ * here: the others may belong to the platform's administrators.
  */
 export async function advanceUnpin(run: TaskRun): Promise<undefined> {
   const { pin } = run.task.spec.unpin!;

@@ -7,10 +7,10 @@ import { ownerReference } from '../resources/fields.ts';
 import { TaskWaits, type TaskRun } from './task-run.ts';
 
 /** The API server learns of a new Role a moment after it has stored it. */
-const PERMISSION = { deadlineMs: 5_000, delayMsMax: 500 };
+const RBAC_RETRY = { deadlineMs: 5_000, delayMsMax: 500 };
 
 /** Clusters whose Secret is in use: two tasks that plan at once would take it from each other. */
-const LENT = new Set<string>();
+const CLUSTERS_IN_USE = new Set<string>();
 
 /**
  * Lets the restorers write to the etcd of a task while `use` runs, and not before or after. They get endpoints and credentials from a
@@ -19,12 +19,12 @@ const LENT = new Set<string>();
 export async function withWriterSecret<Result>(run: TaskRun, use: () => Promise<Result>): Promise<Result> {
   const { operator, task } = run;
   const cluster = run.cluster();
-  if (LENT.has(cluster.name)) throw new TaskWaits('Another task is reading or writing the same etcd.');
+  if (CLUSTERS_IN_USE.has(cluster.name)) throw new TaskWaits('Another task is reading or writing the same etcd.');
   const { namespace, name } = writerSecretOf({ namespace: task.metadata.namespace, name: task.spec.backupName });
   const metadata = { namespace, name, labels: OWN_LABELS, ownerReferences: [ownerReference(task)] };
   const access = new SecretAccess(operator, metadata);
   const path = `/api/v1/namespaces/${namespace}/secrets/${name}`;
-  LENT.add(cluster.name);
+  CLUSTERS_IN_USE.add(cluster.name);
   try {
     await access.allow([name]);
     await access.bind(operator.settings.operatorRestorers);
@@ -35,17 +35,17 @@ export async function withWriterSecret<Result>(run: TaskRun, use: () => Promise<
       data: await writerValues(cluster, operator),
     });
     const shouldRetry = (error: unknown): boolean => isEtcdOpsError(error, 'SECRET_UNREADABLE');
-    return await retry(use, { ...PERMISSION, shouldRetry, signal: operator.signal });
+    return await retry(use, { ...RBAC_RETRY, shouldRetry, signal: operator.signal });
   } finally {
     // If this fails, Kubernetes deletes the objects together with the task that owns them.
     await Promise.allSettled([operator.api.delete(path), access.withdraw()]);
-    LENT.delete(cluster.name);
+    CLUSTERS_IN_USE.delete(cluster.name);
   }
 }
 
 /** Removes what a replica that was killed has left. */
 export async function removeWriterSecret(run: TaskRun): Promise<void> {
-  if (LENT.has(run.cluster().name)) return;
+  if (CLUSTERS_IN_USE.has(run.cluster().name)) return;
   const { operator, task } = run;
   const { namespace, name } = writerSecretOf({ namespace: task.metadata.namespace, name: task.spec.backupName });
   await operator.api.delete(`/api/v1/namespaces/${namespace}/secrets/${name}`);

@@ -7,6 +7,10 @@ const count = integerSetting({ min: 0, max: Number.MAX_SAFE_INTEGER, default: 0 
 
 /** The environment of a Job that restores or replaces the data on a member's volume. Only the operator sets it. */
 export const jobSettings = z.object({
+  /**
+   * `probe` tests that the backups can be read. `fill` restores the member beside its old data, and `swap` moves the result into place.
+   * `join` prepares the volume of a replaced member.
+   */
   jobStep: z.enum(['probe', 'fill', 'swap', 'join']),
   /** Names the folders of this restore on the volume. */
   jobId: z.string().regex(/^[0-9a-f]{8}$/),

@@ -6,8 +6,11 @@ import { text } from 'node:stream/consumers';
 import { failureSchema } from '@etcd-ops/bus';
 import { ERROR_CODES, EtcdOpsError, isEtcdOpsError, retry, type ErrorCode, type ObjectStore } from '@etcd-ops/core';
 
-/** A fill waits for a replica of the operator to come back. A probe gives up sooner, because etcd still runs and nothing is lost. */
-const PATIENCE = {
+/**
+ * Retry deadline and socket timeout for each kind of Job. `fill` restores a volume while etcd is stopped, so it waits for the operator to
+ * come back. `probe` only tests the access while etcd still runs, so it gives up sooner.
+ */
+const TIMEOUTS = {
   fill: { deadlineMs: 180_000, silenceMs: 120_000 },
   probe: { deadlineMs: 45_000, silenceMs: 30_000 },
 };
@@ -22,9 +25,9 @@ type ReadOptions = NonNullable<Parameters<ObjectStore['stream']>[1]>;
 export async function openServedStore(
   url: string,
   accessDir: string,
-  step: keyof typeof PATIENCE,
+  step: keyof typeof TIMEOUTS,
 ): Promise<ObjectStore> {
-  const { deadlineMs, silenceMs } = PATIENCE[step];
+  const { deadlineMs, silenceMs } = TIMEOUTS[step];
   const [token, ca] = await Promise.all(['token', 'ca.crt'].map((name) => readFile(join(accessDir, name), 'utf8')));
   // Only the operator's own certificate is trusted, so the name in it says nothing more.
   const agent = new Agent({ keepAlive: true, ca, checkServerIdentity: () => undefined });

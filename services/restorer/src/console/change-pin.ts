@@ -18,7 +18,8 @@ interface PinContext {
 }
 
 /**
- * Pins a restore point, or releases a pin.
+ * Pins a restore point, or releases a pin. Retention never deletes what a pinned revision needs. A request's `tag` is an idempotency key:
+ * if a pin with that tag exists, it is returned.
  * @throws EtcdOpsError USAGE; STORE_NOT_FOUND naming the existing pins; errors of planning a restore to this point.
  */
 export async function changePin(request: PinRequest, { context, identities, signal }: PinContext): Promise<PinAnswer> {

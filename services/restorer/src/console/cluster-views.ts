@@ -25,9 +25,9 @@ export interface ClusterViewsOptions {
   identitiesAtHand: IdentityLoader;
 }
 
-/** Keys of encrypted backups, and the place of a repository, may change while this process runs. */
-const SOURCE_MS = 60_000;
-/** Only fulls are marked, and this concerns other objects. */
+/** How long an opened repository is reused. Its location and its decryption keys may change while this process runs. */
+const SOURCE_TTL_MS = 60_000;
+/** The retention options require this value, but it has no effect here: the console shows the fate of full snapshots only. */
 const ORPHAN_GRACE_MS = 3_600_000;
 
 /** Reads repositories for the pages of the console, which has neither their stores nor their keys. */
@@ -44,7 +44,7 @@ export class ClusterViews implements AsyncDisposable {
   /** @throws EtcdOpsError USAGE, or what reading the backups throws. */
   async read({ cluster, view, moment = '', query = {} }: ViewRequest): Promise<unknown> {
     await this.#refresh(cluster);
-    return await READS[view](this.#reads, { cluster, moment, query });
+    return await VIEW_READERS[view](this.#reads, { cluster, moment, query });
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -55,7 +55,7 @@ export class ClusterViews implements AsyncDisposable {
     const { service, identitiesAtHand } = this.#options;
     const spec = specOf(service, cluster);
     const nowMs = Date.now();
-    if (nowMs - (this.#sourcesAtMs.get(cluster) ?? 0) < SOURCE_MS) return;
+    if (nowMs - (this.#sourcesAtMs.get(cluster) ?? 0) < SOURCE_TTL_MS) return;
     const [store, identities] = await Promise.all([service.openStore(spec.store), identitiesAtHand(spec.name)]);
     this.#reads.add(
       new RepositorySource({
@@ -75,13 +75,14 @@ export class ClusterViews implements AsyncDisposable {
   }
 }
 
-interface Place {
+interface ViewArguments {
   cluster: string;
+  /** The id of a point in time. It is empty for views of the whole repository. */
   moment: string;
   query: unknown;
 }
 
-const READS: Readonly<Record<ViewName, (reads: LocalReads, place: Place) => Promise<unknown>>> = {
+const VIEW_READERS: Readonly<Record<ViewName, (reads: LocalReads, place: ViewArguments) => Promise<unknown>>> = {
   timeline: async (reads, { cluster }) => await reads.timeline(cluster),
   activity: async (reads, { cluster, query }) => await reads.activity(cluster, parse(activityQuerySchema, query)),
   findMoment: async (reads, { cluster, query }) => await reads.findMoment(cluster, parse(findMomentQuerySchema, query)),
@@ -98,7 +99,7 @@ const READS: Readonly<Record<ViewName, (reads: LocalReads, place: Place) => Prom
   past: async (reads, place) => await reads.keysToUndelete(momentOf(place), parse(planRequestSchema, place.query)),
 };
 
-function momentOf({ cluster, moment }: Place): { cluster: string; moment: string } {
+function momentOf({ cluster, moment }: ViewArguments): { cluster: string; moment: string } {
   return { cluster, moment: parse(momentIdSchema, moment) };
 }
 

@@ -93,7 +93,7 @@ export function createConsoleApi({ context, identitiesAtHand, restoreRoots, stop
       answer: settingsAnswerSchema,
       handler: async ({ cluster }) => {
         const settings = listSettings(specOf(context, cluster), restoreRoots);
-        // The settings are known without the queue, which may be out of reach.
+        // Finding the restorers on the members' hosts needs NATS. If that fails, the settings are returned without them.
         const pools = await memberPools(context, cluster).catch(() => []);
         return pools.length === 0 ? settings : { ...settings, memberPools: pools };
       },
@@ -114,7 +114,10 @@ export function createConsoleApi({ context, identitiesAtHand, restoreRoots, stop
   ];
 }
 
-/** `etcdops.view`: parts of the backups as the pages show them. Further requests go to the restorer that has the moment open. */
+/**
+ * Serves `etcdops.view`, through which the web console browses backups. Any restorer may answer the first request. Its reply names a
+ * subject of its own, `reader`, so that further requests reach the restorer that already has that revision open.
+ */
 export function createViewsApi(sessions: ReadSessions, views: ClusterViews): ApiEndpoint[] {
   const reader = `view.${sessions.reader}`;
   const endpoint = {
@@ -126,7 +129,7 @@ export function createViewsApi(sessions: ReadSessions, views: ClusterViews): Api
   async function* partsOf(request: ViewRequest): AsyncGenerator<ReadPart, void, undefined> {
     const answer = await views.read(request);
     yield { facts: { reader } };
-    yield await packed(answer);
+    yield await gzippedPart(answer);
   }
   return [
     apiEndpoint<ViewRequest, unknown>({ ...endpoint, name: 'view' }),
@@ -134,10 +137,10 @@ export function createViewsApi(sessions: ReadSessions, views: ClusterViews): Api
   ];
 }
 
-/** `etcdops.live`: running clusters as the pages show and change them. */
+/** Serves `etcdops.live`, through which the web console reads and edits running clusters. */
 export function createLiveApi(sessions: ReadSessions, clusters: LiveClusters): ApiEndpoint {
   async function* partsOf(request: LiveRequest, signal: AbortSignal): AsyncGenerator<ReadPart, void, undefined> {
-    yield await packed(await clusters.answer(request, signal));
+    yield await gzippedPart(await clusters.answer(request, signal));
   }
   return apiEndpoint<LiveRequest, unknown>({
     name: 'live',
@@ -149,6 +152,6 @@ export function createLiveApi(sessions: ReadSessions, clusters: LiveClusters): A
   });
 }
 
-async function packed(answer: unknown): Promise<ReadPart> {
+async function gzippedPart(answer: unknown): Promise<ReadPart> {
   return { list: 'parts', entry: {}, bytes: { json: await compress(JSON.stringify(answer)) } };
 }

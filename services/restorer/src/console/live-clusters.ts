@@ -14,6 +14,7 @@ export interface LiveClustersOptions {
 }
 
 interface Connected {
+  /** The handlers of the console's calls, with their connection to etcd. */
   pages: Promise<LiveHandlers>;
   /** Calls in progress. */
   running: number;
@@ -27,12 +28,12 @@ export function isChange(call: LiveCall): boolean {
   return CHANGES.includes(call);
 }
 
-/** Connections to running clusters, made when a page asks for one. */
+/** Runs the web console's reads and edits on running etcd clusters. It connects on first use, and closes idle connections. */
 export class LiveClusters implements AsyncDisposable {
   readonly #options: LiveClustersOptions;
   /** By cluster and access, so that a changed credential leads to a new connection. */
   readonly #connected = new Map<string, Connected>();
-  readonly #tidying = setInterval(() => this.#closeIdle(), IDLE_MS / 5).unref();
+  readonly #idleTimer = setInterval(() => this.#closeIdle(), IDLE_MS / 5).unref();
 
   constructor(options: LiveClustersOptions) {
     this.#options = options;
@@ -49,7 +50,7 @@ export class LiveClusters implements AsyncDisposable {
       if (isEtcdOpsError(error, 'ETCD_AUTH')) return { refused: 'NO_CREDENTIAL' };
       throw error;
     }
-    // Never the query, which has values and passwords. The audit of the console has the user and the keys.
+    // The query is not logged, because it has values and passwords. The console's audit log records the user and the keys.
     if (isChange(call)) service.logger.info({ cluster, call }, 'A change of a running cluster was requested');
     const key = JSON.stringify([name, access]);
     const connected = this.#connected.get(key) ?? this.#connect(key, access);
@@ -68,7 +69,7 @@ export class LiveClusters implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    clearInterval(this.#tidying);
+    clearInterval(this.#idleTimer);
     const all = [...this.#connected.values()];
     this.#connected.clear();
     await Promise.all(all.map(close));

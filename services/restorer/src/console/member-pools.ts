@@ -1,7 +1,10 @@
 import { clusterKey, isPoolServed, owners, poolsWithoutRestorer, type Bus } from '@etcd-ops/bus';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 
-/** Returns the voting members that can be restored on their own hosts, because a restorer serves a pool with the member's name. */
+/**
+ * Returns the voting members that can be restored directly on their own hosts. A pool is a named queue of restore tasks. A restorer on a
+ * member's host serves the pool with that member's name.
+ */
 export async function memberPools(
   { bus, ops }: Pick<ServiceContext, 'bus' | 'ops'>,
   cluster: string,
@@ -15,11 +18,11 @@ export async function memberPools(
   );
 }
 
-/** Returns the names that are also pools with a restorer, or none if there are fewer than two. */
+/** Returns the member names whose pool a restorer serves. The result is empty if there are fewer than two. */
 export async function findServedMembers(ops: Bus, names: readonly string[]): Promise<string[]> {
   if (names.length < 2) return [];
   const seen = await Promise.all(names.map((pool) => isPoolServed(ops, { kind: 'restore', pool })));
-  // Most fleets have no such pools, and need not wait for another check.
+  // A restorer can be missed between two of its pull requests, hence the slower check below. Most fleets have no such pools, and skip it.
   if (!seen.includes(true)) return [];
   const missing = await poolsWithoutRestorer(
     ops,

@@ -2,10 +2,10 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { standingAlarms, type DeletionAlarm, type DeletionWatch, type ClusterReport } from '@etcd-ops/bus';
 import { alarmsNotUndone, summarizeAlarms } from '@etcd-ops/actions/health';
 
-/** Each reading lists a folder of the store, and the operator asks for the fleet all day. */
+/** Minimum interval between two reads of a cluster's pins. Each lists a folder of the store, and the operator polls all day. */
 const READ_EVERY_MS = 15_000;
-const READINGS_MAX = 8;
-/** A slow store must not hold the list of all clusters back. The next list has its answer. */
+const CONCURRENT_READS_MAX = 8;
+/** How long a fleet report waits for the pins. The answer of a slower store is used by the next report. */
 const WAIT_MS = 500;
 
 type Open = NonNullable<ClusterReport['deletions']>;
@@ -16,7 +16,11 @@ interface PinReading {
   released: ReadonlySet<string>;
 }
 
-/** Tracks the open deletion alarms. An alarm ends when its keys are back, after a day, or when a user releases its pin. */
+/**
+ * Tracks which deletion alarms are still open. The uploader raises such an alarm when a deletion of keys looks accidental, and pins the
+ * revision before it against retention. The alarm ends when the keys are back, after a day, or when a user releases the pin. A release
+ * shows only in the object store, so this class reads and caches the pins.
+ */
 export class OpenAlarms {
   readonly #pinsOf: (cluster: string) => Promise<readonly string[]>;
   readonly #readings = new Map<string, PinReading>();
@@ -40,7 +44,7 @@ export class OpenAlarms {
       .filter(([cluster]) => !this.#beingRead.has(cluster) && nowMs - readMs(cluster) >= READ_EVERY_MS)
       .filter(([cluster, alarms]) => this.#unreleased(cluster, alarms).some(({ pin }) => pin !== undefined))
       .toSorted(([left], [right]) => readMs(left) - readMs(right))
-      .slice(0, READINGS_MAX - this.#beingRead.size)
+      .slice(0, CONCURRENT_READS_MAX - this.#beingRead.size)
       .map(async ([cluster, alarms]) => await this.#readPins(cluster, alarms, nowMs));
     if (readings.length > 0) await Promise.race([Promise.all(readings), delay(WAIT_MS, undefined, { ref: false })]);
     return new Map(
@@ -74,7 +78,7 @@ export class OpenAlarms {
   }
 }
 
-/** Returns the newest first. */
+/** Returns the current alarms whose deletion has not been undone, newest first. */
 function notUndone(watch: DeletionWatch, nowMs: number): DeletionAlarm[] {
   return alarmsNotUndone(standingAlarms(watch, nowMs)?.alarms ?? [], nowMs);
 }

@@ -41,11 +41,11 @@ import type { OpenAlarms } from './open-alarms.ts';
 import type { RepositoryReadings } from './repository-readings.ts';
 
 /** All pages of one listing come from the same reading, and several gateways share it. */
-const FRESH_MS = 2_000;
+const LISTING_TTL_MS = 2_000;
 /** Finding out that a service is missing takes a second, so no list waits for it. */
 const SERVICES_FRESH_MS = 5_000;
 const SERVICES_USABLE_MS = 30_000;
-/** The first reading comes soon, because a repair needs the records that it has seen. */
+/** Delay before the first inspection of the repositories. It is short, because a repair rewrites lost records from memory. */
 const FIRST_RECONCILE_MS = 15_000;
 
 /** The cluster reports without the state of their repositories, and the known deletion alarms. */
@@ -54,10 +54,14 @@ interface Listing {
   alarms: Map<string, DeletionAlarm[]>;
 }
 
-interface Known {
+/** What the KV buckets of NATS hold about one cluster. */
+interface ClusterRecords {
+  /** The watcher that captures the cluster's events, and its last report. */
   owner?: Owner;
+  /** The newest revision that the uploader has stored. */
   position?: Position;
   watch?: DeletionWatch;
+  /** The last finished task of each kind, such as `full` or `copy.<destination>`. */
   done: Map<string, LastDone>;
   attempts: StandingFailure[];
   mirrors: Stored<MirrorReport>[];
@@ -69,7 +73,7 @@ export class FleetReader {
   readonly #specs: () => readonly ClusterSpec[];
   readonly #alarms: OpenAlarms;
   readonly #repositories: RepositoryReadings;
-  #read: { atMs: number; listing: Promise<Listing> } | undefined;
+  #cachedListing: { atMs: number; listing: Promise<Listing> } | undefined;
   #servicesAskedMs = 0;
   #services: { atMs: number; running: RunningServices } | undefined;
 
@@ -85,14 +89,22 @@ export class FleetReader {
     this.#repositories = repositories;
   }
 
+  /**
+   * Returns the next page of reports, sorted by cluster name.
+   * @param confirm First checks the cached state of repositories against their stores: that of one cluster, or with `true` the stalest.
+   */
   async page(after: string | undefined, confirm?: true | string): Promise<FleetAnswer> {
-    void this.#askServices();
-    if (this.#read === undefined || Date.now() - this.#read.atMs > FRESH_MS || confirm !== undefined) {
+    void this.#refreshServices();
+    if (
+      this.#cachedListing === undefined ||
+      Date.now() - this.#cachedListing.atMs > LISTING_TTL_MS ||
+      confirm !== undefined
+    ) {
       const listing = this.#list(true);
-      listing.catch(() => (this.#read = undefined));
-      this.#read = { atMs: Date.now(), listing };
+      listing.catch(() => (this.#cachedListing = undefined));
+      this.#cachedListing = { atMs: Date.now(), listing };
     }
-    const { atMs, listing } = this.#read;
+    const { atMs, listing } = this.#cachedListing;
     const { lines, alarms } = await listing;
     const confirmed =
       confirm === undefined ? {} : { confirmed: await this.#repositories.confirm(lines, confirm, Date.now()) };
@@ -115,20 +127,21 @@ export class FleetReader {
       await delay(pauseMs, undefined, { signal, ref: false }).catch(() => undefined);
       if (signal.aborted) return;
       // The services report an outage of NATS themselves.
-      if (Date.now() - (this.#read?.atMs ?? 0) >= pauseMs) await this.#list(false).catch(() => undefined);
+      if (Date.now() - (this.#cachedListing?.atMs ?? 0) >= pauseMs) await this.#list(false).catch(() => undefined);
     }
   }
 
-  async #askServices(): Promise<void> {
+  async #refreshServices(): Promise<void> {
     if (Date.now() - this.#servicesAskedMs < SERVICES_FRESH_MS) return;
     const atMs = (this.#servicesAskedMs = Date.now());
     const running = await runningServices(this.#buses.bus).catch(() => undefined);
     this.#services = running && { atMs, running };
   }
 
+  /** Builds all reports. `isShown` is false if no client has asked, and only the background repairs need them. */
   async #list(isShown: boolean): Promise<Listing> {
     const [known, delivery] = await Promise.all([readAll(this.#buses), readable(readDelivery(this.#buses.bus))]);
-    const clusters = this.#specs().map((spec) => [spec, known.get(clusterKey(spec.name)) ?? nothing()] as const);
+    const clusters = this.#specs().map((spec) => [spec, known.get(clusterKey(spec.name)) ?? emptyRecords()] as const);
     const watches = clusters.flatMap(([{ name }, { watch }]) => (watch === undefined ? [] : [[name, watch] as const]));
     const alarms = isShown ? await this.#alarms.of(new Map(watches), Date.now()) : undefined;
     const lines = clusters
@@ -145,11 +158,11 @@ export class FleetReader {
   }
 }
 
-function nothing(): Known {
+function emptyRecords(): ClusterRecords {
   return { done: new Map(), attempts: [], mirrors: [] };
 }
 
-async function readAll({ bus, ops }: { bus: Bus; ops: Bus }): Promise<Map<string, Known>> {
+async function readAll({ bus, ops }: { bus: Bus; ops: Bus }): Promise<Map<string, ClusterRecords>> {
   const [held, state, restores] = await Promise.all([
     owners(bus).all(),
     positions(bus).scan(),
@@ -161,9 +174,9 @@ async function readAll({ bus, ops }: { bus: Bus; ops: Bus }): Promise<Map<string
   const done = lastDone(bus).select(state, /^last\./);
   const tried = attempts(bus).select(state, /^attempt\./);
   const reports = mirrorReports(bus).select(state, /^mirror\./);
-  const known = new Map<string, Known>();
-  const of = (cluster: string): Known => {
-    const found = known.get(cluster) ?? nothing();
+  const known = new Map<string, ClusterRecords>();
+  const of = (cluster: string): ClusterRecords => {
+    const found = known.get(cluster) ?? emptyRecords();
     known.set(cluster, found);
     return found;
   };
@@ -182,7 +195,11 @@ async function readAll({ bus, ops }: { bus: Bus; ops: Bus }): Promise<Map<string
   return known;
 }
 
-function toClusterReport(spec: ClusterSpec, known: Known, deletions: ClusterReport['deletions']): ClusterReport {
+function toClusterReport(
+  spec: ClusterSpec,
+  known: ClusterRecords,
+  deletions: ClusterReport['deletions'],
+): ClusterReport {
   const { owner, position, done, attempts: tried, mirrors: reports } = known;
   const failures = standing(spec, owner, [...captureFailure(owner), ...tried, ...endedFailures([...done])]);
   const durable = durableState(position, done.get('full'));
@@ -205,7 +222,7 @@ function toClusterReport(spec: ClusterSpec, known: Known, deletions: ClusterRepo
 
 function storesOf(
   spec: ClusterSpec,
-  done: Known['done'],
+  done: ClusterRecords['done'],
 ): Pick<ClusterReport, 'store' | 'destinations' | 'mistakenFolders'> {
   const destinations = spec.destinations?.map(({ name, periodMs, store }) => {
     const copiedAt = done.get(`copy.${name}`)?.tick;

@@ -8,25 +8,29 @@ import { ChainProbe } from '../reconcile/chain-probe.ts';
 import { mayRepair, RepositoryRepair } from '../reconcile/repository-repair.ts';
 import type { RepositorySource } from './repository-readings.ts';
 
-/** The readings of the other repositories of a store wait behind one. */
+/** Timeout for inspecting one repository. The other repositories in the same store wait meanwhile. */
 const READING_TIMEOUT_MS = 120_000;
 const PROBE_TIMEOUT_MS = 15_000;
-/** A proof that was ordered here and has changed nothing is repeated after this time. */
+/** Minimum interval between two requests for a proof of one repository. */
 const ORDER_AGAIN_MS = 6 * 3_600_000;
-/** A proof is dated by the clock of another host, and stored a little later. */
+/** Tolerance for the time of a proof. A proof is dated by the clock of another host, and stored a little later. */
 const PROOF_DELAY_MS = 5 * 60_000;
 
-/** Inspects the repository of one cluster for problems, and repairs what it can. `RepositoryReadings` decides when. */
+/**
+ * Inspects the repository of one cluster for problems, and repairs what it can. `RepositoryReadings` decides when. A reading (`read`)
+ * inspects the whole repository. A probe (`confirm`) checks cheaply that the last reading still holds. A proof is a test restore that is
+ * compared with etcd's hashes.
+ */
 export class RepositoryReader implements RepositorySource {
   readonly #context: ServiceContext;
   readonly #loadIdentities: IdentityLoader;
   readonly #stop: AbortSignal;
-  /** When a proof was last ordered, with the key and without it. */
+  /** When a proof was last requested, by whether the decryption key was available then. */
   readonly #orderedMs = new Map<boolean, number>();
   #repair: { store: string; repair: RepositoryRepair } | undefined;
   /** It is set while the last reading has left nothing to repair. */
   #healthy: { settings: string; probe: ChainProbe } | undefined;
-  /** A healthy repository may still lack the record of a loss, so no probe replaces a reading whose repair had to wait. */
+  /** True if repairs were not allowed at the last reading. Once they are, a new reading is forced, because a loss may be unrecorded. */
   #isRepairDeferred = false;
 
   constructor(context: ServiceContext, loadIdentities: IdentityLoader, stop: AbortSignal) {
@@ -117,6 +121,7 @@ export class RepositoryReader implements RepositorySource {
       () => undefined,
     );
     const sinceMs = Date.parse(at) - PROOF_DELAY_MS;
+    // An `edge` record only compares a full with the deltas before it, and is no test restore.
     return proofs?.every(({ proof, provedAtMs }) => proof === 'edge' || provedAtMs < sinceMs) === true;
   }
 

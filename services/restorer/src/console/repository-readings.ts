@@ -5,7 +5,7 @@ import type { ClusterReport } from '@etcd-ops/bus';
 /** Interval between readings. Only they reveal changes that others make to a store. Each costs a listing, and a request per full. */
 const PERIOD_MS = 10 * 60_000;
 /** The interval grows by this time per cluster, so that a thousand clusters are read once an hour. */
-const PERIOD_MS_EACH = 3_600;
+const PERIOD_MS_PER_CLUSTER = 3_600;
 /** The shorter interval for a repository with a problem, so that a repair shows soon. */
 const TROUBLED_PERIOD_MS = 60_000;
 /** These problems end only with time, so they do not shorten the interval. */
@@ -14,12 +14,12 @@ const LASTING = new Set(['gap', 'backups-lost', 'settings-weakened']);
 const PROBES_IN_PERIOD = 12;
 /** The heartbeat waits for the first reading of every repository, and a probe is cheap, so those follow each other closely. */
 const PAUSE_MS = { usual: 250, short: 25 };
-/** One request confirms this many readings, and waits so long for them. The next request may use an answer that came too late. */
+/** Limits of `confirm`: the clusters per call, its timeout, and how long the next call may use a result that came too late. */
 const CONFIRM = { clusters: 20, waitMs: 2_500, usableMs: 20_000 };
 /** A reading that takes longer goes on beside those of other stores. */
 const SLOW_MS = 2_000;
 const READINGS_MAX = 32;
-/** A slow store must not hold the list of all clusters back. The next list has its answer. */
+/** How long `refresh` waits for a reading. The result from a slower store goes into the next report. */
 const WAIT_MS = 500;
 /** The tasks after which a repository may have other problems. */
 const TASKS = ['full', 'verify'];
@@ -35,10 +35,10 @@ export interface RepositorySource {
   confirm(report: ClusterReport): Promise<boolean>;
 }
 
-interface Known {
+interface RepositoryState {
   source: RepositorySource;
   reading?: RepositoryReading | undefined;
-  /** The tasks that had ended before the last reading, and its time. */
+  /** The `taskFingerprint` at the last reading. When it changes, a new reading is due. */
   tasks?: string | undefined;
   readMs: number;
   /** When a reading or a probe last listed the store, and the revision that was stored by then. */
@@ -49,7 +49,7 @@ interface Known {
   running?: Promise<void> | undefined;
 }
 
-/** `repeat` is the reading of a repository that has a problem. */
+/** `read` inspects the whole repository, `repeat` does so early because it has a problem, and `probe` is the cheap check. */
 type Work = 'read' | 'repeat' | 'probe';
 
 /**
@@ -59,7 +59,7 @@ type Work = 'read' | 'repeat' | 'probe';
 export class RepositoryReadings {
   readonly #open: () => RepositorySource;
   readonly #signal: AbortSignal;
-  readonly #known = new Map<string, Known>();
+  readonly #known = new Map<string, RepositoryState>();
   #due = new Map<string, { line: ClusterReport; work: Work; nowMs: number }>();
   readonly #busyStores = new Set<string>();
   #isReading = false;
@@ -84,7 +84,7 @@ export class RepositoryReadings {
   async refresh(reports: readonly ClusterReport[], nowMs: number, isShown = true): Promise<void> {
     const names = new Set(reports.map(({ cluster }) => cluster));
     for (const cluster of this.#known.keys()) if (!names.has(cluster)) this.#known.delete(cluster);
-    this.#periodMs = Math.max(PERIOD_MS, reports.length * PERIOD_MS_EACH);
+    this.#periodMs = Math.max(PERIOD_MS, reports.length * PERIOD_MS_PER_CLUSTER);
     this.#due = new Map();
     for (const report of this.#oldestFirst(reports)) {
       const work = this.#dueWork(report, nowMs, isShown);
@@ -103,14 +103,14 @@ export class RepositoryReadings {
       .slice(0, CONFIRM.clusters);
     const probe = async (report: ClusterReport): Promise<void> => {
       // A reading in progress may have listed the store before this request, so a new one follows it.
-      await this.#of(report).running;
+      await this.#stateOf(report).running;
       await this.#run(report, 'probe', nowMs);
     };
     const late = this.#late?.which === which && nowMs - this.#late.beganMs < CONFIRM.usableMs ? this.#late : undefined;
     const ended = late?.ended ?? Promise.all(chosen.map(probe)).then(() => true);
     const hasEnded = await Promise.race([ended, delay(CONFIRM.waitMs, false, { ref: false })]);
     this.#late = hasEnded ? undefined : (late ?? { which, beganMs: nowMs, ended });
-    for (const known of hasEnded ? [] : chosen.map((report) => this.#of(report))) {
+    for (const known of hasEnded ? [] : chosen.map((report) => this.#stateOf(report))) {
       known.isOverdue = known.running !== undefined;
     }
     return hasEnded;
@@ -131,7 +131,7 @@ export class RepositoryReadings {
     if (known !== undefined) known.tasks = undefined;
   }
 
-  #of({ cluster }: ClusterReport): Known {
+  #stateOf({ cluster }: ClusterReport): RepositoryState {
     const known = this.#known.get(cluster) ?? { source: this.#open(), readMs: 0, checkedMs: 0 };
     this.#known.set(cluster, known);
     return known;
@@ -140,15 +140,15 @@ export class RepositoryReadings {
   #oldestFirst(reports: readonly ClusterReport[]): ClusterReport[] {
     // A capture may continue backups of which NATS has no record.
     const stored = reports.filter(({ durable, last, capture }) => (durable ?? last['full'] ?? capture) !== undefined);
-    return stored.toSorted((left, right) => this.#of(left).checkedMs - this.#of(right).checkedMs);
+    return stored.toSorted((left, right) => this.#stateOf(left).checkedMs - this.#stateOf(right).checkedMs);
   }
 
   #dueWork(report: ClusterReport, nowMs: number, isShown: boolean): Work | undefined {
-    const { tasks, reading, readMs, checkedMs, revision, running } = this.#of(report);
+    const { tasks, reading, readMs, checkedMs, revision, running } = this.#stateOf(report);
     if (running !== undefined) return undefined;
     // Periods begin at round times, so that several restorers read at about the same time, and agree.
     const hasBegun = (periodMs: number): boolean => Math.floor(nowMs / periodMs) !== Math.floor(readMs / periodMs);
-    if (tasks !== tasksOf(report) || (isShown && hasBegun(this.#periodMs))) return 'read';
+    if (tasks !== taskFingerprint(report) || (isShown && hasBegun(this.#periodMs))) return 'read';
     const isBroken = reading?.invariants === undefined || Object.values(reading.invariants).includes('no');
     const isTroubled = isBroken || (isShown && reading.problems.some(({ id }) => !LASTING.has(id)));
     if (isTroubled && hasBegun(TROUBLED_PERIOD_MS)) return 'repeat';
@@ -162,7 +162,7 @@ export class RepositoryReadings {
       const next = [...this.#due.values()].find(({ line: report }) => !this.#busyStores.has(serverOf(report)));
       if (next === undefined) break;
       const { line: report, work, nowMs } = next;
-      const pauseMs = work === 'probe' || this.#of(report).reading === undefined ? PAUSE_MS.short : PAUSE_MS.usual;
+      const pauseMs = work === 'probe' || this.#stateOf(report).reading === undefined ? PAUSE_MS.short : PAUSE_MS.usual;
       this.#due.delete(report.cluster);
       this.#busyStores.add(serverOf(report));
       const ended = this.#run(report, work, nowMs).finally(() => {
@@ -176,15 +176,15 @@ export class RepositoryReadings {
   }
 
   #run(report: ClusterReport, work: Work, nowMs: number): Promise<void> {
-    const known = this.#of(report);
+    const known = this.#stateOf(report);
     return (known.running ??= check(known, report, work, nowMs).finally(() => (known.running = undefined)));
   }
 }
 
-async function check(known: Known, report: ClusterReport, work: Work, nowMs: number): Promise<void> {
+async function check(known: RepositoryState, report: ClusterReport, work: Work, nowMs: number): Promise<void> {
   if (work !== 'probe' || !(await known.source.confirm(report))) {
     const recent = work === 'repeat' ? known.reading : undefined;
-    known.tasks = tasksOf(report);
+    known.tasks = taskFingerprint(report);
     known.readMs = nowMs;
     known.reading = await known.source.read(report, recent);
     if (recent !== undefined && known.reading === recent) return;
@@ -194,6 +194,6 @@ async function check(known: Known, report: ClusterReport, work: Work, nowMs: num
   known.revision = report.durable?.revision;
 }
 
-function tasksOf({ durable, last }: ClusterReport): string {
+function taskFingerprint({ durable, last }: ClusterReport): string {
   return [durable?.timeline, ...TASKS.map((kind) => last[kind]?.at)].join();
 }

@@ -20,9 +20,10 @@ import { parseBackupMoment, wrongRequest } from './moment-of-word.ts';
 import { openPlanned, openRepository, openRequested, type ReadContext } from './read-context.ts';
 import type { ListedPart, ReadPart } from './read-parts.ts';
 
+/** An answer in pieces, which the caller packs into pages: `facts` are top-level fields, and each `entry` is appended to its `list`. */
 type Parts = AsyncGenerator<ReadPart, void, undefined>;
 
-/** Answers `etcdops.get`. */
+/** Answers `etcdops.get` from the backups. A moment is the whole key space as it was at one revision. */
 export async function* answerGet(request: GetRequest, context: ReadContext): Parts {
   await using opened = new AsyncDisposableStack();
   const { moment, count } = await readKeys(request, await actionContext(request, context, { opened }));
@@ -132,6 +133,7 @@ function leaseField(lease: bigint): { lease?: string } {
 
 function historyPart(entry: NotedEntry, values: boolean): ListedPart {
   const { revision, key, put, storedBytes, reachedMs, isTimeClose, timeline } = entry;
+  // etcd records no times. `time` is a close estimate of when the revision was written, and `before` is only an upper bound.
   const reached = reachedMs === undefined ? undefined : new Date(reachedMs).toISOString();
   const about = {
     revision,

@@ -30,7 +30,10 @@ export interface WritingContext {
 
 type Context = ReadContext & WritingContext;
 
-/** Answers `etcdops.undelete` with the plan, and with `write` also with the outcome. */
+/**
+ * Answers `etcdops.undelete`, which writes deleted keys from the backups into a running cluster. A first request returns only the plan and
+ * a confirmation token. A second one with that token in `write` applies the plan, and adds an entry to the audit trail.
+ */
 export async function answerUndelete(message: UndeleteRequest, context: Context): Promise<ReadPart[]> {
   const { cluster, write: confirmation, user: _user, ...request } = message;
   using opened = new DisposableStack();
@@ -133,7 +136,7 @@ export function answerParts(
   return [{ facts }, ...entries];
 }
 
-/** Clients derive the kind, namespace and name of an object from its key. */
+/** Drops the fields of an entry that need not be sent. Clients derive the kind, namespace and name of an object from its key. */
 function shortened({ kind: _kind, namespace: _namespace, name: _name, orphaned, ...entry }: Record<string, unknown>) {
   return orphaned === true ? { ...entry, orphaned } : entry;
 }

@@ -4,7 +4,9 @@ import { failureOf, recordChange, type Bus } from '@etcd-ops/bus';
 interface Outcome {
   written?: number;
   verified?: number;
+  /** The keys that were skipped, because another client changed them after the plan was made. */
   changedMeanwhile?: string[];
+  /** The state before the first write, and the pin that keeps it restorable. */
   undo?: { revision: number; timeline: number; pin: string };
 }
 
@@ -16,7 +18,7 @@ interface Change<Report> {
   /** The number of keys that the plan changes. */
   keys: number;
   write: () => Promise<Report>;
-  /** Returns the keys that were asked for and are not as they were. */
+  /** Returns the requested keys that did not get their earlier state back. */
   missing: (report: Report) => readonly string[];
 }
 

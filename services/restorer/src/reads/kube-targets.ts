@@ -7,8 +7,9 @@ import { credentialsFolder } from './writer-access.ts';
 const SUFFIX = '.kubeconfig';
 
 /**
- * Returns by name the kubeconfigs that the operator has put beside the credential of a cluster. A request only chooses among them: a
- * kubeconfig can run programs and name files, so none is ever taken from a request.
+ * Lists the Kubernetes API servers through which an undelete may recreate objects, as a map from name to kubeconfig path. An administrator
+ * puts each `<name>.kubeconfig` into the cluster's credentials folder. A request can only choose among them, because a kubeconfig can run
+ * programs and read files.
  */
 export async function listKubeTargets(cluster: string, directory: string | undefined): Promise<Map<string, string>> {
   if (directory === undefined) return new Map();

@@ -3,13 +3,13 @@ import { EtcdOpsError, type LocalizedText } from '@etcd-ops/core';
 import { parseMomentWord, TimeError, type MomentWord } from '@etcd-ops/texts/parse';
 
 /**
- * Parses `latest`, a time, a revision, or a revision with its timeline (`184467@2`), as `etcd-ops diff` does. A time without a zone is in
- * this host's zone.
+ * Parses a point in the backups as a user types it for `etcd-ops diff`: `latest`, a time, a revision, or `184467@2` for a revision of
+ * timeline 2. A time without a zone is in this host's zone. `live`, the running etcd, is refused here.
  * @throws EtcdOpsError USAGE
  */
 export function parseBackupMoment(typed: string): BackupWord {
   const word = parseWord(typed);
-  if (word.kind === 'live') throw noMoment(typed);
+  if (word.kind === 'live') throw invalidMomentError(typed);
   return word;
 }
 
@@ -18,11 +18,11 @@ function parseWord(typed: string): MomentWord {
     return parseMomentWord(typed, { nowMs: Date.now() });
   } catch (error) {
     if (!(error instanceof TimeError)) throw error;
-    throw noMoment(typed, error.isTimeLike ? error.said : undefined);
+    throw invalidMomentError(typed, error.isTimeLike ? error.said : undefined);
   }
 }
 
-function noMoment(
+function invalidMomentError(
   typed: string,
   why = {
     en: 'write a time, a revision, one of a timeline (184467@2), or latest',

@@ -32,8 +32,9 @@ interface Opened {
 }
 
 /**
- * Shares open moments between reads. Each stays open for a while after its last read, because a moment of an encrypted repository is in no
- * cache.
+ * A reference-counted cache of open moments. A moment is etcd's key space at one past revision, rebuilt from the backups. Opening one is
+ * costly, so only a few are opened at a time. Each stays open for `idleMs` after its last read, because moments of encrypted backups are
+ * not cached on disk.
  */
 export class OpenMoments implements AsyncDisposable {
   readonly #opened = new Map<string, Opened>();
@@ -79,7 +80,9 @@ export class OpenMoments implements AsyncDisposable {
   #open(wanted: WantedMoment, open: (onProgress: OnProgress) => Promise<StoredMoment>): Opened {
     const listeners = new Set<OnProgress>();
     const opened: Opened = {
-      moment: this.#inTurn(wanted, () => open((progress) => listeners.forEach((listener) => listener(progress)))),
+      moment: this.#openWhenSlotIsFree(wanted, () =>
+        open((progress) => listeners.forEach((listener) => listener(progress))),
+      ),
       users: 0,
       listeners,
       closing: undefined,
@@ -89,7 +92,10 @@ export class OpenMoments implements AsyncDisposable {
     return opened;
   }
 
-  async #inTurn({ cluster, store, bytes }: WantedMoment, open: () => Promise<StoredMoment>): Promise<StoredMoment> {
+  async #openWhenSlotIsFree(
+    { cluster, store, bytes }: WantedMoment,
+    open: () => Promise<StoredMoment>,
+  ): Promise<StoredMoment> {
     using slot = this.#slots.claim({
       cluster,
       store,

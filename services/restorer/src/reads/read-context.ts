@@ -41,7 +41,7 @@ export async function openRepository(
   };
 }
 
-/** Opens the moment that the fields of a request name. */
+/** Opens the moment that a request names. A moment is etcd's key space at one past revision, rebuilt from the backups. */
 export async function openRequested(
   repository: BackupRepository,
   request: ReadPoint,
@@ -118,6 +118,7 @@ export function requestedBackups(
   let listed: BackupRepository | undefined;
   const list = async (): Promise<BackupRepository> => (listed = await openRepository(request, context));
   return {
+    // A search lists the repository again, to see the newest deltas. Other calls reuse the last listing.
     repository: async (isForSearch) => (isForSearch ? undefined : listed) ?? (await list()),
     open: async (point) => opened.use(await openRequested(listed ?? (await list()), point, context)).moment,
   };

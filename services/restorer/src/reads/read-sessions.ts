@@ -35,16 +35,19 @@ const PAGE_BYTES_MAX = 512 * 1024;
 /** Room for headers and for the fields of every page. */
 const PAGE_OVERHEAD_BYTES = 8 * 1024;
 
-/** The reads in progress of one restorer. They end with the scope. */
+/**
+ * Serves answers that are too large or too slow for one NATS reply. Each answer is kept as a session, and each page names in `next` the
+ * subject on which the client requests the following one.
+ */
 export class ReadSessions implements AsyncDisposable {
-  /** Part of the subject of further pages, which only this restorer has. */
+  /** A random id in the subjects of further pages, which routes their requests to this restorer. */
   readonly reader = randomUUID().slice(0, 8);
   readonly #options: ReadSessionsOptions;
   readonly #stop = new AbortController();
   readonly #moments: OpenMoments;
-  /** The least recently used first. */
+  /** The sessions, least recently used first. With `isKept`, one outlives its last page, so that a lost reply can be requested again. */
   readonly #reads = new Map<string, { name: ReadName; read: PagedRead; isKept: boolean }>();
-  readonly #tidying = setInterval(() => this.#forget(READS_MAX), READ_IDLE_MS / 4).unref();
+  readonly #evictionTimer = setInterval(() => this.#evict(READS_MAX), READ_IDLE_MS / 4).unref();
 
   constructor(options: ReadSessionsOptions) {
     this.#options = options;
@@ -60,7 +63,7 @@ export class ReadSessions implements AsyncDisposable {
     partsOf: (context: ReadContext) => AsyncIterable<ReadPart>,
     { isChange = false }: { isChange?: boolean } = {},
   ): Promise<object> {
-    this.#forget(READS_MAX - 1);
+    this.#evict(READS_MAX - 1);
     const { ops, ...shared } = this.#options;
     const context: ReadContext = {
       ...shared,
@@ -75,7 +78,7 @@ export class ReadSessions implements AsyncDisposable {
     const begun = { name, read, isKept: name !== 'view' };
     this.#reads.set(id, begun);
     const first = await this.page(id, 0);
-    // Only a change that takes longer has a subject under which its client can ask again.
+    // A slow change has returned a `next` subject by now. Keep its result, so that the client can ask again without repeating it.
     begun.isKept ||= isChange;
     return first;
   }
@@ -100,7 +103,7 @@ export class ReadSessions implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    clearInterval(this.#tidying);
+    clearInterval(this.#evictionTimer);
     this.#stop.abort();
     await Promise.all([...this.#reads.values()].map(({ read }) => read[Symbol.asyncDispose]()));
     this.#reads.clear();
@@ -108,7 +111,7 @@ export class ReadSessions implements AsyncDisposable {
   }
 
   /** Ends idle reads, and the least recently used ones above `keep`. */
-  #forget(keep: number): void {
+  #evict(keep: number): void {
     const idleBeforeMs = Date.now() - READ_IDLE_MS;
     for (const [id, { read }] of this.#reads) {
       if (this.#reads.size <= keep && read.usedMs >= idleBeforeMs) continue;

@@ -15,7 +15,8 @@ const NEEDED_KINDS = new Set(['delta', 'full', 'manifest', 'timeline']);
 
 /**
  * Checks with two requests that a repository that was found healthy still is: the objects of the newest chain are unchanged, and new deltas
- * continue it. After any other change, the caller inspects the whole repository.
+ * continue it. After any other change, the caller inspects the whole repository. A chain is a full snapshot and the deltas after it. The
+ * two requests are a listing, and a stat of `cluster.json`.
  */
 export class ChainProbe {
   readonly #cluster: string;
@@ -58,8 +59,9 @@ export class ChainProbe {
         revision = name.last;
       } else known.push(object);
     }
-    const isShort = durable !== undefined && (durable.timeline !== this.#timeline || durable.revision > revision);
-    if (isShort || record?.bytes !== this.#recordBytes || digestOf(known) !== this.#digest) return false;
+    const lacksStoredRevisions =
+      durable !== undefined && (durable.timeline !== this.#timeline || durable.revision > revision);
+    if (lacksStoredRevisions || record?.bytes !== this.#recordBytes || digestOf(known) !== this.#digest) return false;
     this.#revision = revision;
     this.#digest = digestOf(listed);
     return true;
@@ -69,7 +71,7 @@ export class ChainProbe {
     const prefix = clusterPrefix(this.#cluster);
     const listed: ObjectInfo[] = [];
     for await (const object of store.list(prefix, { after: this.#after, signal })) {
-      // The folders of timelines begin with this letter, and the many witnesses follow them.
+      // Fulls and deltas are in the folders of timelines, whose names begin with `t`. Stop before the many hash records that sort later.
       if (!object.key.startsWith(`${prefix}t`)) break;
       listed.push(object);
     }

@@ -23,9 +23,10 @@ import {
 } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 
-/** The pause doubles while fulls do not help, as when the store deletes each one. */
+/** Backoff between the full snapshots that a repair requests. It doubles while they do not help, as when the store deletes each one. */
 const FULL_PAUSE_MS = { first: 60_000, max: 6 * 3_600_000 };
 
+/** What the repository has lost: all full snapshots, a part of the newest chain (a full and its deltas), or metadata records. */
 type Loss = 'fulls' | 'chain' | 'records';
 type Context = Pick<ServiceContext, 'bus' | 'clock' | 'logger'>;
 
@@ -39,16 +40,17 @@ interface Observed extends RepositoryContents {
 }
 
 /**
- * Repairs the invariants of one repository: it writes missing records again, and queues a full where the newest state cannot be restored
- * with the configured keys. Each loss goes into `cluster.json`, so that every host reports it after the repair.
+ * Repairs a repository whose objects were deleted or damaged. It rewrites `cluster.json` and the records of timelines, each of which
+ * describes one unbroken history of etcd. It queues a full snapshot if the newest state cannot be restored with the configured decryption
+ * keys. Each loss is noted in `cluster.json`, so that every host still reports it after the repair.
  */
 export class RepositoryRepair {
   readonly #context: Context;
-  /** The records of the last reading. Only `init` could make the shared secrets in the first one again. */
+  /** The last seen `cluster.json`, kept to write it again. Without this copy, only `etcd-ops init` could recreate its shared secrets. */
   #record: ClusterRecord | undefined;
   #timelines = new Map<number, TimelineRecord>();
   #hadFull = false;
-  #orders = { count: 0, nextMs: 0 };
+  #fullBackoff = { count: 0, nextMs: 0 };
 
   constructor(context: Context) {
     this.#context = context;
@@ -69,10 +71,10 @@ export class RepositoryRepair {
     if (!this.#hadFull && last?.summary['store'] !== store.description) return false;
     // The scheduler repeats a full that has failed, and one that has just ended may be missing from the listing.
     const isSettled = last?.ok !== false && last?.finishedAt === line.last['full']?.at;
-    const ofChain = isSettled ? await this.#orderFull(observed) : undefined;
-    const ofTimelines = await this.#restoreTimelines(observed);
-    const ofRecord = this.#lossOfRecord(observed);
-    const loss = ofChain ?? lossBeforeFull(observed, last) ?? ofRecord ?? ofTimelines;
+    const chainLoss = isSettled ? await this.#orderFull(observed) : undefined;
+    const timelineLoss = await this.#restoreTimelines(observed);
+    const recordLoss = this.#lossOfRecord(observed);
+    const loss = chainLoss ?? lossBeforeFull(observed, last) ?? recordLoss ?? timelineLoss;
     if (loss !== undefined) await this.#recordLoss(hasFull ? loss : 'fulls', observed);
     else if (typeof backups.record === 'object') this.#record = backups.record;
     return loss !== undefined;
@@ -82,20 +84,20 @@ export class RepositoryRepair {
   async #orderFull({ spec: { name: cluster }, reading, inventory }: Observed): Promise<Loss | undefined> {
     const { bus, clock, logger } = this.#context;
     const invariant = ['chain', 'keys'].find((id) => reading.invariants?.[id] === 'no');
-    if (invariant === undefined) this.#orders = { count: 0, nextMs: 0 };
-    const { count, nextMs } = this.#orders;
+    if (invariant === undefined) this.#fullBackoff = { count: 0, nextMs: 0 };
+    const { count, nextMs } = this.#fullBackoff;
     if (invariant === undefined || clock.now() < nextMs) return undefined;
     const [id, createdAt] = [randomUUID(), new Date(clock.now()).toISOString()];
-    // Uploaders of 0.5 refuse a new cause, and `request` would let them write under a lost mount.
+    // `gap` is the nearest cause that uploaders of 0.5 accept. With `request`, they would write into the mount point of a lost disk.
     const outcome = await dispatchTask(bus, { version: 1, id, kind: 'full', cluster, cause: 'gap', createdAt });
     if (outcome !== 'accepted') return undefined;
     const pauseMs = Math.min(FULL_PAUSE_MS.first * 2 ** count, FULL_PAUSE_MS.max);
-    this.#orders = { count: count + 1, nextMs: clock.now() + pauseMs };
+    this.#fullBackoff = { count: count + 1, nextMs: clock.now() + pauseMs };
     logger.info({ cluster, invariant, task: id }, 'Requested a full snapshot to repair the backups');
     // A failed proof is a problem of its own.
-    const isOfProof =
+    const isDueToFailedProof =
       inventory.doubts !== undefined && !reading.problems.some((one) => one.id === 'newest-not-restorable');
-    return invariant === 'chain' && !isOfProof ? 'chain' : undefined;
+    return invariant === 'chain' && !isDueToFailedProof ? 'chain' : undefined;
   }
 
   async #restoreTimelines({ spec: { name }, store, line, inventory, signal }: Observed): Promise<Loss | undefined> {

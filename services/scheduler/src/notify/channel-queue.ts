@@ -10,8 +10,8 @@ import type { Notifications } from './notification-settings.ts';
 export const EVENTS_MAX = 100;
 /** Further events are dropped for a channel. NATS delivers no more than 1,000 unacknowledged lines, and the other channels need some. */
 export const QUEUED_EVENTS_MAX = 500;
-const LIMITED_MS_FIRST = 10_000;
-const LIMITED_MS_MAX = 400_000;
+const RATE_LIMIT_PAUSE_MS_FIRST = 10_000;
+const RATE_LIMIT_PAUSE_MS_MAX = 400_000;
 /** The longest backoff, so that a receiver that recovers gets the firing alerts within this time. */
 const OFFER_PAUSE_MS_MAX = 30_000;
 
@@ -38,7 +38,10 @@ interface Batch {
   isDelivered: Promise<boolean>;
 }
 
-/** Queues the notifications of one channel, and sends them in order, with at most one call per interval. */
+/**
+ * Queues the notifications of one channel, and sends them in order, with at most one call per interval. A channel is the webhook or the
+ * command. `deliver` is for one-time events, and retries them itself. `offer` is for alerts, which the caller offers again.
+ */
 export class ChannelQueue {
   readonly #name: string;
   readonly #channel: Channel;
@@ -187,7 +190,7 @@ function rateLimitPauseMs(error: unknown, attempt: number): number | undefined {
   const limitedMs = error instanceof DeliveryError ? error.limitedMs : undefined;
   return limitedMs === undefined
     ? undefined
-    : Math.min(limitedMs || LIMITED_MS_FIRST * 4 ** (attempt - 1), LIMITED_MS_MAX);
+    : Math.min(limitedMs || RATE_LIMIT_PAUSE_MS_FIRST * 4 ** (attempt - 1), RATE_LIMIT_PAUSE_MS_MAX);
 }
 
 function notificationId(events: readonly NotifiedEvent[]): string {

@@ -9,8 +9,9 @@ const FULL_WAIT_MS = 600_000;
 const POLL_MS = 1_000;
 
 /**
- * To the capture, a restore that has raised the revision looks like a compaction that it has missed. Only the next full snapshot tells them
- * apart, so this waits for it, and returns the event of the gap or that of the restore.
+ * Decides whether a jump in etcd's revisions is reported as lost revisions (`gap`) or as a restore (`fork`). To the watcher, a restore with
+ * a revision bump looks like a compaction that it has missed. Only the next full snapshot tells them apart, so this waits for it. Its
+ * `origins` list the restores that it shows: the restored `revision`, and `startsAt`, to which that was bumped.
  */
 export async function explainGap(
   event: LocalizedEvent,
@@ -29,7 +30,7 @@ export async function explainGap(
         .array()
         .safeParse(origins)
         .data?.find(({ startsAt }) => after < startsAt && startsAt <= before);
-      // A restore from a survivor may hold revisions that were never captured, and those are a gap.
+      // A restore from a surviving member's data may hold revisions that were never captured, and those are a gap.
       return raise === undefined || raise.revision > after ? event : eventOfRestore(event, raise);
     }
     await clock.sleep(POLL_MS, signal).catch(() => undefined);

@@ -68,7 +68,8 @@ export class Heartbeat {
 }
 
 /**
- * Sends a GET, which is all that older versions of Uptime Kuma take (`/api/push/:pushToken` in server/routers/api-router.js).
+ * Sends a GET, which is all that older versions of Uptime Kuma take (`/api/push/:pushToken` in server/routers/api-router.js). `isPage` is
+ * true if the response is an HTML page, which suggests a wrong address or a login page.
  * @throws DeliveryError; EtcdOpsError CONFIG_INVALID for an unreadable file.
  */
 export async function callHeartbeat(

@@ -19,7 +19,7 @@ import type { Sender } from './sender.ts';
 const LINES_MAX = 100;
 const WAIT_MS = 5_000;
 const STANDBY_POLL_MS = 500;
-/** It covers the default attempts of an event, and those of the call before it. Beyond it, an event may be sent twice. */
+/** JetStream's redelivery timeout. It covers the default retries of one call and of the call before it in the queue. */
 const ACK_WAIT_MS = 30 * 60_000;
 /** Older events are not sent when notifications are switched on again. */
 const AGE_MS_MAX = 86_400_000;
@@ -39,6 +39,7 @@ type EventSource = {
   filter: string;
   read: (text: string, at: Line) => LocalizedEvent[];
 };
+/** One message of a JetStream stream. */
 type Line = { subject: string; sequence: number };
 
 const EVENT_SOURCES: readonly EventSource[] = [
@@ -47,8 +48,8 @@ const EVENT_SOURCES: readonly EventSource[] = [
 ];
 
 /**
- * Sends notifications about the history and dead letters until the signal is aborted. The active sender delivers each event at
- * least once, also after a crash, and always with the same id.
+ * Turns task results and dead letters in JetStream into notifications, until the signal is aborted. Only one scheduler, the active sender,
+ * does so. It acknowledges (`settle`) a message after the delivery, so each event is sent at least once, always with the same id.
  */
 export async function runNotifier(options: NotifierOptions): Promise<void> {
   await Promise.all(EVENT_SOURCES.map(async (source) => await follow(source, options)));
@@ -110,6 +111,7 @@ async function send(
   const wanted = new Set<string>(eventsWanted(settings));
   const findingsOf = (event: LocalizedEvent) =>
     event.problem === undefined || isUserRequest(event) ? [] : [{ cluster: event.cluster, problem: event.problem }];
+  // A task failure is not sent if an alert already reports its cause.
   const isCovered = (event: LocalizedEvent): boolean =>
     event.what === 'failure' && findingsOf(event).some((one) => monitor.covers(one));
   const events = all.filter((event) => wanted.has(event.what) && !isCovered(event));

@@ -24,7 +24,7 @@ export class Sender {
     return [...this.#queues.values()].flatMap(({ failure }) => failure ?? []);
   }
 
-  /** Returns the channels that people read. The address in a webhook's file may decide that, and may change. */
+  /** Returns the channels that post to a chat service such as Slack. The webhook's URL file is read each time, because it may change. */
   async findChats(): Promise<string[]> {
     const { webhook } = this.#options.settings;
     // A file that cannot be read is reported by the call that needs it.
@@ -56,7 +56,8 @@ export class Sender {
   /** Makes one attempt with the events that `compose` returns at their turn. Returns whether any were taken. */
   async offer(channel: string, compose: () => NotifiedEvent[], signal: AbortSignal): Promise<boolean> {
     const taken = await this.#queues.get(channel)!.offer(compose, signal);
-    // The metric counts a message once, in the last working channel. That is the command if there is one, whose events are not grouped.
+    // Each channel is offered the same alerts, so only the last working one counts them. That is the command, if any, which gets them
+    // singly.
     const counted = this.channels.findLast((one) => this.#queues.get(one)!.failure === undefined);
     if (channel === counted) this.#counter?.add({ result: 'told' }, taken.length);
     return taken.length > 0;

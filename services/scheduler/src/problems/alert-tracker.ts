@@ -6,7 +6,7 @@ import type { Finding, Observation } from './observation.ts';
 
 /** An alert is resolved once its problem has been absent for this long. If the problem returns sooner, the alert keeps firing. */
 const CLEAR_MS = 15_000;
-/** A problem that has stayed smaller for this long is sent again when it grows. `not-stored` appears within this time. */
+/** After a problem has been less severe for this long, its alert is downgraded, so that a new worsening is sent again. */
 const REDUCED_MS = 300_000;
 
 /** A pending or firing alert, with the times at which its problem was first and last observed. */
@@ -14,6 +14,7 @@ export interface ActiveAlert extends Finding {
   key: string;
   firstMs: number;
   lastMs: number;
+  /** How severe the problem is (`impact`), and what it affects (`extent`), such as the names of members. */
   scope: Scope;
   /** When the first episode began. It is set if the alert is due only because its short episodes add up. */
   flappingSinceMs?: number | undefined;
@@ -28,6 +29,7 @@ export class AlertTracker {
   #absentSinceMs = new Map<string, number>();
   #lastMs = 0;
 
+  /** Takes the problems that exist now. `open` are the firing alerts. One counts as absent only if its source could be read. */
   note(observation: Observation, open: readonly LoggedAlert[], nowMs: number): void {
     this.#lastMs = nowMs;
     const firing = new Map(open.map((alert) => [alert.key, alert]));

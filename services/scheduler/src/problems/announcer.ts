@@ -24,7 +24,7 @@ const END_AGE_MS_MAX = 86_400_000;
 export interface AnnouncerOptions {
   notificationLog: NotificationLog;
   sender: Pick<Sender, 'channels' | 'findChats' | 'isReady' | 'offer'>;
-  /** The `what` of the events. */
+  /** The event type under which alerts are sent: `problem`, or `failure` for receivers that may not know the former. */
   what: NotifiedEvent['what'];
   wording: Wording;
   clock: Clock;
@@ -32,12 +32,16 @@ export interface AnnouncerOptions {
   onError?: (error: unknown) => void;
 }
 
-/** Reconciles the observed problems with the notification log: fires new alerts, resolves old ones, and sends both. */
+/**
+ * Reconciles the observed problems with the notification log: fires new alerts, resolves old ones, and sends both. The log records each
+ * alert and the channels that have received it, and is shared with other senders. A sender claims an alert there before it sends it. An
+ * alert's scope is its severity and what it affects, and a larger scope sends it again.
+ */
 export class Announcer {
   readonly #options: AnnouncerOptions;
   readonly #id = randomUUID();
   readonly #tracker = new AlertTracker();
-  /** The causes that an event of the history has reported, until their alert records that. */
+  /** The problems that a notification about a task result has already reported, by alert key. They stay until the log records that. */
   readonly #reported = new Map<string, { channels: readonly string[]; scope: Scope; untilMs: number }>();
   readonly #read: { term: unknown; atMs: number } = { term: undefined, atMs: -Infinity };
   /** The call that each channel has queued or in flight. */

@@ -16,7 +16,10 @@ export function causeKey(cluster: string | undefined, cause: string): string {
   return `${cluster ?? ''}/${cause}`;
 }
 
-/** Returns the key that the problems of one cause share. It stays the same while their sentences change. */
+/**
+ * Returns the identity of an alert, as `<cluster>/<group>` or `<cluster>/<group>/<subject>`. In a problem's rule, `group` joins related
+ * kinds of problem into one alert. `per` names a fact, such as `destination`, whose values each get an alert of their own.
+ */
 export function alertKey({ cluster, problem }: Finding): string {
   const { group = problem.id, per } = ruleOf(problem);
   const facts = problem.facts as Record<string, string | undefined> & { failure?: { of?: string } };
@@ -34,8 +37,9 @@ export function extentOf(problem: HealthProblem): string[] {
 
 /** Returns the keys of the alerts that inhibit this problem, because it is only their consequence. */
 export function inhibitingKeys({ cluster, problem, isOfStandby }: Finding): string[] {
-  // Standbys reach different members, so each may give one outage another name.
+  // Standby daemons may reach different members, and so classify one outage differently. These kinds therefore inhibit each other.
   const isOutageOfStandby = isOfStandby === true && OUTAGE_IDS.includes(problem.id);
   const causes = isOutageOfStandby ? OUTAGE_IDS.filter((id) => id !== problem.id) : (ruleOf(problem).causes ?? []);
+  // A cause with a leading slash is already the key of a fleet-wide alert.
   return causes.map((cause) => (cause.startsWith('/') ? cause : causeKey(cluster, cause)));
 }

@@ -2,13 +2,17 @@ import type { HealthProblem } from '@etcd-ops/actions/health';
 import type { LoggedAlert } from '@etcd-ops/bus';
 import { extentOf } from './causes.ts';
 
-/** How bad a problem is, and what it affects. Only the scopes of one cause can be compared. */
+/** How bad a problem is, and what it affects. Only scopes of the same alert can be compared. */
 export interface Scope {
   impact: number;
+  /** What is affected, such as the names of the members that are down. */
   extent: string[];
 }
 
-/** Ranks the problems that share an alert with a failed full. That failure has the impact 0, because deltas are still stored. */
+/**
+ * Ranks the problems that share the alert for failing backups, higher being worse. A failed full snapshot has 0, because deltas are still
+ * stored. At 2, changes no longer reach the store (`not-stored`) or are not even read from etcd (`not-captured`).
+ */
 const IMPACTS: Record<string, number> = {
   'store-unreadable': 1,
   'not-stored': 2,

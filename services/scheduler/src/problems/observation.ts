@@ -32,7 +32,7 @@ import { HEARTBEAT_CHANNEL } from '../notify/heartbeat.ts';
 export interface Finding {
   cluster?: string | undefined;
   problem: HealthProblem;
-  /** It is absent where there is only one cluster. */
+  /** Joins this problem with the same one of other clusters in notifications. It is absent if there is only one cluster. */
   group?: ProblemGroup | undefined;
   /** The services cannot decrypt the backups, so the advice names the key. */
   lacksKey?: boolean | undefined;
@@ -45,9 +45,9 @@ export interface Observation {
   findings: Finding[];
   /** Returns whether such a problem would be among the findings if it existed. An unknown state ends no problem. */
   wouldShow: (alert: Pick<LoggedAlert, 'cluster' | 'id'>) => boolean;
-  /** The invariants of each cluster. */
+  /** For each cluster, which health conditions hold, such as an unbroken chain of backups. */
   invariants?: ReadonlyMap<string, Invariants>;
-  /** The invariants of every cluster allow a heartbeat. */
+  /** True if the backups of every cluster are current, so that the heartbeat (a dead man's switch) may be called. */
   isCurrent: boolean;
   /** The number of clusters that were judged. */
   clusters: number;
@@ -61,7 +61,7 @@ export interface ObserveOptions {
   nowMs: number;
   /** All services run in this process, so none can be missing. */
   isAlone?: boolean;
-  /** The stores are listed first, and without their answer nothing is current. */
+  /** Checks the cached state of repositories against the stores first. If they do not answer in time, `isCurrent` is false. */
   confirm?: true | undefined;
   /** Adds what only this process knows of a cluster. */
   factsOf?: (report: ClusterReport) => Promise<ClusterFacts>;

@@ -47,6 +47,7 @@ export interface MonitorOptions {
   /** Returns a value that changes each time this process becomes the active sender, and undefined while another one is. */
   term: () => unknown;
   notificationLog: NotificationLog;
+  /** Supplies the connection flags for the commands that notifications suggest. */
   reach: CommandContext;
   logger: Logger;
   clock: Clock;
@@ -180,7 +181,7 @@ export class ProblemMonitor {
     await this.#announcer?.flush();
   }
 
-  /** A listing costs a request, so the stores are asked only when nothing else keeps the heartbeat back. */
+  /** True if the heartbeat is due, and only the check of the stores is missing. That costs requests, so it comes last. */
   get #awaitsConfirmation(): boolean {
     return this.#latest.isCurrent && this.#heartbeat?.isDue === true;
   }

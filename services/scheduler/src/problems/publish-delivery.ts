@@ -7,13 +7,17 @@ const STEP_MS = 2_000;
 /** A temporary failure is reported only after this time, because the receiver may be restarting. */
 const TRANSIENT_MS = 90_000;
 
-/** Records in NATS which channels fail, so that every report has it. It writes only after a change, or when NATS may have lost the entry. */
+/**
+ * Records in NATS which notification channels are failing, so that status reports can show it. It writes only after a change, or after a
+ * reconnect, when NATS may have lost the entry.
+ */
 export async function publishDelivery(
   { bus, clock }: { bus: Bus; clock: Clock },
   monitor: Pick<ProblemMonitor, 'sender' | 'isActiveSender' | 'sendsProblems' | 'heartbeatRefusals'>,
   signal: AbortSignal,
 ): Promise<void> {
-  // A failed channel is retried by sending the alert about it. Without alerts, a short outage would be shown until the next event.
+  // Only a successful call clears a failure, and the alert about the channel provides that call. If alerts are off, a temporary failure
+  // would stay until the next event, so it is not published.
   const transientMs = monitor.sendsProblems ? TRANSIENT_MS : Infinity;
   let published: string | undefined;
   while (!signal.aborted) {

@@ -9,22 +9,26 @@ import { ProblemMonitor } from './problem-monitor.ts';
 import { publishDelivery } from './publish-delivery.ts';
 import { SenderLease } from './sender-lease.ts';
 
-/** What a daemon gives to its scheduler. */
+/** Options from a daemon, which runs all services and a private NATS in one process. */
 export interface Monitoring {
   /** A monitor that outlives the scheduler and its private NATS. The daemon runs it. */
   monitor?: ProblemMonitor | undefined;
+  /** Supplies the connection flags for the commands that notifications suggest. */
   reach?: CommandContext | undefined;
 }
 
-/** Sends the events of the history and the problems, and serves their metric, until the signal is aborted. */
+/**
+ * Sends notifications about task results and health problems, and serves the problem metrics, until the signal is aborted. Without a
+ * monitor from a daemon, it runs its own, and a lease in NATS elects the one scheduler that sends.
+ */
 export async function runMonitoring(
   { bus, clock, logger, metrics }: Pick<ServiceContext, 'bus' | 'clock' | 'logger' | 'metrics'>,
-  { settings, monitor: given, reach }: Monitoring & { settings: Notifications | undefined },
+  { settings, monitor: daemonMonitor, reach }: Monitoring & { settings: Notifications | undefined },
   signal: AbortSignal,
 ): Promise<void> {
   const lease = new SenderLease(bus);
   const monitor =
-    given ??
+    daemonMonitor ??
     new ProblemMonitor({
       settings,
       observe: (confirm) => observeServices(bus, { nowMs: clock.now(), confirm }),
@@ -35,12 +39,12 @@ export async function runMonitoring(
       clock,
     });
   signal.addEventListener('abort', monitor.addTo(metrics), { once: true });
-  const work = given === undefined ? [monitor.run(signal)] : [];
+  const work = daemonMonitor === undefined ? [monitor.run(signal)] : [];
   work.push(publishDelivery({ bus, clock }, monitor, signal));
   const { sender } = monitor;
   if (settings !== undefined && sender !== undefined) {
     work.push(runNotifier({ bus, settings, sender, monitor, clock, logger, signal }));
-    if (given === undefined) work.push(lease.keep(clock, signal));
+    if (daemonMonitor === undefined) work.push(lease.keep(clock, signal));
   }
   await Promise.all(work);
   await lease.release();

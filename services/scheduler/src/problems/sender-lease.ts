@@ -3,7 +3,7 @@ import { isNotPermitted, SENDER_KEY, senderLeases, type Bus } from '@etcd-ops/bu
 import type { Clock } from '@etcd-ops/service-kit';
 
 const RENEW_MS = 3_000;
-/** Counted in readings and not by a clock, so that neither another host's time nor an outage of NATS expires a lease. */
+/** A lease expires after this many reads without a renewal. No clock is used, so neither clock skew nor a NATS outage expires it. */
 const MISSED_RENEWALS_MAX = 4;
 
 /** Elects the scheduler that sends notifications. The holder stays while NATS is away, so that exactly one reports that. */
@@ -34,7 +34,8 @@ export class SenderLease {
   async contend(): Promise<void> {
     const isHeld = await this.#tryAcquire().catch((error: unknown) => {
       this.#missed = 0;
-      // With the rights of 0.4 there is no lease, and the schedulers share the events through their consumer.
+      // After an error, the holder stays, and a scheduler that has never seen the lease sends, too. The NATS permissions of version 0.4
+      // allow no lease: all schedulers then send, and their shared consumer gives each event to one.
       return this.#isHeld || isNotPermitted(error) || this.#revision === undefined;
     });
     if (isHeld && !this.#isHeld) this.#terms++;

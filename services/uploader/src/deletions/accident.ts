@@ -4,15 +4,16 @@ import { describeLocation, type ObjectLocation } from '@etcd-ops/kubernetes/obje
 
 /** An alarm, with what the next deltas need to continue or end it. */
 export type TrackedAlarm = DeletionWatch['alarms'][number];
-/** The key of a claim, and the name of the volume that it had. */
+/** The etcd key of a PersistentVolumeClaim, and the name of the PersistentVolume that it was bound to. */
 export type Disk = NonNullable<TrackedAlarm['disks']>[number];
 
+/** The severity of an alarm. `light` is for what looks like the clean-up of a CI pipeline, and `heavy` for lost disks or workloads. */
 export const WEIGHT = { light: 0, usual: 1, heavy: 2 } as const;
 /** A prefix may be as long as a key, and an alarm must fit into a message. */
 const NAME_LENGTH_MAX = 512;
 const NAMED_MAX = 5;
 
-/** A deletion that is worth an alarm. Names and keys are latin1 text. */
+/** A deletion that may be a mistake, and so is worth an alarm. Names and keys are latin1 text, one character for each byte. */
 export interface Accident
   extends
     Pick<
@@ -21,15 +22,15 @@ export interface Accident
     >,
     Pick<TrackedAlarm, 'disks' | 'nodes' | 'pattern'> {
   atMs: number;
-  /** Several deletions added up to it, so no single id undoes it. */
+  /** True if no single deletion id undoes it, as when several small deletions have added up. */
   isSum: boolean;
   /** Some of the deleted keys. The alarm ends when they exist again. */
   awaitedKeys: string[];
-  /** The prefix of its API server. */
+  /** The API server's key prefix in etcd, usually `/registry`. */
   registry?: string;
   /** This command undoes the accident, where `undelete` does not. */
   command?: string[];
-  /** The garbage collector did it, after another deletion. */
+  /** True if Kubernetes' garbage collector deleted the objects, because their owner was deleted. */
   isConsequence?: boolean;
 
   /** The API server and the end of the deletion so far, for joining later ones to it. It is absent if the time is imprecise. */
@@ -41,8 +42,10 @@ export interface VitalLoss {
   key: string;
   location: ObjectLocation;
   registry: string;
+  /** The revision at which its deletion began. */
   began: number;
   hasOwner: boolean;
+  /** False if the object's value could not be read, as with encryption at rest. */
   isReadable: boolean;
   /** The key of the PersistentVolumeClaim. It is set for a claim, and for a volume that could be read. */
   claim?: string;

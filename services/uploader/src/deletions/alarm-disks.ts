@@ -4,7 +4,7 @@ import type { Disk, TrackedAlarm } from './accident.ts';
 import type { ClusterReads } from './cluster-reads.ts';
 import { isLiveObject, readObjects } from './read-objects.ts';
 
-/** Maximum number of disks in an alarm, which must fit into a NATS message. */
+/** Maximum number of disks in a deletion alarm, which must fit into a NATS message. A disk is a claim and its PersistentVolume. */
 export const DISKS_MAX = 100;
 /** The placeholder for the volume of an encrypted claim. Its state stays unknown, so only an undelete ends its alarm. */
 export const UNKNOWN_VOLUME = '';
@@ -13,7 +13,10 @@ const CLAIM_PATH = /persistentvolumeclaims\/([^/]+)\/[^/]+$/;
 export interface DiskState {
   /** The claim is bound to this volume again, and neither is being deleted. */
   isBack: boolean;
-  /** What has become of the volume. It is undefined while Kubernetes is about to erase it. */
+  /**
+   * `safe`: the volume is not being erased. `lost`: it is gone. `replaced`: it is kept, but the claim no longer names it. Undefined:
+   * Kubernetes is about to erase it.
+   */
   now: 'safe' | 'lost' | 'replaced' | undefined;
   /** The reclaim policy that erases the volume, also if it was changed to keep the volume. */
   policy: string | undefined;
@@ -59,8 +62,9 @@ export async function readDiskStates(
     if (claim === 'unknown' || volume === 'unknown' || disk.volume === UNKNOWN_VOLUME) return undefined;
     if (volume === undefined) return { isBack: false, now: 'lost', policy: undefined };
     const isReplaced = claim !== undefined && fieldAt(claim, 'spec', 'volumeName') !== disk.volume;
-    const isGoing = [claim, volume, namespace].some((one) => typeof one === 'object' && !isLiveObject(one));
-    const isBack = claim !== undefined && !isReplaced && !isGoing && condemningPodOf(claim) === undefined;
+    const isBeingDeleted = [claim, volume, namespace].some((one) => typeof one === 'object' && !isLiveObject(one));
+    // A condemning pod owns the claim after a StatefulSet's scale-down, so the claim will be deleted with it.
+    const isBack = claim !== undefined && !isReplaced && !isBeingDeleted && condemningPodOf(claim) === undefined;
     const { state, policy } = judgeVolume(volume, !isBack) ?? {};
     return { isBack, policy, now: state === 'endangered' ? undefined : isReplaced ? 'replaced' : 'safe' };
   });

@@ -14,7 +14,7 @@ const POLL_UNTIL_MS = 7_000;
 /** An older suspect needs no request, because the delta already contains what the controller did. */
 const SUSPECT_AGE_MS_MAX = 10_000;
 /** The API server deletes or marks the first resources of a deleted CRD within this time. */
-const DEFINITION_CHECK_MS = 2_000;
+const CRD_CHECK_MS = 2_000;
 const POLL_MS = 150;
 const SUSPECTS_MAX = 16;
 
@@ -33,7 +33,8 @@ interface ConfirmContext {
 export async function confirmSuspects(hidden: HiddenMarks, context: ConfirmContext): Promise<HiddenMarks> {
   if (hidden.suspects.length === 0) return hidden;
   const nowMs = context.clock.now();
-  // `answer` means that two writes of a CRD had the sizes of a deletion. The other case is a namespace that is about to be emptied.
+  // Two kinds of suspect are checked. With `sizesOf: 'answer'`, a CRD's size changed as it does for a deletionTimestamp and the API
+  // server's reaction. With `isLikely`, a namespace grew by no more than a deletionTimestamp adds.
   const isDue = ({ key, atMs, isLikely, sizesOf }: Suspect): boolean =>
     sizesOf === 'answer' ||
     (isLikely &&
@@ -42,7 +43,7 @@ export async function confirmSuspects(hidden: HiddenMarks, context: ConfirmConte
       nowMs - atMs <= SUSPECT_AGE_MS_MAX);
   const due = hidden.suspects.filter(isDue).slice(0, SUSPECTS_MAX);
   const verdicts = await Promise.all(
-    due.map((one) => (one.sizesOf === 'answer' ? checkDefinition(one, context) : pollNamespace(one, context))),
+    due.map((one) => (one.sizesOf === 'answer' ? isCrdBeingDeleted(one, context) : pollNamespace(one, context))),
   );
   const confirmed = due.filter((_, index) => verdicts[index]);
   // A CRD is checked only briefly. Later, ordinary writes to all its resources would look like their deletion.
@@ -52,12 +53,12 @@ export async function confirmSuspects(hidden: HiddenMarks, context: ConfirmConte
   };
   const suspects = hidden.suspects
     .filter((one) => !confirmed.includes(one))
-    .map((one) => (due.includes(one) && nowMs - one.atMs > DEFINITION_CHECK_MS ? withoutSizeHint(one) : one));
+    .map((one) => (due.includes(one) && nowMs - one.atMs > CRD_CHECK_MS ? withoutSizeHint(one) : one));
   return { marks: [...hidden.marks, ...confirmed], suspects };
 }
 
 /** Returns whether the first resources of a CRD were all deleted or written since the suspected write, as its deletion would cause. */
-async function checkDefinition({ key, revision }: Suspect, { cluster }: ConfirmContext): Promise<boolean> {
+async function isCrdBeingDeleted({ key, revision }: Suspect, { cluster }: ConfirmContext): Promise<boolean> {
   const first = (await cluster.firstKeys(resourcesOf(key)[0]!, revision)) ?? [];
   const now = first.length === 0 ? undefined : await cluster.read(first.map((one) => ({ key: one, revision: 0 })));
   return now?.every((one) => one === undefined || one.modRevision > revision) === true;

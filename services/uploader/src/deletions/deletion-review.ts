@@ -51,7 +51,7 @@ export interface ReviewOptions {
   context: Pick<ServiceContext, 'bus' | 'etcd' | 'logger' | 'clock'>;
   store: ObjectStore;
   packing: Packing;
-  /** The rows come from a full. Earlier rows may still wait in the stream, so only the alarms are saved, and no other state. */
+  /** True if the rows come from a full snapshot. Earlier rows may still wait in the stream, so only the alarms are saved. */
   isCatchUp?: boolean;
   signal: AbortSignal;
 }
@@ -61,6 +61,7 @@ export class DeletionReview {
   readonly #options: ReviewOptions;
   readonly #scanner: ChangeScanner;
   #times: { revision: number; observedMs: number }[] = [];
+  /** The detection state after the last reviewed delta. It is a document in NATS, and no etcd watch. */
   #watch: DeletionWatch | undefined;
 
   constructor(options: ReviewOptions) {

@@ -19,7 +19,10 @@ import { isLiveObject, readObjects } from './read-objects.ts';
 /** The kinds that an alarm waits for if encryption hides their owners. They seldom have one, so undelete restores them. */
 const LASTING_KINDS = new Set<string | undefined>([...WORKLOADS, 'Secret', 'ConfigMap', 'Service']);
 
-/** Adds the deleted objects to those that an alarm waits for. The namespace alone is not enough, as GitOps recreates only what Git has. */
+/**
+ * Adds the objects that went with a deletion to its alarm's `awaited` list. That list has the hashes of the keys that must exist again
+ * before the alarm ends, at the time `backAt`. A recreated namespace alone is not enough, because GitOps brings back only what Git has.
+ */
 export async function awaitContent(
   alarms: readonly TrackedAlarm[],
   deletions: readonly ListedDeletion[],
@@ -66,6 +69,7 @@ function isAbout({ alarm, last, awaited }: TrackedAlarm, { id, timeline, firstKe
   return alarm.id === id || last?.id === id || awaited.includes(hashOfKey(firstKey));
 }
 
+/** Returns whether an alarm should wait for such an object. It does not for those that controllers create and remove by themselves. */
 function isLasting(location: ObjectLocation): boolean {
   return (
     !isRoutineObject(location, true) &&
@@ -76,7 +80,7 @@ function isLasting(location: ObjectLocation): boolean {
   );
 }
 
-/** Notes the alarms whose keys a delta created again. */
+/** Removes the keys that a delta has created again from the `awaited` lists, and ends the alarms that lack nothing more. */
 export function noteUndeleted(
   alarms: DeletionWatch['alarms'],
   { changes, timeline, observedMs }: { changes: ChangeSummary; timeline: number; observedMs: number },

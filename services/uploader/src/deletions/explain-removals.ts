@@ -18,8 +18,9 @@ const LEASES_ASKED_MAX = 16;
 
 export interface ExplainContext {
   cluster: ClusterReads;
+  /** The key prefixes of Kubernetes API servers, such as `/registry`. A key that is no Kubernetes object is called plain. */
   registries: KnownRegistries;
-  /** Keys of the namespaces and definitions that were being deleted before the delta. */
+  /** The keys of the namespaces and CRDs that were already being deleted before the delta. */
   terminating: readonly string[];
 }
 
@@ -37,9 +38,12 @@ interface Unexplained {
   location?: ObjectLocation;
 }
 
-/** Asks the cluster what removed keys had been: a tombstone says neither that its key had a lease, nor that its object had a controller. */
+/**
+ * Reads a sample of the deleted keys from etcd, each at the revision before its deletion. A delete event has only the key, so an expired
+ * lease or a controller's clean-up would look like a user's mistake. In `events`, a deletion is an event without `write`.
+ */
 export async function explainRemovals(events: readonly KeyEvent[], context: ExplainContext): Promise<Explanation> {
-  const all = unexplained(events, context);
+  const all = findUnexplained(events, context);
   const asked = sample(all);
   const writes = await readWrites(
     asked.flatMap(({ events: own }) => (own.length === 1 ? own : [own[0]!, own.at(-1)!])),
@@ -61,13 +65,13 @@ export async function explainRemovals(events: readonly KeyEvent[], context: Expl
   };
 }
 
-function unexplained(events: readonly KeyEvent[], { registries, terminating }: ExplainContext): Unexplained[] {
-  const containers = new Set(terminating);
+function findUnexplained(events: readonly KeyEvent[], { registries, terminating }: ExplainContext): Unexplained[] {
+  const terminatingKeys = new Set(terminating);
   const written = new Set<string>();
   const found: Unexplained[] = [];
   for (const event of events) {
     const { key, revision, write } = event;
-    const isKnown = written.has(key) || containers.has(key);
+    const isKnown = written.has(key) || terminatingKeys.has(key);
     if (write === undefined) written.delete(key);
     else written.add(key);
     const registry = registries.of(key);
@@ -78,13 +82,14 @@ function unexplained(events: readonly KeyEvent[], { registries, terminating }: E
       if (last?.location === undefined && last?.events[0]!.revision === revision) last.events.push(event);
       else found.push({ folder: folderOf(key), events: [event] });
     } else if (isContainer(location)) {
-      // Only its first deletionTimestamp is the beginning of a deletion.
+      // This is a namespace or a CRD. Its earlier value is needed, because only the first write with a deletionTimestamp begins its
+      // deletion.
       if (!isKnown) found.push({ folder: key, events: [event], location });
-      if (write === undefined) containers.delete(key);
-      else if (write.lifecycle !== undefined) containers.add(key);
+      if (write === undefined) terminatingKeys.delete(key);
+      else if (write.lifecycle !== undefined) terminatingKeys.add(key);
     } else if (write === undefined && !isKnown && !isRoutineObject(location, false)) {
       // The custom resources of a CRD are read, because their uids identify the dependents that were deleted with them.
-      const isContent = containers.has(`${registry}/namespaces/${location.namespace}`);
+      const isContent = terminatingKeys.has(`${registry}/namespaces/${location.namespace}`);
       if (!isContent) found.push({ folder: location.kindPrefix, events: [event], location });
     }
   }
@@ -98,7 +103,7 @@ function folderOf(key: string): string {
   return key.slice(0, end + 1);
 }
 
-/** Takes from all folders in turn, and of each the largest revisions first. */
+/** Picks up to `KEYS_ASKED_MAX` keys to read, round-robin over the folders. Revisions that deleted the most keys come first. */
 function sample(all: readonly Unexplained[]): Unexplained[] {
   const folders = [...Map.groupBy(all, ({ folder }) => folder).values()]
     .map((own) => own.toSorted((left, right) => right.events.length - left.events.length))

@@ -34,19 +34,26 @@ export interface AccidentContext {
   times: ChangeSummary['times'];
   /** When the last revision of the delta was seen. */
   observedMs: number;
+  /** The key prefixes of the kinds whose sampled objects all had an owner. */
   ownedKinds: ReadonlySet<string>;
   /** Keys of encrypted namespaces and definitions whose deletion was recognised only now. */
   revealed: ReadonlySet<string>;
+  /** Set if a huge deletion was only sampled: the number of further keys that each sampled key stands for. */
   omitted: ChangeSummary['omitted'];
 }
 
 type CarriedState = Pick<DeletionWatch, 'revision' | 'open' | 'tallies'>;
+/** A deletion that may continue in the next delta. There is one for each `area`, which is a namespace or a top-level folder. */
 type OpenDeletion = CarriedState['open'][number];
+/** The keys lost below one prefix: by the `newest` deletion, and by `all` recent ones together. */
 type Tally = CarriedState['tallies'][number];
+/** A running count of deleted keys. Once it reaches `checkAt`, etcd is asked which share of the prefix that is. */
 type Loss = Tally['all'];
 
 /**
- * Returns the accidents among the deletions of a delta, and what the next delta must know.
+ * Picks the deletions of a delta that are worth an alarm (accidents), and returns the state to carry to the next delta. These count: a
+ * namespace or CRD (here called a container), a Helm release, a large share of the keys below a prefix, a vital object such as a volume in
+ * use, and a whole application. A removal is one deleted key, and a deletion is the removals of one action.
  * @param deletions Newest first.
  */
 export async function findAccidents(
@@ -68,7 +75,7 @@ export async function findAccidents(
 class AccidentFinder {
   readonly #context: AccidentContext;
   /** Removals up to here were judged with an earlier delta. */
-  readonly #judged: number;
+  readonly #judgedRevision: number;
   readonly #open: Map<string, OpenDeletion>;
   /** By area: the deletion that the last delta left open. */
   readonly #earlier: ReadonlyMap<string, OpenDeletion>;
@@ -79,7 +86,7 @@ class AccidentFinder {
 
   constructor({ revision, open, tallies }: CarriedState, context: AccidentContext) {
     this.#context = context;
-    this.#judged = revision;
+    this.#judgedRevision = revision;
     this.#open = new Map(open.map((one) => [one.area, { ...one }]));
     this.#earlier = new Map(open.map((one) => [one.area, one]));
     this.#tallies = new Map(structuredClone(tallies).map((one) => [one.prefix, one]));
@@ -92,10 +99,10 @@ class AccidentFinder {
     const own = deletion.removals.filter(
       (one) => !isContent(one) && !this.#ignored.has(one.removal.key, one.removal.object?.location),
     );
-    const lost = own.filter((one) => (one.removal.ended ?? 0) > this.#judged && this.#isLoss(one));
+    const lost = own.filter((one) => (one.removal.ended ?? 0) > this.#judgedRevision && this.#isLoss(one));
     const container = own.find(
       ({ removal: { key, object, began } }) =>
-        isContainer(object?.location) && (began > this.#judged || this.#context.revealed.has(key)),
+        isContainer(object?.location) && (began > this.#judgedRevision || this.#context.revealed.has(key)),
     );
     const { cluster, observedMs } = this.#context;
     const ignored = this.#ignored;
@@ -103,7 +110,7 @@ class AccidentFinder {
     const earlier = this.#earlier.get(deletion.area);
     const continues = earlier !== undefined && (deletion.time?.ms ?? observedMs) - earlier.lastMs <= DELETION_GAP_MS;
     const since = continues ? earlier.revision : deletion.revision;
-    const fresh = removedObjects(own.filter(({ removal }) => removal.began > this.#judged));
+    const fresh = removedObjects(own.filter(({ removal }) => removal.began > this.#judgedRevision));
     const search = { cluster, ignored, since, atMs: observedMs };
     const vital = await findVitalLosses(fresh, search);
     const accident =
@@ -119,7 +126,7 @@ class AccidentFinder {
   ): Promise<Accident | undefined> {
     if (container !== undefined && own.length === 1) return this.#containerAccident(deletion, container);
     const share = lost.length === 0 ? undefined : await this.#checkShare(deletion, lost);
-    const record = await findUninstall(own, { after: this.#judged, cluster: this.#context.cluster });
+    const record = await findUninstall(own, { after: this.#judgedRevision, cluster: this.#context.cluster });
     if (record !== undefined) return this.#releaseAccident(deletion, record, lost);
     return share ?? (container && this.#containerAccident(deletion, container));
   }

@@ -74,6 +74,7 @@ async function checkApplicationLost([first]: readonly VitalLoss[], { cluster, si
     return counts.reduce<number>((sum, one) => sum + (one ?? NaN), 0);
   };
   const workloads = await count(WORKLOAD_FOLDERS, 0);
+  // A failed count is NaN, and so reports no loss.
   if (!(workloads < (await count(WORKLOAD_FOLDERS, since)))) return false;
   return workloads === 0 || (await count(['services/specs'], 0)) < (await count(['services/specs'], since));
 }

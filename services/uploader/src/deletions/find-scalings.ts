@@ -24,7 +24,11 @@ interface Search {
   registries: KnownRegistries;
 }
 
-/** Finds scale-downs of StatefulSets that have made stopping pods the owners of their claims. The disks are deleted with those pods. */
+/**
+ * Finds scale-downs of StatefulSets that are about to erase disks, and returns an alarm candidate for each. With `whenScaled: Delete`, the
+ * controller makes a stopping pod the owner of its PersistentVolumeClaims. Such a claim is condemned: it is deleted with the pod. The
+ * suggested command rolls the StatefulSet back to before the scale-down.
+ */
 export async function findScalings(
   { changes, timeline, observedMs }: { changes: ChangeSummary; timeline: number; observedMs: number },
   search: Search,
@@ -68,6 +72,7 @@ export async function findScalings(
   return accidents;
 }
 
+/** Returns the claims that these writes gave a pod as their owner, each with the key of its StatefulSet in `set`. */
 async function findCondemnedClaims(events: readonly KeyEvent[], { cluster, ignored, registries }: Search) {
   const owned = events
     .flatMap(({ key, revision, write }) => {

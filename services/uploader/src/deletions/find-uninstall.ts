@@ -6,8 +6,10 @@ import type { ClusterReads } from './cluster-reads.ts';
 const COUNTED_MAX = 2;
 
 /**
- * Returns the record of a Helm release whose uninstallation began after a revision. Helm marks the record first. Encryption hides that
- * mark, but an upgrade prunes only old records, so the loss of the last one shows it, too.
+ * Detects a `helm uninstall` that began after the revision `after`, and returns the removal of its release record
+ * (`sh.helm.release.v1.<name>.v<n>`). An upgrade deletes old records, too, but only an uninstall updates the record first, so that its
+ * removal `began` at an earlier revision than it `ended`. Encryption hides that update, and the `uid`. Then the sign is that no record of
+ * the release is left.
  */
 export async function findUninstall(
   removals: readonly SummaryRemoval[],

@@ -19,10 +19,10 @@ import type { IgnoredNames } from './ignored-names.ts';
 import { isLiveObject, isYoung, readObjects } from './read-objects.ts';
 
 /** A namespace with more pods than this is taken to use its claims. */
-const USERS_MAX = 200;
+const CLAIM_USERS_MAX = 200;
 /** Owners whose claims are meant to go with them: Jobs, the runs of Tekton, and Argo's Workflows. */
 const JOB_KINDS = /^(?:Pod|Job|Workflow|\w+Run)$/;
-const USER_FOLDERS = ['statefulsets', 'deployments', 'pods'];
+const CLAIM_USER_RESOURCES = ['statefulsets', 'deployments', 'pods'];
 
 interface Search {
   cluster: ClusterReads;
@@ -48,7 +48,10 @@ export function removedObjects(removals: readonly SummaryRemoval[]): VitalLoss[]
   );
 }
 
-/** Returns the volumes in use, the workloads and Services of kube-system, and the nodes if none is left. */
+/**
+ * Returns the deleted Kubernetes objects that deserve an alarm by themselves: claims and volumes in use, the workloads and Services of
+ * kube-system, and the nodes if all were deleted. Each is read from etcd as it was before `began`, the first revision of its deletion.
+ */
 export async function findVitalLosses(objects: readonly VitalLoss[], search: Search): Promise<VitalLoss[]> {
   const ofKind = (kind: string) => objects.filter(({ location }) => location.kind === kind);
   const system = objects.filter(
@@ -129,9 +132,9 @@ async function readMountedClaims(
   { cluster, since }: Search,
 ): Promise<Set<string> | 'unknown'> {
   const mounted = new Set<string>();
-  for (const folder of USER_FOLDERS) {
-    const keys = await cluster.firstKeys(`${registry}/${folder}/${location.namespace}/`, since, USERS_MAX);
-    if (keys === undefined || keys.length === USERS_MAX) return 'unknown';
+  for (const folder of CLAIM_USER_RESOURCES) {
+    const keys = await cluster.firstKeys(`${registry}/${folder}/${location.namespace}/`, since, CLAIM_USERS_MAX);
+    if (keys === undefined || keys.length === CLAIM_USERS_MAX) return 'unknown';
     for (const [index, user] of (await readObjects(cluster, keys, since)).entries()) {
       if (user === 'unknown') return user;
       const place = locateObject(keys[index]!, registry);

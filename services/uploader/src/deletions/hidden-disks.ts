@@ -3,8 +3,9 @@ import type { ClusterReads } from './cluster-reads.ts';
 import { patternOfName } from './ignored-names.ts';
 
 /**
- * Returns the encrypted claims whose removal may take a disk. Their policies, owners and ages are unknown, so only the claim of an
- * ephemeral volume is left out: it is called `<pod>-<volume>`, and is created after its pod.
+ * Returns the deleted PersistentVolumeClaims that may have cost a disk, in a cluster with encryption at rest. Only keys and revisions can
+ * be read there, so every claim counts except that of an ephemeral volume. That one is named `<pod>-<volume>` after a pod that existed at
+ * its creation. `began` is the revision at which a deletion began.
  */
 export async function findEncryptedClaims(claims: readonly VitalLoss[], cluster: ClusterReads): Promise<VitalLoss[]> {
   const endangered: VitalLoss[] = [];
@@ -17,7 +18,7 @@ export async function findEncryptedClaims(claims: readonly VitalLoss[], cluster:
       revision: claim?.createRevision ?? began - 1,
     }));
     if (pods.length > 0 && (await cluster.read(pods))?.some((pod) => pod !== undefined) === true) continue;
-    // The ordinal of a StatefulSet is cut off first, because it would make the name look generated.
+    // The age is unreadable, so a generated name stands in for it. A StatefulSet's ordinal is cut off, as it would look generated.
     const isYoung = patternOfName(location.name.replace(/-\d{1,2}$/, '')).isGenerated;
     endangered.push({ ...one, claim: key, isYoung });
   }

@@ -29,7 +29,11 @@ const DEFINITION = /^(.*)\/apiextensions\.k8s\.io\/customresourcedefinitions\/([
 const SUSPECT_MS = 120_000;
 const SUSPECTS_MAX = 100;
 
-/** A write to an encrypted namespace or definition that may be a mark. */
+/**
+ * A write to an encrypted namespace or CRD (definition) that may be a mark. `isLikely` is set if a namespace grew by at most a mark's size,
+ * or if resources of a CRD were deleted right after. `sizesOf` says how far a CRD's size changes match a deletion: only the `mark`, or also
+ * the API server's `answer` to it.
+ */
 export type Suspect = NonNullable<DeletionWatch['suspects']>[number];
 type Write = Pick<Suspect, 'key' | 'revision' | 'atMs' | 'bytes'>;
 
@@ -41,7 +45,8 @@ export interface HiddenMarks {
 }
 
 /**
- * Infers which write has set the deletionTimestamp of an encrypted namespace or CRD, from the changes that follow it.
+ * Infers which write has set the deletionTimestamp of an encrypted namespace or CRD, from the changes that follow it. An event's
+ * `hiddenBytes` is the size of its encrypted value.
  * @param earlier The writes before those of the delta, as read from the cluster.
  */
 export function findHiddenMarks(
@@ -58,7 +63,7 @@ export function findHiddenMarks(
   const marks: Suspect[] = [];
   /** Where the resources of suspect definitions are. */
   const folders = new Map(known.flatMap(({ key }) => resourcesOf(key).map((folder) => [folder, key] as const)));
-  const reveal = (suspect: Suspect): void => {
+  const confirmMark = (suspect: Suspect): void => {
     marks.push(suspect);
     marked.add(suspect.key);
     suspects.delete(suspect.key);
@@ -89,13 +94,13 @@ export function findHiddenMarks(
     }
     const growth = bytes - (suspects.get(key)?.bytes ?? sizes.get(key) ?? NaN);
     const hasConditions = growth >= CONDITIONS_BYTES_MIN;
-    if (last?.isLikely === true && hasConditions && atMs - last.atMs >= CONTROLLER_WAITS_MS) reveal(last);
+    if (last?.isLikely === true && hasConditions && atMs - last.atMs >= CONTROLLER_WAITS_MS) confirmMark(last);
     else suspects.set(key, { ...write, isLikely: growth >= 0 && growth <= MARK_BYTES_MAX });
   };
 
   const noteRemoval = ({ key, revision }: KeyEvent, atMs: number): void => {
     const own = recent(key, atMs);
-    if (own?.isLikely === true && DEFINITION.test(key)) reveal(own);
+    if (own?.isLikely === true && DEFINITION.test(key)) confirmMark(own);
     marked.delete(key);
     suspects.delete(key);
     for (const [folder, definition] of folders) {
@@ -105,7 +110,7 @@ export function findHiddenMarks(
     const namespaceKey = namespaceOfStandardObject(key);
     const namespace = namespaceKey === undefined ? undefined : recent(namespaceKey, atMs);
     if (namespace !== undefined && createdAmong([hashOfKey(key)], changes, revision).size === 0) {
-      reveal(namespace);
+      confirmMark(namespace);
     }
   };
 

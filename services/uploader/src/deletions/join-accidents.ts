@@ -12,8 +12,9 @@ import { joinDisks } from './alarm-disks.ts';
 export const AWAITED_MAX = 512;
 
 /**
- * Returns whether the undo command of an alarm also covers a further deletion. It is stricter than `groupAccidents`, which that
- * command uses, because it sees only the deletions that are worth an alarm.
+ * Returns whether a new suspicious deletion (accident) belongs to an open alarm, so that one undo command covers both. It must be under the
+ * same API server (`scope`), and follow the alarm's `last` deletion closely. This is stricter than `groupAccidents`, which that command
+ * uses, because it sees only the deletions that are worth an alarm.
  */
 export function coversAccident({ alarm, last }: TrackedAlarm, { atMs, span }: Accident, timeline: number): boolean {
   if (last === undefined || span === undefined || alarm.backAt !== undefined) return false;
@@ -26,7 +27,10 @@ export function lastPartOf({ id, atMs, span }: Accident): Pick<TrackedAlarm, 'la
   return span === undefined ? {} : { last: { id, atMs, ...span } };
 }
 
-/** Adds a further deletion of the same accident to an alarm. The alarm is named after the deletion with the highest weight. */
+/**
+ * Adds a further deletion of the same accident to an alarm. The alarm is named after the deletion with the highest weight. The weight is
+ * the severity. A deletion by Kubernetes' garbage collector (`isConsequence`) is not counted as a further one.
+ */
 export function withPart(tracked: TrackedAlarm, accident: Accident): TrackedAlarm {
   if (tracked.last?.id === accident.id) return tracked;
   const joined = { ...awaitingAlso(tracked, accident), ...lastPartOf(accident) };

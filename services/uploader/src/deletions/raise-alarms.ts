@@ -33,7 +33,12 @@ export interface RaiseContext {
 
 type Alarms = Pick<DeletionWatch, 'alarms' | 'unreported'>;
 
-/** Pins the state before each accident and adds its alarm, within the limits of the settings. */
+/**
+ * Raises an alarm for each accident, which is a deletion that may be a mistake, and pins the revision before it against retention. An
+ * accident joins an open alarm if it closely follows that alarm's deletion, or continues a series of similar names such as `ci-*`. Beyond
+ * the hourly limit it is only counted, in `unreported`. Its weight (light, usual or heavy) is its severity.
+ * @param watch The detection state that is carried from delta to delta.
+ */
 export async function raiseAlarms(
   watch: DeletionWatch,
   accidents: readonly Accident[],
@@ -106,7 +111,9 @@ function addToExisting(
   return true;
 }
 
-/** Returns the remaining alarms of this hour and the limit of pins. Lighter alarms do not count, and heavy ones have no hourly limit. */
+/**
+ * Returns the alarms left in this hour (`room`) and the limit of pins. Lighter alarms do not count, and heavy ones have no hourly limit.
+ */
 function limitsFor(
   accident: Accident,
   alarms: readonly TrackedAlarm[],

@@ -17,8 +17,9 @@ export interface RestoredFull {
 }
 
 /**
- * Ends the alarms of earlier timelines whose keys a full snapshot has. A restore brings keys back without any delta, but only one to a
- * moment before the deletion does, so the snapshot is read. A failure never fails the backup.
+ * Ends the deletion alarms that a restore of the cluster has resolved. A restore begins a new timeline, and brings keys back without any
+ * watch event. So this looks in a full snapshot for the keys that older alarms wait for, whose hashes are in `awaited`. An alarm is open
+ * while it has no `backAt`. A failure never fails the backup.
  * @throws EtcdOpsError CANCELLED.
  */
 export async function endRestoredAlarms(

@@ -47,9 +47,11 @@ export interface ReviewedDelta {
 }
 
 export interface Review {
+  /** The detection state to carry to the next delta. */
   watch: DeletionWatch;
-  /** The summary must be stored before `watch`. */
+  /** An index of the deletions, which saves readers from scanning the deltas. It must be stored before `watch`. */
   summary: ChangeSummary | undefined;
+  /** The deletions that are worth an alarm. */
   accidents: Accident[];
   deletions: ListedDeletion[];
 }
@@ -73,7 +75,11 @@ export function watchBefore(stored: DeletionWatch | undefined, timeline: number,
   };
 }
 
-/** Finds the deletions of a delta, and decides what to store and to report. Writes nothing. */
+/**
+ * Finds the deletions of a delta, and decides what to store and to report. Writes nothing. A removal is one deleted key, and a deletion is
+ * the removals of one action. A routine deletion, such as a lease expiry, raises no alarm. A mark is the write that sets the
+ * deletionTimestamp of a namespace or CRD (a container), and is hidden if the value is encrypted.
+ */
 export async function reviewChanges(
   before: DeletionWatch,
   delta: ReviewedDelta,
@@ -147,6 +153,7 @@ function withoutExpiredEvents(
   });
 }
 
+/** Builds a stand-in event for a mark that is encrypted or in an earlier delta. Only `isBeingDeleted` has a real value. */
 function markOf({ key, revision }: DeletionWatch['terminating'][number]): KeyEvent {
   const lifecycle = { uid: '', ownerUids: [], hasController: false, isBeingDeleted: true };
   return { key, revision, write: { created: 0, lease: 0n, lifecycle } };
@@ -158,7 +165,7 @@ interface Kept {
   needsSummary: boolean;
 }
 
-/** Leaves out routine, except what may follow from the deletion of an object in an earlier delta. */
+/** Chooses the events for the summary. Routine removals are dropped, unless they may be the cascade of a deletion in an earlier delta. */
 function keptEvents(
   events: readonly KeyEvent[],
   deletions: readonly ListedDeletion[],

@@ -6,7 +6,10 @@ import { IgnoredNames } from './ignored-names.ts';
 import { raiseAlarms, type RaiseContext } from './raise-alarms.ts';
 import type { Review, ReviewedDelta } from './review-changes.ts';
 
-/** Raises, continues and ends the alarms of a cluster after the review of a delta. */
+/**
+ * Updates a cluster's deletion alarms after a delta. It raises alarms for suspicious deletions (`accidents`), records which deleted objects
+ * each waits for, and ends those whose objects, disks and nodes are back. `watch` is the detection state with the earlier alarms.
+ */
 export async function updateAlarms(
   { watch, accidents, deletions }: Review,
   delta: ReviewedDelta,
@@ -19,7 +22,7 @@ export async function updateAlarms(
     ignored: new IgnoredNames(settings.ignore),
   });
   const alarms: TrackedAlarm[] = [];
-  // The time for questions is limited, and the volumes of the newest alarm are the most urgent.
+  // Newest first, because all requests to etcd share one timeout, and the volumes of the newest alarm are the most urgent.
   for (const one of noteUndeleted(awaiting, delta).toReversed()) {
     alarms.unshift(await checkDisksAndNodes(one, cluster, delta.observedMs));
   }

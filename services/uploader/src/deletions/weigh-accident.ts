@@ -13,12 +13,17 @@ const SETTINGS_MAX = 50;
 interface Lost {
   /** These removals exclude the content of deleted namespaces and CRDs. */
   removals: readonly SummaryRemoval[];
+  /** The objects that deserve an alarm by themselves, such as volumes in use. */
   vital: readonly VitalLoss[];
-  /** They are only searched for if nothing else is worth an alarm. */
+  /** The objects of deleted applications. They are only searched for if nothing else is worth an alarm. */
   applications: readonly VitalLoss[];
 }
 
-/** Adds to an accident in Kubernetes the disks and nodes that it affects, its weight, and the name pattern of a possible series. */
+/**
+ * Rates a suspicious deletion (accident) in Kubernetes, and adds the disks and nodes that it affects. Its weight is heavy if it takes
+ * disks, vital objects or workloads. In a young namespace with a generated name it is light, unless it takes disks or vital objects. A
+ * `pattern` such as `ci-*` lets the repeated deletions of a CI pipeline share one alarm.
+ */
 export async function weighAccident(
   accident: Accident,
   { removals, vital, applications }: Lost,
@@ -42,10 +47,14 @@ export async function weighAccident(
   const takesDisks = disks.disks !== undefined || unreadClaims !== undefined;
   const takesWorkloads = content?.hasWorkloads ?? locations.some(({ kind }) => WORKLOADS.has(kind));
 
-  const [home, ...others] = new Set(locations.map(namespaceOf));
-  const isOneHome = home !== undefined && others.length === 0;
-  const [namespace] = await readObjects(cluster, isOneHome ? [`${registry}/namespaces/${home}`] : [], revision);
-  const { pattern, isGenerated } = patternOfName(home ?? '');
+  const [namespaceName, ...others] = new Set(locations.map(namespaceOf));
+  const isOneNamespace = namespaceName !== undefined && others.length === 0;
+  const [namespace] = await readObjects(
+    cluster,
+    isOneNamespace ? [`${registry}/namespaces/${namespaceName}`] : [],
+    revision,
+  );
+  const { pattern, isGenerated } = patternOfName(namespaceName ?? '');
   const isShortLived = isYoung(namespace, atMs) && (isGenerated || what === 'namespace');
 
   let weight: number = WEIGHT.usual;
@@ -74,7 +83,7 @@ async function readContent(
 ) {
   const folder = (plural: string): string => `${registry}/${plural}/${name}/`;
   const then = await cluster.firstKeys(folder('persistentvolumeclaims'), revision, DISKS_MAX);
-  // Where that revision is compacted, the present has the claims that pods still hold.
+  // If that revision is compacted, list the current claims: those that pods still mount are not gone yet.
   const claims = then ?? (await cluster.firstKeys(folder('persistentvolumeclaims'), 0, DISKS_MAX));
   const counts = await Promise.all(
     ['deployments', 'statefulsets', 'daemonsets'].map((plural) => cluster.count(folder(plural), revision)),

@@ -4,8 +4,8 @@ import type { Revision } from '@etcd-ops/core';
 const FIXED_PATCH: Record<string, number> = { '3.4': 36, '3.5': 18 };
 
 /**
- * Returns true when a backlog batch of this version may lack the tombstones of its first revision, if a compaction is exactly at that
- * revision. The check for contiguous main revisions does not detect it, because the puts of that revision still arrive.
+ * Returns whether this etcd version can lose delete events when a watch reads past revisions (a backlog). That happens if a batch begins
+ * exactly at the compact revision. No revision appears to be missing, because the puts of that revision still arrive.
  */
 export function backlogNeedsGuard(version: string): boolean {
   const match = /^(?<line>\d+\.\d+)\.(?<patch>\d+)/.exec(version);
@@ -17,8 +17,8 @@ export function backlogNeedsGuard(version: string): boolean {
 }
 
 /**
- * Proves that a batch which began at `first` was read above the compact revision: after the batch arrived, a linearizable read one revision
- * below it succeeds. The compact revision only increases, so it was below when the batch was read.
+ * Checks that a received batch, which began at `first`, cannot have lost delete events. If the revision before it is still readable, the
+ * compact revision was below `first` when etcd sent the batch.
  */
 export async function isBacklogWhole(
   member: { readAt(revision: Revision): Promise<'ok' | 'compacted'> },

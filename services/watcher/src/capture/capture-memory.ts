@@ -14,7 +14,7 @@ export interface SeenRows {
 
 /**
  * What one process remembers of a cluster between sessions. These are only hints: none has to be exact, and a new process starts without
- * them.
+ * them. A session is one attempt to watch the cluster, and ends when its watch does.
  */
 export class CaptureMemory {
   readonly #raftIndexes = new Map<bigint, bigint>();
@@ -34,7 +34,7 @@ export class CaptureMemory {
   headRevision = 0;
   /** etcd ended the last watch because it could not send a response whole, so the next one asks for fragments. */
   needsFragments = false;
-  /** The repository had records of writers, and this process has not been admitted since. */
+  /** True while the repository has writer records and this process has no claim on it. Capture must then not resume without the store. */
   awaitsAdmission = false;
 
   /** Leases that a session saw but did not query in time: the next session does. */

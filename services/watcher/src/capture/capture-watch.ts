@@ -17,13 +17,13 @@ import { RevisionAssembler } from './revision-assembler.ts';
 
 export interface CaptureWatchOptions {
   member: EtcdMember;
-  /** L, the last captured revision: the watch starts at it, not after it (see `OverlapCheck`). */
+  /** The last captured revision. The watch starts at it, not after it, so that its rows show whether etcd still has the same history. */
   anchor: Revision;
   /** The digest recorded for the anchor. */
   recorded: string | null;
   limits: FrameLimits;
   memory: Pick<CaptureMemory, 'needsFragments'>;
-  /** Catches up in segments, to `headRevision` and beyond. */
+  /** If set, past revisions are fetched with several short watches (segments), which costs etcd less than one long one. */
   segments?: { headRevision: Revision; limits: SegmentLimits };
   /** A watch that is paused for this long is cancelled. */
   stalledMsMax: number;
@@ -41,7 +41,10 @@ export interface CaptureWatchOptions {
  */
 export type CancelReason = 'stalled' | 'behind' | 'hole' | 'fragments';
 
-/** One watch over the whole key space, from etcd's responses to frames of whole revisions. */
+/**
+ * One etcd watch over the whole key space. Each event (row) passes the `overlap` check of the anchor. The `assembler` groups rows into
+ * whole revisions, and the `gatherer` batches those into frames, which are published to NATS.
+ */
 export class CaptureWatch implements WatchSink {
   readonly member: EtcdMember;
   readonly overlap: OverlapCheck;
@@ -142,7 +145,8 @@ export class CaptureWatch implements WatchSink {
     this.gatherer.endBatch();
     if (this.assembler.hole !== undefined) this.#watch.cancel();
     const hasMoved = complete && this.assembler.lastCompleted > this.overlap.anchor;
-    // The refused response has arrived. With fragments, the next large deletion would keep etcd busy for minutes.
+    // Fragments were on only for a response that was too large, which has now arrived. With them, a large deletion keeps etcd busy for
+    // minutes.
     if (this.#isFragmented && hasMoved) this.giveUp('fragments');
   }
 

@@ -33,9 +33,11 @@ export class FrameGatherer implements RevisionTarget {
   readonly #onPressure: (pause: boolean) => void;
   readonly #closed: Frame[] = [];
   readonly #builder = new RowBlockBuilder();
+  /** The first and last complete revision in the open frame, or 0 while it has none. */
   #first = 0;
   #last = 0;
   #lastRevisionRow = 0;
+  /** The index of the first row of the revision that is still incomplete, or -1 if there is none. */
   #partRow = -1;
   #observedMs = 0;
   #gatheredAtMs = 0;

@@ -40,6 +40,7 @@ export interface PublisherOptions {
   lingerMs: number;
   /** The longer interval for sustained load, which applies after `BURST_FRAMES` frames. */
   busyLingerMs: number;
+  /** True for etcd versions that can lose delete events when a watch reads past revisions. Each such batch is then checked. */
   guardBacklogs: boolean;
   clock: Clock;
   /** Aborted when no later session in this process continues: pending lease queries are then awaited after the watch has ended. */
@@ -65,14 +66,15 @@ export interface PublishedPoint {
 }
 
 /**
- * Sends frames, one in flight at a time; revisions that arrive meanwhile are collected for the next. A row after a pause is sent at once.
- * In a steady flow each frame waits briefly for more rows, because a message costs both ends as much as a hundred rows.
+ * Publishes a watch's events (rows) to NATS in frames, which are batches of whole revisions with the lease TTLs learned meanwhile. Sends
+ * frames, one in flight at a time; revisions that arrive meanwhile are collected for the next. A row after a pause is sent at once. In a
+ * steady flow each frame waits briefly for more rows, because a message costs both ends as much as a hundred rows.
  */
 export class FramePublisher {
   readonly #options: PublisherOptions;
   #point: PublishedPoint;
   #takenAtMs = -Infinity;
-  /** When the frames so far would have been taken at the interval of a busy flow. */
+  /** A leaky bucket: each frame adds `busyLingerMs`. Frames slow down once this is `BURST_FRAMES` intervals ahead of the clock. */
   #pacedMs = -Infinity;
   #isAdmitted = false;
 
@@ -114,7 +116,7 @@ export class FramePublisher {
       const records = leases.take(leaseRecordsPerFrameMax);
       if (frame !== undefined || records.length > 0) {
         await this.#publish(frame ?? this.#frameWithoutRows(), records);
-      } else if (this.#awaitsAnswers) {
+      } else if (this.#awaitsLeaseTtls) {
         await watch.gatherer.wait();
       } else if (watch.end !== undefined) {
         const { hole } = watch.assembler;
@@ -125,7 +127,7 @@ export class FramePublisher {
     }
   }
 
-  get #awaitsAnswers(): boolean {
+  get #awaitsLeaseTtls(): boolean {
     const { leases, stopping, signal } = this.#options;
     return stopping?.aborted === true && !signal.aborted && leases.pendingCount > 0;
   }
@@ -190,6 +192,7 @@ export class FramePublisher {
     );
   }
 
+  /** Returns a frame with an empty range of revisions, to carry lease records alone. */
   #frameWithoutRows(): Frame {
     const { revision, digest, digestRows } = this.#point;
     const rowBlock = new RowBlockBuilder().take();

@@ -19,9 +19,9 @@ export interface FullRequestOptions {
 }
 
 /**
- * Requests the full snapshot that a new history needs as its base, until the queue has accepted it. A busy queue may contain a full that
- * began before this history, so the request is repeated. Each request has its own id, because a duplicate would be dropped. Returns the
- * task's id; undefined when the full exists without it.
+ * Queues a task for a full snapshot, and retries until it is accepted. `busy` means that another full is queued or running. That one may
+ * have begun too early to contain what the caller needs, so it does not count unless `isStored` says so. Returns the task's id, or
+ * undefined if `isStored` ended the retries.
  * @throws EtcdOpsError CANCELLED
  */
 export async function requestFull(options: FullRequestOptions): Promise<string | undefined> {

@@ -11,8 +11,8 @@ const PERIOD_MS = 1_000;
 const BEHIND_TICKS = 5;
 
 /**
- * Checks once a second, beside the capture, how far it lags, and whether the leases should be scanned. A watch that falls far behind
- * without being paused is served by etcd in ticks and does not recover by itself: it is ended, and the next one catches up in segments.
+ * Once a second, updates the lag metrics of a watch and runs the lease tracker's periodic work. It also cancels a watch that stays far
+ * behind. etcd serves such a watch only in periodic batches, so it would not recover. The next session chooses a faster way to catch up.
  */
 export class WatchGauge {
   readonly #timer: NodeJS.Timeout;

@@ -12,8 +12,8 @@ export interface ObservedOwner {
 }
 
 /**
- * What the changes of the owner bucket tell about other watchers and their clusters. Others are judged silent only while our own heartbeat
- * comes back: on a broken connection, all of them are silent.
+ * This watcher's view of which watcher replicas are alive, and which one owns each etcd cluster. It is fed from a watch on a NATS KV
+ * bucket. Others count as dead only while our own heartbeat comes back on that watch, because on a broken connection all seem silent.
  */
 export class FleetView {
   readonly #own: string;
@@ -47,7 +47,7 @@ export class FleetView {
     this.#echo = undefined;
   }
 
-  /** The snapshot is complete: watchers that are missing in it count as silent. */
+  /** Marks the end of the bucket's initial snapshot. The timeout of every known watcher starts anew. */
   settle(nowMs: number): void {
     for (const key of this.#lastSeenMs.keys()) this.#lastSeenMs.set(key, nowMs);
     this.#snapshotMs = nowMs;
@@ -79,7 +79,7 @@ export class FleetView {
     } else if (this.#markGone(key, nowMs)) this.#notifyAllFree();
   }
 
-  /** Finds watchers without heartbeats and expired keys. `silentMs`: as for `freeSince`. */
+  /** Finds watchers without a heartbeat for `silenceMs`, and clusters whose owner key was not renewed for `silentMs`. */
   checkExpiry(nowMs: number, silentMs: number): void {
     const checkedMs = this.#checkedMs;
     this.#checkedMs = nowMs;

@@ -124,7 +124,7 @@ export class Fleet {
       .catch(() => undefined);
   }
 
-  /** Time without a renewal after which a watcher counts as gone. */
+  /** Time without a renewal after which a cluster's owner key counts as expired. */
   get #silentMs(): number {
     return this.isFollowed ? this.#ttlMs + EXPIRY_SLACK_MS : Infinity;
   }

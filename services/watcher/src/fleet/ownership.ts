@@ -50,9 +50,9 @@ const RELEASE_PAUSE_MS = 1_000;
 const WOKEN = 'woken';
 
 /**
- * Competes for a cluster, and runs `whileOwned` whenever this watcher owns it, until the signal is aborted. Ownership only
- * spreads the load: the stream's fence decides between two owners. So an owner that cannot renew keeps capturing until it sees
- * another owner.
+ * Competes for a cluster, and runs `whileOwned` whenever this watcher owns it, until the signal is aborted. Ownership only spreads the
+ * load. Two owners are safe, because each publish names the stream's expected last sequence, so only one succeeds. An owner that cannot
+ * renew therefore keeps capturing until it sees another owner.
  */
 export async function contendForOwnership(options: OwnershipOptions): Promise<void> {
   const { key, clock, contendMs, signal, spread, random = Math.random } = options;

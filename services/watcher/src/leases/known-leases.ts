@@ -1,9 +1,12 @@
 export interface KnownLease {
   /** The recorded TTL, or -1 until etcd has answered. */
   grantedTtlSeconds: number;
-  /** The number of the last listing of all leases before its TTL was requested. */
+  /** How many listings of all leases the tracker had made when it last requested this TTL. After a further one, a recheck is due. */
   epoch: number;
-  /** Number of deletions that had been seen when it was last asked about. */
+  /**
+   * How many key deletions the watch had delivered when this TTL was last requested. Any later deletion may have been the lease's end,
+   * after which a client can grant the same id with another TTL.
+   */
   deletions: number;
   /** Answers in a row that repeated the recorded TTL. */
   confirmations: number;

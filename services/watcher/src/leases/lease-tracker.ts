@@ -21,9 +21,11 @@ const EARLY_RECHECKS_PER_SECOND = 20;
 const CONFIRMATIONS_MAX = 20;
 
 /**
- * Learns the TTL of each lease that a captured put names. Grants send no watch event, so a lease is asked about when it is first seen,
- * beside the capture and without delaying it. After deletions, the tracker rarely lists which known leases still exist. Clients can grant an id
- * again, so a lease that is seen again after a deletion is asked about again: at once while there are few, otherwise after the next listing.
+ * Fetches the granted TTL of each lease that a captured put uses, so that a restore can recreate the lease. Grants cause no watch event, so
+ * it calls LeaseTimeToLive in the background when it first sees an id.
+ *
+ * Any key deletion may mean that a lease has ended, and a client can grant its id again with another TTL. So after deletions the tracker
+ * occasionally lists the live leases, and rechecks ids that are used again: at once within a rate limit, and otherwise later.
  */
 export class LeaseTracker {
   readonly #source: LeaseSource;
@@ -44,10 +46,11 @@ export class LeaseTracker {
   readonly #rateLimit: RequestRateLimit;
   /** Requests in flight. */
   readonly #inFlight = new Set<bigint>();
+  /** Counts the periodic listings of live leases. */
   #epoch = 0;
   #tombstonesSeen = false;
-  #deletions = 0;
-  #early = { sinceMs: -Infinity, count: 0 };
+  #keyDeletionCount = 0;
+  #earlyRechecks = { sinceMs: -Infinity, count: 0 };
   #nextListingMs: number;
   /** Ask about all live leases that are not yet known. */
   #wantsAll = false;
@@ -124,7 +127,7 @@ export class LeaseTracker {
     const known = this.#known.get(id);
     if (known !== undefined) {
       const isDue = known.epoch !== this.#epoch;
-      if (!isDue && known.deletions === this.#deletions) return;
+      if (!isDue && known.deletions === this.#keyDeletionCount) return;
       const isSteady = !isDue && known.confirmations >= CONFIRMATIONS_MAX;
       if (isSteady || !this.#recheck(id, known, isDue)) {
         if (this.#deferred.size < RECHECKS_MAX) this.#deferred.add(id);
@@ -144,7 +147,7 @@ export class LeaseTracker {
   /** Records that a key was deleted, so leases may have ended. This is on the hot path. */
   tombstone(): void {
     this.#tombstonesSeen = true;
-    this.#deletions++;
+    this.#keyDeletionCount++;
   }
 
   /** Queues another request for a known id; returns false when that has to wait. An answer under way may be that of the old lease. */
@@ -152,15 +155,15 @@ export class LeaseTracker {
     if (known.grantedTtlSeconds < 0 || this.#inFlight.has(id)) return false;
     if (!(isDue || this.#mayAskEarly()) || !this.#rechecks.push(id)) return false;
     known.epoch = this.#epoch;
-    known.deletions = this.#deletions;
+    known.deletions = this.#keyDeletionCount;
     this.#deferred.delete(id);
     return true;
   }
 
   #mayAskEarly(): boolean {
     const nowMs = this.#now();
-    if (nowMs - this.#early.sinceMs >= 1_000) this.#early = { sinceMs: nowMs, count: 0 };
-    return this.#early.count++ < EARLY_RECHECKS_PER_SECOND;
+    if (nowMs - this.#earlyRechecks.sinceMs >= 1_000) this.#earlyRechecks = { sinceMs: nowMs, count: 0 };
+    return this.#earlyRechecks.count++ < EARLY_RECHECKS_PER_SECOND;
   }
 
   /** Returns up to `countMax` learned records that were not taken yet. */
@@ -240,7 +243,12 @@ export class LeaseTracker {
       this.#skippedCount++;
       return false;
     }
-    this.#known.set(id, { grantedTtlSeconds: -1, epoch: this.#epoch, deletions: this.#deletions, confirmations: 0 });
+    this.#known.set(id, {
+      grantedTtlSeconds: -1,
+      epoch: this.#epoch,
+      deletions: this.#keyDeletionCount,
+      confirmations: 0,
+    });
     return true;
   }
 
@@ -296,7 +304,12 @@ export class LeaseTracker {
     // An id can be granted again with another TTL: ask again when it is next seen.
     if (gone) this.#known.delete(id);
     else if (known === undefined) {
-      this.#known.set(id, { grantedTtlSeconds, epoch: this.#epoch, deletions: this.#deletions, confirmations: 0 });
+      this.#known.set(id, {
+        grantedTtlSeconds,
+        epoch: this.#epoch,
+        deletions: this.#keyDeletionCount,
+        confirmations: 0,
+      });
     } else if (known.grantedTtlSeconds === grantedTtlSeconds) {
       known.confirmations++;
       if (!this.#records.some((record) => record.id === id)) this.#unsettled.settled(id);

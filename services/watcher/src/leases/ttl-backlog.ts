@@ -1,7 +1,10 @@
 /** Messages remembered one by one; beyond this, neighbours are merged. */
 const MESSAGES_MAX = 256;
 
-/** Number of lease TTLs that are not durable yet: requested, or in the event stream behind the uploader's position. */
+/**
+ * Counts the lease TTLs that are not in the object store yet, for `status`. The watcher fetches each TTL from etcd (`asking`), and
+ * publishes it to the NATS event stream. There it is `waiting` until the uploader has stored that stream sequence.
+ */
 export class TtlBacklog {
   #published: { records: number; sequence: number }[] = [];
   /** Number of lease TTLs that are not published yet. */

@@ -9,6 +9,7 @@ export class UnsettledLeases {
   readonly #firstSeen = new Map<bigint, Revision>();
   /** The leases of earlier rows, which a previous watcher left or for which the queue had no room. */
   readonly #older = new Set<bigint>();
+  /** Caps the result of `upTo` while the leases of earlier rows are being searched for or fetched. */
   #floor: Revision | undefined;
   #isSearching = false;
 

@@ -2,12 +2,13 @@ import { EtcdOpsError } from '@etcd-ops/core';
 import type { NewHistory, OpenWatch, Tools } from './session-tools.ts';
 import { learnAnchor } from './settle-anchor.ts';
 
-/** How often a compaction may overtake the start before the session gives up. */
+/** Maximum number of attempts. One fails if etcd compacts the chosen revision before the watch has delivered it. */
 const BEGIN_TRIES_MAX = 10;
 
 /**
- * Begins a history at the cluster's linearizable head. Old data stays, a `start` event marks it in the stream, and a full snapshot is
- * requested at once, because rows above the head need a base.
+ * Starts capturing at etcd's current revision, when there is nothing to continue from: at the `first` backup, after a `gap` of missed
+ * revisions, or after a `fork` (etcd was restored or replaced). It publishes a `start` event with the digest of that revision's rows, and
+ * requests the full snapshot on which the following deltas build. Earlier backups stay.
  */
 export async function beginHistory(
   history: NewHistory,

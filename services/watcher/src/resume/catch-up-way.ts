@@ -32,9 +32,10 @@ export type CatchUpStrategy =
 const PLAIN: CatchUpStrategy = { way: 'plain' };
 
 /**
- * Chooses how to catch up without hurting the cluster. For one watch id, etcd reads and copies the whole backlog ten times a second under
- * its store lock; the cost for other clients depends on its bytes first, then on its revisions. Segments need few reads. Beyond their
- * limit, one sequential read of the database file by the uploader is the gentlest.
+ * Chooses how to fetch the revisions that the watcher has missed (the backlog) without slowing etcd down.
+ * - `plain` is one watch, for a small backlog. etcd rereads the whole remaining backlog ten times a second, under its store lock.
+ * - `segments` is several short watches at once, each for one range of revisions, which needs far fewer such reads.
+ * - `snapshot` has the uploader extract the revisions from a full snapshot, which costs etcd one sequential read.
  */
 export function chooseCatchUpStrategy(facts: BacklogFacts, limits: CatchUpLimits): CatchUpStrategy {
   const { revisionsBehind, revisionsBehindBefore } = facts;

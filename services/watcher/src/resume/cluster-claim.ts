@@ -60,8 +60,11 @@ const RESTART_MS_MAX = 120_000;
 const END_TIMEOUT_MS = 3_000;
 
 /**
- * Maintains the writer record, which shows others that this fleet writes to the cluster's repository. Blocks the capture while
- * another writer is active there that may back up a different cluster. `RepositoryClaim` has the protocol.
+ * Maintains the writer record, which shows others that this fleet writes to the cluster's repository. Blocks the capture while another
+ * writer is active there that may back up a different cluster. `RepositoryClaim` has the protocol.
+ *
+ * The record works like a lease in the object store, and to hold it is to have the claim. Each watch session calls `poll`, then `enter`,
+ * and `admit` before it first publishes. `keep` renews the record, which also carries the member list and the auth revision.
  */
 export class ClusterClaim {
   readonly #options: ClusterClaimOptions;
@@ -76,8 +79,8 @@ export class ClusterClaim {
    */
   #headAtConflict: number | undefined;
   #lost = new AbortController();
-  #busy: Promise<void> = Promise.resolve();
-  #reported = '';
+  #lastWrite: Promise<void> = Promise.resolve();
+  #lastLoggedProblem = '';
   /** Whether the record of a process before this one was read. */
   #hasReadOwnRecord = false;
   #recorded: RecordedCluster | undefined;
@@ -241,6 +244,7 @@ export class ClusterClaim {
     await this.#serialize(() => claim.end({ graceMs, signal })).catch(() => undefined);
   }
 
+  /** Takes the claim. `kinship` says whether this etcd is proven to be the one in the backups, has another history, or neither is known. */
   async #acquire(kinship: Kinship, signal: AbortSignal): Promise<void> {
     const claim = await this.#open();
     await this.#serialize(() => claim.take(kinship, signal));
@@ -318,8 +322,8 @@ export class ClusterClaim {
 
   /** Serializes the writes of the record, so that an older state cannot overwrite a newer one. */
   async #serialize(work: () => Promise<void>): Promise<void> {
-    const done = this.#busy.then(() => this.#reconcileMembers()).then(work);
-    this.#busy = done.catch(() => undefined);
+    const done = this.#lastWrite.then(() => this.#reconcileMembers()).then(work);
+    this.#lastWrite = done.catch(() => undefined);
     await done;
   }
 
@@ -347,8 +351,8 @@ export class ClusterClaim {
       ttlMs: () => MISSED_RENEWALS_MAX * renewMs(),
       clock: context.clock,
       onProblem: (reason) => {
-        if (reason !== this.#reported) logger.warn({ reason }, 'Could not store the writer record');
-        this.#reported = reason;
+        if (reason !== this.#lastLoggedProblem) logger.warn({ reason }, 'Could not store the writer record');
+        this.#lastLoggedProblem = reason;
       },
     });
     return this.#claim;

@@ -28,6 +28,7 @@ const OTHER_CLUSTER: BeforeWatch = { decision: 'fork', evidence: 'cluster-id' };
 const HEAD_BELOW: BeforeWatch = { decision: 'fork', evidence: 'head-below' };
 const RAFT_BACK: BeforeWatch = { decision: 'fork', evidence: 'raft-index' };
 
+/** The first table. A fork means that etcd has another history than the one captured, as after a restore. */
 export const BEFORE_WATCH: Record<ClusterIdentity, Record<HeadPosition, Record<RaftProgress, BeforeWatch>>> = {
   same: {
     reached: { 'not-lower': WATCH, lower: RAFT_BACK, unknown: WATCH },
@@ -59,6 +60,10 @@ const CONTINUE: AtFirstAnswer = { decision: 'continue', proven: true };
 const CONTINUE_UNPROVEN: AtFirstAnswer = { decision: 'continue', proven: false };
 const GAP: AtFirstAnswer = { decision: 'gap' };
 
+/**
+ * The second table. The watch delivers L again, and its rows are the `same` as recorded, `other` ones, `missing`, or `uncompared` for lack
+ * of a record. A gap means that etcd has compacted what capture needs to continue.
+ */
 export const AT_FIRST_ANSWER: Record<FirstAnswer, Record<CompactionPosition, AtFirstAnswer>> = {
   same: { below: CONTINUE, reached: CONTINUE },
   other: { below: { decision: 'fork', evidence: 'rows-differ' }, reached: GAP },

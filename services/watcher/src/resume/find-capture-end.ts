@@ -11,7 +11,7 @@ import {
 } from './resume-point.ts';
 import type { SessionTools } from './session-tools.ts';
 
-/** The state of the stream when the writer was opened. */
+/** The cluster's event stream in NATS when this session opened it: its last event, and the event that began the current history. */
 export interface StreamTail {
   last?: LastEvent;
   beginning?: Beginning;
@@ -80,6 +80,7 @@ async function findByNames({ last, beginning, all }: StreamTail, tools: Tools): 
   return { resume, state, repository: 'as-named', revisionBytes: meanRevisionBytes(deltas), writers };
 }
 
+/** The slow path, which also reads the repository's manifests and handles a stream that has lost messages. */
 async function findByContent(last: LastEvent | undefined, tools: Tools): Promise<CaptureEnd> {
   const { context, spec, telemetry, memory, writer, signal } = tools;
   const { cluster, logger } = telemetry;

@@ -6,8 +6,9 @@ import type { SessionTools } from './session-tools.ts';
 const READ_BYTES_MAX = 32 * 1024 * 1024;
 
 /**
- * Requests, in the background, the TTLs that the previous watcher may not have published. It takes the leases from the event
- * stream if that still has the rows, and otherwise asks about all live leases.
+ * Requests, in the background, the lease TTLs that the previous watcher may not have published. The stream's `last` event records the
+ * revision up to which all TTLs were published. The lease ids of later puts are read from the stream if it still has them. Otherwise all
+ * live leases are queried.
  */
 export async function askMissedLeases(
   last: LastEvent | undefined,

@@ -13,7 +13,11 @@ type AnnounceTools = Tools<'writer' | 'context' | 'telemetry' | 'leases'>;
 type CatchUpTools = AnnounceTools & Tools<'member' | 'spec' | 'settings' | 'signal' | 'onWaiting'>;
 type ResumeTools = CatchUpTools & Tools<'memory' | 'takeHead' | 'openWatch' | 'claim'>;
 
-/** Opens the watch at the last captured revision L. If the cluster does not continue from there, returns the new history to begin. */
+/**
+ * Opens the watch at the last captured revision L. If the cluster does not continue from there, returns the new history to begin. That is a
+ * fork if etcd was restored or replaced, and a gap if it has compacted revisions that were not captured. A capture that is very far behind
+ * first catches up from a full snapshot.
+ */
 export async function resumeCapture(resume: ResumePoint, tools: ResumeTools): Promise<OpenWatch | NewHistory> {
   if (resume.timeline < resume.newestTimeline) return fork(resume, 'timeline-begun', tools);
   let point = resume;

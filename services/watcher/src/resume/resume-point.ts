@@ -2,6 +2,7 @@ import type { Revision } from '@etcd-ops/core';
 
 /** The last captured revision (L) and its recorded facts. */
 export interface CapturedPoint {
+  /** The number of the cluster's history. It increases at each fork, when etcd is restored or replaced. */
   timeline: number;
   revision: Revision;
   /** RevisionDigest of the rows of `revision`, sealed when it was learned of an encrypted object; null when unknown. */
@@ -40,11 +41,11 @@ export interface ResumeSources {
 }
 
 /**
- * Chooses where capture continues: the newest of the stream's end, the recorded position and the end of the repository's deltas; of equal
- * ones, the first. Undefined: the first time.
- * Durable data comes out of the stream, so it is ahead only when the bus lost its tail. If the stream were believed then, the overlap check
- * would compare a revision that a fork may share with the old history, and the fork's rows would be mixed into durable ones. A full beyond
- * the stream does not count: it lacks the history in between.
+ * Chooses where capture continues: the newest of the stream's end, the recorded position and the end of the repository's deltas. The first
+ * of these wins a tie. Returns undefined if nothing was ever captured.
+ *
+ * The stored data is ahead of the stream only if NATS has lost messages. Resuming from the stream would then verify too old a revision, and
+ * could miss that etcd was restored since. A full snapshot beyond the stream does not count, because it lacks the history in between.
  */
 export function findResumePoint(sources: ResumeSources): ResumePoint | undefined {
   const { stream, state, repository } = sources;

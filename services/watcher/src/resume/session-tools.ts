@@ -10,13 +10,14 @@ import type { ClusterClaim } from './cluster-claim.ts';
 import type { LeaseTracker } from '../leases/lease-tracker.ts';
 import type { CaptureTelemetry } from '../metrics.ts';
 
-/** Objects that stay the same throughout one session. */
+/** What the steps of one capture session share. A session watches one member and publishes its events to NATS, until the watch ends. */
 export interface SessionTools {
   spec: ClusterSpec;
   context: ServiceContext;
   settings: WatcherSettings;
   telemetry: CaptureTelemetry;
   memory: CaptureMemory;
+  /** This installation's right to write to the repository. */
   claim: ClusterClaim;
   /** Paces work that can wait until other captures have started. */
   later: Pace;
@@ -26,7 +27,10 @@ export interface SessionTools {
   takeHead: () => ResponseHeader | undefined;
   leases: LeaseTracker;
   writer: EventWriter;
-  /** Opens the session's watch; one at a time. `segments`: catch up in that many segments at a time. */
+  /**
+   * Opens a watch at the revision `anchor`, and cancels the previous one. `recorded` is the expected digest of that revision's rows. With
+   * `segments`, past revisions are fetched by several short watches at once.
+   */
   openWatch: (anchor: Revision, recorded: string | null, segments?: WatchInSegments) => CaptureWatch;
   /** Requests a full snapshot beside the capture, until it is accepted or the session ends. */
   scheduleFull: (cause: FullTask['cause']) => void;
@@ -58,11 +62,14 @@ export interface OpenWatch {
   logResumed?: () => void;
 }
 
-/** Why a new history begins, and facts about the previous one. */
+/**
+ * Why capture cannot continue: nothing was captured yet (`first`), etcd was restored or replaced (`fork`), or revisions are lost (`gap`).
+ */
 export interface NewHistory {
   cause: 'first' | 'fork' | 'gap';
   /** The timeline that it belongs to. */
   timeline: number;
+  /** The last revision that was captured before. */
   after?: Revision;
   compacted?: Revision;
   /** Logs the fork, once it is certain that no other member continues the history. */

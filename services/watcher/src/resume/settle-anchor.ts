@@ -29,8 +29,9 @@ export type SettledAnchor = Exclude<AtFirstAnswer, { decision: 'wait' }> & {
 };
 
 /**
- * Waits for the first response of a watch from the last captured revision L, and decides whether the cluster continues from
- * there.
+ * Decides whether etcd still has the history that was captured. The watch starts at the last captured revision, called the anchor or L, so
+ * its first rows must match the `recorded` digest. The decision is `continue`, `fork` (etcd was restored or replaced) or `gap` (it has
+ * compacted that revision).
  * @throws EtcdOpsError ETCD_TIMEOUT when a required answer does not come, or what ended the watch.
  */
 export async function settleAnchor(

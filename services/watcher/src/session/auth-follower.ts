@@ -26,9 +26,9 @@ const FULL_PAUSE_MS_MAX = 300_000;
 
 const authStateSchema = z.object({ authRevision: z.number(), authEnabled: z.boolean().optional() });
 
-/** Deltas contain no users, roles and passwords, so a change of them requires a full. */
+/** Returns whether etcd's auth state differs from that of the last full snapshot. Deltas contain no users or roles, so a new one is due. */
 export function authFullIsDue(current: AuthState, recorded: AuthState): boolean {
-  // Versions before 0.4 did not record the switch, so their full may be from before `auth enable`.
+  // Versions before 0.4 did not record `authEnabled`, so their full may be from before `auth enable`.
   return authDiffers(current, recorded) || (current.authEnabled === true && recorded.authEnabled === undefined);
 }
 
@@ -37,7 +37,10 @@ export interface LogPosition {
   raftIndex: bigint;
 }
 
-/** True when the only raft entry since the answer is that of the query itself. An idle cluster should stay idle. */
+/**
+ * Returns whether the last auth state is still valid, because raft has no entry since, except that of the query itself. The query may be a
+ * raft proposal, so repeating it would keep an idle cluster writing.
+ */
 export function isCurrent(answered: LogPosition & { isProposal: boolean }, now: LogPosition): boolean {
   const entryCount = now.raftIndex - answered.raftIndex;
   return now.memberId === answered.memberId && entryCount >= 0n && entryCount <= (answered.isProposal ? 1n : 0n);

@@ -13,7 +13,7 @@ export interface BackgroundWorkOptions {
   later: Pace;
 }
 
-/** Background work of a session, which ends with the session. */
+/** Runs side tasks of one watch session, such as requesting a full snapshot. `end` aborts and awaits them. */
 export class BackgroundWork {
   readonly #options: BackgroundWorkOptions;
   readonly #stop = new AbortController();

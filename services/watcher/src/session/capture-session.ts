@@ -143,14 +143,15 @@ async function planResume(
   const scheduleMissingBase = (found: RepositoryPoint | undefined): void => {
     if (isBaseMissing(resume, found, state, beginning)) tools.scheduleFull(beginning?.cause ?? 'first');
   };
+  // `as-named` means that only object names were listed. Checking that the deltas have a full as their base can then wait.
   if (repository !== 'as-named') scheduleMissingBase(repository);
   else side.later(async () => scheduleMissingBase(await readRepositoryPoint(context, spec)));
   return next;
 }
 
 /**
- * Lets a cluster that continues the stream be captured while the store is away, as a watch does that was open before. Otherwise a compaction
- * would take the revisions. The watch ends when the store is back, so that the next session checks the repository.
+ * Keeps capturing into NATS while the object store is unreachable, because etcd might otherwise compact the revisions. The watch is
+ * cancelled when the store is back, so that the next session checks the repository.
  * @throws the failure of the store for a new history, whose number and first full need the repository.
  */
 function withoutStore(

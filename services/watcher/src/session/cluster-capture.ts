@@ -23,11 +23,13 @@ export interface ClusterCaptureOptions {
   context: ServiceContext;
   settings: WatcherSettings;
   metrics: CaptureMetrics;
-  /** Shared by all captures of a process. */
+  /** Limits how many captures of this process start at the same time. */
   slots: OpeningSlots;
+  /** This and the next two are process-wide rate limits: for deferred work, for status requests, and for the other polls. */
   later: Pace;
   authPace: Pace;
   pollPace: Pace;
+  /** This installation's right to write to the repository. */
   claim: ClusterClaim;
   /** Returns true when the whole service stops, and no other watcher takes over. */
   isLast: () => boolean;
@@ -46,7 +48,11 @@ const DETAIL_LENGTH_MAX = 4_096;
 /** A session that captured for this long counts as successful: the next retry starts with the shortest pause again. */
 const GOOD_SESSION_MS = 10_000;
 
-/** Captures one cluster, session after session, until it is stopped. This is the watcher's only retry layer. */
+/**
+ * Streams one cluster's changes into NATS until it is stopped. A session watches one member, and is restarted with backoff when it ends.
+ * This is the watcher's only retry layer. Beside it run the polls of member health, of users and roles, and of etcd's newest revision
+ * (head).
+ */
 export class ClusterCapture {
   readonly #options: ClusterCaptureOptions;
   readonly #telemetry: CaptureTelemetry;

@@ -28,8 +28,8 @@ export interface ClusterPollOptions {
 }
 
 /**
- * The one poll of a cluster. Each tick asks a member for its status, which shows whether the users or the head can have changed. A reading
- * of all members takes the place of a tick when it is due, and follows at once when the leader, the alarms or the member have changed.
+ * Polls a cluster at two rates. Each tick requests the Status of one member, which shows whether anything was written. A reading queries
+ * all members. It replaces a tick when it is due, and follows at once if the leader, the alarms or the answering member have changed.
  */
 export class ClusterPoll {
   readonly #options: ClusterPollOptions;

@@ -8,7 +8,7 @@ import type { Reading } from './cluster-poll.ts';
 import type { MemberTracker } from './member-tracker.ts';
 
 /** The pause between two readings grows with the fleet, so that a few clusters are seen within seconds and a thousand cost little. */
-const PAUSE_MS_EACH = 1_000;
+const PAUSE_MS_PER_CLUSTER = 1_000;
 const PAUSE_MS_MIN = 5_000;
 const PAUSE_MS_MAX = 60_000;
 /** The pause is at most this long while something is wrong. */
@@ -36,8 +36,9 @@ export interface HealthFollowerOptions {
 /** Asks every member for its state, beside the capture: for the pages, commands, metrics and notifications that show the cluster. */
 export class HealthFollower implements Disposable {
   readonly #options: HealthFollowerOptions;
-  readonly #own = { atMs: -Infinity, everyMs: CERTIFICATES_MS, ends: [] as CertificateEnd[] };
-  readonly #peers = { atMs: -Infinity, everyMs: PEER_CERTIFICATES_MS, ends: [] as CertificateEnd[] };
+  /** The cached expiry times (`ends`) of the certificates on client connections, and when they were read. */
+  readonly #clientCertificates = { atMs: -Infinity, everyMs: CERTIFICATES_MS, ends: [] as CertificateEnd[] };
+  readonly #peerCertificates = { atMs: -Infinity, everyMs: PEER_CERTIFICATES_MS, ends: [] as CertificateEnd[] };
   #facts: EtcdFacts | undefined;
 
   constructor(options: HealthFollowerOptions) {
@@ -55,14 +56,14 @@ export class HealthFollower implements Disposable {
     const startedAt = new Date(clock.now()).toISOString();
     try {
       // Certificates are read first, because no member can be reached once they have expired.
-      await this.#readCertificates(this.#own, (access) => certificateEnds(access, signal));
+      await this.#readCertificates(this.#clientCertificates, (access) => certificateEnds(access, signal));
       await using loan = await etcd.borrow(spec, { signal });
       const cluster = await members.read(loan.cluster, signal);
       metrics.assessed(spec.name, cluster);
       this.#publish(withProblemTimes(withLastAnswers(describeEtcd(cluster), this.#facts), this.#facts));
       onDiverged(divergedEndpoints(cluster, watched()));
       const peerUrls = cluster.members.flatMap((member) => member.peerUrls);
-      await this.#readCertificates(this.#peers, (access) =>
+      await this.#readCertificates(this.#peerCertificates, (access) =>
         peerCertificateEnds(urlsFromHere(peerUrls, access.endpoints), access, signal),
       );
       const { endpoints } = cluster.facts;
@@ -105,13 +106,15 @@ export class HealthFollower implements Disposable {
       this.#facts?.members.some(({ version }) => version === undefined) === true;
     const unread = known.ends.filter(({ endpoint }) => isDown && !found.some((end) => end.endpoint === endpoint));
     known.ends = [...found, ...unread];
-    metrics.certificates(spec.name, [...this.#own.ends, ...this.#peers.ends]);
+    metrics.certificates(spec.name, [...this.#clientCertificates.ends, ...this.#peerCertificates.ends]);
     if (this.#facts !== undefined) this.#publish(this.#facts);
   }
 
   #publish(facts: EtcdFacts): void {
     this.#facts = facts;
-    const [first] = [...this.#own.ends, ...this.#peers.ends].toSorted((left, right) => left.endMs - right.endMs);
+    const [first] = [...this.#clientCertificates.ends, ...this.#peerCertificates.ends].toSorted(
+      (left, right) => left.endMs - right.endMs,
+    );
     const certificate = first && {
       kind: first.certificate,
       endpoint: first.endpoint,
@@ -129,10 +132,10 @@ export function divergedEndpoints({ members, facts }: Assessment, watched: strin
 }
 
 function pauseFor(clusters: number, isWell: boolean): number {
-  return Math.min(Math.max(PAUSE_MS_MIN, clusters * PAUSE_MS_EACH), isWell ? PAUSE_MS_MAX : TROUBLE_PAUSE_MS);
+  return Math.min(Math.max(PAUSE_MS_MIN, clusters * PAUSE_MS_PER_CLUSTER), isWell ? PAUSE_MS_MAX : TROUBLE_PAUSE_MS);
 }
 
-/** Adds to each silent member when it last answered. */
+/** Adds to each silent member when it last answered. A member without a `version` has not answered. */
 export function withLastAnswers(facts: EtcdFacts, before: EtcdFacts | undefined): EtcdFacts {
   const members = facts.members.map((member) => {
     const known = before?.members.find(({ name }) => name === member.name);

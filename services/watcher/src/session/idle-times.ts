@@ -9,7 +9,9 @@ const IDLE_MS_MIN = 60_000;
  * Remembers when a cluster's last long idle period ended. Otherwise the first write after a quiet day would look like a day of backup lag.
  */
 export class IdleTimes {
+  /** The current revision, and from when to when it was observed. */
   #unchanged: (Position & { fromMs: number; toMs: number }) | undefined;
+  /** The last long idle period: etcd stayed at `revision` until the time `until`. */
   #ended: CaptureFacts['idle'];
 
   /** Takes the position of a capture that is watching, and returns the last idle time of its timeline. */

@@ -35,6 +35,9 @@ const STEP_DOWN_MS = 30_000;
  * - It records the member list in the repository, so that the members can be found when the configured endpoints fail.
  * - While those endpoints are down or have diverged, it directs this process to *fallback endpoints* of other members.
  * - If the majority runs but is unreachable, this host is *partitioned*. It then steps down, so that another daemon takes over.
+ *
+ * `facts.elsewhere` lists recorded members that still run as a majority apart from the cluster at our endpoints. That happens after one
+ * member was restarted with `--force-new-cluster`, for example.
  */
 export class MemberTracker implements Disposable {
   readonly #options: MemberTrackerOptions;
@@ -67,6 +70,7 @@ export class MemberTracker implements Disposable {
     const { reader } = this.#polled;
     // Only a new reader asks the store. Behind a gRPC proxy no members are ever recorded, so each poll would ask it again.
     const recorded = this.#polled.sinceMs === sinceMs ? await claim.recorded() : claim.lastRecorded;
+    // With `split: 'sides'`, endpoints that belong to different clusters are reported as the sides of a split, and cause no error.
     const facts = await reader.observe({ signal, hash: 'never', split: 'sides', recorded });
     if (facts.failure !== undefined && facts.elsewhere === undefined) throw facts.failure;
     const assessed = assessCluster({ ...facts, atMs: context.clock.now() });

@@ -5,9 +5,9 @@ interface Waiting {
 }
 
 /**
- * Limits how many captures are opened at a time, first come first served: if a hundred started together, all would be ready as late as the
- * last one. A slot expires after a while, so that clusters that do not answer block no others. It expires later in a process
- * that lacks CPU, where more captures at a time would only slow each other down.
+ * A FIFO semaphore that limits how many clusters start their watch at the same time. If a hundred started together, all would be ready as
+ * late as the last. A slot is freed after `lentMsMax`, so that an unreachable cluster blocks no others. `ResponseTimer` extends that time
+ * while the process lacks CPU, when more starts would only slow each other down.
  */
 export class OpeningSlots {
   readonly #lentMsMax: number;
