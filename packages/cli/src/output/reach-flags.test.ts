@@ -18,3 +18,13 @@ test('the command that puts the old data back names no user', () => {
   const line = 'recover cluster --user root:pw --bucket /b'.split(' ');
   expect(reachFlags(['recover', 'undo'], line)).toEqual(['--bucket', '/b']);
 });
+
+test.each([
+  ['--insecure-skip-tls-verify false', '--insecure-skip-tls-verify=false'],
+  ['--insecure-transport Off', '--insecure-transport=Off'],
+  ['--insecure-transport=false', '--insecure-transport=false'],
+  ['--no-insecure-transport', '--no-insecure-transport'],
+  ['--insecure-transport m3', '--insecure-transport'],
+])('a printed command keeps the meaning of %s', (typed, printed) => {
+  expect(reachFlags([], ['members', ...typed.split(' ')])).toEqual([printed]);
+});

@@ -8,7 +8,7 @@ import { directory, type Flag } from '../options/flag.ts';
 import { historyFlags } from '../options/history-options.ts';
 import { findingFlags, natsFlags, natsOpsFlags } from '../options/nats-options.ts';
 import { identityFlags } from '../options/packing-options.ts';
-import { beforeDashes } from '../options/read-arguments.ts';
+import { beforeDashes, SWITCH_WORD } from '../options/read-arguments.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
 import { sshFlags } from '../options/ssh-options.ts';
 
@@ -96,13 +96,16 @@ export function reachFlags(advised: readonly string[] = [], args: readonly strin
   if (WITH_KEY_PREFIX.includes(args[0] ?? '')) known.delete('--prefix');
   return beforeDashes(args).flatMap((argument, index) => {
     const [, spelling = '', attached] = /^(-[^=]+)(?:=(.*))?$/s.exec(argument) ?? [];
-    const { name = '', flag } = known.get(spelling) ?? {};
+    const { name = '', flag } = known.get(spelling) ?? known.get(spelling.replace(/^--no-/, '--')) ?? {};
     if (flag === undefined || flag.secret === 'whole' || advised.includes(`--${name}`)) return [];
     if (isDaemon && !PORTABLE_FLAGS.test(name)) return [];
     // `recover undo` needs no etcd user, and would fail with one whose password is left out.
     if (command === 'recover' && action === 'undo' && /^etcd-(?:username|password-file)$/.test(name)) return [];
-    if (flag.kind === 'boolean') return [argument];
     const value = attached ?? args[index + 1] ?? '';
+    const isNegated = !known.has(spelling);
+    if (flag.kind === 'boolean') return [!isNegated && SWITCH_WORD.test(value) ? `${spelling}=${value}` : argument];
+    // A command may have a switch of its own whose name is `--no-` and that of a flag with a value.
+    if (isNegated) return [];
     return [`--${name}`, flag.secret === undefined ? value.replaceAll(/(?<=\/\/)[^/,]*@/g, '') : value.split(':')[0]!];
   });
 }
