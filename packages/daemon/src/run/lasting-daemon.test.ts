@@ -26,7 +26,7 @@ function scene() {
       httpPort: 9_100,
       ended,
       hasLostServer: false,
-      apply: async () => ({}),
+      apply: async (_: unknown, unsized?: string[]) => ({ added: unsized }),
       stop: async () => {
         stopped.push(number);
         resolve();
@@ -45,11 +45,11 @@ test('a daemon whose server is lost restarts on the same port with its current c
   const { started, stopped, start, fail } = scene();
   const daemon = await startLastingDaemon(options, start);
   const clusters = [{ name: 'added' }] as unknown as ClusterSpec[];
-  await daemon.apply(clusters);
+  expect(await daemon.apply(clusters, ['added'])).toEqual({ added: ['added'] });
   fail(new Error('the state directory was removed'), true);
   await eventually(() => started.length === 2);
   expect(stopped).toEqual([1]);
-  expect(started[1]).toMatchObject({ clusters, http: { port: 9_100 } });
+  expect(started[1]).toMatchObject({ clusters, unsized: ['added'], http: { port: 9_100 } });
   await daemon.stop();
   await daemon.ended;
   expect(stopped).toEqual([1, 2]);

@@ -1,4 +1,3 @@
-import type { ClusterSpec } from '@etcd-ops/bus';
 import { isEtcdOpsError } from '@etcd-ops/core';
 import { isRetriable, retry } from '@etcd-ops/service-kit';
 import { startDaemon, type Daemon, type DaemonOptions } from './start-daemon.ts';
@@ -16,7 +15,7 @@ type Start = (options: DaemonOptions) => Promise<Daemon>;
  * @throws EtcdOpsError as `startDaemon`; `ended` also rejects when the daemon cannot be started again.
  */
 export async function startLastingDaemon(options: DaemonOptions, start: Start = startDaemon): Promise<Daemon> {
-  let clusters: readonly ClusterSpec[] = options.clusters;
+  let current = options;
   let isStopping = false;
   let daemon = await start(options);
   const http = { ...options.http, port: daemon.httpPort };
@@ -37,7 +36,7 @@ export async function startLastingDaemon(options: DaemonOptions, start: Start = 
       }
       await daemon.stop();
       if (isStopping) return;
-      daemon = await retry(async () => (isStopping ? daemon : await start({ ...options, clusters, http })), {
+      daemon = await retry(async () => (isStopping ? daemon : await start({ ...current, http })), {
         ...RESTARTS,
         shouldRetry: (error) => isRetriable(error) || isEtcdOpsError(error, 'DISK_FAILED'),
         onRetry: ({ error }) => options.logger.warn({ error }, 'The daemon lost its NATS server and is restarting'),
@@ -66,9 +65,9 @@ export async function startLastingDaemon(options: DaemonOptions, start: Start = 
     },
     httpPort: daemon.httpPort,
     specOf: (name) => daemon.specOf(name),
-    apply: async (changed) => {
-      clusters = changed;
-      return await daemon.apply(changed);
+    apply: async (clusters, unsized = []) => {
+      current = { ...options, clusters, unsized };
+      return await daemon.apply(clusters, unsized);
     },
     ended,
     stop,
