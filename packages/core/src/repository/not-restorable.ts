@@ -147,9 +147,9 @@ export function describeGap(gap: Gap): string {
 export function describeRanges(ranges: readonly RestorableRange[]): string {
   const named = ranges.slice(-RANGES_NAMED_MAX).map((range) => {
     const times =
-      range.fromTimeMs === undefined
+      range.fromTimeMs === undefined || range.toTimeMs === undefined
         ? ''
-        : `, ${new Date(range.fromTimeMs).toISOString()} to ${new Date(range.toTimeMs!).toISOString()}`;
+        : `, ${new Date(range.fromTimeMs).toISOString()} to ${new Date(range.toTimeMs).toISOString()}`;
     return `${revisionsText(range.from, range.to)} (timeline ${range.timeline}${times})`;
   });
   const more = ranges.length > RANGES_NAMED_MAX ? `${ranges.length - RANGES_NAMED_MAX} older ranges, ` : '';
