@@ -105,7 +105,9 @@ export async function clientChanges({ endpoints, target, keys, name }: LoadedMir
     // Clients of the target may have written since; what they watch from here on is complete.
     watchFrom: target.checkpointRevision + 1,
     leases: leases.length,
-    ...(leases.length === 0 ? {} : { leaseSecondsMin: Math.min(...leases.map(({ ttlSeconds }) => ttlSeconds)) }),
+    ...(leases.length === 0
+      ? {}
+      : { leaseSecondsMin: leases.reduce((min, { ttlSeconds }) => Math.min(min, ttlSeconds), Infinity) }),
     isKubernetes: kubernetes !== undefined && (await keys.read([kubernetes])).length > 0,
   };
 }

@@ -57,7 +57,9 @@ function repositoryFacts(store: ObjectStore, { layout, objects, inventory }: For
     deltas: deltas.length,
     deltaBytes: sum(deltas),
     headRevision: last.to,
-    newestTime: new Date(Math.max(...objects.map(({ createdSeconds }) => createdSeconds * 1000))).toISOString(),
+    newestTime: new Date(
+      objects.reduce((max, { createdSeconds }) => Math.max(max, createdSeconds * 1000), 0),
+    ).toISOString(),
     newestFull: fulls.at(-1)?.key,
     foreign: inventory.foreign.length,
   };
