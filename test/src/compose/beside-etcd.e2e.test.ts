@@ -133,7 +133,8 @@ describe('beside the etcd of an application', { ...skipFor(NIGHTLY_ONLY), timeou
     context.skip(reason !== undefined, reason);
     await using project = application(LAYOUTS[0]!);
     await project.compose('up --detach etcd');
-    const refused = await project.attempt('run --rm backup init --yes');
+    // The recovery key goes into the working directory, which is a named volume by default.
+    const refused = await project.attempt('run --rm --workdir /tmp backup init --yes');
     expect(refused.stderr).toContain('would be lost with this container');
     expect(refused.exitCode).toBe(2);
     const run = `run --rm --volume ${project.keys}:/keys`;
