@@ -43,7 +43,7 @@ export interface ReplayOptions {
   from: number;
   to: number;
   mapping: KeyMapping;
-  /** Refuses changes of the target itself. */
+  /** The etcd that is written to. If the changes hold its own checkpoint, they come from its backups, and are refused. */
   target: Pick<MirrorTarget, 'isOwnCheckpoint'>;
   signal: AbortSignal;
 }

@@ -32,7 +32,7 @@ export function isBeforeDelete(
   return target.kind.startsWith('before-delete');
 }
 
-/** Returns the objects whose deletion is meant. `labelled`: the keys that the request's selector has matched. */
+/** Returns a filter for the deleted objects that a request names. `labelled` holds the keys that its label selector has matched. */
 export function deletedObjectsOf(
   request: KeysRequest & { labelled?: ReadonlySet<string> | undefined },
 ): Partial<SelectionWords> {

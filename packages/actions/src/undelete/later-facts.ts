@@ -15,6 +15,7 @@ export async function withLaterFacts(
   request: UndeleteRequest,
   context: SearchContext,
 ): Promise<SavedKeys> {
+  // Further prefixes are searched for only while Kubernetes' default, /registry, is the only known one.
   const isDefault = saved.registryPrefixes.join() === REGISTRY_PREFIX;
   const others = isDefault ? await registriesBeside(request, context, saved) : {};
   return await withDeletionsElsewhere({ ...(await withEndings(saved, request, context)), ...others }, request, context);

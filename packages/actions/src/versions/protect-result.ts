@@ -3,7 +3,9 @@ import { z } from 'zod';
 
 /** The JSON form of a repository's object locks (such as S3 Object Lock): until when each range of revisions cannot be deleted. */
 export const protectionSchema = z.object({
-  state: z.string().describe('unlocked: the store has no locks; unknown: they could not be read; read'),
+  state: z
+    .string()
+    .describe('unlocked: the store has no locks; unknown: its locks could not be read; read: `ranges` has them'),
   reason: z.string().describe('why they could not be read').optional(),
   ranges: z
     .array(
@@ -11,8 +13,11 @@ export const protectionSchema = z.object({
         timeline: z.int(),
         from: z.int(),
         to: z.int(),
-        until: z.string().describe('the earliest end of a lock that they need; absent: not protected').optional(),
-        couldBe: z.string().describe('until when `protect` would protect them').optional(),
+        until: z
+          .string()
+          .describe('when the first lock ends of the objects that this range needs; absent: not protected')
+          .optional(),
+        couldBe: z.string().describe('until when `protect` would protect this range').optional(),
       }),
     )
     .optional(),
@@ -39,11 +44,14 @@ export function isoOf(timeMs: number | undefined): string | undefined {
 export const protectResultSchema = z.object({
   cluster: z.string(),
   plan: z.boolean().describe('true: nothing was changed'),
-  point: z.object({ timeline: z.int(), revision: z.int() }).describe('if one was named').optional(),
+  point: z
+    .object({ timeline: z.int(), revision: z.int() })
+    .describe('the point in time to protect, if one was named')
+    .optional(),
   locks: z
     .array(z.object({ key: z.string(), before: z.string().optional(), until: z.string(), mode: z.string() }))
     .describe('extended, as read back from the store; with --plan: to be extended'),
-  sufficient: z.int().describe('needed objects that were locked long enough'),
+  sufficient: z.int().describe('how many of the needed objects were already locked long enough'),
   failed: z.array(z.object({ key: z.string(), problem: z.string() })),
   untried: z.int().describe('not tried, because the store had refused several'),
   protection: protectionSchema.describe('afterwards'),

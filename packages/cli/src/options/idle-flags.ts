@@ -2,10 +2,10 @@
  * Warns once of each "idle" flag: one on the command line that has no effect. The exit code stays. Such a flag is found in three ways:
  *
  * 1. Before the command runs, from its action and its other flags (`target/flag-scopes.ts` and `target/command-uses.ts`).
- * 2. From what the command finds, such as an intact directory (`noteIdleFlags`).
+ * 2. From what the command finds, as when `ensure --revision` has nothing to restore (`noteIdleFlags`).
  * 3. After it has succeeded, because it never read the option. This needs no rule, but a copy of the options counts as reading them all.
  *
- * Variables and files serve many commands, so only what was typed for this one is expected to count.
+ * Settings from environment variables and files get no warning, because they also serve other commands.
  */
 import type { LocalizedText } from '@etcd-ops/texts';
 import type { UsedFlag } from './resolve-options.ts';
@@ -43,7 +43,7 @@ export class IdleFlagReporter {
   readonly #pending: LocalizedText[] = [];
 
   constructor(used: ReadonlyMap<string, UsedFlag>, notes: IdleNotes) {
-    // The parser has already named the flags that are accepted only for other tools.
+    // The parser has already warned of the flags that are accepted only for compatibility with other tools.
     const typed = [...used.values()].filter(
       ({ origin, named }) => origin.startsWith('-') && named.flag.kind !== 'unneeded',
     );

@@ -9,7 +9,7 @@ import { warningsShape } from './warnings-shape.ts';
 export const findMomentQuerySchema = z.object({
   revision: z.coerce.number().int().min(1).exactOptional(),
   timeline: z.coerce.number().int().min(0).exactOptional(),
-  time: timeSchema.exactOptional().describe('The last revision surely not later'),
+  time: timeSchema.exactOptional().describe('Selects the last revision that was certainly written by this time'),
   beforeDelete: z
     .string()
     .min(1)
@@ -68,7 +68,7 @@ export const treeQuerySchema = z.object({
     .regex(/^[!-~]$/)
     .default('/')
     .describe('What ends the names of folders in raw keys'),
-  since: momentIdSchema.exactOptional().describe('Counts what changed between the moment and this one'),
+  since: momentIdSchema.exactOptional().describe('A second moment, with which `gone`, `changed` and `added` compare'),
   after: z.string().max(400_000).exactOptional().describe('`next` of the page before'),
   limit: z.coerce.number().int().min(1).max(5_000).default(1_000),
   counts: z.enum(['always', 'if-quick']).exactOptional().describe('`if-quick`: leaves large folders uncounted'),
@@ -79,18 +79,21 @@ const treeItemSchema = z.object({
   name: z.string(),
   node: z.string().exactOptional().describe('Only folders have one'),
   key: keySchema.exactOptional().describe('Only keys have one'),
-  keys: z.int().describe('At the moment'),
+  keys: z.int().describe('The number of its keys in the opened moment'),
   gone: z.int().describe('Keys that are not there any more'),
   changed: z.int(),
   added: z.int().describe('Keys that came since'),
-  select: selectionSchema.exactOptional().describe('Names all of it, for a plan'),
+  select: selectionSchema.exactOptional().describe('Selects all its keys in the request for a plan'),
 });
 export type TreeItem = z.infer<typeof treeItemSchema>;
 
 export const treePageSchema = z.object({
   items: z.array(treeItemSchema),
   next: z.string().exactOptional(),
-  isUncounted: z.literal(true).exactOptional().describe('The numbers of folders are 0: ask again without `counts`'),
+  isUncounted: z
+    .literal(true)
+    .exactOptional()
+    .describe('The keys of folders were not counted, and are given as 0: ask again without `counts`'),
 });
 export type TreePage = z.infer<typeof treePageSchema>;
 
