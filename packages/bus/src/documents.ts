@@ -39,7 +39,8 @@ const VIEWS = new WeakMap<JetStreamClient, Map<string, Promise<KV>>>();
 
 /**
  * JSON documents of one schema in a KV bucket. Reads go to the stream's leader: the client's default handle asks any replica, and replicas
- * returned old values, and "missing" for keys that had just been created.
+ * returned old values, and "missing" for keys that had just been created. Only listings and watches may be served by a replica, so a key that
+ * they lack is not known to be absent until `get` confirms it.
  */
 export class Documents<T> {
   readonly #bus: Bus;

@@ -9,7 +9,7 @@ const READS_MAX = 16;
 /** Returns the source from which `ClusterRegistry` lists and watches the cluster specs in their KV bucket. */
 export function busSpecSource(bus: Bus): SpecSource {
   const documents = clusterSpecs(bus);
-  /** Revisions of what was read last, by key: a watch begins with all existing keys. */
+  /** Revisions of what was read last, by key: a watch begins with all existing keys. An unreadable spec has 0. */
   const revisions = new Map<string, number>();
   const read = async (key: string): Promise<ReadSpec> => {
     const name = decodeClusterName(key) ?? key;
@@ -23,7 +23,7 @@ export function busSpecSource(bus: Bus): SpecSource {
       return { name: stored.value.name, spec: stored.value };
     } catch (error) {
       if (!isEtcdOpsError(error, 'BUS_MESSAGE_INVALID') && !isEtcdOpsError(error, 'BUS_VERSION_UNKNOWN')) throw error;
-      revisions.delete(key);
+      revisions.set(key, 0);
       return { name, spec: error };
     }
   };
@@ -35,7 +35,8 @@ export function busSpecSource(bus: Bus): SpecSource {
   };
   return {
     async list() {
-      const keys = await documents.keys();
+      // A lagging replica lists too little, so a known cluster is gone only when the leader says so.
+      const keys = [...new Set([...(await documents.keys()), ...revisions.keys()])];
       const specs = new Map<string, ClusterSpec | EtcdOpsError>();
       for (let first = 0; first < keys.length; first += READS_MAX) {
         const found = await Promise.all(keys.slice(first, first + READS_MAX).map(read));
