@@ -21,8 +21,12 @@ export type ListedSpec = Pick<StoredSpec, 'name'> & Partial<StoredSpec> & { prob
  * @throws EtcdOpsError of the bus.
  */
 export async function readSpecs(bus: Bus): Promise<ListedSpec[]> {
+  return await readSpecsAt(bus, await clusterSpecs(bus).keys());
+}
+
+/** Reads the specs at these keys from the bucket's leader, and returns those that exist, sorted by name. */
+export async function readSpecsAt(bus: Bus, keys: readonly string[]): Promise<ListedSpec[]> {
   const documents = clusterSpecs(bus);
-  const keys = await documents.keys();
   const read = async (key: string): Promise<ListedSpec[]> => {
     try {
       const stored = await documents.get(key);

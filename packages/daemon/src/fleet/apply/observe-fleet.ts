@@ -12,7 +12,7 @@ import {
   type ObservedStream,
 } from '@etcd-ops/bus';
 import { isEtcdOpsError, retry } from '@etcd-ops/core';
-import { readSpecs, type ListedSpec } from '../read-specs.ts';
+import { readSpecsAt, type ListedSpec } from '../read-specs.ts';
 
 const ELECTION_MS = 20_000;
 
@@ -61,7 +61,16 @@ async function readFleet({ core, ops }: Accounts, desired: DesiredFleet): Promis
   const named = new Set(desired.clusters.map(({ name }) => name));
   const streams = await observeStreams(core, (name) => fixed.has(name));
   const hasBucket = streams.has(bucketStream(CLUSTERS_BUCKET));
-  const listed = hasBucket ? await readSpecs(core) : [];
+  const keys = new Set(hasBucket ? await clusterSpecs(core).keys() : []);
+  const events = await observeStreams(core, (name) => {
+    const cluster = clusterOfStream(name);
+    return (
+      cluster !== undefined && (desired.replicas !== undefined || named.has(cluster) || !keys.has(clusterKey(cluster)))
+    );
+  });
+  // A lagging replica lists too few keys, but every registered cluster also has an event stream.
+  for (const name of events.keys()) keys.add(clusterKey(clusterOfStream(name)!));
+  const listed = hasBucket ? await readSpecsAt(core, [...keys]) : [];
   const clusters: ListedSpec[] = [];
   for (const one of listed) {
     try {
@@ -73,10 +82,6 @@ async function readFleet({ core, ops }: Accounts, desired: DesiredFleet): Promis
     clusters.push(one);
   }
   const registered = new Set(listed.map(({ name }) => name));
-  const events = await observeStreams(core, (name) => {
-    const cluster = clusterOfStream(name);
-    return cluster !== undefined && (desired.replicas !== undefined || named.has(cluster) || !registered.has(cluster));
-  });
   const orphaned: string[] = [];
   for (const [name, stream] of events) {
     streams.set(name, stream);
