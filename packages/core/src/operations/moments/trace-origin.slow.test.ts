@@ -75,6 +75,16 @@ test('a cluster that had more than was captured comes from beyond the backups, a
   }
 });
 
+test('a raised cluster that had overwritten every backed-up key is recognised by the creation of its keys', async () => {
+  const renewed = (...keys: string[]) => rowsOfHistory([...keys, ...keys].map((key) => put(key)));
+  const repository = await backedUp(renewed('a', 'b'), 3);
+  const origin = await originOf(repository, restored(renewed('a', 'b'), 5));
+  expect(origin).toEqual({ timeline: 1, revision: 5, startsAt: RAISED, isLowerBound: true });
+  for (const other of [renewed('b', 'a'), renewed('a', 'x'), renewed('x', 'y')]) {
+    expect(await originOf(repository, restored(other, 5))).toBeUndefined();
+  }
+});
+
 test('another cluster has no origin, whether it has keys or not', async () => {
   const repository = await backedUp(ROWS);
   const other = rowsOfHistory([put('a', 2), put('b')]);

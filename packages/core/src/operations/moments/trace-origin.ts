@@ -61,9 +61,41 @@ export async function traceOrigin(
     if (shared !== undefined && shared > (best?.shared ?? -1)) best = { source, shared };
     if (shared === lastRowUpTo(file, raisedTo(file) ?? Infinity)) break;
   }
-  const origin = best && (await originAfter(store, best, file, options));
-  if (origin === undefined || ownShared === undefined || origin.timeline === restored.timeline) return origin;
+  if (best === undefined) return await traceOverwrittenKeys(store, inventory, restored, options);
+  const origin = await originAfter(store, best, file, options);
+  if (ownShared === undefined || origin.timeline === restored.timeline) return origin;
   return asRaise(origin, restored, ownShared);
+}
+
+/**
+ * Recognises a surviving member that had overwritten every key after the last backup. The bump has compacted all shared rows away, but
+ * each key still names the revision that created it. The backups must agree with all of those that they cover.
+ */
+async function traceOverwrittenKeys(
+  store: ObjectStore,
+  inventory: Inventory,
+  restored: RestoredFile,
+  options: TraceOptions,
+): Promise<Origin | undefined> {
+  const { file } = restored;
+  const [source, raised] = [sourcesOf(inventory, restored)[0]?.timeline, raisedTo(file)];
+  if (source === undefined || raised === undefined) return undefined;
+  const [end, lastRow] = [endOf(source), lastRowUpTo(file, raised)];
+  if (lastRowUpTo(file, end) > 0 || lastRow > end + UNSTORED_REVISIONS_MAX) return undefined;
+  const creationOf = ({ key, put }: StoredHistoryEntry): string => `${put?.createRevision} ${key.toString('latin1')}`;
+  const all = { ...options, range: {} };
+  const unmatched = new Set<string>();
+  for await (const entry of historyOfFile(file.path, { ...all, to: lastRow })) {
+    if (entry.put !== undefined && entry.put.createRevision <= end) unmatched.add(creationOf(entry));
+  }
+  if (unmatched.size === 0) return undefined;
+  for await (const entry of keyHistory(store, chainTo(source, end), all)) {
+    unmatched.delete(creationOf(entry));
+    if (unmatched.size === 0) {
+      return { timeline: source.timeline, revision: lastRow, startsAt: raised, isLowerBound: true };
+    }
+  }
+  return undefined;
 }
 
 /**
