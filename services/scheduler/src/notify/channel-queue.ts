@@ -118,7 +118,8 @@ export class ChannelQueue {
   #enqueue<T>(signal: AbortSignal, work: () => Promise<T>): Promise<T> {
     const { clock, settings } = this.#options;
     const turn = this.#tail.then(async () => {
-      const pauseMs = this.#lastCallMs + settings.intervalMs - clock.now();
+      // The clock may have been set back since the last call.
+      const pauseMs = settings.intervalMs - Math.max(0, clock.now() - this.#lastCallMs);
       if (pauseMs > 0) await clock.sleep(pauseMs, signal).catch(() => undefined);
       return await work();
     });

@@ -54,6 +54,16 @@ function startSender() {
   return { sender, clock, webhook, calls, log, deliver, show };
 }
 
+test('a clock that was set back delays the next call by one interval at most', async () => {
+  const { clock, calls, deliver } = startSender();
+  deliver('before');
+  await clock.advance(1_000);
+  clock.step(-3_600_000);
+  deliver('after');
+  await clock.advance(60_000);
+  expect(calls.command.flat()).toEqual(['before', 'after']);
+});
+
 test('a rate-limited webhook delays neither events nor problems of the command, and catches up in one call', async () => {
   const { webhook, calls, deliver, show } = startSender();
   webhook.error = LIMITED;

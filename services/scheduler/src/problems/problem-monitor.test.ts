@@ -47,6 +47,29 @@ test('each heartbeat follows a listing of its own, and a refusal stands until a 
   expect(beats).toEqual(listings.filter((atMs) => !isGone(atMs)).map((atMs) => atMs + 1_000));
 });
 
+test('problems are still observed after the clock was set back', async () => {
+  let [elapsedMs, observedMs] = [0, 0];
+  const stop = new AbortController();
+  const sleep = async (ms: number): Promise<void> => {
+    await nextTurn();
+    elapsedMs += ms;
+    if (elapsedMs > 60_000) stop.abort();
+  };
+  await new ProblemMonitor({
+    settings: notificationsSchema.parse({ command: ['true'] }),
+    observe: async () => {
+      observedMs = elapsedMs;
+      return partialObservation([]);
+    },
+    term: () => 1,
+    notificationLog: new NotificationLog({}),
+    reach: { flags: () => [] },
+    logger: createLogger({ level: 'error', name: 'test' }),
+    clock: { now: () => elapsedMs + (elapsedMs < 20_000 ? 3_600_000 : 0), sleep },
+  }).run(stop.signal);
+  expect(observedMs).toBeGreaterThan(50_000);
+});
+
 test('a receiver that wants only failed tasks hears of an unreachable store, and of no other problem', async () => {
   await using scratch = tempDir();
   const failure = { of: 'delta', code: 'STORE_UNREACHABLE', message: 'It does not answer' };

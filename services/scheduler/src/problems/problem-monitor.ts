@@ -187,6 +187,8 @@ export class ProblemMonitor {
   }
 
   get #dueMs(): number {
+    // A clock that was set back must not suspend the alerts until it has caught up.
+    if (this.#options.clock.now() < this.#observedMs) return -Infinity;
     const isUrgent =
       this.#options.settings?.heartbeat !== undefined || (this.#announcer !== undefined && this.isActiveSender);
     const { min, each, max } = isUrgent ? PAUSE_MS : RELAXED_PAUSE_MS;
