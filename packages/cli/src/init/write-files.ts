@@ -3,7 +3,7 @@ import { chmod, chown, realpath, rm, symlink, writeFile } from 'node:fs/promises
 import { dirname, join, relative } from 'node:path';
 import { describeError, EtcdOpsError, makeDirectories, syncDirectory, writeFileAtomic } from '@etcd-ops/core';
 import { RECOVERY_KEY_LINK } from '../recover/recovery-key.ts';
-import { claimCluster } from './claim-cluster.ts';
+import { claimCluster, ClaimLost } from './claim-cluster.ts';
 import type { InitContext } from './init-context.ts';
 import type { InitPlan } from './plan-init.ts';
 import { renderSettings } from './settings-file.ts';
@@ -39,11 +39,17 @@ export async function writeFiles(plan: InitPlan, context: InitContext): Promise<
 }
 
 async function writeRecoveryKey(
-  { recoveryKey }: InitPlan,
+  { name, recoveryKey }: InitPlan,
   { SUDO_UID, SUDO_GID }: InitContext['environment'],
 ): Promise<void> {
   if (recoveryKey?.text === undefined) return;
-  await writeFile(recoveryKey.path, recoveryKey.text, { mode: 0o600, flag: 'wx', flush: true });
+  try {
+    await writeFile(recoveryKey.path, recoveryKey.text, { mode: 0o600, flag: 'wx', flush: true });
+  } catch (error) {
+    // A host that shares this folder has written its key since the plan. A dangling link gives the same code.
+    const isTaken = error instanceof Error && 'code' in error && error.code === 'EEXIST';
+    throw isTaken && existsSync(recoveryKey.path) ? new ClaimLost(name) : error;
+  }
   await syncDirectory(dirname(recoveryKey.path));
   // The user who ran sudo must be able to copy the key. A removable disk may not support chown.
   if (SUDO_UID && SUDO_GID) await chown(recoveryKey.path, Number(SUDO_UID), Number(SUDO_GID)).catch(() => undefined);
