@@ -50,6 +50,8 @@ export class RepositoryRepair {
   #record: ClusterRecord | undefined;
   #timelines = new Map<number, TimelineRecord>();
   #hadFull = false;
+  /** The loss of a chain is kept until `cluster.json` has it, because a later reading finds the repository repaired. */
+  #unrecorded: Loss | undefined;
   #fullBackoff = { count: 0, nextMs: 0 };
 
   constructor(context: Context) {
@@ -72,11 +74,13 @@ export class RepositoryRepair {
     // The scheduler repeats a full that has failed, and one that has just ended may be missing from the listing.
     const isSettled = last?.ok !== false && last?.finishedAt === line.last['full']?.at;
     const chainLoss = isSettled ? await this.#orderFull(observed) : undefined;
+    if (chainLoss !== undefined) this.#unrecorded = hasFull ? chainLoss : 'fulls';
     const timelineLoss = await this.#restoreTimelines(observed);
     const recordLoss = this.#lossOfRecord(observed);
-    const loss = chainLoss ?? lossBeforeFull(observed, last) ?? recordLoss ?? timelineLoss;
+    const loss = this.#unrecorded ?? lossBeforeFull(observed, last) ?? recordLoss ?? timelineLoss;
     if (loss !== undefined) await this.#recordLoss(hasFull ? loss : 'fulls', observed);
     else if (typeof backups.record === 'object') this.#record = backups.record;
+    this.#unrecorded = undefined;
     return loss !== undefined;
   }
 
