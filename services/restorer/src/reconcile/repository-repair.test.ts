@@ -12,6 +12,7 @@ test.each([
   const observed = {
     spec: { name: 'prod', store: { provider: 'Local' }, snapshots: { deltaPeriodMs: 0 } },
     store: new LocalStore(mountPoint.path),
+    line: {},
     inventory: { cluster: 'prod', timelines: [] },
     backups: { ...found, record: 'missing' },
   };
