@@ -19,9 +19,9 @@ notify-url-file: /secrets/url
 snapshot: { standby: true }
 `;
 
-async function call(typed: string, environment = {}) {
+async function call(typed: string, environment = {}, file = FILE) {
   await using scratch = tempDir();
-  writeFileSync(scratch.file('config.yaml'), FILE);
+  writeFileSync(scratch.file('config.yaml'), file);
   const [name, ...args] = typed.split(' ');
   const command = await loadCommand(name!);
   const line = await readCommandLine(command, args, environment);
@@ -83,4 +83,14 @@ test('a flag wins over a setting that it excludes', async () => {
     undefined,
     'prod',
   ]);
+});
+
+test('an account that the call adds does not cost it the key and the name of the file', async () => {
+  const file = 'storage-provider: ABS\nbucket: backups\ncluster-name: prod\nidentity-file: /secrets/identity\n';
+  const { options } = await call('restore --storage-provider ABS --bucket backups --store-account ours', {}, file);
+  expect(options).toMatchObject({ clusterName: 'prod', identityFile: ['/secrets/identity'] });
+});
+
+test.each([' ', 'https://127.0.0.1:12379, '])('ETCDCTL_ENDPOINTS="%s" names no other cluster', async (value) => {
+  expect((await call('members', { ETCDCTL_ENDPOINTS: value })).isRead).toBe(true);
 });

@@ -1,3 +1,8 @@
+/**
+ * The file that `init` writes is matched to a call with the comparisons of `known-cluster.ts`, but it is not one of the known clusters.
+ * Those only fill in where a cluster is, after the options are checked. This file may hold any setting, such as recipients, retention or
+ * receivers. It outranks etcdctl's variables and all daemons, and it also serves the commands that create a repository.
+ */
 import { isAbsolute, join } from 'node:path';
 import { UsageError } from '@etcd-ops/texts';
 import { readCommandLine, type CommandLine } from '../command-line/command-line.ts';
@@ -6,7 +11,7 @@ import { readsConfigFile } from '../options/flag-index.ts';
 import type { FileValue } from '../options/resolve-options.ts';
 import { isForPrograms } from '../options/understood-time.ts';
 import { COMMAND_USES, type Options } from './command-uses.ts';
-import { isSameStore, ownsEndpoints } from './known-cluster.ts';
+import { etcdctlEndpoints, isSameStore, ownsEndpoints } from './known-cluster.ts';
 import type { Host } from './list-known.ts';
 import { isReadable } from './service-folders.ts';
 
@@ -54,8 +59,7 @@ export async function withDefaultConfig(
   const file = await readConfigFile(path, snapshotCommand);
   if (file.problems.length > 0) throw new UsageError(file.problems);
   const saved = ((await readCommandLine(snapshotCommand, [], {}, file.values)) as Line).options;
-  const endpoints =
-    (options['endpoints'] as string[] | undefined) ?? (host.environment['ETCDCTL_ENDPOINTS'] || undefined)?.split(',');
+  const endpoints = (options['endpoints'] as string[] | undefined) ?? etcdctlEndpoints(host.environment);
   const isOtherEtcd = uses.etcd !== undefined && endpoints !== undefined && !ownsEndpoints({ etcd: saved }, endpoints);
   if (namesOtherBackups(line, saved)) return line;
   if (!used.has('clusterName')) {
@@ -79,10 +83,12 @@ export async function withDefaultConfig(
 }
 
 function namesOtherBackups({ options, used }: Line, saved: Options): boolean {
+  // The account is not compared, because a call may add one that the file leaves to its credentials.
+  const { storageProvider, bucket, storeFolder } = options;
   const differs = (key: string): boolean => used.has(key) && options[key] !== saved[key];
   return (
     ['clusterName', 'storageProvider', 'storeEndpoint', 'storeFolder'].some(differs) ||
-    (used.has('bucket') && !isSameStore(saved, { ...options, storeEndpoint: saved['storeEndpoint'] }))
+    (used.has('bucket') && !isSameStore(saved, { storageProvider, bucket, storeFolder }))
   );
 }
 

@@ -41,3 +41,8 @@ export function ownsEndpoints({ etcd }: Pick<KnownCluster, 'etcd'>, endpoints: r
   const addresses = new Set((etcd['endpoints'] as string[] | undefined)?.map(addressOf));
   return endpoints.every((endpoint) => addresses.has(addressOf(endpoint)));
 }
+
+/** Returns the entries of ETCDCTL_ENDPOINTS without checking them, or undefined if it has none. */
+export function etcdctlEndpoints(environment: Readonly<Record<string, string | undefined>>): string[] | undefined {
+  return environment['ETCDCTL_ENDPOINTS']?.match(/[^\s,]+/g) ?? undefined;
+}

@@ -26,7 +26,7 @@ import { fromStore } from '../store/stored-clusters.ts';
 import { COMMAND_USES, type Options, type Uses } from './command-uses.ts';
 import { describeTarget, preamble } from './describe-target.ts';
 import { findByEtcd, findCluster, isLeftToFleet, needsEndpoints, type Call, type Found } from './find-cluster.ts';
-import { ownsEndpoints, type KnownCluster } from './known-cluster.ts';
+import { etcdctlEndpoints, ownsEndpoints, type KnownCluster } from './known-cluster.ts';
 import { flagsOutOfScope } from './flag-scopes.ts';
 import { openIdleNotes } from './idle-notes.ts';
 import type { Host } from './list-known.ts';
@@ -73,7 +73,8 @@ export async function resolveTarget(command: Command, given: GivenCall, host: Ta
     idleFlags.report(idle);
   }
   const call = { options: given.options, uses, isSet: (key: string) => given.used.has(key) };
-  const isNamedByEtcdctl = uses.repository === undefined && !call.isSet('clusterName') && namesEndpoints(host);
+  const isNamedByEtcdctl =
+    uses.repository === undefined && !call.isSet('clusterName') && etcdctlEndpoints(host.environment) !== undefined;
   let found = uses.etcd === 'alone' && isNamedByEtcdctl ? {} : await findCluster(call, host);
   let options = withFound(command, call, found);
   let variables: LocalizedText | undefined;
@@ -144,10 +145,6 @@ function refuseAsOfWithFleet({ fleet }: Uses, { options }: GivenCall): void {
     zh: '请给出存储的参数，而不是 --nats 或 --state-dir。',
   };
   throw new UsageError([{ message, remedy }]);
-}
-
-function namesEndpoints({ environment }: Host): boolean {
-  return (environment['ETCDCTL_ENDPOINTS'] ?? '').trim() !== '';
 }
 
 /** Fills the options that the user did not set from the cluster that was found: store, name, private keys, state directory and NATS. */
