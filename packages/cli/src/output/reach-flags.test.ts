@@ -14,6 +14,14 @@ test('only the same recovery goes on with the past of the bucket', () => {
   expect(reachFlags(['recover', 'space'], line)).toEqual([]);
 });
 
+test.each([
+  'cluster --store-as-of 2026-11-20T06:00:00Z --keep-history all --quota-backend-bytes 8GiB --temp-dir /big',
+  'undo --temp-dir /big',
+])('the command that continues `recover %s` builds the same data in the same place', (typed) => {
+  const line = ['recover', ...typed.split(' ')];
+  expect(reachFlags([...line.slice(0, 2), '--resume'], line)).toEqual(line.slice(2));
+});
+
 test('the command that puts the old data back names no user', () => {
   const line = 'recover cluster --user root:pw --bucket /b'.split(' ');
   expect(reachFlags(['recover', 'undo'], line)).toEqual(['--bucket', '/b']);

@@ -65,7 +65,7 @@ const START = {
   owner: VALUE,
   memberConfig: VALUE,
 };
-/** Further flags that `recover member` and `recover quorum` keep when they suggest running the same action again. */
+/** Further flags that `recover` keeps when it suggests running the same action again. */
 const REPEATED: Readonly<Record<string, Record<string, Flag>>> = {
   member: START,
   quorum: {
@@ -79,6 +79,8 @@ const REPEATED: Readonly<Record<string, Record<string, Flag>>> = {
     pools: VALUE,
     timeline: VALUE,
   },
+  cluster: { ...historyFlags, ...asOfFlags, tempDir: VALUE },
+  undo: { tempDir: VALUE },
 };
 
 /**
