@@ -15,7 +15,7 @@ import { withProgress } from '../output/progress-line.ts';
 import { emitPlan, emitReport } from './report.ts';
 import type { RestoreOptions } from './restore-options.ts';
 import { planSource } from './restore-source.ts';
-import { withRefusalWarning } from './run-restore.ts';
+import { withKeyWarning, withRefusalWarning } from './run-restore.ts';
 
 const MEMBERSHIP_FLAGS = {
   options: ['name', 'initialCluster', 'initialClusterToken', 'initialAdvertisePeerUrls'],
@@ -47,7 +47,7 @@ export async function runInPlace(options: RestoreOptions): Promise<void> {
     noteIdleFlags(options, MEMBERSHIP_FLAGS);
   }
   if (isPreview) {
-    const checked = await withRefusalWarning(restore, old.inUse);
+    const checked = await withKeyWarning(await withRefusalWarning(restore, old.inUse), options);
     const forecast = await forecastRestore(checked, { isExact: true, tempDir, members: directories.members, signal });
     return emitPlan(forecast, directories, options);
   }

@@ -1,4 +1,6 @@
+import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { Identities } from '@etcd-ops/core';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { forkedBackups } from '../command-line/testing/forked-backups.ts';
@@ -49,4 +51,17 @@ test('only a restore into the past without a bump warns of watching clients', as
   expect(await restore('--timeline', '1', '--plan')).toMatch(warning);
   expect(await restore('--timeline', '2', '--plan')).not.toMatch(warning);
   expect(await restore(...past, '--safe-bump', '--plan')).not.toMatch(warning);
+});
+
+test('a plan warns of a key that does not open the backups, and needs none', async () => {
+  await using scratch = tempDir();
+  const [right, wrong] = [await Identities.generate(), await Identities.generate()];
+  const place = ['--bucket', scratch.file('store'), '--cluster-name', 'prod'];
+  await typeCommand(importCommand, '--from-files', GOLDEN, ...place, '--encryption-recipients', right.recipients[0]!);
+  const plan = (...flags: string[]) => typeCommand(restoreCommand, ...place, ...flags, '--plan', '-o', 'json');
+  writeFileSync(scratch.file('right'), right.keyFileText());
+  writeFileSync(scratch.file('wrong'), wrong.keyFileText());
+  expect(await plan('--identity-file', scratch.file('wrong'))).toContain('would be refused');
+  expect(await plan('--identity-file', scratch.file('right'))).not.toContain('would be refused');
+  expect(await plan()).not.toContain('would be refused');
 });

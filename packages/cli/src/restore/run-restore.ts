@@ -13,7 +13,13 @@ import {
   sameRevisionWarnings,
   staleWatchesWarning,
 } from '@etcd-ops/actions/restore';
-import { isEtcdOpsError, type RestoreOptions as CoreRestoreOptions, type RestorePlan, Warning } from '@etcd-ops/core';
+import {
+  isEtcdOpsError,
+  orError,
+  type RestoreOptions as CoreRestoreOptions,
+  type RestorePlan,
+  Warning,
+} from '@etcd-ops/core';
 import { ownText, restoreFlagWords, shellLine } from '@etcd-ops/texts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { withProgress } from '../output/progress-line.ts';
@@ -58,7 +64,7 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
     (options.startFiles ?? options.memberConfig) === undefined ? undefined : await import('./start-files.ts');
   const starts = (await files?.planMemberStarts(members, restoring, options)) ?? [];
   if (options.plan === true) {
-    const checked = await withRefusal(restoring, members);
+    const checked = await withKeyWarning(await withRefusal(restoring, members), options);
     const forecast = await forecastRestore(checked, {
       isExact: true,
       tempDir: options.tempDir,
@@ -126,6 +132,17 @@ async function withRefusal(planned: PlannedRestore, members: MemberPlan): Promis
     (error: unknown) => error,
   );
   return await withRefusalWarning(planned, refusal);
+}
+
+/** Warns in a preview of a given key that does not open the backups. A preview without any key is not checked, because it needs none. */
+export async function withKeyWarning(
+  planned: PlannedRestore,
+  { identityFile = [], identityCommand }: RestoreOptions,
+): Promise<PlannedRestore> {
+  if (identityFile.length === 0 && identityCommand === undefined) return planned;
+  const failure = await orError(async () => await planned.checkIdentity?.());
+  if (isEtcdOpsError(failure, 'CANCELLED')) throw failure;
+  return isEtcdOpsError(failure, 'IDENTITY_MISSING') ? await withRefusalWarning(planned, failure) : planned;
 }
 
 export async function withRefusalWarning(planned: PlannedRestore, refusal: unknown): Promise<PlannedRestore> {
