@@ -1,6 +1,6 @@
 import { cpSync, globSync, readFileSync } from 'node:fs';
 import { missingHostPrograms } from '@etcd-ops/actions/hosts/testing';
-import { eventually, missingServers, skipFor } from '@etcd-ops/test-kit';
+import { eventually, missingServers, NIGHTLY_ONLY, skipFor } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import { askMember, untilServing } from '../fixture/index.ts';
 import { startFolderCluster } from './folder-cluster.ts';
@@ -74,6 +74,23 @@ describe(
       expect(await cluster.values()).toEqual(['later']);
       expect(await keys.put('k', 'next')).toBeGreaterThan(revision);
       await expect(cluster.recover('undo')).rejects.toMatchObject({ code: 'NOTHING_TO_DO' });
+    });
+
+    test('undoes Kubernetes without a host that has gone off since the recovery', skipFor(NIGHTLY_ONLY), async () => {
+      await using cluster = await startFolderCluster(3);
+      const [{ keys }, third] = [cluster.hosts[0]!, cluster.hosts[2]!];
+      await keys.put('k', 'later');
+      await cluster.recover('cluster');
+      const revision = await keys.put('/registry/masterleases/192.0.2.7', '');
+      await eventually(() =>
+        cluster.hosts.every(({ dataDir }) => readFileSync(`${dataDir}/member/snap/db`).includes('masterleases')),
+      );
+      await Object.assign(third, { isSilent: true }).systemctl('stop');
+      expect(await cluster.recover('undo', { stopped: ['m3'] })).toMatchObject({ absent: ['m3'] });
+      expect(await keys.put('other', '')).toBeGreaterThan(revision);
+      await Object.assign(third, { isSilent: false }).systemctl('start');
+      await cluster.replace('m3');
+      expect(await cluster.values()).toEqual(['later', 'later', 'later']);
     });
 
     test('does not take a cluster that refuses the user for one without a quorum, and undoes without a user', async () => {

@@ -1,7 +1,7 @@
 import { tmpdir } from 'node:os';
 import { isEtcdOpsError, makeDirectories, makeScratch, orError, readV2Keys } from '@etcd-ops/core';
 import { fetchV2Names, V2_NAMES_MAX } from '../recover/v2-keys.ts';
-import { currentFolders, fetchData } from './copy-data.ts';
+import { currentFolders, fetchData, keptFolders } from './copy-data.ts';
 import type { HostSite } from './host-site.ts';
 import type { HostsContext } from './hosts-request.ts';
 import type { MemberHost } from './member-host.ts';
@@ -10,30 +10,43 @@ export interface V2Finding {
   host: MemberHost;
   /** The first top-level names. Empty if the v2 API is on, but its keys could not be read. */
   names: string[];
+  /** Set if the keys are in `member.lost-<keptAs>`, the old data that an undo restores. */
+  keptAs: string | undefined;
 }
 
 /**
  * Looks for keys of etcd's v2 API, which a recovery would lose because snapshots do not contain them. Asks the members that serve the v2
- * API for its keys, and reads the raft log of those that do not answer.
+ * API for its keys, and reads the raft log of those that do not answer. With `keptAs`, it reads the data that this recovery has kept instead.
  */
-export async function findV2Keys(site: HostSite, context: HostsContext): Promise<V2Finding | undefined> {
+export async function findV2Keys(
+  site: HostSite,
+  context: HostsContext,
+  keptAs?: string,
+): Promise<V2Finding | undefined> {
+  const folder = keptAs === undefined ? 'member' : `member.lost-${keptAs}`;
   let unknown: V2Finding | undefined;
   for (const host of site.hosts) {
-    if (!/^[1t]/i.test(host.etcd.flags.get('enable-v2') ?? '') || !host.disk.entries.includes('member')) continue;
-    const served = host.running && (await fetchV2Names(site.accessTo([host]).endpoints[0]!));
-    const names = served ?? (await orError(() => readFromDisk(host, context)));
+    if (!/^[1t]/i.test(host.etcd.flags.get('enable-v2') ?? '') || !host.disk.entries.includes(folder)) continue;
+    const served =
+      host.running && keptAs === undefined ? await fetchV2Names(site.accessTo([host]).endpoints[0]!) : undefined;
+    const names = served ?? (await orError(() => readFromDisk(host, keptAs, context)));
     if (isEtcdOpsError(names, 'CANCELLED')) throw names;
-    if (!Array.isArray(names)) unknown = { host, names: [] };
-    else if (names.length > 0) return { host, names };
+    if (!Array.isArray(names)) unknown = { host, names: [], keptAs };
+    else if (names.length > 0) return { host, names, keptAs };
   }
   return unknown;
 }
 
-async function readFromDisk(host: MemberHost, { signal, tempDir = tmpdir() }: HostsContext): Promise<string[]> {
+async function readFromDisk(
+  host: MemberHost,
+  keptAs: string | undefined,
+  { signal, tempDir = tmpdir() }: HostsContext,
+): Promise<string[]> {
   await using scratch = await makeScratch(tempDir);
   // A young member has no raft snapshot, so nothing else would create this folder.
   await makeDirectories(`${scratch.path}/member/snap`, 0o700);
-  await fetchData(host, scratch.path, { signal, onBytes() {} }, { ...currentFolders(host), isLogOnly: true });
+  const folders = keptAs === undefined ? currentFolders(host) : keptFolders(host, keptAs);
+  await fetchData(host, scratch.path, { signal, onBytes() {} }, { ...folders, isLogOnly: true });
   const keys = await readV2Keys({ dataDir: scratch.path, signal });
   return [...new Set(keys.map(({ key }) => key.split('/', 2).join('/')))].slice(0, V2_NAMES_MAX);
 }

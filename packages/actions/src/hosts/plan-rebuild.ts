@@ -68,7 +68,9 @@ export async function planRebuild(request: RebuildRequest, context: HostsContext
     : { isKubernetes: false, otherApiServers: undefined };
   const planned = recovery ?? planUndo(observed, kubernetes);
   if (request.action === 'undo' && planned.steps.includes('build')) await refuseFullDisks(observed, 0, context);
-  const v2 = planned.steps.includes('swap') ? await findV2Keys(site, context) : undefined;
+  const v2 = planned.steps.includes('swap')
+    ? await findV2Keys(site, context, planned.record.undoes?.keptAs)
+    : undefined;
   const hosts = planned.record.members.flatMap((member) => site.hosts.find((host) => isSameMember(host, member)) ?? []);
   const hasKubernetes = hosts.some((host) => kubernetesOf(host).length > 0);
   const steps = planned.steps

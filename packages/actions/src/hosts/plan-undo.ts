@@ -1,4 +1,5 @@
 import { EtcdOpsError } from '@etcd-ops/core';
+import type { LocalizedText } from '@etcd-ops/texts';
 import { newRecoveryToken, shouldResume } from '../recover/resume-rules.ts';
 import { currentClusterId, newClusterId, typedAction, type HostRecord } from './host-record.ts';
 import { hasSwapped, stepsLeft, type StepName } from './host-steps.ts';
@@ -30,7 +31,9 @@ export function planUndo(observed: ObservedState, { isKubernetes }: { isKubernet
   if (undoes === undefined && !hasSwapped(record.step) && record.keptAs === record.token) {
     return { record: undo, steps: stepsLeft('undo', 'start-etcd'), isContinued: false };
   }
-  const isOwn = (host: MemberHost): boolean => record.members.some((member) => isSameMember(host, member));
+  // A host that an unfinished undo has left out was a member of the recovered cluster from its start.
+  const own = [...record.members, ...(undoes ? record.absent : [])];
+  const isOwn = (host: MemberHost): boolean => own.some((member) => isSameMember(host, member));
   const joined = hosts.find(
     (host) =>
       !isOwn(host) && host.disk.identity?.clusterId === (undoes ? currentClusterId(record) : newClusterId(record)),
@@ -38,11 +41,13 @@ export function planUndo(observed: ObservedState, { isKubernetes }: { isKubernet
   const kept = `member.lost-${(undoes ?? record).keptAs}`;
   const isKept = record.step === 'swap' || hosts.some(({ disk }) => disk.entries.includes(kept));
   if (joined === undefined && isKept) {
-    if (undoes !== undefined) return planRaisingUndo(record, undoes);
+    if (undoes !== undefined) return planRaisingUndo(record, undoes, hosts);
+    const putBack = { record: undo, steps: stepsLeft('undo'), isContinued: false };
+    if (!isKubernetes || !wasInUse(observed, record)) return putBack;
     // Members that were left out can only rejoin the old cluster if it keeps its id, which a restore would change.
-    return isKubernetes && wasInUse(observed, record) && record.absent.length === 0
-      ? planRaisingUndo(record, { keptAs: record.keptAs, previousId: record.previousId })
-      : { record: undo, steps: stepsLeft('undo'), isContinued: false };
+    return record.absent.length === 0
+      ? planRaisingUndo(record, { keptAs: record.keptAs, previousId: record.previousId }, hosts)
+      : { ...putBack, notes: [describeFallingRevision(record)] };
   }
   throw new EtcdOpsError('USAGE', {
     message: joined
@@ -60,9 +65,17 @@ export function planUndo(observed: ObservedState, { isKubernetes }: { isKubernet
 
 /**
  * Plans an undo that raises the revision. The caches of Kubernetes ignore changes below the highest revision that they have seen. So
- * the kept data is not put back as it is, but restored into a new cluster with a raised revision.
+ * the kept data is not put back as it is, but restored into a new cluster with a raised revision. As in a recovery, that
+ * cluster is made without the members whose hosts are off.
  */
-function planRaisingUndo(earlier: HostRecord, undoes: NonNullable<HostRecord['undoes']>): StepPlan {
+function planRaisingUndo(
+  earlier: HostRecord,
+  undoes: NonNullable<HostRecord['undoes']>,
+  hosts: readonly MemberHost[],
+): StepPlan {
+  const { members = [], absent = [] } = Object.groupBy([...earlier.members, ...earlier.absent], (member) =>
+    hosts.some((host) => isSameMember(host, member)) ? 'members' : 'absent',
+  );
   const token = newRecoveryToken();
   const previousId = currentClusterId(earlier)?.toString(16);
   return {
@@ -74,10 +87,20 @@ function planRaisingUndo(earlier: HostRecord, undoes: NonNullable<HostRecord['un
       token,
       keptAs: token,
       previousId,
+      members,
+      absent,
       state: undefined,
       hadDaemon: false,
     },
     steps: ['read-disks', ...stepsLeft('cluster')],
     isContinued: earlier.undoes !== undefined,
+  };
+}
+
+function describeFallingRevision({ absent }: HostRecord): LocalizedText {
+  const names = absent.map(({ name }) => name);
+  return {
+    en: `The revision will fall, because the old data must stay unchanged for ${names.join(', ')} to rejoin. Afterwards, restart all kubelets and controllers, and the API servers on other hosts.`,
+    zh: `revision 将会回落，因为旧数据必须保持原样，${names.join('、')} 才能重新加入。之后请重启所有 kubelet、控制器，以及其他主机上的 API server。`,
   };
 }

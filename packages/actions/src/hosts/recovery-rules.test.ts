@@ -37,6 +37,7 @@ class ModelHost {
   version = '3.6.5';
   /** Its services beside etcd. */
   programs: string[] = [];
+  readonly flags = new Map<string, string>();
   ports: object | undefined;
   /** It begins with only itself, so that no majority has to be asked for its leader. */
   listed: object[];
@@ -65,7 +66,7 @@ class ModelHost {
       shell: { ...EMPTY_HOST, label: this.member.name },
       dataDir: '/var/lib/etcd',
       facts: { way: 'unit', services: [{ words: ['etcd'], isDisabled: this.state === 'disabled' }, ...others] },
-      etcd: { flags: new Map(), service: { id: 'etcd.service', isDisabled: this.state === 'disabled' } },
+      etcd: { flags: this.flags, service: { id: 'etcd.service', isDisabled: this.state === 'disabled' } },
       disk: {
         ...room,
         identity: clusterId && { clusterId, memberId: 7n },
@@ -449,6 +450,35 @@ test('no undo moves the data away when the old one is gone', async () => {
   expect(await plan({ action: 'undo', targetFlags: [] })).toMatchObject({
     message: expect.stringMatching(/^No host has the old data/),
   });
+});
+
+async function recoverKubernetes(): Promise<HostRecord> {
+  for (const host of startHosts()) Object.assign(host, { programs: ['kube-apiserver'], usedBytes: 1 });
+  return (await runCall({ action: 'cluster', targetFlags: [] })).record;
+}
+
+test('an undo of Kubernetes leaves out a host that is off, and takes it in if it returns before the swap', async () => {
+  await recoverKubernetes();
+  const third = hosts.pop()!;
+  vi.spyOn(HostSite.prototype, 'locateAll').mockResolvedValueOnce([]);
+  await using planned = (await plan({ action: 'undo', targetFlags: [], stopped: ['m3'] })) as RebuildPlan;
+  expect(planned.record).toMatchObject({ members: MEMBERS.slice(0, 2), absent: [third.member] });
+  await run(planned, ['prepare', 0]);
+  hosts.push(third);
+  expect((await runCall({ action: 'undo', targetFlags: [] })).record).toMatchObject({ members: MEMBERS, absent: [] });
+});
+
+test('the plan of an undo says that the revision of Kubernetes will fall', async () => {
+  await recoverKubernetes();
+  for (const host of hosts) host.record!.absent = [{ name: 'm4', peerUrls: ['http://m4.invalid:2380'] }];
+  const { notes } = await runCall({ action: 'undo', targetFlags: [] });
+  expect(notes).toMatchObject([{ en: expect.stringMatching(/revision will fall.* m4 /) }]);
+});
+
+test('an undo that rebuilds the kept data looks for v2 keys there', async () => {
+  const { keptAs } = await recoverKubernetes();
+  Object.assign(hosts[0]!, { state: 'down' }).flags.set('enable-v2', 'true');
+  expect((await runCall({ action: 'undo', targetFlags: [] })).v2?.keptAs).toBe(keptAs);
 });
 
 test('the new revision is above all that clients may have seen', async () => {

@@ -11,11 +11,7 @@ export function warningsBefore({ notes = [], otherApiServers, v2 }: RebuildPlan)
     en: 'Stop them before the recovery, and start them afterwards.',
     zh: '请在恢复之前停止它们，恢复之后再启动。',
   };
-  return [
-    ...notes,
-    ...describeApiServers(otherApiServers, stop),
-    ...(v2 ? [describeV2Keys(v2.names, { ...v2.host, host: v2.host.shell.label })] : []),
-  ];
+  return [...notes, ...describeApiServers(otherApiServers, stop), ...(v2 ? [describeV2Finding(v2, v2.keptAs)] : [])];
 }
 
 /** Returns the manual steps that remain after a recovery. */
@@ -25,10 +21,14 @@ export function warningsAfter({ v2, record }: RebuildPlan, { otherApiServers }: 
     zh: '请立即重启它们及其控制器和调度器。',
   };
   const warnings = describeApiServers(otherApiServers, restart);
-  if (v2 === undefined) return warnings;
-  const { host, names } = v2;
-  const { member, wal } = keptFolders(host, record.token);
-  return [...warnings, describeV2Keys(names, { host: host.shell.label, dataDir: member, logDir: host.logDir && wal })];
+  return v2 === undefined ? warnings : [...warnings, describeV2Finding(v2, v2.keptAs ?? record.token)];
+}
+
+/** Says how to save the v2 keys from the data directory or, with `keptAs`, from the folder to which a recovery has moved them. */
+function describeV2Finding({ host, names }: NonNullable<RebuildPlan['v2']>, keptAs: string | undefined): LocalizedText {
+  if (keptAs === undefined) return describeV2Keys(names, { ...host, host: host.shell.label });
+  const { member, wal } = keptFolders(host, keptAs);
+  return describeV2Keys(names, { host: host.shell.label, dataDir: member, logDir: host.logDir && wal });
 }
 
 /** Warns of API servers that the recovery cannot stop itself. An empty list means that their addresses are unknown. */
