@@ -5,6 +5,7 @@ import { BoltWriter } from '../../formats/bolt/bolt-writer.ts';
 import { Scratch } from '../../formats/bolt/testing/scratch.ts';
 import { encodeLeaseRow } from '../../formats/mvcc/leases.ts';
 import { rowsOfHistory, writeModelStore, type ModelRow } from '../../formats/mvcc/testing/model-store.ts';
+import type { Origin } from '../../repository/full-manifest.ts';
 import { listProofs } from '../../repository/read-proofs.ts';
 import type { ProofRecord } from '../../repository/proof-record.ts';
 import { TestRepository } from '../restore/testing/repository-of.ts';
@@ -26,9 +27,17 @@ interface Edge {
   compactedAt?: number;
   revisionsEach?: number;
   settledTo?: number;
+  origins?: Origin[];
 }
 
-async function prove({ rows, told = rows, compactedAt, revisionsEach = 5, settledTo = 0 }: Edge): Promise<ProofRecord> {
+async function prove({
+  rows,
+  told = rows,
+  compactedAt,
+  revisionsEach = 5,
+  settledTo = 0,
+  origins = [],
+}: Edge): Promise<ProofRecord> {
   const repository = new TestRepository(scratch.file());
   for (const part of cut(told, revisionsEach)) await repository.addDelta(part);
   const path = scratch.file();
@@ -38,6 +47,7 @@ async function prove({ rows, told = rows, compactedAt, revisionsEach = 5, settle
   const key = await repository.addFull(path);
   const timeline = (await repository.inventory()).timelines[0]!;
   const full = timeline.fulls.find((found) => found.key === key)!;
+  full.manifest.origins = origins;
   using file = BoltFile.open(path);
   return await proveEdge({ store: repository.store, timeline, full, file, settledTo, spoolDir: scratch.file() });
 }
@@ -105,6 +115,19 @@ describe('the edge proof of a full', () => {
       from: told.revision + 1,
     });
     expect(await prove({ rows, settledTo: 31 })).toMatchObject({ verdict: 'open', rows: 0 });
+  });
+
+  test('leaves out the deltas of an etcd that a restore with a raised revision has replaced', async () => {
+    const emptied = rowsOfHistory([[{ key: 'x' }], [{ key: 'y' }]]);
+    const restored = rowsOfHistory(['a', 'b', 'c', 'd', 'e'].map((key) => [{ key }]));
+    const [before, bump, later] = [restored.slice(0, 3), { ...restored[3]!, value: Buffer.alloc(0) }, restored[4]!];
+    const edge = { told: [...emptied, later], revisionsEach: 1, compactedAt: bump.main };
+    const onlyLater = { verdict: 'ok', from: later.main };
+    expect(await prove({ ...edge, rows: [...before, bump, later] })).toMatchObject(onlyLater);
+    // The next compaction removes the row of the bump, and then only the manifest knows of the restore.
+    const origins = [{ timeline: 1, revision: 0, startsAt: bump.main }];
+    expect(await prove({ ...edge, rows: [...before, later], origins })).toMatchObject(onlyLater);
+    expect(await prove({ ...edge, rows: [...before, later] })).toMatchObject({ verdict: 'failed' });
   });
 
   test('leaves rows that are in no delta yet to the next full', async () => {

@@ -9,6 +9,7 @@ import { chooseDeltas } from '../../repository/choose-deltas.ts';
 import type { DeltaEntry, FullEntry } from '../../repository/inventory.ts';
 import type { ProofDifference, ProofRecord } from '../../repository/proof-record.ts';
 import { asDamageOf, DamagedObjectError } from '../../base/damaged-object.ts';
+import { raisedTo } from '../moments/trace-origin.ts';
 import { fetchDeltas } from '../restore/fetch-deltas.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { checkDeltaObject } from './check-delta-object.ts';
@@ -51,7 +52,8 @@ const DELTA_KEYS_MAX = 1_000;
 export async function proveEdge(options: ProveEdgeOptions): Promise<ProofRecord> {
   const { timeline, full, settledTo, now = Date.now } = options;
   const beganMs = now();
-  const spans = edgeSpans(timeline, full, settledTo);
+  const restoredAt = lastRestoreRevision(options);
+  const spans = edgeSpans(timeline, full, settledTo).filter(({ to }) => to > restoredAt);
   const tally: EdgeTally = { deltas: 0, rows: 0, rowBytes: 0, leases: new Map() };
   const outcome = spans.length === 0 ? NOTHING_TO_COMPARE : await compareSpans(spans, tally, options);
   const leasesDiffering = differingLeases(options.file, tally.leases, full.revision);
@@ -73,6 +75,14 @@ export async function proveEdge(options: ProveEdgeOptions): Promise<ProofRecord>
     ...(leasesDiffering === 0 ? {} : { leasesDiffering }),
     ...(options.worker === undefined ? {} : { worker: options.worker }),
   };
+}
+
+/**
+ * Returns the revision at which the cluster began after its last restore, or 0. A restore that raises the revision stays in its timeline,
+ * whose earlier deltas may be those of an etcd that had come back empty. The restored rows need not agree with them.
+ */
+function lastRestoreRevision({ full, file }: ProveEdgeOptions): number {
+  return Math.max(raisedTo(file) ?? 0, ...(full.manifest.origins ?? []).map(({ startsAt }) => startsAt));
 }
 
 type EdgeOutcome = Pick<ProofRecord, 'verdict' | 'problem' | 'difference' | 'deltaKeys' | 'isUnreadable'>;
