@@ -1,5 +1,5 @@
 import { forecastRestore } from '@etcd-ops/actions/restore';
-import { failureOf, type RestoreRequest, type RestoreTask } from '@etcd-ops/bus';
+import { failureOf, versionOfRestore, type RestoreRequest, type RestoreTask } from '@etcd-ops/bus';
 import { type ErrorCode, EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { checkedTask, planRequestedMoment, type RequestHost } from './plan-of-request.ts';
 import { needsRecordedMembers } from './request-members.ts';
@@ -80,7 +80,8 @@ export async function preflightRestore(
   } catch (error) {
     stop.throwIfAborted();
     if (isEtcdOpsError(error) && !error.retriable && (isHere || ON_EVERY_HOST.includes(error.code))) {
-      return { task: { ...task, refusal: failureOf(error) }, warnings };
+      const refused = { ...task, refusal: failureOf(error) };
+      return { task: { ...refused, version: versionOfRestore(refused) }, warnings };
     }
     if (!hasMembers) throw error;
     return {

@@ -33,7 +33,7 @@ export function versionOfRestore(task: Omit<RestoreTask, 'version'>): RestoreTas
   const isNewMoment = to.kind.startsWith('before-delete') || (to.kind === 'latest' && to.timeline !== undefined);
   const changes = (Object.keys(CHANGES_SINCE) as (keyof RestoreChanges)[]).filter((name) => task[name] !== undefined);
   return Math.max(
-    task.passwordHashes === undefined ? 1 : 7,
+    task.passwordHashes !== undefined || task.refusal !== undefined ? 7 : 1,
     startFiles !== undefined || verify === 'sha256' ? 6 : 1,
     target === '3.8' ? 5 : 1,
     to.kind === 'before-delete-namespace' ? 4 : 1,
