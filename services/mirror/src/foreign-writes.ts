@@ -119,8 +119,9 @@ export class ForeignWrites implements Disposable {
    */
   async #scanForForeignPuts(): Promise<void> {
     for await (const page of this.#client.scan(this.#mapping.toPrefix, { keysOnly: true, revision: this.#head })) {
-      for (const { key, modRevision } of page)
+      for (const { key, modRevision } of page) {
         if (modRevision > this.#since) this.#noteEvent(modRevision, false, () => key);
+      }
     }
   }
 

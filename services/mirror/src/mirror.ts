@@ -115,8 +115,9 @@ export class Mirror implements Disposable {
   async bringTo(restoreTo: RestoreTarget, { allowOlder = false } = {}): Promise<boolean> {
     await this.#begin();
     if (this.#target.orders.paused === true && restoreTo.kind === 'latest') throw paused(this.#options.name);
-    if (this.#target.orders.promoteAt !== undefined && restoreTo.kind === 'latest')
+    if (this.#target.orders.promoteAt !== undefined && restoreTo.kind === 'latest') {
       return await this.#runUntilPromoted();
+    }
     const point = await this.#options.repository!.find(restoreTo, { signal: this.#options.signal, allowOlder });
     await this.#resync.judge(this.#head);
     const { checkpoint } = this.#target;

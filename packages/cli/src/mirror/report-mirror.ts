@@ -48,8 +48,9 @@ export class MirrorReporter {
         await this.#report();
         this.#hasLoggedFailure = false;
       } catch (error) {
-        if (!this.#hasLoggedFailure && !signal.aborted)
+        if (!this.#hasLoggedFailure && !signal.aborted) {
           logger.info({ error }, 'Could not report the lag of the mirror');
+        }
         this.#hasLoggedFailure = true;
       }
       await systemClock.sleep(REPORT_MS, signal).catch(() => undefined);

@@ -35,8 +35,9 @@ export async function membersFromHere(
     members,
     compared: await compareChain(spec, members, backups),
   });
-  if (own !== undefined)
+  if (own !== undefined) {
     return await withBackupComparison(own, (await askMembers([own], { withSilent: true })).get(name));
+  }
   const recorded =
     place &&
     (await fromStore({}, { openStore: () => openGivenStore(place) }, (store) => readRecordedEtcd(store, name)));

@@ -217,9 +217,9 @@ describe('damage', async () => {
     ]) {
       const changed = Buffer.concat([begin, ...order.map(chunk)]);
       expect((await seen(changed)).failure, String(order)).toMatchObject({ code: 'OBJECT_DAMAGED' });
-      const source = await openAgeSource('x', sourceOf(changed), identities).catch(
-        (error: unknown) => void expect(error).toMatchObject({ code: 'OBJECT_DAMAGED' }),
-      );
+      const source = await openAgeSource('x', sourceOf(changed), identities).catch((error: unknown): undefined => {
+        expect(error).toMatchObject({ code: 'OBJECT_DAMAGED' });
+      });
       if (source === undefined) continue;
       await expect(source.read(0, source.bytes), String(order)).rejects.toMatchObject({ code: 'OBJECT_DAMAGED' });
       // With fewer chunks, reading the last byte is enough to detect the damage.
