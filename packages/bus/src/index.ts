@@ -89,6 +89,7 @@ export { type Beginning, type LastEvent } from './events/stream-follower.ts';
 export { connectStream, isReached, type StreamConnection } from './events/stream-connection.ts';
 export { type Skipped } from './events/part-joiner.ts';
 export { isAlarming, readEvents } from './events/read-events.ts';
+export { flushEvents, type FlushOptions } from './events/flush-events.ts';
 export { streamFacts } from './events/stream-facts.ts';
 export { trimEvents } from './events/trim-events.ts';
 export { encryptionDigest } from './messages/encryption-digest.ts';

@@ -207,6 +207,7 @@ export {
   sendWarnings,
   Warning,
   type SentWarnings,
+  type UnstoredChanges,
   type WarningFacts,
   type WarningId,
 } from './base/warnings.ts';

@@ -119,7 +119,7 @@ async function secondTimeline(stage: Stage, meter: CaptureMeter, captured: numbe
 }
 
 async function compareHead(stage: Stage, operator: Operator, returned: RunningEtcd, head: number): Promise<string[]> {
-  await operator.flushDeltas(2, head);
+  await operator.storeUpTo(2, head);
   const store = new LocalStore(stage.backups);
   const plan = planRestore(await readInventory(store, DEMO_CLUSTER), { kind: 'latest' });
   const dataDir = join(stage.restored, 'returned');

@@ -2,15 +2,14 @@ import {
   callApi,
   clusterKey,
   doneSubject,
+  flushEvents,
   owners,
   positionKey,
   positions,
   restoreAnswerSchema,
   snapshotAnswerSchema,
-  streamFacts,
   taskResultSchema,
   type Bus,
-  type SnapshotAnswer,
   type TaskKind,
   type TaskResult,
 } from '@etcd-ops/bus';
@@ -33,7 +32,12 @@ export class Operator {
   async takeFull(): Promise<TaskResult> {
     return await this.#follow('full', async () => {
       for (;;) {
-        const answer = await this.#requestSnapshot('full');
+        const answer = await callApi(
+          this.#bus,
+          'snapshot',
+          { cluster: this.#cluster },
+          { answer: snapshotAnswerSchema },
+        );
         if (answer.outcome === 'accepted') return answer.id;
         // A scheduled full is running. Ours must follow it, since that one may have begun before our writes.
         await pause();
@@ -56,23 +60,19 @@ export class Operator {
     }
   }
 
-  /**
-   * `nats req etcdops.snapshot '{"kind":"delta"}'`, repeated until everything that the stream holds now is stored, and at least `revision`
-   * of the timeline: information about leases follows the last rows.
-   */
-  async flushDeltas(timeline: number, revision: number): Promise<void> {
+  /** Flushes until `revision` of the timeline is stored, because the watcher may not have captured it yet. */
+  async storeUpTo(timeline: number, revision: number): Promise<void> {
     const deadline = performance.now() + TASK_TIMEOUT_MS;
-    const { lastSequence } = await streamFacts(this.#bus, this.#cluster);
     for (;;) {
+      const unstored = await flushEvents(this.#bus, this.#cluster);
       const position = (await positions(this.#bus).get(positionKey(this.#cluster)))?.value;
       const isStored = position !== undefined && position.timeline >= timeline && position.revision >= revision;
-      if (isStored && position.sequence >= lastSequence) return;
+      if (isStored && unstored === undefined) return;
       if (performance.now() > deadline) {
         throw new EtcdOpsError('BUS_FAILED', {
           message: `Revision ${revision} was not in a delta within ${TASK_TIMEOUT_MS} ms`,
         });
       }
-      await this.#requestSnapshot('delta');
       await pause();
     }
   }
@@ -125,10 +125,6 @@ export class Operator {
     } finally {
       subscription.unsubscribe();
     }
-  }
-
-  async #requestSnapshot(kind: 'full' | 'delta'): Promise<SnapshotAnswer> {
-    return await callApi(this.#bus, 'snapshot', { cluster: this.#cluster, kind }, { answer: snapshotAnswerSchema });
   }
 }
 

@@ -94,7 +94,7 @@ async function runSteps(stage: Stage, narrator: Narrator, options: DemoOptions):
   narrator.chapter({ en: 'Loss', zh: '事故' });
   await loseTheCluster(narrator, stage, live, meter, testimony);
   await narrator.step({ en: 'The captured events become a last delta', zh: '已捕获的事件写成最后一个增量备份' }, () =>
-    operator.flushDeltas(1, testimony.newest.revision),
+    operator.storeUpTo(1, testimony.newest.revision),
   );
 
   narrator.chapter({ en: 'Restore', zh: '恢复' });

@@ -42,6 +42,15 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>) => st
     `备份中还有更新的内容：${later(facts)}${facts.unusable === '' ? '' : `：${facts.unusable}`}。`,
   newerHidden: ({ timeline, revision }) =>
     `还有更新的备份：bucket 的历史版本中，已被删除的备份到达时间线 ${timeline} 的 revision ${revision}。读取方法见 \`etcd-ops check\`。`,
+  changesNotStored: ({ timeline, revision, captured, reason }) => {
+    const missing =
+      captured === undefined
+        ? `可能缺少最新的变更：revision ${revision} 之后捕获的内容`
+        : captured.timeline === timeline
+          ? `缺少最新的变更：revision ${revision + 1} 至 ${captured.revision} 已被捕获，但`
+          : `缺少最新的变更：时间线 ${captured.timeline} 已捕获到 revision ${captured.revision}，但`;
+    return `${missing}尚未写入存储（${reason}）。要取回它们，请保留 NATS 的数据，排除 \`etcd-ops status\` 报告的 uploader 或存储故障，然后重新执行。`;
+  },
   versionsNotSeen: ({ code }) => `无法确定是否有更新的备份被删除：未能列出 bucket 的版本（${code}）。`,
   revisionInOtherTimelines: ({ others, revision, timeline }) =>
     `时间线 ${others} 也有 revision ${revision}；此处为最新的时间线 ${timeline} 中的那个。可用 --timeline 指定其他时间线。`,

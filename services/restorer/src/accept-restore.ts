@@ -67,7 +67,10 @@ export async function acceptRestore(
     summary = {},
     failure,
   } = await awaitEnd(() => readJob(id, context, memory, signal), { clock, untilMs, signal });
-  if (state === 'done') return { ...accepted, state, summary };
+  const { missing } = summary;
+  if (state === 'done') {
+    return { ...accepted, state, ...(typeof missing === 'string' && { warnings: [missing] }), summary };
+  }
   if (failure !== undefined && !OPEN_STATES.includes(state)) {
     return { ...accepted, state, error: describeFailure(failure) };
   }

@@ -12,6 +12,9 @@ import { settleRequest, taskOfRequest } from './restore-request.ts';
 import type { RestorerSettings } from './settings.ts';
 import { assertServed } from './start-deadline.ts';
 
+/** `nats req` waits 5 s by default. */
+const PLAN_FLUSH_MS = 3_000;
+
 /** The restorer that has received a request. */
 export interface RequestHost {
   context: ServiceContext;
@@ -44,17 +47,17 @@ export async function checkedTask(
 export async function planRequestedMoment(
   request: RestoreRequest,
   { context, identitiesAtHand }: RequestHost,
-  signal: AbortSignal,
+  limits: { signal: AbortSignal; flushMs?: number | undefined },
 ): Promise<PlannedRestore> {
   const { cluster, destination } = request;
   const spec = specOf(context, cluster);
   const { to, options } = settleRequest(request);
   const store = await context.openStore(storeOf(spec, destination));
-  const source = { store, identities: await identitiesAtHand(cluster) };
+  const source = { store, bus: context.bus, identities: await identitiesAtHand(cluster) };
   try {
-    return await planMoment({ cluster, to, ...options }, source, { signal, nowMs: context.clock.now() });
+    return await planMoment({ cluster, to, ...options }, source, { ...limits, nowMs: context.clock.now() });
   } catch (error) {
-    throw await explainByVersions(error, { store, cluster, signal });
+    throw await explainByVersions(error, { store, cluster, signal: limits.signal });
   }
 }
 
@@ -65,7 +68,7 @@ export async function answerPlan(request: RestoreRequest, host: RequestHost, sig
   // The directories of another pool are on another host. Only those below the roots may be looked into.
   const isHere = task?.pool === 'any';
   if (isHere && !needsRecordedMembers(request)) await refuseTakenTargets(task!);
-  await using planned = await planRequestedMoment(request, host, signal);
+  await using planned = await planRequestedMoment(request, host, { signal, flushMs: PLAN_FLUSH_MS });
   if (needsRecordedMembers(request)) task = await checkedTask(request, host, planned.recordedMembers ?? []);
   const taskPlan = task && (await planTask(task, planned, { isHere, isPreview: true }));
   const forecast = await forecastRestore(planned, { members: isHere ? task?.dataDirs : [], signal });

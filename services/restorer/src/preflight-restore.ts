@@ -1,6 +1,6 @@
 import { forecastRestore } from '@etcd-ops/actions/restore';
 import { failureOf, versionOfRestore, type RestoreRequest, type RestoreTask } from '@etcd-ops/bus';
-import { type ErrorCode, EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
+import { type ErrorCode, EtcdOpsError, isEtcdOpsError, type Warning } from '@etcd-ops/core';
 import { checkedTask, planRequestedMoment, type RequestHost } from './plan-of-request.ts';
 import { needsRecordedMembers } from './request-members.ts';
 import { assertTargetsAllowed, planTask, refuseTakenTargets } from './restore-plan.ts';
@@ -49,18 +49,20 @@ export async function preflightRestore(
   };
   const plan = async (): Promise<void> => {
     if (hasMembers) await checkTargets();
-    await using planned = await planRequestedMoment(request, host, signal);
+    // A revision or a deletion may exist only in NATS, and would be refused. For other moments, it is enough that the worker waits.
+    const flushMs = task.to.kind === 'latest' || task.to.kind === 'time' ? PLAN_MS_MAX / 2 : undefined;
+    await using planned = await planRequestedMoment(request, host, { signal, flushMs });
     if (!hasMembers) {
       task = await checkedTask(request, host, planned.recordedMembers ?? []);
       hasMembers = true;
       await checkTargets();
     }
     const own = (await planTask(task, planned, { isHere })).warnings;
-    warnings = [...planned.plan.warnings, ...own].map(String);
+    warnings = settled([...planned.plan.warnings, ...own]);
     // Skip the search for terminating Kubernetes namespaces. It may unpack the whole full, and the restore's result warns of them anyway.
     const { readTerminating: _, ...quick } = planned;
     const forecast = await forecastRestore(quick, { members: isHere ? task.dataDirs : [], signal });
-    warnings = [...forecast.plan.warnings, ...own].map(String);
+    warnings = settled([...forecast.plan.warnings, ...own]);
   };
   const expire = async (): Promise<never> => {
     let waitedMs = 0;
@@ -94,4 +96,9 @@ export async function preflightRestore(
   } finally {
     ended.abort();
   }
+}
+
+/** Only the worker can say that changes are missing, because it flushes again and waits longer. */
+function settled(warnings: readonly Warning[]): string[] {
+  return warnings.filter(({ id }) => id !== 'changesNotStored').map(String);
 }

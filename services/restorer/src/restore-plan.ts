@@ -11,7 +11,7 @@ import {
   type WantedRestore,
 } from '@etcd-ops/actions/restore';
 import { fileName, planRestoredStarts, refuseTakenStartFiles, renderStartFiles } from '@etcd-ops/actions/start-files';
-import type { RestoreTask } from '@etcd-ops/bus';
+import { type Bus, flushEvents, type RestoreTask } from '@etcd-ops/bus';
 import {
   EtcdOpsError,
   type Identities,
@@ -30,6 +30,8 @@ export const SNAPSHOT_NAME = 'snapshot.db';
 export interface RestoreSource {
   store: ObjectStore;
   identities?: Identities | undefined;
+  /** The NATS in which the newest changes may still wait. */
+  bus?: Bus;
 }
 
 /** The members, warnings and start files of a restore task. Start files hold the configuration with which a restored member starts. */
@@ -49,13 +51,17 @@ const asFields: FormatOptions = (options) => JSON.stringify(options).slice(1, -1
 
 /** Resolves the requested point in time to a revision and the backups that restore it, as `etcd-ops restore` does. */
 export async function planMoment(
-  wanted: WantedRestore & { cluster: string },
-  { store, identities }: RestoreSource,
-  context: { signal: AbortSignal; nowMs?: number },
+  wanted: WantedRestore & { cluster: string; destination?: string },
+  { store, identities, bus }: RestoreSource,
+  { flushMs, ...context }: { signal: AbortSignal; nowMs?: number; flushMs?: number | undefined },
 ): Promise<PlannedRestore> {
+  // A safe bump depends on the highest revision, whichever moment is restored.
+  const flush = { upTo: wanted.safeBump === true ? undefined : wanted.to, timeoutMs: flushMs, signal: context.signal };
+  // A further store gets new deltas only with its next copy.
+  const unstored = bus && wanted.destination === undefined ? await flushEvents(bus, wanted.cluster, flush) : undefined;
   const inventory = await readInventory(store, wanted.cluster, { signal: context.signal });
   return await planClusterRestore(wanted, {
-    backups: { kind: 'repository', store, inventory, identities },
+    backups: { kind: 'repository', store, inventory, identities, unstored },
     ...context,
   });
 }

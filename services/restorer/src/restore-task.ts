@@ -134,9 +134,11 @@ async function restoreInto(
     files: Object.keys(startTexts[index]!),
   }));
   const { beforeDelete, changes, plan } = planned;
+  const missing = plan.warnings.find(({ id }) => id === 'changesNotStored');
   const summaryOf = (report: Omit<RestoreAroundReport, 'phaseMs'>): Record<string, unknown> => {
     const leases = writtenLeases(report.leases, changes.leases);
     return {
+      ...(missing && { missing: missing.text }),
       requestId: task.requestId,
       timeline: report.timeline,
       revision: report.revision,

@@ -181,7 +181,7 @@ function readsApi(
 function openReads(context: ServiceContext, settings: RestorerSettings): ReadSessions | undefined {
   const { readConcurrencyMax: concurrencyMax } = settings;
   if (concurrencyMax === 0) return undefined;
-  return new ReadSessions({ ...viewsOptions(context, settings), ops: context.ops, concurrencyMax });
+  return new ReadSessions({ ...viewsOptions(context, settings), service: context, ops: context.ops, concurrencyMax });
 }
 
 function viewsOptions(context: ServiceContext, settings: RestorerSettings): ClusterViewsOptions {
@@ -213,7 +213,7 @@ function createRestoreLoop(context: ServiceContext, settings: RestorerSettings, 
       const openSource = async (): Promise<RestoreSource> => {
         assertStillExpected(task, { servingSinceMs, attempt: taskContext.attempt });
         store = await context.openStore(storeOf(specOf(context, task.cluster), task.destination));
-        return { store, identities: await createIdentityLoader(context, settings)(task.cluster) };
+        return { store, bus: context.bus, identities: await createIdentityLoader(context, settings)(task.cluster) };
       };
       try {
         return await runRestoreTask(task, { roots: settings.restoreRoots, openSource, context: taskContext });

@@ -72,6 +72,12 @@ describe('the six services as processes', skipFor(missingServers()), () => {
     await using restored = await startEtcd({ dataDir });
     expect(await new Keys(restored).moment()).toEqual(wanted);
 
+    const revision = await keys.put('/only/in', 'NATS');
+    await tasks.captured(revision);
+    const newest = { cluster: repository.cluster, allMembers: true, wait: true };
+    const reply = await callApi(bus, 'restore', newest, { answer: restoreAnswerSchema, timeoutMs: 60_000 });
+    expect(reply).toMatchObject({ state: 'done', summary: { revision, warnings: [] } });
+
     const ends = await Promise.all(services.map((service) => service.stop()));
     expect(ends.map(({ exitCode }) => exitCode)).toEqual(SERVICES.map(() => 0));
   });

@@ -38,6 +38,7 @@ import { settleChanges, type StateChanges } from './restore-changes.ts';
 import type { RestoreBackups, RestoreContext, WantedRestore } from './restore-request.ts';
 import { isBeforeDelete, settleMoment } from './settle-moment.ts';
 import { fileAsRepository, planSnapshotFile, unpackIfPacked } from './snapshot-file.ts';
+import { dependsOnLater, explainByUnstored, unstoredWarnings } from './unstored-changes.ts';
 
 /** Options of the engine that the plan leaves open. */
 export type RunOptions = Omit<RestoreOptions, 'store' | 'plan' | 'receipt'> & Pick<RestoreAroundOptions, 'receipt'>;
@@ -106,12 +107,16 @@ type Backups<Kind> = Extract<RestoreBackups, { kind: Kind }>;
 
 async function planFromRepository(
   { to, allowOlder, safeBump }: WantedRestore,
-  { store, inventory, identities }: Backups<'repository'>,
+  { store, inventory, identities, unstored }: Backups<'repository'>,
   { signal }: RestoreContext,
 ): Promise<RestoreSource> {
   if (to.kind === 'latest' && to.timeline === undefined) refuseOpenLoss(inventory);
-  const { restoreTo, beforeDelete } = await settleMoment(store, inventory, to, { identities, signal });
-  const found = await planRestoreFrom(store, inventory, restoreTo, { identities, signal, allowOlder });
+  const missing = unstoredWarnings(inventory, unstored);
+  const explain = (error: unknown): never => {
+    throw explainByUnstored(error, missing);
+  };
+  const { restoreTo, beforeDelete } = await settleMoment(store, inventory, to, { identities, signal }).catch(explain);
+  const found = await planRestoreFrom(store, inventory, restoreTo, { identities, signal, allowOlder }).catch(explain);
   const hidden =
     to.kind === 'latest'
       ? await refuseHiddenNewer(store, inventory, found, { only: to.timeline !== undefined, allowOlder, signal })
@@ -119,7 +124,13 @@ async function planFromRepository(
   const writers = await readBackupWriters(store, inventory, signal);
   const records = writers.map(({ record }) => record);
   const users = laterAuthChange(found.full, inventory, records);
-  const warnings = [...formerNameLines(inventory), ...found.warnings, ...hidden, ...users];
+  const warnings = [
+    ...missing.filter(({ facts }) => dependsOnLater(to, found, facts)),
+    ...formerNameLines(inventory),
+    ...found.warnings,
+    ...hidden,
+    ...users,
+  ];
   const plan = { ...found, warnings };
   const recorded =
     recordedCluster(writers.filter(({ record }) => record.timeline === plan.timeline)) ?? recordedCluster(writers);

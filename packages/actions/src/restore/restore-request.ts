@@ -1,5 +1,12 @@
 import type { RestoreTask } from '@etcd-ops/bus';
-import type { ForeignRepository, Identities, Inventory, MemberSettings, ObjectStore } from '@etcd-ops/core';
+import type {
+  ForeignRepository,
+  Identities,
+  Inventory,
+  MemberSettings,
+  ObjectStore,
+  UnstoredChanges,
+} from '@etcd-ops/core';
 import type { SelectionWords } from '@etcd-ops/undo/undelete';
 import type { WantedChanges } from './restore-changes.ts';
 
@@ -17,7 +24,14 @@ export type WantedRestore = { to: WantedMoment } & {
 
 /** The backups that a restore reads. */
 export type RestoreBackups =
-  | { kind: 'repository'; store: ObjectStore; inventory: Inventory; identities?: Identities | undefined }
+  | {
+      kind: 'repository';
+      store: ObjectStore;
+      inventory: Inventory;
+      identities?: Identities | undefined;
+      /** What the flush before the listing has left in NATS. */
+      unstored?: UnstoredChanges | undefined;
+    }
   /** The repository of another tool. The needed part is converted in `tempDir`. */
   | { kind: 'foreign'; store: ObjectStore; repository: ForeignRepository; tempDir?: string | undefined }
   /** A file of `etcdctl snapshot save`, or with `skipHashCheck` a copied database. */

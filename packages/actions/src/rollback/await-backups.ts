@@ -41,6 +41,7 @@ export async function awaitBackups(
   const endsMs = Date.now() + Math.min(waitMsOf(request), end.hasDeltas ? Infinity : FIRST_DELTA_MS);
   if (end.revision < revision) onProgress?.({ phase: 'await-backups' });
   while (end.revision < revision && Date.now() < endsMs) {
+    await backups.flush?.();
     await systemClock.sleep(POLL_MS, signal);
     end = await readEnd();
   }

@@ -47,3 +47,4 @@ export type { UndeleteBackups } from './undelete-backups.ts';
 export { readManifests } from './read-manifests.ts';
 export type { ChosenMoment } from './read-saved-keys.ts';
 export { receiveKeys, type SentKeys } from './sent-keys.ts';
+export { flushedBackups } from './flushed-backups.ts';

@@ -220,6 +220,7 @@ export async function backupsReach(
   await beforeWait?.();
   onProgress?.({ phase: 'await-backups' });
   for (const endsMs = Date.now() + BACKUPS_WAIT_MS; Date.now() < endsMs;) {
+    await backups.flush?.();
     await systemClock.sleep(BACKUPS_POLL_MS, signal);
     const newest = (await backups.repository(true))!.inventory.timelines.at(-1)!;
     if (newest.deltas.some(({ last }) => last >= revision)) return true;

@@ -5,6 +5,8 @@ import type { BackupRepository, MomentPoint } from '../reads/read-context.ts';
 export interface UndeleteBackups {
   /** It is true if the backups are a single snapshot file or data directory. */
   readonly isFile?: boolean;
+  /** Asks the daemon or fleet, if one is known, to store what it has captured. */
+  flush?(): Promise<unknown>;
   /** Opens a read-only view of the keys at a point in history, such as a revision or a time. */
   open(point: MomentPoint): Promise<Moment>;
   /**

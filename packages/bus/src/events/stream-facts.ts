@@ -13,6 +13,7 @@ export interface StreamFacts {
   bytesMax: number;
   /** Time at which the newest message was stored. Unlike sequences, times are not reused after a lost tail. */
   lastStoredAt: string;
+  firstStoredAt: string;
 }
 
 /** Reads the state of a cluster's event stream from the leader. */
@@ -20,9 +21,9 @@ export async function streamFacts(bus: Bus, cluster: string): Promise<StreamFact
   const jsm = await bus.jsm();
   try {
     const { state, config } = await jsm.streams.info(eventsStream(cluster));
-    const { messages, bytes, last_seq: lastSequence, last_ts: lastStoredAt } = state;
+    const { messages, bytes, last_seq: lastSequence, last_ts: lastStoredAt, first_ts: firstStoredAt } = state;
     const firstSequence = firstSequenceOf(state);
-    return { messages, bytes, firstSequence, lastSequence, bytesMax: config.max_bytes, lastStoredAt };
+    return { messages, bytes, firstSequence, lastSequence, bytesMax: config.max_bytes, lastStoredAt, firstStoredAt };
   } catch (error) {
     throw toBusError(error, `Asking for the event stream of ${cluster}`);
   }

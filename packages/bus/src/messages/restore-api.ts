@@ -78,7 +78,7 @@ export const restoreAnswerSchema = z.object({
   state: z.string().exactOptional(),
   /** Why the state is `failed`, in the form of every error of the API. */
   error: z.object({ code: z.string(), message: z.string(), remedy: z.string().exactOptional() }).exactOptional(),
-  /** Those of the plan. Once the job is done, `summary` has them all. */
+  /** Those of the plan. Once the job is done, `summary` has them all, and only that of missing changes is repeated here. */
   warnings: z.array(z.string()).exactOptional(),
   /** The command that shows the job. */
   follow: z.string().exactOptional(),

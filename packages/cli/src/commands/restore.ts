@@ -9,7 +9,7 @@ import { changeFlags, momentFlags } from '../options/moment-options.ts';
 import { filesToFlags } from '../options/host-files-options.ts';
 import { identityFlags } from '../options/packing-options.ts';
 import { adoptingFlags } from '../options/layout-options.ts';
-import { findingFlags } from '../options/nats-options.ts';
+import { findingFlags, natsOpsFlags } from '../options/nats-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
 import { chunkFlags, embeddedEtcdFlags, serviceEndpointFlags } from '../options/unneeded-flags.ts';
 
@@ -127,6 +127,7 @@ export const restoreCommand = defineCommand({
     ...repositoryFlags,
     ...asOfFlags,
     ...findingFlags,
+    ...natsOpsFlags,
     ...destinationFlags,
     ...adoptingFlags,
     ...outputFlags,

@@ -1,11 +1,14 @@
 import type { BackupRepository } from '@etcd-ops/actions/reads';
-import type { UndeleteBackups } from '@etcd-ops/actions/undelete';
+import { flushedBackups, type UndeleteBackups } from '@etcd-ops/actions/undelete';
 import { fileAsRepository } from '@etcd-ops/actions/restore';
 import { namesFile, openDatabaseFile } from './database-file.ts';
 import { readLayout } from '../layouts/read-layout.ts';
 import { openRepository } from './open-repository.ts';
 import { momentOptionsAt, openSource, type SourceOptions } from './open-source.ts';
 import { identitiesOf } from '../options/packing-options.ts';
+import { ownWarnings } from '../output/own-warnings.ts';
+import { writeStderr } from '../output/say.ts';
+import { flushCaptured } from '../store/flush-captured.ts';
 
 /**
  * Gives `undelete` and `rollback` access to the backups that the flags name: a repository, a snapshot file or a data directory.
@@ -28,7 +31,7 @@ export function backupsOfFlags(
       isImitated: true,
     };
   };
-  return {
+  const backups: UndeleteBackups = {
     isFile: namesFile(options),
     open: async (point) => opened.use(await openSource(momentOptionsAt(point, options), signal)),
     repository: async (isForSearch) => {
@@ -39,4 +42,10 @@ export function backupsOfFlags(
       return { store: layout.store, inventory: layout.inventory, identities: await identitiesOf(options) };
     },
   };
+  if (namesFile(options)) return backups;
+  return flushedBackups(
+    backups,
+    (limit) => flushCaptured(options, { ...limit, signal }),
+    (warning) => writeStderr(`etcd-ops: ${ownWarnings([warning]).join('')}\n`),
+  );
 }

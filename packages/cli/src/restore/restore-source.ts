@@ -14,6 +14,7 @@ import { identitiesOf, type IdentityOptions } from '../options/packing-options.t
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { withProgress, type ProgressMode } from '../output/progress-line.ts';
 import { wantedChangesOf } from './state-changes.ts';
+import { flushCaptured } from '../store/flush-captured.ts';
 
 export interface SourceOptions
   extends RepositoryOptions, AdoptingOptions, IdentityOptions, MomentOptions, Partial<ChangeOptions> {
@@ -47,7 +48,8 @@ export async function planSource(options: SourceOptions, signal: AbortSignal): P
   if (fromFile !== undefined) {
     return await plan({ kind: 'file', path: fromFile, etcdVersion: options.fromVersion, tempDir: options.tempDir });
   }
-  const backups = await openBackups(options, signal);
+  // A safe bump depends on the highest revision, whichever moment is restored.
+  const backups = await openBackups(options, signal, wanted.safeBump === true ? undefined : wanted.to);
   if (backups.kind === 'foreign') return await plan(backups);
   return await orOtherLayout(() => plan(backups), { store: backups.store, options, signal });
 }
@@ -80,12 +82,14 @@ export function targetOf(options: MomentOptions, beforeDelete: BeforeDelete | un
   return { kind: 'latest', ...timeline };
 }
 
-/** Opens the repository that the flags name, in whichever layout it has. */
+/** Opens the repository that the flags name, in whichever layout it has, once the captured changes `upTo` a moment are stored. */
 export async function openBackups(
   options: RepositoryOptions & AdoptingOptions & IdentityOptions,
   signal: AbortSignal,
+  upTo?: WantedRestore['to'],
 ): Promise<Exclude<RestoreBackups, { kind: 'file' }>> {
+  const unstored = await flushCaptured(options, { upTo, signal });
   const { store, inventory, foreign } = await readLayout(options, signal);
   if (foreign !== undefined) return { kind: 'foreign', store, repository: foreign, tempDir: options.tempDir };
-  return { kind: 'repository', store, inventory, identities: await identitiesOf(options) };
+  return { kind: 'repository', store, inventory, unstored, identities: await identitiesOf(options) };
 }

@@ -42,7 +42,7 @@ export async function clustersOfFleet({ options, stateDir, ...given }: FleetPlac
     stateDir === undefined
       ? { en: 'the fleet', zh: '多集群配置' }
       : { en: `the daemon of ${stateDir}`, zh: `${stateDir} 的守护进程` };
-  const reach = access === undefined ? { stateDir } : { nats: natsOptionsOf(access) };
+  const reach = access === undefined ? { stateDir, fleet: options && { ...options } } : { nats: natsOptionsOf(access) };
   const about = { source, identityFile: identityFile?.length === 0 ? undefined : identityFile, ...reach };
   const specs = isEtcdOpsError(specsOrError) ? specsOfStateDir(stateDir!) : specsOrError;
   return specs.map((spec) =>

@@ -18,6 +18,8 @@ export interface KnownCluster {
   stateDir?: string | undefined;
   /** For a daemon with an external NATS, these options connect to it. */
   nats?: Options | undefined;
+  /** For a cluster of a fleet, these options connect to its NATS. */
+  fleet?: Options | undefined;
   identityFile?: readonly string[] | undefined;
   /** Variables that the SDK of its store needs. */
   variables?: Readonly<Record<string, string>> | undefined;

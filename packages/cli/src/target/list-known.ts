@@ -10,7 +10,7 @@ import {
 } from '@etcd-ops/daemon';
 import { UsageError, type LocalizedText } from '@etcd-ops/texts';
 import { flagsOf } from '../options/flag-index.ts';
-import { natsFlags } from '../options/nats-options.ts';
+import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
 import { resolveOptions } from '../options/resolve-options.ts';
 import type { FleetPlace } from './ask-fleet.ts';
 import type { StoreHost } from '../store/stored-clusters.ts';
@@ -91,7 +91,7 @@ function installedServices(folders: ServiceFolders): Source[] {
 }
 
 export function fleetOfEnvironment({ environment }: Host): NatsOptions | undefined {
-  const flags = flagsOf({ flags: natsFlags });
+  const flags = flagsOf({ flags: { ...natsFlags, ...natsOpsFlags } });
   const { options } = resolveOptions({ flags, given: [], environment, file: [], read: readValue });
   return options['nats'] === undefined ? undefined : options;
 }

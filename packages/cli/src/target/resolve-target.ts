@@ -25,6 +25,7 @@ import { isForPrograms } from '../options/understood-time.ts';
 import { fromStore } from '../store/stored-clusters.ts';
 import { COMMAND_USES, type Options, type Uses } from './command-uses.ts';
 import { describeTarget, preamble } from './describe-target.ts';
+import { findCapture } from './find-capture.ts';
 import { findByEtcd, findCluster, isLeftToFleet, needsEndpoints, type Call, type Found } from './find-cluster.ts';
 import { etcdctlEndpoints, ownsEndpoints, type KnownCluster } from './known-cluster.ts';
 import { flagsOutOfScope } from './flag-scopes.ts';
@@ -49,6 +50,9 @@ export interface Target extends AsyncDisposable {
   readonly options: Options;
   readonly idleFlags?: IdleFlagReporter;
 }
+
+/** These commands have the captured changes stored before they read the backups (`flush-captured.ts`). */
+const FLUSHING_COMMANDS = new Set(['restore', 'recover', 'ensure', 'undelete', 'rollback']);
 
 const STORE_CREDENTIALS = ['storeCredentialsDir', 'storeCredentialsFile', 'storeProfile'];
 
@@ -107,6 +111,9 @@ export async function resolveTarget(command: Command, given: GivenCall, host: Ta
   const isTargetShown = !isForPrograms(options) && (uses.logs !== true || host.isTerminal);
   const target = isTargetShown ? describeTarget(options, uses) : undefined;
   for (const line of preamble({ variables, found: hasGained ? found : {}, target }, { options, uses })) host.tell(line);
+  if (FLUSHING_COMMANDS.has(command.name) && uses.repository !== undefined) {
+    options = { ...options, capturedBy: await findCapture({ options, cluster: found.cluster }, given, host) };
+  }
   const kept = opened.move();
   return { options, idleFlags, [Symbol.asyncDispose]: () => kept.disposeAsync() };
 }

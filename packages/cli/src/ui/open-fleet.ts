@@ -98,6 +98,7 @@ function clustersOfDaemon(options: FleetOptions, { bus, stateDir }: { bus: Bus; 
   };
   const identityFiles = options.identityFile ?? daemon?.identityFiles;
   return new DaemonClusters({
+    bus,
     ...clusterAccess(writing, { identityFiles, cache: momentCacheOf(options) }),
     // A console for other people shows a running cluster only if its own flags say so.
     reaches: (cluster) => accessFile === undefined || writeClusters?.includes(cluster) !== false,

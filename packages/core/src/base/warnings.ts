@@ -4,6 +4,9 @@ type DoubtFacts = { key: string; others: number; reason: string };
 /** What was captured after the newest restorable revision. `unusable` names the first object that cannot be used, with the reason. */
 type LaterFacts = { capturedTo: number; unusable: string };
 
+/** Changes that were captured, and could not be stored in time. `captured` is the last of them, if that is known. */
+export type UnstoredChanges = { reason: string; captured?: { timeline: number; revision: number } };
+
 /** The history below `revision` that a restore left out. */
 type DroppedFacts = { revision: number; rows: number; bytes: number };
 
@@ -52,6 +55,20 @@ const TEXTS = {
     `More was captured than this: ${description}.`,
   newerHidden: ({ timeline, revision }: { timeline: number; revision: number }) =>
     `More was captured than this: deleted backups in the versions of the bucket reach revision ${revision} of timeline ${timeline}. \`etcd-ops check\` tells how to read them.`,
+  changesNotStored: ({
+    timeline,
+    revision,
+    captured,
+    reason,
+  }: UnstoredChanges & { timeline: number; revision: number }) => {
+    const missing =
+      captured === undefined
+        ? `MAY BE MISSING: what was captured after revision ${revision} is`
+        : captured.timeline === timeline
+          ? `ARE MISSING: the revisions ${revision + 1} to ${captured.revision} were captured, but are`
+          : `ARE MISSING: timeline ${captured.timeline} was captured up to revision ${captured.revision}, but is`;
+    return `THE NEWEST CHANGES ${missing} not in the store (${reason}). To get them, keep the data of NATS, repair what \`etcd-ops status\` reports of the uploader or the store, and repeat this.`;
+  },
   versionsNotSeen: ({ code }: { code: string }) =>
     `Whether newer backups were deleted is not known: the versions of the bucket could not be listed (${code}).`,
   revisionInOtherTimelines: ({ others, revision, timeline }: { others: string; revision: number; timeline: number }) =>

@@ -1,7 +1,7 @@
-import { backupsInStore } from '@etcd-ops/actions/undelete';
+import { backupsInStore, flushedBackups } from '@etcd-ops/actions/undelete';
 import { LiveCluster, type Live, type OwnBackups } from '@etcd-ops/actions/live';
 import { snapshotDownloads } from '@etcd-ops/actions/restore';
-import type { ClusterSpec } from '@etcd-ops/bus';
+import { type Bus, type ClusterSpec, flushEvents } from '@etcd-ops/bus';
 import { nearestName, openStore, readInventory, type Identities, type MomentCacheOptions } from '@etcd-ops/core';
 import { LocalReads, RepositorySource, type NearbyClusters } from '@etcd-ops/gateway';
 import { etcdAccess } from '@etcd-ops/service-kit';
@@ -23,6 +23,7 @@ export interface ClusterAccess {
 }
 
 export interface DaemonClustersOptions extends ClusterAccess {
+  bus: Bus;
   /** Returns a cluster's spec. It decides where certificates and passwords are sent, so it must come from a daemon of the same OS user. */
   specOf: (cluster: string) => Promise<ClusterSpec | undefined>;
   /** Whether the console connects to this cluster's live etcd. Otherwise it shows only the backups. */
@@ -102,7 +103,7 @@ export class DaemonClusters implements NearbyClusters, AsyncDisposable {
   }
 
   async #open(spec: ClusterSpec): Promise<OpenedCluster> {
-    const { reaches, writerAuth, commandFlags, identities, cache } = this.#options;
+    const { bus, reaches, writerAuth, commandFlags, identities, cache } = this.#options;
     const mayWrite = this.#options.mayWrite(spec.name);
     const { repair: repairFlags, ...flags } = commandFlags(spec);
     const opened = new AsyncDisposableStack();
@@ -117,7 +118,8 @@ export class DaemonClusters implements NearbyClusters, AsyncDisposable {
           const store = scope.adopt(await openStore(spec.store), (used) => used.close?.());
           return { store, identities: await identities() };
         };
-        return backupsInStore({ cluster, reach: reachStore, cache }, scope);
+        const stored = backupsInStore({ cluster, reach: reachStore, cache }, scope);
+        return flushedBackups(stored, (limit) => flushEvents(bus, cluster, limit));
       },
       flags: (cluster) => ['--cluster-name', cluster, ...flags.store],
     };

@@ -45,6 +45,7 @@ export async function serveBesideDaemon(daemon: Pick<Daemon, 'specOf'>, options:
   const nearby = opened.use(
     new DaemonClusters({
       ...access,
+      bus,
       specOf: async (cluster) => daemon.specOf(cluster),
       reaches: () => true,
     }),

@@ -11,6 +11,7 @@ import {
   connectBus,
   dispatchTask,
   fleetId,
+  flushEvents,
   lastDone,
   lastDoneKey,
   readConnectionFile,
@@ -24,7 +25,6 @@ import { describeError, endWriter, EtcdOpsError, isEtcdOpsError, openStore, read
 import { EtcdCluster, type ResponseHeader } from '@etcd-ops/etcd-client';
 import { etcdAccess, type Logger } from '@etcd-ops/service-kit';
 import { POLL_TIMEOUT_MS_MAX } from '../run/check-etcd.ts';
-import { flush } from '../run/final-delta.ts';
 import { isCaptured } from '../run/last-writes.ts';
 import { type Daemon, type NatsAccess, type ServiceSet, startDaemon } from '../run/start-daemon.ts';
 import { unlessBusy } from '../run/unless-busy.ts';
@@ -159,12 +159,10 @@ async function runAlone(
     const isFirst = services === 'capture' && (await hasNoFull(cluster));
     // Deltas first: revisions that only the full holds may be compacted before the next run.
     if (services === 'capture' && !isFirst && (await caughtUp(bus, cluster.name, head!, options))) {
-      await flush(bus, cluster.name).catch((error: unknown) =>
-        logger.warn(
-          { cluster: cluster.name, reason: describeError(error) },
-          'Could not create a delta before the full snapshot',
-        ),
-      );
+      const reason = (await flushEvents(bus, cluster.name))?.reason;
+      if (reason !== undefined) {
+        logger.warn({ cluster: cluster.name, reason }, 'Could not create a delta before the full snapshot');
+      }
     }
     const done = await fullDone(bus, head, options, askUnlessFirst(bus, cluster.name, isFirst));
     if (services === 'capture') await caughtUp(bus, cluster.name, Number(done.summary['revision'] ?? 0), options);

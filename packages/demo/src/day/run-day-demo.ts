@@ -42,7 +42,7 @@ export async function runDayDemo({ etcdVersion, seed, signal, serve }: DayDemoOp
   });
   // Only a deletion that the daemon captures itself raises an alarm.
   await narrator.step({ en: 'Somebody deletes the namespace shop', zh: '有人删除了命名空间 shop' }, async () => {
-    await operator.flushDeltas(TIMELINE, await deleteShop(live.client));
+    await operator.storeUpTo(TIMELINE, await deleteShop(live.client));
   });
   narrator.chapter({
     en: 'The daemon has raised an alarm. Open the link, and undelete the namespace. Ctrl+C stops and removes everything.',

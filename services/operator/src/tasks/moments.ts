@@ -1,11 +1,4 @@
-import {
-  callApi,
-  jobAnswerSchema,
-  planAnswerSchema,
-  snapshotAnswerSchema,
-  type PlanAnswer,
-  type PlanRequest,
-} from '@etcd-ops/bus';
+import { callApi, flushEvents, planAnswerSchema, type PlanAnswer, type PlanRequest } from '@etcd-ops/bus';
 import { isEtcdOpsError, readRetentionRecords, type PinRecord } from '@etcd-ops/core';
 import type { Moment } from '../resources/etcd-task.ts';
 import { TaskFailure, type TaskRun } from './task-run.ts';
@@ -13,7 +6,6 @@ import { TaskFailure, type TaskRun } from './task-run.ts';
 /** A restorer searches up to a minute for the moment before a deletion. */
 const PLAN_TIMEOUT_MS = 65_000;
 const FLUSH_MS_MAX = 20_000;
-const POLL_MS = 200;
 const PINS_NAMED_MAX = 10;
 
 type MomentFields = Pick<PlanRequest, Exclude<keyof Moment, 'pin'>>;
@@ -64,28 +56,10 @@ export async function planMoment(run: TaskRun, request: Omit<PlanRequest, 'clust
  */
 export async function storeWaitingChanges(run: TaskRun): Promise<boolean> {
   const { context, signal } = run.operator;
-  const { ops, clock } = context;
+  const { bus, ops } = context;
   const { name: cluster, snapshots } = run.cluster();
   if (snapshots.deltaPeriodMs === 0) return false;
-  const deadlineMs = clock.now() + FLUSH_MS_MAX;
-  let id: string | undefined;
-  try {
-    for (; clock.now() < deadlineMs; await clock.sleep(POLL_MS, signal)) {
-      if (id === undefined) {
-        const answer = await callApi(ops, 'snapshot', { cluster, kind: 'delta' }, { answer: snapshotAnswerSchema });
-        if (answer.outcome !== 'busy') id = answer.id;
-        continue;
-      }
-      const { state } = await callApi(ops, 'job', { id }, { answer: jobAnswerSchema });
-      if (state === 'done' || state === 'failed') return state === 'done';
-      // A delta that had nothing to store leaves no record once another has followed it.
-      if (state === 'unknown') id = undefined;
-    }
-    return false;
-  } catch (error) {
-    if (isEtcdOpsError(error, 'NOTHING_TO_DO')) return true;
-    throw error;
-  }
+  return (await flushEvents(bus, cluster, { ops, timeoutMs: FLUSH_MS_MAX, signal })) === undefined;
 }
 
 export const NOT_THE_PRESENT =

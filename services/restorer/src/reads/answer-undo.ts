@@ -1,6 +1,7 @@
 import { applyRollback, keysNotRolledBack, planRollback, type RollbackResult } from '@etcd-ops/actions/rollback';
 import {
   applyUndelete,
+  flushedBackups,
   missingKeys,
   planUndelete,
   TargetCluster,
@@ -9,7 +10,8 @@ import {
   type UndeleteTarget,
   type UndoPlan,
 } from '@etcd-ops/actions/undelete';
-import type { Bus, RollbackRequest, UndeleteRequest } from '@etcd-ops/bus';
+import { type Bus, flushEvents, type RollbackRequest, type UndeleteRequest } from '@etcd-ops/bus';
+import { sendWarnings, type Warning } from '@etcd-ops/core';
 import { openKubeconfig } from '@etcd-ops/service-kit/kubeconfig';
 import { SERVICE_PLANS } from '@etcd-ops/undo/undelete';
 import type { Logger } from '@etcd-ops/service-kit';
@@ -50,7 +52,7 @@ export async function answerUndelete(message: UndeleteRequest, context: Context)
     ? planUndelete(request, acting)
     : applyUndelete({ request, confirmation }, acting));
   const kubeTargets = [...(await listKubeTargets(cluster, context.credentials)).keys()];
-  return [{ facts: kubeTargets.length === 0 ? {} : { kubeTargets } }, ...answerParts(cluster, plan)];
+  return [{ facts: kubeTargets.length === 0 ? {} : { kubeTargets } }, ...answerParts(cluster, plan, acting.missing)];
 }
 
 /** Answers `etcdops.rollback` in the same way. */
@@ -69,7 +71,7 @@ export async function answerRollback(message: RollbackRequest, context: Context)
   const plan = await (confirmation === undefined
     ? planRollback(request, acting)
     : applyRollback({ request, confirmation }, acting));
-  return answerParts(cluster, plan);
+  return answerParts(cluster, plan, acting.missing);
 }
 
 async function openTarget(
@@ -90,10 +92,17 @@ async function openCluster(cluster: string, context: Context): Promise<TargetClu
 }
 
 function actionContext(message: UndeleteRequest | RollbackRequest, context: Context, opened: DisposableStack) {
+  const { service, signal } = context;
+  const missing: Warning[] = [];
   return {
-    backups: requestedBackups(message, context, opened),
+    missing,
+    backups: flushedBackups(
+      requestedBackups(message, context, opened),
+      (limit) => flushEvents(service.bus, message.cluster, { ...limit, signal }),
+      (warning) => missing.push(warning),
+    ),
     memory: opened.use(SERVICE_PLANS.begin()),
-    signal: context.signal,
+    signal,
     onProgress: (progress: UndeleteProgress): void =>
       context.onProgress(
         progress.phase === 'write' ? progress : { phase: progress.phase, bytesDone: 0, bytesTotal: 0 },
@@ -118,13 +127,19 @@ const PAGED_LISTS = new Set([
   'remaining',
 ]);
 
-/** Returns a plan as the parts of an answer. */
+/** Returns a plan as the parts of an answer. `missing` says which captured changes the backups lack. */
 export function answerParts(
   cluster: string,
   { moment, confirmation, result }: Omit<UndoPlan<unknown, UndeleteResult | RollbackResult>, 'request'>,
+  missing: readonly Warning[] = [],
 ): ReadPart[] {
   const { revision: _revision, timeline: _timeline, changedMeanwhile = [], ...rest } = result;
-  const facts: Record<string, unknown> = { moment: { ...moment, cluster }, plan: confirmation };
+  const { warnings, warningFacts } = sendWarnings(missing);
+  const warned = warningFacts && {
+    warnings: [...warnings, ...moment.warnings],
+    warningFacts: [...warningFacts, ...(moment.warningFacts ?? [])],
+  };
+  const facts: Record<string, unknown> = { moment: { ...moment, ...warned, cluster }, plan: confirmation };
   const entries: ReadPart[] = [];
   for (const [name, value] of Object.entries({ ...rest, changedMeanwhile: changedMeanwhile.map((key) => ({ key })) })) {
     facts[name] = PAGED_LISTS.has(name) ? [] : value;

@@ -19,7 +19,7 @@ import type { OnProgress, OpenMoments, UsedMoment } from './open-moments.ts';
 
 /** What all reads of a restorer share. */
 export interface ReadContext {
-  service: Pick<ServiceContext, 'clusters' | 'openStore' | 'secrets'>;
+  service: Pick<ServiceContext, 'bus' | 'clusters' | 'openStore' | 'secrets'>;
   moments: OpenMoments;
   cache: MomentCacheOptions;
   identitiesAtHand: IdentityLoader;

@@ -1,0 +1,51 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { natsOptionsOf, readDaemonRecord, registeredDaemons, stateDirectory, stoppedDaemons } from '@etcd-ops/daemon';
+import type { RepositoryOptions } from '../options/repository-options.ts';
+import type { UsedFlag } from '../options/resolve-options.ts';
+import { optionsOfStore } from '../store/options-of-store.ts';
+import type { CapturedBy } from '../store/request-flush.ts';
+import type { Options } from './command-uses.ts';
+import { isSameStore, type KnownCluster } from './known-cluster.ts';
+import type { Host } from './list-known.ts';
+
+/**
+ * Finds the daemon or fleet in which the newest changes of a repository may wait. Beside --bucket, a fleet counts only if --nats was typed,
+ * because the NATS of a variable may be the very thing that was lost.
+ * @param given The options before `resolveTarget` completed them.
+ */
+export async function findCapture(
+  { options, cluster }: { options: Options; cluster: KnownCluster | undefined },
+  { options: given, used }: { options: Options; used: ReadonlyMap<string, UsedFlag> },
+  host: Host,
+): Promise<CapturedBy | undefined> {
+  // A flush changes neither a further store nor an earlier version of this one.
+  if ((options['destination'] ?? options['storeAsOf']) !== undefined) return undefined;
+  const origin = used.get('nats')?.origin;
+  const isNamed = origin !== undefined && (origin.startsWith('-') || !used.has('bucket'));
+  const nats = cluster?.nats ?? cluster?.fleet ?? (isNamed ? given : undefined);
+  if (nats !== undefined) return { nats };
+  return cluster?.stateDir === undefined ? await findLocalDaemon(options, host) : { stateDir: cluster.stateDir };
+}
+
+/** Reads only the records in the state directories, so that the daemons of other repositories are not waited for. */
+async function findLocalDaemon(options: Options, { environment, service }: Host): Promise<CapturedBy | undefined> {
+  const stateDirs = [
+    ...registeredDaemons(environment).map(({ stateDir }) => stateDir),
+    ...[
+      (options['stateDir'] as string | undefined) ?? stateDirectory(options as RepositoryOptions),
+      service.state,
+      ...stoppedDaemons(environment).map(({ stateDir }) => stateDir),
+    ].filter((stateDir) => existsSync(join(stateDir, 'nats.json'))),
+  ];
+  if (stateDirs.length === 0) return undefined;
+  const { specsOfStateDir } = await import('../store/daemon-specs.ts');
+  const stateDir = stateDirs.find((one) =>
+    specsOfStateDir(one).some(
+      ({ name, store }) => name === options['clusterName'] && isSameStore(optionsOfStore(store), options),
+    ),
+  );
+  if (stateDir === undefined) return undefined;
+  const access = readDaemonRecord(stateDir)?.nats;
+  return access === undefined ? { stateDir } : { nats: natsOptionsOf(access) };
+}
