@@ -131,6 +131,7 @@ export {
   type RequestName,
   type OpenStoreOptions,
   type StoreMeter,
+  type StoreOperation,
 } from './storage/common/store-meter.ts';
 export { STORE_PROVIDERS, type StoreProvider } from './storage/providers/providers.ts';
 export { folderView } from './storage/common/folder-view.ts';
@@ -294,6 +295,9 @@ export { describeFulls } from './repository/describe-fulls.ts';
 export { supersededFulls } from './repository/superseded-fulls.ts';
 export { reachedMsOf, seenMsAtOrBelow, seenMsOf, seenMsOfSources } from './repository/full-times.ts';
 export type { DamagedEntry, DeltaEntry, FullEntry, Inventory, TimelineInventory } from './repository/inventory.ts';
+export { fetchAll, prefetch, READS_AHEAD } from './base/prefetch.ts';
+export { fetchDeltas } from './operations/restore/fetch-deltas.ts';
+export { ReadCache, withReadCache } from './repository/read-cache.ts';
 export { readInventory } from './repository/read-inventory.ts';
 export { readRepositoryNames, type RepositoryNames } from './repository/repository-names.ts';
 export { requireOneHistory } from './repository/diverged-deltas.ts';
@@ -366,6 +370,7 @@ export { adoptDelta, type AdoptTarget, type ImportSource } from './operations/la
 export { adoptFull, targetOfStore } from './operations/layouts/adopt-full.ts';
 export { exportChain, planExport, type ExportCodec, type ExportLink } from './operations/layouts/export-chain.ts';
 export {
+  mayHaveForeign,
   readForeignRepository,
   type ForeignObject,
   type ForeignRepository,
@@ -439,7 +444,7 @@ export type { HostFilesEntry } from './repository/inventory.ts';
 export { isLockedNow } from './repository/end-record.ts';
 export { readRetentionRecords } from './repository/read-retention-records.ts';
 export { encodeKeyValue } from './formats/mvcc/encode-key-value.ts';
-export { readLeaseRecords } from './operations/restore/lease-hints.ts';
+export { leasesOfDeltas, readLeaseRecords } from './operations/restore/lease-hints.ts';
 export { fileOfFull } from './operations/restore/rows-of-full.ts';
 export { KeyHash, KeyTable } from './formats/mvcc/key-table.ts';
 export { UserKey } from './operations/restore/user-key.ts';

@@ -1,8 +1,8 @@
 import {
   chooseDeltas,
   EtcdOpsError,
+  fetchDeltas,
   openMoment,
-  openStoredDelta,
   planRestoreFrom,
   type DeltaEntry,
   type Identities,
@@ -106,9 +106,8 @@ export class RepositorySource {
   ): AsyncGenerator<ReplayedRevisions, void, undefined> {
     const { store, identities } = this.#options;
     let reached = from;
-    for (const entry of deltas) {
+    for await (const { entry, reader: delta } of fetchDeltas({ store, deltas, identities, signal })) {
       const reader = new RevisionReader(mapping, target);
-      const delta = await openStoredDelta(store, entry, { identities, signal });
       const ttls = new Map<bigint, number>();
       noteTtls(ttls, await delta.leases());
       const times = await delta.times();

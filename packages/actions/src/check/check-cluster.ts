@@ -153,8 +153,10 @@ async function checkStore(
   if (facts.list !== true) return { findings: [...judgeStore(facts), unknownBackups(facts.list)], backups: facts.list };
   const nowMs = Date.now();
   const read = await orError(async () => {
-    const inventory = await readInventory(store, cluster, { signal });
-    const proofs = await readProofs(store, cluster, { signal });
+    const [inventory, proofs] = await Promise.all([
+      readInventory(store, cluster, { signal }),
+      readProofs(store, cluster, { signal }),
+    ]);
     const backups = await readBackupFacts(store, { inventory, proofs, decryption: { identities }, nowMs, signal });
     const writers = await readWriters(store, cluster, inventory.writers ?? []);
     return { inventory, backups, writers, isUnattended: isUnattendedRepository(inventory, writers) };

@@ -123,12 +123,7 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
     };
   }
   if (decryption === undefined) return facts;
-  const opens = await canOpenNewest(
-    store,
-    inventory.cluster,
-    decryption.identities,
-    signal === undefined ? {} : { signal },
-  );
+  const opens = await canOpenNewest(store, inventory.cluster, decryption.identities, { inventory, signal });
   return { ...facts, opens: { ...opens, hasIdentity: decryption.identities !== undefined } };
 }
 

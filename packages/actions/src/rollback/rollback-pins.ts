@@ -90,7 +90,7 @@ export async function pinPresent(
   const point = await backedUpPresent(request, scope, context);
   const { store, inventory, identities } = (await context.backups.repository(false))!;
   const [nowMs, tags] = [Date.now(), tagsOf(request)];
-  const pinning = { cluster: inventory.cluster, nowMs, identities, signal: context.signal };
+  const pinning = { cluster: inventory.cluster, inventory, nowMs, identities, signal: context.signal };
   const { record: present } = await createPin(store, {
     ...pinning,
     target: { kind: 'revision', ...point },

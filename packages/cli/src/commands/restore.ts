@@ -73,7 +73,10 @@ export const restoreCommand = defineCommand({
       en: 'checksum for reading objects; sha256 is much slower on CPUs without SHA instructions',
       zh: '校验备份对象的方式：写入时记录的 CRC，或 SHA-256（在没有 SHA 指令的 CPU 上慢得多）',
     }),
-    maxFetchers: count({ default: 6, en: 'deltas fetched in parallel', zh: '并行获取增量备份的最大数量' }),
+    maxFetchers: count({
+      en: 'deltas fetched in parallel (default: 6 large or 64 small ones)',
+      zh: '并行获取增量备份的最大数量（默认：大的 6 个，小的 64 个）',
+    }),
     fromFile: file({
       conflicts: ['snapshot', 'time', 'timeline', 'allow-older', 'safe-bump'],
       en: 'restore a file of `etcdctl snapshot save` instead, also in a zip, tar or gzip; with --skip-hash-check also a copied db',

@@ -5,6 +5,7 @@ import {
   isKeyPart,
   readForeignRepository,
   readInventory,
+  withReadCache,
   type ForeignLayout,
   type ForeignRepository,
   type Inventory,
@@ -32,7 +33,7 @@ export async function readLayout(
   signal?: AbortSignal,
 ): Promise<ReadLayout> {
   const { layout, clusterName } = options;
-  const store = await openChosenStore(options);
+  const store = withReadCache(await openChosenStore(options));
   if (layout === 'seed' || layout === 'gardener') {
     const foreign = await readForeignRepository(store, clusterName, { layout, signal });
     if (foreign !== undefined) return { store, inventory: foreign.inventory, foreign };

@@ -1,9 +1,9 @@
-import { type EtcdTarget } from '@etcd-ops/core';
+import type { EtcdTarget } from '@etcd-ops/core';
 import type { ChangeOptions, MomentOptions } from '../options/moment-options.ts';
 import type { AdoptingOptions } from '../options/layout-options.ts';
 import type { IdentityOptions } from '../options/packing-options.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
-import { type ProgressMode } from '../output/progress-line.ts';
+import type { ProgressMode } from '../output/progress-line.ts';
 
 /** The parsed flags of `etcd-ops restore`. commands/restore.ts has the help text of each. */
 export interface RestoreOptions
@@ -36,7 +36,7 @@ export interface RestoreOptions
   target?: EtcdTarget;
   skipHashCheck: boolean;
   verify: 'crc' | 'sha256';
-  maxFetchers: number;
+  maxFetchers?: number;
   plan?: boolean;
   output: 'table' | 'json';
   verbose?: boolean;

@@ -4,9 +4,10 @@ import {
   describeFulls,
   forkOriginOf,
   gaps,
-  raisesOf,
   markedKeys,
+  mayHaveForeign,
   noBackup,
+  raisesOf,
   readProofs,
   readProtection,
   restorableRanges,
@@ -17,8 +18,8 @@ import {
   type FullManifest,
   type Gap,
   type Inventory,
-  type Proofs,
   type PinRecord,
+  type Proofs,
   type TimelineInventory,
 } from '@etcd-ops/core';
 import {
@@ -53,10 +54,15 @@ export async function runList(
 ): Promise<void> {
   const { store, inventory, foreign } = await readLayout(options);
   const layout = foreign?.layout ?? 'native';
-  const proofs = foreign === undefined ? await readProofs(store, options.clusterName) : NO_PROOFS;
-  const beside = foreign === undefined ? await findForeign(store, options.clusterName, undefined) : undefined;
+  const [proofs, beside, protection] =
+    foreign === undefined
+      ? await Promise.all([
+          readProofs(store, options.clusterName),
+          mayHaveForeign(inventory) ? findForeign(store, options.clusterName, undefined) : undefined,
+          readProtection(store, inventory, { nowMs: Date.now() }),
+        ])
+      : [NO_PROOFS];
   const other = beside === undefined ? undefined : describeOther(options, beside);
-  const protection = foreign === undefined ? await readProtection(store, inventory, { nowMs: Date.now() }) : undefined;
   if (options.output === 'json') {
     const locks =
       protection === undefined || protection.kind === 'unlocked' ? undefined : protectionDocument(protection);

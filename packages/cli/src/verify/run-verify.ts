@@ -6,7 +6,7 @@ import {
   holdObjects,
   makeScratch,
   parseObjectKey,
-  readInventory,
+  readRetentionRecords,
   restorableRanges,
   verifyRepository,
   writeProof,
@@ -75,9 +75,11 @@ export async function runVerify(given: VerifyOptions): Promise<void> {
   await using _hold = isHeld
     ? await holdObjects(store, { cluster: options.clusterName, purpose: 'verify' })
     : undefined;
-  // Objects listed before the hold may have been removed, so list them again.
+  // Objects may have been marked for removal before the hold. If one is gone when it is read, the verification lists again.
   const { inventory } = isHeld
-    ? { inventory: await readInventory(store, options.clusterName, { signal }) }
+    ? {
+        inventory: { ...read.inventory, retention: await readRetentionRecords(store, options.clusterName, { signal }) },
+      }
     : (adopted ?? read);
   const clusterHashes = options.againstCluster ? [await hashOfCluster(options, inventory, signal)] : [];
   await using scratch = await makeScratch(resolve(options.tempDir ?? tmpdir()));

@@ -1,9 +1,10 @@
 import { isEtcdOpsError, type EtcdOpsError } from '../base/errors.ts';
+import { fetchAll } from '../base/prefetch.ts';
 import { assertOpens } from '../formats/encryption/age-source.ts';
 import type { Identities } from '../formats/encryption/identities.ts';
 import type { ObjectStore } from '../storage/common/object-store.ts';
 import { storedDeltaSource } from './delta-source.ts';
-import type { DeltaEntry, FullEntry } from './inventory.ts';
+import type { DeltaEntry, FullEntry, Inventory } from './inventory.ts';
 import { readInventory } from './read-inventory.ts';
 import { planRestore, type RestorePlan } from './plan-restore.ts';
 
@@ -29,9 +30,9 @@ export async function canOpenNewest(
   store: ObjectStore,
   cluster: string,
   identities: Identities | undefined,
-  options: { signal?: AbortSignal | undefined } = {},
+  options: { inventory?: Inventory | undefined; signal?: AbortSignal | undefined } = {},
 ): Promise<NewestOpens> {
-  const inventory = await readInventory(store, cluster, options);
+  const inventory = options.inventory ?? (await readInventory(store, cluster, options));
   const { full, deltas } = planRestore(inventory, { kind: 'latest' }, { allowOlder: true });
   const newest = deltas.at(-1);
   const tried = encryptedEnds({ full, deltas });
@@ -41,13 +42,15 @@ export async function canOpenNewest(
     encrypted: tried.length > 0,
     recipients: full.manifest.encryption?.recipients ?? [],
   };
-  for (const entry of tried) {
-    try {
-      await assertOpens(entry.key, storedDeltaSource(store, entry, options.signal), identities);
-    } catch (error) {
-      if (!isObjectProblem(error)) throw error;
-      return { ...facts, opens: false, reason: error.message };
-    }
+  try {
+    await fetchAll(
+      tried,
+      (entry, signal) => assertOpens(entry.key, storedDeltaSource(store, entry, signal), identities),
+      options,
+    );
+  } catch (error) {
+    if (!isObjectProblem(error)) throw error;
+    return { ...facts, opens: false, reason: error.message };
   }
   return { ...facts, opens: true };
 }
@@ -61,11 +64,11 @@ export async function requireIdentity(
   plan: Pick<RestorePlan, 'full' | 'deltas'>,
   { identities, signal }: { identities: Identities | undefined; signal?: AbortSignal | undefined },
 ): Promise<void> {
-  for (const entry of encryptedEnds(plan)) {
-    await assertOpens(entry.key, storedDeltaSource(store, entry, signal), identities).catch((error: unknown) => {
+  await fetchAll(encryptedEnds(plan), (entry) =>
+    assertOpens(entry.key, storedDeltaSource(store, entry, signal), identities).catch((error: unknown) => {
       if (!isObjectProblem(error) || error.code === 'IDENTITY_MISSING') throw error;
-    });
-  }
+    }),
+  );
 }
 
 function encryptedEnds({ full, deltas }: Pick<RestorePlan, 'full' | 'deltas'>): (FullEntry | DeltaEntry)[] {

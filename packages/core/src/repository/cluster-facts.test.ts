@@ -3,7 +3,7 @@ import { copyRepository } from '../operations/copy/copy-repository.ts';
 import { TwoStores } from '../operations/copy/testing/two-stores.ts';
 import { removeObsoleteEvidence } from '../operations/verify/obsolete-evidence.ts';
 import type { ObjectStore } from '../storage/common/object-store.ts';
-import { readClusterFacts, type ClusterFacts } from './cluster-facts.ts';
+import { listFacts, readClusterFacts, type ClusterFacts } from './cluster-facts.ts';
 import { encodeFacts } from './facts-record.ts';
 import { manifestKey } from './object-key.ts';
 import { readInventory } from './read-inventory.ts';
@@ -82,7 +82,17 @@ test('copies and retention keep the facts of every restorable revision, and no o
 
   await source.delete([fullEntry(old).key, manifestKey(fullEntry(old).key)]);
   await removeObsoleteEvidence(source, await readInventory(source, SAMPLE_CLUSTER));
-  const { facts = [], foreign } = await readInventory(source, SAMPLE_CLUSTER);
+  const facts = await listFacts(source, { cluster: SAMPLE_CLUSTER, timeline: 1 });
+  const { foreign } = await readInventory(source, SAMPLE_CLUSTER);
   expect([facts.map(({ key }) => key), foreign]).toEqual([keys.slice(2), []]);
   expect(await read(source)).toEqual(before);
+});
+
+test('finds a record that began several fulls before the revision', async () => {
+  await using service = await TwoStores.make(
+    [20, 30, 40].map((revision) => ({ revision, manifest: recorded })),
+    [{ first: 41, last: 90 }],
+  );
+  await putFacts(service.source, [10, 5, 100], [50, 45, 700]);
+  expect(await factsAt(service.source, 60)).toMatchObject({ compactRevision: 45, dbSizeBytes: 700 });
 });

@@ -1,10 +1,13 @@
 import { DOCUMENT_BYTES_MAX } from '../base/checked-json.ts';
 import { isEtcdOpsError } from '../base/errors.ts';
+import { fetchAll } from '../base/prefetch.ts';
 import type { ObjectStore } from '../storage/common/object-store.ts';
 import { rangesOf } from './coverage.ts';
-import { decodeFacts, type FactsEntry, type FactsRecord } from './facts-record.ts';
+import { decodeFacts, parseFactsKey, type FactsEntry, type FactsRecord } from './facts-record.ts';
 import { isOfCluster } from './full-origin.ts';
 import type { FullEntry, Inventory, TimelineInventory } from './inventory.ts';
+import { digits, REVISION_DIGITS } from './key-digits.ts';
+import { timelinePrefix } from './object-key.ts';
 
 /** How a member was configured. An absent field is unknown, not etcd's default. */
 export interface MemberSettings {
@@ -35,6 +38,9 @@ interface Sample {
   isFollowed: boolean;
 }
 
+/** The records around a revision are listed once for an inventory, so that a plan and its restore use the same ones. */
+const listedAround = new WeakMap<Inventory, { place: string; entries: FactsEntry[] }>();
+
 /**
  * Returns the compact revision, database size and quota that the cluster had at a revision. They come from the nearest manifests and facts
  * records, which hold periodic samples of a member. Backups of older versions and other tools have none. A damaged or missing record is
@@ -48,8 +54,13 @@ export async function readClusterFacts(
   { signal }: { signal?: AbortSignal | undefined } = {},
 ): Promise<ClusterFacts> {
   const fulls = inventory.timelines.find((found) => found.timeline === timeline)?.fulls ?? [];
-  const entries = factsAround(inventory, { timeline, from: revision, to: revision });
-  const records = await Promise.all(entries.map(async ({ key }) => await readRecord(store, key, signal)));
+  const [place, known] = [`${timeline} ${revision}`, listedAround.get(inventory)];
+  const entries =
+    known?.place === place
+      ? known.entries
+      : await listAround(store, { cluster: inventory.cluster, timeline, revision, fulls, signal });
+  listedAround.set(inventory, { place, entries });
+  const records = await fetchAll(entries, ({ key }, ahead) => readRecord(store, key, ahead), { signal });
   const samples = [
     ...records.flatMap((record) => (record === undefined ? [] : samplesOfRecord(record))),
     ...fulls.filter(isOfCluster).map(sampleOfFull),
@@ -70,14 +81,50 @@ export async function readClusterFacts(
   };
 }
 
+interface FactsFolder {
+  cluster: string;
+  timeline: number;
+  signal?: AbortSignal | undefined;
+}
+
+/** Lists the records of a timeline that begin at `from` or later, up to the first one that begins after `to`. */
+export async function listFacts(
+  store: ObjectStore,
+  { cluster, timeline, signal }: FactsFolder,
+  { from = 0, to = Infinity } = {},
+): Promise<FactsEntry[]> {
+  const folder = `${timelinePrefix(cluster, timeline)}facts/`;
+  const after = folder + digits(from, REVISION_DIGITS);
+  const entries: FactsEntry[] = [];
+  for await (const { key } of store.list(folder, { after, ...(signal && { signal }) })) {
+    const parsed = parseFactsKey(key);
+    if (parsed === undefined) continue;
+    entries.push({ ...parsed, key });
+    if (parsed.first > to) break;
+  }
+  return entries;
+}
+
+/** A store cannot list backwards. So this begins two fulls before the revision, and at the start only if no record lies between. */
+async function listAround(
+  store: ObjectStore,
+  { revision, fulls, ...folder }: FactsFolder & { revision: number; fulls: readonly FullEntry[] },
+): Promise<FactsEntry[]> {
+  const from = fulls.filter((full) => full.revision <= revision).at(-2)?.revision ?? 0;
+  const near = await listFacts(store, folder, { from, to: revision });
+  const isEnough = from === 0 || near.some(({ last }) => last < revision);
+  const facts = isEnough ? near : await listFacts(store, folder, { to: revision });
+  return factsAround(facts, { timeline: folder.timeline, from: revision, to: revision });
+}
+
 /** Returns the records that a restore from these fulls and deltas may read. */
-export function factsOfRestorable(inventory: Pick<Inventory, 'facts'>, timeline: TimelineInventory): FactsEntry[] {
-  return [...new Set(rangesOf(timeline).flatMap((range) => factsAround(inventory, range)))];
+export function factsOfRestorable(facts: readonly FactsEntry[], timeline: TimelineInventory): FactsEntry[] {
+  return [...new Set(rangesOf(timeline).flatMap((range) => factsAround(facts, range)))];
 }
 
 /** Returns the records that describe the revisions `from` to `to`: those with samples among them, and the nearest on either side. */
 function factsAround(
-  { facts = [] }: Pick<Inventory, 'facts'>,
+  facts: readonly FactsEntry[],
   { timeline, from, to }: { timeline: number; from: number; to: number },
 ): FactsEntry[] {
   // Listed by key, and so by their first revision.

@@ -7,11 +7,14 @@ import { bufferDeltaSource, DeltaReader, type DeltaSource } from '../formats/del
 import type { ObjectStore } from '../storage/common/object-store.ts';
 import type { DeltaEntry } from './inventory.ts';
 
+/** Opening an encrypted delta by ranges reads up to three chunks of 64 KiB, so a smaller one costs less as a whole. */
+const OPENED_BYTES = 192 * 1024;
+
 export interface OpenDeltaOptions {
   /** Keys to decrypt deltas; not needed for unencrypted ones. */
   identities?: Identities | undefined;
   signal?: AbortSignal | undefined;
-  /** Fetches the object with one read now, instead of its parts on demand. */
+  /** Fetches the object with one read now, instead of its parts on demand. By default, only a small one is. */
   isWhole?: boolean | undefined;
 }
 
@@ -26,7 +29,13 @@ export function storedDeltaSource(
   return {
     bytes: delta.bytes,
     read: async (offset, length) =>
-      await store.get(delta.key, { offset, length, bytesMax: length, ...(signal === undefined ? {} : { signal }) }),
+      await store.get(delta.key, {
+        offset,
+        length,
+        bytesMax: length,
+        objectBytes: delta.bytes,
+        ...(signal && { signal }),
+      }),
   };
 }
 
@@ -37,7 +46,7 @@ export function storedDeltaSource(
 export async function plainDeltaSource(
   store: ObjectStore,
   delta: StoredDelta,
-  { identities, signal, isWhole = false }: OpenDeltaOptions = {},
+  { identities, signal, isWhole = delta.bytes <= OPENED_BYTES }: OpenDeltaOptions = {},
 ): Promise<DeltaSource> {
   const stored = storedDeltaSource(store, delta, signal);
   const source = isWhole ? bufferDeltaSource(await stored.read(0, delta.bytes)) : stored;
@@ -45,7 +54,7 @@ export async function plainDeltaSource(
 }
 
 /** Reads the plain bytes of an encrypted delta; the unencrypted facts in its header must match its content. */
-export async function openDeltaSource(
+async function openDeltaSource(
   key: string,
   source: ByteSource,
   identities: Identities | undefined,

@@ -1,5 +1,6 @@
 import { blaming, DamagedObjectError } from '../base/damaged-object.ts';
 import { EtcdOpsError, isEtcdOpsError } from '../base/errors.ts';
+import { prefetch } from '../base/prefetch.ts';
 import { digestOfRevisionIn, firstDifference } from '../formats/delta/delta-digest.ts';
 import type { DeltaReader } from '../formats/delta/delta-reader.ts';
 import { digestFits } from '../formats/encryption/sealed-digest.ts';
@@ -22,7 +23,6 @@ type Reading = Pick<OpenDeltaOptions, 'identities' | 'signal'>;
 
 /** A delta up to this size is fetched with one request. */
 const WHOLE_BYTES_MAX = 1024 * 1024;
-const COMPARISONS_AT_ONCE = 8;
 
 /**
  * Refuses a plan whose revisions two writers have stored with different rows, because nothing in the repository says which rows are the
@@ -93,18 +93,17 @@ export async function findDivergence(
   reading: Reading,
 ): Promise<Divergence | undefined> {
   let lowest: Divergence | undefined;
-  const compare = async ([one, other]: Overlap): Promise<void> => {
+  const compare = async ([one, other]: Overlap, signal: AbortSignal): Promise<Divergence | undefined> => {
     const span = { from: other.first, to: Math.min(one.last, other.last) };
-    if (span.from >= (lowest?.revision ?? Infinity)) return;
-    const revision = await readIfPossible(store, one, reading, (ours) =>
-      readIfPossible(store, other, reading, (theirs) => firstDifference(ours, theirs, span, reading.signal)),
+    if (span.from >= (lowest?.revision ?? Infinity)) return undefined;
+    const revision = await readIfPossible(store, one, { ...reading, signal }, (ours) =>
+      readIfPossible(store, other, { ...reading, signal }, (theirs) => firstDifference(ours, theirs, span, signal)),
     );
-    if (revision !== undefined && revision < (lowest?.revision ?? Infinity)) {
-      lowest = { keys: [one.key, other.key], revision };
-    }
+    return revision === undefined ? undefined : { keys: [one.key, other.key], revision };
   };
-  for (let next = 0; next < overlaps.length; next += COMPARISONS_AT_ONCE) {
-    await Promise.all(overlaps.slice(next, next + COMPARISONS_AT_ONCE).map(compare));
+  const bytesOf = (pair: Overlap): number => pair.reduce((sum, { bytes }) => sum + Math.min(bytes, WHOLE_BYTES_MAX), 0);
+  for await (const found of prefetch(overlaps, compare, { bytesOf, signal: reading.signal })) {
+    if (found !== undefined && found.revision < (lowest?.revision ?? Infinity)) lowest = found;
   }
   return lowest;
 }

@@ -1,4 +1,3 @@
-import type { FactsEntry } from './facts-record.ts';
 import type { FullManifest, Origin } from './full-manifest.ts';
 import type { HostFilesKeyFacts } from './host-files-key.ts';
 import type { Encryption } from './object-key.ts';
@@ -87,7 +86,7 @@ export interface DamagedEntry {
   reason: string;
 }
 
-/** Everything in the folder of one cluster. */
+/** What the folder of one cluster holds, apart from proofs, witnesses and facts, which their readers list. */
 export interface Inventory {
   cluster: string;
   /** The name in the manifests, if the folder was copied or renamed since. */
@@ -106,8 +105,6 @@ export interface Inventory {
   retention?: RetentionRecords;
   /** The heartbeat records of the daemons that write to this repository, if they were listed. */
   writers?: ListedWriter[];
-  /** The records with samples of a member's database size and compact revision, if any, sorted by key. */
-  facts?: FactsEntry[];
   /** Summaries of deletions, if any, sorted by key. */
   summaries?: SummaryEntry[];
 }

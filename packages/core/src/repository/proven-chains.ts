@@ -1,3 +1,4 @@
+import { fetchAll } from '../base/prefetch.ts';
 import type { ProofEntry } from './evidence-key.ts';
 import type { ProofRecord, StoredProof } from './proof-record.ts';
 
@@ -30,19 +31,17 @@ export async function findProvenChains(
     isOfClusterFull,
   }: { readOne: (key: string) => Promise<ProofRecord | undefined>; isOfClusterFull: IsClusterFull },
 ): Promise<ProvenChain[]> {
-  const found: ProvenChain[] = [];
-  for (const full of fulls) {
+  const found = await fetchAll(fulls, async (full): Promise<ProvenChain[]> => {
     const decided = entries.filter((one) => one.proof === 'chain' && isSameFull(one, full) && one.verdict !== 'open');
     for (const { key, verdict } of decided.slice(0, PROOFS_READ_MAX)) {
       if (verdict === 'failed') break;
       const record = await readOne(key);
       const provenTo = record === undefined ? undefined : await findProvenEnd(record, isOfClusterFull);
-      if (provenTo === undefined) continue;
-      found.push({ key, record: record!, provenTo });
-      break;
+      if (provenTo !== undefined) return [{ key, record: record!, provenTo }];
     }
-  }
-  return found.toSorted((left, right) => Date.parse(right.record.provedAt) - Date.parse(left.record.provedAt));
+    return [];
+  });
+  return found.flat().toSorted((left, right) => Date.parse(right.record.provedAt) - Date.parse(left.record.provedAt));
 }
 
 /** Returns the record; changes it to `open` if it says `ok` without a comparison with anything from the cluster. */

@@ -136,7 +136,7 @@ test('names a damaged object, which does not hide the others', async () => {
 });
 
 test('limits the number of manifests read in parallel, and reports a failing store as an error', async () => {
-  for (let revision = 1; revision <= 60; revision++) await putFull(store, { revision });
+  for (let revision = 1; revision <= 80; revision++) await putFull(store, { revision });
   let reading = 0;
   let most = 0;
   const counting: ObjectStore = Object.assign(Object.create(store) as ObjectStore, {
@@ -150,9 +150,8 @@ test('limits the number of manifests read in parallel, and reports a failing sto
     },
     list: (prefix: string, options: object) => store.list(prefix, options),
   });
-  expect((await readInventory(counting, 'prod')).timelines[0]!.fulls).toHaveLength(60);
-  expect(most).toBeGreaterThan(1);
-  expect(most).toBeLessThanOrEqual(16);
+  expect((await readInventory(counting, 'prod')).timelines[0]!.fulls).toHaveLength(80);
+  expect(most).toBe(64);
   await expect(readInventory(store, 'prod', { signal: AbortSignal.abort() })).rejects.toMatchObject({
     code: 'CANCELLED',
   });

@@ -1,9 +1,8 @@
 import { describeError, isEtcdOpsError } from '../base/errors.ts';
-import { runBounded } from '../base/run-bounded.ts';
+import { fetchAll } from '../base/prefetch.ts';
 import { DELTA_BYTES_MIN } from '../formats/delta/delta-format.ts';
 import type { ObjectInfo, ObjectStore } from '../storage/common/object-store.ts';
 import { DOCUMENT_BYTES_MAX } from '../base/checked-json.ts';
-import type { FactsEntry } from './facts-record.ts';
 import { decodeManifest, type FullManifest } from './full-manifest.ts';
 import { fullId, type HostFilesKeyFacts } from './host-files-key.ts';
 import {
@@ -32,9 +31,6 @@ interface ListedHostFiles {
   manifests: ReadonlyMap<string, ObjectInfo>;
 }
 
-/** Number of manifests read in parallel. */
-const READS_PARALLEL = 16;
-
 type FullObject = ObjectInfo & FullKeyFacts;
 
 interface Listing {
@@ -47,7 +43,6 @@ interface Listing {
   proofs: string[];
   retentionRecords: ObjectInfo[];
   writers: ListedWriter[];
-  facts: FactsEntry[];
   summaries: SummaryEntry[];
   foreign: string[];
 }
@@ -55,6 +50,7 @@ interface Listing {
 /**
  * Lists a cluster's folder and reads its manifests. Reports a damaged or foreign object in the result, never as an error: one bad object
  * must not hide the good ones. An empty folder gives an inventory without timelines.
+ * `onListed` gets every object, so with it the witnesses and facts are listed too, of which a cluster stores hundreds a day.
  * @throws EtcdOpsError STORE_FAILED and CANCELLED.
  */
 export async function readInventory(
@@ -65,22 +61,23 @@ export async function readInventory(
   const { signal, onListed } = options;
   const listing = await listCluster(store, cluster, signal, onListed);
   const inventory = new InventoryBuilder(cluster, listing.foreign);
-  const pairs = inventory.addPairs(listing);
-  const jobs = [
-    ...pairs.map(
-      (pair) => async () =>
-        await inventory.addFull(pair, async () => await readDocument(store, manifestKey(pair.key), signal)),
+  const damagedRecords: DamagedEntry[] = [];
+  const [doubts, retention] = await Promise.all([
+    readDoubts(store, listing.proofs, { signal, damaged: damagedRecords, deltas: listing.deltas }),
+    readListedRecords(store, listing.retentionRecords, { signal }),
+    fetchAll(
+      [...listing.timelineRecords],
+      ([timeline, key], ahead) => inventory.addTimelineRecord(timeline, key, () => readDocument(store, key, ahead)),
+      { signal },
     ),
-    ...Array.from(listing.timelineRecords, ([timeline, key]) => async () => {
-      await inventory.addTimelineRecord(timeline, key, async () => await readDocument(store, key, signal));
-    }),
-  ];
-  await runBounded(jobs, { parallel: READS_PARALLEL, signal });
+    fetchAll(
+      inventory.addPairs(listing),
+      (pair, ahead) => inventory.addFull(pair, () => readDocument(store, manifestKey(pair.key), ahead)),
+      { signal },
+    ),
+  ]);
   for (const delta of listing.deltas) inventory.addDelta(delta);
   for (const leases of listing.leases) inventory.addLeases(leases);
-  const damagedRecords: DamagedEntry[] = [];
-  const doubts = await readDoubts(store, listing.proofs, { signal, damaged: damagedRecords, deltas: listing.deltas });
-  const retention = await readListedRecords(store, listing.retentionRecords, { signal });
   damagedRecords.push(...retention.damaged.map(({ key, reason }) => ({ key, reason })));
   const found = inventory.finish();
   const strayHostFiles = attachHostFiles(found.timelines, listing);
@@ -88,7 +85,6 @@ export async function readInventory(
     ...found,
     retention,
     ...(listing.writers.length === 0 ? {} : { writers: listing.writers }),
-    ...(listing.facts.length === 0 ? {} : { facts: listing.facts }),
     ...(listing.summaries.length === 0 ? {} : { summaries: listing.summaries }),
     damaged: [...found.damaged, ...damagedRecords].toSorted(compareKeys),
     ...(strayHostFiles.length === 0 ? {} : { strayHostFiles }),
@@ -113,11 +109,11 @@ export async function listCluster(
     proofs: [],
     retentionRecords: [],
     writers: [],
-    facts: [],
     summaries: [],
     foreign: [],
   };
-  for await (const found of store.list(clusterPrefix(cluster), signal === undefined ? {} : { signal })) {
+  const isIgnored = onListed === undefined ? isWitnessOrFacts : undefined;
+  for await (const found of store.list(clusterPrefix(cluster), { isIgnored, ...(signal && { signal }) })) {
     onListed?.(found);
     const parsed = parseObjectKey(found.key);
     if (parsed === undefined && noticesNumber(found.key) !== undefined) continue;
@@ -130,15 +126,20 @@ export async function listCluster(
     else if (parsed.kind === 'proof') listing.proofs.push(found.key);
     else if (['pin', 'hold', 'mark'].includes(parsed.kind)) listing.retentionRecords.push(found);
     else if (parsed.kind === 'writer') listing.writers.push({ ...found, writer: parsed.writer });
-    else if (parsed.kind === 'facts') listing.facts.push({ ...parsed, key: found.key });
     else if (parsed.kind === 'summary') listing.summaries.push({ ...parsed, key: found.key, bytes: found.bytes });
     else if (parsed.kind === 'timeline') listing.timelineRecords.set(parsed.timeline, found.key);
   }
   return listing;
 }
 
-async function readDocument(store: ObjectStore, key: string, signal: AbortSignal | undefined): Promise<Buffer> {
-  return await store.get(key, { bytesMax: DOCUMENT_BYTES_MAX, ...(signal === undefined ? {} : { signal }) });
+/** An inventory needs neither, so a listing for one may ignore them. */
+export function isWitnessOrFacts(key: string): boolean {
+  const kind = key.endsWith('.json') ? parseObjectKey(key)?.kind : undefined;
+  return kind === 'witness' || kind === 'facts';
+}
+
+async function readDocument(store: ObjectStore, key: string, signal: AbortSignal): Promise<Buffer> {
+  return await store.get(key, { bytesMax: DOCUMENT_BYTES_MAX, signal });
 }
 
 class InventoryBuilder {

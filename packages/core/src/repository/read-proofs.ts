@@ -1,4 +1,5 @@
 import { describeError, isEtcdOpsError } from '../base/errors.ts';
+import { fetchAll } from '../base/prefetch.ts';
 import type { ObjectStore } from '../storage/common/object-store.ts';
 import { DOCUMENT_BYTES_MAX } from '../base/checked-json.ts';
 import { inPresentFolder } from './renamed-folder.ts';
@@ -84,12 +85,11 @@ export async function readProofs(store: ObjectStore, cluster: string, options: R
     return await found;
   };
   const read = async (wanted: readonly ProofEntry[], judge = (one: ProofRecord) => Promise.resolve(one)) => {
-    const found: StoredProof[] = [];
-    for (const { key } of wanted) {
+    const found = await fetchAll(wanted, async ({ key }): Promise<StoredProof[]> => {
       const record = await readOne(key);
-      if (record !== undefined) found.push({ key, record: await judge(record) });
-    }
-    return found;
+      return record === undefined ? [] : [{ key, record: await judge(record) }];
+    });
+    return found.flat();
   };
   const isOfClusterFull = fullsOfCluster(store, options);
   const wanted = newestOfEachFull(entries, 'chain').slice(0, CHAINS_READ_MAX);
@@ -108,7 +108,7 @@ export async function readProofs(store: ObjectStore, cluster: string, options: R
     ...(provenChains[0] === undefined ? {} : { proven: provenChains[0] }),
     ...(restoreMs === undefined ? {} : { restoreMs }),
     ...(recovery === undefined ? {} : { recovery }),
-    damaged,
+    damaged: damaged.toSorted((left, right) => (left.key < right.key ? 1 : -1)),
   };
 }
 
@@ -164,8 +164,10 @@ export async function readDoubts(
     const parsed = parseObjectKey(key);
     return parsed?.kind === 'proof' ? [{ ...parsed, key }] : [];
   });
-  const records = await Promise.all(
-    edgesRelevantToDoubts(entries).map(async ({ key }) => await readProof(store, key, options.damaged, options)),
+  const records = await fetchAll(
+    edgesRelevantToDoubts(entries),
+    ({ key }, signal) => readProof(store, key, options.damaged, { signal }),
+    options,
   );
   return doubtsOf(
     records.filter((record) => record !== undefined),

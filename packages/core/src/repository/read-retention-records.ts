@@ -1,4 +1,5 @@
-import { describeError, isEtcdOpsError } from '../base/errors.ts';
+import { describeError, isEtcdOpsError, orError } from '../base/errors.ts';
+import { fetchAll, prefetch } from '../base/prefetch.ts';
 import type { ObjectInfo, ObjectStore } from '../storage/common/object-store.ts';
 import { DOCUMENT_BYTES_MAX } from '../base/checked-json.ts';
 import { ENDED_RECORD } from './end-record.ts';
@@ -37,18 +38,21 @@ export interface RetentionRecords {
 
 type Reading = { signal?: AbortSignal | undefined };
 
-/** Lists each kind separately, which avoids listing all objects of a large repository. */
+/**
+ * Lists each kind separately, which avoids listing all objects of a large repository. `kinds` limits the reading, and leaves the other
+ * kinds empty.
+ */
 export async function readRetentionRecords(
   store: ObjectStore,
   cluster: string,
-  options: Reading = {},
+  { kinds = ['pin', 'hold', 'mark'], ...options }: Reading & { kinds?: readonly RetentionRecordKind[] } = {},
 ): Promise<RetentionRecords> {
-  const found: ObjectInfo[] = [];
-  for (const kind of ['pin', 'hold', 'mark'] satisfies RetentionRecordKind[]) {
-    const listed = store.list(`${clusterPrefix(cluster)}${kind}/`, withSignal(options));
-    for await (const info of listed) found.push(info);
-  }
-  return await readListedRecords(store, found, options);
+  const list = async (kind: string, signal: AbortSignal): Promise<ObjectInfo[]> => {
+    const found: ObjectInfo[] = [];
+    for await (const info of store.list(`${clusterPrefix(cluster)}${kind}/`, { signal })) found.push(info);
+    return found;
+  };
+  return await readListedRecords(store, (await fetchAll(kinds, list, options)).flat(), options);
 }
 
 /** Reads listed records; skips those that were removed meanwhile. */
@@ -58,16 +62,20 @@ export async function readListedRecords(
   options: Reading = {},
 ): Promise<RetentionRecords> {
   const records: RetentionRecords = { pins: [], holds: [], marks: [], damaged: [] };
-  for (const info of listed) {
+  const wanted = listed.flatMap((info) => {
+    const kind = parseObjectKey(info.key)?.kind;
+    return kind === 'pin' || kind === 'hold' || kind === 'mark' ? [{ info, kind }] : [];
+  });
+  const read = async ({ info, kind }: (typeof wanted)[number], signal: AbortSignal) => {
+    // A locked container keeps thousands of ended holds. A pin is always read, because it must not be lost to a damage of that size.
+    const isEnded = kind !== 'pin' && info.bytes === ENDED_RECORD.length;
+    const get = (): Promise<Buffer> => store.get(info.key, { bytesMax: DOCUMENT_BYTES_MAX, signal });
+    return { info, kind, bytes: isEnded ? ENDED_RECORD : await orError(get) };
+  };
+  for await (const { info, kind, bytes } of prefetch(wanted, read, { signal: options.signal })) {
     const { key, modifiedAtMs } = info;
-    const kind = parseObjectKey(key)?.kind;
-    if (kind !== 'pin' && kind !== 'hold' && kind !== 'mark') continue;
     try {
-      // A locked container keeps thousands of ended holds. A pin is always read, because it must not be lost to a damage of that size.
-      const isEnded = kind !== 'pin' && info.bytes === ENDED_RECORD.length;
-      const bytes = isEnded
-        ? ENDED_RECORD
-        : await store.get(key, { bytesMax: DOCUMENT_BYTES_MAX, ...withSignal(options) });
+      if (bytes instanceof Error) throw bytes;
       if (bytes.equals(ENDED_RECORD)) {
         (records.ended ??= []).push(info);
         continue;
@@ -89,8 +97,4 @@ export async function readListedRecords(
 export function markedKeys({ record }: StoredRecord<MarkRecord>): string[] {
   const prefix = clusterPrefix(record.cluster);
   return record.keys.map((key) => `${prefix}${key}`);
-}
-
-function withSignal({ signal }: Reading): { signal?: AbortSignal } {
-  return signal === undefined ? {} : { signal };
 }

@@ -1,4 +1,5 @@
 import { EtcdOpsError } from '../base/errors.ts';
+import { fetchAll } from '../base/prefetch.ts';
 import { decryptBuffer, encryptBuffer } from '../formats/encryption/age-buffer.ts';
 import { AGE_HEADER_BYTES_MAX } from '../formats/encryption/age-header.ts';
 import type { Identities } from '../formats/encryption/identities.ts';
@@ -17,7 +18,6 @@ import type { LeaseObject } from '../formats/lease-object/lease-object.ts';
 
 /** An age file is slightly longer than its content. */
 const STORED_BYTES_MAX = LEASE_OBJECT_BYTES_MAX + LEASE_OBJECT_BYTES_MAX / 1024 + 2 * AGE_HEADER_BYTES_MAX;
-const READS_PARALLEL = 16;
 
 /**
  * Returns the key of a lease object, which holds the lease TTLs that were captured while no key changed. The key is derived from the
@@ -88,18 +88,11 @@ export async function readAllLeases(
     onError: (entry: LeaseEntry, error: unknown) => void;
   },
 ): Promise<LeaseObject[]> {
-  const found: (LeaseObject | undefined)[] = [];
-  const queue = entries.entries();
-  const worker = async (): Promise<void> => {
-    for (const [index, entry] of queue) {
-      try {
-        found[index] = await readStoredLeases(store, entry, options);
-      } catch (error) {
-        options.onError(entry, error);
-      }
-    }
-  };
-  const outcomes = await Promise.allSettled(Array.from({ length: READS_PARALLEL }, worker));
-  for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason;
+  const read = (entry: LeaseEntry): Promise<LeaseObject | undefined> =>
+    readStoredLeases(store, entry, options).catch((error: unknown) => {
+      options.onError(entry, error);
+      return undefined;
+    });
+  const found = await fetchAll(entries, read);
   return found.filter((object) => object !== undefined);
 }

@@ -44,7 +44,7 @@ export function meteredStore(inner: ObjectStore, meter: StoreMeter): ObjectStore
     stream: (key: string, options?: ReadOptions) =>
       timer.iterate('stream', inner.stream(key, options), ({ length }) => length),
     stat: async (key) => await timer.run('stat', async () => await inner.stat(key)),
-    list: (prefix, options) => timer.iterate<ObjectInfo>('list', inner.list(prefix, options), () => 0),
+    list: (prefix, options) => timer.iterate<ObjectInfo>('list', inner.list(prefix, options), ({ key }) => key.length),
     delete: async (keys) => await timer.run('delete', async () => await inner.delete(keys)),
     versions: inner.versions,
     folders: inner.folders,
@@ -83,6 +83,7 @@ class OperationTimer {
     bytesOf: (result: Result) => number = () => 0,
   ): Promise<Result> {
     const beganMs = performance.now();
+    this.#meter.began?.();
     try {
       const result = await work();
       this.#meter.operated(operation, 'ok', { seconds: secondsSince(beganMs), bytes: bytesOf(result) });
@@ -99,11 +100,13 @@ class OperationTimer {
     bytesOf: (item: Item) => number,
   ): AsyncGenerator<Item> {
     const beganMs = performance.now();
+    this.#meter.began?.();
     let bytes = 0;
     let outcome: 'ok' | 'failed' = 'ok';
     try {
       for await (const item of items) {
-        bytes += bytesOf(item);
+        if (operation !== 'list') bytes += bytesOf(item);
+        this.#meter.received?.(bytesOf(item));
         yield item;
       }
     } catch (error) {

@@ -2,10 +2,12 @@ import {
   asDamageOf,
   BoltFile,
   chains,
+  fetchDeltas,
   fileOfFull,
+  isEtcdOpsError,
+  leasesOfDeltas,
   lineageOf,
   openLineage,
-  openStoredDelta,
   prefixRange,
   readLeaseRecords,
   readLeases,
@@ -23,7 +25,8 @@ import {
 } from '@etcd-ops/core';
 import { isStoredNamespace, NAMESPACE_KEY } from '@etcd-ops/kubernetes/objects';
 import type { HistorySegment, RevisionTime } from './deletion-types.ts';
-import { RevisionTimes, unlessDamaged } from './revision-times.ts';
+import { isUnusable } from './read-changes.ts';
+import { RevisionTimes } from './revision-times.ts';
 import { planSegments, storedSegment, visitRows, type SegmentPlan, type SegmentReader } from './stored-segments.ts';
 
 export interface BackupHistoryOptions {
@@ -81,15 +84,11 @@ export class BackupHistory implements AsyncDisposable {
 
   /** Newest first. Reading them may throw IDENTITY_MISSING, DamagedObjectError, STORE_FAILED, CANCELLED. */
   segments(): HistorySegment[] {
+    const { identities, signal } = this.#options;
     const reader: SegmentReader = {
       fullRows: async (full, after) => rowsAbove(await this.#open(full), after),
-      deltaRows: async (delta, after, to) =>
-        (await openStoredDelta(this.#store, delta, this.#options)).rowBlocks({
-          fromRevision: after + 1,
-          toRevision: to,
-          signal: this.#options.signal,
-        }),
-      signal: this.#options.signal,
+      fetchDeltas: (deltas) => fetchDeltas({ store: this.#store, deltas, identities, signal }),
+      signal,
     };
     return this.#plans.map((plan) => storedSegment(plan, reader));
   }
@@ -141,11 +140,12 @@ export class BackupHistory implements AsyncDisposable {
     take((await readLeaseRecords(this.#store, objects ?? [], this.#options)).records);
     // The record of a lease may be in the delta after the put that named it, so one more delta is read.
     const deltas = plan?.deltas.filter((_, index, all) => index === 0 || all[index - 1]!.first <= revision) ?? [];
-    for (const delta of deltas.toReversed()) {
+    for await (const { entry, found } of leasesOfDeltas(this.#store, deltas.toReversed(), this.#options)) {
       const isSettled =
-        newest.size === leases.size && [...newest.values()].every((one) => one.askedAtRevision > delta.last);
+        newest.size === leases.size && [...newest.values()].every((one) => one.askedAtRevision > entry.last);
       if (isSettled) break;
-      take(await unlessDamaged(async () => (await openStoredDelta(this.#store, delta, this.#options)).leases()));
+      if (!isEtcdOpsError(found)) take(found);
+      else if (!isUnusable(found)) throw found;
     }
     const ttls = new Map([...newest].map(([id, { grantedTtlSeconds }]) => [id, grantedTtlSeconds]));
     if (ttls.size === leases.size || full.revision > revision) return ttls;

@@ -1,4 +1,10 @@
-import { outermostSummaries, type ObjectStore, type OpenDeltaOptions, type SummaryEntry } from '@etcd-ops/core';
+import {
+  fetchAll,
+  outermostSummaries,
+  type ObjectStore,
+  type OpenDeltaOptions,
+  type SummaryEntry,
+} from '@etcd-ops/core';
 import { joinSummaries, type ChangeSummary } from './change-summary.ts';
 import { isUnusable, type Span } from './read-changes.ts';
 import { putSummary, readSummary, type PutSummaryOptions } from './stored-summaries.ts';
@@ -23,9 +29,9 @@ export async function mergeSummaries(
   );
   let created = 0;
   for (const run of runsOf(within).filter(({ length }) => length > 1)) {
-    const summaries: ChangeSummary[] = [];
+    let summaries: ChangeSummary[];
     try {
-      for (const entry of run) summaries.push(await readSummary(store, entry, options));
+      summaries = await fetchAll(run, (entry, signal) => readSummary(store, entry, { ...options, signal }), options);
     } catch (error) {
       if (isUnusable(error)) continue;
       throw error;

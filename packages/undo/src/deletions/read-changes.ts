@@ -4,10 +4,12 @@ import {
   chooseDeltas,
   DeltaCoverage,
   EtcdOpsError,
+  fetchDeltas,
   fileOfFull,
   isEtcdOpsError,
-  openStoredDelta,
+  orError,
   outermostSummaries,
+  prefetch,
   rowsAbove,
   Yielder,
   type DeltaEntry,
@@ -23,10 +25,6 @@ import { ChangeScanner } from './change-scanner.ts';
 import type { ChangeSummary } from './change-summary.ts';
 import { readSummary } from './stored-summaries.ts';
 
-/** Objects that are fetched ahead of their use. */
-const PREFETCH_COUNT = 16;
-/** Smaller deltas are fetched with one request. */
-const WHOLE_BYTES_MAX = 2 * 1024 * 1024;
 /** Maximum number of events to read, which take about 400 MB of memory. */
 const EVENTS_MAX = 1_000_000;
 
@@ -65,7 +63,7 @@ export interface ReadChanges {
  * @throws EtcdOpsError IDENTITY_MISSING, LIMIT_EXCEEDED, STORE_FAILED, CANCELLED.
  */
 export async function readChanges(store: ObjectStore, span: Span, options: ReadChangesOptions): Promise<ReadChanges> {
-  const { timeline, onBytes } = options;
+  const { timeline, identities, signal, onBytes } = options;
   const summaries: ChangeSummary[] = [];
   let events = 0;
   const add = (summary: ChangeSummary): void => {
@@ -73,12 +71,16 @@ export async function readChanges(store: ObjectStore, span: Span, options: ReadC
     summaries.push(summary);
   };
   const entries = outermostSummaries(options.summaries, timeline.timeline).filter((one) => overlaps(one, span));
-  for await (const { result } of prefetch(entries, (entry) => readSummary(store, entry, options))) {
-    if (result.status === 'fulfilled') add(result.value);
-    else if (!isUnusable(result.reason)) throw result.reason;
+  const read = (entry: SummaryEntry, ahead: AbortSignal) =>
+    orError(() => readSummary(store, entry, { identities, signal: ahead }));
+  // An empty summary needs no request, and would only take the place of one.
+  const { empty = [], stored = [] } = Object.groupBy(entries, ({ isEmpty }) => (isEmpty ? 'empty' : 'stored'));
+  for await (const found of prefetch([...stored, ...empty], read, { bytesOf: ({ bytes }) => bytes, signal })) {
+    if (!isEtcdOpsError(found)) add(found);
+    else if (!isUnusable(found)) throw found;
   }
   const runs = new DeltaCoverage(timeline.deltas).runs.map(({ from, to }) => ({ first: from, last: to }));
-  const unsummarized = without(span, summaries);
+  const unsummarized = without(span, summaries.toSorted(byFirst));
   let unread: UnreadSpan[] = unsummarized.flatMap((one) => without(one, runs));
   for (const full of options.fulls) {
     const held = { first: Math.max(1, full.manifest.compactRevision) + 1, last: full.revision };
@@ -95,20 +97,20 @@ export async function readChanges(store: ObjectStore, span: Span, options: ReadC
   const parts = unsummarized.flatMap((one) => runs.flatMap((run) => partsOf(timeline.deltas, one, run)));
   const deltaBytes = parts.reduce((sum, { delta }) => sum + delta.bytes, 0);
   const scanner = new ChangeScanner({ remembers: true });
-  const openPart = ({ delta }: Part): Promise<DeltaReader> =>
-    openStoredDelta(store, delta, { ...options, isWhole: delta.bytes <= WHOLE_BYTES_MAX });
-  let bytesDone = 0;
-  for await (const { item: part, result } of prefetch(parts, openPart)) {
-    const { first, last, delta } = part;
+  const skip = ({ first, last, delta }: Part): void => {
+    scanner.take(first, last, []);
+    unread.push({ first, last, damaged: delta.key });
+  };
+  let next = 0;
+  const [deltas, onDamaged] = [parts.map(({ delta }) => delta), (): void => skip(parts[next++]!)];
+  for await (const { entry, reader } of fetchDeltas({ store, deltas, identities, signal, onBytes, onDamaged })) {
+    const part = parts[next++]!;
     try {
-      if (result.status === 'rejected') throw result.reason;
-      add(await scanPart(result.value, part, { scanner, signal: options.signal }));
+      add(await scanPart(reader, part, { scanner, signal }));
     } catch (error) {
-      if (!isUnusable(asDamageOf(delta.key, error))) throw error;
-      scanner.take(first, last, []);
-      unread.push({ first, last, damaged: delta.key });
+      if (!isUnusable(asDamageOf(entry.key, error))) throw error;
+      skip(part);
     }
-    onBytes?.((bytesDone += delta.bytes), deltaBytes);
   }
   return { summaries: summaries.toSorted(byFirst), unread: unread.toSorted(byFirst), deltaBytes };
 }
@@ -167,24 +169,6 @@ async function scanFull(
     { revision: last, observedMs: full.createdAtMs },
   ];
   return scanner.take(first, last, times);
-}
-
-/** Yields the outcome of `read` for each item in order, and starts the next ones meanwhile. */
-async function* prefetch<Item, Value>(
-  items: readonly Item[],
-  read: (item: Item) => Promise<Value>,
-): AsyncGenerator<{ item: Item; result: PromiseSettledResult<Value> }> {
-  const start = (item: Item) => Promise.allSettled([read(item)]);
-  const running = items.slice(0, PREFETCH_COUNT).map(start);
-  try {
-    for (const [index, item] of items.entries()) {
-      const [result] = await running.shift()!;
-      if (index + PREFETCH_COUNT < items.length) running.push(start(items[index + PREFETCH_COUNT]!));
-      yield { item, result };
-    }
-  } finally {
-    await Promise.all(running);
-  }
 }
 
 /** Returns the parts of a span that the others do not cover. They must be sorted by their first revision. */

@@ -23,7 +23,7 @@ export function closeMs(time: RevisionTime | undefined): number | undefined {
 }
 
 /** Runs a read of a delta, and returns no items if that is damaged or missing. A restore can bypass such a delta, so it is no error. */
-export async function unlessDamaged<Item>(read: () => Promise<readonly Item[]>): Promise<readonly Item[]> {
+async function unlessDamaged<Item>(read: () => Promise<readonly Item[]>): Promise<readonly Item[]> {
   try {
     return await read();
   } catch (error) {

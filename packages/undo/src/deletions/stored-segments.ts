@@ -9,6 +9,7 @@ import {
   UserKey,
   Yielder,
   type DeltaEntry,
+  type DeltaReader,
   type FullEntry,
   type KeyRange,
   type Revision,
@@ -55,7 +56,7 @@ type Blocks = AsyncIterable<RowBlock> | Iterable<RowBlock>;
 
 export interface SegmentReader {
   fullRows(full: FullEntry, after: Revision): Promise<Blocks>;
-  deltaRows(delta: DeltaEntry, after: Revision, to: Revision): Promise<Blocks>;
+  fetchDeltas(deltas: readonly DeltaEntry[]): AsyncIterable<{ entry: DeltaEntry; reader: DeltaReader }>;
   signal: AbortSignal | undefined;
 }
 
@@ -73,9 +74,9 @@ export function storedSegment({ full, deltas, after, to }: SegmentPlan, reader: 
       reached = last;
     };
     await scan(full.key, Math.min(full.revision, to), () => reader.fullRows(full, reached));
-    for (const delta of deltas) {
-      const last = Math.min(delta.last, to);
-      await scan(delta.key, last, () => reader.deltaRows(delta, reached, last));
+    for await (const { entry, reader: delta } of reader.fetchDeltas(deltas)) {
+      const span = { fromRevision: reached + 1, toRevision: Math.min(entry.last, to), signal: reader.signal };
+      await scan(entry.key, span.toRevision, async () => delta.rowBlocks(span));
     }
   };
   return {

@@ -1,9 +1,9 @@
 import {
   BoltFile,
   compareBytes,
+  fetchDeltas,
   fileOfFull,
   isStoredPlain,
-  openStoredDelta,
   REVISION_KEY_BYTES,
   rowsAbove,
   scanKeyValue,
@@ -49,9 +49,8 @@ export async function terminatingInPlan(
   if (file !== undefined && full.revision > 1 && !beginsWithObjects(file)) return [];
   async function* rows(): AsyncGenerator<RowBlock> {
     if (hasAllRows) yield* namespaceRows(file);
-    for (const delta of newest.toReversed()) {
-      const opened = await openStoredDelta(store, delta, options);
-      yield* opened.rowBlocks({ fromRevision: full.revision + 1, toRevision: revision, signal });
+    for await (const { reader } of fetchDeltas({ ...options, store, deltas: newest.toReversed() })) {
+      yield* reader.rowBlocks({ fromRevision: full.revision + 1, toRevision: revision, signal });
     }
   }
   return await terminatingIn(rows(), revision, signal);

@@ -1,8 +1,7 @@
-import type { Inventory } from '@etcd-ops/core';
+import { ReadCache, withReadCache, type Inventory } from '@etcd-ops/core';
 import type { Activity, ActivityQuery } from '../schemas/timeline.ts';
-import { DeltaCounts, type Source } from './delta-counts.ts';
+import { DeltaCounts, type Source, type Tally } from './delta-counts.ts';
 import { largeDeletions } from './large-deletions.ts';
-import { withRememberedReads } from './remembered-reads.ts';
 
 type Timeline = Inventory['timelines'][number];
 type DeltaEntry = Timeline['deltas'][number];
@@ -13,8 +12,9 @@ type DeltaEntry = Timeline['deltas'][number];
  */
 const READ_BYTES_MAX = 32 * 1024 * 1024;
 
-/** The whole process shares this cache, because a restorer reopens its repositories each minute. */
+/** The whole process shares these caches, because a restorer reopens its repositories each minute. */
 const DELTA_COUNTS = new DeltaCounts();
+const READS = new ReadCache();
 
 /** Puts and deletions in each step of a time span. */
 interface Counts {
@@ -49,10 +49,9 @@ export async function countActivity(
   const all = timelines.flatMap(({ spans }) => spans);
   const isEstimated =
     all.reduce((sum, span) => sum + span.delta.bytes * shareIn(span, fromMs, toMs), 0) > READ_BYTES_MAX;
-  for (const span of all) {
-    if (isEstimated) estimate(span, counts);
-    else await count(span, counts, source);
-  }
+  const cached = { ...source, store: withReadCache(source.store, READS) };
+  if (isEstimated) for (const span of all) estimate(span, counts);
+  else for await (const tallies of DELTA_COUNTS.of(all, counts, cached)) count(tallies, counts);
   // Deletions are read from their summaries, and where backups have none, from the deltas.
   const affordable = timelines.filter(
     ({ timeline, spans }) => !isEstimated || unsummarizedBytes(inventory, timeline, spans) <= READ_BYTES_MAX,
@@ -61,7 +60,7 @@ export async function countActivity(
     inventory,
     affordable.map(({ timeline }) => timeline),
     counts,
-    { ...source, store: withRememberedReads(source.store) },
+    cached,
   );
   return { from, to, isEstimated, writes: counts.writes.map(Math.ceil), deletes: counts.deletes, bursts };
 }
@@ -99,8 +98,8 @@ function estimate(span: Span, { fromMs, toMs, writes }: Counts): void {
   }
 }
 
-async function count({ delta, after }: Span, { fromMs, toMs, writes, deletes }: Counts, source: Source): Promise<void> {
-  for (const tally of await DELTA_COUNTS.of(delta, after, { fromMs, toMs }, source)) {
+function count(tallies: readonly Tally[], { fromMs, toMs, writes, deletes }: Counts): void {
+  for (const tally of tallies) {
     const step = Math.floor(((tally.timeMs - fromMs) / (toMs - fromMs)) * writes.length);
     if (step < 0 || step >= writes.length) continue;
     writes[step]! += tally.writes;

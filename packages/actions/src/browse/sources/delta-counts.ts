@@ -1,11 +1,11 @@
-import { openStoredDelta, type DeltaEntry, type Identities, type ObjectStore } from '@etcd-ops/core';
+import { fetchDeltas, type DeltaEntry, type DeltaReader, type Identities, type ObjectStore } from '@etcd-ops/core';
 import { RecentlyUsed } from './recently-used.ts';
 
 /** Maximum number of cached tallies, about 20 MB. A busy cluster has at most 50 a second, so this covers an hour. */
 const TALLIES_MAX = 250_000;
 
 /** The changes that were observed at one time. */
-interface Tally {
+export interface Tally {
   timeMs: number;
   writes: number;
   deletes: number;
@@ -31,23 +31,28 @@ type Counted = TimeSpan & { tallies: Tally[] };
 export class DeltaCounts {
   readonly #known = new RecentlyUsed<Counted>(TALLIES_MAX);
 
-  /** Returns the changes above the revision `after`, at least those within the time span. */
-  async of(delta: DeltaEntry, after: number, span: TimeSpan, source: Source): Promise<readonly Tally[]> {
-    const name = `${source.store.description} ${delta.key} ${after}`;
-    const known = this.#known.get(name);
-    if (known !== undefined && known.fromMs <= span.fromMs && span.toMs <= known.toMs) return known.tallies;
-    const counted = await this.#read(delta, after, span, source);
-    this.#known.set(name, counted, counted.tallies.length + 1);
-    return counted.tallies;
+  /** Yields the changes of each delta above its revision `after`, at least those within the time span, in any order. */
+  async *of(
+    parts: readonly { delta: DeltaEntry; after: number }[],
+    span: TimeSpan,
+    source: Source,
+  ): AsyncGenerator<readonly Tally[]> {
+    const unread = new Map<DeltaEntry, { name: string; after: number }>();
+    for (const { delta, after } of parts) {
+      const name = `${source.store.description} ${delta.key} ${after}`;
+      const known = this.#known.get(name);
+      if (known !== undefined && known.fromMs <= span.fromMs && span.toMs <= known.toMs) yield known.tallies;
+      else unread.set(delta, { name, after });
+    }
+    for await (const { entry, reader } of fetchDeltas({ ...source, deltas: [...unread.keys()] })) {
+      const { name, after } = unread.get(entry)!;
+      const counted = await this.#read(entry, after, span, reader);
+      this.#known.set(name, counted, counted.tallies.length + 1);
+      yield counted.tallies;
+    }
   }
 
-  async #read(
-    delta: DeltaEntry,
-    after: number,
-    { fromMs, toMs }: TimeSpan,
-    { store, identities }: Source,
-  ): Promise<Counted> {
-    const reader = await openStoredDelta(store, delta, { identities });
+  async #read(delta: DeltaEntry, after: number, { fromMs, toMs }: TimeSpan, reader: DeltaReader): Promise<Counted> {
     const times = await reader.times();
     const before = times.findLast(({ observedMs }) => observedMs < fromMs);
     const beyond = times.find(({ observedMs }) => observedMs > toMs);

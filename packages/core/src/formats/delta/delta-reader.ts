@@ -208,16 +208,21 @@ async function* readBlocks(
     readExactly(source, run[0]!.offset, blockEnd(run.at(-1)!) - run[0]!.offset);
   const readsAhead = source.readAheadBytes === undefined ? 0 : (source.readsAhead ?? 1);
   const ahead: Promise<Buffer>[] = [];
+  let next = 0;
+  const fill = (count: number): void => {
+    while (ahead.length < count && next < runs.length) {
+      const reading = read(runs[next++]!);
+      // Its failure is thrown when its turn comes, if it does.
+      reading.catch(() => undefined);
+      ahead.push(reading);
+    }
+  };
   try {
-    for (const [index, run] of runs.entries()) {
+    for (const run of runs) {
       yielder.throwIfCancelled();
-      const bytes = await (ahead.shift() ?? read(run));
-      for (const following of runs.slice(index + 1 + ahead.length, index + 1 + readsAhead)) {
-        const reading = read(following);
-        // Its failure is thrown when its turn comes, if it does.
-        reading.catch(() => undefined);
-        ahead.push(reading);
-      }
+      fill(Math.max(1, readsAhead));
+      const bytes = await ahead.shift()!;
+      fill(readsAhead);
       const start = run[0]!.offset;
       for (const location of run) {
         yield { location, bytes: bytes.subarray(location.offset - start, blockEnd(location) - start) };

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { factsOfRestorable } from '../../repository/cluster-facts.ts';
 import { rangesOf } from '../../repository/coverage.ts';
+import { parseFactsKey } from '../../repository/facts-record.ts';
 import { fullId } from '../../repository/host-files-key.ts';
 import type { FullEntry, Inventory } from '../../repository/inventory.ts';
 import { clusterRecordKey, manifestKey, parseObjectKey, timelineRecordKey } from '../../repository/object-key.ts';
@@ -140,7 +141,11 @@ function documentsOf(
     return livePins.has(key);
   });
   const records = [...copiedTimelines].map((timeline) => timelineRecordKey(cluster, timeline));
-  const facts = timelines.flatMap((timeline) => factsOfRestorable(source.inventory, timeline)).map(({ key }) => key);
+  const allFacts = [...source.objects.keys()].flatMap((key) => {
+    const parsed = parseFactsKey(key);
+    return parsed === undefined ? [] : [{ ...parsed, key }];
+  });
+  const facts = timelines.flatMap((timeline) => factsOfRestorable(allFacts, timeline)).map(({ key }) => key);
   return [...records, clusterRecordKey(cluster), ...wanted, ...facts].filter((key) => source.objects.has(key));
 }
 

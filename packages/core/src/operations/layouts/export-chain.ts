@@ -9,11 +9,11 @@ import { decryptStage } from '../../formats/encryption/age-stream.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
 import { chooseDeltas } from '../../repository/choose-deltas.ts';
 import { DeltaCoverage } from '../../repository/coverage.ts';
-import { openStoredDelta } from '../../repository/delta-source.ts';
 import { reachedMsOf } from '../../repository/full-times.ts';
 import type { DeltaEntry, FullEntry, TimelineInventory } from '../../repository/inventory.ts';
 import { blaming, DamagedObjectError } from '../../base/damaged-object.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
+import { fetchDeltas } from '../restore/fetch-deltas.ts';
 import { encodeEvent } from './event-encoder.ts';
 import type { ForeignRepository } from './foreign-repository.ts';
 import { foreignPath, type ForeignLayout } from './snapshot-name.ts';
@@ -163,9 +163,9 @@ async function exportDeltas(link: ExportLink, options: ExportOptions, report: Ex
   const { source, timeline, identities, signal, onRevision, deltaBytesMax = EXPORT_DELTA_BYTES } = options;
   const yielder = new Yielder({ signal });
   const writer = new DeltaWriter(options, report, { after: reached, observedMs: reachedMsOf(full) });
-  for (const entry of chooseDeltas(timeline.deltas, reached, to)!) {
+  const deltas = chooseDeltas(timeline.deltas, reached, to)!;
+  for await (const { entry, reader } of fetchDeltas({ store: source, deltas, identities, signal })) {
     await blaming(entry.key, async () => {
-      const reader = await openStoredDelta(source, entry, { identities, signal });
       requireSameHistory(entry, reader.facts, full);
       const times = new Times(await reader.times(), reachedMsOf(full));
       for await (const block of reader.rowBlocks({ fromRevision: writer.last + 1, toRevision: to, signal })) {

@@ -1,3 +1,4 @@
+import { clusterPrefix } from '../../repository/object-key.ts';
 import type { ObjectInfo, ObjectStore } from '../../storage/common/object-store.ts';
 import type { DeltaEntry, FullEntry, Inventory, TimelineInventory } from '../../repository/inventory.ts';
 import { assertPrefix } from '../../storage/common/key-rules.ts';
@@ -50,6 +51,12 @@ export async function readForeignRepository(
   others.push(...found.filter((object) => object.layout !== layout).map(({ key }) => key));
   const objects = withTimelines(own);
   return { layout, objects, inventory: inventoryOf(folder, objects, others) };
+}
+
+/** Returns false if the listing behind an inventory has already shown that no other tool has backups in the cluster's folder. */
+export function mayHaveForeign({ cluster, foreign }: Inventory): boolean {
+  const prefix = clusterPrefix(cluster);
+  return prefix !== `${cluster}/` || foreign.some((key) => parseForeignKey(key.slice(prefix.length)) !== undefined);
 }
 
 /** The layout of the newest snapshot. */

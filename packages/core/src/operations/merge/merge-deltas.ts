@@ -54,7 +54,6 @@ export interface MergedDelta {
   last: number;
 }
 
-const FETCHERS = 4;
 /** Four blocks, each with header and padding: handing a write to another thread costs as much as hashing a block. */
 const PARTS_PER_WRITE = 12;
 
@@ -202,7 +201,6 @@ async function writeMerged(
     store,
     deltas,
     spoolDir: scratch,
-    fetchersMax: FETCHERS,
     identities,
     signal,
     // The CRC of its block protects every row that is used.

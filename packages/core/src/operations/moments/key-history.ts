@@ -12,11 +12,11 @@ import {
   type Revision,
 } from '../../formats/rows/revision.ts';
 import type { RowBlock } from '../../formats/rows/row-block.ts';
-import { openStoredDelta } from '../../repository/delta-source.ts';
 import { reachedMsOf } from '../../repository/full-times.ts';
 import type { TimelineInventory } from '../../repository/inventory.ts';
 import { stretchesOf, type Lineage } from '../../repository/lineage.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
+import { fetchDeltas, type FetchedDelta } from '../restore/fetch-deltas.ts';
 import { rowsOfFull } from '../restore/rows-of-full.ts';
 import { UserKey } from '../restore/user-key.ts';
 import { planHistory, type HistoryStep } from './history-plan.ts';
@@ -76,11 +76,16 @@ export async function* keyHistory(
   );
   const present = stretches.at(-1)!.timeline.timeline;
   const total = steps.reduce((sum, { entry }) => sum + entry.bytes, 0);
+  const deltas = steps.flatMap((step) => (step.kind === 'delta' ? [step.entry] : []));
+  await using fetched = fetchDeltas({ store, deltas, identities: options.identities, signal: options.signal });
   let done = 0;
   for (const step of steps) {
     const { timeline } = step.entry;
     try {
-      const entries = step.kind === 'full' ? historyOfFull(store, step, options) : historyOfDelta(store, step, options);
+      const entries =
+        step.kind === 'full'
+          ? historyOfFull(store, step, options)
+          : historyOfDelta((await fetched.next()).value!, step, options);
       if (timeline === present) yield* entries;
       else for await (const entry of entries) yield { ...entry, timeline };
     } catch (error) {
@@ -113,12 +118,11 @@ async function* historyOfFull(
 }
 
 async function* historyOfDelta(
-  store: ObjectStore,
+  { reader }: FetchedDelta,
   step: Extract<HistoryStep, { kind: 'delta' }>,
   options: KeyHistoryOptions,
 ): AsyncGenerator<StoredHistoryEntry, void, undefined> {
   const { signal } = options;
-  const reader = await openStoredDelta(store, step.entry, options);
   const times = await reader.times();
   const blocks = reader.rowBlocks({ fromRevision: step.after + 1, toRevision: step.to, signal });
   yield* matching(blocks, step, options, (revision) => timeIn(times, revision));

@@ -4,13 +4,9 @@ import type { Identities } from '../../formats/encryption/identities.ts';
 import type { DeltaReader } from '../../formats/delta/delta-reader.ts';
 import type { Revision } from '../../formats/rows/revision.ts';
 import type { RowBlock } from '../../formats/rows/row-block.ts';
-import { OBJECT_COST_BYTES } from '../../repository/choose-deltas.ts';
-import { openStoredDelta } from '../../repository/delta-source.ts';
 import type { DeltaEntry } from '../../repository/inventory.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
-
-/** A delta up to this size is cheaper to fetch in one request than by ranges. Two such deltas are in memory at a time. */
-const WHOLE_BYTES_MAX = 4 * 1024 * 1024;
+import { fetchDeltas } from '../restore/fetch-deltas.ts';
 
 export interface DeltaSpan {
   store: ObjectStore;
@@ -31,30 +27,15 @@ export interface DeltaVisitor {
 }
 
 /**
- * Reads each row after `from` up to `to` once, in order, from the deltas alone. Returns false when the visitor ended it. The next delta is
- * fetched while the rows of one are visited.
+ * Reads each row after `from` up to `to` once, in order, from the deltas alone. Returns false when the visitor ended it.
  * @throws EtcdOpsError DamagedObjectError, IDENTITY_MISSING, STORE_FAILED, CANCELLED.
  */
 export async function readDeltaRows(span: DeltaSpan, { rows, rest }: DeltaVisitor): Promise<boolean> {
-  const { store, deltas, from, to, signal, onBytes } = span;
+  const { store, deltas, from, to, identities, signal, onBytes } = span;
   const yielder = new Yielder({ signal });
-  const total = deltas.reduce((sum, { bytes }) => sum + bytes, 0);
   let reached = from;
-  let done = 0;
-  const open = async (entry: DeltaEntry): Promise<DeltaReader> => {
-    const isWhole = entry.bytes <= OBJECT_COST_BYTES || (entry.bytes <= WHOLE_BYTES_MAX && entry.last <= to);
-    return await openStoredDelta(store, entry, { ...span, isWhole });
-  };
-  let next: Promise<DeltaReader> | undefined;
-  for (const [index, entry] of deltas.entries()) {
+  for await (const { entry, reader: delta } of fetchDeltas({ store, deltas, identities, signal, onBytes })) {
     try {
-      const delta = await (next ?? open(entry));
-      const following = deltas[index + 1];
-      if (following !== undefined) {
-        next = open(following);
-        // Its failure is thrown when its turn comes, if it does.
-        next.catch(() => undefined);
-      }
       for await (const block of delta.rowBlocks({ fromRevision: reached + 1, toRevision: to, signal })) {
         if (!rows(block, block.firstRowAbove(reached), block.firstRowAbove(to))) return false;
         await yielder.tick(block.bytes.length);
@@ -64,7 +45,6 @@ export async function readDeltaRows(span: DeltaSpan, { rows, rest }: DeltaVisito
       throw asDamageOf(entry.key, error);
     }
     reached = Math.max(reached, entry.last);
-    onBytes?.((done += entry.bytes), total);
   }
   return true;
 }

@@ -56,7 +56,7 @@ async function appendRows(
   job: RowsJob,
   { onBytes, settle }: { onBytes: (bytes: number) => void; settle: () => Promise<void> },
 ): Promise<AppendedDeltas> {
-  const { options, settings, history, spoolDir } = job;
+  const { options, settings, spoolDir } = job;
   const { store, plan, identities, signal } = options;
   const { full, deltas, revision, cutFull, timeline } = plan;
   let appended: AppendedDeltas = {
@@ -71,7 +71,6 @@ async function appendRows(
   if (deltas.length > 0) {
     const { fetchersMax } = settings;
     const sha256 = settings.sha256 ? 'all' : 'small';
-    const { held } = history.sizes;
     appended = await appendDeltas({
       deltas: fetchDeltas({
         store,
@@ -79,7 +78,6 @@ async function appendRows(
         spoolDir,
         fetchersMax,
         sha256,
-        held,
         isTransient: true,
         identities,
         signal,

@@ -1,12 +1,10 @@
+import { READS_AHEAD } from '../../base/prefetch.ts';
 import type { Warning } from '../../base/warnings.ts';
 import type { LeaseRecord } from '../../formats/mvcc/lease-record.ts';
 import type { Revision } from '../../formats/rows/revision.ts';
 import { readLeaseRecords } from './lease-hints.ts';
 import { LeaseIndex } from './lease-plan.ts';
 import type { RestoreOptions } from './restore-options.ts';
-
-/** Lease objects that are read together. */
-const OBJECTS_AT_ONCE = 32;
 
 type Source = Pick<RestoreOptions, 'store' | 'plan' | 'identities' | 'signal'>;
 
@@ -51,7 +49,7 @@ export class ChainLeases {
     const { store, plan } = this.#source;
     const { leases = [] } = plan;
     while (this.#objectsTaken < leases.length && leases[this.#objectsTaken]!.revision <= upTo) {
-      const entries = leases.slice(this.#objectsTaken, (this.#objectsTaken += OBJECTS_AT_ONCE));
+      const entries = leases.slice(this.#objectsTaken, (this.#objectsTaken += READS_AHEAD));
       const { records, warnings } = await readLeaseRecords(store, entries, this.#source);
       this.leaseIndex.add(records);
       this.warnings.push(...warnings);

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { open, rm, type FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import { freeBuffer } from '../../base/free-buffer.ts';
+import { prefetch } from '../../base/prefetch.ts';
 import { Yielder } from '../../base/yielding.ts';
 import { bufferDeltaSource, DeltaReader, type DeltaSource } from '../../formats/delta/delta-reader.ts';
 import { DELTA_SHA256_BYTES } from '../../formats/delta/delta-format.ts';
@@ -15,6 +16,8 @@ import { readAhead, WriteBehind } from '../../base/file-copy/copy-with-hash.ts';
 import { asUnopened, blaming, DamagedObjectError } from '../../base/damaged-object.ts';
 
 const MEMORY_BYTES_MAX = 16 * 1024 * 1024;
+/** The default number of large deltas, or of ranges of one, that are fetched ahead. */
+const LARGE_AHEAD = 6;
 const HASH_STEP_BYTES = 1024 * 1024;
 const HASH_READ_BYTES = 256 * 1024;
 /** Size of the reads of rows from a file; only a single larger row needs more. */
@@ -33,14 +36,12 @@ const SMALL_BYTES_MAX = 256 * 1024;
 export interface FetchDeltasOptions {
   store: ObjectStore;
   deltas: readonly DeltaEntry[];
-  /** Directory for deltas that are too large for memory; must exist. */
-  spoolDir: string;
-  /** Number of deltas fetched ahead of the one in use. */
-  fetchersMax: number;
+  /** An existing directory for deltas that are too large for memory. Without it, they are read by ranges, and only CRCs are checked. */
+  spoolDir?: string | undefined;
+  /** Number of deltas fetched ahead of the one in use. By default, small ones are limited only by `prefetch`. */
+  fetchersMax?: number | undefined;
   /** For callers that fetch deltas one by one in separate calls: reuses the buffers of the previous call. */
   memory?: DeltaMemory | undefined;
-  /** Stored bytes of deltas that were fetched before, by key. */
-  held?: ReadonlyMap<string, Buffer> | undefined;
   /** The caller keeps no view of a delta when it asks for the next one, so its memory is returned at once. */
   isTransient?: boolean | undefined;
   /** Read a large delta from the store by ranges, instead of copying it to the spool. Its SHA-256 needs the copy. */
@@ -50,7 +51,9 @@ export interface FetchDeltasOptions {
   /** Which deltas are checked by SHA-256 before their rows are read, in addition to the CRCs of all blocks that are read. Default: all. */
   sha256?: Sha256Checks | undefined;
   signal?: AbortSignal | undefined;
-  onBytes?: (bytes: number) => void;
+  onBytes?: ((bytesDone: number, bytesTotal: number) => void) | undefined;
+  /** With it, a delta that is damaged or gone is skipped. */
+  onDamaged?: (entry: DeltaEntry) => void;
 }
 
 export interface FetchedDelta {
@@ -64,38 +67,38 @@ export interface FetchedDelta {
  * @throws DamagedObjectError naming the delta; EtcdOpsError IDENTITY_MISSING.
  */
 export async function* fetchDeltas(options: FetchDeltasOptions): AsyncGenerator<FetchedDelta, void, undefined> {
-  const stop = new AbortController();
-  const signal = options.signal === undefined ? stop.signal : AbortSignal.any([options.signal, stop.signal]);
-  const memory = options.memory ?? new DeltaMemory();
-  const ahead: Promise<OpenDelta>[] = [];
-  let next = 0;
-  const fetchMore = (): void => {
-    while (ahead.length < options.fetchersMax && next < options.deltas.length) {
-      const fetching = openDelta(options, next++, { memory, signal });
-      // Its error is thrown when this delta is next in order.
-      fetching.catch(() => undefined);
-      ahead.push(fetching);
-    }
-  };
-  let bytes = 0;
-  try {
-    fetchMore();
-    for (const entry of options.deltas) {
-      await using delta = await ahead.shift()!;
-      fetchMore();
-      yield { entry, reader: delta.reader };
-      options.onBytes?.((bytes += entry.bytes));
-    }
-  } finally {
-    stop.abort();
-    for (const outcome of await Promise.allSettled(ahead)) {
-      if (outcome.status === 'fulfilled') await outcome.value[Symbol.asyncDispose]();
-    }
+  const { deltas, fetchersMax: readsAhead, memory = new DeltaMemory(), onDamaged } = options;
+  const wholeBytesMax = Math.floor(memory.bytesMax / ((readsAhead ?? LARGE_AHEAD) + 1));
+  const fetched = prefetch(
+    deltas,
+    (_entry, signal, position) =>
+      openDelta(options, position, { memory, wholeBytesMax, signal }).catch((error: unknown) => {
+        if (onDamaged === undefined || !(error instanceof DamagedObjectError)) throw error;
+        return undefined;
+      }),
+    {
+      readsAhead,
+      bytesOf: ({ bytes }) => Math.min(bytes, wholeBytesMax),
+      bytesMax: memory.bytesMax,
+      discard: async (delta) => await delta?.[Symbol.asyncDispose](),
+      signal: options.signal,
+    },
+  );
+  const bytesTotal = deltas.reduce((sum, { bytes }) => sum + bytes, 0);
+  let [position, bytesDone] = [0, 0];
+  for await (const opened of fetched) {
+    await using delta = opened;
+    const entry = deltas[position++]!;
+    if (delta === undefined) onDamaged?.(entry);
+    else yield { entry, reader: delta.reader };
+    options.onBytes?.((bytesDone += entry.bytes), bytesTotal);
   }
 }
 
 interface FetchContext {
   memory: DeltaMemory;
+  /** A delta up to this size is fetched with one request, and held in memory. */
+  wholeBytesMax: number;
   signal: AbortSignal;
 }
 
@@ -104,26 +107,25 @@ interface OpenDelta extends AsyncDisposable {
 }
 
 async function openDelta(options: FetchDeltasOptions, position: number, context: FetchContext): Promise<OpenDelta> {
-  const { signal, memory } = context;
+  const { signal, wholeBytesMax } = context;
   const entry = options.deltas[position]!;
   return await blaming(entry.key, async () => {
-    if (entry.bytes <= memory.bytesMax / (options.fetchersMax + 1)) {
-      const held = options.held?.get(entry.key);
-      const stored = held ?? (await options.store.get(entry.key, { signal, bytesMax: entry.bytes }));
+    if (entry.bytes <= wholeBytesMax) {
+      const stored = await options.store.get(entry.key, { signal, bytesMax: entry.bytes, objectBytes: entry.bytes });
       if (stored.length !== entry.bytes) throw wrongSize(entry, stored.length);
       const isPlain = entry.encryption === undefined;
       const bytes = isPlain ? stored : await decryptBuffer(entry.key, stored, options.identities);
       const sha256 = isHashed(options, bytes.length) ? await sha256OfBuffer(bytes, signal) : undefined;
       const reader = await checkedReader(entry, bufferDeltaSource(bytes), sha256);
-      const owned = options.isTransient === true && held === undefined ? [stored, bytes] : [];
+      const owned = options.isTransient === true ? [stored, bytes] : [];
       return { reader, [Symbol.asyncDispose]: async () => owned.forEach(freeBuffer) };
     }
     return await openLargeDelta(options, position, context);
   });
 }
 
-function isHashed({ sha256 = 'all' }: FetchDeltasOptions, bytes: number): boolean {
-  return sha256 === 'all' || (sha256 === 'small' && bytes <= SMALL_BYTES_MAX);
+function isHashed({ sha256 = 'all', spoolDir }: FetchDeltasOptions, bytes: number): boolean {
+  return spoolDir !== undefined && (sha256 === 'all' || (sha256 === 'small' && bytes <= SMALL_BYTES_MAX));
 }
 
 /** Opens a delta as a file: the store's own file if it is local and unencrypted, otherwise a plain copy in the spool directory. */
@@ -135,10 +137,11 @@ async function openLargeDelta(
   const { store, spoolDir, identities } = options;
   const entry = options.deltas[position]!;
   const local = entry.encryption === undefined ? store.localPath?.(entry.key) : undefined;
-  if (local === undefined && options.isRanged === true && !isHashed(options, entry.bytes)) {
+  if (spoolDir === undefined || (local === undefined && options.isRanged === true && !isHashed(options, entry.bytes))) {
     const source = await plainDeltaSource(store, entry, { identities, signal });
     const release = options.isTransient === true ? freeBuffer : undefined;
-    const ranged = { ...source, readAheadBytes: RANGE_BYTES, readsAhead: options.fetchersMax, release };
+    const readsAhead = options.fetchersMax ?? (store.localPath === undefined ? LARGE_AHEAD : 1);
+    const ranged = { ...source, readAheadBytes: RANGE_BYTES, readsAhead, release };
     return { reader: await checkedReader(entry, ranged, undefined), [Symbol.asyncDispose]: async () => undefined };
   }
   const spool = join(spoolDir, `${position}.delta`);
@@ -171,7 +174,7 @@ async function spoolObject(
   { identities, signal }: { identities: Identities | undefined; signal: AbortSignal },
 ): Promise<void> {
   await using spool = await WriteBehind.create(path);
-  const stored = ofSize(store.stream(entry.key, { signal }), entry);
+  const stored = ofSize(store.stream(entry.key, { signal, objectBytes: entry.bytes }), entry);
   const plain = entry.encryption === undefined ? stored : decryptStage(entry.key, identities)(stored);
   for await (const chunk of plain) await spool.write(chunk);
   await spool.finish(spool.bytes);

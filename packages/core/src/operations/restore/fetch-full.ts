@@ -153,7 +153,7 @@ async function streamFull(check: FullCheck, options: FetchFullOptions): Promise<
   const isPacked = !isStoredPlain(full);
   let storedBytes = 0;
   async function* source(): AsyncGenerator<Buffer> {
-    for await (const chunk of store.stream(full.key, signal === undefined ? {} : { signal })) {
+    for await (const chunk of store.stream(full.key, { objectBytes: full.bytes, ...(signal && { signal }) })) {
       storedBytes += chunk.length;
       if (storedBytes > manifest.storedBytes) throw wrongSize(options, storedBytes);
       if (isPacked) check.addStored(chunk);

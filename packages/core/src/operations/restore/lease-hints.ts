@@ -1,5 +1,7 @@
-import { describeError, isEtcdOpsError } from '../../base/errors.ts';
+import { describeError, isEtcdOpsError, orError, type EtcdOpsError } from '../../base/errors.ts';
+import { prefetch } from '../../base/prefetch.ts';
 import type { LeaseRecord } from '../../formats/mvcc/lease-record.ts';
+import { OBJECT_COST_BYTES } from '../../repository/choose-deltas.ts';
 import { readAllLeases } from '../../repository/stored-leases.ts';
 import type { DeltaEntry, LeaseEntry } from '../../repository/inventory.ts';
 import { openStoredDelta, type OpenDeltaOptions } from '../../repository/delta-source.ts';
@@ -38,14 +40,11 @@ export async function readLeaseHints(
   const learned = await readLeaseRecords(store, leases.slice(0, HINT_OBJECTS_MAX), options);
   warnings.push(...learned.warnings);
   take(learned.records);
-  for (const entry of deltas.slice(0, HINT_OBJECTS_MAX)) {
+  if (missing.size === 0) return { records, warnings };
+  for await (const { entry, found } of leasesOfDeltas(store, deltas.slice(0, HINT_OBJECTS_MAX), options)) {
+    if (!isEtcdOpsError(found)) take(found);
+    else warnings.push(new Warning('leaseSearchFailed', { key: entry.key, problem: describeError(found) }));
     if (missing.size === 0) break;
-    try {
-      take(await loadLeaseRecords(store, entry, options));
-    } catch (error) {
-      if (options.signal?.aborted === true || !isEtcdOpsError(error)) throw error;
-      warnings.push(new Warning('leaseSearchFailed', { key: entry.key, problem: describeError(error) }));
-    }
   }
   return { records, warnings };
 }
@@ -67,11 +66,15 @@ export async function readLeaseRecords(
   return { records: objects.flatMap(({ records }) => [...records]), warnings };
 }
 
-async function loadLeaseRecords(
+/** Yields the lease records of each delta, or why they cannot be read. It reads only the end of a large delta. */
+export function leasesOfDeltas(
   store: ObjectStore,
-  entry: DeltaEntry,
-  options: OpenDeltaOptions,
-): Promise<LeaseRecord[]> {
-  const reader = await openStoredDelta(store, entry, options);
-  return await reader.leases();
+  deltas: readonly DeltaEntry[],
+  { identities, signal }: OpenDeltaOptions,
+): AsyncGenerator<{ entry: DeltaEntry; found: LeaseRecord[] | EtcdOpsError }> {
+  const read = async (entry: DeltaEntry, ahead: AbortSignal) => ({
+    entry,
+    found: await orError(async () => (await openStoredDelta(store, entry, { identities, signal: ahead })).leases()),
+  });
+  return prefetch(deltas, read, { bytesOf: ({ bytes }) => Math.min(bytes, OBJECT_COST_BYTES), signal });
 }

@@ -81,7 +81,7 @@ export interface RestoreOptions {
   clearAlarms?: boolean;
   /** These users get these bcrypt hashes in place of their passwords in the full. */
   passwordHashes?: Readonly<Record<string, string>> | undefined;
-  /** Number of deltas fetched ahead; default: 4. */
+  /** Number of deltas fetched ahead; `fetchDeltas` has the default. */
   fetchersMax?: number;
   /** Check the full against its manifest; default: true. Deltas are always checked. */
   verify?: boolean;
@@ -148,13 +148,12 @@ export interface RestoreSettings {
   leases: LeaseMode;
   /** Revision of the row that a bump writes last, and compact revision. */
   bumpedRevision: Revision | undefined;
-  fetchersMax: number;
+  fetchersMax: number | undefined;
   verify: boolean;
   sha256: boolean;
   skipHashCheck: boolean;
 }
 
-export const FETCHERS_DEFAULT = 4;
 const FETCHERS_MAX = 64;
 const LEASE_TTL_SECONDS_MAX = 9_000_000_000;
 
@@ -200,7 +199,8 @@ export function settleOptions(options: RestoreOptions): RestoreSettings {
     ),
     leases: options.leases ?? 'renew',
     bumpedRevision: bumpedRevision(options),
-    fetchersMax: bounded('fetchersMax', options.fetchersMax ?? FETCHERS_DEFAULT, FETCHERS_MAX),
+    fetchersMax:
+      options.fetchersMax === undefined ? undefined : bounded('fetchersMax', options.fetchersMax, FETCHERS_MAX),
     verify: options.verify ?? true,
     sha256: options.sha256 ?? false,
     skipHashCheck: options.skipHashCheck ?? false,

@@ -5,6 +5,7 @@ import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import { encodeRaftFiles, writeRaftFiles } from '../../formats/datadir/raft-files.ts';
 import { hashKV } from '../../formats/mvcc/hash-kv.ts';
 import { decodeAlarm, type StoredAlarm } from '../../formats/mvcc/store-info.ts';
+import { withReadCache } from '../../repository/read-cache.ts';
 import { checkDatabase, writeLastKeys, writeStoreBuckets } from './build-database.ts';
 import { cloneOrCopy, syncFile } from '../../base/file-copy/clone-file.ts';
 import { blaming } from '../../base/damaged-object.ts';
@@ -38,7 +39,8 @@ import { bytesOfDeltas, type WrittenRows } from './written-rows.ts';
  * @throws EtcdOpsError USAGE, TARGET_OCCUPIED, DISK_FAILED, CANCELLED, what the store throws, and DamagedObjectError naming an object that
  * must not be used: plan again without it (restoreAround does).
  */
-export async function restore(options: RestoreOptions): Promise<RestoreReport> {
+export async function restore(given: RestoreOptions): Promise<RestoreReport> {
+  const options = { ...given, store: withReadCache(given.store) };
   const settings = settleOptions(options);
   const phases = new Phases(options);
   let stages: MemberStages | undefined;

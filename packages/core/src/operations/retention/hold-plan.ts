@@ -41,9 +41,10 @@ export async function holdPlan(
   });
   if (hold.problem !== undefined || isFixed) return held(plan);
   try {
-    const retention = await readRetentionRecords(store, cluster, { signal });
-    const marked = new Set(retention.marks.flatMap(markedKeys));
+    const fresh = await readRetentionRecords(store, cluster, { kinds: ['mark'], signal });
+    const marked = new Set(fresh.marks.flatMap(markedKeys));
     if (![full, ...plan.deltas].some(({ key }) => marked.has(key))) return held(plan);
+    const retention = { ...(inventory.retention ?? fresh), marks: fresh.marks };
     const again = planRestore({ ...inventory, retention }, { kind: 'revision', revision, timeline }, { exclude });
     // Other objects give the same revision, so the warnings about the requested restore point still apply.
     return held({ ...again, warnings: distinctWarnings(plan.warnings, again.warnings) });

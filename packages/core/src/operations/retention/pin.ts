@@ -1,8 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import { EtcdOpsError } from '../../base/errors.ts';
+import { fetchAll, READS_AHEAD } from '../../base/prefetch.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
 import { endRecord } from '../../repository/end-record.ts';
 import type { Inventory } from '../../repository/inventory.ts';
+import { manifestKey } from '../../repository/object-key.ts';
 import { readInventory } from '../../repository/read-inventory.ts';
 import { planRestore, type RestorePlan, type RestoreTarget } from '../../repository/plan-restore.ts';
 import { markedKeys, readRetentionRecords } from '../../repository/read-retention-records.ts';
@@ -13,7 +15,11 @@ import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { holdObjects } from './hold.ts';
 import { Warning } from '../../base/warnings.ts';
 
+const SINGLE_CHECKS_MAX = 4 * READS_AHEAD;
+
 export interface PinOptions {
+  /** A recent listing, if the caller has one. */
+  inventory?: Inventory | undefined;
   cluster: string;
   target: RestoreTarget;
   /** Explains the pin to later readers. */
@@ -45,7 +51,7 @@ export interface CreatedPin {
  */
 export async function createPin(store: ObjectStore, options: PinOptions): Promise<CreatedPin> {
   const { cluster, target, reason, untilMs, nowMs, endedBy, deletion, identities, signal } = options;
-  const inventory = await readInventory(store, cluster, { signal });
+  const inventory = options.inventory ?? (await readInventory(store, cluster, { signal }));
   const planned = await planRestoreFrom(store, inventory, target, { identities, signal });
   const { timeline, revision, full } = planned;
   await using _ = await holdObjects(store, {
@@ -72,8 +78,13 @@ export async function createPin(store: ObjectStore, options: PinOptions): Promis
   const key = retentionRecordKey({ kind: 'pin', cluster, id });
   await store.put(key, encodePin(record));
   try {
-    const plan = planStillThere(await readInventory(store, cluster, { signal }), planned);
-    const marked = await countMarked(store, cluster, plan, signal);
+    // A mark outlasts its objects, so an object that is not marked first and exists afterwards is safe.
+    const { marks } = await readRetentionRecords(store, cluster, { kinds: ['mark'], signal });
+    const markedNow = new Set(marks.flatMap(markedKeys));
+    const countMarked = (one: RestorePlan): number => keysOf(one).filter((name) => markedNow.has(name)).length;
+    const isIntact = countMarked(planned) === 0 && (await isStored(store, planned, signal));
+    const plan = planStillThere(isIntact ? inventory : await readInventory(store, cluster, { signal }), planned);
+    const marked = countMarked(plan);
     const warning = new Warning('pinnedWhileMarked', { count: marked });
     return { record, plan, warnings: marked === 0 ? planned.warnings : [...planned.warnings, warning] };
   } catch (error) {
@@ -92,15 +103,15 @@ function planStillThere(inventory: Inventory, { full, revision, timeline }: Rest
   );
 }
 
-async function countMarked(
-  store: ObjectStore,
-  cluster: string,
-  { full, deltas }: RestorePlan,
-  signal: AbortSignal | undefined,
-): Promise<number> {
-  const { marks } = await readRetentionRecords(store, cluster, { signal });
-  const marked = new Set(marks.flatMap(markedKeys));
-  return [full, ...deltas].filter(({ key }) => marked.has(key)).length;
+function keysOf({ full, deltas }: RestorePlan): string[] {
+  return [full, ...deltas].map(({ key }) => key);
+}
+
+/** Returns true if all objects of a plan were seen just now. A long chain is not looked at, because a listing costs less. */
+async function isStored(store: ObjectStore, plan: RestorePlan, signal: AbortSignal | undefined): Promise<boolean> {
+  const keys = [manifestKey(plan.full.key), ...keysOf(plan)];
+  if (keys.length > SINGLE_CHECKS_MAX) return false;
+  return !(await fetchAll(keys, (key) => store.stat(key), { signal })).includes(undefined);
 }
 
 /**
@@ -112,7 +123,7 @@ export async function removePin(
   store: ObjectStore,
   { cluster, id, signal }: { cluster: string; id: string; signal?: AbortSignal | undefined },
 ): Promise<{ id: string; record?: PinRecord }> {
-  const { pins, damaged } = await readRetentionRecords(store, cluster, { signal });
+  const { pins, damaged } = await readRetentionRecords(store, cluster, { kinds: ['pin'], signal });
   const keys = [...pins.map(({ key }) => key), ...damaged.filter(({ kind }) => kind === 'pin').map(({ key }) => key)];
   const idOf = (key: string): string => key.slice(key.lastIndexOf('/') + 1, -'.json'.length);
   const found = keys.filter((key) => idOf(key) === id || idOf(key).endsWith(`-${id}`));

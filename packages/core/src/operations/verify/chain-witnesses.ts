@@ -1,3 +1,4 @@
+import { fetchAll } from '../../base/prefetch.ts';
 import type { DamagedEntry } from '../../repository/inventory.ts';
 import { listWitnesses, readWitness } from '../../repository/read-proofs.ts';
 import type { WitnessEntry } from '../../repository/evidence-key.ts';
@@ -35,13 +36,12 @@ export class ChainWitnesses {
       return timeline === full.timeline && revision <= to && revision >= full.manifest.compactRevision;
     });
     const newest = [...new Map(candidates.map((entry) => [entry.revision, entry])).values()].slice(-witnessesMax);
-    const found: ExpectedHash[] = [];
-    for (const { key } of newest) {
+    const found = await fetchAll(newest, async ({ key }): Promise<ExpectedHash[]> => {
       const record = await readWitness(this.#store, key, this.damaged, { signal });
-      if (record === undefined || record.clusterId !== full.manifest.clusterId) continue;
+      if (record === undefined || record.clusterId !== full.manifest.clusterId) return [];
       const { revision, compactRevision, hash } = record;
-      found.push({ with: 'witness', key, revision, compactRevision, hash });
-    }
-    return found;
+      return [{ with: 'witness', key, revision, compactRevision, hash }];
+    });
+    return found.flat();
   }
 }

@@ -1,5 +1,6 @@
+import { fetchAll } from '../../base/prefetch.ts';
 import { deleteUnlessLocked } from '../../repository/end-record.ts';
-import { factsOfRestorable } from '../../repository/cluster-facts.ts';
+import { factsOfRestorable, listFacts } from '../../repository/cluster-facts.ts';
 import { lowestRevision, rangesOf } from '../../repository/coverage.ts';
 import type { FactsEntry } from '../../repository/facts-record.ts';
 import type { Inventory } from '../../repository/inventory.ts';
@@ -12,6 +13,8 @@ import type { ObjectStore } from '../../storage/common/object-store.ts';
 const WITNESSES_MAX = 10_000;
 /** Proofs kept per full and kind for later investigation. Those with and without a decision are counted separately. */
 const PROOFS_MAX = 5;
+/** Each removed timeline costs a request, and a stray object may name any number. */
+const TIMELINES_MAX = 1_000;
 
 /**
  * Returns the keys of the auxiliary records in a repository that can be deleted:
@@ -27,6 +30,7 @@ export function obsoleteEvidence(
   inventory: Inventory,
   proofs: readonly ProofEntry[],
   witnesses: readonly WitnessEntry[],
+  facts: readonly FactsEntry[] = [],
 ): string[] {
   const timelines = new Map(inventory.timelines.map((found) => [found.timeline, found]));
   const hasFailedEdge = new Set(
@@ -53,7 +57,7 @@ export function obsoleteEvidence(
     const kept = new Set(useful);
     return entries.filter((entry) => !kept.has(entry));
   });
-  const obsolete = [...oldProofs, ...oldWitnesses, ...obsoleteFacts(inventory), ...obsoleteSummaries(inventory)];
+  const obsolete = [...oldProofs, ...oldWitnesses, ...obsoleteFacts(inventory, facts), ...obsoleteSummaries(inventory)];
   return obsolete.map(({ key }) => key).toSorted();
 }
 
@@ -66,14 +70,14 @@ function obsoleteSummaries({ summaries = [], timelines }: Inventory): SummaryEnt
   return summaries.filter((entry) => !kept.has(entry) && entry.timeline <= (newest?.timeline ?? 0));
 }
 
-function obsoleteFacts(inventory: Inventory): FactsEntry[] {
-  const kept = new Set(inventory.timelines.flatMap((timeline) => factsOfRestorable(inventory, timeline)));
+function obsoleteFacts(inventory: Inventory, facts: readonly FactsEntry[]): FactsEntry[] {
+  const kept = new Set(inventory.timelines.flatMap((timeline) => factsOfRestorable(facts, timeline)));
   const newest = inventory.timelines.findLast(({ fulls }) => fulls.length > 0);
   const end = newest === undefined ? 0 : rangesOf(newest).at(-1)!.to;
   // Facts may be stored before the deltas or the first full that they describe.
   const isAhead = ({ timeline, last }: FactsEntry): boolean =>
     timeline > (newest?.timeline ?? 0) || (timeline === newest?.timeline && last >= end);
-  return (inventory.facts ?? []).filter((entry) => !kept.has(entry) && !isAhead(entry));
+  return facts.filter((entry) => !kept.has(entry) && !isAhead(entry));
 }
 
 /**
@@ -85,11 +89,16 @@ export async function removeObsoleteEvidence(
   inventory: Inventory,
   options: { nowMs?: number; signal?: AbortSignal | undefined } = {},
 ): Promise<number> {
-  const [proofs, witnesses] = await Promise.all([
-    listProofs(store, inventory.cluster, options),
-    listWitnesses(store, inventory.cluster, options),
+  const { cluster, timelines } = inventory;
+  // A timeline of which only facts are left is not in the inventory.
+  const numbers = Array.from({ length: Math.min(timelines.at(-1)?.timeline ?? 0, TIMELINES_MAX) }, (_, at) => at + 1);
+  const folders = new Set([...numbers, ...timelines.map(({ timeline }) => timeline)]);
+  const [proofs, witnesses, facts] = await Promise.all([
+    listProofs(store, cluster, options),
+    listWitnesses(store, cluster, options),
+    fetchAll([...folders], (timeline, signal) => listFacts(store, { cluster, timeline, signal }), options),
   ]);
-  const keys = obsoleteEvidence(inventory, proofs, witnesses);
+  const keys = obsoleteEvidence(inventory, proofs, witnesses, facts.flat());
   await deleteUnlessLocked(store, keys, options.nowMs ?? Date.now());
   return keys.length;
 }

@@ -37,7 +37,6 @@ export interface ProveEdgeOptions {
   onBytes?: (bytes: number) => void;
 }
 
-const FETCHERS = 4;
 /** Rows are compared byte for byte: a CRC of them would only cost time. */
 const WITHOUT_CRC = { crc: false } as const;
 const DELTA_KEYS_MAX = 1_000;
@@ -138,7 +137,6 @@ async function compareSpan(
     store,
     deltas,
     spoolDir,
-    fetchersMax: FETCHERS,
     identities,
     // Every row is compared with the full, which is stronger than any hash; only differing rows are hashed.
     sha256: 'none',

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { fetchAll } from '../../base/prefetch.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
 import { restorableRanges, type RestorableRange } from '../../repository/coverage.ts';
 import { readStoredLeases } from '../../repository/stored-leases.ts';
@@ -73,10 +74,12 @@ export interface VerifyOptions {
 }
 
 const WITNESSES_DEFAULT = 3;
-/** Number of deltas read in parallel. */
+/** Number of large deltas read in parallel. */
 const DELTAS_PARALLEL = 4;
 /** Memory limit for each of them. */
 const DELTA_BYTES_MAX = 4 * 1024 * 1024;
+/** Deltas up to this size never need the spool, and many of them fit in memory at once. */
+const SMALL_BYTES_MAX = 64 * 1024;
 
 /**
  * Verifies a repository at the requested depth, with bounded memory. A problem in it is a finding, never an error: one bad object must not
@@ -152,19 +155,23 @@ class Verification {
     const claims = claimsFor(this.#options.inventory, deltas);
     const shared = new SharedRevisions(deltas);
     const disagreements = new Map<string, Disagreement<DeltaEntry>>();
-    const queue = deltas.values();
+    const read = async (entry: DeltaEntry, spoolDir: string, memory: DeltaMemory): Promise<void> => {
+      const context = { spoolDir, memory, claims: claims.get(entry.key) ?? [] };
+      for (const one of await this.#readDelta(entry, context, shared)) {
+        const pair = `${one.one.key} ${one.other.key}`;
+        if (!disagreements.has(pair)) disagreements.set(pair, one);
+      }
+      this.#reportProgress('deltas', this.#bytesRead + entry.bytes);
+    };
+    const { small = [], large = [] } = Object.groupBy(deltas, ({ bytes }) =>
+      bytes > SMALL_BYTES_MAX ? 'large' : 'small',
+    );
+    await fetchAll(small, (entry) => read(entry, this.#options.scratchDir, new DeltaMemory()));
+    const queue = large.values();
     const worker = async (): Promise<void> => {
       await this.#withSpool(async (spoolDir) => {
         const memory = new DeltaMemory(DELTA_BYTES_MAX);
-        for (const entry of queue) {
-          const context = { spoolDir, memory, claims: claims.get(entry.key) ?? [] };
-          const found = await this.#readDelta(entry, context, shared);
-          for (const one of found) {
-            const pair = `${one.one.key} ${one.other.key}`;
-            if (!disagreements.has(pair)) disagreements.set(pair, one);
-          }
-          this.#reportProgress('deltas', this.#bytesRead + entry.bytes);
-        }
+        for (const entry of queue) await read(entry, spoolDir, memory);
       });
     };
     const outcomes = await Promise.allSettled(Array.from({ length: DELTAS_PARALLEL }, worker));
@@ -174,14 +181,14 @@ class Verification {
 
   async #readLeases(): Promise<void> {
     const { store, identities, signal } = this.#options;
-    for (const entry of this.#leases) {
+    await fetchAll(this.#leases, async (entry) => {
       try {
         await readStoredLeases(store, entry, { identities, signal });
       } catch (error) {
         this.#noteLeases(entry, error);
       }
       this.#reportProgress('leases', this.#bytesRead + entry.bytes);
-    }
+    });
   }
 
   #noteLeases({ key: what }: LeaseEntry, error: unknown): void {

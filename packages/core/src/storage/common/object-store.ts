@@ -12,6 +12,16 @@ export interface ReadOptions {
   offset?: number;
   /** Number of bytes; default: up to the end. */
   length?: number;
+  /** The size of the whole object, if the caller has it from a listing. */
+  objectBytes?: number;
+  signal?: AbortSignal;
+}
+
+export interface ListOptions {
+  /** Only keys above this one are listed. */
+  after?: string;
+  /** Marks objects that the caller does not need. A store MAY leave them out, and with each the rest of its folder. */
+  isIgnored?: ((key: string) => boolean) | undefined;
   signal?: AbortSignal;
 }
 
@@ -115,6 +125,8 @@ export interface ObjectStore {
   readonly capabilities: StoreCapabilities;
   /** Set for a view of the past (`storeAsOf`), which can only be read. */
   readonly asOfMs?: number | undefined;
+  /** Set for a view that fetches objects only once (`withReadCache`). */
+  readonly hasReadCache?: boolean | undefined;
 
   /**
    * Stores a small object (held in memory). Use only this method to commit something, because it is conditional where the store supports
@@ -136,7 +148,7 @@ export interface ObjectStore {
   stream(key: string, options?: ReadOptions): AsyncIterable<Buffer>;
   stat(key: string): Promise<ObjectInfo | undefined>;
   /** Lists the objects whose key begins with `prefix` (which MUST be empty or end in `/`), in ascending key order. */
-  list(prefix: string, options?: { after?: string; signal?: AbortSignal }): AsyncIterable<ObjectInfo>;
+  list(prefix: string, options?: ListOptions): AsyncIterable<ObjectInfo>;
   /** Present where `listFolders` cannot skip from folder to folder, because the store may list their names in another order. */
   folders?: ((prefix: string, options?: { signal?: AbortSignal }) => Promise<string[]>) | undefined;
   /**

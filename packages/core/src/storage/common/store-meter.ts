@@ -31,6 +31,10 @@ export const STORE_OPERATIONS = [
 export type StoreOperation = (typeof STORE_OPERATIONS)[number];
 
 export interface StoreMeter {
+  /** An operation has begun. */
+  began?(): void;
+  /** A part of a stream, or a name of a listing, has arrived. */
+  received?(bytes: number): void;
   /** An operation has finished. `bytes`: size of the transferred object content. */
   operated(operation: StoreOperation, outcome: 'ok' | 'failed', facts: { seconds: number; bytes: number }): void;
   /** A single request failed and will be retried. */

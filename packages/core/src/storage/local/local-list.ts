@@ -3,18 +3,16 @@ import { lstat, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isKeyPart } from '../common/key-rules.ts';
 import { isNotThere, throwIfAborted } from '../common/local-errors.ts';
-import type { ObjectInfo } from '../common/object-store.ts';
+import type { ListOptions, ObjectInfo } from '../common/object-store.ts';
 
 /** Number of files in one directory whose metadata is read in parallel. */
 const STAT_PARALLEL = 32;
 
-export interface ListRequest {
+export interface ListRequest extends ListOptions {
   /** Absolute path of the directory to list. */
   directory: string;
   /** Key prefix of that directory: empty or ending in `/`. */
   prefix: string;
-  after: string | undefined;
-  signal: AbortSignal | undefined;
 }
 
 /**
@@ -22,9 +20,11 @@ export interface ListRequest {
  * keys (such as temporary files), symbolic links, and files that vanish in the meantime.
  */
 export async function* listDirectory(request: ListRequest): AsyncGenerator<ObjectInfo> {
-  const { directory, prefix, after, signal } = request;
+  const { directory, prefix, after, isIgnored, signal } = request;
   throwIfAborted(signal, 'Listing', prefix);
-  const names = (await readEntries(directory)).map(sortName).filter((name) => isWanted(prefix + name, after));
+  const names = (await readEntries(directory))
+    .map(sortName)
+    .filter((name) => isWanted(prefix + name, after) && isIgnored?.(prefix + name) !== true);
   // `a-b` comes before `a/b`, and that before `a0`: a directory sorts with its slash. Keys are ASCII, so this is byte order.
   names.sort((left, right) => (left < right ? -1 : 1));
   for (let index = 0; index < names.length;) {
@@ -36,7 +36,7 @@ export async function* listDirectory(request: ListRequest): AsyncGenerator<Objec
     index += files.length;
     const folder = names[index];
     if (folder === undefined || !folder.endsWith('/')) continue;
-    yield* listDirectory({ directory: join(directory, folder), prefix: prefix + folder, after, signal });
+    yield* listDirectory({ ...request, directory: join(directory, folder), prefix: prefix + folder });
     index++;
   }
 }

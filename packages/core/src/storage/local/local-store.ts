@@ -28,6 +28,7 @@ import {
   TEMPORARY_PREFIX,
 } from './local-paths.ts';
 import type {
+  ListOptions,
   ObjectInfo,
   ObjectStore,
   ReadOptions,
@@ -162,12 +163,12 @@ export class LocalStore implements ObjectStore {
     });
   }
 
-  async *list(prefix: string, options: { after?: string; signal?: AbortSignal } = {}): AsyncGenerator<ObjectInfo> {
+  async *list(prefix: string, options: ListOptions = {}): AsyncGenerator<ObjectInfo> {
     assertPrefix(prefix);
     try {
       const directory = await checkedDirectory(this.root, prefix.slice(0, -1));
       if (directory !== undefined) {
-        yield* listDirectory({ directory, prefix, after: options.after, signal: options.signal });
+        yield* listDirectory({ ...options, directory, prefix });
       }
     } catch (error) {
       throw storeError('Listing', `${this.description}/${prefix}`, error);

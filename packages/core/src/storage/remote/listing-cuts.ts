@@ -1,15 +1,15 @@
-/** Size of each key range when the listing has no upper bound, as a multiple of the span of the sample (`run`). */
-const RUNS_OF_A_STRETCH = 8;
+/** The sample is half a page. A range is planned a little short, because one key too many costs a whole page more. */
+const RUNS_OF_A_PAGE = 1.875;
 
 /**
  * Chooses the keys (cuts) that split the rest of a bucket listing into key ranges (stretches), which can be listed in parallel. Our object
  * names contain ascending, zero-padded numbers, so the cuts are extrapolated from `run`, a sample of keys that were just listed. For a run
- * from `d/0100` to `d/0200`, they are `d/1000`, `d/1800` and so on. A wrong guess costs requests, but loses no keys.
+ * from `d/0100` to `d/0200`, ranges of two `pages` end at `d/0575`, `d/0950` and so on. A wrong guess costs requests, but loses no keys.
  * `until` is the last wanted key, or undefined for the end of the folder. `pieces` is the maximum number of ranges.
  */
 export function listingCuts(
   run: { first: string; last: string },
-  { until, pieces }: { until: string | undefined; pieces: number },
+  { until, pieces, pages }: { until: string | undefined; pieces: number; pages: number },
 ): string[] {
   const number = countingPart(run);
   if (number === undefined || pieces < 2) return [];
@@ -19,8 +19,9 @@ export function listingCuts(
   const at = Number(run.last.slice(begin, end));
   const perRun = at - Number(run.first.slice(begin, end));
   const bound = until?.startsWith(head) === true ? numberOf(until.slice(begin, end), width) : undefined;
-  const count = bound === undefined ? pieces : Math.min(pieces, Math.floor((bound - at) / perRun));
-  const step = bound === undefined ? perRun * RUNS_OF_A_STRETCH : Math.floor((bound - at) / count);
+  const planned = Math.ceil(perRun * RUNS_OF_A_PAGE * pages);
+  const count = bound === undefined ? pieces : Math.min(pieces, Math.floor((bound - at) / planned));
+  const step = bound === undefined ? planned : Math.floor((bound - at) / count);
   const cuts: string[] = [];
   for (
     let cut = at + step;

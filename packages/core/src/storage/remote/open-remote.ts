@@ -30,7 +30,7 @@ interface BucketLoadLimits extends Pick<OpenStoreOptions, 'onRequest'> {
   clock: Clock;
 }
 
-const REQUESTS_IN_FLIGHT_MAX_DEFAULT = 32;
+const REQUESTS_IN_FLIGHT_MAX_DEFAULT = 64;
 /** Retry deadline: a command reports an unreachable store after this time; daemons retry their tasks. */
 const RETRY_DEADLINE_MS_DEFAULT = 30_000;
 

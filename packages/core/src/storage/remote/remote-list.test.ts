@@ -16,7 +16,7 @@ interface Pages {
 /** A bucket that contains only names and counts requests. */
 function bucketOf(names: readonly string[], { pageKeys, deaf = false, before }: Pages) {
   const sorted = [...new Set(names)].sort();
-  const seen = { pages: 0, inWork: 0, inWorkMax: 0 };
+  const seen = { pages: 0, names: 0, inWork: 0, inWorkMax: 0 };
   const bucket = {
     description: 'a bucket of names',
     async listPage(prefix: string, { after, next }: { after?: string | undefined; next?: string | undefined }) {
@@ -27,6 +27,7 @@ function bucketOf(names: readonly string[], { pageKeys, deaf = false, before }: 
       seen.inWork--;
       const left = sorted.filter((key) => key > from && key.startsWith(prefix));
       const keys = left.slice(0, pageKeys);
+      seen.names += keys.length;
       const objects = keys.map((key) => ({ key, bytes: key.length, modifiedAtMs: 0 }));
       return left.length > keys.length ? { objects, next: keys.at(-1)! } : { objects };
     },
@@ -75,8 +76,30 @@ test('a long list is read in parallel, with few more requests than it has pages'
 
 test('a list of two pages costs two requests', async () => {
   const { bucket, seen, sorted } = bucketOf(numbered('a/delta', counted(200)), { pageKeys: 100 });
-  expect(await listed(bucket)).toEqual(sorted);
+  expect(await listed(bucket, 'a/delta/')).toEqual(sorted);
   expect(seen.pages).toBe(2);
+});
+
+test('a reader that stops within the first page costs one request', async () => {
+  const { bucket, seen } = bucketOf(numbered('a/delta', counted(1_000)), { pageKeys: 100 });
+  for await (const { key } of listKeys(bucket, '', ANYWHERE)) if (key > 'a/delta/000005') break;
+  expect(seen.pages).toBe(1);
+});
+
+const FOLDERS = ['a/delta', 'a/facts', 'a/witness'].flatMap((folder) => numbered(folder, counted(900)));
+
+test('a guess beyond the end of a folder does not list the next folder again', async () => {
+  const { bucket, seen, sorted } = bucketOf(FOLDERS, { pageKeys: 100 });
+  expect(await listed(bucket, 'a/')).toEqual(sorted);
+  expect(seen.names).toBeLessThan(1.1 * sorted.length);
+});
+
+test('an ignored folder costs one page, and hides nothing beside it', async () => {
+  const { bucket, seen, sorted } = bucketOf([...FOLDERS, 'a/facts0', 'a/full/1', 'a/writer/1'], { pageKeys: 100 });
+  const isIgnored = (key: string): boolean => /facts\/|witness\//.test(key);
+  const keys = (await collect(listKeys(bucket, 'a/', { ...ANYWHERE, isIgnored }))).map(({ key }) => key);
+  expect(keys.filter((key) => !isIgnored(key))).toEqual(sorted.filter((key) => !isIgnored(key)));
+  expect(seen.names).toBeLessThan(1_200);
 });
 
 test('a reader that pauses holds a limited number of pages, and one that stops ends the requests', async () => {
@@ -114,12 +137,13 @@ test('names that are not in order are refused', async () => {
 
 test('cuts extrapolate from one run of keys, within the requested range', () => {
   const page = { first: 'a/t1/0100-x', last: 'a/t1/0200-x' };
-  expect(listingCuts(page, { until: undefined, pieces: 4 })).toEqual(['a/t1/1000', 'a/t1/1800', 'a/t1/2600']);
-  expect(listingCuts(page, { until: 'a/t1/0600', pieces: 8 })).toEqual(['a/t1/0300', 'a/t1/0400', 'a/t1/0500']);
-  expect(listingCuts(page, { until: 'a/t1/0399', pieces: 8 })).toEqual([]);
-  expect(listingCuts(page, { until: 'a/t1/0800-y', pieces: 2 })).toEqual(['a/t1/0500']);
+  const cuts = (until: string | undefined, pieces: number): string[] => listingCuts(page, { until, pieces, pages: 2 });
+  expect(cuts(undefined, 4)).toEqual(['a/t1/0575', 'a/t1/0950', 'a/t1/1325']);
+  expect(cuts('a/t1/1800', 8)).toEqual(['a/t1/0600', 'a/t1/1000', 'a/t1/1400']);
+  expect(cuts('a/t1/0949', 8)).toEqual([]);
+  expect(cuts('a/t1/8200-y', 2)).toEqual(['a/t1/4200']);
   // The number has reached its maximum for this width, so there is no later name to cut at.
-  expect(listingCuts({ first: '90', last: '99' }, { until: undefined, pieces: 8 })).toEqual([]);
+  expect(listingCuts({ first: '90', last: '99' }, { until: undefined, pieces: 8, pages: 2 })).toEqual([]);
   for (const [first, last] of [
     ['a', 'b'],
     ['a/1', 'a/x'],
@@ -127,6 +151,6 @@ test('cuts extrapolate from one run of keys, within the requested range', () => 
     ['', '1'],
     ['7', '7'],
   ] as const) {
-    expect(listingCuts({ first, last }, { until: undefined, pieces: 8 })).toEqual([]);
+    expect(listingCuts({ first, last }, { until: undefined, pieces: 8, pages: 2 })).toEqual([]);
   }
 });

@@ -1,7 +1,7 @@
 import { EtcdOpsError } from '../../base/errors.ts';
 import { isKey } from '../common/key-rules.ts';
 import { listingCuts } from './listing-cuts.ts';
-import type { ObjectInfo } from '../common/object-store.ts';
+import type { ListOptions, ObjectInfo } from '../common/object-store.ts';
 import type { RemoteBucket } from './remote-bucket.ts';
 
 /** Maximum number of key ranges (stretches) of one listing that are fetched in parallel. */
@@ -11,13 +11,25 @@ const PAGES_AHEAD_MAX = 4;
 const PAGES_UNREAD_MAX = 64;
 /** A list that ends with its second page is not cut, because a guess would cost as many requests as it saves. */
 const PAGES_BEFORE_CUTS = 2;
+/** This sorts after every letter of a key, so a folder's name with it sorts after all keys in the folder. */
+const END_OF_FOLDER = '~';
 
 type Page = Awaited<ReturnType<RemoteBucket['listPage']>>;
 
-/** Keys above `after` and up to `until`, listed page by page. */
-interface Stretch {
+interface ListKeysOptions extends Pick<ListOptions, 'isIgnored'> {
+  after: string | undefined;
+  signal: AbortSignal | undefined;
+}
+
+/** The keys below `prefix` that are above `after` and up to `until`. */
+interface KeyRange {
+  prefix: string;
   after: string | undefined;
   until: string | undefined;
+}
+
+/** A range that is listed page by page. */
+interface Stretch extends KeyRange {
   /** Pages not yet read. */
   pages: ObjectInfo[][];
   done: boolean;
@@ -32,11 +44,11 @@ interface Stretch {
 export async function* listKeys(
   bucket: RemoteBucket,
   prefix: string,
-  options: { after: string | undefined; signal: AbortSignal | undefined },
+  options: ListKeysOptions,
 ): AsyncGenerator<ObjectInfo> {
-  const listing = new Listing(bucket, prefix, options.signal);
+  const listing = new Listing(bucket, options);
   try {
-    for await (const page of listing.pages(options.after)) yield* page;
+    for await (const page of listing.pages(prefix, options.after)) yield* page;
   } finally {
     listing.stop();
   }
@@ -44,29 +56,34 @@ export async function* listKeys(
 
 class Listing {
   readonly #bucket: RemoteBucket;
-  readonly #prefix: string;
+  readonly #isIgnored: ListOptions['isIgnored'];
   readonly #stopped = new AbortController();
   readonly #signal: AbortSignal;
   /** In key order; the first one is being read. */
   readonly #stretches: Stretch[] = [];
   #pagesSeen = 0;
+  /** Many readers need only the first keys, so no second page is requested while the first one is being read. */
+  #isOnFirstPage = false;
+  /** An old server begins each stretch with the first key, so further stretches would only repeat pages. */
+  #ignoresAfter = false;
   #failure: { error: unknown } | undefined;
   #changed = Promise.withResolvers<void>();
 
-  constructor(bucket: RemoteBucket, prefix: string, signal: AbortSignal | undefined) {
+  constructor(bucket: RemoteBucket, { isIgnored, signal }: ListKeysOptions) {
     this.#bucket = bucket;
-    this.#prefix = prefix;
+    this.#isIgnored = isIgnored;
     this.#signal = signal === undefined ? this.#stopped.signal : AbortSignal.any([signal, this.#stopped.signal]);
   }
 
-  async *pages(after: string | undefined): AsyncGenerator<ObjectInfo[]> {
-    this.#begin({ after, until: undefined, pages: [], done: false }, 0);
+  async *pages(prefix: string, after: string | undefined): AsyncGenerator<ObjectInfo[]> {
+    this.#begin({ prefix, after, until: undefined }, 0);
     for (let first = this.#stretches[0]; first !== undefined; first = this.#stretches[0]) {
       if (this.#failure !== undefined) throw this.#failure.error;
       const page = first.pages.shift();
       if (page !== undefined) {
-        this.#wake();
         yield page;
+        this.#isOnFirstPage = false;
+        this.#wake();
       } else if (first.done) {
         this.#stretches.shift();
         this.#wake();
@@ -86,7 +103,8 @@ class Listing {
     this.#changed = Promise.withResolvers();
   }
 
-  #begin(stretch: Stretch, index: number): void {
+  #begin(range: KeyRange, index: number): void {
+    const stretch = { ...range, pages: [], done: false };
     this.#stretches.splice(index, 0, stretch);
     void this.#list(stretch).catch((error: unknown) => {
       this.#failure ??= { error };
@@ -102,9 +120,10 @@ class Listing {
       while (this.#isFull(stretch) && !this.#stopped.signal.aborted) await this.#changed.promise;
       if (this.#stopped.signal.aborted) return;
       // Stretches finished in the meantime may have made room for new ones.
-      this.#cut(stretch, page);
-      page = await this.#bucket.listPage(this.#prefix, { signal: this.#signal, next, after: stretch.after });
+      if (this.#split(stretch, page)) return;
+      page = await this.#bucket.listPage(stretch.prefix, { signal: this.#signal, next, after: stretch.after });
       this.#pagesSeen++;
+      if (page.objects.some(({ key }) => key < (stretch.after ?? ''))) this.#ignoresAfter = true;
       for (const { key } of page.objects) {
         if (key <= last) throw outOfOrder(this.#bucket, key, last);
         last = key;
@@ -112,32 +131,47 @@ class Listing {
       next = page.next;
       const wanted = page.objects.filter(({ key }) => isWithin(stretch, key) && isKey(key));
       if (wanted.length > 0) stretch.pages.push(wanted);
+      if (this.#pagesSeen === 1) this.#isOnFirstPage = wanted.length > 0;
       stretch.done = next === undefined || (stretch.until !== undefined && last > stretch.until);
       this.#wake();
     }
   }
 
   #isFull(stretch: Stretch): boolean {
+    if (this.#isOnFirstPage) return true;
     if (stretch === this.#stretches[0]) return stretch.pages.length >= PAGES_AHEAD_MAX;
     return this.#stretches.reduce((unread, { pages }) => unread + pages.length, 0) >= PAGES_UNREAD_MAX;
   }
 
-  /** Cuts the keys after a page into further stretches, if there is capacity for them. */
-  #cut(stretch: Stretch, { objects }: Page): void {
-    const pieces = STRETCHES_MAX - this.#stretches.filter(({ done }) => !done).length + 1;
-    const [middle, last] = [objects[objects.length >>> 1], objects.at(-1)];
-    if (this.#pagesSeen < PAGES_BEFORE_CUTS || middle === undefined || last === undefined) return;
-    // A server that ignores `after` returns earlier keys: cutting would only list them again.
-    if (stretch.after !== undefined && last.key <= stretch.after) return;
-    if (stretch.until !== undefined && last.key >= stretch.until) return;
-    // The first half of a page may belong to another folder and say nothing about this one, so the cuts are based on the second half.
-    const cuts = listingCuts({ first: middle.key, last: last.key }, { until: stretch.until, pieces });
+  /** Hands the keys after a page to further stretches, if there is capacity for them, and returns whether it did. */
+  #split(stretch: Stretch, { objects }: Page): boolean {
+    const ranges = this.#ignoresAfter ? undefined : this.#rangesAfter(stretch, objects);
+    if (ranges === undefined) return false;
+    stretch.done = true;
     const index = this.#stretches.indexOf(stretch);
-    const ends = [...cuts.slice(1), stretch.until];
-    for (const [place, after] of cuts.entries()) {
-      this.#begin({ after, until: ends[place], pages: [], done: false }, index + 1 + place);
-    }
-    stretch.until = cuts[0] ?? stretch.until;
+    for (const [place, range] of ranges.entries()) this.#begin(range, index + 1 + place);
+    this.#wake();
+    return true;
+  }
+
+  /**
+   * The rest of the page's last folder is listed with that folder as the prefix, so that a guess beyond its end returns nothing, instead of
+   * the first page of the next folder once more.
+   */
+  #rangesAfter({ prefix, until }: Stretch, objects: readonly ObjectInfo[]): KeyRange[] | undefined {
+    const [middle, last] = [objects[objects.length >>> 1]?.key, objects.at(-1)?.key];
+    if (middle === undefined || last === undefined || !isKey(last)) return undefined;
+    const folder = last.slice(0, last.lastIndexOf('/') + 1);
+    const beyond = folder === prefix ? [] : [{ prefix, after: folder + END_OF_FOLDER, until }];
+    if (this.#isIgnored?.(last) === true) return beyond;
+    const pieces = STRETCHES_MAX - this.#stretches.filter(({ done }) => !done).length + 1 - beyond.length;
+    if (pieces < 1 || !middle.startsWith(folder)) return undefined;
+    // A long list gets longer stretches, because each of them ends with a page that is only partly needed.
+    const pages = Math.max(2, this.#pagesSeen >>> 2);
+    const cuts =
+      this.#pagesSeen < PAGES_BEFORE_CUTS ? [] : listingCuts({ first: middle, last }, { until, pieces, pages });
+    const within = [last, ...cuts].map((after, index) => ({ prefix: folder, after, until: cuts[index] ?? until }));
+    return cuts.length + beyond.length === 0 ? undefined : [...within, ...beyond];
   }
 }
 

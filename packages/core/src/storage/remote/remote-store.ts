@@ -6,6 +6,7 @@ import { ConditionalPuts } from './conditional-puts.ts';
 import { partBytesFor, uploadInParts } from './multipart-upload.ts';
 import type {
   BucketFacts,
+  ListOptions,
   LockExtension,
   ObjectInfo,
   ObjectLock,
@@ -121,12 +122,13 @@ export class RemoteStore implements ObjectStore {
     return found === undefined ? undefined : { key, bytes: found.bytes, modifiedAtMs: found.modifiedAtMs };
   }
 
-  async *list(prefix: string, options: { after?: string; signal?: AbortSignal } = {}): AsyncGenerator<ObjectInfo> {
+  async *list(prefix: string, options: ListOptions = {}): AsyncGenerator<ObjectInfo> {
     assertPrefix(prefix);
     throwIfAborted(options.signal, 'Listing', prefix);
     const { prefix: above } = this.#options;
     const after = options.after === undefined ? undefined : above + options.after;
-    for await (const object of listKeys(this.#bucket, above + prefix, { after, signal: options.signal })) {
+    const isIgnored = (key: string): boolean => options.isIgnored?.(key.slice(above.length)) === true;
+    for await (const object of listKeys(this.#bucket, above + prefix, { after, isIgnored, signal: options.signal })) {
       yield { ...object, key: object.key.slice(above.length) };
     }
   }

@@ -36,11 +36,14 @@ export async function readBucketFacts(ask: Ask): Promise<BucketFacts> {
       return undefined;
     }
   }
-  const versioning = await part('versioning', readVersioning);
-  const objectLock = await part('object lock', readObjectLock);
-  const lifecycle = await part('lifecycle rules', readLifecycle);
+  const [versioning, objectLock, lifecycle] = await Promise.all([
+    part('versioning', readVersioning),
+    part('object lock', readObjectLock),
+    part('lifecycle rules', readLifecycle),
+  ]);
   return {
-    unreadable,
+    // The answers come in any order.
+    unreadable: unreadable.toSorted().toReversed(),
     ...(versioning === undefined ? {} : { versioning }),
     ...(objectLock === undefined ? {} : { objectLock }),
     ...(lifecycle === undefined ? {} : { lifecycle }),

@@ -2,8 +2,9 @@ import { tmpdir } from 'node:os';
 import { EtcdOpsError, isEtcdOpsError } from '../../../base/errors.ts';
 import { makeScratch } from '../../../base/scratch-directory.ts';
 import type { Warning } from '../../../base/warnings.ts';
+import { withReadCache } from '../../../repository/read-cache.ts';
 import { isStoredPlain } from '../fetch-full.ts';
-import { FETCHERS_DEFAULT, type RestoreOptions } from '../restore-options.ts';
+import type { RestoreOptions } from '../restore-options.ts';
 import { describeDatabase, outcomeWarnings } from './database-outcome.ts';
 import { fileBytesExpected } from './file-size.ts';
 import type { HistoryOptions } from './history-limits.ts';
@@ -27,7 +28,8 @@ export type DatabaseForecast = DatabaseOutcome & { warnings: Warning[] };
  * needs no key: for a long chain the size is then that of the cluster's file, and the compaction is the lowest possible one.
  * @throws EtcdOpsError USAGE, STORE_FAILED, CANCELLED; with `exact` also as `restore`.
  */
-export async function forecastDatabase(options: ForecastOptions): Promise<DatabaseForecast> {
+export async function forecastDatabase(given: ForecastOptions): Promise<DatabaseForecast> {
+  const options = { ...given, store: withReadCache(given.store) };
   const history = await planHistory(options);
   const outcome = history.isAppended
     ? describeDatabase(await appendedBytesOf(history, options), undefined, history.limits, options)
@@ -50,7 +52,7 @@ async function scan({ limits, sizes }: HistoryPlan, options: ForecastOptions): P
   const { verify = true, skipHashCheck = false } = options;
   const scratchDir = options.exact?.scratchDir ?? tmpdir();
   await using scratch = await makeScratch(scratchDir);
-  const settings = { verify, skipHashCheck, sha256: false, fetchersMax: FETCHERS_DEFAULT };
+  const settings = { verify, skipHashCheck, sha256: false, fetchersMax: undefined };
   await using chain = await openChain({ ...options, settings, sizes, spoolDir: scratch.path }).catch(
     (cause: unknown) => {
       if (isEtcdOpsError(cause) || !(cause instanceof Error && 'syscall' in cause)) throw cause;

@@ -1,32 +1,26 @@
 import { asDamageOf, DamagedObjectError } from '../../../base/damaged-object.ts';
 import { isEtcdOpsError } from '../../../base/errors.ts';
+import { fetchAll } from '../../../base/prefetch.ts';
 import { ELEMENT_BYTES } from '../../../formats/bolt/format.ts';
 import { readDeltaFooter } from '../../../formats/delta/delta-footer.ts';
 import { DELTA_TAIL_BYTES } from '../../../formats/delta/delta-format.ts';
-import { bufferDeltaSource, DeltaReader, type DeltaSource } from '../../../formats/delta/delta-reader.ts';
+import { DeltaReader, type DeltaSource } from '../../../formats/delta/delta-reader.ts';
 import type { Revision } from '../../../formats/rows/revision.ts';
 import { ROW_BLOCK_COUNT_BYTES, ROW_ENTRY_BYTES } from '../../../formats/rows/row-block.ts';
-import { openDeltaSource, storedDeltaSource } from '../../../repository/delta-source.ts';
+import { plainDeltaSource } from '../../../repository/delta-source.ts';
 import type { DeltaEntry } from '../../../repository/inventory.ts';
 import { linksOf, type ChainLink } from './chain-deltas.ts';
 import type { HistoryOptions } from './history-limits.ts';
 
-/** A delta up to this size costs no more to fetch whole than its footer. It is held for the restore while there is room. */
-const HELD_BYTES_MAX = 64 * 1024;
-const HELD_TOTAL_BYTES_MAX = 8 * 1024 * 1024;
-const READERS = 16;
-
 /**
  * Computes how many bytes the rows of a restore plan's deltas will take in bbolt leaves, mostly from the deltas' footers. An unreadable
  * delta counts with its stored size, so planning needs no decryption key. The restore reports the error when it reads that delta.
+ * A store with a read cache fetches small deltas whole, so the restore does not request them again.
  */
 export class DeltaSizes {
-  /** Stored bytes of small deltas by key, so that they are fetched only once. */
-  readonly held = new Map<string, Buffer>();
   readonly #options: HistoryOptions;
   readonly #links: ChainLink[];
   readonly #wholeBytes = new Map<ChainLink, number>();
-  #heldBytes = 0;
 
   constructor(options: HistoryOptions) {
     this.#options = options;
@@ -51,21 +45,11 @@ export class DeltaSizes {
   }
 
   async #sum(bytesOf: (link: ChainLink) => Promise<number>): Promise<number> {
-    const links = this.#links.values();
-    const read = async (): Promise<number> => {
-      let sum = 0;
-      for (const link of links) {
-        this.#options.signal?.throwIfAborted();
-        sum += await bytesOf(link).catch((error: unknown) => sizeOfUnreadable(link.entry, error));
-      }
-      return sum;
-    };
-    // No read may outlive a failure.
-    const outcomes = await Promise.allSettled(Array.from({ length: READERS }, read));
-    return outcomes.reduce((sum, outcome) => {
-      if (outcome.status === 'rejected') throw outcome.reason;
-      return sum + outcome.value;
-    }, 0);
+    const sizes = await fetchAll(this.#links, async (link) => {
+      this.#options.signal?.throwIfAborted();
+      return await bytesOf(link).catch((error: unknown) => sizeOfUnreadable(link.entry, error));
+    });
+    return sizes.reduce((sum, bytes) => sum + bytes, 0);
   }
 
   async #whole(link: ChainLink): Promise<number> {
@@ -98,14 +82,7 @@ export class DeltaSizes {
 
   async #source(entry: DeltaEntry): Promise<DeltaSource> {
     const { store, identities, signal } = this.#options;
-    const { key, bytes } = entry;
-    if (!this.held.has(key) && bytes <= HELD_BYTES_MAX && this.#heldBytes + bytes <= HELD_TOTAL_BYTES_MAX) {
-      this.#heldBytes += bytes;
-      this.held.set(key, await store.get(key, { bytesMax: bytes, ...(signal && { signal }) }));
-    }
-    const held = this.held.get(key);
-    const stored = held === undefined ? storedDeltaSource(store, entry, signal) : bufferDeltaSource(held);
-    return entry.encryption === undefined ? stored : await openDeltaSource(key, stored, identities);
+    return await plainDeltaSource(store, entry, { identities, signal, isWhole: false });
   }
 }
 

@@ -73,7 +73,6 @@ export async function openChain(options: OpenChainOptions): Promise<OpenedChain>
     fetchersMax,
     identities,
     signal,
-    held: sizes.held,
     isRanged: true,
     isTransient: true,
   };

@@ -15,8 +15,10 @@ export interface HistoryPlan {
  * @throws EtcdOpsError USAGE, STORE_FAILED, CANCELLED.
  */
 export async function planHistory(options: HistoryOptions): Promise<HistoryPlan> {
-  const limits = await readHistoryLimits(options);
   const sizes = new DeltaSizes(options);
+  // The cluster's own limits always need the sizes, so these are read meanwhile.
+  const needsSizes = (options.keepHistory?.kind ?? 'cluster') === 'cluster';
+  const [limits] = await Promise.all([readHistoryLimits(options), needsSizes && sizes.atMost()]);
   const { plainBytes } = options.plan.full.manifest;
   const fits = (deltaBytes: number): boolean => plainBytes + fileBytesMax(deltaBytes) <= limits.appendedBytesMax;
   const isAppended =

@@ -1,0 +1,66 @@
+/** A distant store answers this many small reads in the time of one. It equals a store's default limit of requests in flight. */
+export const READS_AHEAD = 64;
+const BYTES_AHEAD_MAX = 16 * 1024 * 1024;
+
+export interface PrefetchOptions<Item, Value> {
+  /** The number of items that are read ahead of the one in use. */
+  readsAhead?: number | undefined;
+  /** Returns the memory that an item takes once it is read. Without it, only the number of items is limited. */
+  bytesOf?: (item: Item) => number;
+  /** The limit for the item in use and those ahead. A larger item is read alone. */
+  bytesMax?: number;
+  /** Closes a value that was read ahead, but that the caller did not reach. */
+  discard?: (value: Value) => PromiseLike<void>;
+  signal?: AbortSignal | undefined;
+}
+
+/**
+ * Reads items concurrently, and yields their values in order. A failure is thrown when its turn comes. However the loop ends, the reads
+ * ahead are aborted through their signal and awaited, so none outlives it.
+ */
+export async function* prefetch<Item, Value>(
+  items: readonly Item[],
+  read: (item: Item, signal: AbortSignal, index: number) => Promise<Value>,
+  options: PrefetchOptions<Item, Value> = {},
+): AsyncGenerator<Value, void, undefined> {
+  const { readsAhead = READS_AHEAD, bytesOf = () => 0, bytesMax = BYTES_AHEAD_MAX, discard } = options;
+  const stop = new AbortController();
+  const signal = options.signal === undefined ? stop.signal : AbortSignal.any([options.signal, stop.signal]);
+  const ahead: Promise<Value>[] = [];
+  let [next, bytes] = [0, 0];
+  const fill = (): void => {
+    for (; next < items.length && ahead.length < readsAhead; next++) {
+      const item = items[next]!;
+      if (bytes > 0 && bytes + bytesOf(item) > bytesMax) return;
+      bytes += bytesOf(item);
+      const reading = read(item, signal, next);
+      reading.catch(() => undefined);
+      ahead.push(reading);
+    }
+  };
+  try {
+    for (const item of items) {
+      fill();
+      const value = await ahead.shift()!;
+      fill();
+      yield value;
+      bytes -= bytesOf(item);
+    }
+  } finally {
+    if (ahead.length > 0) stop.abort();
+    for (const outcome of await Promise.allSettled(ahead)) {
+      if (outcome.status === 'fulfilled') await discard?.(outcome.value);
+    }
+  }
+}
+
+/** Reads small items as `prefetch` does, and returns all values in order. */
+export async function fetchAll<Item, Value>(
+  items: readonly Item[],
+  read: (item: Item, signal: AbortSignal) => Promise<Value>,
+  { signal }: { signal?: AbortSignal | undefined } = {},
+): Promise<Value[]> {
+  const values: Value[] = [];
+  for await (const value of prefetch(items, read, { signal })) values.push(value);
+  return values;
+}

@@ -1,0 +1,112 @@
+import type { ObjectStore, ReadOptions } from '../storage/common/object-store.ts';
+import { parseObjectKey, type ParsedKey } from './object-key.ts';
+
+const MEBIBYTE = 1024 * 1024;
+/**
+ * `total` is the memory of a cache, and `object` the largest read that it keeps. An object up to `whole` is fetched whole when a part of it
+ * is wanted, because the rest costs less than a second request. The kernel caches local files, so there only opening small ones is saved.
+ */
+const REMOTE_BYTES_MAX = { total: 32 * MEBIBYTE, object: 16 * MEBIBYTE, whole: 2 * MEBIBYTE };
+const LOCAL_BYTES_MAX = { total: 8 * MEBIBYTE, object: 64 * 1024, whole: 64 * 1024 };
+/** Each entry is assumed to take this much memory beside its content. */
+const ENTRY_BYTES = 256;
+/** A full cache is emptied at this age, so that a console which stays open caches the newer objects. */
+const RENEW_AFTER_MS = 10 * 60_000;
+/** Objects of these kinds are never replaced under their name. */
+const IMMUTABLE = new Set<ParsedKey['kind'] | undefined>(['full', 'delta', 'leases', 'summary', 'facts', 'proof']);
+
+/**
+ * Holds stored bytes, so encrypted objects stay encrypted. It keeps what came first and evicts nothing: readers go through a chain several
+ * times in one order, and for a chain that is too long, evicting the oldest entry would always remove the one that is needed next.
+ */
+export class ReadCache {
+  readonly #reads = new Map<string, Promise<Buffer | undefined>>();
+  #bytes = 0;
+  #emptiedAtMs = performance.now();
+
+  /** Returns undefined if the bytes were not read before, or if that read failed, as when its caller cancelled it. */
+  find(name: string): Promise<Buffer | undefined> | undefined {
+    return this.#reads.get(name);
+  }
+
+  /** Takes room for an entry, and returns whether there was any. */
+  reserve(bytes: number, totalMax: number): boolean {
+    if (this.#bytes + bytes + ENTRY_BYTES > totalMax) {
+      if (performance.now() - this.#emptiedAtMs < RENEW_AFTER_MS) return false;
+      this.#reads.clear();
+      [this.#bytes, this.#emptiedAtMs] = [0, performance.now()];
+    }
+    this.#bytes += bytes + ENTRY_BYTES;
+    return true;
+  }
+
+  async keep(name: string, reading: Promise<Buffer>): Promise<Buffer> {
+    this.#reads.set(
+      name,
+      reading.catch(() => undefined),
+    );
+    return await reading;
+  }
+}
+
+/**
+ * Returns a view of a store that fetches each immutable object once, as far as its memory allows. It is meant for one command or request,
+ * because it does not notice that an object was damaged or removed after it was read. A store that has a cache is returned as it is.
+ */
+export function withReadCache(store: ObjectStore, cache = new ReadCache()): ObjectStore {
+  if (store.hasReadCache === true) return store;
+  const limits = store.localPath === undefined ? REMOTE_BYTES_MAX : LOCAL_BYTES_MAX;
+  const nameOf = (key: string): string => `${store.description} ${key}`;
+  const reserve = (bytes: number): boolean => bytes <= limits.object && cache.reserve(bytes, limits.total);
+
+  /** Returns the whole object if it is cached, or worth caching. */
+  const whole = async (key: string, { offset, length, objectBytes, ...options }: ReadOptions) => {
+    const name = nameOf(key);
+    const earlier = cache.find(name);
+    // Nothing is awaited without an earlier read, so that concurrent readers of an object share one request.
+    const known = earlier && (await earlier);
+    if (known !== undefined || objectBytes === undefined) return known;
+    const isWanted = (offset ?? length) === undefined || length === objectBytes || objectBytes <= limits.whole;
+    if (!isWanted || !reserve(objectBytes)) return undefined;
+    return await cache.keep(name, store.get(key, { ...options, objectBytes, bytesMax: objectBytes }));
+  };
+
+  // Results are copies, because the caller owns them and may free their memory.
+  const get: ObjectStore['get'] = async (key, options = {}) => {
+    if (!isImmutable(key)) return await store.get(key, options);
+    const { offset, length, bytesMax = Infinity } = options;
+    const name = `${nameOf(key)} ${offset} ${length}`;
+    const known = (await whole(key, options))?.subarray(offset).subarray(0, length) ?? (await cache.find(name));
+    if (known !== undefined && known.length <= bytesMax) return Buffer.from(known);
+    const bytes = await store.get(key, options);
+    return reserve(bytes.length) ? Buffer.from(await cache.keep(name, Promise.resolve(bytes))) : bytes;
+  };
+
+  async function* stream(key: string, options: ReadOptions = {}): AsyncGenerator<Buffer> {
+    const { offset, length, objectBytes = Infinity } = options;
+    const isCached = store.localPath === undefined && (offset ?? length) === undefined && isImmutable(key);
+    const known = isCached ? await cache.find(nameOf(key)) : undefined;
+    if (known !== undefined) return yield Buffer.from(known);
+    if (!isCached || !reserve(objectBytes)) return yield* store.stream(key, options);
+    const copy = Buffer.allocUnsafe(objectBytes);
+    let bytes = 0;
+    for await (const chunk of store.stream(key, options)) {
+      if (bytes < objectBytes) chunk.copy(copy, bytes);
+      bytes += chunk.length;
+      yield chunk;
+    }
+    if (bytes === objectBytes) await cache.keep(nameOf(key), Promise.resolve(copy));
+  }
+
+  const own: Partial<ObjectStore> = { get, stream, hasReadCache: true };
+  return new Proxy(store, {
+    get(target, name): unknown {
+      const member: unknown = Reflect.get(Object.hasOwn(own, name) ? own : target, name);
+      return typeof member === 'function' ? member.bind(target) : member;
+    },
+  });
+}
+
+function isImmutable(key: string): boolean {
+  return IMMUTABLE.has(parseObjectKey(key)?.kind);
+}
