@@ -32,9 +32,11 @@ describe('progress', () => {
   test('elsewhere is a plain line every few seconds, without control characters', () => {
     const written = told('auto', false);
     expect(written).toEqual([
-      'copying: 30 MB of 100 MB (30 %), 10 MB/s, 0:07 left\n',
+      'copying: 20 MB of 100 MB (20 %), 10 MB/s, 0:08 left\n',
+      'copying: 40 MB of 100 MB (40 %), 10 MB/s, 0:06 left\n',
       'copying: 60 MB of 100 MB (60 %), 10 MB/s, 0:04 left\n',
-      'copying: 90 MB of 100 MB (90 %), 10 MB/s, 0:01 left\n',
+      'copying: 80 MB of 100 MB (80 %), 10 MB/s, 0:02 left\n',
+      'copying: 100 MB of 100 MB (100 %), 10 MB/s, 0:00 left\n',
     ]);
   });
 

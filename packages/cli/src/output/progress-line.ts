@@ -10,10 +10,13 @@ export interface ProgressOutput {
 
 const REDRAW_PERIOD_MS = 100;
 const JSON_PERIOD_MS = 1_000;
-const PLAIN_PERIOD_MS = 3_000;
+const PLAIN_PERIOD_MS = 2_000;
 /** Before this time has passed, rate and ETA are too inaccurate to show. */
 const ETA_AFTER_MS = 500;
 const CLEAR_LINE = '\r\u001B[K';
+
+/** Several lines may share an output. This has the one that was updated last. */
+const latest = new WeakMap<ProgressOutput, { line: ProgressLine; atMs: number }>();
 
 /** Shows phase, bytes, rate and remaining time. */
 export class ProgressLine {
@@ -31,14 +34,27 @@ export class ProgressLine {
     this.#printedAtMs = now();
   }
 
+  get isLatest(): boolean {
+    return latest.get(this.#output)?.line === this;
+  }
+
+  /** When another line on this output was updated, if none has followed it. */
+  get othersUpdatedMs(): number {
+    return this.isLatest ? -Infinity : (latest.get(this.#output)?.atMs ?? -Infinity);
+  }
+
+  /** Starts the time from which the rate of a phase is computed. `update` does so for a new phase. */
+  begin(phase: string): void {
+    this.#phase = phase;
+    this.#phaseBeganMs = this.#now();
+  }
+
   /** `bytesTotal` is 0 when unknown. */
   update(phase: string, bytesDone: number, bytesTotal: number): void {
     if (this.#style === 'none') return;
+    if (phase !== this.#phase) this.begin(phase);
     const now = this.#now();
-    if (phase !== this.#phase) {
-      this.#phase = phase;
-      this.#phaseBeganMs = now;
-    }
+    latest.set(this.#output, { line: this, atMs: now });
     if (now - this.#printedAtMs < PERIODS_MS[this.#style]) return;
     this.#printedAtMs = now;
     const facts = progressFacts({ phase, bytesDone, bytesTotal, elapsedMs: now - this.#phaseBeganMs });

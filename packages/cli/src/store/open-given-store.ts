@@ -1,5 +1,7 @@
 import { EtcdOpsError, openStore, storeAsOf, type ObjectStore, type StoreSpec } from '@etcd-ops/core';
 import type { AsOfOptions } from '../options/as-of-option.ts';
+import type { ProgressMode } from '../output/progress-line.ts';
+import { StoreProgress } from './store-progress.ts';
 
 /** Timeout for the store's first response. It is short, because a user is waiting and a wrong address never answers. */
 const FIRST_ANSWER_MS = 2_000;
@@ -11,9 +13,15 @@ const CLOCK_SKEW_MS = 15 * 60_000;
  * a view of a versioned bucket as it was at that time.
  * @throws EtcdOpsError USAGE or CONFIG_INVALID when it cannot be read as of the given time.
  */
-export async function openGivenStore(spec: StoreSpec, { storeAsOf: asOfMs }: AsOfOptions = {}): Promise<ObjectStore> {
+export async function openGivenStore(
+  spec: StoreSpec,
+  { storeAsOf: asOfMs, progress }: AsOfOptions & { progress?: ProgressMode } = {},
+): Promise<ObjectStore> {
   if (asOfMs !== undefined && asOfMs > Date.now() + CLOCK_SKEW_MS) throw inFuture(new Date(asOfMs).toISOString());
-  const store = await openStore(spec, { firstAnswerMs: FIRST_ANSWER_MS });
+  // A command without --progress could not be silenced in a script.
+  const mode = progress ?? (process.stderr.isTTY ? 'auto' : 'none');
+  const meter = spec.provider === 'Local' || mode === 'none' ? undefined : new StoreProgress(process.stderr, mode);
+  const store = await openStore(spec, { meter, firstAnswerMs: FIRST_ANSWER_MS });
   return asOfMs === undefined ? store : await storeAsOf(store, asOfMs);
 }
 

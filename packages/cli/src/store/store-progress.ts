@@ -1,0 +1,46 @@
+import type { StoreMeter, StoreOperation } from '@etcd-ops/core';
+import { ProgressLine, type ProgressMode, type ProgressOutput } from '../output/progress-line.ts';
+
+const SILENCE_MS_MAX = 2_000;
+/** Requests after a longer pause belong to other work, as in a console that stays open. */
+const PAUSE_MS = 1_000;
+
+/**
+ * Shows the bytes that have come from a store, once a command has used it for two seconds without showing other progress. So listings,
+ * searches and plans need no progress of their own.
+ */
+export class StoreProgress implements StoreMeter {
+  readonly #newLine: () => ProgressLine;
+  readonly #now: () => number;
+  #work: { line: ProgressLine; beganMs: number; bytes: number } | undefined;
+  #running = 0;
+  #endedMs = -Infinity;
+
+  constructor(output: ProgressOutput, mode: ProgressMode, now: () => number = () => performance.now()) {
+    this.#newLine = () => new ProgressLine(output, mode, now);
+    this.#now = now;
+  }
+
+  began(): void {
+    if (this.#running++ > 0 || this.#now() - this.#endedMs <= PAUSE_MS) return this.received(0);
+    this.#work = { line: this.#newLine(), beganMs: this.#now(), bytes: 0 };
+    this.#work.line.begin('store');
+  }
+
+  received(bytes: number): void {
+    const work = this.#work!;
+    work.bytes += bytes;
+    if (this.#now() - Math.max(work.beganMs, work.line.othersUpdatedMs) < SILENCE_MS_MAX) return;
+    work.line.update('store', work.bytes, 0);
+  }
+
+  operated(operation: StoreOperation, outcome: 'ok' | 'failed', { bytes }: { bytes: number }): void {
+    if (operation === 'get' && outcome === 'ok') this.received(bytes);
+    if (--this.#running > 0) return;
+    this.#endedMs = this.#now();
+    // The command may print its result at any time from now on.
+    if (this.#work!.line.isLatest) this.#work!.line.clear();
+  }
+
+  retried(): void {}
+}
