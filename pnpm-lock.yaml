@@ -1297,6 +1297,9 @@ importers:
       '@etcd-ops/test-kit':
         specifier: workspace:*
         version: link:kit
+      '@etcd-ops/undo':
+        specifier: workspace:*
+        version: link:../packages/undo
     devDependencies:
       '@apidevtools/swagger-parser':
         specifier: 'catalog:'

@@ -1,4 +1,9 @@
 export { missingBrowser, openBrowser } from './console/open-browser.ts';
+export type { Age } from './distance/aged-repository.ts';
+export { totalsOf } from './distance/counting-link.ts';
+export { DISTANT_JOBS, minimumOf } from './distance/distant-jobs.ts';
+export { startDistantSite } from './distance/distant-site.ts';
+export { runDistantJob } from './distance/run-distant-job.ts';
 export {
   ACCOUNT,
   manifest,
