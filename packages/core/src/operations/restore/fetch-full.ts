@@ -5,7 +5,7 @@ import { callbackify } from 'node:util';
 import { asUnopened, blaming, DamagedObjectError } from '../../base/damaged-object.ts';
 import { tryClone } from '../../base/file-copy/clone-file.ts';
 import { readAhead, WriteBehind } from '../../base/file-copy/copy-with-hash.ts';
-import { freeMemoryOf } from '../../base/free-buffer.ts';
+import { freeBuffer, freeMemoryOf } from '../../base/free-buffer.ts';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import type { LowerFile } from '../../formats/bolt/lower-file.ts';
 import { PAGE_SIZE_MAX } from '../../formats/bolt/format.ts';
@@ -21,6 +21,7 @@ import { createFullCheck, databaseBytesOf, type FullCheck, type FullCheckOptions
 
 /** The decompressor works ahead of the writes by this much. */
 const UNWRITTEN_BYTES_MAX = 1024 * 1024;
+const BATCH_BYTES = 1024 * 1024;
 
 export interface FetchFullOptions extends FullCheckOptions {
   store: ObjectStore;
@@ -151,9 +152,10 @@ async function streamFull(check: FullCheck, options: FetchFullOptions): Promise<
   const { store, full, signal, onBytes } = options;
   const { manifest } = full;
   const isPacked = !isStoredPlain(full);
+  const aborting = signal === undefined ? {} : { signal };
   let storedBytes = 0;
   async function* source(): AsyncGenerator<Buffer> {
-    for await (const chunk of store.stream(full.key, { objectBytes: full.bytes, ...(signal && { signal }) })) {
+    for await (const chunk of store.stream(full.key, { objectBytes: full.bytes, mayReuseChunks: true, ...aborting })) {
       storedBytes += chunk.length;
       if (storedBytes > manifest.storedBytes) throw wrongSize(options, storedBytes);
       if (isPacked) check.addStored(chunk);
@@ -162,11 +164,13 @@ async function streamFull(check: FullCheck, options: FetchFullOptions): Promise<
     }
   }
   await using target = await WriteBehind.create(options.path, { syncBehind: options.isDurable ?? true });
-  const sink = plainSink(target, check, { ownsChunks: manifest.codec !== 'none' });
+  const isEncrypted = manifest.encryption !== undefined;
+  const opened = isEncrypted ? decryptStage(full.key, options.identities)(source()) : source();
+  const sink = plainSink(target, check);
   const decompressor = decompressStream(manifest.codec, { plainBytesMax: manifest.plainBytes });
-  const aborting = signal === undefined ? {} : { signal };
-  if (manifest.encryption === undefined) await pipeline(source, decompressor, sink, aborting);
-  else await pipeline(source, decryptStage(full.key, options.identities), decompressor, sink, aborting);
+  // Without a codec, the batches themselves reach the sink, which frees them.
+  const consumedBytes = (): number => ('bytesWritten' in decompressor ? Number(decompressor.bytesWritten) : 0);
+  await pipeline(inBatches(opened, { ownsChunks: isEncrypted, consumedBytes }), decompressor, sink, aborting);
   await target.finish(target.bytes);
   if (storedBytes !== manifest.storedBytes) throw wrongSize(options, storedBytes);
   if (target.bytes !== manifest.plainBytes) {
@@ -177,15 +181,40 @@ async function streamFull(check: FullCheck, options: FetchFullOptions): Promise<
 }
 
 /**
+ * Copies chunks into batches. Sockets and the decryption give 64 KiB at a time, and handing each to the threads that decompress and write
+ * would cost more than their work. A batch is filled again if `consumedBytes` shows that its reader is done with it.
+ */
+async function* inBatches(
+  chunks: AsyncIterable<Buffer>,
+  { ownsChunks, consumedBytes }: { ownsChunks: boolean; consumedBytes: () => number },
+): AsyncGenerator<Buffer> {
+  let batch = Buffer.allocUnsafeSlow(BATCH_BYTES);
+  let [filled, batches] = [0, 0];
+  for await (const chunk of chunks) {
+    for (let taken = 0; taken < chunk.length;) {
+      const bytes = chunk.copy(batch, filled, taken);
+      taken += bytes;
+      filled += bytes;
+      if (filled < BATCH_BYTES) continue;
+      yield batch;
+      if (consumedBytes() < ++batches * BATCH_BYTES) batch = Buffer.allocUnsafeSlow(BATCH_BYTES);
+      filled = 0;
+    }
+    if (ownsChunks) freeBuffer(chunk);
+  }
+  if (filled > 0) yield batch.subarray(0, filled);
+}
+
+/**
  * Writes and checks the plain bytes. A decompressor fills one buffer after the other: each is freed once it is written, because the garbage
  * collector would need more time for them than the decompression.
  */
-function plainSink(target: WriteBehind, check: FullCheck, { ownsChunks }: { ownsChunks: boolean }): Writable {
+function plainSink(target: WriteBehind, check: FullCheck): Writable {
   let previous: Buffer | undefined;
   const write = async (chunk: Buffer): Promise<void> => {
     await target.write(chunk);
     check.addPlain(chunk);
-    if (ownsChunks && previous !== undefined && previous.buffer !== chunk.buffer) freeMemoryOf(previous);
+    if (previous !== undefined && previous.buffer !== chunk.buffer) freeMemoryOf(previous);
     previous = chunk;
   };
   return new Writable({

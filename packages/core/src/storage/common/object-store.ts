@@ -14,6 +14,8 @@ export interface ReadOptions {
   length?: number;
   /** The size of the whole object, if the caller has it from a listing. */
   objectBytes?: number;
+  /** The reader of a stream is done with each chunk when it asks for the next, so the store may use that memory again. */
+  mayReuseChunks?: boolean;
   signal?: AbortSignal;
 }
 
