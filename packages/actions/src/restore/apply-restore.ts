@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import {
   distinctWarnings,
+  outlastOutages,
   Warning,
   writeSnapshot,
   type RestoreAroundReport,
@@ -26,6 +27,7 @@ const FILE_MEMBER = { name: 'default', peerUrls: ['http://localhost:2380'] };
 
 /**
  * Writes the data directories of a planned restore. They appear whole or not at all. The report has the warnings of the plan, too.
+ * It waits through an outage of the store, and reports that as a phase.
  * @throws EtcdOpsError as `restoreAround`.
  */
 export async function applyClusterRestore(
@@ -40,17 +42,19 @@ export async function applyClusterRestore(
     warnings: distinctWarnings(planned.plan.warnings, report.warnings),
   });
   const parents = missingParents(place.dataDirs.flatMap(({ dataDir, walDir = dataDir }) => [dataDir, walDir]));
-  const report = await planned.run({
-    ...changes,
-    ...place,
-    target,
-    skipHashCheck,
-    passwordHashes,
-    ...(maxFetchers === undefined ? {} : { fetchersMax: maxFetchers }),
-    receipt: receipt && { id: receipt.id, resultOf: (built) => receipt.resultOf(withPlanWarnings(built)) },
-    signal,
-    onProgress: (phase, done, total) => onProgress?.(phase, done, total),
-  });
+  const report = await outlastOutages({ signal, onProgress }, () =>
+    planned.run({
+      ...changes,
+      ...place,
+      target,
+      skipHashCheck,
+      passwordHashes,
+      ...(maxFetchers === undefined ? {} : { fetchersMax: maxFetchers }),
+      receipt: receipt && { id: receipt.id, resultOf: (built) => receipt.resultOf(withPlanWarnings(built)) },
+      signal,
+      onProgress: (phase, done, total) => onProgress?.(phase, done, total),
+    }),
+  );
   const database = join(place.dataDirs[0]!.dataDir, 'member', 'snap', 'db');
   const names = await terminatingNamespaces(database, signal);
   const terminating = names.length === 0 ? [] : [new Warning('namespacesTerminating', { names })];

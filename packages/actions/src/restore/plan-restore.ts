@@ -1,32 +1,33 @@
 import { resolve } from 'node:path';
 import {
   checkRestoreOptions,
-  readClusterFacts,
-  requireIdentity,
-  type MemberSettings,
-  type DatabaseForecast,
   distinctWarnings,
   EtcdOpsError,
   forecastDatabase,
-  type ForecastOptions,
   inspectStore,
-  type Inventory,
   laterAuthChange,
+  outlastOutages,
   planRestore,
   planRestoreFrom,
   planSafeBump,
+  readClusterFacts,
   recordedCluster,
-  type RecordedMember,
   recordedVoters,
+  requireIdentity,
   restore,
   restoreAround,
+  Warning,
+  type DatabaseForecast,
+  type ForecastOptions,
+  type Inventory,
+  type MemberSettings,
+  type RecordedMember,
   type RestoreAroundOptions,
   type RestoreAroundReport,
   type RestoreOptions,
   type RestorePlan,
   type RestoreTarget,
   type SafeBump,
-  Warning,
 } from '@etcd-ops/core';
 import { type BeforeDelete, terminatingInPlan } from '@etcd-ops/undo/deletions';
 import { refuseHiddenNewer } from '../versions/refuse-hidden-newer.ts';
@@ -82,11 +83,13 @@ export interface PlannedRestore extends RestoreSource {
 export async function planClusterRestore(wanted: WantedRestore, context: RestoreContext): Promise<PlannedRestore> {
   const changes = settleChanges(wanted);
   const { backups, nowMs = Date.now() } = context;
-  const found = await (backups.kind === 'repository'
-    ? planFromRepository(wanted, backups, context)
-    : backups.kind === 'foreign'
-      ? planFromForeign(wanted, backups, context)
-      : planFromFile(wanted, backups, context));
+  const found = await outlastOutages(context, () =>
+    backups.kind === 'repository'
+      ? planFromRepository(wanted, backups, context)
+      : backups.kind === 'foreign'
+        ? planFromForeign(wanted, backups, context)
+        : planFromFile(wanted, backups, context),
+  );
   const { captured } = found;
   const { revision } = found.plan;
   const safeBump = changes.safeBump && captured !== undefined ? planSafeBump(captured, { revision, nowMs }) : undefined;

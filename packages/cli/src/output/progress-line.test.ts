@@ -22,6 +22,16 @@ describe('progress', () => {
     expect(written.join('')).not.toContain('\n');
   });
 
+  test.each([
+    ['plain', 'The store is unavailable. The restore waits up to 10 minutes'],
+    ['json', '{"progress":{"phase":"store-outage",'],
+  ] as const)('as %s names each outage of the store at once, and only once', (mode, text) => {
+    const written: string[] = [];
+    const line = new ProgressLine({ write: (one) => written.push(one) }, mode, () => 0);
+    for (const phase of ['full', 'store-outage', 'store-outage', 'full', 'store-outage']) line.update(phase, 0, 0);
+    expect(written).toEqual([expect.stringContaining(text), expect.stringContaining(text)]);
+  });
+
   test('is cleared before a log line', () => {
     const written: string[] = [];
     const line = new ProgressLine({ isTTY: true, write: (text) => written.push(text) });

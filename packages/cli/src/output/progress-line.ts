@@ -1,4 +1,5 @@
-import { formatBytes } from '@etcd-ops/texts';
+import { OUTAGE_PHASE, OUTAGE_RETRIES } from '@etcd-ops/core';
+import { formatBytes, terminalLanguage } from '@etcd-ops/texts';
 
 export type ProgressMode = 'auto' | 'plain' | 'json' | 'none';
 
@@ -14,6 +15,11 @@ const PLAIN_PERIOD_MS = 2_000;
 /** Before this time has passed, rate and ETA are too inaccurate to show. */
 const ETA_AFTER_MS = 500;
 const CLEAR_LINE = '\r\u001B[K';
+const OUTAGE_MINUTES = OUTAGE_RETRIES.deadlineMs / 60_000;
+const OUTAGE_TEXT = {
+  en: `The store is unavailable. The restore waits up to ${OUTAGE_MINUTES} minutes for it, and continues where it was.`,
+  zh: `存储不可用。恢复最多等待 ${OUTAGE_MINUTES} 分钟，存储可用后从中断处继续。`,
+};
 
 /** Several lines may share an output. This has the one that was updated last. */
 const latest = new WeakMap<ProgressOutput, { line: ProgressLine; atMs: number }>();
@@ -25,6 +31,7 @@ export class ProgressLine {
   readonly #now: () => number;
   #phase = '';
   #phaseBeganMs = 0;
+  #isInOutage = false;
   #printedAtMs: number;
 
   constructor(output: ProgressOutput, mode: ProgressMode = 'auto', now: () => number = () => performance.now()) {
@@ -52,6 +59,8 @@ export class ProgressLine {
   /** `bytesTotal` is 0 when unknown. */
   update(phase: string, bytesDone: number, bytesTotal: number): void {
     if (this.#style === 'none') return;
+    if (phase === OUTAGE_PHASE) return this.#showOutage();
+    this.#isInOutage = false;
     if (phase !== this.#phase) this.begin(phase);
     const now = this.#now();
     latest.set(this.#output, { line: this, atMs: now });
@@ -61,6 +70,13 @@ export class ProgressLine {
     if (this.#style === 'json') this.#output.write(`${JSON.stringify({ progress: facts })}\n`);
     else if (this.#style === 'plain') this.#output.write(`${progressText(facts)}\n`);
     else this.#output.write(CLEAR_LINE + progressText(facts).slice(0, (this.#output.columns ?? 80) - 1));
+  }
+
+  #showOutage(): void {
+    if (this.#isInOutage) return;
+    this.#isInOutage = true;
+    const progress = progressFacts({ phase: OUTAGE_PHASE, bytesDone: 0, bytesTotal: 0, elapsedMs: 0 });
+    this.aside().write(`${this.#style === 'json' ? JSON.stringify({ progress }) : OUTAGE_TEXT[terminalLanguage()]}\n`);
   }
 
   /** Returns a writer for other output, such as a log. It clears the progress line before each write. */

@@ -4,7 +4,15 @@ import { Agent, get } from 'node:https';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { failureSchema } from '@etcd-ops/bus';
-import { ERROR_CODES, EtcdOpsError, isEtcdOpsError, retry, type ErrorCode, type ObjectStore } from '@etcd-ops/core';
+import {
+  describeError,
+  ERROR_CODES,
+  EtcdOpsError,
+  isEtcdOpsError,
+  retry,
+  type ErrorCode,
+  type ObjectStore,
+} from '@etcd-ops/core';
 
 /**
  * Retry deadline and socket timeout for each kind of Job. `fill` restores a volume while etcd is stopped, so it waits for the operator to
@@ -46,6 +54,11 @@ export async function openServedStore(
     throw EtcdOpsError.relayed(code in ERROR_CODES ? (code as ErrorCode) : 'STORE_FAILED', { message });
   };
 
+  const sayWaiting = ({ attempt, error }: { attempt: number; error: unknown }): void => {
+    if (attempt !== 1) return;
+    process.stderr.write(`Waiting up to ${deadlineMs / 1_000} s for the backups: ${describeError(error)}\n`);
+  };
+
   const retried = async <Result>(attempt: () => Promise<Result>, signal: AbortSignal | undefined): Promise<Result> =>
     await retry(
       () =>
@@ -57,7 +70,7 @@ export async function openServedStore(
                 cause,
               });
         }),
-      { deadlineMs, delayMsMax: DELAY_MS_MAX, ...(signal === undefined ? {} : { signal }) },
+      { deadlineMs, delayMsMax: DELAY_MS_MAX, onRetry: sayWaiting, ...(signal === undefined ? {} : { signal }) },
     );
 
   const textOf = (call: string, query: Query, signal?: AbortSignal) =>

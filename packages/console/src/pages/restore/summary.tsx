@@ -129,7 +129,8 @@ export function RestoreProgress(props: {
     refetchInterval: ({ state }) => (['done', 'failed'].includes(state.data?.state ?? '') ? false : REFRESH_MS),
   });
   if (error !== null) return <Failure error={error} onRetry={() => void refetch()} />;
-  const { state = 'waiting', bytesDone = 0, bytesTotal, file, failure, waitingFor } = data ?? {};
+  const { state = 'waiting', bytesDone = 0, bytesTotal, file, failure, waitingFor, phase } = data ?? {};
+  const awaited = waitingFor?.reason ?? (phase === 'store-outage' ? 'store' : '');
   if (state === 'done' && file !== undefined) return <FileFacts file={file} />;
   if (state === 'done') {
     return (
@@ -149,7 +150,7 @@ export function RestoreProgress(props: {
       {state !== 'failed' && (
         <>
           <p>
-            <strong>{texts.waitsFor[waitingFor?.reason ?? ''] ?? texts.phases[state] ?? state}</strong>
+            <strong>{texts.waitsFor[awaited] ?? texts.phases[state] ?? state}</strong>
           </p>
           <progress
             value={bytesTotal === undefined ? undefined : bytesDone}

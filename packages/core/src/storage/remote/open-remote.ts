@@ -13,8 +13,9 @@ import { PART_BYTES_MIN, PARTS_IN_FLIGHT_MAX_DEFAULT, type RemoteStoreSpec } fro
 // All object storage services share this folder. A call passes these layers, from the caller to the service:
 //
 // 1. remote-store.ts is the ObjectStore. It applies the prefix, and splits a call into requests: pages (remote-list.ts), resumed reads
-//    (remote-read.ts), and parts (multipart-upload.ts) or, for a store that takes bytes only in order, pieces (resumable-upload.ts).
-// 2. retrying-bucket.ts repeats a request until its deadline.
+//    (remote-read.ts), parallel ones (read-pieces.ts), and parts (multipart-upload.ts) or, for a store that takes bytes only in order,
+//    pieces (resumable-upload.ts).
+// 2. retrying-bucket.ts repeats a request until its deadline, which is later for the reads of a restore (outage-wait.ts).
 // 3. This file limits the requests in flight, and the rate of uploads.
 // 4. An adapter in s3/, oss/, azure/ or gcs/ sends the request, with the checksum that its service checks. remote-bucket.ts is its contract.
 //
@@ -41,10 +42,11 @@ export function remoteStoreOf(
   options: OpenStoreOptions = {},
 ): ObjectStore {
   const { clock = systemClock, random = Math.random, meter, firstAnswerMs = Infinity } = options;
+  const { requestsInFlightMax = REQUESTS_IN_FLIGHT_MAX_DEFAULT } = spec;
   const limited = limitedBucket(detectingTls(bucket, spec.endpoint), {
     clock,
     onRequest: options.onRequest,
-    requestsInFlightMax: spec.requestsInFlightMax ?? REQUESTS_IN_FLIGHT_MAX_DEFAULT,
+    requestsInFlightMax,
     bytesPerSecondMax: spec.bytesPerSecondMax,
   });
   const retrying = retryingBucket(limited, {
@@ -52,6 +54,7 @@ export function remoteStoreOf(
     random,
     deadlineMs: spec.retryDeadlineMs ?? RETRY_DEADLINE_MS_DEFAULT,
     firstAnswerMs: spec.retryDeadlineMs ?? firstAnswerMs,
+    mayOutlastOutages: spec.retryDeadlineMs === undefined,
     onRetry: (request) => meter?.retried(request),
   });
   const { prefix = '' } = spec;
@@ -59,6 +62,7 @@ export function remoteStoreOf(
     prefix: prefix === '' || prefix.endsWith('/') ? prefix : `${prefix}/`,
     partBytes: spec.partBytes ?? PART_BYTES_MIN,
     partsInFlightMax: spec.partsInFlightMax ?? PARTS_IN_FLIGHT_MAX_DEFAULT,
+    connectionsMax: requestsInFlightMax,
     isPaced: spec.bytesPerSecondMax !== undefined,
   });
 }

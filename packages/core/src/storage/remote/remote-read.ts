@@ -1,39 +1,58 @@
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
 import { throwIfAborted } from '../common/local-errors.ts';
 import type { ReadOptions, VersionChoice } from '../common/object-store.ts';
+import { PIECE_BYTES, readPieces } from './read-pieces.ts';
 import type { RemoteBucket, RemoteRange, RemoteRead } from './remote-bucket.ts';
 import { storeFailure } from '../common/store-failures.ts';
 
 /** Maximum number of consecutive connections that end without any data. */
 const FRUITLESS_MAX = 5;
+/** A connection is slow once its reader has idled this much longer than at 200 MB/s. Above that rate, more connections only cost CPU. */
+const SLOW = { behindMs: 100, bytesPerMs: 200_000 };
+
+interface RangeOptions extends ReadOptions, VersionChoice {
+  bytesMax?: number;
+  /** How many connections may share the rest of a large range when the first one is slow. The default is one. */
+  connectionsMax?: number | undefined;
+  /** The version that the object must have. */
+  etag?: string;
+}
 
 /**
  * Reads a range. After a broken connection, reading resumes at the same position, but only from the same version of the object.
  * @throws EtcdOpsError LIMIT_EXCEEDED, before the first byte, when the range is larger than `bytesMax`.
  */
-export async function* readRange(
-  bucket: RemoteBucket,
-  key: string,
-  options: ReadOptions & VersionChoice & { bytesMax?: number },
-): AsyncGenerator<Buffer> {
-  const { signal, versionId } = options;
+export async function* readRange(bucket: RemoteBucket, key: string, options: RangeOptions): AsyncGenerator<Buffer> {
+  const { signal, versionId, connectionsMax = 1, mayReuseChunks = false } = options;
   const wanted = await fetchRange(bucket, key, options);
-  let read = await bucket.read(key, wanted, { signal, versionId });
+  let read = await bucket.read(key, wanted, {
+    signal,
+    versionId,
+    ...(options.etag !== undefined && { etag: options.etag }),
+  });
   const { etag } = read.object;
   const { end } = read;
   let position = read.start;
   assertRange(bucket, key, wanted, read);
   refuseLarge(key, read, options.bytesMax);
+  // A weak ETag never satisfies If-Match (RFC 9110, section 13.1.1).
+  const maySplit = connectionsMax > 1 && etag !== '' && !etag.startsWith('W/');
+  let behindMs = 0;
+  const shouldSplit = (): boolean => maySplit && behindMs > SLOW.behindMs && end - position > 2 * PIECE_BYTES;
   for (let fruitless = 0; ;) {
     const from = position;
     let failure: unknown;
     try {
+      let askedMs = idleMs();
       for await (const chunk of read.body) {
+        behindMs = Math.max(0, behindMs + idleMs() - askedMs - chunk.length / SLOW.bytesPerMs);
         const useful = chunk.subarray(0, end - position);
         if (useful.length === 0) continue;
         position += useful.length;
         yield Buffer.from(useful.buffer, useful.byteOffset, useful.length);
         throwIfAborted(signal, 'Reading', key);
+        if (shouldSplit()) break;
+        askedMs = idleMs();
       }
     } catch (error) {
       // Only errors of the connection arrive here; an exception in the consumer ends the generator instead.
@@ -45,12 +64,22 @@ export async function* readRange(
     }
     if (position >= end) return;
     throwIfAborted(signal, 'Reading', key);
+    if (shouldSplit()) {
+      const readPiece = (piece: ReadOptions) => readRange(bucket, key, { ...piece, etag, versionId });
+      return yield* readPieces(readPiece, { from: position, to: end, connectionsMax, mayReuseChunks, signal });
+    }
     fruitless = position > from ? 0 : fruitless + 1;
     if (fruitless >= FRUITLESS_MAX) throw brokenOff(bucket, key, { position, end, failure });
     const rest = { from: position, to: end };
     read = await bucket.read(key, rest, { signal, etag, versionId });
     assertRange(bucket, key, rest, read);
   }
+}
+
+/** A clock that stands while this thread computes, because the time in which it decrypts says nothing about a connection. */
+function idleMs(): number {
+  const { user, system } = process.threadCpuUsage();
+  return performance.now() - (user + system) / 1_000;
 }
 
 /** HTTP has no range that is counted from the end but stops before it, so the size is requested first. */

@@ -36,6 +36,8 @@ export interface RemoteStoreOptions {
   prefix: string;
   partBytes: number;
   partsInFlightMax: number;
+  /** Limit of the connections of one download. */
+  connectionsMax?: number;
   /** The upload rate is limited request by request, so none may be larger than a part. */
   isPaced?: boolean;
 }
@@ -53,7 +55,10 @@ export class RemoteStore implements ObjectStore {
     this.#bucket = bucket;
     this.#options = options;
     this.#conditionalPuts = new ConditionalPuts(bucket);
-    this.versions = bucket.listVersionsPage === undefined ? undefined : remoteVersions(bucket, options.prefix);
+    this.versions =
+      bucket.listVersionsPage === undefined
+        ? undefined
+        : remoteVersions(bucket, options.prefix, options.connectionsMax);
     this.folders =
       bucket.listFoldersPage === undefined ? undefined : async (prefix, call) => await this.#folders(prefix, call);
   }
@@ -114,7 +119,7 @@ export class RemoteStore implements ObjectStore {
 
   async *stream(key: string, options: ReadOptions = {}): AsyncGenerator<Buffer> {
     const whole = this.#checkedFullKey('Reading', key, options.signal);
-    yield* readRange(this.#bucket, whole, options);
+    yield* readRange(this.#bucket, whole, { ...options, connectionsMax: this.#options.connectionsMax });
   }
 
   async stat(key: string): Promise<ObjectInfo | undefined> {

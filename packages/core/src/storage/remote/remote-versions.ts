@@ -7,7 +7,7 @@ import type { RemoteBucket, RemoteVersion } from './remote-bucket.ts';
 import { readRange } from './remote-read.ts';
 
 /** Implements `StoreVersions` on a bucket's paginated listing of versions. `storePrefix` is the store's key prefix in the bucket. */
-export function remoteVersions(bucket: RemoteBucket, storePrefix: string): StoreVersions {
+export function remoteVersions(bucket: RemoteBucket, storePrefix: string, connectionsMax?: number): StoreVersions {
   return {
     async *list(prefix, { signal } = {}) {
       assertPrefix(prefix);
@@ -43,7 +43,7 @@ export function remoteVersions(bucket: RemoteBucket, storePrefix: string): Store
     async *stream(key, versionId, options = {}) {
       assertKey(key);
       throwIfAborted(options.signal, 'Reading', key);
-      yield* readRange(bucket, storePrefix + key, { ...options, versionId });
+      yield* readRange(bucket, storePrefix + key, { ...options, versionId, connectionsMax });
     },
   };
 }

@@ -1,6 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { isEtcdOpsError } from '../../base/errors.ts';
-import { isRetriable, retry } from '../../base/retry.ts';
+import { isRetriable, retry, type RetryOptions } from '../../base/retry.ts';
+import { currentOutageWait, OUTAGE_PHASE, OUTAGE_RETRIES } from '../common/outage-wait.ts';
 import type { RequestName } from '../common/store-meter.ts';
 import { aroundEachRequest } from './each-request.ts';
 import type { DeleteFailure, RemoteBucket } from './remote-bucket.ts';
@@ -12,12 +13,18 @@ import { NoCredentialsError, StoreBusyError, storeFailure, WrongAnswerError } fr
  * causes, such as a wrong port or a missing key, are therefore reported soon.
  */
 const DOUBTFUL_ATTEMPTS_MAX = 3;
+/** A shorter failure is not reported as an outage. */
+const OUTAGE_MS_MIN = 2_000;
+/** A restore writes only its hold. It can do without that, so neither its start nor its end waits for a write. */
+const READS = new Set<RequestName>(['read', 'stat', 'list', 'listVersions']);
 
 export interface RetryPolicy {
   /** No attempt starts later than this after the first failure. */
   deadlineMs: number;
   /** A shorter deadline for an unreachable store that has never answered, where a typing error is more likely than an outage. */
   firstAnswerMs?: number;
+  /** Whether `outlastOutages` may extend the deadline. */
+  mayOutlastOutages?: boolean;
   delayMs?: number;
   delayMsMax?: number;
   clock: Clock;
@@ -32,6 +39,8 @@ export interface RetryPolicy {
 export function retryingBucket(inner: RemoteBucket, policy: RetryPolicy): RemoteBucket {
   const { clock, firstAnswerMs = Infinity } = policy;
   let hasAnswered = false;
+  // Only a success shows that the address and the key are right.
+  let hasSucceeded = false;
   let failedMs: number | undefined;
   const isGivenUp = (error: unknown): boolean => {
     if (!isEtcdOpsError(error, 'STORE_UNREACHABLE')) hasAnswered = true;
@@ -43,19 +52,30 @@ export function retryingBucket(inner: RemoteBucket, policy: RetryPolicy): Remote
     attempt: (attemptNumber: number) => Promise<Result>,
   ): Promise<Result> => {
     let doubtful = 0;
-    const once = async (attemptNumber: number): Promise<Result> => {
-      const result = await attempt(attemptNumber);
-      hasAnswered = true;
-      return result;
-    };
-    return await retry(async (_, attemptNumber) => await once(attemptNumber), {
+    const wait = policy.mayOutlastOutages === true && hasSucceeded && READS.has(name) ? currentOutageWait() : undefined;
+    const options: RetryOptions = {
       ...policy,
-      signal,
+      ...(wait && OUTAGE_RETRIES),
+      signal: signal ?? wait?.signal,
       shouldRetry: (error) =>
-        !isGivenUp(error) && isRetriable(error) && (!isDoubtful(error) || ++doubtful < DOUBTFUL_ATTEMPTS_MAX),
+        !isGivenUp(error) &&
+        isRetriable(error) &&
+        (wait !== undefined || !isDoubtful(error) || ++doubtful < DOUBTFUL_ATTEMPTS_MAX),
       askedDelayMs: (error) => (error instanceof StoreBusyError ? error.retryAfterMs : undefined),
-      onRetry: ({ error }) => policy.onRetry?.(name, isEtcdOpsError(error) ? error.code : 'unknown'),
-    });
+      onRetry: ({ error, elapsedMs }) => {
+        policy.onRetry?.(name, isEtcdOpsError(error) ? error.code : 'unknown');
+        if (elapsedMs >= OUTAGE_MS_MIN) wait?.onProgress?.(OUTAGE_PHASE, 0, 0);
+      },
+    };
+    try {
+      const result = await retry(async (_, attemptNumber) => await attempt(attemptNumber), options);
+      hasAnswered = hasSucceeded = true;
+      return result;
+    } catch (error) {
+      // The reads that explain the failure must not wait for as long again.
+      if (wait !== undefined && isRetriable(error)) wait.isOver = true;
+      throw error;
+    }
   };
 
   const bucket = aroundEachRequest(
