@@ -41,6 +41,8 @@ export interface Shape {
   isRepetitive?: boolean;
   /** The bytes in which values differ, where the repository is not compressed. Without it, all of them differ. */
   changingBytes?: number;
+  /** Values are cut from this much noise. The default of 1 MiB fits into the window of zstd, which then finds the repetitions. */
+  noiseBytes?: number;
   /**
    * The repository records that the cluster kept this many revisions in a file of the full's size, or all of them in a file that grew.
    * Otherwise it is like one of 0.2.
@@ -174,7 +176,7 @@ class RowSource {
     this.#changingBytes = shape.isRepetitive === true ? CHANGING_BYTES : shape.changingBytes;
     this.#versions = new Uint32Array(shape.keys);
     this.#created = new Uint32Array(shape.keys);
-    this.#noise = Buffer.alloc(1024 * 1024);
+    this.#noise = Buffer.alloc(shape.noiseBytes ?? 1024 * 1024);
     for (let offset = 0; offset < this.#noise.length; offset += 4) {
       this.#noise.writeUInt32LE(this.#random.integer(0, 0xffff_ffff), offset);
     }
