@@ -85,7 +85,10 @@ export async function runWitnessTask(options: WitnessTaskOptions): Promise<TaskO
   };
   const guess = planFrom(known);
   if (guess.kind === 'none') return nothing(guess.reason, { timeline, ...known });
-  const last = await readLastWitnesses(store, cluster, timeline, signal);
+  // No witness is below the compaction that it has recorded. Those of earlier compactions matter only for the time of the last scan.
+  const since = spec.proof.witnesses === 'follower' ? known.compactRevision : compactRevision;
+  const from = { timeline, revision: Math.max(1, since) };
+  const last = await readLastWitnesses(store, cluster, from, signal);
   const plan = planFrom(last);
   if (plan.kind === 'none') return nothing(plan.reason, { timeline, ...last });
   const asked = plan.kind === 'free' ? plan.members : [plan.member];
@@ -210,10 +213,12 @@ interface LastWitnesses {
 async function readLastWitnesses(
   store: ObjectStore,
   cluster: string,
-  timeline: number,
+  from: { timeline: number; revision: number },
   signal: AbortSignal,
 ): Promise<LastWitnesses> {
-  const entries = (await listWitnesses(store, cluster, { signal })).filter((entry) => entry.timeline === timeline);
+  const entries = (await listWitnesses(store, cluster, { from, signal })).filter(
+    ({ timeline }) => timeline === from.timeline,
+  );
   const newest = entries.at(-1);
   if (newest === undefined) return { compactRevision: -1, scanMs: undefined };
   const record = await readWitness(store, newest.key, [], { signal });

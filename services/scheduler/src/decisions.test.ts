@@ -1,7 +1,16 @@
 import type { LastDone } from '@etcd-ops/bus';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { chainIsTooLong, copyIsDue, dueDelta, gcIsDue, leavesWork, mergeIsDue, needsTiebreaker } from './decisions.ts';
+import {
+  chainIsTooLong,
+  copyIsDue,
+  dueDelta,
+  gcIsDue,
+  gcPauseMs,
+  leavesWork,
+  mergeIsDue,
+  needsTiebreaker,
+} from './decisions.ts';
 import { jitterMs } from './jitter.ts';
 
 const sequence = fc.integer({ min: 0, max: 1_000 });
@@ -192,4 +201,15 @@ describe('mergeIsDue', () => {
     expect(isDue(undefined, merged('08:00:00', { summary: { skipped: 1 } }), '09:00:00')).toBe(true);
     expect(isDue(undefined, merged('08:00:00'), '14:00:00')).toBe(true);
   });
+});
+
+it.each([
+  ['only deltas are marked', {}, 9_000_000],
+  ['a full is marked', { marked: { count: 91, byKind: { delta: 90, full: 1 } } }, 0],
+  ['earlier marks wait', { waiting: 1 }, 0],
+  ['a reader holds objects', { held: 1 }, 0],
+  ['the collection has failed', { kept: undefined }, 0],
+])('the pause after a collection of 9,000 backups when %s', (_, differences, pauseMs) => {
+  const [kept, marked] = [9_000, 90].map((count) => ({ count, byKind: { delta: count } }));
+  expect(gcPauseMs({ summary: { kept, marked, waiting: 0, held: 0, ...differences } })).toBe(pauseMs);
 });

@@ -1,6 +1,7 @@
 import type { LastDone, TaskResult } from '@etcd-ops/bus';
 import type { ErrorCode } from '@etcd-ops/core';
 import { recordOf } from './result-facts.ts';
+import { z } from 'zod';
 
 /** The state of a cluster's event stream. */
 export interface StreamState {
@@ -143,6 +144,24 @@ export function mergeIsDue(
     const overMs = Math.min(lastEndMs, Math.floor((nowMs - settleMs) / windowMs) * windowMs);
     return overMs + settleMs > plannedMs;
   });
+}
+
+const GC_PAUSE_MS_PER_BACKUP = 1_000;
+const countsSchema = z.object({ count: z.number(), byKind: z.record(z.string(), z.number()) });
+const routineGcSchema = z.object({
+  kept: countsSchema,
+  marked: countsSchema,
+  waiting: z.literal(0),
+  held: z.literal(0),
+});
+
+/**
+ * Returns how long the objects that a collection has marked can wait, if no full is among them. Deltas that a merge has replaced expire all
+ * the time, so each collection leaves work, and lists the whole repository. A pause that grows with its size keeps the cost constant.
+ */
+export function gcPauseMs({ summary }: Pick<LastDone, 'summary'>): number {
+  const run = routineGcSchema.safeParse(summary).data;
+  return run === undefined || 'full' in run.marked.byKind ? 0 : run.kept.count * GC_PAUSE_MS_PER_BACKUP;
 }
 
 /** Whether a collection found objects that it could not remove yet: just marked, in their grace period, or being read. */

@@ -1,7 +1,7 @@
 import { isRepeatedTask, type DestinationSpec, type LastDone } from '@etcd-ops/bus';
 import { parseSchedule, periodSchedule, type Schedule } from '@etcd-ops/service-kit/schedules';
 import type { ClusterScheduleOptions } from './cluster-schedule-options.ts';
-import { copyIsDue, gcIsDue, leavesWork, mergeIsDue } from './decisions.ts';
+import { copyIsDue, gcIsDue, gcPauseMs, leavesWork, mergeIsDue } from './decisions.ts';
 import type { DispatchedKind } from './dispatched-kinds.ts';
 
 /** One kind of recurring task of a cluster. A tick is one of its scheduled times, and is covered once a task has done its work. */
@@ -68,7 +68,7 @@ function garbageCollections(options: ClusterScheduleOptions): RecurringJob[] {
       const lastFullMs = full?.ok === true ? Date.parse(full.finishedAt) : undefined;
       const lastGcMs = gc === undefined ? undefined : Date.parse(gc.finishedAt);
       const leftWork = gc !== undefined && leavesWork(gc);
-      const retryAfterMs = Math.max(GC_AGAIN_MS_MIN, spec.retention.graceMs);
+      const retryAfterMs = Math.max(GC_AGAIN_MS_MIN, spec.retention.graceMs, gc === undefined ? 0 : gcPauseMs(gc));
       const periods = { sweepEveryMs: settings.schedulerGcRestsEveryMs, retryAfterMs };
       return gcIsDue({ lastFullMs, lastGcMs, leftWork }, { nowMs: clock.now(), ...periods });
     },

@@ -221,14 +221,15 @@ export async function readProof(
   return await readRecord(store, key, { decode: decodeProofRecord, damaged, ...options });
 }
 
-/** Lists all witnesses by timeline, then by revision; reads none. */
+/** Lists the witnesses, or those from a revision on, by timeline and then by revision; reads none. */
 export async function listWitnesses(
   store: ObjectStore,
   cluster: string,
-  options: Reading = {},
+  { from, ...options }: Reading & { from?: { timeline: number; revision: number } } = {},
 ): Promise<WitnessEntry[]> {
+  const start = from && { after: witnessKey({ cluster, ...from, askedAtMs: 0, memberId: '0' }) };
   const entries: WitnessEntry[] = [];
-  for await (const { key } of store.list(witnessPrefix(cluster), withSignal(options))) {
+  for await (const { key } of store.list(witnessPrefix(cluster), { ...start, ...withSignal(options) })) {
     const parsed = parseObjectKey(key);
     if (parsed?.kind === 'witness') entries.push({ ...parsed, key });
   }

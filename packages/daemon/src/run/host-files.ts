@@ -24,6 +24,8 @@ import type { HostFilesAlert } from './host-files-alert.ts';
 import { readSealedFiles, sealFiles, type SealedFiles } from './sealed-files.ts';
 
 const POLL_PERIOD_MS = 30_000;
+/** Each host pays for its listings, so a bucket whose newest full is old and has these files is listed only at every fourth poll. */
+const RARE_FULLS = { ageMs: 3_600_000, polls: 4 };
 /** While there is no full yet: the first one follows soon. */
 const FIRST_POLLS_MS = 2_000;
 /** Linux has the same limit for host names. */
@@ -129,6 +131,11 @@ export class HostFilesBackup {
       : (versions.get(this.#host) ?? 0) >= this.#sealed.changedAtMs;
   }
 
+  #isSettled(full: NewestFull | undefined): boolean {
+    if (full === undefined || this.#context.cluster.store.provider === 'Local') return false;
+    return this.#isStoredBeside(full) && Date.now() - full.createdAtMs > RARE_FULLS.ageMs;
+  }
+
   /** Stores the files beside each new full, whichever host takes it, until this object is disposed. */
   async follow(
     alert: HostFilesAlert,
@@ -138,14 +145,15 @@ export class HostFilesBackup {
     let fulls: FullFollower | undefined;
     let reported = '';
     let pauseMs = pollPeriodMs;
-    for (let isFirst = true; !this.#stopping.signal.aborted; isFirst = false) {
+    let full: NewestFull | undefined;
+    for (let poll = 0; !this.#stopping.signal.aborted; poll++) {
       try {
         // A wrong path, and its correction, show at once and not only at the next full.
-        if (isFirst || alert.isRaised || this.#options.controlPlaneFiles === true) {
+        if (poll === 0 || alert.isRaised || this.#options.controlPlaneFiles === true) {
           await this.#seal();
         }
         fulls ??= new FullFollower(await this.#openStore(), cluster.name);
-        const full = await fulls.newest();
+        if (poll % RARE_FULLS.polls === 0 || !this.#isSettled(full)) full = await fulls.newest();
         pauseMs = full === undefined ? Math.min(FIRST_POLLS_MS, pollPeriodMs) : pollPeriodMs;
         if (full !== undefined && !this.#isStoredBeside(full) && (await this.#isOurs(full.key))) {
           const { key, count, bytes } = await this.storeBeside(full.key);

@@ -1,8 +1,16 @@
 import { fullId, hostFilesFolder } from '../../repository/host-files-key.ts';
-import { clusterPrefix, parseObjectKey, timelinePrefix, type FullKeyFacts } from '../../repository/object-key.ts';
+import {
+  clusterPrefix,
+  parseObjectKey,
+  timelinePrefix,
+  timelineRecordKey,
+  type FullKeyFacts,
+} from '../../repository/object-key.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 
 const TIMELINE = /\/t(\d{8})\//;
+/** A search for timelines gets a whole page of the witnesses that follow them. It is needed only for one that lacks its record. */
+const SEARCH_PERIOD_MS = 3_600_000;
 
 export interface NewestFull extends FullKeyFacts {
   key: string;
@@ -12,11 +20,12 @@ export interface NewestFull extends FullKeyFacts {
   versions: Map<string, number>;
 }
 
-/** Polls a repository for its newest full snapshot and the host files beside it. A poll usually takes two short listings. */
+/** Polls a repository for its newest full snapshot and the host files beside it. A poll usually takes a stat and a short listing. */
 export class FullFollower {
   readonly #store: ObjectStore;
   readonly #cluster: string;
   #timeline = 0;
+  #searchedMs = -Infinity;
   /** The next listing of fulls starts after this key. */
   #after: string | undefined;
 
@@ -27,9 +36,12 @@ export class FullFollower {
 
   /** Returns the newest complete full of the newest timeline. @throws EtcdOpsError STORE_... */
   async newest(): Promise<NewestFull | undefined> {
-    for (let next = await this.#nextTimeline(); next > 0; next = await this.#nextTimeline()) {
-      this.#timeline = next;
-      this.#after = undefined;
+    if (await this.#mayHaveNewTimeline()) {
+      for (let next = await this.#nextTimeline(); next > 0; next = await this.#nextTimeline()) {
+        this.#timeline = next;
+        this.#after = undefined;
+      }
+      this.#searchedMs = performance.now();
     }
     if (this.#timeline === 0) return undefined;
     const folder = `${timelinePrefix(this.#cluster, this.#timeline)}full/`;
@@ -46,6 +58,12 @@ export class FullFollower {
     }
     if (newest !== undefined) this.#after = folder + hostFilesFolder(newest).full;
     return newest;
+  }
+
+  async #mayHaveNewTimeline(): Promise<boolean> {
+    if (this.#after === undefined || this.#store.localPath !== undefined) return true;
+    if (performance.now() - this.#searchedMs > SEARCH_PERIOD_MS) return true;
+    return (await this.#store.stat(timelineRecordKey(this.#cluster, this.#timeline + 1))) !== undefined;
   }
 
   /** Returns the number of the next timeline in the store, or 0 if the current one is the newest. */
