@@ -1,5 +1,12 @@
 import { lastDone, lastDoneKey, positionKey, positions, type Bus, type ClusterSpec } from '@etcd-ops/bus';
-import { isEtcdOpsError, readInventory, seenMsOf, type ObjectStore, type TimelineInventory } from '@etcd-ops/core';
+import {
+  isEtcdOpsError,
+  listingCacheOf,
+  readInventory,
+  seenMsOf,
+  type ObjectStore,
+  type TimelineInventory,
+} from '@etcd-ops/core';
 import { compareHistory, type EtcdCluster, type EtcdMember } from '@etcd-ops/etcd-client';
 import type { Clock, Logger } from '@etcd-ops/service-kit';
 
@@ -96,7 +103,10 @@ async function agedRevision(
   keepMs: number,
   { openStore, clock, signal }: CompactOptions,
 ): Promise<number | undefined> {
-  const { timelines } = await readInventory(await openStore(store), name, { signal });
+  // Only the times in the names count, and those hold even if an object is gone.
+  const ages = { delta: 0, full: 0, timeline: 0, others: Infinity };
+  const listed = await listingCacheOf(await openStore(store), name).view(ages, signal);
+  const { timelines } = await readInventory(listed, name, { signal });
   const newest = timelines.at(-1);
   return newest === undefined ? undefined : revisionAt(newest, clock.now() - keepMs);
 }

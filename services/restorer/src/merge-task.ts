@@ -3,11 +3,13 @@ import {
   describeError,
   holdObjects,
   isEtcdOpsError,
+  listingCacheOf,
   mergeDeltas,
   planMerges,
   readInventory,
   type Identities,
   type Inventory,
+  type ListingAges,
   type MergedDelta,
   type MergeJob,
   type ObjectStore,
@@ -44,6 +46,8 @@ const WINDOW_ERROR_CODES = [
   // With another codec than its first delta, the merged one may exceed the size limit of deltas.
   'LIMIT_EXCEEDED',
 ] as const;
+/** The readings of the repository usually look for a new timeline sooner than this. */
+const TIMELINE_AGE_MS = 15 * 60_000;
 /** Maximum number of keys in an entry of the task history. */
 const KEYS_MAX = 8;
 
@@ -59,20 +63,27 @@ export async function runMergeTask({ spec, store, clock, context, ...rest }: Mer
   const hasKeys = rest.identities !== undefined && rest.recipients !== undefined;
   let locked = 0;
   let summaries: Inventory['summaries'];
-  const plan = async (): Promise<MergeJob[]> => {
-    const inventory = await readInventory(store, spec.name, { signal });
+  const cache = listingCacheOf(store, spec.name);
+  const nowMs = clock.now();
+  const plan = async (ages: ListingAges): Promise<MergeJob[]> => {
+    const inventory = await readInventory(await cache.view(ages, signal), spec.name, { signal });
     ({ summaries } = inventory);
-    const all = planMerges(inventory, { windowsMs, settleMs, bytesMax }, clock.now(), rest.failed.of(spec.name));
+    const all = planMerges(inventory, { windowsMs, settleMs, bytesMax }, nowMs, rest.failed.of(spec.name));
     const open = all.filter(({ inputs }) => hasKeys || inputs.every(({ encryption }) => encryption === undefined));
     locked = all.length - open.length;
     return open;
   };
-  if ((await plan()).length === 0) {
+  const due = await plan({ delta: 0, timeline: TIMELINE_AGE_MS, others: Infinity });
+  if (due.length === 0) {
     return { changed: false, summary: { windows: 0, merged: 0, ...(locked === 0 ? {} : { locked }) } };
   }
   // A hold keeps retention from removing what is read; only objects listed after it count.
   await using _hold = await holdObjects(store, { cluster: spec.name, purpose: 'merge' });
-  const jobs = await plan();
+  for (const [timeline, [oldest]] of Map.groupBy(due, (job) => job.timeline)) {
+    // This also shows what another restorer has merged.
+    await cache.listFrom({ timeline, first: oldest!.inputs[0]!.first }, signal);
+  }
+  const jobs = await plan({ others: Infinity });
   const bytesTotal = jobs.reduce((sum, { bytes }) => sum + bytes, 0);
   const merged: MergedDelta[] = [];
   let skipped = 0;

@@ -1,8 +1,9 @@
 import { connectStream, type Bus } from '@etcd-ops/bus';
 import {
-  readInventoryHead,
-  readInventory,
   readDeltaEnd,
+  readInventory,
+  readInventoryHead,
+  withFreshEnd,
   type DeltaEntry,
   type ObjectStore,
   type RepositoryHead,
@@ -26,7 +27,7 @@ export async function positionFromRepository({
   cluster: string;
   signal: AbortSignal;
 }): Promise<CutPosition | undefined> {
-  const inventory = await readInventory(store, cluster, { signal });
+  const inventory = await readInventory(await withFreshEnd(store, cluster, signal), cluster, { signal });
   const head = await readInventoryHead(store, inventory, { signal });
   if (head === undefined) return undefined;
   const deltas = inventory.timelines.find(({ timeline }) => timeline === head.timeline)?.deltas ?? [];

@@ -1,5 +1,5 @@
 import type { FullTask } from '@etcd-ops/bus';
-import { isOfCluster, listProofs, readInventory, type FullEntry, type ObjectStore } from '@etcd-ops/core';
+import { isOfCluster, listProofs, readInventory, withFreshEnd, type FullEntry, type ObjectStore } from '@etcd-ops/core';
 
 /** What the repository shows about earlier backups when NATS has no record of them. */
 export interface RecalledBackups {
@@ -19,7 +19,7 @@ export async function recallBackups(
   signal: AbortSignal,
 ): Promise<RecalledBackups> {
   if (tick === undefined) return {};
-  const { timelines } = await readInventory(store, cluster, { signal });
+  const { timelines } = await readInventory(await withFreshEnd(store, cluster, signal), cluster, { signal });
   const fulls = timelines.at(-1)?.fulls.filter(isOfCluster) ?? [];
   const [oldest, newest] = [fulls[0], fulls.at(-1)];
   if (oldest === undefined || newest === undefined) return {};

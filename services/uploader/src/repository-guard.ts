@@ -9,6 +9,7 @@ import {
   RepositoryClaim,
   repositoryHead,
   repositoryInUse,
+  withFreshEnd,
   type ObjectStore,
 } from '@etcd-ops/core';
 import type { EtcdCluster } from '@etcd-ops/etcd-client';
@@ -126,7 +127,7 @@ async function isCapturedByWriter(
   const deadline = clock.now() + Math.min(2 * spec.snapshots.deltaPeriodMs + GUEST_WAIT_MS.extra, GUEST_WAIT_MS.max);
   while (clock.now() < deadline) {
     await clock.sleep(GUEST_WAIT_MS.poll, signal);
-    const head = await repositoryHead(store, spec.name);
+    const head = await repositoryHead(await withFreshEnd(store, spec.name), spec.name);
     if (head?.timeline !== timeline) return false;
     if (head.revision >= revision) return true;
   }

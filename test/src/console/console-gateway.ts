@@ -1,5 +1,5 @@
 import { snapshotDownloads } from '@etcd-ops/actions/restore';
-import { LocalStore, openFileMoment, readInventory, type MomentCacheOptions } from '@etcd-ops/core';
+import { LocalStore, openFileMoment, type MomentCacheOptions } from '@etcd-ops/core';
 import {
   createGateway,
   FileSource,
@@ -27,7 +27,6 @@ export async function consoleGateway(
     identities: undefined,
     isTranslated: false,
     flags,
-    readInventory: async () => await readInventory(store, cluster),
   });
   const faults: unknown[] = [];
   const audit: AuditLine[] = [];

@@ -6,7 +6,6 @@ import {
   readProofs,
   restorableRanges,
   type Inventory,
-  type ObjectInfo,
   type ObjectStore,
 } from '@etcd-ops/core';
 import { readBackupFacts, withStoredEnd, type BackupFacts } from './backup-facts.ts';
@@ -20,7 +19,6 @@ export type RepositoryReading = NonNullable<ClusterReport['repository']>;
 
 /** What a reading was judged from. */
 export interface RepositoryContents {
-  listed: ObjectInfo[];
   inventory: Inventory;
   backups: BackupFacts;
 }
@@ -45,14 +43,13 @@ export async function readRepositoryProblems(
   options: ReadingOptions,
 ): Promise<{ reading: RepositoryReading; contents: RepositoryContents | undefined }> {
   const { cluster, durable, recipients, prover, nowMs, signal } = options;
-  const listed: ObjectInfo[] = [];
   let contents: RepositoryContents | undefined;
   const found: Omit<RepositoryReading, 'problems'> = { at: new Date(nowMs).toISOString() };
   let problems: HealthProblem[];
   try {
     const store = await openStore();
     const [inventory, proofs] = await Promise.all([
-      readInventory(store, cluster, { signal, onListed: (object) => listed.push(object) }),
+      readInventory(store, cluster, { signal }),
       readProofs(store, cluster, { signal }),
     ]);
     const isEncrypted = inventory.timelines.some(({ fulls }) => fulls.at(-1)?.manifest.encryption !== undefined);
@@ -71,7 +68,7 @@ export async function readRepositoryProblems(
     }
     problems = judgeRepository({ ...backups, sealed }, { nowMs: Date.now() });
     found.invariants = repositoryEvidence(backups);
-    contents = { listed, inventory, backups };
+    contents = { inventory, backups };
   } catch (error) {
     const isLate = signal.reason instanceof DOMException && signal.reason.name === 'TimeoutError';
     const cause = isLate ? new EtcdOpsError('STORE_FAILED', { message: 'The store did not answer in time' }) : error;

@@ -1,6 +1,6 @@
 import { LiveSource } from '@etcd-ops/actions/live';
 import { snapshotDownloads } from '@etcd-ops/actions/restore';
-import { isEtcdOpsError, noBackup, openFileMoment, readInventory, type MomentCacheOptions } from '@etcd-ops/core';
+import { isEtcdOpsError, noBackup, openFileMoment, type MomentCacheOptions } from '@etcd-ops/core';
 import { FileSource, LocalReads, RepositorySource, type ClusterSource } from '@etcd-ops/gateway';
 import { startHeapCollector } from '@etcd-ops/service-kit';
 import { localize, type LocalizedText, terminalLanguage } from '@etcd-ops/texts';
@@ -115,13 +115,11 @@ async function openRepositorySource(options: UiOptions, { signal, opened }: Cont
   const { store, inventory, identities, isTranslated } = repository;
   // Reports a misspelt cluster name in the terminal, where it was typed.
   if (inventory.timelines.every(({ fulls }) => fulls.length === 0)) throw noBackup(inventory);
-  const list = async (): Promise<typeof inventory> =>
-    isTranslated ? inventory : await readInventory(store, options.clusterName);
   return new RepositorySource({
     snapshotWriter: snapshotDownloads,
     name: options.clusterName,
     store,
-    readInventory: list,
+    ...(isTranslated && { readInventory: () => Promise.resolve(inventory) }),
     identities,
     isTranslated,
     flags: storeFlagsOf({ ...options }),

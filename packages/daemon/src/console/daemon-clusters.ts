@@ -2,7 +2,7 @@ import { backupsInStore, flushedBackups } from '@etcd-ops/actions/undelete';
 import { LiveCluster, type Live, type OwnBackups } from '@etcd-ops/actions/live';
 import { snapshotDownloads } from '@etcd-ops/actions/restore';
 import { type Bus, type ClusterSpec, flushEvents } from '@etcd-ops/bus';
-import { nearestName, openStore, readInventory, type Identities, type MomentCacheOptions } from '@etcd-ops/core';
+import { nearestName, openStore, type Identities, type MomentCacheOptions } from '@etcd-ops/core';
 import { LocalReads, RepositorySource, type NearbyClusters } from '@etcd-ops/gateway';
 import { etcdAccess } from '@etcd-ops/service-kit';
 import { UsageError } from '@etcd-ops/texts';
@@ -140,7 +140,6 @@ export class DaemonClusters implements NearbyClusters, AsyncDisposable {
         isTranslated: false,
         flags: ['--cluster-name', name, ...known.flags.store],
         snapshotWriter: snapshotDownloads,
-        readInventory: async () => await readInventory(store, name),
       }),
     );
     this.#withSource.add(known);

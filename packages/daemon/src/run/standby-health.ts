@@ -7,7 +7,7 @@ import {
   type HealthFacts,
 } from '@etcd-ops/actions/health';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { readInventory, readProofs, type Clock } from '@etcd-ops/core';
+import { listingCacheOf, readInventory, readProofs, type Clock } from '@etcd-ops/core';
 import type { Invariants } from '@etcd-ops/texts';
 import { assess } from './standby-observer.ts';
 import type { WriterPoll } from './writer-poll.ts';
@@ -53,7 +53,7 @@ export class StandbyHealth {
 /** @throws EtcdOpsError STORE_..., CANCELLED. */
 export async function readStandbyFacts(spec: ClusterSpec, writers: WriterPoll): Promise<HealthFacts> {
   const signal = AbortSignal.timeout(TIMEOUT_MS);
-  const store = await writers.openStore();
+  const store = await listingCacheOf(await writers.openStore(), spec.name).view({ others: 0 }, signal);
   const [inventory, proofs, entries, members] = await Promise.all([
     readInventory(store, spec.name, { signal }),
     readProofs(store, spec.name, { signal }),

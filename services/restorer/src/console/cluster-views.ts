@@ -1,5 +1,5 @@
 import type { ViewName, ViewRequest } from '@etcd-ops/bus';
-import { EtcdOpsError, issueText, type MomentCacheOptions, readInventory, retentionPolicyOf } from '@etcd-ops/core';
+import { EtcdOpsError, issueText, retentionPolicyOf, type MomentCacheOptions } from '@etcd-ops/core';
 import {
   activityQuerySchema,
   deletedQuerySchema,
@@ -68,7 +68,6 @@ export class ClusterViews implements AsyncDisposable {
           policy: retentionPolicyOf({ ...spec.retention, timeZone: spec.timezone }),
           orphanGraceMs: ORPHAN_GRACE_MS,
         },
-        readInventory: async () => await readInventory(store, cluster),
       }),
     );
     this.#sourcesAtMs.set(cluster, nowMs);

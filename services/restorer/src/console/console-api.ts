@@ -18,7 +18,7 @@ import {
   type ClusterSpec,
   type SettingsAnswer,
 } from '@etcd-ops/bus';
-import { readRetentionRecords } from '@etcd-ops/core';
+import { listingCacheOf, readRetentionRecords } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { specOf } from '../accept-request.ts';
 import type { ReadPart } from '../reads/read-parts.ts';
@@ -106,6 +106,7 @@ export function createConsoleApi({ context, identitiesAtHand, restoreRoots, stop
       handler: async (request, { signal }) => {
         const identities = await identitiesAtHand(request.cluster);
         const answer = await changePin(request, { context, identities, signal });
+        listingCacheOf(await context.openStore(specOf(context, request.cluster).store), request.cluster).expire();
         alarms.forget(request.cluster);
         repositories.forget(request.cluster);
         return answer;

@@ -1,6 +1,6 @@
 import { readFingerprints, readRepositoryProblems, type RepositoryReading } from '@etcd-ops/actions/health';
 import type { ClusterSpec, ClusterReport } from '@etcd-ops/bus';
-import { listProofs, responseTimeout, type Identities } from '@etcd-ops/core';
+import { listingCacheOf, listProofs, responseTimeout, type Identities, type ObjectStore } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { acceptVerify, specOf } from '../accept-request.ts';
 import type { IdentityLoader } from '../identities-at-hand.ts';
@@ -11,6 +11,8 @@ import type { RepositorySource } from './repository-readings.ts';
 /** Timeout for inspecting one repository. The other repositories in the same store wait meanwhile. */
 const READING_TIMEOUT_MS = 120_000;
 const PROBE_TIMEOUT_MS = 15_000;
+/** While an object is damaged, everything is listed this often, so that its removal or return shows. */
+const DAMAGED_LISTING_MS = 10 * 60_000;
 /** Minimum interval between two requests for a proof of one repository. */
 const ORDER_AGAIN_MS = 6 * 3_600_000;
 /** Tolerance for the time of a proof. A proof is dated by the clock of another host, and stored a little later. */
@@ -32,6 +34,8 @@ export class RepositoryReader implements RepositorySource {
   #healthy: { settings: string; probe: ChainProbe } | undefined;
   /** True if repairs were not allowed at the last reading. Once they are, a new reading is forced, because a loss may be unrecorded. */
   #isRepairDeferred = false;
+  /** How old the whole listing may be at the next reading. */
+  #listingAgeMs = Infinity;
 
   constructor(context: ServiceContext, loadIdentities: IdentityLoader, stop: AbortSignal) {
     this.#context = context;
@@ -58,7 +62,9 @@ export class RepositoryReader implements RepositorySource {
             this.#context.logger.warn({ cluster: spec.name, error }, 'Could not repair the repository');
           }
         });
-      return isChanged === true ? (await this.#readWhole(spec, report, signal)).reading : reading;
+      if (isChanged !== true) return reading;
+      this.#listingAgeMs = 0;
+      return (await this.#readWhole(spec, report, signal)).reading;
     } catch (error) {
       return this.#logFailure(report.cluster, error);
     }
@@ -90,18 +96,26 @@ export class RepositoryReader implements RepositorySource {
       orderProof: spec.proof.enabled ? (hasKey: boolean) => this.#orderProof(cluster, hasKey, signal) : undefined,
     };
     const recipients = await readFingerprints(spec);
-    const open = async () => await this.#context.openStore(spec.store);
+    const beganMs = performance.now();
+    let listed: { state: symbol; isFresh: boolean } | undefined;
+    const read = (whole: number): ReturnType<typeof readRepositoryProblems> => {
+      const open = async (): Promise<ObjectStore> => {
+        const cache = listingCacheOf(await this.#context.openStore(spec.store), cluster);
+        if (whole === 0) cache.expire();
+        const view = await cache.view({ whole, others: 0 }, signal);
+        listed = { state: cache.state, isFresh: cache.isListedSince(beganMs) };
+        return view;
+      };
+      return readRepositoryProblems(open, { cluster, durable, recipients, prover, nowMs: Date.now(), signal });
+    };
     this.#healthy = undefined;
-    const found = await readRepositoryProblems(open, {
-      cluster,
-      durable,
-      recipients,
-      prover,
-      nowMs: Date.now(),
-      signal,
-    });
-    if (found.contents !== undefined && !Object.values(found.reading.invariants!).includes('no')) {
-      this.#healthy = { settings: settingsOf(spec, recipients), probe: new ChainProbe(found.contents) };
+    let found = await read(this.#listingAgeMs);
+    // No alarm and no repair rests on names from memory.
+    if (!isIntact(found.reading) && listed?.isFresh === false) found = await read(0);
+    this.#listingAgeMs = found.reading.problems.some(({ id }) => id === 'damaged') ? DAMAGED_LISTING_MS : Infinity;
+    if (found.contents !== undefined && isIntact(found.reading)) {
+      const probe = new ChainProbe(found.contents.inventory, listed!.state);
+      this.#healthy = { settings: settingsOf(spec, recipients), probe };
     }
     return found;
   }
@@ -136,6 +150,10 @@ export class RepositoryReader implements RepositorySource {
   #logFailure(cluster: string, error: unknown): undefined {
     if (!this.#stop.aborted) this.#context.logger.warn({ endpoint: 'fleet', cluster, error }, 'A request failed');
   }
+}
+
+function isIntact({ invariants }: RepositoryReading): boolean {
+  return invariants !== undefined && !Object.values(invariants).includes('no');
 }
 
 function settingsOf({ store }: ClusterSpec, recipients: readonly string[] | undefined): string {

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { serverOf, type RepositoryReading } from '@etcd-ops/actions/health';
 import type { ClusterReport } from '@etcd-ops/bus';
 
-/** Interval between readings. Only they reveal changes that others make to a store. Each costs a listing, and a request per full. */
+/** Interval between readings. Only they reveal changes that others make to a store. Each lists the ends of all folders. */
 const PERIOD_MS = 10 * 60_000;
 /** The interval grows by this time per cluster, so that a thousand clusters are read once an hour. */
 const PERIOD_MS_PER_CLUSTER = 3_600;

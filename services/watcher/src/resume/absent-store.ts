@@ -4,6 +4,7 @@ import {
   listWriters,
   readRepositoryNames,
   sleepForResponse,
+  withFreshEnd,
   type ObjectStore,
   type RepositoryNames,
 } from '@etcd-ops/core';
@@ -25,7 +26,9 @@ export async function tryListRepository(tools: StoreTools): Promise<RepositoryNa
   const signal = AbortSignal.any([tools.signal, ended.signal]);
   try {
     const opening = context.openStore(spec.store);
-    const listing = opening.then((store) => readRepositoryNames(store, spec.name, { signal }));
+    const listing = opening.then(
+      async (store) => await readRepositoryNames(await withFreshEnd(store, spec.name, signal), spec.name, { signal }),
+    );
     return await Promise.race([listing, detectOutage(opening, { context, spec, signal })]);
   } catch (error) {
     if (tools.signal.aborted || !isEtcdOpsError(error)) throw error;

@@ -1,5 +1,5 @@
 import { positionKey, positions, type Bus, type ClusterSpec, type LastEvent } from '@etcd-ops/bus';
-import { readInventoryHead, readInventory } from '@etcd-ops/core';
+import { readInventory, readInventoryHead, withFreshEnd } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import type { CapturedPoint, RepositoryPoint } from './resume-point.ts';
 
@@ -29,7 +29,7 @@ export async function readRepositoryPoint(
   spec: ClusterSpec,
 ): Promise<RepositoryPoint | undefined> {
   const store = await context.openStore(spec.store);
-  const inventory = await readInventory(store, spec.name);
+  const inventory = await readInventory(await withFreshEnd(store, spec.name), spec.name);
   const head = await readInventoryHead(store, inventory);
   if (head === undefined) return undefined;
   const { timeline, revision, digest, clusterId, newestTimeline } = head;

@@ -1,5 +1,12 @@
 import { lastDone, lastDoneKey, type ClusterSpec } from '@etcd-ops/bus';
-import { authDiffers, describeError, isEtcdOpsError, readInventory, type AuthState } from '@etcd-ops/core';
+import {
+  authDiffers,
+  describeError,
+  isEtcdOpsError,
+  readInventory,
+  withFreshEnd,
+  type AuthState,
+} from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { z } from 'zod';
 import { requestFull } from '../capture/full-request.ts';
@@ -129,6 +136,7 @@ async function readRecorded(
   const done = (await lastDone(context.bus).get(lastDoneKey('full', spec.name)))?.value;
   const recorded = authStateSchema.safeParse(done?.summary).data ?? known;
   if (recorded !== undefined || done === undefined) return recorded;
-  const { timelines } = await readInventory(await context.openStore(spec.store), spec.name, { signal });
+  const store = await withFreshEnd(await context.openStore(spec.store), spec.name, signal);
+  const { timelines } = await readInventory(store, spec.name, { signal });
   return timelines.flatMap(({ fulls }) => fulls).at(-1)?.manifest ?? {};
 }

@@ -1,16 +1,20 @@
 import {
+  isEtcdOpsError,
+  keyAfter,
+  listingCacheOf,
+  openMoment,
+  planRestoreFrom,
+  readInventory,
+  readProofs,
+  sendWarnings,
   type HistoryEntry,
   type Identities,
   type Inventory,
-  keyAfter,
   type KeyHistoryOptions,
+  type ListingAges,
   type ObjectStore,
-  openMoment,
-  planRestoreFrom,
   type Proofs,
-  readProofs,
   type RestoreTarget,
-  sendWarnings,
   type StoredMoment,
 } from '@etcd-ops/core';
 import type { Activity, ActivityQuery, Cluster, Timeline } from '../schemas/timeline.ts';
@@ -31,8 +35,8 @@ import { openHistory } from '../../reads/read-history.ts';
 export interface RepositorySourceOptions {
   name: string;
   store: ObjectStore;
-  /** Lists the repository again. */
-  readInventory: () => Promise<Inventory>;
+  /** Takes the place of the store's listing, as for a converted copy. */
+  readInventory?: () => Promise<Inventory>;
   identities: Identities | undefined;
   /** True for a converted copy of another tool's backups. It is temporary, so its moments are not cached. */
   isTranslated: boolean;
@@ -43,8 +47,10 @@ export interface RepositorySourceOptions {
   snapshotWriter?: SnapshotWriter;
 }
 
-/** Reuses a listing for this long, for the several requests of one page. */
-const LISTING_MS = 2_000;
+/** What a user asks for is answered from the present names. The several requests of one page share them. */
+const ASKED: ListingAges = { others: 2_000 };
+/** An open page asks for its timeline and its chart all day. Most of these ages are those that a restorer's checks keep anyway. */
+const POLLED: ListingAges = { delta: 65_000, pin: 120_000, full: 120_000, others: 11 * 60_000 };
 /** Maximum number of pins whose exact time is looked up, at one read each. Older pins get the end time of their delta. */
 const TIMED_PINS_MAX = 50;
 const NO_PROOFS: Proofs = { chains: [], edges: [], provenChains: [], damaged: [] };
@@ -57,7 +63,6 @@ export class RepositorySource implements ClusterSource {
   readonly #options: RepositorySourceOptions;
   /** Caches the time of each moment. */
   readonly #times = new Map<string, { time?: string }>();
-  #listing: { atMs: number; inventory: Promise<Inventory> } | undefined;
 
   constructor(options: RepositorySourceOptions) {
     this.#options = options;
@@ -81,20 +86,25 @@ export class RepositorySource implements ClusterSource {
   }
 
   async timeline(): Promise<Timeline> {
-    const [inventory, proofs] = await Promise.all([this.#inventory(), this.#proofs()]);
+    const [inventory, proofs] = await Promise.all([this.#inventory(POLLED), this.#proofs()]);
     const timeline = describeTimeline(inventory, proofs, this.#options.retention);
-    const pins = timeline.pins.slice(-TIMED_PINS_MAX).map(async (pin) => ({ ...pin, ...(await this.#timeOf(pin)) }));
+    const pins = timeline.pins
+      .slice(-TIMED_PINS_MAX)
+      .map(async (pin) => ({ ...pin, ...(await this.#timeOf(pin, inventory)) }));
     return { ...timeline, pins: [...timeline.pins.slice(0, -TIMED_PINS_MAX), ...(await Promise.all(pins))] };
   }
 
   async activity(query: ActivityQuery): Promise<Activity> {
     const { store, identities } = this.#options;
-    return await countActivity(await this.#inventory(), query, { store, identities });
+    return await this.#withInventory(POLLED, (inventory) => countActivity(inventory, query, { store, identities }));
   }
 
-  async findMoment({ revision, time, beforeDelete, timeline }: FindMomentQuery): Promise<Moment> {
+  async findMoment(query: FindMomentQuery): Promise<Moment> {
+    return await this.#withInventory(ASKED, (inventory) => this.#findIn(inventory, query));
+  }
+
+  async #findIn(inventory: Inventory, { revision, time, beforeDelete, timeline }: FindMomentQuery): Promise<Moment> {
     const { store, identities } = this.#options;
-    const inventory = await this.#inventory();
     const only = timeline === undefined ? {} : { timeline };
     const deletion = await findBeforeDelete(store, inventory, { prefix: beforeDelete, timeline }, { identities });
     const target: RestoreTarget =
@@ -132,10 +142,10 @@ export class RepositorySource implements ClusterSource {
   }
 
   /** Returns the time under which the pages show a moment; nothing if it cannot be read now. */
-  async #timeOf({ revision, timeline }: StateId): Promise<{ time?: string }> {
+  async #timeOf({ revision, timeline }: StateId, inventory: Inventory): Promise<{ time?: string }> {
     const id = momentId({ revision, timeline });
     if (!this.#times.has(id)) {
-      const moment = await this.findMoment({ revision, timeline }).catch(() => undefined);
+      const moment = await this.#findIn(inventory, { revision, timeline }).catch(() => undefined);
       if (moment?.id === id && moment.time !== undefined) this.#times.set(id, { time: moment.time });
     }
     return this.#times.get(id) ?? {};
@@ -147,20 +157,26 @@ export class RepositorySource implements ClusterSource {
   }
 
   async #proofs(): Promise<Proofs> {
-    const { store, name, isTranslated } = this.#options;
-    return isTranslated ? NO_PROOFS : await readProofs(store, name);
+    const { name, isTranslated } = this.#options;
+    return isTranslated ? NO_PROOFS : await readProofs(await this.#listed(POLLED), name);
   }
 
-  async #inventory(): Promise<Inventory> {
-    const nowMs = Date.now();
-    if (this.#listing === undefined || nowMs - this.#listing.atMs > LISTING_MS) {
-      this.#listing = { atMs: nowMs, inventory: this.#options.readInventory() };
-    }
+  async #inventory(ages = ASKED): Promise<Inventory> {
+    return await (this.#options.readInventory?.() ?? readInventory(await this.#listed(ages), this.#options.name));
+  }
+
+  /** Reads once more with a whole listing if retention has removed an object since the last one. */
+  async #withInventory<Result>(ages: ListingAges, read: (inventory: Inventory) => Promise<Result>): Promise<Result> {
     try {
-      return await this.#listing.inventory;
+      return await read(await this.#inventory(ages));
     } catch (error) {
-      this.#listing = undefined;
-      throw error;
+      if (!isEtcdOpsError(error, 'STORE_NOT_FOUND')) throw error;
+      return await read(await this.#inventory({ ...ages, whole: 0 }));
     }
+  }
+
+  async #listed(ages: ListingAges): Promise<ObjectStore> {
+    const cache = listingCacheOf(this.#options.store, this.#options.name);
+    return await cache.view(cache.isCheap && ages === POLLED ? ASKED : ages);
   }
 }

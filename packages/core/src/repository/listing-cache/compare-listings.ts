@@ -1,0 +1,50 @@
+import type { ObjectInfo } from '../../storage/common/object-store.ts';
+import { parseObjectKey } from '../object-key.ts';
+
+const BACKUP_KINDS = ['cluster', 'timeline', 'full', 'manifest', 'delta'];
+
+export interface ListingChange {
+  /** The keys of the objects that were deleted or replaced. */
+  gone: string[];
+  /** A part of the backups is gone, or a mark of retention. Objects outside the compared range are then probably gone, too. */
+  hasRemovals: boolean;
+  /** The backups have changed in another way than by deltas that continue or merge the earlier ones. */
+  isUnusual: boolean;
+}
+
+/** Compares two listings of the same range of one folder. */
+export function compareListings(before: readonly ObjectInfo[], now: readonly ObjectInfo[]): ListingChange {
+  const added = new Map(now.map((object) => [object.key, object]));
+  const gone: string[] = [];
+  for (const { key, bytes, modifiedAtMs } of before) {
+    const found = added.get(key);
+    if (found?.bytes === bytes && found.modifiedAtMs === modifiedAtMs) added.delete(key);
+    else gone.push(key);
+  }
+  const [goneKinds, addedKinds] = [kindsOf(gone), kindsOf([...added.keys()])];
+  const hasLoss = BACKUP_KINDS.some((kind) => goneKinds.has(kind));
+  const hasOddAddition = addedKinds.has('delta')
+    ? !fitIn(added, now)
+    : BACKUP_KINDS.some((kind) => addedKinds.has(kind));
+  return { gone, hasRemovals: hasLoss || goneKinds.has('mark'), isUnusual: hasLoss || hasOddAddition };
+}
+
+function kindsOf(keys: readonly string[]): Set<string | undefined> {
+  return new Set(keys.map((key) => parseObjectKey(key)?.kind));
+}
+
+/** Returns whether each added delta begins where those before it end, or begins and ends with smaller ones, as a merged delta does. */
+function fitIn(added: ReadonlyMap<string, unknown>, all: readonly ObjectInfo[]): boolean {
+  const deltas = all.flatMap(({ key }) => {
+    const name = parseObjectKey(key);
+    return name?.kind === 'delta' ? { key, first: name.first, last: name.last } : [];
+  });
+  const highestFirstByLast = new Map(deltas.map(({ first, last }) => [last, first]));
+  let end = -1;
+  return deltas.every(({ key, first, last }, index) => {
+    const continues = first === end + 1;
+    const merges = (deltas[index - 1]?.first ?? first) === first && highestFirstByLast.get(last)! > first;
+    end = Math.max(end, last);
+    return !added.has(key) || continues || merges;
+  });
+}

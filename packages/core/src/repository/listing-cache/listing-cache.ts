@@ -1,0 +1,321 @@
+// A process that runs for months keeps the listing of each repository, and lists again only where objects are added.
+//
+// - Names in the large folders of a timeline begin with a revision, so only the end of such a folder is listed. Small ones are listed whole.
+// - The whole repository is listed at an interval that grows with its size, so that the cost for each hour does not.
+// - It is also listed when a part shows that something was removed, or that a timeline has begun.
+//
+// So an old object may be gone although it is shown. Retention, pins, holds and restores MUST list the store itself.
+import { collect } from '../../storage/common/collect.ts';
+import type { ObjectInfo, ObjectStore } from '../../storage/common/object-store.ts';
+import { Semaphore } from '../../storage/common/semaphore.ts';
+import { witnessPrefix } from '../evidence-key.ts';
+import { noticesPrefix } from '../notices-key.ts';
+import { clusterPrefix, clusterRecordKey, parseObjectKey, timelinePrefix, timelineRecordKey } from '../object-key.ts';
+import { compareListings } from './compare-listings.ts';
+import { pack, PackedNames, unpack } from './packed-names.ts';
+
+/** The time between two listings of a range. At S3's prices for requests and egress, any range then costs about $0.26 a month. */
+const RELIST_MS = { perObject: 300, min: 10 * 60_000, max: 6 * 3_600_000 };
+/** Up to this size, a repository is always listed whole, because its names cost less than one more request. */
+const SMALL_OBJECTS_MAX = 200;
+/** The end of a folder includes this many known objects, so that their loss shows. They are ten minutes of deltas by default. */
+const END_OBJECTS = 60;
+/** Retention's default grace period. If the marks were not listed for longer, one may have come and gone with its objects. */
+const MARK_LIFE_MS = 15 * 60_000;
+/** Limit of the compressed records that are kept for one cluster. Further ones are read each time. */
+const RECORD_BYTES_MAX = 2 * 1024 * 1024;
+const RECORD_KINDS = new Set(['manifest', 'proof', 'pin', 'mark', 'timeline']);
+/** A cache is dropped after this time without use, as when its cluster has left the fleet. */
+const UNUSED_MS = 2 * 3_600_000;
+/** The services of a process that starts share a whole listing for this long. */
+const START_MS = 60_000;
+
+const CLUSTER_FOLDERS = ['hold', 'mark', 'pin', 'proof', 'writer'] as const;
+const PARTS = [...CLUSTER_FOLDERS, 'deleted', 'delta', 'full', 'lease', 'timeline'] as const;
+type Part = (typeof PARTS)[number];
+
+/** How many milliseconds ago each part may have been listed. `others` applies to the parts that are not named. */
+export type ListingAges = Partial<Record<Part | 'whole', number>> & { others: number };
+
+const caches = new WeakMap<ObjectStore, Map<string, { cache: ListingCache; unused: NodeJS.Timeout }>>();
+
+/** Returns the cache that all users of this store share. Ask for it at each use. */
+export function listingCacheOf(store: ObjectStore, cluster: string): ListingCache {
+  const ofStore = caches.get(store) ?? caches.set(store, new Map()).get(store)!;
+  const entry = ofStore.get(cluster) ?? {
+    cache: new ListingCache(store, cluster),
+    unused: setTimeout(() => ofStore.delete(cluster), UNUSED_MS).unref(),
+  };
+  ofStore.set(cluster, entry);
+  entry.unused.refresh();
+  return entry.cache;
+}
+
+/**
+ * Returns a view for finding out where the backups end. The newest objects are listed now, and the others at most a minute ago.
+ * @throws EtcdOpsError STORE_..., CANCELLED.
+ */
+export async function withFreshEnd(store: ObjectStore, cluster: string, signal?: AbortSignal): Promise<ObjectStore> {
+  const cache = listingCacheOf(store, cluster);
+  return cache.isCheap ? store : await cache.view({ whole: START_MS, others: 0 }, signal);
+}
+
+/** The listing of one cluster's repository, and its small records. The methods that ask the store throw STORE_... and CANCELLED. */
+export class ListingCache {
+  readonly #store: ObjectStore;
+  readonly #cluster: string;
+  readonly #turn = new Semaphore(1);
+  readonly #folders = new Map<string, PackedNames>();
+  /** When the last listing of each part began, by the monotonic clock. */
+  readonly #listedMs = new Map<Part | 'whole' | 'chain', number>();
+  #records = new Map<string, string>();
+  #expiredMs = -Infinity;
+  #objects = Infinity;
+  #timeline = 0;
+  #state = Symbol();
+
+  constructor(store: ObjectStore, cluster: string) {
+    this.#store = store;
+    this.#cluster = cluster;
+  }
+
+  /** It stays the same while the backups only get deltas that continue or merge the earlier ones. */
+  get state(): symbol {
+    return this.#state;
+  }
+
+  /** Whether the repository is small or local, so that nothing is saved by listing it less often. */
+  get isCheap(): boolean {
+    return this.#isSmall || this.#store.localPath !== undefined;
+  }
+
+  get isWholeDue(): boolean {
+    const listedMs = this.#lastMs('whole');
+    return listedMs <= this.#expiredMs || performance.now() - listedMs > relistMs(this.#objects);
+  }
+
+  get #isSmall(): boolean {
+    return this.#objects <= SMALL_OBJECTS_MAX;
+  }
+
+  /** @param timeMs A value of `performance.now()`. */
+  isListedSince(timeMs: number): boolean {
+    return this.#lastMs('whole') >= timeMs;
+  }
+
+  /** Makes the next view list everything, and read its records again. */
+  expire(): void {
+    this.#expiredMs = performance.now();
+    this.#records = new Map();
+  }
+
+  /** Lists what is older than allowed. Returns a store for reading that takes listings and small records from memory. */
+  async view(ages: ListingAges, signal?: AbortSignal): Promise<ObjectStore> {
+    const askedMs = performance.now();
+    using _turn = await this.#takeTurn(signal);
+    const isOlder = (part: Part | 'whole', ageMs = Infinity): boolean => askedMs - this.#lastMs(part) >= ageMs;
+    const due = PARTS.filter((part) => isOlder(part, ages[part] ?? ages.others));
+    const needsWhole =
+      this.isWholeDue ||
+      isOlder('whole', ages.whole) ||
+      (due.length > 0 && (this.isCheap || this.#timeline === 0)) ||
+      (due.includes('mark') && isOlder('mark', MARK_LIFE_MS));
+    if (!needsWhole) await settleAll(due.map((part) => this.#listPart(part, signal)));
+    if (needsWhole || this.isWholeDue) await this.#listWhole(signal);
+    return this.#asStore();
+  }
+
+  /** Lists the deltas, leases and summaries of a timeline again, from a revision on. */
+  async listFrom({ timeline, first }: { timeline: number; first: number }, signal?: AbortSignal): Promise<void> {
+    using _turn = await this.#takeTurn(signal);
+    const folders = ['deleted', 'delta', 'lease'].map((name) => `${timelinePrefix(this.#cluster, timeline)}${name}/`);
+    await settleAll(folders.map((folder) => this.#listFolder(folder, this.#startOf(folder, first), signal)));
+  }
+
+  /**
+   * Compares single objects with the store, at a twelfth of the price of a listing each. With `deltasFrom`, it also lists the newest deltas,
+   * and from time to time all from that revision on. A difference shows in `state`.
+   */
+  async probe(keys: readonly string[], deltasFrom: number | undefined, signal: AbortSignal): Promise<void> {
+    using _turn = await this.#takeTurn(signal);
+    if (this.#isSmall) return await this.#listWhole(signal);
+    const listing = deltasFrom === undefined ? [] : [this.#listChain(deltasFrom, signal)];
+    await settleAll([...listing, ...keys.map((key) => this.#compare(key, signal))]);
+  }
+
+  /** Returns the last revision in the listed deltas of a timeline, or 0. */
+  deltasTo(timeline: number): number {
+    const objects = this.#names(`${timelinePrefix(this.#cluster, timeline)}delta/`).last();
+    const names = objects.map(({ key }) => parseObjectKey(key));
+    return Math.max(0, ...names.map((name) => (name?.kind === 'delta' ? name.last : 0)));
+  }
+
+  async #listWhole(signal: AbortSignal | undefined): Promise<void> {
+    const beganMs = performance.now();
+    const options = { isIgnored: (key: string) => !this.#isCached(folderOf(key)), ...(signal && { signal }) };
+    const objects = await collect(this.#store.list(clusterPrefix(this.#cluster), options));
+    const byFolder = Map.groupBy(objects, ({ key }) => folderOf(key));
+    this.#timeline = 0;
+    for (const folder of new Set([...this.#folders.keys(), ...byFolder.keys()])) {
+      if (!this.#isCached(folder)) continue;
+      const found = byFolder.get(folder);
+      this.#replace(folder, '', found ?? []);
+      if (found === undefined) this.#folders.delete(folder);
+      else this.#timeline = Math.max(this.#timeline, Number(/^[^/]+\/t(\d{8})\//.exec(folder)?.[1] ?? 0));
+    }
+    this.#objects = objects.length;
+    this.#listedMs.clear();
+    this.#listedMs.set('whole', beganMs);
+  }
+
+  async #listPart(part: Part, signal: AbortSignal | undefined): Promise<void> {
+    const beganMs = performance.now();
+    if (part === 'timeline') {
+      const records = [clusterRecordKey(this.#cluster), timelineRecordKey(this.#cluster, this.#timeline)];
+      await settleAll([this.#lookForTimeline(signal), ...records.map((key) => this.#compare(key, signal))]);
+    } else if (CLUSTER_FOLDERS.some((name) => name === part)) {
+      await this.#listFolder(`${clusterPrefix(this.#cluster)}${part}/`, '', signal);
+    } else {
+      const folder = `${timelinePrefix(this.#cluster, this.#timeline)}${part}/`;
+      await this.#listFolder(folder, this.#startOf(folder), signal);
+    }
+    this.#listedMs.set(part, beganMs);
+  }
+
+  async #listChain(first: number, signal: AbortSignal): Promise<void> {
+    const beganMs = performance.now();
+    const folder = `${timelinePrefix(this.#cluster, this.#timeline)}delta/`;
+    const after = this.#startOf(folder, first);
+    const isDue = this.isCheap || beganMs - this.#lastMs('chain') > relistMs(this.#names(folder).countAfter(after));
+    if (!isDue) return await this.#listPart('delta', signal);
+    await this.#listFolder(folder, after, signal);
+    this.#listedMs.set('chain', beganMs).set('delta', beganMs);
+  }
+
+  /** Returns the key after which the end of a folder begins. The end reaches back at least to the revision `first`. */
+  #startOf(folder: string, first = Number.MAX_SAFE_INTEGER): string {
+    const wanted = folder + String(first).padStart(20, '0');
+    // Foreign objects may sort after all revisions.
+    const own = this.#names(folder)
+      .last()
+      .filter(({ key }) => key.startsWith(`${folder}0000`));
+    const end = own.at(-END_OBJECTS - 1)?.key ?? '';
+    return end < wanted ? end : wanted;
+  }
+
+  async #listFolder(folder: string, after: string, signal: AbortSignal | undefined): Promise<void> {
+    const listing = this.#store.list(folder, { ...(after !== '' && { after }), ...(signal && { signal }) });
+    const objects = (await collect(listing)).filter(({ key }) => folderOf(key) === folder);
+    if (this.#replace(folder, after, objects).hasRemovals) this.#expiredMs = performance.now();
+  }
+
+  async #lookForTimeline(signal: AbortSignal | undefined): Promise<void> {
+    for await (const _ of this.#store.list(timelinePrefix(this.#cluster, this.#timeline + 1), signal && { signal })) {
+      return this.expire();
+    }
+  }
+
+  async #compare(key: string, signal: AbortSignal | undefined): Promise<void> {
+    const folder = folderOf(key);
+    const [known, found] = [this.#names(folder).find(key), await this.#store.stat(key)];
+    if (found?.bytes !== known?.bytes) {
+      this.#state = Symbol();
+      this.expire();
+    } else if (folder.endsWith('/full/') && secondOf(found) !== secondOf(known)) {
+      // Only a listing is compared with a listing, in case the server dates an object differently in its headers.
+      await this.#listFolder(folder, '', signal);
+    }
+  }
+
+  #replace(folder: string, after: string, objects: readonly ObjectInfo[]): { hasRemovals: boolean } {
+    const names = this.#names(folder);
+    const before = names.after(after);
+    const change = compareListings(before, objects);
+    if (change.gone.length > 0 || objects.length > before.length) names.replaceAfter(after, objects);
+    this.#folders.set(Buffer.from(folder).toString(), names);
+    if (change.isUnusual) this.#state = Symbol();
+    if (change.gone.length > 0) {
+      // A read that is under way adds its result to the old map.
+      this.#records = new Map(this.#records);
+      for (const key of change.gone) this.#records.delete(key);
+    }
+    return change;
+  }
+
+  #asStore(): ObjectStore {
+    const store = this.#store;
+    const refuse = (): Promise<never> => Promise.reject(new Error('A cached listing is only for reading'));
+    return {
+      description: store.description,
+      capabilities: store.capabilities,
+      asOfMs: store.asOfMs,
+      list: (prefix, options) => (this.#isCached(prefix) ? this.#list(prefix, options) : store.list(prefix, options)),
+      get: (key, options) => this.#get(key, options),
+      stream: (key, options) => store.stream(key, options),
+      stat: (key) => store.stat(key),
+      put: refuse,
+      putFile: refuse,
+      putStream: refuse,
+      delete: refuse,
+    };
+  }
+
+  async *#list(prefix: string, { after = '' }: { after?: string } = {}): AsyncGenerator<ObjectInfo> {
+    yield* [...this.#folders]
+      .flatMap(([folder, names]) => (folder.startsWith(prefix) ? names.after(after) : []))
+      .sort((left, right) => (left.key < right.key ? -1 : 1));
+  }
+
+  async #get(key: string, options: Parameters<ObjectStore['get']>[1] = {}): Promise<Buffer> {
+    const isRecord =
+      RECORD_KINDS.has(parseObjectKey(key)?.kind ?? '') && (options.offset ?? options.length) === undefined;
+    if (!isRecord || this.#store.localPath !== undefined) return await this.#store.get(key, options);
+    const records = this.#records;
+    const known = records.get(key);
+    if (known !== undefined) return unpack(known);
+    const body = await this.#store.get(key, options);
+    if ([...records.values()].reduce((sum, { length }) => sum + length, 0) < RECORD_BYTES_MAX) {
+      records.set(key, pack(body));
+    }
+    return body;
+  }
+
+  /** Witnesses, notices and facts are no part of an inventory. */
+  #isCached(prefix: string): boolean {
+    const isBelow = (folder: (cluster: string) => string): boolean => prefix.startsWith(folder(this.#cluster));
+    return isBelow(clusterPrefix) && !isBelow(witnessPrefix) && !isBelow(noticesPrefix) && !prefix.endsWith('/facts/');
+  }
+
+  #names(folder: string): PackedNames {
+    return this.#folders.get(folder) ?? new PackedNames();
+  }
+
+  #lastMs(part: Part | 'whole' | 'chain'): number {
+    return this.#listedMs.get(part) ?? this.#listedMs.get('whole') ?? -Infinity;
+  }
+
+  /** One caller lists at a time, so that an older answer never replaces a newer one. */
+  async #takeTurn(signal: AbortSignal | undefined): Promise<Disposable> {
+    await this.#turn.acquire(signal);
+    return { [Symbol.dispose]: () => this.#turn.release() };
+  }
+}
+
+function relistMs(objects: number): number {
+  return Math.min(Math.max(objects * RELIST_MS.perObject, RELIST_MS.min), RELIST_MS.max);
+}
+
+function folderOf(key: string): string {
+  return key.slice(0, key.lastIndexOf('/') + 1);
+}
+
+/** The header Last-Modified has whole seconds. */
+function secondOf(object: ObjectInfo | undefined): number {
+  return Math.floor((object?.modifiedAtMs ?? 0) / 1_000);
+}
+
+/** Waits for all requests before it reports a failure, so that none ends in the turn of the next caller. */
+async function settleAll(requests: readonly Promise<void>[]): Promise<void> {
+  await Promise.allSettled(requests);
+  await Promise.all(requests);
+}
