@@ -12,6 +12,6 @@ export async function readDelivery(bus: Bus): Promise<Delivery | undefined> {
 }
 
 /** Records which notification channels are failing, so that status reports can show them. */
-export async function recordDelivery(bus: Bus, failures: Delivery['failures']): Promise<void> {
-  await new Documents<Delivery>(bus, STATE_BUCKET, deliverySchema).put(KEY, { version: 1, failures });
+export async function recordDelivery(bus: Bus, delivery: Omit<Delivery, 'version'>): Promise<void> {
+  await new Documents<Delivery>(bus, STATE_BUCKET, deliverySchema).put(KEY, { version: 1, ...delivery });
 }

@@ -84,6 +84,7 @@ export const fleetClusterSchema = z.object({
     .record(z.string(), z.enum(['yes', 'no', 'unknown']))
     .exactOptional()
     .describe('By their names: `chain`, `history`, `keys`, `records`, `etcd` and `alerts`'),
+  unconfigured: z.array(z.string()).exactOptional().describe('The invariants about what is off: `keys` and `alerts`'),
   isUnconfirmed: z
     .literal(true)
     .exactOptional()

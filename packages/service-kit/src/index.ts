@@ -34,7 +34,7 @@ export { runClusterJobs } from './cluster-jobs.ts';
 export { etcdAccess } from './etcd-connections.ts';
 export { cancelled, systemClock, type Clock } from './clock.ts';
 export { keepSpec, recordSpec } from './kept-spec.ts';
-export { lacksRecipient, parseRecordedSpec } from './weakened-settings.ts';
+export { parseRecordedSpec } from './weakened-settings.ts';
 export { RepositoryPresence } from './repository-presence.ts';
 export { Pace } from './pace.ts';
 export { isRetriable, retry, retryDelayMs } from './retry.ts';

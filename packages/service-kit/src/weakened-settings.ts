@@ -36,7 +36,7 @@ export function findWeakenings(
 }
 
 /** Returns whether a key of `other` would not open the backups of `spec`. A file of recipients is on its own host, and may hold any key. */
-export function lacksRecipient({ encryption }: ClusterSpec, other: ClusterSpec): boolean {
+function lacksRecipient({ encryption }: ClusterSpec, other: ClusterSpec): boolean {
   if (encryption === undefined) return other.encryption !== undefined;
   if (encryption.recipientsFile !== undefined) return false;
   return other.encryption?.recipients?.some((one) => encryption.recipients?.includes(one) !== true) === true;

@@ -17,6 +17,7 @@ export { shortened, visible } from './visible.ts';
 export {
   INVARIANT_IDS,
   INVARIANT_TEXTS,
+  OFF_TEXTS,
   TRUTH_TEXTS,
   TRUTHS,
   type InvariantId,

@@ -23,4 +23,11 @@ export const TRUTH_TEXTS = {
   yes: { en: 'true', zh: '成立' },
   no: { en: 'FALSE', zh: '不成立' },
   unknown: { en: 'not checked', zh: '未检查' },
-} satisfies Record<Truth, object>;
+  off: { en: 'off', zh: '未启用' },
+} satisfies Record<Truth | 'off', object>;
+
+/** What is shown instead of a condition that holds only because nothing is configured. */
+export const OFF_TEXTS: Partial<typeof INVARIANT_TEXTS> = {
+  keys: { en: 'the backups are not encrypted', zh: '备份未加密' },
+  alerts: { en: 'no receiver of alerts is configured', zh: '未配置告警的接收端' },
+};

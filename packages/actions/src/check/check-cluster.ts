@@ -15,7 +15,7 @@ import {
   type StoreSpec,
   type WriterEntry,
 } from '@etcd-ops/core';
-import type { Invariants } from '@etcd-ops/texts';
+import type { InvariantId, Invariants } from '@etcd-ops/texts';
 import { alarmPins, readBackupFacts, type BackupFacts } from '../health/backup-facts.ts';
 import { compareChain } from '../health/compare-chain.ts';
 import type { AgeLimits } from '../health/health-limits.ts';
@@ -33,6 +33,7 @@ import { judgeStore } from './judge-store.ts';
 import { judgeChanges, judgeProtection } from './judge-versions.ts';
 import { probeProblems } from './probe-problems.ts';
 import { readStoreFacts } from './store-facts.ts';
+import { unconfigured } from '../health/invariants.ts';
 
 export interface ServicesReport {
   /** It is absent when the services have not answered, or do not manage the cluster. */
@@ -73,6 +74,7 @@ export interface CheckResult {
   findings: CheckFinding[];
   problems: HealthProblem[];
   invariants: Invariants;
+  unconfigured: InvariantId[];
   /** The backups are encrypted, and no key was given. */
   lacksKey: boolean;
 }
@@ -128,6 +130,7 @@ export async function checkCluster(request: CheckRequest): Promise<CheckResult> 
     findings,
     problems: mostUrgentFirst([...problems, ...ofServices, ...probeProblems(findings, problems)]),
     invariants,
+    unconfigured: unconfigured(facts),
     lacksKey: request.identities === undefined && !(backups instanceof EtcdOpsError) && backups.sealed !== undefined,
   };
 }

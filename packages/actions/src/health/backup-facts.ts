@@ -1,3 +1,4 @@
+import { hostname } from 'node:os';
 import {
   canOpenNewest,
   capturedLater,
@@ -17,7 +18,13 @@ import {
 } from '@etcd-ops/core';
 import { readNewestChain, type NewestChain } from './newest-chain.ts';
 import { newestSeen, splitByDate } from './newest-seen.ts';
-import { findClusterRecord, readFingerprints, recordedSettings, type FoundRecord } from './recorded-facts.ts';
+import {
+  findClusterRecord,
+  readFingerprints,
+  recordDiffers,
+  recordedSettings,
+  type FoundRecord,
+} from './recorded-facts.ts';
 
 /** What the repository shows of the health of the backups. Times in milliseconds are 0 when they are unknown. */
 export interface BackupFacts {
@@ -53,6 +60,8 @@ export interface BackupFacts {
   record?: FoundRecord | undefined;
   /** The fingerprints of the configured recipients. It is absent when they are unknown. */
   recipients?: readonly string[] | undefined;
+  /** The host whose services write here, if `cluster.json` names other recipients than their settings. */
+  differingHost?: string | undefined;
 }
 
 /** The pin of a deletion's alarm. `id` and `at` are those of the deletion. */
@@ -96,6 +105,7 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
     chain,
     record: found === 'missing' && (writer ?? inventory.writers) === undefined ? undefined : found,
     recipients: writer?.recipients ?? (await readRecordedRecipients(found)),
+    differingHost: recordDiffers(found, writer?.recipients) ? hostname() : undefined,
     end: end && { revision: end.to, timeMs: future.length === 0 ? (end.toTimeMs ?? 0) : lastSeenMs(dated!, end) },
     gaps: gaps(inventory)
       .filter((gap) => gap.timeline === timeline?.timeline)

@@ -44,9 +44,9 @@ export {
 export { judgeCluster, judgeHealth, judgeServices, liveHead } from './judge-health.ts';
 export type { HealthFacts } from './health-facts.ts';
 export { QuotaCache } from './quota-cache.ts';
-export { isProtected, isWell, observedEtcd } from './invariants.ts';
+export { isProtected, isWell, observedEtcd, unconfigured } from './invariants.ts';
 export { compareChain } from './compare-chain.ts';
-export { findClusterRecord, readFingerprints } from './recorded-facts.ts';
+export { findClusterRecord, readFingerprints, recordDiffers } from './recorded-facts.ts';
 export { readRemoteFacts } from './remote-facts.ts';
 export { failureClassOf, OUTAGE_IDS, ruleOf } from './problems/problem-rules.ts';
 export { databaseBytes, isAlmostFull, withProblemTimes } from './judge-members.ts';

@@ -6,6 +6,8 @@ import { withStoredEnd, type BackupFacts } from './backup-facts.ts';
 import type { HealthFacts } from './health-facts.ts';
 import { judgeCluster } from './judge-health.ts';
 import { restorableMs } from './judge-report.ts';
+import { unconfigured } from './invariants.ts';
+import { recordDiffers } from './recorded-facts.ts';
 
 const nowMs = Date.parse('2026-12-20T03:12:00Z');
 const ago = (seconds: number): string => new Date(nowMs - seconds * 1_000).toISOString();
@@ -167,10 +169,27 @@ test.each<Case<HealthFacts>>([
     { keys: 'no' },
     ['recipients-changed'],
   ],
+  ['the record has other recipients', { backups: { ...BACKUPS, differingHost: 'cp1' } }, {}, ['recipients-differ']],
   ['cluster.json is gone', { backups: { ...BACKUPS, record: 'missing' } }, { records: 'no' }, ['record-missing']],
   ['the fulls were lost an hour ago', lost('fulls'), {}, ['backups-lost']],
   ['a record was lost an hour ago', lost('records'), {}, []],
 ])('the invariants without a report when %s', (_, fields, differing, ids) => {
   const expected = { ...ALL_TRUE, etcd: 'unknown', alerts: 'unknown', ...differing };
   expect(judge({ backups: BACKUPS, compared: { rows: 'same', ahead: 0 }, ...fields })).toEqual([expected, ids]);
+});
+
+test('only what is known to be absent is off', () => {
+  expect(unconfigured({ backups: BACKUPS, report: UNREAD })).toEqual([]);
+  expect(unconfigured({ report: { ...UNREAD, hasNoReceiver: true } })).toEqual(['alerts']);
+  expect(unconfigured({ backups: { ...BACKUPS, chain: { ...BACKUPS.chain!, recipients: [] } } })).toEqual(['keys']);
+});
+
+test.each([
+  [{ recipients: ['b', 'a'] }, false],
+  [{ recipientsFile: '/recipients.txt' }, false],
+  [{ recipients: ['a', 'b', 'c'] }, true],
+  [{ recipients: ['a'] }, true],
+  [undefined, true],
+])('a record with %j differs from the recipients a and b: %s', (encryption, differs) => {
+  expect(recordDiffers({ ...RECORD, spec: { encryption } }, ['a', 'b'])).toBe(differs);
 });

@@ -48,6 +48,17 @@ export function judgeInvariants(facts: HealthFacts, problems: readonly HealthPro
     : invariants;
 }
 
+/** Returns the invariants about things that are not configured. They are true for programs, and people see them as off. */
+export function unconfigured(facts: HealthFacts): InvariantId[] {
+  const chain = readBackups(facts)?.chain;
+  const isPlain = chain === undefined ? facts.report?.repository?.isPlainText : chain.recipients.length === 0;
+  const isOff: Partial<Record<InvariantId, boolean | undefined>> = {
+    keys: isPlain,
+    alerts: facts.report?.hasNoReceiver,
+  };
+  return INVARIANT_IDS.filter((id) => isOff[id]);
+}
+
 /** Returns a problem for each false invariant that none of the problems explains. */
 export function unexplained(invariants: Invariants, problems: readonly HealthProblem[]): HealthProblem[] {
   const explained = new Set(problems.map(ruleOf).map(({ breaks, explains }) => breaks ?? explains));

@@ -141,7 +141,11 @@ function withBackups(running: HealthProblem[], facts: HealthFacts, options: Judg
     (one) =>
       (one.id !== 'deletion' || inherited.includes(one.facts.pin)) && !others.some((other) => isSame(one, other)),
   );
-  const all = [...others, ...additional];
+  // Only the services can compare the record with their settings.
+  const differing = isReadingSuperseded(facts)
+    ? []
+    : problemsOfReading(report).filter(({ id }) => id === 'recipients-differ');
+  const all = [...others, ...differing, ...additional];
   // Only the services know what they have stored last, and the recipients in their files.
   const broken = isReadingSuperseded(facts) ? [] : problemsOfReading(report).filter(breaksInvariant);
   return [...all, ...broken.filter((one) => !all.some((other) => ruleOf(other).breaks === ruleOf(one).breaks))];

@@ -31,6 +31,10 @@ export function judgeRepository(backups: BackupFacts, context: RepositoryContext
   ];
   const recipients = lockedOut(backups);
   if (recipients.length > 0) problems.push({ id: 'recipients-changed', facts: { recipients } });
+  // After a change of the settings, the full that mends the chain also updates the record.
+  else if (backups.differingHost !== undefined) {
+    problems.push({ id: 'recipients-differ', facts: { host: backups.differingHost } });
+  }
   if (live !== undefined && live.clusterId !== newestFull.clusterId) {
     problems.push({ id: 'other-cluster', facts: { stored: newestFull.clusterId, live: live.clusterId } });
   }

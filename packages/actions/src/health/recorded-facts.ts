@@ -1,4 +1,5 @@
 import {
+  fingerprintOf,
   isEtcdOpsError,
   readClusterRecord,
   readRecipients,
@@ -45,4 +46,15 @@ export async function readFingerprints({
   encryption,
 }: Pick<Settings, 'encryption'>): Promise<readonly string[] | undefined> {
   return encryption === undefined ? [] : (await readRecipients(encryption).catch(() => undefined))?.fingerprints;
+}
+
+/** Returns whether the record names other recipients than these fingerprints. A recorded file may hold any that it does not list. */
+export function recordDiffers(record: FoundRecord | undefined, own: readonly string[] | undefined): boolean {
+  if (own === undefined || typeof record !== 'object' || record.spec === undefined) return false;
+  const { recipients = [], recipientsFile } = recordedSettings(record).encryption ?? {};
+  const recorded = recipients.map(fingerprintOf);
+  return (
+    recorded.some((one) => !own.includes(one)) ||
+    (recipientsFile === undefined && own.some((one) => !recorded.includes(one)))
+  );
 }

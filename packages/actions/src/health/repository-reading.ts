@@ -68,6 +68,7 @@ export async function readRepositoryProblems(
     }
     problems = judgeRepository({ ...backups, sealed }, { nowMs: Date.now() });
     found.invariants = repositoryEvidence(backups);
+    if (backups.chain?.recipients.length === 0) found.isPlainText = true;
     contents = { inventory, backups };
   } catch (error) {
     const isLate = signal.reason instanceof DOMException && signal.reason.name === 'TimeoutError';

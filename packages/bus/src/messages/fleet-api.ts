@@ -92,6 +92,8 @@ const repositoryReadingSchema = z.object({
   restorable: durableStateSchema.exactOptional(),
   /** The backups are encrypted, and the restorer has no key for them. */
   lacksKey: z.literal(true).exactOptional(),
+  /** The newest backups are not encrypted. */
+  isPlainText: z.literal(true).exactOptional(),
   /** The newest successful proof, which may have been recorded from another host. */
   proven: provenSchema.exactOptional(),
   problems: z.array(
@@ -141,6 +143,7 @@ export const clusterReportSchema = z.object({
   repository: repositoryReadingSchema.exactOptional(),
   /** The notification channels that are failing. The field is absent if that is unknown. */
   undelivered: deliverySchema.shape.failures.exactOptional(),
+  hasNoReceiver: deliverySchema.shape.hasNoReceiver,
   schedules: schedulesSchema,
   failures: z.array(standingFailureSchema),
 });

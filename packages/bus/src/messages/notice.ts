@@ -47,5 +47,7 @@ export type SenderLease = z.infer<typeof senderLeaseSchema>;
 export const deliverySchema = z.object({
   version: z.literal(1),
   failures: z.array(z.object({ channel: z.string(), since: isoTimeSchema, reason: z.string() })),
+  /** No webhook or command is configured. */
+  hasNoReceiver: z.literal(true).exactOptional(),
 });
 export type Delivery = z.infer<typeof deliverySchema>;

@@ -163,7 +163,8 @@ function renderCheck(cluster: string, result: CheckResult, language: Language): 
     const found = isOnlyHint(finding) ? withHint(why[language], remedy![language]) : why[language];
     return [level.toUpperCase(), what[language], found];
   });
-  const table = `${renderTable(columns, rows)}\n\n${renderTable(['', invariant], invariantRows(result.invariants, language))}`;
+  const ofInvariants = invariantRows(result.invariants, language, { off: result.unconfigured });
+  const table = `${renderTable(columns, rows)}\n\n${renderTable(['', invariant], ofInvariants)}`;
   if (problems.length === 0) return table;
   const described = describeAll(cluster, result, language);
   return `${table}\n\n${renderProblems(cluster, described, { nowMs: Date.now(), language })}`;

@@ -1,7 +1,9 @@
 import {
   INVARIANT_IDS,
   INVARIANT_TEXTS,
+  OFF_TEXTS,
   TRUTH_TEXTS,
+  type InvariantId,
   type Invariants,
   type Language,
   type Truth,
@@ -10,9 +12,17 @@ import {
 const WHETHER = { en: 'whether ', zh: '' };
 
 /** Returns a table row for each health invariant, with its state and description. `only` selects the invariants in one state. */
-export function invariantRows(invariants: Invariants, language: Language, only?: Truth): [string, string][] {
-  return INVARIANT_IDS.filter((id) => only === undefined || invariants[id] === only).map((id) => [
-    TRUTH_TEXTS[invariants[id]][language],
-    `${invariants[id] === 'unknown' ? WHETHER[language] : ''}${INVARIANT_TEXTS[id][language]}`,
-  ]);
+export function invariantRows(
+  invariants: Invariants,
+  language: Language,
+  { only, off = [] }: { only?: Truth; off?: readonly InvariantId[] },
+): [string, string][] {
+  return INVARIANT_IDS.filter((id) => only === undefined || invariants[id] === only).map((id) =>
+    invariants[id] === 'yes' && off.includes(id)
+      ? [TRUTH_TEXTS.off[language], OFF_TEXTS[id]![language]]
+      : [
+          TRUTH_TEXTS[invariants[id]][language],
+          `${invariants[id] === 'unknown' ? WHETHER[language] : ''}${INVARIANT_TEXTS[id][language]}`,
+        ],
+  );
 }

@@ -78,6 +78,7 @@ export function reportOf(
     ...(repository && { repository }),
     ...(store && { store }),
     ...(undelivered && { undelivered }),
+    ...(restorerReport?.hasNoReceiver && { hasNoReceiver: true }),
     ...(storeOutage && { storeOutage }),
     ...(destinations && { destinations }),
     ...(mistakenFolders && { mistakenFolders }),

@@ -1,6 +1,7 @@
 import {
   databaseBytes,
   isWell,
+  unconfigured,
   liveHead,
   observedEtcd,
   restorableMs,
@@ -127,7 +128,7 @@ function renderCluster(cluster: ShownCluster, problems: readonly DescribedProble
   const { restorable, others } = summarize(cluster, options);
   // A critical problem is the reason for most of what is unknown, and must stay on the screen.
   const namesUnchecked = !options.verbose && problems[0]?.severity !== 'critical';
-  const unchecked = namesUnchecked ? invariantRows(status.invariants, options.language, 'unknown') : [];
+  const unchecked = namesUnchecked ? invariantRows(status.invariants, options.language, { only: 'unknown' }) : [];
   const rows = [restorable, ...others, ...details.copies(), ...unchecked];
   const head =
     problems.length === 0
@@ -135,7 +136,7 @@ function renderCluster(cluster: ShownCluster, problems: readonly DescribedProble
       : renderProblems(cluster.title ?? status.cluster, problems, options);
   const more = options.verbose
     ? [
-        invariantRows(status.invariants, options.language),
+        invariantRows(status.invariants, options.language, { off: unconfigured(facts) }),
         facts.report === undefined ? details.stored() : details.live(),
       ].map(alignRows)
     : [];

@@ -1,9 +1,14 @@
 import { hostname } from 'node:os';
-import { readHostRecovery, withRecovery, type HealthProblem } from '@etcd-ops/actions/health';
+import {
+  readFingerprints,
+  readHostRecovery,
+  recordDiffers,
+  withRecovery,
+  type HealthProblem,
+} from '@etcd-ops/actions/health';
 import { failureOf, type ClusterSpec } from '@etcd-ops/bus';
 import { readClusterRecord, type Clock } from '@etcd-ops/core';
 import { partialObservation, type Observation, type repositoryLog } from '@etcd-ops/scheduler';
-import { lacksRecipient, parseRecordedSpec } from '@etcd-ops/service-kit';
 import type { FenceFiles } from '../fence/fence-files.ts';
 import { readHostFilesFailures } from './host-files-alert.ts';
 import type { WriterPoll } from './writer-poll.ts';
@@ -46,7 +51,7 @@ export class HostProblems {
   /** When each problem was last seen, by its id. */
   readonly #seenMs = new Map<string, number>();
   #recipientsDueMs = -Infinity;
-  #lacksRecipient = false;
+  #recordDiffers = false;
 
   constructor(options: HostProblemsOptions) {
     this.#options = options;
@@ -89,7 +94,7 @@ export class HostProblems {
     };
   }
 
-  /** Checks that this host encrypts to all recorded recipients. While the store is unreachable, the last result is kept. */
+  /** Checks that this host encrypts to just the recorded recipients. While the store is unreachable, the last result is kept. */
   async #compareRecipients(): Promise<HealthProblem[]> {
     const { cluster, writers, clock } = this.#options;
     if (clock.now() >= this.#recipientsDueMs) {
@@ -98,9 +103,8 @@ export class HostProblems {
         .openStore()
         .then((store) => readClusterRecord(store, cluster.name, { signal: AbortSignal.timeout(TIMEOUT_MS) }))
         .catch(() => undefined);
-      const recorded = parseRecordedSpec(record?.spec);
-      if (recorded !== undefined) this.#lacksRecipient = lacksRecipient(cluster, recorded);
+      if (record !== undefined) this.#recordDiffers = recordDiffers(record, await readFingerprints(cluster));
     }
-    return this.#lacksRecipient ? [{ id: 'recipients-differ', facts: { host: hostname() } }] : [];
+    return this.#recordDiffers ? [{ id: 'recipients-differ', facts: { host: hostname() } }] : [];
   }
 }

@@ -148,6 +148,7 @@ export class FleetReader {
       .map(([spec, facts]) => ({
         ...toClusterReport(spec, facts, alarms?.get(spec.name)),
         ...(delivery && { undelivered: delivery.failures }),
+        ...(delivery?.hasNoReceiver && { hasNoReceiver: delivery.hasNoReceiver }),
       }))
       .toSorted((left, right) => (left.cluster < right.cluster ? -1 : 1));
     await this.#repositories.refresh(lines, Date.now(), isShown);

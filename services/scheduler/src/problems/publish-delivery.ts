@@ -28,7 +28,8 @@ export async function publishDelivery(
     const state = JSON.stringify([bus.disconnects, failures]);
     if (monitor.sender !== undefined && !monitor.isActiveSender) published = undefined;
     else if (state !== published && bus.connected) {
-      const isSettled = await recordDelivery(bus, failures).then(() => true, isNotPermitted);
+      const delivery = { failures, ...(monitor.sender === undefined && { hasNoReceiver: true as const }) };
+      const isSettled = await recordDelivery(bus, delivery).then(() => true, isNotPermitted);
       if (isSettled) published = state;
     }
     await clock.sleep(STEP_MS, signal).catch(() => undefined);

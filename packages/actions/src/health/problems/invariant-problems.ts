@@ -155,12 +155,12 @@ export const INVARIANT_PROBLEMS = {
     page: SETTINGS_PAGE,
     describe: ({ host }) => ({
       message: {
-        en: `The host ${host} would encrypt to other keys than the daemon that backs up.`,
-        zh: `主机 ${host} 加密所用的密钥与正在执行备份的守护进程不同。`,
+        en: `The host ${host} encrypts to other keys than cluster.json in the store names.`,
+        zh: `主机 ${host} 加密所用的密钥与存储中 cluster.json 的记录不同。`,
       },
       advice: {
-        en: 'After a takeover, a restore would need another key. Set that host up again, with the recovery key of the cluster:',
-        zh: '一旦由它接管，恢复将需要另一个私钥。请用该集群的恢复密钥重新设置该主机：',
+        en: 'If no other host has those keys, someone has changed the record, so replace the credentials of the store. Otherwise set this host up again, with the recovery key:',
+        zh: '若其他主机都不使用这些密钥，说明有人改动了记录，请更换存储的凭证；否则请用恢复密钥重新设置该主机：',
       },
       command: ['init', '--overwrite'],
     }),

@@ -47,7 +47,7 @@ export function ClusterFacts(props: { cluster: string; timeline: Timeline; momen
       {error !== null && <Stale error={error} sinceMs={dataUpdatedAt} onRetry={() => void refetch()} />}
       <div className="cluster-facts">
         <Health details={data} isOld={error !== null} />
-        <Invariants invariants={error === null ? data.cluster.invariants : undefined} />
+        <Invariants cluster={error === null ? data.cluster : undefined} />
         <Mirrors mirrors={data.mirrors} />
         <Tasks cluster={cluster} tasks={data.tasks} onStart={() => void refetch()} />
         <Pins cluster={cluster} timeline={timeline} moment={moment} />

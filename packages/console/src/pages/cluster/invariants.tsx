@@ -1,14 +1,14 @@
 import type { FleetCluster } from '@etcd-ops/http-api';
-import { INVARIANT_IDS, INVARIANT_TEXTS, TRUTH_TEXTS } from '@etcd-ops/texts';
+import { INVARIANT_IDS, INVARIANT_TEXTS, OFF_TEXTS, TRUTH_TEXTS } from '@etcd-ops/texts';
 import type { ReactNode } from 'react';
 import { usePreferences } from '../base/preferences.ts';
 import { Icon } from '../parts/icon.tsx';
 
 const TITLE = { en: 'What is checked', zh: '检查项' };
-const SIGNS = { yes: ['fine', 'dot'], no: ['bad', 'bad'], unknown: ['soft', 'ring'] } as const;
+const SIGNS = { yes: ['fine', 'dot'], no: ['bad', 'bad'], unknown: ['soft', 'ring'], off: ['soft', 'ring'] } as const;
 
 /** Shows the checklist of a cluster's health invariants. Without data, as when the server is down, each is shown as not checked. */
-export function Invariants({ invariants }: { invariants: FleetCluster['invariants'] }): ReactNode {
+export function Invariants({ cluster }: { cluster: FleetCluster | undefined }): ReactNode {
   const { language } = usePreferences();
   return (
     <section aria-labelledby="invariants">
@@ -17,7 +17,9 @@ export function Invariants({ invariants }: { invariants: FleetCluster['invariant
       </div>
       <ul className="invariants">
         {INVARIANT_IDS.map((id) => {
-          const truth = invariants?.[id] ?? 'unknown';
+          const found = cluster?.invariants?.[id] ?? 'unknown';
+          const offText = found === 'yes' && cluster?.unconfigured?.includes(id) ? OFF_TEXTS[id] : undefined;
+          const truth = offText === undefined ? found : 'off';
           const [color, sign] = SIGNS[truth];
           return (
             <li key={id}>
@@ -25,7 +27,7 @@ export function Invariants({ invariants }: { invariants: FleetCluster['invariant
                 <Icon sign={sign} />
                 {TRUTH_TEXTS[truth][language]}
               </span>
-              <span>{INVARIANT_TEXTS[id][language]}</span>
+              <span>{(offText ?? INVARIANT_TEXTS[id])[language]}</span>
             </li>
           );
         })}
