@@ -278,6 +278,7 @@ export { inboxPrefix, ROLES, ROLES_OF_FIRST_VERSION, SHOWN_IN_CORE, SHOWN_IN_OPS
 
 export { findNatsServer } from './private-server/find-nats-server.ts';
 export {
+  lockIdleStateDir,
   readConnectionFile,
   removePrivateStore,
   startPrivateServer,

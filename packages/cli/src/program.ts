@@ -96,6 +96,8 @@ async function readCall(command: Command, args: readonly string[], host: TargetH
     const { withoutForeignHosts } = await import('./target/saved-hosts.ts');
     completed = await withoutForeignHosts(completed, host);
   }
+  const { daemonStateDir } = completed;
+  if (daemonStateDir !== undefined) completed = { ...completed, options: { ...completed.options, daemonStateDir } };
   if (completed.isOfWorkstation !== true) return completed;
   const { withoutPlainText } = await import('./target/workstation-file.ts');
   return { ...completed, options: await withoutPlainText(command, completed.options) };

@@ -5,7 +5,7 @@
  * The plan (`init/plan-init.ts`) fills a draft. Flags come first, then an earlier file, then the bucket, and last this machine and the defaults.
  * 1. It reaches the store, and lists its clusters.
  * 2. It finds the etcd of this machine, which makes it a host. Any other machine is a workstation.
- * 3. A new cluster gets two keys. For a known one, the user's recovery key decrypts the daemons' key and alert receivers.
+ * 3. A new cluster gets two keys. For a known one, the user's recovery key decrypts and authenticates the daemons' key and receivers.
  * 4. On a Kubernetes host, it finds the certificates, keys and manifests to back up. Only the recovery key decrypts those.
  * The steps of `init/apply-init.ts` write the files, and run ordinary commands with them. A workstation then rehearses a recovery.
  *
@@ -14,7 +14,8 @@
  * - Of hosts that start together, one claims the cluster (`init/claim-cluster.ts`). The others plan again, and join it.
  * - No private key is removed, not even by a rotation, and no setting is replaced without consent.
  * - The file has no secret, and names private files instead.
- * - No host joins without a receiver where the others have one, because it may be the only one that survives.
+ * - A machine with a key or a fingerprint encrypts only to recipients that these confirm (`store/confirm-recipients.ts`).
+ * - No host joins silently without a receiver where the others have one, because it may be the only one that survives.
  * - A host that joins adopts the retention policy of the others, because its daemon may one day run the garbage collection.
  */
 import { mkdtempDisposable } from 'node:fs/promises';
@@ -22,7 +23,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { processEnvironment } from '@etcd-ops/service-kit';
-import { terminalLanguage, type LocalizedText } from '@etcd-ops/texts';
+import { terminalLanguage } from '@etcd-ops/texts';
 import type { InitOptions } from './options/init-options.ts';
 import { cancelOnSignal } from './output/cancel-on-signal.ts';
 import { emitJson, emitText } from './output/emit.ts';
@@ -81,15 +82,20 @@ async function planAndApply(given: InitOptions): Promise<number | void> {
     const language = terminalLanguage();
     const show = (text: string): void => (given.output === 'json' ? undefined : emitText(text));
     show(`${renderPlan(plan, result, language)}\n`);
-    const warn = (warning: LocalizedText): void => show(`${renderWarning(warning[language], language)}\n`);
-    for (const warning of context.warnings) warn(warning);
+    let shown = 0;
+    const showWarnings = (): void => {
+      for (const warning of context.warnings.slice(shown)) show(`${renderWarning(warning[language], language)}\n`);
+      shown = context.warnings.length;
+    };
+    showWarnings();
     if (!given.plan) {
       await requireConsent(result, context);
-      await applyInit(plan, context);
+      // A warning of the probe may explain why a later step fails.
+      await applyInit(plan, context).finally(showWarnings);
     }
     const config = path === user || path === system ? [] : ['--config', path];
     const ssh = await rehearseSsh(plan, context, config);
-    for (const warning of context.warnings.slice(result.warnings.length)) warn(warning);
+    showWarnings();
     if (!given.plan) show(`\n${renderOutcome(plan, result, { language, config })}`);
     if (given.output === 'json') emitJson({ ...result, ssh, warnings: context.warnings.map(({ en }) => en) });
   } catch (error) {

@@ -55,7 +55,7 @@ export { decryptBuffer, encryptBuffer } from './formats/encryption/age-buffer.ts
 export { readSourceFacts } from './formats/encryption/age-source.ts';
 export { decryptStage, encryptStage, type ByteStage } from './formats/encryption/age-stream.ts';
 export { findIdentities } from './formats/encryption/find-identities.ts';
-export { Identities } from './formats/encryption/identities.ts';
+export { CONFIRMED_COMMENT, Identities } from './formats/encryption/identities.ts';
 export {
   checkRecipients,
   fingerprintOf,

@@ -41,7 +41,7 @@ test(
     const init = (...flags: string[]) =>
       runCliOk(['init', '--yes', '--config', config, ...flags], {
         cwd: scratch.path,
-        env: { ETCD_OPS_SYSTEM_ROOT: scratch.path },
+        env: { ETCD_OPS_SYSTEM_ROOT: scratch.path, XDG_STATE_HOME: scratch.file('state') },
       });
     const store = new LocalStore(scratch.file('backups'));
     const newestFiles = async () =>
@@ -61,7 +61,7 @@ test(
     };
 
     expect((await init()).stdout).toMatch(/--control-plane-files[^]*EQUAL/);
-    expect(readFileSync(config, 'utf8')).toBe(text);
+    expect(readFileSync(config, 'utf8').replace(/^ +state-dir: .*\n/m, '')).toBe(text);
     expect(await newestFiles()).toBeUndefined();
 
     expect((await init('--control-plane-files')).stdout).toContain('manifests/api.yaml');

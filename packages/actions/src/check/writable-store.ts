@@ -1,16 +1,26 @@
 import { EtcdOpsError, type ObjectStore } from '@etcd-ops/core';
+import type { LocalizedText } from '@etcd-ops/texts';
 import { judgeStore } from './judge-store.ts';
 import { readStoreFacts, type InspectOptions } from './store-facts.ts';
 
 /**
- * Writes, reads and removes a small object, as `check` does.
+ * Writes, reads and removes a small object, as `check` does. Returns the warnings, each with its remedy.
  * @throws EtcdOpsError with the code of the first probe that fails.
  */
-export async function requireWritableStore(store: ObjectStore, options: Omit<InspectOptions, 'probe'>): Promise<void> {
-  const failed = judgeStore(await readStoreFacts(store, { ...options, probe: true })).find(
-    ({ level }) => level === 'fail',
-  );
-  if (failed === undefined) return;
+export async function requireWritableStore(
+  store: ObjectStore,
+  options: Omit<InspectOptions, 'probe'>,
+): Promise<LocalizedText[]> {
+  const findings = judgeStore(await readStoreFacts(store, { ...options, probe: true }));
+  const failed = findings.find(({ level }) => level === 'fail');
+  if (failed === undefined) {
+    return findings
+      .filter(({ level }) => level === 'warn')
+      .map(({ what, why, remedy }) => ({
+        en: `${what.en}: ${why.en.replace(/\.$/, '')}. ${remedy!.en}`,
+        zh: `${what.zh}：${why.zh}。${remedy!.zh}`,
+      }));
+  }
   const { what, why, code, remedy } = failed;
   throw new EtcdOpsError(code!, {
     message: { en: `${what.en}: ${why.en}`, zh: `${what.zh}：${why.zh}` },

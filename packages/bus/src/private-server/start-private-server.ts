@@ -88,13 +88,26 @@ export async function startPrivateServer(options: PrivateServerOptions): Promise
  * @throws EtcdOpsError STATE_DIR_LOCKED
  */
 export async function removePrivateStore(stateDir: string): Promise<void> {
-  const paths = pathsBelow(resolve(stateDir));
-  const lock = await lockStateDir(resolve(stateDir));
+  const lock = await lockIdleStateDir(stateDir);
   try {
-    await stopOrphan(paths);
-    await rm(paths.store, { recursive: true, force: true });
+    await rm(pathsBelow(resolve(stateDir)).store, { recursive: true, force: true });
   } finally {
     await lock.release();
+  }
+}
+
+/**
+ * Locks a state directory, and stops a server that has outlived its daemon there.
+ * @throws EtcdOpsError STATE_DIR_LOCKED
+ */
+export async function lockIdleStateDir(stateDir: string): Promise<StateLock> {
+  const lock = await lockStateDir(resolve(stateDir));
+  try {
+    await stopOrphan(pathsBelow(resolve(stateDir)));
+    return lock;
+  } catch (error) {
+    await lock.release();
+    throw error;
   }
 }
 

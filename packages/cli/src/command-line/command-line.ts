@@ -37,6 +37,7 @@ export type CommandLine =
       readonly kind: 'run';
       /** Whether `init` wrote the configuration file for a workstation, which takes no backups. */
       isOfWorkstation?: boolean | undefined;
+      daemonStateDir?: string | undefined;
       readonly options: Record<string, unknown>;
       readonly argument: string | undefined;
       /** Further arguments, for commands that take several. */
@@ -106,6 +107,7 @@ export async function readCommandLine(
     used: resolved.used,
     file,
     isOfWorkstation: config?.isOfWorkstation,
+    daemonStateDir: config?.daemonStateDir,
     notes: [
       ...(config?.warning === undefined ? [] : [config.warning[languageOf(environment)]]),
       ...notesOf(resolved, environment),

@@ -1,4 +1,4 @@
-import { basename } from 'node:path';
+import { basename, isAbsolute } from 'node:path';
 import { refuseEtcdConfig, withEtcdConfigRefused } from '@etcd-ops/actions/start-files';
 import { readValue } from '@etcd-ops/core';
 import { readSettingsText, readYaml, type YamlFault } from '@etcd-ops/service-kit/settings-files';
@@ -21,6 +21,8 @@ export interface ConfigFile {
   readonly warning?: LocalizedText;
   /** Whether `init` wrote the file for a machine that takes no backups. */
   readonly isOfWorkstation?: boolean;
+  /** The state directory of `snapshot`, for the other commands. */
+  readonly daemonStateDir?: string | undefined;
   /** Returns the values that the same file has for another command. */
   valuesOf(command: Command): readonly FileValue[];
 }
@@ -109,7 +111,9 @@ export function parseConfigFile(
         : [{ key: named.key, name: setting.name, texts: setting.texts, where: `${setting.name} (${setting.where})` }];
     });
   };
-  return { values: valuesOf(command), problems: reader.problems, valuesOf };
+  const saved = reader.sections.get('snapshot')?.find((setting) => setting.name === 'state-dir')?.texts[0];
+  const daemonStateDir = saved !== undefined && isAbsolute(saved) ? saved : undefined;
+  return { values: valuesOf(command), problems: reader.problems, daemonStateDir, valuesOf };
 }
 
 interface Setting {

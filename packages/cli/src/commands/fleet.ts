@@ -4,6 +4,7 @@ import { boolean, count, directory } from '../options/flag.ts';
 import { outputFlags, yesFlags } from '../options/general-flags.ts';
 import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
+import { packingFlags } from '../options/packing-options.ts';
 
 const { clusterName: _, ...storeFlags } = repositoryFlags;
 
@@ -13,8 +14,8 @@ export const fleetCommand = defineCommand({
   task: 'fleet',
   summary: { en: 'rebuild the configuration of a fleet from its store', zh: '从存储重建整个集群配置' },
   description: {
-    en: 'Registers clusters that NATS does not know from the cluster.json beside their backups, after confirmation. The first full, delta or garbage collection after a change of configuration updates that file. Passwords and keys are never in the store, so the files that a configuration names must be on the hosts. Check the endpoints before you confirm: anyone who can write to the store can change them.',
-    zh: '集群配置保存在备份旁的 cluster.json 中，变更后由第一个全量、增量备份或清理任务更新。rebuild 读取这些记录，显示将要登记的内容并询问，然后登记 NATS 中没有的集群；已有的保持不变。密码与密钥从不写入存储：配置所指的文件须已在各主机上。能写入存储的人也能修改这些记录：确认前请核对 endpoints。',
+    en: 'Registers clusters that NATS does not know from the cluster.json beside their backups, after confirmation. The first full, delta or garbage collection after a change of configuration updates that file. Passwords and keys are never in the store, so the files that a configuration names must be on the hosts. Check the endpoints, recipients and files before you confirm: anyone who can write to the store can change them.',
+    zh: '集群配置保存在备份旁的 cluster.json 中，变更后由第一个全量、增量备份或清理任务更新。rebuild 读取这些记录，显示将要登记的内容并询问，然后登记 NATS 中没有的集群；已有的保持不变。密码与密钥从不写入存储：配置所指的文件须已在各主机上。能写入存储的人也能修改这些记录：确认前请核对 endpoints、接收者与文件。',
   },
   argument: {
     name: 'action',
@@ -36,6 +37,12 @@ export const fleetCommand = defineCommand({
       notInFile: true,
     }),
     dryRun: boolean({ en: 'show what would be registered', zh: '只显示将要登记的内容', notInFile: true }),
+    encryptionRecipients: {
+      ...packingFlags.encryptionRecipients,
+      lineOnly: true,
+      en: 'your public keys: each cluster is encrypted to those that its record names, or else to all',
+      zh: '你的公钥：每个集群加密给其记录中列出的那些；若均未列出，则加密给全部',
+    },
     ...storeFlags,
     ...asOfFlags,
     replicas: count({

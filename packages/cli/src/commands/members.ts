@@ -4,7 +4,7 @@ import { boolean, choice, clusterName, directory, duration, list, texts } from '
 import { outputFlags, progressFlags, yesFlags } from '../options/general-flags.ts';
 import { joinFlags } from '../options/join-options.ts';
 import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
-import { identityFlags } from '../options/packing-options.ts';
+import { identityFlags, recipientFlags } from '../options/packing-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
 
 const { clusterName: _, ...storeFlags } = repositoryFlags;
@@ -72,6 +72,7 @@ export const membersCommand = defineCommand({
     ...etcdFlags,
     ...storeFlags,
     ...identityFlags,
+    ...recipientFlags,
     clusterName: clusterName({
       section: 'daemon',
       en: 'with --nats or --state-dir: only this cluster; else the repository of the first backup, by default etcd.bak',

@@ -7,7 +7,7 @@ import { outputFlags, progressFlags, yesFlags } from '../options/general-flags.t
 import { joinFlags } from '../options/join-options.ts';
 import { momentFlags, OLDER_WILL_DO } from '../options/moment-options.ts';
 import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
-import { identityFlags } from '../options/packing-options.ts';
+import { identityFlags, recipientFlags } from '../options/packing-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
 import { sshFlags } from '../options/ssh-options.ts';
 import { historyFlags } from '../options/history-options.ts';
@@ -194,6 +194,7 @@ export const recoverCommand = defineCommand({
     keepHistory: forQuorum(historyFlags.keepHistory),
     quotaBackendBytes: forQuorum(historyFlags.quotaBackendBytes),
     ...identityFlags,
+    ...recipientFlags,
     ...etcdFlags,
     ...repositoryFlags,
     storeAsOf: { ...forQuorum(asOfFlags.storeAsOf), section: 'store', conflicts: [] },

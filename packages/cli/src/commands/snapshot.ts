@@ -30,8 +30,8 @@ export const snapshotCommand = defineCommand({
       zh: '只做一次全量备份（并补齐上次备份以来的增量）后退出；无需守护进程',
     }),
     likeDaemon: boolean({
-      en: 'add one full to existing backups, with their recorded compression and encryption; finds them as status does',
-      zh: '按已记录的压缩与加密设置，为现有备份追加一个全量备份；查找方式与 status 相同',
+      en: 'add one full to existing backups, with their recorded compression and confirmed recipients; finds them as status does',
+      zh: '按已记录的压缩设置与已确认的接收者，为现有备份追加一个全量备份；查找方式与 status 相同',
       notInFile: true,
     }),
     allowStale: boolean({

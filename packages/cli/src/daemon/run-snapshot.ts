@@ -24,6 +24,7 @@ import {
   announceDefaultStorage,
   checkEtcd,
   DaemonMonitor,
+  finishStateMove,
   HostFilesAlert,
   HostFilesBackup,
   natsAccess,
@@ -70,6 +71,7 @@ export async function runSnapshot(options: SnapshotOptions, withCompanion = ALON
     forPeople: options.verbose === true || options.logLevel !== undefined ? undefined : terminalLanguage(),
     stream: isInteractive ? line.aside() : process.stderr,
   });
+  const stateDir = await finishStateMove(options.stateDir ?? stateDirectory(options), cluster.store);
   warnOfPlainText(cluster, logger);
   const v2Check = warnOfV2Keys(cluster, logger);
   // Report a typing error in a key now, not at the first backup.
@@ -78,7 +80,6 @@ export async function runSnapshot(options: SnapshotOptions, withCompanion = ALON
   using hostFiles = await HostFilesBackup.open(options, { cluster, identities, logger });
   const http = parseAddress(options.http);
   const nats = natsAccess(options);
-  const stateDir = options.stateDir ?? stateDirectory(options);
   if (once) {
     using cancel = cancelOnSignal();
     const full = await runOnceFromMajority({ stateDir, cluster, nats, logger, progress: line, signal: cancel.signal });

@@ -1,11 +1,14 @@
 import { existsSync } from 'node:fs';
 import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
+import { EtcdOpsError, type ObjectStore } from '@etcd-ops/core';
+import { parseEndpoint } from '@etcd-ops/etcd-client';
+import { shellLine } from '@etcd-ops/texts';
 import { withEtcdctlVariables } from '../daemon/etcdctl-variables.ts';
 import { passwordFileOf } from '../daemon/password-file.ts';
 import type { AsOfOptions } from '../options/as-of-option.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import { etcdSpecOf, withoutReplacedUsers } from '../options/etcd-spec.ts';
-import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
+import { identitiesOf, recipientsSpecOf } from '../options/packing-options.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
 import { optionsOfStore } from '../store/options-of-store.ts';
@@ -13,11 +16,15 @@ import { storeSpec } from '../store/store-spec.ts';
 import { withoutMissingFiles } from '../store/daemon-specs.ts';
 import { connectFleet, readFleetSpec, type NatsOptions } from '@etcd-ops/daemon';
 import { isSamePlace, readStoredSpec } from '@etcd-ops/daemon/stored-specs';
+import { isLoopback } from '../store/recorded-etcd.ts';
+import { chooseEncryption, type EncryptionOptions } from './choose-encryption.ts';
 
-type ClusterOptions = EtcdOptions & RepositoryOptions & AsOfOptions & NatsOptions & IdentityOptions;
+type ClusterOptions = EtcdOptions & RepositoryOptions & AsOfOptions & NatsOptions & EncryptionOptions;
 
 export interface ClusterToChange<Options> extends AsyncDisposable {
+  /** Its recipients are unchecked, so a backup MUST take `forBackup` instead. */
   readonly cluster: ClusterSpec;
+  forBackup(): Promise<ClusterSpec>;
   /** False when neither a fleet nor the repository has its settings. */
   readonly isConfigured: boolean;
   /** The given options; with --nats, those for the repository come from the fleet. */
@@ -26,8 +33,8 @@ export interface ClusterToChange<Options> extends AsyncDisposable {
 
 /**
  * Returns the configuration of a cluster that a command is about to back up and change, as `recover` and `members remove` do. That safety
- * backup must match the daemon's backups. So encryption, compression and endpoints come from the fleet (--nats) or from the record in the
- * repository, and flags override them.
+ * backup must match the daemon's backups. So its settings come from the fleet (--nats) or from the record in the repository, and flags
+ * override them. The record is trusted neither with the recipients nor with where a password goes.
  * @throws EtcdOpsError of the store and the bus, USAGE, CONFIG_INVALID.
  */
 export async function clusterToChange<Options extends ClusterOptions>(
@@ -41,12 +48,12 @@ export async function clusterToChange<Options extends ClusterOptions>(
   const place = managed?.store ?? storeSpec(options);
   const own = etcdSpecOf({ ...options, ...password.options });
   const { endpoints, tls, auth, maintenanceAuth } = own;
-  const stored = managed === undefined ? await readRecordedSpec(place, options) : withoutReplacedUsers(managed, own);
+  const stored =
+    managed === undefined ? await readRecordedSpec(place, options, own) : withoutReplacedUsers(managed, own);
   const usesGivenEndpoints = options.endpoints !== undefined || stored === undefined;
   const cluster = clusterSpecSchema.parse({
     ...(stored ?? { version: 1, name: options.clusterName }),
     store: withRecordedSse(place, stored),
-    ...(await encryptionFromHere(stored, options)),
     ...(usesGivenEndpoints ? { endpoints } : {}),
     ...(tls === undefined ? {} : { tls }),
     ...(auth === undefined ? {} : { auth }),
@@ -59,8 +66,21 @@ export async function clusterToChange<Options extends ClusterOptions>(
       defragMs: Math.max(options.etcdDefragTimeout, stored?.timeouts.defragMs ?? 0),
     },
   });
+  const forBackup = async (): Promise<ClusterSpec> => {
+    const encryption =
+      managed === undefined
+        ? await withStore(place, options, (store) => chooseEncryption(store, stored, options))
+        : await encryptionOfFleet(managed, options);
+    return { ...cluster, ...(encryption && { encryption }) };
+  };
   const kept = opened.move();
-  return { cluster, options, isConfigured: stored !== undefined, [Symbol.asyncDispose]: () => kept.disposeAsync() };
+  return {
+    cluster,
+    forBackup,
+    options,
+    isConfigured: stored !== undefined,
+    [Symbol.asyncDispose]: () => kept.disposeAsync(),
+  };
 }
 
 /** Adds the daemon's server-side encryption setting, because the bucket's policy may refuse uploads without it. */
@@ -69,15 +89,16 @@ function withRecordedSse(place: ClusterSpec['store'], stored: ClusterSpec | unde
   return { sse: stored.store.sse, ...place } as ClusterSpec['store'];
 }
 
-/** Where the daemon's file of public keys is on another host, or no settings are recorded, a backup is encrypted to the user's key. */
-async function encryptionFromHere(
-  stored: ClusterSpec | undefined,
-  options: IdentityOptions,
-): Promise<Pick<ClusterSpec, 'encryption'>> {
-  const { recipients = [], recipientsFile } = stored?.encryption ?? {};
-  if (stored !== undefined && (recipientsFile === undefined || existsSync(recipientsFile))) return {};
-  const own = (await identitiesOf(options))?.recipients;
-  return own === undefined ? {} : { encryption: { recipients: [...recipients, ...own] } };
+/** Where the fleet's file of public keys is on another host, a backup is encrypted to the user's key. */
+async function encryptionOfFleet(
+  { encryption }: ClusterSpec,
+  options: EncryptionOptions,
+): Promise<ClusterSpec['encryption']> {
+  const { recipients = [], recipientsFile } = encryption ?? {};
+  const own = recipientsFile === undefined || existsSync(recipientsFile) ? undefined : await identitiesOf(options);
+  return (
+    recipientsSpecOf(options) ?? (own === undefined ? encryption : { recipients: [...recipients, ...own.confirmed] })
+  );
 }
 
 async function readManagedSpec(options: ClusterOptions): Promise<ClusterSpec> {
@@ -85,26 +106,60 @@ async function readManagedSpec(options: ClusterOptions): Promise<ClusterSpec> {
   return (await readFleetSpec(bus, options.clusterName)).spec;
 }
 
-async function readRecordedSpec(
+/** The store is read as of --store-as-of, because the record may have been forged since. */
+async function withStore<Result>(
   place: ClusterSpec['store'],
-  options: ClusterOptions,
-): Promise<ClusterSpec | undefined> {
-  // The record is read as of --store-as-of, because it names the endpoints and may have been forged since.
+  options: AsOfOptions,
+  read: (store: ObjectStore) => Promise<Result>,
+): Promise<Result> {
   const store = await openGivenStore(place, options);
   try {
-    const spec = (await readStoredSpec(store, options.clusterName))?.spec;
-    return spec && withoutUnavailableLogins(withoutMissingFiles(spec));
+    return await read(store);
   } finally {
     await store.close?.();
   }
 }
 
-/** Drops the logins whose password files are not on this host. If etcd needs a user, its own error then says so. */
-function withoutUnavailableLogins({ auth, maintenanceAuth, ...spec }: ClusterSpec): ClusterSpec {
-  const isHere = (one: ClusterSpec['auth']): boolean => one !== undefined && existsSync(one.passwordFile);
+/**
+ * Reads the recorded settings. A forged record could name any file as a password, and any server to receive it. So a login counts only for
+ * a server that the user has named or whose CA the user has given. If etcd needs a dropped login, its own error says so.
+ */
+async function readRecordedSpec(
+  place: ClusterSpec['store'],
+  options: ClusterOptions,
+  own: ReturnType<typeof etcdSpecOf>,
+): Promise<ClusterSpec | undefined> {
+  const stored = await withStore(place, options, (store) => readStoredSpec(store, options.clusterName));
+  if (stored?.spec === undefined) return undefined;
+  const { auth, maintenanceAuth, ...spec } = withoutMissingFiles(stored.spec);
+  const isVerified = own.tls?.caFile !== undefined && own.tls.insecureSkipVerify !== true;
+  const hasOwnTls = own.tls !== undefined || spec.tls === undefined;
+  const isUsersServer =
+    hasOwnTls &&
+    (options.endpoints !== undefined ||
+      (isVerified && spec.endpoints.every((one) => parseEndpoint(one, own.tls).secure)));
+  const isOnThisHost = hasOwnTls && spec.endpoints.every(isLoopback);
+  if ((own.auth ?? own.maintenanceAuth) !== undefined && !isUsersServer && !isOnThisHost) {
+    const flags = shellLine([
+      ...(options.endpoints === undefined ? ['--endpoints', spec.endpoints.join()] : []),
+      ...Object.entries(
+        hasOwnTls ? {} : { cacert: spec.tls?.caFile, cert: spec.tls?.certFile, key: spec.tls?.keyFile },
+      ).flatMap(([flag, path]) => (path === undefined ? [] : [`--${flag}`, path])),
+      ...(!hasOwnTls && spec.tls?.insecureSkipVerify === true ? ['--insecure-skip-tls-verify'] : []),
+    ]);
+    throw new EtcdOpsError('USAGE', {
+      message: {
+        en: 'Only the store says how to reach etcd, so no password is sent',
+        zh: '访问 etcd 的方式仅来自存储中的记录，因此不发送密码',
+      },
+      remedy: { en: `If these settings are right, add ${flags}`, zh: `若这些设置无误，请加上 ${flags}` },
+    });
+  }
+  const isUsable = (login: NonNullable<ClusterSpec['auth']>): boolean =>
+    isUsersServer && existsSync(login.passwordFile);
   return {
     ...spec,
-    ...(auth !== undefined && isHere(auth) ? { auth } : {}),
-    ...(maintenanceAuth !== undefined && isHere(maintenanceAuth) ? { maintenanceAuth } : {}),
+    ...(auth && isUsable(auth) && { auth }),
+    ...(maintenanceAuth && isUsable(maintenanceAuth) && { maintenanceAuth }),
   };
 }

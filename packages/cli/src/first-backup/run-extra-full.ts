@@ -1,5 +1,5 @@
 import { EtcdOpsError } from '@etcd-ops/core';
-import { stateDirectory, takeFullHere } from '@etcd-ops/daemon';
+import { finishStateMove, stateDirectory, takeFullHere } from '@etcd-ops/daemon';
 import { createLogger } from '@etcd-ops/service-kit';
 import { emitFull } from '../daemon/emit-full.ts';
 import type { SnapshotOptions } from '../daemon/run-snapshot.ts';
@@ -25,9 +25,17 @@ export async function runExtraFull(given: SnapshotOptions & EtcdOptions): Promis
       },
     });
   }
-  const { output = 'table', stateDir = stateDirectory(options) } = options;
+  const { output = 'table' } = options;
+  const stateDir = await finishStateMove(options.stateDir ?? stateDirectory(options), cluster.store);
   const progress = new ProgressLine(process.stderr, options.progress ?? 'auto');
   const logger = createLogger({ level: options.logLevel ?? 'silent', name: 'etcd-ops', stream: process.stderr });
-  const full = await takeFullHere({ cluster, stateDir, nats: undefined, logger, progress, signal: cancel.signal });
+  const full = await takeFullHere({
+    cluster: await target.forBackup(),
+    stateDir,
+    nats: undefined,
+    logger,
+    progress,
+    signal: cancel.signal,
+  });
   emitFull(cluster, full, { output, progress });
 }

@@ -1,4 +1,5 @@
-import { describeStoreSpec, EtcdOpsError } from '@etcd-ops/core';
+import type { ClusterSpec } from '@etcd-ops/bus';
+import { checkRecipients, describeStoreSpec, EtcdOpsError } from '@etcd-ops/core';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
@@ -16,9 +17,11 @@ import type { AsOfOptions } from '../options/as-of-option.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
 import { withEnglishWarnings } from '../output/own-warnings.ts';
 import { writeStderr } from '../output/say.ts';
+import { withCheckedRecipients } from './rebuilt-encryption.ts';
 
 export interface RebuildCommandOptions extends AsOfOptions, Omit<RepositoryOptions, 'clusterName'>, RebuildOptions {
   fromStore: boolean;
+  encryptionRecipients?: string[];
   stateDir?: string;
   yes: boolean;
   output: 'table' | 'json';
@@ -36,10 +39,11 @@ export async function runRebuild(options: RebuildCommandOptions): Promise<void> 
     });
   }
   const place = storeSpec({ ...options, clusterName: '' });
+  const named = options.encryptionRecipients && (await checkRecipients(options.encryptionRecipients)).texts;
   const store = await openGivenStore(place, options);
-  let stored: StoredConfiguration[];
+  const stored: StoredConfiguration[] = [];
   try {
-    stored = await readStoredSpecs(store);
+    for (const one of await readStoredSpecs(store)) stored.push(await withCheckedRecipients(store, one, named));
   } finally {
     await store.close?.();
   }
@@ -89,6 +93,7 @@ function render(steps: readonly RebuildStep[]): string {
     spec?.snapshots.schedule ?? '',
     [
       specAt === undefined ? '' : ownText({ en: `as of ${specAt}`, zh: `配置记录于 ${specAt}` }),
+      ...(spec === undefined ? [] : sensitiveSettings(spec)),
       ...warnings.map(ownText),
     ]
       .filter((said) => said !== '')
@@ -105,4 +110,16 @@ function render(steps: readonly RebuildStep[]): string {
     ].map(ownText),
     rows,
   );
+}
+
+/** Lists what decides who gets data and passwords, for the user to confirm. */
+function sensitiveSettings({ encryption, destinations = [], auth, maintenanceAuth }: ClusterSpec): string[] {
+  const keys = [encryption?.recipients ?? [], encryption?.recipientsFile ?? []].flat().join(', ');
+  const places = destinations.map(({ store }) => describeStoreSpec(store));
+  const files = [auth, maintenanceAuth].flatMap((login) => login?.passwordFile ?? []);
+  return [
+    keys === '' ? { en: 'not encrypted', zh: '不加密' } : { en: `encrypted to ${keys}`, zh: `加密给 ${keys}` },
+    ...places.map((place) => ({ en: `copied to ${place}`, zh: `复制到 ${place}` })),
+    ...files.map((file) => ({ en: `password in ${file}`, zh: `密码位于 ${file}` })),
+  ].map(ownText);
 }

@@ -15,6 +15,7 @@ import type { InitPlan } from './plan-init.ts';
 import { parseSettings } from './settings-draft.ts';
 import { hasReceiver, hasSharedKey, shareWithHosts } from './shared-secrets.ts';
 import { writeFiles } from './write-files.ts';
+import { warnOfExposedState } from './choose-state-dir.ts';
 
 const POLL_MS = 2_000;
 /** The first start may have to fetch a nats-server. */
@@ -38,7 +39,9 @@ const STEPS: Record<InitStep, Step> = {
     zh: '正在试写存储',
     // A local folder is not tested here: it is created later, for the user of the service.
     isDue: (plan) => isHost(plan) && plan.storeSpec.provider !== 'Local',
-    run: ({ store, storeSpec: spec, name }, { signal }) => requireWritableStore(store, { cluster: name, spec, signal }),
+    run: async ({ store, storeSpec: spec, name }, { signal, warnings }) => {
+      warnings.push(...(await requireWritableStore(store, { cluster: name, spec, signal })));
+    },
   },
   units: {
     en: 'Installing the systemd units',
@@ -129,6 +132,7 @@ export async function applyInit(plan: InitPlan, context: InitContext): Promise<v
     if (context.given.output !== 'json') tell({ en: `${step.en} ...`, zh: `${step.zh}……` });
     await step.run(plan, context);
   }
+  warnOfExposedState(plan, context);
 }
 
 /** Hosts that are set up together each take a backup, and the repository admits one of them at a time. */
@@ -148,12 +152,12 @@ async function backUpWithRetries(plan: InitPlan, context: InitContext): Promise<
  * Stores the daemons' key and the notification settings in the bucket, encrypted, for hosts that join later. A permanent failure, such as
  * an object lock, is only a warning, because this host's backups do not depend on this step.
  */
-async function shareOrWarn({ store, name, draft }: InitPlan, { warnings }: InitContext): Promise<void> {
-  const failure = await orError(() => shareWithHosts(store, name, draft));
+async function shareOrWarn({ store, name }: InitPlan, context: InitContext): Promise<void> {
+  const failure = await orError(() => shareWithHosts(store, name, context));
   if (!isEtcdOpsError(failure)) return;
   if (failure.retriable) throw failure;
   const { en, zh } = failureLine(failure);
-  warnings.push({
+  context.warnings.push({
     en: `Further hosts cannot learn the webhook and the key from the bucket: ${en}. Give them --notify-url, and --identity-file with a copy of this host's key.`,
     zh: `其他主机无法从 bucket 得知 webhook 与密钥：${zh}。请为它们给出 --notify-url，并用 --identity-file 给出本机密钥的副本。`,
   });

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import {
@@ -7,6 +7,7 @@ import {
   clusterRecordKey,
   encodeClusterName,
   EtcdOpsError,
+  fingerprintOf,
   Identities,
   isEtcdOpsError,
   orError,
@@ -22,12 +23,19 @@ import { readTypedKey } from '../recover/recovery-key.ts';
 import type { ChosenCluster } from './choose-cluster.ts';
 import type { InitContext } from './init-context.ts';
 import { missingAnswer } from './questions.ts';
-import type { SettingsDraft } from './settings-draft.ts';
-import { adoptReceivers, readSharedSecrets } from './shared-secrets.ts';
+import { confirmRecipients } from '../store/confirm-recipients.ts';
+import { deriveDaemonKey, type HostSecrets } from '../store/host-secrets.ts';
+import { chooseRecipients, readOwnRecipients } from './choose-recipients.ts';
+import { adoptExistingKey, updateKeyFile } from './key-file.ts';
 
 const WHICH_KEY = {
   en: 'The backups are encrypted. Paste the recovery key (AGE-SECRET-KEY-1...) that the first host wrote, or the path of its file.',
   zh: '备份已加密。请粘贴第一台主机生成的恢复密钥（AGE-SECRET-KEY-1...），或其文件的路径。',
+};
+
+const KEY_IS_KEPT = {
+  en: 'The bucket has no key of the daemons that opens the backups, so this machine keeps the key that you gave.',
+  zh: 'bucket 中没有能打开备份的守护进程密钥，因此本机会保存你给出的密钥。',
 };
 
 /** A key that the user has to take away from this host. */
@@ -45,110 +53,135 @@ export interface RecoveryKey {
 export async function createKeys({ given, draft }: InitContext, cluster: string): Promise<RecoveryKey | undefined> {
   if (!given.encrypt) return undefined;
   const path = resolve(given.recoveryKeyFile ?? `${encodeClusterName(cluster)}-recovery-key.txt`);
-  const userRecipients = [
-    ...(given.encryptionRecipients ?? []),
-    ...((await identitiesOf({ identityFile: given.identityFile ?? [] }))?.recipients ?? []),
-  ];
+  const userKey = await identitiesOf({ identityFile: given.identityFile ?? [] });
+  const userRecipients = [...(given.encryptionRecipients ?? []), ...(userKey?.confirmed ?? [])];
   if (userRecipients.length === 0 && draft.has('encryptionRecipients', 'encryptionRecipientsFile')) {
     return existsSync(path) ? { path } : undefined;
   }
 
   adoptExistingKey(draft);
-  let daemonKey = await identitiesOf(await draft.options());
-  if (daemonKey === undefined) {
-    daemonKey = await Identities.generate({ beside: userRecipients });
-    appendKey(draft, daemonKey.keyFileText());
-  }
-  const encryptTo = async (others: readonly string[]): Promise<void> =>
-    draft.set('encryptionRecipients', (await checkRecipients([...daemonKey.recipients, ...others])).texts);
+  const own = await identitiesOf(await draft.options());
+  const current = own?.only((await readOwnRecipients(draft)) ?? own.confirmed).recipients ?? [];
+  const made = current.length > 0 ? undefined : await Identities.generate({ beside: userRecipients });
+  const ofDaemons = made?.recipients ?? current;
+  const encryptTo = async (others: readonly string[], recoveryKey: Identities | undefined): Promise<void> => {
+    const confirmed = (await checkRecipients([...ofDaemons, ...others])).texts;
+    draft.set('encryptionRecipients', confirmed);
+    await updateKeyFile(draft, { cluster, added: [made], confirmed, recoveryKey });
+  };
   if (userRecipients.length > 0) {
-    await encryptTo(userRecipients);
+    await encryptTo(userRecipients, userKey);
     return undefined;
   }
   const isWritten = existsSync(path);
-  const recovery = await (isWritten
-    ? Identities.fromFiles([path])
-    : Identities.generate({ beside: daemonKey.recipients }));
-  await encryptTo(recovery.recipients);
+  const recovery = await (isWritten ? Identities.fromFiles([path]) : Identities.generate({ beside: ofDaemons }));
+  await encryptTo(recovery.confirmed, recovery);
   return isWritten ? { path } : { path, text: recovery.keyFileText() };
 }
 
 /**
- * Gives this machine a key for existing backups. If the repository holds the daemons' key in encrypted form, the recovery key only decrypts
- * that key, and is not kept.
+ * Gives this machine the keys and recipients of existing backups, and returns the secrets that the other hosts share. If those hold the
+ * daemons' key, the recovery key only decrypts and authenticates them, and is not kept.
  * @throws EtcdOpsError IDENTITY_MISSING for a key that does not open the newest backup; USAGE when a host cannot learn the recipients.
  */
 export async function obtainKey(
   context: InitContext,
   store: ObjectStore,
-  { name, stored, etcd, lacksBackup = false }: ChosenCluster,
-): Promise<void> {
+  { name: cluster, stored, etcd, lacksBackup = false }: ChosenCluster,
+): Promise<HostSecrets | undefined> {
   const { given, draft, warnings } = context;
-  const encryption = stored?.spec && (stored.spec.encryption ?? (await readDroppedEncryption(context, store, name)));
+  const { encryptionRecipients, fingerprint } = given;
+  const encryption = stored?.spec && (stored.spec.encryption ?? (await readDroppedEncryption(context, store, cluster)));
   const recorded = encryption?.recipients ?? [];
-  if (etcd !== undefined) {
-    requireRecordedRecipients(context, recorded);
-    if (given.encryptionRecipients !== undefined) {
-      const known = draft.values.get('encryptionRecipients') ?? encryption?.recipients ?? [];
-      draft.set('encryptionRecipients', (await checkRecipients([...known, ...given.encryptionRecipients])).texts);
-    } else if (!draft.has('encryptionRecipients', 'encryptionRecipientsFile')) {
-      if (encryption?.recipientsFile !== undefined) throw unknownRecipients(encryption.recipientsFile);
-      draft.setDefault('encryptionRecipients', encryption?.recipients);
-    }
-  }
+  const local = await readOwnRecipients(draft);
   // Returns the error if the keys do not fit. Before the first backup, they can only be compared with the recorded recipients.
-  const checkKey = async (identities: Identities | undefined) => {
-    if (!lacksBackup) return await findDecryptionError(store, name, identities);
+  const checkKey = async (identities: Identities | undefined, accepted?: readonly string[]) => {
+    if (!lacksBackup) return await findDecryptionError(store, cluster, identities, accepted);
     const fits = recorded.length === 0 || recorded.some((one) => identities?.recipients.includes(one));
-    return fits ? undefined : unfinishedSetUp(name);
+    return fits ? undefined : unfinishedSetUp(cluster);
   };
-  if (encryption === undefined && (await checkKey(undefined)) === undefined) return;
-  if (
-    etcd !== undefined &&
-    stored?.spec === undefined &&
-    given.encrypt &&
-    !draft.has('encryptionRecipients', 'encryptionRecipientsFile')
-  ) {
-    const message = {
-      en: `The backups of ${name} are encrypted, but the bucket does not say to which keys`,
-      zh: `${name} 的备份已加密，但无法从 bucket 得知其接收者`,
-    };
-    throw missingAnswer(message, '--encryption-recipients');
+  if (encryption === undefined && (await checkKey(undefined)) === undefined && !expectsEncryption(context)) {
+    if (etcd !== undefined && encryptionRecipients !== undefined) {
+      await chooseRecipients(context, store, { cluster, recorded, confirmed: encryptionRecipients, held: [] });
+    }
+    return undefined;
+  }
+  if (etcd !== undefined && (local ?? encryptionRecipients) === undefined) {
+    if (encryption?.recipientsFile !== undefined) throw unknownRecipients(encryption.recipientsFile);
+    if (stored?.spec === undefined && given.encrypt) throw unrecordedRecipients(cluster);
   }
 
   adoptExistingKey(draft);
   const own = await identitiesOf(await draft.options());
-  const isOwnEnough = own !== undefined && given.identityFile === undefined && (await checkKey(own)) === undefined;
-  const key = isOwnEnough ? own : await obtainFromUser(context, checkKey);
-  if (key === undefined) {
-    if (own !== undefined) throw (await checkKey(own))!;
-    // The host that failed may never have shown its recovery key.
-    if (lacksBackup) throw unfinishedSetUp(name);
-    if (given.recoveryKeyFile !== undefined) {
-      warnings.push({
-        en: `No key is written to ${given.recoveryKeyFile}, because the first host has made the recovery key.`,
-        zh: `不会向 ${given.recoveryKeyFile} 写入密钥，因为恢复密钥已由第一台主机生成。`,
-      });
+  // A host that could not confirm this host's key may have stored the newest backup, for the same recovery key.
+  const ownError =
+    own &&
+    (await checkKey(
+      own,
+      local?.filter((one) => !own.recipients.includes(one)),
+    ));
+  const isOwnEnough = own !== undefined && ownError === undefined && given.identityFile === undefined;
+  const userKey = isOwnEnough ? undefined : await obtainFromUser(context, checkKey);
+  if (userKey === undefined && ownError !== undefined) throw ownError;
+  const key = userKey ?? (local === undefined ? own : own?.confirming(local));
+  // The host that failed may never have shown its recovery key.
+  if (key === undefined && lacksBackup) throw unfinishedSetUp(cluster);
+  if (key === undefined) warnOfMissingKey(context);
+
+  const ofCommand = given.identityCommand && (await identitiesOf({ identityCommand: given.identityCommand }));
+  const named = [...(encryptionRecipients ?? []), ...(ofCommand ? ofCommand.only(recorded).recipients : [])];
+  const evidence = { cluster, recorded, key, named, fingerprint };
+  const { recipients: confirmed, secrets } = await confirmRecipients(store, evidence);
+  const added = userKey === undefined ? [] : [secrets?.keys];
+  if (userKey?.recipients.some((one) => confirmed.includes(one)) === false) added.push(userKey);
+  else if (userKey !== undefined) {
+    const isConfirmed = secrets?.keys.recipients.some((one) => confirmed.includes(one)) === true;
+    const derived = await deriveDaemonKey(userKey.only(confirmed), cluster);
+    const opens = async (keys: Identities | undefined) => keys !== undefined && (await checkKey(keys)) === undefined;
+    if (!(await opens(secrets?.keys)) && !(await opens(own)) && !(await opens(derived))) {
+      added.push(userKey);
+      warnings.push(KEY_IS_KEPT);
+    } else if (
+      !isConfirmed &&
+      !confirmed.includes(derived.recipients[0]!) &&
+      (local === undefined || given.overwrite)
+    ) {
+      confirmed.unshift(...derived.recipients);
     }
-    warnings.push({
-      en: 'This machine has no key, so it can neither restore nor prove the backups. Run init again with --identity-file and the recovery key.',
-      zh: '本机没有密钥，既不能恢复也不能验证备份。请带上 --identity-file 与恢复密钥再次运行 init。',
-    });
-    return;
+    added.push(derived.only(confirmed));
   }
-  // After a rotation by hand, the shared secrets belong to an earlier key.
-  const shared = await readSharedSecrets(store, name, key).catch((error: unknown) => {
-    if (isEtcdOpsError(error, 'IDENTITY_MISSING')) return undefined;
-    throw error;
+  if (etcd !== undefined) {
+    const ofKeys = [own, ...added].flatMap((keys) => keys?.recipients ?? []);
+    await chooseRecipients(context, store, {
+      ...evidence,
+      confirmed,
+      held: ofKeys,
+      isAuthentic: secrets?.isAuthentic === true,
+    });
+  }
+  const used = (await readOwnRecipients(draft)) ?? confirmed;
+  await updateKeyFile(draft, { cluster, added, confirmed: used, recoveryKey: userKey, secrets });
+  return secrets;
+}
+
+/** Whoever sets up a machine with a key or a fingerprint wants encryption, even if the bucket shows none. */
+function expectsEncryption({ given, draft }: InitContext): boolean {
+  const hasKey = draft.has('identityFile', 'identityCommand') || existsSync(given.recoveryKeyFile ?? '');
+  const isExpected = hasKey || (given.identityFile ?? given.fingerprint) !== undefined;
+  return isExpected && given.encrypt && !draft.earlier.has('standby');
+}
+
+function warnOfMissingKey({ given, warnings }: InitContext): void {
+  if (given.recoveryKeyFile !== undefined) {
+    warnings.push({
+      en: `No key is written to ${given.recoveryKeyFile}, because the first host has made the recovery key.`,
+      zh: `不会向 ${given.recoveryKeyFile} 写入密钥，因为恢复密钥已由第一台主机生成。`,
+    });
+  }
+  warnings.push({
+    en: 'This machine has no key, so it can neither restore nor prove the backups. Run init again with --identity-file and the recovery key.',
+    zh: '本机没有密钥，既不能恢复也不能验证备份。请带上 --identity-file 与恢复密钥再次运行 init。',
   });
-  if (etcd !== undefined) adoptReceivers(draft, shared ?? {});
-  if (isOwnEnough) return;
-  const daemonKey =
-    shared?.identity === undefined ? undefined : await Identities.from({ texts: [{ name, text: shared.identity }] });
-  appendKey(
-    draft,
-    (daemonKey !== undefined && (await checkKey(daemonKey)) === undefined ? daemonKey : key).keyFileText(),
-  );
 }
 
 /** Returns the encryption that was recorded before a misconfigured daemon dropped it, so that a new host still encrypts. */
@@ -161,25 +194,6 @@ async function readDroppedEncryption(
   const record = await readClusterRecord(store, cluster);
   const dropped = record && standingWeakenings(record, Date.now()).find(({ what }) => what === 'encryption');
   return parseRecordedSpec(dropped?.before)?.encryption;
-}
-
-/** Requires this host to encrypt to all recorded recipients. Otherwise the recovery key might not open its backups after a takeover. */
-function requireRecordedRecipients({ given, draft }: InitContext, recorded: readonly string[]): void {
-  const own = draft.values.get('encryptionRecipients');
-  if (own === undefined || draft.has('encryptionRecipientsFile')) return;
-  const missing = recorded.filter((one) => !own.includes(one) && given.encryptionRecipients?.includes(one) !== true);
-  if (missing.length === 0) return;
-  if (given.overwrite) return draft.set('encryptionRecipients', recorded);
-  throw new EtcdOpsError('USAGE', {
-    message: {
-      en: `This host would not encrypt to ${missing.join(' and ')}, as the host that backs up does`,
-      zh: `负责备份的主机会加密给 ${missing.join(' 与 ')}，而本机不会`,
-    },
-    remedy: {
-      en: "To take that host's recipients, add --overwrite, and --identity-file with its recovery key. To keep those of this host, write them into that host's file, and restart its daemon.",
-      zh: '若要采用那台主机的接收者，请加上 --overwrite，并用 --identity-file 给出它的恢复密钥。若要保留本机的接收者，请把它们写入那台主机的文件并重启其守护进程。',
-    },
-  });
 }
 
 function unfinishedSetUp(cluster: string): EtcdOpsError {
@@ -218,15 +232,18 @@ async function obtainFromUser(
   }
 }
 
-/** Returns undefined if the keys open the newest backup, or if there is none. */
+/** Returns undefined if the keys open the newest backup, if it is encrypted to all `accepted` recipients, or if there is none. */
 async function findDecryptionError(
   store: ObjectStore,
   cluster: string,
   identities: Identities | undefined,
+  accepted: readonly string[] = [],
 ): Promise<EtcdOpsError | undefined> {
   try {
     const { opens, recipients } = await canOpenNewest(store, cluster, identities);
-    if (opens) return undefined;
+    if (opens || (accepted.length > 0 && accepted.every((one) => recipients.includes(fingerprintOf(one))))) {
+      return undefined;
+    }
     return new EtcdOpsError('IDENTITY_MISSING', {
       message: {
         en: `The key does not open the newest backup of ${cluster}, which is encrypted to ${recipients.join(' or ')}`,
@@ -239,19 +256,12 @@ async function findDecryptionError(
   }
 }
 
-/** Reuses the key in the private folder, which remains when the file of settings is deleted. */
-function adoptExistingKey(draft: SettingsDraft): void {
-  const path = draft.secretPath('identityFile');
-  if (existsSync(path)) draft.setDefault('identityFile', path);
-}
-
-/** Keys are only ever added, because an earlier one may be the last that opens some backup. */
-export function appendKey(draft: SettingsDraft, text: string): void {
-  const path = draft.secretPath('identityFile');
-  const earlier = draft.secrets.get(path) ?? (existsSync(path) ? readFileSync(path, 'utf8') : '');
-  const others = draft.values.get('identityFile')?.filter((one) => one !== path) ?? [];
-  draft.setSecret('identityFile', earlier.includes(text) ? earlier : `${earlier}${earlier && '\n'}${text}`);
-  draft.set('identityFile', [path, ...others]);
+function unrecordedRecipients(cluster: string): EtcdOpsError {
+  const message = {
+    en: `The backups of ${cluster} are encrypted, but the bucket does not say to which keys`,
+    zh: `${cluster} 的备份已加密，但无法从 bucket 得知其接收者`,
+  };
+  return missingAnswer(message, '--encryption-recipients');
 }
 
 function unknownRecipients(file: string): EtcdOpsError {

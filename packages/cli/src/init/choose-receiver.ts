@@ -4,7 +4,9 @@ import { isPagerDuty } from '@etcd-ops/scheduler';
 import type { ChosenCluster } from './choose-cluster.ts';
 import type { InitContext } from './init-context.ts';
 import type { SettingsDraft } from './settings-draft.ts';
-import { readHostsNotify, hasReceiver } from './shared-secrets.ts';
+import { adoptReceivers, readHostsNotify, hasReceiver } from './shared-secrets.ts';
+import { flagName } from '../options/define-command.ts';
+import type { HostSecrets } from '../store/host-secrets.ts';
 
 const ASK_FIRST_HOST = {
   en: 'Which webhook is told of problems? Paste its URL (Slack, Teams, Discord, PagerDuty, DingTalk, Feishu, WeCom or your own), or leave it empty.',
@@ -24,7 +26,9 @@ export async function chooseReceiver(
   { draft, ask, warnings }: InitContext,
   store: ObjectStore,
   { name, stored }: ChosenCluster,
+  secrets: HostSecrets | undefined,
 ): Promise<void> {
+  if (secrets !== undefined) adoptReceivers(draft, secrets);
   const otherHostsNotify = stored?.spec !== undefined && (await readHostsNotify(store, name));
   const url = hasReceiver(draft) ? undefined : await ask.secret(otherHostsNotify ? ASK_JOINING_HOST : ASK_FIRST_HOST);
   if (url !== undefined) {
@@ -38,8 +42,17 @@ export async function chooseReceiver(
       draft.setSecret('notifySecretFile', key);
     }
   }
+  const ignored = (['notifyUrlFile', 'heartbeatUrlFile'] as const)
+    .filter((key) => secrets?.fields[key] !== undefined && !draft.has(key))
+    .map((key) => `${URL.parse(secrets!.fields[key]!.trim())?.host ?? '?'} (--${flagName(key)})`);
+  if (ignored.length > 0) {
+    warnings.push({
+      en: `The receivers in the bucket are not authenticated, so this host needs their flags: ${ignored.join(', ')}.`,
+      zh: `bucket 中的通知接收端未经认证，因此本机需要相应的参数：${ignored.join('、')}。`,
+    });
+  }
   if (!hasReceiver(draft)) {
-    if (otherHostsNotify) throw missingReceiver(draft, stored.spec?.encryption !== undefined);
+    if (otherHostsNotify && ignored.length === 0) throw missingReceiver(draft, stored.spec?.encryption !== undefined);
     warnings.push({
       en: 'Nobody is told of problems. Run init again with --notify-url.',
       zh: '出现问题时不会通知任何人。请带上 --notify-url 再次运行 init。',

@@ -36,12 +36,13 @@ export class ClaimLost extends EtcdOpsError {
  * hosts run `init` at once, only one succeeds, so that all of them end up with the same keys.
  * @throws ClaimLost, after removing a recovery key that nothing is encrypted to; EtcdOpsError of the store.
  */
-export async function claimCluster(plan: InitPlan, { signal }: InitContext): Promise<void> {
+export async function claimCluster(plan: InitPlan, context: InitContext): Promise<void> {
+  const { signal } = context;
   const { store, name: cluster, draft, etcd, recoveryKey } = plan;
   const createdAt = new Date().toISOString();
   const spec = clusterFromOptions(await parseSettings(draft.values));
   const facts = { cluster, clusterId: etcd!.clusterId.toString(16), createdAt, spec, specAt: createdAt };
-  const body = encodeClusterRecord(await withSharedSecrets({ version: 1, kind: 'cluster', ...facts }, draft));
+  const body = encodeClusterRecord(await withSharedSecrets({ version: 1, kind: 'cluster', ...facts }, context));
   const outcome = await createRecord(plan, body, signal);
   if (store.capabilities.conditionalPut && outcome === 'created') return;
   if (!store.capabilities.conditionalPut) await systemClock.sleep(SETTLE_MS, signal);

@@ -49,11 +49,6 @@ export async function planService(
   };
   const isOffered = given.startService && !given.plan && !draft.earlier.has('standby');
   if (!given.installService && !(isOffered && (await ask.yesOrNo(question, true)) === true)) return undefined;
-  // A set-up without the service has put the state into root's home, which the unit hides.
-  if (HIDDEN.test(draft.get('stateDir') ?? '')) {
-    draft.earlier.delete('stateDir');
-    draft.values.delete('stateDir');
-  }
   return { ...NOBODY, variables: {}, settings: new Map(), ...installed, unitSource };
 }
 

@@ -1,7 +1,4 @@
-import { homedir } from 'node:os';
-import { join } from 'node:path';
 import { EtcdOpsError } from '@etcd-ops/core';
-import { stateDirectory } from '@etcd-ops/daemon';
 import { notificationsFromOptions } from '../daemon/notifications-from-options.ts';
 import { chooseCluster, type ChosenCluster } from './choose-cluster.ts';
 import { chooseHostFiles, planSealedFiles } from './choose-host-files.ts';
@@ -18,6 +15,8 @@ import { reachStore, type ReachedStore } from './reach-store.ts';
 import { rotateKeys } from './rotate-keys.ts';
 import { planCopies, type FileCopy } from './service-files.ts';
 import type { SettingsDraft } from './settings-draft.ts';
+import type { HostSecrets } from '../store/host-secrets.ts';
+import { chooseStateDir } from './choose-state-dir.ts';
 
 export interface InitPlan extends ChosenCluster, ReachedStore {
   draft: SettingsDraft;
@@ -25,6 +24,8 @@ export interface InitPlan extends ChosenCluster, ReachedStore {
   hostFiles?: string[];
   /** Whether --rotate-key replaces the encryption keys. */
   isRotation: boolean;
+  /** The state directory in the folder of the backups, which moves to this host. */
+  earlierStateDir?: string | undefined;
   recoveryKey?: RecoveryKey | undefined;
   /** The service that is given the settings, and the files that it gets a copy of. */
   service?: (PackagedService & { isStarted: boolean; copies: FileCopy[] }) | undefined;
@@ -36,17 +37,18 @@ export interface InitPlan extends ChosenCluster, ReachedStore {
  * @throws UsageError; EtcdOpsError of the store, of etcd and of the keys.
  */
 export async function planInit(context: InitContext, installed: PackagedService | undefined): Promise<InitPlan> {
-  const { given, draft, ask, environment } = context;
+  const { given, draft, ask } = context;
   takeGivenSettings(context);
   const reached = await reachStore(context);
   const chosen = await chooseCluster(context, reached);
   draft.set('clusterName', chosen.name);
   const plan: InitPlan = { ...reached, ...chosen, draft, isRotation: given.rotateKey !== undefined };
+  let secrets: HostSecrets | undefined;
   if (plan.isRotation) await rotateKeys(context, reached.store, chosen);
   else if (chosen.stored === undefined) plan.recoveryKey = await createKeys(context, chosen.name);
-  else await obtainKey(context, reached.store, chosen);
+  else secrets = await obtainKey(context, reached.store, chosen);
   // A workstation only reads backups, so it needs no daemon settings.
-  if (chosen.etcd === undefined) return plan;
+  if (chosen.etcd === undefined) return { ...plan, earlierStateDir: await chooseStateDir(context, plan) };
 
   refuseEphemeralPaths(context, {
     newRecoveryKey: plan.recoveryKey?.text === undefined ? undefined : plan.recoveryKey.path,
@@ -55,27 +57,21 @@ export async function planInit(context: InitContext, installed: PackagedService 
   // An existing file with `standby` shows that this host was set up before. It keeps its schedule.
   if (!draft.earlier.has('standby')) await chooseSchedule(context, chosen);
   await warnOfV2Keys(context);
-  await chooseReceiver(context, reached.store, chosen);
+  await chooseReceiver(context, reached.store, chosen, secrets);
   plan.hostFiles = await chooseHostFiles(context, reached.store, chosen);
   const options = await draft.options();
   // A wrong address of a receiver is refused before anything is written.
   await notificationsFromOptions(options);
   const packaged = await planService(context, installed);
-  if (packaged === undefined) {
-    const states = environment['XDG_STATE_HOME'] ?? join(homedir(), '.local', 'state');
-    // The default for a remote store depends on the working directory.
-    if (options.storageProvider !== 'Local') {
-      draft.setDefault('stateDir', stateDirectory(options, join(states, 'etcd-ops')));
-    }
-    return plan;
-  }
+  if (packaged === undefined) return { ...plan, earlierStateDir: await chooseStateDir(context, plan) };
   if (plan.hostFiles.length > 0) {
     planSealedFiles(draft);
   }
   draft.setDefault('http', SERVICE_HTTP);
   const question = { en: 'Start the service now, and with each boot?', zh: '是否现在启动服务，并随系统启动？' };
   const isStarted = given.startService && (given.plan || (await ask.yesOrNo(question, true)) !== false);
-  return { ...plan, service: { ...packaged, isStarted, copies: planCopies(draft, packaged) } };
+  plan.service = { ...packaged, isStarted, copies: planCopies(draft, packaged) };
+  return { ...plan, earlierStateDir: await chooseStateDir(context, plan) };
 }
 
 /** Sets schedules and retention: the recommended preset for a new cluster, or else what the other hosts have recorded in the bucket. */

@@ -4,6 +4,7 @@ import { flagName } from '../options/define-command.ts';
 import type { InitResult } from '../commands/init-result.ts';
 import { UNIT } from './packaged-service.ts';
 import type { InitPlan } from './plan-init.ts';
+import { recipientsFingerprint } from '../store/confirm-recipients.ts';
 
 const EN = {
   labels: {
@@ -18,6 +19,7 @@ const EN = {
     filesKeys: 'only for',
     tells: 'tells',
     file: 'settings',
+    moves: 'moves',
     copies: 'copies',
     service: 'service',
     replaces: 'REPLACES',
@@ -64,6 +66,7 @@ const TEXTS: Record<Language, typeof EN> = {
       filesKeys: '仅加密给',
       tells: '通知',
       file: '设置',
+      moves: '移动',
       copies: '复制',
       service: '服务',
       replaces: '将替换',
@@ -109,7 +112,7 @@ const LOCATION_SETTINGS = [
 
 /** Renders what `etcd-ops init` is going to set up. */
 export function renderPlan(
-  { name, draft, etcd, container, service }: InitPlan,
+  { name, draft, etcd, container, service, earlierStateDir }: InitPlan,
   result: InitResult,
   language: Language,
 ): string {
@@ -144,6 +147,7 @@ export function renderPlan(
       ],
       ...(hostRows ?? []),
       [labels.file, draft.path],
+      ...rows(labels.moves, [earlierStateDir && `${earlierStateDir} -> ${draft.get('stateDir')}`]),
       ...rows(labels.copies, service?.copies.map(({ original }) => original) ?? []),
       ...rows(labels.service, [
         service && `${UNIT} ${texts.starts(service.isStarted)}`,
@@ -166,6 +170,8 @@ export function renderOutcome(
   const locationFlags = LOCATION_SETTINGS.flatMap((key) =>
     draft.has(key) ? [`--${flagName(key)}`, draft.get(key)!] : [],
   );
+  const fingerprint =
+    result.recipients.length === 0 ? [] : ['--fingerprint', recipientsFingerprint(name, result.recipients)];
   const key = result.recoveryKeyFile === undefined ? texts.ownKey : texts.moveKey(result.recoveryKeyFile);
   const safe = [
     result.recipients.length > 0 && key,
@@ -181,7 +187,7 @@ export function renderOutcome(
       [
         lacksFiles ? texts.safeForEtcd : texts.safe,
         ...safe.map((item) => `  - ${item}`),
-        `      ${shellLine(['etcd-ops', 'init', ...locationFlags])}`,
+        `      ${shellLine(['etcd-ops', 'init', ...locationFlags, ...fingerprint])}`,
       ].join('\n'),
     lacksFiles && texts.kubernetes,
     plan.isRotation && texts.rotated,

@@ -1,8 +1,8 @@
-import { checkRecipients, EtcdOpsError, Identities, isEtcdOpsError, orError, type ObjectStore } from '@etcd-ops/core';
+import { checkRecipients, EtcdOpsError, Identities, readClusterRecord, type ObjectStore } from '@etcd-ops/core';
 import type { ChosenCluster } from './choose-cluster.ts';
-import { appendKey } from './choose-keys.ts';
 import type { InitContext } from './init-context.ts';
-import { readSharedSecrets } from './shared-secrets.ts';
+import { deriveDaemonKey, openHostSecrets } from '../store/host-secrets.ts';
+import { updateKeyFile } from './key-file.ts';
 
 /**
  * Plans `init --rotate-key`. Backups are encrypted to two age keys: the user's recovery key, and a key that the daemons hold. Both are
@@ -30,7 +30,7 @@ export async function rotateKeys(
     });
   }
   const recoveryKey = await Identities.fromFiles([path]);
-  const daemonKey = await recoveryKey.derive(`etcd-ops daemons of ${name}`);
+  const daemonKey = await deriveDaemonKey(recoveryKey, name);
   const isRepeated = earlier.includes(daemonKey.recipients[0]!);
   if (recoveryKey.recipients.length > 1 || (!isRepeated && earlier.includes(recoveryKey.recipients[0]!))) {
     throw new EtcdOpsError('USAGE', {
@@ -42,11 +42,11 @@ export async function rotateKeys(
     });
   }
   const recipients = [...daemonKey.recipients, ...recoveryKey.recipients, ...(given.encryptionRecipients ?? [])];
-  draft.set('encryptionRecipients', (await checkRecipients(recipients)).texts);
+  const confirmed = (await checkRecipients(recipients)).texts;
+  draft.set('encryptionRecipients', confirmed);
   // A host that had no key must not drop the earlier keys that another host has shared.
-  const shared = await orError(() => readSharedSecrets(store, name, recoveryKey));
-  if (!draft.has('identityFile') && !isEtcdOpsError(shared) && shared.identity !== undefined) {
-    appendKey(draft, shared.identity);
-  }
-  appendKey(draft, daemonKey.keyFileText());
+  const secrets = draft.has('identityFile')
+    ? undefined
+    : await openHostSecrets(await readClusterRecord(store, name), { cluster: name, key: recoveryKey });
+  await updateKeyFile(draft, { cluster: name, added: [secrets?.keys, daemonKey], confirmed, recoveryKey });
 }

@@ -76,7 +76,8 @@ export class SettingsDraft {
     const isRewritten = (path: string): boolean =>
       this.secrets.has(path) && existsSync(path) && !this.secrets.get(path)!.startsWith(readFileSync(path, 'utf8'));
     const changed = [...this.earlier].filter(([key, texts]) => String(this.values.get(key)) !== String(texts));
-    const rewritten = [...this.values].filter(([, texts]) => texts.some(isRewritten));
+    // The key file only gains keys, and its comments follow the recipients.
+    const rewritten = [...this.values].filter(([key, texts]) => key !== 'identityFile' && texts.some(isRewritten));
     return [...new Set([...changed, ...rewritten].map(([key]) => flagName(key)))];
   }
 

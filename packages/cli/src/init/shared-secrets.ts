@@ -3,18 +3,15 @@ import {
   checkRecipients,
   clusterRecordKey,
   decodeClusterRecord,
-  decryptBuffer,
   encodeClusterRecord,
   encryptBuffer,
-  orError,
-  readClusterRecord,
   type ClusterRecord,
-  type Identities,
   type ObjectStore,
 } from '@etcd-ops/core';
-import { z } from 'zod';
 import { identitiesOf } from '../options/packing-options.ts';
 import type { SettingsDraft } from './settings-draft.ts';
+import { openHostSecrets, withMacs, type HostSecrets } from '../store/host-secrets.ts';
+import type { InitContext } from './init-context.ts';
 
 const RECORD_BYTES_MAX = 1024 * 1024;
 /**
@@ -24,31 +21,9 @@ const RECORD_BYTES_MAX = 1024 * 1024;
 const FILE_SETTINGS = ['notifyUrlFile', 'notifySecretFile', 'notifyHeadersFile', 'heartbeatUrlFile'] as const;
 const TEXT_SETTINGS = ['notifyFormat', 'notifyLanguage'] as const;
 
-/**
- * The daemons' private key and notification receivers. They are stored encrypted in the repository, so that a further host needs only the
- * recovery key.
- */
-export type SharedSecrets = Partial<
-  Record<'identity' | (typeof FILE_SETTINGS)[number] | (typeof TEXT_SETTINGS)[number], string>
->;
-
-/**
- * Reads the shared secrets from the cluster's record in the repository, and decrypts them.
- * @throws EtcdOpsError IDENTITY_MISSING, or that of the store.
- */
-export async function readSharedSecrets(
-  store: ObjectStore,
-  cluster: string,
-  identities: Identities,
-): Promise<SharedSecrets> {
-  const record = await readClusterRecord(store, cluster);
-  return record === undefined
-    ? {}
-    : z.record(z.string(), z.string()).parse(JSON.parse(await unseal(record, identities)));
-}
-
-/** Gives the draft the receivers of the other hosts, except where it has its own. */
-export function adoptReceivers(draft: SettingsDraft, shared: SharedSecrets): void {
+/** Gives the draft the authenticated receivers of the other hosts, except where it has its own. */
+export function adoptReceivers(draft: SettingsDraft, { fields: shared, isAuthentic }: HostSecrets): void {
+  if (!isAuthentic) return;
   const hasWebhook = draft.has('notifyUrlFile');
   const isAdopted = (key: (typeof FILE_SETTINGS)[number] | (typeof TEXT_SETTINGS)[number]): boolean =>
     shared[key] !== undefined && !draft.has(key) && !(hasWebhook && key.startsWith('notify'));
@@ -74,40 +49,47 @@ export function hasSharedKey(draft: SettingsDraft): boolean {
  * Stores what further hosts need, unless the repository already has just that. A locked bucket may refuse to replace the record.
  * @throws EtcdOpsError of the store.
  */
-export async function shareWithHosts(store: ObjectStore, cluster: string, draft: SettingsDraft): Promise<void> {
+export async function shareWithHosts(store: ObjectStore, cluster: string, context: InitContext): Promise<void> {
   const record = await readRecord(store, cluster);
-  const wanted = await withSharedSecrets(record, draft);
+  const wanted = await withSharedSecrets({ ...record, cluster }, context);
   if (!isDeepStrictEqual(wanted, record)) await store.put(clusterRecordKey(cluster), encodeClusterRecord(wanted));
 }
 
-export async function withSharedSecrets(record: ClusterRecord, draft: SettingsDraft): Promise<ClusterRecord> {
+export async function withSharedSecrets(record: ClusterRecord, context: InitContext): Promise<ClusterRecord> {
+  const { draft } = context;
   return {
     ...record,
     ...(hasReceiver(draft) && { hostsNotify: true }),
     ...(draft.get('controlPlaneFiles') === 'true' && { filesRecipients: [...draft.values.get('filesRecipients')!] }),
-    ...(hasSharedKey(draft) && { hostSecrets: await sealSecrets(record, draft) }),
+    ...(hasSharedKey(draft) && { hostSecrets: await sealSecrets(record, context) }),
   };
 }
 
-async function sealSecrets(record: ClusterRecord, draft: SettingsDraft): Promise<string> {
+async function sealSecrets(record: ClusterRecord, { draft, given, warnings }: InitContext): Promise<string> {
+  const { cluster } = record;
   const recipients = draft.values.get('encryptionRecipients')!;
-  const plain = JSON.stringify({
+  const key = (await identitiesOf(await draft.options()))!;
+  const fields = {
     identity: draft.readSecret('identityFile'),
-    // An age file does not reveal its recipients. Listing them here makes a new recipient cause a new encryption.
     recipients: recipients.toSorted().join(),
     ...Object.fromEntries([
-      ...FILE_SETTINGS.map((key) => [key, draft.readSecret(key)]),
-      ...TEXT_SETTINGS.map((key) => [key, draft.get(key)]),
+      ...FILE_SETTINGS.map((name) => [name, draft.readSecret(name)]),
+      ...TEXT_SETTINGS.map((name) => [name, draft.get(name)]),
     ]),
-  });
-  const earlier = await orError(async () => await unseal(record, (await identitiesOf(await draft.options()))!));
-  if (earlier === plain) return record.hostSecrets!;
+  };
+  const plain = JSON.stringify(withMacs(fields, cluster, key.only(recipients)));
+  const earlier = await openHostSecrets(record, { cluster, key, trusted: recipients });
+  if (JSON.stringify(earlier?.fields) === plain) return record.hostSecrets!;
+  // Secrets without a MAC may be those of 0.6, and a recipient that this host could not confirm may be the recovery key.
+  const locksOut = earlier?.isAuthentic === false && earlier.recipients.some((one) => !recipients.includes(one));
+  if (locksOut && !given.overwrite && given.rotateKey === undefined) {
+    warnings.push({
+      en: 'The secrets that the hosts share in the bucket are not authenticated. Run init with --overwrite and the recovery key in --identity-file on the first host, and then on the others.',
+      zh: '各主机在 bucket 中共享的机密未经认证。请先在第一台主机、再在其他主机上运行 init，带上 --overwrite，并用 --identity-file 给出恢复密钥。',
+    });
+    return record.hostSecrets!;
+  }
   return (await encryptBuffer(Buffer.from(plain), await checkRecipients(recipients))).toString('base64');
-}
-
-async function unseal({ cluster, hostSecrets }: ClusterRecord, identities: Identities): Promise<string> {
-  if (hostSecrets === undefined) return '{}';
-  return String(await decryptBuffer(clusterRecordKey(cluster), Buffer.from(hostSecrets, 'base64'), identities));
 }
 
 async function readRecord(store: ObjectStore, cluster: string): Promise<ClusterRecord> {

@@ -3,6 +3,7 @@ import { chmod, chown, realpath, rm, symlink, writeFile } from 'node:fs/promises
 import { dirname, join, relative } from 'node:path';
 import { describeError, EtcdOpsError, makeDirectories, syncDirectory, writeFileAtomic } from '@etcd-ops/core';
 import { RECOVERY_KEY_LINK } from '../recover/recovery-key.ts';
+import { requestStateMove } from './choose-state-dir.ts';
 import { claimCluster, ClaimLost } from './claim-cluster.ts';
 import type { InitContext } from './init-context.ts';
 import type { InitPlan } from './plan-init.ts';
@@ -21,6 +22,7 @@ export async function writeFiles(plan: InitPlan, context: InitContext): Promise<
   try {
     await writeRecoveryKey(plan, context.environment);
     if (plan.isUnclaimed) await claimCluster(plan, context);
+    await requestStateMove(plan);
     await writeSettings(plan);
     await linkRecoveryKey(plan, context);
   } catch (error) {

@@ -109,7 +109,7 @@ async function backUp(
   if (spec !== undefined) return await runBackup(spec, wanted, { ...options, stateDir }, signal);
   const { clusterToChange } = await import('../first-backup/cluster-to-change.ts');
   await using target = await clusterToChange(named);
-  return await runBackup(target.cluster, wanted, { ...options, stateDir }, signal);
+  return await runBackup(await target.forBackup(), wanted, { ...options, stateDir }, signal);
 }
 
 function readChange({ peerUrls }: ChangeOptions, action: ChangeAction, word: string | undefined): Change {

@@ -1,7 +1,7 @@
 import { notifyFlags } from './alarm-options.ts';
 import type { OptionsOf } from './define-command.ts';
 import { etcdFlags } from './etcd-options.ts';
-import { boolean, choice, clusterName, file, optionalBoolean, place } from './flag.ts';
+import { boolean, choice, clusterName, file, optionalBoolean, place, text } from './flag.ts';
 import { outputFlags, yesFlags } from './general-flags.ts';
 import { withFilesFlags } from './host-files-options.ts';
 import { identityFlags, packingFlags } from './packing-options.ts';
@@ -109,6 +109,13 @@ export const initFlags = {
     en: 'the recovery key, on a second host or a workstation',
     zh: '恢复密钥；用于第二台主机或工作站',
   },
+  fingerprint: text({
+    section: 'encryption',
+    value: 'hash',
+    notInFile: true,
+    en: 'confirms the recipients in the bucket; the first host prints it',
+    zh: '用于确认 bucket 中的接收者；由第一台主机输出',
+  }),
   rotateKey: file({
     section: 'encryption',
     notInFile: true,

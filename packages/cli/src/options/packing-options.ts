@@ -38,6 +38,20 @@ export const packingFlags = {
   }),
 };
 
+/** The encryption of the safety backup before a change. */
+export const recipientFlags = {
+  encryptionRecipients: {
+    ...packingFlags.encryptionRecipients,
+    en: 'encrypt the safety backup to these public keys, whatever the store records',
+    zh: '把安全备份加密给这些公钥，而不论存储中的记录',
+  },
+  encryptionRecipientsFile: {
+    ...packingFlags.encryptionRecipientsFile,
+    en: 'file of such public keys, one per line',
+    zh: '上述公钥的文件，每行一个',
+  },
+};
+
 /** Keys for encrypted backups, on every command that reads them. */
 export const identityFlags = {
   identityFile: files({
@@ -56,6 +70,7 @@ export const identityFlags = {
 };
 
 export type PackingOptions = OptionsOf<typeof packingFlags>;
+export type RecipientOptions = OptionsOf<typeof recipientFlags>;
 export type IdentityOptions = OptionsOf<typeof identityFlags>;
 
 /**
@@ -74,7 +89,7 @@ export async function identitiesOf({
 
 /** Returns the encryption recipients, or undefined if backups are not to be encrypted. */
 export function recipientsSpecOf(
-  options: Pick<PackingOptions, 'encryptionRecipients' | 'encryptionRecipientsFile'>,
+  options: RecipientOptions,
 ): { recipients?: string[]; recipientsFile?: string } | undefined {
   const { encryptionRecipients: recipients, encryptionRecipientsFile: path } = options;
   if (recipients === undefined && path === undefined) return undefined;

@@ -67,7 +67,7 @@ export async function runRecovery(given: RecoverOptions, repair: (recovery: Reco
     onProgress: (event) => showEvent(event, options),
     async takeFull(wanted) {
       const { runBackup } = await import('../first-backup/run-backup.ts');
-      return await runBackup(cluster, wanted, { ...options, stateDir }, signal);
+      return await runBackup(await target.forBackup(), wanted, { ...options, stateDir }, signal);
     },
     async openBackups() {
       const { openBackups } = await import('../restore/restore-source.ts');

@@ -43,6 +43,7 @@ import { findRecovery } from '../store/recovery-note.ts';
 import { askServices, reportOf, type ServicesAnswer } from './ask-services.ts';
 import { describeCluster, withPinsLeft, type Status } from './cluster-status.ts';
 import { emptyNatsProblems, isNatsEmpty, rememberedClusters } from './empty-nats.ts';
+import { exposedStateNotes } from './exposed-state.ts';
 import { findRepositories, type FoundRepositories } from './find-repositories.ts';
 import { findHostProblems } from './host-problems.ts';
 import { isBackedUp, membersFromHere, type EtcdReach } from './members-from-here.ts';
@@ -121,6 +122,10 @@ export async function runStatus(options: StatusOptions): Promise<void> {
     for (const note of isFleet ? [] : missingFilesNotes(found.readings, specs)) {
       say(note);
     }
+  }
+  for (const { cluster, place, isEncrypted } of found.readings) {
+    const notes = place !== undefined && isEncrypted === true ? exposedStateNotes(cluster, place, stateDir) : [];
+    for (const { en, zh } of notes) say({ en: `WARNING: ${en}`, zh: `警告：${zh}` });
   }
   if (asked instanceof EtcdOpsError && absence?.isFailure === true) {
     const daemon = isFleet ? undefined : await readConnectionFile(stateDir);

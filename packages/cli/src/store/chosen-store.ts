@@ -27,7 +27,7 @@ export async function chosenStoreSpec(options: ChosenStoreOptions): Promise<Stor
   const first = storeSpec(options);
   if (name === undefined) return first;
   // Loaded only for --destination, because the bus schemas are half of what a command loads.
-  const [{ readStoredSpec }, { storeOf }] = await Promise.all([
+  const [{ isInStore, readStoredSpec }, { storeOf }] = await Promise.all([
     import('@etcd-ops/daemon/stored-specs'),
     import('@etcd-ops/bus'),
   ]);
@@ -55,7 +55,16 @@ export async function chosenStoreSpec(options: ChosenStoreOptions): Promise<Stor
       en: 'Give one of these. Changes since the newest full, delta or garbage collection are not recorded there yet.',
       zh: '请指定其中之一。最近一次全量备份、增量或垃圾回收之后的更改尚未记录在那里。',
     };
-    return storeOf(stored.spec, name, remedy);
+    const chosen = storeOf(stored.spec, name, remedy);
+    const { file, directory } = (chosen.provider === 'Local' ? undefined : chosen.credentials) ?? {};
+    // Credentials can name further files and servers, so whoever writes the record must not also supply them.
+    const planted = [file, directory].find((path) => path !== undefined && isInStore(path, first));
+    if (planted === undefined) return chosen;
+    const message = {
+      en: `The record of the destination ${name} names credentials inside the store: ${planted}`,
+      zh: `副本位置 ${name} 的记录指向存储内部的凭证：${planted}`,
+    };
+    throw new EtcdOpsError('CONFIG_INVALID', { message, remedy: NAME_DIRECTLY_REMEDY });
   } finally {
     await store.close?.();
   }

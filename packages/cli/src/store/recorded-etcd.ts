@@ -73,7 +73,7 @@ export function reachOfRecord({ spec, endpoints }: RecordedEtcd, given: Options)
 }
 
 export function isLoopback(endpoint: string): boolean {
-  return /^(?:127\.|\[::1\])/.test(addressOf(endpoint));
+  return /^(?:127(?:\.\d+){3}|\[::1\])(?::\d+)?$/.test(addressOf(endpoint));
 }
 
 /** Returns whether a program of this host listens on etcd's default port, 094B in hex. Source of the table: proc_net(5). */

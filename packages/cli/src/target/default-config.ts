@@ -79,7 +79,7 @@ export async function withDefaultConfig(
   const values = file.valuesOf(command).filter((value) => !isWithheld(value) && !isOverruled(value, command, line));
   if (!isForPrograms(options)) host.tell({ en: `Settings from ${path}`, zh: `设置取自 ${path}` });
   const completed = (await readCommandLine(command, args, host.environment, values)) as Line;
-  return { ...completed, isOfWorkstation: file.isOfWorkstation };
+  return { ...completed, isOfWorkstation: file.isOfWorkstation, daemonStateDir: file.daemonStateDir };
 }
 
 function namesOtherBackups({ options, used }: Line, saved: Options): boolean {

@@ -17,8 +17,10 @@ export async function withoutPlainText({ name }: Command, options: Options): Pro
   if (repository !== 'creates' || writes === undefined || hasRecipients) return options;
   const place = options as unknown as RepositoryOptions;
   const { isEncrypted, isRecorded, lastHost } = await inspectRepository(place);
-  if (!isEncrypted) return options;
-  if (options['once'] === true && isRecorded) return { ...options, likeDaemon: true };
+  // The store may lie, but `init` saves a key only for encrypted backups.
+  const hasKey = (options['identityFile'] ?? options['identityCommand']) !== undefined;
+  if (!isEncrypted && !hasKey) return options;
+  if (options['once'] === true && (isRecorded || hasKey)) return { ...options, likeDaemon: true };
   const ofDaemon = {
     en: `Start the daemon on ${lastHost ?? 'a host of etcd'}. For one backup from here, add --once. To let this machine back up, run \`etcd-ops init --role host\`.`,
     zh: `请在 ${lastHost ?? 'etcd 主机'} 上启动守护进程。若只需从本机备份一次，请加上 --once；若要让本机承担备份，请运行 \`etcd-ops init --role host\`。`,

@@ -3,8 +3,9 @@ import type { ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError, type ObjectStore, type Rehearsal } from '@etcd-ops/core';
 import { readStoredSpec } from '@etcd-ops/daemon/stored-specs';
 import type { ProgressLine } from '../output/progress-line.ts';
+import type { IdentityOptions } from '../options/packing-options.ts';
 
-export interface BootOptions {
+export interface BootOptions extends IdentityOptions {
   clusterName: string;
   etcdBinary?: string;
   then?: string;
@@ -30,7 +31,11 @@ export async function openRehearsal(options: BootOptions, store: ObjectStore, li
   };
   return rehearseRecovery({
     etcds,
-    isOpen: stored?.spec !== undefined && isOpen(stored.spec),
+    // The record may be forged, so a user's key alone shows that the data is secret.
+    isOpen:
+      (options.identityFile ?? options.identityCommand) === undefined &&
+      stored?.spec !== undefined &&
+      isOpen(stored.spec),
     check: options.then === undefined ? undefined : { command: options.then, onOutput },
   });
 }

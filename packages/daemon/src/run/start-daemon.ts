@@ -32,6 +32,7 @@ import { applyClusters } from './apply-clusters.ts';
 import { createFinalDelta } from './final-delta.ts';
 import { createLastWrites } from './last-writes.ts';
 import { createPrivateServerGuard } from './private-server-guard.ts';
+import { isInStore } from './state-directory.ts';
 
 const DRAIN_TIMEOUT_MS = 30_000;
 const ONCE_ATTEMPTS_MAX = 2;
@@ -100,6 +101,14 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
   const { logger, stateDir } = options;
   await using starting = new AsyncDisposableStack();
   const isSingleBackup = (options.services ?? 'all') !== 'all';
+  for (const { name: cluster, encryption, store } of options.clusters) {
+    if (encryption !== undefined && isInStore(stateDir, store)) {
+      logger.warn(
+        { cluster, stateDir },
+        'The state directory holds plain text beside the encrypted backups: run init again, or give --state-dir',
+      );
+    }
+  }
   const server = options.nats === undefined ? await startPrivateServer({ stateDir, once: isSingleBackup }) : undefined;
   if (server !== undefined) starting.defer(() => server.stop());
   const nats = options.nats ?? { url: server!.url, token: server!.token };

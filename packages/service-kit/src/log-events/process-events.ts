@@ -119,6 +119,11 @@ export const PROCESS_EVENTS = {
     'The connection to etcd is not encrypted: write https:// or give --cacert, --cert and --key',
     'Keys and values are readable on the network.',
   ],
+  'state-in-store': [
+    'warn',
+    'The state directory holds plain text beside the encrypted backups: run init again, or give --state-dir',
+    'Whoever reads the folder of the backups can read recent keys and values.',
+  ],
   'store-is-local': [
     'warn',
     'A store that looks remote is a folder of this host',

@@ -1,5 +1,5 @@
 import type { Decrypter } from 'age-encryption';
-import { hkdfSync } from 'node:crypto';
+import { createHmac, hkdfSync } from 'node:crypto';
 import { inspect } from 'node:util';
 import type { LocalizedText } from '../../base/localized-text.ts';
 import { plainValue } from '../../base/plain-value.ts';
@@ -9,6 +9,9 @@ import { invalidKeys, readKeyFile } from './key-file.ts';
 import { fingerprintOf, isHybrid } from './recipients.ts';
 
 const IDENTITIES_MAX = 100;
+/** Begins the line in which a key file lists its confirmed recipients. */
+export const CONFIRMED_COMMENT = '# confirmed recipients:';
+const CONFIRMED_LINE = new RegExp(`${CONFIRMED_COMMENT}(?:\\s+age1\\w+)+`, 'g');
 
 /** Result of unwrapping a header: the file key, or that none of the identities fits. */
 export type Unwrapped = { fileKey: Uint8Array } | 'no-identity';
@@ -21,11 +24,14 @@ export class Identities {
   /** The matching public keys, and their fingerprints. */
   readonly recipients: readonly string[];
   readonly fingerprints: readonly string[];
+  /** The public keys that new backups may be encrypted to: those that a key file lists, or else those of its own keys. */
+  readonly confirmed: readonly string[];
   readonly #secrets: readonly string[];
   /** Reused, because it has already derived the public keys. */
   #decrypter: Promise<Decrypter> | undefined;
 
-  private constructor(secrets: readonly string[], recipients: readonly string[]) {
+  private constructor(secrets: readonly string[], recipients: readonly string[], confirmed = recipients) {
+    this.confirmed = confirmed;
     this.#secrets = secrets;
     this.recipients = recipients;
     this.fingerprints = recipients.map(fingerprintOf);
@@ -67,6 +73,7 @@ export class Identities {
     if (command !== undefined) sources.push(await identitiesOfCommand(command));
     const secrets: string[] = [];
     const recipients: string[] = [];
+    const confirmed: string[] = [];
     for (const { name, text } of sources) {
       const found = findIdentities(text);
       if (found.length === 0) {
@@ -76,6 +83,12 @@ export class Identities {
         recipients.push(await recipientOfSecret(secret, placeOf(name, line)));
         secrets.push(secret);
       }
+      confirmed.push(
+        ...(text
+          .match(CONFIRMED_LINE)
+          ?.join()
+          .match(/age1\w+/g) ?? recipients.slice(-found.length)),
+      );
     }
     if (secrets.length > IDENTITIES_MAX) {
       throw invalidKeys({
@@ -83,7 +96,27 @@ export class Identities {
         zh: `有 ${secrets.length} 个密钥，超过了上限 ${IDENTITIES_MAX}`,
       });
     }
-    return new Identities(secrets, recipients);
+    return new Identities(secrets, recipients, confirmed);
+  }
+
+  /** Returns the identities of these public keys. */
+  only(recipients: readonly string[]): Identities {
+    const isKept = (_: string, index: number): boolean => recipients.includes(this.recipients[index]!);
+    return new Identities(this.#secrets.filter(isKept), this.recipients.filter(isKept));
+  }
+
+  /** Returns the same identities with other confirmed recipients. */
+  confirming(recipients: readonly string[]): Identities {
+    return new Identities(this.#secrets, this.recipients, recipients);
+  }
+
+  /** Returns an HMAC-SHA-256 (RFC 2104) of the text for each identity, under a key that HKDF (RFC 5869) derives for this purpose. */
+  macs(purpose: string, text: string): string[] {
+    return this.#secrets.map((secret) =>
+      createHmac('sha256', Buffer.from(hkdfSync('sha256', secret, '', purpose, 32)))
+        .update(text)
+        .digest('hex'),
+    );
   }
 
   /**

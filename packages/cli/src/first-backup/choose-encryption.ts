@@ -1,0 +1,68 @@
+import type { ClusterSpec } from '@etcd-ops/bus';
+import { EtcdOpsError, readRecipients, type ObjectStore } from '@etcd-ops/core';
+import { isInStore, stateDirectory } from '@etcd-ops/daemon';
+import {
+  identitiesOf,
+  recipientsSpecOf,
+  type IdentityOptions,
+  type RecipientOptions,
+} from '../options/packing-options.ts';
+import type { RepositoryOptions } from '../options/repository-options.ts';
+import { say } from '../output/say.ts';
+import {
+  confirmRecipients,
+  ignoredRecipients,
+  recipientsInUse,
+  unconfirmedRecipients,
+} from '../store/confirm-recipients.ts';
+import { specsOfStateDir } from '../store/daemon-specs.ts';
+import { storeSpec } from '../store/store-spec.ts';
+
+export type EncryptionOptions = RepositoryOptions & IdentityOptions & RecipientOptions & { stateDir?: string };
+
+/**
+ * Returns the encryption of a backup that a command adds to those of a daemon. The first of these decides: the command's own recipients,
+ * those of this host's daemon, those that the user's key confirms, and the record.
+ * @throws EtcdOpsError of the store and the keys; CONFIG_INVALID if the record contradicts the backups.
+ */
+export async function chooseEncryption(
+  store: ObjectStore,
+  stored: ClusterSpec | undefined,
+  options: EncryptionOptions,
+): Promise<ClusterSpec['encryption']> {
+  const { clusterName: cluster, stateDir = stateDirectory(options) } = options;
+  const { recipients: listed = [], recipientsFile } = stored?.encryption ?? {};
+  const specs = isInStore(stateDir, storeSpec(options)) ? [] : specsOfStateDir(stateDir);
+  const local = recipientsSpecOf(options) ?? specs.find(({ name }) => name === cluster)?.encryption;
+  const ofLocal = local && (await readRecipients(local).catch(() => undefined));
+  if (ofLocal !== undefined || recipientsSpecOf(options) !== undefined) {
+    for (const warning of ignoredRecipients(listed, ofLocal?.texts ?? listed)) say(warning);
+    return local;
+  }
+  // The daemon's file of public keys may be on another host.
+  const ofFile = await readRecipients({ recipientsFile }).catch(() => undefined);
+  const recorded = [...listed, ...(ofFile?.texts ?? [])];
+  const key = await identitiesOf(options);
+  const recipients =
+    key === undefined
+      ? ((await recipientsInUse(store, { cluster, recorded })) ?? (stored?.encryption && recorded))
+      : (await confirmRecipients(store, { cluster, recorded, key })).recipients;
+  if (recipients === undefined) return undefined;
+  if (recipients.length === 0) throw unknownRecipients(cluster);
+  if (key === undefined) say(unconfirmedRecipients(recipients));
+  for (const warning of ignoredRecipients(recorded, recipients)) say(warning);
+  return { recipients };
+}
+
+function unknownRecipients(cluster: string): EtcdOpsError {
+  return new EtcdOpsError('CONFIG_INVALID', {
+    message: {
+      en: `The backups of ${cluster} are encrypted, but their record does not say to which keys`,
+      zh: `${cluster} 的备份已加密，但无法从其记录得知接收者`,
+    },
+    remedy: {
+      en: 'Give --encryption-recipients or --identity-file.',
+      zh: '请给出 --encryption-recipients 或 --identity-file。',
+    },
+  });
+}

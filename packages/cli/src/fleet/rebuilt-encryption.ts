@@ -1,0 +1,32 @@
+import { readRecipients, type ObjectStore } from '@etcd-ops/core';
+import type { StoredConfiguration } from '@etcd-ops/daemon/stored-specs';
+import { say } from '../output/say.ts';
+import { ignoredRecipients, recipientsInUse } from '../store/confirm-recipients.ts';
+
+/**
+ * Limits the recipients of a record that `fleet rebuild` registers. With `named` keys, a cluster gets those that its record lists, or else
+ * all of them. Without any, the record can only be compared with the newest full snapshot.
+ */
+export async function withCheckedRecipients(
+  store: ObjectStore,
+  stored: StoredConfiguration,
+  named: readonly string[] | undefined,
+): Promise<StoredConfiguration> {
+  const { cluster, spec } = stored;
+  if (spec === undefined) return stored;
+  const { recipients: listed = [], recipientsFile: path } = spec.encryption ?? {};
+  // The file may be only on the hosts of the services.
+  const ofFile = (await readRecipients({ recipientsFile: path }).catch(() => undefined))?.texts ?? [];
+  const recorded = [...listed, ...ofFile];
+  const kept = named
+    ? recorded.filter((one) => named.includes(one))
+    : await recipientsInUse(store, { cluster, recorded });
+  if (kept === undefined) return stored;
+  if (named === undefined && spec.encryption !== undefined && kept.length === recorded.length) return stored;
+  const recipients = kept.length > 0 ? kept : named && [...named];
+  if (recipients === undefined) {
+    return { cluster, problem: 'its record names no recipient of its backups; give --encryption-recipients' };
+  }
+  for (const { en, zh } of ignoredRecipients(recorded, kept)) say({ en: `${cluster}: ${en}`, zh: `${cluster}：${zh}` });
+  return { ...stored, spec: { ...spec, encryption: { recipients } } };
+}

@@ -1,0 +1,100 @@
+import { createHash } from 'node:crypto';
+import { existsSync, realpathSync } from 'node:fs';
+import { lchown } from 'node:fs/promises';
+import { homedir, hostname } from 'node:os';
+import { dirname, join, relative } from 'node:path';
+import {
+  encodeClusterName,
+  isLiveWriter,
+  listWriters,
+  makeDirectories,
+  readWriters,
+  writeFileAtomic,
+} from '@etcd-ops/core';
+import { FenceFiles, MOVE_NOTE, registeredDaemons, stateDirectory, stoppedDaemons } from '@etcd-ops/daemon';
+import { exposedStateNotes } from '../status/exposed-state.ts';
+import { SERVICE_FOLDERS } from '../target/service-folders.ts';
+import type { InitContext } from './init-context.ts';
+import type { ChosenCluster } from './choose-cluster.ts';
+import type { PackagedService } from './packaged-service.ts';
+import type { ReachedStore } from './reach-store.ts';
+import type { SettingsDraft } from './settings-draft.ts';
+import { HIDDEN } from './service-files.ts';
+
+interface StatePlan extends ChosenCluster, ReachedStore {
+  draft: SettingsDraft;
+  service?: PackagedService | undefined;
+  earlierStateDir?: string | undefined;
+}
+
+/**
+ * Plans a state directory on this machine. The default of a folder lies inside that folder, where it would hold etcd's data in plain text
+ * and be shared between hosts. Returns that default if this host's state has to move from there.
+ */
+export async function chooseStateDir(
+  { draft, environment }: InitContext,
+  plan: StatePlan,
+): Promise<string | undefined> {
+  const { service, storeSpec, name, etcd } = plan;
+  // A set-up without the service has put the state into root's home, which the unit hides.
+  const isNewToService =
+    service !== undefined && (service.unitSource !== undefined || !service.variables['ETCD_OPS_CONFIG']);
+  if (isNewToService && HIDDEN.test(draft.get('stateDir') ?? '')) {
+    draft.earlier.delete('stateDir');
+    draft.values.delete('stateDir');
+  }
+  if (draft.has('stateDir')) return undefined;
+  const options = await draft.options();
+  const ofUser = join(environment['XDG_STATE_HOME'] || join(homedir(), '.local', 'state'), 'etcd-ops');
+  if (storeSpec.provider !== 'Local') {
+    // The default for a remote store depends on the working directory, which only the service fixes.
+    if (service === undefined && etcd !== undefined) draft.set('stateDir', stateDirectory(options, ofUser));
+    return undefined;
+  }
+  const folder = `folder-${createHash('sha256').update(storeSpec.bucket).digest('hex').slice(0, 12)}`;
+  draft.set('stateDir', join(service === undefined ? ofUser : SERVICE_FOLDERS.state, folder, encodeClusterName(name)));
+
+  const earlier = stateDirectory(options);
+  const daemons = [...registeredDaemons(environment), ...stoppedDaemons(environment)];
+  const wasHost = draft.earlier.has('standby') || service?.settings.has('bucket') === true;
+  if (!existsSync(earlier) || !(wasHost || daemons.some(({ stateDir }) => stateDir === earlier))) return undefined;
+  // A link on the share could lead to any folder of this host.
+  const isLinked =
+    relative(realpathSync(storeSpec.bucket), realpathSync(earlier)) !== relative(storeSpec.bucket, earlier);
+  return isLinked || (await isUsedByOtherHost(earlier, plan)) ? undefined : earlier;
+}
+
+async function isUsedByOtherHost(stateDir: string, { store, storeSpec, name }: StatePlan): Promise<boolean> {
+  const state = await new FenceFiles(stateDir, { name, store: storeSpec }).readState();
+  const writers = await readWriters(store, name, await listWriters(store, name));
+  return writers.some(
+    (one) => one.record.writer === state?.writer && one.record.host !== hostname() && isLiveWriter(one, Date.now()),
+  );
+}
+
+/** Leaves the note with which the next start of the daemon moves its state. */
+export async function requestStateMove({ draft, service, earlierStateDir }: StatePlan): Promise<void> {
+  if (earlierStateDir === undefined) return;
+  const stateDir = draft.get('stateDir')!;
+  const note = join(stateDir, MOVE_NOTE);
+  await makeDirectories(stateDir, 0o700);
+  await writeFileAtomic(note, Buffer.from(earlierStateDir));
+  if (service === undefined) return;
+  for (const path of [note, stateDir, dirname(stateDir), SERVICE_FOLDERS.state]) {
+    await lchown(path, service.uid, service.gid);
+  }
+}
+
+/** Warns if plain text is still in the folder of the backups at the end of `init`. */
+export function warnOfExposedState({ draft, name, storeSpec }: StatePlan, { warnings }: InitContext): void {
+  const stateDir = draft.get('stateDir');
+  if (stateDir === undefined) return;
+  if (existsSync(join(stateDir, MOVE_NOTE))) {
+    warnings.push({
+      en: `The running daemon still keeps its state beside the backups. Restart it, and it moves the state to ${stateDir}.`,
+      zh: `运行中的守护进程仍把状态保存在备份旁。请重启它，它会把状态移到 ${stateDir}。`,
+    });
+  } else if (draft.has('encryptionRecipients', 'encryptionRecipientsFile')) {
+    warnings.push(...exposedStateNotes(name, storeSpec, stateDir));
+  }
+}

@@ -1,0 +1,41 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { CONFIRMED_COMMENT, decodeLines, Identities } from '@etcd-ops/core';
+import { endorse, findEndorsements, type HostSecrets } from '../store/host-secrets.ts';
+import type { SettingsDraft } from './settings-draft.ts';
+
+export interface KeyFileUpdate {
+  cluster: string;
+  added?: readonly (Identities | undefined)[];
+  /** All other keys in the file only decrypt: those from before a rotation, and those of an unauthenticated record. */
+  confirmed: readonly string[];
+  recoveryKey?: Identities | undefined;
+  secrets?: HostSecrets | undefined;
+}
+
+/** Reuses the key in the private folder, which remains when the file of settings is deleted. */
+export function adoptExistingKey(draft: SettingsDraft): void {
+  const path = draft.secretPath('identityFile');
+  if (existsSync(path)) draft.setDefault('identityFile', path);
+}
+
+/** Plans this machine's key file. Keys are only ever added, because an earlier one may be the last that opens some backup. */
+export async function updateKeyFile(
+  draft: SettingsDraft,
+  { cluster, added = [], confirmed, recoveryKey, secrets }: KeyFileUpdate,
+): Promise<void> {
+  const path = draft.secretPath('identityFile');
+  const files = draft.values.get('identityFile') ?? [];
+  const keyLines = added.flatMap((key) => key?.keyFileText().split('\n') ?? []).filter(Boolean);
+  if (keyLines.length === 0 && !files.includes(path)) return;
+  const earlier = existsSync(path) ? decodeLines(readFileSync(path)).split('\n') : [];
+  const lines = [...earlier, ...keyLines].filter((line) => line !== '' && !line.startsWith(CONFIRMED_COMMENT));
+  const held = await Identities.from({ texts: [{ name: path, text: [...new Set(lines)].join('\n') }] });
+  const endorser = recoveryKey?.only(confirmed.filter((one) => !held.recipients.includes(one)));
+  const comments = [
+    ...(secrets?.isAuthentic === true ? findEndorsements(secrets.fields['identity']!) : []),
+    ...held.only(confirmed).recipients.flatMap((one) => (endorser ? endorse(endorser, cluster, one) : [])),
+    `${CONFIRMED_COMMENT} ${confirmed.join(' ')}`,
+  ];
+  draft.setSecret('identityFile', [...new Set([...lines, ...comments])].join('\n'));
+  draft.set('identityFile', files.includes(path) ? files : [path, ...files]);
+}

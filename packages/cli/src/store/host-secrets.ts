@@ -1,0 +1,83 @@
+/**
+ * `hostSecrets` of `cluster.json` hands the daemons' key, the recipients and the receivers to further hosts. Anyone can encrypt to a public
+ * key, so two MACs show that it comes from the user:
+ *
+ * 1. The recovery key *endorses* the daemons' public key. That MAC is a comment in their key file.
+ * 2. The daemons' key authenticates all fields, so that a host can change them without the recovery key.
+ *
+ * Both cover the cluster's name. They lie inside the encrypted text, because 0.6 drops unknown fields when it rewrites the record.
+ */
+import { timingSafeEqual } from 'node:crypto';
+import { decryptBuffer, Identities, type ClusterRecord } from '@etcd-ops/core';
+import { z } from 'zod';
+
+const ENDORSEMENT = /^# endorsed: \w+/gm;
+
+type Fields = Partial<Record<string, string>>;
+
+export interface HostSecrets {
+  fields: Fields;
+  /** The daemons' keys. Unless the secrets are authentic, they may only decrypt. */
+  keys: Identities;
+  recipients: string[];
+  isAuthentic: boolean;
+}
+
+/** Derives a key for the daemons from a recovery key, so that all hosts get the same one without trusting the store. */
+export async function deriveDaemonKey(recoveryKey: Identities, cluster: string): Promise<Identities> {
+  return await recoveryKey.derive(`etcd-ops daemons of ${cluster}`);
+}
+
+/** Returns the comments with which the recovery keys endorse a public key of the daemons. */
+export function endorse(recoveryKeys: Identities, cluster: string, recipient: string): string[] {
+  return recoveryKeys
+    .macs('etcd-ops endorsement', JSON.stringify([cluster, recipient]))
+    .map((mac) => `# endorsed: ${mac}`);
+}
+
+export function findEndorsements(keyFileText: string): string[] {
+  return keyFileText.match(ENDORSEMENT) ?? [];
+}
+
+/** Adds a MAC of each of the keys. */
+export function withMacs(fields: Fields, cluster: string, keys: Identities): Fields {
+  return { ...fields, macs: macsOf(fields, cluster, keys).join() };
+}
+
+/**
+ * Decrypts the secrets, and checks their MACs. `trusted` are the public keys that the user has confirmed. Returns undefined if there are no
+ * secrets that the key opens, which is normal after a rotation by hand.
+ */
+export async function openHostSecrets(
+  record: ClusterRecord | undefined,
+  { cluster, key, trusted = key.confirmed }: { cluster: string; key: Identities; trusted?: readonly string[] },
+): Promise<HostSecrets | undefined> {
+  const opened = await decrypt(record?.hostSecrets ?? '', key).catch(() => undefined);
+  if (opened === undefined) return undefined;
+  const { fields, keys } = opened;
+  const endorsements = findEndorsements(fields['identity']!);
+  const signers = keys.recipients.filter(
+    (one) => trusted.includes(one) || sharesMac(endorse(key.only(key.confirmed), cluster, one), endorsements),
+  );
+  const isAuthentic = sharesMac(macsOf(fields, cluster, keys.only(signers)), fields['macs']?.split(',') ?? []);
+  return { fields, keys, recipients: fields['recipients']?.split(',') ?? [], isAuthentic };
+}
+
+async function decrypt(sealed: string, key: Identities): Promise<Pick<HostSecrets, 'fields' | 'keys'>> {
+  const name = 'hostSecrets';
+  const plain = await decryptBuffer(name, Buffer.from(sealed, 'base64'), key);
+  const fields = z.record(z.string(), z.string()).parse(JSON.parse(String(plain)));
+  return { fields, keys: await Identities.from({ texts: [{ name, text: fields['identity'] ?? '' }] }) };
+}
+
+function macsOf(fields: Fields, cluster: string, keys: Identities): string[] {
+  const names = Object.keys(fields).filter((name) => name !== 'macs' && fields[name] !== undefined);
+  const entries = names.toSorted().map((name) => [name, fields[name]]);
+  return keys.macs('etcd-ops host secrets', JSON.stringify([cluster, entries]));
+}
+
+function sharesMac(expected: readonly string[], found: readonly string[]): boolean {
+  const isEqual = (left: Buffer, right: Buffer): boolean =>
+    left.length === right.length && timingSafeEqual(left, right);
+  return expected.some((one) => found.some((other) => isEqual(Buffer.from(one), Buffer.from(other))));
+}

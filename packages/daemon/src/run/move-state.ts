@@ -1,0 +1,76 @@
+import { existsSync } from 'node:fs';
+import { copyFile, open, readdir, rename, rm, rmdir } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { lockIdleStateDir } from '@etcd-ops/bus';
+import {
+  describeError,
+  EtcdOpsError,
+  isEtcdOpsError,
+  makeDirectories,
+  syncDirectory,
+  type StoreSpec,
+} from '@etcd-ops/core';
+import { processEnvironment } from '@etcd-ops/service-kit';
+import { registeredDaemons } from './daemon-register.ts';
+import { isInStore, MOVE_NOTE, readNote } from './state-directory.ts';
+
+/** The note gets this name once the copy is durable, so that a half-removed source is never copied again. */
+const COPIED_NOTE = 'copied-from';
+/** These files describe a process that has ended. */
+const OF_PROCESS = /^(?:daemon\.lock\.\d+|daemon\.json|nats\.json)$/;
+
+/**
+ * Moves an earlier state directory here, if `init` has left a note that asks for it. The daemon does this itself when it starts, because
+ * nothing writes then, and the files get its user. Returns the directory to use, which is the earlier one while a daemon still runs there.
+ * @throws EtcdOpsError DISK_FAILED, STATE_DIR_LOCKED. The next call continues the move.
+ */
+export async function finishStateMove(stateDir: string, store: StoreSpec): Promise<string> {
+  // Others could write a note there.
+  if (isInStore(stateDir, store)) return stateDir;
+  const source = readNote(stateDir, MOVE_NOTE) ?? readNote(stateDir, COPIED_NOTE);
+  if (source === undefined) return stateDir;
+  // A standby holds no lock.
+  if (registeredDaemons(processEnvironment()).some((daemon) => daemon.stateDir === source)) return source;
+  try {
+    await using locks = new AsyncDisposableStack();
+    locks.adopt(await lockIdleStateDir(stateDir), (lock) => lock.release());
+    if (existsSync(source)) {
+      locks.adopt(await lockIdleStateDir(source), (lock) => lock.release());
+      if (existsSync(join(stateDir, MOVE_NOTE))) {
+        await rm(join(stateDir, 'nats'), { recursive: true, force: true });
+        await copyDurably(source, stateDir);
+        await rename(join(stateDir, MOVE_NOTE), join(stateDir, COPIED_NOTE));
+        await syncDirectory(stateDir);
+      }
+      await rm(source, { recursive: true });
+      // The parent stays if it has the state of another cluster.
+      await rmdir(dirname(source)).catch(() => undefined);
+    }
+    for (const note of [MOVE_NOTE, COPIED_NOTE]) await rm(join(stateDir, note), { force: true });
+    return stateDir;
+  } catch (cause) {
+    if (isEtcdOpsError(cause, 'STATE_DIR_LOCKED') && cause.facts['path'] === source) return source;
+    if (isEtcdOpsError(cause)) throw cause;
+    const message = {
+      en: `${source} could not be moved to ${stateDir}: ${describeError(cause)}`,
+      zh: `无法把 ${source} 移到 ${stateDir}：${describeError(cause)}`,
+    };
+    throw new EtcdOpsError('DISK_FAILED', { message, cause });
+  }
+}
+
+/** Links and notes are left out, because others may have put them on the share. */
+async function copyDurably(source: string, target: string): Promise<void> {
+  await makeDirectories(target, 0o700);
+  for (const entry of await readdir(source, { withFileTypes: true })) {
+    if (OF_PROCESS.test(entry.name) || [MOVE_NOTE, COPIED_NOTE].includes(entry.name)) continue;
+    const [from, to] = [join(source, entry.name), join(target, entry.name)];
+    if (entry.isDirectory()) await copyDurably(from, to);
+    else if (entry.isFile()) {
+      await copyFile(from, to);
+      await using file = await open(to, 'r');
+      await file.sync();
+    }
+  }
+  await syncDirectory(target);
+}
