@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { canOpenNewest, Identities } from '@etcd-ops/core';
 import { missingServers, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { Keys, Repository, UserShell } from '../fixture/index.ts';
@@ -39,3 +40,25 @@ test(
     expect((await backups.fulls()).at(-1)).toMatchObject({ revision: 2, key: expect.stringMatching(/\.age$/) });
   },
 );
+
+test('a playbook that has only the public recovery key can run again', skipFor(missingServers()), async () => {
+  await using scratch = tempDir();
+  await using etcd = await startEtcd();
+  const [backups, key] = [new Repository(scratch.file('backups')), await Identities.generate()];
+  const flags = [...backups.flags, '--endpoints', etcd.endpoint, '--encryption-recipients', ...key.recipients];
+  const [one, two] = [new UserShell(scratch.file('one')), new UserShell(scratch.file('two'))];
+  for (const host of [one, two, one]) {
+    await new Keys(etcd).put('host', host.home);
+    const { exitCode, stderr } = await host.run([
+      'init',
+      '--yes',
+      '--role',
+      'host',
+      '--config',
+      configOf(host),
+      ...flags,
+    ]);
+    expect(exitCode, stderr).toBe(0);
+    expect(await canOpenNewest(backups.store, 'prod', key)).toMatchObject({ opens: true });
+  }
+});

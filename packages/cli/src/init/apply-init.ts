@@ -30,7 +30,8 @@ interface Step extends LocalizedText {
 
 /** A host backs up an etcd. The other role is a workstation, which only reads the backups. */
 const isHost = ({ etcd }: InitPlan): boolean => etcd !== undefined;
-const hasKey = ({ draft }: InitPlan): boolean => draft.has('identityFile', 'identityCommand');
+const hasKey = ({ draft, isLockedOut }: InitPlan): boolean =>
+  isLockedOut !== true && draft.has('identityFile', 'identityCommand');
 
 /** The steps run in this order. Each is idempotent, so a second call continues one that failed. */
 const STEPS: Record<InitStep, Step> = {

@@ -164,6 +164,21 @@ export async function obtainKey(
   return secrets;
 }
 
+/** Returns whether this host's key fails to open the newest backup, which a host that could not confirm it has then stored. */
+export async function warnIfLockedOut(
+  { draft, warnings }: InitContext,
+  store: ObjectStore,
+  cluster: string,
+): Promise<boolean> {
+  const own = await identitiesOf(await draft.options());
+  if (own === undefined || (await findDecryptionError(store, cluster, own)) === undefined) return false;
+  warnings.push({
+    en: "Another host does not encrypt to this host's key, so the backups are not proven here. Run init with --overwrite and the recovery key in --identity-file on the first host, and then on the others.",
+    zh: '另一台主机没有为本机的密钥加密，因此本机不验证备份。请先在第一台主机、再在其他主机上运行 init，带上 --overwrite，并用 --identity-file 给出恢复密钥。',
+  });
+  return true;
+}
+
 /** Whoever sets up a machine with a key or a fingerprint wants encryption, even if the bucket shows none. */
 function expectsEncryption({ given, draft }: InitContext): boolean {
   const hasKey = draft.has('identityFile', 'identityCommand') || existsSync(given.recoveryKeyFile ?? '');

@@ -2,7 +2,7 @@ import { EtcdOpsError } from '@etcd-ops/core';
 import { notificationsFromOptions } from '../daemon/notifications-from-options.ts';
 import { chooseCluster, type ChosenCluster } from './choose-cluster.ts';
 import { chooseHostFiles, planSealedFiles } from './choose-host-files.ts';
-import { createKeys, obtainKey, type RecoveryKey } from './choose-keys.ts';
+import { createKeys, obtainKey, warnIfLockedOut, type RecoveryKey } from './choose-keys.ts';
 import { chooseReceiver } from './choose-receiver.ts';
 import { warnOfV2Keys } from './find-etcd.ts';
 import { refuseEphemeralPaths } from './ephemeral-paths.ts';
@@ -24,6 +24,8 @@ export interface InitPlan extends ChosenCluster, ReachedStore {
   hostFiles?: string[];
   /** Whether --rotate-key replaces the encryption keys. */
   isRotation: boolean;
+  /** This host has a key, but not one for the newest backup. */
+  isLockedOut?: boolean;
   /** The state directory in the folder of the backups, which moves to this host. */
   earlierStateDir?: string | undefined;
   recoveryKey?: RecoveryKey | undefined;
@@ -50,6 +52,7 @@ export async function planInit(context: InitContext, installed: PackagedService 
   // A workstation only reads backups, so it needs no daemon settings.
   if (chosen.etcd === undefined) return { ...plan, earlierStateDir: await chooseStateDir(context, plan) };
 
+  plan.isLockedOut = chosen.stored !== undefined && (await warnIfLockedOut(context, reached.store, chosen.name));
   refuseEphemeralPaths(context, {
     newRecoveryKey: plan.recoveryKey?.text === undefined ? undefined : plan.recoveryKey.path,
     localBucket: reached.storeSpec.provider === 'Local' ? draft.get('bucket') : undefined,
