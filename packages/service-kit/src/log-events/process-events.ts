@@ -119,6 +119,11 @@ export const PROCESS_EVENTS = {
     'The connection to etcd is not encrypted: write https:// or give --cacert, --cert and --key',
     'Keys and values are readable on the network.',
   ],
+  'recipients-differ': [
+    'warn',
+    'The record in the store names other recipients than these settings',
+    'The settings win. Unless another host has those recipients, someone has changed the record.',
+  ],
   'state-in-store': [
     'warn',
     'The state directory holds plain text beside the encrypted backups: run init again, or give --state-dir',

@@ -50,6 +50,7 @@ export class RepositoryRepair {
   #record: ClusterRecord | undefined;
   #timelines = new Map<number, TimelineRecord>();
   #hadFull = false;
+  #recipientsDiffer = false;
   /** The loss of a chain is kept until `cluster.json` has it, because a later reading finds the repository repaired. */
   #unrecorded: Loss | undefined;
   #fullBackoff = { count: 0, nextMs: 0 };
@@ -69,6 +70,14 @@ export class RepositoryRepair {
     if (typeof backups.record === 'object') this.#record ??= backups.record;
     if (!mayRepair(spec, line)) return false;
     if (spec.store.provider === 'Local' && !(await isMounted(observed))) return false;
+    const recipientsDiffer = observed.reading.problems.some(({ id }) => id === 'recipients-differ');
+    if (recipientsDiffer && !this.#recipientsDiffer) {
+      this.#context.logger.warn(
+        { cluster: spec.name },
+        'The record in the store names other recipients than these settings',
+      );
+    }
+    this.#recipientsDiffer = recipientsDiffer;
     const last = (await lastDone(this.#context.bus).get(lastDoneKey('full', spec.name)))?.value;
     if (!this.#hadFull && last?.summary['store'] !== store.description) return false;
     // The scheduler repeats a full that has failed, and one that has just ended may be missing from the listing.
