@@ -296,6 +296,7 @@ export { supersededFulls } from './repository/superseded-fulls.ts';
 export { reachedMsOf, seenMsAtOrBelow, seenMsOf, seenMsOfSources } from './repository/full-times.ts';
 export type { DamagedEntry, DeltaEntry, FullEntry, Inventory, TimelineInventory } from './repository/inventory.ts';
 export { fetchAll, prefetch, READS_AHEAD } from './base/prefetch.ts';
+export { followInventory } from './repository/listing-cache/follow-inventory.ts';
 export { fetchDeltas } from './operations/restore/fetch-deltas.ts';
 export { ReadCache, withReadCache } from './repository/read-cache.ts';
 export { readInventory } from './repository/read-inventory.ts';

@@ -1,11 +1,11 @@
 import { tmpdir } from 'node:os';
 import {
   EtcdOpsError,
+  followInventory,
   isEtcdOpsError,
   makeScratch,
   orError,
   pause,
-  readInventory,
   type ErrorCode,
 } from '@etcd-ops/core';
 import { EtcdMember, proveWrite } from '@etcd-ops/etcd-client';
@@ -286,11 +286,11 @@ function uncompared({ en, zh }: LocalizedText, code: ErrorCode = 'ETCD_UNREACHAB
 async function awaitBackups({ plan: { known }, record, wait: { timeoutMs, signal } }: Run): Promise<void> {
   const { backups } = known;
   if (isEtcdOpsError(backups)) throw backups;
+  const list = backups.kind === 'repository' && followInventory(backups.store, backups.inventory.cluster, signal);
   const beganMs = performance.now();
   for (let waitedMs = 0; waitedMs <= Math.min(timeoutMs, BACKUPS_MS_MAX); waitedMs = performance.now() - beganMs) {
-    if (backups.kind !== 'repository') break;
-    const inventory = await readInventory(backups.store, backups.inventory.cluster, { signal });
-    if (clusterIdsOf(inventory).includes(newClusterId(record))) return;
+    if (list === false) break;
+    if (clusterIdsOf(await list(true)).includes(newClusterId(record))) return;
     await pause(Math.min(250 + waitedMs / 20, 5_000), signal);
   }
   throw new EtcdOpsError('BACKUP_STALE', {

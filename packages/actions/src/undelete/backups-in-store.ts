@@ -1,4 +1,4 @@
-import { openMoment, readInventory, type MomentCacheOptions } from '@etcd-ops/core';
+import { followInventory, openMoment, withReadCache, type MomentCacheOptions } from '@etcd-ops/core';
 import type { BackupRepository } from '../reads/read-context.ts';
 import type { UndeleteBackups } from './undelete-backups.ts';
 
@@ -18,17 +18,29 @@ export function backupsInStore(
   { cluster, reach, cache }: StoredBackups,
   opened: AsyncDisposableStack,
 ): UndeleteBackups {
-  let reached: ReturnType<typeof reach> | undefined;
-  const repository = async (): Promise<BackupRepository> => {
-    const { store, identities } = await (reached ??= reach());
-    return { store, identities, inventory: await readInventory(store, cluster) };
-  };
+  const repository = followRepository({ cluster, reach });
   return {
     repository,
     open: async ({ revision, timeline }) => {
       if (revision === undefined) throw new TypeError('the moment needs a revision');
       const restoreTo = { kind: 'revision' as const, revision, ...(timeline === undefined ? {} : { timeline }) };
-      return opened.use(await openMoment({ ...(await repository()), restoreTo, cache }));
+      return opened.use(await openMoment({ ...(await repository(false)), restoreTo, cache }));
     },
+  };
+}
+
+/** As `followInventory`, for a store that is opened when the backups are first needed. */
+export function followRepository(
+  { cluster, reach }: Omit<StoredBackups, 'cache'>,
+  signal?: AbortSignal,
+): (isFresh: boolean) => Promise<BackupRepository> {
+  const open = async () => {
+    const { store, identities } = await reach();
+    return { store: withReadCache(store), identities, list: followInventory(store, cluster, signal) };
+  };
+  let opened: ReturnType<typeof open> | undefined;
+  return async (isFresh) => {
+    const { list, ...access } = await (opened ??= open());
+    return { ...access, inventory: await list(isFresh) };
   };
 }

@@ -39,7 +39,7 @@ export { summarizeNeeds } from './summarize-needs.ts';
 export { undeleteCommand } from './undelete-command.ts';
 
 // These give the action its backups and its cluster.
-export { backupsInStore } from './backups-in-store.ts';
+export { backupsInStore, followRepository } from './backups-in-store.ts';
 export { TargetCluster } from './target-cluster.ts';
 export type { UndeleteBackups } from './undelete-backups.ts';
 

@@ -10,7 +10,7 @@ export interface UndeleteBackups {
   /** Opens a read-only view of the keys at a point in history, such as a revision or a time. */
   open(point: MomentPoint): Promise<Moment>;
   /**
-   * Lists the backups again with each call. A file or another tool's backups must first be presented as a repository (`isImitated`).
+   * A search sees the newest backups. A file or another tool's backups must first be presented as a repository (`isImitated`).
    * @param isForSearch false: returns undefined rather than imitate a repository, which is costly.
    */
   repository(isForSearch: boolean): Promise<BackupRepository | undefined>;

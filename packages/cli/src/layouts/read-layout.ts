@@ -22,6 +22,9 @@ export interface ReadLayout {
   foreign?: ForeignRepository;
 }
 
+/** A command that lists again later passes its own, which keeps the names. */
+type ListBackups = (store: ObjectStore) => Promise<Inventory>;
+
 /**
  * Opens the store and lists a cluster's backups. --layout says which tool wrote them: `native` (this one), `seed` (the earlier Go etcd-ops)
  * or `gardener` (etcd-backup-restore). `auto` prefers native backups, and otherwise looks for those of the other tools in the folder with
@@ -31,6 +34,7 @@ export interface ReadLayout {
 export async function readLayout(
   options: ChosenStoreOptions & LayoutOptions,
   signal?: AbortSignal,
+  list: ListBackups = (store) => readInventory(store, options.clusterName, { signal }),
 ): Promise<ReadLayout> {
   const { layout, clusterName } = options;
   const store = withReadCache(await openChosenStore(options));
@@ -39,9 +43,9 @@ export async function readLayout(
     if (foreign !== undefined) return { store, inventory: foreign.inventory, foreign };
     throw noBackupsInLayout(layout, store, clusterName);
   }
-  const inventory = await readInventory(store, clusterName, { signal });
+  const inventory = await list(store);
   if (layout === 'native' || hasObjects(inventory)) return { store, inventory };
-  const copied = await readCopiedFolder(store, clusterName, signal);
+  const copied = await readCopiedFolder(store, clusterName, list);
   if (copied !== undefined) return copied;
   const foreign = await findForeign(store, clusterName, signal);
   return foreign === undefined ? { store, inventory } : { store, inventory: foreign.inventory, foreign };
@@ -55,15 +59,11 @@ function hasObjects({ timelines, incomplete, damaged }: Inventory): boolean {
  * A folder that was copied or renamed by hand has an unencoded name (`prod.old` instead of `prod=2Eold`), or the user gives its encoded
  * name (`etcd=2Ebak`). In both cases it is read under that name.
  */
-async function readCopiedFolder(
-  store: ObjectStore,
-  name: string,
-  signal: AbortSignal | undefined,
-): Promise<ReadLayout | undefined> {
+async function readCopiedFolder(store: ObjectStore, name: string, list: ListBackups): Promise<ReadLayout | undefined> {
   const shown = clusterPrefix(name);
   if (shown === `${name}/` || !isKeyPart(name)) return undefined;
   const view = folderView(store, { shown, real: `${name}/` });
-  const inventory = await readInventory(view, name, { signal });
+  const inventory = await list(view);
   return hasObjects(inventory) ? { store: view, inventory } : undefined;
 }
 

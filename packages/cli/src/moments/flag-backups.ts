@@ -1,8 +1,9 @@
 import type { BackupRepository } from '@etcd-ops/actions/reads';
 import { flushedBackups, type UndeleteBackups } from '@etcd-ops/actions/undelete';
 import { fileAsRepository } from '@etcd-ops/actions/restore';
+import { followInventory, type Inventory, type ObjectStore } from '@etcd-ops/core';
 import { namesFile, openDatabaseFile } from './database-file.ts';
-import { readLayout } from '../layouts/read-layout.ts';
+import { readLayout, type ReadLayout } from '../layouts/read-layout.ts';
 import { openRepository } from './open-repository.ts';
 import { momentOptionsAt, openSource, type SourceOptions } from './open-source.ts';
 import { identitiesOf } from '../options/packing-options.ts';
@@ -21,9 +22,12 @@ export function backupsOfFlags(
   opened: AsyncDisposableStack,
   signal: AbortSignal,
 ): UndeleteBackups {
+  const listed = followLayout(options, signal);
   let converted: BackupRepository | undefined;
   const convertToRepository = async (): Promise<BackupRepository> => {
-    if (!namesFile(options)) return { ...opened.use(await openRepository(options, signal)), isImitated: true };
+    if (!namesFile(options)) {
+      return { ...opened.use(await openRepository(options, signal, await listed(false))), isImitated: true };
+    }
     const { path } = opened.use(await openDatabaseFile(options, { signal, onProgress: () => undefined }));
     return {
       ...(await fileAsRepository(path, { skipHashCheck: true, signal })),
@@ -33,9 +37,9 @@ export function backupsOfFlags(
   };
   const backups: UndeleteBackups = {
     isFile: namesFile(options),
-    open: async (point) => opened.use(await openSource(momentOptionsAt(point, options), signal)),
+    open: async (point) => opened.use(await openSource(momentOptionsAt(point, options), signal, () => listed(false))),
     repository: async (isForSearch) => {
-      const layout = namesFile(options) || converted !== undefined ? undefined : await readLayout(options, signal);
+      const layout = namesFile(options) || converted !== undefined ? undefined : await listed(isForSearch);
       if (layout === undefined || layout.foreign !== undefined) {
         return isForSearch ? (converted ??= await convertToRepository()) : undefined;
       }
@@ -48,4 +52,18 @@ export function backupsOfFlags(
     (limit) => flushCaptured(options, { ...limit, signal }),
     (warning) => writeStderr(`etcd-ops: ${ownWarnings([warning]).join('')}\n`),
   );
+}
+
+/** As `followInventory`, for the repository that the flags name. Another tool's backups are listed only once. */
+function followLayout(options: SourceOptions, signal: AbortSignal): (isFresh: boolean) => Promise<ReadLayout> {
+  const readers = new Map<ObjectStore, ReturnType<typeof followInventory>>();
+  const list = (store: ObjectStore, isFresh = true): Promise<Inventory> => {
+    if (!readers.has(store)) readers.set(store, followInventory(store, options.clusterName, signal));
+    return readers.get(store)!(isFresh);
+  };
+  let first: ReadLayout | undefined;
+  return async (isFresh) => {
+    if (first === undefined) return (first = await readLayout(options, signal, list));
+    return first.foreign === undefined ? { ...first, inventory: await list(first.store, isFresh) } : first;
+  };
 }

@@ -1,6 +1,6 @@
 import type { Identities, Inventory, ObjectStore } from '@etcd-ops/core';
 import { adoptWithProgress } from '../layouts/adopted-repository.ts';
-import { readLayout } from '../layouts/read-layout.ts';
+import { readLayout, type ReadLayout } from '../layouts/read-layout.ts';
 import type { DestinationOptions } from '../options/destination-option.ts';
 import type { AdoptingOptions } from '../options/layout-options.ts';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
@@ -26,12 +26,14 @@ export interface ReadableRepository extends AsyncDisposable {
 /**
  * Opens a cluster's backups for reading. If another tool wrote them, one timeline (an unbroken history of revisions) is first converted
  * into our format, in a temporary folder that is removed on disposal.
+ * @param layout The listing, if the command has it already.
  */
 export async function openRepository(
   options: RepositorySourceOptions,
   signal: AbortSignal,
+  layout?: ReadLayout,
 ): Promise<ReadableRepository> {
-  const { store, inventory, foreign } = await readLayout(options, signal);
+  const { store, inventory, foreign } = layout ?? (await readLayout(options, signal));
   const identities = await identitiesOf(options);
   if (foreign === undefined) {
     return {

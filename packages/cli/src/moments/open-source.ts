@@ -7,7 +7,7 @@ import {
   type StoredMoment,
 } from '@etcd-ops/core';
 import type { ReadPoint } from '@etcd-ops/actions/reads';
-import { readLayout } from '../layouts/read-layout.ts';
+import { readLayout, type ReadLayout } from '../layouts/read-layout.ts';
 import type { DestinationOptions } from '../options/destination-option.ts';
 import type { CacheOptions, FileSourceOptions } from '../options/keys-options.ts';
 import type { AdoptingOptions } from '../options/layout-options.ts';
@@ -37,14 +37,21 @@ export interface SourceOptions
 /**
  * Opens a "moment" for reading: the keys of etcd at the revision or time that the flags name. It comes from a repository of backups, a
  * snapshot file or a data directory. Shows progress while it is restored, and prints its warnings to standard error.
+ * @param layout Returns the listing that the moments of one command share.
  */
-export async function openSource(options: SourceOptions, signal: AbortSignal): Promise<StoredMoment> {
+export async function openSource(
+  options: SourceOptions,
+  signal: AbortSignal,
+  layout = (): Promise<ReadLayout> => readLayout(options, signal),
+): Promise<StoredMoment> {
   const line = new ProgressLine(process.stderr, options.progress);
   const onProgress = (phase: string, done: number, total: number): void => line.update(phase, done, total);
   const context = { cache: momentCacheOf(options), signal, onProgress };
   let moment: StoredMoment;
   try {
-    moment = namesFile(options) ? await openFile(options, context) : await openRepository(options, context);
+    moment = namesFile(options)
+      ? await openFile(options, context)
+      : await openRepository(await layout(), options, context);
   } finally {
     line.clear();
   }
@@ -67,9 +74,12 @@ interface Context {
   onProgress: (phase: string, done: number, total: number) => void;
 }
 
-async function openRepository(options: SourceOptions, context: Context): Promise<StoredMoment> {
+async function openRepository(
+  { store, inventory, foreign }: ReadLayout,
+  options: SourceOptions,
+  context: Context,
+): Promise<StoredMoment> {
   const { signal } = context;
-  const { store, inventory, foreign } = await readLayout(options, signal);
   if (foreign !== undefined) return await openForeign(options, context, `${store.description} ${foreign.layout}`);
   const identities = await identitiesOf(options);
   const { restoreTo } = await settleMoment(store, inventory, wantedMomentOf(options), { identities, signal });

@@ -7,6 +7,7 @@ import {
 } from '@etcd-ops/actions/reads';
 import { momentSource, type KeySource } from '@etcd-ops/actions/selection';
 import { openMoment, type Moment, type StoredMoment } from '@etcd-ops/core';
+import { readLayout } from '../layouts/read-layout.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import type { RemoteReadOptions } from '../options/nats-options.ts';
 import { ProgressLine } from '../output/progress-line.ts';
@@ -59,6 +60,7 @@ function backupsOfFlags(options: ReadOptions, { opened, signal }: Scope, line: P
   // `history` lacks the cache flags of `SourceOptions`. The cast is safe, because that command never opens a moment.
   const source = options as ReadOptions & SourceOptions;
   const onProgress = (phase: string, done: number, total: number): void => line.update(phase, done, total);
+  const layout = once(() => readLayout(options, signal));
   const moments = new Map<string, Promise<StoredMoment>>();
   const open: ReadBackups['open'] = (point) => {
     const at = momentOptionsAt(point, source);
@@ -66,7 +68,7 @@ function backupsOfFlags(options: ReadOptions, { opened, signal }: Scope, line: P
     if (!moments.has(name)) {
       moments.set(
         name,
-        openSource(at, signal).then((moment) => opened.use(moment)),
+        openSource(at, signal, layout).then((moment) => opened.use(moment)),
       );
     }
     return moments.get(name)!;
@@ -76,7 +78,7 @@ function backupsOfFlags(options: ReadOptions, { opened, signal }: Scope, line: P
       opened.use(await openDatabaseFile(options, { signal, onProgress }).finally(() => line.clear())).path;
     return { open, file: once(file) };
   }
-  const repository = once(async () => opened.use(await openRepository(options, signal)));
+  const repository = once(async () => opened.use(await openRepository(options, signal, await layout())));
   return {
     open,
     repository,

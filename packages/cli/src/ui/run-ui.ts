@@ -1,11 +1,19 @@
 import { LiveSource } from '@etcd-ops/actions/live';
 import { snapshotDownloads } from '@etcd-ops/actions/restore';
-import { isEtcdOpsError, noBackup, openFileMoment, type MomentCacheOptions } from '@etcd-ops/core';
+import {
+  isEtcdOpsError,
+  listingCacheOf,
+  noBackup,
+  openFileMoment,
+  readInventory,
+  type MomentCacheOptions,
+} from '@etcd-ops/core';
 import { FileSource, LocalReads, RepositorySource, type ClusterSource } from '@etcd-ops/gateway';
 import { startHeapCollector } from '@etcd-ops/service-kit';
 import { localize, type LocalizedText, terminalLanguage } from '@etcd-ops/texts';
 import { serveConsole } from '@etcd-ops/daemon/console';
 import { reportFailure } from '../failure/failure.ts';
+import { readLayout } from '../layouts/read-layout.ts';
 import { momentCacheOf } from '../moments/cache-env.ts';
 import { namesFile, openDatabaseFile } from '../moments/database-file.ts';
 import { openRepository, type RepositorySourceOptions } from '../moments/open-repository.ts';
@@ -111,13 +119,18 @@ function isMissing(error: unknown): boolean {
 }
 
 async function openRepositorySource(options: UiOptions, { signal, opened }: Context): Promise<ClusterSource> {
-  const repository = opened.use(await openRepository(options, signal));
+  const { clusterName: name } = options;
+  // The pages continue this listing.
+  const layout = await readLayout(options, signal, async (store) =>
+    readInventory(await listingCacheOf(store, name).view({ others: 0 }, signal), name, { signal }),
+  );
+  const repository = opened.use(await openRepository(options, signal, layout));
   const { store, inventory, identities, isTranslated } = repository;
   // Reports a misspelt cluster name in the terminal, where it was typed.
   if (inventory.timelines.every(({ fulls }) => fulls.length === 0)) throw noBackup(inventory);
   return new RepositorySource({
     snapshotWriter: snapshotDownloads,
-    name: options.clusterName,
+    name,
     store,
     ...(isTranslated && { readInventory: () => Promise.resolve(inventory) }),
     identities,

@@ -132,8 +132,7 @@ export async function listCluster(
   return listing;
 }
 
-/** An inventory needs neither, so a listing for one may ignore them. */
-export function isWitnessOrFacts(key: string): boolean {
+function isWitnessOrFacts(key: string): boolean {
   const kind = key.endsWith('.json') ? parseObjectKey(key)?.kind : undefined;
   return kind === 'witness' || kind === 'facts';
 }

@@ -5,12 +5,11 @@ import {
   type MomentCacheOptions,
   openMoment,
   planRestoreFrom,
-  readInventory,
   type RestorePlan,
   type RestoreTarget,
 } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
-import type { UndeleteBackups } from '@etcd-ops/actions/undelete';
+import { followRepository, type UndeleteBackups } from '@etcd-ops/actions/undelete';
 import type { BackupRepository, ReadPoint } from '@etcd-ops/actions/reads';
 import { specOf } from '../accept-request.ts';
 import type { IdentityLoader } from '../identities-at-hand.ts';
@@ -28,17 +27,24 @@ export interface ReadContext {
   onProgress: OnProgress;
 }
 
-export async function openRepository(
-  { cluster, destination }: { cluster: string; destination?: string },
+interface RequestedRepository {
+  cluster: string;
+  destination?: string;
+}
+
+export async function openRepository(request: RequestedRepository, context: ReadContext): Promise<BackupRepository> {
+  return await followRequested(request, context)(true);
+}
+
+function followRequested(
+  { cluster, destination }: RequestedRepository,
   { service, identitiesAtHand, signal }: ReadContext,
-): Promise<BackupRepository> {
-  const spec = specOf(service, cluster);
-  const store = await service.openStore(storeOf(spec, destination));
-  return {
-    store,
-    inventory: await readInventory(store, spec.name, { signal }),
+): ReturnType<typeof followRepository> {
+  const reach = async () => ({
+    store: await service.openStore(storeOf(specOf(service, cluster), destination)),
     identities: await identitiesAtHand(cluster),
-  };
+  });
+  return followRepository({ cluster, reach }, signal);
 }
 
 /** Opens the moment that a request names. A moment is etcd's key space at one past revision, rebuilt from the backups. */
@@ -111,15 +117,13 @@ export async function openPlanned(
  * @param opened Closes the moments when the request has ended.
  */
 export function requestedBackups(
-  request: { cluster: string; destination?: string },
+  request: RequestedRepository,
   context: ReadContext,
   opened: DisposableStack,
 ): UndeleteBackups {
-  let listed: BackupRepository | undefined;
-  const list = async (): Promise<BackupRepository> => (listed = await openRepository(request, context));
+  const repository = followRequested(request, context);
   return {
-    // A search lists the repository again, to see the newest deltas. Other calls reuse the last listing.
-    repository: async (isForSearch) => (isForSearch ? undefined : listed) ?? (await list()),
-    open: async (point) => opened.use(await openRequested(listed ?? (await list()), point, context)).moment,
+    repository,
+    open: async (point) => opened.use(await openRequested(await repository(false), point, context)).moment,
   };
 }
