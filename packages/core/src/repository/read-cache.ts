@@ -1,3 +1,5 @@
+import { orError } from '../base/errors.ts';
+import { fetchAll } from '../base/prefetch.ts';
 import type { ObjectStore, ReadOptions } from '../storage/common/object-store.ts';
 import { parseObjectKey, type ParsedKey } from './object-key.ts';
 
@@ -54,7 +56,7 @@ export class ReadCache {
  * because it does not notice that an object was damaged or removed after it was read. A store that has a cache is returned as it is.
  */
 export function withReadCache(store: ObjectStore, cache = new ReadCache()): ObjectStore {
-  if (store.hasReadCache === true) return store;
+  if (store.preload !== undefined) return store;
   const limits = store.localPath === undefined ? REMOTE_BYTES_MAX : LOCAL_BYTES_MAX;
   const nameOf = (key: string): string => `${store.description} ${key}`;
   const reserve = (bytes: number): boolean => bytes <= limits.object && cache.reserve(bytes, limits.total);
@@ -98,7 +100,15 @@ export function withReadCache(store: ObjectStore, cache = new ReadCache()): Obje
     if (bytes === objectBytes) await cache.keep(nameOf(key), Promise.resolve(copy));
   }
 
-  const own: Partial<ObjectStore> = { get, stream, hasReadCache: true };
+  const preload: ObjectStore['preload'] = async (objects, signal) => {
+    // The time of a larger object goes to its transfer, so fetching it on a guess would gain little.
+    const small = objects.filter(({ key, bytes }) => bytes <= limits.whole && isImmutable(key));
+    await fetchAll(small, ({ key, bytes }, ahead) => orError(() => whole(key, { objectBytes: bytes, signal: ahead })), {
+      signal,
+    });
+  };
+
+  const own: Partial<ObjectStore> = { get, stream, preload };
   return new Proxy(store, {
     get(target, name): unknown {
       const member: unknown = Reflect.get(Object.hasOwn(own, name) ? own : target, name);

@@ -27,7 +27,7 @@ import { isStoredNamespace, NAMESPACE_KEY } from '@etcd-ops/kubernetes/objects';
 import type { HistorySegment, RevisionTime } from './deletion-types.ts';
 import { isUnusable } from './read-changes.ts';
 import { RevisionTimes } from './revision-times.ts';
-import { planSegments, storedSegment, visitRows, type SegmentPlan, type SegmentReader } from './stored-segments.ts';
+import { planSegments, storedSegments, visitRows, type SegmentPlan, type SegmentReader } from './stored-segments.ts';
 
 export interface BackupHistoryOptions {
   /** Default: the newest timeline with a full. */
@@ -88,9 +88,10 @@ export class BackupHistory implements AsyncDisposable {
     const reader: SegmentReader = {
       fullRows: async (full, after) => rowsAbove(await this.#open(full), after),
       fetchDeltas: (deltas) => fetchDeltas({ store: this.#store, deltas, identities, signal }),
+      preload: async (objects) => await this.#store.preload?.(objects, signal),
       signal,
     };
-    return this.#plans.map((plan) => storedSegment(plan, reader));
+    return storedSegments(this.#plans, reader);
   }
 
   async timeOf(revision: Revision): Promise<RevisionTime | undefined> {

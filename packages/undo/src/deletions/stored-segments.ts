@@ -57,12 +57,39 @@ type Blocks = AsyncIterable<RowBlock> | Iterable<RowBlock>;
 export interface SegmentReader {
   fullRows(full: FullEntry, after: Revision): Promise<Blocks>;
   fetchDeltas(deltas: readonly DeltaEntry[]): AsyncIterable<{ entry: DeltaEntry; reader: DeltaReader }>;
+  preload(objects: readonly (FullEntry | DeltaEntry)[]): Promise<void>;
   signal: AbortSignal | undefined;
 }
 
-/** Returns a segment of the history that reads its rows from a full and its deltas. */
-export function storedSegment({ full, deltas, after, to }: SegmentPlan, reader: SegmentReader): HistorySegment {
+/**
+ * Returns the segments of a history, which read their rows from a full and its deltas. A search that goes on from one to the next preloads
+ * as many as it has passed, so it fetches at most twice what it needs, and hundreds of short segments take few round trips.
+ */
+export function storedSegments(plans: readonly SegmentPlan[], reader: SegmentReader): HistorySegment[] {
+  const fetched = new Set<SegmentPlan>();
+  const preloadFrom = async (index: number): Promise<void> => {
+    if (fetched.has(plans[index]!)) return;
+    const isTowardsNewer = plans.slice(index).some((plan) => fetched.has(plan));
+    const ahead = (isTowardsNewer ? plans.slice(0, index + 1).toReversed() : plans.slice(index)).slice(
+      0,
+      fetched.size || 1,
+    );
+    for (const plan of ahead) fetched.add(plan);
+    if (ahead.length === 1) return;
+    await reader.preload(
+      ahead.flatMap<FullEntry | DeltaEntry>(({ full, deltas }) => (deltas.length === 0 ? full : deltas)),
+    );
+  };
+  return plans.map((plan, index) => storedSegment(plan, reader, () => preloadFrom(index)));
+}
+
+function storedSegment(
+  { full, deltas, after, to }: SegmentPlan,
+  reader: SegmentReader,
+  preload: () => Promise<void>,
+): HistorySegment {
   const read = async (from: Revision, range: KeyRange, visit: VisitRow): Promise<void> => {
+    await preload();
     let reached = from;
     const scan = async (objectKey: string, last: Revision, open: () => Promise<Blocks>): Promise<void> => {
       if (last <= reached) return;

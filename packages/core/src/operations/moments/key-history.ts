@@ -17,7 +17,7 @@ import type { TimelineInventory } from '../../repository/inventory.ts';
 import { stretchesOf, type Lineage } from '../../repository/lineage.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { fetchDeltas, type FetchedDelta } from '../restore/fetch-deltas.ts';
-import { rowsOfFull } from '../restore/rows-of-full.ts';
+import { rowsOfFulls } from '../restore/rows-of-full.ts';
 import { UserKey } from '../restore/user-key.ts';
 import { planHistory, type HistoryStep } from './history-plan.ts';
 import { keyMatcher } from './key-matcher.ts';
@@ -78,13 +78,15 @@ export async function* keyHistory(
   const total = steps.reduce((sum, { entry }) => sum + entry.bytes, 0);
   const deltas = steps.flatMap((step) => (step.kind === 'delta' ? [step.entry] : []));
   await using fetched = fetchDeltas({ store, deltas, identities: options.identities, signal: options.signal });
+  const fulls = steps.flatMap((step) => (step.kind === 'full' ? [step.entry] : []));
+  await using unpacked = rowsOfFulls(store, fulls, options);
   let done = 0;
   for (const step of steps) {
     const { timeline } = step.entry;
     try {
       const entries =
         step.kind === 'full'
-          ? historyOfFull(store, step, options)
+          ? historyOfFull((await unpacked.next()).value!, step, options)
           : historyOfDelta((await fetched.next()).value!, step, options);
       if (timeline === present) yield* entries;
       else for await (const entry of entries) yield { ...entry, timeline };
@@ -106,7 +108,7 @@ export async function* historyOfFile(
 }
 
 async function* historyOfFull(
-  store: ObjectStore,
+  rows: Iterable<RowBlock>,
   step: Extract<HistoryStep, { kind: 'full' }>,
   options: KeyHistoryOptions,
 ): AsyncGenerator<StoredHistoryEntry, void, undefined> {
@@ -114,7 +116,7 @@ async function* historyOfFull(
   const reachedMs = reachedMsOf(entry);
   // The time belongs to the last revision only; all others were reached earlier.
   const timeOf = (revision: Revision): TimeOfRevision => ({ reachedMs, isTimeClose: revision === entry.revision });
-  yield* matching(rowsOfFull(store, entry, options), step, options, timeOf);
+  yield* matching(rows, step, options, timeOf);
 }
 
 async function* historyOfDelta(

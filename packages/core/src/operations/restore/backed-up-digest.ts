@@ -6,7 +6,7 @@ import { openStoredDelta } from '../../repository/delta-source.ts';
 import type { Inventory } from '../../repository/inventory.ts';
 import { planRestore, type RestorePlan } from '../../repository/plan-restore.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
-import { rowsOfFull } from './rows-of-full.ts';
+import { rowsOfFulls } from './rows-of-full.ts';
 
 export interface BackedUpDigestOptions {
   revision: Revision;
@@ -41,7 +41,9 @@ export async function backedUpDigest(
     }
   };
   if (delta === undefined) {
-    for await (const block of rowsOfFull(store, plan.full, { identities, signal })) add(block);
+    for await (const rows of rowsOfFulls(store, [plan.full], { identities, signal })) {
+      for (const block of rows) add(block);
+    }
   } else {
     const reader = await openStoredDelta(store, delta, { identities, signal });
     for await (const block of reader.rowBlocks({ fromRevision: revision, toRevision: revision, signal })) add(block);

@@ -1,6 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { prefetch } from '../../base/prefetch.ts';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
 import type { RowBlock } from '../../formats/rows/row-block.ts';
@@ -16,10 +17,29 @@ interface FullOptions {
   signal?: AbortSignal | undefined;
 }
 
-/** Yields the rows of a full, oldest first. */
-export async function* rowsOfFull(store: ObjectStore, full: FullEntry, options: FullOptions): AsyncGenerator<RowBlock> {
-  await using file = await fileOfFull(store, full, options);
-  yield* rowsOfFile(file.path, full.key);
+/** Fulls that are unpacked ahead take this much scratch space at most. A larger one is unpacked alone. */
+const UNPACKED_BYTES_MAX = 32 * 1024 * 1024;
+
+/** Yields the rows of each full, oldest first. They can be read until the next full is requested. */
+export async function* rowsOfFulls(
+  store: ObjectStore,
+  fulls: readonly FullEntry[],
+  options: FullOptions,
+): AsyncGenerator<Iterable<RowBlock>, void, undefined> {
+  const files = prefetch(
+    fulls,
+    async (full, signal) => ({ ...(await fileOfFull(store, full, { ...options, signal })), key: full.key }),
+    {
+      bytesOf: ({ manifest }) => manifest.plainBytes,
+      bytesMax: UNPACKED_BYTES_MAX,
+      discard: (file) => file[Symbol.asyncDispose](),
+      signal: options.signal,
+    },
+  );
+  for await (const fetched of files) {
+    await using file = fetched;
+    yield rowsOfFile(file.path, file.key);
+  }
 }
 
 /** Returns the database of a full: the store's own file if it is local and plain, otherwise a copy, which disposing removes. */

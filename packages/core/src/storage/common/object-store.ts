@@ -127,8 +127,6 @@ export interface ObjectStore {
   readonly capabilities: StoreCapabilities;
   /** Set for a view of the past (`storeAsOf`), which can only be read. */
   readonly asOfMs?: number | undefined;
-  /** Set for a view that fetches objects only once (`withReadCache`). */
-  readonly hasReadCache?: boolean | undefined;
 
   /**
    * Stores a small object (held in memory). Use only this method to commit something, because it is conditional where the store supports
@@ -179,6 +177,8 @@ export interface ObjectStore {
   bucketFacts?(options?: { signal?: AbortSignal }): Promise<BucketFacts>;
   /** Returns the path of an object that is an ordinary local file, so that a restore can clone it; undefined for remote stores. */
   localPath?(key: string): string | undefined;
+  /** Present with a cache (`withReadCache`). Fetches objects that will probably be read, as far as they fit, and ignores failures. */
+  preload?(objects: readonly Pick<ObjectInfo, 'key' | 'bytes'>[], signal?: AbortSignal): Promise<void>;
   /** Closes idle connections. The store must not be used afterwards. */
   close?(): Promise<void>;
 }
