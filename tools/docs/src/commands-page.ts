@@ -43,7 +43,7 @@ Without any etcd setting, \`ETCDCTL_ENDPOINTS\`, \`ETCDCTL_CACERT\`, \`ETCDCTL_C
 - \`restoreMs\`: duration of the newest test restore
 - \`things\`: number of objects, with a full and its manifest as one
 
-**Progress.** \`--progress json\` prints one line per second: \`{"progress":{"phase","bytesDone","bytesTotal","bytesPerSecond","etaSeconds"}}\`. While unknown, \`bytesTotal\` is 0 and \`etaSeconds\` absent. The phase \`store\` stands for any other use of a remote store that takes over two seconds, and a command without \`--progress\` shows it only on a terminal. The phase \`store-outage\` is printed once, when a restore begins to wait for its store.
+**Progress.** \`--progress json\` prints one line per second: \`{"progress":{"phase","bytesDone","bytesTotal","bytesPerSecond","etaSeconds"}}\`. While unknown, \`bytesTotal\` is 0 and \`etaSeconds\` absent. The phase \`store\` stands for any other use of a remote store that takes over two seconds. With \`-o json\`, and in commands that lack \`--progress\`, only a terminal shows it by default. The phase \`store-outage\` is printed once, when a restore begins to wait for its store.
 
 **Errors** are in English or Chinese, as \`LC_ALL\`, \`LC_MESSAGES\` or \`LANG\` say; Chinese ones include the English message. With \`-o json\` an error is one line on standard error, always in English: \`{"error":{"code","exitCode","message","why","remedy","retriable"}}\`. \`localized\` adds \`language\`, \`message\`, \`why\` and \`remedy\` for another language; \`problems\` lists each mistake of a command line or configuration file with \`message\` and \`remedy\`. Data printed before the error remains on standard output. [Exit codes and failures](operations/failures.md).
 `;

@@ -15,11 +15,12 @@ const CLOCK_SKEW_MS = 15 * 60_000;
  */
 export async function openGivenStore(
   spec: StoreSpec,
-  { storeAsOf: asOfMs, progress }: AsOfOptions & { progress?: ProgressMode } = {},
+  { storeAsOf: asOfMs, progress, output }: AsOfOptions & { progress?: ProgressMode; output?: string } = {},
 ): Promise<ObjectStore> {
   if (asOfMs !== undefined && asOfMs > Date.now() + CLOCK_SKEW_MS) throw inFuture(new Date(asOfMs).toISOString());
-  // A command without --progress could not be silenced in a script.
-  const mode = progress ?? (process.stderr.isTTY ? 'auto' : 'none');
+  // A script may read both streams as JSON, and could not silence a command that lacks --progress.
+  const isUnwanted = progress === undefined || (progress === 'auto' && output === 'json');
+  const mode = isUnwanted && !process.stderr.isTTY ? 'none' : (progress ?? 'auto');
   const meter = spec.provider === 'Local' || mode === 'none' ? undefined : new StoreProgress(process.stderr, mode);
   const store = await openStore(spec, { meter, firstAnswerMs: FIRST_ANSWER_MS });
   return asOfMs === undefined ? store : await storeAsOf(store, asOfMs);
