@@ -1,5 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import { cancelled } from '../../base/clock.ts';
+import { exposedGc } from '../../base/exposed-gc.ts';
 import { freeBuffer } from '../../base/free-buffer.ts';
 import type { ReadOptions } from '../common/object-store.ts';
 
@@ -10,6 +11,7 @@ const BUFFERS = { shared: 16, own: 2 };
 const CHUNK_BYTES = 256 * 1024;
 
 let buffersInUse = 0;
+let uncollectedBytes = 0;
 
 interface PiecesOptions {
   from: number;
@@ -50,6 +52,17 @@ export async function* readPieces(
   }
 }
 
+/**
+ * Frees the buffers of the sockets while they are young. V8 would count them as growth of the heap, and
+ * search all of it 80 times for a gigabyte, which is a third of the CPU time of a restore.
+ */
+function collectReceived(bytes: number): void {
+  uncollectedBytes += bytes;
+  if (uncollectedBytes < PIECE_BYTES) return;
+  uncollectedBytes = 0;
+  exposedGc()({ type: 'minor' });
+}
+
 /** A download into a buffer, which can be read while it fills. */
 class Piece {
   readonly buffer: Buffer;
@@ -80,6 +93,7 @@ class Piece {
     try {
       for await (const chunk of body) {
         this.#filled += chunk.copy(this.buffer, this.#filled);
+        collectReceived(chunk.length);
         this.#wake?.();
       }
     } catch (error) {
