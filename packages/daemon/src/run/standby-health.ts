@@ -53,7 +53,8 @@ export class StandbyHealth {
 /** @throws EtcdOpsError STORE_..., CANCELLED. */
 export async function readStandbyFacts(spec: ClusterSpec, writers: WriterPoll): Promise<HealthFacts> {
   const signal = AbortSignal.timeout(TIMEOUT_MS);
-  const store = await listingCacheOf(await writers.openStore(), spec.name).view({ others: 0 }, signal);
+  const cache = listingCacheOf(await writers.openStore(), spec.name);
+  const store = await cache.view({ others: 0 }, signal);
   const [inventory, proofs, entries, members] = await Promise.all([
     readInventory(store, spec.name, { signal }),
     readProofs(store, spec.name, { signal }),
@@ -61,6 +62,8 @@ export async function readStandbyFacts(spec: ClusterSpec, writers: WriterPoll): 
     assess(spec, new QuotaCache()),
   ]);
   const backups = await readBackupFacts(store, { inventory, proofs, nowMs: Date.now(), signal });
+  // A repair may bring back objects anywhere in the chain.
+  if (backups.chain?.isSound !== true || backups.later !== undefined) cache.expire();
   const compared = await compareChain(spec, members, backups);
   return { backups, members, compared, ...(await readRemoteFacts(store, spec.name, entries)) };
 }
