@@ -6,6 +6,8 @@ import { clusterSpecSchema, type ClusterReport } from '@etcd-ops/bus';
 import {
   deltaKey,
   encodeClusterRecord,
+  FullFollower,
+  listWitnesses,
   manifestKey,
   readRepositoryNames,
   systemClock,
@@ -193,4 +195,23 @@ test('the console forgets old objects as soon as their mark is gone', async () =
   expect(await oldest()).toBe(oldKeys[0]);
   await bucket.delete([oldKeys[0]!, mark]);
   expect(await oldest()).toBe(oldKeys[1]);
+});
+
+test('neither the files of a host nor the next witness cost a listing of the old witnesses', async () => {
+  const { bucket, full } = await agedSite(1);
+  for (let revision = 1; revision <= 500; revision++) {
+    await bucket.put(
+      `test/witness/t00000001-${String(revision).padStart(20, '0')}-${START_MS}-1.json`,
+      Buffer.alloc(1),
+    );
+  }
+  const fulls = new FullFollower(bucket, CLUSTER);
+  await fulls.newest();
+  bucket.bill();
+  expect((await fulls.newest())?.key).toBe(full);
+  expect(await listWitnesses(bucket, CLUSTER, { from: { timeline: 1, revision: 499 } })).toHaveLength(2);
+  expect(bucket.bill().bytes).toBeLessThan(2_000);
+  const forked = full.replace('t00000001', 't00000002');
+  for (const key of ['test/t00000002/timeline.json', manifestKey(forked)]) await bucket.put(key, Buffer.alloc(1));
+  expect((await fulls.newest())?.key).toBe(forked);
 });
