@@ -36,9 +36,8 @@ export class StoreBreakers implements Disposable {
     setMaxListeners(0, this.#stop.signal);
   }
 
-  /** Returns the breaker for a task of this cluster. A local folder has none, because it fails at once. */
-  of(spec: StoreSpec, cluster: string): StoreBreaker | undefined {
-    if (spec.provider === 'Local') return undefined;
+  /** Returns the breaker for a task of this cluster. That of a local folder opens when its mount hangs. */
+  of(spec: StoreSpec, cluster: string): StoreBreaker {
     const found = this.find(spec);
     if (found !== undefined) return found;
     const { openStore, logger, clock } = this.#options;
@@ -47,7 +46,9 @@ export class StoreBreakers implements Disposable {
       store,
       // The changed spec also gives the probe its own connection, so that it does not wait behind the requests of tasks.
       probe: async () => {
-        const opened = await openStore({ ...spec, retryDeadlineMs: 0, requestsInFlightMax: 1 });
+        const opened = await openStore(
+          spec.provider === 'Local' ? spec : { ...spec, retryDeadlineMs: 0, requestsInFlightMax: 1 },
+        );
         await opened.stat(clusterRecordKey(cluster)).catch((error: unknown) => {
           // Every cluster of the store is shown this error, so it must not name the object of one.
           if (isOutage(error)) {

@@ -22,9 +22,9 @@ export class StoreConnections {
     this.#meterOf = createStoreMeters(metrics);
   }
 
-  /** The `onRequest` of the first call for a spec stays in use. */
+  /** The `onRequest` of the first call for a spec stays in use. A call without one gets a store of its own. */
   async open(spec: ClusterSpec['store'], onRequest?: OpenStoreOptions['onRequest']): Promise<ObjectStore> {
-    const name = JSON.stringify(spec);
+    const name = JSON.stringify([spec, onRequest !== undefined]);
     let store = this.#stores.get(name);
     if (store === undefined) {
       store = this.#connect(spec, onRequest);

@@ -26,7 +26,7 @@ export class TaskStores {
 
   outageOf(task: Task): Obstacle | undefined {
     for (const spec of this.#storesOf(task)) {
-      const outage = this.#context.breakers.of(spec, task.cluster)?.outage();
+      const outage = this.#context.breakers.of(spec, task.cluster).outage();
       if (outage === undefined) continue;
       const store = bucketName(spec);
       const failure = { ...failureOf(outage), facts: { store } };

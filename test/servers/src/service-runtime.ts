@@ -16,6 +16,7 @@ export const SERVICE_NODE_FLAGS: readonly string[] = [
 /** Returns the environment variables of such a service. */
 export function serviceEnvironment(): Record<string, string> {
   return {
+    UV_THREADPOOL_SIZE: '16',
     MALLOC_ARENA_MAX: '2',
     MALLOC_MMAP_THRESHOLD_: '131072',
     MALLOC_TRIM_THRESHOLD_: '131072',

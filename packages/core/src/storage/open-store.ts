@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import { STORE_PROVIDERS, type RemoteProviderName } from './providers/providers.ts';
 import { EtcdOpsError } from '../base/errors.ts';
 import { meteredStore } from './metered-store.ts';
@@ -37,7 +38,10 @@ export async function checkCredentials(spec: RemoteStoreSpec): Promise<void> {
 async function openPlain(spec: StoreSpec, options: OpenStoreOptions): Promise<ObjectStore> {
   if (spec.provider === 'Local') {
     const { LocalStore } = await import('./local/local-store.ts');
-    return new LocalStore(spec.bucket, { keepsReserve: true });
+    // Only services have a meter, and only they have other clusters that must go on while a mount hangs.
+    const limit =
+      options.meter && (await import('./local/mount-limit.ts')).mountLimit(resolve(spec.bucket), options.onRequest);
+    return new LocalStore(spec.bucket, { keepsReserve: true, ...(limit && { limit }) });
   }
   const [adapter, { remoteStoreOf }] = await Promise.all([loadAdapter(spec), import('./remote/open-remote.ts')]);
   return remoteStoreOf(await adapter.open(spec), spec, options);

@@ -44,7 +44,7 @@ export interface StoreMeter {
 export interface OpenStoreOptions {
   /** Receives the metrics of each operation. */
   meter?: StoreMeter | undefined;
-  /** Called when a single request is sent to a remote store. What it returns is called at the end, with the error if there was one. */
+  /** Called when a single request is sent to a store. What it returns is called at the end, with the error if there was one. */
   onRequest?: (() => ((error?: unknown) => void) | undefined) | undefined;
   /** For commands that a person waits for: a store that never answered is given up after this time, counted from the first failure. */
   firstAnswerMs?: number;

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { isKeyPart } from '../common/key-rules.ts';
 import { isNotThere, throwIfAborted } from '../common/local-errors.ts';
 import type { ListOptions, ObjectInfo } from '../common/object-store.ts';
+import type { Limit } from './mount-limit.ts';
 
 /** Number of files in one directory whose metadata is read in parallel. */
 const STAT_PARALLEL = 32;
@@ -13,6 +14,7 @@ export interface ListRequest extends ListOptions {
   directory: string;
   /** Key prefix of that directory: empty or ending in `/`. */
   prefix: string;
+  limit: Limit;
 }
 
 /**
@@ -20,9 +22,9 @@ export interface ListRequest extends ListOptions {
  * keys (such as temporary files), symbolic links, and files that vanish in the meantime.
  */
 export async function* listDirectory(request: ListRequest): AsyncGenerator<ObjectInfo> {
-  const { directory, prefix, after, isIgnored, signal } = request;
+  const { directory, prefix, after, isIgnored, signal, limit } = request;
   throwIfAborted(signal, 'Listing', prefix);
-  const names = (await readEntries(directory))
+  const names = (await limit(() => readEntries(directory), signal))
     .map(sortName)
     .filter((name) => isWanted(prefix + name, after) && isIgnored?.(prefix + name) !== true);
   // `a-b` comes before `a/b`, and that before `a0`: a directory sorts with its slash. Keys are ASCII, so this is byte order.
@@ -30,7 +32,7 @@ export async function* listDirectory(request: ListRequest): AsyncGenerator<Objec
   for (let index = 0; index < names.length;) {
     throwIfAborted(signal, 'Listing', prefix);
     const files = filesFrom(names, index);
-    for (const found of await Promise.all(files.map((name) => statObject(directory, prefix, name)))) {
+    for (const found of await Promise.all(files.map((name) => limit(() => statObject(directory, prefix, name))))) {
       if (found !== undefined) yield found;
     }
     index += files.length;

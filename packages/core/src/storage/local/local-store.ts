@@ -36,10 +36,12 @@ import type {
   SweepOptions,
   WriteOptions,
 } from '../common/object-store.ts';
+import type { Limit } from './mount-limit.ts';
 
 const GET_BYTES_MAX_DEFAULT = 64 * 1024 * 1024;
 const STREAM_CHUNK_BYTES = 1024 * 1024;
 const FILE_MODE = 0o600;
+const UNLIMITED: Limit = (work) => work();
 
 /**
  * Stores objects as files below a directory. A write goes to a hidden temporary file in the object's own directory. The file is synced,
@@ -52,12 +54,14 @@ export class LocalStore implements ObjectStore {
   readonly root: string;
   readonly #directories: DirectoryMaker;
   readonly #keepsReserve: boolean;
+  readonly #limit: Limit;
 
   /**
    * A relative bucket path is resolved from the working directory. With `keepsReserve`, writes fail before the disk is full, which leaves a
    * reserve of free space for an etcd on the same disk. The scratch store of a restore omits it, because it may need all the space.
    */
-  constructor(bucket: string, { keepsReserve = false } = {}) {
+  constructor(bucket: string, { keepsReserve = false, limit = UNLIMITED } = {}) {
+    this.#limit = limit;
     this.#keepsReserve = keepsReserve;
     this.root = resolve(bucket);
     this.#directories = new DirectoryMaker(this.root);
@@ -92,7 +96,7 @@ export class LocalStore implements ObjectStore {
   }
 
   async putFile(key: string, path: string, options: WriteOptions & { move?: boolean } = {}): Promise<void> {
-    await this.#run('Writing', key, options.signal, async () => {
+    await this.#transfer(key, options.signal, async () => {
       const bytes = await syncFile(path, options.move === true ? FILE_MODE : undefined);
       if (options.move === true && (await this.#move(path, key))) return options.onProgress?.(bytes);
       await this.#withTemporary(key, async (temporary, target) => {
@@ -106,7 +110,7 @@ export class LocalStore implements ObjectStore {
   }
 
   async putStream(key: string, source: AsyncIterable<Uint8Array>, options: StreamWriteOptions = {}): Promise<number> {
-    return await this.#run('Writing', key, options.signal, async () => {
+    return await this.#transfer(key, options.signal, async () => {
       let bytes = 0;
       await this.#withTemporary(key, async (temporary, target) => {
         const chunks = this.#keepsReserve ? withinReserve(source, dirname(temporary), refusal(key)) : source;
@@ -166,9 +170,9 @@ export class LocalStore implements ObjectStore {
   async *list(prefix: string, options: ListOptions = {}): AsyncGenerator<ObjectInfo> {
     assertPrefix(prefix);
     try {
-      const directory = await checkedDirectory(this.root, prefix.slice(0, -1));
+      const directory = await this.#limit(() => checkedDirectory(this.root, prefix.slice(0, -1)), options.signal);
       if (directory !== undefined) {
-        yield* listDirectory({ ...options, directory, prefix });
+        yield* listDirectory({ ...options, directory, prefix, limit: this.#limit });
       }
     } catch (error) {
       throw storeError('Listing', `${this.description}/${prefix}`, error);
@@ -199,7 +203,7 @@ export class LocalStore implements ObjectStore {
   async sweepAbandoned(prefix: string, options: SweepOptions): Promise<number> {
     assertPrefix(prefix);
     try {
-      const directory = await checkedDirectory(this.root, prefix.slice(0, -1));
+      const directory = await this.#limit(() => checkedDirectory(this.root, prefix.slice(0, -1)), options.signal);
       return directory === undefined
         ? 0
         : await sweepDirectory(directory, options.nowMs - options.olderThanMs, options.signal);
@@ -247,11 +251,23 @@ export class LocalStore implements ObjectStore {
     return await openObject(path, key);
   }
 
-  async #run<T>(action: string, key: string, signal: AbortSignal | undefined, work: () => Promise<T>): Promise<T> {
+  /** A long write waits until the mount answers, and then holds no slot: it would delay deltas, and its source may need one. */
+  async #transfer<T>(key: string, signal: AbortSignal | undefined, work: () => Promise<T>): Promise<T> {
+    if (this.#limit !== UNLIMITED) await this.#run('Writing', key, signal, () => this.#find(key));
+    return await this.#run('Writing', key, signal, work, UNLIMITED);
+  }
+
+  async #run<T>(
+    action: string,
+    key: string,
+    signal: AbortSignal | undefined,
+    work: () => Promise<T>,
+    limit = this.#limit,
+  ): Promise<T> {
     assertKey(key);
     throwIfAborted(signal, action, key);
     try {
-      return await work();
+      return await limit(work, signal);
     } catch (error) {
       throw storeError(action, key, error);
     }

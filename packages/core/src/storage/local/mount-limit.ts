@@ -1,0 +1,46 @@
+import { readFileSync } from 'node:fs';
+import { Semaphore } from '../common/semaphore.ts';
+import type { OpenStoreOptions } from '../common/store-meter.ts';
+
+/** Runs work that has at most one call to the file system in flight. */
+export type Limit = <Result>(work: () => Promise<Result>, signal?: AbortSignal) => Promise<Result>;
+
+/** This is a quarter of the threads that the launchers give a service (UV_THREADPOOL_SIZE). */
+const CALLS_MAX = 4;
+
+const slotsByMount = new Map<string, Semaphore>();
+
+/**
+ * Limits the calls of this process to the mount of a folder. A call to a mount that hangs cannot be cancelled, and holds a thread of the
+ * pool that all files, compression and name lookups share (docs.libuv.org, "Thread pool work scheduling").
+ */
+export function mountLimit(folder: string, onRequest: OpenStoreOptions['onRequest'], mounts = readMounts()): Limit {
+  // A folder that seems to be on the root file system may be a link to a share, so it gets slots of its own.
+  const around = mounts.filter((mount) => `${folder}/`.startsWith(`${mount}/`));
+  const mount = around.toSorted((left, right) => right.length - left.length)[0] ?? folder;
+  const slots = slotsByMount.get(mount) ?? new Semaphore(CALLS_MAX);
+  slotsByMount.set(mount, slots);
+  return async (work, signal) => {
+    const onEnd = onRequest?.();
+    try {
+      await slots.acquire(signal);
+      const result = await work().finally(() => slots.release());
+      onEnd?.();
+      return result;
+    } catch (error) {
+      onEnd?.(error);
+      throw error;
+    }
+  };
+}
+
+/** Lists the mount points without touching them. Their blanks are written in octal (fstab(5)). macOS has no such file. */
+function readMounts(): string[] {
+  try {
+    return [...readFileSync('/proc/self/mounts', 'utf8').matchAll(/^\S+ (\S+)/gm)].map(([, path]) =>
+      path!.replaceAll('\\040', ' '),
+    );
+  } catch {
+    return [];
+  }
+}
