@@ -215,6 +215,7 @@ export {
 export { sameRevisionHint } from './operations/restore/same-revision-hint.ts';
 export { writtenLeases } from './operations/restore/written-leases.ts';
 export { restore } from './operations/restore/restore.ts';
+export { findKilledRestores, type KilledRestore, removeKilledRestore } from './operations/restore/killed-restores.ts';
 export { finishKilledRestore, isBeingRestored } from './operations/restore/finish-killed.ts';
 export {
   chains,

@@ -7,6 +7,7 @@ import {
   type Bus,
   type ClusterSpec,
   type DispatchOutcome,
+  type Job,
   type SnapshotAnswer,
   type SnapshotRequest,
   type TaskInput,
@@ -86,13 +87,13 @@ function taskBase(spec: ClusterSpec, { clock }: ServiceContext, id: string = ran
  */
 export async function queue(
   task: TaskInput,
-  { bus, ops, signal }: { bus: Bus; ops: Bus; signal: AbortSignal },
+  { bus, ops, signal, request }: { bus: Bus; ops: Bus; signal: AbortSignal; request?: Job['request'] },
 ): Promise<DispatchOutcome> {
   const { id, kind, cluster, pool = 'any', createdAt: acceptedAt } = task;
   const known = jobs(ops);
   const { startBefore } = kind === 'restore' ? task : {};
   const deadline = startBefore === undefined ? {} : { startBefore };
-  const job = { version: 1 as const, id, kind, cluster, pool, acceptedAt, ...deadline };
+  const job = { version: 1 as const, id, kind, cluster, pool, acceptedAt, ...deadline, ...(request && { request }) };
   const attempt = async (): Promise<DispatchOutcome> => {
     await known.put(jobKey(id), job);
     // A request that was answered with a timeout must not be done later.
@@ -102,6 +103,8 @@ export async function queue(
   const outcome = await retry(attempt, { ...ELECTION_RETRY, signal });
   // Ids are unique: an earlier attempt queued it, and its answer was lost.
   if (outcome === 'accepted' || outcome === 'duplicate') return 'accepted';
+  // Each restore has a subject of its own, so only the same request can occupy it.
+  if (kind === 'restore') return 'accepted';
   await known.delete(jobKey(id)).catch(() => false);
   return outcome;
 }

@@ -1,6 +1,15 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { randomUUID } from 'node:crypto';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
-import { awaitJob, callApi, planAnswerSchema, restoreAnswerSchema, restoreRequestSchema } from '@etcd-ops/bus';
+import {
+  awaitJob,
+  callApi,
+  jobAnswerSchema,
+  planAnswerSchema,
+  restoreAnswerSchema,
+  restoreRequestSchema,
+} from '@etcd-ops/bus';
 import { computeMembership, EtcdOpsError, inspectDataDir, parseInitialCluster } from '@etcd-ops/core';
 import { rowsOfHistory, TestRepository, writeModelStore } from '@etcd-ops/core/testing';
 import type { ServiceContext } from '@etcd-ops/service-kit';
@@ -8,6 +17,7 @@ import { eventually, ManualClock, missingServers, skipFor } from '@etcd-ops/test
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { acceptRestore, awaitEnd } from './accept-restore.ts';
 import { preflightRestore } from './preflight-restore.ts';
+import { sweepOnce } from './sweep-restores.ts';
 import { RestorerFixture } from './testing/restorer-fixture.ts';
 
 const NAMES = ['m1', 'm2', 'm3'];
@@ -29,6 +39,12 @@ describe('a request for a cluster of three', skipFor(missingServers()), () => {
     identitiesAtHand: async () => undefined,
     memory: { of: () => undefined },
   });
+  /** Its short pauses pass, so that it sees the verdict of the worker, however long that takes. */
+  const patientHost = () => {
+    const still = new ManualClock(Date.now());
+    const sleep = (ms: number, signal?: AbortSignal) => (ms < 2_000 ? context.clock : still).sleep(ms, signal);
+    return hostOf({ clock: { now: () => still.now(), sleep } });
+  };
   const accept = (fields: object, host = hostOf()) =>
     acceptRestore(requestOf(fields), host, new AbortController().signal);
 
@@ -95,13 +111,53 @@ describe('a request for a cluster of three', skipFor(missingServers()), () => {
     ['REVISION_NOT_RESTORABLE', () => ({ allMembers: true, beforeDelete: 'a' })],
     ['MEMBER_ALONE', () => ({ name: 'm1', initialCluster: PEERS, safeBump: true })],
   ])('the first reply has its id and the failure %s, and so has the job (%#)', async ([code, fields], { signal }) => {
-    const reply = await accept({ dataDir: at('refused/x'), ...fields() });
+    const reply = await accept({ dataDir: at('refused/x'), ...fields() }, patientHost());
     expect(reply).toMatchObject({
       state: 'failed',
       error: { code, remedy: expect.not.stringMatching(/--(?:time|start|bump)/) },
     });
     await expect(awaitJob(fixture.bus, reply.id, { signal })).rejects.toMatchObject({ code });
     expect([existsSync(at('refused')), readdirSync(at('taken'))]).toEqual([false, ['m2']]);
+  });
+
+  test('repetitions of a request with an id get the first job and its host, and another request is refused', async () => {
+    const request = { id: randomUUID(), allMembers: true, dataDir: at('once/{name}'), wait: true };
+    const [first, simultaneous] = await Promise.all([send(request), send(request)]);
+    const result = { id: request.id, state: 'done', host: hostname(), summary: first.summary };
+    const job = await callApi(fixture.bus, 'job', { id: request.id }, { answer: jobAnswerSchema });
+    for (const reply of [first, simultaneous, await send({ ...request, wait: false }), job]) {
+      expect(reply).toMatchObject(result);
+    }
+    await expect(send({ ...request, revision: 2 })).rejects.toMatchObject({ code: 'USAGE' });
+  });
+
+  test('only the worker judges its disk, and takes its own root for a default directory', async ({ signal }) => {
+    const { task, warnings } = await preflightRestore(requestOf({ dataDir: at('taken/m2') }), hostOf(), signal);
+    expect([task.refusal, warnings]).toEqual([undefined, [expect.stringContaining(hostname())]]);
+    const elsewhere = { ...hostOf(), settings: { restoreRoots: ['/elsewhere'], restorePool: 'other' } };
+    const { id } = await accept({ allMembers: true }, elsewhere);
+    const { dataDirs } = await awaitJob(fixture.bus, id, { signal });
+    expect(dataDirs).toEqual(NAMES.map((name) => at(`test-${id.slice(0, 8)}/${name}`)));
+  });
+
+  test('the partial restores of ended jobs are removed, and no others', async ({ signal }) => {
+    const requests = {
+      ended: (await send({ allMembers: true, wait: true })).id,
+      forgotten: randomUUID(),
+      waiting: (await accept({ dataDir: at('later'), pool: 'idle' }, hostOf({}, 'idle'))).id,
+      command: undefined,
+    };
+    const root = fixture.dir.file('killed');
+    for (const [name, request] of Object.entries(requests)) {
+      const work = join(root, name, '.etcd-ops.part');
+      mkdirSync(join(work, `content-${randomUUID()}`), { recursive: true });
+      writeFileSync(join(work, 'etcd-ops-restore.json'), JSON.stringify({ request }));
+    }
+    expect(await sweepOnce(context, [root], signal)).toBe(true);
+    expect(readdirSync(root).filter((name) => readdirSync(join(root, name)).length > 0)).toEqual([
+      'command',
+      'waiting',
+    ]);
   });
 
   test('of two simultaneous requests for one folder, a reply names the other job', async () => {

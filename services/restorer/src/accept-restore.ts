@@ -1,3 +1,4 @@
+import { hostname } from 'node:os';
 import {
   type Failure,
   type JobAnswer,
@@ -5,13 +6,15 @@ import {
   lastDoneKey,
   type RestoreAnswer,
   type RestoreRequest,
+  type RestoreTask,
 } from '@etcd-ops/bus';
-import { type Clock, EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
+import { type Clock, isEtcdOpsError } from '@etcd-ops/core';
 import { queue } from './accept-request.ts';
 import type { RequestHost } from './plan-of-request.ts';
 import { MEMBERS_MS_MAX, preflightRestore } from './preflight-restore.ts';
 import type { ProgressMemory } from './progress-memory.ts';
-import { readJob } from './read-job.ts';
+import { isPending, readJob } from './read-job.ts';
+import { digestOfRequest, findFirstJob } from './repeated-restore.ts';
 import { errorOfFailure, withFieldNames } from './request-errors.ts';
 import { needsRecordedMembers } from './request-members.ts';
 import { findSharedTargets } from './shared-targets.ts';
@@ -21,9 +24,11 @@ const WAIT_MS_MAX = 270_000;
 /** Time to queue the task or to read its job once more. */
 const SPARE_MS = 20_000;
 const FIRST_FULL_MS_MAX = 120_000;
+const NOT_AWAITED = 'The reply could not wait for the result. Follow the job; a request without its id restores again.';
 const POLL_MS_MIN = 100;
 const POLL_MS_MAX = 2_000;
-const OPEN_STATES: readonly string[] = ['waiting', 'running', 'retrying'];
+/** A reply without `wait` must come within the five seconds of `nats req`. */
+const VERDICT_MS_MAX = 4_000;
 
 /** Returns the reply timeout for a request that has to wait, or undefined for the service's default. */
 export function restoreTimeoutMs(request: RestoreRequest): number | undefined {
@@ -34,6 +39,7 @@ export function restoreTimeoutMs(request: RestoreRequest): number | undefined {
 /**
  * Handles `etcdops.restore`: plans the restore and queues it. A restore whose plan fails is queued, too, with the failure in `refusal`.
  * Clients poll its id, and expect the failure in the job, the history and the notifications.
+ * A request with the id of an earlier one gets the state of that job.
  * @param signal Aborted when the time for the answer is over.
  */
 export async function acceptRestore(
@@ -43,42 +49,55 @@ export async function acceptRestore(
 ): Promise<RestoreAnswer> {
   const { context, memory } = host;
   const { ops, clock, logger } = context;
-  const untilMs = clock.now() + WAIT_MS_MAX;
-  const { task, warnings } = await preflightAfterFirstFull(request, host, signal);
-  const { id, cluster, to, dataDirs, startBefore, refusal } = task;
-  const outcome = await queue(task, { bus: ops, ops, signal });
-  if (outcome !== 'accepted') {
-    throw new EtcdOpsError('BUS_FAILED', { message: `The restore of ${cluster} was not accepted: ${outcome}` });
-  }
+  const beganMs = clock.now();
+  const follow = (id: string, waitMs: number): Promise<JobState> =>
+    awaitEnd(() => readJob(id, context, memory, signal), { clock, untilMs: beganMs + waitMs, signal });
+  const answerRepetition = async (): Promise<RestoreAnswer | undefined> => {
+    const first = await findFirstJob(request, context, signal);
+    if (first === undefined) return undefined;
+    const job = await (request.wait === true
+      ? follow(first.id, WAIT_MS_MAX)
+      : readJob(first.id, context, memory, signal));
+    return answerOf({ ...first, to: first.request.target }, job, request.wait === true ? [NOT_AWAITED] : []);
+  };
+  const repeated = await answerRepetition();
+  if (repeated !== undefined) return repeated;
+  const { task, warnings, mayFail } = await preflightAfterFirstFull(request, host, signal);
+  // The same request may have reached another restorer meanwhile. If both still queue it, NATS drops the second task by its id.
+  const overtaken = await answerRepetition();
+  if (overtaken !== undefined) return overtaken;
+
+  const { id, cluster, to, dataDirs, refusal } = task;
+  const repeatable = request.id === undefined ? undefined : { target: to, digest: digestOfRequest(request) };
+  await queue(task, { bus: ops, ops, signal, request: repeatable });
   logger.info({ cluster, taskId: id, to, dataDirs }, 'A restore was requested');
-  const accepted = {
+  const accepted = { ...task, time: request.time };
+  if (refusal !== undefined) return answerOf(accepted, { state: 'failed', host: hostname(), failure: refusal }, []);
+  if (request.wait === true) return answerOf(accepted, await follow(id, WAIT_MS_MAX), [...warnings, NOT_AWAITED]);
+  const shared = await findSharedTargets(task, context);
+  const job = mayFail === true ? await follow(id, VERDICT_MS_MAX) : ({ state: 'waiting' } as const);
+  return answerOf(accepted, job, [...shared, ...warnings]);
+}
+
+/** @param warnings They are shown only while the job has no result. */
+function answerOf(
+  { id, to, startBefore, time }: Pick<RestoreTask, 'id' | 'to' | 'startBefore'> & { time?: string | undefined },
+  { state, host, summary = {}, failure }: JobState,
+  warnings: string[],
+): RestoreAnswer {
+  const answer = {
     id,
     target: to,
     ...(startBefore && { startBefore }),
-    ...(request.time && { time: request.time }),
+    ...(to.kind === 'time' && { time: time ?? new Date(to.timeMs).toISOString() }),
+    state,
+    ...(host && { host }),
     follow: `nats req etcdops.job '${JSON.stringify({ id })}'`,
   };
-  if (refusal !== undefined) return { ...accepted, state: 'failed', error: describeFailure(refusal) };
-  if (request.wait !== true) {
-    return { ...accepted, state: 'waiting', warnings: [...(await findSharedTargets(task, context)), ...warnings] };
-  }
-  const {
-    state,
-    summary = {},
-    failure,
-  } = await awaitEnd(() => readJob(id, context, memory, signal), { clock, untilMs, signal });
   const { missing } = summary;
-  if (state === 'done') {
-    return { ...accepted, state, ...(typeof missing === 'string' && { warnings: [missing] }), summary };
-  }
-  if (failure !== undefined && !OPEN_STATES.includes(state)) {
-    return { ...accepted, state, error: describeFailure(failure) };
-  }
-  return {
-    ...accepted,
-    state,
-    warnings: [...warnings, 'The reply could not wait for the result. Follow the job, and do not repeat the request.'],
-  };
+  if (state === 'done') return { ...answer, ...(typeof missing === 'string' && { warnings: [missing] }), summary };
+  if (failure === undefined || isPending({ state })) return { ...answer, warnings };
+  return { ...answer, error: describeFailure(failure) };
 }
 
 /** A request right after the start of a fleet can overtake the first full snapshot, so one with `wait` waits for that, too. */
@@ -97,7 +116,7 @@ async function preflightAfterFirstFull(
   }
 }
 
-type JobState = Pick<JobAnswer, 'state' | 'summary' | 'failure'>;
+type JobState = Pick<JobAnswer, 'state' | 'host' | 'summary' | 'failure'>;
 
 /** Returns the job when it has ended, or its last state when the time is over or the service stops: the caller still needs its id. */
 export async function awaitEnd(
@@ -113,7 +132,7 @@ export async function awaitEnd(
     try {
       await clock.sleep(pauseMs, signal);
       job = await read();
-      if (!OPEN_STATES.includes(job.state)) break;
+      if (!isPending(job)) break;
     } catch (error) {
       if (!signal.aborted && !isEtcdOpsError(error)) throw error;
     }
@@ -128,7 +147,8 @@ function describeFailure(failure: Failure): NonNullable<RestoreAnswer['error']> 
     return {
       code,
       message,
-      remedy: 'Repeat the request after the first full snapshot. `etcd-ops status` shows what delays it.',
+      remedy:
+        'Repeat the request after the first full snapshot. `etcd-ops status` shows what delays it. If it shows backups in a folder, that folder is not shared with this restorer.',
     };
   }
   const error = errorOfFailure(failure);

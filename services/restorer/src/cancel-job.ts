@@ -9,7 +9,7 @@ import {
 } from '@etcd-ops/bus';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import type { ProgressMemory } from './progress-memory.ts';
-import { readJob } from './read-job.ts';
+import { isPending, readJob } from './read-job.ts';
 
 type Context = Pick<ServiceContext, 'bus' | 'ops' | 'clock' | 'logger'>;
 
@@ -49,8 +49,4 @@ async function cancelJob(
   // Its worker may have finished without seeing the request.
   if (job.state === 'done') await requests.delete(key);
   return job;
-}
-
-function isPending({ state }: JobAnswer): boolean {
-  return state === 'waiting' || state === 'running' || state === 'retrying';
 }

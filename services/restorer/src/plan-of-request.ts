@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { hostname } from 'node:os';
 import { describeChosen, forecastRestore, type PlannedRestore } from '@etcd-ops/actions/restore';
 import { explainByVersions } from '@etcd-ops/actions/versions';
 import { storeOf, type PlanAnswer, type RestoreRequest, type RestoreTask } from '@etcd-ops/bus';
@@ -35,10 +36,12 @@ export async function checkedTask(
 ): Promise<RestoreTask> {
   storeOf(specOf(context, request.cluster), request.destination);
   const { pool = 'any' } = request;
-  // A restorer of another pool has its own roots and checks them itself.
-  const root = pool === 'any' ? roots[0] : undefined;
-  const task = taskOfRequest(request, randomUUID(), context.clock.now(), { recorded, root });
-  if (pool === 'any') await assertTargetsAllowed(task, roots);
+  // A restorer of another pool has its own roots and checks them itself. It also replaces the root of a default directory.
+  const root = roots[0] ?? (pool === restorePool ? undefined : '/restored');
+  const task = taskOfRequest(request, request.id ?? randomUUID(), context.clock.now(), { recorded, root });
+  if (pool === 'any' && (task.defaultRoot === undefined || pool === restorePool)) {
+    await assertTargetsAllowed(task, roots);
+  }
   if (pool !== restorePool) await assertServed(context.ops, pool);
   return task;
 }
@@ -66,7 +69,7 @@ export async function answerPlan(request: RestoreRequest, host: RequestHost, sig
   const hasTargets = request.dataDir !== undefined || request.dataDirs !== undefined || request.allMembers === true;
   let task = hasTargets ? await checkedTask(request, host) : undefined;
   // The directories of another pool are on another host. Only those below the roots may be looked into.
-  const isHere = task?.pool === 'any';
+  const isHere = task?.pool === 'any' && host.settings.restorePool === 'any';
   if (isHere && !needsRecordedMembers(request)) await refuseTakenTargets(task!);
   await using planned = await planRequestedMoment(request, host, { signal, flushMs: PLAN_FLUSH_MS });
   if (needsRecordedMembers(request)) task = await checkedTask(request, host, planned.recordedMembers ?? []);
@@ -83,6 +86,7 @@ export async function answerPlan(request: RestoreRequest, host: RequestHost, sig
     deltas: deltas.map(({ key }) => key),
     bytesToFetch,
     expectedDbBytes,
+    ...(isHere && { host: hostname() }),
     ...(task && { initialCluster: task.initialCluster }),
     ...describeChosen({ ...forecast, latestObservedMs: plan.latestObservedMs }),
     ...sendWarnings([...warnings, ...(taskPlan?.warnings ?? [])]),

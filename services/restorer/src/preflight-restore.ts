@@ -1,3 +1,4 @@
+import { hostname } from 'node:os';
 import { forecastRestore } from '@etcd-ops/actions/restore';
 import { failureOf, versionOfRestore, type RestoreRequest, type RestoreTask } from '@etcd-ops/bus';
 import { type ErrorCode, EtcdOpsError, isEtcdOpsError, type Warning } from '@etcd-ops/core';
@@ -23,16 +24,20 @@ const ON_EVERY_HOST: readonly ErrorCode[] = [
   'NEWEST_NOT_RESTORABLE',
 ];
 
+/** These come from the disks and keys of this host. Another host of the pool may get the task, so only its worker decides. */
+const OF_THIS_HOST: readonly ErrorCode[] = ['TARGET_OCCUPIED', 'TARGET_REFUSED', 'DISK_FAILED', 'IDENTITY_MISSING'];
+
 /**
  * Plans a restore before it is queued, so that the first reply can report mistakes. An error that the worker would certainly meet is put
  * into the task as its `refusal`. If planning cannot finish, as in an outage of the store, the task gets only a warning.
+ * `mayFail` is set if this host could not run the task, so that the reply should wait briefly for the worker's verdict.
  * @throws EtcdOpsError as `checkedTask`, and the store's failure if the members cannot be read.
  */
 export async function preflightRestore(
   request: RestoreRequest,
   host: RequestHost,
   stop: AbortSignal,
-): Promise<{ task: RestoreTask; warnings: string[] }> {
+): Promise<{ task: RestoreTask; warnings: string[]; mayFail?: boolean }> {
   const { context, settings } = host;
   let task = await checkedTask(request, host);
   let hasMembers = !needsRecordedMembers(request);
@@ -81,6 +86,9 @@ export async function preflightRestore(
     return { task, warnings };
   } catch (error) {
     stop.throwIfAborted();
+    if (isHere && hasMembers && isEtcdOpsError(error) && OF_THIS_HOST.includes(error.code)) {
+      return { task, warnings: [`It fails if it runs on ${hostname()}. ${error.message}`], mayFail: true };
+    }
     if (isEtcdOpsError(error) && !error.retriable && (isHere || ON_EVERY_HOST.includes(error.code))) {
       const refused = { ...task, refusal: failureOf(error) };
       return { task: { ...refused, version: versionOfRestore(refused) }, warnings };
@@ -100,5 +108,7 @@ export async function preflightRestore(
 
 /** Only the worker can say that changes are missing, because it flushes again and waits longer. */
 function settled(warnings: readonly Warning[]): string[] {
-  return warnings.filter(({ id }) => id !== 'changesNotStored').map(String);
+  return warnings
+    .filter(({ id }) => id !== 'changesNotStored')
+    .map(({ id, text }) => (id === 'diskTooSmall' ? `On ${hostname()}: ${text}` : text));
 }

@@ -43,7 +43,7 @@ export async function readJob(
   const { cluster, acceptedAt } = job;
   const base = { id, kind, cluster, acceptedAt };
   const progress = memory.of(id);
-  const known = progress === undefined ? {} : { progress };
+  const known = progress === undefined ? {} : { progress, ...(progress.host && { host: progress.host }) };
 
   const ended = await readEnd(bus, job, kind, signal);
   if (ended !== undefined) return { ...base, ...known, ...ended };
@@ -97,15 +97,17 @@ export async function isAccepted(
   return (await readJob(id, context, { of: () => undefined }, signal)).state !== 'unknown';
 }
 
-type Ended = Pick<JobAnswer, 'state' | 'attempts' | 'finishedAt' | 'summary' | 'failure'>;
+type Ended = Pick<JobAnswer, 'state' | 'host' | 'attempts' | 'finishedAt' | 'summary' | 'failure'>;
 
 async function readEnd(bus: Bus, job: Job, kind: TaskKind, signal?: AbortSignal): Promise<Ended | undefined> {
   const { id, cluster, acceptedAt } = job;
   const wanted = { kind, cluster, id, since: acceptedAt, ...(signal === undefined ? {} : { signal }) };
   const entry = await findResult(bus, wanted);
   if (entry !== undefined) {
-    const { ok, attempt, finishedAt, summary, failure } = entry;
-    const base = { attempts: ok || isCancelledJob(entry) ? attempt - 1 : attempt, finishedAt, summary };
+    const { ok, attempt, finishedAt, summary, failure, worker } = entry;
+    // A worker is named `host/pid`.
+    const host = worker.replace(/\/\d+$/, '');
+    const base = { host, attempts: ok || isCancelledJob(entry) ? attempt - 1 : attempt, finishedAt, summary };
     return { state: ok ? 'done' : 'failed', ...base, ...(failure === undefined ? {} : { failure }) };
   }
   // Tasks that changed nothing leave no entry in the task history.
@@ -128,4 +130,8 @@ function unknownIdError(id: string): EtcdOpsError {
       zh: 'ID 保留一周；更早的结果见历史记录（etcdops.done.>）。',
     },
   });
+}
+
+export function isPending({ state }: Pick<JobAnswer, 'state'>): boolean {
+  return state === 'waiting' || state === 'running' || state === 'retrying';
 }

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { isAbsolute, join } from 'node:path';
 import { memberList, placeFor, planMemberDirectories } from '@etcd-ops/actions/restore';
 import { fileName } from '@etcd-ops/actions/start-files';
@@ -20,7 +21,7 @@ export interface MemberDefaults {
   root?: string | undefined;
 }
 
-type Members = Pick<RestoreTask, 'dataDirs' | 'initialCluster' | 'token' | 'startFiles' | 'clientUrls'>;
+type Members = Pick<RestoreTask, 'dataDirs' | 'initialCluster' | 'token' | 'startFiles' | 'clientUrls' | 'defaultRoot'>;
 
 export function needsRecordedMembers({ allMembers, initialCluster }: RestoreRequest): boolean {
   return allMembers === true && initialCluster === undefined;
@@ -37,7 +38,9 @@ export function membersOfRequest(request: RestoreRequest, id: string, { recorded
   if (request.allMembers !== true) {
     return { dataDirs: dataDirsOf({ ...request, initialCluster }), initialCluster, token: token ?? DEFAULT_TOKEN };
   }
-  const shortId = id.slice(0, ID_CHARACTERS);
+  // The ids of a client may all begin alike, as those of UUID version 7 do.
+  const unique = request.id === undefined ? id : createHash('sha256').update(id).digest('hex');
+  const shortId = unique.slice(0, ID_CHARACTERS);
   const { dataDir = root && join(root, `${fileName(request.cluster)}-${shortId}`, '{name}') } = request;
   if (dataDir === undefined) throw noDirectory();
   const known =
@@ -46,6 +49,7 @@ export function membersOfRequest(request: RestoreRequest, id: string, { recorded
       : { initialCluster };
   return {
     ...known,
+    ...(request.dataDir === undefined && root !== undefined && { defaultRoot: root }),
     dataDirs: dataDirsOf({ ...request, ...known, dataDir }),
     // The cluster id follows from the token and the members. With the old id, a member that still runs would join the restored cluster.
     token: token ?? `restored-${shortId}`,

@@ -1,5 +1,7 @@
+import type { RestoreTask } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { lstat, realpath } from 'node:fs/promises';
+import { hostname } from 'node:os';
 import { basename, dirname, isAbsolute, join, normalize, sep } from 'node:path';
 import type { LocalizedText } from '@etcd-ops/texts';
 
@@ -42,7 +44,22 @@ export async function assertBelowRoots(target: string, roots: readonly string[])
       zh: `请指定其下的一个目录，如 ${join(target, 'm1')}。`,
     });
   }
-  throw refused(target, 'it lies outside of the restore roots');
+  throw refused(target, `it lies outside of the restore roots of ${hostname()}`);
+}
+
+/** Moves the default folder of a task below a root of this worker. The restorer that answered the request knew only its own roots. */
+export function withOwnRoot(task: RestoreTask, roots: readonly string[]): RestoreTask {
+  const { defaultRoot, dataDirs, startFiles } = task;
+  const [own] = roots;
+  if (defaultRoot === undefined || own === undefined || roots.includes(defaultRoot)) return task;
+  const folder = dirname(dataDirs[0]!.dataDir);
+  const move = (path: string): string =>
+    dirname(path) === folder ? join(own, basename(folder), basename(path)) : path;
+  return {
+    ...task,
+    dataDirs: dataDirs.map((one) => ({ ...one, dataDir: move(one.dataDir) })),
+    ...(startFiles !== undefined && { startFiles: move(startFiles) }),
+  };
 }
 
 /** Resolves the existing part of the path and keeps the rest. */

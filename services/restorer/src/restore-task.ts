@@ -1,3 +1,4 @@
+import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { applyClusterRestore, describeChosen, nextStep } from '@etcd-ops/actions/restore';
 import { writeStartFile } from '@etcd-ops/actions/start-files';
@@ -153,7 +154,7 @@ async function restoreInto(
       damaged: report.damaged,
       warnings: [...report.warnings, ...taskPlan.warnings].map(String),
       ...(startFiles.length > 0 && { startFiles, startNotes, startTexts }),
-      next: describeNext(task, taskPlan),
+      next: `${describeNext(task, taskPlan)} The restored files are on ${hostname()}.`,
     };
   };
   const members = {

@@ -36,9 +36,11 @@ import { ReadSessions } from './reads/read-sessions.ts';
 import { createDeletedApi, createReadsApi, createRollbackApi, createUndeleteApi } from './reads/reads-api.ts';
 import type { RestoreSource } from './restore-plan.ts';
 import { RestorePriority } from './restore-priority.ts';
+import { withOwnRoot } from './restore-roots.ts';
 import { findUnreportedRestore, runRestoreTask } from './restore-task.ts';
 import type { RestorerSettings } from './settings.ts';
 import { assertStillExpected } from './start-deadline.ts';
+import { sweepPartialRestores } from './sweep-restores.ts';
 import { runVerifyTask } from './verify-task.ts';
 
 /** A check that hangs must not block the proofs of other clusters. */
@@ -134,6 +136,7 @@ export function createRestorerService(context: ServiceContext, settings: Restore
         onError,
       });
       await using _live = await serveLive(reads, { context, settings, onError });
+      using _sweeping = sweepPartialRestores(context, settings);
       await loops.run(signal);
     },
     health: () => loops.health(),
@@ -202,11 +205,15 @@ function createRestoreLoop(context: ServiceContext, settings: RestorerSettings, 
     kind: 'restore',
     pool: settings.restorePool,
     concurrencyMax: settings.restoreConcurrencyMax,
-    measure: async ({ cluster, dataDirs, refusal }) =>
-      refusal !== undefined ? { bytes: 0 } : await estimateByLastFull(context.bus, cluster, dataDirs[0]!.dataDir),
+    async measure(task) {
+      const { cluster, dataDirs, refusal } = withOwnRoot(task, settings.restoreRoots);
+      return refusal !== undefined
+        ? { bytes: 0 }
+        : await estimateByLastFull(context.bus, cluster, dataDirs[0]!.dataDir);
+    },
     attemptsMax: settings.restoreAttemptsMax,
     ackWaitMs: settings.taskAckWaitMs,
-    findUnreported: (task) => findUnreportedRestore(task, settings.restoreRoots),
+    findUnreported: (task) => findUnreportedRestore(withOwnRoot(task, settings.restoreRoots), settings.restoreRoots),
     async handler(task, taskContext) {
       using _running = priority.noteRestore();
       let store: ObjectStore | undefined;
@@ -216,7 +223,11 @@ function createRestoreLoop(context: ServiceContext, settings: RestorerSettings, 
         return { store, bus: context.bus, identities: await createIdentityLoader(context, settings)(task.cluster) };
       };
       try {
-        return await runRestoreTask(task, { roots: settings.restoreRoots, openSource, context: taskContext });
+        return await runRestoreTask(withOwnRoot(task, settings.restoreRoots), {
+          roots: settings.restoreRoots,
+          openSource,
+          context: taskContext,
+        });
       } catch (error) {
         const { signal } = taskContext;
         throw store === undefined ? error : await explainByVersions(error, { store, cluster: task.cluster, signal });

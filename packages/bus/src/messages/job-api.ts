@@ -18,6 +18,8 @@ export const jobAnswerSchema = z.object({
    * done, failed: finished. unknown: neither in the queue nor on record any more.
    */
   state: z.enum(['waiting', 'running', 'retrying', 'done', 'failed', 'unknown']),
+  /** The host of the worker, once it has begun. The directories of a restore are there. */
+  host: z.string().exactOptional(),
   /** Failed attempts so far. */
   attempts: z.number().int().min(0),
   waitingFor: waitingForSchema.exactOptional(),

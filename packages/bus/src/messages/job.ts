@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { restoreTargetSchema } from './restore-target.ts';
 import { isoTimeSchema, nameSchema } from './task-base.ts';
 
 /** A request made over the API: enough to find its task and the result for a week. */
@@ -11,5 +12,7 @@ export const jobSchema = z.object({
   acceptedAt: isoTimeSchema,
   /** For a restore: when it expires unless a restorer of its pool has become available. */
   startBefore: isoTimeSchema.exactOptional(),
+  /** For a restore with an id of the client: the moment that it means, and a digest by which a repetition is recognised. */
+  request: z.object({ target: restoreTargetSchema, digest: z.string() }).exactOptional(),
 });
 export type Job = z.infer<typeof jobSchema>;

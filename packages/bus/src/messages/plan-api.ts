@@ -22,6 +22,8 @@ export const planAnswerSchema = z.object({
   cutFull: z.boolean(),
   deltas: z.array(z.string()),
   bytesToFetch: z.number().int().min(0),
+  /** The host whose directories were checked. The restore may run on another host of its pool. */
+  host: z.string().exactOptional(),
   expectedDbBytes: z.number().int().min(0),
   /** The members of the restored cluster; absent where the request names neither directories nor `allMembers`. */
   initialCluster: z.string().exactOptional(),

@@ -14,6 +14,8 @@ export const progressSchema = z.object({
   /** For a restore: the chosen revision, once it is known. Other members must request the same one. */
   revision: z.number().int().min(0).exactOptional(),
   timeline: z.number().int().min(1).exactOptional(),
+  /** The host of the worker. */
+  host: z.string().max(256).exactOptional(),
   at: isoTimeSchema,
 });
 export type Progress = z.infer<typeof progressSchema>;

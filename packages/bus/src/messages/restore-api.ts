@@ -23,6 +23,8 @@ const momentShape = {
 
 const requestShape = {
   cluster: nameSchema,
+  /** Chosen by a client that may repeat the request, so that it is done once; default: a new one. */
+  id: z.uuid().exactOptional(),
   ...momentShape,
   pool: nameSchema.exactOptional(),
   /** Maximum wait for a restorer to become available; default 15m. */
@@ -76,6 +78,8 @@ export const restoreAnswerSchema = z.object({
   time: isoTimeSchema.exactOptional(),
   /** As in `etcdops.job`. Only `done` means that the data is there. */
   state: z.string().exactOptional(),
+  /** As in `etcdops.job`. */
+  host: z.string().exactOptional(),
   /** Why the state is `failed`, in the form of every error of the API. */
   error: z.object({ code: z.string(), message: z.string(), remedy: z.string().exactOptional() }).exactOptional(),
   /** Those of the plan. Once the job is done, `summary` has them all, and only that of missing changes is repeated here. */

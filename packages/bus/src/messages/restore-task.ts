@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { failureSchema } from './failure.ts';
-import { restoreOptionsShape } from './restore-options.ts';
+import { pathSchema, restoreOptionsShape } from './restore-options.ts';
 import { restoreTargetSchema } from './restore-target.ts';
 import { isoTimeSchema, nameSchema, taskBaseShape } from './task-base.ts';
 import { CHANGES_SINCE, type RestoreChanges } from './restore-changes.ts';
@@ -23,6 +23,8 @@ export const restoreTaskSchema = z.object({
   startBefore: isoTimeSchema.exactOptional(),
   /** Set if the request was already answered with this error. The worker then only records the failure, so that job and reply agree. */
   refusal: failureSchema.exactOptional(),
+  /** Set if the request named no directory. A worker that lacks this restore root puts its own first one in its place. */
+  defaultRoot: pathSchema.exactOptional(),
   ...restoreOptionsShape,
 });
 export type RestoreTask = z.infer<typeof restoreTaskSchema>;

@@ -1,3 +1,4 @@
+import { hostname } from 'node:os';
 import type { Bus } from '../connection.ts';
 import type { Progress } from '../messages/progress.ts';
 import type { Task } from '../messages/task.ts';
@@ -31,6 +32,7 @@ export function progressPublisher(bus: Bus, task: Task, now: () => number): (rep
       taskId: task.id,
       kind: task.kind,
       cluster: task.cluster,
+      host: hostname(),
       at: new Date(atMs).toISOString(),
       ...report,
       ...(elapsedMs > 0 && bytes > 0 ? { bytesPerSecond: Math.round((bytes * 1000) / elapsedMs) } : {}),

@@ -78,6 +78,12 @@ export const MAINTENANCE_EVENTS = {
     'Run `etcd-ops recover space`.',
   ],
   'restore-requested': ['info', 'A restore was requested'],
+  'partial-restore-removed': ['info', 'Removed the partial restore of a job that has ended'],
+  'partial-restore-left': [
+    'warn',
+    'Could not remove a partial restore',
+    'It is tried again. If it keeps failing, remove the directory in `path`.',
+  ],
   'pin-created': ['info', 'A restore point was pinned'],
   'pin-released': ['info', 'A pin was released'],
   undeleted: ['info', 'Deleted keys were written back'],

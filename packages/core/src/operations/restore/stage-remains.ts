@@ -72,7 +72,7 @@ export async function removeRemains(
 ): Promise<void> {
   const left = await remainsAt(work, signal);
   if (left === undefined || left === 'foreign') return;
-  using claim = new Claim(work);
+  using claim = new Claim(work, left.request);
   await inheritRemains(work, { claim, left, onStale });
   await claim.release();
 }

@@ -1,0 +1,91 @@
+import { rmdir } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import { readQueuedRestores } from '@etcd-ops/bus';
+import {
+  findKilledRestores,
+  isEtcdOpsError,
+  type KilledRestore,
+  removeKilledRestore,
+  steadyClock,
+} from '@etcd-ops/core';
+import type { ServiceContext } from '@etcd-ops/service-kit';
+import { withPinnedTargets } from './pinned-targets.ts';
+import { isPending, readJob } from './read-job.ts';
+import type { RestorerSettings } from './settings.ts';
+
+/** The task of a killed worker stays in the queue for 30 s by default, so none passes between two looks. */
+const IDLE_PAUSE_MS = 15_000;
+const BUSY_PAUSE_MS = 2_000;
+const QUEUED_MAX = 64;
+/** The end of the name that `request-members.ts` gives the folder of a request without `dataDir`. */
+const DEFAULT_FOLDER = /-[0-9a-f]{8}$/;
+
+/**
+ * Removes the partial restores of killed workers once their jobs have ended. No attempt follows that would do it if the job is cancelled,
+ * has used up its attempts, or is finished on another host. The roots are searched at the start, and whenever a restore has left the queue.
+ */
+export function sweepPartialRestores(
+  context: ServiceContext,
+  { restoreRoots: roots, restorePool }: Pick<RestorerSettings, 'restoreRoots' | 'restorePool'>,
+): Disposable {
+  const stop = new AbortController();
+  const { signal } = stop;
+  const run = async (): Promise<void> => {
+    let queued: string[] = [];
+    let isDue = true;
+    while (!signal.aborted) {
+      // Without NATS, no job is known to have ended.
+      const tasks = await readQueuedRestores(context.ops, restorePool, QUEUED_MAX).catch(() => undefined);
+      const now = tasks?.map(({ id }) => id) ?? queued;
+      isDue ||= tasks === undefined || queued.some((id) => !now.includes(id));
+      queued = now;
+      if (isDue && tasks !== undefined) isDue = !(await sweepOnce(context, roots, signal));
+      await steadyClock.sleep(queued.length > 0 ? BUSY_PAUSE_MS : IDLE_PAUSE_MS, signal);
+    }
+  };
+  // It fails only when it is stopped.
+  if (roots.length > 0) run().catch(() => undefined);
+  return { [Symbol.dispose]: () => stop.abort() };
+}
+
+/** Returns false if something could not be removed, and must be tried again. */
+export async function sweepOnce(
+  context: ServiceContext,
+  roots: readonly string[],
+  signal: AbortSignal,
+): Promise<boolean> {
+  let isComplete = true;
+  for (const killed of await findKilledRestores(roots, signal)) {
+    const facts = { taskId: killed.request, path: killed.work };
+    try {
+      if (!(await hasEnded(killed.request, context, signal))) continue;
+      await remove(killed, roots);
+      context.logger.info(facts, 'Removed the partial restore of a job that has ended');
+    } catch (error) {
+      signal.throwIfAborted();
+      isComplete = false;
+      context.logger.warn({ ...facts, error }, 'Could not remove a partial restore');
+    }
+  }
+  return isComplete;
+}
+
+async function hasEnded(id: string, context: ServiceContext, signal: AbortSignal): Promise<boolean> {
+  try {
+    return !isPending(await readJob(id, context, { of: () => undefined }, signal));
+  } catch (error) {
+    // The job has expired, or NATS has lost its data.
+    if (isEtcdOpsError(error, 'STORE_NOT_FOUND')) return true;
+    throw error;
+  }
+}
+
+async function remove({ work, request }: KilledRestore, roots: readonly string[]): Promise<void> {
+  const dataDir = dirname(work);
+  await withPinnedTargets([{ member: '', dataDir }], roots, ([pinned]) =>
+    removeKilledRestore({ work: join(pinned!.dataDir, basename(work)), request }),
+  );
+  // Other empty directories may have been prepared by the user.
+  if (!DEFAULT_FOLDER.test(dirname(dataDir))) return;
+  for (const folder of [dataDir, dirname(dataDir)]) await rmdir(folder).catch(() => undefined);
+}
