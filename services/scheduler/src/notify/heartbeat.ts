@@ -26,6 +26,7 @@ export class Heartbeat {
   readonly #options: HeartbeatOptions;
   #dueMs = -Infinity;
   #isFailing = false;
+  #hasSucceeded = false;
   #wasPage = false;
   #refusals: RejectedCalls = [];
 
@@ -54,12 +55,15 @@ export class Heartbeat {
         logger.warn({ channel: HEARTBEAT_CHANNEL }, 'A receiver answers with a web page');
       }
       this.#wasPage = isPage;
+      this.#hasSucceeded = true;
       this.#isFailing = false;
       this.#refusals = [];
     } catch (error) {
       if (!this.#isFailing && !signal.aborted) logger.warn({ reason: describeError(error) }, 'The heartbeat failed');
+      // A monitor that has never been reached may not expect calls yet, and then raises no alarm of its own.
+      const isUnusable = this.#isFailing && !this.#hasSucceeded;
       this.#isFailing = true;
-      if (error instanceof DeliveryError && !error.isTransient && this.#refusals.length === 0) {
+      if (error instanceof DeliveryError && (isUnusable || !error.isTransient) && this.#refusals.length === 0) {
         const since = new Date(clock.now()).toISOString();
         this.#refusals = [{ channel: HEARTBEAT_CHANNEL, since, reason: error.message }];
       }

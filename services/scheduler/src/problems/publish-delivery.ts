@@ -1,9 +1,13 @@
 import { MESSAGE_LENGTH_MAX } from '@etcd-ops/actions/health';
 import { isNotPermitted, recordDelivery, type Bus } from '@etcd-ops/bus';
 import type { Clock } from '@etcd-ops/service-kit';
+import { checkReceivers } from '../notify/check-receivers.ts';
+import type { Notifications } from '../notify/notification-settings.ts';
 import type { ProblemMonitor } from './problem-monitor.ts';
 
 const STEP_MS = 2_000;
+/** The files of the receivers are checked in every fifth step, so that a mistake shows before the first alert is lost. */
+const CHECK_STEPS = 5;
 /** A temporary failure is reported only after this time, because the receiver may be restarting. */
 const TRANSIENT_MS = 90_000;
 
@@ -12,7 +16,7 @@ const TRANSIENT_MS = 90_000;
  * reconnect, when NATS may have lost the entry.
  */
 export async function publishDelivery(
-  { bus, clock }: { bus: Bus; clock: Clock },
+  { bus, clock, settings }: { bus: Bus; clock: Clock; settings?: Notifications | undefined },
   monitor: Pick<ProblemMonitor, 'sender' | 'isActiveSender' | 'sendsProblems' | 'heartbeatRefusals'>,
   signal: AbortSignal,
 ): Promise<void> {
@@ -20,11 +24,21 @@ export async function publishDelivery(
   // would stay until the next event, so it is not published.
   const transientMs = monitor.sendsProblems ? TRANSIENT_MS : Infinity;
   let published: string | undefined;
-  while (!signal.aborted) {
+  let unusable: ProblemMonitor['heartbeatRefusals'] = [];
+  for (let step = 0; !signal.aborted; step++) {
+    if (settings !== undefined && step % CHECK_STEPS === 0) {
+      const known = new Map(unusable.map(({ channel, since }) => [channel, since]));
+      unusable = (await checkReceivers(settings)).map(({ channel, reason }) => ({
+        channel,
+        since: known.get(channel) ?? new Date(clock.now()).toISOString(),
+        reason: reason.slice(0, MESSAGE_LENGTH_MAX),
+      }));
+    }
     const failures = (monitor.sender?.deliveryFailures ?? [])
       .filter(({ since, isPermanent }) => isPermanent || clock.now() - Date.parse(since) >= transientMs)
       .map(({ channel, since, reason }) => ({ channel, since, reason: reason.slice(0, MESSAGE_LENGTH_MAX) }))
-      .concat(monitor.heartbeatRefusals);
+      .concat(monitor.heartbeatRefusals, unusable)
+      .filter((one, index, all) => all.findIndex(({ channel }) => channel === one.channel) === index);
     const state = JSON.stringify([bus.disconnects, failures]);
     if (monitor.sender !== undefined && !monitor.isActiveSender) published = undefined;
     else if (state !== published && bus.connected) {

@@ -40,7 +40,7 @@ export async function runMonitoring(
     });
   signal.addEventListener('abort', monitor.addTo(metrics), { once: true });
   const work = daemonMonitor === undefined ? [monitor.run(signal)] : [];
-  work.push(publishDelivery({ bus, clock }, monitor, signal));
+  work.push(publishDelivery({ bus, clock, settings }, monitor, signal));
   const { sender } = monitor;
   if (settings !== undefined && sender !== undefined) {
     work.push(runNotifier({ bus, settings, sender, monitor, clock, logger, signal }));
