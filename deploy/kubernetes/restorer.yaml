@@ -8,7 +8,7 @@ spec:
   selector:
     matchLabels: { app.kubernetes.io/name: etcd-ops, app.kubernetes.io/component: restorer }
   strategy:
-    # Only one pod at a time can use the volume claim.
+    # Only one node at a time can use the volume claim.
     type: Recreate
   template:
     metadata:
@@ -24,12 +24,13 @@ spec:
         runAsGroup: 1000
         fsGroup: 1000
         seccompProfile: { type: RuntimeDefault }
-      topologySpreadConstraints:
-        - maxSkew: 1
-          topologyKey: kubernetes.io/hostname
-          whenUnsatisfiable: ScheduleAnyway
-          labelSelector:
-            matchLabels: { app.kubernetes.io/name: etcd-ops, app.kubernetes.io/component: restorer }
+      # Only one node at a time can mount the volume claim, so further replicas join the first.
+      affinity:
+        podAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: { app.kubernetes.io/name: etcd-ops, app.kubernetes.io/component: restorer }
       containers:
         - name: restorer
           image: etcd-ops

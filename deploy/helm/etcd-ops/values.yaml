@@ -109,7 +109,7 @@ fleet:
     defaults:
       snapshots: { codec: zstd }
     clusters: []
-  # Of a service by its name: { watcher: 5 }
+  # Of a service by its name: { watcher: 5 }. All restorers run on the node that mounts their volume.
   replicas: {}
   # Of a service by its name: { uploader: { limits: { memory: 1Gi } } }
   resources: {}

@@ -338,6 +338,8 @@ test('each pod gets the placement, labels, annotations and digest of the values'
         spec: kind === 'DaemonSet' ? { priorityClassName: 'system-node-critical' } : placement,
       });
       expect(spec.template.spec.containers[0]!.image).toBe(`registry.example.com/etcd-ops@${digest}`);
+      // Only one node can mount the volume of the restorers.
+      expect(JSON.stringify(spec.template).includes('"podAffinity"')).toBe(metadata.name === 'restorer');
     }
   }
   // A Job cannot be changed, so another placement needs another name.

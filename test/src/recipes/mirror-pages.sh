@@ -39,4 +39,4 @@ show maintenance 0 'etcd-ops v2 export /var/tmp/etcd.copy'
 show maintenance 0 'etcd-ops v2 migrate /var/tmp/etcd.copy --endpoints https://10.0.0.1:2379'
 
 unset "${!ETCD_OPS_@}"
-show fleet 0 'etcd-ops nats-config --dir /etc/nats'
+show fleet 0 'etcd-ops nats-config --dir /etc/nats --tls-ca /tls/ca.pem --tls-cert /tls/nats.pem --tls-key /tls/nats.key'

@@ -12,7 +12,10 @@
 {{- $_ := set $container "imagePullPolicy" .top.Values.image.pullPolicy }}
 {{- /* The pods of a control plane belong on its nodes, wherever the fleet runs. */}}
 {{- $placement := ternary .top.Values.controlPlane .top.Values (eq $object.kind "DaemonSet") }}
+{{- $together := dig "affinity" "podAffinity" dict $pod }}
 {{- range $name, $value := include "etcd-ops.placement" $placement | fromYaml }}{{ $_ := set $pod $name $value }}{{ end }}
+{{- /* The restorers stay with their volume, unless the values have their own rules about other pods. */}}
+{{- if and $together (not (pick (default dict $pod.affinity) "podAffinity" "podAntiAffinity")) }}{{ $_ := set $pod.affinity "podAffinity" $together }}{{ end }}
 {{- /* The Job only talks to NATS, and cannot be changed. */}}
 {{- with and (ne $object.kind "Job") .top.Values.trustedCaConfigMap }}
 {{- $_ := set $container "volumeMounts" (append $container.volumeMounts (dict "name" "trusted-ca" "mountPath" "/etc/ssl/certs" "readOnly" true)) }}

@@ -97,6 +97,14 @@ export async function runApply(options: ApplyOptions): Promise<void> {
     }));
     return emitJson({ ...changes, applied: !options.plan, plan, unregistered, warnings: [...warnings] });
   }
+  const added = fleet.clusters.filter(({ name }) => changes.added.includes(name));
+  const folders = [...new Set(added.flatMap(({ store }) => (store.provider === 'Local' ? store.bucket : [])))];
+  if (folders.length > 0) {
+    say({
+      en: `All services must see the same files in ${folders.join(', ')}. On several machines, use a shared mount or a bucket.`,
+      zh: `所有服务必须在 ${folders.join('、')} 中看到相同的文件。有多台机器时，请使用共享挂载或 bucket。`,
+    });
+  }
   const summary = describe(changes, fleet, [...entries.values()]);
   emitText(
     options.plan

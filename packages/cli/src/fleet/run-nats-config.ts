@@ -17,6 +17,12 @@ export async function runNatsConfig(options: NatsConfigOptions): Promise<void> {
       zh: '这些节点不会接管 nats-server.conf 那台服务器的数据。停止它之前，请保存 `etcd-ops cluster list` 的输出。之后用 `apply --replicas 3` 和 `fleet rebuild` 重新登记集群；见 docs/zh/operations/apply.md。',
     });
   }
+  if (options.tlsCert === undefined) {
+    say({
+      en: "Without TLS, etcd's values reach NATS in plain text. For other machines, add --tls-ca, --tls-cert and --tls-key.",
+      zh: '未启用 TLS 时，etcd 的值以明文传到 NATS。若有其他机器，请加上 --tls-ca、--tls-cert 和 --tls-key。',
+    });
+  }
   emitText(
     ownText({
       en: `${dir}: ${servers === 1 ? 'one server' : `${servers} servers`}, ${users} users (${auth})`,
