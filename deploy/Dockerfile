@@ -43,9 +43,12 @@ LABEL org.opencontainers.image.title="etcd-ops" \
 ENV NODE_ENV=production \
     # What runs for months gives freed memory back (docs/operations/monitoring.md, Memory).
     MALLOC_ARENA_MAX=2 MALLOC_MMAP_THRESHOLD_=131072 MALLOC_TRIM_THRESHOLD_=131072 \
+    # A mount that hangs holds four threads, which is all that Node has by default.
+    UV_THREADPOOL_SIZE=16 \
     ETCD_OPS_HTTP_PORT=9100 ETCD_OPS_STATE_DIR=/state ETCD_OPS_SPOOL_DIR=/spool
 # `recover --ssh` runs the client of OpenSSH. The image has no keys, and no service starts it.
-RUN apt-get update && apt-get install --yes --no-install-recommends openssh-client && rm -rf /var/lib/apt/lists/*
+# The set-up of Compose makes its keys with age and OpenSSL.
+RUN apt-get update && apt-get install --yes --no-install-recommends openssh-client age openssl && rm -rf /var/lib/apt/lists/*
 # New volumes take the owner of the directory that they are mounted on.
 RUN groupadd --gid 1000 node && useradd --uid 1000 --gid node --create-home node \
  && mkdir -p /state /spool /backups /restored /data /keys /nats /users \
@@ -58,6 +61,7 @@ COPY --from=etcd /usr/local/bin/etcd /usr/local/bin/etcdctl /opt/etcd/
 COPY --from=program /program /app/program
 COPY --chmod=0755 deploy/etcd-ops.sh /usr/local/bin/etcd-ops
 COPY --chmod=0755 deploy/ready.sh /usr/local/bin/etcd-ops-ready
+COPY --chmod=0755 deploy/compose/image deploy/compose/console.yaml /app/compose/
 USER node
 WORKDIR /state
 EXPOSE 9100

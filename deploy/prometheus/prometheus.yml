@@ -1,4 +1,4 @@
-# For docker-compose.yml: finds all containers of each service by its name.
+# For compose.yaml: finds all containers of each service by its name.
 global: { scrape_interval: 15s, evaluation_interval: 15s }
 rule_files: [alerts.yml]
 scrape_configs:

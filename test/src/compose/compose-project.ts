@@ -69,10 +69,13 @@ export async function buildS3Image(): Promise<string | undefined> {
   return exitCode === 0 ? undefined : stderr.slice(-4_000);
 }
 
-export function composeProject(name: string): ComposeProject {
+export function composeProject(name: string, file = 'docker-compose.yml'): ComposeProject {
   const scratch = tempDir('etcd-ops-compose-');
   const compose = async (args: readonly string[], timeoutMs = 60_000): Promise<string> => {
-    const output = await docker(['compose', '-p', name, ...args], { timeoutMs, environment: environment() });
+    const output = await docker(['compose', '-p', name, '-f', file, ...args], {
+      timeoutMs,
+      environment: environment(),
+    });
     if (output.exitCode !== 0) {
       throw new Error(`docker compose ${args.join(' ')}: exit code ${output.exitCode}, ${output.stderr.slice(-4_000)}`);
     }
@@ -123,7 +126,7 @@ export function composeProject(name: string): ComposeProject {
       }
     },
     async [Symbol.asyncDispose]() {
-      await docker(['compose', '-p', name, ...PROFILES, 'down', '-v', '--timeout', '5'], {
+      await docker(['compose', '-p', name, '-f', file, ...PROFILES, 'down', '-v', '--timeout', '5'], {
         timeoutMs: 90_000,
         environment: environment(),
       });

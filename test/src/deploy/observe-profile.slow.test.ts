@@ -14,7 +14,10 @@ interface ComposeService {
   profiles?: string[];
   volumes?: string[];
 }
-const { services } = parse(read('docker-compose.yml'), { merge: true }) as {
+const { services } = parse(read('deploy', 'compose.yaml').replaceAll(/\$\{ETCD_OPS_DEPLOY_DIR:-\.\}/g, './deploy'), {
+  merge: true,
+  maxAliasCount: -1,
+}) as {
   services: Record<string, ComposeService>;
 };
 
@@ -76,7 +79,7 @@ describe('the profile `observe` of compose', () => {
       encoding: 'utf8',
     });
     const resolved = JSON.parse(text) as { services: Record<string, unknown> };
-    expect(Object.keys(resolved.services).toSorted()).toEqual(Object.keys(services).toSorted());
+    expect(Object.keys(resolved.services)).toEqual(expect.arrayContaining([...Object.keys(services), 'etcd-lone']));
   });
 });
 

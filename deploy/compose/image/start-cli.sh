@@ -5,11 +5,7 @@
 set -eu
 PATH=/fleet/bin:$PATH:/opt/etcd
 folder=/home/node/.ssh
-
-say() {
-  case ${LC_ALL:-${LANG:-}} in zh*) shift ;; esac
-  echo "etcd-ops: $1" >&2
-}
+. /app/compose/say.sh
 
 if [ ! -e /ssh ] && [ ! -e /ssh-agent ]; then
   mounts='-u root -v ~/.ssh:/ssh:ro -v "$SSH_AUTH_SOCK":/ssh-agent'

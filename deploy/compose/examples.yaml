@@ -1,0 +1,144 @@
+# What the demonstration adds to deploy/compose.yaml. Paths start at the top folder of the checkout.
+x-restricted: &restricted
+  read_only: true
+  cap_drop: [ALL]
+  security_opt: ['no-new-privileges:true']
+  logging: { driver: json-file, options: { max-size: 10m, max-file: '3' } }
+
+x-etcd: &etcd
+  <<: *restricted
+  image: ${ETCD_IMAGE:-quay.io/coreos/etcd:v3.5.16}
+  restart: unless-stopped
+  cap_add: [DAC_OVERRIDE]
+  # Docker hands its proxy to each container, and the members would look for each other there.
+  environment: { NO_PROXY: '*', no_proxy: '*' }
+  stop_grace_period: 10s
+  mem_limit: 512m
+  healthcheck:
+    test: [CMD, etcdctl, '--endpoints=http://127.0.0.1:2379', endpoint, health]
+    interval: 2s
+    timeout: 3s
+    retries: 30
+    start_period: 5m
+
+services:
+  etcd-lone:
+    <<: *etcd
+    command:
+      - etcd
+      - --name=lone
+      - --data-dir=/var/lib/etcd
+      - --listen-client-urls=http://0.0.0.0:2379
+      - --advertise-client-urls=http://etcd-lone:2379
+    volumes: ['etcd-lone:/var/lib/etcd']
+
+  etcd-1:
+    <<: *etcd
+    command:
+      - etcd
+      - --name=etcd-1
+      - --data-dir=/var/lib/etcd
+      - --listen-client-urls=http://0.0.0.0:2379
+      - --advertise-client-urls=http://etcd-1:2379
+      - --listen-peer-urls=http://0.0.0.0:2380
+      - --initial-advertise-peer-urls=http://etcd-1:2380
+      - &members --initial-cluster=etcd-1=http://etcd-1:2380,etcd-2=http://etcd-2:2380,etcd-3=http://etcd-3:2380
+    volumes: ['etcd-1:/var/lib/etcd']
+
+  etcd-2:
+    <<: *etcd
+    command:
+      - etcd
+      - --name=etcd-2
+      - --data-dir=/var/lib/etcd
+      - --listen-client-urls=http://0.0.0.0:2379
+      - --advertise-client-urls=http://etcd-2:2379
+      - --listen-peer-urls=http://0.0.0.0:2380
+      - --initial-advertise-peer-urls=http://etcd-2:2380
+      - *members
+    volumes: ['etcd-2:/var/lib/etcd']
+
+  etcd-3:
+    <<: *etcd
+    command:
+      - etcd
+      - --name=etcd-3
+      - --data-dir=/var/lib/etcd
+      - --listen-client-urls=http://0.0.0.0:2379
+      - --advertise-client-urls=http://etcd-3:2379
+      - --listen-peer-urls=http://0.0.0.0:2380
+      - --initial-advertise-peer-urls=http://etcd-3:2380
+      - *members
+    volumes: ['etcd-3:/var/lib/etcd']
+
+  # ETCD_OPS_S3_IMAGE may be any image that has sh and versitygw.
+  s3:
+    <<: *restricted
+    image: ${ETCD_OPS_S3_IMAGE:-versity/versitygw:v1.8.0}
+    profiles: [s3]
+    entrypoint: [sh, /start-s3.sh]
+    # It runs as root, and hands the keys over to the services' user.
+    cap_add: [CHOWN, DAC_OVERRIDE, FOWNER]
+    restart: unless-stopped
+    init: true
+    stop_grace_period: 10s
+    mem_limit: 256m
+    tmpfs: ['/tmp:size=64m,mode=1777']
+    volumes: ['./deploy/compose/start-s3.sh:/start-s3.sh:ro', 's3-data:/data', 's3-keys:/s3']
+    healthcheck:
+      # Whether port 7480 (1D38) is listened on: the image has no client that could ask.
+      test: [CMD-SHELL, "grep -q ':1D38 .* 0A ' /proc/net/tcp /proc/net/tcp6"]
+      interval: 2s
+      timeout: 3s
+      retries: 30
+      start_period: 5m
+
+  nats-config:
+    build: { context: ., dockerfile: deploy/Dockerfile }
+
+  # The examples need no set-up.
+  prepare: { entrypoint: ['true'] }
+
+  # Without --prune, the clusters that you have added stay.
+  apply:
+    command: [apply, --config=/config/clusters.yaml, --console, --wait=10m]
+    volumes: [&config './deploy/compose:/config:ro', &s3-keys 's3-keys:/s3:ro']
+
+  apply-s3:
+    <<: *restricted
+    image: ${ETCD_OPS_IMAGE:-etcd-ops:local}
+    profiles: [s3]
+    command: [apply, --config=/config/clusters-s3.yaml, --wait=10m]
+    environment:
+      ETCD_OPS_NATS_URL: nats://nats:4222
+      ETCD_OPS_NATS_NKEY_FILE: /users/operator/user.nk
+      ETCD_OPS_NATS_OPS_NKEY_FILE: /users/operator-ops/user.nk
+    healthcheck: { disable: true }
+    depends_on: { apply: { condition: service_completed_successfully }, s3: { condition: service_healthy } }
+    volumes: [*config, *s3-keys, 'user-operator:/users/operator:ro', 'user-operator-ops:/users/operator-ops:ro']
+
+  scheduler:
+    # `up --wait` accepts the end of a job only where a service depends on it.
+    depends_on: { apply-s3: { condition: service_completed_successfully, required: false } }
+
+  watcher: { volumes: [*s3-keys] }
+  uploader: { volumes: [*s3-keys] }
+  garbage-collector: { volumes: [*s3-keys] }
+  maintainer: { volumes: [*s3-keys] }
+  cli: { volumes: [*s3-keys] }
+
+  restorer:
+    environment: { ETCD_OPS_UNDELETE_AUTH_DIR: '${ETCD_OPS_CONSOLE_WRITES:+/writers}' }
+    volumes: [*s3-keys, './deploy/compose/writers:/writers:ro']
+
+  gateway:
+    environment: { ETCD_OPS_GATEWAY_ACCESS_FILE: /config/console.yaml }
+    volumes: [*config]
+
+volumes:
+  etcd-lone:
+  etcd-1:
+  etcd-2:
+  etcd-3:
+  s3-data:
+  s3-keys:

@@ -1,0 +1,24 @@
+#!/bin/sh
+# Entry point of the service `prepare`, which runs as root before each `apply`.
+set -eu
+. /app/compose/say.sh
+file=/fleet/clusters.yaml
+
+[ -f $file ] || refuse 'fleet/clusters.yaml is missing. Run: docker compose run --rm setup' \
+  '缺少 fleet/clusters.yaml。请执行：docker compose run --rm setup'
+if grep -q '^[^#]*CHANGE-ME' $file; then
+  refuse 'Replace CHANGE-ME in fleet/clusters.yaml.' '请替换 fleet/clusters.yaml 中的 CHANGE-ME。'
+fi
+case $ETCD_OPS_SCHEDULER_NOTIFICATIONS in
+  *CHANGE-ME*) refuse 'Replace CHANGE-ME in .env, or delete that receiver.' '请替换 .env 中的 CHANGE-ME，或删除该接收方。' ;;
+  '')
+    if grep -q '^notifications:' $file; then
+      refuse 'No alert would be sent. Move `notifications` from fleet/clusters.yaml to ETCD_OPS_SCHEDULER_NOTIFICATIONS in .env.' \
+        '这样不会发出任何告警。请把 `notifications` 从 fleet/clusters.yaml 移到 .env 的 ETCD_OPS_SCHEDULER_NOTIFICATIONS。'
+    fi
+    ;;
+esac
+
+# A copied key is usually readable by its owner alone.
+chgrp -hR node /fleet
+chmod -R g+rX /fleet
