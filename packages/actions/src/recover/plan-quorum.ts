@@ -12,7 +12,7 @@ import {
   type MemberSpec,
 } from '@etcd-ops/core';
 import { memberWords } from '@etcd-ops/etcd-client';
-import type { LocalizedText } from '@etcd-ops/texts';
+import { type LocalizedText, sentWarningsIn } from '@etcd-ops/texts';
 import { manual, runCommand } from '../health/advice.ts';
 import { findListeningAddresses } from '../health/ask-peers.ts';
 import { sharesPeerUrl, urlsFromHere } from '../health/member-urls.ts';
@@ -259,6 +259,9 @@ async function planNewCluster(
   const restore = isEtcdOpsError(backups) ? undefined : await planNewest(rebuilding, backups, hosts?.newest, context);
   if (restore === undefined) {
     const { timeline, revision } = hosts!.newest;
+    // The restorers are then asked for this exact revision, so only their plan tells of changes that are missing.
+    const [en, zh] = [sentWarningsIn('en', hosts!.newest), sentWarningsIn('zh', hosts!.newest)];
+    notes.push(...en.map((text, index) => ({ en: text, zh: zh[index]! })));
     const dataDirFor = (token: string): string => request.dataDir ?? `${request.startDataDir ?? DATA_DIR}/${token}`;
     return {
       kind: 'on-hosts',
