@@ -5,9 +5,9 @@ import { digestOfRevisionIn, firstDifference } from '../formats/delta/delta-dige
 import type { DeltaReader } from '../formats/delta/delta-reader.ts';
 import { digestFits } from '../formats/encryption/sealed-digest.ts';
 import type { ObjectStore } from '../storage/common/object-store.ts';
-import { DeltaCoverage } from './coverage.ts';
 import { openStoredDelta, type OpenDeltaOptions } from './delta-source.ts';
 import type { DeltaEntry, Inventory } from './inventory.ts';
+import { findOverlaps, type Overlap } from './overlaps.ts';
 import type { RestorePlan } from './plan-restore.ts';
 
 /** Two objects of one timeline that have different rows, first at `revision`. */
@@ -16,9 +16,7 @@ export interface Divergence {
   revision: number;
 }
 
-/** Two deltas that share revisions. The second begins no earlier than the first. */
-export type Overlap = readonly [DeltaEntry, DeltaEntry];
-
+type PlannedChain = Pick<RestorePlan, 'full' | 'deltas' | 'timeline' | 'revision'>;
 type Reading = Pick<OpenDeltaOptions, 'identities' | 'signal'>;
 
 /** A delta up to this size is fetched with one request. */
@@ -31,8 +29,8 @@ const WHOLE_BYTES_MAX = 1024 * 1024;
  */
 export async function requireOneHistory(
   store: ObjectStore,
-  inventory: Inventory,
-  plan: RestorePlan,
+  inventory: Pick<Inventory, 'timelines'>,
+  plan: PlannedChain,
   reading: Reading,
 ): Promise<void> {
   const { full, deltas, timeline, revision: to } = plan;
@@ -58,31 +56,6 @@ export async function requireOneHistory(
   });
 }
 
-/** Pairs each delta of a span with the earlier one that reaches farthest. If all pairs agree, all deltas do. */
-export function findOverlaps(deltas: readonly DeltaEntry[], { from, to }: { from: number; to: number }): Overlap[] {
-  const sorted = deltas.toSorted((left, right) => left.first - right.first || left.last - right.last);
-  const overlaps: Overlap[] = [];
-  let farthest: DeltaEntry | undefined;
-  for (const delta of withoutMerged(sorted).filter(({ first, last }) => last >= from && first <= to)) {
-    if (farthest !== undefined && delta.first <= farthest.last) overlaps.push([farthest, delta]);
-    if (farthest === undefined || delta.last > farthest.last) farthest = delta;
-  }
-  return overlaps;
-}
-
-/** Returns the deltas that look merged: they have the same last revision and the same timestamp as a smaller delta. */
-export function mergedDeltas(sorted: readonly DeltaEntry[]): DeltaEntry[] {
-  const byEnd = Map.groupBy(sorted, ({ last, lastObservedMs }) => `${last} ${lastObservedMs}`);
-  return [...byEnd.values()].flatMap((group) => group.slice(0, -1));
-}
-
-/** A merged delta has the rows of its inputs, so it needs no comparison while they are all there. */
-function withoutMerged(sorted: readonly DeltaEntry[]): DeltaEntry[] {
-  const merged = new Set(mergedDeltas(sorted));
-  const inputs = new DeltaCoverage(sorted.filter((delta) => !merged.has(delta)));
-  return sorted.filter((delta) => !merged.has(delta) || inputs.reachFrom(delta.first - 1) < delta.last);
-}
-
 /**
  * Returns the lowest revision at which the deltas of a pair differ.
  * @throws EtcdOpsError STORE_..., CANCELLED.
@@ -94,7 +67,7 @@ export async function findDivergence(
 ): Promise<Divergence | undefined> {
   let lowest: Divergence | undefined;
   const compare = async ([one, other]: Overlap, signal: AbortSignal): Promise<Divergence | undefined> => {
-    const span = { from: other.first, to: Math.min(one.last, other.last) };
+    const span = { from: Math.max(one.first, other.first), to: Math.min(one.last, other.last) };
     if (span.from >= (lowest?.revision ?? Infinity)) return undefined;
     const revision = await readIfPossible(store, one, { ...reading, signal }, (ours) =>
       readIfPossible(store, other, { ...reading, signal }, (theirs) => firstDifference(ours, theirs, span, signal)),
@@ -110,7 +83,7 @@ export async function findDivergence(
 
 async function compareWithFull(
   store: ObjectStore,
-  { full: { key, revision, manifest }, deltas: [delta] }: RestorePlan,
+  { full: { key, revision, manifest }, deltas: [delta] }: PlannedChain,
   reading: Reading,
 ): Promise<Divergence | undefined> {
   const { lastRevisionDigest: recorded, compactRevision } = manifest;

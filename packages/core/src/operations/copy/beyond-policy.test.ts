@@ -12,7 +12,7 @@ import {
   retentionHistoryOnTime,
   retentionPolicy,
 } from '../retention/testing/retention-arbitrary.ts';
-import { supersededDeltas } from '../retention/superseded.ts';
+import { supersededDeltas } from '../../repository/overlaps.ts';
 import type { ObjectInfo } from '../../storage/common/object-store.ts';
 import { beyondPolicy } from './beyond-policy.ts';
 import { planCopy, type CopySides } from './copy-plan.ts';

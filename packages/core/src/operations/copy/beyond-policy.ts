@@ -19,7 +19,7 @@ export function beyondPolicy({ source, target }: CopySides, options: BeyondPolic
   const inventory: Inventory = {
     cluster: source.inventory.cluster,
     timelines: mergeTimelines(
-      source.inventory.timelines.map((one) => ({ ...one, ...withoutSuperseded(one) })),
+      source.inventory.timelines.map((one) => ({ ...one, ...withoutSuperseded(one, source.inventory) })),
       target.inventory.timelines,
     ),
     foreign: [],

@@ -4,8 +4,9 @@ import { factsOfRestorable } from '../../repository/cluster-facts.ts';
 import { rangesOf } from '../../repository/coverage.ts';
 import { parseFactsKey } from '../../repository/facts-record.ts';
 import { fullId } from '../../repository/host-files-key.ts';
-import type { FullEntry, Inventory } from '../../repository/inventory.ts';
+import type { DeltaEntry, FullEntry, Inventory } from '../../repository/inventory.ts';
 import { clusterRecordKey, manifestKey, parseObjectKey, timelineRecordKey } from '../../repository/object-key.ts';
+import { contains, findRivals, lastInputs } from '../../repository/overlaps.ts';
 import { without } from '../../repository/plan-restore.ts';
 import { summariesOfRestorable } from '../../repository/summary-key.ts';
 import type { ObjectInfo } from '../../storage/common/object-store.ts';
@@ -72,7 +73,7 @@ export function planCopy(sides: CopySides, options: CopyPlanOptions): CopyPlan {
   const isEmpty = sides.target.inventory.timelines.every(({ fulls }) => fulls.length === 0);
   const first = isEmpty ? documents.filter((key) => parseObjectKey(key)?.kind === 'timeline') : [];
   planner.addStage(first.map((key) => ({ kind: 'document', key })));
-  for (const timeline of timelines.toReversed()) addTimeline(planner, timeline);
+  for (const timeline of timelines.toReversed()) addTimeline(planner, timeline, inputsToSend(usable, sides, timeline));
   const summaries = timelines.flatMap((one) => summariesOfRestorable(usable.summaries, one.timeline, rangesOf(one)));
   planner.addStage(summaries.map(({ key }) => ({ kind: 'summary', key })));
   const others = documents.filter((key) => !first.includes(key));
@@ -103,12 +104,30 @@ function assertOneOrigin({ source, target }: CopySides, targetName: string): voi
   }
 }
 
-function addTimeline(planner: CopyPlanner, { fulls, deltas, leases }: CopiedTimeline): void {
-  let end = deltas.length;
-  const byLast = deltas.toSorted((left, right) => left.last - right.last || left.first - right.first);
+/** Returns the last inputs of the new merged deltas of which the target has other inputs. Its retention needs them to remove those. */
+function inputsToSend(source: Inventory, { target }: CopySides, { timeline, deltas }: CopiedTimeline): DeltaEntry[] {
+  const deltasIn = ({ timelines }: Inventory): DeltaEntry[] =>
+    timelines.find((one) => one.timeline === timeline)?.deltas ?? [];
+  const [inputs, there] = [lastInputs(deltasIn(source)), deltasIn(target.inventory)];
+  return deltas
+    .filter((delta) => inputs.has(delta) && !target.objects.has(delta.key) && there.some((one) => contains(delta, one)))
+    .map((delta) => inputs.get(delta)!);
+}
+
+function addTimeline(
+  planner: CopyPlanner,
+  { fulls, deltas, leases }: CopiedTimeline,
+  inputs: readonly DeltaEntry[],
+): void {
+  const rivals = new Set(fulls.length === 0 ? [] : findRivals(deltas).flat());
+  const others = new Set([...deltas, ...inputs]).difference(rivals);
+  const byLast = [...others].sort((left, right) => left.last - right.last || right.first - left.first);
+  let end = byLast.length;
   for (const [index, full] of [...fulls.entries()].toReversed()) {
     planner.addFull(full);
     planner.addStage((full.hostFiles ?? []).map(({ key }) => ({ kind: 'host-files', key })));
+    // Rivals go first and one by one, so that an interrupted copy never has the rest of one history without the proof of the other.
+    if (full === fulls.at(-1)) for (const { key } of rivals) planner.addStage([{ kind: 'delta', key }]);
     // Deltas that end at or below this full need an older full. Deltas older than every full follow the oldest one.
     const begin = index === 0 ? 0 : byLast.findIndex(({ last }) => last > full.revision);
     const start = begin === -1 ? end : Math.min(begin, end);

@@ -3,9 +3,9 @@ import { DeltaCoverage } from '../../repository/coverage.ts';
 import { reachedMsOf } from '../../repository/full-times.ts';
 import type { DeltaEntry, FullEntry, Inventory, LeaseEntry, TimelineInventory } from '../../repository/inventory.ts';
 import { noBackup } from '../../repository/not-restorable.ts';
+import { findRivals, rivalsAt, supersededDeltas } from '../../repository/overlaps.ts';
 import { plannedLeases } from '../../repository/planned-leases.ts';
 import { planRestore } from '../../repository/plan-restore.ts';
-import { supersededDeltas } from '../retention/superseded.ts';
 
 /** What to copy of a repository. */
 export type CopyScope =
@@ -31,12 +31,12 @@ export interface CopiedTimeline {
 }
 
 /**
- * Selects what to copy. Leaves out deltas that a larger one replaces, because that one contains their rows.
+ * Selects what to copy. Leaves out deltas that a merged one replaces, because that one contains their rows.
  * @throws EtcdOpsError NO_BACKUP when nothing could be restored, STORE_NOT_FOUND for an unknown snapshot.
  */
 export function scopeOfCopy(inventory: Inventory, scope: CopyScope): CopiedTimeline[] {
   if (inventory.timelines.every(({ fulls }) => fulls.length === 0)) throw noBackup(inventory);
-  const timelines = inventory.timelines.map(withoutSuperseded);
+  const timelines = inventory.timelines.map((timeline) => withoutSuperseded(timeline, inventory));
   switch (scope.kind) {
     case 'all':
       return timelines;
@@ -54,9 +54,9 @@ export function scopeOfCopy(inventory: Inventory, scope: CopyScope): CopiedTimel
 }
 
 /** The objects of a timeline that a copy includes. */
-export function withoutSuperseded(whole: TimelineInventory): CopiedTimeline {
+export function withoutSuperseded(whole: TimelineInventory, { doubts = [] }: Inventory): CopiedTimeline {
   const { timeline, fulls } = whole;
-  const superseded = supersededDeltas(whole.deltas, () => true);
+  const superseded = supersededDeltas(whole.deltas, ({ key }) => doubts.every((doubt) => doubt.key !== key));
   const deltas = whole.deltas.filter(({ key }) => !superseded.has(key));
   return { timeline, fulls, deltas, leases: plannedLeases(whole, { from: 0, to: Infinity, deltas }) };
 }
@@ -70,7 +70,7 @@ function chainOf(timelines: readonly CopiedTimeline[], key: string): CopiedTimel
       {
         timeline,
         fulls: [full],
-        deltas: deltas.filter(({ first, last }) => last > full.revision && first <= end),
+        deltas: deltasAfter(deltas, full.revision).filter(({ first }) => first <= end),
         leases: leases.filter(({ revision }) => revision >= full.revision && revision <= end),
       },
     ];
@@ -97,11 +97,16 @@ function since(timelines: readonly CopiedTimeline[], timeMs: number): CopiedTime
       {
         timeline,
         fulls: fulls.filter((full) => full === base || reachedMsOf(full) > timeMs),
-        deltas: deltas.filter(({ last }) => last > start),
+        deltas: deltasAfter(deltas, start),
         leases: leases.filter(({ revision }) => revision >= start),
       },
     ];
   });
+}
+
+function deltasAfter(deltas: readonly DeltaEntry[], revision: number): DeltaEntry[] {
+  const rivals = rivalsAt(findRivals(deltas), revision);
+  return deltas.filter((delta) => delta.last > revision || rivals.includes(delta));
 }
 
 function lastSeenMs({ lastObservedMs, modifiedAtMs }: DeltaEntry): number {

@@ -282,8 +282,8 @@ describe('a damaged source', () => {
 
   test('copies small deltas when the larger one that contains them is damaged', async () => {
     fixture = await TwoStores.make(...HISTORY);
-    const merged = await putDelta(fixture.source, { first: 11, last: 20, lastObservedMs: minute(20) + 1 });
-    const largest = await putDelta(fixture.source, { first: 11, last: 30, lastObservedMs: minute(30) + 1 });
+    const merged = await putDelta(fixture.source, { first: 11, last: 20, lastObservedMs: minute(20) });
+    const largest = await putDelta(fixture.source, { first: 11, last: 30, lastObservedMs: minute(30) });
     for (const { key } of [merged, largest]) {
       const bytes = await fixture.source.get(key);
       bytes[40]! ^= 1;
@@ -447,13 +447,15 @@ describe('for any repository, interrupted at any point', () => {
   });
 });
 
-/** No manifest without data, no delta before its full, and nothing restorable that the source cannot restore. */
+/** No manifest without data, no delta but a rival before its full, and nothing restorable that the source cannot restore. */
 function assertSound(target: Inventory, source: Inventory): void {
   expect(target.damaged).toEqual([]);
   expect(target.incomplete.filter(({ missing }) => missing === 'data')).toEqual([]);
   for (const { timeline, fulls, deltas } of target.timelines) {
     const all = source.timelines.find((one) => one.timeline === timeline)!;
-    for (const { last } of deltas) {
+    const overlaps = ({ key, first, last }: (typeof deltas)[number]): boolean =>
+      all.deltas.some((one) => one.key !== key && one.first <= last && first <= one.last);
+    for (const { last } of deltas.filter((delta) => !overlaps(delta))) {
       const base = all.fulls.findLast(({ revision }) => revision < last) ?? all.fulls[0];
       if (base !== undefined) expect(fulls.map(({ revision }) => revision)).toContain(base.revision);
     }

@@ -9,6 +9,7 @@ import { decryptStage } from '../../formats/encryption/age-stream.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
 import { chooseDeltas } from '../../repository/choose-deltas.ts';
 import { DeltaCoverage } from '../../repository/coverage.ts';
+import { requireOneHistory } from '../../repository/diverged-deltas.ts';
 import { reachedMsOf } from '../../repository/full-times.ts';
 import type { DeltaEntry, FullEntry, TimelineInventory } from '../../repository/inventory.ts';
 import { blaming, DamagedObjectError } from '../../base/damaged-object.ts';
@@ -106,10 +107,20 @@ export interface ExportReport {
 /**
  * Writes links in the format of the other tool, each full before its deltas. Names and bytes depend on the exported data, not on the clock,
  * so an interrupted export can be resumed.
- * @throws DamagedObjectError naming one of our objects; EtcdOpsError IDENTITY_MISSING, STORE_..., CANCELLED.
+ * @throws DamagedObjectError naming one of our objects; EtcdOpsError PROOF_FAILED for two histories, IDENTITY_MISSING, STORE_..., CANCELLED.
  */
 export async function exportChain(links: readonly ExportLink[], options: ExportOptions): Promise<ExportReport> {
   const report: ExportReport = { keys: [], fulls: 0, deltas: 0, bytes: 0 };
+  const { source, timeline } = options;
+  for (const { full, to } of links) {
+    const chain = {
+      full,
+      timeline: full.timeline,
+      revision: to,
+      deltas: chooseDeltas(timeline.deltas, full.revision, to)!,
+    };
+    await requireOneHistory(source, { timelines: [timeline] }, chain, options);
+  }
   for (const link of links) {
     if (link.writesFull) {
       const key = await exportFull(link.full, options, report);

@@ -1,12 +1,11 @@
 import { afterAll, expect, test } from 'vitest';
 import { Scratch } from '../../formats/bolt/testing/scratch.ts';
 import { rowsOfHistory, writeModelStore, type ModelRow } from '../../formats/mvcc/testing/model-store.ts';
-import { findOverlaps } from '../../repository/diverged-deltas.ts';
+import { findOverlaps, supersededDeltas } from '../../repository/overlaps.ts';
 import { planRestoreFrom } from '../../repository/resolve-time.ts';
 import { deltaEntry } from '../../repository/testing/repository-samples.ts';
 import { mergeDeltas } from './merge-deltas.ts';
 import { planMerges } from './plan-merges.ts';
-import { resultsOfMerges } from '../retention/superseded.ts';
 import { CREATED_MS, TestRepository } from '../restore/testing/repository-of.ts';
 
 const scratch = new Scratch();
@@ -62,7 +61,7 @@ test('neither a merge nor retention hides a second history', async () => {
   const [job] = planMerges(await repository.inventory(), policy, CREATED_MS + 600_000);
   const merging = mergeDeltas(job!, { store: repository.store, scratchDir: scratch.file() });
   await expect(merging).rejects.toMatchObject({ code: 'PROOF_FAILED' });
-  expect(resultsOfMerges([deltaEntry({ first: 4, last: 9 }), deltaEntry({ first: 4, last: 12 })])).toEqual([]);
+  expect(supersededDeltas((await repository.inventory()).timelines[0]!.deltas, () => true)).toEqual(new Set());
 });
 
 test('a merged delta is not compared with its inputs', () => {

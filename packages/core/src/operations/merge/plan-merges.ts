@@ -1,7 +1,7 @@
 import { EtcdOpsError } from '../../base/errors.ts';
 import { chooseDeltas } from '../../repository/choose-deltas.ts';
 import { DeltaCoverage } from '../../repository/coverage.ts';
-import { findOverlaps, type Overlap } from '../../repository/diverged-deltas.ts';
+import { findOverlaps, type Overlap } from '../../repository/overlaps.ts';
 import { foldsIn } from '../../repository/planned-leases.ts';
 import type { DeltaEntry, Inventory, LeaseEntry } from '../../repository/inventory.ts';
 

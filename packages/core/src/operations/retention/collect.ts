@@ -1,7 +1,7 @@
 // Retention decides which backups stay, and removes the others. This file reads the repository for it.
 //
 // 1. wanted-fulls.ts and window.ts say what the policy asks for. kept-chains.ts adds pins, and selects the fulls.
-// 2. decide-deltas.ts, superseded.ts and decide-leases.ts keep what those fulls need. plan-retention.ts joins these pure steps.
+// 2. decide-deltas.ts and decide-leases.ts keep what those fulls need. plan-retention.ts joins these pure steps.
 // 3. apply-collection.ts removes in two phases: it marks an object, and deletes it after a grace time (stage-removal.ts).
 //
 // A chain is a full with the deltas that continue it. A pin keeps one state, and a hold keeps what a running restore reads.

@@ -1,4 +1,5 @@
 import type { DeltaEntry, TimelineInventory } from '../../repository/inventory.ts';
+import { findRivals, rivalsAt } from '../../repository/overlaps.ts';
 import type { KeptChains } from './kept-chains.ts';
 import type { RetentionOptions } from './retention-options.ts';
 import type { ObjectDecision, RetentionCode } from './retention-decision.ts';
@@ -21,6 +22,8 @@ export function decideDeltas(
   const oldestKept = keptFulls[0]?.revision ?? Infinity;
   const newest = timeline.fulls.at(-1)?.revision ?? 0;
   const inWindow = new RevisionSpans(kept.window?.restorable ?? []);
+  const rivals = findRivals(timeline.deltas);
+  const rivalsOfFulls = new Set(keptFulls.flatMap(({ revision }) => rivalsAt(rivals, revision)));
 
   const decide = (delta: DeltaEntry): { remove: boolean; code: RetentionCode; reason: string } => {
     const keep = (code: RetentionCode, reason: string) => ({ remove: false, code, reason });
@@ -28,6 +31,7 @@ export function decideDeltas(
     if (inWindow.meets(delta)) return keep('window', 'inside of the point-in-time window');
     const need = needed.find(({ set }) => set.meets(delta));
     if (need !== undefined) return keep(need.code === 'rule' ? 'needed' : need.code, whyNeeded(need));
+    if (rivalsOfFulls.has(delta)) return keep('needed', 'a kept full needs it');
     // A delta beyond the newest full stays while its timeline is active, because the gap before it may be filled, or a full may follow.
     if (delta.last > newest && !kept.isClosed) return keep('unrecorded', 'nothing newer replaces it yet');
     if (usable.meets(delta) || delta.last <= oldestKept) return remove('unneeded', 'no kept full needs it');

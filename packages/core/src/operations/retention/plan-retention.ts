@@ -1,11 +1,11 @@
 import type { DeltaEntry, FullEntry, Inventory, TimelineInventory } from '../../repository/inventory.ts';
 import { manifestKey } from '../../repository/object-key.ts';
+import { supersededDeltas } from '../../repository/overlaps.ts';
 import { without } from '../../repository/plan-restore.ts';
 import { decideDeltas } from './decide-deltas.ts';
 import { decideLeases } from './decide-leases.ts';
 import { keptChains } from './kept-chains.ts';
 import type { RetentionPolicy } from './policy.ts';
-import { resultsOfMerges, supersededDeltas } from './superseded.ts';
 import type { RetentionCode, RetentionDecision, ObjectDecision, RetentionPlan } from './retention-decision.ts';
 import type { RetentionOptions } from './retention-options.ts';
 
@@ -35,8 +35,16 @@ export function planRetention(inventory: Inventory, policy: RetentionPolicy, opt
     plan.keep.push(decision);
     return [];
   };
-  // Deltas newest first; the inventory has them oldest first.
-  plan.remove.push(...fulls.flatMap(keepOrReturnRemoval), ...deltas.flatMap(keepOrReturnRemoval).toReversed());
+  const isInput = ({ key }: DeltaEntry): boolean => decided.get(key)!.decision.code === 'superseded';
+  const inputs = deltas.filter(isInput).sort((left, right) => left.last - right.last || right.first - left.first);
+  plan.remove = [
+    ...fulls.flatMap(keepOrReturnRemoval),
+    ...inputs.flatMap(keepOrReturnRemoval),
+    ...deltas
+      .filter((delta) => !isInput(delta))
+      .flatMap(keepOrReturnRemoval)
+      .toReversed(),
+  ];
   const isKept = ({ key }: { key: string }): boolean => !decided.get(key)!.remove;
   for (const { decision, remove } of inventory.timelines.flatMap((one) => decideLeases(one, { ...options, isKept }))) {
     (remove ? plan.remove : plan.keep).push(decision);
@@ -85,9 +93,8 @@ function decideObjects(
 /** Deltas replaced by a merged one that has been stored for the grace period, is not from the future, and is not in doubt. */
 function superseded(inventory: Inventory, { nowMs, orphanGraceMs }: RetentionOptions): Set<string> {
   const doubted = new Set((inventory.doubts ?? []).map(({ key }) => key));
-  const merged = new Set(inventory.timelines.flatMap(({ deltas }) => resultsOfMerges(deltas)));
   const mayReplace = ({ key, modifiedAtMs, lastObservedMs }: DeltaEntry): boolean =>
-    merged.has(key) && nowMs - modifiedAtMs >= orphanGraceMs && lastObservedMs <= nowMs && !doubted.has(key);
+    nowMs - modifiedAtMs >= orphanGraceMs && lastObservedMs <= nowMs && !doubted.has(key);
   return new Set(inventory.timelines.flatMap(({ deltas }) => [...supersededDeltas(deltas, mayReplace)]));
 }
 

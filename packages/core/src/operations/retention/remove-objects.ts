@@ -33,9 +33,10 @@ export interface RemovedObjects {
  * 1. Fulls, oldest first, and of each the manifest before the data. A full exists through its manifest: without it, no plan uses the full,
  *    and data left by a crash is an orphan for the next run. In the reverse order, a manifest would refer to missing data. Oldest first,
  *    because the restorable range then shrinks from its old end.
- * 2. Deltas, newest first. Most of them are no longer reachable. If a kept full still reaches some (`newest-chain`), its chain gets shorter
+ * 2. The inputs of merges, oldest first, because a merged delta is recognised by its last input.
+ * 3. Other deltas, newest first. Most are no longer reachable. If a kept full still reaches some (`newest-chain`), its chain gets shorter
  *    from the end and stays contiguous; oldest first would open a gap and strand the deltas behind it.
- * 3. Orphans. An orphan may have received its other half since the plan was made, so this is checked again before its removal.
+ * 4. Orphans. An orphan may have received its other half since the plan was made, so this is checked again before its removal.
  *
  * An object that the store refuses to delete is reported, and the others are tried.
  * @throws EtcdOpsError CANCELLED; what was deleted until then stays deleted.

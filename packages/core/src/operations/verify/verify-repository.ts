@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { fetchAll } from '../../base/prefetch.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
 import { restorableRanges, type RestorableRange } from '../../repository/coverage.ts';
+import { findDivergence } from '../../repository/diverged-deltas.ts';
 import { readStoredLeases } from '../../repository/stored-leases.ts';
 import type { DeltaEntry, Inventory, LeaseEntry, TimelineInventory } from '../../repository/inventory.ts';
 import { without, type RestorePlan } from '../../repository/plan-restore.ts';
@@ -15,7 +16,6 @@ import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { ChainWitnesses } from './chain-witnesses.ts';
 import { checkDeltaObject, type DigestClaim } from './check-delta-object.ts';
 import { checkFullObject } from './check-full-object.ts';
-import { findDisagreement } from './find-disagreement.ts';
 import type { ExpectedHash } from './hash-comparison.ts';
 import { listingFindings } from './listing-findings.ts';
 import { proveChain } from './prove-chain.ts';
@@ -176,7 +176,10 @@ class Verification {
     };
     const outcomes = await Promise.allSettled(Array.from({ length: DELTAS_PARALLEL }, worker));
     for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason;
-    await this.#noteDisagreements([...disagreements.values()]);
+    for (const { one, other, span } of disagreements.values()) {
+      const found = await findDivergence(this.#options.store, [[one, other]], this.#options);
+      this.#noteDiffering(other, found?.revision ?? span.from, one.key);
+    }
   }
 
   async #readLeases(): Promise<void> {
@@ -226,19 +229,6 @@ class Verification {
       }
     });
     return found;
-  }
-
-  async #noteDisagreements(disagreements: readonly Disagreement<DeltaEntry>[]): Promise<void> {
-    if (disagreements.length === 0) return;
-    const { store, identities, signal } = this.#options;
-    await this.#withSpool(async (spoolDir) => {
-      for (const found of disagreements) {
-        await this.#checkObject(found.other, async () => {
-          const revision = await findDisagreement(found, { store, spoolDir, identities, signal });
-          this.#noteDiffering(found.other, revision, found.one.key);
-        });
-      }
-    });
   }
 
   #noteDiffering({ key: what }: DeltaEntry, revision: number, other: string): void {
