@@ -35,7 +35,7 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>) => st
   pinnedWhileMarked: ({ count }) =>
     `其中 ${count} 个对象此前已标记为待删除，正在进行的清理可能仍会删除它们。请在一分钟后运行 \`list\`，确认该 revision 仍可恢复。`,
   damagedNotUsed: ({ key, problem }) => `${key} 已损坏，未使用：${problem}`,
-  doubtedNotUsed: (facts) => `未使用 ${objects(facts)}：它与其他备份不一致（${facts.reason}）。`,
+  doubtedNotUsed: (facts) => `未使用 ${objects(facts)}：它未通过验证（${facts.reason}）。`,
   doubtedNeeded: (facts) =>
     `存疑：该计划需要 ${objects(facts)}，但它与其他备份不一致（${facts.reason}）。详见 \`verify --prove\`。`,
   moreCaptured: (facts) =>

@@ -108,7 +108,7 @@ function describe(inventory: Inventory, proofs: Proofs): Record<string, unknown>
     })),
     gaps: gaps(inventory),
     proofs: describeProofs(proofs),
-    doubts: inventory.doubts ?? [],
+    doubts: (inventory.doubts ?? []).map(({ key, reason }) => ({ key, reason })),
     timelines: inventory.timelines.map(({ timeline, record, fulls, deltas }) => ({
       timeline,
       cause: record?.cause,

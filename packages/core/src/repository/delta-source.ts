@@ -1,4 +1,4 @@
-import { readSourceFacts, openAgeSource, type ByteSource } from '../formats/encryption/age-source.ts';
+import { readFactsOfWhole, openAgeSource, type ByteSource } from '../formats/encryption/age-source.ts';
 import type { Identities } from '../formats/encryption/identities.ts';
 import { EtcdOpsError } from '../base/errors.ts';
 import { DELTA_TAIL_BYTES } from '../formats/delta/delta-format.ts';
@@ -103,7 +103,7 @@ export async function readDeltaEnd(store: ObjectStore, delta: StoredDelta, signa
     const offset = Math.max(0, delta.bytes - DELTA_TAIL_BYTES);
     return { ...readDeltaFooter(await source.read(offset, delta.bytes - offset), delta.bytes), recipients: [] };
   }
-  const { delta: facts, recipients = [] } = (await readSourceFacts(source)) ?? {};
+  const { delta: facts, recipients = [] } = (await readFactsOfWhole(source)) ?? {};
   if (facts === undefined) throw new EtcdOpsError('DELTA_DAMAGED', { message: `${delta.key} says nothing in clear` });
   return { ...facts, clusterId: BigInt(`0x${facts.clusterId}`), recipients };
 }

@@ -113,4 +113,6 @@ export interface Inventory {
 export interface Doubt {
   key: string;
   reason: string;
+  /** The proof could not read it. Otherwise its rows differ from those of another object. */
+  isDamaged?: true;
 }

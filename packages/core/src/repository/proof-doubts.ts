@@ -39,6 +39,13 @@ export function doubtsOf(edges: readonly ProofRecord[], deltas: readonly DeltaRa
   return [...doubts].map(([key, reason]) => ({ key, reason }));
 }
 
+/** Returns the objects that chain proofs could not read, unless they were removed, or replaced by some of another size. */
+export function damageOf(chains: readonly ProofRecord[], objects: readonly { key: string; bytes: number }[]): Doubt[] {
+  return objects
+    .filter(({ key, bytes }) => chains.some(({ damaged }) => damaged?.key === key && damaged.bytes === bytes))
+    .map(({ key }) => ({ key, reason: 'a test restore found it damaged', isDamaged: true }));
+}
+
 /**
  * Groups doubts by reason for display, because one difference may affect thousands of deltas. `key`: the first one, and the number of
  * others.

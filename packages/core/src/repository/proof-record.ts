@@ -111,6 +111,8 @@ export const proofRecordSchema = lazily(() =>
     outcome: outcomeField().exactOptional(),
     /** For an open proof: its objects could not be read here, such as without a key. */
     isUnreadable: z.literal(true).exactOptional(),
+    /** For a failed chain: the object that could not be read, and its size then. */
+    damaged: z.object({ key: keyField(), bytes: countField() }).exactOptional(),
     /** The first difference that a failed edge proof found. */
     difference: differenceField().exactOptional(),
     /** For a failed edge: the deltas that were compared. */

@@ -63,7 +63,12 @@ export async function readInventory(
   const inventory = new InventoryBuilder(cluster, listing.foreign);
   const damagedRecords: DamagedEntry[] = [];
   const [doubts, retention] = await Promise.all([
-    readDoubts(store, listing.proofs, { signal, damaged: damagedRecords, deltas: listing.deltas }),
+    readDoubts(store, listing.proofs, {
+      signal,
+      damaged: damagedRecords,
+      deltas: listing.deltas,
+      fulls: [...listing.fulls.values()],
+    }),
     readListedRecords(store, listing.retentionRecords, { signal }),
     fetchAll(
       [...listing.timelineRecords],

@@ -1,6 +1,6 @@
 import { describeError, isEtcdOpsError } from '../base/errors.ts';
 import { fetchAll } from '../base/prefetch.ts';
-import type { ObjectStore } from '../storage/common/object-store.ts';
+import type { ObjectInfo, ObjectStore } from '../storage/common/object-store.ts';
 import { DOCUMENT_BYTES_MAX } from '../base/checked-json.ts';
 import { inPresentFolder } from './renamed-folder.ts';
 import {
@@ -15,7 +15,7 @@ import { decodeManifest, type FullManifest } from './full-manifest.ts';
 import { isOfCluster } from './full-origin.ts';
 import type { DeltaEntry, Doubt } from './inventory.ts';
 import { manifestKey, parseObjectKey } from './object-key.ts';
-import { doubtsOf } from './proof-doubts.ts';
+import { damageOf, doubtsOf } from './proof-doubts.ts';
 import { decodeProofRecord, encodeProofRecord, type ProofRecord, type StoredProof } from './proof-record.ts';
 import { findProvenChains, downgradeIfUnconfirmed, type ProvenChain } from './proven-chains.ts';
 import { decodeWitness, encodeWitness, type WitnessRecord } from './witness-record.ts';
@@ -152,27 +152,32 @@ export async function readManifest(
 }
 
 /**
- * Finds the objects that failed edge proofs put in doubt. `keys`: all listed proofs; `deltas`: all listed deltas. Reads nothing unless a
+ * Finds the objects that failed proofs put in doubt. `keys`, `fulls` and `deltas` are all that were listed. Reads nothing unless a
  * proof failed.
  */
 export async function readDoubts(
   store: ObjectStore,
   keys: readonly string[],
-  options: Reading & { damaged: DamagedRecord[]; deltas: readonly DeltaEntry[] },
+  options: Reading & { damaged: DamagedRecord[]; deltas: readonly DeltaEntry[]; fulls?: readonly ObjectInfo[] },
 ): Promise<Doubt[]> {
   const entries = keys.flatMap((key): ProofEntry[] => {
     const parsed = parseObjectKey(key);
     return parsed?.kind === 'proof' ? [{ ...parsed, key }] : [];
   });
+  const chains = newestOfEachFull(entries.toSorted(byTimeOfProof), 'chain').filter(
+    ({ verdict }) => verdict === 'failed',
+  );
   const records = await fetchAll(
-    edgesRelevantToDoubts(entries),
+    [...edgesRelevantToDoubts(entries), ...chains.slice(0, CHAINS_READ_MAX)],
     ({ key }, signal) => readProof(store, key, options.damaged, { signal }),
     options,
   );
-  return doubtsOf(
+  const { edge = [], chain = [] } = Object.groupBy(
     records.filter((record) => record !== undefined),
-    options.deltas,
+    ({ proof }) => proof,
   );
+  const { deltas, fulls = [] } = options;
+  return [...doubtsOf(edge, deltas), ...damageOf(chain, [...fulls, ...deltas])];
 }
 
 /**

@@ -29,6 +29,15 @@ export async function readSourceFacts(source: ByteSource): Promise<ClearFacts | 
   return await readClearFacts(head.subarray(0, headerBytes));
 }
 
+/** As `readSourceFacts`, but refuses a delta whose size contradicts its header. That shows a truncation without a key. */
+export async function readFactsOfWhole(source: ByteSource): Promise<ClearFacts | undefined> {
+  const { head, headerBytes } = await readHead(source);
+  const facts = await readClearFacts(head.subarray(0, headerBytes));
+  const bytes = plainBytesOf(source.bytes - headerBytes - AGE_NONCE_BYTES);
+  if (facts?.delta === undefined || facts.delta.plainBytes === bytes) return facts;
+  throw damagedAge(`it holds ${bytes} bytes, and its header says ${facts.delta.plainBytes}`);
+}
+
 /**
  * Checks that an available identity opens an encrypted object, using only its header.
  * @throws EtcdOpsError IDENTITY_MISSING naming the object, OBJECT_DAMAGED, and errors of the source.

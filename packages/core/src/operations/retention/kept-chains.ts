@@ -41,6 +41,7 @@ export function keptChains(
   const keys = new Set(all.map(({ key }) => key));
   const held: RequiredFulls = {
     newest: newestChain?.full.key,
+    newestTrusted: all.findLast(({ key }) => !inventory.doubts?.some((doubt) => doubt.key === key))?.key,
     newestCounted: counted.at(-1)?.key,
     proven: options.provenFullKeys?.find((key) => keys.has(key)),
     wanted,
@@ -66,6 +67,8 @@ export function keptChains(
 /** The keys of the fulls that must stay, by reason. `wanted` maps those that the policy selects to the text of its rule. */
 interface RequiredFulls {
   newest: string | undefined;
+  /** The newest full that no proof has put in doubt. */
+  newestTrusted: string | undefined;
   /** The newest full that is not interim. */
   newestCounted: string | undefined;
   proven: string | undefined;
@@ -83,7 +86,7 @@ function newestHostFiles(fulls: readonly FullEntry[]): Map<string, string[]> {
 
 function keptOf(
   own: readonly Chain[],
-  { newest, newestCounted, proven, wanted, hosts }: RequiredFulls,
+  { newest, newestTrusted, newestCounted, proven, wanted, hosts }: RequiredFulls,
   { window, pins, withBase }: { window: WindowNeed | undefined; pins: readonly PinnedPoint[]; withBase: boolean },
 ): Pick<KeptChains, 'fulls' | 'spans'> {
   const fulls = new Map<string, { code: RetentionCode; reason: string }>();
@@ -95,7 +98,7 @@ function keptOf(
   };
   const byKey = new Map(own.map((chain) => [chain.full.key, chain]));
   const find = (key: string | undefined): Chain | undefined => (key === undefined ? undefined : byKey.get(key));
-  for (const chain of [find(newest), find(newestCounted)]) {
+  for (const chain of [find(newest), find(newestTrusted), find(newestCounted)]) {
     if (chain !== undefined) keep(chain, 'newest', 'the newest chain');
   }
   const provenChain = find(proven);

@@ -92,7 +92,10 @@ export async function proveChain(options: ProveChainOptions): Promise<ProofRecor
   };
 }
 
-type ChainOutcome = Pick<ProofRecord, 'verdict' | 'problem' | 'comparisons' | 'provenTo' | 'isUnreadable'> & {
+type ChainOutcome = Pick<
+  ProofRecord,
+  'verdict' | 'problem' | 'comparisons' | 'provenTo' | 'isUnreadable' | 'damaged'
+> & {
   report?: RestoreReport;
   restoreMs?: number;
 };
@@ -231,7 +234,11 @@ async function outcomeOfFailure(
   }
   const isDefect = error instanceof EtcdOpsError && (error.code === 'PROOF_FAILED' || error.code === 'BOLT_DAMAGED');
   if (error instanceof DamagedObjectError || isDefect) {
-    return { verdict: 'failed', problem: `It cannot be restored: ${describeError(error)}`.slice(0, 2_000) };
+    const problem = `It cannot be restored: ${describeError(error)}`.slice(0, 2_000);
+    const blamed = [full, ...timeline.deltas].find(
+      ({ key }) => error instanceof DamagedObjectError && key === error.objectKey,
+    );
+    return { verdict: 'failed', problem, ...(blamed && { damaged: { key: blamed.key, bytes: blamed.bytes } }) };
   }
   throw error;
 }

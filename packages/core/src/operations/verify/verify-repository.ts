@@ -113,7 +113,9 @@ class Verification {
   async run(): Promise<VerifyReport> {
     const { inventory, depth, scratchDir } = this.#options;
     const beganMs = performance.now();
-    for (const finding of listingFindings(inventory, this.#scoped.timeline)) this.#addFinding(finding);
+    // What is read now counts instead of the damage that an earlier proof found, because the object may have been brought back.
+    const doubts = (inventory.doubts ?? []).filter(({ isDamaged }) => depth === 'quick' || isDamaged !== true);
+    for (const finding of listingFindings({ ...inventory, doubts }, this.#scoped.timeline)) this.#addFinding(finding);
     if (depth !== 'quick') {
       await makeDirectories(scratchDir, 0o700);
       await this.#readFulls();

@@ -8,7 +8,7 @@ export interface ListingChange {
   gone: string[];
   /** A part of the backups is gone, or a mark of retention. Objects outside the compared range are then probably gone, too. */
   hasRemovals: boolean;
-  /** The backups have changed in another way than by deltas that continue or merge the earlier ones. */
+  /** The backups have changed in another way than by deltas that continue or merge the earlier ones, or a proof has failed. */
   isUnusual: boolean;
 }
 
@@ -26,7 +26,12 @@ export function compareListings(before: readonly ObjectInfo[], now: readonly Obj
   const hasOddAddition = addedKinds.has('delta')
     ? !fitIn(added, now)
     : BACKUP_KINDS.some((kind) => addedKinds.has(kind));
-  return { gone, hasRemovals: hasLoss || goneKinds.has('mark'), isUnusual: hasLoss || hasOddAddition };
+  const hasFailedProof = addedKinds.has('proof') && [...added.keys()].some((key) => key.endsWith('-failed.json'));
+  return {
+    gone,
+    hasRemovals: hasLoss || goneKinds.has('mark'),
+    isUnusual: hasLoss || hasOddAddition || hasFailedProof,
+  };
 }
 
 function kindsOf(keys: readonly string[]): Set<string | undefined> {
