@@ -103,7 +103,7 @@ function leavingFulls(
     nowMs,
     orphanGraceMs,
     pins,
-    provenFullKeys: provenChains.map(({ record }) => record.full),
+    proven: provenChains,
   });
   return new Set(remove.flatMap(({ keys }) => keys));
 }

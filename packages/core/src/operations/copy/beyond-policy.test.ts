@@ -40,7 +40,7 @@ function only(inventory: Inventory, keys: ReadonlySet<string>): Inventory {
 /** What the target contains after a copy with a policy, and what was copied. */
 function copied(source: Inventory, target: Inventory, policy: RetentionPolicy): { target: Inventory; count: number } {
   const sides = { source: sideOf(source), target: sideOf(target) };
-  const exclude = beyondPolicy(sides, { policy, nowMs: NOW_MS, provenFullKeys: [] });
+  const exclude = beyondPolicy(sides, { policy, nowMs: NOW_MS, proven: [] });
   const { stages } = planCopy(sides, { scope: { kind: 'all' }, exclude, pins: true, nowMs: NOW_MS, targetName: 't' });
   const items = stages.flat();
   return {
@@ -84,7 +84,7 @@ test.for([
   const pins = [{ key: 'pin', modifiedAtMs: 0, record }];
   const sides = { source: sideOf(inventory), target: sideOf(empty(inventory)) };
   sides[side] = sideOf({ ...sides[side].inventory, retention: { pins, holds: [], marks: [], damaged: [] } });
-  const left = beyondPolicy(sides, { policy: retentionPolicyOf({ maxBackups: 1 }), nowMs: NOW_MS, provenFullKeys: [] });
+  const left = beyondPolicy(sides, { policy: retentionPolicyOf({ maxBackups: 1 }), nowMs: NOW_MS, proven: [] });
   expect([left.has(pinned!), left.has(unpinned!)]).toEqual([!isCopied, true]);
 });
 

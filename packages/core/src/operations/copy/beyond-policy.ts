@@ -1,14 +1,15 @@
 import type { Inventory, TimelineInventory } from '../../repository/inventory.ts';
 import { planRetention } from '../retention/plan-retention.ts';
 import type { RetentionPolicy } from '../retention/policy.ts';
+import type { ProvenState } from '../retention/retention-options.ts';
 import type { CopySides } from './copy-plan.ts';
 import { withoutSuperseded } from './copy-scope.ts';
 
 export interface BeyondPolicyOptions {
   policy: RetentionPolicy;
   nowMs: number;
-  /** Fulls whose chains were proven, on either side, newest proof first. */
-  provenFullKeys: readonly string[];
+  /** The states that were proven, on either side, newest proof first. */
+  proven: readonly ProvenState[];
 }
 
 /**
@@ -26,12 +27,12 @@ export function beyondPolicy({ source, target }: CopySides, options: BeyondPolic
     incomplete: [],
     damaged: [],
   };
-  const { policy, nowMs, provenFullKeys } = options;
+  const { policy, nowMs, proven } = options;
   const pins = [source, target]
     .flatMap((side) => side.inventory.retention?.pins ?? [])
     .map(({ record }) => record)
     .filter(({ until }) => until === undefined || Date.parse(until) > nowMs);
-  const plan = planRetention(inventory, policy, { nowMs, orphanGraceMs: 0, provenFullKeys, pins });
+  const plan = planRetention(inventory, policy, { nowMs, orphanGraceMs: 0, proven, pins });
   return new Set(plan.remove.flatMap(({ keys }) => keys));
 }
 

@@ -161,8 +161,7 @@ async function findExcludedKeys(sides: CopySides, options: CopyOptions, nowMs: n
   const proven = proofs
     .flatMap(({ provenChains }) => provenChains)
     .toSorted((left, right) => Date.parse(right.record.provedAt) - Date.parse(left.record.provedAt));
-  const provenFullKeys = proven.map(({ record }) => record.full);
-  return new Set([...chosen, ...beyondPolicy(sides, { policy, nowMs, provenFullKeys })]);
+  return new Set([...chosen, ...beyondPolicy(sides, { policy, nowMs, proven })]);
 }
 
 async function readSide(

@@ -62,7 +62,7 @@ export async function planCollection(options: CollectionOptions): Promise<Collec
   const planned = planRetention(inventory, policy, {
     nowMs,
     orphanGraceMs,
-    provenFullKeys: provenChains.map(({ record }) => record.full),
+    proven: provenChains,
     pins: livePins(records, nowMs).map(({ record }) => record),
   });
   const plan = keepLockedObjects(planned, await readLocks(store, planned.remove, { nowMs, signal }));

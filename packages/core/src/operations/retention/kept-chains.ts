@@ -1,7 +1,7 @@
 import { chains, type Chain } from '../../repository/coverage.ts';
 import { reachedMsOf } from '../../repository/full-times.ts';
 import type { DeltaEntry, FullEntry, Inventory } from '../../repository/inventory.ts';
-import type { PinnedPoint, RetentionOptions } from './retention-options.ts';
+import type { PinnedPoint, ProvenState, RetentionOptions } from './retention-options.ts';
 import type { RetentionCode } from './retention-decision.ts';
 import type { RetentionPolicy } from './policy.ts';
 import { wantedFulls, type RetentionClock } from './wanted-fulls.ts';
@@ -43,11 +43,11 @@ export function keptChains(
     newest: newestChain?.full.key,
     newestTrusted: all.findLast(({ key }) => !inventory.doubts?.some((doubt) => doubt.key === key))?.key,
     newestCounted: counted.at(-1)?.key,
-    proven: options.provenFullKeys?.find((key) => keys.has(key)),
+    proven: options.proven?.find(({ record }) => keys.has(record.full)),
     wanted,
     hosts: newestHostFiles(all),
   };
-  const forced = new Set([...wanted.keys(), held.newest, held.proven].filter((key) => key !== undefined));
+  const forced = new Set([...wanted.keys(), held.newest, held.proven?.record.full].filter((key) => key !== undefined));
   const windowMs = policy.windowMs;
   const needs =
     windowMs > 0
@@ -71,7 +71,7 @@ interface RequiredFulls {
   newestTrusted: string | undefined;
   /** The newest full that is not interim. */
   newestCounted: string | undefined;
-  proven: string | undefined;
+  proven: ProvenState | undefined;
   wanted: ReadonlyMap<string, string>;
   hosts: ReadonlyMap<string, readonly string[]>;
 }
@@ -101,8 +101,8 @@ function keptOf(
   for (const chain of [find(newest), find(newestTrusted), find(newestCounted)]) {
     if (chain !== undefined) keep(chain, 'newest', 'the newest chain');
   }
-  const provenChain = find(proven);
-  if (provenChain !== undefined) keep(provenChain, 'proven', 'the last chain that was proved');
+  const provenChain = find(proven?.record.full);
+  if (provenChain !== undefined) keep(provenChain, 'proven', 'the last chain that was proved', proven?.provenTo);
   for (const pin of pins) {
     const chain = chainOfPin(own, byKey.get(pin.full), pin.revision);
     if (chain !== undefined) keep(chain, 'pinned', `pinned at revision ${pin.revision}`, pin.revision);

@@ -6,15 +6,18 @@ export interface PinnedPoint {
   full: string;
 }
 
+export interface ProvenState {
+  record: { full: string };
+  provenTo: number;
+}
+
 export interface RetentionOptions {
   /** Milliseconds since the epoch. */
   nowMs: number;
   /** Incomplete fulls, unusable deltas, and larger deltas that replace others are left alone until they are this old. */
   orphanGraceMs: number;
-  /**
-   * Fulls whose chains the cluster confirmed, newest proof first: the first one that still exists is kept, with all deltas that follow it.
-   */
-  provenFullKeys?: readonly string[];
+  /** The states that the cluster confirmed, newest proof first. The first whose full still exists is kept like a pin. */
+  proven?: readonly ProvenState[];
   /** Current pins, without expired ones. */
   pins?: readonly PinnedPoint[];
   /** Objects that the store itself protects, with a description: their removal is not attempted. */

@@ -117,15 +117,18 @@ function promised(inventory: Inventory, policy: RetentionPolicy, options: Retent
   const must = new Map<number, Set<number>>();
   const all = inventory.timelines.flatMap(({ fulls }) => fulls);
   const wanted = new Set(policy.rules.flatMap((rule) => wantedBy(rule, inventory)));
-  const proven = options.provenFullKeys?.find((key) => all.some((full) => full.key === key));
+  const proven = options.proven?.find(({ record }) => all.some(({ key }) => key === record.full));
   for (const timeline of inventory.timelines) {
     const own = new Set<number>();
     const promise = (revisions: Iterable<number>): void => {
       for (const revision of revisions) own.add(revision);
     };
     for (const full of timeline.fulls) {
-      if (full === all.at(-1) || full === countedFulls(inventory).at(-1) || full.key === proven) {
+      if (full === all.at(-1) || full === countedFulls(inventory).at(-1)) {
         promise(restorableFrom(timeline, full));
+      }
+      if (full.key === proven?.record.full) {
+        promise([...restorableFrom(timeline, full)].filter((one) => one <= proven.provenTo));
       }
       if (wanted.has(full)) promise(restorableFrom(timeline, full, policy.deltaRetention === 'with-base'));
     }

@@ -64,17 +64,21 @@ test('gives reasons for its decisions, with both rules for deltas', () => {
   ]);
 });
 
-test('the newest proof of an existing chain keeps that chain, with its deltas', () => {
+test('the newest proof of an existing chain keeps that chain as far as it was proven', () => {
   const inventory = inventoryOf(
     [10, 20, 30].map((revision) => ({ revision })),
     [5, 11, 16].map((first) => ({ first, last: first + 4 })),
   );
   const [old, middle] = inventory.timelines[0]!.fulls.map(({ key }) => key);
-  const planned = (provenFullKeys: string[]) =>
-    planRetention(inventory, policy({ maxBackups: 1, deltaRetention: 'newest-chain' }), { ...OPTIONS, provenFullKeys });
+  const planned = (fulls: string[], provenTo = 20) =>
+    planRetention(inventory, policy({ maxBackups: 1, deltaRetention: 'newest-chain' }), {
+      ...OPTIONS,
+      proven: fulls.map((full) => ({ record: { full }, provenTo })),
+    });
   const held = planned(['prod/gone', old!, middle!]);
   expect(held.keep.find(({ keys }) => keys[1] === old)?.reason).toBe('the last chain that was proved');
   expect(names(held.remove)).toEqual([expect.stringContaining('20-'), expect.stringContaining('5-9-')]);
+  expect(names(planned([old!], 15).remove)).toContainEqual(expect.stringContaining('16-20-'));
   expect(planned([middle!]).remove.map(({ kind }) => kind)).toEqual(['full', 'delta', 'delta', 'delta']);
 });
 

@@ -187,7 +187,9 @@ export function heldOptions(
   return {
     nowMs: NOW_MS,
     orphanGraceMs: HOUR_MS,
-    provenFullKeys: ['gone', ...held.proven.flatMap((index) => fulls[index]?.key ?? [])],
+    proven: [{ key: 'gone', revision: 1 }, ...held.proven.flatMap((index) => fulls[index] ?? [])].map(
+      ({ key, revision }) => ({ record: { full: key }, provenTo: revision + 3 }),
+    ),
     pins: held.pins.flatMap(({ full, above, isFullGone }) => {
       const found = fulls[full % fulls.length];
       if (found === undefined) return [];
