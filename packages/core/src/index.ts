@@ -437,7 +437,7 @@ export { hostFilesKey } from './repository/host-files-key.ts';
 export { readHostFiles } from './operations/host-files/read-host-files.ts';
 export {
   carryHostFiles,
-  chooseHostFiles,
+  findHostFiles,
   completeHostFiles,
   fetchHostFiles,
   sealHostFiles,

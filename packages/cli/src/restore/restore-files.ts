@@ -1,9 +1,9 @@
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
 import {
-  chooseHostFiles,
   EtcdOpsError,
   fetchHostFiles,
+  findHostFiles,
   keyText,
   writeHostFiles,
   type HostFile,
@@ -42,8 +42,13 @@ export async function runRestoreFiles(options: RestoreFilesOptions): Promise<voi
     });
   }
   const { store, inventory } = await readLayout(options);
-  const entry = chooseHostFiles(inventory, filesHost, targetOf(options, undefined));
-  const files = await fetchHostFiles(store, entry, await identitiesOf(options));
+  const identities = await identitiesOf(options);
+  const entry = await findHostFiles(store, inventory, {
+    host: filesHost,
+    target: targetOf(options, undefined),
+    identities,
+  });
+  const files = await fetchHostFiles(store, entry, identities);
   if (options.plan === true) return emitFiles(entry, files, output);
   const directory = resolve(filesTo);
   const { written, unchanged } = await writeHostFiles(files, { directory, overwrite: filesOverwrite });

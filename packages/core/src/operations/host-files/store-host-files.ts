@@ -1,4 +1,4 @@
-import { EtcdOpsError } from '../../base/errors.ts';
+import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
 import { decryptBuffer, encryptBuffer } from '../../formats/encryption/age-buffer.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
 import type { Recipients } from '../../formats/encryption/recipients.ts';
@@ -7,6 +7,7 @@ import type { FullEntry, HostFilesEntry, Inventory } from '../../repository/inve
 import { noBackup } from '../../repository/not-restorable.ts';
 import { parseObjectKey, type FullKeyFacts } from '../../repository/object-key.ts';
 import type { RestoreTarget } from '../../repository/plan-restore.ts';
+import { planRestoreFrom } from '../../repository/resolve-time.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { packHostFiles, unpackHostFiles } from './archive.ts';
 import { HOST_FILES_BYTES_MAX, type HostFile } from './host-file.ts';
@@ -72,10 +73,36 @@ export async function completeHostFiles(store: ObjectStore, { timelines }: Inven
 }
 
 /**
+ * As `chooseHostFiles`, but first finds out when a revision was reached, because files also change between two fulls.
+ * @throws EtcdOpsError NO_BACKUP, HOST_FILES_MISSING, STORE_...
+ */
+export async function findHostFiles(
+  store: ObjectStore,
+  inventory: Inventory,
+  { host, target, identities }: { host: string; target: RestoreTarget; identities?: Identities | undefined },
+): Promise<HostFilesEntry> {
+  const newest = chooseHostFiles(inventory, host, target);
+  if (target.kind !== 'revision') return newest;
+  const plan = await planRestoreFrom(store, inventory, target, { identities }).catch((error: unknown) => {
+    if (!isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE') && !isEtcdOpsError(error, 'PROOF_FAILED')) throw error;
+  });
+  const timelines = inventory.timelines.filter(
+    ({ timeline }) => timeline <= (target.timeline ?? plan?.timeline ?? Infinity),
+  );
+  // The files outlast the deltas. Without those, only the time of the full before the revision is certain.
+  return chooseHostFiles({ ...inventory, timelines }, host, target, plan?.latestObservedMs ?? newest.createdAtMs);
+}
+
+/**
  * Selects the newest files of a host that are no later than the target.
  * @throws EtcdOpsError NO_BACKUP; HOST_FILES_MISSING naming the hosts that have some.
  */
-export function chooseHostFiles(inventory: Inventory, host: string, target: RestoreTarget): HostFilesEntry {
+export function chooseHostFiles(
+  inventory: Inventory,
+  host: string,
+  target: RestoreTarget,
+  changedByMs = target.kind === 'time' ? target.timeMs : Infinity,
+): HostFilesEntry {
   if (inventory.timelines.every(({ fulls }) => fulls.length === 0)) throw noBackup(inventory);
   const isWanted = ({ key, timeline, revision, createdAtMs }: FullEntry): boolean => {
     if (target.kind === 'snapshot') return key === target.key || key.endsWith(`/${target.key}`);
@@ -88,8 +115,7 @@ export function chooseHostFiles(inventory: Inventory, host: string, target: Rest
     .filter(isWanted)
     .flatMap(({ hostFiles = [] }) => hostFiles);
   const own = found.filter((entry) => entry.host === host);
-  const chosen =
-    own.findLast(({ changedAtMs = 0 }) => target.kind !== 'time' || changedAtMs <= target.timeMs) ?? own[0];
+  const chosen = own.findLast(({ changedAtMs = 0 }) => changedAtMs <= changedByMs) ?? own[0];
   if (chosen !== undefined) return chosen;
   const hosts = [...new Set(found.map((entry) => entry.host))].toSorted();
   const { cluster } = inventory;
