@@ -304,6 +304,7 @@ export { readInventory } from './repository/read-inventory.ts';
 export { outlastOutages, OUTAGE_PHASE, OUTAGE_RETRIES } from './storage/common/outage-wait.ts';
 export { listingCacheOf, withFreshEnd, type ListingAges } from './repository/listing-cache/listing-cache.ts';
 export { readRepositoryNames, type RepositoryNames } from './repository/repository-names.ts';
+export { LaterFormatError } from './base/checked-json.ts';
 export { requireOneHistory } from './repository/diverged-deltas.ts';
 export { chooseDeltas } from './repository/choose-deltas.ts';
 export { refuseOccupiedMember } from './operations/restore/staged-directory.ts';

@@ -34,6 +34,7 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>) => st
     `数据库只包含 ${prefixes.join('、')} 之下的 ${count} 个 key，不含历史。若集群配置了 etcd 用户与角色，它们会全部保留。`,
   pinnedWhileMarked: ({ count }) =>
     `其中 ${count} 个对象此前已标记为待删除，正在进行的清理可能仍会删除它们。请在一分钟后运行 \`list\`，确认该 revision 仍可恢复。`,
+  recordNotRenewed: ({ problem }) => `目标仍保留旧的 cluster.json，其中可能有已停用的密钥：${problem}`,
   damagedNotUsed: ({ key, problem }) => `${key} 已损坏，未使用：${problem}`,
   doubtedNotUsed: (facts) => `未使用 ${objects(facts)}：它未通过验证（${facts.reason}）。`,
   doubtedNeeded: (facts) =>

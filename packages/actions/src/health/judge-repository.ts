@@ -58,7 +58,7 @@ export function repositoryEvidence(backups: BackupFacts): Pick<Invariants, 'chai
   return {
     chain: chain.isSound && later === undefined ? 'yes' : 'no',
     keys: lockedOut(backups).length > 0 ? 'no' : areKeysKnown ? 'yes' : 'unknown',
-    records: record === undefined ? 'unknown' : typeof record === 'object' ? 'yes' : 'no',
+    records: record === undefined || record === 'later-format' ? 'unknown' : typeof record === 'object' ? 'yes' : 'no',
   };
 }
 
@@ -71,7 +71,8 @@ function lockedOut({ chain, recipients = chain?.recipients.at(-1) ?? [] }: Backu
 }
 
 function judgeRecord({ record }: BackupFacts, nowMs: number): HealthProblem[] {
-  if (typeof record !== 'object') return record === undefined ? [] : [{ id: 'record-missing', facts: {} }];
+  if (typeof record !== 'object')
+    return record === undefined || record === 'later-format' ? [] : [{ id: 'record-missing', facts: {} }];
   const losses = (record.losses ?? []).filter(
     ({ what, at }) => nowMs - Date.parse(at) < LOSS_MS[what === 'records' ? what : 'backups'],
   );

@@ -1,6 +1,7 @@
 import {
   fingerprintOf,
   isEtcdOpsError,
+  LaterFormatError,
   readClusterRecord,
   readRecipients,
   type ClusterRecord,
@@ -17,10 +18,10 @@ const settingsSchema = z.object({
 });
 type Settings = z.infer<typeof settingsSchema>;
 
-export type FoundRecord = ClusterRecord | 'missing' | 'damaged';
+export type FoundRecord = ClusterRecord | 'missing' | 'damaged' | 'later-format';
 
 /**
- * Reads a repository's `cluster.json`, or returns `missing` or `damaged`.
+ * Reads a repository's `cluster.json`, or returns why it cannot be read.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function findClusterRecord(
@@ -31,6 +32,7 @@ export async function findClusterRecord(
   try {
     return (await readClusterRecord(store, cluster, signal && { signal })) ?? 'missing';
   } catch (error) {
+    if (error instanceof LaterFormatError) return 'later-format';
     if (isEtcdOpsError(error, 'MANIFEST_DAMAGED') || isEtcdOpsError(error, 'LIMIT_EXCEEDED')) return 'damaged';
     throw error;
   }

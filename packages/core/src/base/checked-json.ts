@@ -12,6 +12,9 @@ const INTERPRETED_MAX = 100;
 
 let documents = 0;
 
+/** A later etcd-ops has written the document. It cannot be used here, and MUST NOT be replaced or removed. */
+export class LaterFormatError extends EtcdOpsError {}
+
 /** A kind of small JSON document that carries its own checksum. */
 export interface DocumentKind<T> {
   /** Name for error messages: `manifest`. */
@@ -43,7 +46,8 @@ export function decodeDocument<T>(kind: DocumentKind<T>, bytes: Uint8Array): T {
   if (bytes.length > DOCUMENT_BYTES_MAX) throw damaged(kind, `${bytes.length} bytes are more than it may have`);
   const parsed = parseJson(kind, bytes);
   const { checksum, ...rest } = parsed;
-  if (typeof checksum !== 'string') throw damaged(kind, 'it has no checksum');
+  const isLater = typeof rest['version'] === 'number' && rest['version'] > kind.version;
+  if (typeof checksum !== 'string' && !isLater) throw damaged(kind, 'it has no checksum');
   // The version is checked first, because a later one may calculate its checksum differently.
   if (rest['version'] !== kind.version) throw unknownVersion(kind, rest['version']);
   if (sha256(canonicalJson(rest, kind, 0)) !== checksum) {
@@ -87,7 +91,7 @@ function sha256(text: string): string {
 
 function unknownVersion<T>(kind: DocumentKind<T>, version: unknown): EtcdOpsError {
   if (typeof version !== 'number') return damaged(kind, 'it has no version');
-  return new EtcdOpsError(kind.damage, {
+  return new (version > kind.version ? LaterFormatError : EtcdOpsError)(kind.damage, {
     message: `The ${kind.name} has version ${version}, and this etcd-ops reads version ${kind.version}`,
     remedy: {
       en: 'If it is sound, a newer etcd-ops wrote it: use that version or a later one.',

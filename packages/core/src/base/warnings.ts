@@ -44,6 +44,8 @@ const TEXTS = {
     `The database has only the ${counted(count, 'key')} below ${prefixes.join(', ')}, without history. If the cluster had users and roles of etcd, it has all of them.`,
   pinnedWhileMarked: ({ count }: { count: number }) =>
     `${count} of its objects had been marked for removal; a garbage collection that runs just now may have counted on that. Run \`list\` in a minute to check that the revision is still restorable.`,
+  recordNotRenewed: ({ problem }: { problem: string }) =>
+    `The target keeps its earlier cluster.json, which may name retired keys: ${problem}`,
   damagedNotUsed: ({ key, problem }: { key: string; problem: string }) =>
     `${key} is damaged and was not used: ${problem}`,
   doubtedNotUsed: (facts: DoubtFacts) => `${andMore(facts)} was not used: ${facts.reason}.`,

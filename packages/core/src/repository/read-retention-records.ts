@@ -1,7 +1,7 @@
 import { describeError, isEtcdOpsError, orError } from '../base/errors.ts';
 import { fetchAll, prefetch } from '../base/prefetch.ts';
 import type { ObjectInfo, ObjectStore } from '../storage/common/object-store.ts';
-import { DOCUMENT_BYTES_MAX } from '../base/checked-json.ts';
+import { DOCUMENT_BYTES_MAX, LaterFormatError } from '../base/checked-json.ts';
 import { ENDED_RECORD } from './end-record.ts';
 import { clusterPrefix, parseObjectKey } from './object-key.ts';
 import type { RetentionRecordKind } from './retention-key.ts';
@@ -31,7 +31,7 @@ export interface RetentionRecords {
   holds: StoredRecord<HoldRecord>[];
   marks: StoredRecord<MarkRecord>[];
   /** Records that cannot be read: for a pin it is then unknown what it keeps. */
-  damaged: { key: string; kind: RetentionRecordKind; reason: string; modifiedAtMs: number }[];
+  damaged: { key: string; kind: RetentionRecordKind; reason: string; modifiedAtMs: number; isOfLaterFormat?: true }[];
   /** Records that have ended, and that the store could not delete yet (see `endRecord`). */
   ended?: ObjectInfo[];
 }
@@ -87,7 +87,13 @@ export async function readListedRecords(
     } catch (error) {
       if (isEtcdOpsError(error, 'STORE_NOT_FOUND')) continue;
       if (!isEtcdOpsError(error, 'MANIFEST_DAMAGED') && !isEtcdOpsError(error, 'LIMIT_EXCEEDED')) throw error;
-      records.damaged.push({ key, kind, reason: describeError(error), modifiedAtMs });
+      records.damaged.push({
+        key,
+        kind,
+        reason: describeError(error),
+        modifiedAtMs,
+        ...(error instanceof LaterFormatError && { isOfLaterFormat: true }),
+      });
     }
   }
   return records;

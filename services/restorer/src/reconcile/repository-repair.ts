@@ -162,7 +162,7 @@ export class RepositoryRepair {
    * folder is no loss, because only a user can begin it anew.
    */
   #lossOfRecord({ spec, inventory, backups: { record } }: Observed): Loss | undefined {
-    if (typeof record !== 'object') return 'records';
+    if (typeof record !== 'object') return record === 'later-format' ? undefined : 'records';
     if (record.createdAt === this.#record?.createdAt || record.losses !== undefined) return undefined;
     const fulls = inventory.timelines.flatMap((timeline) => timeline.fulls);
     if (fulls.some(({ createdAtMs }) => createdAtMs < Date.parse(record.createdAt))) return 'records';
@@ -174,6 +174,7 @@ export class RepositoryRepair {
     const [cluster, at] = [spec.name, new Date(clock.now()).toISOString()];
     logger.warn({ cluster, what }, 'Objects of the repository were deleted or damaged');
     const found = await findClusterRecord(store, cluster, signal);
+    if (found === 'later-format') return;
     const clusterId =
       backups.newestFull?.clusterId ?? (await positions(bus).get(positionKey(cluster)))?.value.clusterId ?? '0';
     const fresh = { version: 1, kind: 'cluster', cluster, clusterId, createdAt: at, spec, specAt: at } as const;

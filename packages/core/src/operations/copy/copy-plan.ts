@@ -204,7 +204,7 @@ class CopyPlanner {
       const { bytes } = source.objects.get(key) ?? { bytes: 0 };
       const there = target.objects.get(key);
       if (there === undefined) missing.push({ kind, key, bytes });
-      // The cluster record is rewritten when its configuration changes; the copy keeps the one it has.
+      // The cluster record is rewritten when its configuration changes, and `renewClusterRecord` follows it.
       else if (there.bytes === bytes || parseObjectKey(key)?.kind === 'cluster') this.#countPresent(bytes);
       else throw this.#conflictAt(key);
     }

@@ -1,5 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { cancelled, systemClock, type Clock } from '../../base/clock.ts';
+import { describeError, isEtcdOpsError } from '../../base/errors.ts';
 import type { IncompleteEntry, Inventory } from '../../repository/inventory.ts';
 import { readInventory } from '../../repository/read-inventory.ts';
 import { parseObjectKey } from '../../repository/object-key.ts';
@@ -14,7 +15,8 @@ import { beyondPolicy } from './beyond-policy.ts';
 import { COPIED_WHOLE_BYTES_MAX, copyObject, SourceProblem, type CopyObjectOptions } from './copy-object.ts';
 import { planCopy, type CopyItem, type CopyPlan, type CopyPlanOptions, type CopySides } from './copy-plan.ts';
 import type { CopyScope } from './copy-scope.ts';
-import type { Warning } from '../../base/warnings.ts';
+import { renewClusterRecord } from './renew-cluster-record.ts';
+import { Warning } from '../../base/warnings.ts';
 
 // A copy adds to one repository what another has and it lacks.
 //
@@ -23,11 +25,11 @@ import type { Warning } from '../../base/warnings.ts';
 // 3. copy-plan.ts orders them in stages: the newest chain first, and in a chain the full, its manifest, and then its deltas.
 // 4. copy-object.ts checks each object in transit. If a merged delta proves damaged, the smaller ones that it covers are planned after all.
 //
-// Deltas that a larger one covers, incomplete fulls, holds, marks and files of other programs stay behind.
+// Deltas that a merged one replaces, incomplete fulls, holds, marks and files of other programs stay behind.
 //
 // What always holds:
 // - The target is a valid repository at every moment, though it may show a gap until the copy ends.
-// - Nothing is overwritten or deleted, so a copy may be interrupted, repeated, or run beside another.
+// - No backup is overwritten or deleted, so a copy may be interrupted, repeated, or run beside another.
 // - An object that fails a check never becomes visible, and nothing is decrypted.
 
 const PARALLEL_DEFAULT = 4;
@@ -82,7 +84,7 @@ export interface CopyReport {
   gone: string[];
   /** Number of foreign files in the source, not copied. */
   foreign: number;
-  /** Warnings about the newest state that was requested. */
+  /** Warnings about the newest state that was requested, and about the records of the target. */
   warnings: Warning[];
   /** Why the source did not accept a hold: then only the grace period of its retention protects the objects being read. */
   holdProblem?: string;
@@ -90,7 +92,7 @@ export interface CopyReport {
 
 /**
  * Copies what the source holds of a cluster and the target lacks, so an interrupted copy can simply be started again. The target is a valid
- * repository throughout. Overwrites and deletes nothing. Copies encrypted objects as they are and needs no key.
+ * repository throughout. Overwrites and deletes no backup. Copies encrypted objects as they are and needs no key.
  *
  * @throws EtcdOpsError NO_BACKUP, NEWEST_NOT_RESTORABLE; STORE_EXISTS when the target has a different object under one of the keys;
  * STORE_..., CANCELLED.
@@ -127,7 +129,13 @@ export async function copyRepository(options: CopyOptions): Promise<CopyReport> 
     warnings,
     ...(hold?.problem === undefined ? {} : { holdProblem: hold.problem }),
   };
-  if (!dryRun) await copyAroundDamage(new CopyRun(plan, report, { ...options, clock }), sides, planning);
+  if (dryRun) return report;
+  await copyAroundDamage(new CopyRun(plan, report, { ...options, clock }), sides, planning);
+  await renewClusterRecord(sides, options).catch((error: unknown) => {
+    // A target that lets nothing be replaced or read still takes backups.
+    if (!isEtcdOpsError(error, 'STORE_DENIED') && !isEtcdOpsError(error, 'STORE_REFUSED')) throw error;
+    warnings.push(new Warning('recordNotRenewed', { problem: describeError(error) }));
+  });
   return report;
 }
 

@@ -95,17 +95,28 @@ describe('a whole repository', () => {
     expect(again.present).toEqual(report.copied);
   });
 
-  test('if the cluster record changes meanwhile, the copy keeps its own and continues', async () => {
-    fixture = await TwoStores.make(...HISTORY);
-    await putRecords();
-    await copy();
-    const key = clusterRecordKey(SAMPLE_CLUSTER);
-    const first = await fixture.target.get(key);
-    const record = decodeClusterRecord(first);
-    await fixture.source.put(key, encodeClusterRecord({ ...record, spec: { name: SAMPLE_CLUSTER } }));
-    expect((await copy()).copied).toEqual({ objects: 0, bytes: 0 });
-    expect(await fixture.target.get(key)).toEqual(first);
-  });
+  test.for(['nothing', 'later settings', 'the only secrets', 'a later format', 'a writer', 'a lock'])(
+    'the cluster record follows that of the source, unless the target has something against it: %s',
+    async (what) => {
+      fixture = await TwoStores.make(...HISTORY);
+      await putRecords();
+      await copy();
+      const { source, target } = fixture;
+      const key = clusterRecordKey(SAMPLE_CLUSTER);
+      const record = decodeClusterRecord(await target.get(key));
+      if (what === 'later settings')
+        await target.put(key, encodeClusterRecord({ ...record, specAt: new Date(minute(1)).toISOString() }));
+      if (what === 'the only secrets')
+        await target.put(key, encodeClusterRecord({ ...record, hostSecrets: 'c2VhbGVk' }));
+      if (what === 'a later format') await target.put(key, Buffer.from('{"version":2}'));
+      if (what === 'a writer') await target.put(`${SAMPLE_CLUSTER}/writer/${'0'.repeat(16)}.json`, Buffer.from('{}'));
+      if (what === 'a lock') target.put = () => Promise.reject(new EtcdOpsError('STORE_DENIED', { message: 'locked' }));
+      await source.put(key, encodeClusterRecord({ ...record, spec: { name: SAMPLE_CLUSTER } }));
+      const expected = await (what === 'nothing' ? source : target).get(key);
+      expect((await copy()).warnings).toHaveLength(Number(what === 'a lock'));
+      expect(await target.get(key)).toEqual(expected);
+    },
+  );
 
   test('two clusters with one name and id never share a target, whichever copy came first or was interrupted', async () => {
     fixture = await TwoStores.make(...HISTORY);

@@ -178,8 +178,8 @@ async function tidyMarks(
     };
     await tryRecord(mark.key, () => putMark(store, mark.key, record), options, report);
   }
-  for (const { key, kind } of records.damaged) {
-    if (kind === 'mark') await tryRecord(key, () => endRecord(store, key), options, report);
+  for (const { key, kind, isOfLaterFormat } of records.damaged) {
+    if (kind === 'mark' && !isOfLaterFormat) await tryRecord(key, () => endRecord(store, key), options, report);
   }
 }
 

@@ -1,0 +1,50 @@
+import { isDeepStrictEqual } from 'node:util';
+import { DOCUMENT_BYTES_MAX } from '../../base/checked-json.ts';
+import { isEtcdOpsError } from '../../base/errors.ts';
+import { clusterRecordKey } from '../../repository/object-key.ts';
+import { decodeClusterRecord, type ClusterRecord } from '../../repository/repository-records.ts';
+import type { ObjectStore } from '../../storage/common/object-store.ts';
+import type { CopySides } from './copy-plan.ts';
+
+/**
+ * Replaces the target's `cluster.json` by a newer one, because a host that is set up on the copy takes its recipients from there. The bytes
+ * stay the same, so the shared secrets stay authenticated. A record that cannot be read neither replaces nor is replaced.
+ * @throws EtcdOpsError STORE_..., CANCELLED.
+ */
+export async function renewClusterRecord(
+  sides: CopySides,
+  { source, target, signal }: { source: ObjectStore; target: ObjectStore; signal?: AbortSignal | undefined },
+): Promise<void> {
+  const { cluster, writers = [] } = sides.target.inventory;
+  const key = clusterRecordKey(cluster);
+  if (!sides.source.objects.has(key) || !sides.target.objects.has(key)) return;
+  const [ours, theirs] = await Promise.all([source, target].map((store) => readRecord(store, key, signal)));
+  if (ours === undefined || theirs === undefined || ours.body.equals(theirs.body)) return;
+  // Backups are also copied back, into a repository whose own daemon knows better.
+  const isOutdated =
+    ours.changedMs < theirs.changedMs || writers.some(({ modifiedAtMs }) => modifiedAtMs >= ours.changedMs);
+  if (!isOutdated && !losesSecrets(theirs.record, ours.record)) await target.put(key, ours.body, signal && { signal });
+}
+
+/** A record that was deleted and begun anew lacks the shared secrets, of which the copy may then have the only ones. */
+function losesSecrets(before: ClusterRecord, after: ClusterRecord): boolean {
+  const hasSameKeys =
+    after.spec === undefined || isDeepStrictEqual(before.spec?.['encryption'], after.spec['encryption']);
+  return before.hostSecrets !== undefined && after.hostSecrets === undefined && hasSameKeys;
+}
+
+async function readRecord(
+  store: ObjectStore,
+  key: string,
+  signal: AbortSignal | undefined,
+): Promise<{ body: Buffer; record: ClusterRecord; changedMs: number } | undefined> {
+  try {
+    const body = await store.get(key, { bytesMax: DOCUMENT_BYTES_MAX, ...(signal && { signal }) });
+    const record = decodeClusterRecord(body);
+    return { body, record, changedMs: Date.parse(record.specAt ?? record.createdAt) };
+  } catch (error) {
+    if (isEtcdOpsError(error) && ['MANIFEST_DAMAGED', 'LIMIT_EXCEEDED', 'STORE_NOT_FOUND'].includes(error.code))
+      return undefined;
+    throw error;
+  }
+}
