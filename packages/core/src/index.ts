@@ -217,14 +217,8 @@ export { writtenLeases } from './operations/restore/written-leases.ts';
 export { restore } from './operations/restore/restore.ts';
 export { findKilledRestores, type KilledRestore, removeKilledRestore } from './operations/restore/killed-restores.ts';
 export { finishKilledRestore, isBeingRestored } from './operations/restore/finish-killed.ts';
-export {
-  chains,
-  DeltaCoverage,
-  gaps,
-  restorableRanges,
-  type Gap,
-  type RestorableRange,
-} from './repository/coverage.ts';
+export { chains, DeltaCoverage, restorableRanges, type Gap, type RestorableRange } from './repository/coverage.ts';
+export { gaps } from './repository/promised.ts';
 export { capturedLater, describeLater } from './repository/captured-later.ts';
 export { findFullBeyond, type FullBeyond } from './repository/full-beyond.ts';
 export { noBackup } from './repository/not-restorable.ts';

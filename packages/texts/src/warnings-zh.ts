@@ -38,7 +38,7 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>) => st
   damagedNotUsed: ({ key, problem }) => `${key} 已损坏，未使用：${problem}`,
   doubtedNotUsed: (facts) => `未使用 ${objects(facts)}：它未通过验证（${facts.reason}）。`,
   doubtedNeeded: (facts) =>
-    `存疑：该计划需要 ${objects(facts)}，但它与其他备份不一致（${facts.reason}）。详见 \`verify --prove\`。`,
+    `存疑：该计划需要 ${objects(facts)}，但它未通过验证（${facts.reason}）。详见 \`verify --prove\`。`,
   moreCaptured: (facts) =>
     `备份中还有更新的内容：${later(facts)}${facts.unusable === '' ? '' : `：${facts.unusable}`}。`,
   newerHidden: ({ timeline, revision }) =>

@@ -32,8 +32,8 @@ export interface BackupFacts {
   newestFull?: { key: string; revision: number; bytes: number; timeMs: number; clusterId: string } | undefined;
   /** The newest restorable revision, and when it was captured. */
   end?: { revision: number; timeMs: number } | undefined;
-  /** The gaps of the newest timeline, oldest first, between restorable revisions. */
-  gaps: { after: number; before?: number | undefined; since?: string | undefined }[];
+  /** The promised revisions that cannot be restored, oldest first. `timeline` is set for an earlier one. */
+  gaps: { timeline?: number; after: number; before?: number | undefined; since?: string | undefined }[];
   /** What was captured after `end` and cannot be restored. */
   later?: string | undefined;
   damaged: { key: string; reason: string }[];
@@ -107,12 +107,11 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
     recipients: writer?.recipients ?? (await readRecordedRecipients(found)),
     differingHost: recordDiffers(found, writer?.recipients) ? hostname() : undefined,
     end: end && { revision: end.to, timeMs: future.length === 0 ? (end.toTimeMs ?? 0) : lastSeenMs(dated!, end) },
-    gaps: gaps(inventory)
-      .filter((gap) => gap.timeline === timeline?.timeline)
-      .map(({ after, before }) => {
-        const sinceMs = ranges.find(({ to }) => to === after)?.toTimeMs;
-        return { after, before, since: sinceMs === undefined ? undefined : new Date(sinceMs).toISOString() };
-      }),
+    gaps: gaps(inventory, nowMs).map(({ timeline: own, after, before }) => {
+      if (own !== timeline?.timeline) return { timeline: own, after, before };
+      const sinceMs = ranges.find(({ to }) => to === after)?.toTimeMs;
+      return { after, before, since: sinceMs === undefined ? undefined : new Date(sinceMs).toISOString() };
+    }),
     later: later && describeLater(later),
     damaged: [...inventory.damaged, ...(chain?.damaged ?? [])],
     proven: proven && { full: proven.record.full, to: proven.provenTo, timeMs: Date.parse(proven.record.provedAt) },

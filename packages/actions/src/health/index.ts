@@ -81,3 +81,4 @@ export { expiresSoon, isMirrorSilent } from './judge-upkeep.ts';
 export { findListeningAddresses } from './ask-peers.ts';
 export { describeRecovery, type RecoveryFacts } from './problems/recovery-problems.ts';
 export { readHostRecovery, recoveryFactsOf, withRecovery } from './unfinished-recovery.ts';
+export { judgeRepository } from './judge-repository.ts';

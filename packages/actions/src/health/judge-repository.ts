@@ -71,8 +71,9 @@ function lockedOut({ chain, recipients = chain?.recipients.at(-1) ?? [] }: Backu
 }
 
 function judgeRecord({ record }: BackupFacts, nowMs: number): HealthProblem[] {
-  if (typeof record !== 'object')
+  if (typeof record !== 'object') {
     return record === undefined || record === 'later-format' ? [] : [{ id: 'record-missing', facts: {} }];
+  }
   const losses = (record.losses ?? []).filter(
     ({ what, at }) => nowMs - Date.parse(at) < LOSS_MS[what === 'records' ? what : 'backups'],
   );
@@ -125,9 +126,8 @@ function judgeChains({ damaged, later, end, gaps }: BackupFacts): HealthProblem[
   if (later !== undefined) return [{ id: 'newest-not-restorable', facts: { revision: end?.revision ?? 0, later } }];
   const newest = gaps.at(-1);
   if (newest === undefined) return [];
-  return [
-    { id: 'gap', since: newest.since, facts: { count: gaps.length, after: newest.after, before: newest.before } },
-  ];
+  const { since, ...place } = newest;
+  return [{ id: 'gap', since, facts: { count: gaps.length, ...place } }];
 }
 
 function lossProblem({ what, before, now, pin, isOpen }: LostState): HealthProblem {

@@ -18,8 +18,8 @@ export const copyCommand = defineCommand({
   task: 'maintain',
   summary: { en: 'copy backups into another store', zh: '将备份复制到另一个存储' },
   description: {
-    en: 'Copies the missing backups of a cluster into another store of any kind: all, one chain, or all needed since a time. Can be interrupted, repeated and scheduled; the target is restorable throughout. Damaged objects are listed instead of copied (exit code 4). Deletes nothing and never overwrites a different object (exit code 9). Encrypted backups need no key. Exit code 0 also when nothing was missing.',
-    zh: '将一个集群的备份复制到另一个存储（任意提供商之间）：全部、一条链，或自某一时刻起的全部内容。只复制目标缺少的对象，因此可随时中断后继续，也可定时运行。复制过程中目标始终可用于恢复：先复制最新的链，全量备份先于其增量备份。复制时校验大小以及清单与增量备份的校验和。不删除任何内容，也绝不覆盖内容不同的同名对象（退出码 9）。加密的备份原样复制，不需要密钥。损坏的对象不复制并会列出（退出码 4）。没有需要复制的内容时退出码为 0。不需要 etcd。',
+    en: 'Copies the missing backups of a cluster into another store of any kind: all, one chain, or all needed since a time. Can be interrupted, repeated and scheduled; the target is restorable throughout. Damaged objects are listed instead of copied (exit code 4). Deletes no backup and never overwrites a different one (exit code 9). Encrypted backups need no key. Exit code 0 also when nothing was missing.',
+    zh: '将一个集群的备份复制到另一个存储（任意提供商之间）：全部、一条链，或自某一时刻起的全部内容。只复制目标缺少的对象，因此可随时中断后继续，也可定时运行。复制过程中目标始终可用于恢复：先复制最新的链，全量备份先于其增量备份。复制时校验大小以及清单与增量备份的校验和。不删除任何备份，也绝不覆盖内容不同的同名备份（退出码 9）。加密的备份原样复制，不需要密钥。损坏的对象不复制并会列出（退出码 4）。没有需要复制的内容时退出码为 0。不需要 etcd。',
   },
   flags: {
     snapshot: text({

@@ -1,5 +1,6 @@
 import { defineCommand } from '../options/define-command.ts';
 import { destinationFlags } from '../options/destination-option.ts';
+import { boolean } from '../options/flag.ts';
 import { outputFlags, yesFlags } from '../options/general-flags.ts';
 import { findingFlags } from '../options/nats-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
@@ -27,6 +28,12 @@ export const gcCommand = defineCommand({
     ...destinationFlags,
     ...retentionFlags,
     ...retentionZoneFlag,
+    acceptLosses: boolean({
+      section: 'retention',
+      en: 'with apply: stop reporting the revisions that are lost now',
+      zh: '用于 apply：不再报告目前已丢失的 revision',
+      notInFile: true,
+    }),
     ...yesFlags,
     ...outputFlags,
   },

@@ -19,6 +19,7 @@ import { retentionZone } from './retention-zone.ts';
 
 export interface GcOptions extends ChosenStoreOptions, RetentionFlagOptions {
   timezone?: string;
+  acceptLosses?: boolean;
   yes: boolean;
   output: 'table' | 'json';
 }
@@ -43,6 +44,7 @@ export async function runGc(options: GcOptions, action: 'plan' | 'apply'): Promi
     policy: retentionPolicyOf(settings),
     orphanGraceMs: ORPHAN_GRACE_MS,
     graceMs: retention.graceMs,
+    acceptsLosses: options.acceptLosses,
     now: Date.now,
     signal: cancel.signal,
   };

@@ -43,7 +43,7 @@ const FINDINGS_ZH: Readonly<Record<Finding['id'], string>> = {
   'full-gone': '清单所指的全量备份已不存在。etcd-ops 不会先于清单删除数据，请查明是谁删除的。',
   'no-manifest': '该全量备份没有清单：上传正在进行或已中断。时间足够久后垃圾回收会删除它。',
   'in-doubt': '验证失败使该对象存疑，恢复会尽量避开它。见 docs/operations/retention.md 的 “A proof failed”。',
-  gap: '这些 revision 未被捕获，无法找回。请恢复到缺口两侧的 revision；原因见任务历史。',
+  gap: '这些 revision 已被删除或从未被捕获。请从副本找回，或参阅 docs/zh/operations/retention.md 的“备份丢失”。',
   'no-full': '该时间线还没有全量备份。受管集群会自动补上，否则请手动做一次。',
   foreign: '这些文件不是 etcd-ops 写入的，不会被改动。',
   damaged: '该对象已损坏，恢复会尽量避开它。请查明原因（磁盘、存储或其他写入者），并立即做一次全量备份。',

@@ -28,12 +28,12 @@ export interface RestorableRange {
   toTimeMs?: number;
 }
 
-/** Revisions of a timeline that cannot be restored although earlier ones can. */
+/** Revisions of a timeline that cannot be restored. */
 export interface Gap {
   timeline: number;
-  /** The restorable revision before the gap; the gap begins at the next one. */
+  /** The revision before the gap; the gap begins at the next one. */
   after: number;
-  /** The first restorable revision after the gap; undefined when none follows. */
+  /** The revision after the gap; undefined when it has no known end. */
   before: number | undefined;
   /** The highest revision known to exist in the gap: a delta has it, but nothing connects to that delta. */
   capturedTo?: number;
@@ -109,14 +109,10 @@ export function raisesOf(
 }
 
 /**
- * The gaps between the restorable ranges of each timeline, and after the last one if later deltas connect to nothing. The revisions that a
- * restore has skipped never existed, so they are no gap.
+ * The holes between the restorable ranges of a timeline, and after the last one if later deltas connect to nothing. The revisions that a
+ * restore has skipped never existed, so they are none. promised.ts decides which holes are losses.
  */
-export function gaps(inventory: Inventory): Gap[] {
-  return inventory.timelines.flatMap((timeline) => gapsOf(timeline, rangesOf(timeline)));
-}
-
-export function gapsOf(timeline: TimelineInventory, ranges: readonly RestorableRange[]): Gap[] {
+export function holesOf(timeline: TimelineInventory, ranges: readonly RestorableRange[]): Gap[] {
   // For each delta, the highest revision of all deltas up to it: they are sorted by their first revision.
   const reach: number[] = [];
   for (const { last } of timeline.deltas) reach.push(Math.max(last, reach.at(-1) ?? 0));

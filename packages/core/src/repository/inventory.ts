@@ -1,6 +1,7 @@
 import type { FullManifest, Origin } from './full-manifest.ts';
 import type { HostFilesKeyFacts } from './host-files-key.ts';
 import type { Encryption } from './object-key.ts';
+import type { StoredPromise } from './promise-record.ts';
 import type { RetentionRecords } from './read-retention-records.ts';
 import type { ListedWriter } from './read-writers.ts';
 import type { TimelineRecord } from './repository-records.ts';
@@ -103,6 +104,8 @@ export interface Inventory {
   doubts?: Doubt[];
   /** Pins, holds and marks, if they were read. */
   retention?: RetentionRecords;
+  /** What retention or a copy has promised, if either has run. */
+  promise?: StoredPromise;
   /** The heartbeat records of the daemons that write to this repository, if they were listed. */
   writers?: ListedWriter[];
   /** Summaries of deletions, if any, sorted by key. */

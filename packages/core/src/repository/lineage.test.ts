@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { gaps } from './coverage.ts';
+import { gaps } from './promised.ts';
 import type { Origin } from './full-manifest.ts';
 import { lineageOf, timelineLeftOut } from './lineage.ts';
 import { planRestore } from './plan-restore.ts';

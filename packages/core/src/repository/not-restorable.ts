@@ -1,6 +1,6 @@
 import { EtcdOpsError } from '../base/errors.ts';
 import { revisionsText } from '../base/revisions-text.ts';
-import { gapsOf, raisesOf, rangesOf, type Gap, type RestorableRange } from './coverage.ts';
+import { holesOf, raisesOf, rangesOf, type Gap, type RestorableRange } from './coverage.ts';
 import type { Inventory, TimelineInventory } from './inventory.ts';
 import { parseObjectKey } from './object-key.ts';
 
@@ -72,7 +72,7 @@ export function revisionNotRestorable(
 ): EtcdOpsError {
   const ranges = timelines.flatMap(rangesOf);
   const gap = timelines
-    .flatMap((timeline) => gapsOf(timeline, rangesOf(timeline)))
+    .flatMap((timeline) => holesOf(timeline, rangesOf(timeline)))
     .find((found) => isInside(found, revision));
   const below = nearest(
     ranges.filter((range) => range.to < revision),

@@ -14,6 +14,8 @@ import {
   type LeaseObjectKeyFacts,
 } from './object-key.ts';
 import { noticesNumber } from './notices-key.ts';
+import { listPromises, readPromise } from './promise-record.ts';
+import { lostSpans } from './promised.ts';
 import { readDoubts } from './read-proofs.ts';
 import { readListedRecords } from './read-retention-records.ts';
 import type { ListedWriter } from './read-writers.ts';
@@ -41,6 +43,7 @@ interface Listing {
   hostFiles: HostFilesEntry[];
   timelineRecords: Map<number, string>;
   proofs: string[];
+  promises: string[];
   retentionRecords: ObjectInfo[];
   writers: ListedWriter[];
   summaries: SummaryEntry[];
@@ -62,7 +65,7 @@ export async function readInventory(
   const listing = await listCluster(store, cluster, signal, onListed);
   const inventory = new InventoryBuilder(cluster, listing.foreign);
   const damagedRecords: DamagedEntry[] = [];
-  const [doubts, retention] = await Promise.all([
+  const [doubts, retention, promise] = await Promise.all([
     readDoubts(store, listing.proofs, {
       signal,
       damaged: damagedRecords,
@@ -70,6 +73,7 @@ export async function readInventory(
       fulls: [...listing.fulls.values()],
     }),
     readListedRecords(store, listing.retentionRecords, { signal }),
+    readPromise(store, listing.promises, signal),
     fetchAll(
       [...listing.timelineRecords],
       ([timeline, key], ahead) => inventory.addTimelineRecord(timeline, key, () => readDocument(store, key, ahead)),
@@ -86,15 +90,22 @@ export async function readInventory(
   damagedRecords.push(...retention.damaged.map(({ key, reason }) => ({ key, reason })));
   const found = inventory.finish();
   const strayHostFiles = attachHostFiles(found.timelines, listing);
-  return {
+  const whole: Inventory = {
     ...found,
     retention,
+    ...(promise && { promise }),
     ...(listing.writers.length === 0 ? {} : { writers: listing.writers }),
     ...(listing.summaries.length === 0 ? {} : { summaries: listing.summaries }),
     damaged: [...found.damaged, ...damagedRecords].toSorted(compareKeys),
     ...(strayHostFiles.length === 0 ? {} : { strayHostFiles }),
     ...(doubts.length === 0 ? {} : { doubts }),
   };
+  if (promise === undefined || lostSpans(whole).length === 0) return whole;
+  // A collection without a grace period may have changed the promise and removed backups during this reading.
+  const keys = await listPromises(store, cluster, signal);
+  return keys.at(-1) === promise.keys.at(-1)
+    ? whole
+    : { ...whole, promise: (await readPromise(store, keys, signal)) ?? promise };
 }
 
 /** Lists the names of all objects in the folder of one cluster. */
@@ -112,6 +123,7 @@ export async function listCluster(
     hostFiles: [],
     timelineRecords: new Map(),
     proofs: [],
+    promises: [],
     retentionRecords: [],
     writers: [],
     summaries: [],
@@ -129,6 +141,7 @@ export async function listCluster(
     else if (parsed.kind === 'leases') listing.leases.push({ ...found, ...parsed });
     else if (parsed.kind === 'host-files') listing.hostFiles.push(hostFilesEntry(found, parsed));
     else if (parsed.kind === 'proof') listing.proofs.push(found.key);
+    else if (parsed.kind === 'promise') listing.promises.push(found.key);
     else if (['pin', 'hold', 'mark'].includes(parsed.kind)) listing.retentionRecords.push(found);
     else if (parsed.kind === 'writer') listing.writers.push({ ...found, writer: parsed.writer });
     else if (parsed.kind === 'summary') listing.summaries.push({ ...parsed, key: found.key, bytes: found.bytes });

@@ -9,7 +9,7 @@ export const RETENTION_RECORDS = ['pin', 'hold', 'mark'] as const;
 export type RetentionRecordKind = (typeof RETENTION_RECORDS)[number];
 
 export interface RetentionKeyFacts {
-  kind: RetentionRecordKind;
+  kind: RetentionRecordKind | 'promise';
   cluster: string;
   /** `<ms of its creation, 13 digits>-<8 hex digits>`. */
   id: string;
@@ -20,16 +20,16 @@ export function retentionRecordId(nowMs: number, random: string): string {
   return `${digits(nowMs, TIME_DIGITS)}-${random}`;
 }
 
-/** Returns `<cluster>/<pin|hold|mark>/<id>.json`. */
+/** Returns `<cluster>/<pin|hold|mark|promise>/<id>.json`. */
 export function retentionRecordKey({ kind, cluster, id }: RetentionKeyFacts): string {
   return `${encodeClusterName(cluster)}/${kind}/${id}.json`;
 }
 
-const RECORD = new RegExp(String.raw`^([^/]+)/(${RETENTION_RECORDS.join('|')})/(\d{13}-[0-9a-f]{8})\.json$`);
+const RECORD = new RegExp(String.raw`^([^/]+)/(${RETENTION_RECORDS.join('|')}|promise)/(\d{13}-[0-9a-f]{8})\.json$`);
 
 export function parseRetentionKey(key: string): RetentionKeyFacts | undefined {
   const [, name, kind, id] = RECORD.exec(key) ?? [];
   const cluster = decodeClusterName(name ?? '');
   if (cluster === undefined || id === undefined) return undefined;
-  return { kind: kind as RetentionRecordKind, cluster, id };
+  return { kind: kind as RetentionKeyFacts['kind'], cluster, id };
 }

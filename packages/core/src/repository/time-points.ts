@@ -1,6 +1,6 @@
 import type { EtcdOpsError } from '../base/errors.ts';
 import type { ObservedTime } from '../formats/delta/delta-format.ts';
-import { gapsOf, rangesOf, type Gap, type RestorableRange } from './coverage.ts';
+import { holesOf, rangesOf, type Gap, type RestorableRange } from './coverage.ts';
 import { reachedMsOf } from './full-times.ts';
 import type { DeltaEntry, TimelineInventory } from './inventory.ts';
 import { describeGap, timeNotRestorable } from './not-restorable.ts';
@@ -121,7 +121,7 @@ function resolveInTimeline(
   const next = points.find((point) => point.timeMs > timeMs);
   const found = points.findLast((point) => point.timeMs <= timeMs && isRestorable(ranges, point.revision));
   if (found === undefined) return undefined;
-  const gap = gapsOf(timeline, ranges).find(
+  const gap = holesOf(timeline, ranges).find(
     ({ after }) => after >= found.revision && after < (next?.revision ?? Infinity),
   );
   if (gap !== undefined) throw insideGap(gap, found, timeMs, all);

@@ -167,20 +167,20 @@ export const REPOSITORY_PROBLEMS = {
     }),
   }),
 
-  /** `after` and `before` are the restorable revisions around the newest gap. */
-  gap: problemKind<{ count: number; after: number; before?: number | undefined }>({
+  /** `after` and `before` are the revisions around the newest gap. `timeline` is absent for the current one. */
+  gap: problemKind<{ count: number; timeline?: number; after: number; before?: number | undefined }>({
     severity: 'warning',
-    page: 'monitoring.md#capture-falls-behind',
-    describe: ({ count, after, before }) => {
+    page: 'retention.md#lost-backups',
+    describe: ({ count, timeline, after, before }) => {
       const [from, to] = [formatCount(after), before === undefined ? undefined : formatCount(before)];
       return {
         message: {
-          en: `The backups have ${formatNumberOf(count, 'gap')}: the revisions ${to === undefined ? `after ${from}` : `between ${from} and ${to}`} cannot be restored.`,
-          zh: `备份中有 ${formatCount(count)} 个缺口：${to === undefined ? `${from} 之后` : `${from} 与 ${to} 之间`}的 revision 无法恢复。`,
+          en: `The backups have ${formatNumberOf(count, 'gap')}: the revisions ${to === undefined ? `after ${from}` : `between ${from} and ${to}`}${timeline === undefined ? '' : ` of timeline ${timeline}`} cannot be restored.`,
+          zh: `备份中有 ${formatCount(count)} 个缺口：${timeline === undefined ? '' : `时间线 ${timeline} 中 `}${to === undefined ? `${from} 之后` : `${from} 与 ${to} 之间`}的 revision 无法恢复。`,
         },
         advice: {
-          en: 'From the next full snapshot on, revisions are restorable again. The warning ends when retention removes the backups before the gap. See the ranges:',
-          zh: '从下一个全量备份起，revision 即可再次恢复。保留策略清理缺口之前的备份后，此警告结束。查看可恢复的范围：',
+          en: 'They were deleted or never captured. The warning ends when they are copied back or expire, or with `etcd-ops gc apply --accept-losses`; a lost pin needs `etcd-ops unpin`. See the ranges:',
+          zh: '它们已被删除或从未被捕获。从副本复制回来、超出保留期或执行 `etcd-ops gc apply --accept-losses` 后，此警告结束；丢失的固定点需用 `etcd-ops unpin` 解除。查看可恢复的范围：',
         },
         command: ['list'],
       };

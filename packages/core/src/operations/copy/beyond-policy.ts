@@ -37,7 +37,10 @@ export function beyondPolicy({ source, target }: CopySides, options: BeyondPolic
 }
 
 /** Merges the objects of both sides without duplicates, in inventory order. */
-function mergeTimelines(left: readonly TimelineInventory[], right: readonly TimelineInventory[]): TimelineInventory[] {
+export function mergeTimelines(
+  left: readonly TimelineInventory[],
+  right: readonly TimelineInventory[],
+): TimelineInventory[] {
   const numbers = [...new Set([...left, ...right].map(({ timeline }) => timeline))].toSorted((one, two) => one - two);
   return numbers.map((timeline) => {
     const sides = [right, left].flatMap((side) => side.find((one) => one.timeline === timeline) ?? []);

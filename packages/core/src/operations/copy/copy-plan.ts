@@ -26,6 +26,8 @@ export interface CopyItem {
 }
 
 export interface CopyPlan {
+  /** The backups of the source that the target is to have. */
+  timelines: CopiedTimeline[];
   /** Stages run one after the other; the items of a stage may run in parallel. */
   stages: CopyItem[][];
   objects: number;
@@ -78,7 +80,7 @@ export function planCopy(sides: CopySides, options: CopyPlanOptions): CopyPlan {
   planner.addStage(summaries.map(({ key }) => ({ kind: 'summary', key })));
   const others = documents.filter((key) => !first.includes(key));
   planner.addStage(others.map((key) => ({ kind: 'document', key })));
-  return planner.finish();
+  return { ...planner.finish(), timelines };
 }
 
 /**
@@ -120,8 +122,8 @@ function addTimeline(
   inputs: readonly DeltaEntry[],
 ): void {
   const rivals = new Set(fulls.length === 0 ? [] : findRivals(deltas).flat());
-  const others = new Set([...deltas, ...inputs]).difference(rivals);
-  const byLast = [...others].sort((left, right) => left.last - right.last || right.first - left.first);
+  const others = [...new Set([...deltas, ...inputs])].filter((delta) => !rivals.has(delta));
+  const byLast = others.toSorted((left, right) => left.last - right.last || right.first - left.first);
   let end = byLast.length;
   for (const [index, full] of [...fulls.entries()].toReversed()) {
     planner.addFull(full);
@@ -172,7 +174,7 @@ class CopyPlanner {
   readonly #sides: CopySides;
   readonly #targetName: string;
   readonly #targetFulls: ReadonlyMap<string, FullEntry>;
-  readonly #plan: CopyPlan = { stages: [], objects: 0, bytes: 0, present: { objects: 0, bytes: 0 } };
+  readonly #plan: Omit<CopyPlan, 'timelines'> = { stages: [], objects: 0, bytes: 0, present: { objects: 0, bytes: 0 } };
 
   constructor(sides: CopySides, targetName: string) {
     this.#sides = sides;
@@ -211,7 +213,7 @@ class CopyPlanner {
     this.#add(missing);
   }
 
-  finish(): CopyPlan {
+  finish(): Omit<CopyPlan, 'timelines'> {
     return this.#plan;
   }
 

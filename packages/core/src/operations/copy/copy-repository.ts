@@ -6,6 +6,7 @@ import { readInventory } from '../../repository/read-inventory.ts';
 import { parseObjectKey } from '../../repository/object-key.ts';
 import { fullId } from '../../repository/host-files-key.ts';
 import { planRestore } from '../../repository/plan-restore.ts';
+import { writePromise } from '../../repository/promise-record.ts';
 import { readProofs } from '../../repository/read-proofs.ts';
 import { holdObjects } from '../retention/hold.ts';
 import type { RetentionPolicy } from '../retention/policy.ts';
@@ -15,6 +16,7 @@ import { beyondPolicy } from './beyond-policy.ts';
 import { COPIED_WHOLE_BYTES_MAX, copyObject, SourceProblem, type CopyObjectOptions } from './copy-object.ts';
 import { planCopy, type CopyItem, type CopyPlan, type CopyPlanOptions, type CopySides } from './copy-plan.ts';
 import type { CopyScope } from './copy-scope.ts';
+import { promiseOfCopy } from './promise-of-copy.ts';
 import { renewClusterRecord } from './renew-cluster-record.ts';
 import { Warning } from '../../base/warnings.ts';
 
@@ -131,6 +133,8 @@ export async function copyRepository(options: CopyOptions): Promise<CopyReport> 
   };
   if (dryRun) return report;
   await copyAroundDamage(new CopyRun(plan, report, { ...options, clock }), sides, planning);
+  const promise = promiseOfCopy(sides, plan);
+  if (promise !== undefined) await writePromise(target, sides.target.inventory, promise, clock.now());
   await renewClusterRecord(sides, options).catch((error: unknown) => {
     // A target that lets nothing be replaced or read still takes backups.
     if (!isEtcdOpsError(error, 'STORE_DENIED') && !isEtcdOpsError(error, 'STORE_REFUSED')) throw error;

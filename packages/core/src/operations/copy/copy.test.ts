@@ -104,10 +104,12 @@ describe('a whole repository', () => {
       const { source, target } = fixture;
       const key = clusterRecordKey(SAMPLE_CLUSTER);
       const record = decodeClusterRecord(await target.get(key));
-      if (what === 'later settings')
+      if (what === 'later settings') {
         await target.put(key, encodeClusterRecord({ ...record, specAt: new Date(minute(1)).toISOString() }));
-      if (what === 'the only secrets')
+      }
+      if (what === 'the only secrets') {
         await target.put(key, encodeClusterRecord({ ...record, hostSecrets: 'c2VhbGVk' }));
+      }
       if (what === 'a later format') await target.put(key, Buffer.from('{"version":2}'));
       if (what === 'a writer') await target.put(`${SAMPLE_CLUSTER}/writer/${'0'.repeat(16)}.json`, Buffer.from('{}'));
       if (what === 'a lock') target.put = () => Promise.reject(new EtcdOpsError('STORE_DENIED', { message: 'locked' }));

@@ -43,8 +43,9 @@ async function readRecord(
     const record = decodeClusterRecord(body);
     return { body, record, changedMs: Date.parse(record.specAt ?? record.createdAt) };
   } catch (error) {
-    if (isEtcdOpsError(error) && ['MANIFEST_DAMAGED', 'LIMIT_EXCEEDED', 'STORE_NOT_FOUND'].includes(error.code))
+    if (isEtcdOpsError(error) && ['MANIFEST_DAMAGED', 'LIMIT_EXCEEDED', 'STORE_NOT_FOUND'].includes(error.code)) {
       return undefined;
+    }
     throw error;
   }
 }

@@ -9,7 +9,7 @@ import {
   type Operation,
 } from '../../formats/mvcc/testing/model-store.ts';
 import { encodeRevisionKey } from '../../formats/rows/revision.ts';
-import { gaps } from '../../repository/coverage.ts';
+import { gaps } from '../../repository/promised.ts';
 import { timelineLeftOut } from '../../repository/lineage.ts';
 import { TestRepository } from '../restore/testing/repository-of.ts';
 import { keyHistory } from './key-history.ts';

@@ -1,12 +1,15 @@
 import { randomBytes } from 'node:crypto';
-import { describeError, isEtcdOpsError } from '../../base/errors.ts';
+import { describeError, EtcdOpsError, isEtcdOpsError, orError } from '../../base/errors.ts';
 import { endRecord, isLockedNow } from '../../repository/end-record.ts';
 import { clusterPrefix } from '../../repository/object-key.ts';
+import { writePromise } from '../../repository/promise-record.ts';
+import { lostSpans } from '../../repository/promised.ts';
 import { markedKeys, readRetentionRecords, type RetentionRecords } from '../../repository/read-retention-records.ts';
 import { retentionRecordId, retentionRecordKey } from '../../repository/retention-key.ts';
 import { encodeMark, MARK_KEYS_MAX, type MarkRecord } from '../../repository/retention-records.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { livePins, recordsOf, type Collection, type CollectionOptions } from './collect.ts';
+import { nextPromise } from './next-promise.ts';
 import type { RetentionDecision } from './retention-decision.ts';
 import { removeObjects, type RefusedRemoval, type RemovedObjects } from './remove-objects.ts';
 import { liveHolds, stageRemoval } from './stage-removal.ts';
@@ -15,6 +18,8 @@ import { liveHolds, stageRemoval } from './stage-removal.ts';
 const REMOVALS_BETWEEN_CHECKS = 200;
 /** Deleting ended pins, holds and marks stops after this many refusals. Object locks expire oldest first, so the rest is locked too. */
 const STAYING_RECORDS_MAX = 5;
+/** Stores share no code for a lack of room. MinIO and Ceph name a quota, and file systems their error. */
+const NO_ROOM = /quota|storage ?full|insufficient ?(storage|capacity)|ENOSPC|EDQUOT/i;
 
 export interface CollectionReport {
   marked: RetentionDecision[];
@@ -64,10 +69,14 @@ export async function applyCollection(
     recordsRemoved: 0,
     recordsRefused: [],
   };
-  await writeMarks(store, cluster, collection.stage.mark, options.now());
+  const refusal = await unlessFull(async () => {
+    await writeMarks(store, cluster, collection.stage.mark, options.now());
+    await recordPromise(collection, options);
+  });
   if (collection.stage.remove.length > 0 || (options.graceMs === 0 && report.marked.length > 0)) {
-    await removeDue(collection, options, report);
+    await removeDue(collection, { ...options, needsNoMark: refusal !== undefined && options.graceMs === 0 }, report);
   }
+  if (refusal !== undefined) await finishInFullStore(refusal, collection, options, report);
   // Read the clock before the records: a record renewed in the meantime must not look expired.
   const nowMs = options.now();
   const records = await readRetentionRecords(store, cluster, { signal });
@@ -79,6 +88,46 @@ export async function applyCollection(
   report.swept = await (options.sweep ?? (async () => await sweepStore(options)))();
   signal?.throwIfAborted();
   return report;
+}
+
+async function recordPromise({ inventory, losses }: Collection, options: CollectionOptions): Promise<void> {
+  // An empty folder may be the mount point of a disk that is gone.
+  if (losses.left.length === 0) return;
+  const nowMs = options.now();
+  await writePromise(options.store, inventory, nextPromise(inventory, losses.left, { ...options, nowMs }), nowMs);
+}
+
+/** Returns the refusal of a store that has no room, and throws any other. */
+async function unlessFull(write: () => Promise<void>): Promise<EtcdOpsError | undefined> {
+  const outcome = await orError(write);
+  if (!isEtcdOpsError(outcome)) return undefined;
+  if (NO_ROOM.test(describeError(outcome))) return outcome;
+  throw outcome;
+}
+
+/** Tries the promise again after the removals, and fails if the refusal has left something undone that was asked for. */
+async function finishInFullStore(
+  refusal: EtcdOpsError,
+  collection: Collection,
+  options: CollectionOptions,
+  { marked, removed }: CollectionReport,
+): Promise<void> {
+  const { inventory } = collection;
+  // A store may notice the new room only minutes later. The earlier promise would then show the removals as losses.
+  if ((await unlessFull(() => recordPromise(collection, options))) !== undefined) {
+    if (options.acceptsLosses === true) throw refusal;
+    const isObsolete = removed.length > 0 && lostSpans(inventory).length === 0;
+    if (isObsolete && inventory.promise?.record !== undefined) await options.store.delete(inventory.promise.keys);
+  }
+  if (options.graceMs === 0 || marked.length === 0) return;
+  throw EtcdOpsError.relayed(refusal.code, {
+    message: describeError(refusal),
+    facts: refusal.facts,
+    remedy: {
+      en: 'The store has no room for the marks. While no restore runs, give `etcd-ops gc apply` the same rules and --garbage-collection-grace 0s, which needs none.',
+      zh: '存储已没有空间写入标记。请在没有恢复任务运行时，用相同的规则执行 `etcd-ops gc apply` 并加上 --garbage-collection-grace 0s，这样无需标记。',
+    },
+  });
 }
 
 async function writeMarks(
@@ -114,10 +163,10 @@ async function putMark(store: ObjectStore, key: string, record: MarkRecord): Pro
 
 async function removeDue(
   { inventory, plan }: Collection,
-  options: ApplyCollectionOptions,
+  options: ApplyCollectionOptions & { needsNoMark: boolean },
   report: CollectionReport,
 ): Promise<void> {
-  const { store, cluster, graceMs, signal, onRemoved } = options;
+  const { store, cluster, graceMs, needsNoMark, signal, onRemoved } = options;
   const known = new Set(recordsOf(inventory).pins.map(({ key }) => key));
   const done = new Set<RetentionDecision>();
   for (;;) {
@@ -127,7 +176,9 @@ async function removeDue(
       report.pinnedMeanwhile = true;
       return;
     }
-    const due = stageRemoval(plan, records, { nowMs, graceMs }).remove.filter((decision) => !done.has(decision));
+    const due = stageRemoval(plan, records, { nowMs, graceMs, needsNoMark }).remove.filter(
+      (decision) => !done.has(decision),
+    );
     const batch = due.slice(0, REMOVALS_BETWEEN_CHECKS);
     if (batch.length === 0) return;
     for (const decision of batch) done.add(decision);

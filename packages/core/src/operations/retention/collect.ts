@@ -3,6 +3,7 @@
 // 1. wanted-fulls.ts and window.ts say what the policy asks for. kept-chains.ts adds pins, and selects the fulls.
 // 2. decide-deltas.ts and decide-leases.ts keep what those fulls need. plan-retention.ts joins these pure steps.
 // 3. apply-collection.ts removes in two phases: it marks an object, and deletes it after a grace time (stage-removal.ts).
+//    Before that it records what stays (next-promise.ts), so that no reader takes a removal for a loss.
 //
 // A chain is a full with the deltas that continue it. A pin keeps one state, and a hold keeps what a running restore reads.
 //
@@ -33,6 +34,8 @@ export interface CollectionOptions {
   orphanGraceMs: number;
   /** Time between marking an object and removing it. */
   graceMs: number;
+  /** The revisions that are lost now are no longer promised. */
+  acceptsLosses?: boolean | undefined;
   /** Milliseconds since the epoch. */
   now: () => number;
   signal?: AbortSignal | undefined;

@@ -1,6 +1,6 @@
 import { chains, type Chain } from '../../repository/coverage.ts';
 import { reachedMsOf } from '../../repository/full-times.ts';
-import type { DeltaEntry, FullEntry, Inventory } from '../../repository/inventory.ts';
+import type { FullEntry, Inventory } from '../../repository/inventory.ts';
 import type { PinnedPoint, ProvenState, RetentionOptions } from './retention-options.ts';
 import type { RetentionCode } from './retention-decision.ts';
 import type { RetentionPolicy } from './policy.ts';
@@ -34,10 +34,14 @@ export function keptChains(
   const all = inventory.timelines.flatMap(({ fulls }) => fulls);
   const lastWithFull = inventory.timelines.findLast(({ fulls }) => fulls.length > 0);
   const newestChain = chainsOf.get(lastWithFull?.timeline ?? 0)?.at(-1);
-  const clock = clockOf(newestChain, lastWithFull?.deltas ?? [], options.nowMs);
+  const clock = clockOf(inventory, options.nowMs);
   // Interim fulls must not push out others, or a busy cluster would lose history that a calm one keeps.
   const counted = all.filter(({ manifest }) => manifest.interim !== true);
-  const wanted = wantedFulls(counted, policy, clock);
+  const wanted = wantedFulls(
+    counted.map((full) => ({ key: full.key, reachedMs: reachedMsOf(full) })),
+    policy,
+    clock,
+  );
   const keys = new Set(all.map(({ key }) => key));
   const held: RequiredFulls = {
     newest: newestChain?.full.key,
@@ -146,9 +150,10 @@ function chainOfPin(own: readonly Chain[], preferred: Chain | undefined, revisio
  * When no new backups arrive, none may be removed because of its age, so ages are counted up to the newest backup. The newest chain defines
  * its time: that chain is always kept, so a later plan uses the same time.
  */
-function clockOf(newest: Chain | undefined, deltas: readonly DeltaEntry[], nowMs: number): RetentionClock {
-  if (newest === undefined) return { nowMs, agingMs: nowMs, calendarMs: nowMs };
-  const { full } = newest;
+export function clockOf({ timelines }: Inventory, nowMs: number): RetentionClock {
+  const { fulls = [], deltas = [] } = timelines.findLast((timeline) => timeline.fulls.length > 0) ?? {};
+  const full = fulls.at(-1);
+  if (full === undefined) return { nowMs, agingMs: nowMs, calendarMs: nowMs };
   const reachedMs = reachedMsOf(full);
   let newestMs = reachedMs <= nowMs ? reachedMs : 0;
   for (const { last, lastObservedMs } of deltas) {

@@ -1,8 +1,8 @@
-import { firstIndex } from '../../base/first-index.ts';
 import { restorableRanges, type RestorableRange } from '../../repository/coverage.ts';
 import { reachedMsOf } from '../../repository/full-times.ts';
 import type { Inventory } from '../../repository/inventory.ts';
 import { without } from '../../repository/plan-restore.ts';
+import { firstEndingFrom, subtract, type Span } from '../../repository/spans.ts';
 import type { RetentionDecision } from './retention-decision.ts';
 
 export interface RetentionLosses {
@@ -17,32 +17,7 @@ export function lossesOf(inventory: Inventory, removed: readonly RetentionDecisi
   const before = restorableRanges(inventory);
   if (removed.length === 0) return { lost: [], left: before };
   const left = restorableRanges(without(inventory, new Set(removed.flatMap(({ keys }) => keys))));
-  const byTimeline = Map.groupBy(left, ({ timeline }) => timeline);
-  const lost = before.flatMap((range) => subtract(range, byTimeline.get(range.timeline) ?? []));
-  return { lost: withTimes(lost, inventory), left };
-}
-
-interface Span {
-  timeline: number;
-  from: number;
-  to: number;
-}
-
-/** `ranges` must be ascending and must not touch. */
-function subtract({ timeline, from, to }: Span, ranges: readonly Span[]): Span[] {
-  const rest: Span[] = [];
-  let at = from;
-  for (let index = firstEndingFrom(ranges, from); index < ranges.length && ranges[index]!.from <= to; index++) {
-    const range = ranges[index]!;
-    if (range.from > at) rest.push({ timeline, from: at, to: range.from - 1 });
-    at = range.to + 1;
-  }
-  if (at <= to) rest.push({ timeline, from: at, to });
-  return rest;
-}
-
-function firstEndingFrom(ranges: readonly Span[], revision: number): number {
-  return firstIndex(ranges.length, (index) => ranges[index]!.to >= revision);
+  return { lost: withTimes(subtract(before, left), inventory), left };
 }
 
 /** The earliest and the latest time known in each span; spans ascend by timeline, then by revision. */

@@ -224,7 +224,7 @@ test('a pin keeps exactly the objects it needs', () => {
   ]);
 });
 
-test('a larger delta replaces smaller ones after the grace period, unless it is in doubt', () => {
+test('a merged delta replaces smaller ones after the grace period, unless it is in doubt', () => {
   const inventory = inventoryOf(
     [{ revision: 10 }],
     [
@@ -237,8 +237,8 @@ test('a larger delta replaces smaller ones after the grace period, unless it is 
   const removed = (found: Inventory, nowMs: number): string[] =>
     names(planRetention(found, policy(), { ...OPTIONS, nowMs }).remove);
   expect(removed(inventory, OPTIONS.nowMs)).toEqual([
-    expect.stringMatching(/^16-20.*a larger delta holds the same revisions/),
-    expect.stringMatching(/^11-15/),
+    expect.stringMatching(/^11-15.*a larger delta holds the same revisions/),
+    expect.stringMatching(/^16-20/),
   ]);
   expect(removed(inventory, OPTIONS.nowMs - 1)).toEqual([]);
   const key = inventory.timelines[0]!.deltas.find(({ last, first }) => first === 11 && last === 20)!.key;

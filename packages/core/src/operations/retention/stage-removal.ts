@@ -15,6 +15,8 @@ export interface StageOptions {
    * Time between marking and removing: a reader that planned with an object before it was marked must finish, or hold it, within this time.
    */
   graceMs: number;
+  /** The store has no room for marks, so everything is due that no hold protects. */
+  needsNoMark?: boolean;
 }
 
 /** What one run may do about a plan's removals. Each decision is in exactly one of these lists. */
@@ -41,7 +43,7 @@ export function stageRemoval(plan: RetentionPlan, records: RetentionRecords, opt
   const holds = liveHolds(records, options.nowMs);
   const stage: RemovalStage = { mark: [], waiting: [], held: [], refused: [], remove: [] };
   for (const decision of plan.remove) {
-    const due = latest(decision.keys.map((key) => dueMs.get(key)));
+    const due = options.needsNoMark === true ? 0 : latest(decision.keys.map((key) => dueMs.get(key)));
     const retry = Math.max(0, ...decision.keys.map((key) => retryMs.get(key) ?? 0));
     const hold = holds.find((live) => isHeld(decision, live));
     if (due === undefined) stage.mark.push(decision);

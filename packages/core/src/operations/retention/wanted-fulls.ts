@@ -1,8 +1,12 @@
-import { reachedMsOf } from '../../repository/full-times.ts';
-import type { FullEntry } from '../../repository/inventory.ts';
 import { Calendar } from './calendar.ts';
 import { exponentialKeeps } from './exponential.ts';
 import { describeRule, type RetentionPolicy, type RetentionRule } from './policy.ts';
+
+interface DatedFull {
+  key: string;
+  /** When the cluster was in its state. */
+  reachedMs: number;
+}
 
 /** The times that a plan uses. */
 export interface RetentionClock {
@@ -20,13 +24,13 @@ export interface RetentionClock {
  * @param fulls of all timelines, by timeline, revision and time, as in an inventory.
  */
 export function wantedFulls(
-  fulls: readonly FullEntry[],
+  fulls: readonly DatedFull[],
   policy: RetentionPolicy,
   clock: RetentionClock,
 ): Map<string, string> {
   const wanted = new Map<string, string>();
   const calendar = new Calendar(policy.timeZone);
-  const byTime = fulls.toSorted((left, right) => reachedMsOf(left) - reachedMsOf(right));
+  const byTime = fulls.toSorted((left, right) => left.reachedMs - right.reachedMs);
   for (const rule of policy.rules) {
     const reason = describeRule(rule);
     for (const { key } of chosenBy(rule, { fulls, byTime, calendar, clock })) {
@@ -36,7 +40,7 @@ export function wantedFulls(
   if (policy.rules.some(({ kind }) => kind !== 'last' && kind !== 'always')) {
     for (const full of byTime) {
       const { key } = full;
-      const isAhead = reachedMsOf(full) > clock.nowMs;
+      const isAhead = full.reachedMs > clock.nowMs;
       if (isAhead && !wanted.has(key)) wanted.set(key, 'its time is in the future: a clock is wrong');
     }
   }
@@ -44,32 +48,32 @@ export function wantedFulls(
 }
 
 interface Candidates {
-  fulls: readonly FullEntry[];
-  byTime: readonly FullEntry[];
+  fulls: readonly DatedFull[];
+  byTime: readonly DatedFull[];
   calendar: Calendar;
   clock: RetentionClock;
 }
 
-function chosenBy(rule: RetentionRule, { fulls, byTime, calendar, clock }: Candidates): readonly FullEntry[] {
+function chosenBy(rule: RetentionRule, { fulls, byTime, calendar, clock }: Candidates): readonly DatedFull[] {
   switch (rule.kind) {
     case 'always':
       return fulls;
     case 'last':
       return fulls.slice(-Math.max(1, rule.count));
     case 'within':
-      return byTime.filter((full) => clock.agingMs - reachedMsOf(full) <= rule.durationMs);
+      return byTime.filter((full) => clock.agingMs - full.reachedMs <= rule.durationMs);
     case 'each': {
-      const newest = new Map<number, FullEntry>();
+      const newest = new Map<number, DatedFull>();
       for (const full of byTime) {
-        const reachedMs = reachedMsOf(full);
+        const { reachedMs } = full;
         if (reachedMs <= clock.nowMs) newest.set(calendar.numberOf(reachedMs, rule.period), full);
       }
       // Times ascend, and so do the numbers of their periods.
       return [...newest.values()].slice(-rule.count);
     }
     case 'exponential': {
-      const taken = byTime.filter((full) => reachedMsOf(full) <= clock.nowMs);
-      const timesMs = taken.map(reachedMsOf);
+      const taken = byTime.filter((full) => full.reachedMs <= clock.nowMs);
+      const timesMs = taken.map(({ reachedMs }) => reachedMs);
       const kept = exponentialKeeps(timesMs, clock.calendarMs);
       return taken.filter((_, index) => kept.has(index));
     }

@@ -1,15 +1,17 @@
-import { gaps } from '../../repository/coverage.ts';
-import type { Inventory } from '../../repository/inventory.ts';
+import { gaps } from '../../repository/promised.ts';
+import type { Inventory, TimelineInventory } from '../../repository/inventory.ts';
 import { describeGap } from '../../repository/not-restorable.ts';
 import { groupDoubts } from '../../repository/proof-doubts.ts';
 import type { Finding } from './verify-report.ts';
 
 /** Returns the problems that `verify` can find from the listing and the manifests alone. `timeline` limits them to one timeline. */
 export function listingFindings(inventory: Inventory, timeline?: number): Finding[] {
-  const seen: Inventory = {
-    ...inventory,
-    timelines: inventory.timelines.filter((found) => timeline === undefined || found.timeline === timeline),
-  };
+  const isMeant = (found: { timeline: number }): boolean => timeline === undefined || found.timeline === timeline;
+  // Retention leaves the record of an earlier timeline behind, and removes its deltas after its fulls.
+  const newest = inventory.timelines.findLast(({ fulls }) => fulls.length > 0)?.timeline ?? 0;
+  const recorded = new Set(inventory.promise?.record?.timelines.map((one) => one.timeline));
+  const hasExpired = (found: TimelineInventory): boolean =>
+    found.timeline < newest && (found.deltas.length === 0 || recorded.has(found.timeline));
   return [
     ...inventory.damaged.map(({ key, reason }): Finding => {
       const remedy = 'Restores avoid it; what can still be restored is shown. Keep it until you know the cause.';
@@ -33,13 +35,15 @@ export function listingFindings(inventory: Inventory, timeline?: number): Findin
       const remedy = 'Restores avoid it where they can. See "A proof failed" in docs/operations/retention.md.';
       return { id: 'in-doubt', kind: 'failed', what: key, why: reason, remedy };
     }),
-    ...gaps(seen).map((gap): Finding => {
-      const remedy =
-        'Nothing brings it back; restore to a revision on either side. The history says why it was not captured.';
-      return { id: 'gap', kind: 'partial', what: `timeline ${gap.timeline}`, why: describeGap(gap), remedy };
-    }),
-    ...seen.timelines
-      .filter(({ fulls }) => fulls.length === 0)
+    ...gaps(inventory)
+      .filter(isMeant)
+      .map((gap): Finding => {
+        const remedy =
+          'It was deleted or never captured. Bring it back from a copy, or see "Lost backups" in docs/operations/retention.md.';
+        return { id: 'gap', kind: 'partial', what: `timeline ${gap.timeline}`, why: describeGap(gap), remedy };
+      }),
+    ...inventory.timelines
+      .filter((found) => isMeant(found) && found.fulls.length === 0 && !hasExpired(found))
       .map((found): Finding => {
         const remedy = 'For a managed cluster, a full snapshot of it follows by itself; otherwise take one.';
         return {

@@ -45,7 +45,8 @@ async function repository(deletions: 'marker' | 'time' | 'unrecorded' = 'marker'
     if (view.kind !== 'read') throw new Error(`The versions are ${view.kind}`);
     return view;
   };
-  const keys = async (): Promise<string[]> => (await collect(store.list(''))).map(({ key }) => key);
+  const keys = async (): Promise<string[]> =>
+    (await collect(store.list(''))).map(({ key }) => key).filter((key) => !key.includes('/promise/'));
   const collectGarbage = async (): Promise<number> => {
     const policy = retentionPolicyOf({ maxBackups: 1, timeZone: 'UTC' });
     const options = { store, cluster, policy, orphanGraceMs: 0, graceMs: 0, now: () => bucket.nowMs };

@@ -24,13 +24,13 @@ const END_OBJECTS = 60;
 const MARK_LIFE_MS = 15 * 60_000;
 /** Limit of the compressed records that are kept for one cluster. Further ones are read each time. */
 const RECORD_BYTES_MAX = 2 * 1024 * 1024;
-const RECORD_KINDS = new Set(['manifest', 'proof', 'pin', 'mark', 'timeline']);
+const RECORD_KINDS = new Set(['manifest', 'proof', 'pin', 'mark', 'promise', 'timeline']);
 /** A cache is dropped after this time without use, as when its cluster has left the fleet. */
 const UNUSED_MS = 2 * 3_600_000;
 /** The services of a process that starts share a whole listing for this long. */
 const START_MS = 60_000;
 
-const CLUSTER_FOLDERS = ['hold', 'mark', 'pin', 'proof', 'writer'] as const;
+const CLUSTER_FOLDERS = ['hold', 'mark', 'pin', 'promise', 'proof', 'writer'] as const;
 const PARTS = [...CLUSTER_FOLDERS, 'deleted', 'delta', 'full', 'lease', 'timeline'] as const;
 type Part = (typeof PARTS)[number];
 

@@ -1,0 +1,19 @@
+import { restorableRanges } from '../../repository/coverage.ts';
+import type { PromiseRecord } from '../../repository/promise-record.ts';
+import { lostSpans, promiseOf } from '../../repository/promised.ts';
+import { subtract } from '../../repository/spans.ts';
+import { mergeTimelines } from './beyond-policy.ts';
+import type { CopyPlan, CopySides } from './copy-plan.ts';
+
+/**
+ * Returns what the target promises after a copy, or undefined if it needs no new record. What the source has thinned or the copy has left
+ * out is no loss there. What either side had lost stays one. Pure.
+ */
+export function promiseOfCopy({ source, target }: CopySides, { timelines }: CopyPlan): PromiseRecord | undefined {
+  const after = { ...target.inventory, timelines: mergeTimelines(timelines, target.inventory.timelines) };
+  const missing = lostSpans(after);
+  const leftOut = subtract(missing, [...lostSpans(source.inventory), ...lostSpans(target.inventory)]);
+  const [theirs, ours] = [target, source].map(({ inventory }) => inventory.promise?.record);
+  if (leftOut.length === 0 && (theirs !== undefined || ours === undefined)) return undefined;
+  return promiseOf(after, [...restorableRanges(after), ...subtract(missing, leftOut)], (theirs ?? ours)?.fulls ?? []);
+}

@@ -1,0 +1,64 @@
+import { chains } from '../../repository/coverage.ts';
+import { reachedMsOf } from '../../repository/full-times.ts';
+import type { Inventory } from '../../repository/inventory.ts';
+import type { PromiseRecord } from '../../repository/promise-record.ts';
+import { lostSpans, promiseOf } from '../../repository/promised.ts';
+import { intersect, type Span } from '../../repository/spans.ts';
+import { clockOf } from './kept-chains.ts';
+import type { RetentionPolicy } from './policy.ts';
+import { wantedFulls } from './wanted-fulls.ts';
+import { windowNeeds } from './window.ts';
+
+/**
+ * Returns what a repository promises after a collection: all that is left, and the lost revisions that the policy would still keep. The
+ * rules are applied as if the lost fulls were there, so a loss ends when its backups would have expired. Pure.
+ */
+export function nextPromise(
+  inventory: Inventory,
+  left: readonly Span[],
+  { policy, nowMs, acceptsLosses }: { policy: RetentionPolicy; nowMs: number; acceptsLosses?: boolean | undefined },
+): PromiseRecord {
+  const lost = acceptsLosses === true ? [] : lostSpans(inventory);
+  const { windowMs, deltaRetention } = policy;
+  const clock = clockOf(inventory, nowMs);
+  const startMs = clock.agingMs - windowMs;
+  const fulls = countedFulls(inventory, lost);
+  const wanted = wantedFulls(
+    fulls.map(({ reachedMs }, index) => ({ key: String(index), reachedMs })),
+    policy,
+    clock,
+  );
+  const isRecent = (full: (typeof fulls)[number]): boolean =>
+    full === fulls.at(-1) || (windowMs > 0 && full.reachedMs > startMs);
+  const kept = fulls.filter((full, index) => wanted.has(String(index)) || isRecent(full));
+  const due = kept.map((full) => ({
+    timeline: full.timeline,
+    from: full.revision,
+    to: deltaRetention === 'with-base' || isRecent(full) ? Infinity : full.revision,
+  }));
+  if (windowMs > 0 && lost.length > 0) {
+    const chainsOf = new Map(inventory.timelines.map((one) => [one.timeline, chains(one)]));
+    const needs = windowNeeds(inventory, chainsOf, { startMs, windowMs, keptFulls: new Set() });
+    for (const [timeline, { from }] of needs) due.push({ timeline, from, to: Infinity });
+    // A timeline that has lost all its fulls has no needs. It reaches into the window if the next one began there.
+    for (const { timeline, record } of inventory.timelines) {
+      const isInside = Date.parse(record?.startedAt ?? '') > startMs && !chainsOf.get(timeline - 1)?.length;
+      if (isInside) due.push({ timeline: timeline - 1, from: 1, to: Infinity });
+    }
+  }
+  return promiseOf(inventory, [...left, ...intersect(lost, due)], kept);
+}
+
+/** Returns the fulls that the rules count and the recorded ones that are lost, in the order of an inventory. */
+function countedFulls({ timelines, promise }: Inventory, lost: readonly Span[]): PromiseRecord['fulls'] {
+  const present = timelines
+    .flatMap(({ fulls }) => fulls)
+    .filter(({ manifest }) => manifest.interim !== true)
+    .map((full) => ({ timeline: full.timeline, revision: full.revision, reachedMs: reachedMsOf(full) }));
+  const missing = (promise?.record?.fulls ?? []).filter(({ timeline, revision }) =>
+    lost.some((span) => span.timeline === timeline && span.from <= revision && revision <= span.to),
+  );
+  return [...present, ...missing].sort(
+    (left, right) => left.timeline - right.timeline || left.revision - right.revision,
+  );
+}

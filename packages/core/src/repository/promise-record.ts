@@ -1,0 +1,96 @@
+import { randomBytes } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
+import { z } from 'zod';
+import {
+  decodeDocument,
+  DOCUMENT_BYTES_MAX,
+  encodeDocument,
+  LaterFormatError,
+  type DocumentKind,
+} from '../base/checked-json.ts';
+import { countField, revisionField, timelineField } from '../base/document-fields.ts';
+import { isEtcdOpsError, orError } from '../base/errors.ts';
+import { lazily } from '../base/lazily.ts';
+import { collect } from '../storage/common/collect.ts';
+import type { ObjectStore } from '../storage/common/object-store.ts';
+import { clusterPrefix } from './object-key.ts';
+import { parseRetentionKey, retentionRecordId, retentionRecordKey } from './retention-key.ts';
+
+/** `promise`: what retention or a copy has left restorable. It tells history that was thinned on purpose from history that is lost. */
+const promiseRecordSchema = lazily(() =>
+  z.object({
+    version: z.literal(1),
+    kind: z.literal('promise'),
+    /** Up to `through`, only the `spans` of a timeline are promised. All that it has captured after that is, too. */
+    timelines: z.array(z.object({ timeline: timelineField(), through: countField() })),
+    spans: z.array(z.object({ timeline: timelineField(), from: revisionField(), to: revisionField() })),
+    /** The fulls that the rules keep, so that they can say how long the loss of one matters. */
+    fulls: z.array(z.object({ timeline: timelineField(), revision: revisionField(), reachedMs: countField() })),
+  }),
+);
+export type PromiseRecord = z.infer<ReturnType<typeof promiseRecordSchema>>;
+
+export interface StoredPromise {
+  /** Ascending. Only the last one counts. */
+  keys: string[];
+  /** It is absent if the last one cannot be read. */
+  record?: PromiseRecord;
+  isOfLaterFormat?: boolean;
+}
+
+const KIND: DocumentKind<PromiseRecord> = {
+  name: 'promise',
+  version: 1,
+  schema: promiseRecordSchema,
+  damage: 'MANIFEST_DAMAGED',
+};
+
+export async function listPromises(
+  store: ObjectStore,
+  cluster: string,
+  signal: AbortSignal | undefined,
+): Promise<string[]> {
+  const listed = await collect(store.list(`${clusterPrefix(cluster)}promise/`, signal && { signal }));
+  return listed.map(({ key }) => key).filter((key) => parseRetentionKey(key) !== undefined);
+}
+
+/**
+ * Reads the newest of the listed promises. One that is damaged counts as absent, and the next collection replaces it.
+ * @throws EtcdOpsError STORE_..., CANCELLED.
+ */
+export async function readPromise(
+  store: ObjectStore,
+  keys: string[],
+  signal: AbortSignal | undefined,
+): Promise<StoredPromise | undefined> {
+  if (keys.length === 0) return undefined;
+  try {
+    const body = await store.get(keys.at(-1)!, { bytesMax: DOCUMENT_BYTES_MAX, ...(signal && { signal }) });
+    return { keys, record: decodeDocument(KIND, body) };
+  } catch (error) {
+    if (!isEtcdOpsError(error) || !['MANIFEST_DAMAGED', 'LIMIT_EXCEEDED', 'STORE_NOT_FOUND'].includes(error.code)) {
+      throw error;
+    }
+    return { keys, isOfLaterFormat: error instanceof LaterFormatError };
+  }
+}
+
+/**
+ * Stores a promise under a new name, which also works where no object can be replaced.
+ * @throws EtcdOpsError STORE_...
+ */
+export async function writePromise(
+  store: ObjectStore,
+  { cluster, promise: earlier }: { cluster: string; promise?: StoredPromise },
+  record: PromiseRecord,
+  nowMs: number,
+): Promise<void> {
+  if (earlier?.isOfLaterFormat === true || isDeepStrictEqual(earlier?.record, record)) return;
+  // The name must sort last, even if the clock of the last writer was ahead.
+  const lastMs = Number.parseInt(parseRetentionKey(earlier?.keys.at(-1) ?? '')?.id ?? '0', 10);
+  const id = retentionRecordId(Math.max(nowMs, lastMs + 1), randomBytes(4).toString('hex'));
+  await store.put(retentionRecordKey({ kind: 'promise', cluster, id }), encodeDocument(KIND, record));
+  // A reader may just have listed the last one, so it stays until the next change. One that is locked does no harm.
+  const replaced = earlier?.keys.slice(0, earlier.record === undefined ? undefined : -1) ?? [];
+  if (replaced.length > 0) await orError(() => store.delete(replaced));
+}
