@@ -24,6 +24,7 @@ export const NIGHTLY_FILES: Readonly<Record<string, string>> = {
   'members/members.e2e': 'members/advice.e2e',
   'mirror/mirror-faults.e2e': 'mirror/mirror-orders.e2e',
   'mirror/mirror.e2e': 'mirror/mirror-orders.e2e',
+  'model/years.slow': 'model/model',
   'other-tools/older-etcd-ops-faults.e2e': 'other-tools/older-etcd-ops-commands.e2e',
   'packages/bootstrap.e2e': 'packages/npm-package.e2e',
   'real-node/chart.e2e': 'operator/operator.e2e',

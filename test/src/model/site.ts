@@ -1,0 +1,79 @@
+import { FaultyStore } from './faulty-store.ts';
+
+export const HOUR_MS = 3_600_000;
+export const DAY_MS = 24 * HOUR_MS;
+
+/** One revision of the cluster. Each exists once, so that sets can hold it. */
+export interface Point {
+  timeline: number;
+  revision: number;
+  timeMs: number;
+}
+
+export interface Policy {
+  keepLast: number;
+  keepDaily?: number;
+  pointInTimeWindowMs?: number;
+}
+
+/** A store, and what its users may expect of it by the manual. Nothing here uses the product's planning. */
+export class Site {
+  readonly store = new FaultyStore();
+  promised = new Set<Point>();
+  /** What was restored at the last check. */
+  restorable = new Set<Point>();
+  /** The points that a deletion has cost. */
+  lost = new Set<Point>();
+  /** The points that a finished collection has seen up to its newest full, so that their loss cannot go unnoticed. */
+  recorded = new Set<Point>();
+  readonly pins = new Map<string, Point>();
+  /** The timelines with a fault that no listing shows, and the first revision that it touches. */
+  readonly spoiledFrom = new Map<number, number>();
+  /** A fault or an unfinished operation justifies a complaint. */
+  mayComplain = false;
+  /** The fulls that somebody else deleted. The rules still count them. */
+  readonly lostFulls: Point[] = [];
+
+  /** The promised points that were restored at the last check. */
+  get fulfilled(): Point[] {
+    return [...this.promised].filter((point) => this.restorable.has(point));
+  }
+
+  isSpoiled({ timeline, revision }: Point): boolean {
+    return revision >= (this.spoiledFrom.get(timeline) ?? Infinity);
+  }
+
+  spoil(timeline: number, revision: number): void {
+    this.spoiledFrom.set(timeline, Math.min(revision, this.spoiledFrom.get(timeline) ?? Infinity));
+    this.mayComplain = true;
+  }
+
+  fullAt(manifestKey: string): Point {
+    const text = this.store.objects.get(manifestKey)!.body.toString();
+    const manifest = JSON.parse(text) as Point & { createdAt: string; seenAt?: string };
+    return { ...manifest, timeMs: Date.parse(manifest.seenAt ?? manifest.createdAt) };
+  }
+
+  fulls(): Point[] {
+    return this.store.keys(/\/full\/.*json$/).map((key) => this.fullAt(key));
+  }
+
+  /** Gives up the promises that the policy does not make. */
+  applyPolicy({ keepLast, keepDaily, pointInTimeWindowMs: windowMs }: Policy): void {
+    const fulls = [...this.fulls(), ...this.lostFulls].sort(compare);
+    const days = new Map(fulls.map((full) => [Math.floor(full.timeMs / DAY_MS), full]));
+    const kept = [...fulls.slice(-keepLast), ...(keepDaily === undefined ? [] : [...days.values()].slice(-keepDaily))];
+    const withDeltas = windowMs === undefined ? kept : fulls.slice(-1);
+    const pinned = new Set(this.pins.values());
+    const isKept = (point: Point): boolean =>
+      pinned.has(point) ||
+      point.timeMs > Date.now() - (windowMs ?? 0) ||
+      kept.some((full) => compare(full, point) === 0) ||
+      withDeltas.some(({ timeline, revision }) => timeline === point.timeline && revision <= point.revision);
+    this.promised = new Set([...this.promised].filter(isKept));
+  }
+}
+
+export function compare(left: Point, right: Point): number {
+  return left.timeline - right.timeline || left.revision - right.revision;
+}
