@@ -32,8 +32,8 @@ const inventoryOf = (fulls: object[], deltas: object[]): Inventory =>
     damaged: [],
   }) as unknown as Inventory;
 
-/** Refuses every read, so that times come from the names of the deltas. */
-const store = { get: () => Promise.reject(new Error('nothing is to be read')) } as unknown as ObjectStore;
+/** Its objects cannot be decoded, so that times come from the names of the deltas. */
+const store = { get: () => Promise.resolve(Buffer.alloc(10)) } as unknown as ObjectStore;
 const compactAt = async (inventory: Inventory, keepHistory: string, nowMs: number): Promise<number> => {
   const { signal } = new AbortController();
   const plan = await planCompaction({ keepHistory }, { store, inventory, identities: undefined, nowMs, signal });
