@@ -32,7 +32,7 @@ jobs:
           - bin/nightly new-hosts
           - bin/nightly blank-hosts
           - bin/nightly fuzz
-          - bin/mutate retention
+          - bin/mutate retention restorable
           - bin/mutate operator mirror selection
           - bin/mutate --every 3 rights replay
           - bin/mutate --every 3 hosts undo

@@ -12,10 +12,18 @@ export const AREAS: Readonly<Record<string, Area>> = {
   retention: {
     files: inFolder(
       'packages/core/src/operations/retention',
-      'plan-retention kept-chains decide-deltas decide-leases window wanted-fulls superseded',
+      'plan-retention kept-chains decide-deltas decide-leases window wanted-fulls',
       'collect stage-removal apply-collection remove-objects keep-last-state superseded-pins hold hold-plan',
     ),
     tests: ['packages/core/src/operations/retention/*.test.ts'],
+  },
+  restorable: {
+    files: inFolder(
+      'packages/core/src',
+      'repository/overlaps repository/promised repository/promise-record repository/spans',
+      'operations/retention/next-promise operations/copy/promise-of-copy operations/copy/renew-cluster-record',
+    ),
+    tests: ['test/src/model/model.test.ts', 'packages/core/src/operations/{copy,merge,retention}/*.test.ts'],
   },
   operator: {
     files: [

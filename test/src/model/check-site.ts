@@ -50,10 +50,11 @@ export async function checkSite(world: World, site: Site): Promise<void> {
   }
 }
 
-/** Until a collection has seen them, the oldest and the newest backups can vanish without a trace. */
+/** Until a collection has seen them, earlier timelines and the ends of the current one can vanish without a trace. */
 function isVisible({ recorded, pins, restorable }: Site, point: Point): boolean {
   const others = [...restorable].filter(({ timeline }) => timeline === point.timeline);
   const isBetween =
     others.length > 0 && others[0]!.revision < point.revision && point.revision < others.at(-1)!.revision;
-  return isBetween || recorded.has(point) || [...pins.values()].includes(point);
+  const isCurrent = point.timeline === [...restorable].at(-1)?.timeline;
+  return (isBetween && isCurrent) || recorded.has(point) || [...pins.values()].includes(point);
 }

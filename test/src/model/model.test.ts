@@ -106,6 +106,16 @@ test('the first collection clears the history that an earlier release has thinne
   await takeAndCheck(world, ['gc', THINNED]);
 });
 
+test('an earlier timeline that an earlier release has thinned is no problem, unless it has lost a pin', async () => {
+  using world = new World();
+  await play(world, ...DAYS, ['restore', 1], NEXT_DAY, CAPTURE, ['gc', THINNED], ['pin', 0]);
+  const { store } = world.sites.main;
+  await store.delete(store.keys(/\/promise\//));
+  expect((await healthOf(world)).gaps).toEqual([]);
+  await take(world, ['remove', 'full', 0]);
+  expect((await healthOf(world)).gaps).toEqual([{ timeline: 1, after: 5, before: 7 }]);
+});
+
 test('a collection during a reading is no loss', async () => {
   using world = new World();
   await play(world, ...DAYS, ['gc', WEEK]);

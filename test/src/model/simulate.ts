@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect } from 'vitest';
+import { checkSite } from './check-site.ts';
 import { DAY_MS, HOUR_MS, type Policy } from './site.ts';
 import { take, takeAndCheck, type Step } from './steps.ts';
 import { World } from './world.ts';
@@ -63,7 +64,10 @@ export async function simulateDays(days: number, rules: Policy, provesOn: (day: 
     const steps: Step[] = [['merge', {}], ['capture', 1], ['copy', 'all'], ['capture', 2], ['full']];
     if (provesOn(day)) steps.push(['prove']);
     steps.push(['gc', rules, { graceMs: HOUR_MS }], ['gc', rules, { at: 'copy' }]);
-    for (const step of steps) await (day % 90 === 89 || day === days - 1 ? takeAndCheck : take)(world, step);
+    for (const step of steps) await take(world, step);
+    if (day % 60 === 59 || day === days - 1) {
+      for (const site of Object.values(world.sites)) await checkSite(world, site);
+    }
     const peak = peaks[day < days / 2 ? 0 : 1];
     for (const [name, { store }] of Object.entries(world.sites)) {
       for (const [kind, keys] of Map.groupBy(store.objects.keys(), (key) => `${name} ${key.split('/').at(-2)}`)) {

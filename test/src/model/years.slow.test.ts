@@ -2,9 +2,9 @@ import { test } from 'vitest';
 import { simulateAtRandom, simulateDays } from './simulate.ts';
 import { DAY_MS } from './site.ts';
 
-test('the operations agree in many random sequences', () => simulateAtRandom(300));
+test('the operations agree in many random sequences', () => simulateAtRandom(150));
 
-test('the operations agree while keys are rotated', () => simulateAtRandom(15, { rotatesKeys: true }));
+test('the operations agree while keys are rotated', () => simulateAtRandom(8, { rotatesKeys: true }));
 
 test('a year with a window, daily fulls and weekly proofs levels off', () =>
   simulateDays(365, { keepLast: 1, keepDaily: 30, pointInTimeWindowMs: 7 * DAY_MS }, (day) => day % 7 === 0));

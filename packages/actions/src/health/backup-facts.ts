@@ -7,6 +7,7 @@ import {
   lostStates,
   restorableRanges,
   seenMsAtOrBelow,
+  type Gap,
   type Identities,
   type Inventory,
   type LostState,
@@ -107,11 +108,13 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
     recipients: writer?.recipients ?? (await readRecordedRecipients(found)),
     differingHost: recordDiffers(found, writer?.recipients) ? hostname() : undefined,
     end: end && { revision: end.to, timeMs: future.length === 0 ? (end.toTimeMs ?? 0) : lastSeenMs(dated!, end) },
-    gaps: gaps(inventory, nowMs).map(({ timeline: own, after, before }) => {
-      if (own !== timeline?.timeline) return { timeline: own, after, before };
-      const sinceMs = ranges.find(({ to }) => to === after)?.toTimeMs;
-      return { after, before, since: sinceMs === undefined ? undefined : new Date(sinceMs).toISOString() };
-    }),
+    gaps: gaps(inventory, nowMs)
+      .filter((gap) => gap.timeline === timeline?.timeline || isRecorded(gap, inventory))
+      .map(({ timeline: own, after, before }) => {
+        if (own !== timeline?.timeline) return { timeline: own, after, before };
+        const sinceMs = ranges.find(({ to }) => to === after)?.toTimeMs;
+        return { after, before, since: sinceMs === undefined ? undefined : new Date(sinceMs).toISOString() };
+      }),
     later: later && describeLater(later),
     damaged: [...inventory.damaged, ...(chain?.damaged ?? [])],
     proven: proven && { full: proven.record.full, to: proven.provenTo, timeMs: Date.parse(proven.record.provedAt) },
@@ -134,6 +137,14 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
   if (decryption === undefined) return facts;
   const opens = await canOpenNewest(store, inventory.cluster, decryption.identities, { inventory, signal });
   return { ...facts, opens: { ...opens, hasIdentity: decryption.identities !== undefined } };
+}
+
+/** Up to 0.6, the holes of earlier timelines were no problem. They become one only by a record, so that an upgrade raises no alarm. */
+function isRecorded({ timeline, after, before = Infinity }: Gap, { promise, retention }: Inventory): boolean {
+  const isPinned = retention?.pins.some(
+    ({ record }) => record.timeline === timeline && after < record.revision && record.revision < before,
+  );
+  return promise?.record !== undefined || isPinned === true;
 }
 
 /** Returns the recorded recipients, or undefined if the record names a file of them, because that file is on another host. */

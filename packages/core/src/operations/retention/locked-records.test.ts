@@ -64,8 +64,8 @@ test('holds, pins and marks end although Azure deletes no locked blob, and go wh
 
   const before = container.server.count('GetBlob');
   expect(await container.inventory()).toMatchObject({ retention: { pins: [], holds: [], marks: [] }, damaged: [] });
-  // Of the four records, only the pin is read beside the manifest.
-  expect(container.server.count('GetBlob') - before).toBe(2);
+  // Of the four records, only the pin is read beside the manifest and the promise.
+  expect(container.server.count('GetBlob') - before).toBe(3);
   expect(await container.records()).toHaveLength(4);
   const versioned = Object.assign(store, { versions: store.versions! });
   expect((await findForeignChanges(versioned, { cluster, nowMs: now() })).changes).toEqual([]);
