@@ -133,6 +133,16 @@ test('of many processes that lock a directory at the same moment one succeeds', 
   expect(await readdir(dir.path)).toEqual([]);
 });
 
+test('a holder whose pid cannot be seen from here keeps its lock', async (context) => {
+  if (process.platform !== 'linux') context.skip('Only Linux has containers.');
+  await using dir = tempDir();
+  const lock = await lockStateDir(dir.path);
+  await writeFile(dir.file('daemon.lock.1'), JSON.stringify({ pid: 4_000_000, start: 'x' }));
+  await expect(lockStateDir(dir.path)).rejects.toThrow('another container');
+  await lock.release();
+  await (await lockStateDir(dir.path)).release();
+});
+
 function codeOfError(error: unknown): string {
   return isEtcdOpsError(error) ? error.code : String(error);
 }

@@ -1,5 +1,7 @@
 import { EtcdOpsError, UNKNOWN_START } from '@etcd-ops/core';
+import { spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
+import { closeSync, openSync } from 'node:fs';
 import { link, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
@@ -15,15 +17,39 @@ const TRIES_MAX = 10;
 
 /**
  * Ensures that only one daemon uses a state directory. nats-server itself locks nothing, and two servers on one store diverge silently.
- *
- * A lock is the file `daemon.lock.<n>` with its holder's pid and start time. It is stale when that process is gone, also after SIGKILL. A
- * stale lock is not removed but superseded by n + 1, which only one process can create: if stale files were removed first, a second process
- * could remove the new lock of the first. A process that finds a higher number after creating its own was late and yields to that holder.
- *
- * Processes are looked up on this machine only, so a directory shared between machines is not protected.
+ * A directory that is shared between machines is not protected.
  * @throws EtcdOpsError STATE_DIR_LOCKED naming the holder
  */
 export async function lockStateDir(stateDir: string): Promise<StateLock> {
+  await using locks = new AsyncDisposableStack();
+  if (isLockedByKernel(locks.adopt(openSync(stateDir, 'r'), closeSync))) {
+    await liveOrHighest(stateDir);
+    throw locked(stateDir, 'a process that is starting, or runs in another container');
+  }
+  locks.adopt(await createLockFile(stateDir), (lock) => lock.release());
+  const held = locks.move();
+  return { release: () => held.disposeAsync() };
+}
+
+/**
+ * Tries flock(2), which all containers of a machine see, and returns true if another process holds it. Node lacks that call, but a lock
+ * belongs to the open file, so it stays with this process after flock(1) has ended. Without that program, only the lock file protects.
+ */
+function isLockedByKernel(descriptor: number): boolean {
+  const { status, stderr } = spawnSync('flock', ['-n', '3'], {
+    stdio: ['ignore', 'ignore', 'pipe', descriptor],
+    env: { PATH: '/usr/bin:/bin' },
+  });
+  // A conflict is silent, unlike a file system without locks.
+  return status === 1 && stderr.length === 0;
+}
+
+/**
+ * A lock is the file `daemon.lock.<n>` with its holder's pid and start time. It is stale when that process is gone, also after SIGKILL. A
+ * stale lock is not removed but superseded by n + 1, which only one process can create: if stale files were removed first, a second process
+ * could remove the new lock of the first. A process that finds a higher number after creating its own was late and yields to that holder.
+ */
+async function createLockFile(stateDir: string): Promise<StateLock> {
   const start = await processStart(process.pid);
   if (start === undefined) {
     throw new EtcdOpsError('DISK_FAILED', { message: 'This process cannot be found in /proc or by ps' });
