@@ -115,7 +115,8 @@ export { replayLog, type ReplayedLog } from './operations/replay/replay-log.ts';
 export { readV2Keys } from './operations/v2-store/read-v2-keys.ts';
 export { type V2Key } from './operations/v2-store/v2-tree.ts';
 export { LocalStore } from './storage/local/local-store.ts';
-export { cancelled, pause, steadyClock, systemClock, type Clock } from './base/clock.ts';
+export { cancelled, monotonicMs, pause, steadyClock, systemClock, type Clock } from './base/clock.ts';
+export { pollUntil, repeatEvery } from './base/waiting.ts';
 export {
   isRetriable,
   retry,
@@ -348,6 +349,7 @@ export { markedKeys } from './repository/read-retention-records.ts';
 export { decodeHold, decodeMark, decodePin, type PinRecord } from './repository/retention-records.ts';
 export { applyCollection, type CollectionReport } from './operations/retention/apply-collection.ts';
 export { planCollection, type Collection, type CollectionOptions } from './operations/retention/collect.ts';
+export { openDisputes, pinDispute, type Dispute } from './operations/retention/disputes.ts';
 export { holdObjects } from './operations/retention/hold.ts';
 export { keepLastState } from './operations/retention/keep-last-state.ts';
 export { createPin, removePin } from './operations/retention/pin.ts';

@@ -45,6 +45,8 @@ export { ALONE, runUntilSignal, type Beside } from './run/run-until-signal.ts';
 export { warnOfLocalStores } from './run/warn-of-local-stores.ts';
 export { warnOfPlainText } from './run/warn-of-plain-text.ts';
 export { FenceFiles } from './fence/fence-files.ts';
+export { isPossibleOrigin } from './fence/possible-origin.ts';
+export { compareStoredEnd } from './fence/stored-end.ts';
 export { readFenceProblems, readHostFilesProblems } from './run/host-problems.ts';
 export { sealControlPlaneFiles } from './run/control-plane-files.ts';
 export { readSealedFiles, renewSealedFiles } from './run/sealed-files.ts';

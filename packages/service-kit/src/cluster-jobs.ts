@@ -1,5 +1,5 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { isEtcdOpsError } from '@etcd-ops/core';
+import { isEtcdOpsError, monotonicMs } from '@etcd-ops/core';
 import { systemClock, type Clock } from './clock.ts';
 import type { ClusterRegistry } from './cluster-registry.ts';
 import type { Logger } from './logger.ts';
@@ -58,7 +58,7 @@ async function keepRunning(
   { job, logger, clock = systemClock }: ClusterJobsOptions,
 ): Promise<void> {
   for (let attempt = 1; !signal.aborted; attempt++) {
-    const startedMs = clock.now();
+    const startedMs = monotonicMs(clock);
     try {
       await job(spec, signal);
       return;
@@ -70,7 +70,7 @@ async function keepRunning(
         return;
       }
       // After a long successful run, the pause is short again.
-      if (clock.now() - startedMs > RESTART_DELAY_MS_MAX) attempt = 1;
+      if (monotonicMs(clock) - startedMs > RESTART_DELAY_MS_MAX) attempt = 1;
       const delayMs = retryDelayMs(attempt, { delayMs: RESTART_DELAY_MS, delayMsMax: RESTART_DELAY_MS_MAX });
       logger.error({ cluster: spec.name, error, delayMs }, 'The job of a cluster failed and is restarted');
       await clock.sleep(delayMs, signal).catch(() => undefined);

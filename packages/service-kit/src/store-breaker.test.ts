@@ -59,7 +59,7 @@ test('a process that was stopped for a minute does not blame the store', async (
   const { clock, breaker, changes } = setUp({ latencyMs: 3_000 });
   breaker.noteRequest();
   await clock.advance(2_500);
-  clock.step(60_000);
+  clock.skip(60_000);
   await clock.advance(10_000);
   expect(changes).toEqual([]);
 });
@@ -91,9 +91,9 @@ test('the outage of a shared store names no object of another cluster', async ()
   store.stat = (key) => Promise.reject(new EtcdOpsError('STORE_UNREACHABLE', { message: `Reading ${key} failed` }));
   using breakers = new StoreBreakers({ openStore: async () => store, logger: testLogger('test'), clock });
   const spec = { provider: 'S3' as const, bucket: 'one' };
-  breakers.of(spec, 'payroll')!.noteRequest()(REFUSED);
+  breakers.of(spec, 'payroll').noteRequest()(REFUSED);
   await clock.advance(10_000);
-  expect(breakers.of(spec, 'shop')!.outage()).toMatchObject({
+  expect(breakers.of(spec, 'shop').outage()).toMatchObject({
     code: 'STORE_UNREACHABLE',
     message: 'S3 one is unavailable',
   });

@@ -1,4 +1,4 @@
-import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, isEtcdOpsError, monotonicMs } from '@etcd-ops/core';
 import type { Clock } from './clock.ts';
 
 export interface BreakerOptions {
@@ -42,12 +42,12 @@ export class StoreBreaker {
 
   constructor(options: BreakerOptions) {
     this.#options = options;
-    this.#askedMs = options.clock.now();
+    this.#askedMs = monotonicMs(options.clock);
   }
 
   /** Returns why the breaker is open, or undefined while it is closed. */
   outage(): EtcdOpsError | undefined {
-    this.#askedMs = this.#options.clock.now();
+    this.#askedMs = monotonicMs(this.#options.clock);
     return this.#outage;
   }
 
@@ -90,9 +90,9 @@ export class StoreBreaker {
   async #probeUntilAnswered(): Promise<void> {
     const { clock, signal } = this.#options;
     const answers = this.#answers;
-    const beganMs = clock.now();
+    const beganMs = monotonicMs(clock);
     for (let probes = 1; answers === this.#answers; probes++) {
-      if (clock.now() - Math.max(beganMs, this.#askedMs) > UNUSED_MS) {
+      if (monotonicMs(clock) - Math.max(beganMs, this.#askedMs) > UNUSED_MS) {
         this.#hasLastFailed = false;
         this.#outage = undefined;
         return;

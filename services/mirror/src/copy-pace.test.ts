@@ -12,7 +12,7 @@ test('a copy runs at full speed, and at half of the time while another client wr
   expect(answered(15)).toEqual([3, 1]);
   pace.sending();
   expect(answered(16, 500)).toEqual([20, 1]);
-  clock.step(5_000);
+  clock.skip(5_000);
   pace.sending();
   expect(answered(17)).toEqual([0, 4]);
 });

@@ -1,4 +1,4 @@
-import type { Clock } from '@etcd-ops/core';
+import { monotonicMs, type Clock } from '@etcd-ops/core';
 
 /** Transactions in flight at a target that no other client writes to. */
 const AT_ONCE_MAX = 4;
@@ -36,12 +36,12 @@ export class CopyPace {
   answered(revision: number, tookMs: number): number {
     if (revision > this.#expected) {
       this.#expected = revision;
-      this.#sharedUntilMs = this.#clock.now() + SHARED_MS;
+      this.#sharedUntilMs = monotonicMs(this.#clock) + SHARED_MS;
     }
     return this.#isShared ? Math.min(tookMs, PAUSE_MS_MAX) : 0;
   }
 
   get #isShared(): boolean {
-    return this.#clock.now() < this.#sharedUntilMs;
+    return monotonicMs(this.#clock) < this.#sharedUntilMs;
   }
 }

@@ -1,4 +1,4 @@
-import { scanKeyValue, type Clock } from '@etcd-ops/core';
+import { monotonicMs, scanKeyValue, type Clock } from '@etcd-ops/core';
 import type { EtcdKeys, Watch } from '@etcd-ops/etcd-client';
 import { watchedRange, type KeyMapping } from '@etcd-ops/etcd-client/mirror-records';
 
@@ -82,9 +82,9 @@ export class ForeignWrites implements Disposable {
 
   /** Waits until everything up to a revision was looked at, at most for a time. */
   async reach(revision: number, timeoutMs: number): Promise<boolean> {
-    const deadline = this.#clock.now() + timeoutMs;
+    const deadline = monotonicMs(this.#clock) + timeoutMs;
     while (!this.#hasReached(revision) && !this.#stop.signal.aborted) {
-      if (this.#clock.now() >= deadline) return false;
+      if (monotonicMs(this.#clock) >= deadline) return false;
       this.#watch?.requestProgress();
       await new Promise<void>((resolve) => {
         this.#onMoved = () => void (this.#hasReached(revision) && resolve());

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { describeError, type Clock } from '@etcd-ops/core';
+import { describeError, monotonicMs, repeatEvery, type Clock } from '@etcd-ops/core';
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
 import { signOfLifePrefix, type SignOfLife } from '@etcd-ops/etcd-client/mirror-records';
 
@@ -39,7 +39,7 @@ export class Heartbeat implements AsyncDisposable {
   constructor(options: HeartbeatOptions) {
     this.#options = options;
     this.#key = Buffer.from(`${signOfLifePrefix(options.name)}${randomBytes(8).toString('hex')}`);
-    this.#progressMs = options.clock.now();
+    this.#progressMs = monotonicMs(options.clock);
   }
 
   /** MUST be called only once the mirror may write to its target. Further calls have no effect. */
@@ -47,13 +47,15 @@ export class Heartbeat implements AsyncDisposable {
     if (this.#beating !== undefined) return;
     this.progress();
     const first = this.#beat();
-    this.#beating = first.then(async () => await this.#run());
+    this.#beating = first.then(() =>
+      repeatEvery(() => this.#beat(), { everyMs: BEAT_MS, clock: this.#options.clock, signal: this.#stop.signal }),
+    );
     await first;
   }
 
   /** Records that the mirror has written changes, or has seen that none are due. */
   progress(): void {
-    this.#progressMs = this.#options.clock.now();
+    this.#progressMs = monotonicMs(this.#options.clock);
     this.#failure = undefined;
   }
 
@@ -68,15 +70,6 @@ export class Heartbeat implements AsyncDisposable {
     // Without the signal of the mirror, which is aborted by now. If this fails, the lease runs out.
     const options = { signal: AbortSignal.timeout(REVOKE_MS_MAX) };
     await this.#options.keys.revokeLease(this.#lease, options).catch(() => undefined);
-  }
-
-  async #run(): Promise<void> {
-    const { signal } = this.#stop;
-    for (;;) {
-      await this.#options.clock.sleep(BEAT_MS, signal).catch(() => undefined);
-      if (signal.aborted) return;
-      await this.#beat();
-    }
   }
 
   async #beat(): Promise<void> {
@@ -98,7 +91,7 @@ export class Heartbeat implements AsyncDisposable {
   #sign(): SignOfLife {
     const { clock, pollMs, isCopying } = this.#options;
     const limitMs = this.#failure === undefined ? STALL_MS + pollMs : FAILING_MS;
-    const isStalled = !isCopying() && clock.now() - this.#progressMs > limitMs;
+    const isStalled = !isCopying() && monotonicMs(clock) - this.#progressMs > limitMs;
     return { version: 1, isStalled, failure: isStalled ? this.#failure : undefined };
   }
 }

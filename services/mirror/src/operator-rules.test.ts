@@ -20,6 +20,7 @@ const BEGAN_MS = Date.UTC(2026, 1);
 beforeEach(() => {
   let nowMs = BEGAN_MS;
   vi.spyOn(systemClock, 'now').mockImplementation(() => nowMs);
+  vi.spyOn(systemClock, 'monotonic').mockImplementation(() => nowMs);
   vi.spyOn(systemClock, 'sleep').mockImplementation(async (ms) => void (nowMs += ms));
 });
 afterEach(() => vi.restoreAllMocks());

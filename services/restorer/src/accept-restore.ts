@@ -8,7 +8,7 @@ import {
   type RestoreRequest,
   type RestoreTask,
 } from '@etcd-ops/bus';
-import { type Clock, isEtcdOpsError } from '@etcd-ops/core';
+import { isEtcdOpsError, monotonicMs, type Clock } from '@etcd-ops/core';
 import { queue } from './accept-request.ts';
 import type { RequestHost } from './plan-of-request.ts';
 import { MEMBERS_MS_MAX, preflightRestore } from './preflight-restore.ts';
@@ -49,7 +49,7 @@ export async function acceptRestore(
 ): Promise<RestoreAnswer> {
   const { context, memory } = host;
   const { ops, clock, logger } = context;
-  const beganMs = clock.now();
+  const beganMs = monotonicMs(clock);
   const follow = (id: string, waitMs: number): Promise<JobState> =>
     awaitEnd(() => readJob(id, context, memory, signal), { clock, untilMs: beganMs + waitMs, signal });
   const answerRepetition = async (): Promise<RestoreAnswer | undefined> => {
@@ -107,10 +107,10 @@ async function preflightAfterFirstFull(
   signal: AbortSignal,
 ): ReturnType<typeof preflightRestore> {
   const { bus, clock } = host.context;
-  const untilMs = clock.now() + (request.wait === true ? FIRST_FULL_MS_MAX : 0);
+  const untilMs = monotonicMs(clock) + (request.wait === true ? FIRST_FULL_MS_MAX : 0);
   for (let hasFullEnded = false; ;) {
     const checked = await preflightRestore(request, host, signal);
-    if (checked.task.refusal?.code !== 'NO_BACKUP' || hasFullEnded || clock.now() >= untilMs) return checked;
+    if (checked.task.refusal?.code !== 'NO_BACKUP' || hasFullEnded || monotonicMs(clock) >= untilMs) return checked;
     hasFullEnded = (await lastDone(bus).get(lastDoneKey('full', request.cluster))) !== undefined;
     if (!hasFullEnded) await clock.sleep(POLL_MS_MAX, signal);
   }
@@ -126,7 +126,7 @@ export async function awaitEnd(
   let job: JobState = { state: 'waiting' };
   for (
     let pauseMs = POLL_MS_MIN;
-    clock.now() < untilMs && !signal.aborted;
+    monotonicMs(clock) < untilMs && !signal.aborted;
     pauseMs = Math.min(pauseMs * 1.2, POLL_MS_MAX)
   ) {
     try {

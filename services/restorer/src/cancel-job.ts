@@ -7,6 +7,7 @@ import {
   type ApiEndpoint,
   type JobAnswer,
 } from '@etcd-ops/bus';
+import { monotonicMs } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import type { ProgressMemory } from './progress-memory.ts';
 import { isPending, readJob } from './read-job.ts';
@@ -35,7 +36,7 @@ async function cancelJob(
   signal: AbortSignal,
 ): Promise<JobAnswer> {
   const { clock, logger } = context;
-  const untilMs = clock.now() + END_MS_MAX;
+  const untilMs = monotonicMs(clock) + END_MS_MAX;
   let job = await readJob(id, context, memory, signal);
   if (!isPending(job)) return job;
   const requests = cancellations(job.kind === 'restore' ? context.ops : context.bus);
@@ -45,7 +46,7 @@ async function cancelJob(
   do {
     await clock.sleep(POLL_MS, signal);
     job = await readJob(id, context, memory, signal);
-  } while (isPending(job) && clock.now() < untilMs);
+  } while (isPending(job) && monotonicMs(clock) < untilMs);
   // Its worker may have finished without seeing the request.
   if (job.state === 'done') await requests.delete(key);
   return job;

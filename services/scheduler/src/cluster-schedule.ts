@@ -85,10 +85,21 @@ async function scheduleDeltas(catchUps: CatchUpLoop, options: ClusterScheduleOpt
   const jitter = (): number =>
     jitterMs(spec.name, { clusters: options.fleetSize(), jitterMsMax: deltaPeriodMs, periodMs: deltaPeriodMs });
   let afterMs = clock.now();
+  let highestMs = afterMs;
   let failing = false;
   /** Stream sequence up to which a delta was requested. */
   let requestedSequence: number | undefined;
-  for await (const pollAtMs of ticks(periodSchedule(pollMs), { clock, signal, afterMs, delayMs: jitter })) {
+  for await (const pollAtMs of ticks(periodSchedule(pollMs), {
+    clock,
+    signal,
+    afterMs,
+    delayMs: jitter,
+    mayRepeat: true,
+  })) {
+    // The clock may have been set back.
+    afterMs = Math.min(afterMs, pollAtMs);
+    const isRepeatedTime = pollAtMs <= highestMs;
+    highestMs = Math.max(highestMs, pollAtMs);
     const tickMs = dueTick(period, afterMs, pollAtMs);
     gauges.nextTick.set({ cluster: spec.name, kind: 'delta' }, (period.next(pollAtMs) ?? 0) / 1_000);
     try {
@@ -111,7 +122,11 @@ async function scheduleDeltas(catchUps: CatchUpLoop, options: ClusterScheduleOpt
         occasion: `sequence-${cutSequence}`,
         deadlineMs: 0,
       };
-      await dispatcher.dispatch({ ...order, tickMs }, signal);
+      // The queue would drop a tick that it has seen before the clock was set back.
+      await dispatcher.dispatch(
+        { ...order, ...(isRepeatedTime ? { occasion: `again-${pollAtMs}` } : { tickMs }) },
+        signal,
+      );
     } catch (error) {
       if (isEtcdOpsError(error, 'CANCELLED')) throw error;
       // An outage is logged once, not every second; the tick stays due.

@@ -63,6 +63,16 @@ describe('ticks', () => {
     await ended;
   });
 
+  it('pauses no repeatable tick after a small step back', async () => {
+    const clock = new ManualClock(100_000);
+    const { seen, stop, ended } = follow({ clock, mayRepeat: true });
+    clock.step(-90_000);
+    await clock.advance(3_000);
+    expect(seen.map(({ tick }) => tick)).toEqual([12_000, 13_000]);
+    stop.abort();
+    await ended;
+  });
+
   it('is the same for two schedulers whose clocks and starts differ', async () => {
     const schedule = cronSchedule('*/20 * * * *');
     const start = Date.parse('2026-11-20T09:03:00Z');

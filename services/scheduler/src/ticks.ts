@@ -13,6 +13,8 @@ export interface TicksOptions {
   afterMs: number;
   /** Added to each tick. Read anew each time, because it depends on the size of the fleet. */
   delayMs?: () => number;
+  /** Ticks are repeated after any step back of the clock, for work that does no harm when it is done twice. */
+  mayRepeat?: boolean;
   /** Called when a tick is due, before it is given. */
   onDue?: () => void;
 }
@@ -26,7 +28,7 @@ export async function* ticks(schedule: Schedule, options: TicksOptions): AsyncGe
   let { afterMs } = options;
   while (!signal.aborted) {
     const nowMs = clock.now();
-    if (nowMs < afterMs - CLOCK_STEP_MS) afterMs = nowMs;
+    if (nowMs < afterMs - (options.mayRepeat === true ? 0 : CLOCK_STEP_MS)) afterMs = nowMs;
     const due = dueTick(schedule, afterMs, nowMs - delayMs());
     if (due !== undefined) {
       afterMs = due;

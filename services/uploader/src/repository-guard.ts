@@ -4,6 +4,7 @@ import {
   describeError,
   isAtSameAddress,
   membershipFields,
+  monotonicMs,
   nextMembership,
   otherWriters,
   RepositoryClaim,
@@ -124,8 +125,9 @@ async function isCapturedByWriter(
   { spec, store, clock, signal }: GuardedFull,
 ): Promise<boolean> {
   if (!compared || !isWatched) return false;
-  const deadline = clock.now() + Math.min(2 * spec.snapshots.deltaPeriodMs + GUEST_WAIT_MS.extra, GUEST_WAIT_MS.max);
-  while (clock.now() < deadline) {
+  const deadline =
+    monotonicMs(clock) + Math.min(2 * spec.snapshots.deltaPeriodMs + GUEST_WAIT_MS.extra, GUEST_WAIT_MS.max);
+  while (monotonicMs(clock) < deadline) {
     await clock.sleep(GUEST_WAIT_MS.poll, signal);
     const head = await repositoryHead(await withFreshEnd(store, spec.name), spec.name);
     if (head?.timeline !== timeline) return false;

@@ -8,16 +8,25 @@ interface Sleeper {
 
 /** A clock that stands still until a test moves it. */
 export class ManualClock implements Clock {
-  #elapsedMs = 0;
-  #offsetMs: number;
+  #elapsedMs: number;
+  #offsetMs = 0;
   #sleepers: Sleeper[] = [];
 
   constructor(nowMs = 0) {
-    this.#offsetMs = nowMs;
+    this.#elapsedMs = nowMs;
   }
 
   now(): number {
     return this.#elapsedMs + this.#offsetMs;
+  }
+
+  monotonic(): number {
+    return this.#elapsedMs;
+  }
+
+  /** Lets time pass without waking a sleeper. */
+  skip(ms: number): void {
+    this.#elapsedMs += ms;
   }
 
   /** Number of pending sleeps: tests wait for them before they move the clock. */

@@ -1,4 +1,4 @@
-import { describeError, EtcdOpsError } from '@etcd-ops/core';
+import { describeError, EtcdOpsError, monotonicMs } from '@etcd-ops/core';
 import type { EtcdAccess, EtcdCluster } from '@etcd-ops/etcd-client';
 import { isRetriable, type Clock, type Logger } from '@etcd-ops/service-kit';
 import { formatBytes, type LocalizedText } from '@etcd-ops/texts';
@@ -108,14 +108,14 @@ class DefragRun {
       en: `defragmenting ${shown(member)}, which needs ${formatBytes(neededBytes)} of free disk`,
       zh: `正在对 ${member.name} 做碎片整理，需要 ${formatBytes(neededBytes)} 磁盘空间`,
     });
-    const startedMs = clock.now();
+    const startedMs = monotonicMs(clock);
     // Without the signal: giving up the call would not stop etcd, and we must know when it has finished.
     await defragmentMember(
       this.#reader.clientOf(member),
       { name: member.name, neededBytes },
       { timeoutMs: defragTimeoutMs },
     );
-    const durationMs = clock.now() - startedMs;
+    const durationMs = monotonicMs(clock) - startedMs;
     this.#done.add(member.id);
     const view = await this.#awaitHealthy(`after defragmenting ${shown(member)}`, () => true);
     const bytesAfter = view.members.find(({ id }) => id === member.id)?.status?.dbBytes ?? 0;
@@ -153,11 +153,11 @@ class DefragRun {
   /** Waits until every member is healthy and the condition holds. It runs after each step of a defragmentation. */
   async #awaitHealthy(when: string, holds: (view: ClusterView) => boolean): Promise<ClusterView> {
     const { clock, recoveryTimeoutMs, limits, signal } = this.#options;
-    const deadlineMs = clock.now() + recoveryTimeoutMs;
+    const deadlineMs = monotonicMs(clock) + recoveryTimeoutMs;
     for (;;) {
       const { view, problems } = await this.#checkHealth(limits.lagEntriesMax);
       if (view !== undefined && problems.length === 0 && holds(view)) return view;
-      if (clock.now() >= deadlineMs) {
+      if (monotonicMs(clock) >= deadlineMs) {
         const shownProblems = problems.length === 0 ? ['the leadership did not move'] : problems;
         throw this.#refused([`not well within ${recoveryTimeoutMs} ms ${when}`, ...shownProblems]);
       }

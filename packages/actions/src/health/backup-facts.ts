@@ -5,8 +5,10 @@ import {
   describeLater,
   gaps,
   lostStates,
+  openDisputes,
   restorableRanges,
   seenMsAtOrBelow,
+  type Dispute,
   type Gap,
   type Identities,
   type Inventory,
@@ -51,6 +53,7 @@ export interface BackupFacts {
   failedProof?: { at?: string | undefined; problem?: string | undefined } | undefined;
   /** The occasions on which the cluster lost its data, each with the last backed-up state before the loss. */
   lost: LostState[];
+  dispute?: Dispute | undefined;
   /** The objects of the newest timeline that are dated in the future. */
   future: { key: string; timeMs: number }[];
   /** The number of expired objects that the store refused to delete. */
@@ -120,6 +123,7 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
     proven: proven && { full: proven.record.full, to: proven.provenTo, timeMs: Date.parse(proven.record.provedAt) },
     failedProof: failedProof(inventory, proofs),
     lost: lostStates(inventory),
+    dispute: openDisputes(inventory).at(-1),
     future,
     refusedDeletions: (inventory.retention?.marks ?? []).flatMap(({ record }) => record.refused ?? []).length,
     alarmPins: alarmPins(inventory.retention?.pins ?? [], nowMs),

@@ -29,6 +29,7 @@ export function judgeRepository(backups: BackupFacts, context: RepositoryContext
     ...judgeAlarmPins(backups, context.nowMs),
     ...judgeRecord(backups, context.nowMs),
   ];
+  if (backups.dispute !== undefined) problems.push({ id: 'repository-disputed', facts: backups.dispute });
   const recipients = lockedOut(backups);
   if (recipients.length > 0) problems.push({ id: 'recipients-changed', facts: { recipients } });
   // After a change of the settings, the full that mends the chain also updates the record.

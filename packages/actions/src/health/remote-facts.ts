@@ -4,6 +4,10 @@ import type { HealthFacts } from './health-facts.ts';
 import { OUTAGE_IDS } from './problems/problem-rules.ts';
 
 const NOTICES_BYTES_MAX = 1024 * 1024;
+/** A daemon asks etcd more often than this, so a record with an older answer shows that etcd was silent. */
+const ANSWER_AGE_MS_MAX = 30_000;
+/** An outage may be dated a little before etcd's last answer. */
+const OUTAGE_MS_MIN = 10_000;
 
 /**
  * Reads the backup daemon's state from the repository, for a standby or a workstation that cannot query the daemon. `writers` are the
@@ -17,7 +21,7 @@ export async function readRemoteFacts(
 ): Promise<Pick<HealthFacts, 'writerHead' | 'found' | 'alertedOutage'>> {
   const writer = writers.find((entry) => entry.record.state === 'writes' && isLiveWriter(entry, Date.now()));
   const firing = writers.length === 0 ? [] : await readFiringAlerts(store, cluster);
-  const outage = firing.find(({ id }) => OUTAGE_IDS.includes(id));
+  const outage = firing.find((alert) => OUTAGE_IDS.includes(alert.id) && !isEtcdBack(alert, writers));
   const alertedOutage = outage && { since: outage.beganAt, isOfRecovery: outage.command.includes('--resume') };
   if (writer === undefined) return { alertedOutage };
   const { headRevision: revision, seenAt: at } = writer.record;
@@ -27,6 +31,13 @@ export async function readRemoteFacts(
     writerHead: revision === undefined ? undefined : { revision, at },
     found: since === undefined ? [] : [{ id: 'alerts-undelivered', since, facts: {} }],
   };
+}
+
+/** A daemon that stops soon after an outage leaves its alert open, but its record shows that etcd has answered since. */
+function isEtcdBack({ beganAt, command }: LoggedAlert, writers: readonly WriterEntry[]): boolean {
+  const last = writers.toSorted((left, right) => left.modifiedAtMs - right.modifiedAtMs).at(-1)!;
+  const earliestMs = Math.max(Date.parse(beganAt) + OUTAGE_MS_MIN, last.modifiedAtMs - ANSWER_AGE_MS_MAX);
+  return !command.includes('--resume') && Date.parse(last.record.seenAt) > earliestMs;
 }
 
 /** A daemon records each alert in the repository before it sends it. An empty list is no evidence of health, or of a delivery. */

@@ -23,17 +23,17 @@ function etcdWithLeases(count: number) {
 }
 
 test('pages share a long listing of leases, until one of them changes a lease', async () => {
-  vi.useFakeTimers({ toFake: ['Date'], now: Date.parse('2026-12-20T03:12:00Z') });
+  vi.useFakeTimers({ toFake: ['Date', 'performance'], now: Date.parse('2026-12-20T03:12:00Z') });
   try {
     const { leases, calls } = etcdWithLeases(250);
     const [first, second] = await Promise.all([leases.list(), leases.list()]);
     expect(first).toMatchObject({ asOf: '2026-12-20T03:12:00.000Z', more: 0 });
     expect(first.leases[0]).toEqual({ id: '10', ttl: 30, granted: 60, keys: 1, examples: ['a'] });
     expect(second).toEqual(first);
-    vi.setSystemTime('2026-12-20T03:12:09Z');
+    vi.advanceTimersByTime(9_000);
     await leases.list();
     expect(calls).toHaveLength(251);
-    vi.setSystemTime('2026-12-20T03:12:11Z');
+    vi.advanceTimersByTime(2_000);
     expect(await leases.list()).toMatchObject({ asOf: '2026-12-20T03:12:11.000Z' });
     expect(calls).toHaveLength(2 * 251);
     await leases.act({ action: 'grant', ttl: 60 });

@@ -25,12 +25,12 @@ export class LeaseAdmin {
   /** Returns the leases that end first, as they were at `asOf`. */
   async list(): Promise<LiveLeases> {
     const known = this.#listed;
-    if (known !== undefined && Date.now() < known.untilMs) return await known.leases;
+    if (known !== undefined && performance.now() < known.untilMs) return await known.leases;
     const listed = { untilMs: Infinity, leases: this.#read() };
     this.#listed = listed;
     try {
       const answer = await listed.leases;
-      listed.untilMs = Date.now() + answer.leases.length * FRESH_MS_PER_LEASE;
+      listed.untilMs = performance.now() + answer.leases.length * FRESH_MS_PER_LEASE;
       return answer;
     } catch (error) {
       listed.untilMs = 0;

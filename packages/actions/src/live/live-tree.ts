@@ -1,4 +1,4 @@
-import { keyAfter, prefixRange, type KeyRange } from '@etcd-ops/core';
+import { keyAfter, monotonicMs, prefixRange, type KeyRange } from '@etcd-ops/core';
 import type { TreePage } from '../browse/schemas/moments.ts';
 import { type Child, childOf, endOfChild, itemOf, type TreeOptions } from '../browse/keys/key-tree.ts';
 
@@ -20,7 +20,7 @@ export async function liveTree(
   { pageMsMax = PAGE_MS_MAX } = {},
 ): Promise<TreePage> {
   const { from: start, to } = prefixRange(prefix);
-  const endsMs = Date.now() + pageMsMax;
+  const endsMs = monotonicMs() + pageMsMax;
   const children: Child[] = [];
   let from = after === undefined ? start : endOfChild(after, separator);
   while (from !== undefined) {
@@ -28,7 +28,7 @@ export async function liveTree(
     for await (const { key } of moment.keys({ from, to })) {
       let child = children.at(-1);
       if (child === undefined || !holds(child, key)) {
-        if (child !== undefined && (children.length === limit || Date.now() > endsMs)) {
+        if (child !== undefined && (children.length === limit || monotonicMs() > endsMs)) {
           return { ...pageOf(children, prefix), next: child.start.toString('base64url') };
         }
         children.push((child = childOf(key, prefix.length, separator)));

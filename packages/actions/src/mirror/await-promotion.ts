@@ -1,4 +1,4 @@
-import { EtcdOpsError, systemClock } from '@etcd-ops/core';
+import { EtcdOpsError, monotonicMs, systemClock } from '@etcd-ops/core';
 import { hasReachedEnd } from '@etcd-ops/etcd-client/mirror-records';
 import type { LocalizedText } from '@etcd-ops/texts';
 import type { LoadedMirror } from './mirror-context.ts';
@@ -19,10 +19,10 @@ export async function awaitPromotion(context: LoadedMirror): Promise<void> {
     await source.catchUp(target.checkpoint!);
     return void (await target.load());
   }
-  const deadline = systemClock.now() + waitMs;
-  let moved = { revision: target.checkpointRevision, atMs: systemClock.now(), isJudged: false };
+  const deadline = monotonicMs() + waitMs;
+  let moved = { revision: target.checkpointRevision, atMs: monotonicMs(), isJudged: false };
   while (target.orders.promotedMs === undefined) {
-    const nowMs = systemClock.now();
+    const nowMs = monotonicMs();
     if (target.checkpointRevision !== moved.revision) {
       moved = { revision: target.checkpointRevision, atMs: nowMs, isJudged: false };
     }

@@ -1,4 +1,4 @@
-import { EtcdOpsError, openLosses, type Inventory, type LostState } from '@etcd-ops/core';
+import { EtcdOpsError, openDisputes, openLosses, type Inventory, type LostState } from '@etcd-ops/core';
 import { formatCount, formatTime, type LocalizedText } from '@etcd-ops/texts';
 
 /**
@@ -8,6 +8,7 @@ import { formatCount, formatTime, type LocalizedText } from '@etcd-ops/texts';
  * @throws EtcdOpsError LOSS_OPEN
  */
 export function refuseOpenLoss(inventory: Inventory): void {
+  refuseOpenDispute(inventory);
   const losses = openLosses(inventory);
   if (losses.length === 0) return;
   const { before, now } = losses[0]!;
@@ -22,6 +23,26 @@ export function refuseOpenLoss(inventory: Inventory): void {
       zh: `${choices.map(({ zh }) => zh).join('')}--timeline ${now.timeline} 只恢复此后写入的内容。`,
     },
     facts: { timeline: before.timeline, revision: before.revision, newest: now.timeline },
+  });
+}
+
+/** The newest backups may be those of a clone, and only a person knows which etcd is the real one. */
+function refuseOpenDispute(inventory: Inventory): void {
+  const dispute = openDisputes(inventory).at(-1);
+  if (dispute === undefined) return;
+  const { host, rival, pin, timeline, revision } = dispute;
+  const newest = inventory.timelines.findLast(({ fulls }) => fulls.length > 0)?.timeline ?? timeline;
+  throw new EtcdOpsError('LOSS_OPEN', {
+    message: {
+      en: `The hosts ${host} and ${rival} have stored different etcds as ${inventory.cluster}, so a history must be chosen`,
+      zh: `主机 ${host} 与 ${rival} 把不同的 etcd 都保存为 ${inventory.cluster}，因此必须选择一段历史`,
+    },
+    remedy: {
+      en: `--timeline ${timeline} --revision ${revision} restores what ${host} had before ${rival} took over. --timeline ${newest} restores the newest backup, and \`etcd-ops unpin ${pin}\` makes that the default again.`,
+      zh: `--timeline ${timeline} --revision ${revision} 恢复 ${host} 在被 ${rival} 接管之前的状态。--timeline ${newest} 恢复最新的备份；\`etcd-ops unpin ${pin}\` 可让它重新成为默认。`,
+    },
+    cause: new Error('One of them is a copy, and the newest backup may be its own.'),
+    facts: { timeline, revision, newest, rival, whyZh: '其中一个是副本，最新的备份可能来自它。' },
   });
 }
 

@@ -1,4 +1,4 @@
-import { chains, systemClock } from '@etcd-ops/core';
+import { chains, monotonicMs, systemClock } from '@etcd-ops/core';
 import type { BackupRepository } from '../reads/read-context.ts';
 import { waitMsOf, type LocalRollbackContext, type RollbackRequest } from './rollback-request.ts';
 
@@ -38,9 +38,9 @@ export async function awaitBackups(
   const readEnd = async (): Promise<BackupsEnd> => endOfBackups((await backups.repository(true))!);
   let end = await readEnd();
   if (end.revision < revision) await beforeWait?.();
-  const endsMs = Date.now() + Math.min(waitMsOf(request), end.hasDeltas ? Infinity : FIRST_DELTA_MS);
+  const endsMs = monotonicMs() + Math.min(waitMsOf(request), end.hasDeltas ? Infinity : FIRST_DELTA_MS);
   if (end.revision < revision) onProgress?.({ phase: 'await-backups' });
-  while (end.revision < revision && Date.now() < endsMs) {
+  while (end.revision < revision && monotonicMs() < endsMs) {
     await backups.flush?.();
     await systemClock.sleep(POLL_MS, signal);
     end = await readEnd();

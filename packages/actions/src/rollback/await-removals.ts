@@ -1,4 +1,4 @@
-import { keyText, retry, systemClock } from '@etcd-ops/core';
+import { keyText, monotonicMs, retry, systemClock } from '@etcd-ops/core';
 import { awaitedBy, readLifecycle } from '@etcd-ops/kubernetes/objects';
 import type { RollbackRemoval } from '@etcd-ops/undo/rollback';
 import { openValue, type LiveKey, type ReadableStore } from '@etcd-ops/undo/undelete';
@@ -39,7 +39,7 @@ export async function awaitRemovals(
     );
     return then === undefined || now === undefined ? planned.createRevision === current.createRevision : then === now;
   };
-  const endsMs = Date.now() + waitMs;
+  const endsMs = monotonicMs() + waitMs;
   const createdAgain: { key: string }[] = [];
   let waiting = removals;
   for (let round = 0; ; round++) {
@@ -52,7 +52,7 @@ export async function awaitRemovals(
       if (one.isGenerated !== true) createdAgain.push({ key: keyText(one.key) });
       return false;
     });
-    if (waiting.length === 0 || Date.now() >= endsMs) {
+    if (waiting.length === 0 || monotonicMs() >= endsMs) {
       const remaining = waiting.map((one) => {
         const { stored } = openValue(one.key, findLive(one)!.value, encryption);
         return {

@@ -1,4 +1,4 @@
-import { keyText, retry, systemClock } from '@etcd-ops/core';
+import { keyText, monotonicMs, retry, systemClock } from '@etcd-ops/core';
 import { containerKeys } from '@etcd-ops/undo/deletions';
 import { hasDeletionTimestamp, isDefaultAccount, ownersOf, readLifecycle } from '@etcd-ops/kubernetes/objects';
 import type { TargetStore, UndeleteOptions, UndeleteStep } from '@etcd-ops/undo/undelete';
@@ -33,7 +33,7 @@ export async function readBack(
     return theirs !== undefined && (theirs.isBeingDeleted || (ours !== undefined && ours.uid !== theirs.uid));
   };
   const hasObjects = steps.some(({ object }) => object !== undefined);
-  const endsMs = Date.now() + SETTLE_MS_MAX;
+  const endsMs = monotonicMs() + SETTLE_MS_MAX;
   const gone = new Set<UndeleteStep>();
   const changedAgain: { key: string }[] = [];
   for (let known = -1; known < gone.size;) {
@@ -49,7 +49,7 @@ export async function readBack(
         changedAgain.push({ key: keyText(step.key) });
       }
     }
-    if (!hasObjects || Date.now() >= endsMs) break;
+    if (!hasObjects || monotonicMs() >= endsMs) break;
   }
   const vanished = await explainVanished([...gone], { cluster, saved, encryption });
   return { verified: steps.length - gone.size - changedAgain.length, vanished, changedAgain };

@@ -1,4 +1,4 @@
-import { EtcdOpsError, keyText, systemClock, type TimelineInventory } from '@etcd-ops/core';
+import { EtcdOpsError, keyText, monotonicMs, systemClock, type TimelineInventory } from '@etcd-ops/core';
 import {
   BackupHistory as History,
   findDeletions,
@@ -25,7 +25,7 @@ import { SelectionError } from '../selection/selection-error.ts';
 import { namingOtherRegistries, registriesBeside } from './other-registries.ts';
 import type { TargetCluster } from './target-cluster.ts';
 import { clusterIdsOf, type UndeleteBackups } from './undelete-backups.ts';
-import { type BackupRepository } from '../reads/read-context.ts';
+import type { BackupRepository } from '../reads/read-context.ts';
 import { wordsOf, type UndeleteRequest } from './undelete-request.ts';
 import type { OnUndeleteProgress, UndeleteResult } from './undelete-result.ts';
 import type { BackupsWait } from './undo-plan.ts';
@@ -219,7 +219,7 @@ export async function backupsReach(
   if (history.timeline.deltas.length === 0 || skipsWait === true) return false;
   await beforeWait?.();
   onProgress?.({ phase: 'await-backups' });
-  for (const endsMs = Date.now() + BACKUPS_WAIT_MS; Date.now() < endsMs;) {
+  for (const endsMs = monotonicMs() + BACKUPS_WAIT_MS; monotonicMs() < endsMs;) {
     await backups.flush?.();
     await systemClock.sleep(BACKUPS_POLL_MS, signal);
     const newest = (await backups.repository(true))!.inventory.timelines.at(-1)!;

@@ -1,4 +1,4 @@
-import { isEtcdOpsError, systemClock } from '@etcd-ops/core';
+import { isEtcdOpsError, monotonicMs, systemClock } from '@etcd-ops/core';
 import { requestFields } from './undelete-request.ts';
 import type { OnUndeleteProgress, UndeleteProgress } from './undelete-result.ts';
 import type { HeldPlan, RemoteUndoContext, UndoContext, UndoPlan, UndoRequest, UndoResult } from './undo-plan.ts';
@@ -56,10 +56,10 @@ export class UndoPreparation<
   }
 
   async run(request: Request): Promise<UndoPlan<Request, Result>> {
-    const endsMs = Date.now() + this.#dialog.waitMs;
+    const endsMs = monotonicMs() + this.#dialog.waitMs;
     for (let plan = await this.#plan(request); ; plan = await this.#planAgain(plan)) {
       if (await this.#keepVolumes(plan)) continue;
-      if (Date.now() >= endsMs) return plan;
+      if (monotonicMs() >= endsMs) return plan;
       if (!this.#awaitsClaims(plan.result) && !this.#awaitsNamespaces(plan.result)) return plan;
       await systemClock.sleep(POLL_MS, this.#context.signal);
     }

@@ -156,6 +156,11 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
     expect(ticks).toEqual(['2026-11-20T06:20:00Z', '2026-11-20T06:40:00Z']);
     const last = await lastDone(bus).get(lastDoneKey('gc', 'a'));
     expect(last?.value).toMatchObject({ ok: true, tick: '2026-11-20T06:40:00Z', summary: { removed: 3 } });
+
+    // The clock was far ahead for one tick.
+    await bring('2126-11-20T07:00:00Z', 'ahead');
+    await bring('2026-11-20T07:00:00Z', 'set back');
+    await eventually(() => ticks.length === 4);
   });
 
   test('tasks of one tick have the same id in all clusters, and each is done and recorded in the history', async (context) => {

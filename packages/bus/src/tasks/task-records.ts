@@ -119,7 +119,7 @@ export class TaskRecords {
     const key = lastDoneKeyOf(task);
     for (let attempt = 1; attempt <= CAS_TRIES_MAX; attempt++) {
       const found = attempt === 1 && before !== undefined ? before : await readable(this.#lastDone.get(key));
-      const tick = newest(found?.value.tick, done.ok ? done.tick : undefined);
+      const tick = nextTick(found?.value.tick, done);
       const { tick: _, ...rest } = done;
       const value: LastDone = { ...rest, ...(tick === undefined ? {} : { tick }) };
       // An unreadable document is overwritten without a comparison.
@@ -165,21 +165,23 @@ export function withoutWaiting(record: AttemptState | undefined): AttemptState {
 
 /**
  * Returns whether the record of the last finished task covers this one. The queue may redeliver finished tasks: after a server crash, even
- * acknowledged ones.
+ * acknowledged ones. A tick in the future covers no earlier one, because it was done before the clock was set back.
  */
-export function isAlreadyDone(task: Task, last: LastDone | undefined): boolean {
+export function isAlreadyDone(task: Task, last: LastDone | undefined, nowMs: number): boolean {
   if (last === undefined) return false;
   if (last.ok && last.taskId === task.id) return true;
-  return task.tick !== undefined && last.tick !== undefined && Date.parse(task.tick) <= Date.parse(last.tick);
+  const [tickMs, doneMs] = [Date.parse(task.tick ?? ''), Date.parse(last.tick ?? '')];
+  return tickMs === doneMs || (tickMs < doneMs && doneMs <= nowMs);
 }
 
 function lastDoneKeyOf(task: TaskAddress): string {
   return lastDoneKey(task.kind, task.cluster, task.kind === 'copy' ? task.destination : undefined);
 }
 
-function newest(left: string | undefined, right: string | undefined): string | undefined {
-  if (left === undefined || right === undefined) return left ?? right;
-  return Date.parse(left) >= Date.parse(right) ? left : right;
+function nextTick(before: string | undefined, { ok, tick, finishedAt }: LastDone): string | undefined {
+  if (!ok || tick === undefined) return before;
+  const beforeMs = Date.parse(before ?? '');
+  return beforeMs >= Date.parse(tick) && beforeMs <= Date.parse(finishedAt) ? before : tick;
 }
 
 /** These documents are only additional information: one of another version must not stop the work. */

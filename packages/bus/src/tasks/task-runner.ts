@@ -150,7 +150,7 @@ export class TaskRunner<K extends Task['kind']> {
       Promise.all([this.#records.takeOverAttempts(task), this.#records.lastDoneOf(task), cancel.poll()]),
     );
     const lastDone = before?.value;
-    if (isAlreadyDone(task, lastDone)) {
+    if (isAlreadyDone(task, lastDone, this.#options.now())) {
       this.#unreported.forget(task);
       if (earlier !== undefined) await this.#records.forgetAttempts(task);
       await delivery.ack();

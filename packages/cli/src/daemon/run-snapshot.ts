@@ -9,7 +9,7 @@ import {
 import { readUrlWarnings } from '@etcd-ops/scheduler';
 import type { NotifyOptions } from '../options/alarm-options.ts';
 import type { WithFilesOptions } from '../options/host-files-options.ts';
-import { type IdentityOptions } from '../options/packing-options.ts';
+import type { IdentityOptions } from '../options/packing-options.ts';
 import type { RehearsalOptions } from '../options/rehearsal-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
@@ -24,6 +24,7 @@ import {
   announceDefaultStorage,
   checkEtcd,
   DaemonMonitor,
+  FenceFiles,
   finishStateMove,
   HostFilesAlert,
   HostFilesBackup,
@@ -77,7 +78,12 @@ export async function runSnapshot(options: SnapshotOptions, withCompanion = ALON
   // Report a typing error in a key now, not at the first backup.
   if (cluster.encryption !== undefined) await readRecipients(cluster.encryption);
   const identities = await identitiesAtStart(options, logger);
-  using hostFiles = await HostFilesBackup.open(options, { cluster, identities, logger });
+  using hostFiles = await HostFilesBackup.open(options, {
+    cluster,
+    identities,
+    logger,
+    fenceFiles: new FenceFiles(stateDir, cluster),
+  });
   const http = parseAddress(options.http);
   const nats = natsAccess(options);
   if (once) {
@@ -108,8 +114,11 @@ export async function runSnapshot(options: SnapshotOptions, withCompanion = ALON
   await alert.clear();
   void hostFiles?.follow(alert);
   const addMetrics = hostFiles === undefined ? undefined : alert.addTo;
-  registerDaemon({ stateDir, clusters: [cluster], nats, identityFiles: options.identityFile }, processEnvironment());
   const isStandby = options.standby === true;
+  registerDaemon(
+    { stateDir, clusters: [cluster], isStandby, nats, identityFiles: options.identityFile },
+    processEnvironment(),
+  );
   await using monitor = new DaemonMonitor({
     cluster,
     isStandby,

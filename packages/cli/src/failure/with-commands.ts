@@ -18,8 +18,8 @@ export function withCommands(error: unknown, command: Command, args: readonly st
   const remedy = { en: complete(given.en), zh: complete(given.zh) };
   const { code, message, facts, cause, retriable } = error;
   // LOSS_OPEN means that etcd lost data that an earlier timeline of the backups still has. Suggest the same call for that timeline, unless
-  // it contains a secret: `withoutSecrets` returns undefined when there is none to hide.
-  if (code === 'LOSS_OPEN' && withoutSecrets(args, command) === undefined) {
+  // it contains a secret: `withoutSecrets` returns undefined when there is none to hide. Between rival hosts, only the user can choose.
+  if (code === 'LOSS_OPEN' && facts['rival'] === undefined && withoutSecrets(args, command) === undefined) {
     const again = shellLine(['etcd-ops', ...call, '--timeline', String(facts['timeline'])]);
     remedy.en += ` To get the lost data back: \`${again}\`.`;
     remedy.zh += `找回丢失的数据：\`${again}\`。`;

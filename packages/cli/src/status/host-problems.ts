@@ -2,7 +2,8 @@ import { hostname } from 'node:os';
 import { readFingerprints, type HealthFacts, type HealthProblem } from '@etcd-ops/actions/health';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
-import { FenceFiles, readFenceProblems, readHostFilesProblems } from '@etcd-ops/daemon';
+import { FenceFiles, readDaemonRecord, readFenceProblems, readHostFilesProblems } from '@etcd-ops/daemon';
+import { specsOfStateDir } from '../store/daemon-specs.ts';
 
 /**
  * Returns the problems that `status` can find on a host whose backup daemon stands by or is down. `localSpec` is that daemon's
@@ -24,4 +25,12 @@ export async function findHostProblems(
   const lacksRecipient = configured !== undefined && inUse.some((recipient) => !configured.includes(recipient));
   const ofFiles = await readHostFilesProblems(stateDir);
   return lacksRecipient ? [{ id: 'recipients-differ', facts: { host: hostname() } }, ...ofFiles] : ofFiles;
+}
+
+/** Returns a problem if the standby of this host has ended, while another host backs the cluster up. */
+export function findStandbyProblems(cluster: string, stateDir: string): HealthProblem[] {
+  const isDown =
+    readDaemonRecord(stateDir)?.isDeadStandby === true &&
+    specsOfStateDir(stateDir).some(({ name }) => name === cluster);
+  return isDown ? [{ id: 'standby-down', facts: { host: hostname() } }] : [];
 }

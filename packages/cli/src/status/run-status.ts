@@ -45,7 +45,7 @@ import { describeCluster, withPinsLeft, type Status } from './cluster-status.ts'
 import { emptyNatsProblems, isNatsEmpty, rememberedClusters } from './empty-nats.ts';
 import { exposedStateNotes } from './exposed-state.ts';
 import { findRepositories, type FoundRepositories } from './find-repositories.ts';
-import { findHostProblems } from './host-problems.ts';
+import { findHostProblems, findStandbyProblems } from './host-problems.ts';
 import { isBackedUp, membersFromHere, type EtcdReach } from './members-from-here.ts';
 import { missingFilesNotes } from './missing-files.ts';
 import { renderStatus, type ShownCluster } from './render-status.ts';
@@ -54,6 +54,7 @@ import { hasBackups, type RepositoryReading } from './repository-status.ts';
 export interface StatusOptions
   extends RepositoryOptions, AsOfOptions, NatsOptions, OpsOptions, IdentityOptions, EtcdReach {
   stateDir?: string;
+  daemonStateDir?: string;
   verbose?: boolean;
   output: 'table' | 'json';
 }
@@ -186,6 +187,9 @@ async function storedCluster(reading: RepositoryReading, context: StatusContext)
   const isPresent = options.storeAsOf === undefined;
   const { members, compared } = isPresent && !context.isFleet ? await membersFromHere(reading, own, options) : {};
   const found = [...(reading.remote?.found ?? []), ...(await findHostProblems(own, backups, context.stateDir))];
+  if (isPresent && isBackedUp(reading)) {
+    found.push(...findStandbyProblems(name, options.stateDir ?? options.daemonStateDir ?? context.stateDir));
+  }
   const seenAt = reading.status.repository?.writer?.seenAt;
   const recovery = isPresent ? await findRecovery({ ...options, clusterName: name }, seenAt) : undefined;
   const facts = { ...reading.remote, recovery, backups, members, compared, found };

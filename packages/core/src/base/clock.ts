@@ -2,8 +2,10 @@ import { EtcdOpsError } from './errors.ts';
 
 /** Time source for code that waits or measures, so that tests can control it. */
 export interface Clock {
-  /** Milliseconds since the epoch. */
+  /** Milliseconds since the epoch, for timestamps, stored expiry dates and cron schedules. Durations use `monotonicMs`. */
   now(): number;
+  /** A clock whose time is never set may leave this out. */
+  monotonic?(): number;
   /** Resolves after `ms`. @throws EtcdOpsError CANCELLED as soon as the signal is aborted. */
   sleep(ms: number, signal?: AbortSignal): Promise<void>;
 }
@@ -13,6 +15,7 @@ const SLEEP_MS_MAX = 2 ** 31 - 1;
 
 export const systemClock: Clock = {
   now: () => Date.now(),
+  monotonic: () => performance.timeOrigin + performance.now(),
   // Written by hand, because the promise of node:timers/promises takes twice the memory, and a fleet has thousands of sleeping tasks.
   sleep(ms, signal) {
     if (signal?.aborted === true) return Promise.reject(cancelled(signal.reason));
@@ -32,7 +35,12 @@ export const systemClock: Clock = {
 };
 
 /** A monotonic clock for timeouts: it does not jump when the system's time is set. */
-export const steadyClock: Clock = { ...systemClock, now: () => performance.timeOrigin + performance.now() };
+export const steadyClock: Clock = { ...systemClock, now: () => monotonicMs() };
+
+/** Reads the time for durations and deadlines. It never jumps, but it may stand still while the machine is suspended. */
+export function monotonicMs(clock: Pick<Clock, 'now' | 'monotonic'> = systemClock): number {
+  return clock.monotonic?.() ?? clock.now();
+}
 
 export function cancelled(cause?: unknown): EtcdOpsError {
   return new EtcdOpsError('CANCELLED', {

@@ -1,4 +1,4 @@
-import { cancelled, systemClock, type Clock } from './clock.ts';
+import { cancelled, monotonicMs, systemClock, type Clock } from './clock.ts';
 import { isEtcdOpsError } from './errors.ts';
 
 export interface RetryOptions {
@@ -44,7 +44,7 @@ export async function retry<Result>(
   options: RetryOptions = {},
 ): Promise<Result> {
   const { signal, clock = systemClock, shouldRetry = isRetriable } = options;
-  const startedMs = clock.now();
+  const startedMs = monotonicMs(clock);
   let failedMs: number | undefined;
   for (let attemptNumber = 1; ; attemptNumber++) {
     if (isAborted(signal)) throw cancelled(signal?.reason);
@@ -54,7 +54,7 @@ export async function retry<Result>(
       if (isAborted(signal)) throw cancelled(error);
       if (!shouldRetry(error) || attemptNumber >= (options.attemptsMax ?? Infinity)) throw error;
       const delayMs = Math.max(retryDelayMs(attemptNumber, options), options.askedDelayMs?.(error) ?? 0);
-      const nowMs = clock.now();
+      const nowMs = monotonicMs(clock);
       failedMs ??= nowMs;
       if (nowMs - failedMs + delayMs > (options.deadlineMs ?? Infinity)) throw error;
       const elapsedMs = nowMs - startedMs;

@@ -324,3 +324,12 @@ test('a copied folder has no writer', async () => {
   const [entry] = await readWriters(store, CLUSTER, await listWriters(store, CLUSTER));
   expect(isLiveWriter(entry!, Date.now())).toBe(true);
 });
+
+test('a claim ends while the machine is suspended, although the monotonic clock stands still', async () => {
+  let nowMs = Date.now();
+  const claim = claimOf(FIRST, { clock: { ...clockWith(), now: () => nowMs }, monotonicMs: () => 0 });
+  await claim.take('unproven');
+  expect(claim.isHeld).toBe(true);
+  nowMs += TTL_MS;
+  expect(claim.isHeld).toBe(false);
+});

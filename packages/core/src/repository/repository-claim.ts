@@ -59,6 +59,8 @@ export class RepositoryClaim {
   readonly #monotonicMs: () => number;
   #since = '';
   #heldUntilMs = -Infinity;
+  /** How far the wall clock was ahead of the monotonic one when the record was last written or adopted. */
+  #wallAheadMs = 0;
   /** Whether this writer's record was written since it was adopted. */
   #isConfirmed = true;
   #writtenAtMs: number | undefined;
@@ -77,7 +79,8 @@ export class RepositoryClaim {
 
   /** Whether this writer's record is valid, so that no other writer can have started. */
   get isHeld(): boolean {
-    return this.#monotonicMs() < this.#heldUntilMs;
+    // The monotonic clock stands still while the machine is suspended, so either clock can end the lease.
+    return Math.max(this.#monotonicMs(), this.#options.clock.now() - this.#wallAheadMs) < this.#heldUntilMs;
   }
 
   /** Whether this writer waits: it was refused, and has not written since. */
@@ -88,6 +91,7 @@ export class RepositoryClaim {
   /** Uses an existing record: a listing showed one of this writer, of this age, and no other valid one. */
   adopt(ageMs: number): void {
     this.#isConfirmed = false;
+    this.#wallAheadMs = this.#options.clock.now() - this.#monotonicMs();
     this.#heldUntilMs = this.#monotonicMs() + this.#options.ttlMs() - ageMs;
   }
 
@@ -215,7 +219,7 @@ export class RepositoryClaim {
     const { store, onProblem } = this.#options;
     await this.#loadPreviousRecord(signal);
     const record = { ...this.#record(state), ...more };
-    const atMs = this.#monotonicMs();
+    const [atMs, wallMs] = [this.#monotonicMs(), this.#options.clock.now()];
     try {
       await store.put(writerKey(record), encodeWriter(record), signal === undefined ? {} : { signal });
       this.#writtenAtMs = atMs;
@@ -233,6 +237,7 @@ export class RepositoryClaim {
     }
     if (state !== 'writes') return;
     this.#heldUntilMs = atMs + record.ttlMs;
+    this.#wallAheadMs = wallMs - atMs;
     this.#isConfirmed = true;
     this.#firstTimeline = record.firstTimeline ?? record.timeline;
     this.#previousRecord = record;

@@ -2,7 +2,9 @@ import { eventsStream, isStreamMissing, positionKey, positions, type Bus, type C
 import { decodeClusterName, storePlace, type ObjectStore } from '@etcd-ops/core';
 import { ownProcess, type ServiceContext } from '@etcd-ops/service-kit';
 import { FenceFiles } from './fence-files.ts';
+import { FenceReview } from './fence-review.ts';
 import { fencedStore } from './fenced-store.ts';
+import { compareStoredEnd } from './stored-end.ts';
 import { WriterFence, type WriterFenceOptions } from './writer-fence.ts';
 
 type FenceOptions = Pick<WriterFenceOptions, 'writer' | 'onOutdated' | 'signal'>;
@@ -22,13 +24,16 @@ export function withFences(context: ServiceContext, options: FenceOptions): Serv
       const spec = fences.has(cluster) ? undefined : clusters.get(cluster);
       // A destination has no writer record, and gets only copies of the repository.
       if (spec === undefined || storePlace(spec.store) !== place) return fences.get(cluster);
+      const files = new FenceFiles(stateDir, spec);
       const fence = new WriterFence({
         ...options,
         store,
         cluster,
         clock,
         process: ownProcess(),
-        files: new FenceFiles(stateDir, spec),
+        files,
+        review: new FenceReview(spec, files, clock),
+        compare: () => compareStoredEnd(store, clusters.get(cluster) ?? spec, options),
         onWaiting: (host) => logger.info({ cluster, host }, 'Waiting to see whether the previous writer has ended'),
         onFenced: (error) =>
           logger.error({ cluster, error }, 'The cluster is not backed up: another daemon uses its repository'),

@@ -1,71 +1,68 @@
 import { expect, test } from 'vitest';
-import { DivergenceCheck, type EtcdSample, type StoredEnd } from './divergence-check.ts';
+import { DivergenceCheck } from './divergence-check.ts';
+import type { StoredEnd } from './stored-end.ts';
 
-const sample = (second: number, revision: number, more = {}): EtcdSample => ({
-  atMs: second * 1_000,
-  clusterId: 1n,
-  revision,
-  raftTerm: 2n,
-  raftIndex: 100 + revision,
-  ...more,
-});
-const writer = (second: number, headRevision: number, timeline = 1) => ({
-  seenAt: new Date(second * 1_000).toISOString(),
-  headRevision,
-  timeline,
-});
-const end = (revision: number, rows: StoredEnd['rows'], observedMs = 0): StoredEnd => ({
+const MEMBER = { name: 'm', id: '1', peerUrls: [] };
+const IDLE = {
+  local: 50,
+  head: 50,
+  stored: 50,
+  rows: 'same' as StoredEnd['rows'],
+  members: 3,
   timeline: 1,
-  revision,
-  rows,
-  observedMs,
-});
+  raftTerm: 2n,
+};
+type Poll = Partial<typeof IDLE> & { seenAt?: string };
 
-/** The standby starts at second 100, when its etcd and the backups are equal at revision 50. */
-function started(): DivergenceCheck {
+/** The standby starts when its etcd and the backups are equal. Unless a poll says otherwise, the writer has renewed its record. */
+function play(polls: Poll[]): string {
   const check = new DivergenceCheck();
-  check.note(sample(100, 50));
-  expect(check.judge(writer(90, 50), end(50, 'same'))).toBe('unknown');
-  return check;
+  const verdicts = [{}, ...polls].map((poll, index) => {
+    const { local, head, stored, rows, members, timeline, raftTerm, seenAt } = {
+      ...IDLE,
+      seenAt: String(index),
+      ...poll,
+    };
+    const sample = { clusterId: 1n, revision: local, raftTerm };
+    const writer = {
+      writer: 'w',
+      timeline,
+      seenAt,
+      headRevision: head,
+      members: Array.from({ length: members }, () => MEMBER),
+    };
+    check.note(sample);
+    return check.isDue(writer)
+      ? check.judge(writer, { timeline: 1, revision: stored, rows, local: sample })
+      : 'skipped';
+  });
+  return verdicts.at(-1)!;
 }
 
-test.for<[string, string, EtcdSample | undefined, ReturnType<typeof writer>, StoredEnd]>([
-  ['other', 'other rows beside a living writer', sample(110, 60), writer(150, 55), end(55, 'other')],
-  ['other', 'other rows of a writer that then crashed', sample(110, 60), writer(90, 50), end(55, 'other', 120_000)],
-  ['other', 'writes that an idle writer never saw', sample(110, 60), writer(150, 50), end(50, 'same')],
-  ['unknown', 'writes that the writer saw but did not store', sample(110, 60), writer(150, 60), end(50, 'same')],
-  ['unknown', 'writes after the writer died', sample(110, 60), writer(105, 50), end(50, 'same')],
-  ['unknown', 'a restore during an outage', undefined, writer(105, 55), end(55, 'other')],
-  ['unknown', 'a restore between two polls', sample(110, 52, { raftIndex: 4 }), writer(105, 55), end(55, 'other')],
-  ['unknown', 'a writer that begins a timeline', sample(110, 60), writer(150, 60, 2), end(55, 'other')],
-  ['same', 'new rows on both sides', sample(110, 55), writer(150, 55), end(55, 'same')],
-])('the history is %s after %s', ([expected, , between, record, stored]) => {
-  const check = started();
-  check.note(between);
-  check.note(sample(160, 60));
-  expect(check.judge(record, stored)).toBe(expected);
-});
+const thrice = (poll: Poll): Poll[] => [poll, poll, poll];
+const OTHER = { head: 55, stored: 55, rows: 'other' } as const;
+const SHARED = { local: 55, head: 55, stored: 55 };
 
-test.for([
-  ['other', sample(160, 60)],
-  ['unknown', sample(160, 60, { raftIndex: 4 })],
-] as const)('after yielding to a writer with other rows, the first comparison gives %s', ([expected, now]) => {
-  const check = new DivergenceCheck();
-  check.note(sample(100, 50));
-  check.noteTakeover();
-  check.note(now);
-  expect(check.isDue(writer(150, 55))).toBe(true);
-  expect(check.judge(writer(150, 55), end(55, 'other'))).toBe(expected);
-});
-
-test('the repository is not listed while the cluster is idle, and seldom once it is proven', () => {
-  const check = started();
-  check.note(sample(160, 50));
-  expect(check.isDue(writer(150, 50))).toBe(false);
-  expect(check.isDue(writer(150, 55))).toBe(true);
-  check.judge(writer(150, 55), end(55, 'same'));
-  check.note(sample(220, 70));
-  expect(check.isDue(writer(210, 70))).toBe(false);
-  check.note(sample(2_000, 80));
-  expect(check.isDue(writer(1_990, 80))).toBe(true);
+test.for<[string, string, Poll[]]>([
+  ['other', 'other rows beside a living writer', thrice(OTHER)],
+  ['unknown', 'one renewal, which may be older than a restore', [OTHER, OTHER]],
+  [
+    'unknown',
+    'a backlog of a writer that has lost etcd',
+    [55, 56, 57].map((stored) => ({ ...OTHER, stored, seenAt: 'x' })),
+  ],
+  ['unknown', 'a restore between two polls', [OTHER, OTHER, { ...OTHER, raftTerm: 3n }]],
+  ['unknown', 'a writer that begins a timeline', thrice({ ...OTHER, timeline: 2 })],
+  ['other', 'writes that the writer of a lone etcd never saw', thrice({ local: 60, members: 1 })],
+  ['unknown', 'writes that a lagging member has not applied', thrice({ local: 60 })],
+  [
+    'unknown',
+    'writes that the writer sees a moment later',
+    [60, 70, 80].map((local) => ({ local, head: local - 1, members: 1 })),
+  ],
+  ['same', 'new rows on both sides', [SHARED]],
+  ['skipped', 'no change', [{}]],
+  ['skipped', 'a recent proof', [SHARED, { local: 70, head: 70 }]],
+])('the comparison is %s after %s', ([expected, , polls]) => {
+  expect(play(polls)).toBe(expected);
 });

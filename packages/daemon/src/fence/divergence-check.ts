@@ -1,9 +1,9 @@
-import { readInventoryHead, readInventory, type ObjectStore, type WriterRecord } from '@etcd-ops/core';
-import { compareHistory, type EtcdMember, type HistoryOutcome } from '@etcd-ops/etcd-client';
+import type { WriterRecord } from '@etcd-ops/core';
+import type { HistoryOutcome } from '@etcd-ops/etcd-client';
+import { positionOf, type StoredEnd } from './stored-end.ts';
 
-/** The position of this host's etcd, from a linearizable read that had ended at `atMs`. */
+/** The position of this host's etcd, from a linearizable read. */
 export interface EtcdSample {
-  atMs: number;
   clusterId: bigint;
   revision: number;
   raftTerm: bigint;
@@ -11,95 +11,82 @@ export interface EtcdSample {
   raftIndex?: bigint | number | undefined;
 }
 
-/** The end of the backups, compared with this host's etcd. */
-export interface StoredEnd {
-  timeline: number;
-  revision: number;
-  /** When a writer last captured a change; 0 if none has. */
-  observedMs: number;
-  /** Whether the local etcd has the `same` changes at that revision as the backups, `other` ones, or cannot tell (`unknown`). */
-  rows: HistoryOutcome;
-}
+type Writer = Pick<WriterRecord, 'writer' | 'timeline' | 'seenAt' | 'headRevision' | 'members'>;
 
-type Writer = Pick<WriterRecord, 'timeline' | 'seenAt' | 'headRevision'>;
-
-/** Ten minutes of polls. */
-const SAMPLES_MAX = 60;
-/** A comparison lists the repository, so a standby that is known to share the writer's etcd seldom repeats it. */
-const RECHECK_MS = 1_800_000;
-/** The allowance for the clocks of two hosts. In a busy cluster, a small error would already make this etcd look ahead. */
-const SKEW_MS = { idle: 2_000, busy: 300_000 };
-const TIMEOUT_MS = 5_000;
+/** A comparison lists the repository, so a standby that is known to share the writer's etcd repeats it only after this many polls. */
+const RECHECK_POLLS = 180;
+/** The first new value may have been read from etcd before the suspicion arose, so the proof needs a second one. */
+const VALUES_FOR_PROOF = 3;
 
 /**
- * Detects whether a standby's etcd has diverged from the one that the active daemon (the writer) backs up, as on a cloned host.
+ * Detects whether a standby's etcd has diverged from the one that the active daemon (the writer) backs up. It reads no clock.
  *
- * Different rows alone prove nothing, because the cluster may have been restored, and then the standby must take over. So the check keeps a
- * series of samples during which the local etcd ran without a break. A difference proves a second etcd only if the writer reached its own
- * etcd during that series.
+ * A difference is only a suspicion, because the cluster may have been restored, and then the standby must take over. It becomes proof if
+ * it lasts while the local etcd runs without a break and the writer goes on hearing from its own.
  */
 export class DivergenceCheck {
-  #samples: EtcdSample[] = [];
-  #first: EtcdSample | undefined;
-  /** From the first comparison of the series: when the writer had last reached its etcd, and the timeline of the backups. */
-  #baseline: { aliveMs: number; timeline: number } | undefined;
-  /** The latest comparison. `equalAt` is the stored revision if no difference was found; `isProven` means that the verdict was `same`. */
-  #last: { atMs: number; seenAt: string; equalAt: number | undefined; isProven: boolean } | undefined;
+  #series: { first: EtcdSample; now: EtcdSample; timeline?: number } | undefined;
+  /** `revision` is that of the local etcd when the suspicion arose. The sets have what the writer has reported since. */
+  #suspicion: { about: string; revision: number; answers: Set<string>; ends: Set<string> } | undefined;
+  #last: { polls: number; seenAt: string; end: StoredEnd | undefined; verdict: HistoryOutcome } | undefined;
 
   /** Adds a sample. A failed poll (undefined), a leader election or a lower revision starts a new series. */
   note(sample: EtcdSample | undefined): void {
-    const before = this.#samples.at(-1);
-    if (sample === undefined || before === undefined || !continues(before, sample)) {
-      this.#samples = [];
-      this.#first = sample;
-      this.#baseline = undefined;
-      this.#last = undefined;
+    if (sample !== undefined && this.#series !== undefined && continues(this.#series.now, sample)) {
+      this.#series.now = sample;
+      if (this.#last !== undefined) this.#last.polls++;
+      return;
     }
-    if (sample !== undefined) this.#samples = [...this.#samples.slice(1 - SAMPLES_MAX), sample];
-  }
-
-  /** No writer is alive when this host takes over. If it later yields to one, a single comparison therefore decides. */
-  noteTakeover(): void {
-    this.#baseline ??= { aliveMs: 0, timeline: Infinity };
+    this.#series = sample && { first: sample, now: sample };
+    this.#suspicion = undefined;
     this.#last = undefined;
   }
 
   /** Returns whether a comparison could show something new. */
   isDue({ seenAt, headRevision }: Writer): boolean {
-    const [last, now] = [this.#last, this.#samples.at(-1)];
-    if (now === undefined || last === undefined) return now !== undefined;
-    if (last.seenAt === seenAt) return false;
-    const isIdle = last.equalAt === now.revision && (headRevision ?? now.revision) === now.revision;
-    return !isIdle && (!last.isProven || now.atMs - last.atMs >= RECHECK_MS);
+    if (this.#series === undefined || this.#last === undefined) return this.#series !== undefined;
+    const [{ end, verdict, polls }, { revision }] = [this.#last, this.#series.now];
+    if (end?.rows === 'other' && verdict === 'unknown') return true;
+    const isIdle = end?.rows !== 'other' && end?.revision === revision && (headRevision ?? revision) === revision;
+    return this.#last.seenAt !== seenAt && !isIdle && (verdict !== 'same' || polls >= RECHECK_POLLS);
   }
 
-  /**
-   * Decides whether the writer backs up this etcd. Only rows written during the series prove `same`, because a clone has all earlier ones.
-   */
+  /** Decides whether the writer backs up this etcd. Its record MUST have been read after the last sample. */
   judge(writer: Writer, end: StoredEnd | undefined): HistoryOutcome {
-    const [first, now] = [this.#first, this.#samples.at(-1)];
-    if (first === undefined || now === undefined) return 'unknown';
-    const aliveMs = Math.max(Date.parse(writer.seenAt), end?.observedMs ?? 0);
-    const baseline = (this.#baseline ??= { aliveMs, timeline: end?.timeline ?? Infinity });
-    this.#last = { atMs: now.atMs, seenAt: writer.seenAt, equalAt: undefined, isProven: false };
     // A writer that has begun a new timeline no longer stands for the stored end.
-    if (end === undefined || writer.timeline > end.timeline) return 'unknown';
-    if (end.rows === 'other' || this.#isAhead(writer, end)) {
-      return aliveMs > Math.max(first.atMs, baseline.aliveMs) ? 'other' : 'unknown';
-    }
-    const isProven = end.rows === 'same' && (end.revision > first.revision || end.timeline > baseline.timeline);
-    this.#last = { ...this.#last, equalAt: end.revision, isProven };
-    return isProven ? 'same' : 'unknown';
+    const current = end !== undefined && writer.timeline <= end.timeline ? end : undefined;
+    const verdict = current === undefined ? 'unknown' : this.#weigh(writer, current);
+    this.#last = { polls: 0, seenAt: writer.seenAt, end: current, verdict };
+    return verdict;
   }
 
-  /**
-   * Detects that this host saw a higher revision before the writer saw a lower one. That proves two etcds, because revisions never
-   * decrease.
-   */
-  #isAhead({ seenAt, headRevision = Infinity }: Writer, end: StoredEnd): boolean {
-    const seenMs = Math.min(Date.parse(seenAt), this.#samples.at(-1)!.atMs);
-    const skewMs = SKEW_MS[headRevision === end.revision ? 'idle' : 'busy'];
-    return this.#samples.some(({ atMs, revision }) => revision > headRevision && atMs + skewMs < seenMs);
+  #weigh({ writer, seenAt, headRevision = Infinity, members }: Writer, end: StoredEnd): HistoryOutcome {
+    if (this.#series === undefined) return 'unknown';
+    const { first, now } = this.#series;
+    const isOther = end.rows === 'other';
+    const about = `${writer} ${end.timeline} ${isOther}`;
+    if (this.#suspicion?.about !== about) this.#suspicion = undefined;
+    const firstTimeline = (this.#series.timeline ??= end.timeline);
+    // Only rows written during the series prove `same`, because a clone has all earlier ones.
+    const isSame = end.rows === 'same' && (end.revision > first.revision || end.timeline > firstTimeline);
+    // The writer's member may lag behind ours, unless it is the only one.
+    const isAhead = members?.length === 1 && headRevision < (this.#suspicion?.revision ?? now.revision);
+    if (isSame || !(isOther || isAhead)) {
+      this.#suspicion = undefined;
+      return isSame ? 'same' : 'unknown';
+    }
+    const { answers, ends } = (this.#suspicion ??= {
+      about,
+      revision: now.revision,
+      answers: new Set(),
+      ends: new Set(),
+    });
+    // A daemon that has not reached etcd since its start reports the time 0.
+    if (answers.size < VALUES_FOR_PROOF && Date.parse(seenAt) !== 0) answers.add(seenAt);
+    if (isOther && ends.size < VALUES_FOR_PROOF) ends.add(positionOf(end));
+    // Deltas alone may be a backlog from before a restore.
+    const isProven = answers.size >= VALUES_FOR_PROOF || (answers.size > 1 && ends.size >= VALUES_FOR_PROOF);
+    return isProven ? 'other' : 'unknown';
   }
 }
 
@@ -110,27 +97,4 @@ function continues(before: EtcdSample, now: EtcdSample): boolean {
     now.revision >= before.revision &&
     (now.raftIndex ?? 0) >= (before.raftIndex ?? 0)
   );
-}
-
-/**
- * Compares the end of the backups with a member. It needs no key, and returns undefined where nothing is stored.
- * @throws EtcdOpsError STORE_..., ETCD_..., CANCELLED.
- */
-export async function compareStoredEnd(
-  store: ObjectStore,
-  cluster: string,
-  { member, signal }: { member: EtcdMember; signal: AbortSignal },
-): Promise<StoredEnd | undefined> {
-  const inventory = await readInventory(store, cluster, { signal });
-  const end = await readInventoryHead(store, inventory, { signal });
-  if (end === undefined || end.timeline < end.newestTimeline) return undefined;
-  const { timeline, revision } = end;
-  const stored = { timeline, revision, observedMs: inventory.timelines.at(-1)?.deltas.at(-1)?.lastObservedMs ?? 0 };
-  // After this read, a member of the same cluster has applied all that is stored.
-  const head = await member.linearizableRead();
-  if (head.clusterId !== end.clusterId || head.revision < revision) return { ...stored, rows: 'other' };
-  const rows = await compareHistory(member, end, { signal, timeoutMs: TIMEOUT_MS });
-  // A compaction at the revision itself may have removed its tombstones.
-  const isIncomplete = rows === 'other' && (await member.readAt(revision - 1)) !== 'ok';
-  return { ...stored, rows: isIncomplete ? 'unknown' : rows };
 }

@@ -15,6 +15,8 @@ const writerStateSchema = z.object({
   /** The event stream is older than the repository, and is removed at the next start. */
   isOutdated: z.boolean().optional(),
   wasFenced: z.boolean().optional(),
+  /** What the last record of an active writer on this directory said. On a clone, `host` is the name of its origin. */
+  wrote: z.object({ host: z.string(), timeline: z.number(), revision: z.number() }).optional(),
 });
 export type WriterState = z.infer<typeof writerStateSchema>;
 
@@ -23,6 +25,12 @@ const fencingSchema = z.object({
   reason: z.enum(['cloned', 'diverged']),
   host: z.string(),
   at: z.string(),
+  /** It is absent in the files of 0.6, which also fenced on suspicion. */
+  isProven: z.boolean().optional(),
+  /** The id of the etcd that had diverged. */
+  clusterId: z.string().optional(),
+  /** The end of the backups, if that etcd had no other rows there, but later ones that the writer never saw. */
+  aheadOf: z.string().optional(),
 });
 export type Fencing = z.infer<typeof fencingSchema>;
 
@@ -60,15 +68,18 @@ export class FenceFiles {
       .catch(() => undefined);
   }
 
-  /** Returns why this host may not write, if it is fenced. */
-  async readRefusal(): Promise<EtcdOpsError | undefined> {
-    const fencing = this.#unsaved ?? (await readJson(this.fencePath, fencingSchema));
-    return fencing && this.#refusal(fencing);
+  async readFencing(): Promise<Fencing | undefined> {
+    return this.#unsaved ?? (await readJson(this.fencePath, fencingSchema));
   }
 
-  async fence(fencing: Fencing): Promise<EtcdOpsError> {
+  /** Returns why this host may not write, if it is fenced. */
+  async readRefusal(): Promise<EtcdOpsError | undefined> {
+    const fencing = await this.readFencing();
+    return fencing && this.refusal(fencing);
+  }
+
+  async fence(fencing: Fencing): Promise<void> {
     await writeFileAtomic(this.fencePath, Buffer.from(JSON.stringify(fencing))).catch(() => (this.#unsaved = fencing));
-    return this.#refusal(fencing);
   }
 
   async release(): Promise<void> {
@@ -76,7 +87,7 @@ export class FenceFiles {
     await rm(this.fencePath, { force: true });
   }
 
-  #refusal({ reason, host, at }: Fencing): EtcdOpsError {
+  refusal({ reason, host, at }: Fencing): EtcdOpsError {
     const [cluster, path, own] = [this.#cluster, this.fencePath, hostname()];
     const why = {
       cloned: {

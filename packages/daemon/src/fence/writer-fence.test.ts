@@ -4,7 +4,9 @@ import { encodeWriter, LocalStore, type WriterRecord } from '@etcd-ops/core';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, onTestFinished, test } from 'vitest';
 import { FenceFiles } from './fence-files.ts';
+import { FenceReview } from './fence-review.ts';
 import { fencedStore } from './fenced-store.ts';
+import type { StoredEnd } from './stored-end.ts';
 import { WriterFence } from './writer-fence.ts';
 
 const AT = '2026-11-20T06:00:00.000Z';
@@ -19,7 +21,10 @@ async function createSite() {
   const store = new LocalStore(dir.file('store'));
   let nowMs = Date.parse(AT);
   let boots = 0;
-  const boot = (disk: string, { duringWait = async () => {}, place = `boot ${++boots}` } = {}) => {
+  const boot = (
+    disk: string,
+    { duringWait = async () => {}, place = `boot ${++boots}`, isOnce = false, rows = 'same' } = {},
+  ) => {
     const seen = { waitedMs: 0, isOutdated: false };
     const sleep = async (ms: number): Promise<void> => {
       seen.waitedMs += ms;
@@ -30,15 +35,23 @@ async function createSite() {
       name: 'prod',
       store: { provider: 'Local', bucket: dir.file('store') },
     });
+    const clock = { now: () => nowMs, sleep };
     const fence = new WriterFence({
       ...OWN,
       store,
       files,
       process: { place, pid: 1, start: '1' },
-      clock: { now: () => nowMs, sleep },
+      clock,
+      review: new FenceReview({ name: 'prod', endpoints: ['etcd:2379'] }, files, clock),
+      compare: async () => ({
+        timeline: 1,
+        revision: 5,
+        rows: rows as StoredEnd['rows'],
+        local: { clusterId: 1n, revision: 9 },
+      }),
       onWaiting: () => undefined,
       onFenced: () => undefined,
-      onOutdated: () => void (seen.isOutdated = true),
+      onOutdated: isOnce ? undefined : () => void (seen.isOutdated = true),
       signal: new AbortController().signal,
     });
     const view = fencedStore(store, () => fence);
@@ -61,7 +74,12 @@ async function createSite() {
     };
     return { seen, files, view, renew, write: () => view.put(`prod/of-${disk}`, Buffer.from('rows')) };
   };
-  return { store, boot, copyDisk: () => cp(dir.file('origin'), dir.file('copy'), { recursive: true }) };
+  return {
+    store,
+    boot,
+    pass: (ms: number) => void (nowMs += ms),
+    copyDisk: () => cp(dir.file('origin'), dir.file('copy'), { recursive: true }),
+  };
 }
 
 test.for([
@@ -93,15 +111,51 @@ test('a clone with the same name writes and deletes nothing, also after its orig
   expect(await boot('copy').write()).toBe('created');
 });
 
-test('a clone that starts while its origin reboots is fenced', async () => {
-  const { boot, copyDisk } = await createSite();
-  const origin = boot('origin');
-  await origin.renew({ host: 'elsewhere' });
-  await copyDisk();
-  await origin.renew({ host: 'elsewhere', state: 'ended' });
-  await expect(boot('copy').write()).rejects.toMatchObject(IN_USE);
-  expect(await boot('origin').write()).toBe('created');
+test.for([
+  ['localhost:2379', 895_000],
+  ['etcd:2379', 0],
+] as const)(
+  'an older copy under a new name that backs up %s waits %i ms, and is not fenced',
+  async ([endpoint, waitedMs]) => {
+    const { boot, copyDisk } = await createSite();
+    const origin = boot('origin');
+    await origin.renew({ host: 'elsewhere' });
+    await copyDisk();
+    await origin.renew({ host: 'elsewhere', state: 'ended', endpoints: [endpoint] });
+    const copy = boot('copy');
+    await expect(copy.write()).rejects.toThrow('older than the repository');
+    expect(copy.seen.waitedMs).toBe(waitedMs);
+  },
+);
+
+test('a single backup on the directory of a running daemon does not fence it', async () => {
+  const { boot } = await createSite();
+  const daemon = boot('origin');
+  await daemon.renew();
+  await expect(boot('origin', { isOnce: true, duringWait: daemon.renew }).write()).rejects.toMatchObject(IN_USE);
+  expect(await daemon.write()).toBe('created');
 });
+
+test.for([
+  ['cloned', undefined, 'same', [true, true]],
+  ['diverged', undefined, 'unknown', [true, true]],
+  ['diverged', undefined, 'other', [false, false]],
+  ['cloned', true, 'same', [false, true]],
+  ['cloned', true, 'other', [false, false]],
+  ['diverged', true, 'same', [true, true]],
+  ['diverged', true, 'unknown', [false, false]],
+] as const)(
+  'a fence (%s, proven: %s) with %s rows is lifted at once and later: %j',
+  async ([reason, isProven, rows, expected]) => {
+    const { boot, pass } = await createSite();
+    const host = boot('origin', { rows });
+    await host.files.fence({ reason, host: 'elsewhere', at: AT, isProven });
+    const writes = () => host.write().then(Boolean, () => false);
+    const atOnce = await writes();
+    pass(120_000);
+    expect([atOnce, await writes()]).toEqual(expected);
+  },
+);
 
 test('a clone that boots before its stopped origin waits for it, and is fenced', async () => {
   const { store, boot, copyDisk } = await createSite();

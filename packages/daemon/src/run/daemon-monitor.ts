@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { QuotaCache, type Assessment } from '@etcd-ops/actions/health';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { isEtcdOpsError, openStore, systemClock, type ObjectStore } from '@etcd-ops/core';
+import { isEtcdOpsError, monotonicMs, openStore, systemClock, type ObjectStore } from '@etcd-ops/core';
 import {
   NotificationLog,
   observeServices,
@@ -152,10 +152,10 @@ export class DaemonMonitor implements AsyncDisposable {
   /** Returns the last answers of the members, and asks again when that is due. */
   #membersOf(spec: ClusterSpec): Assessment | undefined {
     const pauseMs = Math.max(MEMBER_POLL_MS.min, this.#asked.size * MEMBER_POLL_MS.each);
-    const asked = this.#asked.get(spec.name) ?? { dueMs: Date.now() + this.#asked.size * MEMBER_POLL_MS.each };
+    const asked = this.#asked.get(spec.name) ?? { dueMs: monotonicMs() + this.#asked.size * MEMBER_POLL_MS.each };
     this.#asked.set(spec.name, asked);
-    if (Date.now() >= asked.dueMs) {
-      asked.dueMs = Date.now() + pauseMs;
+    if (monotonicMs() >= asked.dueMs) {
+      asked.dueMs = monotonicMs() + pauseMs;
       void assess(spec, this.#quotas).then((members) => (asked.members = members));
     }
     return asked.members;

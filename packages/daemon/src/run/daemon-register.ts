@@ -1,4 +1,5 @@
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { hostname } from 'node:os';
 import { isAbsolute, join, resolve } from 'node:path';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { makeDirectoriesSync, placeOfPids, processStart } from '@etcd-ops/core';
@@ -20,6 +21,8 @@ interface Entry extends RegisteredDaemon {
   started: string | undefined;
   /** Identifies the host and PID namespace in which `pid` is valid. */
   place: string;
+  /** The name of the host, if the daemon runs with --standby. */
+  standbyOn?: string | undefined;
 }
 
 /** What a daemon leaves in its state directory, for the time in which it cannot be asked: it stands by, hangs or has stopped. */
@@ -28,6 +31,8 @@ export interface DaemonRecord extends RegisteredDaemon {
   clusters: unknown[];
   /** It is also false if the process is in another container, where it cannot be checked. */
   hasEnded: boolean;
+  /** A standby of this host has ended, or has not started since the last boot. */
+  isDeadStandby: boolean;
 }
 
 const RECORD = 'daemon.json';
@@ -37,7 +42,7 @@ const RECORD = 'daemon.json';
  * the state directory. Both outlast the process, because a daemon is often stopped for a repair. Write errors are ignored.
  */
 export function registerDaemon(
-  daemon: Omit<RegisteredDaemon, 'pid'> & { clusters: readonly ClusterSpec[] },
+  daemon: Omit<RegisteredDaemon, 'pid'> & { clusters: readonly ClusterSpec[]; isStandby?: boolean },
   environment: Environment,
 ): void {
   const { pid } = process;
@@ -50,6 +55,7 @@ export function registerDaemon(
     identityFiles: daemon.identityFiles?.map((file) => resolve(file)),
     started: processStart(pid),
     place: placeOfPids(),
+    standbyOn: daemon.isStandby === true ? hostname() : undefined,
   };
   // A second daemon on this directory is about to be refused, and must not replace the record of the first.
   const holder = readEntry(join(stateDir, RECORD));
@@ -80,7 +86,11 @@ export function stoppedDaemons(environment: Environment): RegisteredDaemon[] {
 export function readDaemonRecord(stateDir: string): DaemonRecord | undefined {
   const entry = readEntry(join(stateDir, RECORD));
   if (entry === undefined || !('clusters' in entry) || !Array.isArray(entry.clusters)) return undefined;
-  return { ...entry, clusters: entry.clusters, hasEnded: entry.place === placeOfPids() && !isRunning(entry) };
+  const hasEnded = entry.place === placeOfPids() && !isRunning(entry);
+  // A place begins with the id of the boot.
+  const isDeadStandby =
+    entry.standbyOn === hostname() && (hasEnded || !placeOfPids().startsWith(entry.place.split(' ')[0]!));
+  return { ...entry, clusters: entry.clusters, hasEnded, isDeadStandby };
 }
 
 /** Returns the folder in which daemons register, following the XDG Base Directory Specification. A missing home is not created. */

@@ -19,6 +19,8 @@ import {
 } from '@etcd-ops/core';
 import { EtcdCluster } from '@etcd-ops/etcd-client';
 import { etcdAccess, type Logger } from '@etcd-ops/service-kit';
+import type { FenceFiles } from '../fence/fence-files.ts';
+import { compareStoredEnd } from '../fence/stored-end.ts';
 import { sealControlPlaneFiles } from './control-plane-files.ts';
 import type { HostFilesAlert } from './host-files-alert.ts';
 import { readSealedFiles, sealFiles, type SealedFiles } from './sealed-files.ts';
@@ -56,6 +58,7 @@ export interface HostFilesContext {
   /** Private keys of the services in this process. */
   identities: Identities | undefined;
   logger: Logger;
+  fenceFiles?: FenceFiles;
 }
 
 /**
@@ -174,13 +177,17 @@ export class HostFilesBackup {
     }
   }
 
-  /** Checks that a full is of this host's etcd, because another cluster with the same name may be writing to the repository. */
+  /** Checks that a full is of this host's etcd, because this host may be a clone, or of another cluster with the same name. */
   async #isOurs(fullKey: string): Promise<boolean> {
-    const { cluster } = this.#context;
+    const { cluster, fenceFiles } = this.#context;
+    if ((await fenceFiles?.readFencing()) !== undefined) return false;
     const store = await this.#openStore();
     const { clusterId } = decodeManifest(await store.get(manifestKey(fullKey)));
     await using etcd = await EtcdCluster.connect(etcdAccess(cluster), { signal: this.#stopping.signal });
-    return etcd.clusterId.toString(16) === clusterId;
+    if (etcd.clusterId.toString(16) !== clusterId) return false;
+    // A clone gets here before it is fenced. Without a quorum nothing can be compared, and the files are then needed most.
+    const end = await compareStoredEnd(store, cluster, { signal: this.#stopping.signal }).catch(() => undefined);
+    return end?.rows !== 'other';
   }
 
   async #openStore(): Promise<ObjectStore> {

@@ -39,7 +39,7 @@ test('a host reports its fence and a missing recipient by itself, and calls no h
 
   await fenceFiles.release();
   expect((await observe()).wouldShow({ cluster: 'prod', id: 'not-captured' })).toBe(true);
-  clock.step(600_000);
+  clock.skip(600_000);
   expect((await observe()).findings).toEqual([]);
   expect(problems.isReporting).toBe(false);
 
@@ -48,6 +48,6 @@ test('a host reports its fence and a missing recipient by itself, and calls no h
     clusterRecordKey('prod'),
     encodeClusterRecord({ version: 1, kind: 'cluster', cluster: 'prod', clusterId: '1', createdAt: AT, spec }),
   );
-  clock.step(60_000);
+  clock.skip(60_000);
   expect((await observe()).findings).toMatchObject([{ problem: { id: 'recipients-differ' } }]);
 });

@@ -7,7 +7,7 @@ import {
   type HealthProblem,
 } from '@etcd-ops/actions/health';
 import { failureOf, type ClusterSpec } from '@etcd-ops/bus';
-import { readClusterRecord, type Clock } from '@etcd-ops/core';
+import { monotonicMs, readClusterRecord, type Clock } from '@etcd-ops/core';
 import { partialObservation, type Observation, type repositoryLog } from '@etcd-ops/scheduler';
 import type { FenceFiles } from '../fence/fence-files.ts';
 import { readHostFilesFailures } from './host-files-alert.ts';
@@ -77,8 +77,8 @@ export class HostProblems {
     if (isStandby && problems.length === 0) {
       problems.push(...(await this.#compareRecipients()), ...(await readHostFilesProblems(this.#options.stateDir)));
     }
-    for (const { id } of problems) this.#seenMs.set(id, clock.now());
-    for (const [id, seenMs] of this.#seenMs) if (clock.now() - seenMs > ENDING_MS) this.#seenMs.delete(id);
+    for (const { id } of problems) this.#seenMs.set(id, monotonicMs(clock));
+    for (const [id, seenMs] of this.#seenMs) if (monotonicMs(clock) - seenMs > ENDING_MS) this.#seenMs.delete(id);
     const recovery = await readHostRecovery(cluster.name, clock.now());
     const explained = withRecovery(
       others.findings.map(({ problem }) => problem),
@@ -97,8 +97,8 @@ export class HostProblems {
   /** Checks that this host encrypts to just the recorded recipients. While the store is unreachable, the last result is kept. */
   async #compareRecipients(): Promise<HealthProblem[]> {
     const { cluster, writers, clock } = this.#options;
-    if (clock.now() >= this.#recipientsDueMs) {
-      this.#recipientsDueMs = clock.now() + RECIPIENTS_PERIOD_MS;
+    if (monotonicMs(clock) >= this.#recipientsDueMs) {
+      this.#recipientsDueMs = monotonicMs(clock) + RECIPIENTS_PERIOD_MS;
       const record = await writers
         .openStore()
         .then((store) => readClusterRecord(store, cluster.name, { signal: AbortSignal.timeout(TIMEOUT_MS) }))

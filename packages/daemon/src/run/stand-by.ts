@@ -3,11 +3,10 @@ import { join } from 'node:path';
 import { fleetId, removePrivateStore, type ClusterSpec } from '@etcd-ops/bus';
 import { describeError, makeDirectories, systemClock } from '@etcd-ops/core';
 import { createMetrics, startHealthServer, type Logger, type ServiceHealth } from '@etcd-ops/service-kit';
-import { DivergenceCheck } from '../fence/divergence-check.ts';
 import type { FenceFiles } from '../fence/fence-files.ts';
 import type { Daemon, DaemonOptions } from './start-daemon.ts';
 import { TakeoverCheck } from './takeover-check.ts';
-import { activeWriter, type WriterPoll } from './writer-poll.ts';
+import type { WriterPoll } from './writer-poll.ts';
 
 export interface StandbyOptions {
   cluster: ClusterSpec;
@@ -39,28 +38,23 @@ const OWN_WRITER = 'writer-id';
  * Settles when a signal arrives, or when the daemon ends by itself.
  */
 export async function runWhenElected(options: StandbyOptions): Promise<void> {
-  // The evidence is kept across takeovers, because a clone that starts together with its origin is active for a few seconds.
-  const divergence = new DivergenceCheck();
-  while (await waitForTurn(options, divergence)) {
-    divergence.noteTakeover();
+  while (await waitForTurn(options)) {
     const daemon = await options.start();
     using activeRole = watchActiveRole(daemon, options);
     const isSignalled = await options.run(daemon);
     if (isSignalled || !activeRole.isOver) return;
-    // A running machine may have been cloned with its memory, and rows from before that must not lift its fence.
-    if ((await options.fenceFiles.readRefusal()) !== undefined) divergence.note(undefined);
   }
 }
 
 /** Returns false when a signal arrived. */
-async function waitForTurn(options: StandbyOptions, divergence: DivergenceCheck): Promise<boolean> {
+async function waitForTurn(options: StandbyOptions): Promise<boolean> {
   using cancel = options.cancelOnSignal();
-  await pollUntilFree(options, divergence, cancel.signal);
+  await pollUntilFree(options, cancel.signal);
   // The signal may also arrive during the last poll, or while the health server closes.
   return !cancel.signal.aborted;
 }
 
-async function pollUntilFree(options: StandbyOptions, divergence: DivergenceCheck, signal: AbortSignal): Promise<void> {
+async function pollUntilFree(options: StandbyOptions, signal: AbortSignal): Promise<void> {
   const { cluster, http, logger, pollPeriodMs = POLL_PERIOD_MS } = options;
   let health: ServiceHealth = { live: true, ready: true, detail: 'looking for another daemon' };
   const service = { name: 'standby', run: () => Promise.resolve(), health: () => health };
@@ -69,7 +63,6 @@ async function pollUntilFree(options: StandbyOptions, divergence: DivergenceChec
   await using _server = await startHealthServer({ ...http, services: [service], metrics, logger });
   const takeover = new TakeoverCheck({
     ...options,
-    divergence,
     own: await recallWriterId(options),
     clock: systemClock,
     signal,
@@ -124,9 +117,13 @@ function watchActiveRole(daemon: Daemon, options: StandbyOptions): Disposable & 
   let isOver = false;
   let own = '';
   let polls = 0;
+  let polledAtMs = Date.now();
   const findSenior = async (): Promise<string | undefined> => {
+    // Only wall time shows that the machine was suspended, and another daemon may have taken over meanwhile.
+    if (Date.now() - polledAtMs > 2 * pollPeriodMs) polls = 0;
+    polledAtMs = Date.now();
     if (++polls > POLLS_PER_LISTING && polls % POLLS_PER_LISTING !== 0) return undefined;
-    const first = activeWriter(await writers.list(), Date.now());
+    const first = writers.active(await writers.list());
     return first?.writer === own ? undefined : first?.record.host;
   };
   const poll = async (): Promise<void> => {

@@ -13,7 +13,7 @@ test('scrapes share a reading, which is soon repeated only if it failed or found
   const health = new StandbyHealth(readFacts, clock);
   const seen = [];
   for (const stepMs of [0, 60_000, 60_000, 540_000, 60_000]) {
-    clock.step(stepMs);
+    clock.skip(stepMs);
     const [invariants] = await Promise.all([health.read(), health.read()]);
     seen.push(`${readFacts.mock.calls.length} ${invariants?.records}`);
   }

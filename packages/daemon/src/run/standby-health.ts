@@ -7,7 +7,7 @@ import {
   type HealthFacts,
 } from '@etcd-ops/actions/health';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { listingCacheOf, readInventory, readProofs, type Clock } from '@etcd-ops/core';
+import { listingCacheOf, monotonicMs, readInventory, readProofs, type Clock } from '@etcd-ops/core';
 import type { Invariants } from '@etcd-ops/texts';
 import { assess } from './standby-observer.ts';
 import type { WriterPoll } from './writer-poll.ts';
@@ -33,7 +33,7 @@ export class StandbyHealth {
 
   /** Returns undefined while the store cannot be read. */
   read(): Promise<Invariants | undefined> {
-    if (this.#clock.now() >= this.#dueMs) {
+    if (monotonicMs(this.#clock) >= this.#dueMs) {
       this.#dueMs = Infinity;
       this.#last = this.#judge();
     }
@@ -45,7 +45,7 @@ export class StandbyHealth {
     const nowMs = this.#clock.now();
     const invariants = facts && judgeCluster(facts, { nowMs }).invariants;
     const isWell = invariants !== undefined && !Object.values(invariants).includes('no');
-    this.#dueMs = nowMs + PAUSE_MS[isWell ? 'well' : 'otherwise'];
+    this.#dueMs = monotonicMs(this.#clock) + PAUSE_MS[isWell ? 'well' : 'otherwise'];
     return invariants;
   }
 }

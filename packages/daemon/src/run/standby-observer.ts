@@ -8,7 +8,7 @@ import {
   type QuotaCache,
 } from '@etcd-ops/actions/health';
 import { failureOf, type ClusterSpec } from '@etcd-ops/bus';
-import { renewalDueMs, type Clock } from '@etcd-ops/core';
+import { monotonicMs, renewalDueMs, type Clock } from '@etcd-ops/core';
 import { EtcdMember } from '@etcd-ops/etcd-client';
 import { etcdAccess } from '@etcd-ops/service-kit';
 import { partialObservation, type Observation } from '@etcd-ops/scheduler';
@@ -29,8 +29,6 @@ export class StandbyObserver {
   readonly #spec: ClusterSpec;
   readonly #writers: WriterPoll;
   readonly #clock: Clock;
-  /** When each writer's record was last written, by the clock of the store and by that of this host. */
-  #renewals = new Map<string, { storedMs: number; ownMs: number }>();
   #probeDueMs = -Infinity;
   #hasNoQuorum = false;
   /** Since when no daemon has been backing the cluster up (it is unattended); undefined while one does. An outage restarts the count. */
@@ -40,7 +38,7 @@ export class StandbyObserver {
     this.#spec = spec;
     this.#writers = writers;
     this.#clock = clock;
-    this.#unattendedSinceMs = clock.now();
+    this.#unattendedSinceMs = monotonicMs(clock);
   }
 
   /** Whether this standby sends alerts itself, instead of leaving that to the active daemon. */
@@ -66,8 +64,8 @@ export class StandbyObserver {
       this.#hasNoQuorum = lost.length > 0;
       return partialObservation(lost.map((problem) => ({ cluster: this.#spec.name, problem, isOfStandby: true })));
     }
-    const nowMs = this.#clock.now();
-    problems.push(...judgeHealth({ members: await assess(this.#spec) }, { nowMs }));
+    const nowMs = monotonicMs(this.#clock);
+    problems.push(...judgeHealth({ members: await assess(this.#spec) }, { nowMs: this.#clock.now() }));
     const findings = problems.map((problem) => ({ cluster: this.#spec.name, problem, isOfStandby: true }));
     const isExplained = problems.some(({ id }) =>
       ['store-unreadable', 'etcd-unreachable', 'no-quorum', 'quorum-unknown'].includes(id),
@@ -79,35 +77,25 @@ export class StandbyObserver {
 
   /** Probes the quorum even while a daemon seems active. It may have died with the majority, which its record shows only after a minute. */
   async #checkQuorum(): Promise<HealthProblem[]> {
-    const nowMs = this.#clock.now();
+    const nowMs = monotonicMs(this.#clock);
     if (!this.#hasNoQuorum) {
       if (nowMs < this.#probeDueMs) return [];
       this.#probeDueMs = nowMs + PROBE_EVERY_MS;
       if (!(await lacksLeader(this.#spec).catch(() => false))) return [];
     }
     // A member that is only cut off cannot prove the loss, so it raises no alarm while another daemon is at work.
-    return judgeHealth({ members: await assess(this.#spec) }, { nowMs }).filter(({ id }) => id === 'no-quorum');
+    return judgeHealth({ members: await assess(this.#spec) }, { nowMs: this.#clock.now() }).filter(
+      ({ id }) => id === 'no-quorum',
+    );
   }
 
   async #readWriters(): Promise<void> {
-    const nowMs = this.#clock.now();
+    const nowMs = monotonicMs(this.#clock);
     const entries = await this.#writers.read({ ageMsMax: READ_EVERY_MS, signal: AbortSignal.timeout(TIMEOUT_MS) });
-    const before = this.#renewals;
-    this.#renewals = new Map();
-    let attendedUntilMs = -Infinity;
-    for (const { writer, record, modifiedAtMs } of entries) {
-      // A listing may give milliseconds, and the headers of the same object only seconds.
-      const storedMs = modifiedAtMs - (modifiedAtMs % 1_000);
-      const known = before.get(writer);
-      // A record that has changed was written since the last reading, whatever the two clocks say.
-      const earliestMs = known === undefined ? -Infinity : nowMs - READ_EVERY_MS;
-      const ownMs = known?.storedMs === storedMs ? known.ownMs : Math.max(earliestMs, Math.min(storedMs, nowMs));
-      this.#renewals.set(writer, { storedMs, ownMs });
-      if (record.state === 'writes') {
-        attendedUntilMs = Math.max(attendedUntilMs, renewalDueMs({ record, modifiedAtMs: ownMs }));
-      }
-    }
-    this.#unattendedSinceMs = attendedUntilMs > nowMs ? undefined : (this.#unattendedSinceMs ?? nowMs);
+    const isAttended = entries.some(
+      (one) => one.record.state === 'writes' && renewalDueMs(one) > this.#writers.storeNowMs,
+    );
+    this.#unattendedSinceMs = isAttended ? undefined : (this.#unattendedSinceMs ?? nowMs);
   }
 }
 

@@ -3,7 +3,6 @@ import { encodeWriter, LocalStore, systemClock, writerKey } from '@etcd-ops/core
 import { EtcdMember } from '@etcd-ops/etcd-client';
 import { ManualClock, missingServers, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { DivergenceCheck } from '../fence/divergence-check.ts';
 import { FenceFiles } from '../fence/fence-files.ts';
 import { ORIGIN_BOOT_MS } from '../fence/possible-origin.ts';
 import { TakeoverCheck } from './takeover-check.ts';
@@ -35,13 +34,12 @@ test(
       cluster,
       writers: new WriterPoll('prod', () => Promise.resolve(store), systemClock),
       fenceFiles: new FenceFiles(dir.path, cluster),
-      divergence: new DivergenceCheck(),
       own: '',
       clock,
       signal,
     });
     await expect(check.findActiveHost()).rejects.toThrow('may be a clone of elsewhere');
-    clock.step(ORIGIN_BOOT_MS);
+    clock.skip(ORIGIN_BOOT_MS);
     expect(await check.findActiveHost()).toBeUndefined();
   },
 );

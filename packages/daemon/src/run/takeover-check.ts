@@ -1,14 +1,16 @@
 import { hostname } from 'node:os';
 import { readAccessWithRecord, findReachableEndpoints } from '@etcd-ops/actions/health';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { EtcdOpsError, orError, repositoryInUse, type Clock, type WriterEntry } from '@etcd-ops/core';
+import { EtcdOpsError, monotonicMs, orError, repositoryInUse, type Clock, type WriterEntry } from '@etcd-ops/core';
 import { EtcdCluster, type EtcdMember } from '@etcd-ops/etcd-client';
 import { etcdAccess } from '@etcd-ops/service-kit';
-import { compareStoredEnd, type DivergenceCheck } from '../fence/divergence-check.ts';
+import { DivergenceCheck } from '../fence/divergence-check.ts';
 import type { FenceFiles } from '../fence/fence-files.ts';
+import { FenceReview } from '../fence/fence-review.ts';
 import { isPossibleOrigin, ORIGIN_BOOT_MS } from '../fence/possible-origin.ts';
+import { compareStoredEnd, positionOf, type StoredEnd } from '../fence/stored-end.ts';
 import { POLL_TIMEOUT_MS_MAX } from './check-etcd.ts';
-import { activeWriter, type WriterPoll } from './writer-poll.ts';
+import type { WriterPoll } from './writer-poll.ts';
 
 export interface TakeoverOptions {
   cluster: ClusterSpec;
@@ -16,7 +18,6 @@ export interface TakeoverOptions {
   fenceFiles: FenceFiles;
   /** The writer id of the daemon that ran here last. */
   own: string;
-  divergence: DivergenceCheck;
   clock: Clock;
   signal: AbortSignal;
 }
@@ -28,7 +29,8 @@ export interface TakeoverOptions {
  */
 export class TakeoverCheck {
   readonly #options: TakeoverOptions;
-  readonly #divergence: DivergenceCheck;
+  readonly #divergence = new DivergenceCheck();
+  readonly #review: FenceReview;
   #wasFenced = false;
   /** Set when the configured endpoints may not lead to the members recorded in the backups. `#connect` then checks that first. */
   #isInDoubt = false;
@@ -37,8 +39,8 @@ export class TakeoverCheck {
 
   constructor(options: TakeoverOptions) {
     this.#options = options;
-    this.#divergence = options.divergence;
-    this.#yieldsUntilMs = options.clock.now() + ORIGIN_BOOT_MS;
+    this.#review = new FenceReview(options.cluster, options.fenceFiles, options.clock);
+    this.#yieldsUntilMs = monotonicMs(options.clock) + ORIGIN_BOOT_MS;
   }
 
   /**
@@ -48,22 +50,27 @@ export class TakeoverCheck {
   async findActiveHost(): Promise<string | undefined> {
     const { cluster, writers, fenceFiles, own, signal } = this.#options;
     const isFenced = (await fenceFiles.readRefusal()) !== undefined;
-    // An administrator has lifted the fence, so the earlier evidence no longer counts.
+    // The fence was lifted, so the earlier evidence no longer counts.
     if (this.#wasFenced && !isFenced) this.#divergence.note(undefined);
     this.#wasFenced = isFenced;
     await using etcd = await this.#connect();
     const member = await this.#sample(etcd);
     let entries = await writers.read({ signal });
-    if (activeWriter(entries, Date.now())?.writer === own) entries = await writers.list(signal);
+    if (writers.active(entries)?.writer === own) entries = await writers.list(signal);
     const others = entries.filter(({ writer, record }) => writer !== own && record.state !== 'claims');
-    const active = activeWriter(others, Date.now());
+    const active = writers.active(others);
     const last = active ?? others.toSorted((left, right) => right.modifiedAtMs - left.modifiedAtMs)[0];
-    const isTakingOver = active === undefined && !isFenced;
-    if (member !== undefined && last !== undefined && (isTakingOver || this.#divergence.isDue(last.record))) {
-      await this.#compare(last, member);
+    if (member !== undefined) {
+      const store = await writers.openStore();
+      let compared: Promise<StoredEnd | undefined> | undefined;
+      const compare = () => (compared ??= compareStoredEnd(store, cluster, { member, signal }));
+      if (last !== undefined && (active === undefined ? !isFenced : this.#divergence.isDue(last.record))) {
+        await this.#judge(last, await compare(), { isActive: active !== undefined });
+      }
+      await this.#review.review(store, last && JSON.stringify(last.record), compare);
     }
     const refusal = await fenceFiles.readRefusal();
-    this.#wasFenced = refusal !== undefined;
+    this.#wasFenced = isFenced || refusal !== undefined;
     if (refusal !== undefined) throw refusal;
     const clusterId = etcd.clusterId.toString(16);
     if (active !== undefined && active.record.clusterId !== clusterId) {
@@ -78,7 +85,7 @@ export class TakeoverCheck {
   #yieldToOrigin({ record, modifiedAtMs }: WriterEntry, entries: readonly WriterEntry[]): void {
     const { own, clock } = this.#options;
     const hasWrittenSince = entries.some((entry) => entry.writer === own && entry.modifiedAtMs >= modifiedAtMs);
-    if (hasWrittenSince || clock.now() >= this.#yieldsUntilMs || !isPossibleOrigin(record)) return;
+    if (hasWrittenSince || monotonicMs(clock) >= this.#yieldsUntilMs || !isPossibleOrigin(record)) return;
     const [{ host, cluster }, seconds] = [record, ORIGIN_BOOT_MS / 1_000];
     throw new EtcdOpsError('REPOSITORY_IN_USE', {
       message: {
@@ -116,20 +123,36 @@ export class TakeoverCheck {
   async #sample(etcd: EtcdCluster): Promise<EtcdMember | undefined> {
     const chosen = await etcd.chooseForWatch({ signal: this.#options.signal }).catch(() => undefined);
     const status = await chosen?.member.status().catch(() => undefined);
-    this.#divergence.note(chosen && { ...chosen.head, raftIndex: status?.raftIndex, atMs: Date.now() });
+    this.#divergence.note(chosen && { ...chosen.head, raftIndex: status?.raftIndex });
     return chosen?.member;
   }
 
-  async #compare({ record }: WriterEntry, member: EtcdMember): Promise<void> {
-    const { cluster, writers, fenceFiles, signal } = this.#options;
-    const end = await compareStoredEnd(await writers.openStore(), cluster.name, { member, signal });
+  async #judge(
+    { record }: WriterEntry,
+    end: StoredEnd | undefined,
+    { isActive }: { isActive: boolean },
+  ): Promise<void> {
+    const { writers, fenceFiles } = this.#options;
     this.#isInDoubt ||= end?.rows === 'other';
     const history = this.#divergence.judge(record, end);
+    if (end === undefined) return;
+    const earlier = await fenceFiles.readFencing();
     if (history === 'same') {
       this.#yieldsUntilMs = -Infinity;
       await fenceFiles.release();
-    } else if (history === 'other' && !this.#wasFenced) {
-      await fenceFiles.fence({ reason: 'diverged', host: record.host, at: new Date().toISOString() });
+    } else if (history === 'other' && earlier?.clusterId === undefined) {
+      await fenceFiles.fence({
+        reason: 'diverged',
+        host: record.host,
+        at: earlier?.at ?? new Date().toISOString(),
+        isProven: true,
+        clusterId: end.local.clusterId.toString(16),
+        aheadOf: end.rows === 'other' ? undefined : positionOf(end),
+      });
+    }
+    // The proof takes two renewals, and until then a restore would take the other history without asking.
+    if (isActive && end.rows === 'other' && record.timeline === end.timeline && isPossibleOrigin(record)) {
+      await this.#review.dispute(await writers.openStore(), record.host);
     }
   }
 }

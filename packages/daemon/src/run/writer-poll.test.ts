@@ -2,7 +2,7 @@ import { utimes } from 'node:fs/promises';
 import { encodeWriter, LocalStore, writerKey, type WriterRecord } from '@etcd-ops/core';
 import { ManualClock, tempDir } from '@etcd-ops/test-kit';
 import { expect, test, vi } from 'vitest';
-import { activeWriter, WriterPoll } from './writer-poll.ts';
+import { WriterPoll } from './writer-poll.ts';
 
 test('the writers are listed only when the active one ends or misses a renewal', async () => {
   await using dir = tempDir();
@@ -23,8 +23,8 @@ test('the writers are listed only when the active one ends or misses a renewal',
     await utimes(store.localPath(writerKey(own))!, now, now);
   };
   const activeAfter = async (ms: number): Promise<string | undefined> => {
-    clock.step(ms);
-    return activeWriter(await poll.read(), clock.now())?.record.host;
+    clock.skip(ms);
+    return poll.active(await poll.read())?.record.host;
   };
   for (let polls = 0; polls < 30; polls++) {
     if (polls % 6 === 0) await renew('a');

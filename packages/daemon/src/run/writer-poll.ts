@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import {
   isLiveWriter,
   listWriters,
+  monotonicMs,
   readWriters,
   renewalDueMs,
   type Clock,
@@ -11,10 +12,16 @@ import {
 
 /** A daemon whose etcd has not answered for this long leaves the cluster to one that reaches another member. */
 const ETCD_SILENT_MS_MAX = 300_000;
+/** A store may give its times in whole seconds. */
+const ROUNDING_MS = 1_000;
+/** S3 refuses the requests of a host whose clock is further off. */
+const SKEW_MS_MAX = 900_000;
 
 /**
  * Polls a repository's writer records, which show the active daemon, for all parts of this process. At Amazon S3, a listing costs as much
  * as twelve reads. So while the active writer renews its record in time, only that record is read.
+ *
+ * Records expire by the store's clock. This host's time is only the first guess at it, which each renewal corrects.
  */
 export class WriterPoll {
   readonly openStore: () => Promise<ObjectStore>;
@@ -22,11 +29,29 @@ export class WriterPoll {
   readonly #clock: Clock;
   #entries: WriterEntry[] = [];
   #readMs = -Infinity;
+  #listedMs = -Infinity;
+  /** The difference between the store's clock and the monotonic one. */
+  #storeAheadMs: number;
+  /** When each writer last reported a new answer of etcd, by the store's clock. */
+  readonly #answeredMs = new Map<string, number>();
 
   constructor(cluster: string, openStore: () => Promise<ObjectStore>, clock: Clock) {
     this.#cluster = cluster;
     this.openStore = openStore;
     this.#clock = clock;
+    this.#storeAheadMs = clock.now() - monotonicMs(clock);
+  }
+
+  get storeNowMs(): number {
+    return monotonicMs(this.#clock) + this.#storeAheadMs;
+  }
+
+  /** Returns the writer that has been at work for longest. */
+  active(entries: readonly WriterEntry[]): WriterEntry | undefined {
+    const rank = ({ writer, record }: WriterEntry): string => `${record.since} ${writer}`;
+    return entries
+      .filter((entry) => this.#isActive(entry))
+      .toSorted((left, right) => (rank(left) < rank(right) ? -1 : 1))[0];
   }
 
   /**
@@ -34,16 +59,19 @@ export class WriterPoll {
    * @param ageMsMax A reading of this age is used again, if it shows an active writer.
    */
   async read({ ageMsMax = 0, signal }: { ageMsMax?: number; signal?: AbortSignal } = {}): Promise<WriterEntry[]> {
-    const nowMs = this.#clock.now();
-    const followed = activeWriter(this.#entries, nowMs);
+    const nowMs = monotonicMs(this.#clock);
+    const followed = this.active(this.#entries);
     if (followed === undefined) return await this.list(signal);
-    if (nowMs < renewalDueMs(followed) && Math.abs(nowMs - this.#readMs) < ageMsMax) return this.#entries;
+    if (this.storeNowMs < renewalDueMs(followed) && nowMs - this.#readMs < ageMsMax) return this.#entries;
     const store = await this.openStore();
     const [read] = await readWriters(store, this.#cluster, [followed], { signal });
     const isRenewed = read !== undefined && !isDeepStrictEqual(read.record, followed.record);
     const entry = isRenewed ? { ...read, ...(await store.stat(read.key)) } : read;
+    if (entry !== undefined) this.#note(entry, this.#readMs);
     this.#entries = this.#entries.flatMap((one) => (one.key === followed.key ? (entry ?? []) : one));
-    if (entry === undefined || !isActive(entry, nowMs) || nowMs >= renewalDueMs(entry)) return await this.list(signal);
+    if (entry === undefined || !this.#isActive(entry) || this.storeNowMs >= renewalDueMs(entry)) {
+      return await this.list(signal);
+    }
     this.#readMs = nowMs;
     return this.#entries;
   }
@@ -51,6 +79,7 @@ export class WriterPoll {
   /** Returns all records as they are now. It reads only those that have changed. */
   async list(signal?: AbortSignal): Promise<WriterEntry[]> {
     const store = await this.openStore();
+    const beganMs = monotonicMs(this.#clock);
     const listed = await listWriters(store, this.#cluster, { signal });
     // A record changes from `claims` to `writes` within a second and keeps its size. A listing may not show that, so it is always read
     // again.
@@ -60,26 +89,42 @@ export class WriterPoll {
         listed.some((one) => one.key === key && one.bytes === bytes && one.modifiedAtMs === modifiedAtMs),
     );
     const changed = listed.filter(({ key }) => !unchanged.some((one) => one.key === key));
-    this.#entries = [...unchanged, ...(await readWriters(store, this.#cluster, changed, { signal }))];
-    this.#readMs = this.#clock.now();
+    const read = await readWriters(store, this.#cluster, changed, { signal });
+    read.sort((left, right) => left.modifiedAtMs - right.modifiedAtMs);
+    if (this.#listedMs === -Infinity) this.#allowForSkew(read.at(-1));
+    for (const entry of read) this.#note(entry, this.#listedMs);
+    this.#entries = [...unchanged, ...read];
+    this.#readMs = beganMs;
+    this.#listedMs = beganMs;
     return this.#entries;
   }
-}
 
-/** Returns the writer that has been at work for longest. Ages count from the newest of this host's clock and the store's times. */
-export function activeWriter(entries: readonly WriterEntry[], ownNowMs: number): WriterEntry | undefined {
-  const nowMs = Math.max(ownNowMs, ...entries.map(({ modifiedAtMs }) => modifiedAtMs));
-  const rank = ({ writer, record }: WriterEntry): string => `${record.since} ${writer}`;
-  return entries
-    .filter((entry) => isActive(entry, nowMs))
-    .toSorted((left, right) => (rank(left) < rank(right) ? -1 : 1))[0];
-}
+  /** The newest record may only look expired because this host's clock is fast, so it gets the time for one renewal. */
+  #allowForSkew(newest: WriterEntry | undefined): void {
+    if (newest?.record.state !== 'writes') return;
+    const { record, modifiedAtMs } = newest;
+    const lacksMs = renewalDueMs({ record, modifiedAtMs: this.storeNowMs }) - (modifiedAtMs + record.ttlMs);
+    if (lacksMs > 0 && lacksMs < SKEW_MS_MAX) this.#storeAheadMs -= lacksMs;
+  }
 
-function isActive(entry: WriterEntry, nowMs: number): boolean {
-  const { record, modifiedAtMs } = entry;
-  return (
-    record.state === 'writes' &&
-    isLiveWriter(entry, nowMs) &&
-    modifiedAtMs - Date.parse(record.seenAt) <= ETCD_SILENT_MS_MAX
-  );
+  /** A record that has changed was written between the reading before and now, which bounds the store's time on both sides. */
+  #note({ key, record, modifiedAtMs }: WriterEntry, beforeMs: number): void {
+    const known = this.#entries.find((one) => one.key === key)?.record;
+    if (known?.seenAt !== record.seenAt) {
+      // The writer's clock may be slow, so an answer that looks a little too old counts until the next renewal.
+      const ageMs = Math.max(0, modifiedAtMs - Date.parse(record.seenAt));
+      const likelyMs = known === undefined ? Math.min(ageMs, ETCD_SILENT_MS_MAX - ROUNDING_MS) : 0;
+      this.#answeredMs.set(key, modifiedAtMs - (ageMs > SKEW_MS_MAX ? ageMs : likelyMs));
+    }
+    if (known !== undefined && !isDeepStrictEqual(known, record)) {
+      this.#storeAheadMs = Math.min(this.#storeAheadMs, modifiedAtMs + ROUNDING_MS - beforeMs);
+    }
+    this.#storeAheadMs = Math.max(this.#storeAheadMs, modifiedAtMs - monotonicMs(this.#clock));
+  }
+
+  #isActive(entry: WriterEntry): boolean {
+    const { key, record, modifiedAtMs } = entry;
+    const silentMs = modifiedAtMs - (this.#answeredMs.get(key) ?? modifiedAtMs);
+    return record.state === 'writes' && isLiveWriter(entry, this.storeNowMs) && silentMs <= ETCD_SILENT_MS_MAX;
+  }
 }

@@ -2,6 +2,7 @@ import {
   EtcdOpsError,
   isEtcdOpsError,
   keyText,
+  monotonicMs,
   prefixRange,
   sideBySide,
   type Clock,
@@ -148,14 +149,14 @@ export class ScheduledComparison {
     const leases = new Map(records.map(({ source, id }) => [source, id]));
     const { revision, source } = checkpoint;
     const wanted = { kind: 'revision', revision, timeline: source.timeline } as const;
-    const deadline = clock.now() + STORED_WAIT_MS;
+    const deadline = monotonicMs(clock) + STORED_WAIT_MS;
     for (let pollMs = STORED_POLL_MS; ; pollMs = Math.min(pollMs * 2, STORED_POLL_MS_MAX)) {
       try {
         const point = await states.find(wanted, { signal });
         if (point === undefined) return this.#warnOfWait(revision);
         return { checkpoint, targetRevision, point, leases, skips: skipsOn(source.timeline, orders) };
       } catch (error) {
-        if (!isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE') || clock.now() > deadline) throw error;
+        if (!isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE') || monotonicMs(clock) > deadline) throw error;
         await clock.sleep(pollMs, signal);
       }
     }

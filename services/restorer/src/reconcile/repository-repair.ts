@@ -15,6 +15,7 @@ import {
   clusterRecordKey,
   encodeClusterRecord,
   encodeTimelineRecord,
+  monotonicMs,
   timelineRecordKey,
   type ClusterRecord,
   type ObjectStore,
@@ -99,13 +100,13 @@ export class RepositoryRepair {
     const invariant = ['chain', 'keys'].find((id) => reading.invariants?.[id] === 'no');
     if (invariant === undefined) this.#fullBackoff = { count: 0, nextMs: 0 };
     const { count, nextMs } = this.#fullBackoff;
-    if (invariant === undefined || clock.now() < nextMs) return undefined;
+    if (invariant === undefined || monotonicMs(clock) < nextMs) return undefined;
     const [id, createdAt] = [randomUUID(), new Date(clock.now()).toISOString()];
     // `gap` is the nearest cause that uploaders of 0.5 accept. With `request`, they would write into the mount point of a lost disk.
     const outcome = await dispatchTask(bus, { version: 1, id, kind: 'full', cluster, cause: 'gap', createdAt });
     if (outcome !== 'accepted') return undefined;
     const pauseMs = Math.min(FULL_PAUSE_MS.first * 2 ** count, FULL_PAUSE_MS.max);
-    this.#fullBackoff = { count: count + 1, nextMs: clock.now() + pauseMs };
+    this.#fullBackoff = { count: count + 1, nextMs: monotonicMs(clock) + pauseMs };
     logger.info({ cluster, invariant, task: id }, 'Requested a full snapshot to repair the backups');
     // A failed proof is a problem of its own.
     const isDueToFailedProof =

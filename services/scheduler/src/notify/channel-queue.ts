@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { NotifiedEvent } from '@etcd-ops/bus';
-import { describeError } from '@etcd-ops/core';
+import { describeError, monotonicMs } from '@etcd-ops/core';
 import { retryDelayMs, type Clock, type Logger } from '@etcd-ops/service-kit';
 import type { Channel } from './deliver.ts';
 import { DeliveryError } from './delivery-error.ts';
@@ -67,7 +67,7 @@ export class ChannelQueue {
 
   /** Returns false during the backoff after a failed call. */
   get isReady(): boolean {
-    return this.#options.clock.now() >= this.#pausedUntilMs;
+    return monotonicMs(this.#options.clock) >= this.#pausedUntilMs;
   }
 
   /** Sends up to `EVENTS_MAX` events, and drops them after the last attempt. Returns whether the receiver accepted them. */
@@ -98,7 +98,7 @@ export class ChannelQueue {
         if (signal.aborted) return [];
         const attempt = ++this.#failedOffers;
         const pauseMs = rateLimitPauseMs(error, attempt) ?? Math.min(1_000 * 2 ** attempt, OFFER_PAUSE_MS_MAX);
-        this.#pausedUntilMs = this.#options.clock.now() + pauseMs;
+        this.#pausedUntilMs = monotonicMs(this.#options.clock) + pauseMs;
         // The attempts have no end, so ever fewer of them are logged.
         if (Number.isInteger(Math.log2(attempt))) this.#logRetry(events, { attempt, reason: describeError(error) });
         return [];
@@ -119,7 +119,7 @@ export class ChannelQueue {
     const { clock, settings } = this.#options;
     const turn = this.#tail.then(async () => {
       // The clock may have been set back since the last call.
-      const pauseMs = settings.intervalMs - Math.max(0, clock.now() - this.#lastCallMs);
+      const pauseMs = settings.intervalMs - (monotonicMs(clock) - this.#lastCallMs);
       if (pauseMs > 0) await clock.sleep(pauseMs, signal).catch(() => undefined);
       return await work();
     });
@@ -142,7 +142,7 @@ export class ChannelQueue {
         }
         this.#logRetry(events, facts);
         const pauseMs = rateLimitPauseMs(error, attempt) ?? retryDelayMs(attempt);
-        this.#pausedUntilMs = clock.now() + pauseMs;
+        this.#pausedUntilMs = monotonicMs(clock) + pauseMs;
         await clock.sleep(pauseMs, signal).catch(() => undefined);
       }
     }
@@ -151,12 +151,12 @@ export class ChannelQueue {
 
   async #call(events: NotifiedEvent[], signal: AbortSignal): Promise<void> {
     const { clock, logger } = this.#options;
-    this.#lastCallMs = clock.now();
+    this.#lastCallMs = monotonicMs(clock);
     try {
       await this.#channel({ version: 1, id: notificationId(events), happenings: events }, signal);
     } catch (error) {
       if (signal.aborted) throw error;
-      const since = this.#failure?.since ?? new Date(this.#lastCallMs).toISOString();
+      const since = this.#failure?.since ?? new Date(clock.now()).toISOString();
       this.#failure = { channel: this.#name, since, reason: describeError(error), isPermanent: isPermanent(error) };
       throw error;
     }

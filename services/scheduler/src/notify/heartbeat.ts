@@ -1,5 +1,5 @@
 import type { ClusterReport } from '@etcd-ops/bus';
-import { describeError, proxiedFetch } from '@etcd-ops/core';
+import { describeError, monotonicMs, proxiedFetch } from '@etcd-ops/core';
 import type { Clock, Logger } from '@etcd-ops/service-kit';
 import { DeliveryError, reasonOf } from './delivery-error.ts';
 import type { Notifications } from './notification-settings.ts';
@@ -36,7 +36,7 @@ export class Heartbeat {
   }
 
   get isDue(): boolean {
-    return this.#options.clock.now() >= this.#dueMs;
+    return monotonicMs(this.#options.clock) >= this.#dueMs;
   }
 
   /** It has one entry from a refused call until the next one that succeeds. */
@@ -48,7 +48,7 @@ export class Heartbeat {
   async beat(signal: AbortSignal): Promise<void> {
     const { clock, logger, timeoutMs } = this.#options;
     if (!this.isDue) return;
-    this.#dueMs = clock.now() + INTERVAL_MS;
+    this.#dueMs = monotonicMs(clock) + INTERVAL_MS;
     try {
       const { isPage } = await callHeartbeat(this.#address, timeoutMs, signal);
       if (isPage && !this.#wasPage) {

@@ -41,7 +41,7 @@ async function robot(format: string | undefined, answers: string[], { isSigned =
     ...(isSigned ? { secretFile: scratch.file('secret') } : {}),
   };
   const settings = notificationsSchema.parse({ webhook, timeoutMs: 60_000 });
-  const clock: Clock = { ...systemClock, now: () => nowMs, sleep: (ms) => Promise.resolve(void (nowMs += ms)) };
+  const clock: Clock = { now: () => nowMs, sleep: (ms) => Promise.resolve(void (nowMs += ms)) };
   const hook = new Webhook(settings.webhook!, settings, clock);
   return {
     calls,

@@ -2,11 +2,12 @@ import type { Notification } from '@etcd-ops/bus';
 import {
   decodeLines,
   EtcdOpsError,
-  type LocalizedText,
+  monotonicMs,
   orError,
   proxiedFetch,
   readBounded,
   readValue,
+  type LocalizedText,
 } from '@etcd-ops/core';
 import type { Clock, Logger } from '@etcd-ops/service-kit';
 import { chatFormatOf, CHATS, type ChatFormat } from './chat-formats.ts';
@@ -50,11 +51,11 @@ export class Webhook {
       this.#progress = { id: notification.id, messages: 0 };
     }
     for (const compose of this.#callsOf(notification, webhook).slice(this.#progress.messages)) {
-      const pauseMs = chat === undefined ? 0 : this.#lastMs + chat.paceMs - this.#clock.now();
+      const pauseMs = chat === undefined ? 0 : this.#lastMs + chat.paceMs - monotonicMs(this.#clock);
       if (pauseMs > 0) {
         await this.#clock.sleep(pauseMs, signal);
       }
-      await this.#post(compose(), webhook, signal).finally(() => (this.#lastMs = this.#clock.now()));
+      await this.#post(compose(), webhook, signal).finally(() => (this.#lastMs = monotonicMs(this.#clock)));
       this.#progress.messages++;
     }
   }

@@ -8,6 +8,8 @@ import type { Finding, Observation } from './observation.ts';
 const CLEAR_MS = 15_000;
 /** After a problem has been less severe for this long, its alert is downgraded, so that a new worsening is sent again. */
 const REDUCED_MS = 300_000;
+/** Smaller differences between the wall clock and the monotonic one come from reading them in turn. */
+const CLOCK_STEP_MS_MIN = 1_000;
 
 /** A pending or firing alert, with the times at which its problem was first and last observed. */
 export interface ActiveAlert extends Finding {
@@ -23,11 +25,25 @@ export interface ActiveAlert extends Finding {
 /** Tracks how long each problem has been present or absent, which decides when its alert fires and is resolved. */
 export class AlertTracker {
   readonly #seen = new Map<string, ActiveAlert>();
-  readonly #flaps = new FlapDetector();
+  #flaps = new FlapDetector();
   #firing = new Map<string, LoggedAlert>();
   #flappingKeys = new Set<string>();
   #absentSinceMs = new Map<string, number>();
   #lastMs = 0;
+  #wallAheadMs: number | undefined;
+
+  /** The times here are also sent, so they are wall time. They move with a step of that clock, which thus neither fires nor delays an alert. */
+  followClock(wallAheadMs: number): void {
+    const stepMs = Math.round(wallAheadMs - (this.#wallAheadMs ?? wallAheadMs));
+    this.#wallAheadMs = wallAheadMs;
+    if (Math.abs(stepMs) < CLOCK_STEP_MS_MIN) return;
+    for (const active of this.#seen.values()) {
+      active.firstMs += stepMs;
+      active.lastMs += stepMs;
+    }
+    for (const [key, sinceMs] of this.#absentSinceMs) this.#absentSinceMs.set(key, sinceMs + stepMs);
+    this.#flaps = new FlapDetector();
+  }
 
   /** Takes the problems that exist now. `open` are the firing alerts. One counts as absent only if its source could be read. */
   note(observation: Observation, open: readonly LoggedAlert[], nowMs: number): void {

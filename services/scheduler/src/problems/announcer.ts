@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { LoggedAlert, NotifiedEvent } from '@etcd-ops/bus';
+import { monotonicMs } from '@etcd-ops/core';
 import type { Clock } from '@etcd-ops/service-kit';
 import { EVENTS_MAX } from '../notify/channel-queue.ts';
 import type { Sender } from '../notify/sender.ts';
@@ -56,14 +57,15 @@ export class Announcer {
   note(observation: Observation): void {
     const { notificationLog, clock } = this.#options;
     const firing = [...notificationLog.alerts.values()].filter(isFiring);
+    this.#tracker.followClock(clock.now() - monotonicMs(clock));
     this.#tracker.note(observation, firing, clock.now());
-    for (const [key, { untilMs }] of this.#reported) if (clock.now() > untilMs) this.#reported.delete(key);
+    for (const [key, { untilMs }] of this.#reported) if (monotonicMs(clock) > untilMs) this.#reported.delete(key);
   }
 
   /** Records that an event has already reported this problem to these channels, so that its alert is not sent there again. */
   noteEvent(finding: Finding, channels: readonly string[]): void {
     const untilMs =
-      this.#options.clock.now() + EVENT_MEMORY_MS['failure' in finding.problem.facts ? 'task' : 'repository'];
+      monotonicMs(this.#options.clock) + EVENT_MEMORY_MS['failure' in finding.problem.facts ? 'task' : 'repository'];
     const [key, scope] = [alertKey(finding), problemScope(finding.problem)];
     this.#reported.set(key, { channels: union(this.#reportedTo(key, scope), channels), scope, untilMs });
   }
@@ -93,14 +95,14 @@ export class Announcer {
     );
     // Without a later step, nothing may wait for its group.
     this.#chats = isGrouped && !isLast && term !== undefined ? await sender.findChats() : [];
-    const isStale = clock.now() - this.#read.atMs >= RELOAD_MS[notificationLog.isShared ? 'shared' : 'unshared'];
+    const isStale = monotonicMs(clock) - this.#read.atMs >= RELOAD_MS[notificationLog.isShared ? 'shared' : 'unshared'];
     const decide = (alerts: ReadonlyMap<string, LoggedAlert>): Changes =>
       term === undefined ? new Map() : this.#decide(alerts, isLast);
     const mustRead = term === undefined ? isStale && !notificationLog.isShared : isStale || term !== this.#read.term;
     this.#read.term = term;
     if (mustRead || decide(notificationLog.alerts).size > 0) {
       if (!(await this.#serialize(() => notificationLog.change(decide)))) return;
-      this.#read.atMs = clock.now();
+      this.#read.atMs = monotonicMs(clock);
     }
     if (term === undefined) return;
     for (const [key, { scope, channels }] of this.#reported) {

@@ -65,7 +65,7 @@ test('problems are still observed after the clock was set back', async () => {
     notificationLog: new NotificationLog({}),
     reach: { flags: () => [] },
     logger: createLogger({ level: 'error', name: 'test' }),
-    clock: { now: () => elapsedMs + (elapsedMs < 20_000 ? 3_600_000 : 0), sleep },
+    clock: { now: () => elapsedMs + (elapsedMs < 20_000 ? 3_600_000 : 0), monotonic: () => elapsedMs, sleep },
   }).run(stop.signal);
   expect(observedMs).toBeGreaterThan(50_000);
 });

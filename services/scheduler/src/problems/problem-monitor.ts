@@ -20,7 +20,7 @@
  * - Without a receiver, a heartbeat or a scrape, nothing is evaluated.
  */
 import { isStoreOutage, kindOf, ruleOf } from '@etcd-ops/actions/health';
-import { describeError } from '@etcd-ops/core';
+import { describeError, monotonicMs, repeatEvery } from '@etcd-ops/core';
 import type { Clock, Logger, Metrics } from '@etcd-ops/service-kit';
 import { INVARIANT_IDS, type Invariants } from '@etcd-ops/texts';
 import { createSchedulerMetrics } from '../metrics.ts';
@@ -113,7 +113,7 @@ export class ProblemMonitor {
       const waited = new AbortController();
       await Promise.race([
         Promise.all([
-          clock.now() >= this.#dueMs ? this.#observe() : undefined,
+          monotonicMs(clock) >= this.#dueMs ? this.#observe() : undefined,
           readInvariants?.().then((read) => (ofStandby = read)),
         ]),
         clock.sleep(SCRAPE_WAIT_MS, waited.signal),
@@ -155,18 +155,17 @@ export class ProblemMonitor {
     if (announcer === undefined && heartbeat === undefined) return;
     this.#heartbeat = heartbeat;
     await notificationLog.load();
-    const repeat = async (work: () => Promise<void>): Promise<void> => {
-      for (;;) {
-        await clock.sleep(STEP_MS, signal).catch(() => undefined);
-        if (signal.aborted) return;
-        await work().catch((error: unknown) => this.#noteFailure(error));
-      }
-    };
+    const repeat = (work: () => Promise<void>): Promise<void> =>
+      repeatEvery(() => work().catch((error: unknown) => this.#noteFailure(error)), {
+        everyMs: STEP_MS,
+        clock,
+        signal,
+      });
     // The loops are separate, so that a slow receiver delays no observation. Observations are not awaited, because NATS may hang.
     await Promise.all([
       repeat(async () => {
-        if (clock.now() - this.#confirmedMs < PAUSE_MS.min) await heartbeat?.beat(signal);
-        if (clock.now() >= this.#dueMs || this.#awaitsConfirmation) void this.#observe();
+        if (monotonicMs(clock) - this.#confirmedMs < PAUSE_MS.min) await heartbeat?.beat(signal);
+        if (monotonicMs(clock) >= this.#dueMs || this.#awaitsConfirmation) void this.#observe();
       }),
       announcer && repeat(() => announcer.step(term(), signal)),
     ]);
@@ -187,8 +186,6 @@ export class ProblemMonitor {
   }
 
   get #dueMs(): number {
-    // A clock that was set back must not suspend the alerts until it has caught up.
-    if (this.#options.clock.now() < this.#observedMs) return -Infinity;
     const isUrgent =
       this.#options.settings?.heartbeat !== undefined || (this.#announcer !== undefined && this.isActiveSender);
     const { min, each, max } = isUrgent ? PAUSE_MS : RELAXED_PAUSE_MS;
@@ -204,14 +201,14 @@ export class ProblemMonitor {
     const confirm = this.#awaitsConfirmation || undefined;
     try {
       this.#latest = await observe(confirm);
-      if (confirm && this.#latest.isCurrent) this.#confirmedMs = clock.now();
+      if (confirm && this.#latest.isCurrent) this.#confirmedMs = monotonicMs(clock);
       this.#cannotObserve = false;
     } catch (error) {
       this.#latest = partialObservation([]);
       this.#noteFailure(error);
     }
     this.#announce(this.#latest);
-    this.#observedMs = clock.now();
+    this.#observedMs = monotonicMs(clock);
   }
 
   /** The tasks of an unreachable store wait and never fail. So a receiver that wants only failed tasks gets that problem in their place. */

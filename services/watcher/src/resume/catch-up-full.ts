@@ -2,6 +2,7 @@ import { lastDone, lastDoneKey, type LastDone } from '@etcd-ops/bus';
 import {
   EtcdOpsError,
   findFullBeyond,
+  monotonicMs,
   readInventory,
   type FullBeyond,
   type Inventory,
@@ -60,8 +61,8 @@ export async function catchUpByFull(
   const taskId = await withTimeout(limitMs, signal, (limited) =>
     requestFull({ ...request, telemetry, clock: context.clock, delayMs, signal: limited }),
   );
-  const deadlineMs = context.clock.now() + limitMs;
-  while (context.clock.now() < deadlineMs) {
+  const deadlineMs = monotonicMs(context.clock) + limitMs;
+  while (monotonicMs(context.clock) < deadlineMs) {
     found ??= await pollWhenDone();
     if (found !== undefined) return found;
     if (done !== undefined && done.taskId === taskId) return notCaughtUp(done);

@@ -1,5 +1,5 @@
 import { failureOf, type CaptureFacts, type ClusterSpec, type EtcdFacts } from '@etcd-ops/bus';
-import { describeError, EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
+import { describeError, EtcdOpsError, isEtcdOpsError, monotonicMs } from '@etcd-ops/core';
 import type { EtcdMember, MemberStatus } from '@etcd-ops/etcd-client';
 import { retryDelayMs, type Pace, type ServiceContext } from '@etcd-ops/service-kit';
 import { followAuth } from './auth-follower.ts';
@@ -229,10 +229,10 @@ export class ClusterCapture {
   async #runSessions(signal: AbortSignal): Promise<void> {
     const { context, settings } = this.#options;
     for (let attempt = 1; !signal.aborted; attempt++) {
-      const startedMs = context.clock.now();
+      const startedMs = monotonicMs(context.clock);
       await this.#runSession(signal);
       if (signal.aborted) return;
-      if (context.clock.now() - startedMs > GOOD_SESSION_MS) attempt = 1;
+      if (monotonicMs(context.clock) - startedMs > GOOD_SESSION_MS) attempt = 1;
       const delayMs = retryDelayMs(attempt, {
         delayMs: settings.reconnectDelayMs,
         delayMsMax: settings.reconnectDelayMsMax,
@@ -363,6 +363,8 @@ export class ClusterCapture {
   }
 
   #setWatching(watching: boolean, detail: string): void {
+    // A new watch proves that etcd answers, and the next reading of the members may be a minute away.
+    if (watching && !this.#watching && this.#etcd?.silentSince !== undefined) this.#etcd = undefined;
     this.#watching = watching;
     this.#detail = detail;
     this.#telemetry.metrics.watching.set({ cluster: this.#telemetry.cluster }, watching ? 1 : 0);

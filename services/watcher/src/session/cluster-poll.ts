@@ -1,4 +1,4 @@
-import { isEtcdOpsError } from '@etcd-ops/core';
+import { isEtcdOpsError, monotonicMs, repeatEvery } from '@etcd-ops/core';
 import type { MemberStatus } from '@etcd-ops/etcd-client';
 import type { Clock, Pace } from '@etcd-ops/service-kit';
 
@@ -54,13 +54,12 @@ export class ClusterPoll {
     const { statusEveryMs, clock, signal } = this.#options;
     const tickMs = Math.min(statusEveryMs, TICK_MS_MAX);
     this.#readingDueMs = this.#after(FIRST_PAUSE_MS);
-    for (;;) {
-      await clock.sleep(tickMs, signal).catch(() => undefined);
-      if (signal.aborted) break;
-      const nearestMs = clock.now() + tickMs / 2;
+    const poll = async (): Promise<void> => {
+      const nearestMs = monotonicMs(clock) + tickMs / 2;
       if (this.#reading === undefined && nearestMs >= this.#readingDueMs) this.#beginReading();
       else if (nearestMs >= this.#statusDueMs) await this.#tick();
-    }
+    };
+    await repeatEvery(poll, { everyMs: tickMs, clock, signal });
     this.#next?.reject(signal.reason);
     await this.#reading;
   }
@@ -72,7 +71,9 @@ export class ClusterPoll {
       await pace.turn(signal);
       this.#note(await askStatus());
     } catch (error) {
-      if (isEtcdOpsError(error, 'ETCD_AUTH')) this.#statusDueMs = clock.now() + POLLS_PER_REFUSAL * statusEveryMs;
+      if (isEtcdOpsError(error, 'ETCD_AUTH')) {
+        this.#statusDueMs = monotonicMs(clock) + POLLS_PER_REFUSAL * statusEveryMs;
+      }
       this.#fingerprint = 'silent';
       this.#next?.reject(error);
       this.#next = undefined;
@@ -92,7 +93,7 @@ export class ClusterPoll {
     this.#readingDueMs = this.#after(pauseMs);
     // Raft positions are compared between answers of one member.
     const status = statuses.find(({ memberId }) => memberId === this.#last?.memberId) ?? statuses[0];
-    if (status !== undefined && clock.now() + Math.min(statusEveryMs, TICK_MS_MAX) / 2 >= this.#statusDueMs) {
+    if (status !== undefined && monotonicMs(clock) + Math.min(statusEveryMs, TICK_MS_MAX) / 2 >= this.#statusDueMs) {
       this.#note(status);
     }
   }
@@ -101,7 +102,7 @@ export class ClusterPoll {
     const { statusEveryMs, onStatus, clock } = this.#options;
     this.#last = status;
     this.#fingerprint = [status.memberId, status.leaderId, ...status.errors.toSorted()].join();
-    this.#statusDueMs = clock.now() + statusEveryMs;
+    this.#statusDueMs = monotonicMs(clock) + statusEveryMs;
     onStatus(status);
     this.#next?.resolve(status);
     this.#next = undefined;
@@ -109,6 +110,6 @@ export class ClusterPoll {
 
   /** Returns the next due time with jitter, which spreads the polls when a watcher takes over many clusters at once. */
   #after(pauseMs: number): number {
-    return this.#options.clock.now() + pauseMs * (1 + Math.random());
+    return monotonicMs(this.#options.clock) + pauseMs * (1 + Math.random());
   }
 }

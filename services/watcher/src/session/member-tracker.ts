@@ -9,7 +9,7 @@ import {
   type HashMode,
 } from '@etcd-ops/actions/health';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { EtcdOpsError, recordedVoters } from '@etcd-ops/core';
+import { EtcdOpsError, monotonicMs, recordedVoters } from '@etcd-ops/core';
 import type { EtcdCluster } from '@etcd-ops/etcd-client';
 import type { Logger, ServiceContext } from '@etcd-ops/service-kit';
 import type { ClusterClaim } from '../resume/cluster-claim.ts';
@@ -141,8 +141,8 @@ export class MemberTracker implements Disposable {
   /** Steps down once the partition has lasted for `STEP_DOWN_MS`. */
   async #notePartitioned(): Promise<void> {
     const { context, claim, logger } = this.#options;
-    this.#partitionedSinceMs ??= context.clock.now();
-    if (context.clock.now() - this.#partitionedSinceMs < STEP_DOWN_MS) return;
+    this.#partitionedSinceMs ??= monotonicMs(context.clock);
+    if (monotonicMs(context.clock) - this.#partitionedSinceMs < STEP_DOWN_MS) return;
     if (claim.isHeld) logger.warn('The majority cannot be reached from here; leaving the backups to another daemon');
     await claim.stepDown();
   }

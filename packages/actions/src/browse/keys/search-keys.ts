@@ -1,4 +1,4 @@
-import { keyAfter, keyBytes, keyText, type KeyValue, type Moment } from '@etcd-ops/core';
+import { keyAfter, keyBytes, keyText, monotonicMs, type KeyValue, type Moment } from '@etcd-ops/core';
 import type { SearchPage, SearchQuery, ValueSearchQuery } from '../schemas/moments.ts';
 import { isSecretKey, isSecretValue } from './secret-keys.ts';
 import { readValue } from './show-value.ts';
@@ -61,11 +61,11 @@ async function searchIn<Found extends { key: Uint8Array }>(
   { after, limit }: SearchQuery,
   matches: (found: Found) => boolean,
 ): Promise<SearchPage> {
-  const endsMs = Date.now() + PAGE_MS_MAX;
+  const endsMs = monotonicMs() + PAGE_MS_MAX;
   const keys: string[] = [];
   for await (const found of read(after === undefined ? undefined : keyAfter(keyBytes(after)))) {
     if (matches(found)) keys.push(keyText(Buffer.from(found.key)));
-    if (keys.length === limit || Date.now() > endsMs) return { keys, next: keyText(Buffer.from(found.key)) };
+    if (keys.length === limit || monotonicMs() > endsMs) return { keys, next: keyText(Buffer.from(found.key)) };
   }
   return { keys };
 }

@@ -70,6 +70,8 @@ const RULES: Readonly<Record<ProblemId, Row>> = {
   'more-deletions': { delayMs: MINUTE },
 
   'no-daemon': { delayMs: 45_000 },
+  'standby-down': { per: 'host', delayMs: REBOOT },
+  'repository-disputed': { delayMs: ELECTION },
   'nats-empty': { delayMs: MINUTE },
   'service-missing': { per: 'service', delayMs: MINUTE },
   'services-unknown': { delayMs: REBOOT },
@@ -115,7 +117,8 @@ const RULES: Readonly<Record<ProblemId, Row>> = {
   'proof-failed': { explains: 'chain', delayMs: AFTER_EVENT },
   'not-proven': { delayMs: MINUTE },
   gap: { extent: 'after', delayMs: MINUTE },
-  'future-dates': { delayMs: MINUTE },
+  // After NTP has corrected a fast clock, these dates pass by themselves. S3 accepts no error above 15 minutes.
+  'future-dates': { delayMs: 15 * MINUTE },
   'check-warns': { delayMs: MINUTE },
 
   'invariant-broken': { per: 'invariant', delayMs: MINUTE, causes: [...UNCAPTURED, 'storing'] },

@@ -94,6 +94,38 @@ export const SERVICE_PROBLEMS = {
     describe: ({ failure }) => (failure === undefined ? NO_DAEMON : withCause(SERVICES_SILENT, failure)),
   }),
 
+  'standby-down': problemKind<{ host: string }>({
+    severity: 'warning',
+    page: STILL_PAGE,
+    describe: ({ host }) => ({
+      message: {
+        en: `The daemon of the host ${host} does not run, so it cannot take over the backups.`,
+        zh: `主机 ${host} 的守护进程没有运行，因此无法接管备份。`,
+      },
+      advice: {
+        en: 'Start `etcd-ops snapshot` or its service there, and ask again:',
+        zh: '请在该主机上启动 `etcd-ops snapshot` 或其服务，然后再次查询：',
+      },
+      command: ['status'],
+    }),
+  }),
+
+  'repository-disputed': problemKind<{ host: string; rival: string; pin: string }>({
+    severity: 'critical',
+    page: 'restore.md#a-cloned-or-reverted-host',
+    describe: ({ host, rival, pin }) => ({
+      message: {
+        en: `The hosts ${host} and ${rival} have backed up different etcds here, so a restore asks which is meant.`,
+        zh: `主机 ${host} 与 ${rival} 在此备份了不同的 etcd，因此恢复时会要求选择。`,
+      },
+      advice: {
+        en: 'Stop the daemon of the copy, and the other one goes on by itself. Once the real host writes the backups, confirm that:',
+        zh: '请停止副本上的守护进程，另一个会自行继续。待真正的主机开始写入备份后，请确认：',
+      },
+      command: ['unpin', pin],
+    }),
+  }),
+
   /** `storeFlags` is empty when no restorer remembers the store. */
   'nats-empty': problemKind<{ storeFlags: string[] }>({
     severity: 'critical',

@@ -28,6 +28,8 @@ const FACTS: { [Id in ProblemId]: Extract<HealthProblem, { id: Id }>['facts'] } 
   deletion: { id: '41-16c7', pin: 'p-2', pinnedUntil: '2026-12-23T02:58:41.000Z' },
   'more-deletions': { count: 2 },
   'no-daemon': {},
+  'standby-down': { host: 'cp2' },
+  'repository-disputed': { host: 'cp1', rival: 'staging', pin: '5f3a9c1e' },
   'nats-empty': { storeFlags: ['--bucket', '/var/backups/fleet'] },
   'service-missing': { service: 'uploader' },
   'services-unknown': { services: ['maintainer'] },

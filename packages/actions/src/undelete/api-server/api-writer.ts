@@ -1,4 +1,4 @@
-import { cancelled, keyText, systemClock } from '@etcd-ops/core';
+import { cancelled, keyText, monotonicMs, systemClock } from '@etcd-ops/core';
 import { isKubernetesError } from '@etcd-ops/kubernetes/api';
 import {
   cleanManifest,
@@ -251,11 +251,11 @@ export class ApiWriter {
 
   async #withRetries<Result>({ location }: ApiStep, send: () => Promise<Result>): Promise<Result> {
     const transientStatuses = this.#newGroups.has(location.group) ? [404, 429] : [429];
-    for (const endsMs = Date.now() + RETRY_DEADLINE_MS; ; await systemClock.sleep(RETRY_MS, this.#context.signal)) {
+    for (const endsMs = monotonicMs() + RETRY_DEADLINE_MS; ; await systemClock.sleep(RETRY_MS, this.#context.signal)) {
       try {
         return await send();
       } catch (error) {
-        if (!isKubernetesError(error, ...transientStatuses) || Date.now() >= endsMs) throw error;
+        if (!isKubernetesError(error, ...transientStatuses) || monotonicMs() >= endsMs) throw error;
       }
     }
   }

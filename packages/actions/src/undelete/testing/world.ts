@@ -60,8 +60,10 @@ export class World {
     const scratch = tempDir();
     vi.useFakeTimers({ toFake: ['Date'], now: Date.parse('2026-11-20T06:00:00Z') });
     const sleep = vi.spyOn(systemClock, 'sleep').mockImplementation((ms) => this.#wait(ms));
+    const monotonic = vi.spyOn(systemClock, 'monotonic').mockImplementation(() => Date.now());
     onTestFinished(async () => {
       sleep.mockRestore();
+      monotonic.mockRestore();
       vi.useRealTimers();
       await scratch.remove();
     });

@@ -1,4 +1,4 @@
-import { keyBytes, systemClock, type Clock } from '@etcd-ops/core';
+import { keyBytes, monotonicMs, systemClock, type Clock } from '@etcd-ops/core';
 import {
   claimOf,
   condemningPodOf,
@@ -101,7 +101,7 @@ export async function returnVolumes<Report extends VolumeReport>(
   const { access, signal, clock = systemClock } = context;
   if (report.volumes === undefined) return report;
   const volumes = structuredClone(report.volumes);
-  const endsMs = clock.now() + BINDING_MS_MAX;
+  const endsMs = monotonicMs(clock) + BINDING_MS_MAX;
   for (let waiting = volumes.filter(({ state }) => state === 'kept'); ;) {
     const unbound: Volume[] = [];
     await eachOf(waiting, async (one) => {
@@ -111,7 +111,7 @@ export async function returnVolumes<Report extends VolumeReport>(
       else one.state = outcome;
     });
     waiting = unbound;
-    if (waiting.length === 0 || clock.now() >= endsMs) break;
+    if (waiting.length === 0 || monotonicMs(clock) >= endsMs) break;
     await clock.sleep(BINDING_POLL_MS, signal);
   }
   const byClaim = new Map(volumes.map((one) => [one.claim, one]));

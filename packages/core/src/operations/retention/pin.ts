@@ -33,6 +33,7 @@ export interface PinOptions {
   endedBy?: number;
   /** Set for the automatic pin of the state before a mass deletion of keys: the id of that deletion. */
   deletion?: string;
+  dispute?: PinRecord['dispute'];
   /** Keys to decrypt deltas: without them, a time is only as precise as the object names. */
   identities?: Identities | undefined;
   signal?: AbortSignal | undefined;
@@ -74,6 +75,7 @@ export async function createPin(store: ObjectStore, options: PinOptions): Promis
     ...(untilMs === undefined ? {} : { until: new Date(untilMs).toISOString() }),
     ...(endedBy === undefined ? {} : { endedBy }),
     ...(deletion === undefined ? {} : { deletion }),
+    ...(options.dispute && { dispute: options.dispute }),
   };
   const key = retentionRecordKey({ kind: 'pin', cluster, id });
   await store.put(key, encodePin(record));

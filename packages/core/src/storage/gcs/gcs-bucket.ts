@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { monotonicMs } from '../../base/clock.ts';
 import { crc32c } from '../../base/crc32c.ts';
 import { describeError, isEtcdOpsError } from '../../base/errors.ts';
 import type { BucketFacts, LockExtension, ObjectLock, VersionChoice } from '../common/object-store.ts';
@@ -242,8 +243,8 @@ export class GcsBucket implements RemoteBucket {
     const lock = await this.#metadata(key, options, lockOf);
     if (lock?.ofBucket !== true) return lock;
     // Only the bucket tells whether its policy can be lifted, and whether single objects can be locked for longer.
-    if (this.#policy === undefined || Date.now() > this.#policy.untilMs) {
-      this.#policy = { untilMs: Date.now() + POLICY_KEPT_MS, resource: this.#resource({}).catch(() => undefined) };
+    if (this.#policy === undefined || monotonicMs() > this.#policy.untilMs) {
+      this.#policy = { untilMs: monotonicMs() + POLICY_KEPT_MS, resource: this.#resource({}).catch(() => undefined) };
     }
     return lockOfPolicy(lock, await this.#policy.resource);
   }

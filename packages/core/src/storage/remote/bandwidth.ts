@@ -1,4 +1,4 @@
-import type { Clock } from '../../base/clock.ts';
+import { monotonicMs, type Clock } from '../../base/clock.ts';
 
 /**
  * Limits the average byte rate over any period longer than a single request. Callers are served in order; each waits until the time for all
@@ -18,7 +18,7 @@ export class Bandwidth {
   /** @throws EtcdOpsError CANCELLED */
   async take(bytes: number, signal?: AbortSignal): Promise<void> {
     if (bytes === 0) return;
-    const nowMs = this.#clock.now();
+    const nowMs = monotonicMs(this.#clock);
     const startMs = Math.max(nowMs, this.#paidUntilMs);
     this.#paidUntilMs = startMs + bytes / this.#bytesPerMs;
     if (startMs > nowMs) await this.#clock.sleep(startMs - nowMs, signal);

@@ -1,4 +1,4 @@
-import type { Clock } from '../../base/clock.ts';
+import { monotonicMs, type Clock } from '../../base/clock.ts';
 import { isEtcdOpsError } from '../../base/errors.ts';
 import { isRetriable, retry, type RetryOptions } from '../../base/retry.ts';
 import { currentOutageWait, OUTAGE_PHASE, OUTAGE_RETRIES } from '../common/outage-wait.ts';
@@ -44,8 +44,8 @@ export function retryingBucket(inner: RemoteBucket, policy: RetryPolicy): Remote
   let failedMs: number | undefined;
   const isGivenUp = (error: unknown): boolean => {
     if (!isEtcdOpsError(error, 'STORE_UNREACHABLE')) hasAnswered = true;
-    failedMs ??= clock.now();
-    return !hasAnswered && clock.now() - failedMs > firstAnswerMs;
+    failedMs ??= monotonicMs(clock);
+    return !hasAnswered && monotonicMs(clock) - failedMs > firstAnswerMs;
   };
   const withRetries = async <Result>(
     { name, signal }: { name: RequestName; signal: AbortSignal | undefined },
