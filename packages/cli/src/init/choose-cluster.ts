@@ -8,6 +8,7 @@ import { findEtcd, tryEtcd, type RunningEtcd } from './find-etcd.ts';
 import type { InitContext } from './init-context.ts';
 import { missingAnswer } from './questions.ts';
 import type { ReachedStore } from './reach-store.ts';
+import { refuseRehearsal } from './refuse-rehearsal.ts';
 
 export interface ChosenCluster {
   name: string;
@@ -80,6 +81,7 @@ export async function chooseCluster(context: InitContext, reached: ReachedStore)
     isKubernetes: isKubernetes || etcd.hasKubernetesKeys === true,
   };
   if (stored === undefined) return { ...chosen, isUnclaimed: true };
+  await refuseRehearsal(context, reached.store, { name, clusterId: etcd.clusterId });
   if (stored.spec === undefined || (await hasBackup(reached.store, name, context.signal))) return { ...chosen, stored };
   // This host has claimed the cluster in an earlier run, which it now continues.
   const isOwn = String(draft.earlier.get('encryptionRecipients')) === String(stored.spec.encryption?.recipients);

@@ -186,13 +186,7 @@ function expectsEncryption({ given, draft }: InitContext): boolean {
   return isExpected && given.encrypt && !draft.earlier.has('standby');
 }
 
-function warnOfMissingKey({ given, warnings }: InitContext): void {
-  if (given.recoveryKeyFile !== undefined) {
-    warnings.push({
-      en: `No key is written to ${given.recoveryKeyFile}, because the first host has made the recovery key.`,
-      zh: `不会向 ${given.recoveryKeyFile} 写入密钥，因为恢复密钥已由第一台主机生成。`,
-    });
-  }
+function warnOfMissingKey({ warnings }: InitContext): void {
   warnings.push({
     en: 'This machine has no key, so it can neither restore nor prove the backups. Run init again with --identity-file and the recovery key.',
     zh: '本机没有密钥，既不能恢复也不能验证备份。请带上 --identity-file 与恢复密钥再次运行 init。',

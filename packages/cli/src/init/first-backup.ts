@@ -1,4 +1,4 @@
-import { readClusterRecord, readRepositoryNames, systemClock, type ObjectStore } from '@etcd-ops/core';
+import { pollUntil, readClusterRecord, readRepositoryNames, type ObjectStore } from '@etcd-ops/core';
 import { tell } from '../output/say.ts';
 import type { InitContext } from './init-context.ts';
 
@@ -22,13 +22,9 @@ export async function awaitFirstBackup(
   { given, signal }: InitContext,
 ): Promise<boolean> {
   const claimedMs = Date.parse((await readClusterRecord(store, cluster, { signal }))?.createdAt ?? '');
-  const deadlineMs = given.plan ? 0 : Math.min(claimedMs, Date.now()) + FIRST_BACKUP_MS;
-  if (Date.now() < deadlineMs && given.output !== 'json') {
+  const timeoutMs = given.plan ? 0 : FIRST_BACKUP_MS - Math.max(0, Date.now() - claimedMs);
+  if (timeoutMs > 0 && given.output !== 'json') {
     tell({ en: 'Waiting for the first backup of the other host ...', zh: '正在等待另一台主机的首次备份……' });
   }
-  while (Date.now() < deadlineMs) {
-    await systemClock.sleep(POLL_MS, signal);
-    if (await hasBackup(store, cluster, signal)) return true;
-  }
-  return false;
+  return (await pollUntil(() => hasBackup(store, cluster, signal), { everyMs: POLL_MS, timeoutMs, signal })) === true;
 }

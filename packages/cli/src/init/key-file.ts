@@ -15,7 +15,7 @@ export interface KeyFileUpdate {
 /** Reuses the key in the private folder, which remains when the file of settings is deleted. */
 export function adoptExistingKey(draft: SettingsDraft): void {
   const path = draft.secretPath('identityFile');
-  if (existsSync(path)) draft.setDefault('identityFile', path);
+  if (existsSync(path) && !draft.hasNewKeyFile) draft.setDefault('identityFile', path);
 }
 
 /** Plans this machine's key file. Keys are only ever added, because an earlier one may be the last that opens some backup. */
@@ -27,7 +27,7 @@ export async function updateKeyFile(
   const files = draft.values.get('identityFile') ?? [];
   const keyLines = added.flatMap((key) => key?.keyFileText().split('\n') ?? []).filter(Boolean);
   if (keyLines.length === 0 && !files.includes(path)) return;
-  const earlier = existsSync(path) ? decodeLines(readFileSync(path)).split('\n') : [];
+  const earlier = existsSync(path) && !draft.hasNewKeyFile ? decodeLines(readFileSync(path)).split('\n') : [];
   const lines = [...earlier, ...keyLines].filter((line) => line !== '' && !line.startsWith(CONFIRMED_COMMENT));
   const held = await Identities.from({ texts: [{ name: path, text: [...new Set(lines)].join('\n') }] });
   const endorser = recoveryKey?.only(confirmed.filter((one) => !held.recipients.includes(one)));

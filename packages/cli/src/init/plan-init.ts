@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { notificationsFromOptions } from '../daemon/notifications-from-options.ts';
 import { chooseCluster, type ChosenCluster } from './choose-cluster.ts';
@@ -6,6 +7,7 @@ import { createKeys, obtainKey, warnIfLockedOut, type RecoveryKey } from './choo
 import { chooseReceiver } from './choose-receiver.ts';
 import { warnOfV2Keys } from './find-etcd.ts';
 import { refuseEphemeralPaths } from './ephemeral-paths.ts';
+import { leaveFormerCluster } from './former-cluster.ts';
 import { takeGivenSettings } from './given-settings.ts';
 import { inheritedSettings } from './inherited-settings.ts';
 import type { InitContext } from './init-context.ts';
@@ -44,11 +46,18 @@ export async function planInit(context: InitContext, installed: PackagedService 
   const reached = await reachStore(context);
   const chosen = await chooseCluster(context, reached);
   draft.set('clusterName', chosen.name);
+  if (chosen.etcd !== undefined) leaveFormerCluster(context, chosen);
   const plan: InitPlan = { ...reached, ...chosen, draft, isRotation: given.rotateKey !== undefined };
   let secrets: HostSecrets | undefined;
   if (plan.isRotation) await rotateKeys(context, reached.store, chosen);
   else if (chosen.stored === undefined) plan.recoveryKey = await createKeys(context, chosen.name);
   else secrets = await obtainKey(context, reached.store, chosen);
+  if (given.recoveryKeyFile !== undefined && plan.recoveryKey === undefined && !existsSync(given.recoveryKeyFile)) {
+    context.warnings.push({
+      en: `No key is written to ${given.recoveryKeyFile}, because only the first set-up of a cluster makes a recovery key.`,
+      zh: `不会向 ${given.recoveryKeyFile} 写入密钥，因为只有集群的首次设置才会生成恢复密钥。`,
+    });
+  }
   // A workstation only reads backups, so it needs no daemon settings.
   if (chosen.etcd === undefined) return { ...plan, earlierStateDir: await chooseStateDir(context, plan) };
 

@@ -23,6 +23,8 @@ export class SettingsDraft {
   readonly values: Settings;
   /** The texts of private files, by their paths. */
   readonly secrets = new Map<string, string>();
+  /** The keys on this machine are those of another cluster, and move to a file of their own. */
+  hasNewKeyFile = false;
   readonly #scratch: string;
 
   constructor(path: string, earlier: Settings, scratch: string) {

@@ -1,0 +1,58 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { encodeClusterName } from '@etcd-ops/core';
+import { flagName } from '../options/define-command.ts';
+import type { ChosenCluster } from './choose-cluster.ts';
+import type { InitContext } from './init-context.ts';
+
+const OF_CLUSTER = [
+  'heartbeatUrlFile',
+  'notifyUrlFile',
+  'notifySecretFile',
+  'notifyHeadersFile',
+  'notifyCommand',
+  'stateDir',
+];
+const KEYS = ['encryptionRecipients', 'encryptionRecipientsFile', 'identityFile', 'identityCommand'];
+
+/**
+ * Drops what belongs to the cluster of the earlier settings when a host gets another name, as on a copy of production's image. What a flag
+ * gives again stays. The keys also stay if the new name has backups, because they may open those.
+ */
+export function leaveFormerCluster(
+  { given, draft, warnings }: Pick<InitContext, 'given' | 'draft' | 'warnings'>,
+  { name, stored }: ChosenCluster,
+): void {
+  const former = draft.earlier.get('clusterName')?.[0];
+  if (former === undefined || former === name) return;
+  const flags: Record<string, unknown> = { ...given };
+  const isGiven = (key: string): boolean =>
+    // The flags for keys are inputs of `createKeys`, and not copied into the draft.
+    (OF_CLUSTER.includes(key) || key === 'identityCommand') &&
+    (flags[key] ?? flags[key.replace(/File$/, '')]) !== undefined;
+  const dropped = [...OF_CLUSTER, ...(stored === undefined ? KEYS : [])].filter(
+    (key) => draft.values.has(key) && !isGiven(key),
+  );
+  for (const key of dropped) draft.values.delete(key);
+  if (dropped.length > 0) {
+    warnings.push({
+      en: `${name} does not inherit these settings of ${former}: ${dropped.map(flagName).join(', ')}.`,
+      zh: `${name} 不会继承 ${former} 的这些设置：${dropped.map(flagName).join('、')}。`,
+    });
+  }
+  const keyFile = draft.secretPath('identityFile');
+  if (stored !== undefined || !existsSync(keyFile)) return;
+  // The whole key file is shared with further hosts, so the former keys must leave it.
+  const aside = `${keyFile}-of-${encodeClusterName(former)}`;
+  draft.secrets.set(
+    aside,
+    [aside, keyFile]
+      .filter(existsSync)
+      .map((path) => readFileSync(path, 'utf8'))
+      .join('\n'),
+  );
+  draft.hasNewKeyFile = true;
+  warnings.push({
+    en: `The private key of ${former} stays in ${aside}. Delete that file if this host must not read those backups.`,
+    zh: `${former} 的私钥保留在 ${aside}。若本机不应读取那些备份，请删除该文件。`,
+  });
+}
