@@ -8,11 +8,14 @@
  * The product may repair the damage or raise an alarm. A round fails when the oracle refutes a heartbeat or a `status`
  * (../oracle/oracle.ts), when the heartbeat has stopped although `status` is well, or when a clone has displaced production. Rounds mostly
  * wait, so about five fit on one core.
+ *
+ * `--harmless` draws from harmless-acts.ts instead. Such a round also fails if anybody is paged, or if `status` is not well at its end.
  */
 import { parseArgs } from 'node:util';
 import { Random } from '@etcd-ops/test-kit';
 import { chaosSeed } from '../world/chaos-env.ts';
 import { ACT_NAMES, type ActName } from './acts.ts';
+import { HARMLESS_ACTS } from './harmless-acts.ts';
 import { runRound } from './run-round.ts';
 
 const { values } = parseArgs({
@@ -22,6 +25,7 @@ const { values } = parseArgs({
     seed: { type: 'string' },
     parallel: { type: 'string', default: '5' },
     acts: { type: 'string', multiple: true },
+    harmless: { type: 'boolean', default: false },
     verbose: { type: 'boolean', default: false },
   },
 });
@@ -37,8 +41,9 @@ function parseAct(text: string): ActName {
 }
 
 function drawActs(number: number, random: Random): ActName[] {
-  const further = Array.from({ length: random.integer(1, 2) }, () => random.pick(ACT_NAMES));
-  return [ACT_NAMES[(number - 1) % ACT_NAMES.length]!, ...further];
+  const names = ACT_NAMES.filter((name) => name in HARMLESS_ACTS === values.harmless);
+  const further = Array.from({ length: random.integer(1, 2) }, () => random.pick(names));
+  return [names[(number - 1) % names.length]!, ...further];
 }
 
 async function work(): Promise<void> {

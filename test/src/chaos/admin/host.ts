@@ -70,6 +70,13 @@ export class Host implements AsyncDisposable {
     await this.#runs.at(-1)?.stop(signal);
   }
 
+  async pauseDaemon(ms: number): Promise<void> {
+    const { child } = this.#runs.at(-1)!;
+    child.kill('SIGSTOP');
+    await delay(ms);
+    child.kill('SIGCONT');
+  }
+
   /** Shuts the machine down, does something, and boots it again. */
   async whileDown(work: () => Promise<unknown>): Promise<void> {
     const wasEnabled = this.#isEnabled;

@@ -3,6 +3,7 @@ import { notificationSchema } from '@etcd-ops/bus';
 import { eventually, type Random } from '@etcd-ops/test-kit';
 import { describeVerdict, STATED_LAG_MS } from '../oracle/oracle.ts';
 import { ACTS, type ActName } from './acts.ts';
+import { HARMLESS_ACTS } from './harmless-acts.ts';
 import { copyFolder } from './host.ts';
 import { startSite, type Site } from './site.ts';
 
@@ -31,6 +32,10 @@ export async function runRound(acts: readonly ActName[], random: Random): Promis
     const isWell = await playActs(acts, site, random, note);
     if (isWell && !hasHeartbeat(site, Date.now() - SILENCE_MS)) {
       findings.push('status is well, but the heartbeat has stopped');
+    }
+    if (acts.every((name) => name in HARMLESS_ACTS)) {
+      if (!isWell) findings.push('status is not well after harmless acts');
+      if (listAlerts(site).length > 0) findings.push('harmless acts have paged somebody');
     }
     // Another alarm may keep the heartbeat of a clone back, and then the oracle has no claim to refute.
     if (/writes nothing to the repository|written by +the host clone/.test(transcript.at(-1)!)) {
