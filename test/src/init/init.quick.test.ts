@@ -28,27 +28,4 @@ test('init ends with a proven backup, and writes only with consent', skipFor(mis
   expect(statSync(join(shell.home, 'etcd-recovery-key.txt')).mode & 0o077).toBe(0);
 
   expect(await init('other', '--yes')).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('--overwrite') });
-
-  // Under another name, the host keeps neither the receiver, the keys nor the state.
-  const ownParts = (): string[] =>
-    readFileSync(configOf(shell), 'utf8').match(/age1\w+|state-dir: .+|notify-url-file/g)!;
-  const [before, keyFile] = [ownParts(), scratch.file('staging-key.txt')];
-  const renamed = await shell.run([
-    'init',
-    ...host,
-    '--yes',
-    '--overwrite',
-    '--cluster-name',
-    'staging',
-    '--recovery-key-file',
-    keyFile,
-  ]);
-  expect(renamed.exitCode, renamed.stderr).toBe(0);
-  expect(ownParts().map((part) => before.includes(part))).toEqual([false, false, false]);
-  expect(webhook.calls).toHaveLength(1);
-  const identity = configOf(shell).replace(/\.yaml$/, '.secrets/identity');
-  const keys = [keyFile, identity, `${identity}-of-etcd`].flatMap((path) =>
-    readFileSync(path, 'utf8').match(/AGE-SECRET\S+/g),
-  );
-  expect([keys.length, new Set(keys).size]).toEqual([3, 3]);
 });

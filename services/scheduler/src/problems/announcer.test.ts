@@ -85,7 +85,7 @@ function startWorld() {
 test.each(sampleProblems())('$id is sent once at its begin and once at its end', async (problem) => {
   await using world = startWorld();
   const daemons = [await world.start('a')];
-  await world.show(daemons, 700, [problem]);
+  await world.show(daemons, 1_000, [problem]);
   await world.show(daemons, 60, []);
   expect(world.sent()).toEqual([`${problem.id} open`, `${problem.id} ended`]);
   const [begin, end] = notificationSchema.shape.happenings.parse(world.received.webhook);
