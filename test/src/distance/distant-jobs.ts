@@ -19,7 +19,7 @@ export interface DistantJob {
   requests?: string[];
   /** The output shows this if the job has done its work. */
   shows: RegExp;
-  reads: 'nothing' | 'summaries' | 'newest' | 'oldest' | 'all';
+  reads: 'nothing' | 'summaries' | 'newest' | 'hourAgo' | 'lastHour' | 'oldest' | 'all';
   steps: number;
 }
 
@@ -46,12 +46,24 @@ export const DISTANT_JOBS: readonly DistantJob[] = [
     reads: 'oldest',
   },
   { name: 'get', command: `get ${HOURLY_KEY}`, shows: /writtenMs/, ...RESTORE },
-  { name: 'at', command: 'at {1h} -- echo served', shows: /served/, ...RESTORE },
+  { name: 'at', command: 'at {1h} -- echo served', shows: /served/, ...RESTORE, reads: 'hourAgo' },
   { name: 'history', command: `history ${HOURLY_KEY}`, shows: /revision/i, reads: 'all', steps: 0 },
   { name: 'deleted', command: 'deleted --since {24h}', shows: /namespace shop/, reads: 'summaries', steps: 0 },
-  { name: 'diff', command: 'diff {1h} latest --prefix /registry/configmaps/', shows: /shop/, ...RESTORE },
+  {
+    name: 'diff',
+    command: 'diff {1h} latest --prefix /registry/configmaps/',
+    shows: /shop/,
+    reads: 'lastHour',
+    steps: 1,
+  },
   { name: 'undelete --plan', command: `undelete --plan ${SHOP}`, shows: ALL_KEYS, ...RESTORE },
-  { name: 'rollback --plan', command: `rollback --plan --time {1h} ${SHOP}`, shows: ALL_KEYS, ...RESTORE },
+  {
+    name: 'rollback --plan',
+    command: `rollback --plan --time {1h} ${SHOP}`,
+    shows: ALL_KEYS,
+    ...RESTORE,
+    reads: 'hourAgo',
+  },
   { name: 'undelete', command: `undelete --yes ${SHOP}`, shows: ALL_KEYS, ...RESTORE },
   {
     name: 'rollback',
@@ -83,14 +95,18 @@ export function oldestTimeMs({ cluster }: DistantSite): number {
 export function minimumOf({ reads, steps }: DistantJob, site: DistantSite) {
   const { bucket, cluster, inventory } = site;
   const { fulls, deltas } = inventory.timelines[0]!;
-  const revision = cluster.revisionAt(reads === 'oldest' ? oldestTimeMs(site) : cluster.endMs);
-  const plan = planRestore(inventory, { kind: 'revision', revision });
-  const chain = [plan.full, ...plan.deltas];
+  const [revision, hourAgo] = [cluster.revisionAt(cluster.endMs), cluster.revisionAt(cluster.endMs - 3_600_000)];
+  const chainTo = (wanted: number): { bytes: number }[] => {
+    const plan = planRestore(inventory, { kind: 'revision', revision: wanted });
+    return [plan.full, ...plan.deltas];
+  };
   const objects: readonly { bytes: number }[] = {
     nothing: [],
     summaries: inventory.summaries?.filter(({ isEmpty }) => !isEmpty) ?? [],
-    newest: chain,
-    oldest: chain,
+    newest: chainTo(revision),
+    hourAgo: chainTo(hourAgo),
+    lastHour: chooseDeltas(deltas, hourAgo, revision)!,
+    oldest: chainTo(cluster.revisionAt(oldestTimeMs(site))),
     all: [
       ...fulls.filter((full) => full.revision < deltas[0]!.first),
       ...chooseDeltas(deltas, deltas[0]!.first - 1, revision)!,

@@ -45,15 +45,15 @@ test('a stream is kept only if it had the listed size', async () => {
 
 test('preloading fetches small objects for their readers, and leaves large ones', async () => {
   const { store, fetched } = cachedStoreOf(Buffer.alloc(9));
-  await store.preload!([9, 3 * MEBIBYTE].map((bytes) => ({ key: keyOf(bytes), bytes })));
+  await store.preload!([9, 5 * MEBIBYTE].map((bytes) => ({ key: keyOf(bytes), bytes })));
   expect(fetched).toEqual([9]);
   await store.get(keyOf(9));
   expect(fetched).toEqual([9]);
 });
 
 test('of a large object, only the wanted range is fetched', async () => {
-  const { store, fetched } = cachedStoreOf(Buffer.alloc(3 * MEBIBYTE));
-  for (const length of [10, 10, 20]) await store.get(keyOf(1), { offset: 0, length, objectBytes: 3 * MEBIBYTE });
+  const { store, fetched } = cachedStoreOf(Buffer.alloc(5 * MEBIBYTE));
+  for (const length of [10, 10, 20]) await store.get(keyOf(1), { offset: 0, length, objectBytes: 5 * MEBIBYTE });
   expect(fetched).toEqual([10, 20]);
 });
 

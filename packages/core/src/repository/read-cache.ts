@@ -8,7 +8,7 @@ const MEBIBYTE = 1024 * 1024;
  * `total` is the memory of a cache, and `object` the largest read that it keeps. An object up to `whole` is fetched whole when a part of it
  * is wanted, because the rest costs less than a second request. The kernel caches local files, so there only opening small ones is saved.
  */
-const REMOTE_BYTES_MAX = { total: 32 * MEBIBYTE, object: 16 * MEBIBYTE, whole: 2 * MEBIBYTE };
+const REMOTE_BYTES_MAX = { total: 32 * MEBIBYTE, object: 16 * MEBIBYTE, whole: 4 * MEBIBYTE };
 const LOCAL_BYTES_MAX = { total: 8 * MEBIBYTE, object: 64 * 1024, whole: 64 * 1024 };
 /** Each entry is assumed to take this much memory beside its content. */
 const ENTRY_BYTES = 256;

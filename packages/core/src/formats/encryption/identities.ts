@@ -1,5 +1,5 @@
 import type { Decrypter } from 'age-encryption';
-import { createHmac, hkdfSync } from 'node:crypto';
+import { createHmac, hash, hkdfSync } from 'node:crypto';
 import { inspect } from 'node:util';
 import type { LocalizedText } from '../../base/localized-text.ts';
 import { plainValue } from '../../base/plain-value.ts';
@@ -9,6 +9,8 @@ import { invalidKeys, readKeyFile } from './key-file.ts';
 import { fingerprintOf, isHybrid } from './recipients.ts';
 
 const IDENTITIES_MAX = 100;
+/** More than the deltas of a merged chain. */
+const FILE_KEYS_MAX = 256;
 /** Begins the line in which a key file lists its confirmed recipients. */
 export const CONFIRMED_COMMENT = '# confirmed recipients:';
 const CONFIRMED_LINE = new RegExp(`${CONFIRMED_COMMENT}(?:\\s+age1\\w+)+`, 'g');
@@ -29,6 +31,8 @@ export class Identities {
   readonly #secrets: readonly string[];
   /** Reused, because it has already derived the public keys. */
   #decrypter: Promise<Decrypter> | undefined;
+  /** By the hash of their headers. A command opens each delta several times, and a key exchange costs more than a small delta. */
+  readonly #fileKeys = new Map<string, Uint8Array>();
 
   private constructor(secrets: readonly string[], recipients: readonly string[], confirmed = recipients) {
     this.confirmed = confirmed;
@@ -125,8 +129,13 @@ export class Identities {
    */
   async unwrap(header: Uint8Array): Promise<Unwrapped> {
     this.#decrypter ??= this.#newDecrypter();
-    const fileKey = await (await this.#decrypter).decryptHeader(header).catch(() => undefined);
-    return fileKey === undefined ? await this.#whyNot(header) : { fileKey };
+    const id = hash('sha256', header, 'base64');
+    const fileKey =
+      this.#fileKeys.get(id) ?? (await (await this.#decrypter).decryptHeader(header).catch(() => undefined));
+    if (fileKey === undefined) return await this.#whyNot(header);
+    if (this.#fileKeys.size >= FILE_KEYS_MAX) this.#fileKeys.clear();
+    this.#fileKeys.set(id, fileKey);
+    return { fileKey };
   }
 
   /**

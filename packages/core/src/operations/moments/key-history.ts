@@ -16,13 +16,16 @@ import { reachedMsOf } from '../../repository/full-times.ts';
 import type { TimelineInventory } from '../../repository/inventory.ts';
 import { stretchesOf, type Lineage } from '../../repository/lineage.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
-import { fetchDeltas, type FetchedDelta } from '../restore/fetch-deltas.ts';
+import { DeltaMemory, fetchDeltas, type FetchedDelta } from '../restore/fetch-deltas.ts';
 import { rowsOfFulls } from '../restore/rows-of-full.ts';
 import { UserKey } from '../restore/user-key.ts';
 import { planHistory, type HistoryStep } from './history-plan.ts';
 import { keyMatcher } from './key-matcher.ts';
 import type { KeyRange } from './moment.ts';
 import type { KeySelection } from './selected-moment.ts';
+
+/** A history reads the deltas of all days and builds no database, so it fetches further ahead than a restore. */
+const DELTA_BYTES_MAX = 32 * 1024 * 1024;
 
 /** One revision of a key. */
 export interface HistoryEntry {
@@ -77,7 +80,8 @@ export async function* keyHistory(
   const present = stretches.at(-1)!.timeline.timeline;
   const total = steps.reduce((sum, { entry }) => sum + entry.bytes, 0);
   const deltas = steps.flatMap((step) => (step.kind === 'delta' ? [step.entry] : []));
-  await using fetched = fetchDeltas({ store, deltas, identities: options.identities, signal: options.signal });
+  const memory = new DeltaMemory(DELTA_BYTES_MAX);
+  await using fetched = fetchDeltas({ store, deltas, memory, identities: options.identities, signal: options.signal });
   const fulls = steps.flatMap((step) => (step.kind === 'full' ? [step.entry] : []));
   await using unpacked = rowsOfFulls(store, fulls, options);
   let done = 0;
