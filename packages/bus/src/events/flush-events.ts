@@ -81,15 +81,19 @@ async function awaitDelta(
       return failureSchema.safeParse(done.summary['failure']).data?.message ?? 'the delta failed';
     }
     if (steadyClock.now() >= deadlineMs) break;
+    if (isQueued) {
+      await steadyClock.sleep(POLL_PAUSE_MS, signal);
+      continue;
+    }
     try {
       // While an earlier delta task waits or runs, the request is refused and repeated.
-      isQueued ||= (await request()) === 'accepted';
+      isQueued = (await request()) === 'accepted';
       refusal = undefined;
     } catch (error) {
       if (!isEtcdOpsError(error)) throw error;
       refusal = error.message;
     }
-    await steadyClock.sleep(isQueued ? POLL_PAUSE_MS : REQUEST_PAUSE_MS, signal);
+    if (!isQueued) await steadyClock.sleep(REQUEST_PAUSE_MS, signal);
   }
   const attempt = (await attempts(bus).get(attemptKey({ ...task, pool: 'any' })))?.value;
   const obstacle = attempt?.failure ?? attempt?.waitingFor;

@@ -1,4 +1,4 @@
-import type { ListAnswer } from '@etcd-ops/bus';
+import { positionKey, type ListAnswer } from '@etcd-ops/bus';
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { KubernetesError } from '@etcd-ops/kubernetes/api';
 import type { Operator } from '../../operator.ts';
@@ -215,11 +215,9 @@ export class ModelCluster {
     if (subject.endsWith('.pin') && this.obstacle === 'no pin is stored') {
       throw new EtcdOpsError('STORE_UNREACHABLE', { message: 'the store is down' });
     }
-    if (subject.endsWith('.snapshot')) return { id: 'delta', outcome: 'accepted' };
-    if (subject.endsWith('.job')) {
+    if (subject.endsWith('.snapshot')) {
       this.#stored = this.#head;
-      const acceptedAt = new Date(this.nowMs).toISOString();
-      return { id: 'delta', kind: 'delta', cluster: 'etcd', acceptedAt, state: 'done', attempts: 0 };
+      return { id: 'delta', outcome: 'accepted' };
     }
     if (subject.endsWith('.list')) {
       return { cluster: 'etcd', ranges: this.ranges, fulls: [], deltas: { count: 0, bytes: 0 } };
@@ -230,6 +228,18 @@ export class ModelCluster {
     const plan = { cluster: 'etcd', full: 'full', cutFull: false, deltas: [], bytesToFetch: 0, expectedDbBytes: 0 };
     const database = this.obstacle === 'the keys exceed the quota' ? OVER_QUOTA : undefined;
     return { ...plan, id: 'pin', timeline, revision, bumped, database, warnings: [] };
+  }
+
+  /** Shows the event stream and the uploader's position. Each revision is one message. */
+  #bus(): object {
+    const info = async () => ({ config: {}, state: { messages: this.#head - this.#stored, last_seq: this.#head } });
+    const get = async (key: string) => {
+      const [revision, updatedAt] = [this.#stored, new Date(this.nowMs).toISOString()];
+      const position = { version: 1, timeline: 2, revision, sequence: revision, digest: '0'.repeat(64), updatedAt };
+      const text = JSON.stringify(position);
+      return key === positionKey('etcd') ? { key, operation: 'PUT', string: () => text } : null;
+    };
+    return { jsm: async () => ({ streams: { info } }), js: { views: { kv: async () => ({ get }) } } };
   }
 
   #surroundings(): TaskSurroundings {
@@ -286,6 +296,7 @@ export class ModelCluster {
       context: {
         clock: { now: () => this.nowMs, sleep: async () => undefined },
         logger: { info: () => undefined },
+        bus: this.#bus(),
         ops: { nc: { request } },
         etcd: {
           accessOf: async (cluster: { endpoints: string[] }) => {
