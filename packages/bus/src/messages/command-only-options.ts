@@ -20,7 +20,8 @@ export const COMMAND_ONLY_OPTIONS: ReadonlyMap<string, string> = new Map([
   ),
   ...because(
     'a request has already reached the fleet',
-    'stateDir nats natsTokenFile natsUser natsPasswordFile natsNkey natsCreds natsCacert natsCert natsKey',
+    'stateDir nats natsTokenFile natsUser natsPasswordFile natsNkey natsCreds natsCacert natsCert natsKey ' +
+      'natsOpsUser natsOpsPasswordFile natsOpsNkey natsOpsCreds',
   ),
   ...because('replies are JSON, and etcdops.job shows the progress', 'output progress'),
   ...because(

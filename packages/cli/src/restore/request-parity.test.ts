@@ -7,6 +7,7 @@ import { restoreCommand } from '../commands/restore.ts';
 const REQUEST_ONLY = {
   cluster: 'It is --cluster-name, under the name that all requests use.',
   passwordHashes: 'It is --keep-password, without a password in NATS.',
+  id: 'Only a request can lose its reply and be repeated.',
   pool: 'The command restores on its own host.',
   startWithin: 'The command waits in no queue.',
   wait: 'The command always waits.',
