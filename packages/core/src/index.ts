@@ -1,4 +1,4 @@
-export { ERROR_CODES, type ErrorCode } from './base/error-codes.ts';
+export { ERROR_CODES, type ErrorCode, generalRemedy } from './base/error-codes.ts';
 export { parseEnvironmentFile } from './base/environment-file.ts';
 export { firstIndex } from './base/first-index.ts';
 export { PackBehind } from './repository/pack-behind.ts';
@@ -19,6 +19,7 @@ export {
   type SpecificCode,
 } from './base/errors.ts';
 export { joinTexts, type LocalizedText } from './base/localized-text.ts';
+export { PLAIN_SURFACE, type Remedy, renderOn, shellSurface, type Surface } from './base/remedy/remedy.ts';
 export type { MirrorFailure } from './base/mirror-failures.ts';
 export { brokenRule, issueText, issueTexts, rule } from './base/schema-issues.ts';
 export { Yielder } from './base/yielding.ts';
@@ -207,6 +208,7 @@ export { planSafeBump, type SafeBump } from './operations/restore/safe-bump.ts';
 export {
   distinctWarnings,
   sendWarnings,
+  sentWarningsOn,
   Warning,
   type SentWarnings,
   type UnstoredChanges,

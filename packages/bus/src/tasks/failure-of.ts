@@ -1,4 +1,4 @@
-import { ERROR_CODES, isEtcdOpsError, type FailureFacts } from '@etcd-ops/core';
+import { isEtcdOpsError, type FailureFacts, generalRemedy } from '@etcd-ops/core';
 import type { Failure } from '../messages/failure.ts';
 
 const FACT_LENGTH_MAX = 1024;
@@ -12,7 +12,7 @@ export function failureOf(error: unknown): Failure {
     const { code, message, remedy } = error;
     const facts = sendable(error.facts);
     const failure = { code, message: message.slice(0, 4096), ...(Object.keys(facts).length === 0 ? {} : { facts }) };
-    return remedy === ERROR_CODES[code].remedy ? failure : { ...failure, remedy: remedy.slice(0, 1024) };
+    return remedy === generalRemedy(code) ? failure : { ...failure, remedy: remedy.slice(0, 1024) };
   }
   const name = error instanceof Error ? error.name : typeof error;
   return { code: 'INTERNAL', message: `Unexpected ${name}; the log of the worker has the details.` };

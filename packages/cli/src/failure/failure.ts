@@ -1,4 +1,4 @@
-import { cancelled, ERROR_CODES, EtcdOpsError } from '@etcd-ops/core';
+import { cancelled, ERROR_CODES, EtcdOpsError, generalRemedy } from '@etcd-ops/core';
 import { UsageError, type Language, type UsageProblem } from '@etcd-ops/texts';
 import { describeFailure, generalTexts, type FailureDescription } from '@etcd-ops/texts/failures';
 import { isCancelBySignal } from '../output/cancel-on-signal.ts';
@@ -93,7 +93,7 @@ function report(message: string, lines: readonly string[]): string {
 /** The message as it was thrown, followed by its remedy unless that is the general one of its code. */
 function originalText(error: EtcdOpsError): string {
   const { message, remedy } = describeFailure(error);
-  if (remedy === ERROR_CODES[error.code].remedy) return message;
+  if (remedy === generalRemedy(error.code)) return message;
   return `${/[.!?]$/.test(message) ? message : `${message}.`} ${remedy}`;
 }
 

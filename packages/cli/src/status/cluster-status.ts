@@ -1,5 +1,5 @@
 import type { RunningServices, StandingAlarms, StandingFailure, StatusAnswer } from '@etcd-ops/bus';
-import { ERROR_CODES, type ErrorCode } from '@etcd-ops/core';
+import { ERROR_CODES, type ErrorCode, generalRemedy } from '@etcd-ops/core';
 import { nextTicks, type NextTicks } from '@etcd-ops/service-kit/schedules';
 import type { DescribedProblem, EtcdHealth } from '@etcd-ops/actions/health';
 import type { Invariants } from '@etcd-ops/texts';
@@ -72,7 +72,5 @@ export function withPinsLeft(
 }
 
 function remedyOf(code: string): string {
-  return Object.hasOwn(ERROR_CODES, code)
-    ? ERROR_CODES[code as ErrorCode].remedy
-    : 'The log of the daemon has the details.';
+  return Object.hasOwn(ERROR_CODES, code) ? generalRemedy(code as ErrorCode) : 'The log of the daemon has the details.';
 }

@@ -1,6 +1,7 @@
 import { DAMAGE_ERROR_CODES } from './damage-error-codes.ts';
 import type { ErrorCodeFacts } from './error-code-facts.ts';
 import { ETCD_ERROR_CODES } from './etcd-error-codes.ts';
+import { renderOn, type Surface } from './remedy/remedy.ts';
 import { STORE_ERROR_CODES } from './store-error-codes.ts';
 
 /**
@@ -355,3 +356,8 @@ export const ERROR_CODES = {
 } as const satisfies Record<string, ErrorCodeFacts>;
 
 export type ErrorCode = keyof typeof ERROR_CODES;
+
+/** Returns the English remedy of the failures that bring none of their own. */
+export function generalRemedy(code: ErrorCode, say?: Surface): string {
+  return renderOn<string>(ERROR_CODES[code].remedy, say);
+}

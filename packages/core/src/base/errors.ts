@@ -1,15 +1,17 @@
-import { ERROR_CODES, type ErrorCode } from './error-codes.ts';
+import { ERROR_CODES, type ErrorCode, generalRemedy } from './error-codes.ts';
 import type { LocalizedText } from './localized-text.ts';
 import type { MirrorFailure } from './mirror-failures.ts';
+import { renderOn, type Remedy, type Surface } from './remedy/remedy.ts';
+import { recordParts, renderParts } from './remedy/sent-remedy.ts';
 
 /** Named parameters of a message, used to build the sentence in other languages. */
 export type FailureFacts = Readonly<Record<string, string | number | undefined>>;
 
 export interface ErrorDetails {
   /** What happened to which object, in one sentence that names the file, key, endpoint or revision. */
-  message: string | LocalizedText;
+  message: string | Remedy;
   /** Replaces the code's general remedy by a more specific one. */
-  remedy?: LocalizedText;
+  remedy?: Remedy;
   /** `key`, `path`, `revision`, `endpoint` and other parameters that translated sentences need; never a secret. */
   facts?: FailureFacts;
   cause?: unknown;
@@ -25,12 +27,12 @@ export type SpecificCode = Exclude<ErrorCode, MistakeCode>;
 
 /** Details whose remedy may be English only, because the Chinese one is built from their facts. */
 export interface RelayedDetails extends Omit<ErrorDetails, 'remedy'> {
-  remedy?: string | LocalizedText;
+  remedy?: Remedy<string | LocalizedText>;
 }
 
 /** Details that bring their Chinese text, or name it. */
 type TranslatedDetails =
-  | (ErrorDetails & { message: LocalizedText })
+  | (Omit<ErrorDetails, 'message'> & { message: Remedy })
   | (RelayedDetails & { facts: { ofMirror: MirrorFailure } });
 
 /** Codes whose Chinese remedy is built from facts, such as the restorable revisions. */
@@ -64,15 +66,20 @@ export class EtcdOpsError extends Error {
   constructor(code: SpecificCode, details: ErrorDetails);
   constructor(code: FactualRemedyCode, details: RelayedDetails);
   constructor(code: 'STORE_FAILED' | 'STORE_TLS', details: RelayedDetails & { facts: StoreRemedyFacts });
-  constructor(code: ErrorCode, { message, remedy, facts, cause, isFinal = false }: RelayedDetails) {
+  constructor(code: ErrorCode, { facts, cause, isFinal = false, ...texts }: RelayedDetails) {
+    const message = renderOn<string | LocalizedText>(texts.message);
+    const remedy = renderOn(texts.remedy ?? generalRemedy(code));
     super(typeof message === 'string' ? message : message.en, cause === undefined ? undefined : { cause });
     this.code = code;
-    this.remedy = (typeof remedy === 'object' ? remedy.en : remedy) ?? ERROR_CODES[code].remedy;
-    // As facts, the Chinese texts travel with the failure through records and messages.
+    this.remedy = typeof remedy === 'string' ? remedy : remedy.en;
+    // As facts, the Chinese texts and the suggested commands and options travel with the failure through records and messages.
     this.facts = {
       ...facts,
       ...(typeof message === 'object' ? { messageZh: message.zh } : {}),
       ...(typeof remedy === 'object' ? { remedyZh: remedy.zh } : {}),
+      ...partsFact('messageParts', texts.message, 'en'),
+      ...partsFact('remedyParts', texts.remedy, 'en'),
+      ...partsFact('remedyZhParts', texts.remedy, 'zh'),
     };
     this.#isFinal = isFinal;
   }
@@ -87,6 +94,17 @@ export class EtcdOpsError extends Error {
     return { en: this.message, zh: String(this.facts['messageZh'] ?? this.message) };
   }
 
+  /** Renders the texts for a surface. `remedyZh` is absent where the code and the facts give the Chinese remedy. */
+  textsOn(say: Surface): { message: string; remedy: string; remedyZh: string | undefined } {
+    const { code, message, remedy, facts } = this;
+    const { messageParts, remedyParts, remedyZh, remedyZhParts } = facts;
+    return {
+      message: renderParts(message, messageParts, say),
+      remedy: remedy === generalRemedy(code) ? generalRemedy(code, say) : renderParts(remedy, remedyParts, say),
+      remedyZh: remedyZh === undefined ? undefined : renderParts(String(remedyZh), remedyZhParts, say),
+    };
+  }
+
   /** True when the same call may succeed later without any change by a person. */
   get retriable(): boolean {
     return !this.#isFinal && ERROR_CODES[this.code].retriable;
@@ -96,6 +114,15 @@ export class EtcdOpsError extends Error {
   get exitCode(): number {
     return ERROR_CODES[this.code].exit;
   }
+}
+
+function partsFact(name: string, text: RelayedDetails['remedy'], language: keyof LocalizedText): FailureFacts {
+  if (typeof text !== 'function') return {};
+  const parts = recordParts((say) => {
+    const said = text(say);
+    return (typeof said === 'string' ? { en: said, zh: '' } : said)[language];
+  });
+  return parts === undefined ? {} : { [name]: parts };
 }
 
 export function isEtcdOpsError(error: unknown, code?: ErrorCode): error is EtcdOpsError {

@@ -1,3 +1,5 @@
+import { PLAIN_SURFACE, type Surface } from './remedy/remedy.ts';
+
 /** Objects that are in doubt for one reason: the first of them, and the number of others. */
 type DoubtFacts = { key: string; others: number; reason: string };
 
@@ -180,7 +182,11 @@ export class Warning<Id extends WarningId = WarningId> {
   constructor(id: Id, facts: WarningFacts<Id>) {
     this.id = id;
     this.facts = facts;
-    this.text = (TEXTS[id] as (facts: WarningFacts<Id>) => string)(facts);
+    this.text = this.textOn(PLAIN_SURFACE);
+  }
+
+  textOn(say: Surface): string {
+    return (TEXTS[this.id] as (facts: WarningFacts<Id>, say: Surface) => string)(this.facts, say);
   }
 
   toString(): string {
@@ -206,4 +212,12 @@ export interface SentWarnings {
 export function sendWarnings(warnings: readonly Warning[]): SentWarnings {
   if (warnings.length === 0) return { warnings: [] };
   return { warnings: warnings.map(({ text }) => text), warningFacts: warnings.map(({ id, facts }) => ({ id, facts })) };
+}
+
+/** Renders the warnings of an answer for a surface. Those of another version may have no id or an unknown one, and stay as sent. */
+export function sentWarningsOn(say: Surface, { warnings, warningFacts = [] }: SentWarnings): string[] {
+  return warnings.map((text, index) => {
+    const { id = '', facts } = warningFacts[index] ?? {};
+    return Object.hasOwn(TEXTS, id) ? new Warning(id as WarningId, facts as never).textOn(say) : text;
+  });
 }

@@ -1,4 +1,11 @@
-import { describeError, ERROR_CODES, type ErrorCode, type EtcdOpsError } from '@etcd-ops/core';
+import {
+  describeError,
+  ERROR_CODES,
+  type ErrorCode,
+  type EtcdOpsError,
+  generalRemedy,
+  PLAIN_SURFACE,
+} from '@etcd-ops/core';
 import { FAILURES_ZH } from './sentences-zh.ts';
 import type { Language, LocalizedText } from '../language.ts';
 import { MIRROR_ZH } from './mirror-sentences-zh.ts';
@@ -28,26 +35,27 @@ export function describeFailure(error: EtcdOpsError, language: Language = 'en'):
  * Describes an error in both languages. The English texts are those that were thrown. The Chinese ones come from the code and the facts,
  * unless the error brings its own.
  */
-export function failureTexts(error: EtcdOpsError): FailureTexts {
+export function failureTexts(error: EtcdOpsError, say = PLAIN_SURFACE): FailureTexts {
   const { what, why, remedy } = MIRROR_ZH[error.facts['ofMirror'] ?? ''] ?? FAILURES_ZH[error.code];
   const system = systemReason(error);
-  const { ofCluster, messageZh, whyZh, remedyZh } = error.facts;
+  const { ofCluster, messageZh, whyZh } = error.facts;
+  const own = error.textsOn(say);
   return {
     message: {
-      en: oneLine(error.message),
+      en: oneLine(own.message),
       zh: `${ofCluster === undefined ? '' : `${ofCluster}：`}${messageZh ?? renderSentence(what, error.facts)}`,
     },
     why: {
       en: oneLine(reasonOf(error) ?? ERROR_CODES[error.code].cause),
       zh: system === undefined ? String(whyZh ?? why) : `${why.replace(/。$/, '')}：${system.zh}。`,
     },
-    remedy: { en: sentence(oneLine(error.remedy)), zh: String(remedyZh ?? renderSentence(remedy, error.facts)) },
+    remedy: { en: sentence(oneLine(own.remedy)), zh: own.remedyZh ?? renderSentence(remedy, error.facts, say) },
   };
 }
 
 /** The cause and the remedy that all failures of a code share. */
 export function generalTexts(code: ErrorCode): Omit<FailureTexts, 'message'> {
-  const [{ cause, remedy }, translated] = [ERROR_CODES[code], FAILURES_ZH[code]];
+  const [{ cause }, remedy, translated] = [ERROR_CODES[code], generalRemedy(code), FAILURES_ZH[code]];
   return { why: { en: cause, zh: translated.why }, remedy: { en: remedy, zh: renderSentence(translated.remedy, {}) } };
 }
 

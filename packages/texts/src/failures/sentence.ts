@@ -1,7 +1,7 @@
-import type { FailureFacts } from '@etcd-ops/core';
+import { type FailureFacts, PLAIN_SURFACE, type Surface } from '@etcd-ops/core';
 
 /** A sentence, fixed or built from the facts of the failure. */
-export type Sentence = string | ((facts: FailureFacts) => string);
+export type Sentence = string | ((facts: FailureFacts, say: Surface) => string);
 
 /** Translation of an error code's description. */
 export interface FailureSentences {
@@ -16,6 +16,6 @@ export function at(...values: FailureFacts[string][]): string {
   return known === undefined ? '' : `：${known}`;
 }
 
-export function renderSentence(sentence: Sentence, facts: FailureFacts): string {
-  return typeof sentence === 'string' ? sentence : sentence(facts);
+export function renderSentence(sentence: Sentence, facts: FailureFacts, say = PLAIN_SURFACE): string {
+  return typeof sentence === 'string' ? sentence : sentence(facts, say);
 }

@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
-import { visibleShellWord } from '../shell-command.ts';
+import { visibleShellWord } from '@etcd-ops/core/remedy';
 import type { LocalizedText } from '../language.ts';
 
 /** Returns whether a folder is a repository, of etcd-ops or of a tool whose backups it reads. */
