@@ -27,8 +27,9 @@ export interface SeenRequest {
 
 /** An HTTP proxy that makes a store distant, and records each request with its round trip. */
 export class CountingLink implements AsyncDisposable {
-  readonly #server = createServer({ keepAliveTimeout: 60_000 });
-  readonly #agent = new Agent({ keepAlive: true });
+  readonly #server = createServer({ keepAliveTimeout: 0 });
+  /** The store closes idle connections. A request that met such a close would be repeated by its client, and be counted twice. */
+  readonly #agent = new Agent({ keepAlive: false });
   #settings: LinkSettings = { latencyMs: 0 };
   #seen: SeenRequest[] = [];
   #answered = 0;
@@ -71,14 +72,15 @@ export class CountingLink implements AsyncDisposable {
     const seen = { roundTrip: this.#answered + 1, method, url, range: headers.range, isListing, bytes: 0 };
     this.#seen.push(seen);
     const travelled = delay(latencyMs);
-    const passed = asked.pipe(request(target + url, { method, headers, agent: this.#agent }));
+    const single = { method, headers: { ...headers, connection: 'close' }, agent: this.#agent };
+    const passed = asked.pipe(request(target + url, single));
     const [answer] = (await once(passed, 'response')) as [IncomingMessage];
     const body = await buffer(answer);
     await (isInLockstep === true ? this.#endOfStep() : travelled);
     if (bytesPerSecond !== undefined) await delay((1_000 * body.length) / bytesPerSecond);
     seen.bytes = body.length;
     this.#answered = Math.max(this.#answered, seen.roundTrip);
-    response.writeHead(answer.statusCode!, answer.headers).end(body);
+    response.writeHead(answer.statusCode!, { ...answer.headers, connection: 'keep-alive' }).end(body);
   }
 
   async #endOfStep(): Promise<void> {
