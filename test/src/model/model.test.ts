@@ -17,6 +17,7 @@ const LOST_DAY: Step[] = [...DAYS, ['gc', WEEK], ['remove', 'full', 0], ['remove
 
 const SEQUENCES: Record<string, Step[]> = {
   'a copy of two histories': [...CLONED, ['copy', 'all']],
+  'a proof of two histories': [...CLONED, ['prove']],
   'an export of two histories': [...CLONED, ['exportAndImport']],
   'two histories with renewed dates': [...CLONED, NEXT_DAY, ['renewDates'], NEXT_DAY, ['gc', WEEK]],
   'a clone that stored inside a merged delta': [

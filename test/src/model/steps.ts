@@ -152,6 +152,7 @@ const STEPS = {
     const proven = await openRepository(world, sites.main);
     const chain = (await readHealth(proven)).chain!;
     const isRestored = await restores(proven, { ...chain, timeMs: 0 }, true);
+    assert(isRestored || report.verdict !== 'sound', 'a proof passes although a restore refuses');
     assert(isRestored || !chain.isSound, 'a broken chain counts as sound, so the daemon would not repair it');
   },
 

@@ -20,9 +20,9 @@ interface Cuts {
 }
 
 /**
- * Checks that overlapping deltas of a timeline have the same rows, because a restore may use any of them. Deltas overlap after a merge,
- * with two uploaders, or if two clusters continued one history. The caller reads the deltas in any order, and passes a digest of each span
- * from `spansOf` to `compare`. Only one digest per span is kept.
+ * Finds the pairs of deltas that `findDivergence` has to compare, while each delta is read only once. Unlike a restore, a verification
+ * also holds a merged delta against its inputs, which are too many to compare in pairs. The caller reads the deltas in any order, and
+ * passes a digest of each span from `spansOf` to `compare`. Only one digest per span is kept.
  */
 export class SharedRevisions<Entry extends DeltaRange> {
   readonly #cuts: Map<number, Cuts>;

@@ -4,8 +4,10 @@ import { chooseDeltas } from '../../repository/choose-deltas.ts';
 import type { DeltaEntry, FullEntry, Inventory, TimelineInventory } from '../../repository/inventory.ts';
 import { isOfCluster } from '../../repository/full-origin.ts';
 import { noBackup } from '../../repository/not-restorable.ts';
+import { findOverlaps } from '../../repository/overlaps.ts';
 import { planRestore } from '../../repository/plan-restore.ts';
 import type { LeaseEntry } from '../../repository/inventory.ts';
+import type { RevisionSpan } from './edge-span.ts';
 
 /** What to verify: everything; a full with the deltas after it; or the objects for one revision. */
 export type VerifyScope =
@@ -56,7 +58,8 @@ export function scopeOf(inventory: Inventory, scope: VerifyScope): Scoped {
       const found = timelineOf(inventory, plan.timeline);
       // A full that would be truncated is proved completely: its rows up to the revision are part of it.
       const target = targetOf(found, plan.full, Math.max(revision, plan.full.revision));
-      return { fulls: [plan.full], deltas: plan.deltas, targets: [target], timeline: plan.timeline };
+      const deltas = withOverlaps(found, plan.deltas, { from: plan.full.revision, to: revision });
+      return { fulls: [plan.full], deltas, targets: [target], timeline: plan.timeline };
     }
   }
 }
@@ -106,13 +109,22 @@ function newestOf(inventory: Inventory): Scoped {
   if (before !== undefined) targets.push(targetOf(timeline, before.full, newestFromCluster!.revision));
   const fulls = targets.map(({ full }) => full);
   const from = Math.min(...fulls.map(({ revision }) => revision));
-  return { fulls, deltas: chooseDeltas(timeline.deltas, from, end) ?? [], targets, timeline: timeline.timeline };
+  const deltas = withOverlaps(timeline, chooseDeltas(timeline.deltas, from, end) ?? [], { from, to: end });
+  return { fulls, deltas, targets, timeline: timeline.timeline };
 }
 
 function chainOf(timeline: TimelineInventory, full: FullEntry): Scoped {
   const to = new DeltaCoverage(timeline.deltas).reachFrom(full.revision);
-  const deltas = chooseDeltas(timeline.deltas, full.revision, to) ?? [];
+  const deltas = withOverlaps(timeline, chooseDeltas(timeline.deltas, full.revision, to) ?? [], {
+    from: full.revision,
+    to,
+  });
   return { fulls: [full], deltas, targets: [targetOf(timeline, full, to)], timeline: timeline.timeline };
+}
+
+/** Adds the deltas that a restore would compare before it reads the chosen ones. */
+function withOverlaps({ deltas }: TimelineInventory, chosen: DeltaEntry[], span: RevisionSpan): DeltaEntry[] {
+  return chosen.length === 0 ? [] : [...new Set([...chosen, ...findOverlaps(deltas, span).flat()])];
 }
 
 /** Maximum number of later fulls to compare with one chain. Each has to be read and hashed. */
