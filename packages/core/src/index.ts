@@ -225,7 +225,8 @@ export { gaps } from './repository/promised.ts';
 export { capturedLater, describeLater } from './repository/captured-later.ts';
 export { findFullBeyond, type FullBeyond } from './repository/full-beyond.ts';
 export { noBackup } from './repository/not-restorable.ts';
-export { groupDoubts } from './repository/proof-doubts.ts';
+export { groupDoubts, unusableObjects } from './repository/proof-doubts.ts';
+export { recordDamage } from './repository/record-damage.ts';
 export { decodeProofRecord, PROOF_VERDICTS, type ProofRecord } from './repository/proof-record.ts';
 export {
   listProofs,

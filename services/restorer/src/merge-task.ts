@@ -1,5 +1,6 @@
 import type { ClusterSpec, TaskContext, TaskOutcome } from '@etcd-ops/bus';
 import {
+  DamagedObjectError,
   describeError,
   holdObjects,
   isEtcdOpsError,
@@ -7,6 +8,7 @@ import {
   mergeDeltas,
   planMerges,
   readInventory,
+  recordDamage,
   type Identities,
   type Inventory,
   type ListingAges,
@@ -62,12 +64,11 @@ export async function runMergeTask({ spec, store, clock, context, ...rest }: Mer
   // Without keys, which is the recommended set-up, encrypted deltas are not even fetched: that would be all of them, each time.
   const hasKeys = rest.identities !== undefined && rest.recipients !== undefined;
   let locked = 0;
-  let summaries: Inventory['summaries'];
+  let inventory!: Inventory;
   const cache = listingCacheOf(store, spec.name);
   const nowMs = clock.now();
   const plan = async (ages: ListingAges): Promise<MergeJob[]> => {
-    const inventory = await readInventory(await cache.view(ages, signal), spec.name, { signal });
-    ({ summaries } = inventory);
+    inventory = await readInventory(await cache.view(ages, signal), spec.name, { signal });
     const all = planMerges(inventory, { windowsMs, settleMs, bytesMax }, nowMs, rest.failed.of(spec.name));
     const open = all.filter(({ inputs }) => hasKeys || inputs.every(({ encryption }) => encryption === undefined));
     locked = all.length - open.length;
@@ -89,7 +90,7 @@ export async function runMergeTask({ spec, store, clock, context, ...rest }: Mer
   let skipped = 0;
   let bytesDone = 0;
   for (const job of jobs) {
-    const done = await mergeOne(job, store, { ...rest, context, summaries });
+    const done = await mergeOne(job, store, { ...rest, context, inventory });
     if (done === undefined) skipped++;
     else merged.push(done);
     progress({ phase: 'merge', bytesDone: (bytesDone += job.bytes), bytesTotal });
@@ -120,14 +121,14 @@ async function mergeOne(
     metrics,
     failed,
     context,
-    summaries,
-  }: Omit<MergeTaskOptions, 'spec' | 'store' | 'clock'> & { summaries: Inventory['summaries'] },
+    inventory,
+  }: Omit<MergeTaskOptions, 'spec' | 'store' | 'clock'> & { inventory: Inventory },
 ): Promise<MergedDelta | undefined> {
   const { cluster, first, last } = job;
   try {
     // Summaries are merged first, because a window whose deltas are merged is not planned again.
     const window = { ...job, identities, recipients, signal: context.signal };
-    if (summaries !== undefined) await mergeSummaries(store, summaries, window);
+    if (inventory.summaries !== undefined) await mergeSummaries(store, inventory.summaries, window);
     const merged = await mergeDeltas(job, { store, scratchDir, identities, recipients, signal: context.signal });
     failed.forget(job);
     if (merged.outcome === 'created') metrics.noteMerged(cluster, merged.bytes);
@@ -138,6 +139,9 @@ async function mergeOne(
     // Other windows can still be merged; this one stays as it is and can be restored.
     if (!WINDOW_ERROR_CODES.some((code) => isEtcdOpsError(error, code))) throw error;
     failed.note(job, error);
+    if (error instanceof DamagedObjectError && error.code !== 'STORE_NOT_FOUND') {
+      await recordDamage(store, inventory, [{ key: error.objectKey, reason: error.rule }], context.signal);
+    }
     logger.warn({ cluster, first, last, reason: describeError(error) }, 'Could not merge the deltas of a window');
     return undefined;
   }

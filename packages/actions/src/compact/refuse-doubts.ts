@@ -1,20 +1,20 @@
-import { EtcdOpsError, type Inventory, type RestorePlan } from '@etcd-ops/core';
+import { EtcdOpsError, unusableObjects, type Inventory, type RestorePlan } from '@etcd-ops/core';
 
 /**
- * Refuses to build a compacted full snapshot from a backup object that has failed verification. `doubts` lists such objects by key. The new
+ * Refuses to build a compacted full snapshot from a backup object that has failed verification. The new
  * snapshot would hold the same suspect data under a new key, and so would look sound.
  * @throws EtcdOpsError PROOF_FAILED naming the first object in doubt.
  */
 export function refuseDoubts(
   { cluster, full, deltas }: Pick<RestorePlan, 'cluster' | 'full' | 'deltas'>,
-  { doubts = [] }: Pick<Inventory, 'doubts'>,
+  inventory: Pick<Inventory, 'doubts'>,
 ): void {
-  const used = new Set([full.key, ...deltas.map(({ key }) => key)]);
-  const hit = doubts.find(({ key }) => used.has(key));
+  const unusable = unusableObjects(inventory);
+  const hit = [full, ...deltas].find(({ key }) => unusable.has(key));
   if (hit === undefined) return;
   throw new EtcdOpsError('PROOF_FAILED', {
     message: {
-      en: `The newest backup of ${cluster} needs ${hit.key}, which is in doubt: ${hit.reason}. A full snapshot made from it would hide the problem`,
+      en: `The newest backup of ${cluster} needs ${hit.key}, which is in doubt: ${unusable.get(hit.key)}. A full snapshot made from it would hide the problem`,
       zh: `${cluster} 的最新备份需要 ${hit.key}，而它已存疑；由它生成的全量备份会掩盖问题`,
     },
     remedy: {

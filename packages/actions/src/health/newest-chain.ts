@@ -3,6 +3,7 @@ import {
   planRestore,
   readDeltaEnd,
   requireOneHistory,
+  unusableObjects,
   type DamagedEntry,
   type DeltaEntry,
   type Identities,
@@ -45,8 +46,8 @@ export async function readNewestChain(
   const read = await Promise.all(deltas.slice(-DELTAS_MAX).map((delta) => readEnd(store, delta, reading.signal)));
   const ends = read.flatMap(({ end }) => end ?? []);
   const damaged = read.flatMap(({ damage }) => damage ?? []);
-  const doubted = new Set(inventory.doubts?.map(({ key }) => key));
-  let isSound = damaged.length === 0 && ![full, ...deltas].some(({ key }) => doubted.has(key));
+  const unusable = unusableObjects(inventory);
+  let isSound = damaged.length === 0 && ![full, ...deltas].some(({ key }) => unusable.has(key));
   try {
     await requireOneHistory(store, inventory, plan, reading);
   } catch (error) {

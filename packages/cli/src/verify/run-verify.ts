@@ -97,9 +97,7 @@ export async function runVerify(given: VerifyOptions): Promise<void> {
       scratchDir: scratch.path,
       witnessesMax: options.witnesses,
       onProgress: (phase, done, total) => line.update(phase, done, total),
-      onProof: async (record) => {
-        if (options.record) await recordProof(store, record, signal);
-      },
+      onProof: options.record ? (record) => recordProof(store, record, signal) : undefined,
     });
     line.clear();
     emit(withDamage(report, adopted?.damaged ?? []), options);

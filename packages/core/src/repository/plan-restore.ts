@@ -10,7 +10,7 @@ import { lineageOf, stretchAt } from './lineage.ts';
 import { noBackup, revisionNotRestorable } from './not-restorable.ts';
 import { parseObjectKey } from './object-key.ts';
 import { plannedLeases } from './planned-leases.ts';
-import { doubtsByReason } from './proof-doubts.ts';
+import { doubtsByReason, unusableObjects } from './proof-doubts.ts';
 import { markedKeys } from './read-retention-records.ts';
 import { describeTimeBehindEnd } from './time-behind-end.ts';
 import { describeResolved, resolveTimeByPoints } from './time-points.ts';
@@ -78,7 +78,7 @@ function avoidMarkedObjects(inventory: Inventory, plan: RestorePlan, { isFixed }
   const marked = new Set(inventory.retention?.marks.flatMap(markedKeys));
   const hit = [plan.full, ...plan.deltas].filter(({ key }) => marked.has(key));
   if (hit.length === 0) return plan;
-  const avoided = new Set([...marked, ...(inventory.doubts ?? []).map(({ key }) => key)]);
+  const avoided = new Set([...marked, ...unusableObjects(inventory).keys()]);
   const timeline = without(inventory, avoided).timelines.find((found) => found.timeline === plan.timeline);
   const { revision } = plan;
   const isPossible = rangesOf(timeline ?? EMPTY_TIMELINE).some(({ from, to }) => from <= revision && revision <= to);

@@ -43,7 +43,7 @@ export function doubtsOf(edges: readonly ProofRecord[], deltas: readonly DeltaRa
 export function damageOf(chains: readonly ProofRecord[], objects: readonly { key: string; bytes: number }[]): Doubt[] {
   return objects
     .filter(({ key, bytes }) => chains.some(({ damaged }) => damaged?.key === key && damaged.bytes === bytes))
-    .map(({ key }) => ({ key, reason: 'a test restore found it damaged', isDamaged: true }));
+    .map(({ key }) => ({ key, reason: 'it was found damaged when it was read', isDamaged: true }));
 }
 
 /**
@@ -62,11 +62,19 @@ export function doubtsByReason(doubts: readonly Doubt[]): (Doubt & { others: num
   return groups.map((group) => ({ key: group[0]!.key, reason: group[0]!.reason, others: group.length - 1 }));
 }
 
+/**
+ * Maps each object that must not be relied on to the reason: the listing shows it damaged, a reader found it so, or a proof contradicts it.
+ * No such object replaces another one, or is the source of a computed full. For deltas that contradict each other, see overlaps.ts.
+ */
+export function unusableObjects({ damaged = [], doubts = [] }: Partial<Inventory>): Map<string, string> {
+  return new Map([...damaged, ...doubts].map(({ key, reason }) => [key, reason]));
+}
+
 /** The deltas of a timeline without those in doubt, which may lack changes or have wrong ones. */
-export function deltasNotInDoubt({ timelines, doubts = [] }: Inventory, timeline: number): DeltaEntry[] {
-  const doubted = new Set(doubts.map(({ key }) => key));
-  const deltas = timelines.find((one) => one.timeline === timeline)?.deltas ?? [];
-  return deltas.filter(({ key }) => !doubted.has(key));
+export function deltasNotInDoubt(inventory: Inventory, timeline: number): DeltaEntry[] {
+  const unusable = unusableObjects(inventory);
+  const deltas = inventory.timelines.find((one) => one.timeline === timeline)?.deltas ?? [];
+  return deltas.filter(({ key }) => !unusable.has(key));
 }
 
 type DeltaRange = Pick<DeltaEntry, 'key' | 'timeline' | 'first' | 'last'>;

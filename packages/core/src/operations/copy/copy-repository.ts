@@ -8,6 +8,7 @@ import { fullId } from '../../repository/host-files-key.ts';
 import { planRestore } from '../../repository/plan-restore.ts';
 import { writePromise } from '../../repository/promise-record.ts';
 import { readProofs } from '../../repository/read-proofs.ts';
+import { recordDamage } from '../../repository/record-damage.ts';
 import { holdObjects } from '../retention/hold.ts';
 import type { RetentionPolicy } from '../retention/policy.ts';
 import { Bandwidth } from '../../storage/remote/bandwidth.ts';
@@ -133,6 +134,7 @@ export async function copyRepository(options: CopyOptions): Promise<CopyReport> 
   };
   if (dryRun) return report;
   await copyAroundDamage(new CopyRun(plan, report, { ...options, clock }), sides, planning);
+  await recordDamage(source, sides.source.inventory, report.damaged, signal);
   const promise = promiseOfCopy(sides, plan);
   if (promise !== undefined) await writePromise(target, sides.target.inventory, promise, clock.now());
   await renewClusterRecord(sides, options).catch((error: unknown) => {

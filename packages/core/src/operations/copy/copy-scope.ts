@@ -6,6 +6,7 @@ import { noBackup } from '../../repository/not-restorable.ts';
 import { findRivals, rivalsAt, supersededDeltas } from '../../repository/overlaps.ts';
 import { plannedLeases } from '../../repository/planned-leases.ts';
 import { planRestore } from '../../repository/plan-restore.ts';
+import { unusableObjects } from '../../repository/proof-doubts.ts';
 
 /** What to copy of a repository. */
 export type CopyScope =
@@ -54,9 +55,10 @@ export function scopeOfCopy(inventory: Inventory, scope: CopyScope): CopiedTimel
 }
 
 /** The objects of a timeline that a copy includes. */
-export function withoutSuperseded(whole: TimelineInventory, { doubts = [] }: Inventory): CopiedTimeline {
+export function withoutSuperseded(whole: TimelineInventory, inventory: Inventory): CopiedTimeline {
   const { timeline, fulls } = whole;
-  const superseded = supersededDeltas(whole.deltas, ({ key }) => doubts.every((doubt) => doubt.key !== key));
+  const unusable = unusableObjects(inventory);
+  const superseded = supersededDeltas(whole.deltas, ({ key }) => !unusable.has(key));
   const deltas = whole.deltas.filter(({ key }) => !superseded.has(key));
   return { timeline, fulls, deltas, leases: plannedLeases(whole, { from: 0, to: Infinity, deltas }) };
 }

@@ -3,6 +3,7 @@ import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
 import { requireOneHistory } from '../../repository/diverged-deltas.ts';
 import type { DeltaEntry, Inventory } from '../../repository/inventory.ts';
 import { planRestore, type RestorePlan, type RestoreTarget } from '../../repository/plan-restore.ts';
+import { recordDamage } from '../../repository/record-damage.ts';
 import { planRestoreFrom } from '../../repository/resolve-time.ts';
 import { holdPlan } from '../retention/hold-plan.ts';
 import { DamagedObjectError } from '../../base/damaged-object.ts';
@@ -117,6 +118,10 @@ export async function restoreAround(options: RestoreAroundOptions): Promise<Rest
       }
       exclude.add(error.objectKey);
       damaged.push({ key: error.objectKey, problem: error.rule });
+      // The next listing shows a missing object by itself.
+      if (error.code !== 'STORE_NOT_FOUND') {
+        await recordDamage(store, inventory, [{ key: error.objectKey, reason: error.rule }], signal);
+      }
       plan = planWithout(options, exclude, plan, error);
     }
   }

@@ -1,6 +1,7 @@
 import { chains, type Chain } from '../../repository/coverage.ts';
 import { reachedMsOf } from '../../repository/full-times.ts';
 import type { FullEntry, Inventory } from '../../repository/inventory.ts';
+import { unusableObjects } from '../../repository/proof-doubts.ts';
 import type { PinnedPoint, ProvenState, RetentionOptions } from './retention-options.ts';
 import type { RetentionCode } from './retention-decision.ts';
 import type { RetentionPolicy } from './policy.ts';
@@ -45,7 +46,7 @@ export function keptChains(
   const keys = new Set(all.map(({ key }) => key));
   const held: RequiredFulls = {
     newest: newestChain?.full.key,
-    newestTrusted: all.findLast(({ key }) => !inventory.doubts?.some((doubt) => doubt.key === key))?.key,
+    newestTrusted: all.findLast(({ key }) => !unusableObjects(inventory).has(key))?.key,
     newestCounted: counted.at(-1)?.key,
     proven: options.proven?.find(({ record }) => keys.has(record.full)),
     wanted,

@@ -2,6 +2,7 @@ import type { DeltaEntry, FullEntry, Inventory, TimelineInventory } from '../../
 import { manifestKey } from '../../repository/object-key.ts';
 import { supersededDeltas } from '../../repository/overlaps.ts';
 import { without } from '../../repository/plan-restore.ts';
+import { unusableObjects } from '../../repository/proof-doubts.ts';
 import { decideDeltas } from './decide-deltas.ts';
 import { decideLeases } from './decide-leases.ts';
 import { keptChains } from './kept-chains.ts';
@@ -92,9 +93,9 @@ function decideObjects(
 
 /** Deltas replaced by a merged one that has been stored for the grace period, is not from the future, and is not in doubt. */
 function superseded(inventory: Inventory, { nowMs, orphanGraceMs }: RetentionOptions): Set<string> {
-  const doubted = new Set((inventory.doubts ?? []).map(({ key }) => key));
+  const unusable = unusableObjects(inventory);
   const mayReplace = ({ key, modifiedAtMs, lastObservedMs }: DeltaEntry): boolean =>
-    nowMs - modifiedAtMs >= orphanGraceMs && lastObservedMs <= nowMs && !doubted.has(key);
+    nowMs - modifiedAtMs >= orphanGraceMs && lastObservedMs <= nowMs && !unusable.has(key);
   return new Set(inventory.timelines.flatMap(({ deltas }) => [...supersededDeltas(deltas, mayReplace)]));
 }
 

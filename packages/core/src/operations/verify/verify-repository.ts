@@ -5,6 +5,7 @@ import { fetchAll } from '../../base/prefetch.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
 import { restorableRanges, type RestorableRange } from '../../repository/coverage.ts';
 import { findDivergence } from '../../repository/diverged-deltas.ts';
+import { recordDamage } from '../../repository/record-damage.ts';
 import { readStoredLeases } from '../../repository/stored-leases.ts';
 import type { DeltaEntry, Inventory, LeaseEntry, TimelineInventory } from '../../repository/inventory.ts';
 import { without, type RestorePlan } from '../../repository/plan-restore.ts';
@@ -29,7 +30,7 @@ import { leasesOf, scopeOf, type Scoped, type VerifyScope } from './verify-scope
 // A verification reads the backups, and a proof compares them with the cluster. Each depth includes the ones before it:
 //
 // 1. listing-findings.ts judges names, sizes and chains.
-// 2. check-full-object.ts and check-delta-object.ts read every byte, and shared-revisions.ts compares deltas that overlap.
+// 2. check-full-object.ts and check-delta-object.ts read every byte, and shared-revisions.ts picks the deltas for `findDivergence`.
 // 3. prove-chain.ts restores a chain, and compares its HashKV with later fulls and with witnesses. That finds whatever would break a
 //    restore, and a sound chain with other data than the cluster's. prove-outcome.ts then judges the newest state by the quota, which finds
 //    a database that is exact but refuses writes.
@@ -69,7 +70,7 @@ export interface VerifyOptions {
   signal?: AbortSignal | undefined;
   onProgress?: ((phase: string, bytesDone: number, bytesTotal: number) => void) | undefined;
   onFinding?: ((finding: Finding) => void) | undefined;
-  /** Called with each proof when it is complete. */
+  /** Stores each proof when it is complete. Without it, only damage of the newest chain is recorded. */
   onProof?: ((record: ProofRecord) => Promise<void>) | undefined;
 }
 
@@ -111,7 +112,7 @@ class Verification {
   }
 
   async run(): Promise<VerifyReport> {
-    const { inventory, depth, scratchDir } = this.#options;
+    const { store, inventory, depth, scratchDir, onProof, signal } = this.#options;
     const beganMs = performance.now();
     // What is read now counts instead of the damage that an earlier proof found, because the object may have been brought back.
     const doubts = (inventory.doubts ?? []).filter(({ isDamaged }) => depth === 'quick' || isDamaged !== true);
@@ -123,6 +124,12 @@ class Verification {
       await this.#readLeases();
     }
     if (depth === 'prove') await this.#prove();
+    if (depth !== 'prove' || onProof === undefined) {
+      const damaged = this.#findings.flatMap(({ id, what, why }) =>
+        id === 'damaged' ? { key: what, reason: why } : [],
+      );
+      await recordDamage(store, inventory, damaged, signal);
+    }
     const restorable = restorableRanges(without(inventory, this.#damagedKeys));
     if (this.#damagedKeys.size > 0) this.#addFinding(leftFinding(restorableRanges(inventory), restorable));
     return {
