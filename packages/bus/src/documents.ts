@@ -1,9 +1,8 @@
-import { EtcdOpsError, ResponseTimer } from '@etcd-ops/core';
+import { EtcdOpsError, ResponseTimer, systemClock } from '@etcd-ops/core';
 import type { JetStreamClient, KV, KvEntry } from 'nats';
 import type { z } from 'zod';
 import { API_ERROR, isApiError, isDefiniteRefusal, toBusError } from './bus-error.ts';
 import type { Bus } from './connection.ts';
-import { pause } from './pull-request.ts';
 import { readTolerantly, withUnknown, type Read, type UnknownField } from './messages/read-tolerantly.ts';
 
 export interface Stored<T> {
@@ -250,7 +249,7 @@ export class Documents<T> {
         if (!isApiError(error, API_ERROR.writeInFlight)) throw toBusError(error, `${what} in ${this.#bucket}`);
         // The server can decide once the other write is stored or has failed.
         if (performance.now() > deadline) return undefined;
-        await pause(IN_FLIGHT_PAUSE_MS);
+        await systemClock.sleep(IN_FLIGHT_PAUSE_MS);
       }
     }
   }

@@ -1,8 +1,8 @@
-import { isEtcdOpsError } from '@etcd-ops/core';
+import { isEtcdOpsError, systemClock } from '@etcd-ops/core';
 import { DeliverPolicy, type Msg, type MsgHdrs } from 'nats';
 import { isDefiniteRefusal, toBusError } from './bus-error.ts';
 import type { Bus } from './connection.ts';
-import { pause, pull } from './pull-request.ts';
+import { pull } from './pull-request.ts';
 import { createReadingConsumer, deleteReadingConsumer } from './reading-consumer.ts';
 
 export interface FollowOptions {
@@ -96,7 +96,7 @@ async function createConsumer(bus: Bus, options: FollowOptions, from: number): P
       if (signal.aborted) return undefined;
       const isFinal = isDefiniteRefusal(error) || isEtcdOpsError(error, 'BUS_FAILED');
       if (isFinal || attempt >= CREATE_TRIES_MAX) throw toBusError(error, `Following ${stream}`);
-      await pause(CREATE_PAUSE_MS, signal).catch(() => undefined);
+      await systemClock.sleep(CREATE_PAUSE_MS, signal).catch(() => undefined);
     }
   }
   return undefined;

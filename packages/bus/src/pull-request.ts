@@ -1,7 +1,7 @@
 import type { Msg } from 'nats';
 import { nanos } from 'nats';
 import { ResponseTimer } from '@etcd-ops/core';
-import { cancelled, toBusError } from './bus-error.ts';
+import { toBusError } from './bus-error.ts';
 import type { Bus } from './connection.ts';
 
 export interface PullOptions {
@@ -87,20 +87,4 @@ function endOf(status: number, description: string): Pulled['end'] {
   if (status === 409 && /max ?bytes|batch completed/i.test(description)) return 'full';
   if (status === 409) return /deleted/i.test(description) ? 'gone' : 'lost';
   return status === 404 || status === 408 ? 'empty' : 'lost';
-}
-
-/** Waits for the given time, or until the signal is aborted. */
-export function pause(ms: number, signal?: AbortSignal): Promise<void> {
-  return new Promise((resolve, reject) => {
-    if (signal?.aborted === true) return reject(cancelled('Waiting', signal));
-    const onAbort = () => {
-      clearTimeout(timer);
-      reject(cancelled('Waiting', signal));
-    };
-    const timer = setTimeout(() => {
-      signal?.removeEventListener('abort', onAbort);
-      resolve();
-    }, ms);
-    signal?.addEventListener('abort', onAbort, { once: true });
-  });
 }

@@ -1,7 +1,7 @@
+import { systemClock } from '@etcd-ops/core';
 import { AckPolicy, nanos, nuid, ReplayPolicy, type ConsumerConfig } from 'nats';
 import { cancelled, isDefiniteRefusal, toBusError } from './bus-error.ts';
 import type { Bus } from './connection.ts';
-import { pause } from './pull-request.ts';
 
 const TRIES_MAX = 7;
 /** The first attempts have a short timeout: a running server answers within milliseconds, a dead one never. */
@@ -53,7 +53,7 @@ export async function createReadingConsumer(bus: Bus, options: ReadingConsumerOp
       if (isDefiniteRefusal(error) || attempt >= TRIES_MAX) throw toBusError(error, what);
       // The consumer may have been created despite the error.
       deleteReadingConsumer(bus, stream, name);
-      await pause(attempt * PAUSE_MS, signal);
+      await systemClock.sleep(attempt * PAUSE_MS, signal);
     }
   }
 }

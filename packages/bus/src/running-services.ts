@@ -1,5 +1,5 @@
+import { pollUntil } from '@etcd-ops/core';
 import { ErrorCode, NatsError, type ApiError, type ConsumerInfo } from 'nats';
-import { setTimeout as delay } from 'node:timers/promises';
 import { toBusError } from './bus-error.ts';
 import type { Bus } from './connection.ts';
 import { DONE_SUBJECTS, HISTORY_STREAM, TASKS_STREAM, WATCHERS_PREFIX, type TaskKind } from './names.ts';
@@ -45,11 +45,12 @@ export async function runningServices(bus: Bus): Promise<RunningServices> {
 
 async function poll(find: () => Promise<RunningServices>): Promise<RunningServices> {
   const seen: RunningServices = {};
-  for (let count = 1; ; count++) {
+  const seesAll = async (): Promise<boolean> => {
     for (const [name, isThere] of Object.entries(await find())) seen[name] = isThere || seen[name] === true;
-    if (count === POLLS_MAX || !Object.values(seen).includes(false)) return seen;
-    await delay(POLL_PAUSE_MS);
-  }
+    return !Object.values(seen).includes(false);
+  };
+  await pollUntil(seesAll, { everyMs: POLL_PAUSE_MS, attemptsMax: POLLS_MAX });
+  return seen;
 }
 
 /** Detects a running scheduler by its consumer, which is the only one that follows all task results. */

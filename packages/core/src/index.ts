@@ -116,8 +116,8 @@ export { replayLog, type ReplayedLog } from './operations/replay/replay-log.ts';
 export { readV2Keys } from './operations/v2-store/read-v2-keys.ts';
 export { type V2Key } from './operations/v2-store/v2-tree.ts';
 export { LocalStore } from './storage/local/local-store.ts';
-export { cancelled, monotonicMs, pause, steadyClock, systemClock, type Clock } from './base/clock.ts';
-export { pollUntil, repeatEvery } from './base/waiting.ts';
+export { cancelled, monotonicMs, pause, systemClock, type Clock } from './base/clock.ts';
+export { endsWithin, pollUntil, readUntil, repeatEvery, withTimeout } from './base/waiting.ts';
 export {
   isRetriable,
   retry,

@@ -1,5 +1,14 @@
 import { join } from 'node:path';
-import { BoltFile, hashKV, LocalStore, planRestore, readInventory, restore, parseInitialCluster } from '@etcd-ops/core';
+import {
+  BoltFile,
+  hashKV,
+  LocalStore,
+  planRestore,
+  readInventory,
+  readUntil,
+  restore,
+  parseInitialCluster,
+} from '@etcd-ops/core';
 import type { Daemon } from '@etcd-ops/daemon';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { CaptureMeter } from './capture-meter.ts';
@@ -107,15 +116,14 @@ async function writeBeyond(stage: Stage, dataDir: string, captured: number): Pro
 /** Waits until the watch resumes, in either timeline, and until a second timeline has a full. */
 async function secondTimeline(stage: Stage, meter: CaptureMeter, captured: number): Promise<number[]> {
   const store = new LocalStore(stage.backups);
-  const deadline = performance.now() + FORK_TIMEOUT_MS;
-  for (;;) {
+  const read = async (): Promise<number[]> => {
     const inventory = await readInventory(store, DEMO_CLUSTER);
-    const whole = inventory.timelines.filter(({ fulls }) => fulls.length > 0).map(({ timeline }) => timeline);
-    if (whole.includes(2) || performance.now() > deadline) return whole;
-    // The stream continued after the last captured revision without a new timeline: the histories were spliced.
-    if (!meter.timelines.has(2) && meter.capturedRevision > captured) return whole;
-    await new Promise((resolve) => setTimeout(resolve, POLL_PAUSE_MS));
-  }
+    return inventory.timelines.filter(({ fulls }) => fulls.length > 0).map(({ timeline }) => timeline);
+  };
+  // The stream continued after the last captured revision without a new timeline: the histories were spliced.
+  const isDecided = (whole: number[]) =>
+    whole.includes(2) || (!meter.timelines.has(2) && meter.capturedRevision > captured);
+  return await readUntil(read, isDecided, { everyMs: POLL_PAUSE_MS, timeoutMs: FORK_TIMEOUT_MS });
 }
 
 async function compareHead(stage: Stage, operator: Operator, returned: RunningEtcd, head: number): Promise<string[]> {

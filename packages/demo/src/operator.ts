@@ -13,10 +13,10 @@ import {
   type TaskKind,
   type TaskResult,
 } from '@etcd-ops/bus';
-import { EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, pollUntil, readUntil, withTimeout } from '@etcd-ops/core';
 
 const TASK_TIMEOUT_MS = 45_000;
-const POLL_PAUSE_MS = 100;
+const POLLING = { everyMs: 100, timeoutMs: TASK_TIMEOUT_MS };
 
 /** Does what an operator does with the NATS command line: sends a request, gets an id, and waits for its result on the audit trail. */
 export class Operator {
@@ -31,50 +31,38 @@ export class Operator {
   /** Takes a full, like `nats req etcdops.snapshot '{"kind":"full"}'`. */
   async takeFull(): Promise<TaskResult> {
     return await this.#follow('full', async () => {
-      for (;;) {
-        const answer = await callApi(
-          this.#bus,
-          'snapshot',
-          { cluster: this.#cluster },
-          { answer: snapshotAnswerSchema },
-        );
-        if (answer.outcome === 'accepted') return answer.id;
-        // A scheduled full is running. Ours must follow it, since that one may have begun before our writes.
-        await pause();
-      }
+      const ask = () => callApi(this.#bus, 'snapshot', { cluster: this.#cluster }, { answer: snapshotAnswerSchema });
+      // Our full must follow a scheduled one that is running, since that one may have begun before our writes.
+      return (await readUntil(ask, ({ outcome }) => outcome === 'accepted', { ...POLLING, timeoutMs: Infinity })).id;
     });
   }
 
   /** `etcd-ops status`: waits until the watcher has captured `revision`, and has read the TTLs of all known leases from etcd. */
   async leasesKnown(revision: number): Promise<void> {
-    const deadline = performance.now() + TASK_TIMEOUT_MS;
-    for (;;) {
+    let ttlsAsked: number | undefined;
+    const areKnown = async (): Promise<boolean> => {
       const capture = (await owners(this.#bus).get(clusterKey(this.#cluster)))?.value.capture;
-      if ((capture?.revision ?? 0) >= revision && capture?.ttlsAsked === undefined) return;
-      if (performance.now() > deadline) {
-        throw new EtcdOpsError('ETCD_TIMEOUT', {
-          message: `The TTLs of ${capture?.ttlsAsked ?? 'all'} leases were not known within ${TASK_TIMEOUT_MS} ms`,
-        });
-      }
-      await pause();
-    }
+      ttlsAsked = capture?.ttlsAsked;
+      return (capture?.revision ?? 0) >= revision && ttlsAsked === undefined;
+    };
+    if (await pollUntil(areKnown, POLLING)) return;
+    throw new EtcdOpsError('ETCD_TIMEOUT', {
+      message: `The TTLs of ${ttlsAsked ?? 'all'} leases were not known within ${TASK_TIMEOUT_MS} ms`,
+    });
   }
 
   /** Flushes until `revision` of the timeline is stored, because the watcher may not have captured it yet. */
   async storeUpTo(timeline: number, revision: number): Promise<void> {
-    const deadline = performance.now() + TASK_TIMEOUT_MS;
-    for (;;) {
+    const flush = async (): Promise<boolean> => {
       const unstored = await flushEvents(this.#bus, this.#cluster);
       const position = (await positions(this.#bus).get(positionKey(this.#cluster)))?.value;
       const isStored = position !== undefined && position.timeline >= timeline && position.revision >= revision;
-      if (isStored && unstored === undefined) return;
-      if (performance.now() > deadline) {
-        throw new EtcdOpsError('BUS_FAILED', {
-          message: `Revision ${revision} was not in a delta within ${TASK_TIMEOUT_MS} ms`,
-        });
-      }
-      await pause();
-    }
+      return isStored && unstored === undefined;
+    };
+    if (await pollUntil(flush, POLLING)) return;
+    throw new EtcdOpsError('BUS_FAILED', {
+      message: `Revision ${revision} was not in a delta within ${TASK_TIMEOUT_MS} ms`,
+    });
   }
 
   /** Requests a restore, like `nats req etcdops.restore`. */
@@ -114,22 +102,12 @@ export class Operator {
             message: `The ${kind} task ${id} was not done within ${TASK_TIMEOUT_MS} ms`,
           });
         }
-        await new Promise<void>((resolve) => {
-          const timer = setTimeout(resolve, left);
-          wake = () => {
-            clearTimeout(timer);
-            resolve();
-          };
-        });
+        await withTimeout(new Promise<void>((resolve) => (wake = resolve)), left);
       }
     } finally {
       subscription.unsubscribe();
     }
   }
-}
-
-function pause(): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, POLL_PAUSE_MS));
 }
 
 function assertDone(result: TaskResult): TaskResult {

@@ -1,3 +1,5 @@
+import { withTimeout } from '@etcd-ops/core';
+
 export interface AskInTurnOptions {
   /** Time each candidate has to itself. After that the next one is asked as well, and the first answer counts. */
   patienceMs: number;
@@ -34,7 +36,8 @@ export async function askInTurn<Asked, Answer>(
   try {
     for (let turn = 0; turn < all.length || open.size > 0;) {
       if (turn < all.length) begin(turn++);
-      const first = await firstWithin(turn < all.length ? patienceMs : Infinity, [...open.values()]);
+      const next = Promise.race(open.values());
+      const first = await (turn < all.length ? withTimeout(next, patienceMs) : next);
       if (first === undefined) continue;
       open.delete(first.turn);
       if ('given' in first) return first.given;
@@ -44,17 +47,5 @@ export async function askInTurn<Asked, Answer>(
   } finally {
     signal?.removeEventListener('abort', cancel);
     if (open.size > 0) asking.abort();
-  }
-}
-
-/** Races the promises, and returns undefined if none settles in time. */
-async function firstWithin<Result>(ms: number, promises: readonly Promise<Result>[]): Promise<Result | undefined> {
-  if (ms === Infinity) return await Promise.race(promises);
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<undefined>((resolve) => (timer = setTimeout(() => resolve(undefined), ms)));
-  try {
-    return await Promise.race([...promises, late]);
-  } finally {
-    clearTimeout(timer);
   }
 }

@@ -28,7 +28,9 @@ export async function* snapshotStream(
 ): AsyncGenerator<Buffer, void, void> {
   for (let login = 0; ; login++) {
     const token = await connection.token(signal, SNAPSHOT_METHOD);
-    if (signal?.aborted === true) throw cancelled(connection, signal);
+    if (signal?.aborted === true) {
+      throw connection.failure(SNAPSHOT_METHOD, { code: status.CANCELLED, details: 'cancelled here' }, signal);
+    }
     const blocks = new SnapshotBlocks(connection, token, { signal, silenceTimeoutMs, recycle });
     let hasBegun = false;
     try {
@@ -53,8 +55,4 @@ export async function* snapshotStream(
       throw await connection.explained(SNAPSHOT_METHOD, outcome!, signal);
     }
   }
-}
-
-function cancelled(connection: EtcdConnection, signal: AbortSignal): EtcdOpsError {
-  return connection.failure(SNAPSHOT_METHOD, { code: status.CANCELLED, details: 'cancelled here' }, signal);
 }

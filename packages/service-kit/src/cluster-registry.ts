@@ -1,5 +1,5 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { isEtcdOpsError, type EtcdOpsError } from '@etcd-ops/core';
+import { isEtcdOpsError, repeatEvery, type EtcdOpsError } from '@etcd-ops/core';
 import { isDeepStrictEqual } from 'node:util';
 import { systemClock, type Clock } from './clock.ts';
 import type { Logger } from './logger.ts';
@@ -115,11 +115,12 @@ export class ClusterRegistry {
         onRetry: ({ error, delayMs }) => logger.warn({ error, delayMs }, 'Reopening the watch on the cluster specs'),
       },
     ).catch(() => undefined);
-    for (let turn = 0; !signal.aborted; turn++) {
+    let turn = 0;
+    const compare = (): void => {
       const turnsBetween = Math.max(1, Math.ceil(this.size / COMPARED_AT_FULL_RATE));
-      if (this.#hasFailed || turn % turnsBetween === 0) this.#refreshSoon();
-      await clock.sleep(compareEveryMs, signal).catch(() => undefined);
-    }
+      if (turn++ % turnsBetween === 0 || this.#hasFailed) this.#refreshSoon();
+    };
+    await repeatEvery(compare, { everyMs: compareEveryMs, atOnce: true, signal, clock });
     await watching;
     await this.#refreshing;
   }

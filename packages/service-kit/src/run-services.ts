@@ -1,4 +1,4 @@
-import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
+import { endsWithin, EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { startBufferCollector } from './buffer-collector.ts';
 import { startHeapCollector } from './heap-collector.ts';
 import type { Logger } from './logger.ts';
@@ -89,7 +89,8 @@ async function drain(running: readonly Running[], { logger, drainTimeoutMs }: Ru
   const deadline = performance.now() + drainTimeoutMs;
   for (const { service, stop, ended } of running.toReversed()) {
     stop.abort();
-    if (await endsWithin(ended, deadline - performance.now())) {
+    const leftMs = deadline - performance.now();
+    if (leftMs > 0 && (await endsWithin(ended, leftMs))) {
       logger.info({ service: service.name }, 'Service stopped');
     }
   }
@@ -97,15 +98,4 @@ async function drain(running: readonly Running[], { logger, drainTimeoutMs }: Ru
   const late = running.filter((item) => !item.hasEnded).map((item) => item.service.name);
   if (late.length > 0) logger.error({ services: late, drainTimeoutMs }, 'Services did not drain in time');
   return late;
-}
-
-async function endsWithin(ended: Promise<unknown>, limitMs: number): Promise<boolean> {
-  if (limitMs <= 0) return false;
-  const { promise: timeUp, resolve } = Promise.withResolvers<false>();
-  const timer = setTimeout(() => resolve(false), limitMs);
-  try {
-    return await Promise.race([ended.then(() => true), timeUp]);
-  } finally {
-    clearTimeout(timer);
-  }
 }

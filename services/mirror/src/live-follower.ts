@@ -1,4 +1,4 @@
-import type { Clock } from '@etcd-ops/core';
+import { endsWithin, monotonicMs, type Clock } from '@etcd-ops/core';
 import type { MirrorMetrics } from './metrics.ts';
 import type { RevisionWriter } from './revision-writer.ts';
 import type { SourceRevision } from './source-revision.ts';
@@ -62,7 +62,7 @@ export async function followLive(options: LiveFollowerOptions): Promise<'behind'
     from,
     onRevisions: async (revisions, pending) => {
       const wanted = revisions.filter(({ revision }) => revision <= last);
-      writer.add(wanted, clock.now());
+      writer.add(wanted, monotonicMs(clock));
       reached = Math.max(reached, revisions.at(-1)?.revision ?? 0);
       isAtEnd = pending === 0;
       while (writer.isFull && !ended.aborted) await clock.sleep(FULL_PAUSE_MS, ended).catch(() => undefined);
@@ -87,13 +87,7 @@ export async function followLive(options: LiveFollowerOptions): Promise<'behind'
         metrics.caughtUp();
         options.onCaughtUp?.();
       }
-      const wait = new AbortController();
-      const pause = clock.sleep(IDLE_MS, wait.signal).then(
-        () => true,
-        () => false,
-      );
-      const isIdle = await Promise.race([pause, arrival.then(() => false), reading.then(() => false)]);
-      wait.abort();
+      const isIdle = !(await endsWithin(Promise.race([arrival, reading]), IDLE_MS, { clock }));
       if (isIdle && (await hasNewOrders())) return 'changed';
     }
     return 'changed';

@@ -1,4 +1,4 @@
-import { retry, type Clock, type RetryFailure } from '@etcd-ops/core';
+import { repeatEvery, retry, type Clock, type RetryFailure } from '@etcd-ops/core';
 import type { EtcdKeys, KeyWrite } from '@etcd-ops/etcd-client';
 import {
   type LeaseRecord,
@@ -241,10 +241,7 @@ export class MirrorLeases {
   /** Renews the leases until the signal is aborted. */
   async run(signal: AbortSignal): Promise<void> {
     const { clock, onError } = this.#options;
-    while (!signal.aborted) {
-      await this.#renewDue().catch(onError);
-      await clock.sleep(TICK_MS, signal).catch(() => undefined);
-    }
+    await repeatEvery(() => this.#renewDue().catch(onError), { everyMs: TICK_MS, atOnce: true, signal, clock });
   }
 
   async #renewDue(): Promise<void> {

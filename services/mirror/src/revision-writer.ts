@@ -1,4 +1,4 @@
-import type { Clock } from '@etcd-ops/core';
+import { monotonicMs, type Clock } from '@etcd-ops/core';
 import type { KeyWrite } from '@etcd-ops/etcd-client';
 import { type KeyMapping, type MirrorTarget, type Skip, tooLarge } from '@etcd-ops/etcd-client/mirror-records';
 import type { MirrorLeases } from './mirror-leases.ts';
@@ -57,7 +57,7 @@ export class RevisionWriter {
     return this.#options.target.checkpoint!.revision;
   }
 
-  /** @param arrivedMs the time now, for revisions of a live feed. */
+  /** @param arrivedMs the monotonic time now, for revisions of a live feed. */
   add(revisions: readonly SourceRevision[], arrivedMs?: number): void {
     if (revisions.length === 0) return;
     for (const given of revisions) {
@@ -98,7 +98,7 @@ export class RevisionWriter {
       this.#drop(this.#queue.length);
       return 'idle';
     }
-    if (plan.changes.length === 0 && !isLast && clock.now() - this.#writtenMs < EMPTY_STEP_MS) return 'idle';
+    if (plan.changes.length === 0 && !isLast && monotonicMs(clock) - this.#writtenMs < EMPTY_STEP_MS) return 'idle';
     // The next use of a lease that ran out replaces its record, which tells the next process why keys are missing.
     if (leases.hasLost && checkpoint.mustCompare !== true) {
       return (await target.advance([], { ...checkpoint, mustCompare: true })) === 'changed' ? 'changed' : 'done';
@@ -117,7 +117,7 @@ export class RevisionWriter {
     if (outcome === 'no-lease') await leases.checkLost();
     else if (outcome === 'too-large') this.#lowerLimits(plan, writes);
     else {
-      this.#writtenMs = clock.now();
+      this.#writtenMs = monotonicMs(clock);
       this.#drop(plan.taken);
       onWritten?.(plan);
     }

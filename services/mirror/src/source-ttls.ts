@@ -1,4 +1,4 @@
-import type { Clock, LeaseRecord } from '@etcd-ops/core';
+import { monotonicMs, pollUntil, type Clock, type LeaseRecord } from '@etcd-ops/core';
 import type { ReadableState } from '@etcd-ops/etcd-client/mirror-records';
 import type { Logger } from '@etcd-ops/service-kit';
 
@@ -65,9 +65,8 @@ export class SourceTtls {
    */
   async of(lease: bigint, arrivedMs = -Infinity): Promise<number> {
     const { clock, signal, leaseUnknownTtlSeconds, logger, live } = this.#options;
-    const deadline = Math.min(arrivedMs, clock.now()) + TTL_WAIT_MS;
-    const mayFollow = (): boolean => live === undefined && !this.#ttls.has(lease) && clock.now() < deadline;
-    while (mayFollow()) await clock.sleep(TTL_POLL_MS, signal);
+    const timeoutMs = live === undefined ? TTL_WAIT_MS - Math.max(0, monotonicMs(clock) - arrivedMs) : 0;
+    await pollUntil(() => this.#ttls.has(lease), { everyMs: TTL_POLL_MS, timeoutMs, signal, clock });
     const known = this.#ttls.get(lease) ?? (await live?.leaseTtlSeconds(lease));
     if (known !== undefined) return known || leaseUnknownTtlSeconds;
     logger.warn({ lease: lease.toString(16) }, 'The TTL of a lease is unknown; the mirror uses --lease-unknown-ttl');

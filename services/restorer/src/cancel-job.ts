@@ -7,7 +7,7 @@ import {
   type ApiEndpoint,
   type JobAnswer,
 } from '@etcd-ops/bus';
-import { monotonicMs } from '@etcd-ops/core';
+import { monotonicMs, readUntil } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import type { ProgressMemory } from './progress-memory.ts';
 import { isPending, readJob } from './read-job.ts';
@@ -43,10 +43,10 @@ async function cancelJob(
   const key = cancellationKey(job);
   await requests.create(key, { version: 1, requestedAt: new Date(clock.now()).toISOString() });
   logger.info({ cluster: job.cluster, kind: job.kind, taskId: id }, 'The cancellation of a job was requested');
-  do {
-    await clock.sleep(POLL_MS, signal);
-    job = await readJob(id, context, memory, signal);
-  } while (isPending(job) && monotonicMs(clock) < untilMs);
+  await clock.sleep(POLL_MS, signal);
+  const read = () => readJob(id, context, memory, signal);
+  const timeoutMs = untilMs - monotonicMs(clock);
+  job = await readUntil(read, (now) => !isPending(now), { everyMs: POLL_MS, timeoutMs, signal, clock });
   // Its worker may have finished without seeing the request.
   if (job.state === 'done') await requests.delete(key);
   return job;

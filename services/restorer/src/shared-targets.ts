@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { readQueuedRestores, type RestoreTask } from '@etcd-ops/bus';
+import { withTimeout } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 
 const COMPARED_MAX = 64;
@@ -11,10 +12,8 @@ const READ_MS_MAX = 1_000;
  * one sees the other. It refuses neither, because the other may fail, or run on another host of the pool.
  */
 export async function findSharedTargets(task: RestoreTask, { ops, clock }: ServiceContext): Promise<string[]> {
-  const queued = await Promise.race([
-    readQueuedRestores(ops, task.pool, COMPARED_MAX).catch(() => []),
-    clock.sleep(READ_MS_MAX).then(() => []),
-  ]);
+  const reading = readQueuedRestores(ops, task.pool, COMPARED_MAX).catch(() => []);
+  const queued = (await withTimeout(reading, READ_MS_MAX, { clock })) ?? [];
   const own = foldersOf(task);
   return queued
     .filter(({ id, refusal }) => id !== task.id && refusal === undefined)

@@ -1,6 +1,5 @@
 import { isPoolServed, type Bus, type Failure, type RestoreTask } from '@etcd-ops/bus';
-import { EtcdOpsError } from '@etcd-ops/core';
-import { setTimeout as delay } from 'node:timers/promises';
+import { EtcdOpsError, pollUntil } from '@etcd-ops/core';
 
 /** A task that has begun, and failed or lost its worker, may begin again until this long after its deadline. */
 const LATER_ATTEMPT_MS = 86_400_000;
@@ -37,11 +36,9 @@ export async function checkExpiry(
  * @throws EtcdOpsError BUS_UNREACHABLE when no restorer serves the pool.
  */
 export async function assertServed(bus: Bus, pool: string): Promise<void> {
-  for (let poll = 1; poll <= POLLS_MAX; poll++) {
-    if (await isPoolServed(bus, { kind: 'restore', pool })) return;
-    // A worker is invisible between two pull requests, so the check is repeated.
-    await delay(POLL_PAUSE_MS);
-  }
+  // A worker is invisible between two pull requests, so the check is repeated.
+  const isServed = () => isPoolServed(bus, { kind: 'restore', pool });
+  if (await pollUntil(isServed, { everyMs: POLL_PAUSE_MS, attemptsMax: POLLS_MAX })) return;
   throw new EtcdOpsError('BUS_UNREACHABLE', {
     message: {
       en: `No restorer serves the pool ${JSON.stringify(pool)}: nothing was queued`,

@@ -4,9 +4,9 @@ import { readQueuedRestores } from '@etcd-ops/bus';
 import {
   findKilledRestores,
   isEtcdOpsError,
+  repeatEvery,
   type KilledRestore,
   removeKilledRestore,
-  steadyClock,
 } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { withPinnedTargets } from './pinned-targets.ts';
@@ -30,21 +30,19 @@ export function sweepPartialRestores(
 ): Disposable {
   const stop = new AbortController();
   const { signal } = stop;
-  const run = async (): Promise<void> => {
-    let queued: string[] = [];
-    let isDue = true;
-    while (!signal.aborted) {
-      // Without NATS, no job is known to have ended.
-      const tasks = await readQueuedRestores(context.ops, restorePool, QUEUED_MAX).catch(() => undefined);
-      const now = tasks?.map(({ id }) => id) ?? queued;
-      isDue ||= tasks === undefined || queued.some((id) => !now.includes(id));
-      queued = now;
-      if (isDue && tasks !== undefined) isDue = !(await sweepOnce(context, roots, signal));
-      await steadyClock.sleep(queued.length > 0 ? BUSY_PAUSE_MS : IDLE_PAUSE_MS, signal);
-    }
+  let queued: string[] = [];
+  let isDue = true;
+  const sweep = async (): Promise<void> => {
+    // Without NATS, no job is known to have ended.
+    const tasks = await readQueuedRestores(context.ops, restorePool, QUEUED_MAX).catch(() => undefined);
+    const now = tasks?.map(({ id }) => id) ?? queued;
+    isDue ||= tasks === undefined || queued.some((id) => !now.includes(id));
+    queued = now;
+    if (isDue && tasks !== undefined) isDue = !(await sweepOnce(context, roots, signal));
   };
+  const everyMs = (): number => (queued.length > 0 ? BUSY_PAUSE_MS : IDLE_PAUSE_MS);
   // It fails only when it is stopped.
-  if (roots.length > 0) run().catch(() => undefined);
+  if (roots.length > 0) repeatEvery(sweep, { everyMs, atOnce: true, signal }).catch(() => undefined);
   return { [Symbol.dispose]: () => stop.abort() };
 }
 

@@ -1,4 +1,5 @@
 import type { LastDone } from '@etcd-ops/bus';
+import { cancelled, repeatEvery } from '@etcd-ops/core';
 import type { ClusterScheduleOptions } from './cluster-schedule-options.ts';
 import { pauseAfterFailure } from './decisions.ts';
 import type { RecurringJob } from './recurring-jobs.ts';
@@ -25,13 +26,12 @@ export class CatchUpLoop {
   /** @throws EtcdOpsError CANCELLED when the signal is aborted, which is the only end. */
   async run(): Promise<never> {
     const { clock, signal, fleetSize } = this.#options;
-    for (;;) {
+    const reconcile = async (): Promise<void> => {
       for (const catchUp of this.#all) if (!signal.aborted) await catchUp.reconcile();
-      await clock.sleep(
-        Math.min(Math.max(RECONCILE_MS.min, fleetSize() * RECONCILE_MS.perCluster), RECONCILE_MS.max),
-        signal,
-      );
-    }
+    };
+    const everyMs = () => Math.min(Math.max(RECONCILE_MS.min, fleetSize() * RECONCILE_MS.perCluster), RECONCILE_MS.max);
+    await repeatEvery(reconcile, { everyMs, atOnce: true, signal, clock });
+    throw cancelled(signal.reason);
   }
 }
 

@@ -4,9 +4,9 @@ import {
   describeError,
   isAtSameAddress,
   membershipFields,
-  monotonicMs,
   nextMembership,
   otherWriters,
+  readUntil,
   RepositoryClaim,
   repositoryHead,
   repositoryInUse,
@@ -125,15 +125,11 @@ async function isCapturedByWriter(
   { spec, store, clock, signal }: GuardedFull,
 ): Promise<boolean> {
   if (!compared || !isWatched) return false;
-  const deadline =
-    monotonicMs(clock) + Math.min(2 * spec.snapshots.deltaPeriodMs + GUEST_WAIT_MS.extra, GUEST_WAIT_MS.max);
-  while (monotonicMs(clock) < deadline) {
-    await clock.sleep(GUEST_WAIT_MS.poll, signal);
-    const head = await repositoryHead(await withFreshEnd(store, spec.name), spec.name);
-    if (head?.timeline !== timeline) return false;
-    if (head.revision >= revision) return true;
-  }
-  return false;
+  const timeoutMs = Math.min(2 * spec.snapshots.deltaPeriodMs + GUEST_WAIT_MS.extra, GUEST_WAIT_MS.max);
+  const read = async () => await repositoryHead(await withFreshEnd(store, spec.name), spec.name);
+  const polling = { everyMs: GUEST_WAIT_MS.poll, pausesFirst: true, timeoutMs, signal, clock };
+  const head = await readUntil(read, (found) => found?.timeline !== timeline || found.revision >= revision, polling);
+  return head?.timeline === timeline && head.revision >= revision;
 }
 
 function refused(

@@ -1,4 +1,4 @@
-import { describeError, EtcdOpsError, monotonicMs } from '@etcd-ops/core';
+import { describeError, EtcdOpsError, monotonicMs, pollUntil } from '@etcd-ops/core';
 import type { EtcdAccess, EtcdCluster } from '@etcd-ops/etcd-client';
 import { isRetriable, type Clock, type Logger } from '@etcd-ops/service-kit';
 import { formatBytes, type LocalizedText } from '@etcd-ops/texts';
@@ -153,16 +153,16 @@ class DefragRun {
   /** Waits until every member is healthy and the condition holds. It runs after each step of a defragmentation. */
   async #awaitHealthy(when: string, holds: (view: ClusterView) => boolean): Promise<ClusterView> {
     const { clock, recoveryTimeoutMs, limits, signal } = this.#options;
-    const deadlineMs = monotonicMs(clock) + recoveryTimeoutMs;
-    for (;;) {
-      const { view, problems } = await this.#checkHealth(limits.lagEntriesMax);
-      if (view !== undefined && problems.length === 0 && holds(view)) return view;
-      if (monotonicMs(clock) >= deadlineMs) {
-        const shownProblems = problems.length === 0 ? ['the leadership did not move'] : problems;
-        throw this.#refused([`not well within ${recoveryTimeoutMs} ms ${when}`, ...shownProblems]);
-      }
-      await clock.sleep(POLL_MS, signal);
-    }
+    let problems: readonly string[] = [];
+    const probe = async () => {
+      const health = await this.#checkHealth(limits.lagEntriesMax);
+      problems = health.problems;
+      return health.view !== undefined && problems.length === 0 && holds(health.view) && health.view;
+    };
+    const view = await pollUntil(probe, { everyMs: POLL_MS, timeoutMs: recoveryTimeoutMs, signal, clock });
+    if (view !== undefined) return view;
+    const shownProblems = problems.length === 0 ? ['the leadership did not move'] : problems;
+    throw this.#refused([`not well within ${recoveryTimeoutMs} ms ${when}`, ...shownProblems]);
   }
 
   /** Reads the cluster and lists its health problems. A retriable error becomes a problem, because the cluster may recover in a moment. */

@@ -1,5 +1,4 @@
-import { setTimeout as delay } from 'node:timers/promises';
-import { isEtcdOpsError, orError } from '@etcd-ops/core';
+import { isEtcdOpsError, orError, readUntil } from '@etcd-ops/core';
 import type { CallOptions, EtcdMember } from '@etcd-ops/etcd-client';
 import type { EndpointFacts } from './member-facts.ts';
 
@@ -13,12 +12,9 @@ export interface Link {
 
 /** Asks for a status and a consistent read. No member serves reads during an election, so they are repeated for `electionMs`. */
 export async function askEndpoint(client: EtcdMember, call: CallOptions, electionMs: number): Promise<Link> {
-  const deadline = performance.now() + electionMs;
-  for (;;) {
-    const facts = await askOnce(client, call);
-    if (facts.failure?.code !== 'ETCD_NO_LEADER' || performance.now() >= deadline) return { client, facts };
-    await delay(ELECTION_PAUSE_MS);
-  }
+  const hasLeader = ({ failure }: Link['facts']): boolean => failure?.code !== 'ETCD_NO_LEADER';
+  const polling = { everyMs: ELECTION_PAUSE_MS, timeoutMs: electionMs };
+  return { client, facts: await readUntil(() => askOnce(client, call), hasLeader, polling) };
 }
 
 /**

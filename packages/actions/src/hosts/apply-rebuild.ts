@@ -5,7 +5,7 @@ import {
   isEtcdOpsError,
   makeScratch,
   orError,
-  pause,
+  pollUntil,
   type ErrorCode,
 } from '@etcd-ops/core';
 import { EtcdMember, proveWrite } from '@etcd-ops/etcd-client';
@@ -287,12 +287,10 @@ async function awaitBackups({ plan: { known }, record, wait: { timeoutMs, signal
   const { backups } = known;
   if (isEtcdOpsError(backups)) throw backups;
   const list = backups.kind === 'repository' && followInventory(backups.store, backups.inventory.cluster, signal);
-  const beganMs = performance.now();
-  for (let waitedMs = 0; waitedMs <= Math.min(timeoutMs, BACKUPS_MS_MAX); waitedMs = performance.now() - beganMs) {
-    if (list === false) break;
-    if (clusterIdsOf(await list(true)).includes(newClusterId(record))) return;
-    await pause(Math.min(250 + waitedMs / 20, 5_000), signal);
-  }
+  const everyMs = (waitedMs: number): number => Math.min(250 + waitedMs / 20, 5_000);
+  const polling = { everyMs, timeoutMs: Math.min(timeoutMs, BACKUPS_MS_MAX), signal, isResumable: true };
+  const id = newClusterId(record);
+  if (list && (await pollUntil(async () => clusterIdsOf(await list(true)).includes(id), polling))) return;
   throw new EtcdOpsError('BACKUP_STALE', {
     message: { en: 'The cluster is back, but no backup of it has arrived', zh: '集群已恢复，但尚未收到它的备份' },
     remedy: {

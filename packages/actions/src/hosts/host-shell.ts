@@ -1,7 +1,7 @@
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { Transform, type Readable, type Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { EtcdOpsError } from '@etcd-ops/core';
+import { cancelled, EtcdOpsError } from '@etcd-ops/core';
 import { shellWord } from '@etcd-ops/texts';
 
 /** A shell that runs programs on a host, locally or over SSH. */
@@ -164,10 +164,6 @@ async function textOf(stream: Readable): Promise<string> {
     }
   }
   return text;
-}
-
-function cancelled(): EtcdOpsError {
-  return new EtcdOpsError('CANCELLED', { message: 'The work on the hosts was cancelled' });
 }
 
 function failureOf({ label }: HostShell, status: number | null, errors: string): EtcdOpsError {

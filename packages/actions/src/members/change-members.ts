@@ -6,7 +6,7 @@ import type { HashMode } from '../health/read-members.ts';
 import { learnSettings } from '../start-files/learn-settings.ts';
 import type { MemberStart } from '../start-files/member-start.ts';
 import { findMember } from './find-member.ts';
-import { ClusterSession, until, type MemberContext } from './member-context.ts';
+import { ClusterSession, pollCluster, type MemberContext } from './member-context.ts';
 import {
   memberChangeRequestSchema,
   type Change,
@@ -48,7 +48,7 @@ export async function planMemberChange(given: MemberChangeRequest, context: Memb
       en: `etcd does not know the name of ${member} yet`,
       zh: `etcd 尚未获知 ${member} 的名称`,
     });
-    await until(Math.min(request.timeoutMs, NAME_MS_MAX), context.signal, async () => {
+    await pollCluster(Math.min(request.timeoutMs, NAME_MS_MAX), context.signal, async () => {
       cluster = await session.assess();
       return mayGetName(cluster, member) ? undefined : true;
     });

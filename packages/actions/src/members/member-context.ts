@@ -1,4 +1,4 @@
-import { isEtcdOpsError, pause } from '@etcd-ops/core';
+import { isEtcdOpsError, readUntil } from '@etcd-ops/core';
 import type { EtcdAccess } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { assessCluster } from '../health/assess-cluster.ts';
@@ -98,13 +98,8 @@ export class ClusterSession implements Disposable {
  * Repeats `read` while there is no leader but enough members answer to elect one, so that an election is not mistaken for a lost quorum.
  */
 export async function readAfterElection(read: () => Promise<Assessment>, signal: AbortSignal): Promise<Assessment> {
-  const deadline = performance.now() + ELECTION_MS_MAX;
-  for (;;) {
-    const cluster = await read();
-    const { quorum, votes } = cluster;
-    if (quorum.value === 'yes' || votes.healthy < votes.needed || performance.now() > deadline) return cluster;
-    await pause(PAUSE_MS, signal);
-  }
+  const polling = { everyMs: PAUSE_MS, timeoutMs: ELECTION_MS_MAX, signal, isResumable: true };
+  return await readUntil(read, ({ quorum, votes }) => quorum.value === 'yes' || votes.healthy < votes.needed, polling);
 }
 
 /**
@@ -112,18 +107,20 @@ export async function readAfterElection(read: () => Promise<Assessment>, signal:
  * count as no result.
  * @throws EtcdOpsError CANCELLED, and any lasting failure.
  */
-export async function until<Found>(
+export async function pollCluster<Found>(
   timeoutMs: number,
   signal: AbortSignal,
   read: () => Promise<Found | undefined>,
 ): Promise<Found | undefined> {
-  const deadline = performance.now() + timeoutMs;
-  for (;;) {
-    const found = await read().catch((error: unknown) => {
+  const probe = () =>
+    read().catch((error: unknown) => {
       if (isEtcdOpsError(error) && error.retriable) return undefined;
       throw error;
     });
-    if (found !== undefined || performance.now() > deadline) return found;
-    await pause(PAUSE_MS, signal);
-  }
+  return await readUntil(probe, (found) => found !== undefined, {
+    everyMs: PAUSE_MS,
+    timeoutMs,
+    signal,
+    isResumable: true,
+  });
 }

@@ -5,7 +5,7 @@ import type { AssessedMember, Assessment } from '../health/assessment.ts';
 import { memberName } from '../health/member-facts.ts';
 import { isAmong } from '../health/member-urls.ts';
 import { isHealthy } from '../health/votes.ts';
-import { until, type ClusterSession } from './member-context.ts';
+import { pollCluster, type ClusterSession } from './member-context.ts';
 import { disconnectedVoters, leaderOf, learnerLimitError, notAddable, type ChangeStep } from './plan-change.ts';
 
 const PAUSE_MS = 500;
@@ -68,7 +68,7 @@ export async function performStep(
       reported = error.message;
     }
   }
-  const after = await until(EFFECT_MS_MAX, signal, async () => {
+  const after = await pollCluster(EFFECT_MS_MAX, signal, async () => {
     const now = await session.assess();
     return now.listed.value === 'yes' && isDone(step, now) ? now : undefined;
   });

@@ -10,7 +10,7 @@ import type { HashMode } from '../health/read-members.ts';
 import { AdvisedError } from '../health/way-out.ts';
 import { requireMember } from './find-member.ts';
 import { fitsAfterDefrag } from './fits-after-defrag.ts';
-import { until, type ClusterSession } from './member-context.ts';
+import { pollCluster, type ClusterSession } from './member-context.ts';
 import { DEFRAG_TIMEOUT_MS } from './members-request.ts';
 import { EFFECT_MS_MAX, performStep } from './perform-step.ts';
 import { requireChangeable, refused, UNCOMPARED } from './plan-change.ts';
@@ -46,7 +46,7 @@ export async function promoteLearner(
     await performStep({ kind: 'promote', member: find(cluster) }, cluster, session, options.timeoutMs);
   }
   let isSound = find(cluster).sound.value === 'yes';
-  await until(EFFECT_MS_MAX, signal, async () => {
+  await pollCluster(EFFECT_MS_MAX, signal, async () => {
     cluster = await session.assess();
     // A member whose client URL cannot be reached from here never answers.
     return find(cluster).state === 'healthy' || find(cluster).endpoint === undefined ? true : undefined;

@@ -1,4 +1,4 @@
-import { EtcdOpsError, monotonicMs, systemClock } from '@etcd-ops/core';
+import { EtcdOpsError, pollUntil, systemClock } from '@etcd-ops/core';
 import { KeyMapping, readLeaseRecords, type Orders } from '@etcd-ops/etcd-client/mirror-records';
 import { REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import { awaitPromotion } from './await-promotion.ts';
@@ -81,14 +81,11 @@ async function goalAt(mirror: LoadedMirror, timeMs: number): Promise<Goal> {
       remedy: 'Name a revision: `etcd-ops mirror promote 184467`.',
     });
   }
-  const deadline = monotonicMs() + waitMs;
-  for (;;) {
+  const hasAll = async (): Promise<boolean> => {
     const newest = await backups.find({ kind: 'latest' });
-    const hasAll =
-      (newest.latestObservedMs ?? 0) >= timeMs || newest.revision >= ((await sourceHead(mirror))?.revision ?? 0);
-    if (hasAll || monotonicMs() >= deadline) break;
-    await systemClock.sleep(STORED_POLL_MS, signal);
-  }
+    return (newest.latestObservedMs ?? 0) >= timeMs || newest.revision >= ((await sourceHead(mirror))?.revision ?? 0);
+  };
+  await pollUntil(hasAll, { everyMs: STORED_POLL_MS, timeoutMs: waitMs, signal });
   const plan = await backups.find({ kind: 'time', timeMs });
   return { promoteAt: plan.revision, promoteTimeline: plan.timeline };
 }

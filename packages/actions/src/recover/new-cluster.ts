@@ -9,7 +9,7 @@ import { accessFailureOf, wayOutOf } from '../health/require-facts.ts';
 import { readMembers } from '../health/read-members.ts';
 import { hasVote } from '../health/votes.ts';
 import { AdvisedError } from '../health/way-out.ts';
-import { until } from '../members/member-context.ts';
+import { pollCluster } from '../members/member-context.ts';
 import { clusterIdOf, type QuorumRecord } from './quorum-record.ts';
 
 /**
@@ -133,7 +133,7 @@ export async function compareNewMembers(
     assessCluster(await readMembers(access, { signal, hash, quotas: false }));
   try {
     let missing: string[] = [];
-    const end = await until<true | EtcdOpsError>(timeoutMs, signal, async () => {
+    const end = await pollCluster<true | EtcdOpsError>(timeoutMs, signal, async () => {
       const cluster = await read('never');
       const { members, facts, quorum } = cluster;
       if (facts.clusterId !== clusterId) return oldMembersRunningError(members);

@@ -3,7 +3,7 @@ import { disarm, proveWrite } from '@etcd-ops/etcd-client';
 import { manual, runCommand } from '../health/advice.ts';
 import type { Assessment } from '../health/assessment.ts';
 import { AdvisedError } from '../health/way-out.ts';
-import { ClusterSession, until, type MemberContext } from '../members/member-context.ts';
+import { ClusterSession, pollCluster, type MemberContext } from '../members/member-context.ts';
 import { memberAt, performStep } from '../members/perform-step.ts';
 import { chooseNextLeader, leaderOf, planChange, refused, type ChangeStep } from '../members/plan-change.ts';
 import { newMember, planJoin } from '../members/plan-join.ts';
@@ -217,7 +217,7 @@ class MemberRun {
       await onProgress({ kind: 'start', start: startSettingsOf(rejoin, this.#cluster, request, learned) });
     }
     let isSourceSound = steps.includes('add') && this.#majorityIds !== undefined;
-    const id = await until(request.timeoutMs, signal, async () => {
+    const id = await pollCluster(request.timeoutMs, signal, async () => {
       await this.#assess();
       if (await this.#ensureMajorityLeader()) isSourceSound = false;
       const member = memberAt(this.#cluster, peerUrls);
@@ -290,7 +290,7 @@ class MemberRun {
   /** Proves that all members hold equal data, and lets etcd take writes again. */
   async #disarm(): Promise<void> {
     const { signal } = this.#context;
-    await until(EQUAL_MS_MAX, signal, async () => {
+    await pollCluster(EQUAL_MS_MAX, signal, async () => {
       this.#cluster = await this.#session.assess('always');
       const isHopeless = this.#cluster.members.some(({ state, isLearner }) => state === 'lost' && !isLearner);
       return this.#cluster.equal.value === 'unknown' && !isHopeless ? undefined : true;

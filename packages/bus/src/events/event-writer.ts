@@ -1,4 +1,4 @@
-import { EtcdOpsError, freeBuffer } from '@etcd-ops/core';
+import { EtcdOpsError, freeBuffer, systemClock } from '@etcd-ops/core';
 import { randomBytes } from 'node:crypto';
 import {
   API_ERROR,
@@ -11,7 +11,6 @@ import {
 } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
 import { eventsStream, eventsSubject } from '../names.ts';
-import { pause } from '../pull-request.ts';
 import { acceptEvent, type Expectation } from './accept-event.ts';
 import { decodeHeaders, encodeHeaders, encodePayload, EVENT_PARTS_MAX } from './event-codec.ts';
 import { headersOf, type EventHeaders, type EventMessage } from './event-message.ts';
@@ -199,7 +198,10 @@ export class EventWriter {
         if (!isApiError(error, API_ERROR.storeFailed) || isDiskRefusal(error)) throw this.#outcome(error);
         // The stream is full: retry the same message until a trim makes room. The expected sequence prevents duplicates.
         options.onBlocked?.({ reason: apiErrorText(error), blockedMs: performance.now() - begun });
-        await pause(Math.min(BLOCKED_PAUSE_MS * 2 ** Math.min(attempt, 10), BLOCKED_PAUSE_MS_MAX), options.signal);
+        await systemClock.sleep(
+          Math.min(BLOCKED_PAUSE_MS * 2 ** Math.min(attempt, 10), BLOCKED_PAUSE_MS_MAX),
+          options.signal,
+        );
       }
     }
   }

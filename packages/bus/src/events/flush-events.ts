@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { describeError, isEtcdOpsError, steadyClock, type UnstoredChanges } from '@etcd-ops/core';
+import { describeError, isEtcdOpsError, monotonicMs, systemClock, type UnstoredChanges } from '@etcd-ops/core';
 import type { Bus } from '../connection.ts';
 import { failureSchema } from '../messages/failure.ts';
 import type { Position } from '../messages/position.ts';
@@ -54,7 +54,7 @@ async function awaitDelta(
   stream: StreamFacts,
   { ops, upTo, timeoutMs = FLUSH_TIMEOUT_MS, signal }: FlushOptions,
 ): Promise<string | undefined> {
-  const deadlineMs = steadyClock.now() + timeoutMs;
+  const deadlineMs = monotonicMs() + timeoutMs;
   const task = { id: randomUUID(), kind: 'delta', cluster } as const;
   const request = async (): Promise<string> => {
     if (ops !== undefined) {
@@ -80,9 +80,9 @@ async function awaitDelta(
       if (done.ok) return undefined;
       return failureSchema.safeParse(done.summary['failure']).data?.message ?? 'the delta failed';
     }
-    if (steadyClock.now() >= deadlineMs) break;
+    if (monotonicMs() >= deadlineMs) break;
     if (isQueued) {
-      await steadyClock.sleep(POLL_PAUSE_MS, signal);
+      await systemClock.sleep(POLL_PAUSE_MS, signal);
       continue;
     }
     try {
@@ -93,7 +93,7 @@ async function awaitDelta(
       if (!isEtcdOpsError(error)) throw error;
       refusal = error.message;
     }
-    if (!isQueued) await steadyClock.sleep(REQUEST_PAUSE_MS, signal);
+    if (!isQueued) await systemClock.sleep(REQUEST_PAUSE_MS, signal);
   }
   const attempt = (await attempts(bus).get(attemptKey({ ...task, pool: 'any' })))?.value;
   const obstacle = attempt?.failure ?? attempt?.waitingFor;

@@ -1,4 +1,4 @@
-import { describeError, EtcdOpsError, makeDirectories } from '@etcd-ops/core';
+import { describeError, EtcdOpsError, makeDirectories, pollUntil } from '@etcd-ops/core';
 import { randomBytes } from 'node:crypto';
 import { chmod, mkdir, open, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
@@ -197,12 +197,9 @@ async function readPid(path: string): Promise<number | undefined> {
 }
 
 async function whenListening(paths: Paths, child: GuardedChild): Promise<{ url: string; pid: number }> {
-  const deadline = performance.now() + START_TIMEOUT_MS;
-  while (performance.now() < deadline && child.running) {
-    const listening = await readPorts(paths.run);
-    if (listening !== undefined) return listening;
-    await delay(POLL_MS);
-  }
+  const probe = async () => (child.running ? await readPorts(paths.run) : 'ended');
+  const listening = await pollUntil(probe, { everyMs: POLL_MS, timeoutMs: START_TIMEOUT_MS });
+  if (typeof listening === 'object') return listening;
   const log = (await readFile(paths.log, 'utf8').catch(() => '')).slice(-2048);
   const reason = child.running ? `did not listen within ${START_TIMEOUT_MS} ms` : 'ended at once';
   throw new EtcdOpsError('BUS_FAILED', { message: `nats-server ${reason}. ${child.errors()}${log}`.trim() });

@@ -2,8 +2,9 @@ import {
   ERROR_CODES,
   EtcdOpsError,
   isEtcdOpsError,
+  monotonicMs,
   pause,
-  steadyClock,
+  systemClock,
   type Clock,
   type ErrorCode,
 } from '@etcd-ops/core';
@@ -35,19 +36,23 @@ export async function awaitJob(bus: Bus, id: string, options: AwaitJobOptions): 
 export async function followJob(
   ask: () => Promise<JobAnswer>,
   options: AwaitJobOptions,
-  clock: Clock = steadyClock,
+  clock: Clock = systemClock,
 ): Promise<Record<string, unknown>> {
-  let storeReachableMs = clock.now();
-  for (let lastAnswerMs = clock.now(); ;) {
+  let storeReachableMs = monotonicMs(clock);
+  for (let lastAnswerMs = monotonicMs(clock); ;) {
     const job = await ask().catch((error: unknown) => {
-      if (isEtcdOpsError(error) && error.retriable && clock.now() - lastAnswerMs < SILENT_MS_MAX) return undefined;
+      if (isEtcdOpsError(error) && error.retriable && monotonicMs(clock) - lastAnswerMs < SILENT_MS_MAX) {
+        return undefined;
+      }
       throw error;
     });
-    if (job !== undefined) lastAnswerMs = clock.now();
+    if (job !== undefined) lastAnswerMs = monotonicMs(clock);
     if (job?.state === 'done') return job.summary ?? {};
     if (job?.state === 'failed' || job?.state === 'unknown') throw failureOf(job);
-    if (job?.waitingFor?.reason !== 'store') storeReachableMs = clock.now();
-    else if (clock.now() - storeReachableMs > OUTAGE_MS_MAX) throw failureOf(job, `still waits as job ${job.id}`);
+    if (job?.waitingFor?.reason !== 'store') storeReachableMs = monotonicMs(clock);
+    else if (monotonicMs(clock) - storeReachableMs > OUTAGE_MS_MAX) {
+      throw failureOf(job, `still waits as job ${job.id}`);
+    }
     if (job?.progress !== undefined) options.onProgress?.(job.progress);
     await pause(PAUSE_MS, options.signal, clock);
   }

@@ -1,10 +1,9 @@
-import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, isEtcdOpsError, monotonicMs, retry } from '@etcd-ops/core';
 import { ErrorCode, NatsError, ServiceErrorCodeHeader, type Msg } from 'nats';
 import type { z } from 'zod';
 import { isNotPermitted, toBusError } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
 import { apiSubject } from '../names.ts';
-import { pause } from '../pull-request.ts';
 import { apiErrorSchema, errorOf, FACTS_HEADER } from './api-error.ts';
 
 const TIMEOUT_MS = 12_000;
@@ -31,14 +30,12 @@ export async function callApi<Answer>(
   options: CallOptions<Answer>,
 ): Promise<Answer> {
   const mayRepeat = bus.isClustered && REPEATABLE.has(endpoint) && options.timeoutMs === undefined;
-  for (const endMs = performance.now() + ELECTION_MS; ; await pause(REPEAT_PAUSE_MS)) {
-    try {
-      return await callOnce(bus, endpoint, request, options);
-    } catch (error) {
-      const isTransient = isEtcdOpsError(error, 'BUS_UNREACHABLE') && !isNotServed(error) && !isNotPermitted(error);
-      if (!mayRepeat || !isTransient || !bus.connected || performance.now() >= endMs) throw error;
-    }
-  }
+  const endMs = monotonicMs() + ELECTION_MS;
+  const shouldRetry = (error: unknown): boolean => {
+    const isTransient = isEtcdOpsError(error, 'BUS_UNREACHABLE') && !isNotServed(error) && !isNotPermitted(error);
+    return mayRepeat && isTransient && bus.connected && monotonicMs() < endMs;
+  };
+  return await retry(() => callOnce(bus, endpoint, request, options), { shouldRetry, pauseMs: () => REPEAT_PAUSE_MS });
 }
 
 async function callOnce<Answer>(

@@ -1,4 +1,4 @@
-import { setTimeout as delay } from 'node:timers/promises';
+import { readUntil } from '@etcd-ops/core';
 import type { Bus } from '../connection.ts';
 import type { PlanAnswer, PlanRequest } from '../messages/plan-api.ts';
 import { isPoolServed } from './served-pools.ts';
@@ -18,12 +18,11 @@ const POLL_PAUSE_MS = 500;
 /** Returns the pools that no restorer serves. It checks repeatedly, because a restorer is invisible between two pull requests. */
 export async function poolsWithoutRestorer(bus: Bus, pools: readonly string[]): Promise<string[]> {
   let missing = [...pools];
-  for (let poll = 1; missing.length > 0 && poll <= POLLS_MAX; poll++) {
-    if (poll > 1) await delay(POLL_PAUSE_MS);
+  const read = async (): Promise<string[]> => {
     const served = await Promise.all(missing.map((pool) => isPoolServed(bus, { kind: 'restore', pool })));
-    missing = missing.filter((_, index) => served[index] !== true);
-  }
-  return missing;
+    return (missing = missing.filter((_, index) => served[index] !== true));
+  };
+  return await readUntil(read, ({ length }) => length === 0, { everyMs: POLL_PAUSE_MS, attemptsMax: POLLS_MAX });
 }
 
 /**

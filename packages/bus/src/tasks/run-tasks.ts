@@ -1,12 +1,11 @@
 import { hostname } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
-import { steadyClock } from '@etcd-ops/core';
+import { endsWithin, systemClock } from '@etcd-ops/core';
 import { toBusError } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
 import type { Task } from '../messages/task.ts';
 import { ANY_POOL, TASKS_STREAM } from '../names.ts';
 import { pull } from '../pull-request.ts';
-import { endsWithin } from './ends-within.ts';
 import { ensureTaskConsumer } from './task-consumer.ts';
 import { TaskDelivery } from './task-delivery.ts';
 import type { TaskEvent } from './task-events.ts';
@@ -97,7 +96,7 @@ class TaskLoop<K extends Task['kind']> {
       backoffMs: typeof backoffMs === 'function' ? backoffMs : (attempt) => growingPause(attempt, backoffMs),
       ackWaitMs: options.ackWaitMs ?? ACK_WAIT_MS,
       worker: options.worker ?? `${hostname()}/${process.pid}`,
-      slots: new TaskSlots(options, steadyClock),
+      slots: new TaskSlots(options, systemClock),
       needs: options,
       stopSignal: options.signal,
       abortSignal: this.#abort.signal,

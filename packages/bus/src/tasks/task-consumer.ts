@@ -1,6 +1,5 @@
-import { EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, retry } from '@etcd-ops/core';
 import { AckPolicy, DeliverPolicy, nanos, NatsError, ReplayPolicy, type ConsumerConfig } from 'nats';
-import { setTimeout as delay } from 'node:timers/promises';
 import { API_ERROR, isApiError, isDefiniteRefusal, toBusError } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
 import { taskDurable, taskFilter, TASKS_STREAM, type TaskKind } from '../names.ts';
@@ -39,31 +38,28 @@ export async function ensureTaskConsumer(bus: Bus, options: TaskConsumerOptions)
     // No `backoff`: it replaces ack_wait and breaks working() and delayed naks (bus.md part 1).
   } satisfies Partial<ConsumerConfig>;
   const jsm = await bus.jsm();
-  for (let attempt = 1; ; attempt++) {
-    try {
-      const found = await consumerConfig(bus, durable);
-      const filter = wanted.filter_subject;
-      const unreachable = found === undefined ? undefined : await findUnreachableTasks(bus, { durable, filter });
-      if (unreachable !== undefined) {
-        if (unreachable === 'unreadable') await purgeOrReport(bus, options);
-        await jsm.consumers.delete(TASKS_STREAM, durable);
-        await jsm.consumers.add(TASKS_STREAM, { ...wanted });
-      } else if (found === undefined) await jsm.consumers.add(TASKS_STREAM, { ...wanted });
-      else if (!isOfLaterTopology(found) && differs(found, wanted)) {
-        const { description, ack_wait, max_deliver, max_ack_pending } = wanted;
-        const changes = { description, ack_wait, max_deliver, max_ack_pending };
-        await jsm.consumers.update(TASKS_STREAM, durable, changes);
-      }
-      return durable;
-    } catch (error) {
-      // Another worker created it at the same moment, or the creation timed out: check again.
-      const retry = isApiError(error, API_ERROR.consumerExists) || !isDefiniteRefusal(error);
-      if (!retry || attempt >= TRIES_MAX) {
-        throw toBusError(error, `Preparing the consumer ${durable} of ${TASKS_STREAM}`);
-      }
-      await delay(attempt * 100);
+  const prepare = async (): Promise<string> => {
+    const found = await consumerConfig(bus, durable);
+    const filter = wanted.filter_subject;
+    const unreachable = found === undefined ? undefined : await findUnreachableTasks(bus, { durable, filter });
+    if (unreachable !== undefined) {
+      if (unreachable === 'unreadable') await purgeOrReport(bus, options);
+      await jsm.consumers.delete(TASKS_STREAM, durable);
+      await jsm.consumers.add(TASKS_STREAM, { ...wanted });
+    } else if (found === undefined) await jsm.consumers.add(TASKS_STREAM, { ...wanted });
+    else if (!isOfLaterTopology(found) && differs(found, wanted)) {
+      const { description, ack_wait, max_deliver, max_ack_pending } = wanted;
+      const changes = { description, ack_wait, max_deliver, max_ack_pending };
+      await jsm.consumers.update(TASKS_STREAM, durable, changes);
     }
-  }
+    return durable;
+  };
+  // Another worker created it at the same moment, or the creation timed out: check again.
+  const shouldRetry = (error: unknown) => isApiError(error, API_ERROR.consumerExists) || !isDefiniteRefusal(error);
+  const retries = { shouldRetry, attemptsMax: TRIES_MAX, pauseMs: (attempt: number) => attempt * 100 };
+  return await retry(prepare, retries).catch((error: unknown) => {
+    throw toBusError(error, `Preparing the consumer ${durable} of ${TASKS_STREAM}`);
+  });
 }
 
 /**

@@ -1,5 +1,5 @@
 import { performance } from 'node:perf_hooks';
-import { endsWithin } from './ends-within.ts';
+import { endsWithin } from '@etcd-ops/core';
 
 export interface IntakeOptions {
   /** How many tasks a worker runs at once while they are quick. */

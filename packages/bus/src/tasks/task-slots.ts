@@ -1,4 +1,4 @@
-import type { Clock } from '@etcd-ops/core';
+import { monotonicMs, type Clock } from '@etcd-ops/core';
 import type { Failure } from '../messages/failure.ts';
 import type { WaitReason } from '../messages/waiting-for.ts';
 
@@ -147,7 +147,7 @@ export class TaskSlots {
       },
       preempted: entry.preempt.signal,
       checkStore: () => {
-        if (this.#clock.now() - entry.startedMs! < YOUNG_MS) void this.#preemptInOutage(entry);
+        if (monotonicMs(this.#clock) - entry.startedMs! < YOUNG_MS) void this.#preemptInOutage(entry);
       },
       [Symbol.dispose]: () => this.#release(entry),
     };
@@ -156,7 +156,7 @@ export class TaskSlots {
   #release(entry: Entry): void {
     this.#waiting.delete(entry);
     if (!this.#running.delete(entry)) return;
-    const tookMs = this.#clock.now() - entry.startedMs!;
+    const tookMs = monotonicMs(this.#clock) - entry.startedMs!;
     if (tookMs > SLOW.afterMs + entry.bytes / SLOW.bytesPerMs) this.#markSlow(entry);
     else this.#slowUntilMs.delete(entry.cluster);
     this.#review();
@@ -186,7 +186,7 @@ export class TaskSlots {
       ready.delete(next);
       this.#waiting.delete(next);
       this.#running.add(next);
-      next.startedMs = this.#clock.now();
+      next.startedMs = monotonicMs(this.#clock);
       next.grant();
       next.decide();
     }
@@ -291,14 +291,14 @@ export class TaskSlots {
   }
 
   #markSlow({ cluster }: Entry): void {
-    const nowMs = this.#clock.now();
+    const nowMs = monotonicMs(this.#clock);
     for (const [name, untilMs] of this.#slowUntilMs) if (untilMs <= nowMs) this.#slowUntilMs.delete(name);
     this.#slowUntilMs.set(cluster, nowMs + SLOW.remembersMs);
   }
 
   #isSlow({ cluster }: Entry): boolean {
     const untilMs = this.#slowUntilMs.get(cluster);
-    return untilMs !== undefined && untilMs > this.#clock.now();
+    return untilMs !== undefined && untilMs > monotonicMs(this.#clock);
   }
 
   /** Returns whether the task counts as slow. For a user's request only the current measurement counts, and not earlier slow tasks. */

@@ -1,5 +1,5 @@
+import { readUntil } from '@etcd-ops/core';
 import { NatsError, type SeqMsgRequest, type StoredMsg } from 'nats';
-import { setTimeout as delay } from 'node:timers/promises';
 import { API_ERROR, isApiError } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
 import { TASK_SUBJECTS, TASKS_STREAM } from '../names.ts';
@@ -29,11 +29,8 @@ export async function findUnreachableTasks(
   consumer: { durable: string; filter: string },
 ): Promise<Unreachable | undefined> {
   try {
-    for (let poll = 1; ; poll++) {
-      const found = await checkOnce(bus, consumer);
-      if (found === undefined || poll === POLLS) return found;
-      await delay(POLL_PAUSE_MS);
-    }
+    const check = () => checkOnce(bus, consumer);
+    return await readUntil(check, (found) => found === undefined, { everyMs: POLL_PAUSE_MS, attemptsMax: POLLS });
   } catch (error) {
     // Without permission to check, continue with the consumer as it is.
     if (error instanceof NatsError && error.isPermissionError()) return undefined;

@@ -1,5 +1,5 @@
 import { requireWritableStore } from '@etcd-ops/actions/check';
-import { isEtcdOpsError, orError, readInventory, restorableRanges, systemClock } from '@etcd-ops/core';
+import { isEtcdOpsError, orError, pollUntil, readInventory, restorableRanges, systemClock } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { failureLine } from '@etcd-ops/texts/failures';
 import { tell } from '../output/say.ts';
@@ -168,21 +168,25 @@ async function shareOrWarn({ store, name }: InitPlan, context: InitContext): Pro
 async function startAndAwaitBackup({ draft, store, name, etcd }: InitPlan, { signal }: InitContext): Promise<void> {
   const { http, etcdSnapshotTimeout } = await parseSettings(draft.values);
   const requireRunning = startService();
-  const until = async (msMax: number, otherwise: LocalizedText, condition: () => Promise<boolean>): Promise<void> => {
-    const deadline = performance.now() + msMax;
-    do {
-      if (performance.now() > deadline) throw serviceFailure(otherwise);
-      await systemClock.sleep(POLL_MS, signal);
+  const awaitService = async (timeoutMs: number, otherwise: LocalizedText, condition: () => Promise<boolean>) => {
+    const probe = (): Promise<boolean> => {
       requireRunning();
-    } while (!(await condition()));
+      return condition();
+    };
+    const polling = { everyMs: POLL_MS, pausesFirst: true, timeoutMs, signal };
+    if (!(await pollUntil(probe, polling))) throw serviceFailure(otherwise);
   };
   const url = `http://${http.replace(/^(?:0\.0\.0\.0|\[::\])?:/, '127.0.0.1:')}/readyz`;
   const isReady = async (): Promise<boolean> =>
     (await fetch(url, { signal: AbortSignal.timeout(POLL_MS) }).catch(() => undefined))?.ok === true;
-  await until(START_MS_MAX, { en: 'has not become ready', zh: '未能就绪' }, isReady);
-  await until(etcdSnapshotTimeout, { en: 'has stored no current backup', zh: '未能存入最新的备份' }, async () => {
-    const inventory = await readInventory(store, name, { signal });
-    const isOfCluster = inventory.timelines.at(-1)?.fulls.at(-1)?.manifest.clusterId === etcd!.clusterId.toString(16);
-    return isOfCluster && (restorableRanges(inventory).at(-1)?.to ?? 0) >= etcd!.revision && (await isReady());
-  });
+  await awaitService(START_MS_MAX, { en: 'has not become ready', zh: '未能就绪' }, isReady);
+  await awaitService(
+    etcdSnapshotTimeout,
+    { en: 'has stored no current backup', zh: '未能存入最新的备份' },
+    async () => {
+      const inventory = await readInventory(store, name, { signal });
+      const isOfCluster = inventory.timelines.at(-1)?.fulls.at(-1)?.manifest.clusterId === etcd!.clusterId.toString(16);
+      return isOfCluster && (restorableRanges(inventory).at(-1)?.to ?? 0) >= etcd!.revision && (await isReady());
+    },
+  );
 }

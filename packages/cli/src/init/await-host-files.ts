@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import { FullFollower, systemClock } from '@etcd-ops/core';
+import { FullFollower, pollUntil } from '@etcd-ops/core';
 import { readSealedFiles } from '@etcd-ops/daemon';
 import type { InitContext } from './init-context.ts';
 import { serviceFailure } from './packaged-service.ts';
@@ -17,11 +17,7 @@ export async function awaitHostFiles({ draft, store, name }: InitPlan, { signal 
   const host = draft.get('filesHost') ?? hostname();
   const { changedAtMs } = await readSealedFiles(draft.get('sealedFiles')!);
   const fulls = new FullFollower(store, name);
-  const deadline = performance.now() + TIMEOUT_MS;
-  while (((await fulls.newest())?.versions.get(host) ?? 0) < changedAtMs) {
-    if (performance.now() > deadline) {
-      throw serviceFailure({ en: 'has not stored the files of the control plane', zh: '未能存入控制平面的文件' });
-    }
-    await systemClock.sleep(POLL_MS, signal);
-  }
+  const isStored = async () => ((await fulls.newest())?.versions.get(host) ?? 0) >= changedAtMs;
+  if (await pollUntil(isStored, { everyMs: POLL_MS, timeoutMs: TIMEOUT_MS, signal })) return;
+  throw serviceFailure({ en: 'has not stored the files of the control plane', zh: '未能存入控制平面的文件' });
 }

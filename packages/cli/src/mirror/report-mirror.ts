@@ -1,5 +1,5 @@
 import { lastEvent, mirrorKey, mirrorReports, type Bus, type MirrorReport } from '@etcd-ops/bus';
-import { isEtcdOpsError, systemClock } from '@etcd-ops/core';
+import { isEtcdOpsError, repeatEvery } from '@etcd-ops/core';
 import { stateDirectory } from '@etcd-ops/daemon';
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
 import { readCompared, type Checkpoint } from '@etcd-ops/etcd-client/mirror-records';
@@ -43,7 +43,7 @@ export class MirrorReporter {
   /** Runs until the signal is aborted. */
   async run(): Promise<void> {
     const { signal, logger } = this.#mirror;
-    while (!signal.aborted) {
+    const report = async (): Promise<void> => {
       try {
         await this.#report();
         this.#hasLoggedFailure = false;
@@ -53,8 +53,8 @@ export class MirrorReporter {
         }
         this.#hasLoggedFailure = true;
       }
-      await systemClock.sleep(REPORT_MS, signal).catch(() => undefined);
-    }
+    };
+    await repeatEvery(report, { everyMs: REPORT_MS, atOnce: true, signal });
   }
 
   /** Removes the report of a mirror that has ended for good. */

@@ -11,7 +11,7 @@ export interface Clock {
 }
 
 /** setTimeout fires at once for delays above 2^31 - 1 ms. */
-const SLEEP_MS_MAX = 2 ** 31 - 1;
+export const SLEEP_MS_MAX = 2 ** 31 - 1;
 
 export const systemClock: Clock = {
   now: () => Date.now(),
@@ -34,9 +34,6 @@ export const systemClock: Clock = {
   },
 };
 
-/** A monotonic clock for timeouts: it does not jump when the system's time is set. */
-export const steadyClock: Clock = { ...systemClock, now: () => monotonicMs() };
-
 /** Reads the time for durations and deadlines. It never jumps, but it may stand still while the machine is suspended. */
 export function monotonicMs(clock: Pick<Clock, 'now' | 'monotonic'> = systemClock): number {
   return clock.monotonic?.() ?? clock.now();
@@ -53,7 +50,7 @@ export function cancelled(cause?: unknown): EtcdOpsError {
  * Sleeps between two polls of a command that can be continued.
  * @throws EtcdOpsError CANCELLED, which says how to continue.
  */
-export async function pause(ms: number, signal: AbortSignal, clock: Clock = steadyClock): Promise<void> {
+export async function pause(ms: number, signal?: AbortSignal, clock: Clock = systemClock): Promise<void> {
   await clock.sleep(ms, signal).catch(() => {
     throw new EtcdOpsError('CANCELLED', { message: 'It was interrupted; the same command continues it' });
   });

@@ -14,6 +14,8 @@ export interface RetryOptions {
   /** The first delay, doubled after each attempt up to `delayMsMax`; each is randomly shortened by up to half. */
   delayMs?: number;
   delayMsMax?: number;
+  /** Gives the exact delay after an attempt, in place of the doubling. */
+  pauseMs?: (attempt: number) => number;
   /** Default: retry an EtcdOpsError that is `retriable`. Any other error is a bug or needs a person, and is thrown at once. */
   shouldRetry?: (error: unknown) => boolean;
   /** Delay requested by the server (Retry-After): the next attempt does not start earlier, whatever `delayMsMax` is. */
@@ -53,7 +55,8 @@ export async function retry<Result>(
     } catch (error) {
       if (isAborted(signal)) throw cancelled(error);
       if (!shouldRetry(error) || attemptNumber >= (options.attemptsMax ?? Infinity)) throw error;
-      const delayMs = Math.max(retryDelayMs(attemptNumber, options), options.askedDelayMs?.(error) ?? 0);
+      const ownMs = options.pauseMs?.(attemptNumber) ?? retryDelayMs(attemptNumber, options);
+      const delayMs = Math.max(ownMs, options.askedDelayMs?.(error) ?? 0);
       const nowMs = monotonicMs(clock);
       failedMs ??= nowMs;
       if (nowMs - failedMs + delayMs > (options.deadlineMs ?? Infinity)) throw error;

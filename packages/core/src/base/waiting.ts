@@ -1,39 +1,95 @@
-import { monotonicMs, systemClock, type Clock } from './clock.ts';
+import { cancelled, monotonicMs, pause, SLEEP_MS_MAX, systemClock, type Clock } from './clock.ts';
 
 interface Pacing {
-  /** The pause between the end of one call and the next. */
-  everyMs: number;
+  /** The pause between the end of one call and the next. A function gets the time since the start. */
+  everyMs: number | ((elapsedMs: number) => number);
   signal?: AbortSignal | undefined;
   clock?: Clock;
 }
 
+type Polling = Pacing & {
+  /** The command can be continued, and CANCELLED says so. */
+  isResumable?: boolean;
+  /** Begins with a pause, which counts towards the timeout. */
+  pausesFirst?: boolean;
+} & ({ timeoutMs: number; attemptsMax?: never } | { timeoutMs?: never; attemptsMax: number });
+
 /**
- * Calls `probe` until it returns neither false nor undefined, and returns that value. Returns undefined after the timeout. The last call
- * comes when the time is up, so a process that was paused does not give up without looking.
+ * Calls `probe` until it returns neither false nor undefined, and returns that value. Returns undefined at the limit. The last call comes
+ * when the time is up, so a process that was paused does not give up without looking.
  * @throws what `probe` throws; EtcdOpsError CANCELLED.
  */
 export async function pollUntil<Value>(
   probe: () => Promise<Value | false | undefined> | Value | false | undefined,
-  { everyMs, timeoutMs, signal, clock = systemClock }: Pacing & { timeoutMs: number },
+  polling: Polling,
 ): Promise<Value | undefined> {
-  const deadlineMs = monotonicMs(clock) + timeoutMs;
-  for (;;) {
-    const value = await probe();
-    if (value !== false && value !== undefined) return value;
-    const leftMs = deadlineMs - monotonicMs(clock);
-    if (!(leftMs > 0)) return undefined;
-    await clock.sleep(Math.min(everyMs, leftMs), signal);
+  const value = await readUntil(probe, (found) => found !== false && found !== undefined, polling);
+  return value === false ? undefined : value;
+}
+
+/** Polls like `pollUntil`, and returns the last reading even if it is not the wanted one. */
+export async function readUntil<Value>(
+  read: () => Promise<Value> | Value,
+  isWanted: (value: Value) => boolean,
+  polling: Polling,
+): Promise<Value> {
+  const { everyMs, timeoutMs = Infinity, attemptsMax = Infinity, signal, clock = systemClock } = polling;
+  const startedMs = monotonicMs(clock);
+  for (let attempt = 1, elapsedMs = 0; ; attempt++) {
+    if (attempt > 1 || polling.pausesFirst) {
+      const ms = Math.min(typeof everyMs === 'number' ? everyMs : everyMs(elapsedMs), Math.ceil(timeoutMs - elapsedMs));
+      await (polling.isResumable ? pause(ms, signal, clock) : clock.sleep(ms, signal));
+    }
+    const value = await read();
+    elapsedMs = monotonicMs(clock) - startedMs;
+    if (isWanted(value) || attempt >= attemptsMax || !(elapsedMs < timeoutMs)) return value;
   }
 }
 
-/** Pauses and calls `work` in turn, until the signal is aborted or `work` throws. */
+/** Pauses and calls `work` in turn, until the signal is aborted or `work` throws. With `atOnce`, the first call precedes the first pause. */
 export async function repeatEvery(
-  work: () => Promise<unknown>,
-  { everyMs, signal, clock = systemClock }: Pacing & { signal: AbortSignal },
+  work: () => unknown,
+  { everyMs, atOnce, signal, clock = systemClock }: Pacing & { signal: AbortSignal; atOnce?: boolean },
 ): Promise<void> {
-  for (;;) {
-    await clock.sleep(everyMs, signal).catch(() => undefined);
-    if (signal.aborted) return;
-    await work();
+  const startedMs = monotonicMs(clock);
+  if (atOnce && !signal.aborted) await work();
+  while (!signal.aborted) {
+    const ms = typeof everyMs === 'number' ? everyMs : everyMs(monotonicMs(clock) - startedMs);
+    await clock.sleep(ms, signal).catch(() => undefined);
+    if (!signal.aborted) await work();
   }
+}
+
+/**
+ * Returns the result of `work`, or undefined after the timeout. The work itself continues; to end a request, give it a `responseTimeout`.
+ * With `ref: false`, the process may end during the wait.
+ * @throws what `work` throws in time; EtcdOpsError CANCELLED.
+ */
+export async function withTimeout<Value>(
+  work: Promise<Value>,
+  timeoutMs: number,
+  { signal, clock, ref = true }: Omit<Pacing, 'everyMs'> & { ref?: boolean } = {},
+): Promise<Value | undefined> {
+  const { promise: late, resolve, reject } = Promise.withResolvers<undefined>();
+  const onAbort = (): void => reject(cancelled(signal?.reason));
+  // A plain timer spares the error of a cancelled sleep, and a fleet waits hundreds of times a second.
+  const timer = clock ? undefined : setTimeout(resolve, Math.min(Math.max(timeoutMs, 0), SLEEP_MS_MAX), undefined);
+  const sleeping = clock && new AbortController();
+  clock?.sleep(timeoutMs, sleeping?.signal).then(() => resolve(undefined), reject);
+  if (!ref) timer?.unref();
+  if (signal?.aborted === true) onAbort();
+  signal?.addEventListener('abort', onAbort);
+  try {
+    return await Promise.race([work, late]);
+  } finally {
+    clearTimeout(timer);
+    sleeping?.abort();
+    signal?.removeEventListener('abort', onAbort);
+  }
+}
+
+/** Returns whether the work ends in time. */
+export async function endsWithin(...[work, ...limit]: Parameters<typeof withTimeout>): Promise<boolean> {
+  const ended = work.then(() => true);
+  return (await withTimeout(ended, ...limit)) ?? false;
 }

@@ -1,5 +1,5 @@
 import type { Bus } from '@etcd-ops/bus';
-import { isEtcdOpsError } from '@etcd-ops/core';
+import { isEtcdOpsError, withTimeout } from '@etcd-ops/core';
 import type { FleetConnection } from '@etcd-ops/gateway';
 import { systemClock, type Clock } from '@etcd-ops/service-kit';
 
@@ -26,11 +26,6 @@ export async function addWriter(
       if (!isEtcdOpsError(error, 'CANCELLED')) reject(error);
     },
   );
-  const waited = new AbortController();
-  try {
-    await Promise.race([added, failure, clock.sleep(WAIT_MS, AbortSignal.any([signal, waited.signal]))]);
-  } finally {
-    waited.abort();
-  }
+  await withTimeout(Promise.race([added, failure]), WAIT_MS, { signal, clock });
   return { failure };
 }

@@ -1,5 +1,5 @@
 import { OUTAGE_MS_MAX, type ClusterSpec, type Failure, type LastDone } from '@etcd-ops/bus';
-import { ERROR_CODES, EtcdOpsError, steadyClock, type Clock, type ErrorCode } from '@etcd-ops/core';
+import { ERROR_CODES, EtcdOpsError, monotonicMs, systemClock, type Clock, type ErrorCode } from '@etcd-ops/core';
 
 const POLL_MS = 50;
 /** While a full is taken, pauses grow with the time it has taken so far: each check costs CPU time here and in NATS. */
@@ -42,17 +42,17 @@ interface AwaitFullOptions {
  */
 export async function awaitFull(
   { ask, newest, newestUnlessBusy, readOutage }: FullTasks,
-  { cluster, head, signal, clock = steadyClock }: AwaitFullOptions,
+  { cluster, head, signal, clock = systemClock }: AwaitFullOptions,
 ): Promise<LastDone> {
   const before = await newest();
-  const startedMs = clock.now();
+  const startedMs = monotonicMs(clock);
   const deadline = startedMs + cluster.timeouts.snapshotMs + GRACE_MS;
   let accepted = false;
   /** When each task was first seen to have failed because the cluster's history forked. */
   const forked = new Map<string, number>();
   for (;;) {
     accepted ||= (await ask()) === 'accepted';
-    const pauseMs = Math.min(POLL_MS + (clock.now() - startedMs) * POLL_SHARE, POLL_MS_MAX);
+    const pauseMs = Math.min(POLL_MS + (monotonicMs(clock) - startedMs) * POLL_SHARE, POLL_MS_MAX);
     await clock.sleep(pauseMs, signal).catch((error: unknown) => {
       throw new EtcdOpsError('CANCELLED', { message: 'Stopped waiting for the full snapshot', cause: error });
     });
@@ -63,8 +63,8 @@ export async function awaitFull(
       // The watcher also notices the fork, begins a new timeline, and requests its full.
       if (failure?.code === 'CLUSTER_FORKED') {
         // If the watcher requests no snapshot in time, this call requests one, at most `FORKS_MAX` times.
-        const failedMs = forked.get(done.taskId) ?? clock.now();
-        const isOverdue = clock.now() - failedMs > FORK_GRACE_MS;
+        const failedMs = forked.get(done.taskId) ?? monotonicMs(clock);
+        const isOverdue = monotonicMs(clock) - failedMs > FORK_GRACE_MS;
         forked.set(done.taskId, isOverdue ? Infinity : failedMs);
         if (forked.size > FORKS_MAX) {
           throw EtcdOpsError.relayed(failure.code, { message: failure.message, remedy: FORKED_REMEDY });
@@ -75,8 +75,8 @@ export async function awaitFull(
         throw failure;
       }
     }
-    const isLate = clock.now() > deadline;
-    const outage = isLate || clock.now() - startedMs > OUTAGE_MS_MAX ? await readOutage() : undefined;
+    const isLate = monotonicMs(clock) > deadline;
+    const outage = isLate || monotonicMs(clock) - startedMs > OUTAGE_MS_MAX ? await readOutage() : undefined;
     if (outage !== undefined) throw asFailure(cluster.name, outage);
     if (isLate) {
       throw new EtcdOpsError('ETCD_TIMEOUT', { message: `No full snapshot of ${cluster.name} was stored in time` });

@@ -1,6 +1,5 @@
-import { setTimeout as delay } from 'node:timers/promises';
 import { lastEvent, type Bus, type ClusterSpec } from '@etcd-ops/bus';
-import { describeError } from '@etcd-ops/core';
+import { describeError, pollUntil } from '@etcd-ops/core';
 import { whenAborted, type Service, type ServiceContext } from '@etcd-ops/service-kit';
 import { unlessBusy } from './unless-busy.ts';
 
@@ -44,10 +43,7 @@ export async function isCaptured(
   { cluster, revision }: { cluster: string; revision: number },
   signal: AbortSignal,
 ): Promise<boolean> {
-  while (!signal.aborted) {
-    const event = await unlessBusy(bus, lastEvent(bus, cluster));
-    if (event !== undefined && event.last >= revision) return true;
-    await delay(POLL_MS);
-  }
-  return false;
+  const hasArrived = async () => ((await unlessBusy(bus, lastEvent(bus, cluster)))?.last ?? -Infinity) >= revision;
+  const probe = async () => (signal.aborted ? 'stopped' : await hasArrived());
+  return (await pollUntil(probe, { everyMs: POLL_MS, timeoutMs: Infinity })) === true;
 }

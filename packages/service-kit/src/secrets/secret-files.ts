@@ -1,7 +1,7 @@
 import { mkdtemp, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { EtcdOpsError, makeDirectories } from '@etcd-ops/core';
+import { EtcdOpsError, makeDirectories, repeatEvery } from '@etcd-ops/core';
 import { isKubernetesError, KubernetesApi } from '@etcd-ops/kubernetes/api';
 import { systemClock, type Clock } from '../clock.ts';
 import type { Logger } from '../logger.ts';
@@ -114,11 +114,9 @@ export class SecretFiles implements AsyncDisposable {
   /** Keeps the files current, and removes those that no cluster refers to, until the signal is aborted. */
   async run(clusters: () => readonly ClusterSpec[], signal: AbortSignal): Promise<void> {
     const { clock = systemClock, refreshMs = REFRESH_MS, logger } = this.#options;
-    const pause = (ms: number) => clock.sleep(ms, signal).catch(() => undefined);
-    while (this.isEnabled && !signal.aborted) {
-      await pause(refreshMs);
+    const refreshAll = async (): Promise<void> => {
       const known = [...this.#cache];
-      if (known.length === 0) continue;
+      if (known.length === 0) return;
       const used = new Set(clusters().flatMap((spec) => Object.values(secretsOf(spec)).flat().map(relativeSecretPath)));
       for (const [relativePath, cached] of known) {
         if (signal.aborted) return;
@@ -131,9 +129,10 @@ export class SecretFiles implements AsyncDisposable {
           const isKept = cached.written !== undefined;
           if (hadFiles && !cached.isTransient) logger.warn({ error, isKept }, 'Could not read a Secret again');
         }
-        await pause(READ_PAUSE_MS);
+        await clock.sleep(READ_PAUSE_MS, signal).catch(() => undefined);
       }
-    }
+    };
+    if (this.isEnabled) await repeatEvery(refreshAll, { everyMs: refreshMs, signal, clock });
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -1,5 +1,5 @@
-import { setTimeout } from 'node:timers/promises';
 import { endedSessions, type Bus } from '@etcd-ops/bus';
+import { repeatEvery } from '@etcd-ops/core';
 import type { EndedSessions, Ending } from './ended-sessions.ts';
 
 const RETRY_MS = 1_000;
@@ -40,7 +40,7 @@ export class BusEndedSessions implements EndedSessions, Disposable {
 
   async #follow(): Promise<void> {
     const { signal } = this.#stop;
-    while (!signal.aborted) {
+    const follow = async (): Promise<void> => {
       try {
         for await (const change of endedSessions(this.#bus).watch({ signal })) {
           if (change.kind === 'put') this.#endings.set(change.entry.key, change.entry.value.atMs);
@@ -48,7 +48,7 @@ export class BusEndedSessions implements EndedSessions, Disposable {
       } catch {
         // Begins again with all entries, so nothing is missed.
       }
-      await setTimeout(RETRY_MS, undefined, { signal }).catch(() => undefined);
-    }
+    };
+    await repeatEvery(follow, { everyMs: RETRY_MS, atOnce: true, signal });
   }
 }

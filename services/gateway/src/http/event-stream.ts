@@ -1,5 +1,5 @@
 import { Readable } from 'node:stream';
-import { setTimeout } from 'node:timers/promises';
+import { withTimeout } from '@etcd-ops/core';
 import type { Problem } from '@etcd-ops/http-api';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { Session } from '../access/session.ts';
@@ -89,7 +89,7 @@ async function* frames(
   try {
     let next = source.next();
     while (!signal.aborted) {
-      const result = await nextOrHeartbeat(next, heartbeatMs, signal);
+      const result = await withTimeout(next, heartbeatMs, { signal });
       if (result === undefined) {
         yield ':\n\n';
         continue;
@@ -103,21 +103,6 @@ async function* frames(
   } finally {
     // A source that waits for its next event ends by the signal, so this must not wait for it.
     void source.return?.().catch(() => undefined);
-  }
-}
-
-/** Returns undefined when it is time for a heartbeat. Throws when the signal aborts. */
-async function nextOrHeartbeat<Result>(
-  next: Promise<Result>,
-  heartbeatMs: number,
-  signal: AbortSignal,
-): Promise<Result | undefined> {
-  const settled = new AbortController();
-  try {
-    const stop = AbortSignal.any([signal, settled.signal]);
-    return await Promise.race([next, setTimeout(heartbeatMs, undefined, { signal: stop })]);
-  } finally {
-    settled.abort();
   }
 }
 

@@ -4,6 +4,7 @@ import {
   keyText,
   monotonicMs,
   prefixRange,
+  repeatEvery,
   sideBySide,
   type Clock,
   type KeyRange,
@@ -84,16 +85,16 @@ export class ScheduledComparison {
   async run(): Promise<void> {
     const { clock, signal, periodMs, logger } = this.#options;
     const pauseMs = Math.min(PAUSE_MS, periodMs);
-    for (let waitMs = pauseMs; ;) {
-      await clock.sleep(waitMs, signal).catch(() => undefined);
-      if (signal.aborted) return;
+    let waitMs = pauseMs;
+    const compare = async (): Promise<void> => {
       try {
         waitMs = (await this.#compareIfDue()) ?? pauseMs;
       } catch (error) {
         if (!signal.aborted) logger.warn({ error }, 'Could not compare the contents of both sides; retrying');
         waitMs = pauseMs;
       }
-    }
+    };
+    await repeatEvery(compare, { everyMs: () => waitMs, signal, clock });
   }
 
   /** Returns the time until the next comparison; undefined when none is possible now. */

@@ -9,6 +9,7 @@ import {
   type EtcdFacts,
   type ClusterReport,
 } from '@etcd-ops/bus';
+import { repeatEvery } from '@etcd-ops/core';
 import { clusterOfBackup } from '@etcd-ops/service-kit';
 import { describeThrown, timeOf } from '../control/conditions.ts';
 import { WorkQueue } from '../control/work-queue.ts';
@@ -82,13 +83,13 @@ export class BackupObserver {
 
   async run(): Promise<void> {
     const { backups, context, signal } = this.#operator;
-    while (!signal.aborted) {
+    const observe = async (): Promise<void> => {
       if (backups.list().length > 0) await this.#poll();
       else this.#answeredAtMs = context.clock.now();
       for (const backup of backups.list()) this.#offerStatus(backup);
-      const pauseMs = Math.max(POLL_MS_MIN, backups.list().length * POLL_MS_EACH);
-      await context.clock.sleep(pauseMs, signal).catch(() => undefined);
-    }
+    };
+    const everyMs = (): number => Math.max(POLL_MS_MIN, backups.list().length * POLL_MS_EACH);
+    await repeatEvery(observe, { everyMs, atOnce: true, signal, clock: context.clock });
     await this.#lists.ended();
   }
 

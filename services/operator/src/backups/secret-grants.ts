@@ -1,4 +1,5 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
+import { repeatEvery } from '@etcd-ops/core';
 import { isKubernetesError } from '@etcd-ops/kubernetes/api';
 import { backupOfCluster, secretsOf, type SecretUse } from '@etcd-ops/service-kit';
 import type { Operator } from '../operator.ts';
@@ -62,13 +63,13 @@ export class SecretGrants {
     const { signal, context } = this.#operator;
     const warn = (error: unknown): void =>
       context.logger.warn({ error }, 'Could not compare the permissions to read Secrets');
-    while (!signal.aborted) {
+    const compare = async (): Promise<void> => {
       await this.#refreshFromApiServer().catch(warn);
       this.#compared.resolve();
       // One namespace that refuses must not keep the others from being corrected.
       for (const place of [...this.#grants.keys()]) if (!signal.aborted) await this.#write(place).catch(warn);
-      await context.clock.sleep(COMPARE_MS, signal).catch(() => undefined);
-    }
+    };
+    await repeatEvery(compare, { everyMs: COMPARE_MS, atOnce: true, signal, clock: context.clock });
     this.#compared.resolve();
   }
 

@@ -1,4 +1,5 @@
 import { hostname } from 'node:os';
+import { repeatEvery } from '@etcd-ops/core';
 import type { Condition, Resource } from '../resources/fields.ts';
 import type { LoopTools } from './loop-tools.ts';
 
@@ -55,15 +56,14 @@ export class EventRecorder {
   }
 
   async run(): Promise<void> {
-    const { api, logger, signal } = this.#tools;
-    while (!signal.aborted) {
+    const { api, logger, signal, clock } = this.#tools;
+    const writeNext = async (): Promise<void> => {
       const { namespace, event } = this.#waiting.shift() ?? {};
-      if (event !== undefined) {
-        await api.create(`/api/v1/namespaces/${namespace}/events`, event).catch((error: unknown) => {
-          logger.debug({ namespace, error }, 'Could not write an event');
-        });
-      }
-      await this.#tools.clock.sleep(PAUSE_MS, this.#tools.signal).catch(() => undefined);
-    }
+      if (event === undefined) return;
+      await api.create(`/api/v1/namespaces/${namespace}/events`, event).catch((error: unknown) => {
+        logger.debug({ namespace, error }, 'Could not write an event');
+      });
+    };
+    await repeatEvery(writeNext, { everyMs: PAUSE_MS, atOnce: true, signal, clock });
   }
 }

@@ -1,6 +1,6 @@
-import { setTimeout as delay } from 'node:timers/promises';
 import { standingAlarms, type DeletionAlarm, type DeletionWatch, type ClusterReport } from '@etcd-ops/bus';
 import { alarmsNotUndone, summarizeAlarms } from '@etcd-ops/actions/health';
+import { withTimeout } from '@etcd-ops/core';
 
 /** Minimum interval between two reads of a cluster's pins. Each lists a folder of the store, and the operator polls all day. */
 const READ_EVERY_MS = 15_000;
@@ -46,7 +46,7 @@ export class OpenAlarms {
       .toSorted(([left], [right]) => readMs(left) - readMs(right))
       .slice(0, CONCURRENT_READS_MAX - this.#beingRead.size)
       .map(async ([cluster, alarms]) => await this.#readPins(cluster, alarms, nowMs));
-    if (readings.length > 0) await Promise.race([Promise.all(readings), delay(WAIT_MS, undefined, { ref: false })]);
+    if (readings.length > 0) await withTimeout(Promise.all(readings), WAIT_MS, { ref: false });
     return new Map(
       [...raised].flatMap(([cluster, alarms]) => {
         const open = summarizeAlarms(this.#unreleased(cluster, alarms));

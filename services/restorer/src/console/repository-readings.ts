@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { serverOf, type RepositoryReading } from '@etcd-ops/actions/health';
 import type { ClusterReport } from '@etcd-ops/bus';
+import { endsWithin, withTimeout } from '@etcd-ops/core';
 
 /** Interval between readings. Only they reveal changes that others make to a store. Each lists the ends of all folders. */
 const PERIOD_MS = 10 * 60_000;
@@ -93,7 +94,7 @@ export class RepositoryReadings {
     if (this.#isReading || this.#due.size === 0) return;
     const isOnly = this.#due.size === 1;
     const read = this.#readDue();
-    if (isOnly) await Promise.race([read, delay(WAIT_MS, undefined, { ref: false })]);
+    if (isOnly) await withTimeout(read, WAIT_MS, { ref: false });
   }
 
   /** Compares the reading of one cluster, or the oldest ones, with the stores now. Returns whether that has ended in time. */
@@ -108,7 +109,7 @@ export class RepositoryReadings {
     };
     const late = this.#late?.which === which && nowMs - this.#late.beganMs < CONFIRM.usableMs ? this.#late : undefined;
     const ended = late?.ended ?? Promise.all(chosen.map(probe)).then(() => true);
-    const hasEnded = await Promise.race([ended, delay(CONFIRM.waitMs, false, { ref: false })]);
+    const hasEnded = await endsWithin(ended, CONFIRM.waitMs, { ref: false });
     this.#late = hasEnded ? undefined : (late ?? { which, beganMs: nowMs, ended });
     for (const known of hasEnded ? [] : chosen.map((report) => this.#stateOf(report))) {
       known.isOverdue = known.running !== undefined;
@@ -169,7 +170,7 @@ export class RepositoryReadings {
         this.#busyStores.delete(serverOf(report));
         if (!this.#isReading) void this.#readDue();
       });
-      await Promise.race([ended, delay(SLOW_MS, undefined, { ref: false })]);
+      await withTimeout(ended, SLOW_MS, { ref: false });
       if (this.#due.size > 0) await delay(pauseMs, undefined, { ref: false });
     }
     this.#isReading = false;

@@ -1,5 +1,5 @@
 import { TaskSlots, type SlotOptions } from '@etcd-ops/bus';
-import { steadyClock, type StoredMoment } from '@etcd-ops/core';
+import { monotonicMs, systemClock, type StoredMoment } from '@etcd-ops/core';
 import type { ReadProgress } from './paged-read.ts';
 
 export type OnProgress = (progress: ReadProgress) => void;
@@ -42,7 +42,7 @@ export class OpenMoments implements AsyncDisposable {
   readonly #idleMs: number;
 
   constructor({ concurrencyMax, idleMs }: { concurrencyMax: number | undefined; idleMs: number }) {
-    this.#slots = new TaskSlots(concurrencyMax === undefined ? DEFAULT_SLOTS : { concurrencyMax }, steadyClock);
+    this.#slots = new TaskSlots(concurrencyMax === undefined ? DEFAULT_SLOTS : { concurrencyMax }, systemClock);
     this.#idleMs = idleMs;
   }
 
@@ -100,7 +100,7 @@ export class OpenMoments implements AsyncDisposable {
       cluster,
       store,
       isRequested: true,
-      createdMs: steadyClock.now(),
+      createdMs: monotonicMs(),
       obstacle: () => undefined,
       measure: async () => ({ bytes }),
     });

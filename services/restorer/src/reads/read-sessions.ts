@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { pageSubject, type Bus } from '@etcd-ops/bus';
-import { systemClock } from '@etcd-ops/core';
+import { withTimeout } from '@etcd-ops/core';
 import { OpenMoments } from './open-moments.ts';
-import { noSuchPage, PagedRead, type NumberedPage } from './paged-read.ts';
+import { noSuchPage, PagedRead } from './paged-read.ts';
 import type { ReadContext } from './read-context.ts';
 import { pagesOf, type ReadPart } from './read-parts.ts';
 
@@ -91,7 +91,7 @@ export class ReadSessions implements AsyncDisposable {
     this.#reads.set(id, found);
     const { name, read, isKept } = found;
     read.usedMs = Date.now();
-    const page = await withinAnswerTime(read.page(number)).catch((error: unknown) => {
+    const page = await withTimeout(read.page(number), ANSWER_WITHIN_MS).catch((error: unknown) => {
       if (!isKept) this.#reads.delete(id);
       throw error;
     });
@@ -118,19 +118,5 @@ export class ReadSessions implements AsyncDisposable {
       this.#reads.delete(id);
       void read[Symbol.asyncDispose]();
     }
-  }
-}
-
-/** Waits for a page, and returns undefined after ANSWER_WITHIN_MS. */
-async function withinAnswerTime(page: Promise<NumberedPage>): Promise<NumberedPage | undefined> {
-  const answered = new AbortController();
-  const late = systemClock.sleep(ANSWER_WITHIN_MS, answered.signal).then(
-    () => undefined,
-    () => undefined,
-  );
-  try {
-    return await Promise.race([page, late]);
-  } finally {
-    answered.abort();
   }
 }

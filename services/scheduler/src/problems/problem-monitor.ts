@@ -20,7 +20,7 @@
  * - Without a receiver, a heartbeat or a scrape, nothing is evaluated.
  */
 import { isStoreOutage, kindOf, ruleOf } from '@etcd-ops/actions/health';
-import { describeError, monotonicMs, repeatEvery } from '@etcd-ops/core';
+import { describeError, monotonicMs, repeatEvery, withTimeout } from '@etcd-ops/core';
 import type { Clock, Logger, Metrics } from '@etcd-ops/service-kit';
 import { INVARIANT_IDS, type Invariants } from '@etcd-ops/texts';
 import { createSchedulerMetrics } from '../metrics.ts';
@@ -110,15 +110,11 @@ export class ProblemMonitor {
     return metrics.onScrape(async () => {
       const { clock } = this.#options;
       let ofStandby: ReadonlyMap<string, Invariants> | undefined;
-      const waited = new AbortController();
-      await Promise.race([
-        Promise.all([
-          monotonicMs(clock) >= this.#dueMs ? this.#observe() : undefined,
-          readInvariants?.().then((read) => (ofStandby = read)),
-        ]),
-        clock.sleep(SCRAPE_WAIT_MS, waited.signal),
+      const readings = Promise.all([
+        monotonicMs(clock) >= this.#dueMs ? this.#observe() : undefined,
+        readInvariants?.().then((read) => (ofStandby = read)),
       ]);
-      waited.abort();
+      await withTimeout(readings, SCRAPE_WAIT_MS, { clock });
       invariant.reset();
       const { invariants, findings } = this.#latest;
       // The reading of a standby may be minutes old, so it is no evidence beside a newer finding.

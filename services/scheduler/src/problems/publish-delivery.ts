@@ -1,5 +1,6 @@
 import { MESSAGE_LENGTH_MAX } from '@etcd-ops/actions/health';
 import { isNotPermitted, recordDelivery, type Bus } from '@etcd-ops/bus';
+import { repeatEvery } from '@etcd-ops/core';
 import type { Clock } from '@etcd-ops/service-kit';
 import { checkReceivers } from '../notify/check-receivers.ts';
 import type { Notifications } from '../notify/notification-settings.ts';
@@ -25,8 +26,9 @@ export async function publishDelivery(
   const transientMs = monitor.sendsProblems ? TRANSIENT_MS : Infinity;
   let published: string | undefined;
   let unusable: ProblemMonitor['heartbeatRefusals'] = [];
-  for (let step = 0; !signal.aborted; step++) {
-    if (settings !== undefined && step % CHECK_STEPS === 0) {
+  let step = 0;
+  const publish = async (): Promise<void> => {
+    if (settings !== undefined && step++ % CHECK_STEPS === 0) {
       const known = new Map(unusable.map(({ channel, since }) => [channel, since]));
       unusable = (await checkReceivers(settings)).map(({ channel, reason }) => ({
         channel,
@@ -46,6 +48,6 @@ export async function publishDelivery(
       const isSettled = await recordDelivery(bus, delivery).then(() => true, isNotPermitted);
       if (isSettled) published = state;
     }
-    await clock.sleep(STEP_MS, signal).catch(() => undefined);
-  }
+  };
+  await repeatEvery(publish, { everyMs: STEP_MS, atOnce: true, signal, clock });
 }

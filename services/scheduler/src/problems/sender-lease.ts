@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { isNotPermitted, SENDER_KEY, senderLeases, type Bus } from '@etcd-ops/bus';
+import { repeatEvery } from '@etcd-ops/core';
 import type { Clock } from '@etcd-ops/service-kit';
 
 const RENEW_MS = 3_000;
@@ -25,10 +26,7 @@ export class SenderLease {
   }
 
   async keep(clock: Clock, signal: AbortSignal): Promise<void> {
-    while (!signal.aborted) {
-      await this.contend();
-      await clock.sleep(RENEW_MS, signal).catch(() => undefined);
-    }
+    await repeatEvery(() => this.contend(), { everyMs: RENEW_MS, atOnce: true, signal, clock });
   }
 
   async contend(): Promise<void> {

@@ -8,7 +8,7 @@ import {
   type Bus,
   type Owner,
 } from '@etcd-ops/bus';
-import { describeError } from '@etcd-ops/core';
+import { describeError, repeatEvery } from '@etcd-ops/core';
 import { retry, type Clock, type Logger } from '@etcd-ops/service-kit';
 import { FleetView, type ObservedOwner } from './fleet-view.ts';
 
@@ -132,7 +132,8 @@ export class Fleet {
   async #sendHeartbeats(signal: AbortSignal): Promise<void> {
     const { bus, watcher, renewMs, clock, logger } = this.#options;
     const value: Owner = { version: 1, watcher, since: new Date(clock.now()).toISOString() };
-    while (!signal.aborted) {
+    let delayMs = renewMs;
+    const send = async (): Promise<void> => {
       const revision = await owners(bus)
         .put(watcherKey(watcher), value)
         .catch((error: unknown) => {
@@ -142,9 +143,9 @@ export class Fleet {
       if (revision !== undefined && revision > this.#echoedRevision) {
         this.#awaitedEcho ??= { revision, sinceMs: this.#monotonicMs() };
       }
-      const delayMs = revision === undefined ? Math.min(renewMs, HEARTBEAT_RETRY_MS) : renewMs;
-      await clock.sleep(delayMs, signal).catch(() => undefined);
-    }
+      delayMs = revision === undefined ? Math.min(renewMs, HEARTBEAT_RETRY_MS) : renewMs;
+    };
+    await repeatEvery(send, { everyMs: () => delayMs, atOnce: true, signal, clock });
   }
 
   #checkExpiry(nowMs: number): void {

@@ -2,7 +2,7 @@ import { lastDone, lastDoneKey, type LastDone } from '@etcd-ops/bus';
 import {
   EtcdOpsError,
   findFullBeyond,
-  monotonicMs,
+  pollUntil,
   readInventory,
   type FullBeyond,
   type Inventory,
@@ -58,36 +58,27 @@ export async function catchUpByFull(
   const isStored = async (): Promise<boolean> => (found = await pollWhenDone()) !== undefined;
   const request = { bus: context.bus, cause: 'catch-up', after: point.revision, isStored } as const;
   const limitMs = spec.timeouts.snapshotMs + settings.catchUpGraceMs;
-  const taskId = await withTimeout(limitMs, signal, (limited) =>
-    requestFull({ ...request, telemetry, clock: context.clock, delayMs, signal: limited }),
-  );
-  const deadlineMs = monotonicMs(context.clock) + limitMs;
-  while (monotonicMs(context.clock) < deadlineMs) {
+  // A busy queue or an unreachable NATS must not block the session for ever.
+  const limit = AbortSignal.timeout(limitMs);
+  const limited = { telemetry, clock: context.clock, delayMs, signal: AbortSignal.any([signal, limit]) };
+  const taskId = await requestFull({ ...request, ...limited }).catch((cause: unknown) => {
+    if (!limit.aborted || signal.aborted) throw cause;
+    const message = `No full snapshot to catch up with could be requested within ${limitMs} ms`;
+    throw new EtcdOpsError('ETCD_TIMEOUT', { message, cause });
+  });
+  const probe = async () => {
     found ??= await pollWhenDone();
     if (found !== undefined) return found;
     if (done !== undefined && done.taskId === taskId) return notCaughtUp(done);
     await onWaiting();
-    await context.clock.sleep(settings.catchUpPollMs, signal);
-  }
+    return undefined;
+  };
+  const polling = { everyMs: settings.catchUpPollMs, timeoutMs: limitMs, signal, clock: context.clock };
+  const outcome = await pollUntil<CaughtUp | 'forked'>(probe, polling);
+  if (outcome !== undefined) return outcome;
   throw new EtcdOpsError('ETCD_TIMEOUT', {
     message: `No full snapshot to catch up ${telemetry.cluster} with came within ${spec.timeouts.snapshotMs} ms`,
   });
-}
-
-/** Runs the work with a timeout, so that a busy queue or an unreachable NATS cannot block the session for ever. */
-async function withTimeout<T>(
-  limitMs: number,
-  signal: AbortSignal,
-  work: (limited: AbortSignal) => Promise<T>,
-): Promise<T> {
-  const limit = AbortSignal.timeout(limitMs);
-  try {
-    return await work(AbortSignal.any([signal, limit]));
-  } catch (cause) {
-    if (!limit.aborted || signal.aborted) throw cause;
-    const message = `No full snapshot to catch up with could be requested within ${limitMs} ms`;
-    throw new EtcdOpsError('ETCD_TIMEOUT', { message, cause });
-  }
 }
 
 function notCaughtUp({ ok, summary }: LastDone): 'forked' {

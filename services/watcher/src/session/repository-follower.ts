@@ -1,5 +1,5 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { isEtcdOpsError } from '@etcd-ops/core';
+import { isEtcdOpsError, repeatEvery } from '@etcd-ops/core';
 import { RepositoryPresence, type Logger, type ServiceContext } from '@etcd-ops/service-kit';
 
 const CHECK_MS = 10_000;
@@ -19,7 +19,7 @@ export async function followRepository(options: RepositoryFollowerOptions): Prom
   if (spec.store.provider !== 'Local') return;
   const presence = new RepositoryPresence(context.bus);
   let wasGone = false;
-  while (!signal.aborted) {
+  const check = async (): Promise<void> => {
     try {
       await presence.require(spec, await context.openStore(spec.store));
       if (wasGone) {
@@ -35,6 +35,6 @@ export async function followRepository(options: RepositoryFollowerOptions): Prom
         wasGone = true;
       }
     }
-    await context.clock.sleep(CHECK_MS, signal).catch(() => undefined);
-  }
+  };
+  await repeatEvery(check, { everyMs: CHECK_MS, atOnce: true, signal, clock: context.clock });
 }

@@ -1,4 +1,4 @@
-import { cancelled, isEtcdOpsError, type MomentCacheOptions, type StoredMoment } from '@etcd-ops/core';
+import { cancelled, isEtcdOpsError, withTimeout, type MomentCacheOptions, type StoredMoment } from '@etcd-ops/core';
 import { parseMomentId, type ClusterSource } from '../sources/cluster-source.ts';
 
 export interface OpenProgress {
@@ -40,11 +40,9 @@ export class OpenedMoments implements AsyncDisposable {
   /** Starts opening the moment if it is not open, and returns the progress. A failure is thrown once; the next call tries again. */
   async progress(source: ClusterSource, id: string): Promise<OpenProgress> {
     const opened = this.#entry(source, id);
-    // A cached moment opens within this time.
-    const soon = new Promise((resolve) => setTimeout(resolve, SOON_MS));
     try {
-      // A failure that comes later stays for the next call, which would otherwise begin to open the moment again.
-      await Promise.race([opened.moment, soon]);
+      // A cached moment opens within this time. A later failure stays for the next call, which would otherwise open the moment again.
+      await withTimeout(opened.moment, SOON_MS);
     } catch (error) {
       this.#opened.delete(opened.name);
       throw error;

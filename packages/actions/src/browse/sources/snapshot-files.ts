@@ -2,7 +2,14 @@ import { createReadStream } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
-import { EtcdOpsError, fileDigest, MomentCache, type MomentCacheOptions, type ScratchDirectory } from '@etcd-ops/core';
+import {
+  EtcdOpsError,
+  fileDigest,
+  MomentCache,
+  withTimeout,
+  type MomentCacheOptions,
+  type ScratchDirectory,
+} from '@etcd-ops/core';
 import type { SnapshotPlan, SnapshotState } from '../schemas/snapshots.ts';
 import { parseMomentId, type ClusterSource } from './cluster-source.ts';
 
@@ -57,9 +64,8 @@ export class SnapshotFiles implements AsyncDisposable {
   async state(wanted: WantedSnapshot): Promise<SnapshotState> {
     const name = snapshotCacheKey(wanted);
     const entry = this.#files.get(name) ?? this.#begin(name, wanted);
-    const soon = new Promise((resolve) => setTimeout(resolve, SOON_MS));
     try {
-      await Promise.race([entry.file, soon]);
+      await withTimeout(entry.file, SOON_MS);
     } catch (error) {
       this.#files.delete(name);
       throw error;

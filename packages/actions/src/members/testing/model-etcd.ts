@@ -1,5 +1,5 @@
 import { Readable } from 'node:stream';
-import { EtcdOpsError, isEtcdOpsError, steadyClock, systemClock } from '@etcd-ops/core';
+import { EtcdOpsError, isEtcdOpsError, systemClock } from '@etcd-ops/core';
 import { addRoute, EtcdMember, type EtcdAlarm } from '@etcd-ops/etcd-client';
 import { vi } from 'vitest';
 import type { ClusterFacts } from '../../health/member-facts.ts';
@@ -133,15 +133,13 @@ export class ModelEtcd implements Disposable {
     let passedMs = 0;
     this.#undo.use(vi.spyOn(performance, 'now').mockImplementation(() => beganMs + passedMs));
     this.#undo.use(vi.spyOn(systemClock, 'now').mockImplementation(() => beganAtMs + passedMs));
-    for (const clock of [steadyClock, systemClock]) {
-      const sleep = async (ms: number, signal?: AbortSignal): Promise<void> => {
-        signal?.throwIfAborted();
-        // A busy cluster takes long, which also keeps the polls of a long wait few.
-        passedMs += Math.max(ms, 2_000);
-        this.onSleep();
-      };
-      this.#undo.use(vi.spyOn(clock, 'sleep').mockImplementation(sleep));
-    }
+    const sleep = async (ms: number, signal?: AbortSignal): Promise<void> => {
+      signal?.throwIfAborted();
+      // A busy cluster takes long, which also keeps the polls of a long wait few.
+      passedMs += Math.max(ms, 2_000);
+      this.onSleep();
+    };
+    this.#undo.use(vi.spyOn(systemClock, 'sleep').mockImplementation(sleep));
   }
 
   #replaceClients(): void {

@@ -1,4 +1,4 @@
-import { keyBytes, monotonicMs, systemClock, type Clock } from '@etcd-ops/core';
+import { keyBytes, pollUntil, systemClock, type Clock } from '@etcd-ops/core';
 import {
   claimOf,
   condemningPodOf,
@@ -101,8 +101,8 @@ export async function returnVolumes<Report extends VolumeReport>(
   const { access, signal, clock = systemClock } = context;
   if (report.volumes === undefined) return report;
   const volumes = structuredClone(report.volumes);
-  const endsMs = monotonicMs(clock) + BINDING_MS_MAX;
-  for (let waiting = volumes.filter(({ state }) => state === 'kept'); ;) {
+  let waiting = volumes.filter(({ state }) => state === 'kept');
+  const restorePolicies = async (): Promise<boolean> => {
     const unbound: Volume[] = [];
     await eachOf(waiting, async (one) => {
       const outcome = await restorePolicy(one, report, access);
@@ -111,9 +111,9 @@ export async function returnVolumes<Report extends VolumeReport>(
       else one.state = outcome;
     });
     waiting = unbound;
-    if (waiting.length === 0 || monotonicMs(clock) >= endsMs) break;
-    await clock.sleep(BINDING_POLL_MS, signal);
-  }
+    return waiting.length === 0;
+  };
+  await pollUntil(restorePolicies, { everyMs: BINDING_POLL_MS, timeoutMs: BINDING_MS_MAX, signal, clock });
   const byClaim = new Map(volumes.map((one) => [one.claim, one]));
   const claims = report.claims?.map((one) => {
     const { state, wasReleased } = byClaim.get(one.key) ?? {};

@@ -1,7 +1,7 @@
 import { constants, type BigIntStats } from 'node:fs';
 import { lstat, open, readdir, readlink, realpath } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
+import { retry } from '../../base/retry.ts';
 import { isEtcdData, isExcluded } from './left-out.ts';
 import {
   HOST_FILE_BYTES_MAX,
@@ -40,24 +40,22 @@ class ChangedError extends Error {
  * @throws EtcdOpsError HOST_FILES_REFUSED naming the path.
  */
 export async function readHostFiles(paths: readonly string[], exclude: readonly string[] = []): Promise<HostFile[]> {
-  for (let attempt = 1; ; attempt++) {
-    try {
-      const reader = new Reader(exclude);
-      for (const path of paths) await reader.addNamed(path);
-      await reader.assertUnchanged();
-      return reader.files;
-    } catch (error) {
-      if (!(error instanceof ChangedError)) throw error;
-      if (attempt === ATTEMPTS_MAX) {
-        const remedy = {
-          en: 'Name only files that are at rest; leave logs and databases out with --files-exclude.',
-          zh: '请只指定不会变动的文件；用 --files-exclude 排除日志和数据库。',
-        };
-        throw refusedFile(error.path, { problem: 'changing', why: 'it keeps changing', remedy });
-      }
-      await delay(PAUSE_MS * attempt);
-    }
-  }
+  const read = async (): Promise<HostFile[]> => {
+    const reader = new Reader(exclude);
+    for (const path of paths) await reader.addNamed(path);
+    await reader.assertUnchanged();
+    return reader.files;
+  };
+  const shouldRetry = (error: unknown): boolean => error instanceof ChangedError;
+  const retries = { shouldRetry, attemptsMax: ATTEMPTS_MAX, pauseMs: (attempt: number) => PAUSE_MS * attempt };
+  return await retry(read, retries).catch((error: unknown) => {
+    if (!(error instanceof ChangedError)) throw error;
+    const remedy = {
+      en: 'Name only files that are at rest; leave logs and databases out with --files-exclude.',
+      zh: '请只指定不会变动的文件；用 --files-exclude 排除日志和数据库。',
+    };
+    throw refusedFile(error.path, { problem: 'changing', why: 'it keeps changing', remedy });
+  });
 }
 
 class Reader {
