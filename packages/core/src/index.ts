@@ -355,7 +355,8 @@ export { planCollection, type Collection, type CollectionOptions } from './opera
 export { openDisputes, pinDispute, type Dispute } from './operations/retention/disputes.ts';
 export { holdObjects } from './operations/retention/hold.ts';
 export { keepLastState } from './operations/retention/keep-last-state.ts';
-export { createPin, removePin } from './operations/retention/pin.ts';
+export { findPin, isLivePin, requirePin, resolvePin } from './repository/find-pin.ts';
+export { createPin, removePin, requireFreeName } from './operations/retention/pin.ts';
 export {
   DELTA_RETENTIONS,
   describeDuration,

@@ -83,6 +83,7 @@ export type TaskState = z.infer<typeof taskStateSchema>;
 
 /** Request to pin a revision, so that retention keeps the backups that are needed to restore it. */
 export const newPinSchema = z.strictObject({
+  name: z.string().min(1).max(200).exactOptional(),
   revision: revisionSchema.min(1),
   timeline: z.int().min(1),
   reason: z.string().min(1).max(1_000),

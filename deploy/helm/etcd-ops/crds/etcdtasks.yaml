@@ -73,6 +73,11 @@ spec:
                   description: Keeps a moment, whatever the retention says.
                   type: object
                   properties:
+                    name:
+                      description: A word by which other tasks and commands name this moment.
+                      type: string
+                      minLength: 1
+                      maxLength: 63
                     reason:
                       type: string
                       minLength: 1
@@ -103,12 +108,12 @@ spec:
                           minLength: 1
                           maxLength: 4096
                         pin:
-                          description: The revision of this pin, by its id or the last eight digits of that.
+                          description: The revision of this pin, by its name, its id or the last eight digits of that.
                           type: string
-                          maxLength: 22
+                          maxLength: 63
                           x-kubernetes-validations:
-                            - rule: self.matches(r'^([0-9]{13}-)?[0-9a-f]{8}$')
-                              message: write the id of a pin, as in status.result.pin of a task
+                            - rule: self.matches(r'^(([0-9]{13}-)?[0-9a-f]{8}|[^0-9 /][^ /]*)$')
+                              message: write the name or the id of a pin, as in status.result.pin of a task
                         timeline:
                           description: "The timeline of the moment. Default: the newest one."
                           type: integer
@@ -222,12 +227,12 @@ spec:
                           minLength: 1
                           maxLength: 4096
                         pin:
-                          description: The revision of this pin, by its id or the last eight digits of that.
+                          description: The revision of this pin, by its name, its id or the last eight digits of that.
                           type: string
-                          maxLength: 22
+                          maxLength: 63
                           x-kubernetes-validations:
-                            - rule: self.matches(r'^([0-9]{13}-)?[0-9a-f]{8}$')
-                              message: write the id of a pin, as in status.result.pin of a task
+                            - rule: self.matches(r'^(([0-9]{13}-)?[0-9a-f]{8}|[^0-9 /][^ /]*)$')
+                              message: write the name or the id of a pin, as in status.result.pin of a task
                         timeline:
                           description: "The timeline of the moment. Default: the newest one."
                           type: integer
@@ -370,12 +375,12 @@ spec:
                           minLength: 1
                           maxLength: 4096
                         pin:
-                          description: The revision of this pin, by its id or the last eight digits of that.
+                          description: The revision of this pin, by its name, its id or the last eight digits of that.
                           type: string
-                          maxLength: 22
+                          maxLength: 63
                           x-kubernetes-validations:
-                            - rule: self.matches(r'^([0-9]{13}-)?[0-9a-f]{8}$')
-                              message: write the id of a pin, as in status.result.pin of a task
+                            - rule: self.matches(r'^(([0-9]{13}-)?[0-9a-f]{8}|[^0-9 /][^ /]*)$')
+                              message: write the name or the id of a pin, as in status.result.pin of a task
                         timeline:
                           description: "The timeline of the moment. Default: the newest one."
                           type: integer
@@ -499,12 +504,12 @@ spec:
                           minLength: 1
                           maxLength: 4096
                         pin:
-                          description: The revision of this pin, by its id or the last eight digits of that.
+                          description: The revision of this pin, by its name, its id or the last eight digits of that.
                           type: string
-                          maxLength: 22
+                          maxLength: 63
                           x-kubernetes-validations:
-                            - rule: self.matches(r'^([0-9]{13}-)?[0-9a-f]{8}$')
-                              message: write the id of a pin, as in status.result.pin of a task
+                            - rule: self.matches(r'^(([0-9]{13}-)?[0-9a-f]{8}|[^0-9 /][^ /]*)$')
+                              message: write the name or the id of a pin, as in status.result.pin of a task
                         timeline:
                           description: "The timeline of the moment. Default: the newest one."
                           type: integer
@@ -703,10 +708,10 @@ spec:
                   properties:
                     pin:
                       type: string
-                      maxLength: 22
+                      maxLength: 63
                       x-kubernetes-validations:
-                        - rule: self.matches(r'^([0-9]{13}-)?[0-9a-f]{8}$')
-                          message: write the id of a pin, as in status.result.pin of a task
+                        - rule: self.matches(r'^(([0-9]{13}-)?[0-9a-f]{8}|[^0-9 /][^ /]*)$')
+                          message: write the name or the id of a pin, as in status.result.pin of a task
                       description: The pin that the status of the EtcdBackup names.
                   required:
                     - pin

@@ -127,11 +127,12 @@ export async function askForUsage(request: UsageReadRequest, context: RemoteRead
 }
 
 /**
- * Formats a point in the history for a request: `latest`, an ISO time, or a revision such as `48213` or `48213@2` (with its timeline).
+ * Formats a point in the history for a request: `latest`, a pin, an ISO time, or a revision such as `48213` or `48213@2` (with its timeline).
  * @throws EtcdOpsError USAGE for `live`, because restorers do not read the running cluster for a comparison.
  */
 function encodeWord(word: MomentWord): string {
   if (word.kind === 'latest') return word.kind;
+  if (word.kind === 'snapshot') return word.key;
   if (word.kind === 'time') return new Date(word.timeMs).toISOString();
   if (word.kind === 'revision') return `${word.revision}${word.timeline === undefined ? '' : `@${word.timeline}`}`;
   throw new EtcdOpsError('USAGE', {

@@ -5,6 +5,7 @@ import {
   EtcdOpsError,
   momentsOf,
   planRestoreFrom,
+  requirePin,
   type Comparison,
   type KeyChange,
   type Moment,
@@ -87,6 +88,7 @@ async function compareInRepository(
   /** The running cluster needs no plan. */
   const planFor = async (word: MomentWord): Promise<RestorePlan | undefined> => {
     if (word.kind === 'live') return undefined;
+    if (word.kind === 'snapshot') requirePin(inventory.retention?.pins ?? [], word.key);
     const target = timeline === undefined ? word : { timeline, ...word };
     const plan = await planRestoreFrom(store, inventory, target, { identities, signal, allowOlder });
     // A revision alone means the newest timeline that has it, which may surprise the user.

@@ -9,7 +9,7 @@ import type { MomentPoint } from './read-context.ts';
  */
 type Fields<Message> = Omit<Message, 'cluster' | keyof KeysRequest> & KeysRequest;
 
-/** A point in the backups as the user names it: a revision, a time, or `latest`. */
+/** A point in the backups as the user names it: a revision, a time, a pin or `latest`. */
 export type BackupWord = Exclude<MomentWord, { kind: 'live' }>;
 
 export interface KeysReadRequest extends Fields<GetRequest> {

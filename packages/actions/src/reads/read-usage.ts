@@ -32,6 +32,7 @@ async function openEarlier(
   moment: StoredMoment,
   backups: ReadBackups,
 ): Promise<Moment> {
+  if (word.kind === 'snapshot') return await backups.open({ snapshot: word.key });
   const { compactRevision, revision: measured, timeline } = moment.facts;
   const named = word.timeline === undefined ? {} : { timeline: word.timeline };
   if (word.kind === 'time') return await backups.open({ ...named, time: new Date(word.timeMs).toISOString() });

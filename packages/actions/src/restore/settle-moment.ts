@@ -1,4 +1,10 @@
-import type { Identities, Inventory, ObjectStore, RestoreTarget as CoreTarget } from '@etcd-ops/core';
+import {
+  resolvePin,
+  type Identities,
+  type Inventory,
+  type ObjectStore,
+  type RestoreTarget as CoreTarget,
+} from '@etcd-ops/core';
 import { findBeforeDelete, type BeforeDelete } from '@etcd-ops/undo/deletions';
 import type { SelectionWords } from '@etcd-ops/undo/undelete';
 import type { KeysRequest } from '../selection/select-keys.ts';
@@ -11,7 +17,7 @@ export interface SettledMoment {
 }
 
 /**
- * Resolves a restore target of the form "before this deletion" to a revision. Other targets are returned unchanged.
+ * Resolves a restore target of the form "before this deletion" to a revision, and a pin to its state. Other targets are returned unchanged.
  * @throws EtcdOpsError REVISION_NOT_RESTORABLE when no such deletion was captured, and what reading the deltas throws.
  */
 export async function settleMoment(
@@ -20,7 +26,7 @@ export async function settleMoment(
   target: WantedMoment,
   options: { identities?: Identities | undefined; signal?: AbortSignal | undefined },
 ): Promise<SettledMoment> {
-  if (!isBeforeDelete(target)) return { restoreTo: target };
+  if (!isBeforeDelete(target)) return { restoreTo: resolvePin(inventory, target) };
   const beforeDelete = (await findBeforeDelete(store, inventory, target, options))!;
   const { revision, timeline } = beforeDelete;
   return { restoreTo: { kind: 'revision', revision, timeline }, beforeDelete };

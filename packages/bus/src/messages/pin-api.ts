@@ -7,7 +7,9 @@ export const pinRequestSchema = z.strictObject({
   cluster: nameSchema,
   revision: revisionSchema.min(1).exactOptional(),
   timeline: timelineSchema.exactOptional(),
-  /** For later readers; required for a new pin. */
+  /** A word for the moment, which `snapshot` takes in other requests. */
+  name: z.string().min(1).max(200).exactOptional(),
+  /** For later readers; required for a new pin without a name. */
   reason: z.string().min(1).max(1_000).exactOptional(),
   /** When the pin expires. By default it never does. */
   until: isoTimeSchema.exactOptional(),
@@ -16,7 +18,7 @@ export const pinRequestSchema = z.strictObject({
     .string()
     .regex(/^[0-9a-f]{8}$/)
     .exactOptional(),
-  /** Releases the pin with this id, instead of creating one. */
+  /** Releases the pin with this name or id, instead of creating one. */
   release: z.string().min(1).max(200).exactOptional(),
 });
 export type PinRequest = z.infer<typeof pinRequestSchema>;

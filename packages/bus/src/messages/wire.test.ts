@@ -71,7 +71,7 @@ const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   notification: { schema: notificationSchema, hash: 'b6d600aed71e60a2' },
   owner: { schema: ownerSchema, hash: 'db2e3a3691499b5e' },
   'pin-answer': { schema: pinAnswerSchema, hash: 'b4e02ed9fcb1f83d' },
-  'pin-request': { schema: pinRequestSchema, hash: 'd318765424906ba1' },
+  'pin-request': { schema: pinRequestSchema, hash: '3c5bceec5c5d3952' },
   'plan-answer': { schema: planAnswerSchema, hash: 'bd573466f1fc3e90' },
   'plan-request': { schema: planRequestSchema, hash: '2f45c6609633edbb' },
   position: { schema: positionSchema, hash: '563b2ca8399fbaf2' },

@@ -29,6 +29,7 @@ export async function withMomentWord(options: AtOptions, typed: string | undefin
   if (other !== undefined) throw contradiction(typed, `--${flagName(other)}`);
   const word = await readMomentWord(typed, options);
   if (word.kind === 'latest') return options;
+  if (word.kind === 'snapshot') return { ...options, snapshot: word.key };
   if (word.kind === 'live') {
     const message = { en: '`at` shows only moments of the backups', zh: '`at` 只显示备份中的时刻' };
     const remedy = {

@@ -50,8 +50,8 @@ export const atCommand = defineCommand({
   argument: {
     name: 'moment',
     required: false,
-    en: 'a time (10m, "yesterday 14:00") or a revision; default: latest',
-    zh: '时间（10分钟前、“昨天 14:00”）或 revision；默认为 latest',
+    en: 'a time (10m, "yesterday 14:00"), a revision or a named backup; default: latest',
+    zh: '时间（10分钟前、“昨天 14:00”）、revision 或备份的名称；默认为 latest',
   },
   runsProgram: true,
   flags: atFlags,

@@ -26,8 +26,8 @@ export const copyCommand = defineCommand({
       section: 'point',
       value: 'key',
       conflicts: ['newest', 'since'],
-      en: 'only this full and the deltas after it',
-      zh: '只复制该全量备份及其后的增量备份',
+      en: 'only this full, or that of this pin, and the deltas after it',
+      zh: '只复制该全量备份（或该固定点的全量备份）及其后的增量备份',
     }),
     newest: boolean({
       section: 'point',

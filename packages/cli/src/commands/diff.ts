@@ -24,8 +24,8 @@ export const diffCommand = defineCommand({
     name: 'from',
     required: false,
     more: 1000,
-    en: 'the earlier moment, and behind it the later one (`latest` unless told); then a key, or objects as for kubectl. Without a moment, --from-file is compared with `live`',
-    zh: '较早的时刻，其后为较晚的时刻（默认 `latest`）；再其后可给出 key，或按 kubectl 的写法给出的对象。未给出时刻时，将 --from-file 与 `live` 比较',
+    en: 'the earlier moment (a time, a revision or a named backup), and behind it the later one (`latest` unless told); then a key, or objects as for kubectl. Without a moment, --from-file is compared with `live`',
+    zh: '较早的时刻（时间、revision 或备份的名称），其后为较晚的时刻（默认 `latest`）；再其后可给出 key，或按 kubectl 的写法给出的对象。未给出时刻时，将 --from-file 与 `live` 比较',
   },
   flags: {
     ...keysFlags,

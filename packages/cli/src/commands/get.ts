@@ -93,7 +93,7 @@ export const getCommand = defineCommand({
       en: 'Reads keys as they were at any moment, with the flags and formats of `etcdctl get`. Needs only the backups or a snapshot file.',
       zh: '读取任意时刻的 key，参数与输出格式同 `etcdctl get`。只需要备份或快照文件。',
     },
-    flags: ['time', 'prefix', 'namespace', 'keysOnly', 'live', 'fromFile'],
+    flags: ['time', 'snapshot', 'prefix', 'namespace', 'keysOnly', 'live', 'fromFile'],
     instead: [
       { command: 'history', en: 'to see each change of a key', zh: '想查看某个 key 的每次变更' },
       { command: 'undelete', en: 'to write deleted keys back', zh: '要把被删除的 key 写回集群' },

@@ -1,10 +1,11 @@
 import { defineCommand } from '../options/define-command.ts';
 import { destinationFlags } from '../options/destination-option.ts';
-import { count, text, time } from '../options/flag.ts';
+import { count } from '../options/flag.ts';
 import { outputFlags } from '../options/general-flags.ts';
 import { identityFlags } from '../options/packing-options.ts';
 import { findingFlags } from '../options/nats-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
+import { pinFlags } from '../options/pin-options.ts';
 
 /** `etcd-ops pin`: keeps a restore point regardless of the retention policy. */
 export const pinCommand = defineCommand({
@@ -18,20 +19,11 @@ export const pinCommand = defineCommand({
   argument: {
     name: 'point',
     required: true,
-    en: 'a revision, a time as 2026-11-20T06:00:00Z, or a full as `list` names it',
-    zh: 'revision、时间（如 2026-11-20T06:00:00Z），或 list 中的全量备份名称',
+    en: 'a revision, a time as 2026-11-20T06:00:00Z, latest, or a full as `list` names it',
+    zh: 'revision、时间（如 2026-11-20T06:00:00Z）、latest，或 list 中的全量备份名称',
   },
   flags: {
-    reason: text({
-      form: 'verbatim',
-      en: 'reason, shown later; required',
-      zh: '原因，供日后查看；必填',
-    }),
-    until: time({
-      direction: 'future',
-      en: 'expiry of the pin, such as 30d or 2026-12-01; default: never',
-      zh: 'pin 自动失效的时间，如 30d 或 2026-12-01；不指定则一直有效',
-    }),
+    ...pinFlags,
     timeline: count({ value: 'number', en: 'timeline to use', zh: '选择时间线' }),
     ...repositoryFlags,
     ...findingFlags,
@@ -40,7 +32,7 @@ export const pinCommand = defineCommand({
     ...outputFlags,
   },
   help: {
-    flags: ['reason', 'until'],
+    flags: ['name', 'reason', 'until'],
     instead: [
       {
         command: 'protect',
@@ -51,9 +43,9 @@ export const pinCommand = defineCommand({
   },
   examples: [
     {
-      command: 'etcd-ops pin 184467 --reason "before the upgrade"',
-      en: 'keep a revision until `unpin`',
-      zh: '保留某个 revision，直到执行 `unpin`',
+      command: 'etcd-ops pin latest --name before-upgrade',
+      en: 'name the newest stored state, and keep it until `unpin`',
+      zh: '为最新已保存的状态命名并保留，直到执行 `unpin`',
     },
     {
       command: 'etcd-ops pin "yesterday 14:00" --reason audit --until 30d',

@@ -19,8 +19,8 @@ export const protectCommand = defineCommand({
   argument: {
     name: 'point',
     required: false,
-    en: 'a revision, a time as 2026-11-20T06:00:00Z, latest, or a full as `list` names it',
-    zh: 'revision、时间（如 2026-11-20T06:00:00Z）、latest，或 list 中的全量备份名称',
+    en: 'a revision, a time as 2026-11-20T06:00:00Z, latest, or a pin or full as `list` names it',
+    zh: 'revision、时间（如 2026-11-20T06:00:00Z）、latest，或 list 中的固定点或全量备份名称',
   },
   flags: {
     until: time({

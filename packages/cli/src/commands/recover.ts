@@ -270,7 +270,7 @@ export const recoverCommand = defineCommand({
           en: 'Returns all members to a moment of the backups, by default the newest. Over ssh, it prepares the data on each host, stops etcd and the API servers, swaps the data, starts them, and checks the result. The old data stays.',
           zh: '让全部成员回到备份中的某个时刻，默认为最新。它通过 ssh 在各主机上准备数据，停止 etcd 与 API server，更换数据后重新启动，并检查结果。旧数据会保留。',
         },
-        flags: ['ssh', 'time', 'revision', 'fromFile', 'stopped', 'plan', 'yes'],
+        flags: ['ssh', 'time', 'revision', 'snapshot', 'fromFile', 'stopped', 'plan', 'yes'],
         instead: [
           { command: 'recover quorum', en: 'to keep the newest writes on the disks', zh: '要保留磁盘上最新的写入' },
         ],

@@ -140,7 +140,7 @@ export const restoreCommand = defineCommand({
     ...serviceEndpointFlags,
   },
   help: {
-    flags: ['dataDir', 'time', 'plan', 'initialCluster', 'allMembers', 'startFiles', 'safeBump'],
+    flags: ['dataDir', 'time', 'snapshot', 'plan', 'initialCluster', 'allMembers', 'startFiles', 'safeBump'],
     instead: [
       {
         command: 'recover quorum',

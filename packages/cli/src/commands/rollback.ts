@@ -102,7 +102,7 @@ export const rollbackCommand = defineCommand({
       en: 'Makes a part of the running cluster equal to a past moment: it restores what was deleted, reverts what was changed, and deletes what was created. It shows a plan, asks first, and prints the command that undoes it.',
       zh: '使运行中集群的一部分回到过去的时刻：找回被删除的，还原被修改的，删除新建的。先显示计划并请求确认，最后给出撤销本次回滚的命令。',
     },
-    flags: ['time', 'prefix', 'namespace', 'release', 'lastChange', 'plan'],
+    flags: ['time', 'snapshot', 'prefix', 'namespace', 'release', 'lastChange', 'plan'],
     instead: [
       {
         command: 'undelete',

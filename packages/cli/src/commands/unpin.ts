@@ -16,8 +16,8 @@ export const unpinCommand = defineCommand({
   argument: {
     name: 'id',
     required: true,
-    en: 'the id of the pin as `list` shows it, or its last eight letters',
-    zh: 'list 显示的 pin id，或其最后八位',
+    en: 'the name or id of the pin as `list` shows it, or the last eight letters of the id',
+    zh: 'list 显示的 pin 名称或 id，或 id 的最后八位',
   },
   flags: { ...repositoryFlags, ...findingFlags, ...destinationFlags, ...outputFlags },
   help: {
@@ -25,7 +25,7 @@ export const unpinCommand = defineCommand({
     instead: [{ command: 'list', en: 'to see the pins and their ids', zh: '想查看全部 pin 及其 id' }],
   },
   examples: [
-    { command: 'etcd-ops unpin 1795154400000-0123abcd', en: 'by its id', zh: '按 id 取消' },
+    { command: 'etcd-ops unpin before-upgrade', en: 'by its name', zh: '按名称取消' },
     { command: 'etcd-ops unpin 0123abcd', en: 'by the end of its id', zh: '按 id 的末尾取消' },
     {
       command: 'etcd-ops unpin 0123abcd --bucket /var/backups/etcd --cluster-name prod',

@@ -42,8 +42,8 @@ export const usageCommand = defineCommand({
     limit: count({ default: 20, en: 'rows of each table; 0 shows all', zh: '每个表的行数；0 表示全部' }),
     since: text({
       value: 'moment',
-      en: 'show what grew since this time or revision',
-      zh: '显示自该时间或 revision 以来的增长',
+      en: 'show what grew since this time, revision or pin',
+      zh: '显示自该时间、revision 或固定点以来的增长',
     }),
     ...readMomentFlags,
     ...fileSourceFlags,

@@ -60,8 +60,8 @@ export const verifyCommand = defineCommand({
       section: 'point',
       value: 'key',
       conflicts: ['revision', 'newest'],
-      en: 'only this full and the deltas after it',
-      zh: '只校验该全量备份及其后的增量备份',
+      en: 'only this full, or that of this pin, and the deltas after it',
+      zh: '只校验该全量备份（或该固定点的全量备份）及其后的增量备份',
     }),
     revision: revision({
       section: 'point',

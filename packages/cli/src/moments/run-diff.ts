@@ -1,5 +1,6 @@
 import { readDiff } from '@etcd-ops/actions/reads';
 import { namesObjects } from '@etcd-ops/actions/selection';
+import { findPin } from '@etcd-ops/core';
 import { shellLine, UsageError } from '@etcd-ops/texts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import { namesMomentOfFile } from '../options/keys-options.ts';
@@ -9,8 +10,8 @@ import type { RemoteReadOptions } from '../options/nats-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { namesFile } from './database-file.ts';
 import type { SelectionOptions } from './key-selection.ts';
-import { parseMomentWord, TimeError } from '@etcd-ops/texts/parse';
-import { readMomentWord } from '../store/read-moment-word.ts';
+import { parseMomentWord, TimeError, type MomentWord } from '@etcd-ops/texts/parse';
+import { readMomentWord, readPins } from '../store/read-moment-word.ts';
 import type { SourceOptions } from './open-source.ts';
 import { printChanges } from './print-changes.ts';
 import { given } from './remote-reads.ts';
@@ -43,7 +44,7 @@ export async function runDiff(typed: DiffOptions, first: string | undefined, mor
   if (first === undefined && !isFileWithoutMoment) throw noMoment();
   const [from, to, words] = isFileWithoutMoment
     ? ['latest', 'live', first === undefined ? [] : [first, ...more]]
-    : [first!, ...splitArguments(typed, more)];
+    : [first!, ...(await splitArguments(typed, first!, more))];
   const [before, after] = [await readMomentWord(from, typed), await readMomentWord(to, typed)];
   checkKubeconfigFlags(typed);
   if (typed.kubeconfig !== undefined && before.kind !== 'live' && after.kind !== 'live') throw noLiveSide(from);
@@ -65,20 +66,25 @@ export async function runDiff(typed: DiffOptions, first: string | undefined, mor
  * Splits the remaining arguments into the later moment and the selection. That moment is `latest` if a key or a kind comes first, as in
  * `diff 10m /app/ --prefix` or `diff 10m cm -A`.
  */
-function splitArguments(options: DiffOptions, more: readonly string[]): [to: string, words: readonly string[]] {
+async function splitArguments(
+  options: DiffOptions,
+  first: string,
+  more: readonly string[],
+): Promise<[to: string, words: readonly string[]]> {
   const [second, ...rest] = more;
-  if (second === undefined) return ['latest', []];
-  const isKind =
-    (options.allNamespaces || namesObjects(options)) && /^[a-z][\w.,/-]*$/i.test(second) && !isMoment(second);
-  return second.startsWith('/') || isKind ? ['latest', more] : [second, rest];
+  if (second === undefined || second.startsWith('/')) return ['latest', more];
+  const mayBeKind = (options.allNamespaces || namesObjects(options)) && /^[a-z][\w.,/-]*$/i.test(second);
+  if (!mayBeKind || (kindOfMoment(second) ?? 'snapshot') !== 'snapshot') return [second, rest];
+  // A pin that is named like a kind, such as `deploy`, must not change what `diff 10m deploy -A` means.
+  const mayBePin = kindOfMoment(first) === 'snapshot' || /^[^.]*[-_\d]/.test(second);
+  return mayBePin && findPin(await readPins(options), second) !== undefined ? [second, rest] : ['latest', more];
 }
 
-function isMoment(word: string): boolean {
+function kindOfMoment(word: string): MomentWord['kind'] | undefined {
   try {
-    parseMomentWord(word, { nowMs: Date.now() });
-    return true;
+    return parseMomentWord(word, { nowMs: Date.now() }).kind;
   } catch (error) {
-    if (error instanceof TimeError) return false;
+    if (error instanceof TimeError) return undefined;
     throw error;
   }
 }

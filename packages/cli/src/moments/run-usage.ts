@@ -33,7 +33,7 @@ const HEADS = {
   prefix: { en: 'prefix', zh: '前缀' },
 };
 
-type EarlierWord = Extract<MomentWord, { kind: 'time' | 'revision' }>;
+type EarlierWord = Extract<MomentWord, { kind: 'time' | 'revision' | 'snapshot' }>;
 
 type Usage = Omit<UsageResult, 'explainMissing'>;
 
@@ -161,7 +161,7 @@ function signed(change: number, format: (size: number) => string): string {
  */
 async function readEarlier(since: string, options: UsageOptions): Promise<EarlierWord> {
   const word = await readMomentWord(since, options);
-  if (word.kind === 'time' || word.kind === 'revision') return word;
+  if (word.kind !== 'latest' && word.kind !== 'live') return word;
   throw new EtcdOpsError('USAGE', {
     message: { en: `--since ${since} names no earlier moment`, zh: `--since ${since} 不是更早的时刻` },
     remedy: {

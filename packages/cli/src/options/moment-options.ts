@@ -37,10 +37,10 @@ export const momentFlags = {
   }),
   snapshot: text({
     section: 'point',
-    value: 'key',
+    value: 'name',
     conflicts: others('snapshot'),
-    en: 'this full snapshot, named as in `list`',
-    zh: '恢复该全量备份（名称见 list）',
+    en: 'a named backup, pin or full of `list`',
+    zh: '已命名的备份或固定点，或全量备份的 key（见 list）',
   }),
   beforeDelete: text({
     section: 'point',

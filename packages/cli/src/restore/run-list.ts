@@ -4,6 +4,7 @@ import {
   describeFulls,
   forkOriginOf,
   gaps,
+  isLivePin,
   markedKeys,
   mayHaveForeign,
   noBackup,
@@ -230,22 +231,22 @@ function gapLine({ timeline, after, before }: Gap): string {
   });
 }
 
-function describePin({ id, timeline, revision, full, time, reason, createdAt, until }: PinRecord): unknown {
-  return { id, timeline, revision, full, time, reason, createdAt, until };
+function describePin({ id, name, timeline, revision, full, time, reason, createdAt, until }: PinRecord): unknown {
+  return { id, name, timeline, revision, full, time, reason, createdAt, until };
 }
 
 /** Pins that have not expired. */
 function pinsOf({ retention }: Inventory): PinRecord[] {
   const nowMs = Date.now();
   const pins = (retention?.pins ?? []).map(({ record }) => record);
-  return pins.filter(({ until }) => until === undefined || Date.parse(until) > nowMs);
+  return pins.filter((pin) => isLivePin(pin, nowMs));
 }
 
-function pinLine({ id, timeline, revision, reason, until }: PinRecord): string {
+function pinLine({ id, name, timeline, revision, reason, until }: PinRecord): string {
   const end = until === undefined ? '' : ` until ${formatTime(until)}`;
   return ownText({
-    en: `Pinned${end}: revision ${formatCount(revision)} of timeline ${timeline}: ${reason} (${id})`,
-    zh: `已固定${until === undefined ? '' : `至 ${formatTime(until)}`}：时间线 ${timeline} 的 revision ${formatCount(revision)}：${reason}（${id}）`,
+    en: `Pinned${name === undefined ? '' : ` as ${name}`}${end}: revision ${formatCount(revision)} of timeline ${timeline}: ${reason} (${id})`,
+    zh: `已固定${until === undefined ? '' : `至 ${formatTime(until)}`}：时间线 ${timeline} 的 revision ${formatCount(revision)}：${reason}（${name === undefined ? '' : `名称 ${name}，`}${id}）`,
   });
 }
 

@@ -29,6 +29,7 @@ const losses = {
 
 export const listedPinSchema = z.object({
   id: z.string(),
+  name: z.string().optional(),
   timeline: z.int(),
   revision: z.int(),
   full: z.string(),

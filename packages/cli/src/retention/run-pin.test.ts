@@ -4,6 +4,9 @@ import { typeCommand } from '../command-line/testing/type-command.ts';
 import { pinCommand } from '../commands/pin.ts';
 import { unpinCommand } from '../commands/unpin.ts';
 import { pinSchema } from './retention-documents.ts';
+import { diffCommand } from '../commands/diff.ts';
+import { getCommand } from '../commands/get.ts';
+import { restoreCommand } from '../commands/restore.ts';
 
 let backups: ForkedBackups;
 beforeAll(async () => void (backups = await forkedBackups()));
@@ -42,3 +45,31 @@ test('unpin removes the one pin that is named, by its id or the whole last part 
   await unpin(second.id);
   expect(await ids()).toEqual(before);
 });
+
+test('a name means the pinned revision of its own timeline, until it is released', async () => {
+  await pin('25@1 --name Before-3.6');
+  const restore = (name: string) => typeCommand(restoreCommand, '--plan', '--snapshot', name, ...backups.flags);
+  const get = (...moment: string[]) => typeCommand(getCommand, '--prefix', '', ...moment, ...backups.flags);
+  const diff = (from: string) => typeCommand(diffCommand, from, '30@1', ...backups.flags);
+  expect(JSON.parse(await restore('before-3.6'))).toMatchObject({ revision: 25, timeline: 1 });
+  expect(await get('--snapshot', 'before-3.6')).toBe(await get('--revision', '25@1'));
+  expect(await diff('before-3.6')).toBe(await diff('25@1'));
+  await expect(diff('before-3.7')).rejects.toMatchObject({ code: 'USAGE' });
+  await expect(restore('before-3.7')).rejects.toThrow('its named pins: Before-3.6');
+  await expect(pin('9 --name before-3.6')).rejects.toThrow('has belonged to revision 25');
+  await unpin('before-3.6');
+  expect(await pin('9 --name before-3.6')).toMatchObject({ name: 'before-3.6', revision: 9 });
+});
+
+test.for(['latest', 'LIVE', 'yesterday', 'monday', '昨天', '10m', '42', 'abcdef12', 'a/b', 'x'.repeat(64)])(
+  'a pin cannot be named %s',
+  async (name) => await expect(pin(`9 --name ${name}`)).rejects.toThrow('which is not possible'),
+);
+
+test.for(['升级前', 'v3.5.16', 'friday-upgrade', 'latest-good', 'before-full.move'])(
+  'a pin can be named %s',
+  async (name) => {
+    await pin(`11 --name ${name}`);
+    expect(await pin(name)).toMatchObject({ revision: 11 });
+  },
+);

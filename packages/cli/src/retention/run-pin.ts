@@ -7,6 +7,7 @@ import { openChosenStore, type ChosenStoreOptions } from '../store/chosen-store.
 import { readMomentWord } from '../store/read-moment-word.ts';
 
 interface PinOptions extends ChosenStoreOptions, IdentityOptions {
+  name?: string;
   reason?: string;
   until?: number;
   timeline?: number;
@@ -18,14 +19,14 @@ interface PinOptions extends ChosenStoreOptions, IdentityOptions {
  * @throws EtcdOpsError USAGE; errors of planning a restore to this point.
  */
 export async function runPin(options: PinOptions, point: string): Promise<void> {
-  const { reason, until, clusterName: cluster, output } = options;
+  const { name, reason = name, until, clusterName: cluster, output } = options;
   const nowMs = Date.now();
   if (reason === undefined) {
     throw new EtcdOpsError('USAGE', {
-      message: { en: 'A pin needs a reason', zh: 'pin 需要说明原因' },
+      message: { en: 'A pin needs a reason or a name', zh: 'pin 需要说明原因或给出名称' },
       remedy: {
-        en: 'Give a reason for later readers, such as --reason "before the upgrade".',
-        zh: '请为日后查看的人写明原因，如 --reason "升级之前"。',
+        en: 'Give a reason for later readers, such as --reason "before the upgrade", or --name before-upgrade.',
+        zh: '请为日后查看的人写明原因，如 --reason "升级之前"，或给出 --name before-upgrade。',
       },
     });
   }
@@ -39,18 +40,18 @@ export async function runPin(options: PinOptions, point: string): Promise<void> 
   }
   const [store, identities] = [await openChosenStore(options), await identitiesOf(options)];
   const target = await resolvePoint(point, options);
-  const pinning = { cluster, target, reason, untilMs: until, nowMs, identities };
+  const pinning = { cluster, target, name, reason, untilMs: until, nowMs, identities };
   const { record, plan, warnings } = await createPin(store, pinning);
   const bytes = plan.bytesToFetch;
   if (output === 'json') {
     const { id, timeline, revision, full, time, createdAt } = record;
-    const facts = { id, cluster, timeline, revision, full, time, reason, createdAt, until: record.until };
+    const facts = { id, name, cluster, timeline, revision, full, time, reason, createdAt, until: record.until };
     emitJson({ ...facts, deltas: plan.deltas.length, bytes, warnings });
     return;
   }
   const [deltas, size] = [numberOf(plan.deltas.length, 'delta'), formatBytes(bytes)];
   emitFacts({ en: 'pinned', zh: '已固定' }, [
-    ['pin', record.id],
+    ['pin', name === undefined ? record.id : `${name} (${record.id})`],
     ['revision', revisionOfTimeline(record.revision, record.timeline)],
     [
       { en: 'kept by', zh: '保留的对象' },
@@ -100,6 +101,7 @@ export async function resolvePoint(
   const word = await readMomentWord(point, options);
   if (word.kind === 'time') return { kind: 'time', timeMs: word.timeMs, ...chosen };
   if (word.kind === 'revision') return { ...chosen, ...word };
+  if (word.kind === 'snapshot') return word;
   if (word.kind === 'latest') return { kind: 'latest', ...chosen };
   throw new EtcdOpsError('USAGE', {
     message: {

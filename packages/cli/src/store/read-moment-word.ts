@@ -1,4 +1,4 @@
-import { readInventory } from '@etcd-ops/core';
+import { readInventory, readRetentionRecords, requirePin, type PinRecord } from '@etcd-ops/core';
 import { UsageError } from '@etcd-ops/texts';
 import { parseMomentWord, TimeError, withNewestRevision, type MomentWord } from '@etcd-ops/texts/parse';
 import { understoodTime } from '../options/understood-time.ts';
@@ -14,7 +14,7 @@ interface MomentWordOptions extends ChosenStoreOptions {
 }
 
 /**
- * Parses an argument that names a point in time: a time (`10m`), a revision (`184467`), `latest` or `live`. For a time, it prints the
+ * Parses an argument that names a point in time: a time (`10m`), a revision (`184467`), a pin, `latest` or `live`. For a time, it prints the
  * instant that it understood. A large number may be a revision or a Unix time, so it is compared with the newest stored revision.
  * @throws UsageError
  */
@@ -23,6 +23,7 @@ export async function readMomentWord(typed: string, options: MomentWordOptions):
   if (word.kind === 'revision' && word.unixTime !== undefined) {
     word = withNewestRevision(word, await newestRevision(options));
   }
+  if (word.kind === 'snapshot' && options.nats === undefined) requirePin(await readPins(options), word.key);
   const note = word.kind === 'time' ? understoodTime(`"${typed}"`, word, options) : undefined;
   if (note !== undefined) say(note);
   return word;
@@ -34,11 +35,22 @@ function parseWord(typed: string): MomentWord {
   } catch (error) {
     if (!(error instanceof TimeError)) throw error;
     const general = {
-      en: 'Write a time (10m, "yesterday 14:00", 2026-11-20T06:00:00Z), a revision (184467), one of a timeline (184467@2), latest or live.',
-      zh: '请写时间（10分钟前、“昨天 14:00”、2026-11-20T06:00:00Z）、revision（184467）、某时间线的 revision（184467@2）、latest 或 live。',
+      en: 'Write a time (10m, "yesterday 14:00", 2026-11-20T06:00:00Z), a revision (184467), one of a timeline (184467@2), the name of a pin, latest or live.',
+      zh: '请写时间（10分钟前、“昨天 14:00”、2026-11-20T06:00:00Z）、revision（184467）、某时间线的 revision（184467@2）、固定点的名称、latest 或 live。',
     };
     const message = { en: `"${typed}" is not a moment`, zh: `"${typed}" 不是一个时刻` };
     throw new UsageError([{ message, remedy: error.isTimeLike ? error.said : general }]);
+  }
+}
+
+/** Returns no pins if there is no repository to read. */
+export async function readPins(options: MomentWordOptions): Promise<{ record: PinRecord }[]> {
+  if ((options.nats ?? options.fromFile ?? options.dataDir) !== undefined) return [];
+  const store = await openChosenStore(options);
+  try {
+    return (await readRetentionRecords(store, options.clusterName, { kinds: ['pin'] })).pins;
+  } finally {
+    await store.close?.();
   }
 }
 

@@ -3,6 +3,7 @@ import { authDiffers } from './auth-state.ts';
 import { capturedLater, laterWarning, newestNotRestorable } from './captured-later.ts';
 import { chains, rangesOf } from './coverage.ts';
 import { chooseDeltas } from './choose-deltas.ts';
+import { pinNames, resolvePin } from './find-pin.ts';
 import { isOfCluster } from './full-origin.ts';
 import { reachedMsOf } from './full-times.ts';
 import type { DeltaEntry, FullEntry, Inventory, LeaseEntry, TimelineInventory } from './inventory.ts';
@@ -22,7 +23,7 @@ export type RestoreTarget =
   | { kind: 'latest'; timeline?: number }
   | { kind: 'revision'; revision: number; timeline?: number }
   | { kind: 'time'; timeMs: number; timeline?: number }
-  /** Exactly this full: the key of its data, or the last part of the key. */
+  /** Exactly this full: the key of its data, or the last part of the key. The name or id of a pin means its state. */
   | { kind: 'snapshot'; key: string };
 
 export interface RestorePlan {
@@ -63,8 +64,9 @@ export interface PlanOptions {
  * @throws EtcdOpsError NO_BACKUP, REVISION_NOT_RESTORABLE, TIME_NOT_RESTORABLE, NEWEST_NOT_RESTORABLE (which name the alternatives),
  * STORE_NOT_FOUND for an unknown snapshot.
  */
-export function planRestore(inventory: Inventory, target: RestoreTarget, options: PlanOptions = {}): RestorePlan {
+export function planRestore(inventory: Inventory, named: RestoreTarget, options: PlanOptions = {}): RestorePlan {
   const usable = without(inventory, options.exclude ?? new Set());
+  const target = resolvePin(usable, named);
   const isFixed = target.kind === 'snapshot';
   const plan = avoidDoubtedObjects(usable, planOf(usable, target, { inventory, ...options }), { isFixed });
   return avoidMarkedObjects(usable, plan, { isFixed });
@@ -237,12 +239,16 @@ function planSnapshot(inventory: Inventory, key: string): RestorePlan {
   if (inventory.timelines.every(({ fulls }) => fulls.length === 0)) throw noBackup(inventory);
   const kind = parseObjectKey(key)?.kind;
   const hint = kind === 'delta' || kind === 'manifest' ? `; it names a ${kind}` : '';
+  const names = pinNames(inventory.retention?.pins ?? []);
   throw new EtcdOpsError('STORE_NOT_FOUND', {
     message: {
-      en: `Cluster ${inventory.cluster} has no full snapshot ${key}${hint}`,
-      zh: `集群 ${inventory.cluster} 没有全量备份 ${key}`,
+      en: `Cluster ${inventory.cluster} has no full snapshot ${key}${hint || ', and no pin of that name'}${names && `; its named pins: ${names}`}`,
+      zh: `集群 ${inventory.cluster} 没有全量备份 ${key}，也没有同名的固定点${names && `；已命名的固定点：${names}`}`,
     },
-    remedy: { en: '`list` shows the fulls; give the key of one.', zh: '`list` 会列出全量备份；请给出其中一个的 key。' },
+    remedy: {
+      en: '`list` shows the keys of the fulls and the names of the pins.',
+      zh: '`list` 会列出全量备份的 key 与固定点的名称。',
+    },
     facts: { key, cluster: inventory.cluster },
   });
 }

@@ -2,6 +2,7 @@ import { holesOf, rangesOf, restorableRanges, type Gap } from './coverage.ts';
 import type { Inventory } from './inventory.ts';
 import type { PromiseRecord } from './promise-record.ts';
 import { subtract, type Span } from './spans.ts';
+import { isLivePin } from './find-pin.ts';
 
 /** A promise has the newest of its spans and fulls up to this number, which keeps it below the maximum size of a document. */
 const ENTRIES_MAX = 4_000;
@@ -12,7 +13,7 @@ const ENTRIES_MAX = 4_000;
  */
 export function gaps(inventory: Inventory, nowMs = Date.now()): Gap[] {
   const pinned = (inventory.retention?.pins ?? [])
-    .filter(({ record: { until } }) => until === undefined || Date.parse(until) > nowMs)
+    .filter(({ record }) => isLivePin(record, nowMs))
     .map(({ record: { timeline, revision } }) => ({ timeline, from: revision, to: revision }));
   const holes = inventory.timelines.flatMap((timeline) => holesOf(timeline, rangesOf(timeline)));
   const known = new Map(holes.map((hole) => [JSON.stringify(spanOf(hole)), hole]));

@@ -24,6 +24,8 @@ export const pinRecordSchema = lazily(() =>
     full: keyField(),
     /** The requested time, if the pin was made for a time. */
     time: timeField().exactOptional(),
+    /** A word for this moment, which no other current pin has. */
+    name: z.string().min(1).max(200).exactOptional(),
     reason: z.string().min(1).max(500),
     createdAt: timeField(),
     /** Expiry of the pin; absent: it stays until it is removed. */

@@ -3,7 +3,7 @@ export { isRepository, oldBucket, oldRepository } from './old-places.ts';
 export { parsePath } from './paths.ts';
 export { describeMistakenFolder, intendedBucket, parsePlace, type Place } from './places.ts';
 export { PROCESSES, SERVICES, type ServiceName } from './service-names.ts';
-export { parseMomentWord, withNewestRevision, type MomentWord } from './times/moment-word.ts';
+export { parseMomentWord, parsePinName, withNewestRevision, type MomentWord } from './times/moment-word.ts';
 export { describeTime, parseTime, type TimeContext, type TypedTime } from './times/parse-time.ts';
 export { TimeError } from './times/time-error.ts';
 export {

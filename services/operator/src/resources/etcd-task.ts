@@ -35,9 +35,9 @@ const keySchema = z.string().min(1).max(4096);
 const wordsSchema = z.array(z.string().min(1).max(253)).min(1).max(100);
 
 const pinIdSchema = textMatching(
-  /^([0-9]{13}-)?[0-9a-f]{8}$/,
-  22,
-  'write the id of a pin, as in status.result.pin of a task',
+  /^(([0-9]{13}-)?[0-9a-f]{8}|[^0-9 /][^ /]*)$/,
+  63,
+  'write the name or the id of a pin, as in status.result.pin of a task',
 );
 
 const MOMENTS = ['revision', 'time', 'beforeDelete', 'beforeDeletePrefix', 'pin'];
@@ -47,7 +47,9 @@ const momentSchema = z
     time: timeSchema.optional().describe('The last revision that is certain to be no later.'),
     beforeDelete: keySchema.optional().describe('The last revision before the newest deletion of this key.'),
     beforeDeletePrefix: keySchema.optional().describe('The same for keys with this prefix.'),
-    pin: pinIdSchema.optional().describe('The revision of this pin, by its id or the last eight digits of that.'),
+    pin: pinIdSchema
+      .optional()
+      .describe('The revision of this pin, by its name, its id or the last eight digits of that.'),
     timeline: revisionSchema.optional().describe('The timeline of the moment. Default: the newest one.'),
   })
   .meta(
@@ -198,6 +200,12 @@ const specSchema = z
     snapshot: z.object({}).optional().describe('Takes a full snapshot now.'),
     pin: z
       .object({
+        name: z
+          .string()
+          .min(1)
+          .max(63)
+          .optional()
+          .describe('A word by which other tasks and commands name this moment.'),
         reason: z.string().min(1).max(500).describe('For those who find the pin later.'),
         at: momentSchema.optional().describe('Default: the present.'),
         until: timeSchema.optional().describe('When the pin expires. Default: never.'),

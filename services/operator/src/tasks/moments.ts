@@ -1,5 +1,5 @@
 import { callApi, flushEvents, planAnswerSchema, type PlanAnswer, type PlanRequest } from '@etcd-ops/bus';
-import { isEtcdOpsError, readRetentionRecords, type PinRecord } from '@etcd-ops/core';
+import { findPin, isEtcdOpsError, readRetentionRecords, type PinRecord } from '@etcd-ops/core';
 import type { Moment } from '../resources/etcd-task.ts';
 import { TaskFailure, type TaskRun } from './task-run.ts';
 
@@ -20,7 +20,7 @@ export async function momentFields(run: TaskRun, { time, pin, ...rest }: Moment 
 }
 
 /**
- * Finds a pin, which protects a revision from retention, by its id or the last part of that.
+ * Finds a pin, which protects a revision from retention, by its name, its id or the last part of that.
  * @throws TaskFailure that names the newest pins.
  */
 export async function fetchPin(run: TaskRun, wanted: string): Promise<PinRecord> {
@@ -28,7 +28,7 @@ export async function fetchPin(run: TaskRun, wanted: string): Promise<PinRecord>
   const { name, store } = run.cluster();
   const { pins } = await readRetentionRecords(await context.openStore(store), name, { signal });
   const records = pins.map(({ record }) => record);
-  const found = records.find(({ id }) => id === wanted || id.endsWith(`-${wanted}`));
+  const found = findPin(pins, wanted);
   if (found !== undefined) return found;
   const newest = records.slice(-PINS_NAMED_MAX).map(({ id, reason }) => `${id} (${reason})`);
   const known = newest.length === 0 ? 'Nothing is pinned.' : `Its newest pins: ${newest.join(', ')}.`;

@@ -5,6 +5,7 @@ import type { TaskRun } from './task-run.ts';
 interface Pin {
   /** Tells the pins of one task apart. */
   purpose: string;
+  name?: string | undefined;
   reason: string;
   timeline: number | undefined;
   revision: number | undefined;
@@ -24,10 +25,10 @@ export async function pinOnce(run: TaskRun, { purpose, until, ...pin }: Pin): Pr
 
 /** Reconciles a `pin` task: resolves its moment to a revision, and pins that. */
 export async function advancePin(run: TaskRun): Promise<undefined> {
-  const { reason, at, until } = run.task.spec.pin!;
+  const { name, reason, at, until } = run.task.spec.pin!;
   const isCurrent = (await storeWaitingChanges(run)) || at !== undefined;
   const { timeline, revision } = await planDespiteLoss(run, await momentFields(run, at));
-  const pin = await pinOnce(run, { purpose: 'pin', reason, timeline, revision, until });
+  const pin = await pinOnce(run, { purpose: 'pin', name, reason, timeline, revision, until });
   const message = `Revision ${pin.revision} of timeline ${pin.timeline} is pinned as ${pin.id}.`;
   const result = { pin: pin.id, timeline: pin.timeline, revision: pin.revision };
   return await run.finish('Succeeded', isCurrent ? message : `${message} ${NOT_THE_PRESENT}`, result);

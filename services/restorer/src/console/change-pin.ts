@@ -9,6 +9,8 @@ import {
   sendWarnings,
 } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
+import { ValueError } from '@etcd-ops/texts';
+import { parsePinName } from '@etcd-ops/texts/parse';
 import { specOf } from '../accept-request.ts';
 
 interface PinContext {
@@ -23,7 +25,7 @@ interface PinContext {
  * @throws EtcdOpsError USAGE; STORE_NOT_FOUND naming the existing pins; errors of planning a restore to this point.
  */
 export async function changePin(request: PinRequest, { context, identities, signal }: PinContext): Promise<PinAnswer> {
-  const { cluster, release, reason, revision, timeline, until, tag } = request;
+  const { cluster, release, name, reason = name, revision, timeline, until, tag } = request;
   const store = await context.openStore(specOf(context, cluster).store);
   if (release !== undefined) {
     const { id, record } = await removePin(store, { cluster, id: release, signal });
@@ -43,6 +45,7 @@ export async function changePin(request: PinRequest, { context, identities, sign
   const onTimeline = timeline === undefined ? {} : { timeline };
   const { record, warnings } = await createPin(store, {
     cluster,
+    name: name && checkedName(name),
     reason,
     nowMs,
     ...(tag === undefined ? {} : { tag }),
@@ -53,6 +56,16 @@ export async function changePin(request: PinRequest, { context, identities, sign
   });
   context.logger.info({ cluster, pin: record.id, revision: record.revision }, 'A restore point was pinned');
   return { id: record.id, ...pinnedPosition(record), ...sendWarnings(warnings) };
+}
+
+function checkedName(name: string): string {
+  try {
+    return parsePinName(name);
+  } catch (error) {
+    if (!(error instanceof ValueError)) throw error;
+    const message = { en: `A pin cannot be named "${name}"`, zh: `固定点不能命名为 "${name}"` };
+    throw new EtcdOpsError('USAGE', { message, remedy: error.said });
+  }
 }
 
 function pinnedPosition(

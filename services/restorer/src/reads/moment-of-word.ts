@@ -25,8 +25,8 @@ function parseWord(typed: string): MomentWord {
 function invalidMomentError(
   typed: string,
   why = {
-    en: 'write a time, a revision, one of a timeline (184467@2), or latest',
-    zh: '请写时间、revision、某条时间线的 revision（184467@2）或 latest',
+    en: 'write a time, a revision, one of a timeline (184467@2), a pin, or latest',
+    zh: '请写时间、revision、某条时间线的 revision（184467@2）、固定点或 latest',
   },
 ): Error {
   return wrongRequest({

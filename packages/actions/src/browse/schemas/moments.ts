@@ -3,13 +3,14 @@ import { keySchema, momentIdSchema, revisionSchema, timeSchema } from './common.
 import { warningsShape } from './warnings-shape.ts';
 
 /**
- * Selects a moment by revision, by time, or as the last one before a deletion. A moment is a cluster's key space at one revision. A
+ * Selects a moment by revision, time or pin, or as the last one before a deletion. A moment is a cluster's key space at one revision. A
  * timeline is one unbroken history of revisions, and a new one begins when the cluster's history diverges, as after a restore.
  */
 export const findMomentQuerySchema = z.object({
   revision: z.coerce.number().int().min(1).exactOptional(),
   timeline: z.coerce.number().int().min(0).exactOptional(),
   time: timeSchema.exactOptional().describe('Selects the last revision that was certainly written by this time'),
+  pin: z.string().min(1).max(200).exactOptional().describe('The name or id of a pin'),
   beforeDelete: z
     .string()
     .min(1)

@@ -54,6 +54,7 @@ export const timelineSchema = z.object({
   pins: z.array(
     pointSchema.extend({
       id: z.string(),
+      name: z.string().exactOptional(),
       reason: z.string(),
       alarm: z
         .object({ deletion: z.string(), time: timeSchema, isUndone: z.boolean().exactOptional() })

@@ -1,5 +1,6 @@
 import {
   gaps,
+  isLivePin,
   planRetention,
   restorableRanges,
   seenMsOf,
@@ -35,9 +36,7 @@ export function describeTimeline(inventory: Inventory, proofs: Proofs, retention
     ...isoTime(timeOf(timeline, revision)),
   });
   const nowMs = Date.now();
-  const pins = (inventory.retention?.pins ?? [])
-    .map(({ record }) => record)
-    .filter(({ until }) => until === undefined || Date.parse(until) > nowMs);
+  const pins = (inventory.retention?.pins ?? []).map(({ record }) => record).filter((pin) => isLivePin(pin, nowMs));
   const leaving =
     retention === undefined ? new Set<string>() : leavingFulls(inventory, proofs, { ...retention, nowMs, pins });
   const lastProven = proofs.provenChains.find(({ record }) => record.timeline === newest?.timeline);
@@ -73,9 +72,10 @@ export function describeTimeline(inventory: Inventory, proofs: Proofs, retention
         ? []
         : [{ timeline, revision: record.startedAtRevision, cause: record.cause, ...isoTime(fulls[0]?.createdAtMs) }],
     ),
-    pins: pins.map(({ id, timeline, revision, reason, deletion, createdAt }) => ({
+    pins: pins.map(({ id, name, timeline, revision, reason, deletion, createdAt }) => ({
       ...pointAt(timeline, revision),
       id,
+      ...(name !== undefined && { name }),
       reason,
       ...(deletion === undefined
         ? {}

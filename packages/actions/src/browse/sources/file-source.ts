@@ -56,11 +56,14 @@ export class FileSource implements ClusterSource {
     return { from, to, writes: none, deletes: none, isEstimated: false, bursts: [] };
   }
 
-  async findMoment({ revision = this.#options.revision, time, beforeDelete }: FindMomentQuery): Promise<Moment> {
+  async findMoment({ revision = this.#options.revision, time, pin, beforeDelete }: FindMomentQuery): Promise<Moment> {
     const { revision: newest, compactRevision, shown } = this.#options;
-    if (time !== undefined || beforeDelete !== undefined) {
+    if ((time ?? pin ?? beforeDelete) !== undefined) {
       throw new EtcdOpsError('USAGE', {
-        message: { en: `${shown} is a file, which records no times`, zh: `${shown} 是单个文件，其中没有记录时间` },
+        message: {
+          en: `${shown} is a file, which records no times or pins`,
+          zh: `${shown} 是单个文件，其中没有记录时间与固定点`,
+        },
         remedy: {
           en: `Name a revision from ${Math.max(1, compactRevision)} to ${newest}.`,
           zh: `请指定 ${Math.max(1, compactRevision)} 到 ${newest} 之间的 revision。`,

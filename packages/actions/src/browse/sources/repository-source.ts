@@ -14,6 +14,7 @@ import {
   type ListingAges,
   type ObjectStore,
   type Proofs,
+  requirePin,
   type RestoreTarget,
   type StoredMoment,
 } from '@etcd-ops/core';
@@ -103,13 +104,19 @@ export class RepositorySource implements ClusterSource {
     return await this.#withInventory(ASKED, (inventory) => this.#findIn(inventory, query));
   }
 
-  async #findIn(inventory: Inventory, { revision, time, beforeDelete, timeline }: FindMomentQuery): Promise<Moment> {
+  async #findIn(
+    inventory: Inventory,
+    { revision, time, pin, beforeDelete, timeline }: FindMomentQuery,
+  ): Promise<Moment> {
     const { store, identities } = this.#options;
     const only = timeline === undefined ? {} : { timeline };
-    const deletion = await findBeforeDelete(store, inventory, { prefix: beforeDelete, timeline }, { identities });
+    const named =
+      pin === undefined
+        ? await findBeforeDelete(store, inventory, { prefix: beforeDelete, timeline }, { identities })
+        : requirePin(inventory.retention?.pins ?? [], pin);
     const target: RestoreTarget =
-      deletion !== undefined
-        ? { kind: 'revision', revision: deletion.revision, timeline: deletion.timeline }
+      named !== undefined
+        ? { kind: 'revision', revision: named.revision, timeline: named.timeline }
         : revision !== undefined
           ? { kind: 'revision', revision, ...only }
           : time !== undefined

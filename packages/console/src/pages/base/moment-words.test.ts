@@ -24,6 +24,7 @@ test.each([
   ['48,210,377', { kind: 'revision', revision: 48_210_377 }],
   [' 48210377@2 ', { kind: 'revision', revision: 48_210_377, timeline: 2 }],
   ['before delete /registry/pods/shop/', { kind: 'beforeDelete', prefix: '/registry/pods/shop/' }],
+  ['before-upgrade', { kind: 'snapshot', key: 'before-upgrade' }],
   ['删除前/config/', { kind: 'beforeDelete', prefix: '/config/' }],
 ])('reads %s', (typed, meant) => expect(parseMoment(typed, context)).toEqual({ words: meant }));
 

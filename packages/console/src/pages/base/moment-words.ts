@@ -5,6 +5,7 @@ import { parseMomentWord, TimeError, withNewestRevision } from '@etcd-ops/texts/
 export type MomentWords =
   | { kind: 'time'; timeMs: number }
   | { kind: 'revision'; revision: number; timeline?: number }
+  | { kind: 'snapshot'; key: string }
   | { kind: 'beforeDelete'; prefix: string };
 
 export interface TypedMoment {
@@ -20,14 +21,14 @@ interface Context {
   revision?: number | undefined;
 }
 
-/** Parses a time or a revision as the commands do, or `before delete` (`删除前`) and a prefix. Times without a zone are in the reader's zone. */
+/** Parses a time, a revision or a pin as the commands do, or `before delete` (`删除前`) and a prefix. Times without a zone are in the reader's zone. */
 export function parseMoment(typed: string, { nowMs, language, revision = 0 }: Context): TypedMoment {
   const prefix = /^(?:before[ -]delete\s+|删除前\s*)(\S.*)$/i.exec(typed.trim())?.[1];
   if (prefix !== undefined) return { words: { kind: 'beforeDelete', prefix } };
   try {
     // A large number may be a revision or a Unix time. The newest revision is unknown here, so twice the known one serves as the limit.
     const word = withNewestRevision(parseMomentWord(typed, { nowMs }), 2 * revision);
-    if (word.kind === 'revision') return { words: word };
+    if (word.kind === 'revision' || word.kind === 'snapshot') return { words: word };
     if (word.kind === 'live') return {};
     return { words: { kind: 'time', timeMs: word.kind === 'time' ? word.timeMs : nowMs } };
   } catch (error) {

@@ -20,11 +20,13 @@ export function Pins(props: { cluster: string; timeline: Timeline; moment: Momen
   const queries = useQueryClient();
   const { isLimited, note, noteId } = useRoleLimit('operate', cluster);
   const [reason, setReason] = useState('');
+  const [name, setName] = useState('');
   const change = useMutation({
     mutationFn: async (order: { path: string; body?: object; method?: string }) =>
       await ask(clusterPath(cluster, order.path), {}, order.body, order.method),
     onSuccess: async () => {
       setReason('');
+      setName('');
       await queries.invalidateQueries({ queryKey: ['timeline', cluster] });
     },
   });
@@ -32,7 +34,10 @@ export function Pins(props: { cluster: string; timeline: Timeline; moment: Momen
     event.preventDefault();
     if (moment === undefined) return;
     const { revision, timeline: of } = moment;
-    change.mutate({ path: 'pins', body: { revision, timeline: of, reason } });
+    change.mutate({
+      path: 'pins',
+      body: { revision, timeline: of, reason: reason || name, ...(name !== '' && { name }) },
+    });
   };
   return (
     <section aria-labelledby="pins">
@@ -62,7 +67,13 @@ export function Pins(props: { cluster: string; timeline: Timeline; moment: Momen
       ) : (
         <form className="pin-form" onSubmit={pin}>
           <input
-            required
+            aria-label={texts.pinName}
+            placeholder={texts.pinName}
+            value={name}
+            onChange={({ target }) => setName(target.value)}
+          />
+          <input
+            required={name === ''}
             maxLength={1_000}
             aria-label={texts.pinReason}
             placeholder={texts.pinReason}

@@ -50,6 +50,7 @@ export function OtherMoment(props: { label: string; shown: Moment | undefined; f
 export function queryOf(words: MomentWords): FindMomentQuery {
   if (words.kind === 'time') return { time: new Date(words.timeMs).toISOString() };
   if (words.kind === 'beforeDelete') return { beforeDelete: words.prefix };
+  if (words.kind === 'snapshot') return { pin: words.key };
   const { revision, timeline } = words;
   return timeline === undefined ? { revision } : { revision, timeline };
 }

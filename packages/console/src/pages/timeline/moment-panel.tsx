@@ -191,5 +191,6 @@ function MomentField(props: { moment: Moment | undefined; choice: Choice; hasTim
 function describeTypedMoment(words: MomentWords, { understood }: Texts, language: 'en' | 'zh'): string {
   if (words.kind === 'time') return `${understood.time} ${zonedTime(words.timeMs, language)}`;
   if (words.kind === 'revision') return `${understood.revision} ${words.revision.toLocaleString(language)}`;
+  if (words.kind === 'snapshot') return `${understood.pin} ${words.key}`;
   return `${understood.beforeDelete} ${words.prefix}`;
 }

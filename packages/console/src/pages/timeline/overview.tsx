@@ -121,8 +121,10 @@ function Signs(props: {
 }
 
 /** Returns the label of a pin. That of an alarm is translated, because its stored reason is in English. */
-export function pinWords({ reason, alarm }: Timeline['pins'][number], texts: Texts): string {
-  return alarm === undefined ? readable(reason) : texts.alarmPin(alarm.deletion);
+export function pinWords({ reason, name = reason, alarm }: Timeline['pins'][number], texts: Texts): string {
+  return alarm === undefined
+    ? readable(name === reason ? name : `${name} (${reason})`)
+    : texts.alarmPin(alarm.deletion);
 }
 
 function signsOf({ pins, forks, gaps }: Timeline, texts: Texts): [Sign, string, Point][] {

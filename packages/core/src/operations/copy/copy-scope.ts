@@ -48,7 +48,7 @@ export function scopeOfCopy(inventory: Inventory, scope: CopyScope): CopiedTimel
       return chainOf(timelines, full.key);
     }
     case 'snapshot':
-      return chainOf(timelines, scope.key);
+      return chainOf(timelines, planRestore(inventory, scope).full.key);
     case 'since':
       return since(timelines, scope.timeMs);
   }

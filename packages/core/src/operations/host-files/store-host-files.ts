@@ -11,6 +11,7 @@ import { planRestoreFrom } from '../../repository/resolve-time.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { packHostFiles, unpackHostFiles } from './archive.ts';
 import { HOST_FILES_BYTES_MAX, type HostFile } from './host-file.ts';
+import { resolvePin } from '../../repository/find-pin.ts';
 
 /** Compression and encryption may add a little to files that do not compress. */
 const STORED_BYTES_MAX = 2 * HOST_FILES_BYTES_MAX;
@@ -79,8 +80,9 @@ export async function completeHostFiles(store: ObjectStore, { timelines }: Inven
 export async function findHostFiles(
   store: ObjectStore,
   inventory: Inventory,
-  { host, target, identities }: { host: string; target: RestoreTarget; identities?: Identities | undefined },
+  { host, target: named, identities }: { host: string; target: RestoreTarget; identities?: Identities | undefined },
 ): Promise<HostFilesEntry> {
+  const target = resolvePin(inventory, named);
   const newest = chooseHostFiles(inventory, host, target);
   if (target.kind !== 'revision') return newest;
   const plan = await planRestoreFrom(store, inventory, target, { identities }).catch((error: unknown) => {

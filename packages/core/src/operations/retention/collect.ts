@@ -25,6 +25,7 @@ import type { RetentionPolicy } from './policy.ts';
 import { readLocks } from './read-locks.ts';
 import { stageRemoval, type RemovalStage } from './stage-removal.ts';
 import { supersededPins } from './superseded-pins.ts';
+import { isLivePin } from '../../repository/find-pin.ts';
 
 export interface CollectionOptions {
   store: ObjectStore;
@@ -92,7 +93,7 @@ export function livePins(records: RetentionRecords, nowMs: number): StoredRecord
       },
     });
   }
-  return records.pins.filter(({ record }) => record.until === undefined || Date.parse(record.until) > nowMs);
+  return records.pins.filter(({ record }) => isLivePin(record, nowMs));
 }
 
 export function recordsOf({ retention }: Inventory): RetentionRecords {

@@ -476,3 +476,36 @@ describe('pins', () => {
     expect(await revisions()).toEqual(KEPT);
   });
 });
+
+describe('the name of a pin', () => {
+  const pin = (revision: number, more = {}) =>
+    createPin(store, {
+      cluster: 'prod',
+      target: { kind: 'revision', revision },
+      name: 'a',
+      reason: 'a',
+      nowMs: Date.now(),
+      ...more,
+    });
+  const planned = async () => planRestore(await readInventory(store, 'prod'), { kind: 'snapshot', key: 'a' });
+
+  test('is never given twice at once', async () => {
+    const made = (await Promise.allSettled([pin(12), pin(22)])).filter(({ status }) => status === 'fulfilled');
+    expect(made.length).toBeLessThan(2);
+    expect((await readRetentionRecords(store, 'prod')).pins).toHaveLength(made.length);
+  });
+
+  test('is free again after its pin has expired', async () => {
+    await pin(12, { nowMs: 1_000, untilMs: 2_000 });
+    await pin(22);
+    expect((await planned()).revision).toBe(22);
+  });
+
+  test('means the pinned full beside a later one of its revision, and the revision without that full', async () => {
+    const { full } = (await pin(20)).record;
+    await putFull(store, { revision: 20, createdAtMs: minute(25) });
+    expect((await planned()).full.key).toBe(full);
+    await store.delete([full]);
+    expect((await planned()).revision).toBe(20);
+  });
+});

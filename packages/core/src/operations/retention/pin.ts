@@ -14,14 +14,18 @@ import { encodePin, type PinRecord } from '../../repository/retention-records.ts
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { holdObjects } from './hold.ts';
 import { Warning } from '../../base/warnings.ts';
+import { pollUntil } from '../../base/waiting.ts';
+import { findPin, isLivePin, pinsNamed } from '../../repository/find-pin.ts';
 
 const SINGLE_CHECKS_MAX = 4 * READS_AHEAD;
+const RIVAL_WAIT = { everyMs: 100, timeoutMs: 3_000 };
 
 export interface PinOptions {
   /** A recent listing, if the caller has one. */
   inventory?: Inventory | undefined;
   cluster: string;
   target: RestoreTarget;
+  name?: string | undefined;
   /** Explains the pin to later readers. */
   reason: string;
   /** When the pin expires; absent: never. */
@@ -53,6 +57,7 @@ export interface CreatedPin {
 export async function createPin(store: ObjectStore, options: PinOptions): Promise<CreatedPin> {
   const { cluster, target, reason, untilMs, nowMs, endedBy, deletion, identities, signal } = options;
   const inventory = options.inventory ?? (await readInventory(store, cluster, { signal }));
+  await requireFreeName(store, options);
   const planned = await planRestoreFrom(store, inventory, target, { identities, signal });
   const { timeline, revision, full } = planned;
   await using _ = await holdObjects(store, {
@@ -70,6 +75,7 @@ export async function createPin(store: ObjectStore, options: PinOptions): Promis
     revision,
     full: full.key,
     ...(target.kind === 'time' ? { time: new Date(target.timeMs).toISOString() } : {}),
+    ...(options.name !== undefined && { name: options.name }),
     reason,
     createdAt: new Date(nowMs).toISOString(),
     ...(untilMs === undefined ? {} : { until: new Date(untilMs).toISOString() }),
@@ -80,6 +86,7 @@ export async function createPin(store: ObjectStore, options: PinOptions): Promis
   const key = retentionRecordKey({ kind: 'pin', cluster, id });
   await store.put(key, encodePin(record));
   try {
+    await requireFreeName(store, options, id);
     // A mark outlasts its objects, so an object that is not marked first and exists afterwards is safe.
     const { marks } = await readRetentionRecords(store, cluster, { kinds: ['mark'], signal });
     const markedNow = new Set(marks.flatMap(markedKeys));
@@ -93,6 +100,37 @@ export async function createPin(store: ObjectStore, options: PinOptions): Promis
     await endRecord(store, key).catch(() => undefined);
     throw error;
   }
+}
+
+/**
+ * Makes sure that no other current pin has the name. Of two pins that are stored at once, at least one sees the other. The later one then
+ * withdraws, and the earlier one waits for that.
+ * @throws EtcdOpsError USAGE
+ */
+export async function requireFreeName(
+  store: ObjectStore,
+  { cluster, name, nowMs, signal }: Pick<PinOptions, 'cluster' | 'name' | 'nowMs' | 'signal'>,
+  ownId?: string,
+): Promise<void> {
+  if (name === undefined) return;
+  let rival: PinRecord | undefined;
+  const isDecided = async (): Promise<boolean> => {
+    const { pins } = await readRetentionRecords(store, cluster, { kinds: ['pin'], signal });
+    rival = pinsNamed(pins, name).find((pin) => pin.id !== ownId && isLivePin(pin, nowMs));
+    return rival === undefined || ownId === undefined || rival.id < ownId;
+  };
+  await pollUntil(isDecided, { ...RIVAL_WAIT, signal });
+  if (rival === undefined) return;
+  throw new EtcdOpsError('USAGE', {
+    message: {
+      en: `The name ${name} has belonged to revision ${rival.revision} since ${rival.createdAt}`,
+      zh: `名称 ${name} 自 ${rival.createdAt} 起已用于 revision ${rival.revision}`,
+    },
+    remedy: (say) => ({
+      en: `Choose another name, or release this one with ${say.command('unpin', name)}.`,
+      zh: `请换一个名称，或用 ${say.command('unpin', name)} 释放该名称。`,
+    }),
+  });
 }
 
 /** Plans the same revision with the objects that still exist: those of the first plan may have been removed while the pin was written. */
@@ -117,7 +155,7 @@ async function isStored(store: ObjectStore, plan: RestorePlan, signal: AbortSign
 }
 
 /**
- * Removes a pin. `id`: complete, or its last part.
+ * Removes a pin by its name, its id, or the last part of that.
  * @returns the record; undefined when it could not be read.
  * @throws EtcdOpsError STORE_NOT_FOUND naming the existing pins.
  */
@@ -128,9 +166,13 @@ export async function removePin(
   const { pins, damaged } = await readRetentionRecords(store, cluster, { kinds: ['pin'], signal });
   const keys = [...pins.map(({ key }) => key), ...damaged.filter(({ kind }) => kind === 'pin').map(({ key }) => key)];
   const idOf = (key: string): string => key.slice(key.lastIndexOf('/') + 1, -'.json'.length);
-  const found = keys.filter((key) => idOf(key) === id || idOf(key).endsWith(`-${id}`));
+  const named = findPin(
+    pins.filter(({ record }) => record.name !== undefined),
+    id,
+  );
+  const found = keys.filter((key) => idOf(key) === (named?.id ?? id) || idOf(key).endsWith(`-${id}`));
   if (found.length !== 1) {
-    const known = keys.map(idOf).join(', ');
+    const known = keys.map((key) => pins.find((pin) => pin.key === key)?.record.name ?? idOf(key)).join(', ');
     throw new EtcdOpsError('STORE_NOT_FOUND', {
       message: {
         en: `Cluster ${cluster} has no pin ${id}${known === '' ? '; nothing is pinned' : `; its pins: ${known}`}`,

@@ -8,6 +8,7 @@ import { findOverlaps } from '../../repository/overlaps.ts';
 import { planRestore } from '../../repository/plan-restore.ts';
 import type { LeaseEntry } from '../../repository/inventory.ts';
 import type { RevisionSpan } from './edge-span.ts';
+import { resolvePin } from '../../repository/find-pin.ts';
 
 /** What to verify: everything; a full with the deltas after it; or the objects for one revision. */
 export type VerifyScope =
@@ -38,7 +39,8 @@ export interface Scoped {
  * compare its hash with a later one from the cluster. A derived full, which was computed from other backups, cannot supply that hash.
  * @throws EtcdOpsError NO_BACKUP, REVISION_NOT_RESTORABLE, STORE_NOT_FOUND for an unknown snapshot.
  */
-export function scopeOf(inventory: Inventory, scope: VerifyScope): Scoped {
+export function scopeOf(inventory: Inventory, named: VerifyScope): Scoped {
+  const scope = resolvePin(inventory, named);
   switch (scope.kind) {
     case 'all':
       return allOf(inventory, scope.timeline);

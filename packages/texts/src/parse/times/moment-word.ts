@@ -1,3 +1,4 @@
+import { ValueError } from '../../usage-error.ts';
 import { parseTime, type TimeContext, type TypedTime } from './parse-time.ts';
 import { TimeError } from './time-error.ts';
 import { DAY_MS } from './zones.ts';
@@ -6,6 +7,8 @@ import { DAY_MS } from './zones.ts';
 export type MomentWord =
   | { kind: 'live' }
   | { kind: 'latest' }
+  /** The name or id of a pin, which only the repository can confirm. */
+  | { kind: 'snapshot'; key: string }
   | ({ kind: 'time' } & TypedTime)
   | {
       kind: 'revision';
@@ -16,11 +19,14 @@ export type MomentWord =
     };
 
 const REVISION = /^(\d+|\d{1,3}(?:,\d{3})+)(?:@t?(\d{1,8}))?$/;
+const PIN_NAME = /^\p{L}[\p{L}\p{M}\p{N}._-]*$/u;
+const PIN_NAME_LENGTH_MAX = 63;
+const PIN_ID = /^(?:\d{13}-)?[0-9a-f]{8}$/i;
 /** No backup of etcd 3 is older. */
 const UNIX_MS_MIN = Date.UTC(2016, 0, 1);
 
 /**
- * Parses `live`, `latest`, a revision, a revision with its timeline (`184467@2`), or a time.
+ * Parses `live`, `latest`, a revision, a revision with its timeline (`184467@2`), a time, or else a pin.
  * @throws TimeError
  */
 export function parseMomentWord(typed: string, context: TimeContext): MomentWord {
@@ -29,10 +35,47 @@ export function parseMomentWord(typed: string, context: TimeContext): MomentWord
   if (lower === 'live' || lower === 'latest') return { kind: lower };
   const [, digits, timeline] = REVISION.exec(word) ?? [];
   const revision = Number(digits?.replaceAll(',', ''));
-  if (!Number.isSafeInteger(revision)) return { kind: 'time', ...parseTime(word, context) };
+  if (!Number.isSafeInteger(revision)) return timeOrPin(word, context);
   if (timeline !== undefined) return { kind: 'revision', revision, timeline: Number(timeline) };
   const unixTime = plausibleTime(word, context);
   return unixTime === undefined ? { kind: 'revision', revision } : { kind: 'revision', revision, unixTime };
+}
+
+function timeOrPin(word: string, context: TimeContext): MomentWord {
+  try {
+    return { kind: 'time', ...parseTime(word, context) };
+  } catch (error) {
+    const isPin = error instanceof TimeError && (PIN_ID.test(word) || (!error.isTimeLike && isName(word)));
+    if (isPin) return { kind: 'snapshot', key: word };
+    throw error;
+  }
+}
+
+function isName(word: string): boolean {
+  return word.length <= PIN_NAME_LENGTH_MAX && PIN_NAME.test(word);
+}
+
+/**
+ * Parses the name for a new pin. A word that has another meaning as a moment is refused, so a name never changes what a command does.
+ * @throws ValueError
+ */
+export function parsePinName(typed: string): string {
+  const name = typed.normalize('NFKC').trim();
+  if (!isName(name)) {
+    throw new ValueError({
+      en: `A name begins with a letter, and has up to ${PIN_NAME_LENGTH_MAX} letters, digits, dots, dashes and underscores, such as before-3.6.`,
+      zh: `名称以字母或汉字开头，最多 ${PIN_NAME_LENGTH_MAX} 个字母、汉字、数字、点、横线或下划线，如 before-3.6。`,
+    });
+  }
+  try {
+    if (!PIN_ID.test(name) && parseMomentWord(name, { nowMs: Date.now() }).kind === 'snapshot') return name;
+  } catch (error) {
+    if (!(error instanceof TimeError)) throw error;
+  }
+  throw new ValueError({
+    en: 'That reads as a time, an id, latest or live. Choose another name, such as before-upgrade.',
+    zh: '它会被理解为时间、id、latest 或 live。请换一个名称，如 before-upgrade。',
+  });
 }
 
 /** Resolves an ambiguous number: it is a revision if the cluster has reached it, and a Unix time otherwise. */

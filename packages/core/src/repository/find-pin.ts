@@ -1,0 +1,81 @@
+import { EtcdOpsError } from '../base/errors.ts';
+import type { Inventory } from './inventory.ts';
+import { unusableObjects } from './proof-doubts.ts';
+import type { PinRecord } from './retention-records.ts';
+
+const NAMES_SHOWN_MAX = 10;
+
+type Pins = readonly { record: PinRecord }[];
+type PinnedTarget = { kind: 'snapshot'; key: string } | { kind: 'revision'; revision: number; timeline: number };
+
+export function isLivePin({ until }: PinRecord, nowMs: number): boolean {
+  return until === undefined || Date.parse(until) > nowMs;
+}
+
+/** Returns the pins that a word names: by their name in any case, their id, or the last part of that. */
+export function pinsNamed(pins: Pins, word: string): PinRecord[] {
+  const wanted = word.normalize('NFKC').trim().toLowerCase();
+  return pins
+    .map(({ record }) => record)
+    .filter(({ id, name }) => name?.toLowerCase() === wanted || id === wanted || id.endsWith(`-${wanted}`));
+}
+
+/**
+ * Finds the pin that a word names. An expired pin counts until it is removed, unless another one has taken its name.
+ * @throws EtcdOpsError USAGE if several pins match, as after two repositories were copied into one.
+ */
+export function findPin(pins: Pins, word: string, nowMs = Date.now()): PinRecord | undefined {
+  const named = pinsNamed(pins, word);
+  const live = named.filter((pin) => isLivePin(pin, nowMs));
+  if (live.length <= 1) return live[0] ?? named.at(-1);
+  const choices = live.map(({ id, revision, timeline }) => `${id} (${revision}@${timeline})`).join(', ');
+  throw new EtcdOpsError('USAGE', {
+    message: { en: `${word} names several pins: ${choices}`, zh: `${word} 对应多个固定点：${choices}` },
+    remedy: { en: 'Give the id of one instead.', zh: '请改用其中一个的 id。' },
+  });
+}
+
+/**
+ * Finds the pin that was typed in the place of a time or a revision.
+ * @throws EtcdOpsError USAGE with the names that exist.
+ */
+export function requirePin(pins: Pins, word: string): PinRecord {
+  const pin = findPin(pins, word);
+  if (pin !== undefined) return pin;
+  const names = pinNames(pins);
+  throw new EtcdOpsError('USAGE', {
+    message: { en: `"${word}" is not a moment`, zh: `"${word}" 不是一个时刻` },
+    remedy: {
+      en: `Write a time (10m, "yesterday 14:00"), a revision (184467), latest, or the name of a pin (${names || 'none has one'}).`,
+      zh: `请写时间（10分钟前、“昨天 14:00”）、revision（184467）、latest 或固定点的名称（${names || '目前没有'}）。`,
+    },
+  });
+}
+
+/** Lists the newest names for a message. */
+export function pinNames(pins: Pins): string {
+  return pins
+    .flatMap(({ record }) => record.name ?? [])
+    .slice(-NAMES_SHOWN_MAX)
+    .join(', ');
+}
+
+/**
+ * Replaces a `snapshot` that names a pin with the pinned state, and returns any other target as it is. A pinned full is preferred to its
+ * revision, because users and roles change without a new revision, so a later full of that revision may have others.
+ */
+export function resolvePin<Target extends { kind: string; key?: string }>(
+  inventory: Inventory,
+  target: Target,
+): Target | PinnedTarget {
+  const pin = target.kind === 'snapshot' ? findPin(inventory.retention?.pins ?? [], target.key ?? '') : undefined;
+  if (pin === undefined) return target;
+  const fulls = inventory.timelines.flatMap((timeline) => timeline.fulls);
+  // A forged name must not take the place of a full.
+  if (fulls.some(({ key }) => key === target.key || key.endsWith(`/${target.key}`))) return target;
+  const { revision, timeline, full: key } = pin;
+  const isFull = fulls.some((full) => full.key === key && full.revision === revision);
+  return isFull && !unusableObjects(inventory).has(key)
+    ? { kind: 'snapshot', key }
+    : { kind: 'revision', revision, timeline };
+}
