@@ -1,5 +1,6 @@
 import { isCommand, loadCommand } from './commands/load-command.ts';
 import { languageOf, localize, shortened, visible, type LocalizedText } from '@etcd-ops/texts';
+import { setCurrentCall } from './options/current-call.ts';
 import type { Command } from './options/define-command.ts';
 import { respell } from './options/etcdctl-spelling.ts';
 import { readCommandLine, type CommandLine } from './command-line/command-line.ts';
@@ -56,6 +57,7 @@ async function dispatch(args: readonly string[], context: ProgramContext): Promi
   if (line.kind === 'help') {
     return await printHelp([first, line.detail === 'all' ? '--help-all' : (line.action ?? '--help')], context);
   }
+  setCurrentCall({ ...line, command: command.name });
   const said = note === undefined ? [] : [localize(note, languageOf(context.environment))];
   const mask = secretMask(args, context.environment);
   for (const message of [...said, ...line.notes]) context.stderr.write(`etcd-ops: ${visible(mask(message))}\n`);

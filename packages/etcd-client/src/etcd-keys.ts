@@ -238,10 +238,10 @@ function explainFull(error: unknown): unknown {
   if (!isEtcdOpsError(error) || !NO_SPACE.test(error.message)) return error;
   return new EtcdOpsError('LIMIT_EXCEEDED', {
     message: 'etcd takes no writes: its database is full (alarm NOSPACE)',
-    remedy: {
-      en: 'Make room with `etcd-ops recover space`, and run the same command again.',
-      zh: '请用 `etcd-ops recover space` 腾出空间，然后再次执行同一命令。',
-    },
+    remedy: (say) => ({
+      en: `Make room with ${say.command('recover', 'space')}, and run the same command again.`,
+      zh: `请用 ${say.command('recover', 'space')} 腾出空间，然后再次执行同一命令。`,
+    }),
     cause: error,
   });
 }

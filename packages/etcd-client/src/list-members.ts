@@ -19,10 +19,10 @@ export async function listMembers(
       en: `${endpoint} is a gRPC proxy, which does not list the members`,
       zh: `${endpoint} 是 gRPC 代理，它不会列出成员`,
     },
-    remedy: {
-      en: 'Give the client URL of a member with --endpoints.',
+    remedy: (say) => ({
+      en: `Give the client URL of a member with ${say.option('endpoints')}.`,
       zh: '请用 --endpoints 给出某个成员的客户端 URL。',
-    },
+    }),
     facts: { endpoint },
   });
 }

@@ -1,4 +1,5 @@
-import type { SentWarnings, Warning, WarningFacts, WarningId } from '@etcd-ops/core';
+import type { SentWarnings, Warning, WarningFacts, WarningId, Surface } from '@etcd-ops/core';
+import { PLAIN_SURFACE } from '@etcd-ops/core/remedy';
 import { plainRangeZh } from './counts.ts';
 import type { Language, LocalizedText } from './language.ts';
 
@@ -27,7 +28,7 @@ const quotaOf = ({ quotaBytes, isQuotaAssumed }: WarningFacts<'historyOverQuota'
 const WITHOUT_LOG =
   '如果该 etcd 是被强制终止的，最后时刻的写入只存在于日志中，此处没有。要找回它们，请复制整个 `member` 目录（单独的 --wal-dir 放到 `member/wal`），再从其中的 `member/snap/db` 恢复。';
 
-const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>) => string } = {
+const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>, say: Surface) => string } = {
   markedForRemoval: ({ count, key }) =>
     `所需的对象中有 ${count} 个已标记为待删除，包括 ${key}：如需保留该 revision，请用 pin 固定。`,
   onlyPrefixes: ({ prefixes, count }) =>
@@ -41,16 +42,16 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>) => st
     `存疑：该计划需要 ${objects(facts)}，但它未通过验证（${facts.reason}）。详见 \`verify --prove\`。`,
   moreCaptured: (facts) =>
     `备份中还有更新的内容：${later(facts)}${facts.unusable === '' ? '' : `：${facts.unusable}`}。`,
-  newerHidden: ({ timeline, revision }) =>
-    `还有更新的备份：bucket 的历史版本中，已被删除的备份到达时间线 ${timeline} 的 revision ${revision}。读取方法见 \`etcd-ops check\`。`,
-  changesNotStored: ({ timeline, revision, captured, reason }) => {
+  newerHidden: ({ timeline, revision }, say) =>
+    `还有更新的备份：bucket 的历史版本中，已被删除的备份到达时间线 ${timeline} 的 revision ${revision}。读取方法见 ${say.command('check')}。`,
+  changesNotStored: ({ timeline, revision, captured, reason }, say) => {
     const missing =
       captured === undefined
         ? `可能缺少最新的变更：revision ${revision} 之后捕获的内容`
         : captured.timeline === timeline
           ? `缺少最新的变更：revision ${revision + 1} 至 ${captured.revision} 已被捕获，但`
           : `缺少最新的变更：时间线 ${captured.timeline} 已捕获到 revision ${captured.revision}，但`;
-    return `${missing}尚未写入存储（${reason}）。要取回它们，请保留 NATS 的数据，排除 \`etcd-ops status\` 报告的 uploader 或存储故障，然后重新执行。`;
+    return `${missing}尚未写入存储（${reason}）。要取回它们，请保留 NATS 的数据，排除 ${say.command('status')} 报告的 uploader 或存储故障，然后重新执行。`;
   },
   versionsNotSeen: ({ code }) => `无法确定是否有更新的备份被删除：未能列出 bucket 的版本（${code}）。`,
   revisionInOtherTimelines: ({ others, revision, timeline }) =>
@@ -131,13 +132,13 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>) => st
     `对应的全量备份 ${full} ${bytes === undefined ? '不存在' : `大小不符：${bytes} 字节`}。`,
 };
 
-function chinese({ id, facts }: { id: string; facts: object }): string | undefined {
+function chinese({ id, facts }: { id: string; facts: object }, say = PLAIN_SURFACE): string | undefined {
   if (!Object.hasOwn(WARNINGS_ZH, id)) return undefined;
-  return (WARNINGS_ZH[id as WarningId] as (facts: object) => string)(facts);
+  return (WARNINGS_ZH[id as WarningId] as (facts: object, say: Surface) => string)(facts, say);
 }
 
-export function warningTexts(warning: Warning): LocalizedText {
-  return { en: warning.text, zh: chinese(warning) ?? warning.text };
+export function warningTexts(warning: Warning, say = PLAIN_SURFACE): LocalizedText {
+  return { en: warning.textOn(say), zh: chinese(warning, say) ?? warning.text };
 }
 
 /** Translates the warnings of an answer. Those of an older service have no ids, and a newer one may have others: they stay English. */

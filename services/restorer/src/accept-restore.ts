@@ -15,7 +15,7 @@ import { MEMBERS_MS_MAX, preflightRestore } from './preflight-restore.ts';
 import type { ProgressMemory } from './progress-memory.ts';
 import { isPending, readJob } from './read-job.ts';
 import { digestOfRequest, findFirstJob } from './repeated-restore.ts';
-import { errorOfFailure, withFieldNames } from './request-errors.ts';
+import { errorOfFailure, REQUEST_SURFACE } from './request-errors.ts';
 import { needsRecordedMembers } from './request-members.ts';
 import { findSharedTargets } from './shared-targets.ts';
 
@@ -152,9 +152,6 @@ function describeFailure(failure: Failure): NonNullable<RestoreAnswer['error']> 
     };
   }
   const error = errorOfFailure(failure);
-  return {
-    code,
-    message: withFieldNames(message),
-    ...(error.code === code && { remedy: withFieldNames(error.remedy) }),
-  };
+  const texts = error.textsOn(REQUEST_SURFACE);
+  return { code, message: texts.message, ...(error.code === code && { remedy: texts.remedy }) };
 }

@@ -1,5 +1,12 @@
 import { type Failure, restoreRequestSchema } from '@etcd-ops/bus';
-import { ERROR_CODES, type ErrorCode, EtcdOpsError, type LocalizedText } from '@etcd-ops/core';
+import {
+  ERROR_CODES,
+  type ErrorCode,
+  EtcdOpsError,
+  type LocalizedText,
+  PLAIN_SURFACE,
+  type Surface,
+} from '@etcd-ops/core';
 
 const REMEDY = {
   en: 'docs/internals/MESSAGES.md lists the fields of each request.',
@@ -18,16 +25,12 @@ export function errorOfFailure({ code, ...details }: Failure): EtcdOpsError {
   });
 }
 
-/** Rewrites the flags in a text of the command as fields of a request: `--timeline 2` becomes `"timeline":2`. */
-export function withFieldNames(text: string): string {
-  return text.replaceAll(
-    /`[^`]*`|(?<![^\s(])--([a-z-]+)(?: (\d+)\b)?/g,
-    (flag, name: string | undefined, value: string | undefined) => {
-      // A quoted command keeps its flags.
-      if (name === undefined) return flag;
-      const field = name.replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase());
-      if (!Object.hasOwn(restoreRequestSchema.shape, field)) return flag;
-      return value === undefined ? `"${field}"` : `"${field}":${value}`;
-    },
-  );
-}
+/** Writes options as the fields of a request to restore, such as `"timeline":2`. One that has no field stays a flag. */
+export const REQUEST_SURFACE: Surface = {
+  command: PLAIN_SURFACE.command,
+  option(name, value) {
+    const field = name.replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase());
+    if (!Object.hasOwn(restoreRequestSchema.shape, field)) return PLAIN_SURFACE.option(name, value);
+    return value === undefined ? `"${field}"` : `"${field}":${JSON.stringify(value)}`;
+  },
+};

@@ -21,7 +21,7 @@ import {
   refuseOccupiedMember,
   type Warning,
 } from '@etcd-ops/core';
-import { usage, withFieldNames } from './request-errors.ts';
+import { REQUEST_SURFACE, usage } from './request-errors.ts';
 import { assertBelowRoots } from './restore-roots.ts';
 
 export const SNAPSHOT_NAME = 'snapshot.db';
@@ -88,13 +88,13 @@ export async function planTask(
   // A snapshot file gets its members when it is restored.
   const others = isFile ? [] : otherMembersWarnings(planned, members, chosen, asFields);
   const { starts = [], notes = [] } =
-    task.startFiles === undefined ? {} : await planRestoredStarts(planned, members, task);
+    task.startFiles === undefined ? {} : await planRestoredStarts(planned, members, task, REQUEST_SURFACE);
   return {
     members,
     warnings: [...sameRevisionWarnings(planned, members, asFields), ...others],
     hasOtherMembers: others.length > 0,
     startTexts: starts.map((start) => renderStartFiles(start, task.etcdImage)),
-    startNotes: notes.map(({ en }) => withFieldNames(en)),
+    startNotes: notes.map(({ en }) => en),
   };
 }
 

@@ -105,10 +105,10 @@ async function findMajorityEndpoints(
   if (endpoints.length === 0) {
     throw new EtcdOpsError('PROOF_FAILED', {
       message: `No backup is taken, because the members hold different data (${reason}), and only ${majority.endpoints.join(', ')} lead to the majority`,
-      remedy: {
-        en: 'Add them to --endpoints, and run `etcd-ops members`: it names the command that repairs the cluster.',
-        zh: '请把它们加入 --endpoints，并运行 `etcd-ops members`：它会给出修复集群的命令。',
-      },
+      remedy: (say) => ({
+        en: `Add them to ${say.option('endpoints')}, and run ${say.command('members')}: it names the command that repairs the cluster.`,
+        zh: `请把它们加入 --endpoints，并运行 ${say.command('members')}：它会给出修复集群的命令。`,
+      }),
     });
   }
   if (endpoints.length === etcd.members().length) return undefined;

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ERROR_CODES } from '@etcd-ops/core';
+import { ERROR_CODES, renderOn } from '@etcd-ops/core';
 import { LOG_EVENTS } from '@etcd-ops/service-kit';
 import { expect, test } from 'vitest';
 import { COMMANDS, EXIT_CODES, flagsOf } from '@etcd-ops/cli';
@@ -71,7 +71,7 @@ test('every failure has a documented exit code, and a reason and remedy in full 
   for (const [code, { exit, cause, remedy: what }] of Object.entries(ERROR_CODES)) {
     expect(EXIT_CODES, code).toHaveProperty(String(exit));
     expect(cause, code).toMatch(/^([A-Z`]|etcd ).*\.$/);
-    expect(what, code).toMatch(/^([A-Z`]|etcd ).*\.$/);
+    expect(renderOn<string>(what), code).toMatch(/^([A-Z`]|etcd ).*\.$/);
     const [, failures = ''] = failureTables().split(`\n## ${exit}: `);
     expect(failures.split('\n## ')[0]).toContain(`\n| \`${code}\``);
   }

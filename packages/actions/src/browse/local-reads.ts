@@ -285,9 +285,9 @@ async function ownRepository(source: ClusterSource): Promise<BackupRepository> {
       en: 'The console lists deletions only from a repository of etcd-ops',
       zh: '控制台只能列出 etcd-ops 仓库中的删除记录',
     },
-    remedy: {
-      en: 'For the backups of another tool, run `etcd-ops deleted`.',
-      zh: '其他工具的备份请使用 `etcd-ops deleted`。',
-    },
+    remedy: (say) => ({
+      en: `For the backups of another tool, run ${say.command('deleted')}.`,
+      zh: `其他工具的备份请使用 ${say.command('deleted')}。`,
+    }),
   });
 }

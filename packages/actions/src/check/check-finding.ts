@@ -1,4 +1,4 @@
-import type { ErrorCode, EtcdOpsError } from '@etcd-ops/core';
+import type { ErrorCode, EtcdOpsError, Remedy } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { failureLine, failureTexts } from '@etcd-ops/texts/failures';
 
@@ -16,7 +16,7 @@ export interface CheckFinding {
   /** What the check found, without a full stop. */
   why: LocalizedText;
   /** Warnings and failures say what to do. */
-  remedy?: LocalizedText;
+  remedy?: Remedy;
   /** The code of a warning or failure determines the exit code. */
   code?: ErrorCode;
   /** Whether the store has a behaviour that the full probe has tried. */
@@ -38,5 +38,5 @@ function finding(level: CheckLevel, { what, ...found }: Found): CheckFinding {
 
 /** Returns the parts of a finding that a failure gives: what it says, what to do, and its code. */
 export function findingOfFailure(failure: EtcdOpsError): Omit<Trouble, 'id' | 'what'> {
-  return { why: failureLine(failure), remedy: failureTexts(failure).remedy, code: failure.code };
+  return { why: failureLine(failure), remedy: (say) => failureTexts(failure, say).remedy, code: failure.code };
 }

@@ -1,4 +1,4 @@
-import type { ErrorCode, EtcdOpsError } from '@etcd-ops/core';
+import { type ErrorCode, type EtcdOpsError, renderOn, type Remedy } from '@etcd-ops/core';
 import { accidentId } from '@etcd-ops/undo/deletions';
 import { formatCount, formatSpan, formatTime, type LocalizedText } from '@etcd-ops/texts';
 import type { AlarmPin, BackupFacts } from '../health/backup-facts.ts';
@@ -54,13 +54,16 @@ export function judgeBackups(facts: BackupFacts, context: RepositoryContext): Ch
     return found.map((problem) => {
       const [, level, code] = REPORTED_AS[problem.id]!;
       const { message, advice, command } = kindOf(problem.id).describe(problem.facts);
-      const line = `\`etcd-ops ${command.join(' ')}\``;
       const detail = code === 'BACKUP_STALE' ? observed?.why : undefined;
       const why = {
         en: `${message.en.slice(0, -1)}${detail === undefined ? '' : ` (${detail.en})`}`,
         zh: `${message.zh.slice(0, -1)}${detail === undefined ? '' : `（${detail.zh}）`}`,
       };
-      return level({ ...about, why, remedy: { en: `${advice.en} ${line}.`, zh: `${advice.zh}${line}。` }, code });
+      const remedy: Remedy = (say) => {
+        const [{ en, zh }, line] = [renderOn(advice, say), say.command(...command)];
+        return { en: `${en} ${line}.`, zh: `${zh}${line}。` };
+      };
+      return level({ ...about, why, remedy, code });
     });
   });
 }
@@ -143,10 +146,10 @@ const OBSERVATIONS: Partial<
 const unproven: Observation['level'] = (facts) =>
   warn({
     ...facts,
-    remedy: {
-      en: 'A daemon proves the backups once a day; `etcd-ops verify --prove --newest --record` does it now.',
-      zh: '守护进程每天验证一次备份；`etcd-ops verify --prove --newest --record` 可立即验证。',
-    },
+    remedy: (say) => ({
+      en: `A daemon proves the backups once a day; ${say.command('verify', '--prove', '--newest', '--record')} does it now.`,
+      zh: `守护进程每天验证一次备份；${say.command('verify', '--prove', '--newest', '--record')} 可立即验证。`,
+    }),
     code: 'BACKUP_STALE',
   });
 
@@ -172,10 +175,10 @@ export function judgeDeletions(pins: readonly AlarmPin[]): CheckFinding[] {
         en: `the deletion ${id} of ${formatTime(at)} raised an alarm`,
         zh: `${formatTime(at)} 的删除 ${id} 触发了告警`,
       },
-      remedy: {
-        en: `\`etcd-ops deleted\` shows it, and \`etcd-ops undelete --deletion ${accidentId(id)}\` undoes it. \`etcd-ops unpin ${pin}\` ends this finding.`,
-        zh: `\`etcd-ops deleted\` 可查看，\`etcd-ops undelete --deletion ${accidentId(id)}\` 可找回。\`etcd-ops unpin ${pin}\` 可消除此项。`,
-      },
+      remedy: (say) => ({
+        en: `${say.command('deleted')} shows it, and ${say.command('undelete', '--deletion', accidentId(id))} undoes it. ${say.command('unpin', pin)} ends this finding.`,
+        zh: `${say.command('deleted')} 可查看，${say.command('undelete', '--deletion', accidentId(id))} 可找回。${say.command('unpin', pin)} 可消除此项。`,
+      }),
       code: 'DELETION_ALARM',
     }),
   );

@@ -1,11 +1,11 @@
 import { accessFailureOf, splitRefusal, wayOutOf } from '../health/require-facts.ts';
-import { describeWayOut } from '../health/way-out.ts';
+import { describeWayOut, remedyOfWayOut } from '../health/way-out.ts';
 import { LAG_ENTRIES_MAX } from '../health/assess-cluster.ts';
 import { type Assessment, type Problem } from '../health/assessment.ts';
 import { type EndpointFacts } from '../health/member-facts.ts';
-import type { EtcdOpsError } from '@etcd-ops/core';
+import type { EtcdOpsError, Remedy } from '@etcd-ops/core';
 import type { MissingRight } from '@etcd-ops/etcd-client';
-import { formatBytes, formatCount, type LocalizedText } from '@etcd-ops/texts';
+import { formatBytes, formatCount } from '@etcd-ops/texts';
 import { fail, findingOfFailure, ok, skip, warn, type CheckFinding } from './check-finding.ts';
 import { judgeClock } from './judge-clock.ts';
 
@@ -43,9 +43,12 @@ export function judgeEtcd({ cluster, rights, clocks, namespaced = [] }: EtcdFact
   ];
 }
 
-function remedyFor(cluster: Assessment, ...problems: Problem[]): LocalizedText {
-  const remedy = describeWayOut(wayOutOf(cluster, ...problems, 'no-quorum', 'quorum-unknown'));
-  return remedy.en === '' ? { en: 'Look at `etcd-ops members`.', zh: '请用 `etcd-ops members` 查看。' } : remedy;
+function remedyFor(cluster: Assessment, ...problems: Problem[]): Remedy {
+  const wayOut = wayOutOf(cluster, ...problems, 'no-quorum', 'quorum-unknown');
+  return (
+    remedyOfWayOut(wayOut) ??
+    ((say) => ({ en: `Look at ${say.command('members')}.`, zh: `请用 ${say.command('members')} 查看。` }))
+  );
 }
 
 function judgeEndpoint({ endpoint, status, failure }: EndpointFacts, isReached: boolean): CheckFinding {
@@ -156,12 +159,12 @@ function judgeMembers(cluster: Assessment): CheckFinding {
   const outsider = advice.find(({ problem }) => problem === 'member-removed' || problem === 'member-foreign');
   if (outsider !== undefined) {
     const why = { en: outsider.message.en.slice(0, -1), zh: outsider.message.zh.slice(0, -1) };
-    return warn({ ...about, why, remedy: describeWayOut(outsider), code: 'ETCD_WRONG_CLUSTER' });
+    return warn({ ...about, why, remedy: (say) => describeWayOut(outsider, say), code: 'ETCD_WRONG_CLUSTER' });
   }
   const unfinished = advice.find(({ problem }) => ['member-address', 'learner', 'member-unstarted'].includes(problem));
   if (unfinished !== undefined) {
     const why = { en: unfinished.message.en.slice(0, -1), zh: unfinished.message.zh.slice(0, -1) };
-    return warn({ ...about, why, remedy: describeWayOut(unfinished), code: 'ETCD_UNREACHABLE' });
+    return warn({ ...about, why, remedy: (say) => describeWayOut(unfinished, say), code: 'ETCD_UNREACHABLE' });
   }
   const missing = members.filter(({ status }) => status === undefined);
   if (missing.length === 0) {

@@ -1,4 +1,4 @@
-import type { BucketFacts, EtcdOpsError, LifecycleRule } from '@etcd-ops/core';
+import type { BucketFacts, EtcdOpsError, LifecycleRule, Remedy } from '@etcd-ops/core';
 import { formatBytes, type LocalizedText } from '@etcd-ops/texts';
 import { fail, findingOfFailure, ok, skip, warn, type CheckFinding } from './check-finding.ts';
 import { judgeBehaviours, type BehaviourFacts } from './judge-behaviours.ts';
@@ -211,10 +211,10 @@ function judgeSpace(freeBytes: number, newestFullBytes: number | undefined): Che
     en: `${free}, the newest full has ${formatBytes(newestFullBytes)}`,
     zh: `可用 ${formatBytes(freeBytes)}，最新的全量备份为 ${formatBytes(newestFullBytes)}`,
   };
-  const remedy = {
-    en: 'Free space there, or keep less (`etcd-ops gc plan`).',
-    zh: '请释放空间，或减少保留量（`etcd-ops gc plan`）。',
-  };
+  const remedy: Remedy = (say) => ({
+    en: `Free space there, or keep less (${say.command('gc', 'plan')}).`,
+    zh: `请释放空间，或减少保留量（${say.command('gc', 'plan')}）。`,
+  });
   if (freeBytes < newestFullBytes) return fail({ ...about, why, remedy, code: 'DISK_FAILED' });
   return freeBytes < 3 * newestFullBytes ? warn({ ...about, why, remedy, code: 'DISK_FAILED' }) : ok({ ...about, why });
 }
@@ -306,10 +306,10 @@ function judgeLifecycle(rules: readonly LifecycleRule[], prefix: string): CheckF
             en: `${name} deletes objects ${expires.en}: it removes fulls before the deltas that need them, and clusters without changes lose every backup`,
             zh: `规则 ${JSON.stringify(rule.id)} 会在 ${expires.zh}删除对象：全量备份会先于依赖它的增量备份被删除，没有变更的集群将失去全部备份`,
           },
-          remedy: {
-            en: 'Remove the rule, and let retention delete old backups (`etcd-ops gc plan`).',
-            zh: '请删除该规则，改由保留策略删除旧备份（`etcd-ops gc plan`）。',
-          },
+          remedy: (say) => ({
+            en: `Remove the rule, and let retention delete old backups (${say.command('gc', 'plan')}).`,
+            zh: `请删除该规则，改由保留策略删除旧备份（${say.command('gc', 'plan')}）。`,
+          }),
           code: 'STORE_UNSAFE',
         }),
       ];

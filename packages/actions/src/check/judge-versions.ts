@@ -1,6 +1,6 @@
 import { ALLOW_VERSIONS } from '../versions/explain-by-versions.ts';
 import { describeChanges } from '../versions/describe-changes.ts';
-import type { ProtectedRange, Protection, VersionsView } from '@etcd-ops/core';
+import type { ProtectedRange, Protection, VersionsView, Remedy } from '@etcd-ops/core';
 import { formatCount, formatTime, type LocalizedText } from '@etcd-ops/texts';
 import { fail, ok, skip, warn, type CheckFinding } from './check-finding.ts';
 
@@ -59,10 +59,10 @@ export function judgeProtection(protection: Protection, nowMs: number): CheckFin
   return [warn({ ...about, why: short, remedy: EXTEND, code: 'BACKUP_STALE' })];
 }
 
-const EXTEND = {
-  en: 'Run `etcd-ops protect`, or give the daemon --extend-locks.',
-  zh: '请执行 `etcd-ops protect`，或为守护进程加上 --extend-locks。',
-};
+const EXTEND: Remedy = (say) => ({
+  en: `Run ${say.command('protect')}, or give the daemon --extend-locks.`,
+  zh: `请执行 ${say.command('protect')}，或为守护进程加上 --extend-locks。`,
+});
 
 /** Describes the unbroken run of protected revisions that ends with the newest one. */
 function describeOlderRanges(ranges: readonly ProtectedRange[]): LocalizedText {

@@ -1,4 +1,4 @@
-import { EtcdOpsError, type ObjectStore } from '@etcd-ops/core';
+import { EtcdOpsError, type ObjectStore, renderOn } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { judgeStore } from './judge-store.ts';
 import { readStoreFacts, type InspectOptions } from './store-facts.ts';
@@ -17,8 +17,8 @@ export async function requireWritableStore(
     return findings
       .filter(({ level }) => level === 'warn')
       .map(({ what, why, remedy }) => ({
-        en: `${what.en}: ${why.en.replace(/\.$/, '')}. ${remedy!.en}`,
-        zh: `${what.zh}：${why.zh}。${remedy!.zh}`,
+        en: `${what.en}: ${why.en.replace(/\.$/, '')}. ${renderOn(remedy!).en}`,
+        zh: `${what.zh}：${why.zh}。${renderOn(remedy!).zh}`,
       }));
   }
   const { what, why, code, remedy } = failed;

@@ -17,9 +17,9 @@ export function refuseDoubts(
       en: `The newest backup of ${cluster} needs ${hit.key}, which is in doubt: ${unusable.get(hit.key)}. A full snapshot made from it would hide the problem`,
       zh: `${cluster} 的最新备份需要 ${hit.key}，而它已存疑；由它生成的全量备份会掩盖问题`,
     },
-    remedy: {
-      en: 'Take a full of the running cluster (`etcd-ops snapshot --once --like-daemon`); see "A proof failed" in docs/operations/retention.md.',
-      zh: '请对运行中的集群做一次全量备份（`etcd-ops snapshot --once --like-daemon`）；参见 docs/zh/operations/retention.md。',
-    },
+    remedy: (say) => ({
+      en: `Take a full of the running cluster (${say.command('snapshot', '--once', '--like-daemon')}); see "A proof failed" in docs/operations/retention.md.`,
+      zh: `请对运行中的集群做一次全量备份（${say.command('snapshot', '--once', '--like-daemon')}）；参见 docs/zh/operations/retention.md。`,
+    }),
   });
 }

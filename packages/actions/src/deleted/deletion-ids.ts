@@ -1,4 +1,4 @@
-import { EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, type Remedy } from '@etcd-ops/core';
 import { backupsReach, type SearchContext } from '../undelete/search-deletions.ts';
 import { clusterIdsOf } from '../undelete/undelete-backups.ts';
 import { namesMoment, type UndeleteRequest } from '../undelete/undelete-request.ts';
@@ -57,10 +57,10 @@ async function idsSince(request: UndeleteRequest, context: SearchContext): Promi
   return (open.length === 0 ? found.deletions.slice(0, 1) : open).map(({ id }) => id);
 }
 
-const NAME_THEM = {
-  en: '`etcd-ops deleted` lists the known deletions. Name those to undo with --deletion.',
-  zh: '`etcd-ops deleted` 可列出已知的删除。请用 --deletion 指定要撤销的那些。',
-};
+const NAME_THEM: Remedy = (say) => ({
+  en: `${say.command('deleted')} lists the known deletions. Name those to undo with ${say.option('deletion')}.`,
+  zh: `${say.command('deleted')} 可列出已知的删除。请用 --deletion 指定要撤销的那些。`,
+});
 
 function unknownRevisions(
   code: 'NEWEST_NOT_RESTORABLE' | 'REVISION_NOT_RESTORABLE',
@@ -81,10 +81,10 @@ function noneSince(since: string): EtcdOpsError {
       en: `Nothing that is selected was deleted since ${since}, apart from routine`,
       zh: `${since} 之后，所选范围内除例行删除外没有任何删除`,
     },
-    remedy: {
-      en: 'Name an earlier time. `etcd-ops deleted --since 7d` lists the deletions of a week.',
-      zh: '请指定更早的时间。`etcd-ops deleted --since 7d` 可列出一周内的删除。',
-    },
+    remedy: (say) => ({
+      en: `Name an earlier time. ${say.command('deleted', '--since', '7d')} lists the deletions of a week.`,
+      zh: `请指定更早的时间。${say.command('deleted', '--since', '7d')} 可列出一周内的删除。`,
+    }),
   });
 }
 
@@ -94,10 +94,10 @@ function tooMany(count: number): EtcdOpsError {
       en: `These are ${count} deletions, and one undelete takes at most ${DELETIONS_MAX}`,
       zh: `共有 ${count} 次删除，而一次 undelete 最多撤销 ${DELETIONS_MAX} 次`,
     },
-    remedy: {
-      en: 'Narrow them with --namespace or --prefix, or name the moment before them with --time.',
+    remedy: (say) => ({
+      en: `Narrow them with ${say.option('namespace')} or ${say.option('prefix')}, or name the moment before them with ${say.option('time')}.`,
       zh: '请用 --namespace 或 --prefix 缩小范围，或用 --time 指定这些删除之前的时刻。',
-    },
+    }),
   });
 }
 

@@ -175,10 +175,10 @@ function rangeOfKey(key: string): KeyRange {
 function unknownId(id: string): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: { en: `The backups have no deletion with the id "${id}"`, zh: `备份中没有 ID 为 "${id}" 的删除记录` },
-    remedy: {
-      en: '`etcd-ops deleted` lists the ids of this cluster. They look like 48213-a3f9, or 48213-a3f9-all for a whole accident.',
-      zh: '`etcd-ops deleted` 可列出该集群的 ID，形如 48213-a3f9；整个事故的 ID 形如 48213-a3f9-all。',
-    },
+    remedy: (say) => ({
+      en: `${say.command('deleted')} lists the ids of this cluster. They look like 48213-a3f9, or 48213-a3f9-all for a whole accident.`,
+      zh: `${say.command('deleted')} 可列出该集群的 ID，形如 48213-a3f9；整个事故的 ID 形如 48213-a3f9-all。`,
+    }),
   });
 }
 

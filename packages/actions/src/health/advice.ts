@@ -1,3 +1,4 @@
+import { type Remedy, renderOn } from '@etcd-ops/core';
 import { formatBytes, type LocalizedText } from '@etcd-ops/texts';
 import { failureLine } from '@etcd-ops/texts/failures';
 import {
@@ -38,7 +39,7 @@ function named(members: readonly AssessedMember[]): LocalizedText & { words: str
   return { en: words.join(', '), zh: words.join('、'), words };
 }
 
-export const manual = (id: (typeof MANUAL_STEPS)[number], text: LocalizedText): NonNullable<WayOut['manual']> => ({
+export const manual = (id: (typeof MANUAL_STEPS)[number], text: Remedy): NonNullable<WayOut['manual']> => ({
   id,
   text,
 });
@@ -338,8 +339,8 @@ function memberAdvice({ members, votes }: Assessed): (Advice | undefined)[] {
             },
         // A frozen member looks merely unreachable, because the others stay connected while its host accepts their bytes.
         manual: manual('give-endpoints', {
-          en: `${GIVE_ENDPOINTS.text.en} If it does not answer on its own host either, etcd hangs there: restart it.`,
-          zh: `${GIVE_ENDPOINTS.text.zh}若在其所在主机上也没有应答，则 etcd 已卡住：请将其重启。`,
+          en: `${renderOn(GIVE_ENDPOINTS.text).en} If it does not answer on its own host either, etcd hangs there: restart it.`,
+          zh: `${renderOn(GIVE_ENDPOINTS.text).zh}若在其所在主机上也没有应答，则 etcd 已卡住：请将其重启。`,
         }),
       }),
     ),
@@ -378,10 +379,10 @@ function dataAdvice({ members, majority, equal, alarms }: Assessed): Advice[] {
   }
   if (equal.value === 'no') {
     const message = { en: `The members hold different data, and ${en}.`, zh: `各成员的数据不一致，且${zh}。` };
-    const choose = manual('choose-data', {
-      en: 'Start the members that are down, so that a majority decides. Otherwise stop all members, and rebuild the cluster from the backups with `etcd-ops recover quorum`.',
-      zh: '请启动已停止的成员，由多数成员来判定。否则请停止所有成员，并用 `etcd-ops recover quorum` 从备份重建集群。',
-    });
+    const choose = manual('choose-data', (say) => ({
+      en: `Start the members that are down, so that a majority decides. Otherwise stop all members, and rebuild the cluster from the backups with ${say.command('recover', 'quorum')}.`,
+      zh: `请启动已停止的成员，由多数成员来判定。否则请停止所有成员，并用 ${say.command('recover', 'quorum')} 从备份重建集群。`,
+    }));
     return [{ problem: 'members-differ', members: named(members).words, message, manual: choose }];
   }
   const alarm = alarms.find(({ kind }) => kind === 'CORRUPT');

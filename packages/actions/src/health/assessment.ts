@@ -1,3 +1,4 @@
+import type { Remedy } from '@etcd-ops/core';
 import type { AlarmKind } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/texts';
 import type { ClusterFacts, MemberFacts } from './member-facts.ts';
@@ -136,7 +137,7 @@ export const MANUAL_STEPS = [
 /** The remedy for a problem. If it has a manual step and a command, the command is for the case that the step is impossible. */
 export interface WayOut {
   /** What only a person can do. */
-  manual?: { id: (typeof MANUAL_STEPS)[number]; text: LocalizedText };
+  manual?: { id: (typeof MANUAL_STEPS)[number]; text: Remedy };
   /** `words` follow `etcd-ops`; `lead` is the sentence before them. */
   command?: { lead: LocalizedText; words: string[] };
   /** The command for the less likely case. */

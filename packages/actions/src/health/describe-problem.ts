@@ -1,3 +1,4 @@
+import { renderOn, shellSurface } from '@etcd-ops/core';
 import { INVARIANT_IDS, shellLine, TRUTHS, type Language } from '@etcd-ops/texts';
 import { z } from 'zod';
 import { SEVERITIES } from './problems/problem-kind.ts';
@@ -42,14 +43,15 @@ export function describeProblem({ id, since, facts }: HealthProblem, options: De
   const { severity, page, describe } = kindOf(id);
   const { message, advice, command } = describe(facts);
   const name = cluster === undefined ? [] : ['--cluster-name', cluster];
+  const flagsFor = (words: readonly string[]): string[] => [...name, ...(options.flags?.(words) ?? [])];
   const needsKey = options.lacksKey === true && id !== 'nothing-proven' && NEEDS_KEY.test(command.join(' '));
   return {
     id,
     severity,
     ...(since === undefined ? {} : { since }),
     message: message[language],
-    advice: `${needsKey ? ADD_KEY[language] : ''}${advice[language]}`,
-    command: ['etcd-ops', ...command, ...name, ...(options.flags?.(command) ?? [])],
+    advice: `${needsKey ? ADD_KEY[language] : ''}${renderOn(advice, shellSurface(flagsFor))[language]}`,
+    command: ['etcd-ops', ...command, ...flagsFor(command)],
     manual: `${PAGE_FOLDERS[language]}/${page}`,
   };
 }

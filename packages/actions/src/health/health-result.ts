@@ -1,4 +1,4 @@
-import { describeError } from '@etcd-ops/core';
+import { describeError, renderOn } from '@etcd-ops/core';
 import { oneLine, type Language } from '@etcd-ops/texts';
 import { z } from 'zod';
 import {
@@ -156,7 +156,7 @@ export function verdictResult(cluster: Assessment, options: ResultOptions): Verd
       problem,
       members,
       message: message[language],
-      manual: manual && { id: manual.id, text: manual.text[language] },
+      manual: manual && { id: manual.id, text: renderOn(manual.text)[language] },
       command: command && [...command.words, ...flags],
       choices: choices?.map(({ stop, words }) => ({ stop, command: [...words, ...flags] })),
     })),

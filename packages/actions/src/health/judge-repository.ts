@@ -1,4 +1,5 @@
-import { standingWeakenings, type LostState } from '@etcd-ops/core';
+import { failureOf } from '@etcd-ops/bus';
+import { standingWeakenings, type LostState, EtcdOpsError, type Remedy } from '@etcd-ops/core';
 import { formatNumberOf, isInFuture, type Invariants } from '@etcd-ops/texts';
 import type { BackupFacts } from './backup-facts.ts';
 import { DELETION_ALARM_MS, LOSS_MS, UNPROVEN_MS, type AgeLimits } from './health-limits.ts';
@@ -45,8 +46,10 @@ export function judgeRepository(backups: BackupFacts, context: RepositoryContext
   if (future.length > 0) problems.push({ id: 'future-dates', facts: { count: future.length, key: future[0]!.key } });
   if (refusedDeletions > 0) {
     const message = `The store refused to delete ${formatNumberOf(refusedDeletions, 'expired object')}`;
-    const remedy = 'Give the daemon the right to delete, or wait until a lock ends; `etcd-ops gc plan` names them.';
-    problems.push({ id: 'task-fails', facts: { failure: { of: 'gc', code: 'STORE_DENIED', message, remedy } } });
+    const remedy: Remedy<string> = (say) =>
+      `Give the daemon the right to delete, or wait until a lock ends; ${say.command('gc', 'plan')} names them.`;
+    const failure = failureOf(EtcdOpsError.relayed('STORE_DENIED', { message, remedy }));
+    problems.push({ id: 'task-fails', facts: { failure: { of: 'gc', ...failure } } });
   }
   return problems;
 }

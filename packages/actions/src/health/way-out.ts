@@ -1,25 +1,37 @@
-import { EtcdOpsError, type ErrorCode, type FailureFacts } from '@etcd-ops/core';
-import { shellLine, type LocalizedText } from '@etcd-ops/texts';
+import {
+  EtcdOpsError,
+  type ErrorCode,
+  type FailureFacts,
+  renderOn,
+  shellSurface,
+  PLAIN_SURFACE,
+  type Remedy,
+} from '@etcd-ops/core';
+import type { LocalizedText } from '@etcd-ops/texts';
 import type { Advice, WayOut } from './assessment.ts';
 
-/**
- * Renders a remedy as sentences: its manual step, and then its commands.
- * @param flags The connection flags that the user gave, such as `--endpoints`. They are appended to each command.
- */
-export function describeWayOut(wayOut: WayOut, flags: readonly string[] = []): LocalizedText {
+/** Renders a remedy as sentences: its manual step, and then its commands. */
+export function describeWayOut(wayOut: WayOut, say = PLAIN_SURFACE): LocalizedText {
   const { manual, command, alternative, choices = [] } = wayOut;
   const commands = [...choices, command, alternative]
     .filter((one) => one !== undefined)
     .map(({ lead, words }) => {
-      const line = `\`${shellLine(['etcd-ops', ...words, ...flags])}\``;
+      const line = say.command(...words);
       return { en: `${lead.en}: ${line}.`, zh: `${lead.zh}：${line}。` };
     });
-  const sentences = [...(manual === undefined ? [] : [manual.text]), ...commands];
+  const sentences = [...(manual === undefined ? [] : [renderOn(manual.text, say)]), ...commands];
   return { en: sentences.map(({ en }) => en).join(' '), zh: sentences.map(({ zh }) => zh).join('') };
 }
 
+export function remedyOfWayOut(wayOut: WayOut): Remedy | undefined {
+  return describeWayOut(wayOut).en === '' ? undefined : (say) => describeWayOut(wayOut, say);
+}
+
 export function describeAdvice(advice: Advice, flags: readonly string[] = []): LocalizedText {
-  const { en, zh } = describeWayOut(advice, flags);
+  const { en, zh } = describeWayOut(
+    advice,
+    shellSurface(() => flags),
+  );
   return { en: `${advice.message.en} ${en}`, zh: `${advice.message.zh}${zh}` };
 }
 
@@ -30,18 +42,16 @@ export interface AdvisedErrorDetails {
   cause?: unknown;
 }
 
-/** An error that carries its remedy as a command, so that the caller can add the user's flags to it. */
+/** An error whose remedy is a `WayOut`. */
 export class AdvisedError extends EtcdOpsError {
   readonly details: AdvisedErrorDetails;
 
-  constructor(code: ErrorCode, details: AdvisedErrorDetails, flags: readonly string[] = []) {
-    const { message, wayOut, facts, cause } = details;
-    const remedy = describeWayOut(wayOut, flags);
-    super(code, { message, ...(remedy.en === '' ? {} : { remedy }), facts: facts ?? {}, cause });
+  /** @param flags The connection flags, where the call alone does not name the cluster. */
+  constructor(code: ErrorCode, details: AdvisedErrorDetails, flags?: readonly string[]) {
+    const { message, wayOut, facts = {}, cause } = details;
+    const remedy = remedyOfWayOut(wayOut);
+    const say = flags && shellSurface(() => flags);
+    super(code, { message, ...(remedy && { remedy: say ? renderOn(remedy, say) : remedy }), facts, cause });
     this.details = details;
-  }
-
-  withFlags(flags: readonly string[]): AdvisedError {
-    return new AdvisedError(this.code, this.details, flags);
   }
 }

@@ -293,10 +293,10 @@ async function awaitBackups({ plan: { known }, record, wait: { timeoutMs, signal
   if (list && (await pollUntil(async () => clusterIdsOf(await list(true)).includes(id), polling))) return;
   throw new EtcdOpsError('BACKUP_STALE', {
     message: { en: 'The cluster is back, but no backup of it has arrived', zh: '集群已恢复，但尚未收到它的备份' },
-    remedy: {
-      en: 'Look at `etcd-ops status`, and start a daemon if none runs. With --resume, the same command then only checks again.',
-      zh: '请查看 `etcd-ops status`；若没有守护进程在运行，请启动一个。此后加上 --resume，同一命令只会重新检查。',
-    },
+    remedy: (say) => ({
+      en: `Look at ${say.command('status')}, and start a daemon if none runs. With --resume, the same command then only checks again.`,
+      zh: `请查看 ${say.command('status')}；若没有守护进程在运行，请启动一个。此后加上 --resume，同一命令只会重新检查。`,
+    }),
   });
 }
 

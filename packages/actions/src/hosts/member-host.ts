@@ -187,7 +187,7 @@ export function combineFailures(failures: readonly EtcdOpsError[]): EtcdOpsError
       en: texts.map(({ message }) => message.en).join('; '),
       zh: texts.map(({ message }) => message.zh).join('；'),
     },
-    remedy: texts[0]!.remedy,
+    remedy: (say) => failureTexts(failures[0]!, say).remedy,
   });
 }
 

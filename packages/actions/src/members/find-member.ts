@@ -1,4 +1,4 @@
-import { EtcdOpsError, nearestName } from '@etcd-ops/core';
+import { EtcdOpsError, nearestName, type Surface, type LocalizedText } from '@etcd-ops/core';
 import type { MemberInfo } from '@etcd-ops/etcd-client';
 import { memberName } from '../health/member-facts.ts';
 import { plainEndpoint } from '../health/member-urls.ts';
@@ -55,11 +55,11 @@ export function unknownMember(members: readonly MemberInfo[], word: string, hint
     word,
     names.filter((name) => letters(name) !== letters(word)),
   );
-  const { en, zh } =
+  const first = (say: Surface): LocalizedText =>
     nearest === undefined
       ? {
-          en: 'Name a member by its name, id or peer URL, as `etcd-ops members` shows them.',
-          zh: '请用 `etcd-ops members` 显示的名称、ID 或 peer URL 指定成员。',
+          en: `Name a member by its name, id or peer URL, as ${say.command('members')} shows them.`,
+          zh: `请用 ${say.command('members')} 显示的名称、ID 或 peer URL 指定成员。`,
         }
       : { en: `Did you mean ${nearest}?`, zh: `是否想写 ${nearest}？` };
   return new EtcdOpsError('USAGE', {
@@ -67,6 +67,6 @@ export function unknownMember(members: readonly MemberInfo[], word: string, hint
       en: `There is no member ${word}; there are ${names.join(', ')}`,
       zh: `没有成员 ${word}；现有成员：${names.join('、')}`,
     },
-    remedy: { en: `${en} ${hint.en}`.trimEnd(), zh: `${zh}${hint.zh}` },
+    remedy: (say) => ({ en: `${first(say).en} ${hint.en}`.trimEnd(), zh: `${first(say).zh}${hint.zh}` }),
   });
 }

@@ -95,14 +95,10 @@ export function membersNotes(cluster: Assessment, flags: readonly string[] | und
 }
 
 /** Adds to the failure of a cluster that does not answer what the user can do. */
-export function adviseOnNoAnswer(failure: EtcdOpsError, flags: readonly string[]): EtcdOpsError {
+export function adviseOnNoAnswer(failure: EtcdOpsError): EtcdOpsError {
   if (failure.code !== 'ETCD_UNREACHABLE') return failure;
   const message = { en: failure.message, zh: failureTexts(failure).message.zh };
-  return new AdvisedError(
-    failure.code,
-    { message, wayOut: NO_ANSWER, facts: failure.facts, cause: failure.cause },
-    flags,
-  );
+  return new AdvisedError(failure.code, { message, wayOut: NO_ANSWER, facts: failure.facts, cause: failure.cause });
 }
 
 /** Returns the failure of the first cluster that does not answer, has no proven quorum, or whose members hold different data. */

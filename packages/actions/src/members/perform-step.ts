@@ -78,10 +78,10 @@ export async function performStep(
         en: `etcd has accepted the step ${step.kind} ${subjectOf(step)}, but its members do not show it`,
         zh: `etcd 已接受步骤 ${step.kind} ${subjectOf(step)}，但各成员尚未体现该变更`,
       },
-      remedy: {
-        en: 'Look at `etcd-ops members`, and run the same command again.',
-        zh: '请查看 `etcd-ops members`，然后重新执行同一命令。',
-      },
+      remedy: (say) => ({
+        en: `Look at ${say.command('members')}, and run the same command again.`,
+        zh: `请查看 ${say.command('members')}，然后重新执行同一命令。`,
+      }),
     });
   }
   await onProgress({ kind: 'done', text: describeStep(step) });

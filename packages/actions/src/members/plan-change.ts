@@ -1,4 +1,4 @@
-import type { EtcdOpsError } from '@etcd-ops/core';
+import { type EtcdOpsError, renderOn } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { diagnoseLearner, GIVE_ENDPOINTS, manual, runCommand } from '../health/advice.ts';
 import type { AssessedMember, Assessment, WayOut } from '../health/assessment.ts';
@@ -177,8 +177,8 @@ export function planMajorityLeader(cluster: Assessment): ChangeStep[] {
 
 export const UNCOMPARED: WayOut = {
   manual: manual('give-endpoints', {
-    en: `${GIVE_ENDPOINTS.text.en} To go on without a comparison, add --hash never.`,
-    zh: `${GIVE_ENDPOINTS.text.zh}若要不做比较而继续，请加上 --hash never。`,
+    en: `${renderOn(GIVE_ENDPOINTS.text).en} To go on without a comparison, add --hash never.`,
+    zh: `${renderOn(GIVE_ENDPOINTS.text).zh}若要不做比较而继续，请加上 --hash never。`,
   }),
 };
 

@@ -183,7 +183,8 @@ function notStored(newest: number): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: `The source has begun timeline ${newest}, which has no full snapshot yet, so it is unknown whether this can be skipped`,
     facts: { ofMirror: 'skip-not-stored', newest },
-    remedy: 'Run `etcd-ops mirror pause`, and repeat the order when `etcd-ops list` shows that timeline.',
+    remedy: (say) =>
+      `Run \`etcd-ops mirror pause\`, and repeat the order when ${say.command('list')} shows that timeline.`,
   });
 }
 

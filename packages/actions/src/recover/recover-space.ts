@@ -1,4 +1,4 @@
-import { isEtcdOpsError, type EtcdOpsError } from '@etcd-ops/core';
+import { isEtcdOpsError, type EtcdOpsError, renderOn } from '@etcd-ops/core';
 import { disarm, proveWrite } from '@etcd-ops/etcd-client';
 import { createLogger, systemClock } from '@etcd-ops/service-kit';
 import type { z } from 'zod';
@@ -150,8 +150,8 @@ async function finish(session: ClusterSession): Promise<void> {
   const { value, reason } = (await session.assess()).room;
   if (value === 'no') {
     await session.tell('note', {
-      en: `${reason.en}. ${DELETE_KEYS.text.en}`,
-      zh: `${reason.zh}。${DELETE_KEYS.text.zh}`,
+      en: `${reason.en}. ${renderOn(DELETE_KEYS.text).en}`,
+      zh: `${reason.zh}。${renderOn(DELETE_KEYS.text).zh}`,
     });
   }
 }
@@ -160,10 +160,10 @@ function isFull({ quotaShare = 0, quotaBytes = 0 }: AssessedMember, freeBytesMin
   return quotaShare >= QUOTA_SHARE_HIGH && (1 - quotaShare) * quotaBytes <= freeBytesMin;
 }
 
-const DELETE_KEYS = manual('choose-data', {
-  en: 'Find what fills it with `etcd-ops usage`; delete it, or raise --quota-backend-bytes on all members; then run this again.',
-  zh: '请用 `etcd-ops usage` 查看空间被什么占用；删除这些 key，或在所有成员上调大 --quota-backend-bytes，然后再次执行。',
-});
+const DELETE_KEYS = manual('choose-data', (say) => ({
+  en: `Find what fills it with ${say.command('usage')}; delete it, or raise --quota-backend-bytes on all members; then run this again.`,
+  zh: `请用 ${say.command('usage')} 查看空间被什么占用；删除这些 key，或在所有成员上调大 --quota-backend-bytes，然后再次执行。`,
+}));
 
 function stillFull(cause: unknown): EtcdOpsError {
   return new AdvisedError('DEFRAG_REFUSED', {

@@ -29,7 +29,7 @@ export function unstoredWarnings(
 export function explainByUnstored(error: unknown, [warning]: readonly Warning[]): unknown {
   if (warning === undefined || !isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE')) return error;
   const { code, message, facts } = error;
-  return EtcdOpsError.relayed(code, { message, facts, remedy: warningTexts(warning) });
+  return EtcdOpsError.relayed(code, { message, facts, remedy: (say) => warningTexts(warning, say) });
 }
 
 type State = { timeline: number; revision: number };

@@ -46,7 +46,10 @@ export async function beforeLastChange(
       en: `None of the last ${WRITES_MAX} writes of ${keyText(key)} changed its content`,
       zh: `${keyText(key)} 最近的 ${WRITES_MAX} 次写入都没有改变其内容`,
     },
-    remedy: { en: 'Name the moment with --time or --revision.', zh: '请用 --time 或 --revision 指定时刻。' },
+    remedy: (say) => ({
+      en: `Name the moment with ${say.option('time')} or ${say.option('revision')}.`,
+      zh: '请用 --time 或 --revision 指定时刻。',
+    }),
   });
 }
 
@@ -99,9 +102,9 @@ function notOneKey(names: readonly string[] | undefined): SelectionError {
       en: `--last-change takes one key or object${found === undefined ? '' : `, but these words select ${found.join(' and ')}`}`,
       zh: `--last-change 只适用于单个 key 或对象${found === undefined ? '' : `，而当前选中了 ${found.join(' 和 ')}`}`,
     },
-    {
-      en: 'Name one, such as deploy/web -n shop. For several, name the moment with --time or --revision.',
+    (say) => ({
+      en: `Name one, such as deploy/web -n shop. For several, name the moment with ${say.option('time')} or ${say.option('revision')}.`,
       zh: '请只指定一个，如 deploy/web -n shop。多个对象请用 --time 或 --revision 指定时刻。',
-    },
+    }),
   );
 }

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
-import { keyBytes, keyText } from '@etcd-ops/core';
+import { keyBytes, keyText, type Remedy } from '@etcd-ops/core';
 import { awaitedBy, formatJson } from '@etcd-ops/kubernetes/objects';
+import { failureTexts } from '@etcd-ops/texts/failures';
 import {
   contentOf,
   GUARDED,
@@ -231,7 +232,7 @@ async function nothingSelected(
 ): Promise<SelectionError> {
   const { revision, timeline } = moment.facts;
   const source = momentSource(() => backups.open(timeline === undefined ? { revision } : { revision, timeline }));
-  let remedy = { en: 'Check the spelling, and the name of the cluster.', zh: '请检查拼写与集群名称。' };
+  let remedy: Remedy = { en: 'Check the spelling, and the name of the cluster.', zh: '请检查拼写与集群名称。' };
   try {
     if (request.selector === undefined) {
       await requireNamed(
@@ -243,7 +244,7 @@ async function nothingSelected(
     }
   } catch (error) {
     if (!(error instanceof SelectionError)) throw error;
-    remedy = error.said.remedy;
+    remedy = (say) => failureTexts(error, say).remedy;
   }
   return new SelectionError(
     {

@@ -153,9 +153,9 @@ async function beforeDeletion(
 function noHistory(): SelectionError {
   return new SelectionError(
     { en: '--last-change needs the repository that backs up this cluster', zh: '--last-change 需要备份此集群的仓库' },
-    {
-      en: 'Check --cluster-name and --endpoints, or name the moment with --revision.',
+    (say) => ({
+      en: `Check --cluster-name and ${say.option('endpoints')}, or name the moment with ${say.option('revision')}.`,
       zh: '请检查 --cluster-name 与 --endpoints，或用 --revision 指定时刻。',
-    },
+    }),
   );
 }

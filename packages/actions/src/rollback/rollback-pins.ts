@@ -170,9 +170,9 @@ function notBackedUp(newest: number, head: number): EtcdOpsError {
       en: `The backups (revision ${newest}) do not have these keys as the cluster has them (revision ${head}), so the rollback could not be undone; nothing was written`,
       zh: `备份（revision ${newest}）中的这些 key 与集群（revision ${head}）不一致，回滚将无法撤销；未写入任何内容`,
     },
-    remedy: {
-      en: 'Check that the backups are running, or take one with `etcd-ops snapshot --once --like-daemon`. --no-pin rolls back without a way to undo it.',
-      zh: '请确认备份仍在运行，或用 `etcd-ops snapshot --once --like-daemon` 备份一次。--no-pin 可在无法撤销的情况下回滚。',
-    },
+    remedy: (say) => ({
+      en: `Check that the backups are running, or take one with ${say.command('snapshot', '--once', '--like-daemon')}. ${say.option('no-pin')} rolls back without a way to undo it.`,
+      zh: `请确认备份仍在运行，或用 ${say.command('snapshot', '--once', '--like-daemon')} 备份一次。--no-pin 可在无法撤销的情况下回滚。`,
+    }),
   });
 }

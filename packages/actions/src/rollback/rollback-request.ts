@@ -52,33 +52,36 @@ export function checkRollbackRequest(request: RollbackRequest): void {
   const { keys, prefix, namespace, kind, objectName, selector, release, lastChange = false } = request;
   const narrowing = kind ?? objectName ?? selector;
   if ([keys, prefix, namespace ?? narrowing ?? release].filter((way) => way !== undefined).length !== 1) {
-    throw new SelectionError(
-      { en: 'It is not clear what to roll back', zh: '未明确要回滚的内容' },
-      {
-        en: 'Name keys, or --prefix P, or objects by --namespace, --kind and --object-name, or a --release.',
-        zh: '请给出 key，或 --prefix P，或用 --namespace、--kind、--object-name 指定对象，或用 --release。',
-      },
-    );
+    throw new SelectionError({ en: 'It is not clear what to roll back', zh: '未明确要回滚的内容' }, (say) => ({
+      en: `Name keys, or ${say.option('prefix')} P, or objects by ${say.option('namespace')}, ${say.option('kind')} and ${say.option('object-name')}, or a ${say.option('release')}.`,
+      zh: '请给出 key，或 --prefix P，或用 --namespace、--kind、--object-name 指定对象，或用 --release。',
+    }));
   }
   if (release !== undefined && (namespace?.length !== 1 || narrowing !== undefined)) {
     throw new SelectionError(
       { en: 'A Helm release is named by its name and one namespace', zh: 'Helm release 由名称和一个命名空间确定' },
-      { en: `Write --release ${release} --namespace NAME.`, zh: `请写 --release ${release} --namespace NAME。` },
+      (say) => ({
+        en: `Write ${say.option('release', release)} ${say.option('namespace')} NAME.`,
+        zh: `请写 --release ${release} --namespace NAME。`,
+      }),
     );
   }
   if (namesMoment(request) === lastChange || (lastChange && request.timeline !== undefined)) {
     throw new SelectionError(
       { en: 'A rollback needs exactly one moment to go back to', zh: '回滚需要指定且只能指定一个时刻' },
-      {
-        en: 'Name it with --time or --revision; `etcd-ops history` lists the changes. --last-change undoes the newest change of one key.',
+      (say) => ({
+        en: `Name it with ${say.option('time')} or ${say.option('revision')}; \`etcd-ops history\` lists the changes. --last-change undoes the newest change of one key.`,
         zh: '请用 --time 或 --revision 指定；`etcd-ops history` 会列出各次变更。--last-change 撤销单个 key 的最近一次变更。',
-      },
+      }),
     );
   }
   const both = request.keep?.find((word) => request.allowDelete?.includes(word));
   if (both !== undefined) {
     throw new SelectionError(
-      { en: `--keep and --allow-delete both name ${both}`, zh: `--keep 与 --allow-delete 都指定了 ${both}` },
+      (say) => ({
+        en: `${say.option('keep')} and ${say.option('allow-delete')} both name ${both}`,
+        zh: `--keep 与 --allow-delete 都指定了 ${both}`,
+      }),
       { en: 'Remove it from one of them.', zh: '请从其中之一去掉它。' },
     );
   }

@@ -158,10 +158,10 @@ export function assertAllowed({ request, result }: Pick<PlannedChanges, 'request
         en: 'These backups do not follow this cluster, so the rollback could not be undone; nothing was written',
         zh: '这些备份并未跟随此集群，回滚将无法撤销；未写入任何内容',
       },
-      remedy: {
-        en: 'Save the present with `etcd-ops snapshot --once` or `etcdctl snapshot save`, and add --no-pin.',
+      remedy: (say) => ({
+        en: `Save the present with \`etcd-ops snapshot --once\` or \`etcdctl snapshot save\`, and add ${say.option('no-pin')}.`,
         zh: '请先用 `etcd-ops snapshot --once` 或 `etcdctl snapshot save` 保存现状，再加上 --no-pin。',
-      },
+      }),
     });
   }
   const open = result.confirm?.filter((word) => request.allowDelete?.includes(word) !== true) ?? [];
@@ -173,9 +173,9 @@ export function assertAllowed({ request, result }: Pick<PlannedChanges, 'request
       en: `Deleting ${first!.key} needs a confirmation of its own; nothing was written`,
       zh: `删除 ${first!.key} 需要单独确认；未写入任何内容`,
     },
-    remedy: {
-      en: `Check the deletions in the plan. --allow-delete ${words} confirms them, and --keep ${words} rolls back without them.`,
+    remedy: (say) => ({
+      en: `Check the deletions in the plan. ${say.option('allow-delete', words)} confirms them, and ${say.option('keep', words)} rolls back without them.`,
       zh: `请核对计划中的删除项。--allow-delete ${words} 表示确认，--keep ${words} 则在回滚时保留它们。`,
-    },
+    }),
   });
 }

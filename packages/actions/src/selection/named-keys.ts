@@ -7,6 +7,7 @@ import {
   prefixRange,
   type EtcdOpsError,
   type KeySelection,
+  type Remedy,
 } from '@etcd-ops/core';
 import { selectionOfObjects, type ObjectSelection } from '@etcd-ops/kubernetes/objects';
 import type { LocalizedText } from '@etcd-ops/texts';
@@ -20,7 +21,7 @@ interface Named {
   what: LocalizedText;
   selection: KeySelection;
   /** Returns what to write instead, judging by the keys of a moment. */
-  suggest: (moment: KeySource) => Promise<LocalizedText | undefined>;
+  suggest: (moment: KeySource) => Promise<Remedy | undefined>;
 }
 
 /** Limit of the keys that are compared with a misspelt one. */
@@ -117,10 +118,11 @@ function emptyPrefix(prefix: string): LocalizedText {
 
 function namedKey(written: string): Named {
   const key = keyBytes(written);
-  const suggest = async (moment: KeySource): Promise<LocalizedText | undefined> => {
+  const suggest = async (moment: KeySource): Promise<Remedy | undefined> => {
     const prefix = written.replace(/\*$/, '');
     const below = await listKeys(moment, { ranges: [prefixRange(keyBytes(prefix))] });
-    if (below.length > 0) return didYouMean(below.length === 1 ? keyText(below[0]!) : `--prefix ${prefix}`);
+    if (below.length === 1) return didYouMean(keyText(below[0]!));
+    if (below.length > 1) return (say) => didYouMean(say.option('prefix', prefix));
     // The keys of its own folder first: in a large store, those of the whole would be cut off before it.
     for (const folder of [key.subarray(0, key.lastIndexOf('/') + 1), Buffer.alloc(0)]) {
       const nearest = nearestName(written, (await listKeys(moment, { ranges: [prefixRange(folder)] })).map(keyText));
@@ -184,10 +186,10 @@ async function namedObjects({ namespaces, kinds, names, registryPrefixes }: Obje
   ];
 }
 
-const OTHER_REGISTRY = {
-  en: 'There are no namespaces at all; if the API server has another --etcd-prefix, give it as --registry-prefix.',
+const OTHER_REGISTRY: Remedy = (say) => ({
+  en: `There are no namespaces at all; if the API server has another --etcd-prefix, give it as ${say.option('registry-prefix')}.`,
   zh: '这里没有任何命名空间；若 API server 使用其他 --etcd-prefix，请用 --registry-prefix 给出。',
-};
+});
 
 async function listKeys(source: KeySource, selection: KeySelection): Promise<Buffer[]> {
   const keys = new Map<string, Buffer>();

@@ -33,6 +33,6 @@ async function refusePattern(prefix: string, source: KeySource): Promise<void> {
       en: `No key begins with "${prefix}": a prefix is no pattern`,
       zh: `没有以 "${prefix}" 开头的 key：前缀不是通配模式`,
     },
-    didYouMean(`--prefix '${prefix.slice(0, wildcard)}'`),
+    (say) => didYouMean(say.option('prefix', `'${prefix.slice(0, wildcard)}'`)),
   );
 }

@@ -1,3 +1,4 @@
+import type { Surface } from '@etcd-ops/core';
 import {
   isStoredNamespace,
   prefixesOfCluster,
@@ -22,13 +23,13 @@ export async function requireRegistry(
   const clusters = [...(await findRegistries(sources))].map(prefixesOfCluster);
   // OpenShift's second prefix has no namespaces, and may be named alone.
   if (clusters.length === 0 || clusters.flat().some((prefix) => given.includes(prefix))) return;
-  const flag = `--registry-prefix ${shellWord(clusters[0]!.join(','))}`;
+  const flag = (say: Surface): string => say.option('registry-prefix', shellWord(clusters[0]!.join(',')));
   throw new SelectionError(
     {
       en: `Kubernetes keeps its objects below ${clusters.flat().join(', ')} here`,
       zh: `这里的 Kubernetes 对象位于 ${clusters.flat().join('、')} 之下`,
     },
-    { en: `Add ${flag}.`, zh: `请加上 ${flag}。` },
+    (say) => ({ en: `Add ${flag(say)}.`, zh: `请加上 ${flag(say)}。` }),
   );
 }
 

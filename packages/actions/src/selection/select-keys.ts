@@ -1,6 +1,5 @@
-import { keyAfter, keyBytes, prefixRange, type KeySelection } from '@etcd-ops/core';
+import { keyAfter, keyBytes, prefixRange, type KeySelection, type Remedy } from '@etcd-ops/core';
 import { selectionOfObjects, type ObjectSelection } from '@etcd-ops/kubernetes/objects';
-import type { LocalizedText } from '@etcd-ops/texts';
 import type { KeySources } from './key-sources.ts';
 import { labelledKeys, type LabelContext } from './select-labels.ts';
 import { SelectionError } from './selection-error.ts';
@@ -82,10 +81,10 @@ function refuseContradictions(request: KeysRequest): void {
         en: `Both the key ${keys} and objects of Kubernetes are selected`,
         zh: `同时指定了 key ${keys} 与 Kubernetes 对象`,
       },
-      {
-        en: 'Name keys, or objects by --namespace, --kind and --object-name.',
+      (say) => ({
+        en: `Name keys, or objects by ${say.option('namespace')}, ${say.option('kind')} and ${say.option('object-name')}.`,
         zh: '请给出 key，或用 --namespace、--kind、--object-name 指定对象。',
-      },
+      }),
     );
   }
   if (fromKey && (prefix !== undefined || end !== undefined)) {
@@ -96,10 +95,10 @@ function refuseContradictions(request: KeysRequest): void {
   }
   const other = prefix === undefined ? undefined : (end ?? key);
   if (other !== undefined) {
-    throw wrongKeys({
-      en: `--prefix already selects the keys, but "${other}" is given as well`,
+    throw wrongKeys((say) => ({
+      en: `${say.option('prefix')} already selects the keys, but "${other}" is given as well`,
       zh: `--prefix 已指明要读取的全部 key，又多给了 "${other}"`,
-    });
+    }));
   }
   const isRange = end !== undefined || fromKey;
   if (isRange ? key === undefined : key === '') throw noKey();
@@ -109,11 +108,11 @@ export function noKey(): SelectionError {
   return wrongKeys({ en: 'No key is named', zh: '没有给出 key' });
 }
 
-export function wrongKeys(message: LocalizedText): SelectionError {
-  return new SelectionError(message, {
-    en: 'Write KEY, or --prefix P for all keys with that prefix; --prefix "" is every key.',
+export function wrongKeys(message: Remedy): SelectionError {
+  return new SelectionError(message, (say) => ({
+    en: `Write KEY, or ${say.option('prefix')} P for all keys with that prefix; ${say.option('prefix')} "" is every key.`,
     zh: '请写 KEY；或用 --prefix P 读取以此开头的所有 key，--prefix "" 表示全部。',
-  });
+  }));
 }
 
 async function keysOfObjects(objects: ObjectSelection): Promise<KeySelection> {

@@ -53,9 +53,9 @@ export async function labelledKeys(
       en: `The labels of encrypted objects are not known: ${count} of the selected ones, such as ${first}`,
       zh: `无法得知加密对象的标签：所选对象中有 ${count} 个，如 ${first}`,
     },
-    {
-      en: 'Give the keys of the API server with --encryption-config, or select other kinds with --kind.',
+    (say) => ({
+      en: `Give the keys of the API server with --encryption-config, or select other kinds with ${say.option('kind')}.`,
       zh: '请用 --encryption-config 给出 API server 的密钥，或用 --kind 选择其他类型。',
-    },
+    }),
   );
 }

@@ -1,13 +1,13 @@
-import { EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, renderOn, type Remedy } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 
 /** A selection that names nothing, with its sentences in each language. */
 export class SelectionError extends EtcdOpsError {
   readonly said: { message: LocalizedText; remedy: LocalizedText };
 
-  constructor(message: LocalizedText, remedy: LocalizedText) {
+  constructor(message: Remedy, remedy: Remedy) {
     super('USAGE', { message, remedy });
-    this.said = { message, remedy };
+    this.said = { message: renderOn(message), remedy: renderOn(remedy) };
   }
 }
 

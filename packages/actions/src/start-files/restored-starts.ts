@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { EtcdOpsError, type LocalizedText, type MemberSettings } from '@etcd-ops/core';
+import { EtcdOpsError, type LocalizedText, type MemberSettings, type Surface } from '@etcd-ops/core';
 import type { MemberPlan } from '../restore/member-directories.ts';
 import type { PlannedRestore } from '../restore/plan-restore.ts';
 import { fileName } from './member-file-name.ts';
@@ -21,6 +21,7 @@ export async function planRestoredStarts(
   { plan, readSettings }: PlannedRestore,
   { members, initialCluster, token }: MemberPlan,
   options: RestoredStartOptions,
+  say?: Surface,
 ): Promise<{ starts: MemberStart[]; notes: LocalizedText[] }> {
   const starts = planStart(
     {
@@ -37,7 +38,8 @@ export async function planRestoredStarts(
     options,
   );
   // Members mostly share their notes.
-  return { starts, notes: [...new Map(starts.flatMap(settingsNotes).map((one) => [one.en, one])).values()] };
+  const notes = starts.flatMap((start) => settingsNotes(start, say));
+  return { starts, notes: [...new Map(notes.map((one) => [one.en, one])).values()] };
 }
 
 /** A quota that was given replaces the cluster's, because the database was made to fit it. */
@@ -52,10 +54,13 @@ export function refuseTakenStartFiles(directory: string, { members }: MemberPlan
   const taken = members.map(({ member }) => resolve(directory, fileName(member))).find((path) => existsSync(path));
   if (taken === undefined) return;
   throw new EtcdOpsError('TARGET_OCCUPIED', {
-    message: { en: `--start-files: ${taken} already exists`, zh: `--start-files：${taken} 已存在` },
-    remedy: {
-      en: 'Name another directory with --start-files; nothing is replaced.',
+    message: (say) => ({
+      en: `${say.option('start-files')}: ${taken} already exists`,
+      zh: `--start-files：${taken} 已存在`,
+    }),
+    remedy: (say) => ({
+      en: `Name another directory with ${say.option('start-files')}; nothing is replaced.`,
       zh: '请用 --start-files 指定其他目录；不会覆盖任何内容。',
-    },
+    }),
   });
 }

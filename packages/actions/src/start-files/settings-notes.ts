@@ -1,14 +1,15 @@
+import { PLAIN_SURFACE } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 import type { MemberStart } from './member-start.ts';
 
 /** Tells where the settings in the start files of a member come from, and which ones could not be known. */
-export function settingsNotes(start: MemberStart): LocalizedText[] {
+export function settingsNotes(start: MemberStart, say = PLAIN_SURFACE): LocalizedText[] {
   const { settings, sources } = start;
   const { learned, file, differing, leftOut, unknown } = sources;
-  const listed = (names: readonly string[], say: (list: string) => LocalizedText): LocalizedText[] =>
-    names.length === 0 ? [] : [say(names.join(', '))];
+  const listed = (names: readonly string[], describe: (list: string) => LocalizedText): LocalizedText[] =>
+    names.length === 0 ? [] : [describe(names.join(', '))];
   return [
-    ...assumptionNotes(start),
+    ...assumptionNotes(start, say),
     ...listed(
       learned.map((name) => `${name}=${settings[name]}`),
       (list) => ({ en: `Settings of the cluster: ${list}.`, zh: `沿用集群的设置：${list}。` }),
@@ -33,7 +34,10 @@ export function settingsNotes(start: MemberStart): LocalizedText[] {
 }
 
 /** Names the paths and addresses that are guesses, with the flag that replaces each. */
-export function assumptionNotes({ assumptions, dataDir, settings, sources }: MemberStart): LocalizedText[] {
+export function assumptionNotes(
+  { assumptions, dataDir, settings, sources }: MemberStart,
+  say = PLAIN_SURFACE,
+): LocalizedText[] {
   const notes: LocalizedText[] = [];
   const files = [
     ...new Set(sources.likeOthers?.filter((name) => name.endsWith('-file')).map((name) => settings[name])),
@@ -52,13 +56,13 @@ export function assumptionNotes({ assumptions, dataDir, settings, sources }: Mem
   }
   if (assumptions?.dataDir === true) {
     notes.push({
-      en: `The data directory is assumed to be ${dataDir}. Name another with --start-data-dir.`,
+      en: `The data directory is assumed to be ${dataDir}. Name another with ${say.option('start-data-dir')}.`,
       zh: `假定数据目录为 ${dataDir}；可用 --start-data-dir 指定其他目录。`,
     });
   }
   if (assumptions?.clientUrls === true) {
     notes.push({
-      en: 'Clients are assumed to use port 2379 of the peer host. Name other addresses with --client-urls.',
+      en: `Clients are assumed to use port 2379 of the peer host. Name other addresses with ${say.option('client-urls')}.`,
       zh: '假定客户端使用 peer 主机的 2379 端口；可用 --client-urls 指定其他地址。',
     });
   }

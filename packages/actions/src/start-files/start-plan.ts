@@ -1,5 +1,4 @@
-import { EtcdOpsError, parseInitialCluster, type MemberSpec } from '@etcd-ops/core';
-import type { LocalizedText } from '@etcd-ops/texts';
+import { EtcdOpsError, parseInitialCluster, type MemberSpec, type Remedy } from '@etcd-ops/core';
 import { carrySettings, isSecure } from './carry-settings.ts';
 import { readMemberConfig, type MemberConfig } from './member-config.ts';
 import type { MemberStart, PlannedStart, TlsFiles } from './member-start.ts';
@@ -97,7 +96,10 @@ function clientUrlsOf(members: readonly MemberSpec[], given: string | undefined)
   for (const { name, peerUrls } of members) {
     const own = said.get(name) ?? (given === undefined ? [defaultClientUrl(peerUrls[0]!)] : undefined);
     if (own === undefined) {
-      throw usage({ en: `--client-urls names no URL of ${name}`, zh: `--client-urls 中没有 ${name} 的 URL` });
+      throw usage((say) => ({
+        en: `${say.option('client-urls')} names no URL of ${name}`,
+        zh: `--client-urls 中没有 ${name} 的 URL`,
+      }));
     }
     urls.set(name, own);
   }
@@ -115,8 +117,8 @@ function parseClientUrls(text: string): MemberSpec[] {
     return parseInitialCluster(text);
   } catch (error) {
     throw new EtcdOpsError('USAGE', {
-      message: { en: '--client-urls cannot be read', zh: '无法解析 --client-urls' },
-      remedy: { en: REMEDY, zh: REMEDY_ZH },
+      message: (say) => ({ en: `${say.option('client-urls')} cannot be read`, zh: '无法解析 --client-urls' }),
+      remedy: REMEDY,
       cause: error,
     });
   }
@@ -152,9 +154,11 @@ function tlsFiles(kind: 'server' | 'peer', { cacert, cert, key }: StartOptions):
   };
 }
 
-const REMEDY = 'Name the client URL of every member: --client-urls m1=https://10.0.0.1:2379,m2=https://10.0.0.2:2379';
-const REMEDY_ZH = '请给出每个成员的客户端 URL：--client-urls m1=https://10.0.0.1:2379,m2=https://10.0.0.2:2379';
+const REMEDY: Remedy = (say) => ({
+  en: `Name the client URL of every member: ${say.option('client-urls')} m1=https://10.0.0.1:2379,m2=https://10.0.0.2:2379`,
+  zh: '请给出每个成员的客户端 URL：--client-urls m1=https://10.0.0.1:2379,m2=https://10.0.0.2:2379',
+});
 
-function usage(message: LocalizedText): EtcdOpsError {
-  return new EtcdOpsError('USAGE', { message, remedy: { en: REMEDY, zh: REMEDY_ZH } });
+function usage(message: Remedy): EtcdOpsError {
+  return new EtcdOpsError('USAGE', { message, remedy: REMEDY });
 }

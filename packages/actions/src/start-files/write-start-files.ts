@@ -51,10 +51,10 @@ export async function writeStartFile(directory: string, name: string, text: stri
       if ((await readFile(path, 'utf8').catch(() => undefined)) === text) return;
       throw new EtcdOpsError('TARGET_OCCUPIED', {
         message: { en: `${path} already exists`, zh: `${path} 已存在` },
-        remedy: {
-          en: 'Name another directory with --start-files; nothing is replaced.',
+        remedy: (say) => ({
+          en: `Name another directory with ${say.option('start-files')}; nothing is replaced.`,
           zh: '请用 --start-files 指定其他目录；不会覆盖任何内容。',
-        },
+        }),
       });
     }
     throw new EtcdOpsError('DISK_FAILED', { message: `${path} cannot be written`, cause: error });

@@ -1,4 +1,4 @@
-import { EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, type Remedy } from '@etcd-ops/core';
 import { isDataLost } from '@etcd-ops/undo/undelete';
 import { keyNamer, type UndeleteResult } from './undelete-result.ts';
 
@@ -93,10 +93,10 @@ export function namespaceFailure(result: Awaiting, code: IncompleteCode): EtcdOp
   const held = heldNamespaces.find(({ holders }) => holders.length > 0);
   if (held === undefined) {
     const command = `kubectl get namespace ${terminating.join(' ')} -o yaml`;
-    const remedy = {
-      en: `See what blocks it with \`${command}\` (finalizers), and run the command again, or wait longer with --wait.`,
+    const remedy: Remedy = (say) => ({
+      en: `See what blocks it with \`${command}\` (finalizers), and run the command again, or wait longer with ${say.option('wait')}.`,
       zh: `请用 \`${command}\` 查看阻塞原因（finalizers）后重新执行本命令，或用 --wait 延长等待。`,
-    };
+    });
     return new EtcdOpsError(code, { message, remedy });
   }
   const [object, finalizers] = [keyNamer(result)(held.holders[0]!.key), held.holders[0]!.finalizers.join(', ')];

@@ -32,10 +32,10 @@ export async function idForOlderRestorer(
       en: 'The restorer is of an earlier version, which undoes one deletion at a time, and this accident may have several',
       zh: 'restorer 的版本较旧，一次只能撤销一次删除，而该事故可能包含多次删除',
     },
-    remedy: {
-      en: `Repeat the command with --deletion ${part}, and then with the other ids that \`etcd-ops deleted\` lists for that time. Or upgrade the restorers first.`,
-      zh: `请改用 --deletion ${part} 重新执行，再对 \`etcd-ops deleted\` 列出的同一时段的其他 ID 逐个执行；或先升级 restorer。`,
-    },
+    remedy: (say) => ({
+      en: `Repeat the command with ${say.option('deletion', part)}, and then with the other ids that ${say.command('deleted')} lists for that time. Or upgrade the restorers first.`,
+      zh: `请改用 --deletion ${part} 重新执行，再对 ${say.command('deleted')} 列出的同一时段的其他 ID 逐个执行；或先升级 restorer。`,
+    }),
   });
 }
 

@@ -1,4 +1,4 @@
-import { EtcdOpsError, orError } from '@etcd-ops/core';
+import { EtcdOpsError, orError, type Remedy, type Surface } from '@etcd-ops/core';
 import { normalPrefix, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import { findRegistries } from '@etcd-ops/undo/undelete';
 import { shellWord } from '@etcd-ops/texts';
@@ -36,10 +36,10 @@ export function namingOtherRegistries(error: EtcdOpsError, { otherRegistries = [
   const prefixes = otherRegistries.map(({ prefix }) => prefix);
   if (prefixes.length === 0) return error;
   const { code, message, facts } = error;
-  const flag = `--registry-prefix ${shellWord(prefixes[0]!)}`;
-  const remedy = {
-    en: `Only ${REGISTRY_PREFIX} was searched, but this etcd also has API servers below ${prefixes.join(', ')}. Choose one as in ${flag}. ${error.remedy}`,
-    zh: `只查找了 ${REGISTRY_PREFIX}，但此 etcd 在 ${prefixes.join('、')} 之下还有 API server。可用 ${flag} 这样的参数选择。${failureTexts(error).remedy.zh}`,
-  };
+  const flag = (say: Surface): string => say.option('registry-prefix', shellWord(prefixes[0]!));
+  const remedy: Remedy = (say) => ({
+    en: `Only ${REGISTRY_PREFIX} was searched, but this etcd also has API servers below ${prefixes.join(', ')}. Choose one as in ${flag(say)}. ${error.textsOn(say).remedy}`,
+    zh: `只查找了 ${REGISTRY_PREFIX}，但此 etcd 在 ${prefixes.join('、')} 之下还有 API server。可用 ${flag(say)} 这样的参数选择。${failureTexts(error, say).remedy.zh}`,
+  });
   return EtcdOpsError.relayed(code, { message, facts, remedy });
 }

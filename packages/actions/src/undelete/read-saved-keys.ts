@@ -145,10 +145,10 @@ function severalRegistries(registries: readonly string[]): EtcdOpsError {
       en: `These deletions belong to different API servers: ${registries.join(' and ')}`,
       zh: `这些删除属于不同的 API server：${registries.join(' 与 ')}`,
     },
-    remedy: {
-      en: 'Undo those of each on their own. Name their ids with --deletion, or narrow them with --prefix.',
+    remedy: (say) => ({
+      en: `Undo those of each on their own. Name their ids with ${say.option('deletion')}, or narrow them with ${say.option('prefix')}.`,
       zh: '请分别撤销：用 --deletion 指定各自的 ID，或用 --prefix 缩小范围。',
-    },
+    }),
   });
 }
 
@@ -199,10 +199,10 @@ function noneExisted({ moment }: SavedKeys): EtcdOpsError {
       en: `At revision ${moment.facts.revision} none of these keys existed`,
       zh: `revision ${moment.facts.revision} 时不存在这些 key`,
     },
-    remedy: {
-      en: 'Check the spelling, or name another moment with --time or --revision.',
+    remedy: (say) => ({
+      en: `Check the spelling, or name another moment with ${say.option('time')} or ${say.option('revision')}.`,
       zh: '请检查拼写，或用 --time、--revision 指定其他时刻。',
-    },
+    }),
   });
 }
 

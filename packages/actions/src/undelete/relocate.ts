@@ -16,13 +16,10 @@ const NAMESPACE_NAME = /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/;
 /** @throws SelectionError for an empty prefix, an invalid name of a namespace, or two destinations at once. */
 export function checkDestination({ toPrefix, toNamespace, kubeTarget }: UndeleteRequest): void {
   if (toPrefix === '' || (toPrefix !== undefined && (toNamespace ?? kubeTarget) !== undefined)) {
-    throw new SelectionError(
-      { en: 'It is not clear where to restore to', zh: '未明确要恢复到何处' },
-      {
-        en: 'Give either --to-prefix with a prefix, or --to-namespace.',
-        zh: '请给出非空的 --to-prefix，或给出 --to-namespace，二者择一。',
-      },
-    );
+    throw new SelectionError({ en: 'It is not clear where to restore to', zh: '未明确要恢复到何处' }, (say) => ({
+      en: `Give either ${say.option('to-prefix')} with a prefix, or ${say.option('to-namespace')}.`,
+      zh: '请给出非空的 --to-prefix，或给出 --to-namespace，二者择一。',
+    }));
   }
   if (toNamespace === undefined || NAMESPACE_NAME.test(toNamespace)) return;
   throw new SelectionError(

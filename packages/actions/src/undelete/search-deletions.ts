@@ -1,4 +1,4 @@
-import { EtcdOpsError, keyText, monotonicMs, systemClock, type TimelineInventory } from '@etcd-ops/core';
+import { EtcdOpsError, keyText, monotonicMs, systemClock, type TimelineInventory, type Remedy } from '@etcd-ops/core';
 import {
   BackupHistory as History,
   findDeletions,
@@ -182,10 +182,10 @@ async function withSuggestion(
   } catch (found) {
     if (!(found instanceof SelectionError)) throw found;
     const { code, message, facts } = error;
-    const remedy = {
-      en: `${found.message}. ${found.remedy} ${error.remedy}`,
-      zh: `${found.said.message.zh}。${found.said.remedy.zh}${failureTexts(error).remedy.zh}`,
-    };
+    const remedy: Remedy = (say) => ({
+      en: `${found.message}. ${found.textsOn(say).remedy} ${error.textsOn(say).remedy}`,
+      zh: `${found.said.message.zh}。${found.said.remedy.zh}${failureTexts(error, say).remedy.zh}`,
+    });
     return EtcdOpsError.relayed(code, { message, facts, remedy });
   }
 }
@@ -234,9 +234,9 @@ export function deletedAfterBackups(key: Buffer, newest: number): EtcdOpsError {
       en: `${keyText(key)} was deleted after the newest backup, of revision ${newest}, and its last value is unknown`,
       zh: `${keyText(key)} 在最新备份（revision ${newest}）之后被删除，其最后的值未知`,
     },
-    remedy: {
-      en: `Check that the backups are running, and try again. --revision ${newest} takes the values of that backup.`,
+    remedy: (say) => ({
+      en: `Check that the backups are running, and try again. ${say.option('revision', newest)} takes the values of that backup.`,
       zh: `请确认备份仍在运行，然后重试。--revision ${newest} 可使用该备份中的值。`,
-    },
+    }),
   });
 }

@@ -99,10 +99,10 @@ export function assertOwnCluster({
         en: `The backups are of the cluster ${otherCluster.backups}, but the target is ${otherCluster.live}; nothing was written`,
         zh: `备份属于集群 ${otherCluster.backups}，而目标集群是 ${otherCluster.live}；未写入任何内容`,
       },
-      remedy: {
-        en: 'Check --cluster-name, and --endpoints or --kubeconfig. To write into another cluster on purpose, add --allow-other-cluster.',
+      remedy: (say) => ({
+        en: `Check --cluster-name, and ${say.option('endpoints')} or --kubeconfig. To write into another cluster on purpose, add --allow-other-cluster.`,
         zh: '请检查 --cluster-name，以及 --endpoints 或 --kubeconfig。确实要写入另一个集群时，请加上 --allow-other-cluster。',
-      },
+      }),
     });
   }
 }

@@ -25,7 +25,15 @@ export async function checkRecovery(
   if (isEtcdOpsError(rehearsal)) {
     const { code } = rehearsal;
     if (code === 'CANCELLED') throw rehearsal;
-    return [{ ...PLAN, level: 'fail', code, why: failureLine(rehearsal), remedy: failureTexts(rehearsal).remedy }];
+    return [
+      {
+        ...PLAN,
+        level: 'fail',
+        code,
+        why: failureLine(rehearsal),
+        remedy: (say) => failureTexts(rehearsal, say).remedy,
+      },
+    ];
   }
   const hosts = rehearsal.hosts.map(({ host }) => host).join(', ');
   return [

@@ -10,7 +10,7 @@ import {
 } from '@etcd-ops/actions/check';
 import type { DescribedProblem } from '@etcd-ops/actions/health';
 import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
-import { EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, renderOn } from '@etcd-ops/core';
 import { stateDirectory, type NatsOptions, type OpsOptions } from '@etcd-ops/daemon';
 import { renderTable, terminalLanguage, type Language } from '@etcd-ops/texts';
 import type { AsOfOptions } from '../options/as-of-option.ts';
@@ -22,6 +22,7 @@ import type { SshOptions } from '../options/ssh-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { invariantRows } from '../output/invariant-rows.ts';
+import { TERMINAL } from '../output/reach-flags.ts';
 import { describeProblems, renderProblems } from '../output/render-problems.ts';
 import { findHostProblems } from '../status/host-problems.ts';
 import { specsOfStateDir } from '../store/daemon-specs.ts';
@@ -147,7 +148,7 @@ function checkDocument(cluster: string, result: CheckResult): object {
     cluster,
     counts: Object.fromEntries(counts),
     findings: findings.map(({ level, id, what, why, remedy, code, answer }) => {
-      return { level, id, what: what.en, why: why.en, remedy: remedy?.en, code, answer };
+      return { level, id, what: what.en, why: why.en, remedy: remedy && renderOn(remedy, TERMINAL).en, code, answer };
     }),
     problems: describeAll(cluster, result, 'en'),
     invariants: result.invariants,
@@ -160,7 +161,7 @@ function renderCheck(cluster: string, result: CheckResult, language: Language): 
   const { columns, invariant, withHint } = TEXTS[language];
   const rows = findings.map((finding) => {
     const { level, what, why, remedy } = finding;
-    const found = isOnlyHint(finding) ? withHint(why[language], remedy![language]) : why[language];
+    const found = isOnlyHint(finding) ? withHint(why[language], renderOn(remedy!, TERMINAL)[language]) : why[language];
     return [level.toUpperCase(), what[language], found];
   });
   const ofInvariants = invariantRows(result.invariants, language, { off: result.unconfigured });

@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { loadCommand } from '../commands/load-command.ts';
 import { reachFlags } from '../output/reach-flags.ts';
 import { readCommandLine } from './command-line.ts';
+import { readCall } from './testing/read-call.ts';
 
 const TYPED = [
   'check --bucket /backups --endpoints https://a:2379 --insecure-skip-tls-verify --max-age 1h',
@@ -15,7 +16,8 @@ test.for(sampleProblems())(
   'the command of $id is accepted with the flags that status and check add',
   async (problem) => {
     for (const typed of TYPED) {
-      const flags = (words: readonly string[]): string[] => reachFlags(words, typed.split(' '));
+      const call = await readCall(typed);
+      const flags = (words: readonly string[]): string[] => reachFlags(words, call);
       const cluster = ['service-missing', 'nats-empty'].includes(problem.id) ? undefined : 'prod';
       const [, name, ...args] = describeProblem(problem, { language: 'en', cluster, flags }).command;
       await expect(readCommandLine(await loadCommand(name!), args, {}), args.join(' ')).resolves.toMatchObject({

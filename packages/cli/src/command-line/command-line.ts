@@ -1,7 +1,7 @@
 import { languageOf, type LocalizedText, UsageError, type UsageProblem } from '@etcd-ops/texts';
 import type { Command } from '../options/define-command.ts';
 import { flagsOf, type NamedFlag, readsConfigFile } from '../options/flag-index.ts';
-import { type HelpDetail, readArguments } from '../options/read-arguments.ts';
+import { type GivenValue, type HelpDetail, readArguments } from '../options/read-arguments.ts';
 import { type OptionSources, resolveOptions, type ResolvedOptions, variablesOf } from '../options/resolve-options.ts';
 import { understoodTime } from '../options/understood-time.ts';
 import type { ConfigFile } from './config-file.ts';
@@ -42,6 +42,7 @@ export type CommandLine =
       readonly argument: string | undefined;
       /** Further arguments, for commands that take several. */
       readonly more: readonly string[];
+      readonly given: readonly GivenValue[];
       /** The options that a flag, a variable or the file sets. */
       readonly used: ResolvedOptions['used'];
       /** The values of the file, also those that a flag or a variable overrules. */
@@ -104,6 +105,7 @@ export async function readCommandLine(
     options: resolved.options,
     argument,
     more: program ?? positional.slice(1),
+    given: read.given,
     used: resolved.used,
     file,
     isOfWorkstation: config?.isOfWorkstation,

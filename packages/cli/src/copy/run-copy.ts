@@ -151,10 +151,10 @@ function emit(
         .join(', ')}`,
       zh: `${facts.from} 中 ${cluster} 有 ${damaged.length} 个对象已损坏或存疑，未被复制`,
     },
-    remedy: {
-      en: 'Everything else is copied. `etcd-ops verify` shows the details.',
-      zh: '其余内容均已复制。`etcd-ops verify` 可显示详情。',
-    },
+    remedy: (say) => ({
+      en: `Everything else is copied. ${say.command('verify')} shows the details.`,
+      zh: `其余内容均已复制。${say.command('verify')} 可显示详情。`,
+    }),
   });
 }
 

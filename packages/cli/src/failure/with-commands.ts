@@ -4,7 +4,7 @@ import { failureTexts } from '@etcd-ops/texts/failures';
 import type { Command } from '../options/define-command.ts';
 import { readsConfigFile } from '../options/flag-index.ts';
 import { withoutSecrets } from '../options/hide-secrets.ts';
-import { reachFlags, withReachInText } from '../output/reach-flags.ts';
+import { TERMINAL } from '../output/reach-flags.ts';
 
 /**
  * Makes the commands that an error's remedy suggests ready to paste, by adding the connection flags of the call that failed. For example,
@@ -12,15 +12,13 @@ import { reachFlags, withReachInText } from '../output/reach-flags.ts';
  */
 export function withCommands(error: unknown, command: Command, args: readonly string[]): unknown {
   if (!isEtcdOpsError(error) || !readsConfigFile(command)) return error;
-  const call = [command.name, ...args];
   const given = failureTexts(error).remedy;
-  const complete = (text: string): string => withReachInText(text, (advised) => reachFlags(advised, call));
-  const remedy = { en: complete(given.en), zh: complete(given.zh) };
+  const remedy = { ...failureTexts(error, TERMINAL).remedy };
   const { code, message, facts, cause, retriable } = error;
   // LOSS_OPEN means that etcd lost data that an earlier timeline of the backups still has. Suggest the same call for that timeline, unless
   // it contains a secret: `withoutSecrets` returns undefined when there is none to hide. Between rival hosts, only the user can choose.
   if (code === 'LOSS_OPEN' && facts['rival'] === undefined && withoutSecrets(args, command) === undefined) {
-    const again = shellLine(['etcd-ops', ...call, '--timeline', String(facts['timeline'])]);
+    const again = shellLine(['etcd-ops', command.name, ...args, '--timeline', String(facts['timeline'])]);
     remedy.en += ` To get the lost data back: \`${again}\`.`;
     remedy.zh += `找回丢失的数据：\`${again}\`。`;
   }

@@ -86,13 +86,16 @@ export async function orOtherLayout<T>(
     if (!isEtcdOpsError(error) || !MISSING_BACKUP_CODES.includes(error.code)) throw error;
     const foreign = await findForeign(store, options.clusterName, signal);
     if (foreign === undefined) throw error;
-    const { code, message, facts, cause, remedy } = error;
+    const { code, message, facts, cause } = error;
     const said = otherLayoutLine(describeOther(options, foreign));
     throw EtcdOpsError.relayed(code, {
       message,
       facts,
       cause,
-      remedy: { en: `${remedy} ${said.en}.`, zh: `${failureTexts(error).remedy.zh}${said.zh}。` },
+      remedy: (say) => ({
+        en: `${error.textsOn(say).remedy} ${said.en}.`,
+        zh: `${failureTexts(error, say).remedy.zh}${said.zh}。`,
+      }),
     });
   }
 }

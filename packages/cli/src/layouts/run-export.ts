@@ -131,10 +131,10 @@ function requireBase({ fulls, timeline }: TimelineInventory, upTo: number): void
       en: `The first full of timeline ${timeline} is at revision ${lowest}, above ${upTo}: the other tools cannot begin below it`,
       zh: `时间线 ${timeline} 的第一个全量备份位于 revision ${lowest}，高于 ${upTo}：其他工具无法从更早处开始`,
     },
-    remedy: {
-      en: `Ask for --revision ${lowest} or more; \`etcd-ops restore\` itself can restore older revisions.`,
-      zh: `请指定 --revision ${lowest} 或更大的值；\`etcd-ops restore\` 本身可以恢复更早的 revision。`,
-    },
+    remedy: (say) => ({
+      en: `Ask for --revision ${lowest} or more; ${say.command('restore')} itself can restore older revisions.`,
+      zh: `请指定 --revision ${lowest} 或更大的值；${say.command('restore')} 本身可以恢复更早的 revision。`,
+    }),
   });
 }
 

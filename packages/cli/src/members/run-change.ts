@@ -29,7 +29,7 @@ import { say } from '../output/say.ts';
 import { refuseExistingFiles, showEvent, type StartMemberOptions } from './member-events.ts';
 import { findTargets, type Target, type TargetOptions } from './members-targets.ts';
 import { planLines } from './plan-lines.ts';
-import { reachFlags, withReachFlags } from '../output/reach-flags.ts';
+import { reachFlags } from '../output/reach-flags.ts';
 
 export type ChangeAction = Change['kind'];
 
@@ -73,27 +73,26 @@ export async function runChange(options: ChangeOptions, action: ChangeAction, wo
     takeFull: (wanted) => backUp(target, wanted, options, signal),
     onProgress: showEvent,
   };
-  await withReachFlags(async () => {
-    const plan = await planMemberChange({ ...options, change, timeoutMs: options.timeout }, context);
-    const { start, steps, why } = plan;
-    if (start !== undefined) for (const note of settingsNotes(start)) say(note);
-    // After the member was added, the files of an interrupted call may exist.
-    if (change.kind === 'add' && steps.length > 0) refuseExistingFiles(change.name, options);
-    if (options.plan) return report(plan.result, plan, options);
-    if (change.kind === 'remove') {
-      const what = {
-        en: `${why.en}. A removed member cannot return with its data.`,
-        zh: `${why.zh}。被移除的成员不能再带着原有数据加入。`,
-      };
-      await confirm({ what, yes: options.yes });
-    }
-    say(why);
-    const result = await applyMemberChange(plan, context);
-    const { startFiles: directory, etcdImage: image } = options;
-    const startFiles =
-      start && directory !== undefined ? await writeStartFiles([start], { directory, image }) : undefined;
-    report({ ...result, startFiles }, plan, options);
-  });
+
+  const plan = await planMemberChange({ ...options, change, timeoutMs: options.timeout }, context);
+  const { start, steps, why } = plan;
+  if (start !== undefined) for (const note of settingsNotes(start)) say(note);
+  // After the member was added, the files of an interrupted call may exist.
+  if (change.kind === 'add' && steps.length > 0) refuseExistingFiles(change.name, options);
+  if (options.plan) return report(plan.result, plan, options);
+  if (change.kind === 'remove') {
+    const what = {
+      en: `${why.en}. A removed member cannot return with its data.`,
+      zh: `${why.zh}。被移除的成员不能再带着原有数据加入。`,
+    };
+    await confirm({ what, yes: options.yes });
+  }
+  say(why);
+  const result = await applyMemberChange(plan, context);
+  const { startFiles: directory, etcdImage: image } = options;
+  const startFiles =
+    start && directory !== undefined ? await writeStartFiles([start], { directory, image }) : undefined;
+  report({ ...result, startFiles }, plan, options);
 }
 
 async function backUp(

@@ -47,7 +47,7 @@ export async function runMembers(options: MembersOptions): Promise<void> {
   const clusters = await read();
   // A single cluster that does not answer has no table, only its error.
   const [only] = clusters;
-  if (clusters.length === 1 && only?.failure !== undefined) throw adviseOnNoAnswer(only.failure, reachFlags());
+  if (clusters.length === 1 && only?.failure !== undefined) throw adviseOnNoAnswer(only.failure);
   if (options.output === 'json') emitJson(membersResult(clusters));
   else emitText(renderMembers(clusters, { language: languageOf(processEnvironment()) }));
   const failure = membersFailure(clusters, hash);

@@ -1,38 +1,56 @@
 import { expect, test } from 'vitest';
-import { reachFlags } from './reach-flags.ts';
+import { readCall } from '../command-line/testing/read-call.ts';
+import { loadCommand } from '../commands/load-command.ts';
+import { reachFlags, TAKEN } from './reach-flags.ts';
 
-test('a printed command repeats where cluster and backups are, and no password', () => {
-  const line = 'members -e a:1 --hash --bucket=/b --user root:pw --password pw --nats nats://u:pw@n:4222 -o json';
-  expect(reachFlags([], [...line.split(' '), '--insecure-skip-tls-verify']).join(' ')).toBe(
-    '--endpoints a:1 --bucket /b --etcd-username root --nats nats://n:4222 --insecure-skip-tls-verify',
-  );
-});
+const GIVEN = '--bucket s3://backups --identity-file k.txt --cacert ca.crt --endpoints 127.0.0.1:1';
+const AS_OF = '--store-as-of 2025-11-20T06:00:00Z';
+const BUILD = `${AS_OF} --keep-history all --quota-backend-bytes 8GiB --temp-dir /big`;
 
-test('only the same recovery goes on with the past of the bucket', () => {
-  const line = ['recover', 'quorum', '--store-as-of', '2026-11-20T06:00:00Z'];
-  expect(reachFlags(['recover', 'quorum'], line)).toEqual(line.slice(2));
-  expect(reachFlags(['recover', 'space'], line)).toEqual([]);
-});
+async function flagsFor(advised: string, typed: string): Promise<string> {
+  return reachFlags(advised.split(' '), await readCall(typed)).join(' ');
+}
 
-test.each([
-  'cluster --store-as-of 2026-11-20T06:00:00Z --keep-history all --quota-backend-bytes 8GiB --temp-dir /big',
-  'undo --temp-dir /big',
-])('the command that continues `recover %s` builds the same data in the same place', (typed) => {
-  const line = ['recover', ...typed.split(' ')];
-  expect(reachFlags([...line.slice(0, 2), '--resume'], line)).toEqual(line.slice(2));
-});
-
-test('the command that puts the old data back names no user', () => {
-  const line = 'recover cluster --user root:pw --bucket /b'.split(' ');
-  expect(reachFlags(['recover', 'undo'], line)).toEqual(['--bucket', '/b']);
+test.each(Object.entries(TAKEN))('etcd-ops %s has every flag that is printed with it', async (name, taken) => {
+  const { flags } = await loadCommand(name);
+  expect(Object.keys(taken).filter((key) => !(key in flags))).toEqual([]);
 });
 
 test.each([
+  [`status ${GIVEN}`, 'undelete', GIVEN],
+  [`status ${GIVEN}`, 'restore', '--bucket s3://backups --identity-file k.txt'],
+  [`status ${GIVEN}`, 'service', ''],
+  [`snapshot ${GIVEN}`, 'undelete', '--bucket s3://backups'],
+  [`recover quorum ${AS_OF}`, 'recover quorum', AS_OF],
+  [`recover quorum ${AS_OF}`, 'recover space', ''],
+  [`recover cluster ${BUILD}`, 'recover cluster --resume', BUILD],
+  ['recover undo --temp-dir /big', 'recover undo --resume', '--temp-dir /big'],
+  ['recover cluster --user root:pw --bucket /b', 'recover undo', '--bucket /b'],
+  ['deleted --prefix /app/', 'undelete', ''],
+  ['status --prefix prod', 'list', '--cluster-name prod'],
+  ['restore --before-delete /app/ --prefix --bucket /b', 'list', '--bucket /b'],
+  ['at 1h -- tool --config its-own', 'list', ''],
+])('`%s` prints `%s` with the flags that it needs', async (typed, advised, flags) => {
+  expect(await flagsFor(advised, typed)).toBe(flags);
+});
+
+test.each([
+  ['-e a:1 --hash --bucket=/b -o json', '--endpoints a:1 --bucket /b'],
+  ['-ea:1 \u2013bucket /b', '--endpoints a:1 --bucket /b'],
+  ['--user root:pw', '--etcd-username root'],
+  ['--user root --password pw', '--etcd-username root'],
+  ['--nats nats://u:pw@n:4222', '--nats nats://n:4222'],
   ['--insecure-skip-tls-verify false', '--insecure-skip-tls-verify=false'],
   ['--insecure-transport Off', '--insecure-transport=Off'],
   ['--insecure-transport=false', '--insecure-transport=false'],
   ['--no-insecure-transport', '--no-insecure-transport'],
-  ['--insecure-transport m3', '--insecure-transport'],
-])('a printed command keeps the meaning of %s', (typed, printed) => {
-  expect(reachFlags([], ['members', ...typed.split(' ')])).toEqual([printed]);
+  ['remove --insecure-transport m3', '--insecure-transport'],
+])('a printed command keeps the meaning of %s, and no password', async (typed, printed) => {
+  expect(await flagsFor('members', `members ${typed}`)).toBe(printed);
+});
+
+test('a time that was counted back from now is printed as the moment that it meant', async () => {
+  const first = await readCall('recover quorum --store-as-of 2h');
+  const flags = reachFlags(['recover', 'quorum'], first);
+  expect(flags).toEqual(['--store-as-of', new Date(first.options['storeAsOf'] as number).toISOString()]);
 });

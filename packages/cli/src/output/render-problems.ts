@@ -8,7 +8,7 @@ import {
   shellLine,
   type Language,
 } from '@etcd-ops/texts';
-import { reachFlags, withReachInText } from './reach-flags.ts';
+import { reachFlags } from './reach-flags.ts';
 
 const EN = {
   verdict: (name: string, count: number) => `${name}: ${formatNumberOf(count, 'problem')}`,
@@ -40,17 +40,10 @@ export function describeProblems(
   language: Language,
   { lacksKey = false }: { lacksKey?: boolean } = {},
 ): DescribedProblem[] {
-  const flags = (command: readonly string[]): string[] => {
-    const words = reachFlags(command);
-    const at = cluster === undefined ? -1 : words.indexOf('--cluster-name');
-    return at < 0 ? words : words.toSpliced(at, 2);
-  };
-  const name = cluster === undefined ? [] : ['--cluster-name', cluster];
-  return problems.map((problem) => {
-    const described = describeProblem(problem, { language, cluster, flags, lacksKey });
-    const advice = withReachInText(described.advice, (command) => [...name, ...flags(command)]);
-    return { ...described, advice };
-  });
+  // A known cluster is named by `describeProblem`.
+  const flags = (words: readonly string[]): string[] =>
+    reachFlags(cluster === undefined ? words : [...words, '--cluster-name']);
+  return problems.map((problem) => describeProblem(problem, { language, cluster, flags, lacksKey }));
 }
 
 /** Returns the verdict, and a paragraph for each problem. */

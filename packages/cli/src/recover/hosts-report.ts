@@ -36,7 +36,7 @@ export function emitRebuildPlan(plan: RebuildPlan, { hasSteps }: { hasSteps: boo
     })),
     ...newHostsLines(plan),
     ...describeTargetState(plan),
-    ...(restore?.plan.warnings.map(warningTexts) ?? []),
+    ...(restore?.plan.warnings.map((warning) => warningTexts(warning)) ?? []),
     ...warningsBefore(plan),
   ];
   const numbered = hasSteps

@@ -27,7 +27,7 @@ export async function runRecoverMember(given: RecoverOptions, members: readonly 
     // After a member was added, the files of an interrupted call may exist.
     for (const { name, steps: own } of rejoins) if (own.includes('add')) refuseExistingFiles(name, options);
     if (options.plan) {
-      for (const note of plan.starts.flatMap(assumptionNotes)) say(note);
+      for (const note of plan.starts.flatMap((start) => assumptionNotes(start))) say(note);
       if (options.output === 'json') return emitJson(plan.result);
       return emitText([why, ...planLines(plan.order)].map((line) => ownText(line)).join('\n'));
     }

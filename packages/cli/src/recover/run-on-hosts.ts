@@ -12,6 +12,7 @@ import {
 import { isEtcdOpsError } from '@etcd-ops/core';
 import { ownText, type LocalizedText } from '@etcd-ops/texts';
 import { showEvent } from '../members/member-events.ts';
+import { currentCall } from '../options/current-call.ts';
 import { flagName } from '../options/define-command.ts';
 import { etcdSpecOf } from '../options/etcd-spec.ts';
 import { wantedHistoryOf } from '../options/history-options.ts';
@@ -21,7 +22,6 @@ import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { askYesOrNo, confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { withProgress } from '../output/progress-line.ts';
-import { withReachFlags } from '../output/reach-flags.ts';
 import { openBackups, wantedMomentOf } from '../restore/restore-source.ts';
 import { saveRecoveryNote } from '../store/recovery-note.ts';
 import {
@@ -131,27 +131,25 @@ async function withHosts(options: HostsOptions, work: (context: HostsContext) =>
   const canAsk = !options.yes && process.stdin.isTTY && process.stderr.isTTY;
   const { fromFile: path, tempDir } = options;
   const { endpoints: _, ...credentials } = etcdSpecOf(options);
-  await withReachFlags(() =>
-    withProgress(options.progress, (onRestoreProgress, line) =>
-      work({
-        ...sshConnector(options),
-        ...(canAsk && { confirmStopped }),
-        isStoreAsOf: options.storeAsOf !== undefined,
-        credentials,
-        obtainRecoveryKey: (opens) => obtainRecoveryKey(options, opens),
-        signal,
-        tempDir,
-        onRestoreProgress,
-        async onProgress(event) {
-          line.clear();
-          await showEvent(event);
-        },
-        openBackups: async () =>
-          path === undefined
-            ? await openBackups({ ...options, layout: 'auto' }, signal)
-            : { kind: 'file', path, tempDir },
-      }),
-    ),
+  await withProgress(options.progress, (onRestoreProgress, line) =>
+    work({
+      ...sshConnector(options),
+      ...(canAsk && { confirmStopped }),
+      isStoreAsOf: options.storeAsOf !== undefined,
+      credentials,
+      obtainRecoveryKey: (opens) => obtainRecoveryKey(options, opens),
+      signal,
+      tempDir,
+      onRestoreProgress,
+      async onProgress(event) {
+        line.clear();
+        await showEvent(event);
+      },
+      openBackups: async () =>
+        path === undefined
+          ? await openBackups({ ...options, layout: 'auto' }, signal)
+          : { kind: 'file', path, tempDir },
+    }),
   );
 }
 
@@ -178,13 +176,12 @@ const TARGET_FLAGS = [
  * Returns the flags that select the state to restore. A time is kept as typed, because `10m` resolves differently when the command is
  * repeated.
  */
-function targetFlagsOf(options: HostsOptions, args: readonly string[] = process.argv): string[] {
+function targetFlagsOf(options: HostsOptions): string[] {
   const words = TARGET_FLAGS.flatMap((key) => {
     const value = options[key] ?? false;
     return value === false ? [] : [`--${flagName(key)}`, ...(value === true ? [] : [String(value)])];
   });
   if (options.time === undefined) return words;
-  const at = args.findLastIndex((word) => /^--time(?:=|$)/.test(word));
-  const typed = at < 0 ? undefined : args[at]!.slice('--time='.length) || args[at + 1];
+  const typed = currentCall().given.findLast(({ named }) => named.key === 'time')?.text;
   return ['--time', typed ?? new Date(options.time).toISOString(), ...words];
 }

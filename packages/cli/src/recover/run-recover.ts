@@ -5,7 +5,6 @@ import { stateDirectory } from '@etcd-ops/daemon';
 import type { BackupOptions } from '../first-backup/run-backup.ts';
 import { clusterToChange } from '../first-backup/cluster-to-change.ts';
 import { showEvent, type StartMemberOptions } from '../members/member-events.ts';
-import { withReachFlags } from '../output/reach-flags.ts';
 import type { AsOfOptions } from '../options/as-of-option.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import type { HistoryOptions } from '../options/history-options.ts';
@@ -74,5 +73,5 @@ export async function runRecovery(given: RecoverOptions, repair: (recovery: Reco
       return await openBackups({ ...options, layout: 'auto' }, signal);
     },
   };
-  await withReachFlags(() => repair({ options, cluster, context }));
+  await repair({ options, cluster, context });
 }

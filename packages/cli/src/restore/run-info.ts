@@ -106,10 +106,10 @@ async function objectFacts(
       en: `${store.description} has no ${kind ?? 'object'} ${object} of ${inventory.cluster}`,
       zh: `${store.description} 中没有 ${inventory.cluster} 的对象 ${object}`,
     },
-    remedy: {
-      en: '`etcd-ops list` shows the fulls; `etcd-ops list -o json` the deltas, too.',
-      zh: '`etcd-ops list` 列出全量备份；`etcd-ops list -o json` 还会列出增量。',
-    },
+    remedy: (say) => ({
+      en: `${say.command('list')} shows the fulls; ${say.command('list', '-o', 'json')} the deltas, too.`,
+      zh: `${say.command('list')} 列出全量备份；${say.command('list', '-o', 'json')} 还会列出增量。`,
+    }),
   });
 }
 

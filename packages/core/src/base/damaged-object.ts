@@ -1,6 +1,6 @@
 import type { ErrorCode } from './error-codes.ts';
 import { describeError, EtcdOpsError, type FailureFacts, isEtcdOpsError, type SpecificCode } from './errors.ts';
-import type { LocalizedText } from './localized-text.ts';
+import type { Remedy, Surface } from './remedy/remedy.ts';
 
 /** A backup object that is damaged or missing, so that a restore may plan again without it. `rule` says which check it failed. */
 export class DamagedObjectError extends EtcdOpsError {
@@ -11,7 +11,7 @@ export class DamagedObjectError extends EtcdOpsError {
   constructor(
     code: ErrorCode,
     objectKey: string,
-    details: { rule: string; cause?: unknown; remedy?: LocalizedText; facts?: FailureFacts },
+    details: { rule: string; cause?: unknown; remedy?: Remedy; facts?: FailureFacts },
   ) {
     const { rule, cause, remedy, facts } = details;
     // The cast is safe, because damage never has the code USAGE or CONFIG_INVALID.
@@ -27,15 +27,15 @@ export class DamagedObjectError extends EtcdOpsError {
 
   /** Returns a copy of this error whose remedy names the newest state that can be restored without the object. */
   withNewest({ revision, timeline }: { revision: number; timeline: number }): DamagedObjectError {
-    const flags = `--revision ${revision} --timeline ${timeline}`;
+    const flags = (say: Surface): string => `${say.option('revision', revision)} ${say.option('timeline', timeline)}`;
     return new DamagedObjectError(this.code, this.objectKey, {
       rule: this.rule,
       cause: this.cause,
       facts: { newest: revision, timeline },
-      remedy: {
-        en: `Without it, revision ${revision} of timeline ${timeline} is the newest that can be restored; ask for it with ${flags}.`,
-        zh: `不使用该对象时，最新可恢复到 revision ${revision}：加上 ${flags}。`,
-      },
+      remedy: (say) => ({
+        en: `Without it, revision ${revision} of timeline ${timeline} is the newest that can be restored; ask for it with ${flags(say)}.`,
+        zh: `不使用该对象时，最新可恢复到 revision ${revision}：加上 ${flags(say)}。`,
+      }),
     });
   }
 }

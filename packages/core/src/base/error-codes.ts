@@ -28,8 +28,8 @@ export const ERROR_CODES = {
   REVISION_NOT_RESTORABLE: {
     exit: 5,
     cause: 'No chain of snapshots covers that revision.',
-    remedy:
-      '`list` shows the restorable ranges. Revisions from before a restore belong to an earlier timeline: name it with --timeline.',
+    remedy: (say) =>
+      `\`list\` shows the restorable ranges. Revisions from before a restore belong to an earlier timeline: name it with ${say.option('timeline')}.`,
     retriable: false,
   },
   TIME_NOT_RESTORABLE: {
@@ -41,13 +41,15 @@ export const ERROR_CODES = {
   NEWEST_NOT_RESTORABLE: {
     exit: 5,
     cause: 'More was captured than can be restored: objects in between are missing or damaged.',
-    remedy: 'Bring them back, or accept an older state: --revision, or --allow-older.',
+    remedy: (say) =>
+      `Bring them back, or accept an older state: ${say.option('revision')}, or ${say.option('allow-older')}.`,
     retriable: false,
   },
   LOSS_OPEN: {
     exit: 5,
     cause: 'etcd came back without its data and was backed up, so the newest backup lacks that data.',
-    remedy: 'Choose the state before or after the loss with --timeline. If the loss was intended, `unpin` closes it.',
+    remedy: (say) =>
+      `Choose the state before or after the loss with ${say.option('timeline')}. If the loss was intended, \`unpin\` closes it.`,
     retriable: false,
   },
   NO_BACKUP: {
@@ -59,13 +61,13 @@ export const ERROR_CODES = {
   HOST_FILES_MISSING: {
     exit: 6,
     cause: 'No full before this moment has files of that host beside it.',
-    remedy: 'Back them up with `snapshot --with-files`; `etcd-ops list` shows what there is.',
+    remedy: (say) => `Back them up with \`snapshot --with-files\`; ${say.command('list')} shows what there is.`,
     retriable: false,
   },
   BACKUP_STALE: {
     exit: 6,
     cause: 'The newest backup, or the newest proof of one, is older than allowed.',
-    remedy: 'Look at `etcd-ops status`; start `etcd-ops snapshot` if it does not run.',
+    remedy: (say) => `Look at ${say.command('status')}; start \`etcd-ops snapshot\` if it does not run.`,
     retriable: false,
   },
   TARGET_OCCUPIED: {
@@ -177,8 +179,8 @@ export const ERROR_CODES = {
   BACKUP_OF_OTHERS: {
     exit: 7,
     cause: 'The newest backups belong to another cluster.',
-    remedy:
-      'Name the timeline of this one with --timeline, or allow it with --allow-other-cluster; nothing was touched.',
+    remedy: (say) =>
+      `Name the timeline of this one with ${say.option('timeline')}, or allow it with --allow-other-cluster; nothing was touched.`,
     retriable: false,
   },
   REPOSITORY_IN_USE: {
@@ -258,7 +260,8 @@ export const ERROR_CODES = {
   IDENTITY_MISSING: {
     exit: 13,
     cause: 'A backup is encrypted, and none of the available identities can decrypt it.',
-    remedy: 'Give the identity of one of its recipients with --identity-file, or ETCD_OPS_IDENTITY_FILE for services.',
+    remedy: (say) =>
+      `Give the identity of one of its recipients with ${say.option('identity-file')}, or ETCD_OPS_IDENTITY_FILE for services.`,
     retriable: false,
   },
   IDENTITY_COMMAND_FAILED: {
@@ -344,7 +347,8 @@ export const ERROR_CODES = {
   STOP_TIMED_OUT: {
     exit: 1,
     cause: 'A service was still waiting, most likely for the store, NATS or etcd, when the time for stopping ran out.',
-    remedy: 'Start it again: it continues from what is stored. `etcd-ops check` tests etcd and the store.',
+    remedy: (say) =>
+      `Start it again: it continues from what is stored. ${say.command('check')} tests etcd and the store.`,
     retriable: false,
   },
   CANCELLED: {

@@ -35,8 +35,8 @@ export const ETCD_ERROR_CODES = {
   ETCD_NO_LOGIN: {
     exit: 8,
     cause: 'etcd checks no password while the cluster has no quorum.',
-    remedy:
-      'Restore the quorum. For a last backup before that, use a client certificate whose CN is root (--cert and --key, no user; etcd must run with --client-cert-auth), or stop this member and copy its whole member/ directory, and its WAL directory where that is a separate one.',
+    remedy: (say) =>
+      `Restore the quorum. For a last backup before that, use a client certificate whose CN is root (${say.option('cert')} and ${say.option('key')}, no user; etcd must run with --client-cert-auth), or stop this member and copy its whole member/ directory, and its WAL directory where that is a separate one.`,
     retriable: true,
   },
   ETCD_LEARNER: {
@@ -49,8 +49,8 @@ export const ETCD_ERROR_CODES = {
   ETCD_CORRUPT: {
     exit: 8,
     cause: 'etcd found that its members hold different data, and raised the alarm CORRUPT.',
-    remedy:
-      'Name the endpoints of all members. `etcd-ops members --hash` finds the damaged one; `etcd-ops recover member` replaces it and disarms the alarm. Earlier backups stay restorable.',
+    remedy: (say) =>
+      `Name the endpoints of all members. ${say.command('members', '--hash')} finds the damaged one; \`etcd-ops recover member\` replaces it and disarms the alarm. Earlier backups stay restorable.`,
     retriable: true,
   },
   ETCD_WRONG_CLUSTER: {
@@ -99,7 +99,7 @@ export const ETCD_ERROR_CODES = {
   MEMBER_CHANGE_REFUSED: {
     exit: 8,
     cause: 'The change of members could cost the cluster its quorum, or etcd does not allow it now.',
-    remedy: 'First make every member healthy; `etcd-ops members` shows them.',
+    remedy: (say) => `First make every member healthy; ${say.command('members')} shows them.`,
     retriable: true,
   },
   DEFRAG_REFUSED: {

@@ -29,7 +29,8 @@ export const STORE_ERROR_CODES = {
   STORE_NO_BUCKET: {
     exit: 9,
     cause: 'The bucket does not exist, or lies in another region or at another endpoint.',
-    remedy: 'Check --bucket, --store-region and --store-endpoint; etcd-ops makes no buckets.',
+    remedy: (say) =>
+      `Check ${say.option('bucket')}, ${say.option('store-region')} and ${say.option('store-endpoint')}; etcd-ops makes no buckets.`,
     retriable: false,
   },
   STORE_DENIED: {
@@ -48,7 +49,8 @@ export const STORE_ERROR_CODES = {
   STORE_TLS: {
     exit: 9,
     cause: 'The certificate of the store is not trusted, or the TLS handshake failed.',
-    remedy: 'Name its CA with --store-cacert, and reach it by a name that its certificate holds.',
+    remedy: (say) =>
+      `Name its CA with ${say.option('store-cacert')}, and reach it by a name that its certificate holds.`,
     retriable: false,
   },
   STORE_CLOCK_SKEW: {
@@ -60,7 +62,7 @@ export const STORE_ERROR_CODES = {
   STORE_UNREACHABLE: {
     exit: 9,
     cause: 'No connection to the store could be made, or it broke.',
-    remedy: 'Check --store-endpoint, the network, proxies and whether the store runs.',
+    remedy: (say) => `Check ${say.option('store-endpoint')}, the network, proxies and whether the store runs.`,
     retriable: true,
   },
   STORE_BUSY: {

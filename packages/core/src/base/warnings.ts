@@ -25,8 +25,8 @@ const megabytes = (bytes: number): string =>
 const droppedHistory = ({ revision, rows, bytes }: DroppedFacts): string =>
   `History before revision ${revision} is left out (${counted(rows, 'row')}, ${megabytes(bytes)})`;
 
-const STILL_IN_BACKUPS =
-  'It stays in the backups for `get`, `diff` and `undelete`; --keep-history all restores it too.';
+const stillInBackups = (say: Surface): string =>
+  `It stays in the backups for \`get\`, \`diff\` and \`undelete\`; ${say.option('keep-history')} all restores it too.`;
 
 const quotaOf = ({ quotaBytes, isQuotaAssumed }: QuotaFacts): string =>
   `${isQuotaAssumed ? "etcd's default quota" : 'the quota'} of ${megabytes(quotaBytes)}`;
@@ -57,26 +57,27 @@ const TEXTS = {
     description,
   }: LaterFacts & { description: string; laterTimeline?: number; gapFirst?: number; gapLast?: number }) =>
     `More was captured than this: ${description}.`,
-  newerHidden: ({ timeline, revision }: { timeline: number; revision: number }) =>
-    `More was captured than this: deleted backups in the versions of the bucket reach revision ${revision} of timeline ${timeline}. \`etcd-ops check\` tells how to read them.`,
-  changesNotStored: ({
-    timeline,
-    revision,
-    captured,
-    reason,
-  }: UnstoredChanges & { timeline: number; revision: number }) => {
+  newerHidden: ({ timeline, revision }: { timeline: number; revision: number }, say: Surface) =>
+    `More was captured than this: deleted backups in the versions of the bucket reach revision ${revision} of timeline ${timeline}. ${say.command('check')} tells how to read them.`,
+  changesNotStored: (
+    { timeline, revision, captured, reason }: UnstoredChanges & { timeline: number; revision: number },
+    say: Surface,
+  ) => {
     const missing =
       captured === undefined
         ? `MAY BE MISSING: what was captured after revision ${revision} is`
         : captured.timeline === timeline
           ? `ARE MISSING: the revisions ${revision + 1} to ${captured.revision} were captured, but are`
           : `ARE MISSING: timeline ${captured.timeline} was captured up to revision ${captured.revision}, but is`;
-    return `THE NEWEST CHANGES ${missing} not in the store (${reason}). To get them, keep the data of NATS, repair what \`etcd-ops status\` reports of the uploader or the store, and repeat this.`;
+    return `THE NEWEST CHANGES ${missing} not in the store (${reason}). To get them, keep the data of NATS, repair what ${say.command('status')} reports of the uploader or the store, and repeat this.`;
   },
   versionsNotSeen: ({ code }: { code: string }) =>
     `Whether newer backups were deleted is not known: the versions of the bucket could not be listed (${code}).`,
-  revisionInOtherTimelines: ({ others, revision, timeline }: { others: string; revision: number; timeline: number }) =>
-    `Timeline ${others} holds a revision ${revision} too; this is that of timeline ${timeline}, the newest. --timeline names another.`,
+  revisionInOtherTimelines: (
+    { others, revision, timeline }: { others: string; revision: number; timeline: number },
+    say: Surface,
+  ) =>
+    `Timeline ${others} holds a revision ${revision} too; this is that of timeline ${timeline}, the newest. ${say.option('timeline')} names another.`,
   fullCut: ({ full, revision }: { full: number; revision: number }) =>
     `The full of revision ${full} is cut at ${revision}: leases that ended between them are unknown, auth is that of ${full}.`,
   usersChangedLater: ({ time }: { time: string }) =>
@@ -92,28 +93,28 @@ const TEXTS = {
   wouldBeRefused: ({ problem }: { problem: string; problemZh: string }) => `This restore would be refused: ${problem}`,
   newerTimelineTooYoung: ({ newer, timeline }: { newer: number; timeline: number }) =>
     `Timeline ${newer} had begun by then, but holds nothing known to be that old: this is timeline ${timeline}.`,
-  timesEncrypted: ({ key }: { key: string }) =>
-    `The times inside of ${key} are encrypted: with --identity-file, this time may mean a later revision.`,
+  timesEncrypted: ({ key }: { key: string }, say: Surface) =>
+    `The times inside of ${key} are encrypted: with ${say.option('identity-file')}, this time may mean a later revision.`,
   timeUncertain: ({ first, last, from, to }: { first: number; last: number; from: string; to: string }) =>
     `The time of the revisions ${first} to ${last} is known only to lie between ${from} and ${to}: this is the state before all of them.`,
   timeAfterLastCapture: ({ time, last }: { time: string; last: string }) =>
     `${time} is later than the last capture, at ${last}: this is the state at that capture; later changes are not in the backups.`,
-  namespacesTerminating: ({ names }: { names: readonly string[] }) =>
-    `In this state, the namespace ${names.join(', ')} is Terminating: Kubernetes will go on deleting it with all its objects. --before-delete-namespace ${names[0]} restores the state before its deletion.`,
+  namespacesTerminating: ({ names }: { names: readonly string[] }, say: Surface) =>
+    `In this state, the namespace ${names.join(', ')} is Terminating: Kubernetes will go on deleting it with all its objects. ${say.option('before-delete-namespace', names[0])} restores the state before its deletion.`,
   leasesDropped: ({ count }: { count: number }) =>
     `${count} leases were dropped: keys that had one of them will not expire.`,
-  leaseTtlsUnknown: ({ count, seconds }: { count: number; seconds: number }) =>
-    `${count === 1 ? 'The TTL of 1 lease is' : `The TTLs of ${count} leases are`} in no backup: ${seconds} s were assumed, and their keys expire after that unless a client keeps the lease alive. --lease-unknown-ttl sets another time.`,
+  leaseTtlsUnknown: ({ count, seconds }: { count: number; seconds: number }, say: Surface) =>
+    `${count === 1 ? 'The TTL of 1 lease is' : `The TTLs of ${count} leases are`} in no backup: ${seconds} s were assumed, and their keys expire after that unless a client keeps the lease alive. ${say.option('lease-unknown-ttl')} sets another time.`,
   leaseSearchFailed: ({ key, problem }: { key: string; problem: string }) =>
     `${key} could not be searched for lease TTLs: ${problem}`,
-  alarmsRestored: ({ alarms }: { alarms: readonly string[] }) =>
-    `The backup holds the alarm ${alarms.join(' and ')}: the new cluster refuses writes, and /health fails, until \`etcdctl alarm disarm\`. --clear-alarms removes the alarms.`,
-  historyCutToSize: (facts: DroppedFacts) =>
-    `${droppedHistory(facts)}, so that the database keeps the size that the backups show: they do not record how far the cluster was compacted at this revision. ${STILL_IN_BACKUPS}`,
-  historyCutToQuota: (facts: DroppedFacts) =>
-    `${droppedHistory(facts)}, because it would leave no room for writes below the quota. ${STILL_IN_BACKUPS}`,
-  historyOverQuota: (facts: QuotaFacts) =>
-    `The database of ${megabytes(facts.bytes)} exceeds ${quotaOf(facts)}, so etcd will refuse writes. Keep less history (--keep-history), or start etcd with --quota-backend-bytes=${facts.neededBytes}.`,
+  alarmsRestored: ({ alarms }: { alarms: readonly string[] }, say: Surface) =>
+    `The backup holds the alarm ${alarms.join(' and ')}: the new cluster refuses writes, and /health fails, until \`etcdctl alarm disarm\`. ${say.option('clear-alarms')} removes the alarms.`,
+  historyCutToSize: (facts: DroppedFacts, say: Surface) =>
+    `${droppedHistory(facts)}, so that the database keeps the size that the backups show: they do not record how far the cluster was compacted at this revision. ${stillInBackups(say)}`,
+  historyCutToQuota: (facts: DroppedFacts, say: Surface) =>
+    `${droppedHistory(facts)}, because it would leave no room for writes below the quota. ${stillInBackups(say)}`,
+  historyOverQuota: (facts: QuotaFacts, say: Surface) =>
+    `The database of ${megabytes(facts.bytes)} exceeds ${quotaOf(facts)}, so etcd will refuse writes. Keep less history (${say.option('keep-history')}), or start etcd with --quota-backend-bytes=${facts.neededBytes}.`,
   liveKeysOverQuota: (facts: QuotaFacts) =>
     `The live keys alone take ${megabytes(facts.bytes)} and exceed ${quotaOf(facts)}, so etcd will refuse writes unless it is started with a higher one: --quota-backend-bytes=${facts.neededBytes}.`,
   diskTooSmall: (facts: { path: string; neededBytes: number; freeBytes: number }) =>

@@ -94,7 +94,8 @@ export function newestNotRestorable(later: CapturedLater): EtcdOpsError {
   const { timeline, revision, laterTimeline, capturedTo, resumesAt, unusable } = later;
   return new EtcdOpsError('NEWEST_NOT_RESTORABLE', {
     message: `Revision ${revision} of timeline ${timeline} is the newest that can be restored, but more was captured: ${describeLater(later)}`,
-    remedy: `Bring the missing objects back (a copy of the repository, older versions in the bucket); or accept an older state: \`restore --revision ${revision} --timeline ${timeline}\`, or --allow-older for the newest restorable revision.`,
+    remedy: (say) =>
+      `Bring the missing objects back (a copy of the repository, older versions in the bucket); or accept an older state: \`restore --revision ${revision} --timeline ${timeline}\`, or ${say.option('allow-older')} for the newest restorable revision.`,
     facts: {
       revision,
       timeline,

@@ -1,6 +1,7 @@
 import { blaming, DamagedObjectError } from '../base/damaged-object.ts';
 import { EtcdOpsError, isEtcdOpsError } from '../base/errors.ts';
 import { prefetch } from '../base/prefetch.ts';
+import type { Surface } from '../base/remedy/remedy.ts';
 import { digestOfRevisionIn, firstDifference } from '../formats/delta/delta-digest.ts';
 import type { DeltaReader } from '../formats/delta/delta-reader.ts';
 import { digestFits } from '../formats/encryption/sealed-digest.ts';
@@ -42,16 +43,16 @@ export async function requireOneHistory(
   if (found === undefined || found.revision > to) return;
   const { keys, revision } = found;
   const newest = Math.max(full.revision, revision - 1);
-  const flags = `--revision ${newest} --timeline ${timeline}`;
+  const flags = (say: Surface): string => `${say.option('revision', newest)} ${say.option('timeline', timeline)}`;
   throw new EtcdOpsError('PROOF_FAILED', {
     message: {
       en: `Timeline ${timeline} holds two histories, as after a host was cloned: ${keys.join(' and ')} differ at revision ${revision}`,
       zh: `时间线 ${timeline} 中有两段不同的历史（例如主机被克隆后）：${keys.join(' 与 ')} 在 revision ${revision} 处不一致`,
     },
-    remedy: {
-      en: `Revision ${newest} can still be restored, with ${flags}, and so can each full snapshot, with --snapshot. If the cluster still runs, stop the second writer and take a full snapshot.`,
-      zh: `仍可用 ${flags} 恢复到 revision ${newest}，也可用 --snapshot 恢复任一全量备份。若集群仍在运行，请停止第二个写入者并做一次全量备份。`,
-    },
+    remedy: (say) => ({
+      en: `Revision ${newest} can still be restored, with ${flags(say)}, and so can each full snapshot, with ${say.option('snapshot')}. If the cluster still runs, stop the second writer and take a full snapshot.`,
+      zh: `仍可用 ${flags(say)} 恢复到 revision ${newest}，也可用 --snapshot 恢复任一全量备份。若集群仍在运行，请停止第二个写入者并做一次全量备份。`,
+    }),
     facts: { key: keys[1], revision, newest, timeline },
   });
 }

@@ -1,4 +1,5 @@
 import { EtcdOpsError } from '../base/errors.ts';
+import type { Surface } from '../base/remedy/remedy.ts';
 import { revisionsText } from '../base/revisions-text.ts';
 import { holesOf, raisesOf, rangesOf, type Gap, type RestorableRange } from './coverage.ts';
 import type { Inventory, TimelineInventory } from './inventory.ts';
@@ -34,16 +35,21 @@ export function noBackup(inventory: Inventory, timeline?: number): EtcdOpsError 
       facts,
       ...(timeline === undefined
         ? {}
-        : { remedy: { en: '`etcd-ops list` shows the timelines.', zh: '`etcd-ops list` 会列出各时间线。' } }),
+        : {
+            remedy: (say) => ({
+              en: `${say.command('list')} shows the timelines.`,
+              zh: `${say.command('list')} 会列出各时间线。`,
+            }),
+          }),
     });
   }
   return new EtcdOpsError(code ?? 'NO_BACKUP', {
     message,
     facts,
-    remedy: {
-      en: 'Take a new full while the cluster lives (`etcd-ops snapshot --once --like-daemon`), or bring back an undamaged copy of these files; `etcd-ops list` names all of them.',
-      zh: '趁集群还在，执行 `etcd-ops snapshot --once --like-daemon` 重新备份，或找回这些文件的完好副本；`etcd-ops list` 会列出它们。',
-    },
+    remedy: (say) => ({
+      en: `Take a new full while the cluster lives (${say.command('snapshot', '--once', '--like-daemon')}), or bring back an undamaged copy of these files; ${say.command('list')} names all of them.`,
+      zh: `趁集群还在，执行 ${say.command('snapshot', '--once', '--like-daemon')} 重新备份，或找回这些文件的完好副本；${say.command('list')} 会列出它们。`,
+    }),
   });
 }
 
@@ -95,7 +101,7 @@ export function revisionNotRestorable(
   const message = `Revision ${revision} cannot be restored.${why} The nearest restorable: ${neighbours.join(', ')}`;
   return new EtcdOpsError('REVISION_NOT_RESTORABLE', {
     message,
-    remedy: `Restorable: ${describeRanges(ranges)}.${adviseTimeline(revision, holder, all)}`,
+    remedy: (say) => `Restorable: ${describeRanges(ranges)}.${adviseTimeline(revision, holder, all, say)}`,
     facts: {
       revision,
       heldBy: holder,
@@ -110,9 +116,14 @@ export function revisionNotRestorable(
   });
 }
 
-function adviseTimeline(revision: number, holder: number | undefined, all: readonly TimelineInventory[]): string {
-  if (holder !== undefined) return ` Timeline ${holder} has a revision ${revision}: --timeline ${holder}.`;
-  return all.length > 1 ? ' --timeline chooses among the timelines.' : '';
+function adviseTimeline(
+  revision: number,
+  holder: number | undefined,
+  all: readonly TimelineInventory[],
+  say: Surface,
+): string {
+  if (holder !== undefined) return ` Timeline ${holder} has a revision ${revision}: ${say.option('timeline', holder)}.`;
+  return all.length > 1 ? ` ${say.option('timeline')} chooses among the timelines.` : '';
 }
 
 export function timeNotRestorable(

@@ -1,5 +1,13 @@
 import { OUTAGE_MS_MAX, type ClusterSpec, type Failure, type LastDone } from '@etcd-ops/bus';
-import { ERROR_CODES, EtcdOpsError, monotonicMs, systemClock, type Clock, type ErrorCode } from '@etcd-ops/core';
+import {
+  ERROR_CODES,
+  EtcdOpsError,
+  monotonicMs,
+  systemClock,
+  type Clock,
+  type ErrorCode,
+  type Remedy,
+} from '@etcd-ops/core';
 
 const POLL_MS = 50;
 /** While a full is taken, pauses grow with the time it has taken so far: each check costs CPU time here and in NATS. */
@@ -12,10 +20,10 @@ const GRACE_MS = 60_000;
  */
 const FORK_GRACE_MS = 15_000;
 const FORKS_MAX = 2;
-const FORKED_REMEDY = {
-  en: 'The members may hold different data: `etcd-ops members --hash` compares them.',
-  zh: '各成员的数据可能不一致：可用 `etcd-ops members --hash` 比较。',
-};
+const FORKED_REMEDY: Remedy = (say) => ({
+  en: `The members may hold different data: ${say.command('members', '--hash')} compares them.`,
+  zh: `各成员的数据可能不一致：可用 ${say.command('members', '--hash')} 比较。`,
+});
 
 /** The tasks for the full snapshots of one cluster. */
 export interface FullTasks {

@@ -43,10 +43,10 @@ export async function takeFull(
           en: `An earlier full snapshot of ${cluster} has not ended in time, so no new one was begun`,
           zh: `${cluster} 之前的全量备份未能及时结束，因此没有开始新的备份`,
         },
-        remedy: {
-          en: 'Look at `etcd-ops status`: it shows whether an uploader runs, and its last error.',
-          zh: '请查看 `etcd-ops status`：它会显示 uploader 是否在运行及其最近的错误。',
-        },
+        remedy: (say) => ({
+          en: `Look at ${say.command('status')}: it shows whether an uploader runs, and its last error.`,
+          zh: `请查看 ${say.command('status')}：它会显示 uploader 是否在运行及其最近的错误。`,
+        }),
       });
     }
     await pause(PAUSE_MS, signal);

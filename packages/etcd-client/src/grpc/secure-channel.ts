@@ -105,7 +105,7 @@ export class SecureChannel implements Disposable {
         en: `${address.endpoint}: the server speaks TLS on this port; use https:// and give its CA file`,
         zh: `${address.endpoint}：服务器在该端口使用 TLS；请写 https:// 并给出其 CA 文件`,
       },
-      facts: { endpoint: address.endpoint },
+      facts: { endpoint: address.endpoint, speaks: 'tls' },
     });
   }
 

@@ -4,7 +4,7 @@ import { at, type FailureSentences } from './sentence.ts';
 const damagedFile = (what: string, why: string): FailureSentences => ({
   what: ({ key, path }) => `${what}${at(key, path)}`,
   why,
-  remedy: '改用另一个全量备份；`etcd-ops list` 会列出所有全量备份。',
+  remedy: (_, say) => `改用另一个全量备份；${say.command('list')} 会列出所有全量备份。`,
 });
 
 /** Chinese descriptions of the error codes for damaged files and objects. */

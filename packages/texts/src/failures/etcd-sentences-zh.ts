@@ -1,7 +1,7 @@
 import type { ErrorCode } from '@etcd-ops/core';
-import { at, type FailureSentences } from './sentence.ts';
+import { at, type FailureSentences, type Sentence } from './sentence.ts';
 
-const remote = (what: string, why: string, remedy: string): FailureSentences => ({
+const remote = (what: string, why: string, remedy: Sentence): FailureSentences => ({
   what: ({ endpoint }) => `${what}${at(endpoint)}`,
   why,
   remedy,
@@ -46,7 +46,8 @@ export const ETCD_ZH = {
   ETCD_CORRUPT: remote(
     'etcd 报告数据损坏（CORRUPT）',
     'etcd 发现各成员的数据不一致，并发出了 CORRUPT 告警。',
-    '请给出所有成员的 endpoints。用 `etcd-ops members --hash` 找出损坏的成员，再用 `etcd-ops recover member` 更换它并解除告警。此前的备份仍可恢复。',
+    (_, say) =>
+      `请给出所有成员的 endpoints。用 ${say.command('members', '--hash')} 找出损坏的成员，再用 \`etcd-ops recover member\` 更换它并解除告警。此前的备份仍可恢复。`,
   ),
   ETCD_WRONG_CLUSTER: remote(
     'endpoints 不属于同一个集群',
@@ -74,7 +75,7 @@ export const ETCD_ZH = {
   MEMBER_CHANGE_REFUSED: {
     what: ({ endpoint }) => `成员变更被拒绝${at(endpoint)}`,
     why: '该变更可能使集群失去法定人数（quorum），或 etcd 目前不允许。',
-    remedy: '请用 `etcd-ops members` 查看，并先让所有成员恢复健康。',
+    remedy: (_, say) => `请用 ${say.command('members')} 查看，并先让所有成员恢复健康。`,
   },
   DEFRAG_REFUSED: remote(
     '现在不能做碎片整理',

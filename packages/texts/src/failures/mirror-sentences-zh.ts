@@ -42,7 +42,7 @@ export const MIRROR_ZH: Readonly<Record<string, FailureSentences>> = {
   'skip-not-stored': {
     what: ({ newest }) => `源已开始时间线 ${newest}，但它还没有全量备份`,
     why: '目前无法确定能否跳过该变更。',
-    remedy: '请运行 `etcd-ops mirror pause`，待 `etcd-ops list` 显示该时间线后重试。',
+    remedy: (_, say) => `请运行 \`etcd-ops mirror pause\`，待 ${say.command('list')} 显示该时间线后重试。`,
   },
   'skip-not-replayed': {
     what: '无法跳过：镜像得不到逐条的变更',

@@ -1,14 +1,14 @@
-import type { ErrorCode, FailureFacts } from '@etcd-ops/core';
+import type { ErrorCode, FailureFacts, Surface } from '@etcd-ops/core';
 import { plainRangeZh } from '../counts.ts';
 import { DAMAGED_ZH } from './damage-sentences-zh.ts';
 import { ETCD_ZH } from './etcd-sentences-zh.ts';
 import { at, type FailureSentences } from './sentence.ts';
 import { STORE_ZH } from './store-sentences-zh.ts';
 
-const restorable = ({ ranges }: FailureFacts): string =>
+const restorable = ({ ranges }: FailureFacts, say: Surface): string =>
   ranges === undefined || ranges === ''
-    ? '用 `etcd-ops list` 查看可恢复的范围。'
-    : `可恢复的 revision：${ranges}；详见 \`etcd-ops list\`。`;
+    ? `用 ${say.command('list')} 查看可恢复的范围。`
+    : `可恢复的 revision：${ranges}；详见 ${say.command('list')}。`;
 
 const HOST_FILE_PROBLEMS: Readonly<Record<string, string>> = {
   missing: '不存在',
@@ -28,10 +28,12 @@ const REPOSITORY = {
         ...(above === undefined ? [] : [`之后最近可恢复的是 ${above}`]),
       ].join('；'),
     why: '没有任何备份链覆盖该 revision。',
-    remedy: (facts) => {
+    remedy: (facts, say) => {
       const { heldBy, timelines } = facts;
-      if (heldBy !== undefined) return `${restorable(facts)}时间线 ${heldBy} 有该 revision：--timeline ${heldBy}。`;
-      return `${restorable(facts)}${timelines === 1 ? '' : '恢复之前的 revision 属于较早的时间线，请用 --timeline 指定。'}`;
+      if (heldBy !== undefined) {
+        return `${restorable(facts, say)}时间线 ${heldBy} 有该 revision：--timeline ${heldBy}。`;
+      }
+      return `${restorable(facts, say)}${timelines === 1 ? '' : '恢复之前的 revision 属于较早的时间线，请用 --timeline 指定。'}`;
     },
   },
   TIME_NOT_RESTORABLE: {
@@ -68,10 +70,10 @@ const REPOSITORY = {
         ...(incomplete === undefined || incomplete === 0 ? [] : [`不完整 ${incomplete} 个${at(key)}`]),
       ].join('；'),
     why: '仓库中没有可用的全量备份。',
-    remedy: ({ nearest, names, damaged, incomplete }) => {
+    remedy: ({ nearest, names, damaged, incomplete }, say) => {
       if (nearest !== undefined) return `是否想写 --cluster-name ${nearest}？请检查 --bucket 与 --cluster-name。`;
       if ((damaged ?? 0) !== 0 || (incomplete ?? 0) !== 0) {
-        return '趁集群还在，执行 `etcd-ops snapshot --once --like-daemon` 重新备份，或找回这些文件的完好副本；`etcd-ops list` 会列出它们。';
+        return `趁集群还在，执行 ${say.command('snapshot', '--once', '--like-daemon')} 重新备份，或找回这些文件的完好副本；${say.command('list')} 会列出它们。`;
       }
       const known = names === undefined || names === '' ? '' : `该目录下有：${names}。`;
       return `请检查 --bucket 与 --cluster-name；若从未备份过，请先运行 \`etcd-ops snapshot\`。${known}`;
@@ -81,9 +83,9 @@ const REPOSITORY = {
     what: ({ host, hosts }) =>
       `备份中没有主机${host === undefined ? '' : ` ${host} `}的文件${hosts === undefined || hosts === '' ? '' : `，只有：${hosts}`}`,
     why: '该时刻之前的全量备份旁没有该主机的文件。',
-    remedy: ({ hosts }) =>
+    remedy: ({ hosts }, say) =>
       hosts === undefined || hosts === ''
-        ? '请用 `snapshot --with-files` 备份；`etcd-ops list` 显示已有的文件。'
+        ? `请用 \`snapshot --with-files\` 备份；${say.command('list')} 显示已有的文件。`
         : '用 --files-host 指定其中一台。',
   },
   LIMIT_EXCEEDED: {
@@ -202,7 +204,7 @@ const HOUSE = {
   BACKUP_STALE: {
     what: '备份或其验证过旧',
     why: '最新的备份或验证超出了允许的时长。',
-    remedy: '请查看 `etcd-ops status`；若未运行，请启动 `etcd-ops snapshot`。',
+    remedy: (_, say) => `请查看 ${say.command('status')}；若未运行，请启动 \`etcd-ops snapshot\`。`,
   },
   NOTHING_TO_DO: { what: '无事可做', why: '没有需要做的工作。', remedy: '无需任何操作。' },
   CLUSTER_SPEC_CHANGED: {
@@ -325,7 +327,7 @@ const HOUSE = {
   STOP_TIMED_OUT: {
     what: '未能在规定时间内停止',
     why: '停止的时限已到，仍有服务在等待，多半是在等存储、NATS 或 etcd。',
-    remedy: '请重新启动：它会从已保存的内容继续。`etcd-ops check` 可检查 etcd 与存储。',
+    remedy: (_, say) => `请重新启动：它会从已保存的内容继续。${say.command('check')} 可检查 etcd 与存储。`,
   },
   CANCELLED: { what: '操作已取消', why: '操作被取消。', remedy: '若非本意，请重新运行。' },
 } satisfies Partial<Record<ErrorCode, FailureSentences>>;

@@ -22,7 +22,7 @@ export const STORE_ZH = {
   STORE_NOT_FOUND: {
     what: ({ key }) => `对象不存在${at(key)}`,
     why: '存储中没有该对象。',
-    remedy: '请检查 --bucket 与 --cluster-name；`etcd-ops list` 会列出已有的备份。',
+    remedy: (_, say) => `请检查 --bucket 与 --cluster-name；${say.command('list')} 会列出已有的备份。`,
   },
   STORE_EXISTS: {
     what: ({ key }) => `同名但内容不同的对象已存在${at(key)}`,

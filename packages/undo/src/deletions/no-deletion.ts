@@ -1,4 +1,4 @@
-import { EtcdOpsError, timelineLeftOut, type Lineage, type LocalizedText } from '@etcd-ops/core';
+import { EtcdOpsError, timelineLeftOut, type Lineage, type LocalizedText, type Surface } from '@etcd-ops/core';
 import type { SelectionWords } from '../undelete/resolve-selection.ts';
 
 /** The failure of a search that found no deletion. */
@@ -7,12 +7,14 @@ export function noDeletion(words: Partial<SelectionWords>, lineage: Lineage): Et
   const isByKey = words.prefix !== undefined || (words.keys?.length ?? 0) > 0;
   // Released exit codes: objects without a deletion are a matter of usage, unless they are of one kind.
   const code = isByKey || words.kinds?.length === 1 ? 'REVISION_NOT_RESTORABLE' : 'USAGE';
-  const remedy = [
-    ...(older === undefined ? [] : [`If it was deleted before the cluster was restored, add --timeline ${older}.`]),
+  const remedy = (say: Surface): string[] => [
+    ...(older === undefined
+      ? []
+      : [`If it was deleted before the cluster was restored, add ${say.option('timeline', older)}.`]),
     isByKey
       ? 'Check the spelling: keys are compared byte by byte (one that is no text is given as `etcdctl get --hex` prints it).'
       : 'Check the spelling.',
-    'To go back to an earlier state without a deletion, name it with --time or --revision; `etcd-ops list` shows how far the backups reach.',
+    `To go back to an earlier state without a deletion, name it with ${say.option('time')} or ${say.option('revision')}; ${say.command('list')} shows how far the backups reach.`,
   ];
   const selection = describeSelection(words);
   return new EtcdOpsError(code, {
@@ -21,10 +23,10 @@ export function noDeletion(words: Partial<SelectionWords>, lineage: Lineage): Et
       en: `The backups of timeline ${timeline} contain no deletion of ${selection.en}`,
       zh: `时间线 ${timeline} 的备份中没有以下内容的删除记录：${selection.zh.trim()}`,
     },
-    remedy: {
-      en: remedy.join(' '),
-      zh: `${older === undefined ? '' : `若删除发生在集群恢复之前，请加上 --timeline ${older}。`}请检查拼写。若要回到更早的状态，请用 --time 或 --revision 指定；\`etcd-ops list\` 可显示备份的范围。`,
-    },
+    remedy: (say) => ({
+      en: remedy(say).join(' '),
+      zh: `${older === undefined ? '' : `若删除发生在集群恢复之前，请加上 --timeline ${older}。`}请检查拼写。若要回到更早的状态，请用 --time 或 --revision 指定；${say.command('list')} 可显示备份的范围。`,
+    }),
   });
 }
 

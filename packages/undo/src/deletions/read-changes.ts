@@ -202,6 +202,6 @@ function tooMany(): EtcdOpsError {
       en: `More than ${EVENTS_MAX} keys were removed in this time`,
       zh: `这段时间内被删除的 key 超过 ${EVENTS_MAX} 个`,
     },
-    remedy: { en: 'Name a shorter time with --since.', zh: '请用 --since 指定更短的时间。' },
+    remedy: (say) => ({ en: `Name a shorter time with ${say.option('since')}.`, zh: '请用 --since 指定更短的时间。' }),
   });
 }

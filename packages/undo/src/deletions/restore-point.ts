@@ -87,10 +87,10 @@ function commonRevision(deletions: readonly Deletion[]): Revision {
       en: `The selected objects went in ${revisions.length} deletions, after the revisions ${revisions.join(', ')}`,
       zh: `所选对象分 ${revisions.length} 次被删除，分别在 revision ${revisions.join('、')} 之后`,
     },
-    remedy: {
-      en: 'Select one object or namespace at a time, or name one of these revisions with --revision.',
+    remedy: (say) => ({
+      en: `Select one object or namespace at a time, or name one of these revisions with ${say.option('revision')}.`,
       zh: '请每次只选择一个对象或命名空间，或用 --revision 指定其中一个 revision。',
-    },
+    }),
   });
 }
 

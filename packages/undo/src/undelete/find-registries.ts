@@ -45,10 +45,10 @@ export async function settleRegistries(
       en: `This etcd has the objects of ${matching.length} Kubernetes clusters, below ${matching.flat().join(', ')}`,
       zh: `此 etcd 中有 ${matching.length} 个 Kubernetes 集群的对象，位于 ${matching.flat().join('、')} 之下`,
     },
-    remedy: {
-      en: `Choose one, such as --registry-prefix ${matching[0]!.join(',')}, or name a key or prefix.`,
+    remedy: (say) => ({
+      en: `Choose one, such as ${say.option('registry-prefix', matching[0]!.join(','))}, or name a key or prefix.`,
       zh: `请选择其一，如 --registry-prefix ${matching[0]!.join(',')}；或指定 key 或前缀。`,
-    },
+    }),
   });
 }
 

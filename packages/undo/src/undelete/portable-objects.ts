@@ -84,11 +84,11 @@ function onlyNamespace(saved: readonly DecodedKey[], to: string): string {
   const [from] = names;
   if (from !== undefined && names.length === 1 && from !== to) return from;
   throw new EtcdOpsError('USAGE', {
-    message: {
-      en: `--to-namespace ${to} takes the objects of one other namespace, but the selection has ${names.join(', ') || 'none'}`,
+    message: (say) => ({
+      en: `${say.option('to-namespace', to)} takes the objects of one other namespace, but the selection has ${names.join(', ') || 'none'}`,
       zh: `--to-namespace ${to} 只接受来自另一个命名空间的对象，而当前选中的命名空间为：${names.join('、') || '无'}`,
-    },
-    remedy: { en: 'Select them with --namespace.', zh: '请用 --namespace 选择。' },
+    }),
+    remedy: (say) => ({ en: `Select them with ${say.option('namespace')}.`, zh: '请用 --namespace 选择。' }),
   });
 }
 

@@ -91,10 +91,10 @@ async function refuseRegistries(keys: readonly DecodedKey[], store: ReadableStor
         en: `The copy ${key} would lie among the objects of the API server below ${root}/`,
         zh: `副本 ${key} 会落在 API server 位于 ${root}/ 之下的对象中`,
       },
-      remedy: {
-        en: 'Choose a prefix outside of it. To copy objects, use --to-namespace or --kubeconfig.',
+      remedy: (say) => ({
+        en: `Choose a prefix outside of it. To copy objects, use ${say.option('to-namespace')} or --kubeconfig.`,
         zh: '请选择其外的前缀。复制对象请使用 --to-namespace 或 --kubeconfig。',
-      },
+      }),
     });
   }
 }
@@ -105,7 +105,7 @@ function nameCollision(key: Buffer): EtcdOpsError {
       en: `The copy ${keyText(key)} would take the name of a selected key, or of one that etcd-ops never writes`,
       zh: `副本 ${keyText(key)} 会占用所选 key 或 etcd-ops 绝不写入的 key 的名称`,
     },
-    remedy: { en: 'Choose another --to-prefix.', zh: '请换一个 --to-prefix。' },
+    remedy: (say) => ({ en: `Choose another ${say.option('to-prefix')}.`, zh: '请换一个 --to-prefix。' }),
   });
 }
 

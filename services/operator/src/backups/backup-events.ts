@@ -1,6 +1,5 @@
 import { conditionIn } from '../control/conditions.ts';
 import type { ResourceEvent } from '../control/event-recorder.ts';
-import { withFieldNames } from '../control/field-names.ts';
 import type { BackupStatus } from '../resources/etcd-backup.ts';
 import type { BackupProblem } from './judge-backup.ts';
 
@@ -19,9 +18,9 @@ export function backupEvents(
   { status, problems = [] }: { status: BackupStatus; problems: readonly BackupProblem[] | undefined },
 ): ResourceEvent[] {
   const shown = conditionIn(before, 'Healthy')?.message ?? '';
-  const warnings = problems
-    .map((problem) => ({ ...problem, message: withFieldNames(problem.message) }))
-    .filter(({ key, message }) => !(known?.some((one) => one.key === key) ?? shown.includes(message)));
+  const warnings = problems.filter(
+    ({ key, message }) => !(known?.some((one) => one.key === key) ?? shown.includes(message)),
+  );
   const changes = (status.conditions ?? []).filter((now) => {
     const old = conditionIn(before, now.type);
     const isWatched = now.type === 'Ready' || (now.type === 'Proven' && now.status !== 'Unknown');

@@ -6,9 +6,10 @@ import {
   type HealthProblem,
 } from '@etcd-ops/actions/health';
 import type { EtcdFacts } from '@etcd-ops/bus';
+import { renderOn } from '@etcd-ops/core';
 import { keepCommands } from '@etcd-ops/kubernetes/objects';
 import { shellLine } from '@etcd-ops/texts';
-import { withoutCommands } from '../control/field-names.ts';
+import { withoutCommands, failureOn, resourceSurface } from '../control/field-names.ts';
 import { taskCommand } from '../control/task-command.ts';
 import type { EtcdBackup } from '../resources/etcd-backup.ts';
 import type { TaskSpec } from '../resources/etcd-task.ts';
@@ -99,7 +100,9 @@ function remedyOf(problem: HealthProblem, command: readonly string[], context: R
     return `Prove the backups: ${taskCommand(metadata, { prove: {} })}.`;
   }
   const failure = 'failure' in problem.facts ? problem.facts.failure : undefined;
-  const first = failure === undefined ? '' : withoutCommands(describeCause(failure).remedy.en);
+  const say = resourceSurface();
+  const first =
+    failure === undefined ? '' : withoutCommands(renderOn(describeCause(failureOn(say, failure)).remedy, say).en);
   const { store = { name: 'default', namespace: operatorNamespace } } = backup.spec;
   const next = failure?.code.startsWith('ETCD_')
     ? `${pods} To correct the address or the credentials: ${edit}.`

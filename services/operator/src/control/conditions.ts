@@ -1,8 +1,9 @@
 import { failureOf, type Failure } from '@etcd-ops/bus';
+import type { Surface } from '@etcd-ops/core';
 import { isKubernetesError } from '@etcd-ops/kubernetes/api';
 import { oneLine } from '@etcd-ops/texts';
 import type { Condition } from '../resources/fields.ts';
-import { withFieldNames, withoutCommands } from './field-names.ts';
+import { failureOn, resourceSurface, withoutCommands } from './field-names.ts';
 
 /** The limit leaves room for several problems with their commands. */
 const MESSAGE_LENGTH_MAX = 6_000;
@@ -26,7 +27,7 @@ export function buildConditions(
       type,
       status,
       reason,
-      message: withFieldNames(message).slice(0, MESSAGE_LENGTH_MAX),
+      message: message.slice(0, MESSAGE_LENGTH_MAX),
       lastTransitionTime: old?.status === status ? old.lastTransitionTime : timeOf(nowMs),
       observedGeneration: generation ?? 0,
     };
@@ -45,12 +46,13 @@ export function timeOf(time: number | string): string {
   return new Date(time).toISOString().replace(/\.\d+Z$/, 'Z');
 }
 
-export function describeFailure({ code, message, remedy = '' }: Failure): string {
+export function describeFailure(failure: Failure, say = resourceSurface()): string {
+  const { code, message, remedy = '' } = failureOn(say, failure);
   const advice = remedy.includes('`etcd-ops ') ? `${withoutCommands(remedy)} ${SEE_BACKUP}`.trim() : remedy;
   return `${code}: ${oneLine(message).replace(/\.?$/, '.')} ${advice}`.trimEnd();
 }
 
 /** Describes an error for a condition. Only our own messages and those of the API server are shown, because others may quote a secret. */
-export function describeThrown(error: unknown): string {
-  return isKubernetesError(error) ? error.message : describeFailure(failureOf(error));
+export function describeThrown(error: unknown, say?: Surface): string {
+  return isKubernetesError(error) ? error.message : describeFailure(failureOf(error), say);
 }

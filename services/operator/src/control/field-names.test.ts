@@ -1,24 +1,41 @@
+import { failureOf } from '@etcd-ops/bus';
+import { EtcdOpsError, sendWarnings, sentWarningsOn, Warning } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
-import { withFieldNames } from './field-names.ts';
+import { describeFailure } from './conditions.ts';
+import { resourceSurface } from './field-names.ts';
 
-test.for([
-  [
-    'Write the scheme in --store-endpoint: http://host:port.',
-    "Write the scheme in the EtcdStore's endpoint: http://host:port.",
-  ],
-  [
-    'Name it with --time or --revision; `etcd-ops list --timeline 2` shows more.',
-    'Name it with undelete.from.time or undelete.from.revision; `etcd-ops list --timeline 2` shows more.',
-  ],
-  ['Run etcd-ops get --prefix /a. Or give --prefix.', 'Run etcd-ops get --prefix /a. Or give prefix.'],
-])('a flag becomes its field: %s', ([message, expected]) => {
-  expect(withFieldNames(message!, 'undelete.from')).toBe(expected);
+const say = resourceSurface('undelete.from');
+
+test('the options in the failure of a service become fields, and a key that looks like one stays', () => {
+  const error = EtcdOpsError.relayed('USAGE', {
+    message: 'The key --prefix is missing',
+    remedy: ({ option }) =>
+      `For --time give ${option('time')}, ${option('timeline', 2)}, ${option('bucket')} or ${option('wal-dir')}.`,
+  });
+  expect(describeFailure(structuredClone(failureOf(error)), say)).toBe(
+    "USAGE: The key --prefix is missing. For --time give undelete.from.time, undelete.from.timeline 2, the EtcdStore's bucket or --wal-dir.",
+  );
 });
 
-test.for([
-  'To approve: kubectl -n shop annotate --overwrite etcdtask back etcd-ops.io/approve=plan-1',
-  'The container etcd has a --wal-dir that cannot be read.',
-  'The keys /jobs/--prefix, a--kind and --keep/1 are left out.',
-])('commands, flags of etcd and keys stay: %s', (message) => {
-  expect(withFieldNames(message, 'restore.to')).toBe(message);
+test.for([undefined, '[[5,"opt', '7', '[[2,"option","time"]]'])(
+  'a remedy whose parts are %s stays as it was sent',
+  (remedyParts) => {
+    const failure = {
+      code: 'USAGE',
+      message: 'No',
+      remedy: 'Give --time.',
+      facts: remedyParts === undefined ? {} : { remedyParts },
+    };
+    expect(describeFailure(failure, say)).toBe('USAGE: No. Give --time.');
+  },
+);
+
+test('a port that speaks TLS leads to etcd.tls', () => {
+  expect(describeFailure({ code: 'ETCD_TLS', message: 'No', facts: { speaks: 'tls' } })).toContain('Set etcd.tls');
+});
+
+test('the warnings of a plan name fields, and those without an id stay', () => {
+  const sent = sendWarnings([new Warning('timesEncrypted', { key: 'k' })]);
+  expect(sentWarningsOn(say, sent)[0]).toContain('with encryption.identity, this time');
+  expect(sentWarningsOn(say, { warnings: sent.warnings })).toEqual(sent.warnings);
 });

@@ -1,3 +1,6 @@
+import type { Failure } from '@etcd-ops/bus';
+import { ERROR_CODES, type ErrorCode, EtcdOpsError, PLAIN_SURFACE, type Surface } from '@etcd-ops/core';
+
 /** The flags that messages of the services name, with the fields that stand for them in a resource. */
 const FIELDS: Readonly<Record<string, string>> = {
   bucket: "the EtcdStore's bucket",
@@ -14,7 +17,6 @@ const FIELDS: Readonly<Record<string, string>> = {
   key: 'etcd.tls.key',
   user: 'etcd.auth',
   'identity-file': 'encryption.identity',
-  'identity-command': 'encryption.identity',
   prefix: 'prefix',
   namespace: 'namespaces',
   kind: 'kinds',
@@ -48,23 +50,29 @@ const MOMENT_FIELDS: Readonly<Record<string, string>> = {
   'before-delete-prefix': 'beforeDeletePrefix',
 };
 
-/** A command is matched as a whole, so that it keeps its flags. It ends with its quotes, its sentence or its line. */
-const COMMAND_OR_FLAG = /`[^`]*`|(?<!\S)(?:etcd-ops|kubectl) (?:(?![.;] ).)*|(?<![^\s(])--([a-z][a-z-]*)(?![\w/=])/g;
+const SET_TLS = 'Set etcd.tls with its CA, and write no http:// in etcd.endpoints.';
 
 /**
- * Rewrites a message that was written for the command line, so that it names the fields of the resources.
+ * Writes options as the fields of the resources. One that has no field stays a flag.
  * @param moment The field of a task that holds its moment, such as `restore.to`.
  */
-export function withFieldNames(message: string, moment?: string): string {
-  return message
-    .replaceAll(COMMAND_OR_FLAG, (whole, flag = '') => {
-      if (Object.hasOwn(FIELDS, flag)) return FIELDS[flag]!;
-      return moment !== undefined && Object.hasOwn(MOMENT_FIELDS, flag) ? `${moment}.${MOMENT_FIELDS[flag]}` : whole;
-    })
-    .replaceAll(
-      'use https:// and give its CA file',
-      'set etcd.tls with its CA, and write no http:// in etcd.endpoints',
-    );
+export function resourceSurface(moment?: string): Surface {
+  return {
+    command: PLAIN_SURFACE.command,
+    option(name, value) {
+      const field = FIELDS[name] ?? (moment && MOMENT_FIELDS[name] && `${moment}.${MOMENT_FIELDS[name]}`);
+      if (field === undefined) return PLAIN_SURFACE.option(name, value);
+      return value === undefined ? field : `${field} ${value}`;
+    },
+  };
+}
+
+/** Renders the message of a failure, and its own remedy, for a resource. */
+export function failureOn(say: Surface, failure: Failure): Failure {
+  if (!Object.hasOwn(ERROR_CODES, failure.code)) return failure;
+  if (failure.facts?.['speaks'] === 'tls') return { ...failure, remedy: SET_TLS };
+  const { message, remedy } = EtcdOpsError.relayed(failure.code as ErrorCode, failure).textsOn(say);
+  return { ...failure, message, ...(failure.remedy !== undefined && { remedy }) };
 }
 
 /** Leaves out the sentences of a remedy that need our command, which has neither the Secrets nor the store of a resource. */

@@ -77,7 +77,9 @@ export async function advanceRestore(run: TaskRun): Promise<number | undefined> 
     const isOverdue = !mayWait && stepMs(run) > STOP_MS_MAX;
     if (run.operator.signal.aborted || !(error instanceof TaskFailure || isFinal || isOverdue)) throw error;
     const why =
-      error instanceof TaskFailure || error instanceof TaskWaits ? error.message : asSentence(describeThrown(error));
+      error instanceof TaskFailure || error instanceof TaskWaits
+        ? error.message
+        : asSentence(describeThrown(error, run.surface));
     if (!isBeforeStop) return await goTo(run, 'Undo', { message: why, failure: why });
     await new VolumeJobs(run).removeAll();
     return await run.finish('Failed', `${why} ${NOT_STOPPED}`);
@@ -297,7 +299,7 @@ async function examine(run: TaskRun): ReturnType<typeof checkRestoredCluster> {
     });
   } catch (error) {
     if (signal.aborted || !(error instanceof TaskWaits || isEtcdOpsError(error))) throw error;
-    return { state: 'waits', why: error instanceof TaskWaits ? error.message : describeThrown(error) };
+    return { state: 'waits', why: error instanceof TaskWaits ? error.message : describeThrown(error, run.surface) };
   }
 }
 

@@ -72,7 +72,7 @@ export async function advanceLiveChange(run: TaskRun, change: LiveChange): Promi
     if (await finishIfRecorded(run, change)) return undefined;
     return await plan(run, change, 'etcd has changed since the approved plan was made, so this is a new one. ', error);
   }
-  return await finishWritten(run, answer, answer.failure && describeThrown(answer.failure));
+  return await finishWritten(run, answer, answer.failure && describeThrown(answer.failure, run.surface));
 }
 
 async function plan(run: TaskRun, change: LiveChange, why: string, refusal?: EtcdOpsError): Promise<undefined> {
@@ -83,7 +83,7 @@ async function plan(run: TaskRun, change: LiveChange, why: string, refusal?: Etc
   // The new plan equals the refused one, so a change in etcd was not the cause of the refusal.
   if (refusal !== undefined && confirmation === run.status.plan?.confirmation) throw refusal;
   if (changes.length === 0) {
-    if (failure !== undefined) return await run.finish('Failed', describeThrown(failure));
+    if (failure !== undefined) return await run.finish('Failed', describeThrown(failure, run.surface));
     return await run.finish('Succeeded', `Nothing is left to write for revision ${revision}.`, {
       timeline,
       revision,

@@ -1,5 +1,5 @@
 import { callApi, flushEvents, planAnswerSchema, type PlanAnswer, type PlanRequest } from '@etcd-ops/bus';
-import { findPin, isEtcdOpsError, readRetentionRecords, type PinRecord } from '@etcd-ops/core';
+import { findPin, isEtcdOpsError, readRetentionRecords, type PinRecord, sentWarningsOn } from '@etcd-ops/core';
 import type { Moment } from '../resources/etcd-task.ts';
 import { TaskFailure, type TaskRun } from './task-run.ts';
 
@@ -48,7 +48,8 @@ export async function planDespiteLoss(run: TaskRun, request: MomentFields): Prom
 /** Asks the restorers for a restore plan, which resolves a point in time to a timeline and a revision. Nothing is restored. */
 export async function planMoment(run: TaskRun, request: Omit<PlanRequest, 'cluster' | 'token'>): Promise<PlanAnswer> {
   const options = { answer: planAnswerSchema, timeoutMs: PLAN_TIMEOUT_MS };
-  return await callApi(run.operator.context.ops, 'plan', { cluster: run.cluster().name, ...request }, options);
+  const plan = await callApi(run.operator.context.ops, 'plan', { cluster: run.cluster().name, ...request }, options);
+  return { ...plan, warnings: sentWarningsOn(run.surface, plan) };
 }
 
 /**

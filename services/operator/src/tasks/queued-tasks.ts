@@ -105,7 +105,7 @@ async function submitAndPoll(
     throw new TaskFailure(`${run.cancellation} The services may still complete its work.`);
   }
   if (job === undefined || job.state === 'unknown') await send({ cluster: run.cluster().name, id });
-  const why = job?.failure === undefined ? undefined : describeFailure(job.failure);
+  const why = job?.failure === undefined ? undefined : describeFailure(job.failure, run.surface);
   if (job?.state === 'failed') throw new TaskFailure(why ?? 'The task was given up.');
   if (job?.state === 'done') return job;
   if (run.status.phase !== 'Running') await run.begin({ message });

@@ -1,4 +1,5 @@
 import { applyRollback, planRollback, rollbackFailure } from '@etcd-ops/actions/rollback';
+import { sentWarningsOn } from '@etcd-ops/core';
 import type { LiveChange } from './live-change.ts';
 import { momentFields } from './moments.ts';
 import { needWarnings, obstacleOf, requestOfTask, volumeChanges } from './undelete-task.ts';
@@ -27,7 +28,7 @@ export const ROLLBACK: LiveChange = {
       revision: result.revision,
       changes: [...volumeChanges(result), ...changes],
       leftOut,
-      warnings: [...moment.warnings, ...needWarnings(result)],
+      warnings: [...sentWarningsOn(run.surface, moment), ...needWarnings(result)],
       obstacle: obstacleOf(result) ?? (unconfirmed.length === 0 ? undefined : unallowed),
       failure: rollbackFailure(result),
       written,

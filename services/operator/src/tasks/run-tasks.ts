@@ -191,18 +191,20 @@ async function handleFailure(error: unknown, run: TaskRun): Promise<number | und
   if (run.operator.signal.aborted || isKubernetesError(error, 409)) throw error;
   const isBeforeFirstFull = isEtcdOpsError(error, 'NO_BACKUP') && run.status.phase !== 'Running';
   if (error instanceof TaskWaits || isBeforeFirstFull) {
-    await run.save({ message: error instanceof TaskWaits ? error.message : describeThrown(error) });
+    await run.save({ message: error instanceof TaskWaits ? error.message : describeThrown(error, run.surface) });
     const ageMs = run.operator.context.clock.now() - Date.parse(run.task.metadata.creationTimestamp ?? '');
     return Math.min(WAIT_MS_MAX, Math.max(WAIT_MS_MIN, ageMs / 10));
   }
   // A restore or a replacement that has begun ends by its own steps only.
   const isHolding = run.status.phase === 'Running' && run.status.step !== undefined;
   if (!isHolding && error instanceof TaskFailure) return await run.finish('Failed', error.message);
-  if (!isHolding && isEtcdOpsError(error) && !error.retriable) return await run.finish('Failed', describeThrown(error));
+  if (!isHolding && isEtcdOpsError(error) && !error.retriable) {
+    return await run.finish('Failed', describeThrown(error, run.surface));
+  }
   const isOutdated = isKubernetesError(error, 422) && error.message.includes('status.step');
   const why = isOutdated
     ? 'The definition of EtcdTask is of an earlier version. Apply the CRDs of the chart.'
-    : describeThrown(error);
+    : describeThrown(error, run.surface);
   await run.save({ message: `Retrying after: ${why}` });
   throw error;
 }

@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import type { ClusterSpec, EtcdFacts } from '@etcd-ops/bus';
+import type { Surface } from '@etcd-ops/core';
 import { buildConditions, timeOf, type Finding } from '../control/conditions.ts';
-import { withFieldNames } from '../control/field-names.ts';
+import { resourceSurface } from '../control/field-names.ts';
 import type { Operator } from '../operator.ts';
 import {
   APPROVAL,
@@ -157,7 +158,7 @@ export class TaskRun {
     const message = `${why}${plan.summary}${pause} To approve: ${approve}`;
     await this.save({
       phase: 'AwaitingApproval',
-      plan: { id, ...plan, warnings: plan.warnings?.map((warning) => this.#withFieldNames(warning)) },
+      plan: { id, ...plan },
       message,
       step: undefined,
       progress: undefined,
@@ -182,7 +183,7 @@ export class TaskRun {
   async save(changes: TaskStatus): Promise<void> {
     const before = this.status;
     const merged: TaskStatus = { phase: 'Pending', ...before, type: typeOf(this.#task), ...changes };
-    merged.message &&= this.#withFieldNames(merged.message).slice(0, MESSAGE_LENGTH_MAX);
+    merged.message &&= merged.message.slice(0, MESSAGE_LENGTH_MAX);
     const { generation } = this.#task.metadata;
     const nowMs = this.operator.context.clock.now();
     merged.conditions = buildConditions(findingsOf(merged), { before: before.conditions, generation, nowMs });
@@ -218,8 +219,8 @@ export class TaskRun {
     this.#task = await this.operator.api.patch(pathOf(TASKS, metadata), { metadata: { finalizers, resourceVersion } });
   }
 
-  #withFieldNames(message: string): string {
-    return withFieldNames(message, MOMENT_FIELDS[typeOf(this.#task)]);
+  get surface(): Surface {
+    return resourceSurface(MOMENT_FIELDS[typeOf(this.#task)]);
   }
 
   now(): string {

@@ -10,6 +10,7 @@ import {
   type UndeleteRequest,
   type VolumeReport,
 } from '@etcd-ops/actions/undelete';
+import { sentWarningsOn } from '@etcd-ops/core';
 import { shellLine } from '@etcd-ops/texts';
 import type { TaskSpec } from '../resources/etcd-task.ts';
 import type { LiveChange } from './live-change.ts';
@@ -81,7 +82,7 @@ export const UNDELETE: LiveChange = {
       revision: result.revision,
       changes: [...volumeChanges(result), ...returns],
       leftOut,
-      warnings: [...moment.warnings, ...needWarnings(result)],
+      warnings: [...sentWarningsOn(run.surface, moment), ...needWarnings(result)],
       obstacle: obstacleOf(result),
       failure: undeleteFailure(result),
       written,

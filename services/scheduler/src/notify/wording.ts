@@ -7,8 +7,6 @@ export const TEXT_LENGTH_MAX = 4_096;
 export interface CommandContext {
   /** Returns the flags for the command with these words. */
   flags?: (command: readonly string[]) => readonly string[];
-  /** Adds those flags to the commands inside a text. */
-  inText?: (text: string) => string;
   /** The backups are encrypted, and only the reader knows where the key is. */
   lacksKey?: boolean | undefined;
 }
@@ -19,8 +17,7 @@ export interface Wording extends CommandContext {
 
 /** Renders a problem for a notification: message, advice, command and runbook. The command has its own line, so that it can be copied. */
 export function renderProblem(problem: HealthProblem, cluster: string | undefined, wording: Wording): string {
-  const { message, advice: bare, command, manual } = describeProblem(problem, { ...wording, cluster });
-  const advice = wording.inText?.(bare) ?? bare;
+  const { message, advice, command, manual } = describeProblem(problem, { ...wording, cluster });
   return {
     en: `${message} ${advice}\n${shellLine(command)}\nManual: ${manual}`,
     zh: `${message}${advice}\n${shellLine(command)}\n手册：${manual}`,

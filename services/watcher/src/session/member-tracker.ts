@@ -151,9 +151,9 @@ export class MemberTracker implements Disposable {
 export function divergedError(endpoints: readonly string[]): EtcdOpsError {
   return new EtcdOpsError('PROOF_FAILED', {
     message: `${endpoints.join(', ')} holds other data than the majority`,
-    remedy: {
-      en: 'The backups continue with the majority. `etcd-ops status` names the repair.',
-      zh: '备份会跟随多数成员继续。`etcd-ops status` 会给出修复命令。',
-    },
+    remedy: (say) => ({
+      en: `The backups continue with the majority. ${say.command('status')} names the repair.`,
+      zh: `备份会跟随多数成员继续。${say.command('status')} 会给出修复命令。`,
+    }),
   });
 }

@@ -1,5 +1,5 @@
 import type { DeletionAlarm } from '@etcd-ops/bus';
-import type { LostState } from '@etcd-ops/core';
+import { type LostState, renderOn, type Remedy, type Surface } from '@etcd-ops/core';
 import { accidentId } from '@etcd-ops/undo/deletions';
 import { keepCommands } from '@etcd-ops/kubernetes/objects';
 import {
@@ -31,6 +31,7 @@ interface Before {
 /** The command of an alarm begins with the program, and ends with this flag and the name of the cluster. */
 const NAME_FLAG = '--cluster-name';
 
+const UNDO_IT = { en: 'To undo the deletion:', zh: '找回被删除的内容：' };
 const HISTORY_LOST = { en: 'etcd came back without its earlier data.', zh: 'etcd 重新启动后丢失了此前的数据。' };
 
 /** The message and advice for each health problem about lost or deleted keys. A pin keeps retention from deleting the state before. */
@@ -70,8 +71,7 @@ export const DATA_PROBLEMS = {
       const { id = '', what, name = '', keys = 0, command } = alarm;
       const words = what === undefined ? undefined : deletionInWords({ ...alarm, what, name, keys });
       const tenant = alarm.registryPrefix === undefined ? '' : ` (${alarm.registryPrefix})`;
-      const notes = [describeVolumes(alarm), ...describeAlarmState(alarm), describePin(alarm)];
-      const pinned = inEachLanguage((language) => notes.map((note) => note[language]).join(''));
+      const notes = [describeVolumes(alarm), ...describeAlarmState(alarm), describePin(alarm), UNDO_IT];
       return {
         message:
           words === undefined
@@ -80,7 +80,7 @@ export const DATA_PROBLEMS = {
                 en: `A deletion may be an accident: ${words.en}${tenant}.`,
                 zh: `一次删除可能是误操作：${words.zh}${tenant}。`,
               },
-        advice: { en: `${pinned.en}To undo the deletion:`, zh: `${pinned.zh}找回被删除的内容：` },
+        advice: (say) => inEachLanguage((language) => notes.map((note) => renderOn(note, say)[language]).join('')),
         command:
           command?.slice(1, command.includes(NAME_FLAG) ? command.lastIndexOf(NAME_FLAG) : undefined) ??
           (id === '' ? ['deleted'] : ['undelete', '--deletion', accidentId(id)]),
@@ -103,7 +103,7 @@ export const DATA_PROBLEMS = {
 };
 
 /** Says why an alarm still stands, and how to prevent a series of them. */
-function describeAlarmState({ volumes = [], unreadClaims, missing, series }: DeletionFacts): LocalizedText[] {
+function describeAlarmState({ volumes = [], unreadClaims, missing, series }: DeletionFacts): Remedy[] {
   const namesOf = (state: string): string =>
     volumes.flatMap(({ name, claim, now }) => (now === state ? `${name} (${claim})` : [])).join(', ');
   const [lost, replaced] = [namesOf('lost'), namesOf('replaced')];
@@ -122,10 +122,11 @@ function describeAlarmState({ volumes = [], unreadClaims, missing, series }: Del
       en: `A part exists again, but not ${formatNumberOf(missing, 'object')}. `,
       zh: `部分内容已重新出现，但仍有 ${formatCount(missing)} 个对象未恢复。`,
     },
-    series !== undefined && {
-      en: `It stands for ${formatCount(series.count)} similar deletions, which \`etcd-ops deleted\` lists. If they are routine, start the daemon with \`${flag}\` (deletionAlarm.ignore in a fleet). `,
-      zh: `此告警代表 ${formatCount(series.count)} 次相似的删除，可用 \`etcd-ops deleted\` 列出。若属例行操作，请用 \`${flag}\` 启动守护进程（多集群部署中为 deletionAlarm.ignore）。`,
-    },
+    series !== undefined &&
+      ((say: Surface) => ({
+        en: `It stands for ${formatCount(series.count)} similar deletions, which ${say.command('deleted')} lists. If they are routine, start the daemon with \`${flag}\` (deletionAlarm.ignore in a fleet). `,
+        zh: `此告警代表 ${formatCount(series.count)} 次相似的删除，可用 ${say.command('deleted')} 列出。若属例行操作，请用 \`${flag}\` 启动守护进程（多集群部署中为 deletionAlarm.ignore）。`,
+      })),
   ].filter((note) => note !== false);
 }
 
@@ -140,16 +141,16 @@ function describeVolumes(alarm: DeletionFacts): LocalizedText {
   };
 }
 
-function describePin({ pin, pinnedUntil, command }: DeletionFacts): LocalizedText {
+function describePin({ pin, pinnedUntil, command }: DeletionFacts): Remedy {
   if (pin === undefined) {
     if (command === undefined) return { en: '', zh: '' };
     return { en: 'The state before is not pinned. ', zh: '删除前的状态未被固定。' };
   }
   const until = formatTime(pinnedUntil ?? '');
-  return {
-    en: `The state before is pinned until ${until}; if the deletion was meant, \`etcd-ops unpin ${pin}\` ends this alarm. `,
-    zh: `删除前的状态已固定至 ${until}；若属有意删除，\`etcd-ops unpin ${pin}\` 可结束此告警。`,
-  };
+  return (say) => ({
+    en: `The state before is pinned until ${until}; if the deletion was meant, ${say.command('unpin', pin)} ends this alarm. `,
+    zh: `删除前的状态已固定至 ${until}；若属有意删除，${say.command('unpin', pin)} 可结束此告警。`,
+  });
 }
 
 function adviseAfterLoss({
@@ -170,26 +171,26 @@ function adviseAfterLoss({
   const unpinned = isSameTimeline
     ? { en: 'The alarm ends when retention removes that state.', zh: '保留策略清理该状态后，告警结束。' }
     : { en: 'The daemon pins that state with its next delta.', zh: '守护进程写入下一个增量备份时会固定该状态。' };
-  const end =
+  const end = (say: Surface): LocalizedText =>
     pin === undefined
       ? unpinned
       : {
-          en: `If the change was intended, release it: \`etcd-ops unpin ${pin}\`.`,
-          zh: `若属有意更改，请解除固定：\`etcd-ops unpin ${pin}\`。`,
+          en: `If the change was intended, release it: ${say.command('unpin', pin)}.`,
+          zh: `若属有意更改，请解除固定：${say.command('unpin', pin)}。`,
         };
   // Releasing the pin cannot be undone, so it is not the command that a reader copies without reading.
   if (isOpen) {
-    const advice = {
-      en: `${restorable.en} ${end.en} Otherwise restore it:`,
-      zh: `${restorable.zh}${end.zh}否则请恢复该状态：`,
-    };
+    const advice: Remedy = (say) => ({
+      en: `${restorable.en} ${end(say).en} Otherwise restore it:`,
+      zh: `${restorable.zh}${end(say).zh}否则请恢复该状态：`,
+    });
     return { advice, command: ['restore', ...flags.split(' ')] };
   }
   return {
-    advice: {
-      en: `${restorable.en} ${end.en} See what can be restored:`,
-      zh: `${restorable.zh}${end.zh}查看可恢复的内容：`,
-    },
+    advice: (say) => ({
+      en: `${restorable.en} ${end(say).en} See what can be restored:`,
+      zh: `${restorable.zh}${end(say).zh}查看可恢复的内容：`,
+    }),
     command: ['list'],
   };
 }

@@ -1,5 +1,5 @@
 import type { Failure } from '@etcd-ops/bus';
-import { ERROR_CODES, EtcdOpsError, type ErrorCode } from '@etcd-ops/core';
+import { ERROR_CODES, EtcdOpsError, type ErrorCode, type Remedy, renderOn } from '@etcd-ops/core';
 import { oneLine, type LocalizedText } from '@etcd-ops/texts';
 import { failureLine, failureTexts } from '@etcd-ops/texts/failures';
 
@@ -35,7 +35,7 @@ export interface ProblemTexts {
   /** One sentence that says what is wrong. It has no age in it, so it stays the same for as long as the facts do. */
   message: LocalizedText;
   /** What to do. It ends with a colon, because the command follows. */
-  advice: LocalizedText;
+  advice: Remedy;
   /** The words after `etcd-ops`, without the flags that lead to the cluster. */
   command: readonly string[];
 }
@@ -54,7 +54,7 @@ export function problemKind<Facts = object>(kind: ProblemKind<Facts>): ProblemKi
 }
 
 /** Returns the cause of a failure that a service has reported, without a full stop, and its remedy. */
-export function describeCause(failure: Failure): { cause: LocalizedText; remedy: LocalizedText } {
+export function describeCause(failure: Failure): { cause: LocalizedText; remedy: Remedy } {
   const { code, facts } = failure;
   const message = oneLine(failure.message).replace(/\.$/, '');
   const inEnglish = { en: `${message} (${code})`, zh: `${message} (${code})` };
@@ -67,5 +67,13 @@ export function describeCause(failure: Failure): { cause: LocalizedText; remedy:
   const error = EtcdOpsError.relayed(code as ErrorCode, { message, facts: facts ?? {}, ...given });
   // Older services send no facts, and most Chinese sentences need them.
   const cause = facts === undefined ? inEnglish : { en: inEnglish.en, zh: `${failureLine(error).zh}(${code})` };
-  return { cause, remedy: failureTexts(error).remedy };
+  return { cause, remedy: (say) => failureTexts(error, say).remedy };
+}
+
+/** Returns a remedy, followed by the sentence that leads to the problem's command. */
+export function followedBy(remedy: Remedy, lead: LocalizedText): Remedy {
+  return (say) => {
+    const { en, zh } = renderOn(remedy, say);
+    return { en: `${en} ${lead.en}`, zh: `${zh}${lead.zh}` };
+  };
 }

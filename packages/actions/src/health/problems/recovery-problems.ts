@@ -1,4 +1,5 @@
-import { shellLine, type LocalizedText } from '@etcd-ops/texts';
+import type { Surface } from '@etcd-ops/core';
+import type { LocalizedText } from '@etcd-ops/texts';
 import { problemKind, type ProblemTexts } from './problem-kind.ts';
 
 /** A recovery over SSH that runs, or was interrupted. */
@@ -27,18 +28,20 @@ const STOPPED: Readonly<Record<RecoveryFacts['stopped'], LocalizedText>> = {
 /** Returns the message and advice for an unfinished recovery, with the command that resumes it. */
 export function describeRecovery(facts: RecoveryFacts): ProblemTexts {
   const { action, targetFlags, hostFlags, step, stopped } = facts;
-  const undo = `\`${shellLine(['etcd-ops', 'recover', 'undo', ...hostFlags])}\``;
-  const back =
-    action === 'undo' ? { en: '', zh: '' } : { en: `${undo} returns to the old data. `, zh: `${undo} 可回到旧数据。` };
+  const undo = (say: Surface): string => say.command('recover', 'undo', ...hostFlags);
+  const back = (say: Surface): LocalizedText =>
+    action === 'undo'
+      ? { en: '', zh: '' }
+      : { en: `${undo(say)} returns to the old data. `, zh: `${undo(say)} 可回到旧数据。` };
   return {
     message: {
       en: `recover ${action} has not finished its step ${step}, and ${STOPPED[stopped].en}.`,
       zh: `recover ${action} 尚未完成步骤 ${step}，${STOPPED[stopped].zh}。`,
     },
-    advice: {
-      en: `If that command still runs, wait for it. ${back.en}To continue after an interruption:`,
-      zh: `若该命令仍在运行，请等待。${back.zh}若要在中断后继续：`,
-    },
+    advice: (say) => ({
+      en: `If that command still runs, wait for it. ${back(say).en}To continue after an interruption:`,
+      zh: `若该命令仍在运行，请等待。${back(say).zh}若要在中断后继续：`,
+    }),
     command: ['recover', action, ...targetFlags, ...hostFlags, '--resume'],
   };
 }

@@ -1,6 +1,7 @@
 import type { Failure } from '@etcd-ops/bus';
+import type { Remedy } from '@etcd-ops/core';
 import { formatCount, formatNumberOf, formatSpan, type LocalizedText } from '@etcd-ops/texts';
-import { describeCause, problemKind } from './problem-kind.ts';
+import { describeCause, problemKind, followedBy } from './problem-kind.ts';
 
 const BROKEN_PAGE = 'restore.md#the-newest-state-cannot-be-restored';
 const CHECK_PAGE = 'monitoring.md#check-everything-check';
@@ -11,7 +12,7 @@ interface Probe {
   /** The id of the finding. */
   check: string;
   message: LocalizedText;
-  remedy: LocalizedText;
+  remedy: Remedy;
 }
 
 function probeKind(severity: 'critical' | 'warning') {
@@ -20,7 +21,7 @@ function probeKind(severity: 'critical' | 'warning') {
     page: CHECK_PAGE,
     describe: ({ check, message, remedy }) => ({
       message,
-      advice: { en: `${remedy.en} Then check again:`, zh: `${remedy.zh}然后重新检查：` },
+      advice: followedBy(remedy, { en: 'Then check again:', zh: '然后重新检查：' }),
       command: check.startsWith('recovery.') ? ['check', '--recovery'] : ['check'],
     }),
   });
@@ -35,7 +36,7 @@ export const REPOSITORY_PROBLEMS = {
       const { cause, remedy } = describeCause(failure);
       return {
         message: { en: `The backups cannot be read from here: ${cause.en}.`, zh: `无法从本机读取备份：${cause.zh}。` },
-        advice: { en: `${remedy.en} Then test the store:`, zh: `${remedy.zh}然后检查存储：` },
+        advice: followedBy(remedy, { en: 'Then test the store:', zh: '然后检查存储：' }),
         command: ['check', '--no-etcd'],
       };
     },
@@ -81,10 +82,10 @@ export const REPOSITORY_PROBLEMS = {
         en: `The backups end at revision ${formatCount(revision)}, but more was captured: ${later}.`,
         zh: `备份止于 revision ${formatCount(revision)}，但捕获过更多数据（${later}）。`,
       },
-      advice: {
-        en: 'Bring the missing objects back, or take a full snapshot (`etcd-ops snapshot --once --like-daemon`) while the cluster still runs. See what is missing:',
-        zh: '请找回缺失的对象，或趁集群仍在运行时做一次全量备份（`etcd-ops snapshot --once --like-daemon`）。查看缺失的内容：',
-      },
+      advice: (say) => ({
+        en: `Bring the missing objects back, or take a full snapshot (${say.command('snapshot', '--once', '--like-daemon')}) while the cluster still runs. See what is missing:`,
+        zh: `请找回缺失的对象，或趁集群仍在运行时做一次全量备份（${say.command('snapshot', '--once', '--like-daemon')}）。查看缺失的内容：`,
+      }),
       command: ['list'],
     }),
   }),
@@ -145,10 +146,10 @@ export const REPOSITORY_PROBLEMS = {
         en: `A test restore gave no working copy of the cluster${reason === undefined ? '' : `: ${reason.en.replace(/\.$/, '')}`}.`,
         zh: `恢复验证未得到可用的集群副本${reason === undefined ? '' : `（${reason.zh}）`}。`,
       },
-      advice: {
-        en: 'Take a full snapshot while the cluster runs (`etcd-ops snapshot --once --like-daemon`), and prove it:',
-        zh: '请趁集群仍在运行时做一次全量备份（`etcd-ops snapshot --once --like-daemon`），然后验证：',
-      },
+      advice: (say) => ({
+        en: `Take a full snapshot while the cluster runs (${say.command('snapshot', '--once', '--like-daemon')}), and prove it:`,
+        zh: `请趁集群仍在运行时做一次全量备份（${say.command('snapshot', '--once', '--like-daemon')}），然后验证：`,
+      }),
       command: PROVE,
     }),
   }),
@@ -178,10 +179,10 @@ export const REPOSITORY_PROBLEMS = {
           en: `The backups have ${formatNumberOf(count, 'gap')}: the revisions ${to === undefined ? `after ${from}` : `between ${from} and ${to}`}${timeline === undefined ? '' : ` of timeline ${timeline}`} cannot be restored.`,
           zh: `备份中有 ${formatCount(count)} 个缺口：${timeline === undefined ? '' : `时间线 ${timeline} 中 `}${to === undefined ? `${from} 之后` : `${from} 与 ${to} 之间`}的 revision 无法恢复。`,
         },
-        advice: {
-          en: 'They were deleted or never captured. The warning ends when they are copied back or expire, or with `etcd-ops gc apply --accept-losses`; a lost pin needs `etcd-ops unpin`. See the ranges:',
-          zh: '它们已被删除或从未被捕获。从副本复制回来、超出保留期或执行 `etcd-ops gc apply --accept-losses` 后，此警告结束；丢失的固定点需用 `etcd-ops unpin` 解除。查看可恢复的范围：',
-        },
+        advice: (say) => ({
+          en: `They were deleted or never captured. The warning ends when they are copied back or expire, or with ${say.command('gc', 'apply', '--accept-losses')}; a lost pin needs \`etcd-ops unpin\`. See the ranges:`,
+          zh: `它们已被删除或从未被捕获。从副本复制回来、超出保留期或执行 ${say.command('gc', 'apply', '--accept-losses')} 后，此警告结束；丢失的固定点需用 \`etcd-ops unpin\` 解除。查看可恢复的范围：`,
+        }),
         command: ['list'],
       };
     },

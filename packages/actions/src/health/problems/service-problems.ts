@@ -1,7 +1,7 @@
 import type { Failure, StandingFailure } from '@etcd-ops/bus';
 import { formatCount, formatNumberOf, formatSpan, type LocalizedText } from '@etcd-ops/texts';
 import { generalTexts } from '@etcd-ops/texts/failures';
-import { describeCause, problemKind, type ProblemTexts } from './problem-kind.ts';
+import { describeCause, problemKind, type ProblemTexts, followedBy } from './problem-kind.ts';
 
 const STILL_PAGE = 'monitoring.md#backups-stand-still';
 const CAPTURE_PAGE = 'monitoring.md#capture-falls-behind';
@@ -62,10 +62,10 @@ const NO_DAEMON: ProblemTexts = {
     en: 'No daemon answers here, so new changes may not be backed up.',
     zh: '此处没有守护进程响应，新的变更可能没有备份。',
   },
-  advice: {
-    en: 'Start `etcd-ops snapshot` or its service again, on the host that backs up. If the cluster is lost, `etcd-ops restore` needs only the backups. To compare them with etcd:',
-    zh: '请在执行备份的主机上重新启动 `etcd-ops snapshot` 或其服务。若集群已丢失，`etcd-ops restore` 只需要备份即可恢复。将备份与 etcd 比较：',
-  },
+  advice: (say) => ({
+    en: `Start \`etcd-ops snapshot\` or its service again, on the host that backs up. If the cluster is lost, ${say.command('restore')} needs only the backups. To compare them with etcd:`,
+    zh: `请在执行备份的主机上重新启动 \`etcd-ops snapshot\` 或其服务。若集群已丢失，${say.command('restore')} 只需要备份即可恢复。将备份与 etcd 比较：`,
+  }),
   command: ['check'],
 };
 
@@ -74,7 +74,7 @@ function withCause(subject: LocalizedText, failure: Failure): ProblemTexts {
   const { cause, remedy } = describeCause(failure);
   return {
     message: { en: `${subject.en}: ${cause.en}.`, zh: `${subject.zh}：${cause.zh}。` },
-    advice: { en: `${remedy.en} ${CHECK.en}`, zh: `${remedy.zh}${CHECK.zh}` },
+    advice: followedBy(remedy, CHECK),
     command: ['check'],
   };
 }

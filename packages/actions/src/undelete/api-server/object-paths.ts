@@ -76,10 +76,10 @@ export function readRefused(error: unknown): never {
   const { message } = refusalInPlan(error);
   throw new EtcdOpsError('KUBERNETES_FAILED', {
     message: { en: `The API server refuses a read: ${message}`, zh: `API server 拒绝了读取：${message}` },
-    remedy: {
-      en: 'Use a kubeconfig with this right, or select fewer objects with --namespace and --kind.',
+    remedy: (say) => ({
+      en: `Use a kubeconfig with this right, or select fewer objects with ${say.option('namespace')} and ${say.option('kind')}.`,
       zh: '请改用具有该权限的 kubeconfig，或用 --namespace 和 --kind 缩小范围。',
-    },
+    }),
   });
 }
 

@@ -1,14 +1,14 @@
 import { PLAIN_SURFACE, type Surface } from './remedy.ts';
 
 /** A command or an option of a text, with its offset in the plain rendering. */
-type Part = [offset: number, kind: keyof Surface, first: string, ...more: string[]];
+type Part = [offset: number, kind: keyof Surface, first: string, ...more: (string | number)[]];
 
 /** Returns the commands and options of a text as JSON, with which another process renders it for its own surface. */
 export function recordParts(text: (say: Surface) => string): string | undefined {
   // The text may quote keys of users, which could contain any fixed separator.
   const separator = `\0${Math.random()}\0`;
   const record = (...words: (string | number | undefined)[]): string =>
-    separator + JSON.stringify(words.filter((word) => word !== undefined).map(String)) + separator;
+    separator + JSON.stringify(words.filter((word) => word !== undefined)) + separator;
   const pieces = text({ command: record.bind(null, 'command'), option: record.bind(null, 'option') }).split(separator);
   const parts: Part[] = [];
   for (let index = 1, offset = 0; index < pieces.length; index += 2) {
@@ -33,5 +33,5 @@ export function renderParts(plain: string, recorded: string | number | undefined
 }
 
 function renderPart([, kind, first, ...more]: Part, say: Surface): string {
-  return kind === 'command' ? say.command(first, ...more) : say.option(first, more[0]);
+  return kind === 'command' ? say.command(first, ...more.map(String)) : say.option(first, more[0]);
 }

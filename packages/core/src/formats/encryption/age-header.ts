@@ -135,9 +135,9 @@ function identityMissing(
         };
   return new EtcdOpsError('IDENTITY_MISSING', {
     message: `${name} is encrypted to ${to}, and ${given}`,
-    remedy: {
-      en: `Give the identity with --identity-file, or ETCD_OPS_IDENTITY_FILE for services.${find.en}`,
+    remedy: (say) => ({
+      en: `Give the identity with ${say.option('identity-file')}, or ETCD_OPS_IDENTITY_FILE for services.${find.en}`,
       zh: `请用 --identity-file 给出密钥（identity）文件；服务请用 ETCD_OPS_IDENTITY_FILE。${find.zh}`,
-    },
+    }),
   });
 }

@@ -68,10 +68,10 @@ export async function unpackHostFiles(name: string, packed: Buffer): Promise<Hos
   } catch (cause) {
     throw new EtcdOpsError('OBJECT_DAMAGED', {
       message: { en: `${name} does not hold the files of a host`, zh: `${name} 中不是主机的文件` },
-      remedy: {
-        en: 'Use the files beside another full: `etcd-ops list` shows them.',
-        zh: '请使用另一个全量备份旁的文件：`etcd-ops list` 会列出它们。',
-      },
+      remedy: (say) => ({
+        en: `Use the files beside another full: ${say.command('list')} shows them.`,
+        zh: `请使用另一个全量备份旁的文件：${say.command('list')} 会列出它们。`,
+      }),
       facts: { key: name },
       cause,
     });

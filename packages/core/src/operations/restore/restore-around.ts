@@ -148,10 +148,10 @@ export function refusePartialBump(
       en: `A safe bump changes with time, and only ${dataDirs.length} of ${initialCluster.length} members would get this one`,
       zh: `安全的提升量随时间变化，而 ${initialCluster.length} 个成员中只有 ${dataDirs.length} 个会得到这次的值`,
     },
-    remedy: {
-      en: `Restore all members at once, or give all of them the same bump: by ${by} revisions, marked compacted (--bump-revision ${by} --mark-compacted), is safe for now.`,
+    remedy: (say) => ({
+      en: `Restore all members at once, or give all of them the same bump: by ${by} revisions, marked compacted (${say.option('bump-revision', by)} ${say.option('mark-compacted')}), is safe for now.`,
       zh: `请一次恢复所有成员，或为它们指定相同的提升量：目前 --bump-revision ${by} --mark-compacted 是安全的。`,
-    },
+    }),
     facts: { path: dataDirs[0]?.dataDir },
   });
 }

@@ -178,7 +178,7 @@ export async function removePin(
         en: `Cluster ${cluster} has no pin ${id}${known === '' ? '; nothing is pinned' : `; its pins: ${known}`}`,
         zh: `集群 ${cluster} 没有固定点 ${id}；现有：${known || '无'}`,
       },
-      remedy: { en: '`etcd-ops list` shows the pins.', zh: '`etcd-ops list` 会列出固定点。' },
+      remedy: (say) => ({ en: `${say.command('list')} shows the pins.`, zh: `${say.command('list')} 会列出固定点。` }),
     });
   }
   const key = found[0]!;

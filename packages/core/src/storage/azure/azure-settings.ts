@@ -107,10 +107,10 @@ function credentialSource({ credentials }: AzureSpec, environment: Environment):
   if (credentials?.profile !== undefined) {
     throw new EtcdOpsError('CONFIG_INVALID', {
       message: { en: 'Azure has no profiles', zh: 'Azure 没有 profile' },
-      remedy: {
-        en: 'Use --store-credentials-dir, or sign in with `az login` and give --store-account.',
+      remedy: (say) => ({
+        en: `Use ${say.option('store-credentials-dir')}, or sign in with \`az login\` and give ${say.option('store-account')}.`,
         zh: '请使用 --store-credentials-dir，或用 `az login` 登录并给出 --store-account。',
-      },
+      }),
     });
   }
   const { file, directory } = credentials ?? {
@@ -210,10 +210,10 @@ function locate(
 function noAccount(): EtcdOpsError {
   return new EtcdOpsError('CONFIG_INVALID', {
     message: { en: 'The storage account of the Azure container is not known', zh: '不知道该 Azure 容器所属的存储账户' },
-    remedy: {
-      en: 'Give --store-account, AZURE_STORAGE_ACCOUNT, or a file named storageAccount beside the credentials.',
+    remedy: (say) => ({
+      en: `Give ${say.option('store-account')}, AZURE_STORAGE_ACCOUNT, or a file named storageAccount beside the credentials.`,
       zh: '请给出 --store-account 或 AZURE_STORAGE_ACCOUNT，或在凭证旁放一个名为 storageAccount 的文件。',
-    },
+    }),
   });
 }
 

@@ -27,10 +27,10 @@ export async function readStoreCertificates(path: string): Promise<string> {
         en: `The CA certificates of the store cannot be read from ${path}`,
         zh: `无法从 ${path} 读取存储的 CA 证书`,
       },
-      remedy: {
-        en: 'Name a readable file of certificates (PEM) with --store-cacert.',
+      remedy: (say) => ({
+        en: `Name a readable file of certificates (PEM) with ${say.option('store-cacert')}.`,
         zh: '请用 --store-cacert 指定可读的证书文件（PEM）。',
-      },
+      }),
       cause,
     });
   }

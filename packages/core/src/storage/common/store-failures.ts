@@ -1,5 +1,5 @@
 import { type ErrorDetails, EtcdOpsError, type SpecificCode } from '../../base/errors.ts';
-import type { LocalizedText } from '../../base/localized-text.ts';
+import type { Remedy } from '../../base/remedy/remedy.ts';
 
 /** Facts about a failed request. */
 export interface RequestFailure {
@@ -54,8 +54,8 @@ export class WrongAnswerError extends EtcdOpsError {
   constructor({ place, came }: { place: string; came: string }) {
     super('STORE_FAILED', {
       message: `${place}: what answers there is not the store: ${came}`,
-      remedy:
-        'Check --store-endpoint with its port, --store-addressing, and proxies and sign-in pages before the store.',
+      remedy: (say) =>
+        `Check ${say.option('store-endpoint')} with its port, ${say.option('store-addressing')}, and proxies and sign-in pages before the store.`,
       facts: { foreignAnswer: came },
     });
   }
@@ -128,12 +128,12 @@ const TOKEN_EXPIRED = {
   zh: '会话 token 已过期：请在其来源处续期；文件变更后无需重启即可生效。',
 };
 
-const NAME_CREDENTIALS: LocalizedText = {
-  en: 'Give --store-credentials-dir, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY (S3), AZURE_STORAGE_KEY (Azure) or GOOGLE_APPLICATION_CREDENTIALS (Google).',
+const NAME_CREDENTIALS: Remedy = (say) => ({
+  en: `Give ${say.option('store-credentials-dir')}, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY (S3), AZURE_STORAGE_KEY (Azure) or GOOGLE_APPLICATION_CREDENTIALS (Google).`,
   zh: '请给出 --store-credentials-dir，或设置 AWS_ACCESS_KEY_ID 与 AWS_SECRET_ACCESS_KEY（S3）、AZURE_STORAGE_KEY（Azure）或 GOOGLE_APPLICATION_CREDENTIALS（Google）。',
-};
+});
 
-const REMEDY_OF_REASON: Readonly<Record<string, LocalizedText>> = {
+const REMEDY_OF_REASON: Readonly<Record<string, Remedy>> = {
   InvalidObjectState: {
     en: 'Restore the object first (`aws s3api restore-object`, `ossutil restore`), which takes hours, then try again; and take away the lifecycle rule that archives backups.',
     zh: '请先解冻该对象（`aws s3api restore-object`、`ossutil restore`，需要数小时），然后重试；并删除会归档备份的生命周期规则。',
@@ -156,14 +156,14 @@ const REMEDY_OF_REASON: Readonly<Record<string, LocalizedText>> = {
     en: 'Grant the role or the permissions of a SAS that docs/operations/azure.md lists.',
     zh: '请授予 docs/zh/operations/azure.md 所列的角色或 SAS 权限。',
   },
-  PermanentRedirect: {
-    en: 'The bucket is at another endpoint or in another region: correct --store-region or --store-endpoint.',
+  PermanentRedirect: (say) => ({
+    en: `The bucket is at another endpoint or in another region: correct ${say.option('store-region')} or ${say.option('store-endpoint')}.`,
     zh: '该 bucket 位于其他端点或地域：请更正 --store-region 或 --store-endpoint。',
-  },
-  AuthorizationHeaderMalformed: {
-    en: 'The bucket is in another region: correct --store-region.',
+  }),
+  AuthorizationHeaderMalformed: (say) => ({
+    en: `The bucket is in another region: correct ${say.option('store-region')}.`,
     zh: '该 bucket 位于其他地域：请更正 --store-region。',
-  },
+  }),
   SignatureDoesNotMatch: {
     en: 'The secret does not match the access key (and a proxy must not change requests).',
     zh: 'secret 与 access key 不匹配（代理也不得改动请求）。',
@@ -183,7 +183,8 @@ export function storeFailure(failure: RequestFailure): EtcdOpsError {
   if (code === 'STORE_TLS' && PLAIN_HTTP.test(failure.detail)) {
     return new EtcdOpsError(code, {
       message: `${action} failed at ${store}: it speaks plain HTTP, not TLS`,
-      remedy: 'Write the scheme in --store-endpoint: http://host:port. Without one, https:// is meant.',
+      remedy: (say) =>
+        `Write the scheme in ${say.option('store-endpoint')}: http://host:port. Without one, https:// is meant.`,
       facts: { speaks: 'http' },
     });
   }

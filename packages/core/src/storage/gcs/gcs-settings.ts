@@ -50,10 +50,10 @@ export class GcsSettingsSource {
     if (profile !== undefined) {
       throw new EtcdOpsError('CONFIG_INVALID', {
         message: { en: 'Google Cloud has no profiles', zh: 'Google Cloud 没有 profile' },
-        remedy: {
-          en: 'Use --store-credentials-file, or sign in with `gcloud auth application-default login`.',
+        remedy: (say) => ({
+          en: `Use ${say.option('store-credentials-file')}, or sign in with \`gcloud auth application-default login\`.`,
           zh: '请使用 --store-credentials-file，或用 `gcloud auth application-default login` 登录。',
-        },
+        }),
       });
     }
     const place = directory ?? file ?? this.#environment['GOOGLE_APPLICATION_CREDENTIALS'];

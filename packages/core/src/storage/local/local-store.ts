@@ -278,10 +278,10 @@ function refusal(key: string): ReserveErrorFactory {
   return (room) =>
     new EtcdOpsError('STORE_FAILED', {
       message: `Writing ${key} failed, because the disk is too full: it has ${describeRoom(room)}`,
-      remedy: {
-        en: 'Free space there, or lower the retention (`etcd-ops gc plan`). The reserve is for an etcd on the same disk.',
-        zh: '请腾出空间，或缩短保留期（`etcd-ops gc plan`）。预留的空间是留给同一磁盘上的 etcd 的。',
-      },
+      remedy: (say) => ({
+        en: `Free space there, or lower the retention (${say.command('gc', 'plan')}). The reserve is for an etcd on the same disk.`,
+        zh: `请腾出空间，或缩短保留期（${say.command('gc', 'plan')}）。预留的空间是留给同一磁盘上的 etcd 的。`,
+      }),
       facts: { key },
     });
 }

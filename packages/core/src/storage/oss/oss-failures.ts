@@ -88,20 +88,20 @@ function wrongRegionError(
   if (code === 'AccessDenied' && actualEndpoint !== undefined) {
     return new EtcdOpsError('STORE_NO_BUCKET', {
       message: `${action} failed: the OSS bucket ${bucket} is not at ${endpoint.url} but at ${actualEndpoint}`,
-      remedy: {
-        en: `Write ${actualEndpoint} into the file storageEndpoint, or give it with --store-endpoint.`,
+      remedy: (say) => ({
+        en: `Write ${actualEndpoint} into the file storageEndpoint, or give it with ${say.option('store-endpoint')}.`,
         zh: `请把 ${actualEndpoint} 写入文件 storageEndpoint，或用 --store-endpoint 给出。`,
-      },
+      }),
       cause,
     });
   }
   if (code === 'InvalidArgument' && /signing region/i.test(words)) {
     return new EtcdOpsError('STORE_NO_BUCKET', {
       message: `${action} failed: ${endpoint.url} is not in the region ${endpoint.region ?? 'unknown'}`,
-      remedy: {
-        en: 'Correct --store-region, or leave it out where the endpoint names its region.',
+      remedy: (say) => ({
+        en: `Correct ${say.option('store-region')}, or leave it out where the endpoint names its region.`,
         zh: '请更正 --store-region；若端点中已含地域，可将其省略。',
-      },
+      }),
       cause,
     });
   }

@@ -29,7 +29,10 @@ export function detectingTls(inner: RemoteBucket, endpoint: string | undefined):
           en: `${inner.description} speaks TLS, not plain HTTP`,
           zh: `${inner.description} 使用 TLS，而不是明文 HTTP`,
         },
-        remedy: { en: `Give --store-endpoint ${secure}.`, zh: `请使用 --store-endpoint ${secure}。` },
+        remedy: (say) => ({
+          en: `Give ${say.option('store-endpoint', secure)}.`,
+          zh: `请使用 --store-endpoint ${secure}。`,
+        }),
       });
     }
   });

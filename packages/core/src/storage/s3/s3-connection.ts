@@ -114,10 +114,10 @@ export class S3Connection {
     if (failure.reason === 'Region is missing' || failure.detail.includes('Region is missing')) {
       return new EtcdOpsError('CONFIG_INVALID', {
         message: { en: `The region of ${this.description} is not known`, zh: `不知道 ${this.description} 的 region` },
-        remedy: {
-          en: 'Give --store-region, AWS_REGION or a file named region beside the credentials.',
+        remedy: (say) => ({
+          en: `Give ${say.option('store-region')}, AWS_REGION or a file named region beside the credentials.`,
           zh: '请给出 --store-region 或 AWS_REGION，或在凭证旁放一个名为 region 的文件。',
-        },
+        }),
       });
     }
     return s3StoreFailure(failure, { action, store: this.description, secrets: this.#secrets });

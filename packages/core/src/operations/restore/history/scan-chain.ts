@@ -52,10 +52,10 @@ export async function scanChain(chain: Chain, limits: HistoryLimits, options: Hi
       en: `At revision ${plan.revision} no key began with ${names}`,
       zh: `revision ${plan.revision} 时没有以 ${names} 开头的 key`,
     },
-    remedy: {
-      en: 'Check the spelling; `etcd-ops usage` lists the prefixes of a moment.',
-      zh: '请检查拼写；`etcd-ops usage` 可列出某个时刻的前缀。',
-    },
+    remedy: (say) => ({
+      en: `Check the spelling; ${say.command('usage')} lists the prefixes of a moment.`,
+      zh: `请检查拼写；${say.command('usage')} 可列出某个时刻的前缀。`,
+    }),
   });
 }
 

@@ -1,0 +1,20 @@
+import type { GivenValue } from './read-arguments.ts';
+
+/** A command line as the parser has read it. */
+export interface Call {
+  readonly command: string;
+  readonly argument: string | undefined;
+  readonly given: readonly GivenValue[];
+  readonly options: Readonly<Record<string, unknown>>;
+}
+
+let current: Call = { command: '', argument: undefined, given: [], options: {} };
+
+/** Returns the call that this process runs. The commands that it suggests repeat some of its flags. */
+export function currentCall(): Call {
+  return current;
+}
+
+export function setCurrentCall(call: Call): void {
+  current = call;
+}
