@@ -1,4 +1,4 @@
-import { systemClock, type Clock } from '@etcd-ops/core';
+import { monotonicMs, systemClock, type Clock } from '@etcd-ops/core';
 import type { TargetStore } from '@etcd-ops/undo/undelete';
 import type { EtcdKeys } from './etcd-keys.ts';
 import type { FoundKey } from './wire/key-responses.ts';
@@ -39,13 +39,13 @@ export function liveCluster(keys: EtcdKeys, clock: Clock = systemClock): TargetS
 
 /** Pauses after each page for as long as its request took, up to `REST_MS_MAX`, so that etcd's other clients are not slowed down. */
 async function* throttled<Page>(pages: AsyncIterable<Page>, clock: Clock): AsyncGenerator<Page, void, undefined> {
-  let asked = clock.now();
+  let asked = monotonicMs(clock);
   for await (const page of pages) {
-    const answered = clock.now();
+    const answered = monotonicMs(clock);
     yield page;
-    const restMs = Math.min(answered - asked, REST_MS_MAX) - (clock.now() - answered);
+    const restMs = Math.min(answered - asked, REST_MS_MAX) - (monotonicMs(clock) - answered);
     if (restMs > 0) await clock.sleep(restMs);
-    asked = clock.now();
+    asked = monotonicMs(clock);
   }
 }
 

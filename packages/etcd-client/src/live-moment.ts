@@ -128,6 +128,7 @@ export class LiveMoment implements Moment {
   async #page(request: IRangeRequest): Promise<Page> {
     const { source, revision } = this.facts;
     const { callTimeoutMs } = this.#options;
+    // oxlint-disable-next-line etcd-ops/no-wall-clock-deadline -- gRPC takes a date, and makes a timer of it.
     const options: CallOptions = callTimeoutMs === undefined ? {} : { deadline: Date.now() + callTimeoutMs };
     try {
       const { kvs, more, count } = await this.#client.kv.range({ ...request, revision }, options);

@@ -1,4 +1,5 @@
 import { failureOf, type ClusterSpec, type Obstacle, type Task } from '@etcd-ops/bus';
+import { monotonicMs } from '@etcd-ops/core';
 import type { ServiceContext } from './service-context.ts';
 import { isOutage, type StoreBreaker } from './store-breaker.ts';
 import { bucketName } from './store-breakers.ts';
@@ -45,9 +46,9 @@ export class TaskStores {
   hasSeveral(what: 'clusters' | 'stores', kind: Task['kind']): boolean {
     const { clusters, clock } = this.#context;
     if (what === 'clusters') return clusters.size > 1;
-    if (Math.abs(clock.now() - this.#counted.atMs) > RECOUNT_MS) {
+    if (monotonicMs(clock) - this.#counted.atMs > RECOUNT_MS) {
       const users = kind === 'copy' ? clusters.all().flatMap(({ destinations = [] }) => destinations) : clusters.all();
-      this.#counted = { atMs: clock.now(), stores: new Set(users.map(({ store }) => bucketName(store))).size };
+      this.#counted = { atMs: monotonicMs(clock), stores: new Set(users.map(({ store }) => bucketName(store))).size };
     }
     return this.#counted.stores > 1;
   }

@@ -1,4 +1,4 @@
-import type { Clock } from '@etcd-ops/core';
+import { monotonicMs, type Clock } from '@etcd-ops/core';
 
 export interface MirrorLag {
   /** Age of the newest change written to the target; 0 when nothing waits; undefined when unknown. */
@@ -37,12 +37,12 @@ export class LagMeter {
 
   behind(revisions: number): void {
     this.#revisions = revisions;
-    this.#countedMs = this.#clock.now();
+    this.#countedMs = monotonicMs(this.#clock);
   }
 
   read(): MirrorLag {
     const nowMs = this.#clock.now();
-    const revisions = nowMs - this.#countedMs < FRESH_MS ? this.#revisions : undefined;
+    const revisions = monotonicMs(this.#clock) - this.#countedMs < FRESH_MS ? this.#revisions : undefined;
     if (this.#reachedMs === undefined) return { lagMs: undefined, revisions };
     const ageMs = Math.max(0, nowMs - this.#reachedMs);
     return { lagMs: this.#isCaughtUp && ageMs < FRESH_MS ? 0 : ageMs, revisions };

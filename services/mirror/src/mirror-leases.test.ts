@@ -93,7 +93,7 @@ test('a lease that was not used for long is given up only if it has no key', asy
     [599_000, [withKey, withoutKey]],
     [1_000, [withKey]],
   ] as const) {
-    clock.step(passedMs);
+    clock.skip(passedMs);
     await leases.checkLost();
     expect([...leases.sources]).toEqual(kept);
   }
@@ -106,7 +106,7 @@ test('a lease without keys is kept while they still have the one before', async 
   leases.learn(7n, 600);
   // The mirror was paused in the middle.
   expect(await leases.moveRegranted({ rewrite: () => Promise.resolve('changed') })).toBe('changed');
-  clock.step(3_600_000);
+  clock.skip(3_600_000);
   expect(await leases.checkLost()).toBe(false);
   expect([...leases.sources]).toEqual([7n]);
 });
@@ -124,4 +124,23 @@ test('takes over the leases of another run, and notices where both granted one',
   await leases.load();
   expect(leases.takeLost()).toBe(true);
   expect([own, await leases.idFor(7n, ttlOf)]).toEqual([1n, 0x70n]);
+});
+
+test.for([
+  { event: 'no change of the clock', stepMs: 0, afterMs: 20_000 },
+  { event: 'a clock that was set back', stepMs: -3_600_000, afterMs: 20_000 },
+  { event: 'a suspension, which only the wall clock shows', stepMs: 3_600_000, afterMs: 500 },
+])('leases are renewed $afterMs ms after $event, and only an expired one is lost', async ({ stepMs, afterMs }) => {
+  const [alive, clock, stop] = [new Set<bigint>(), new ManualClock(), new AbortController()];
+  const leases = leasesOf(alive, {}, clock);
+  await leases.idFor(7n, ttlOf);
+  alive.delete(await leases.idFor(8n, ttlOf));
+  const running = leases.run(stop.signal);
+  clock.step(stepMs);
+  await clock.advance(afterMs - 1);
+  expect(leases.hasLost).toBe(false);
+  await clock.advance(1);
+  expect([leases.hasLost, ...leases.sources]).toEqual([true, 7n]);
+  stop.abort();
+  await running;
 });

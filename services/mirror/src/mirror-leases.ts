@@ -1,4 +1,4 @@
-import { repeatEvery, retry, type Clock, type RetryFailure } from '@etcd-ops/core';
+import { monotonicMs, repeatEvery, retry, type Clock, type RetryFailure } from '@etcd-ops/core';
 import type { EtcdKeys, KeyWrite } from '@etcd-ops/etcd-client';
 import {
   type LeaseRecord,
@@ -55,6 +55,7 @@ export class MirrorLeases {
   /** Leases that ran out while nothing renewed them: etcd deleted their keys. */
   #lost = 0;
   #grants = 0;
+  #wallAheadMs = Infinity;
 
   constructor(keys: EtcdKeys, options: MirrorLeasesOptions) {
     this.#client = keys;
@@ -65,7 +66,7 @@ export class MirrorLeases {
   async load(): Promise<void> {
     const { name, clock, signal, onError } = this.#options;
     const retries = { signal, clock, onRetry: ({ error }: RetryFailure) => onError(error) };
-    const usedMs = clock.now();
+    const usedMs = monotonicMs(clock);
     for (const lease of await retry(() => readLeaseRecords(this.#client, name), retries)) {
       const known = this.#bySource.get(lease.source);
       if (known?.id === lease.id) continue;
@@ -124,7 +125,7 @@ export class MirrorLeases {
     if (source === 0n || this.#options.mode === 'none') return 0n;
     const known = this.#bySource.get(source);
     if (known !== undefined) {
-      known.usedMs = this.#options.clock.now();
+      known.usedMs = monotonicMs(this.#options.clock);
       return known.id;
     }
     const granting =
@@ -176,7 +177,7 @@ export class MirrorLeases {
     if (known === undefined || known.ttlSeconds === ttlSeconds) return;
     if ((await this.#client.keysOfLease(known.id)).length === 0) return await this.#forget(known);
     const { signal, clock } = this.#options;
-    const now = clock.now();
+    const now = monotonicMs(clock);
     const id = await retry(() => this.#client.grantLease(ttlSeconds), { signal, clock, deadlineMs: RETRY_DEADLINE_MS });
     const before = { id: known.id, ttlSeconds: known.ttlSeconds };
     const lease = { source, id, ttlSeconds, before, usedMs: now, renewMs: now };
@@ -218,7 +219,7 @@ export class MirrorLeases {
   async #grant(source: bigint, ttlOf: (source: bigint) => Promise<number>): Promise<bigint> {
     const { signal, clock } = this.#options;
     const ttlSeconds = await ttlOf(source);
-    const now = clock.now();
+    const now = monotonicMs(clock);
     const id = await retry(() => this.#client.grantLease(ttlSeconds), { signal, clock, deadlineMs: RETRY_DEADLINE_MS });
     const lease = { source, id, ttlSeconds, usedMs: now, renewMs: nextRenewal(now, ttlSeconds) };
     this.#grants++;
@@ -245,7 +246,11 @@ export class MirrorLeases {
   }
 
   async #renewDue(): Promise<void> {
-    const now = this.#options.clock.now();
+    const now = monotonicMs(this.#options.clock);
+    // A suspension stops the monotonic clock, but not the leases at the target. Only a leap of the wall clock shows it.
+    const wallAheadMs = this.#options.clock.now() - now;
+    if (wallAheadMs - this.#wallAheadMs > TICK_MS) for (const lease of this.#bySource.values()) lease.renewMs = 0;
+    this.#wallAheadMs = wallAheadMs;
     const due = [...this.#bySource.values()].filter(({ renewMs }) => renewMs <= now);
     for (let start = 0; start < due.length; start += RENEWALS_IN_PARALLEL) {
       await Promise.all(due.slice(start, start + RENEWALS_IN_PARALLEL).map((lease) => this.#renew(lease)));
@@ -253,7 +258,7 @@ export class MirrorLeases {
   }
 
   async #renew(lease: MirroredLease): Promise<void> {
-    const now = this.#options.clock.now();
+    const now = monotonicMs(this.#options.clock);
     const ttlSeconds = await this.#client.renewLease(lease.id);
     const { before } = lease;
     if (before !== undefined && (await this.#client.renewLease(before.id)) === 0 && lease.before !== undefined) {

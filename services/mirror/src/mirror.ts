@@ -1,5 +1,5 @@
 import type { Bus } from '@etcd-ops/bus';
-import { isEtcdOpsError, retry, type RestoreTarget } from '@etcd-ops/core';
+import { isEtcdOpsError, monotonicMs, retry, type RestoreTarget } from '@etcd-ops/core';
 import {
   type Checkpoint,
   endNotStored,
@@ -196,7 +196,7 @@ export class Mirror implements Disposable {
     if (isRepairOrdered(this.#target) || this.#hasOtherLeaseMode) this.#resync.isDue = true;
     // A half-written revision has to be taken back, and only a backup has the state before it.
     if (position !== undefined && this.#backups && mustUndoPart(orders, position)) this.#resync.isDue = true;
-    const mustWait = this.#resync.isDue && !(hasEnded && this.#resync.isOverdue(clock.now()));
+    const mustWait = this.#resync.isDue && !(hasEnded && this.#resync.isOverdue(monotonicMs(clock)));
     if (position !== undefined && mustWait) return await this.#compareAgain(position);
     // Needs neither NATS nor the repository: the source may be lost.
     if (hasEnded) return await this.#promote();

@@ -1,4 +1,4 @@
-import { DamagedObjectError, windowName, type MergeDoubts, type MergeJob } from '@etcd-ops/core';
+import { DamagedObjectError, monotonicMs, windowName, type MergeDoubts, type MergeJob } from '@etcd-ops/core';
 import type { Clock } from '@etcd-ops/service-kit';
 
 interface Failed {
@@ -30,7 +30,7 @@ export class FailedMerges {
     const name = isOfInput ? error.objectKey : windowName(job);
     const known = this.#failed[kind].get(job.cluster) ?? new Map<string, Failed>();
     this.#failed[kind].set(job.cluster, known);
-    const nowMs = this.#clock.now();
+    const nowMs = monotonicMs(this.#clock);
     for (const [old, { untilMs }] of known) if (untilMs + FORGOTTEN_AFTER_MS < nowMs) known.delete(old);
     const failures = (known.get(name)?.failures ?? 0) + 1;
     known.set(name, { failures, untilMs: nowMs + Math.min(PAUSE_MS * 2 ** (failures - 1), PAUSE_MS_MAX) });
@@ -44,7 +44,7 @@ export class FailedMerges {
 
   /** Returns the windows and deltas that are paused now. */
   of(cluster: string): MergeDoubts {
-    const nowMs = this.#clock.now();
+    const nowMs = monotonicMs(this.#clock);
     const namesOf = (found: Map<string, Map<string, Failed>>): Set<string> =>
       new Set([...(found.get(cluster) ?? [])].filter(([, { untilMs }]) => untilMs > nowMs).map(([name]) => name));
     return { keys: namesOf(this.#failed.keys), windows: namesOf(this.#failed.windows) };

@@ -9,7 +9,7 @@ test('scheduled work yields to restores, but for a minute at most', () => {
   using _slow = priority.noteRestore();
   expect(priority.obstacleOf(proof)?.reason).toBe('restore');
   expect(priority.obstacleOf({ cause: 'request' })).toBeUndefined();
-  clock.step(60_000);
+  clock.skip(60_000);
   const next = priority.noteRestore();
   expect(priority.obstacleOf(proof)).toBeUndefined();
   expect(priority.obstacleOf({ ...proof })?.reason).toBe('restore');

@@ -1,4 +1,5 @@
 import { isRepeatedTask, type DestinationSpec, type LastDone } from '@etcd-ops/bus';
+import { monotonicMs } from '@etcd-ops/core';
 import { parseSchedule, periodSchedule, type Schedule } from '@etcd-ops/service-kit/schedules';
 import type { ClusterScheduleOptions } from './cluster-schedule-options.ts';
 import { copyIsDue, gcIsDue, gcPauseMs, leavesWork, mergeIsDue } from './decisions.ts';
@@ -32,10 +33,10 @@ export const JOB_FACTORIES = [fulls, garbageCollections, proofs, merges, witness
 
 function fulls(options: ClusterScheduleOptions): RecurringJob[] {
   const { spec, port, clock, logger } = options;
-  const startMs = clock.now();
+  const startMs = monotonicMs(clock);
   /** Returns whether backups are running although NATS has no record of a full, as after NATS has lost its data. */
   const isRecordLost = async (): Promise<boolean> =>
-    clock.now() - startMs >= FIRST_FULL_MS &&
+    monotonicMs(clock) - startMs >= FIRST_FULL_MS &&
     (spec.snapshots.deltaPeriodMs === 0 || (await port.lastDone('delta', spec.name))?.ok === true);
   const job: RecurringJob = {
     kind: 'full',

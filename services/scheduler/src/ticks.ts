@@ -43,6 +43,7 @@ export async function* ticks(schedule: Schedule, options: TicksOptions): AsyncGe
       for (let atMs = nowMs; ;) {
         await clock.sleep(Math.min(Math.max(next + delayMs() - atMs, 1), SLEEP_MS_MAX), signal);
         atMs = clock.now();
+        // oxlint-disable-next-line etcd-ops/no-wall-clock-deadline -- A cron schedule follows the wall clock.
         if (atMs < nowMs || atMs >= next + delayMs()) break;
       }
     } catch {

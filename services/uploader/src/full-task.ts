@@ -15,6 +15,7 @@ import {
   isEtcdOpsError,
   isStoredAsIs,
   manifestKey,
+  monotonicMs,
   PackBehind,
   repositoryHead,
   type ObjectStore,
@@ -110,7 +111,7 @@ async function takeFull(
 ): Promise<TaskOutcome> {
   const { spec, bus, store, packing, spool, clock, logger } = options;
   const cluster = spec.name;
-  const startedMs = clock.now();
+  const startedMs = monotonicMs(clock);
   await using plain = spool.file('full.db');
   await using packed = spool.file('full.packed');
   const { signal, progress } = options.context;
@@ -174,7 +175,7 @@ async function takeFull(
   await store.putFile(key, stored.path, { move: true, signal, onProgress });
   // This takes no signal, because a cancellation between the two objects would leave the first behind.
   await store.put(manifestKey(key), encodeManifest(manifest));
-  noteStored({ key, manifest, compared: checked.compared, loss, tookMs: clock.now() - startedMs }, options);
+  noteStored({ key, manifest, compared: checked.compared, loss, tookMs: monotonicMs(clock) - startedMs }, options);
   if (options.isGuest !== true) await keepSpec(spec, { store, isStale: stale, clock, logger, signal });
   const edge = proved === undefined ? undefined : await proveEdgeOfFull({ key, manifest, file: proved }, options);
   return {

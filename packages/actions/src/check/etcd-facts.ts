@@ -2,7 +2,7 @@ import { assessCluster } from '../health/assess-cluster.ts';
 import { MemberReader } from '../health/read-members.ts';
 import { type ClusterFacts, type EndpointFacts } from '../health/member-facts.ts';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { isEtcdOpsError, orError, type EtcdOpsError } from '@etcd-ops/core';
+import { isEtcdOpsError, monotonicMs, orError, type EtcdOpsError } from '@etcd-ops/core';
 import { EtcdCluster, EtcdMember, type EtcdAccess, getFromEtcd, type EtcdTlsAccess } from '@etcd-ops/etcd-client';
 import { etcdAccess } from '@etcd-ops/service-kit';
 import type { EtcdFacts } from './judge-etcd.ts';
@@ -74,14 +74,14 @@ function unusable({ endpoints }: EtcdAccess, failure: EtcdOpsError): ClusterFact
  */
 async function measureClockSkew(endpoint: string, tls: EtcdTlsAccess | undefined): Promise<number | undefined> {
   try {
-    const askedMs = Date.now();
+    const askedMs = monotonicMs();
     const date = await getFromEtcd({ endpoint, tls, path: '/version' }, ({ headers }) => headers.date);
-    const answeredMs = Date.now();
+    const [answeredMs, tookMs] = [Date.now(), Math.round(monotonicMs() - askedMs)];
     const serverMs = date === undefined ? Number.NaN : Date.parse(date);
     if (Number.isNaN(serverMs)) return undefined;
     // `Date` is truncated to seconds, so add half a second; compare with the midpoint between request and response.
-    const aheadMs = serverMs + 500 - (askedMs + answeredMs) / 2;
-    const doubtMs = 500 + (answeredMs - askedMs) / 2;
+    const aheadMs = serverMs + 500 - (answeredMs - tookMs / 2);
+    const doubtMs = 500 + tookMs / 2;
     return Math.sign(aheadMs) * Math.max(0, Math.abs(aheadMs) - doubtMs);
   } catch {
     return undefined;

@@ -1,4 +1,4 @@
-import { isEtcdOpsError } from '@etcd-ops/core';
+import { isEtcdOpsError, monotonicMs } from '@etcd-ops/core';
 import type { LiveValue } from './schemas/live.ts';
 import { describeLocation, locateIn, OPENSHIFT_PREFIXES, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import type { LiveEtcd } from './live-etcd.ts';
@@ -25,7 +25,7 @@ export class KeyOwners {
 
   /** Returns the usual prefixes under which API servers have objects: those with the namespace `default`, which always exists. */
   async registries(): Promise<string[]> {
-    const nowMs = Date.now();
+    const nowMs = monotonicMs();
     if (this.#found === undefined || nowMs - this.#found.atMs > KNOWN_MS) {
       const registries = this.#findRegistries();
       this.#found = { atMs: nowMs, registries };

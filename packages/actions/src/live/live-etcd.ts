@@ -55,6 +55,7 @@ export class LiveEtcd implements AsyncDisposable {
     }
     const user = (access.auth ?? access.maintenanceAuth)?.username;
     try {
+      // oxlint-disable-next-line etcd-ops/no-wall-clock-deadline -- gRPC takes a date, and makes a timer of it.
       return await ask(await this.client(access), { deadline: Date.now() + timeoutMs });
     } catch (error) {
       const place = { endpoint: access.endpoints.join(', '), call: name };

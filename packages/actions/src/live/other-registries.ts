@@ -1,4 +1,4 @@
-import { isEtcdOpsError } from '@etcd-ops/core';
+import { isEtcdOpsError, monotonicMs } from '@etcd-ops/core';
 import { isStoredNamespace, REGISTRY_WITNESS } from '@etcd-ops/kubernetes/objects';
 import type { LiveEtcd } from './live-etcd.ts';
 import { liveTree } from './live-tree.ts';
@@ -49,7 +49,7 @@ export class OtherRegistries {
   }
 
   async #isRegistry(folder: string): Promise<boolean> {
-    const nowMs = Date.now();
+    const nowMs = monotonicMs();
     const known = this.#known.get(folder);
     if (known !== undefined && nowMs - known.atMs < KNOWN_MS) return await known.isRegistry;
     if (this.#known.size >= KNOWN_MAX) this.#known.clear();

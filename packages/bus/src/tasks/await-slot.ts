@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { monotonicMs } from '@etcd-ops/core';
 import type { Bus } from '../connection.ts';
 import type { Failure } from '../messages/failure.ts';
 import type { Task } from '../messages/task.ts';
@@ -47,7 +48,7 @@ export async function awaitSlot(
   void claim.granted.then(() => granted.abort());
   const signal = AbortSignal.any([granted.signal, stop, cancel]);
   let recorded: { reason: string; sinceMs: number; atMs: number } | undefined;
-  let offeredMs = now();
+  let offeredMs = monotonicMs();
   try {
     for (;;) {
       await delay(POLL_MS, undefined, { signal }).catch(() => {});
@@ -61,21 +62,21 @@ export async function awaitSlot(
       }
       const { reason, message, failure } = obstacle;
       if (reason !== recorded?.reason) onEvent({ type: 'waiting', task, reason, message });
-      if (reason !== recorded?.reason || now() - recorded.atMs >= WAIT_RECORD_MS) {
+      if (reason !== recorded?.reason || monotonicMs() - recorded.atMs >= WAIT_RECORD_MS) {
         // If NATS fails here, the next round tries again. Handing the task back without this record would cost an attempt.
         const since = await records
           .recordWaiting(task, obstacle, { isFirst: recorded === undefined, nowMs: now() })
           .catch(() => undefined);
         if (since === undefined) continue;
-        recorded = { reason, sinceMs: Date.parse(since), atMs: now() };
+        recorded = { reason, sinceMs: Date.parse(since), atMs: monotonicMs() };
       }
       if (failure !== undefined && isRequested(task) && now() - recorded.sinceMs > REQUEST_OUTAGE_MS_MAX) {
         return failure;
       }
       const usualMs =
         failure === undefined ? Math.min(delivery.deliveries * OFFER_MS.perDelivery, OFFER_MS.max) : OFFER_MS.max;
-      if (now() - offeredMs < Math.max(usualMs, slots.waiting * OFFER_MS.perWaiting)) continue;
-      offeredMs = now();
+      if (monotonicMs() - offeredMs < Math.max(usualMs, slots.waiting * OFFER_MS.perWaiting)) continue;
+      offeredMs = monotonicMs();
       if ((await findsOtherWorker(bus, task).catch(() => false)) && !signal.aborted) break;
     }
     if (recorded === undefined) await records.countReleased(task, now());

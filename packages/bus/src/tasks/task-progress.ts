@@ -1,4 +1,5 @@
 import { hostname } from 'node:os';
+import { monotonicMs } from '@etcd-ops/core';
 import type { Bus } from '../connection.ts';
 import type { Progress } from '../messages/progress.ts';
 import type { Task } from '../messages/task.ts';
@@ -19,7 +20,7 @@ export function progressPublisher(bus: Bus, task: Task, now: () => number): (rep
   const subject = progressSubject(task.kind, task.cluster, task.id);
   let last: { atMs: number; report: ProgressReport } | undefined;
   return (report) => {
-    const atMs = now();
+    const atMs = monotonicMs();
     const samePhase = last?.report.phase === report.phase;
     const finished = report.bytesTotal !== undefined && report.bytesDone >= report.bytesTotal;
     if (last !== undefined && samePhase && !finished && atMs - last.atMs < INTERVAL_MS) return;
@@ -33,7 +34,7 @@ export function progressPublisher(bus: Bus, task: Task, now: () => number): (rep
       kind: task.kind,
       cluster: task.cluster,
       host: hostname(),
-      at: new Date(atMs).toISOString(),
+      at: new Date(now()).toISOString(),
       ...report,
       ...(elapsedMs > 0 && bytes > 0 ? { bytesPerSecond: Math.round((bytes * 1000) / elapsedMs) } : {}),
     };

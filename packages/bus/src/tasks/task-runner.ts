@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
-import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, isEtcdOpsError, monotonicMs } from '@etcd-ops/core';
 import { toBusError } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
 import type { Stored } from '../documents.ts';
@@ -182,7 +182,7 @@ export class TaskRunner<K extends Task['kind']> {
     if (found === 'working') return this.#unreported.countLeft(task) < ORPHAN_REDELIVERIES_MAX ? found : undefined;
     if (found === undefined || 'outcome' in found) return found;
     const nowMs = this.#options.now();
-    return { attempt: Math.max(1, attempts), startedMs: nowMs, finishedMs: nowMs, outcome: found };
+    return { attempt: Math.max(1, attempts), startedMs: nowMs, finishedMs: nowMs, durationMs: 0, outcome: found };
   }
 
   /** Sends no reply, so the queue redelivers the task unless its worker reports before then. This delivery does not count as an attempt. */
@@ -207,7 +207,7 @@ export class TaskRunner<K extends Task['kind']> {
       await this.#withRetries(delivery, () => this.#record(task, withoutWaiting(earlier)));
     }
     const lastDone = before?.value;
-    const startedMs = now();
+    const [startedMs, timedFromMs] = [now(), monotonicMs()];
     onEvent({ type: 'started', task, attempt });
     this.#unreported.remember(task, 'working');
     let outcome: TaskOutcome;
@@ -233,7 +233,8 @@ export class TaskRunner<K extends Task['kind']> {
       await this.#settleError(received, next, { error, outage: failureSchema.safeParse(claim.preempted.reason).data });
       return;
     }
-    const done = { attempt, startedMs, finishedMs: now(), outcome };
+    const durationMs = Math.round(monotonicMs() - timedFromMs);
+    const done = { attempt, startedMs, finishedMs: now(), durationMs, outcome };
     this.#unreported.remember(task, done);
     await this.#finish(received, done, next);
   }
@@ -283,7 +284,7 @@ export class TaskRunner<K extends Task['kind']> {
     done: DoneWork,
     { earlier, before }: NextAttempt,
   ): Promise<void> {
-    const { attempt, startedMs, finishedMs, outcome } = done;
+    const { attempt, startedMs, finishedMs, durationMs, outcome } = done;
     const { summary = {}, changed = true, doneAtMs } = outcome;
     const finishedAt = new Date(doneAtMs ?? finishedMs).toISOString();
     if (changed) {
@@ -300,7 +301,7 @@ export class TaskRunner<K extends Task['kind']> {
     await delivery.ack();
     await cancel.forget();
     this.#unreported.forget(task);
-    this.#options.onEvent({ type: 'done', task, attempt, durationMs: finishedMs - startedMs, changed });
+    this.#options.onEvent({ type: 'done', task, attempt, durationMs, changed });
   }
 
   async #fail(

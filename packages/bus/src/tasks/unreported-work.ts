@@ -6,6 +6,7 @@ export interface DoneWork {
   attempt: number;
   startedMs: number;
   finishedMs: number;
+  durationMs: number;
   outcome: TaskOutcome;
 }
 

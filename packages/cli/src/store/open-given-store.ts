@@ -17,7 +17,7 @@ export async function openGivenStore(
   spec: StoreSpec,
   { storeAsOf: asOfMs, progress, output }: AsOfOptions & { progress?: ProgressMode; output?: string } = {},
 ): Promise<ObjectStore> {
-  if (asOfMs !== undefined && asOfMs > Date.now() + CLOCK_SKEW_MS) throw inFuture(new Date(asOfMs).toISOString());
+  if (asOfMs !== undefined && asOfMs - Date.now() > CLOCK_SKEW_MS) throw inFuture(new Date(asOfMs).toISOString());
   // A script may read both streams as JSON, and could not silence a command that lacks --progress.
   const isUnwanted = progress === undefined || (progress === 'auto' && output === 'json');
   const mode = isUnwanted && !process.stderr.isTTY ? 'none' : (progress ?? 'auto');

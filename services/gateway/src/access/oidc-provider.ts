@@ -48,6 +48,7 @@ export class OidcProvider {
       state: client.randomState(),
       nonce: client.randomNonce(),
       verifier: client.randomPKCECodeVerifier(),
+      // oxlint-disable-next-line etcd-ops/no-wall-clock-deadline -- Another replica may read this expiry date.
       expiresMs: Date.now() + SIGN_IN_MS,
     };
     const url = client.buildAuthorizationUrl(configuration, {

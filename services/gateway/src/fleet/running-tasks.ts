@@ -1,4 +1,5 @@
 import { PROGRESS_SUBJECTS, progressSchema, type Bus, type Progress } from '@etcd-ops/bus';
+import { monotonicMs } from '@etcd-ops/core';
 
 /** Workers report at least every few seconds; a silent task has ended or is waiting. */
 const SILENT_MS = 15_000;
@@ -25,9 +26,9 @@ export class RunningTasks implements Disposable {
     this.#stop = () => subscription.unsubscribe();
   }
 
-  of(cluster: string, nowMs: number): Progress[] {
+  of(cluster: string): Progress[] {
     return [...this.#last.values()]
-      .filter(({ progress, atMs }) => progress.cluster === cluster && nowMs - atMs < SILENT_MS)
+      .filter(({ progress, atMs }) => progress.cluster === cluster && monotonicMs() - atMs < SILENT_MS)
       .map(({ progress }) => progress);
   }
 
@@ -37,7 +38,7 @@ export class RunningTasks implements Disposable {
 
   #note(progress: Progress): void {
     this.#last.delete(progress.taskId);
-    this.#last.set(progress.taskId, { progress, atMs: Date.now() });
+    this.#last.set(progress.taskId, { progress, atMs: monotonicMs() });
     const [oldest] = this.#last.keys();
     if (this.#last.size > TASKS_MAX) this.#last.delete(oldest!);
   }

@@ -47,7 +47,7 @@ export function clusterRoutes(
       async ({ params, headers }) => {
         const read = await lines.read();
         const wording = wordingFor(headers, options);
-        const facts = { ...read, running: running.of(params.cluster, Date.now()), wording };
+        const facts = { ...read, running: running.of(params.cluster), wording };
         return describeDetails(requireReport(read, params.cluster), facts);
       },
     );

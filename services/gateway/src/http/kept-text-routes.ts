@@ -1,3 +1,4 @@
+import { monotonicMs } from '@etcd-ops/core';
 import { keptTextPathSchema, keptTextSchema } from '@etcd-ops/http-api';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
 import { answer } from './answers.ts';
@@ -27,7 +28,7 @@ export function keptTextRoutes(): FastifyPluginAsyncZod {
       async ({ session, params, body }) => {
         const name = JSON.stringify([session.user, params.id]);
         kept.delete(name);
-        kept.set(name, { text: body.text, atMs: Date.now() });
+        kept.set(name, { text: body.text, atMs: monotonicMs() });
         if (kept.size > KEPT_MAX) kept.delete(kept.keys().next().value!);
         return body;
       },
@@ -43,7 +44,7 @@ export function keptTextRoutes(): FastifyPluginAsyncZod {
       },
       async ({ session, params }) => {
         const found = kept.get(JSON.stringify([session.user, params.id]));
-        return { text: found === undefined || Date.now() - found.atMs > KEPT_MS ? '' : found.text };
+        return { text: found === undefined || monotonicMs() - found.atMs > KEPT_MS ? '' : found.text };
       },
     );
   };

@@ -24,7 +24,7 @@ export function taskRoutes({
         const tasks = clusters
           .filter(({ cluster }) => session.can('see', cluster))
           .flatMap((report) =>
-            listTasks(report, running.of(report.cluster, Date.now()), describe).map((task) => ({
+            listTasks(report, running.of(report.cluster), describe).map((task) => ({
               ...task,
               cluster: report.cluster,
             })),

@@ -103,6 +103,7 @@ export class ScheduledComparison {
     const last = await readCompared(keys, name);
     if (last !== undefined) {
       metrics.compared(last);
+      // oxlint-disable-next-line etcd-ops/no-wall-clock-deadline -- The time of the last comparison is stored.
       const leftMs = last.atMs + periodMs - clock.now();
       // A time in the future comes from a clock that was wrong.
       if (leftMs > 0 && leftMs <= periodMs) return leftMs;

@@ -9,7 +9,7 @@ import {
   type EtcdFacts,
   type ClusterReport,
 } from '@etcd-ops/bus';
-import { repeatEvery } from '@etcd-ops/core';
+import { monotonicMs, repeatEvery } from '@etcd-ops/core';
 import { clusterOfBackup } from '@etcd-ops/service-kit';
 import { describeThrown, timeOf } from '../control/conditions.ts';
 import { WorkQueue } from '../control/work-queue.ts';
@@ -64,7 +64,7 @@ export class BackupObserver {
     this.#operator = operator;
     this.#registrar = registrar;
     const { context, signal } = operator;
-    this.#answeredAtMs = context.clock.now();
+    this.#answeredAtMs = monotonicMs(context.clock);
     const work = (cluster: string) => this.#list(cluster);
     this.#lists = new WorkQueue({ of: 'repository', concurrencyMax: LISTS_MAX, logger: context.logger, signal, work });
   }
@@ -85,7 +85,7 @@ export class BackupObserver {
     const { backups, context, signal } = this.#operator;
     const observe = async (): Promise<void> => {
       if (backups.list().length > 0) await this.#poll();
-      else this.#answeredAtMs = context.clock.now();
+      else this.#answeredAtMs = monotonicMs(context.clock);
       for (const backup of backups.list()) this.#offerStatus(backup);
     };
     const everyMs = (): number => Math.max(POLL_MS_MIN, backups.list().length * POLL_MS_EACH);
@@ -109,12 +109,13 @@ export class BackupObserver {
         after = page.next;
       } while (after !== undefined);
     } catch (error) {
-      if (this.#problem !== undefined || clock.now() - this.#answeredAtMs < SILENCE_MS_MAX) return;
+      if (this.#problem !== undefined || monotonicMs(clock) - this.#answeredAtMs < SILENCE_MS_MAX) return;
       logger.warn({ error }, 'The restorers do not report the state of the fleet');
       [this.#problem, this.#hasPolled, this.#observed] = [describeThrown(error), true, new Map()];
       return;
     }
-    [this.#problem, this.#hasPolled, this.#observed, this.#answeredAtMs] = [undefined, true, observed, clock.now()];
+    [this.#problem, this.#hasPolled, this.#observed] = [undefined, true, observed];
+    this.#answeredAtMs = monotonicMs(clock);
   }
 
   #offerStatus(backup: EtcdBackup): void {
@@ -163,7 +164,8 @@ export class BackupObserver {
     const mark = `${accepted.changedAtMs} ${line?.last['full']?.at} ${line?.durable?.timeline}`;
     const isCurrent = listed?.mark === mark;
     if (observed !== undefined && storedUntilMs !== undefined) {
-      if (!isCurrent || nowMs - listed.atMs > this.#listAgeMsMax(observed)) this.#askToList(cluster, observed, mark);
+      const ageMs = isCurrent ? monotonicMs(this.#operator.context.clock) - listed.atMs : Infinity;
+      if (ageMs > this.#listAgeMsMax(observed)) this.#askToList(cluster, observed, mark);
       if (listed?.range !== undefined) this.#askForFirstProof(backup, observed);
     }
     const facts = {
@@ -209,10 +211,10 @@ export class BackupObserver {
     if (observed === undefined || mark === undefined) return;
     try {
       const { ranges } = await callApi(ops, 'list', { cluster }, { answer: listAnswerSchema });
-      observed.listed = { atMs: clock.now(), mark, range: ranges.at(-1) };
+      observed.listed = { atMs: monotonicMs(clock), mark, range: ranges.at(-1) };
       observed.listing = undefined;
     } catch (error) {
-      observed.listed = { atMs: clock.now(), mark, range: undefined, problem: describeThrown(error) };
+      observed.listed = { atMs: monotonicMs(clock), mark, range: undefined, problem: describeThrown(error) };
       throw error;
     }
   }

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { clusterKey, clusterSpecs, withEventStream, type ClusterSpec } from '@etcd-ops/bus';
-import { EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, monotonicMs } from '@etcd-ops/core';
 import { backupOfCluster, clusterOfBackup, readSecret } from '@etcd-ops/service-kit';
 import { shellLine } from '@etcd-ops/texts';
 import { describeThrown, type Finding } from '../control/conditions.ts';
@@ -123,7 +123,7 @@ export class BackupRegistrar {
       const isKept = await this.#keepOrUnregister(backup, error);
       const message = isKept ? `${error.message} The last accepted spec stays in force.` : error.message;
       const { sinceMs } = this.#recordAcceptance(backup, { status: 'False', reason: error.reason, message });
-      const waitedMs = context.clock.now() - sinceMs;
+      const waitedMs = monotonicMs(context.clock) - sinceMs;
       return error.reason === 'SecretMissing'
         ? Math.min(resyncMs, Math.max(SECRET_WAIT_MS_MIN, waitedMs / 2))
         : resyncMs;
@@ -133,7 +133,7 @@ export class BackupRegistrar {
   #recordAcceptance(backup: EtcdBackup, finding: Finding & Pick<Acceptance, 'store'>, isChanged = false): Acceptance {
     const { uid, generation } = backup.metadata;
     const [before, nowMs] = [this.acceptanceOf(backup), this.#operator.context.clock.now()];
-    const sinceMs = before?.reason === finding.reason ? before.sinceMs : nowMs;
+    const sinceMs = before?.reason === finding.reason ? before.sinceMs : monotonicMs(this.#operator.context.clock);
     const acceptance = { ...finding, uid, generation, sinceMs, changedAtMs: isChanged ? nowMs : before?.changedAtMs };
     this.#acceptances.set(keyOf(backup.metadata), acceptance);
     return acceptance;

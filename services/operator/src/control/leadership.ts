@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
+import { repeatEvery } from '@etcd-ops/core';
 import { isKubernetesError } from '@etcd-ops/kubernetes/api';
 import type { LoopTools } from './loop-tools.ts';
 
@@ -60,16 +61,19 @@ export class Leadership {
     const stopAfter = (askedMs: number) =>
       setTimeout(() => term.abort(), askedMs + seconds * 1000 * STOP_SHARE - performance.now());
     let deadline = stopAfter(sinceMs);
-    for (;;) {
-      await clock.sleep((seconds * 1000) / ATTEMPTS, term.signal).catch(() => undefined);
-      if (term.signal.aborted) break;
+    let heldAtMs = clock.now();
+    const renew = async (): Promise<void> => {
       const askedMs = performance.now();
       const outcome = await this.#claim();
-      if (outcome === 'taken') term.abort();
-      if (outcome !== 'held') continue;
+      // oxlint-disable-next-line etcd-ops/no-wall-clock-deadline -- The timer stands still while the machine is suspended.
+      const hasLapsed = outcome === 'unknown' && clock.now() - heldAtMs > seconds * 1000;
+      if (outcome === 'taken' || hasLapsed) term.abort();
+      if (outcome !== 'held') return;
+      heldAtMs = clock.now();
       clearTimeout(deadline);
       deadline = stopAfter(askedMs);
-    }
+    };
+    await repeatEvery(renew, { everyMs: (seconds * 1000) / ATTEMPTS, signal: term.signal, clock });
     clearTimeout(deadline);
   }
 

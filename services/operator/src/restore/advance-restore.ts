@@ -357,6 +357,7 @@ async function pin(
   purpose: string,
   moment: { timeline: number | undefined; revision: number | undefined },
 ) {
+  // oxlint-disable-next-line etcd-ops/no-wall-clock-deadline -- This expiry date is stored.
   const until = timeOf(run.operator.context.clock.now() + PIN_MS);
   const reason = `${purpose} the task ${run.task.metadata.name}`;
   return await pinOnce(run, { purpose: `${purpose} ${run.status.plan?.id}`, reason, until, ...moment });

@@ -1,5 +1,5 @@
 import type { ViewName, ViewRequest } from '@etcd-ops/bus';
-import { EtcdOpsError, issueText, retentionPolicyOf, type MomentCacheOptions } from '@etcd-ops/core';
+import { EtcdOpsError, issueText, monotonicMs, retentionPolicyOf, type MomentCacheOptions } from '@etcd-ops/core';
 import {
   activityQuerySchema,
   deletedQuerySchema,
@@ -54,7 +54,7 @@ export class ClusterViews implements AsyncDisposable {
   async #refresh(cluster: string): Promise<void> {
     const { service, identitiesAtHand } = this.#options;
     const spec = specOf(service, cluster);
-    const nowMs = Date.now();
+    const nowMs = monotonicMs();
     if (nowMs - (this.#sourcesAtMs.get(cluster) ?? 0) < SOURCE_TTL_MS) return;
     const [store, identities] = await Promise.all([service.openStore(spec.store), identitiesAtHand(spec.name)]);
     this.#reads.add(

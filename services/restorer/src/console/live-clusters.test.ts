@@ -40,7 +40,7 @@ test('connects once for each credential, anew after a refused login, and not wit
 });
 
 test('closes a connection that no page uses any more', async () => {
-  vi.useFakeTimers({ toFake: ['Date', 'setInterval', 'clearInterval'] });
+  vi.useFakeTimers({ toFake: ['performance', 'setInterval', 'clearInterval'] });
   try {
     await using dir = tempDir();
     await mkdir(dir.file('prod'));

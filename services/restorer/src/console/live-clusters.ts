@@ -1,6 +1,6 @@
 import type { LiveHandlers } from '@etcd-ops/actions/live';
 import type { LiveCall, LiveOutcome, LiveRequest } from '@etcd-ops/bus';
-import { isEtcdOpsError } from '@etcd-ops/core';
+import { isEtcdOpsError, monotonicMs } from '@etcd-ops/core';
 import type { EtcdAccess } from '@etcd-ops/etcd-client';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { specOf } from '../accept-request.ts';
@@ -63,7 +63,7 @@ export class LiveClusters implements AsyncDisposable {
       throw error;
     } finally {
       connected.running--;
-      connected.usedMs = Date.now();
+      connected.usedMs = monotonicMs();
       if (this.#connected.get(key) !== connected && connected.running === 0) void close(connected);
     }
   }
@@ -84,7 +84,7 @@ export class LiveClusters implements AsyncDisposable {
 
   #closeIdle(): void {
     for (const [key, connected] of this.#connected) {
-      if (connected.running > 0 || Date.now() - connected.usedMs < IDLE_MS) continue;
+      if (connected.running > 0 || monotonicMs() - connected.usedMs < IDLE_MS) continue;
       this.#connected.delete(key);
       void close(connected);
     }

@@ -1,5 +1,6 @@
 import type { DeletionAlarm, DeletionWatch } from '@etcd-ops/bus';
-import { expect, test } from 'vitest';
+import { monotonicMs, systemClock } from '@etcd-ops/core';
+import { expect, test, vi } from 'vitest';
 import { OpenAlarms } from './open-alarms.ts';
 
 const NOW = Date.parse('2026-12-20T03:12:00Z');
@@ -33,7 +34,12 @@ test('an alarm is open until its keys are back or its pin ends, also in a later 
     alarmOf('back', { backAt: '2026-12-20T03:00:00.000Z' }),
     alarmOf('expired', { pinnedUntil: '2026-12-20T03:00:00.000Z' }),
   );
-  const openAt = async (nowMs: number) => (await alarms.of(new Map([['prod', watch]]), nowMs)).get('prod');
+  using monotonic = vi.spyOn(systemClock, 'monotonic');
+  // The wall clock stands still, which must not keep an old reading.
+  const openAt = async (ms: number) => {
+    monotonic.mockReturnValue(ms);
+    return (await alarms.of(new Map([['prod', watch]]), NOW)).get('prod');
+  };
   expect(await openAt(NOW)).toMatchObject({ open: 2, newest: { id: 'pay' } });
   pins = ['pin-shop'];
   expect(await openAt(NOW + 1)).toMatchObject({ open: 2 });
@@ -60,6 +66,8 @@ test('the stores of many clusters with alarms are read a few at a time, each in 
   const watches = new Map(Array.from({ length: 12 }, (_, index) => [`c${index}`, watchOf(alarmOf('shop'))]));
   expect((await alarms.of(watches, NOW)).size).toBe(12);
   expect(asked).toHaveLength(8);
+  const laterMs = monotonicMs() + MINUTE_MS;
+  using _ = vi.spyOn(systemClock, 'monotonic').mockReturnValue(laterMs);
   await alarms.of(watches, NOW + MINUTE_MS);
   expect(new Set(asked).size).toBe(12);
 });

@@ -1,6 +1,6 @@
 import { standingAlarms, type DeletionAlarm, type DeletionWatch, type ClusterReport } from '@etcd-ops/bus';
 import { alarmsNotUndone, summarizeAlarms } from '@etcd-ops/actions/health';
-import { withTimeout } from '@etcd-ops/core';
+import { monotonicMs, withTimeout } from '@etcd-ops/core';
 
 /** Minimum interval between two reads of a cluster's pins. Each lists a folder of the store, and the operator polls all day. */
 const READ_EVERY_MS = 15_000;
@@ -41,11 +41,11 @@ export class OpenAlarms {
     for (const cluster of this.#readings.keys()) if (!raised.has(cluster)) this.#readings.delete(cluster);
     const readMs = (cluster: string): number => this.#readings.get(cluster)?.atMs ?? 0;
     const readings = [...raised]
-      .filter(([cluster]) => !this.#beingRead.has(cluster) && nowMs - readMs(cluster) >= READ_EVERY_MS)
+      .filter(([cluster]) => !this.#beingRead.has(cluster) && monotonicMs() - readMs(cluster) >= READ_EVERY_MS)
       .filter(([cluster, alarms]) => this.#unreleased(cluster, alarms).some(({ pin }) => pin !== undefined))
       .toSorted(([left], [right]) => readMs(left) - readMs(right))
       .slice(0, CONCURRENT_READS_MAX - this.#beingRead.size)
-      .map(async ([cluster, alarms]) => await this.#readPins(cluster, alarms, nowMs));
+      .map(async ([cluster, alarms]) => await this.#readPins(cluster, alarms));
     if (readings.length > 0) await withTimeout(Promise.all(readings), WAIT_MS, { ref: false });
     return new Map(
       [...raised].flatMap(([cluster, alarms]) => {
@@ -67,8 +67,8 @@ export class OpenAlarms {
   }
 
   /** Finds the alarms whose pins were released. A pin is stored before its alarm, so a missing one cannot still be on its way. */
-  async #readPins(cluster: string, alarms: readonly DeletionAlarm[], nowMs: number): Promise<void> {
-    const reading: PinReading = { atMs: nowMs, released: this.#readings.get(cluster)?.released ?? new Set() };
+  async #readPins(cluster: string, alarms: readonly DeletionAlarm[]): Promise<void> {
+    const reading: PinReading = { atMs: monotonicMs(), released: this.#readings.get(cluster)?.released ?? new Set() };
     this.#readings.set(cluster, reading);
     this.#beingRead.add(cluster);
     const pins = await this.#pinsOf(cluster).catch(() => undefined);

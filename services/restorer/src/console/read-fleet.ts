@@ -31,6 +31,7 @@ import {
   withoutKnownAlarms,
   withStoreOutages,
 } from '@etcd-ops/actions/health';
+import { monotonicMs } from '@etcd-ops/core';
 import { durableState } from '../durable-state.ts';
 import { knownMirrors } from '../known-mirrors.ts';
 import { firstPage } from '../first-page.ts';
@@ -73,7 +74,7 @@ export class FleetReader {
   readonly #specs: () => readonly ClusterSpec[];
   readonly #alarms: OpenAlarms;
   readonly #repositories: RepositoryReadings;
-  #cachedListing: { atMs: number; listing: Promise<Listing> } | undefined;
+  #cachedListing: { at: string; atMs: number; listing: Promise<Listing> } | undefined;
   #servicesAskedMs = 0;
   #services: { atMs: number; running: RunningServices } | undefined;
 
@@ -97,14 +98,14 @@ export class FleetReader {
     void this.#refreshServices();
     if (
       this.#cachedListing === undefined ||
-      Date.now() - this.#cachedListing.atMs > LISTING_TTL_MS ||
+      monotonicMs() - this.#cachedListing.atMs > LISTING_TTL_MS ||
       confirm !== undefined
     ) {
       const listing = this.#list(true);
       listing.catch(() => (this.#cachedListing = undefined));
-      this.#cachedListing = { atMs: Date.now(), listing };
+      this.#cachedListing = { at: new Date().toISOString(), atMs: monotonicMs(), listing };
     }
-    const { atMs, listing } = this.#cachedListing;
+    const { at, listing } = this.#cachedListing;
     const { lines, alarms } = await listing;
     const confirmed =
       confirm === undefined ? {} : { confirmed: await this.#repositories.confirm(lines, confirm, Date.now()) };
@@ -116,9 +117,9 @@ export class FleetReader {
     const clusters = firstPage(rest);
     const hasMore = clusters.length < rest.length;
     const next = hasMore ? { next: clusters.at(-1)!.cluster } : {};
-    const isKnown = Date.now() - (this.#services?.atMs ?? 0) < SERVICES_USABLE_MS;
+    const isKnown = monotonicMs() - (this.#services?.atMs ?? 0) < SERVICES_USABLE_MS;
     const services = isKnown ? { services: this.#services!.running } : {};
-    return { at: new Date(atMs).toISOString(), total: all.length, clusters, ...services, ...confirmed, ...next };
+    return { at, total: all.length, clusters, ...services, ...confirmed, ...next };
   }
 
   /** Keeps inspecting and repairing the repositories while no monitor or console requests reports. It never rejects. */
@@ -127,13 +128,13 @@ export class FleetReader {
       await delay(pauseMs, undefined, { signal, ref: false }).catch(() => undefined);
       if (signal.aborted) return;
       // The services report an outage of NATS themselves.
-      if (Date.now() - (this.#cachedListing?.atMs ?? 0) >= pauseMs) await this.#list(false).catch(() => undefined);
+      if (monotonicMs() - (this.#cachedListing?.atMs ?? 0) >= pauseMs) await this.#list(false).catch(() => undefined);
     }
   }
 
   async #refreshServices(): Promise<void> {
-    if (Date.now() - this.#servicesAskedMs < SERVICES_FRESH_MS) return;
-    const atMs = (this.#servicesAskedMs = Date.now());
+    if (monotonicMs() - this.#servicesAskedMs < SERVICES_FRESH_MS) return;
+    const atMs = (this.#servicesAskedMs = monotonicMs());
     const running = await runningServices(this.#buses.bus).catch(() => undefined);
     this.#services = running && { atMs, running };
   }

@@ -1,6 +1,13 @@
 import { readFingerprints, readRepositoryProblems, type RepositoryReading } from '@etcd-ops/actions/health';
 import type { ClusterSpec, ClusterReport } from '@etcd-ops/bus';
-import { listingCacheOf, listProofs, responseTimeout, type Identities, type ObjectStore } from '@etcd-ops/core';
+import {
+  listingCacheOf,
+  listProofs,
+  monotonicMs,
+  responseTimeout,
+  type Identities,
+  type ObjectStore,
+} from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { acceptVerify, specOf } from '../accept-request.ts';
 import type { IdentityLoader } from '../identities-at-hand.ts';
@@ -140,9 +147,9 @@ export class RepositoryReader implements RepositorySource {
   }
 
   async #orderProof(cluster: string, hasKey: boolean, signal: AbortSignal): Promise<void> {
-    if (Date.now() - (this.#orderedMs.get(hasKey) ?? 0) < ORDER_AGAIN_MS) return;
+    if (monotonicMs() - (this.#orderedMs.get(hasKey) ?? 0) < ORDER_AGAIN_MS) return;
     await acceptVerify({ cluster, depth: 'prove' }, this.#context, signal).then(
-      () => this.#orderedMs.set(hasKey, Date.now()),
+      () => this.#orderedMs.set(hasKey, monotonicMs()),
       (error: unknown) => this.#logFailure(cluster, error),
     );
   }

@@ -39,6 +39,12 @@ test.each([
   expect(store).toMatchObject({ reads: 1, probes });
 });
 
+test('probes continue after the clock was set back', async () => {
+  const { readings, store } = fixture();
+  for (const minute of [600, 0, 1, 10]) await readings.refresh([lineOf()], minute * MINUTE_MS, false);
+  expect(store).toMatchObject({ reads: 1, probes: 2 });
+});
+
 test('a confirmation renews a reading, and replaces it if the store has changed', async () => {
   const { readings, list, store } = fixture();
   await list(0);

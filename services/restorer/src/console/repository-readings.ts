@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { serverOf, type RepositoryReading } from '@etcd-ops/actions/health';
 import type { ClusterReport } from '@etcd-ops/bus';
-import { endsWithin, withTimeout } from '@etcd-ops/core';
+import { endsWithin, monotonicMs, withTimeout } from '@etcd-ops/core';
 
 /** Interval between readings. Only they reveal changes that others make to a store. Each lists the ends of all folders. */
 const PERIOD_MS = 10 * 60_000;
@@ -107,10 +107,12 @@ export class RepositoryReadings {
       await this.#stateOf(report).running;
       await this.#run(report, 'probe', nowMs);
     };
-    const late = this.#late?.which === which && nowMs - this.#late.beganMs < CONFIRM.usableMs ? this.#late : undefined;
+    const beganMs = monotonicMs();
+    const late =
+      this.#late?.which === which && beganMs - this.#late.beganMs < CONFIRM.usableMs ? this.#late : undefined;
     const ended = late?.ended ?? Promise.all(chosen.map(probe)).then(() => true);
     const hasEnded = await endsWithin(ended, CONFIRM.waitMs, { ref: false });
-    this.#late = hasEnded ? undefined : (late ?? { which, beganMs: nowMs, ended });
+    this.#late = hasEnded ? undefined : (late ?? { which, beganMs, ended });
     for (const known of hasEnded ? [] : chosen.map((report) => this.#stateOf(report))) {
       known.isOverdue = known.running !== undefined;
     }
@@ -154,7 +156,8 @@ export class RepositoryReadings {
     const isTroubled = isBroken || (isShown && reading.problems.some(({ id }) => !LASTING.has(id)));
     if (isTroubled && hasBegun(TROUBLED_PERIOD_MS)) return 'repeat';
     const pauseMs = revision === report.durable?.revision ? this.#periodMs : this.probePeriodMs;
-    return nowMs - checkedMs >= pauseMs ? 'probe' : undefined;
+    // A reading has an expiry date, which must be renewed when the clock is set, in either direction.
+    return Math.abs(nowMs - checkedMs) >= pauseMs ? 'probe' : undefined;
   }
 
   async #readDue(): Promise<void> {

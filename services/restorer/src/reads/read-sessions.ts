@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { pageSubject, type Bus } from '@etcd-ops/bus';
-import { withTimeout } from '@etcd-ops/core';
+import { monotonicMs, withTimeout } from '@etcd-ops/core';
 import { OpenMoments } from './open-moments.ts';
 import { noSuchPage, PagedRead } from './paged-read.ts';
 import type { ReadContext } from './read-context.ts';
@@ -90,7 +90,7 @@ export class ReadSessions implements AsyncDisposable {
     this.#reads.delete(id);
     this.#reads.set(id, found);
     const { name, read, isKept } = found;
-    read.usedMs = Date.now();
+    read.usedMs = monotonicMs();
     const page = await withTimeout(read.page(number), ANSWER_WITHIN_MS).catch((error: unknown) => {
       if (!isKept) this.#reads.delete(id);
       throw error;
@@ -112,7 +112,7 @@ export class ReadSessions implements AsyncDisposable {
 
   /** Ends idle reads, and the least recently used ones above `keep`. */
   #evict(keep: number): void {
-    const idleBeforeMs = Date.now() - READ_IDLE_MS;
+    const idleBeforeMs = monotonicMs() - READ_IDLE_MS;
     for (const [id, { read }] of this.#reads) {
       if (this.#reads.size <= keep && read.usedMs >= idleBeforeMs) continue;
       this.#reads.delete(id);

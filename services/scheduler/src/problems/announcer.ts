@@ -167,6 +167,7 @@ export class Announcer {
     const available = all.filter((alert) => !isClaimed(alert) || alert.claim?.by === this.#id);
     for (const alert of [...this.#dueMessages(available, all).values()].flat(2)) {
       if (!isClaimed(alert)) {
+        // oxlint-disable-next-line etcd-ops/no-wall-clock-deadline -- This expiry date is stored for other senders.
         changes.set(alert.key, { ...alert, claim: { by: this.#id, untilMs: clock.now() + CLAIM_MS } });
       }
     }

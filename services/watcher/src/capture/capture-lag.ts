@@ -36,11 +36,11 @@ export class CaptureLag {
     else this.#heads.push({ revision, seenMs: nowMs });
   }
 
-  /** Returns the lag at this time, or undefined until something has been captured. */
+  /** Returns the lag at this monotonic time, or undefined until something has been captured. */
   at(nowMs: number): ObservedLag | undefined {
     if (this.#captured === undefined) return undefined;
     const [oldest] = this.#heads;
-    const lagMs = oldest === undefined ? 0 : Math.max(0, nowMs - oldest.seenMs);
+    const lagMs = oldest === undefined ? 0 : Math.round(nowMs - oldest.seenMs);
     return { ...this.#captured, headRevision: this.#head, lagMs };
   }
 }

@@ -2,6 +2,7 @@ import {
   describeError,
   encodeFacts,
   FACT_SAMPLES_MAX,
+  monotonicMs,
   type FactSample,
   type FactsRecord,
   type ObjectStore,
@@ -97,7 +98,7 @@ export class FactsRecorder {
       this.#wake = new AbortController();
       this.#isIdle = !hadRows;
       await this.#sample(signal);
-      if (clock.now() - this.#storedAtMs >= this.#periodMs) await this.#store(signal);
+      if (monotonicMs(clock) - this.#storedAtMs >= this.#periodMs) await this.#store(signal);
       pauseMs = hadRows || this.#pending.length > 0 ? this.#periodMs : Math.min(2 * pauseMs, IDLE_MS_MAX);
       // A cluster that is idle from the start goes to the longest interval at once. The random part spreads those of a fleet.
       const isIdleFromStart = isFirst && !hadRows && this.#latest !== undefined && this.#pending.length === 0;
@@ -137,7 +138,7 @@ export class FactsRecorder {
     try {
       const store = await openStore();
       if (store === undefined) return;
-      this.#storedAtMs = clock.now();
+      this.#storedAtMs = monotonicMs(clock);
       this.#member ??= await describeMember();
       const samples = this.#pending;
       const { key, body } = encodeFacts({ version: 1, kind: 'facts', cluster, timeline, ...this.#member, samples });

@@ -1,3 +1,4 @@
+import { monotonicMs } from '@etcd-ops/core';
 import type { Clock } from '@etcd-ops/service-kit';
 import type { CaptureMemory } from './capture-memory.ts';
 import type { CaptureWatch } from './capture-watch.ts';
@@ -43,7 +44,7 @@ export class WatchGauge {
       // A fleet has a thousand ticks a second, and nearly all would set the same values again.
       if (isIdle && idleAt === captured) return;
       idleAt = isIdle ? captured : undefined;
-      memory.lag.noteHead(head, clock.now());
+      memory.lag.noteHead(head, monotonicMs(clock));
       memory.lag.noteCaptured(timeline, captured);
       metrics.headRevision.set(labels, head);
       metrics.capturedRevision.set(labels, captured);

@@ -3,6 +3,7 @@ import {
   authDiffers,
   describeError,
   isEtcdOpsError,
+  monotonicMs,
   readInventory,
   withFreshEnd,
   type AuthState,
@@ -103,7 +104,7 @@ export async function followAuth(options: AuthFollowerOptions): Promise<void> {
       if (recorded === undefined || authFullIsDue(answer, recorded)) recorded = await readRecorded(recorded, options);
       const isDue = recorded !== undefined && authFullIsDue(answer, recorded);
       await claim.noteAuth(answer, { isUrgent: isDue, signal });
-      if (!isDue || !pauses.admits(answer, clock.now())) continue;
+      if (!isDue || !pauses.admits(answer, monotonicMs(clock))) continue;
       const { authRevision, authEnabled } = answer;
       telemetry.logger.info(
         { authRevision, authEnabled, recorded: recorded!.authRevision },

@@ -1,5 +1,5 @@
 import { EventWriter, type ClusterSpec, type FullTask } from '@etcd-ops/bus';
-import { describeError, storedQuota, type EtcdOpsError } from '@etcd-ops/core';
+import { describeError, monotonicMs, storedQuota, type EtcdOpsError } from '@etcd-ops/core';
 import {
   findCompactRevision,
   listMembers,
@@ -266,9 +266,9 @@ function createWatch(
     leases,
     now: () => context.clock.now(),
     onPressure: (paused) => {
-      if (paused) pausedAtMs = context.clock.now();
+      if (paused) pausedAtMs = monotonicMs(context.clock);
       else {
-        const seconds = (context.clock.now() - pausedAtMs) / 1_000;
+        const seconds = (monotonicMs(context.clock) - pausedAtMs) / 1_000;
         telemetry.metrics.blockedSeconds.add({ cluster: telemetry.cluster }, seconds);
       }
     },
@@ -284,7 +284,7 @@ function createLeaseTracker(
     ...settings,
     leaseListPeriodMs: Math.max(spec.snapshots.deltaPeriodMs, 1_000),
     source: member,
-    now: () => context.clock.now(),
+    now: () => monotonicMs(context.clock),
     onRecord,
     onError: (error) => telemetry.logger.warn({ reason: describeError(error) }, 'A request for lease TTLs failed'),
   });

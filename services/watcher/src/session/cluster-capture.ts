@@ -99,7 +99,7 @@ export class ClusterCapture {
   /** Returns the state of the capture, which is published in the owner's key for `status`. */
   facts(): CaptureFacts {
     const nowMs = this.#options.context.clock.now();
-    const lag = this.#memory.lag.at(nowMs);
+    const lag = this.#memory.lag.at(monotonicMs(this.#options.context.clock));
     if (lag !== undefined) this.#written.note(lag, nowMs);
     const written = this.#written.at(nowMs);
     const { deltaPeriodMs } = this.#options.spec.snapshots;
@@ -305,7 +305,7 @@ export class ClusterCapture {
 
   /** Postpones the query of the head if a status already shows that the member has a leader and no uncaptured revision. */
   #confirmHead({ leaderId, revision }: MemberStatus): void {
-    const captured = this.#memory.lag.at(this.#options.context.clock.now())?.revision;
+    const captured = this.#memory.lag.at(monotonicMs(this.#options.context.clock))?.revision;
     if (!this.#watching || leaderId === 0n || revision !== captured) return;
     this.#options.claim.noteSeen(revision);
     this.#idleHeadTimer?.refresh();
@@ -322,7 +322,7 @@ export class ClusterCapture {
       const { revision } = await member.linearizableRead();
       this.#options.claim.noteSeen(revision);
       this.#memory.headRevision = revision;
-      this.#memory.lag.noteHead(revision, this.#options.context.clock.now());
+      this.#memory.lag.noteHead(revision, monotonicMs(this.#options.context.clock));
       const captured = this.#memory.capturedRevision;
       if (this.#watching || captured === 0) return;
       metrics.headRevision.set(labels, revision);
@@ -330,7 +330,7 @@ export class ClusterCapture {
     };
     let timer: NodeJS.Timeout | undefined;
     const wait = (): void => {
-      const isIdle = this.#watching && this.#memory.lag.at(this.#options.context.clock.now())?.lagMs === 0;
+      const isIdle = this.#watching && this.#memory.lag.at(monotonicMs(this.#options.context.clock))?.lagMs === 0;
       const again = (): void => {
         if (!ended.signal.aborted) wait();
       };

@@ -1,6 +1,6 @@
 import { describeEtcd, expiresSoon, urlsFromHere, withProblemTimes, type Assessment } from '@etcd-ops/actions/health';
 import type { ClusterSpec, EtcdFacts } from '@etcd-ops/bus';
-import { describeError, isEtcdOpsError } from '@etcd-ops/core';
+import { describeError, isEtcdOpsError, monotonicMs } from '@etcd-ops/core';
 import { certificateEnds, peerCertificateEnds, type CertificateEnd, type EtcdAccess } from '@etcd-ops/etcd-client';
 import type { Logger, ServiceContext } from '@etcd-ops/service-kit';
 import type { HealthMetrics } from '../health-metrics.ts';
@@ -97,8 +97,8 @@ export class HealthFollower implements Disposable {
     const { spec, context, metrics } = this.#options;
     const nowMs = context.clock.now();
     const everyMs = known.ends.some(({ endMs }) => expiresSoon(endMs, nowMs)) ? EXPIRING_MS : known.everyMs;
-    if (nowMs - known.atMs < everyMs) return;
-    known.atMs = nowMs;
+    if (monotonicMs(context.clock) - known.atMs < everyMs) return;
+    known.atMs = monotonicMs(context.clock);
     const found = await read(await context.etcd.accessOf(spec));
     // A member that is down keeps its last known certificate, so that an outage does not look like a renewal.
     const isDown =

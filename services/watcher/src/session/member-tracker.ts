@@ -61,7 +61,7 @@ export class MemberTracker implements Disposable {
    */
   async read(cluster: EtcdCluster, signal: AbortSignal): Promise<Assessment> {
     const { context, claim, onWatchedDiverged } = this.#options;
-    const sinceMs = context.clock.now();
+    const sinceMs = monotonicMs(context.clock);
     if (this.#polled?.cluster !== cluster || sinceMs - this.#polled.sinceMs >= READER_AGE_MS_MAX) {
       this[Symbol.dispose]();
       const reader = new MemberReader(cluster, { timeoutMs: TIMEOUT_MS, isPolling: true, quotas: new QuotaCache() });

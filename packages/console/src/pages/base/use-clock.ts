@@ -22,7 +22,8 @@ function subscribe(listener: () => void): () => void {
 }
 
 function read(): number {
-  if (timer === undefined && Date.now() - nowMs >= SECOND_MS) nowMs = Date.now();
+  // oxlint-disable-next-line etcd-ops/no-wall-clock-deadline -- The pages show wall time.
+  if (timer === undefined && Math.abs(Date.now() - nowMs) >= SECOND_MS) nowMs = Date.now();
   return nowMs;
 }
 

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { rm, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
+import { monotonicMs } from '../../base/clock.ts';
 import { describeError, EtcdOpsError } from '../../base/errors.ts';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import { checkBoltFile } from '../../formats/bolt/check.ts';
@@ -58,7 +59,7 @@ const SPACE_LEFT_MIN = 64 * 1024 * 1024;
  */
 export async function proveChain(options: ProveChainOptions): Promise<ProofRecord> {
   const { full, to, scratchDir, now = Date.now } = options;
-  const beganMs = now();
+  const beganMs = monotonicMs();
   const plan = planOfChain(options);
   const scratch = join(scratchDir, `proof-${process.pid}-${randomUUID()}`);
   await makeScratch(scratch, plan, options);
@@ -82,7 +83,7 @@ export async function proveChain(options: ProveChainOptions): Promise<ProofRecor
     to,
     ...outcome,
     provedAt: new Date(now()).toISOString(),
-    durationMs: Math.max(0, Math.round(now() - beganMs)),
+    durationMs: Math.round(monotonicMs() - beganMs),
     deltas: plan.deltas.length,
     rows: report?.rowsAppended ?? 0,
     rowBytes: report?.rowBytesAppended ?? 0,

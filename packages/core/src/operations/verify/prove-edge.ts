@@ -1,3 +1,4 @@
+import { monotonicMs } from '../../base/clock.ts';
 import { describeError } from '../../base/errors.ts';
 import type { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
@@ -50,7 +51,7 @@ const DELTA_KEYS_MAX = 1_000;
  */
 export async function proveEdge(options: ProveEdgeOptions): Promise<ProofRecord> {
   const { timeline, full, settledTo, now = Date.now } = options;
-  const beganMs = now();
+  const beganMs = monotonicMs();
   const restoredAt = lastRestoreRevision(options);
   const spans = edgeSpans(timeline, full, settledTo).filter(({ to }) => to > restoredAt);
   const tally: EdgeTally = { deltas: 0, rows: 0, rowBytes: 0, leases: new Map() };
@@ -67,7 +68,7 @@ export async function proveEdge(options: ProveEdgeOptions): Promise<ProofRecord>
     to: spans.at(-1)?.to ?? full.revision,
     ...outcome,
     provedAt: new Date(now()).toISOString(),
-    durationMs: Math.max(0, Math.round(now() - beganMs)),
+    durationMs: Math.round(monotonicMs() - beganMs),
     deltas: tally.deltas,
     rows: tally.rows,
     rowBytes: tally.rowBytes,

@@ -1,3 +1,4 @@
+import { monotonicMs, systemClock, type Clock } from '../../base/clock.ts';
 import { NoCredentialsError } from '../common/store-failures.ts';
 
 /** An OSS key, possibly temporary, and settings found beside it. */
@@ -36,13 +37,13 @@ const RENEWAL_INTERVAL_MS_MIN = 30_000;
  */
 export class OssCredentialChain {
   readonly #sources: readonly OssCredentialSource[];
-  readonly #now: () => number;
+  readonly #clock: Pick<Clock, 'now' | 'monotonic'>;
   #current: { credentials: OssCredentials; readAtMs: number } | undefined;
   #reading: Promise<OssCredentials> | undefined;
 
-  constructor(sources: readonly OssCredentialSource[], { now = Date.now }: { now?: () => number } = {}) {
+  constructor(sources: readonly OssCredentialSource[], clock: Pick<Clock, 'now' | 'monotonic'> = systemClock) {
     this.#sources = sources;
-    this.#now = now;
+    this.#clock = clock;
   }
 
   /**
@@ -64,17 +65,17 @@ export class OssCredentialChain {
   }
 
   #isDue({ credentials, readAtMs }: { credentials: OssCredentials; readAtMs: number }): boolean {
-    const age = this.#now() - readAtMs;
+    const age = monotonicMs(this.#clock) - readAtMs;
     const { expiresAtMs } = credentials;
     if (expiresAtMs === undefined) return age >= REREAD_INTERVAL_MS;
-    return expiresAtMs - this.#now() < RENEWED_BEFORE_MS && age >= RENEWAL_INTERVAL_MS_MIN;
+    return expiresAtMs - this.#clock.now() < RENEWED_BEFORE_MS && age >= RENEWAL_INTERVAL_MS_MIN;
   }
 
   async #read(): Promise<OssCredentials> {
     const found = await this.#find();
     const before = this.#current?.credentials;
     const credentials = before !== undefined && isSame(before, found) ? before : found;
-    this.#current = { credentials, readAtMs: this.#now() };
+    this.#current = { credentials, readAtMs: monotonicMs(this.#clock) };
     return credentials;
   }
 
@@ -98,7 +99,7 @@ export class OssCredentialChain {
       return await source.read();
     } catch (error) {
       const before = this.#current?.credentials;
-      if (before === undefined || (before.expiresAtMs ?? Infinity) <= this.#now()) throw error;
+      if (before === undefined || (before.expiresAtMs ?? Infinity) <= this.#clock.now()) throw error;
       return before;
     }
   }
