@@ -4,7 +4,6 @@ import { foldersImportDownward } from './tidy/folder-order.ts';
 import { noImportsFormCycle } from './tidy/import-cycles.ts';
 import { importsOf } from './tidy/imports.ts';
 import { guidesNameRealFiles, linksLeadSomewhere } from './tidy/link-rules.ts';
-import { noDeadlineFromWallClock } from './tidy/clock-rules.ts';
 import { noPollStartsProcess } from './tidy/poll-rules.ts';
 import { readRepository, type RepositoryFile } from './tidy/repository-files.ts';
 import {
@@ -216,14 +215,6 @@ const rules: Readonly<Record<string, RuleCase>> = {
     bad: [
       [source('test/src/a.test.ts', "describe.skipIf(reason !== undefined)('a', () => {});")],
       [source('test/src/a.test.ts', "test('installed', (context) => {\n  if (reason) context.skip(reason);\n});")],
-    ],
-  },
-  'no deadline comes from the wall clock': {
-    rule: noDeadlineFromWallClock,
-    good: [source('packages/core/src/a.ts', 'const endMs = monotonicMs() + 5;', 'save({ untilMs: Date.now() + 5 });')],
-    bad: [
-      [source('packages/core/src/a.ts', 'const endMs = Date.now() + 5;')],
-      [source('services/watcher/src/a.ts', 'this.#dueMs = this.#clock.now() + 5;')],
     ],
   },
   'no poll starts a process': {

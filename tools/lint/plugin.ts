@@ -1,0 +1,88 @@
+import type { RuleTester } from 'oxlint/plugins-dev';
+
+type Rule = Parameters<RuleTester['run']>[1];
+type Visitor = ReturnType<NonNullable<Rule['create']>>;
+type Binary = Parameters<NonNullable<Visitor['BinaryExpression']>>[0];
+type Node = Binary['parent'];
+
+const WALL_READING = /^(?:(?:Date|[\w.#?]*[cC]lock)\??\.now|new Date\(\)\.(?:getTime|valueOf))\(\)$/;
+const MEASURING = new Set(['-', '<', '<=', '>', '>=']);
+
+/**
+ * Forbids adding to a reading of the wall clock, except within `new Date()`, and measuring between two readings. A comparison with a stored
+ * time passes. Readings are followed through the variables and fields of one file, but not through the parameters of functions.
+ */
+const noWallClockDeadline: Rule = {
+  meta: {
+    messages: {
+      deadline: 'This deadline moves when the clock is set. Use pollUntil, withTimeout or monotonicMs.',
+      duration: 'This duration is wrong when the clock is set. Use monotonicMs.',
+    },
+  },
+  create(context) {
+    const { sourceCode } = context;
+    // Most files read no clock, and their syntax trees need not be built.
+    if (!/\.now\(\)|new Date\(\)\./.test(sourceCode.text)) return {};
+    const assigned = new Map<unknown, Node[]>();
+    const operations: Binary[] = [];
+
+    /** Identifies a variable by its declaration, and a field by its name. */
+    function placeOf(node: Node): unknown {
+      if (node.type === 'MemberExpression') return sourceCode.getText(node.property);
+      if (node.type !== 'Identifier') return node;
+      let scope = sourceCode.getScope(node);
+      while (!scope.set.has(node.name) && scope.upper !== null) scope = scope.upper;
+      return scope.set.get(node.name) ?? node;
+    }
+
+    function assign(place: unknown, value: Node | null): void {
+      if (value !== null) assigned.set(place, [...(assigned.get(place) ?? []), value]);
+    }
+
+    function isWall(node: Node, seen = new Set<Node>()): boolean {
+      if (seen.has(node)) return false;
+      seen.add(node);
+      if (node.type === 'CallExpression' && WALL_READING.test(sourceCode.getText(node))) return true;
+      return sourcesOf(node).some((source) => isWall(source, seen));
+    }
+
+    function sourcesOf(node: Node): Node[] {
+      switch (node.type) {
+        case 'CallExpression':
+          return sourceCode.getText(node.callee).startsWith('Math.') ? node.arguments : [];
+        case 'LogicalExpression':
+          return [node.left, node.right];
+        case 'ConditionalExpression':
+          return [node.consequent, node.alternate];
+        case 'ChainExpression':
+        case 'TSNonNullExpression':
+          return [node.expression];
+        default:
+          return assigned.get(placeOf(node)) ?? [];
+      }
+    }
+
+    function isInDate({ parent }: Node): boolean {
+      if (parent?.type === 'BinaryExpression') return isInDate(parent);
+      return parent?.type === 'NewExpression' && sourceCode.getText(parent.callee) === 'Date';
+    }
+
+    return {
+      VariableDeclarator: ({ id, init }) => assign(placeOf(id), init),
+      AssignmentExpression: ({ left, right }) => assign(placeOf(left), right),
+      Property: ({ key, value }) => assign(sourceCode.getText(key), value),
+      PropertyDefinition: ({ key, value }) => assign(sourceCode.getText(key), value),
+      BinaryExpression: (node) => void operations.push(node),
+      'Program:exit'() {
+        for (const node of operations) {
+          const readings = [node.left, node.right].filter((side) => isWall(side)).length;
+          if (node.operator === '+' && readings > 0 && !isInDate(node)) context.report({ node, messageId: 'deadline' });
+          if (MEASURING.has(node.operator) && readings === 2) context.report({ node, messageId: 'duration' });
+        }
+      },
+    };
+  },
+};
+
+// oxlint-disable-next-line import/no-default-export -- oxlint reads a plugin from its default export.
+export default { meta: { name: 'etcd-ops' }, rules: { 'no-wall-clock-deadline': noWallClockDeadline } };
