@@ -89,7 +89,7 @@ function plausibleTime(digits: string, context: TimeContext): TypedTime | undefi
   if (!/^\d{10,}$/.test(digits)) return undefined;
   try {
     const time = parseTime(digits, context);
-    return time.timeMs >= UNIX_MS_MIN && time.timeMs <= context.nowMs + DAY_MS ? time : undefined;
+    return time.timeMs >= UNIX_MS_MIN && time.timeMs - context.nowMs <= DAY_MS ? time : undefined;
   } catch (error) {
     if (error instanceof TimeError) return undefined;
     throw error;
