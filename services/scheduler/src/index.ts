@@ -22,6 +22,7 @@ export { createSchedulerService } from './service.ts';
 export { schedulerSettings, type SchedulerSettings } from './settings.ts';
 export { eventsWanted, hasReceiver, notificationsSchema, type Notifications } from './notify/notification-settings.ts';
 export { isPagerDuty } from './notify/pagerduty-events.ts';
+export { isMicrosoftWorkflow } from './notify/teams-card.ts';
 export { AmbiguousUrlError, parseUrlFile } from './notify/url-file.ts';
 export { sendTestNotification } from './notify/test-notification.ts';
 export { readAddress, readUrlWarnings, readWebhook } from './notify/webhook.ts';

@@ -27,6 +27,8 @@ export const noticeSchema = z.object({
   extent: z.array(z.string()),
   /** The rank of the problem among those with the same cause. The alert is sent again if this number rises. */
   impact: z.number().exactOptional(),
+  /** The keys under which a pager knows it, the present one last. Without them, that is `key`. */
+  incidents: z.array(z.string()).exactOptional(),
   beganAt: isoTimeSchema,
   endedAt: isoTimeSchema.exactOptional(),
   /** The channels that have received the firing alert, or after `endedAt` its resolution. */

@@ -1,6 +1,6 @@
 import { EtcdOpsError, type ObjectStore } from '@etcd-ops/core';
 import { terminalLanguage } from '@etcd-ops/texts';
-import { isPagerDuty } from '@etcd-ops/scheduler';
+import { isMicrosoftWorkflow, isPagerDuty } from '@etcd-ops/scheduler';
 import type { ChosenCluster } from './choose-cluster.ts';
 import type { InitContext } from './init-context.ts';
 import type { SettingsDraft } from './settings-draft.ts';
@@ -42,6 +42,15 @@ export async function chooseReceiver(
       draft.setSecret('notifySecretFile', key);
     }
   }
+  // A flow that gets our JSON already must keep getting it.
+  const isNew = !otherHostsNotify && !draft.earlier.has('notifyUrlFile') && !draft.earlier.has('notifyUrl');
+  if (isNew && !draft.has('notifyFormat') && namesWorkflow(draft)) {
+    draft.set('notifyFormat', 'teams');
+    warnings.push({
+      en: 'The webhook is taken for a workflow of Teams. For a flow of your own, add --notify-format json.',
+      zh: '该 webhook 被视为 Teams 的工作流。若是自建的流程，请加上 --notify-format json。',
+    });
+  }
   const ignored = (['notifyUrlFile', 'heartbeatUrlFile'] as const)
     .filter((key) => secrets?.fields[key] !== undefined && !draft.has(key))
     .map((key) => `${URL.parse(secrets!.fields[key]!.trim())?.host ?? '?'} (--${flagName(key)})`);
@@ -62,6 +71,15 @@ export async function chooseReceiver(
       en: 'If other hosts back this cluster up, they may notify nobody. Run init on each of them afterwards.',
       zh: '若还有其他主机在备份该集群，它们可能不会通知任何人。请随后在每台主机上运行 init。',
     });
+  }
+}
+
+function namesWorkflow(draft: SettingsDraft): boolean {
+  try {
+    return isMicrosoftWorkflow(new URL(draft.readSecret('notifyUrlFile') ?? ''));
+  } catch {
+    // The check of the receivers explains a file or an address that cannot be used.
+    return false;
   }
 }
 

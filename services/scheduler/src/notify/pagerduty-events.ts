@@ -1,9 +1,17 @@
 /** The fields and limits are those of the Events API v2: "Send an Alert Event" in PagerDuty/developer-docs. */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { NotifiedEvent } from '@etcd-ops/bus';
 import { cut } from './chat-messages.ts';
 
 const SUMMARY_BYTES_MAX = 1_024;
+
+/** The key of the incident that an event belongs to, and those of the incidents that it ends. */
+export interface Incidents {
+  present: string;
+  ended: string[];
+}
+
+export type PagedEvent = NotifiedEvent & { incidents?: Incidents };
 
 /** Recognises the URL of PagerDuty's Events API v2. Other paths of these hosts belong to integrations that have formats of their own. */
 export function isPagerDuty({ hostname, pathname }: URL): boolean {
@@ -14,16 +22,14 @@ export function isPagerDuty({ hostname, pathname }: URL): boolean {
  * Converts an event into PagerDuty events: a firing alert triggers, and a resolved one resolves. A test does both, so that it leaves no
  * open incident.
  */
-export function pagerDutyEvents({ id, what, at, cluster, text, problem }: NotifiedEvent, routingKey: string): object[] {
+export function pagerDutyEvents(event: PagedEvent, routingKey: string): object[] {
+  const { id, what, at, cluster, text, problem, incidents } = event;
+  const present = incidents?.present ?? problem?.key ?? id;
+  const ended = incidents?.ended ?? (what === 'test' || problem?.state === 'ended' ? [present] : []);
   // Our keys may be longer than the 255 characters that PagerDuty takes.
-  const digest = createHash('sha256')
-    .update(problem?.key ?? id)
-    .digest('hex');
-  const alert = { routing_key: routingKey, dedup_key: `etcd-ops/${digest}` };
-  const resolve = { ...alert, event_action: 'resolve' };
-  if (problem?.state === 'ended') {
-    return [resolve];
-  }
+  const alertOf = (key: string) => ({ routing_key: routingKey, dedup_key: `etcd-ops/${hash('sha256', key)}` });
+  const resolves = ended.map((key) => ({ ...alertOf(key), event_action: 'resolve' }));
+  if (problem?.state === 'ended') return resolves;
   const payload = {
     summary: cut(`[etcd-ops] ${text.split('\n', 1)[0]}`, SUMMARY_BYTES_MAX),
     source: cluster ?? 'etcd-ops',
@@ -34,6 +40,5 @@ export function pagerDutyEvents({ id, what, at, cluster, text, problem }: Notifi
     class: problem?.id ?? what,
     custom_details: { text },
   };
-  const trigger = { ...alert, event_action: 'trigger', client: 'etcd-ops', payload };
-  return what === 'test' ? [trigger, resolve] : [trigger];
+  return [{ ...alertOf(present), event_action: 'trigger', client: 'etcd-ops', payload }, ...resolves];
 }

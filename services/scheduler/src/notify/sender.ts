@@ -4,6 +4,9 @@ import { ChannelQueue, type DeliveryFailure, type QueueOptions } from './channel
 import { createChannels } from './deliver.ts';
 import { readWebhook } from './webhook.ts';
 
+/** The channels that people read, by name. The others lead to programs. */
+export type ChannelKinds = Readonly<Record<string, 'chat' | 'pager'>>;
+
 /** Gives each channel a queue of its own, so that a slow or refusing receiver delays no other. */
 export class Sender {
   readonly #options: QueueOptions;
@@ -24,12 +27,13 @@ export class Sender {
     return [...this.#queues.values()].flatMap(({ failure }) => failure ?? []);
   }
 
-  /** Returns the channels that post to a chat service such as Slack. The webhook's URL file is read each time, because it may change. */
-  async findChats(): Promise<string[]> {
+  /** The webhook's URL file is read each time, because it may change. */
+  async findKinds(): Promise<ChannelKinds> {
     const { webhook } = this.#options.settings;
     // A file that cannot be read is reported by the call that needs it.
     const read = webhook && (await readWebhook(webhook).catch(() => undefined));
-    return read?.chat === undefined ? [] : ['webhook'];
+    if (read?.format === 'pagerduty') return { webhook: 'pager' };
+    return read?.chat === undefined ? {} : { webhook: 'chat' };
   }
 
   /** Replaces the counter, because a daemon has new metrics after each restart of its services. */

@@ -1,6 +1,7 @@
 import { groupOf, type HealthProblem } from '@etcd-ops/actions/health';
 import type { NotifiedEvent } from '@etcd-ops/bus';
 import { expect, test } from 'vitest';
+import { pagerDutyEvents } from '../notify/pagerduty-events.ts';
 import { Announcer } from './announcer.ts';
 import { NotificationLog } from './notification-log.ts';
 import type { Finding } from './observation.ts';
@@ -18,13 +19,13 @@ function failing(cluster: string, { of = 'delta', bucket = 's3://eu' } = {}): Fi
 
 const region = (count: number): Finding[] => Array.from({ length: count }, (_, index) => failing(`c${index}`));
 
-/** A scheduler with a chat and a program as its receivers. */
+/** A scheduler with a chat, a pager and a program as its receivers. */
 function startScheduler() {
-  const received: Record<string, NotifiedEvent[]> = { chat: [], program: [] };
+  const received: Record<string, NotifiedEvent[]> = { chat: [], pager: [], program: [] };
   let nowMs = Date.parse('2026-11-20T06:00:00Z');
   const sender = {
     channels: Object.keys(received),
-    findChats: () => Promise.resolve(['chat']),
+    findKinds: () => Promise.resolve({ chat: 'chat', pager: 'pager' } as const),
     isReady: () => true,
     offer: (channel: string, compose: () => NotifiedEvent[]) => {
       received[channel]!.push(...compose());
@@ -39,6 +40,17 @@ function startScheduler() {
     notificationLog,
     program: received['program']!,
     chat: () => received['chat']!.map(({ text }) => text.split(/ \(|,/)[0]),
+    /** Counts incidents as PagerDuty does: only a trigger whose key is not open pages somebody. */
+    pager: () => {
+      const calls = received['pager']!.flatMap((event) => pagerDutyEvents(event, 'key')) as Record<string, string>[];
+      const open = new Set<unknown>();
+      let pages = 0;
+      for (const { event_action: action, dedup_key: key } of calls) {
+        if (action === 'resolve') open.delete(key);
+        else if (open.size < open.add(key).size) pages++;
+      }
+      return { pages, open: open.size, calls: calls.length };
+    },
     restart: () => void (announcer = start()),
     show: async (seconds: number, findings: Finding[]): Promise<void> => {
       for (const endMs = nowMs + seconds * 1_000; nowMs < endMs; nowMs += STEP_MS) {
@@ -96,4 +108,41 @@ test('problems that only read alike share a message, but each must last by itsel
   await show(60, dead('a', 'b'));
   await show(30, dead('a', 'b', 'prod'));
   expect(chat()).toEqual(['CRITICAL 2 clusters', 'CRITICAL prod']);
+});
+
+test('a store is one incident in a pager until its last cluster recovers, and another store is another', async () => {
+  const { show, restart, pager } = startScheduler();
+  for (const count of [30, 250]) await show(70, region(count));
+  restart();
+  await show(400, region(250).slice(-1));
+  expect(pager()).toEqual({ pages: 1, open: 1, calls: 2 });
+  await show(140, [failing('c0', { bucket: 's3://us' })]);
+  expect(pager()).toMatchObject({ pages: 2, open: 1 });
+  await show(140, []);
+  expect(pager().open).toBe(0);
+});
+
+test.each([1, 3])('a worsening of %i clusters pages once more, and ends the earlier incident', async (count) => {
+  const { show, pager } = startScheduler();
+  const ofFulls = region(count).map(({ cluster }) =>
+    findingOf(cluster!, {
+      id: 'backup-fails',
+      facts: { failure: { of: 'full', code: 'STORE_UNREACHABLE', message: '' } },
+    }),
+  );
+  await show(400, ofFulls);
+  expect(pager()).toMatchObject({ pages: 1, open: 1 });
+  await show(400, region(count));
+  expect(pager()).toMatchObject({ pages: 2, open: 1 });
+  await show(140, []);
+  expect(pager()).toMatchObject({ pages: 2, open: 0 });
+});
+
+test('dead etcds are separate incidents in a pager', async () => {
+  const { show, pager } = startScheduler();
+  await show(
+    70,
+    ['a', 'b'].map((name) => findingOf(name, { id: 'etcd-unreachable', facts: {} })),
+  );
+  expect(pager().open).toBe(2);
 });

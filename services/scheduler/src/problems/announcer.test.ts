@@ -44,7 +44,7 @@ function startWorld() {
   let nowMs = Date.parse('2026-11-20T06:00:00Z');
   const sender = {
     channels: Object.keys(received),
-    findChats: () => Promise.resolve([]),
+    findKinds: () => Promise.resolve({}),
     isReady: () => true,
     offer: (channel: string, compose: () => NotifiedEvent[]) => {
       if (!away.has(channel)) received[channel as 'webhook'].push(...compose());

@@ -3,11 +3,13 @@ import type { LoggedAlert, NotifiedEvent } from '@etcd-ops/bus';
 import { monotonicMs } from '@etcd-ops/core';
 import type { Clock } from '@etcd-ops/service-kit';
 import { EVENTS_MAX } from '../notify/channel-queue.ts';
-import type { Sender } from '../notify/sender.ts';
+import type { PagedEvent } from '../notify/pagerduty-events.ts';
+import type { ChannelKinds, Sender } from '../notify/sender.ts';
 import type { Wording } from '../notify/wording.ts';
 import { groupForChat } from './alert-groups.ts';
 import { alertKey, inhibitingKeys, isOutage } from './causes.ts';
 import { exceeds, alertScope, problemScope, type Scope } from './impact.ts';
+import { assignIncidents, groupForPager, incidentsOf, withIncidentOfEvent } from './incidents.ts';
 import type { Changes, NotificationLog } from './notification-log.ts';
 import type { Finding, Observation } from './observation.ts';
 import { firingEvent, resolvedEvent, toLoggedAlert } from './problem-events.ts';
@@ -24,7 +26,7 @@ const END_AGE_MS_MAX = 86_400_000;
 
 export interface AnnouncerOptions {
   notificationLog: NotificationLog;
-  sender: Pick<Sender, 'channels' | 'findChats' | 'isReady' | 'offer'>;
+  sender: Pick<Sender, 'channels' | 'findKinds' | 'isReady' | 'offer'>;
   /** The event type under which alerts are sent: `problem`, or `failure` for receivers that may not know the former. */
   what: NotifiedEvent['what'];
   wording: Wording;
@@ -48,7 +50,9 @@ export class Announcer {
   /** The call that each channel has queued or in flight. */
   readonly #calls = new Map<string, Promise<void>>();
   #logTail: Promise<unknown> = Promise.resolve();
-  #chats: readonly string[] = [];
+  #kinds: ChannelKinds = {};
+  /** Without a later step, nothing may wait for its group. */
+  #isLast = false;
 
   constructor(options: AnnouncerOptions) {
     this.#options = options;
@@ -90,11 +94,9 @@ export class Announcer {
    */
   async step(term: unknown, signal: AbortSignal, isLast = false): Promise<void> {
     const { notificationLog, clock, sender } = this.#options;
-    const isGrouped = [...this.#tracker.present(), ...notificationLog.alerts.values()].some(
-      ({ group }) => group !== undefined,
-    );
-    // Without a later step, nothing may wait for its group.
-    this.#chats = isGrouped && !isLast && term !== undefined ? await sender.findChats() : [];
+    const hasAlerts = this.#tracker.present().length + notificationLog.alerts.size > 0;
+    if (term !== undefined && (hasAlerts || term !== this.#read.term)) this.#kinds = await sender.findKinds();
+    this.#isLast = isLast;
     const isStale = monotonicMs(clock) - this.#read.atMs >= RELOAD_MS[notificationLog.isShared ? 'shared' : 'unshared'];
     const decide = (alerts: ReadonlyMap<string, LoggedAlert>): Changes =>
       term === undefined ? new Map() : this.#decide(alerts, isLast);
@@ -144,7 +146,7 @@ export class Announcer {
 
   #decide(alerts: ReadonlyMap<string, LoggedAlert>, isLast: boolean): Changes {
     const { clock, wording } = this.#options;
-    const changes: Changes = new Map();
+    const fired: LoggedAlert[] = [];
     const pending = this.#tracker.present().filter(({ key, scope }) => isNewOrWorse(scope, alerts.get(key)));
     const dueGroups = new Set(pending.filter(isDueToFire).flatMap(({ group }) => (group?.isOneCause ? group.key : [])));
     for (const active of pending) {
@@ -156,10 +158,14 @@ export class Announcer {
       if (!(isLast || reported.length > 0 || joins || isDueToFire(active))) continue;
       // Another sender may have recorded the cause just now.
       if (reported.length === 0 && causes.some((cause) => isFiring(alerts.get(cause)))) continue;
-      changes.set(key, { ...toLoggedAlert(active, wording), sentTo: [...reported] });
+      fired.push({ ...toLoggedAlert(active, wording), sentTo: [...reported] });
     }
+    const hasPager = Object.values(this.#kinds).includes('pager');
+    const changes: Changes = new Map((hasPager ? assignIncidents(fired, alerts) : fired).map((one) => [one.key, one]));
     for (const [key, alert] of alerts) {
-      const next = changes.has(key) ? alert : this.#update(alert);
+      const next = changes.has(key)
+        ? alert
+        : this.#update(this.#reported.has(key) ? withIncidentOfEvent(alert) : alert);
       if (next !== alert) changes.set(key, next);
     }
     const all = [...new Map([...alerts, ...changes]).values()].filter((alert) => alert !== undefined);
@@ -196,9 +202,11 @@ export class Announcer {
     const due = new Map<string, LoggedAlert[][]>();
     for (const channel of sender.channels.filter((one) => sender.isReady(one))) {
       const unsent = sendable.filter((alert) => !this.#sentTo(alert).includes(channel));
-      const messages = this.#chats.includes(channel)
-        ? groupForChat(unsent, all, { channel, nowMs: clock.now() })
-        : unsent.map((alert) => [alert]);
+      let messages = unsent.map((alert) => [alert]);
+      if (this.#kinds[channel] === 'pager') messages = groupForPager(unsent);
+      if (this.#kinds[channel] === 'chat' && !this.#isLast) {
+        messages = groupForChat(unsent, all, { channel, nowMs: clock.now() });
+      }
       if (messages.length > 0) due.set(channel, messages.slice(0, EVENTS_MAX));
     }
     return due;
@@ -212,16 +220,18 @@ export class Announcer {
   }
 
   async #send(channel: string, signal: AbortSignal): Promise<void> {
-    const { sender, what, wording } = this.#options;
+    const { sender, what, wording, notificationLog } = this.#options;
     let messages: LoggedAlert[][] = [];
     const compose = (): NotifiedEvent[] => {
       const present = new Map(this.#tracker.present().map((active) => [active.key, active]));
       messages = this.#claimedMessages().get(channel) ?? [];
-      return messages.map((alerts) =>
-        isFiring(alerts[0])
+      return messages.map((alerts): PagedEvent => {
+        const event = isFiring(alerts[0])
           ? firingEvent(alerts, present.get(alerts[0]!.key)!, what, wording)
-          : resolvedEvent(alerts, what, wording),
-      );
+          : resolvedEvent(alerts, what, wording);
+        if (this.#kinds[channel] !== 'pager') return event;
+        return { ...event, incidents: incidentsOf(alerts, notificationLog.alerts.values()) };
+      });
     };
     if (await sender.offer(channel, compose, signal)) {
       await this.#serialize(() => this.#record(channel, messages.flat()));

@@ -1,0 +1,74 @@
+// A pager keeps one incident for each key, and a further event for an acknowledged incident only adds a log entry ("Send an Alert Event" in
+// PagerDuty/developer-docs). So the alerts of one cause share a key, and an alert that becomes worse gets a new one.
+import type { LoggedAlert } from '@etcd-ops/bus';
+import type { Incidents } from '../notify/pagerduty-events.ts';
+import { alertScope } from './impact.ts';
+
+/** Earlier keys are resolved again with each message, in case one was missed. */
+const KEYS_KEPT = 5;
+
+/** Gives an incident to each alert that begins or has become worse. `logged` has their earlier entries. */
+export function assignIncidents(
+  fired: readonly LoggedAlert[],
+  logged: ReadonlyMap<string, LoggedAlert>,
+): LoggedAlert[] {
+  const worstOfGroup = new Map<string | undefined, LoggedAlert>();
+  const note = (alert: LoggedAlert): LoggedAlert => {
+    const worst = worstOfGroup.get(alert.group?.key);
+    if (alert.group?.isOneCause && (worst === undefined || compare(alert, worst) > 0)) {
+      worstOfGroup.set(alert.group.key, alert);
+    }
+    return alert;
+  };
+  for (const alert of logged.values()) if (alert.endedAt === undefined) note(alert);
+  return fired
+    .toSorted((left, right) => compare(right, left))
+    .map((alert) => {
+      const earlier = logged.get(alert.key);
+      const key = chooseKey(alert, earlier, worstOfGroup.get(alert.group?.key));
+      const others = earlier === undefined ? [] : keysOf(earlier).filter((one) => one !== key);
+      return note({ ...alert, incidents: [...others, key].slice(-KEYS_KEPT) });
+    });
+}
+
+function chooseKey(alert: LoggedAlert, earlier: LoggedAlert | undefined, worst: LoggedAlert | undefined): string {
+  const { key, group, beganAt, impact, extent, sentTo } = alert;
+  // The event of a failed task has opened an incident under the alert's own key.
+  if (sentTo.length > 0) return key;
+  if (worst !== undefined && worst.key !== key && compare(alert, worst) <= 0) return incidentOf(worst);
+  if (earlier !== undefined && earlier.endedAt === undefined) return `${key} ${beganAt} ${impact} ${extent.length}`;
+  // The key of the group alone would be shared with other installations that use the same store.
+  return group?.isOneCause === true ? `${key} ${group.key}` : key;
+}
+
+/** Notes that the event of a failed task has opened a further incident, which must end with the alert. */
+export function withIncidentOfEvent(alert: LoggedAlert): LoggedAlert {
+  return keysOf(alert).includes(alert.key) ? alert : { ...alert, incidents: [alert.key, ...keysOf(alert)] };
+}
+
+/** Returns one list of alerts for each message to a pager. */
+export function groupForPager(unsent: readonly LoggedAlert[]): LoggedAlert[][] {
+  return [...Map.groupBy(unsent, (alert) => `${incidentOf(alert)}/${alert.endedAt === undefined}`).values()];
+}
+
+/** Returns what a message does in a pager. An incident ends with the last alert that fires under it. */
+export function incidentsOf(message: readonly LoggedAlert[], all: Iterable<LoggedAlert>): Incidents {
+  const open = new Set([...all].filter(({ endedAt }) => endedAt === undefined).map(incidentOf));
+  return {
+    present: incidentOf(message[0]!),
+    ended: [...new Set(message.flatMap(keysOf))].filter((key) => !open.has(key)),
+  };
+}
+
+function keysOf({ key, incidents = [key] }: LoggedAlert): string[] {
+  return incidents;
+}
+
+function incidentOf(alert: LoggedAlert): string {
+  return keysOf(alert).at(-1) ?? alert.key;
+}
+
+function compare(left: LoggedAlert, right: LoggedAlert): number {
+  const bySeverity = Number(left.severity === 'critical') - Number(right.severity === 'critical');
+  return bySeverity || alertScope(left).impact - alertScope(right).impact;
+}
