@@ -12,7 +12,7 @@ import {
   type CertificateFiles,
   type TempDir,
 } from '@etcd-ops/test-kit';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 
 const account = { accessKeyId: 'AKOFTHETESTS', secretAccessKey: 'the-secret-of-these-tests' };
 /** Large enough for three parts. */
@@ -117,6 +117,30 @@ describe('S3 over TLS', skipFor(noOpenssl), () => {
     });
     await upload(await open(), 'a');
     expect(signed()).toEqual([true, true, true]);
+  });
+
+  test('no request has two checksums, which Cloudflare R2 refuses', async () => {
+    const store = await open();
+    await upload(store, 'large');
+    await store.put('medium', LARGE.subarray(0, 2 * 1024 * 1024));
+    await store.delete(['large', 'medium']);
+    const withMd5 = server.seen.filter(({ headers }) => 'content-md5' in headers);
+    expect(withMd5.map(({ operation, headers }) => [operation, headers['x-amz-checksum-crc32']])).toEqual([
+      ['PutObject', undefined],
+      ['DeleteObjects', undefined],
+    ]);
+  });
+
+  test('AWS_CA_BUNDLE adds a CA, and is ignored without its file', async () => {
+    onTestFinished(() => void vi.unstubAllEnvs());
+    await open();
+    const statWith = async (bundle: string): Promise<unknown> => {
+      vi.stubEnv('AWS_CA_BUNDLE', bundle);
+      const place = { provider: 'S3', bucket: 'backups', endpoint: server.endpoint } as const;
+      return await (await openStore({ ...place, credentials: { directory: scratch.path } })).stat('a');
+    };
+    await expect(statWith(scratch.file('missing'))).rejects.toMatchObject({ code: 'STORE_TLS' });
+    await expect(statWith(caFile)).resolves.toBeUndefined();
   });
 
   test('an endpoint with http:// is told to use https://', async () => {

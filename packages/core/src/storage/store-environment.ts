@@ -11,6 +11,7 @@ export interface StoreEnvironment {
   region?: string | undefined;
   account?: string | undefined;
   profile?: string | undefined;
+  caFile?: string | undefined;
   /** A file or folder of credentials. */
   path?: string | undefined;
   /** The access key, by the field names of a credentials file: `accessKeyID`, `secretAccessKey`. */
@@ -31,11 +32,12 @@ type Reader = (environment: Environment, profile: string | undefined) => Promise
 
 const READERS: Record<RemoteProviderName, Reader> = {
   S3: async (environment, named) => {
-    const { configuredKeys, configuredPlace } = await import('./s3/s3-configured.ts');
+    const { configuredCaFile, configuredKeys, configuredPlace } = await import('./s3/s3-configured.ts');
     const [id, secret, token] = await configuredKeys(environment, named);
     return {
       ...(await configuredPlace(environment, named)),
       profile: environment['AWS_PROFILE'],
+      caFile: await configuredCaFile(environment),
       path:
         named === undefined
           ? (environment['AWS_APPLICATION_CREDENTIALS'] ?? environment['AWS_APPLICATION_CREDENTIALS_JSON'])

@@ -13,40 +13,28 @@ const MD5_COMMANDS = [...MD5_COMMANDS_SMALL, 'UploadPartCommand'];
 /** Adds the middleware that makes an S3 client send the chosen kind of checksum. */
 export function useChecksums(client: S3Client, checksums: UploadChecksums): void {
   if (checksums === 'crc32') announceCrc32(client);
-  if (checksums === 'md5' || checksums === 'none') dropCrc32(client);
-  if (checksums.startsWith('md5')) addContentMd5(client, checksums === 'md5');
-}
-
-/** Adds Content-MD5, which the SDK no longer sends. It is the only checksum that every server checks, and some require it. */
-function addContentMd5(client: S3Client, ofParts: boolean): void {
-  const commands = ofParts ? MD5_COMMANDS : MD5_COMMANDS_SMALL;
-  client.middlewareStack.add(
-    (next, context) => async (args) => {
-      const request = args.request as { body?: unknown; headers: Record<string, string> };
-      const { body } = request;
-      if (commands.includes(context.commandName ?? '') && (typeof body === 'string' || body instanceof Uint8Array)) {
-        request.headers['content-md5'] = createHash('md5').update(body).digest('base64');
-      }
-      return await next(args);
-    },
-    { step: 'build', name: 'contentMd5', priority: 'low' },
-  );
+  else replaceCrc32(client, checksums);
 }
 
 /**
- * The SDK adds a CRC-32 to DeleteObjects regardless of its settings, because S3 requires a checksum there. Servers without CRC-32 support
- * refuse the header.
+ * Sends Content-MD5, which the SDK no longer does. It is the only checksum that every server checks, and some require it. The CRC-32 that
+ * the SDK always adds to DeleteObjects is removed: some servers do not know it, and Cloudflare R2 refuses a request with two checksums
+ * (vectordotdev/vector, issue 23029).
  */
-function dropCrc32(client: S3Client): void {
+function replaceCrc32(client: S3Client, checksums: Exclude<UploadChecksums, 'crc32'>): void {
+  const commands: string[] = { md5: MD5_COMMANDS, 'md5-of-small': MD5_COMMANDS_SMALL, none: [] }[checksums];
   client.middlewareStack.add(
-    (next) => async (args) => {
-      const { headers } = args.request as { headers: Record<string, string> };
+    (next, context) => async (args) => {
+      const { body, headers } = args.request as { body?: unknown; headers: Record<string, string> };
+      if (commands.includes(context.commandName ?? '') && (typeof body === 'string' || body instanceof Uint8Array)) {
+        headers['content-md5'] = createHash('md5').update(body).digest('base64');
+      } else if (checksums === 'md5-of-small') return await next(args);
       for (const name of Object.keys(headers)) {
         if (/^x-amz-(?:checksum-|sdk-checksum-algorithm)/i.test(name)) delete headers[name];
       }
       return await next(args);
     },
-    { step: 'build', name: 'dropCrc32', priority: 'low' },
+    { step: 'build', name: 'replaceCrc32', priority: 'low' },
   );
 }
 

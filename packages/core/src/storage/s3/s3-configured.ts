@@ -1,3 +1,4 @@
+import { access, constants } from 'node:fs/promises';
 import { loadSharedConfigFiles } from '@smithy/core/config';
 import type { Environment } from '../common/proxy-environment.ts';
 
@@ -48,6 +49,21 @@ export async function configuredKeys(
   const settings = { ...configFile[named ?? 'default'], ...credentialsFile[named ?? 'default'] };
   // The keys of such a profile only serve to assume its role.
   return 'role_arn' in settings ? [] : names.map((name) => nonEmpty(settings[name]));
+}
+
+/**
+ * Returns the file of AWS_CA_BUNDLE, which Amazon's command line reads, but not its SDK for JavaScript. A file that is missing or closed
+ * to this user is ignored, because a container or a service often inherits the variable without it.
+ */
+export async function configuredCaFile(environment: Environment): Promise<string | undefined> {
+  const path = nonEmpty(environment['AWS_CA_BUNDLE']);
+  return (
+    path &&
+    (await access(path, constants.R_OK).then(
+      () => path,
+      () => undefined,
+    ))
+  );
 }
 
 function nonEmpty(value: string | undefined): string | undefined {

@@ -1,9 +1,10 @@
 import type { Environment } from '../common/proxy-environment.ts';
 
-/** Variables that determine the location of a store and the way to reach it. The SDK itself reads those for keys and certificates. */
+/** Variables that determine the location of a store and the way to reach it. The SDK itself reads those for keys. */
 const VARIABLES = [
   'AWS_APPLICATION_CREDENTIALS',
   'AWS_APPLICATION_CREDENTIALS_JSON',
+  'AWS_CA_BUNDLE',
   'AWS_DEFAULT_REGION',
   'AWS_ENDPOINT_URL',
   'AWS_ENDPOINT_URL_S3',

@@ -2,7 +2,7 @@ import type { CredentialFiles, CredentialValues } from '../common/credential-fil
 import type { Environment } from '../common/proxy-environment.ts';
 import { readStoreCertificates } from '../common/store-certificates.ts';
 import type { S3StoreSpec, StoreCredentials } from '../common/store-spec.ts';
-import { configuredPlace, type ConfiguredPlace } from './s3-configured.ts';
+import { configuredCaFile, configuredPlace, type ConfiguredPlace } from './s3-configured.ts';
 import { s3CredentialFiles } from './s3-credential-file.ts';
 import { isAmazon, regionOfEndpoint, type S3Endpoint } from './s3-places.ts';
 
@@ -46,11 +46,12 @@ export class S3SettingsSource {
   async read(): Promise<S3Settings> {
     const spec = this.#spec;
     const values = (await this.#files?.read()) ?? {};
+    const caFile = spec.caFile ?? (values['trustedCaCert'] ? undefined : await configuredCaFile(this.#environment));
     return {
       ...(await this.#placeOf(values)),
       forcePathStyle: spec.forcePathStyle ?? booleanOf(values['s3ForcePathStyle']),
       insecureSkipVerify: spec.insecureSkipVerify ?? booleanOf(values['insecureSkipVerify']) ?? false,
-      ca: spec.caFile === undefined ? values['trustedCaCert'] : await readStoreCertificates(spec.caFile),
+      ca: caFile === undefined ? values['trustedCaCert'] : await readStoreCertificates(caFile),
       ...this.#customerKeyOf(values),
       identity: this.#identityOf(values),
     };

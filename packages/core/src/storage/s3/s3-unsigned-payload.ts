@@ -11,14 +11,13 @@ const FORM_REFUSED = [400, 403, 501];
 interface Fields {
   Body?: unknown;
   ChecksumCRC32?: string;
-  IfNoneMatch?: string;
   UploadId?: string;
 }
 
 type Send<Result> = (input: object, options?: { unsigned: boolean }) => Promise<Result>;
 
 /**
- * Excludes large bodies from the signature. On CPUs without SHA instructions, their SHA-256 takes most of an upload's time. TLS protects
+ * Excludes the parts of multipart uploads from the signature. On CPUs without SHA instructions, their SHA-256 takes most of an upload's time. TLS protects
  * the data in transit, and the server's own CRC-32 proves that it arrived unchanged ("Checking object integrity" in the Amazon S3 User
  * Guide). `announced`: the client announces checksums to S3 anyway (`--store-checksums crc32`).
  */
@@ -62,22 +61,11 @@ class ProvenUploads {
   }
 
   async run<Result extends { output: unknown }>(command: string, input: object, send: Send<Result>): Promise<Result> {
-    const { Body: body, IfNoneMatch, UploadId = '' } = input as Fields;
+    const { Body: body, UploadId = '' } = input as Fields;
     if (command === 'CreateMultipartUploadCommand') return await this.#begin(input, send);
     if (/^(?:Complete|Abort)MultipartUploadCommand$/.test(command)) this.#withCrc32.delete(UploadId);
-    if (!(body instanceof Uint8Array)) return await send(input);
-    if (command === 'UploadPartCommand' && this.#withCrc32.has(UploadId)) return await this.#write(input, body, send);
-    if (body.length < UNSIGNED_BYTES_MIN) return await send(input);
-    // A repeated conditional put would be refused because of its own object.
-    if (command !== 'PutObjectCommand' || IfNoneMatch !== undefined || this.#proven === false) return await send(input);
-    const before = this.#proven;
-    try {
-      return await this.#write(input, body, send);
-    } catch (error) {
-      if (this.#announced || before !== undefined || !isFormRefused(error)) throw error;
-      this.#proven = false;
-      return await send(input);
-    }
+    const isPart = command === 'UploadPartCommand' && this.#withCrc32.has(UploadId);
+    return isPart && body instanceof Uint8Array ? await this.#write(input, body, send) : await send(input);
   }
 
   /** Starts an upload; if the server refuses the announcement, starts it without one. */
