@@ -176,7 +176,8 @@ export { makeDirectories, makeDirectoriesSync } from './base/make-directories.ts
 export { machineId, placeOfPids, processStart, UNKNOWN_START } from './base/process-start.ts';
 export { nearestName } from './base/nearest-name.ts';
 export { scanWal } from './formats/datadir/scan-wal.ts';
-export { makeScratch, type ScratchDirectory } from './base/scratch-directory.ts';
+export { explainFullDisk, makeScratch, type ScratchDirectory } from './base/scratch-directory.ts';
+export { isArchived } from './base/unavailable-object.ts';
 export { asDamageOf, blaming, DamagedObjectError, layeredIfSound } from './base/damaged-object.ts';
 export {
   refusePartialBump,

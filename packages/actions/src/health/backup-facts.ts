@@ -8,6 +8,7 @@ import {
   openDisputes,
   restorableRanges,
   seenMsAtOrBelow,
+  type DamagedEntry,
   type Dispute,
   type Gap,
   type Identities,
@@ -39,7 +40,7 @@ export interface BackupFacts {
   gaps: { timeline?: number; after: number; before?: number | undefined; since?: string | undefined }[];
   /** What was captured after `end` and cannot be restored. */
   later?: string | undefined;
-  damaged: { key: string; reason: string }[];
+  damaged: readonly DamagedEntry[];
   /** Whether the given identities decrypt the newest backup. It is absent when that was not tried. */
   opens?: (NewestOpens & { hasIdentity: boolean }) | undefined;
   /** `to` is the last revision up to which the chain that begins with this full was proven against the cluster. */

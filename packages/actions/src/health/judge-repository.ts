@@ -125,7 +125,7 @@ function judgeAges({ newestFull, end }: BackupFacts, { nowMs, live, limits = {} 
 function judgeChains({ damaged, later, end, gaps }: BackupFacts): HealthProblem[] {
   const [first] = damaged;
   if (first !== undefined) {
-    return [{ id: 'damaged', facts: { count: damaged.length, key: first.key, reason: first.reason } }];
+    return [{ id: 'damaged', facts: { count: damaged.length, ...first } }];
   }
   if (later !== undefined) return [{ id: 'newest-not-restorable', facts: { revision: end?.revision ?? 0, later } }];
   const newest = gaps.at(-1);

@@ -1,5 +1,6 @@
 import {
   fingerprintOf,
+  isArchived,
   isEtcdOpsError,
   LaterFormatError,
   readClusterRecord,
@@ -32,7 +33,8 @@ export async function findClusterRecord(
   try {
     return (await readClusterRecord(store, cluster, signal && { signal })) ?? 'missing';
   } catch (error) {
-    if (error instanceof LaterFormatError) return 'later-format';
+    // An archived record is just as unknown, and must not be replaced either.
+    if (error instanceof LaterFormatError || isArchived(error)) return 'later-format';
     if (isEtcdOpsError(error, 'MANIFEST_DAMAGED') || isEtcdOpsError(error, 'LIMIT_EXCEEDED')) return 'damaged';
     throw error;
   }

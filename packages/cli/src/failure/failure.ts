@@ -1,4 +1,4 @@
-import { cancelled, ERROR_CODES, EtcdOpsError, generalRemedy } from '@etcd-ops/core';
+import { cancelled, ERROR_CODES, EtcdOpsError, explainFullDisk, generalRemedy } from '@etcd-ops/core';
 import { UsageError, type Language, type UsageProblem } from '@etcd-ops/texts';
 import { describeFailure, generalTexts, type FailureDescription } from '@etcd-ops/texts/failures';
 import { isCancelBySignal } from '../output/cancel-on-signal.ts';
@@ -62,7 +62,7 @@ export function reportFailure(
 
 function withKnownCause(thrown: unknown): unknown {
   if (lacksWorkingDirectory(thrown)) return noWorkingDirectory();
-  return !(thrown instanceof EtcdOpsError) && isCancelBySignal(thrown) ? cancelled() : thrown;
+  return !(thrown instanceof EtcdOpsError) && isCancelBySignal(thrown) ? cancelled() : explainFullDisk(thrown);
 }
 
 /** Detects the error that Node throws when it resolves a relative path after the working directory was deleted. */

@@ -207,8 +207,10 @@ export function renderInventory(inventory: Inventory, terminalWidth?: number): s
         zh: `不完整：${key} 缺少${missing === 'data' ? '数据' : '清单'}`,
       }),
     ),
-    ...inventory.damaged.map(({ key, reason }) =>
-      ownText({ en: `Damaged: ${key}: ${reason}`, zh: `已损坏：${key}：${reason}` }),
+    ...inventory.damaged.map(({ key, reason, isUnavailable }) =>
+      isUnavailable
+        ? ownText({ en: `Unreadable: ${key}: ${reason}`, zh: `无法读取：${key}：${reason}` })
+        : ownText({ en: `Damaged: ${key}: ${reason}`, zh: `已损坏：${key}：${reason}` }),
     ),
     ...(inventory.foreign.length === 0
       ? []

@@ -1,7 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
-import { EtcdOpsError } from './errors.ts';
+import { tmpdir } from 'node:os';
+import { dirname, join, resolve, sep } from 'node:path';
+import { EtcdOpsError, isEtcdOpsError } from './errors.ts';
 import { keepTouched } from './keep-touched.ts';
 import { makeDirectories } from './make-directories.ts';
 import { placeOfPids, processStart } from './process-start.ts';
@@ -14,6 +15,9 @@ const HEARTBEAT_MS = 30_000;
  * container on the same volume.
  */
 const SILENT_MS_MAX = 60 * 60_000;
+
+/** The folder of this process's newest scratch directory. A failed write does not say which file it was for. */
+let lastRoot: string | undefined;
 
 /** Identifies the process that uses a scratch directory. Process ids are comparable only within one namespace and boot. */
 interface Marker {
@@ -33,6 +37,13 @@ export interface ScratchDirectory extends AsyncDisposable {
  */
 export async function makeScratch(root: string): Promise<ScratchDirectory> {
   const path = join(resolve(root), `compact-${randomUUID()}`);
+  if (
+    !resolve(root)
+      .split(sep)
+      .some((name) => NAME.test(name))
+  ) {
+    lastRoot = resolve(root);
+  }
   try {
     await makeDirectories(path, 0o700);
     const marker: Marker = { pid: process.pid, start: processStart(process.pid) ?? '', place: placeOfPids() };
@@ -53,6 +64,37 @@ export async function makeScratch(root: string): Promise<ScratchDirectory> {
       await rm(path, { recursive: true, force: true });
     },
   };
+}
+
+/** Names the folder and the way out if a command has run out of room for its temporary files. Returns other errors unchanged. */
+export function explainFullDisk(error: unknown): unknown {
+  const isOfScratch = isEtcdOpsError(error, 'DISK_FAILED') && error.message.includes(join(tmpdir(), 'compact-'));
+  const cause = isOfScratch ? error.cause : error;
+  if (!isDiskFull(cause)) return error;
+  const isElsewhere = cause.path !== undefined && !cause.path.startsWith(`${lastRoot}${sep}`);
+  const path = isElsewhere ? dirname(cause.path!) : lastRoot;
+  return new EtcdOpsError('DISK_FAILED', {
+    message:
+      path === undefined
+        ? { en: 'A disk is full', zh: '磁盘已满' }
+        : { en: `There is not enough room in ${path}`, zh: `${path} 的空间不足` },
+    remedy:
+      path === resolve(tmpdir())
+        ? {
+            en: 'Free space there, or set TMPDIR to a folder with room for the database.',
+            zh: '请在那里腾出空间，或把 TMPDIR 设为能容纳数据库的目录。',
+          }
+        : {
+            en: 'Free space there, or name a folder on another disk.',
+            zh: '请在那里腾出空间，或指定其他磁盘上的目录。',
+          },
+    facts: { path },
+    cause,
+  });
+}
+
+export function isDiskFull(error: unknown): error is NodeJS.ErrnoException {
+  return error instanceof Error && 'code' in error && (error.code === 'ENOSPC' || error.code === 'EDQUOT');
 }
 
 /** Removes abandoned directories. Errors are ignored, so that the cleanup cannot fail the new run. */

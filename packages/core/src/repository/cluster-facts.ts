@@ -1,6 +1,7 @@
 import { DOCUMENT_BYTES_MAX } from '../base/checked-json.ts';
 import { isEtcdOpsError } from '../base/errors.ts';
 import { fetchAll } from '../base/prefetch.ts';
+import { isUnavailable } from '../base/unavailable-object.ts';
 import type { ObjectStore } from '../storage/common/object-store.ts';
 import { rangesOf } from './coverage.ts';
 import { decodeFacts, parseFactsKey, type FactsEntry, type FactsRecord } from './facts-record.ts';
@@ -176,7 +177,7 @@ async function readRecord(
     return decodeFacts(await store.get(key, { bytesMax: DOCUMENT_BYTES_MAX, ...(signal && { signal }) }));
   } catch (error) {
     const unusable = ['STORE_NOT_FOUND', 'MANIFEST_DAMAGED', 'LIMIT_EXCEEDED'];
-    if (isEtcdOpsError(error) && unusable.includes(error.code)) return undefined;
+    if (isUnavailable(error) || (isEtcdOpsError(error) && unusable.includes(error.code))) return undefined;
     throw error;
   }
 }

@@ -6,6 +6,7 @@ import type { RetentionRecords } from './read-retention-records.ts';
 import type { ListedWriter } from './read-writers.ts';
 import type { TimelineRecord } from './repository-records.ts';
 import type { SummaryEntry } from './summary-key.ts';
+import type { DamagedEntry } from './unusable-record.ts';
 
 /** A complete full: its data and a valid manifest that matches it. */
 export interface FullEntry {
@@ -81,10 +82,11 @@ export interface IncompleteEntry {
   modifiedAtMs: number;
 }
 
-/** An object that exists but cannot be used. */
-export interface DamagedEntry {
-  key: string;
-  reason: string;
+export type { DamagedEntry };
+
+/** A full as its name describes it, with the store's refusal to read its manifest. */
+export interface UnavailableFull extends Pick<FullEntry, 'key' | 'timeline' | 'revision' | 'createdAtMs'> {
+  error: Error;
 }
 
 /** What the folder of one cluster holds, apart from proofs, witnesses and facts, which their readers list. */
@@ -98,6 +100,8 @@ export interface Inventory {
   foreign: string[];
   incomplete: IncompleteEntry[];
   damaged: DamagedEntry[];
+  /** Ascending, if there are any. Their manifests are among `damaged`. */
+  unavailable?: UnavailableFull[];
   /** Host files whose full is gone, if any. */
   strayHostFiles?: HostFilesEntry[];
   /** Objects that a failed proof puts in doubt, if any. Plans avoid them where possible. */

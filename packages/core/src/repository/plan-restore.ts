@@ -16,6 +16,7 @@ import { markedKeys } from './read-retention-records.ts';
 import { describeTimeBehindEnd } from './time-behind-end.ts';
 import { describeResolved, resolveTimeByPoints } from './time-points.ts';
 import { Warning } from '../base/warnings.ts';
+import { requireAvailable } from './unavailable-fulls.ts';
 
 const EMPTY_TIMELINE: TimelineInventory = { timeline: 0, fulls: [], deltas: [] };
 
@@ -67,6 +68,7 @@ export interface PlanOptions {
 export function planRestore(inventory: Inventory, named: RestoreTarget, options: PlanOptions = {}): RestorePlan {
   const usable = without(inventory, options.exclude ?? new Set());
   const target = resolvePin(usable, named);
+  requireAvailable(inventory, target);
   const isFixed = target.kind === 'snapshot';
   const plan = avoidDoubtedObjects(usable, planOf(usable, target, { inventory, ...options }), { isFixed });
   return avoidMarkedObjects(usable, plan, { isFixed });

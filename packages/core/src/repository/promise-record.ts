@@ -11,6 +11,7 @@ import {
 import { countField, revisionField, timelineField } from '../base/document-fields.ts';
 import { isEtcdOpsError, orError } from '../base/errors.ts';
 import { lazily } from '../base/lazily.ts';
+import { isArchived } from '../base/unavailable-object.ts';
 import { collect } from '../storage/common/collect.ts';
 import type { ObjectStore } from '../storage/common/object-store.ts';
 import { clusterPrefix } from './object-key.ts';
@@ -55,7 +56,7 @@ export async function listPromises(
 }
 
 /**
- * Reads the newest of the listed promises. One that is damaged counts as absent, and the next collection replaces it.
+ * Reads the newest of the listed promises. One that is damaged or archived counts as absent, and the next collection replaces it.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function readPromise(
@@ -68,6 +69,7 @@ export async function readPromise(
     const body = await store.get(keys.at(-1)!, { bytesMax: DOCUMENT_BYTES_MAX, ...(signal && { signal }) });
     return { keys, record: decodeDocument(KIND, body) };
   } catch (error) {
+    if (isArchived(error)) return { keys };
     if (!isEtcdOpsError(error) || !['MANIFEST_DAMAGED', 'LIMIT_EXCEEDED', 'STORE_NOT_FOUND'].includes(error.code)) {
       throw error;
     }

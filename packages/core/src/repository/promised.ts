@@ -3,6 +3,7 @@ import type { Inventory } from './inventory.ts';
 import type { PromiseRecord } from './promise-record.ts';
 import { subtract, type Span } from './spans.ts';
 import { isLivePin } from './find-pin.ts';
+import { unknownSpans } from './unavailable-fulls.ts';
 
 /** A promise has the newest of its spans and fulls up to this number, which keeps it below the maximum size of a document. */
 const ENTRIES_MAX = 4_000;
@@ -34,7 +35,7 @@ export function lostSpans(inventory: Inventory, further: readonly Span[] = []): 
     const front = { timeline, from: 1, to: (ranges[0]?.from ?? 0) - 1 };
     return subtract([front, ...holes], [{ timeline, from: 1, to: through }]);
   });
-  return subtract([...spans, ...captured, ...further], restorableRanges(inventory));
+  return subtract([...spans, ...captured, ...further], [...restorableRanges(inventory), ...unknownSpans(inventory)]);
 }
 
 /**

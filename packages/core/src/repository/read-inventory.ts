@@ -1,5 +1,6 @@
-import { describeError, isEtcdOpsError } from '../base/errors.ts';
+import { isEtcdOpsError } from '../base/errors.ts';
 import { fetchAll } from '../base/prefetch.ts';
+import { isUnavailable } from '../base/unavailable-object.ts';
 import { DELTA_BYTES_MIN } from '../formats/delta/delta-format.ts';
 import type { ObjectInfo, ObjectStore } from '../storage/common/object-store.ts';
 import { DOCUMENT_BYTES_MAX } from '../base/checked-json.ts';
@@ -22,7 +23,15 @@ import type { ListedWriter } from './read-writers.ts';
 import { formerName } from './renamed-folder.ts';
 import { decodeTimelineRecord } from './repository-records.ts';
 import type { SummaryEntry } from './summary-key.ts';
-import type { HostFilesEntry, TimelineInventory, IncompleteEntry, DamagedEntry, Inventory } from './inventory.ts';
+import type {
+  DamagedEntry,
+  HostFilesEntry,
+  IncompleteEntry,
+  Inventory,
+  TimelineInventory,
+  UnavailableFull,
+} from './inventory.ts';
+import { unusableRecord } from './unusable-record.ts';
 
 /** What a listing shows of fulls and of the files beside them. */
 interface ListedHostFiles {
@@ -87,13 +96,21 @@ export async function readInventory(
   ]);
   for (const delta of listing.deltas) inventory.addDelta(delta);
   for (const leases of listing.leases) inventory.addLeases(leases);
-  damagedRecords.push(...retention.damaged.map(({ key, reason }) => ({ key, reason })));
+  damagedRecords.push(
+    ...retention.damaged.map(({ key, reason, isUnavailable: is }) => ({
+      key,
+      reason,
+      ...(is && { isUnavailable: is }),
+    })),
+  );
+  const unavailable = inventory.unavailableFulls(listing);
   const found = inventory.finish();
   const strayHostFiles = attachHostFiles(found.timelines, listing);
   const whole: Inventory = {
     ...found,
     retention,
     ...(promise && { promise }),
+    ...(unavailable.length > 0 && { unavailable }),
     ...(listing.writers.length === 0 ? {} : { writers: listing.writers }),
     ...(listing.summaries.length === 0 ? {} : { summaries: listing.summaries }),
     damaged: [...found.damaged, ...damagedRecords].toSorted(compareKeys),
@@ -165,6 +182,7 @@ class InventoryBuilder {
   readonly #foreign: string[];
   readonly #incomplete: IncompleteEntry[] = [];
   readonly #damaged: DamagedEntry[] = [];
+  readonly #refusals = new Map<string, Error>();
   /** Fulls whose manifests name another cluster: the folder was renamed, or they were misplaced. */
   readonly #fullsWithOtherName: { full: FullObject; manifest: FullManifest }[] = [];
 
@@ -266,6 +284,19 @@ class InventoryBuilder {
     (own.leases ??= []).push(encryption === undefined ? entry : { ...entry, encryption });
   }
 
+  /** @throws EtcdOpsError of the store, unless the newest manifest was read. Every writer and the usual plan need that one. */
+  unavailableFulls({ fulls, manifests }: Listing): UnavailableFull[] {
+    const [refusal] = this.#refusals.values();
+    if (refusal === undefined) return [];
+    const complete = [...fulls.values()].filter(({ key }) => manifests.has(key)).sort(compareKeys);
+    if (complete.length === 0) throw refusal;
+    return complete.flatMap((full) => {
+      const error = this.#refusals.get(manifestKey(full.key));
+      if (error !== undefined && full === complete.at(-1)) throw error;
+      return error === undefined ? [] : { ...full, error };
+    });
+  }
+
   finish(): Inventory {
     const formerCluster = this.#adoptRenamedFulls();
     const timelines = [...this.#timelines.values()].sort((left, right) => left.timeline - right.timeline);
@@ -299,8 +330,8 @@ class InventoryBuilder {
     } catch (error) {
       // Not found: the garbage collector removed it between our listing and our read.
       if (isEtcdOpsError(error, 'STORE_NOT_FOUND')) return undefined;
-      if (!isEtcdOpsError(error, 'MANIFEST_DAMAGED') && !isEtcdOpsError(error, 'LIMIT_EXCEEDED')) throw error;
-      this.#damaged.push({ key, reason: describeError(error) });
+      this.#damaged.push(unusableRecord(key, error));
+      if (isUnavailable(error)) this.#refusals.set(key, error);
       return undefined;
     }
   }

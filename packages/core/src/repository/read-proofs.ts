@@ -1,5 +1,6 @@
-import { describeError, isEtcdOpsError } from '../base/errors.ts';
+import { isEtcdOpsError } from '../base/errors.ts';
 import { fetchAll } from '../base/prefetch.ts';
+import { isUnavailable } from '../base/unavailable-object.ts';
 import type { ObjectInfo, ObjectStore } from '../storage/common/object-store.ts';
 import { DOCUMENT_BYTES_MAX } from '../base/checked-json.ts';
 import { inPresentFolder } from './renamed-folder.ts';
@@ -18,6 +19,7 @@ import { manifestKey, parseObjectKey } from './object-key.ts';
 import { damageOf, doubtsOf } from './proof-doubts.ts';
 import { decodeProofRecord, encodeProofRecord, type ProofRecord, type StoredProof } from './proof-record.ts';
 import { findProvenChains, downgradeIfUnconfirmed, type ProvenChain } from './proven-chains.ts';
+import { unusableRecord } from './unusable-record.ts';
 import { decodeWitness, encodeWitness, type WitnessRecord } from './witness-record.ts';
 
 /** A record that exists but cannot be read. */
@@ -146,7 +148,7 @@ export async function readManifest(
     return { manifest: decodeManifest(bytes) };
   } catch (error) {
     if (isEtcdOpsError(error, 'STORE_NOT_FOUND') || isEtcdOpsError(error, 'MANIFEST_DAMAGED')) return undefined;
-    if (isEtcdOpsError(error, 'LIMIT_EXCEEDED')) return undefined;
+    if (isUnavailable(error) || isEtcdOpsError(error, 'LIMIT_EXCEEDED')) return undefined;
     throw error;
   }
 }
@@ -273,8 +275,7 @@ async function readRecord<T extends { cluster: string; timeline: number }>(
   } catch (error) {
     // Not found: it was cleaned up between our listing and our read.
     if (isEtcdOpsError(error, 'STORE_NOT_FOUND')) return undefined;
-    if (!isEtcdOpsError(error, 'MANIFEST_DAMAGED') && !isEtcdOpsError(error, 'LIMIT_EXCEEDED')) throw error;
-    damaged.push({ key, reason: describeError(error) });
+    damaged.push(unusableRecord(key, error));
   }
   return undefined;
 }

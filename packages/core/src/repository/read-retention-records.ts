@@ -1,5 +1,7 @@
-import { describeError, isEtcdOpsError, orError } from '../base/errors.ts';
+import { isEtcdOpsError, orError } from '../base/errors.ts';
 import { fetchAll, prefetch } from '../base/prefetch.ts';
+import { isUnavailable } from '../base/unavailable-object.ts';
+import { collect } from '../storage/common/collect.ts';
 import type { ObjectInfo, ObjectStore } from '../storage/common/object-store.ts';
 import { DOCUMENT_BYTES_MAX, LaterFormatError } from '../base/checked-json.ts';
 import { ENDED_RECORD } from './end-record.ts';
@@ -14,6 +16,7 @@ import {
   type MarkRecord,
   type PinRecord,
 } from './retention-records.ts';
+import { unusableRecord, type DamagedEntry } from './unusable-record.ts';
 
 export interface StoredRecord<T> {
   key: string;
@@ -31,7 +34,7 @@ export interface RetentionRecords {
   holds: StoredRecord<HoldRecord>[];
   marks: StoredRecord<MarkRecord>[];
   /** Records that cannot be read: for a pin it is then unknown what it keeps. */
-  damaged: { key: string; kind: RetentionRecordKind; reason: string; modifiedAtMs: number; isOfLaterFormat?: true }[];
+  damaged: (DamagedEntry & { kind: RetentionRecordKind; modifiedAtMs: number; isOfLaterFormat?: true })[];
   /** Records that have ended, and that the store could not delete yet (see `endRecord`). */
   ended?: ObjectInfo[];
 }
@@ -47,11 +50,8 @@ export async function readRetentionRecords(
   cluster: string,
   { kinds = ['pin', 'hold', 'mark'], ...options }: Reading & { kinds?: readonly RetentionRecordKind[] } = {},
 ): Promise<RetentionRecords> {
-  const list = async (kind: string, signal: AbortSignal): Promise<ObjectInfo[]> => {
-    const found: ObjectInfo[] = [];
-    for await (const info of store.list(`${clusterPrefix(cluster)}${kind}/`, { signal })) found.push(info);
-    return found;
-  };
+  const list = (kind: string, signal: AbortSignal): Promise<ObjectInfo[]> =>
+    collect(store.list(`${clusterPrefix(cluster)}${kind}/`, { signal }));
   return await readListedRecords(store, (await fetchAll(kinds, list, options)).flat(), options);
 }
 
@@ -86,11 +86,11 @@ export async function readListedRecords(
       if (kind === 'mark') records.marks.push({ ...found, record: inPresentFolder(key, decodeMark(bytes)) });
     } catch (error) {
       if (isEtcdOpsError(error, 'STORE_NOT_FOUND')) continue;
-      if (!isEtcdOpsError(error, 'MANIFEST_DAMAGED') && !isEtcdOpsError(error, 'LIMIT_EXCEEDED')) throw error;
+      // Only pins grow old. Retention would clear away a hold or a mark that it cannot read.
+      if (kind !== 'pin' && isUnavailable(error)) throw error;
       records.damaged.push({
-        key,
+        ...unusableRecord(key, error),
         kind,
-        reason: describeError(error),
         modifiedAtMs,
         ...(error instanceof LaterFormatError && { isOfLaterFormat: true }),
       });

@@ -1,5 +1,6 @@
 import { placeOfPids, processStart } from '../base/process-start.ts';
 import { isEtcdOpsError } from '../base/errors.ts';
+import { isArchived } from '../base/unavailable-object.ts';
 import type { ObjectInfo, ObjectStore } from '../storage/common/object-store.ts';
 import { DOCUMENT_BYTES_MAX } from '../base/checked-json.ts';
 import { deleteUnlessLocked } from './end-record.ts';
@@ -61,7 +62,7 @@ export async function readWriters(
       return record.cluster === cluster && record.writer === info.writer ? [{ ...info, record }] : [];
     } catch (error) {
       const isUnusable = ['STORE_NOT_FOUND', 'MANIFEST_DAMAGED', 'LIMIT_EXCEEDED'] as const;
-      if (isUnusable.some((code) => isEtcdOpsError(error, code))) return [];
+      if (isArchived(error) || isUnusable.some((code) => isEtcdOpsError(error, code))) return [];
       throw error;
     }
   });

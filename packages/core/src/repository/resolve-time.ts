@@ -23,6 +23,7 @@ import {
   timelinesAt,
   type ResolvedTime,
 } from './time-points.ts';
+import { requireAvailable } from './unavailable-fulls.ts';
 
 export interface ResolveTimeOptions extends PlanOptions {
   timeline?: number | undefined;
@@ -77,6 +78,7 @@ async function planWithTimes(
   if (target.kind !== 'time') {
     return await withPreciseTime(store, inventory, planRestore(inventory, target, options), options);
   }
+  requireAvailable(inventory, target);
   const { timeMs } = target;
   const resolved = await resolveTime(store, inventory, timeMs, { ...options, timeline: target.timeline });
   const { timeline, revision, observedMs } = resolved;

@@ -6,6 +6,7 @@ import {
   decodeClusterName,
   decodeClusterRecord,
   describeError,
+  isArchived,
   isEtcdOpsError,
   listFolders,
   parseObjectKey,
@@ -73,7 +74,7 @@ export async function readStoredSpec(store: ObjectStore, cluster: string): Promi
     if (isEtcdOpsError(error, 'BUS_MESSAGE_INVALID') || isEtcdOpsError(error, 'BUS_VERSION_UNKNOWN')) {
       return { cluster, problem: `this version cannot read its configuration: ${reasonOf(error)}` };
     }
-    if (isEtcdOpsError(error, 'MANIFEST_DAMAGED') || isEtcdOpsError(error, 'LIMIT_EXCEEDED')) {
+    if (isArchived(error) || isEtcdOpsError(error, 'MANIFEST_DAMAGED') || isEtcdOpsError(error, 'LIMIT_EXCEEDED')) {
       return { cluster, problem: describeError(error) };
     }
     throw error;

@@ -58,19 +58,19 @@ export const REPOSITORY_PROBLEMS = {
     }),
   }),
 
-  damaged: problemKind<{ count: number; key: string; reason: string }>({
+  damaged: problemKind<{ count: number; key: string; reason: string; isUnavailable?: true }>({
     severity: 'critical',
     page: BROKEN_PAGE,
-    describe: ({ count, key, reason }) => ({
+    describe: ({ count, key, reason, isUnavailable }) => ({
       message: {
-        en: `${formatNumberOf(count, 'object')} of the backups ${count === 1 ? 'is' : 'are'} damaged, among them ${key}: ${reason}.`,
-        zh: `备份中有 ${formatCount(count)} 个对象已损坏，其中有 ${key}（${reason}）。`,
+        en: `${formatNumberOf(count, 'object')} of the backups ${count === 1 ? 'is' : 'are'} ${isUnavailable ? 'unreadable' : 'damaged'}, among them ${key}: ${reason}.`,
+        zh: `备份中有 ${formatCount(count)} 个对象${isUnavailable ? '无法读取' : '已损坏'}，其中有 ${key}（${reason}）。`,
       },
       advice: {
         en: 'List all of them, and what can be restored without them:',
         zh: '列出全部损坏的对象，以及不用它们还能恢复什么：',
       },
-      command: ['verify'],
+      command: [isUnavailable ? 'list' : 'verify'],
     }),
   }),
 

@@ -52,8 +52,8 @@ export class Sudo {
           ? { en: `${label}: sudo needs a password`, zh: `${label}：sudo 需要密码` }
           : { en: `${label}: sudo has rejected the password`, zh: `${label}：sudo 拒绝了该密码` },
       remedy: {
-        en: 'Run the command in a terminal, where it asks for the password, or give it with --sudo-password-file.',
-        zh: '请在终端中执行该命令（它会询问密码），或用 --sudo-password-file 给出密码。',
+        en: "Run the command in a terminal, where it asks for the password, or give it with --sudo-password-file. On SUSE, sudo wants root's password.",
+        zh: '请在终端中执行该命令（它会询问密码），或用 --sudo-password-file 给出密码。SUSE 的 sudo 需要的是 root 的密码。',
       },
     });
   }

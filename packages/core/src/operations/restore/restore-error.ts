@@ -1,4 +1,5 @@
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
+import { isDiskFull } from '../../base/scratch-directory.ts';
 import { WAL_FILE_BYTES } from '../../formats/datadir/wal-format.ts';
 import type { DatabaseOutcome } from './history/keep-history.ts';
 
@@ -36,10 +37,6 @@ export async function restoreError(error: unknown, { dataDirs, signal, forecast 
       zh: `每个成员的数据库约需 ${database} MB，etcd 启动时其日志另需 ${log} MB${unpacked === undefined ? '' : `；恢复结束之前，解包的全量备份还要占用 ${unpacked} MB`}。请腾出空间，或指定其他磁盘上的目录。`,
     },
   });
-}
-
-function isDiskFull(error: unknown): boolean {
-  return error instanceof Error && 'code' in error && (error.code === 'ENOSPC' || error.code === 'EDQUOT');
 }
 
 function megabytes(bytes: number): number {

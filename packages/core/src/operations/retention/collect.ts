@@ -17,6 +17,7 @@ import { readInventory } from '../../repository/read-inventory.ts';
 import { readProofs } from '../../repository/read-proofs.ts';
 import type { RetentionRecords, StoredRecord } from '../../repository/read-retention-records.ts';
 import type { PinRecord } from '../../repository/retention-records.ts';
+import { unknownSpans } from '../../repository/unavailable-fulls.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { lossesOf, type RetentionLosses } from './losses.ts';
 import { keepLockedObjects, planRetention } from './plan-retention.ts';
@@ -67,12 +68,25 @@ export async function planCollection(options: CollectionOptions): Promise<Collec
     nowMs,
     orphanGraceMs,
     proven: provenChains,
+    locked: neededByUnavailable(inventory),
     pins: livePins(records, nowMs).map(({ record }) => record),
   });
   const plan = keepLockedObjects(planned, await readLocks(store, planned.remove, { nowMs, signal }));
   const stage = stageRemoval(plan, records, { nowMs, graceMs });
   const releasedPins = supersededPins(inventory);
   return { inventory, plan, stage, losses: lossesOf(inventory, plan.remove), releasedPins };
+}
+
+/** Returns the objects that a full may need once its manifest can be read again. */
+function neededByUnavailable(inventory: Inventory): Map<string, string> {
+  const needed = unknownSpans(inventory).flatMap(({ timeline, from, to }) => {
+    const { deltas = [], leases = [] } = inventory.timelines.find((one) => one.timeline === timeline) ?? {};
+    return [
+      ...deltas.filter(({ first, last }) => first <= to && last >= from),
+      ...leases.filter(({ revision }) => from <= revision && revision <= to),
+    ];
+  });
+  return new Map(needed.map(({ key }) => [key, 'a full that cannot be read now may need it']));
 }
 
 /**

@@ -4,6 +4,7 @@ import type { Inventory } from '../../repository/inventory.ts';
 import type { PromiseRecord } from '../../repository/promise-record.ts';
 import { lostSpans, promiseOf } from '../../repository/promised.ts';
 import { intersect, type Span } from '../../repository/spans.ts';
+import { unknownSpans } from '../../repository/unavailable-fulls.ts';
 import { clockOf } from './kept-chains.ts';
 import type { RetentionPolicy } from './policy.ts';
 import { wantedFulls } from './wanted-fulls.ts';
@@ -46,7 +47,8 @@ export function nextPromise(
       if (isInside) due.push({ timeline: timeline - 1, from: 1, to: Infinity });
     }
   }
-  return promiseOf(inventory, [...left, ...intersect(lost, due)], kept);
+  const unknown = intersect(unknownSpans(inventory), inventory.promise?.record?.spans ?? []);
+  return promiseOf(inventory, [...left, ...unknown, ...intersect(lost, due)], kept);
 }
 
 /** Returns the fulls that the rules count and the recorded ones that are lost, in the order of an inventory. */

@@ -13,9 +13,9 @@ export function listingFindings(inventory: Inventory, timeline?: number): Findin
   const hasExpired = (found: TimelineInventory): boolean =>
     found.timeline < newest && (found.deltas.length === 0 || recorded.has(found.timeline));
   return [
-    ...inventory.damaged.map(({ key, reason }): Finding => {
+    ...inventory.damaged.map(({ key, reason, isUnavailable }): Finding => {
       const remedy = 'Restores avoid it; what can still be restored is shown. Keep it until you know the cause.';
-      return { id: 'unusable', kind: 'damaged', what: key, why: reason, remedy };
+      return { id: 'unusable', kind: isUnavailable ? 'note' : 'damaged', what: key, why: reason, remedy };
     }),
     ...inventory.incomplete.map(({ key, missing }): Finding => {
       if (missing === 'data') {

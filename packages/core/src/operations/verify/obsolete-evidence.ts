@@ -89,7 +89,9 @@ export async function removeObsoleteEvidence(
   inventory: Inventory,
   options: { nowMs?: number; signal?: AbortSignal | undefined } = {},
 ): Promise<number> {
-  const { cluster, timelines } = inventory;
+  const { cluster, timelines, unavailable } = inventory;
+  // The records of a full that cannot be read now would look obsolete.
+  if (unavailable !== undefined) return 0;
   // A timeline of which only facts are left is not in the inventory.
   const numbers = Array.from({ length: Math.min(timelines.at(-1)?.timeline ?? 0, TIMELINES_MAX) }, (_, at) => at + 1);
   const folders = new Set([...numbers, ...timelines.map(({ timeline }) => timeline)]);

@@ -266,6 +266,9 @@ async function makeScratch(scratch: string, plan: RestorePlan, options: ProveCha
       en: `${scratchDir} does not have the ${needed} free bytes that the proof needs`,
       zh: `${scratchDir} 没有验证所需的 ${needed} 字节可用空间`,
     },
-    remedy: { en: 'Make room, or name another scratch directory.', zh: '请腾出空间，或指定其他临时目录。' },
+    remedy: {
+      en: 'Make room, or name another folder: TMPDIR does that for a command, and ETCD_OPS_SCRATCH_DIR for a daemon.',
+      zh: '请腾出空间，或指定其他目录：命令用 TMPDIR，守护进程用 ETCD_OPS_SCRATCH_DIR。',
+    },
   });
 }

@@ -72,6 +72,8 @@ export function scopeOf(inventory: Inventory, named: VerifyScope): Scoped {
  * full of any kind.
  */
 function allOf(inventory: Inventory, wanted: number | undefined): Scoped {
+  const unavailable = inventory.unavailable?.find(({ timeline }) => timeline === (wanted ?? timeline));
+  if (unavailable !== undefined) throw unavailable.error;
   const timelines = inventory.timelines.filter(({ timeline }) => wanted === undefined || timeline === wanted);
   const fulls = timelines.flatMap((timeline) => timeline.fulls);
   if (fulls.length === 0) throw noBackup(inventory, wanted);

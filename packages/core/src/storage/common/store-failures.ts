@@ -123,6 +123,8 @@ const CODE_OF_REASON: Readonly<Record<string, SpecificCode>> = {
   rateLimitExceeded: 'STORE_BUSY',
 };
 
+const ARCHIVED = ['InvalidObjectState', 'BlobArchived'];
+
 const TOKEN_EXPIRED = {
   en: 'The session token has run out: renew it where it comes from; a changed file is picked up without a restart.',
   zh: '会话 token 已过期：请在其来源处续期；文件变更后无需重启即可生效。',
@@ -137,6 +139,10 @@ const REMEDY_OF_REASON: Readonly<Record<string, Remedy>> = {
   InvalidObjectState: {
     en: 'Restore the object first (`aws s3api restore-object`, `ossutil restore`), which takes hours, then try again; and take away the lifecycle rule that archives backups.',
     zh: '请先解冻该对象（`aws s3api restore-object`、`ossutil restore`，需要数小时），然后重试；并删除会归档备份的生命周期规则。',
+  },
+  PublicEndpointForbidden: {
+    en: 'This account may not use the public endpoint of OSS. Inside Alibaba Cloud, give --store-endpoint oss-REGION-internal.aliyuncs.com. Elsewhere, bind your own domain to the bucket, and give it with --store-addressing cname.',
+    zh: '该账号不能使用 OSS 的外网 endpoint。在阿里云内请给出 --store-endpoint oss-REGION-internal.aliyuncs.com；在云外请为 bucket 绑定自定义域名，以它为 endpoint 并加上 --store-addressing cname。',
   },
   ExpiredToken: TOKEN_EXPIRED,
   SecurityTokenExpired: TOKEN_EXPIRED,
@@ -202,7 +208,8 @@ export function storeFailure(failure: RequestFailure): EtcdOpsError {
     return new NoCredentialsError({ message, cause, remedy: NAME_CREDENTIALS });
   }
   const remedy = REMEDY_OF_REASON[reason];
-  return new EtcdOpsError(code, { message, cause, ...(remedy === undefined ? {} : { remedy }) });
+  const facts = ARCHIVED.includes(reason) ? { archived: reason } : {};
+  return new EtcdOpsError(code, { message, cause, facts, ...(remedy === undefined ? {} : { remedy }) });
 }
 
 /**
@@ -258,7 +265,7 @@ function sentenceOf(reason: string, code: SpecificCode): string {
     case 'STORE_BUSY':
       return `the store is busy or unavailable (${reason})`;
     default:
-      return ['InvalidObjectState', 'BlobArchived'].includes(reason) ? `it is archived (${reason})` : reason;
+      return ARCHIVED.includes(reason) ? `it is archived (${reason})` : reason;
   }
 }
 
