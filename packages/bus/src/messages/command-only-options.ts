@@ -16,7 +16,8 @@ export const COMMAND_ONLY_OPTIONS: ReadonlyMap<string, string> = new Map([
   ...because(
     'a restorer reads the store of the cluster, or its "destination", as it is configured and as it is now',
     'storageProvider bucket layout storeFolder storeEndpoint storeRegion storeAccount storeAddressing storeCacert ' +
-      'storeInsecureSkipVerify storeCredentialsDir storeCredentialsFile storeProfile storeChecksums storeAsOf',
+      'storeInsecureSkipVerify storeCredentialsDir storeCredentialsFile storeProfile storeChecksums storeAsOf ' +
+      'storeSse storeSseKmsKeyId',
   ),
   ...because(
     'a request has already reached the fleet',

@@ -97,9 +97,13 @@ async function resolveStoreSpecs(options: CopyOptions): Promise<{ source: StoreS
       },
     });
   }
-  // The upload flags apply only to the target.
-  const { minChunkSize: _, maxParallelChunkUploads: __, storeSse: ___, storeSseKmsKeyId: ____, ...read } = options;
-  const to = { ...repositoryOf(options, { clusterName, bucket: toBucket }), ...uploadOptionsOf(options) };
+  // The upload flags apply only to the target. So does --store-sse, unless the target has its own.
+  const { minChunkSize, maxParallelChunkUploads, ...withSse } = options;
+  const { storeSse, storeSseKmsKeyId, ...withoutSse } = withSse;
+  const hasOwnSse = options.toStoreSse !== undefined;
+  const read = hasOwnSse ? withSse : withoutSse;
+  const uploads = { minChunkSize, maxParallelChunkUploads, ...(!hasOwnSse && { storeSse, storeSseKmsKeyId }) };
+  const to = { ...(uploads as Partial<UploadOptions>), ...repositoryOf(options, { clusterName, bucket: toBucket }) };
   const specs = { source: await chosenStoreSpec(read), target: storeSpec(to, 'to-') };
   // With --store-as-of, a versioned bucket may be copied onto itself. That brings back the objects that were deleted since that time.
   if (options.storeAsOf === undefined && storePlace(specs.source) === storePlace(specs.target)) {
@@ -109,16 +113,6 @@ async function resolveStoreSpecs(options: CopyOptions): Promise<{ source: StoreS
     });
   }
   return specs;
-}
-
-function uploadOptionsOf(options: CopyOptions): Partial<UploadOptions> {
-  const { minChunkSize, maxParallelChunkUploads, storeSse, storeSseKmsKeyId } = options;
-  return {
-    ...(minChunkSize === undefined ? {} : { minChunkSize }),
-    ...(maxParallelChunkUploads === undefined ? {} : { maxParallelChunkUploads }),
-    ...(storeSse === undefined ? {} : { storeSse }),
-    ...(storeSseKmsKeyId === undefined ? {} : { storeSseKmsKeyId }),
-  };
 }
 
 /** Returns the retention policy for --kept-only, which copies only the backups that `gc` would keep with the same flags. */

@@ -22,7 +22,7 @@ export async function inheritedSettings(recorded: ClusterSpec): Promise<Settings
 
 /** Converts a cluster's spec back into flag settings, as the inverse of `clusterFromOptions`. */
 function settingsOf(spec: ClusterSpec): Settings {
-  const { snapshots, defrag, proof, merging, deletionAlarm, retention, store } = spec;
+  const { snapshots, defrag, proof, merging, deletionAlarm, retention } = spec;
   const plain = Object.entries(FLAGS_OF_FIELDS)
     .filter(([field]) => !NOT_SHARED.test(field) && field !== 'retention.policy')
     .map(([field, flag]) => {
@@ -32,7 +32,6 @@ function settingsOf(spec: ClusterSpec): Settings {
       const key = flag.slice(2).replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase());
       return [key, field.endsWith('Ms') && typeof value === 'number' ? durationText(value) : value] as const;
     });
-  const sse = store.provider === 'Local' ? undefined : store.sse;
   const all = {
     enableCompression: snapshots.codec !== 'none',
     compressionPolicy: snapshots.codec === 'none' ? undefined : snapshots.codec,
@@ -45,8 +44,6 @@ function settingsOf(spec: ClusterSpec): Settings {
     clusterWitnesses: proof.witnesses,
     mergeDeltas: merging.enabled,
     deletionAlarm: deletionAlarm?.enabled ?? true,
-    storeSse: sse?.mode,
-    storeSseKmsKeyId: sse?.kmsKeyId,
   };
   const texts = Object.entries(all).map(([key, value]) => [key, [value ?? []].flat().map(String)] as const);
   return new Map(texts.filter(([, values]) => values.length > 0));

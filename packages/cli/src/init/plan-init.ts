@@ -13,7 +13,7 @@ import { inheritedSettings } from './inherited-settings.ts';
 import type { InitContext } from './init-context.ts';
 import { planService } from './install-service.ts';
 import { SERVICE_HTTP, type PackagedService } from './packaged-service.ts';
-import { reachStore, type ReachedStore } from './reach-store.ts';
+import { adoptSse, reachStore, type ReachedStore } from './reach-store.ts';
 import { rotateKeys } from './rotate-keys.ts';
 import { planCopies, type FileCopy } from './service-files.ts';
 import type { SettingsDraft } from './settings-draft.ts';
@@ -46,6 +46,7 @@ export async function planInit(context: InitContext, installed: PackagedService 
   const reached = await reachStore(context);
   const chosen = await chooseCluster(context, reached);
   draft.set('clusterName', chosen.name);
+  await adoptSse(context, reached, chosen.stored?.spec?.store);
   if (chosen.etcd !== undefined) leaveFormerCluster(context, chosen);
   const plan: InitPlan = { ...reached, ...chosen, draft, isRotation: given.rotateKey !== undefined };
   let secrets: HostSecrets | undefined;

@@ -61,6 +61,7 @@ export async function reachStore(context: InitContext): Promise<ReachedStore> {
     await keepSelectedProfile(context);
   }
   draft.setDefault('storeAccount', found.account);
+  draft.setDefault('storeCacert', found.caFile && resolve(found.caFile));
   if (!draft.has('storeEndpoint')) {
     draft.setDefault('storeEndpoint', found.endpoint);
     draft.setDefault('storeRegion', found.region);
@@ -91,6 +92,19 @@ export async function reachStore(context: InitContext): Promise<ReachedStore> {
       },
     });
   }
+}
+
+/** Takes over the server-side encryption of the other hosts, because the bucket's policy may refuse each write without it. */
+export async function adoptSse({ draft }: InitContext, reached: ReachedStore, recorded?: StoreSpec): Promise<void> {
+  if (recorded === undefined || recorded.provider === 'Local' || recorded.sse === undefined) return;
+  // The record of a copy describes its source.
+  const { provider, bucket } = reached.storeSpec;
+  if (draft.has('storeSse') || recorded.provider !== provider || recorded.bucket !== bucket) return;
+  draft.set('storeSse', recorded.sse.mode);
+  draft.setDefault('storeSseKmsKeyId', recorded.sse.kmsKeyId);
+  await reached.store.close?.();
+  reached.storeSpec = storeSpec(await draft.options());
+  reached.store = await openGivenStore(reached.storeSpec);
 }
 
 function keepCredentials({ draft, warnings }: InitContext, found: StoreEnvironment): void {

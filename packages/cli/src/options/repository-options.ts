@@ -103,11 +103,24 @@ export const repositoryFlags = {
     en: 'S3: upload checksums; auto: crc32 for Amazon, a widely supported kind elsewhere',
     zh: 'S3：上传时附带的校验和；auto 对 Amazon 使用 crc32，其他服务使用通用方式',
   }),
+  // Even a command that only reads backups writes a hold, and a bucket's policy may demand encryption for each write.
+  storeSse: choice(['AES256', 'KMS'], {
+    section: 'upload',
+    en: "encryption at rest, with the store's own keys or its key service",
+    zh: '服务端加密：存储自有密钥或 KMS',
+  }),
+  storeSseKmsKeyId: text({
+    section: 'upload',
+    value: 'id',
+    defaultText: { en: "the bucket's default key", zh: 'bucket 的默认密钥' },
+    en: 'key for --store-sse KMS',
+    zh: '--store-sse KMS 使用的密钥',
+  }),
 };
 
 export type RepositoryOptions = OptionsOf<typeof repositoryFlags>;
 
-/** Upload settings, for the commands that write. */
+/** Upload settings, for the commands that write backups. */
 export const uploadFlags = {
   minChunkSize: bytes({
     section: 'upload',
@@ -125,18 +138,6 @@ export const uploadFlags = {
     section: 'upload',
     en: 'total upload limit in bytes per second',
     zh: '上传总带宽上限（字节/秒）',
-  }),
-  storeSse: choice(['AES256', 'KMS'], {
-    section: 'upload',
-    en: "encryption at rest, with the store's own keys or its key service",
-    zh: '服务端加密：存储自有密钥或 KMS',
-  }),
-  storeSseKmsKeyId: text({
-    section: 'upload',
-    value: 'id',
-    defaultText: { en: "the bucket's default key", zh: 'bucket 的默认密钥' },
-    en: 'key for --store-sse KMS',
-    zh: '--store-sse KMS 使用的密钥',
   }),
 };
 

@@ -13,6 +13,7 @@ test.each<StoreSpec>([
     credentials: { directory: '/keys' },
     insecureSkipVerify: true,
   },
+  { provider: 'S3', bucket: 'backups', sse: { mode: 'KMS', kmsKeyId: 'ours' } },
   { provider: 'OSS', bucket: 'backups', endpoint: 'oss.example.com', addressing: 'cname', credentials: { file: '/k' } },
   { provider: 'ABS', bucket: 'backups', account: 'acme', endpoint: 'http://127.0.0.1:1/acme' },
   { provider: 'GCS', bucket: 'backups', endpoint: 'http://127.0.0.1:1/storage/v1/' },

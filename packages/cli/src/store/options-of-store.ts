@@ -2,7 +2,8 @@ import type { StoreSpec } from '@etcd-ops/core';
 import { providerOf } from '@etcd-ops/core/providers';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 
-type StoreOptions = Omit<RepositoryOptions, 'clusterName'>;
+/** A store's own server-side encryption is no flag here, because `copy` would apply --store-sse to its target. */
+type StoreOptions = Omit<RepositoryOptions, 'clusterName'> & { configuredSse?: object };
 
 /** Returns the flags that lead to a configured store: the opposite of `storeSpec`, without the settings for uploads. */
 export function optionsOfStore(store: StoreSpec): StoreOptions {
@@ -20,6 +21,7 @@ export function optionsOfStore(store: StoreSpec): StoreOptions {
     ...base,
     storeInsecureSkipVerify: insecureSkipVerify === true,
     ...ownFlagsOf(store),
+    ...(store.sse && { configuredSse: store.sse }),
     ...(prefix === undefined ? {} : { storeFolder: prefix }),
     ...(endpoint === undefined ? {} : { storeEndpoint: endpoint }),
     ...(region === undefined ? {} : { storeRegion: region }),

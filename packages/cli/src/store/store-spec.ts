@@ -7,9 +7,9 @@ import type { RepositoryOptions, UploadOptions } from '../options/repository-opt
 
 /**
  * `storeMistakenFor` is not a flag. The parser sets it when --bucket was read as a local folder although a remote bucket seems to be meant,
- * and it holds that bucket's location for later warnings.
+ * and it holds that bucket's location for later warnings. `configuredSse` is none either (see `optionsOfStore`).
  */
-type StoreOptions = RepositoryOptions & Partial<UploadOptions> & { storeMistakenFor?: string };
+type StoreOptions = RepositoryOptions & Partial<UploadOptions> & { storeMistakenFor?: string; configuredSse?: object };
 
 /** Flag for each field of the spec, to name it in errors. */
 const FLAG_OF_FIELD: Readonly<Record<string, keyof StoreOptions>> = {
@@ -62,7 +62,7 @@ function fieldsOf(options: StoreOptions): Record<string, unknown> {
     caFile: options.storeCacert,
     insecureSkipVerify: options.storeInsecureSkipVerify ? true : undefined,
     credentials: credentialsOf(options),
-    sse: sseOf(options),
+    sse: sseOf(options) ?? options.configuredSse,
     partBytes: options.minChunkSize,
     partsInFlightMax: options.maxParallelChunkUploads,
     bytesPerSecondMax: options.uploadBandwidth,

@@ -39,7 +39,9 @@ export async function clusterOfSnapshotService({ settings, state }: ServiceFolde
   const isLocal = options['storageProvider'] === 'Local';
   if (isLocal && !holdsRepository(String(options['bucket']), name)) return [];
   const stateDir = (options['stateDir'] as string | undefined) ?? stateDirectory(options as RepositoryOptions, state);
-  const { clusterName: _, ...store } = picked(options, repositoryFlags);
+  const { clusterName: _, storeSse: mode, storeSseKmsKeyId: kmsKeyId, ...place } = picked(options, repositoryFlags);
+  const configuredSse = kmsKeyId === undefined ? { mode } : { mode, kmsKeyId };
+  const store = mode === undefined ? place : { ...place, configuredSse };
   return [
     {
       name,
