@@ -216,7 +216,6 @@ export {
   type WarningFacts,
   type WarningId,
 } from './base/warnings.ts';
-export { sameRevisionHint } from './operations/restore/same-revision-hint.ts';
 export { writtenLeases } from './operations/restore/written-leases.ts';
 export { restore } from './operations/restore/restore.ts';
 export { findKilledRestores, type KilledRestore, removeKilledRestore } from './operations/restore/killed-restores.ts';

@@ -22,12 +22,22 @@ export function restoreCommandWords(placeFlags: readonly string[], request: Rest
 
 /** Returns the flags of that command that come from the request. */
 export function restoreFlagWords(request: RestoreCommandRequest): string[] {
+  const { fromFile, skipHashCheck, fromVersion } = request;
   const { cluster, revision, timeline, dataDirs, initialCluster, token, toFile, ...rest } = request;
   // These say which restorer does the work, and what it writes into its directory.
   const { pool: _, startWithin: __, snapshotFile: ___, leaseUnknownTtlSeconds: seconds, ...options } = rest;
   const leaseUnknownTtl = typeof seconds === 'number' ? { leaseUnknownTtl: `${seconds}s` } : {};
   return [
-    ...wordsOf({ clusterName: cluster, revision, timeline, ...options, ...leaseUnknownTtl }),
+    ...wordsOf({
+      clusterName: cluster,
+      fromFile,
+      skipHashCheck,
+      fromVersion,
+      revision,
+      timeline,
+      ...options,
+      ...leaseUnknownTtl,
+    }),
     ...(toFile === undefined ? dataDirWords({ dataDirs, initialCluster, token }) : wordsOf({ toFile })),
   ];
 }

@@ -1,5 +1,5 @@
 import type { RestoreChanges } from '@etcd-ops/bus';
-import { sameRevisionHint, Warning } from '@etcd-ops/core';
+import { Warning } from '@etcd-ops/core';
 import { memberList, type MemberPlan } from './member-directories.ts';
 import type { PlannedRestore } from './plan-restore.ts';
 
@@ -33,14 +33,17 @@ export function otherMembersWarnings(
 /**
  * Warns, when only some members are restored here, that the others need the same options. The warning lists the revision, the timeline and
  * every option that changes the data, because all members must begin with equal data.
+ * @param file The options that name a snapshot file as the source.
  */
 export function sameRevisionWarnings(
-  { plan: { revision, timeline }, wanted }: Pick<PlannedRestore, 'plan' | 'wanted'>,
+  { plan: { revision, timeline, deltas }, wanted }: Pick<PlannedRestore, 'plan' | 'wanted'>,
   { members, initialCluster }: MemberPlan,
   format: FormatOptions,
+  file?: Parameters<FormatOptions>[0],
 ): Warning[] {
+  if (members.length >= initialCluster.length) return [];
   const { to, leases, leaseUnknownTtlSeconds, bumpRevision, markCompacted, safeBump, clearAlarms } = wanted;
-  const { keepHistory, onlyPrefix, quotaBackendBytes } = wanted;
+  const { keepHistory, onlyPrefix, quotaBackendBytes, target } = wanted;
   const changes = {
     leaseUnknownTtlSeconds,
     bumpRevision,
@@ -52,10 +55,8 @@ export function sameRevisionWarnings(
     quotaBackendBytes,
     leases: leases === 'renew' ? undefined : leases,
   } satisfies Record<keyof RestoreChanges, unknown>;
-  return sameRevisionHint({
-    restored: members.length,
-    members: initialCluster.length,
-    isNamed: to.kind === 'revision' || to.kind === 'snapshot',
-    ask: format({ revision, timeline, ...changes }),
-  });
+  const ask = format({ ...(file ? { ...file, revision } : { revision, timeline }), ...changes, target });
+  if (file !== undefined) return [new Warning('sameFileForOthers', { hasLog: deltas.length > 0, ask })];
+  // Backups grow meanwhile, so only a request that names its state can be repeated as it is.
+  return to.kind === 'revision' || to.kind === 'snapshot' ? [] : [new Warning('sameRevisionForOthers', { ask })];
 }

@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { copyFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { Identities } from '@etcd-ops/core';
 import { tempDir } from '@etcd-ops/test-kit';
@@ -30,16 +30,25 @@ test.each([[[]], [['--skip-hash-check']]])(
   },
 );
 
-test('the flags named for the other members have every change to the state', async () => {
-  await using scratch = tempDir();
-  const place = ['--bucket', scratch.file('store'), '--cluster-name', 'prod'];
-  await typeCommand(importCommand, '--from-files', GOLDEN, ...place);
-  const cluster = ['--name', 'm1', '--initial-cluster', 'm1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380'];
-  const changes = '--bump-revision 1000 --mark-compacted --keep-history none --leases drop';
-  const words = [...place, ...cluster, ...changes.split(' '), '--plan', '-o', 'json'];
-  const { revision, warnings } = JSON.parse(await typeCommand(restoreCommand, ...words)) as Plan;
-  expect(warnings).toContainEqual(expect.stringContaining(`--revision ${revision} --timeline 1 ${changes},`));
-});
+test.each(['repository', 'file'])(
+  'the flags named for the other members have every change to the state of a %s',
+  async (source) => {
+    await using scratch = tempDir();
+    const [file, password] = [scratch.file('last night.db'), scratch.file('password')];
+    copyFileSync(GOLDEN, file);
+    writeFileSync(password, 'today');
+    const place =
+      source === 'file' ? ['--from-file', file] : ['--bucket', scratch.file('store'), '--cluster-name', 'prod'];
+    if (source === 'repository') await typeCommand(importCommand, '--from-files', file, ...place);
+    const cluster = ['--name', 'm1', '--initial-cluster', 'm1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380'];
+    const changes = `--bump-revision 1000 --mark-compacted --keep-history none --leases drop --target 3.5 --keep-password ${password}`;
+    const words = [...place, ...cluster, ...changes.split(' '), '--plan', '-o', 'json'];
+    const { revision, warnings } = JSON.parse(await typeCommand(restoreCommand, ...words)) as Plan;
+    const state =
+      source === 'file' ? `--from-file '${file}' --revision ${revision}` : `--revision ${revision} --timeline 1`;
+    expect(warnings).toContainEqual(expect.stringContaining(`: ${state} ${changes}`));
+  },
+);
 
 test('only a restore into the past without a bump warns of watching clients', async () => {
   await using backups = await forkedBackups();

@@ -21,6 +21,8 @@ import {
   Warning,
 } from '@etcd-ops/core';
 import { ownText, restoreFlagWords, shellLine } from '@etcd-ops/texts';
+import { asOfFlags } from '../options/as-of-option.ts';
+import { flagWords } from '../options/flag-words.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { withProgress } from '../output/progress-line.ts';
 import { emitFile, emitPlan, emitReport } from './report.ts';
@@ -102,27 +104,17 @@ async function lastKeysFor(
 
 /** If only some members are restored here, adds a warning with the flags that give the other members exactly the same data. */
 function withSameRevisionHint(planned: PlannedRestore, directories: MemberPlan, options: RestoreOptions): RestorePlan {
-  const { plan } = planned;
-  const { members, initialCluster } = directories;
-  const { revision, warnings } = plan;
-  if (options.fromFile !== undefined) {
-    if (members.length === initialCluster.length) return plan;
-    return {
-      ...plan,
-      warnings: [
-        ...warnings,
-        new Warning('sameFileForOthers', {
-          hasLog: plan.deltas.length > 0,
-          ask: `--from-file ${options.fromFile}${options.skipHashCheck ? ' --skip-hash-check' : ''}${options.fromVersion === undefined ? '' : ` --from-version ${options.fromVersion}`} --revision ${revision}`,
-        }),
-      ],
-    };
-  }
-  // The keys of a mirror are part of the data that all members must share.
-  const hints = sameRevisionWarnings(planned, directories, (state) =>
-    asFlags({ ...state, forMirror: options.forMirror, keepPassword: options.keepPassword }),
+  const { fromFile, skipHashCheck, fromVersion, forMirror, keepPassword } = options;
+  const file = fromFile === undefined ? undefined : { fromFile, skipHashCheck, fromVersion };
+  // The keys of a mirror and the passwords are part of the data that all members must share.
+  const hints = sameRevisionWarnings(
+    planned,
+    directories,
+    (state) =>
+      shellLine([...restoreFlagWords({ ...state, forMirror, keepPassword }), ...flagWords(options, asOfFlags)]),
+    file,
   );
-  return { ...plan, warnings: [...warnings, ...hints] };
+  return { ...planned.plan, warnings: [...planned.plan.warnings, ...hints] };
 }
 
 /** Adds to a preview, as a warning, why the restore itself would be refused. A preview must also work while the old data is in use. */
