@@ -15,6 +15,7 @@ test('an outage names the recovery that keeps etcd stopped, but not one that was
     serial: 1,
     action: 'cluster',
     wish: ['--time', '10m'],
+    storeAsOf: '2026-11-20T06:00:00Z',
     step: 'start-etcd',
     token: 'recovered-1',
     keptAs: 'recovered-1',
@@ -35,7 +36,7 @@ test('an outage names the recovery that keeps etcd stopped, but not one that was
       .join();
 
   expect(await alertAt(DAY_MS)).toMatch(
-    /keeps etcd stopped.*recover undo.*recover cluster --time 10m --ssh admin@cp1 --resume$/,
+    /keeps etcd stopped.*recover undo --ssh.*recover cluster --time 10m --store-as-of 2026-11-20T06:00:00Z --ssh admin@cp1 --resume$/,
   );
   expect(await alertAt(DAY_MS, 'other')).toMatch(/recover quorum$/);
   rmSync(root.file('drop-in'));

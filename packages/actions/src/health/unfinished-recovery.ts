@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { processEnvironment } from '@etcd-ops/service-kit';
-import { isRecent, parseRecord, RECORD_FILE, typedAction, type HostRecord } from '../hosts/host-record.ts';
+import { isRecent, parseRecord, RECORD_FILE, stateFlags, typedAction, type HostRecord } from '../hosts/host-record.ts';
 import { OUTAGE_IDS } from './problems/problem-rules.ts';
 import type { HealthProblem } from './problems/problem.ts';
 import type { RecoveryFacts } from './problems/recovery-problems.ts';
@@ -11,9 +11,9 @@ import type { RecoveryFacts } from './problems/recovery-problems.ts';
  * inferred from the recorded step.
  */
 export function recoveryFactsOf(record: HostRecord): RecoveryFacts {
-  const { step, wish: targetFlags, ssh = [] } = record;
+  const { step, ssh = [] } = record;
   const hostFlags = ssh.length === 0 ? [] : ['--ssh', ssh.join(',')];
-  return { action: typedAction(record), targetFlags, hostFlags, step, stopped: stoppedAt(record) };
+  return { action: typedAction(record), targetFlags: stateFlags(record), hostFlags, step, stopped: stoppedAt(record) };
 }
 
 function stoppedAt({ action, step }: HostRecord): RecoveryFacts['stopped'] {

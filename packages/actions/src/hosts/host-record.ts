@@ -51,6 +51,8 @@ const recordSchema = z.object({
   stopFiles: z.object({ etcd: z.string(), kubernetes: z.array(z.string()) }).optional(),
   /** Set for an undo that raises the revision. It has the action `cluster`, and restores the data that this earlier recovery kept. */
   undoes: z.object({ keptAs: token, previousId: clusterId.optional() }).optional(),
+  /** The time of --store-as-of. It is no part of `wish`, which version 0.6 compares with its own flags. */
+  storeAsOf: z.iso.datetime().optional(),
 });
 
 /** The last recovery that a host took part in. */
@@ -112,4 +114,10 @@ export function hasServed({ step }: HostRecord): boolean {
 /** Returns whether the record was updated within an hour. An interrupted rollback is resumed within the same limit. */
 export function isRecent({ updatedAt = '' }: HostRecord, nowMs: number): boolean {
   return Math.abs(nowMs - Date.parse(updatedAt)) < 3_600_000;
+}
+
+/** Returns the flags with which a later call finds the same state to restore. An undo reads no backups. */
+export function stateFlags(record: HostRecord): string[] {
+  const { wish, storeAsOf } = record;
+  return storeAsOf === undefined || typedAction(record) === 'undo' ? wish : [...wish, '--store-as-of', storeAsOf];
 }

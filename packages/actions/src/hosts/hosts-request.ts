@@ -37,8 +37,8 @@ export interface RebuildRequest extends HostsRequest, ResumeChoice {
 
 export interface HostsContext extends BackupsContext, Pick<MemberContext, 'onProgress'> {
   connect: Connect;
-  /** The bucket is read as it was in the past (`--store-as-of`), so the recovery cannot wait for a new backup. */
-  isStoreAsOf?: boolean | undefined;
+  /** The bucket is read as it was at this time (`--store-as-of`), so the recovery cannot wait for a new backup. */
+  storeAsOfMs?: number | undefined;
   /** ssh may prompt on the terminal, so the hosts are connected one at a time. */
   isInteractive?: boolean | undefined;
   /** Asks the user whether hosts that do not answer are off. Without it, only `stopped` leaves a host out. */

@@ -199,7 +199,8 @@ async function planRecovery(
     state: action === 'cluster' ? { timeline: restore!.plan.timeline, revision: restore!.plan.revision } : undefined,
     liveRevision: observed.liveRevision,
     cluster: known.inventory?.cluster,
-    hadDaemon: (hasDaemon || open?.hadDaemon === true) && context.isStoreAsOf !== true,
+    hadDaemon: (hasDaemon || open?.hadDaemon === true) && context.storeAsOfMs === undefined,
+    storeAsOf: context.storeAsOfMs === undefined ? undefined : new Date(context.storeAsOfMs).toISOString(),
   };
   const notes = restore?.plan.full.manifest.authEnabled === true ? await requireUser(observed, context) : [];
   return {

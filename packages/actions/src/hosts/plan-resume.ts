@@ -2,7 +2,7 @@ import { formatTime } from '@etcd-ops/texts';
 import { runCommand } from '../health/advice.ts';
 import { AdvisedError } from '../health/way-out.ts';
 import type { UnfinishedState } from '../recover/resume-rules.ts';
-import { hasServed, isRecent, newClusterId, typedAction, type HostRecord } from './host-record.ts';
+import { hasServed, isRecent, newClusterId, stateFlags, typedAction, type HostRecord } from './host-record.ts';
 import { apiServersOf } from './host-services.ts';
 import { hasSwapped, stepsLeft } from './host-steps.ts';
 import { isSameMember, type MemberHost } from './member-host.ts';
@@ -19,7 +19,7 @@ export function judgeUnfinished(observed: ObservedState, nowMs: number): Unfinis
   const { record } = site;
   if (record === undefined || record.step === 'done') return { kind: 'none' };
   const action = typedAction(record);
-  const command = ['recover', action, ...record.wish, '--ssh', request.ssh.join(',')];
+  const command = ['recover', action, ...stateFlags(record), '--ssh', request.ssh.join(',')];
   if (request.stopped?.length) command.push('--stopped', request.stopped.join(','));
   const time = record.updatedAt === undefined ? '' : ` (${formatTime(record.updatedAt)})`;
   const en = `recover ${action} was interrupted in its step ${record.step}${time}`;

@@ -135,7 +135,7 @@ async function withHosts(options: HostsOptions, work: (context: HostsContext) =>
     work({
       ...sshConnector(options),
       ...(canAsk && { confirmStopped }),
-      isStoreAsOf: options.storeAsOf !== undefined,
+      storeAsOfMs: options.storeAsOf,
       credentials,
       obtainRecoveryKey: (opens) => obtainRecoveryKey(options, opens),
       signal,
