@@ -39,6 +39,7 @@ test.each([
   ['-ea:1 \u2013bucket /b', '--endpoints a:1 --bucket /b'],
   ['--user root:pw', '--etcd-username root'],
   ['--user root --password pw', '--etcd-username root'],
+  ['--nats u:pw@m:4222,tls://token@n', '--nats m:4222,tls://n'],
   ['--nats nats://u:pw@n:4222', '--nats nats://n:4222'],
   ['--insecure-skip-tls-verify false', '--insecure-skip-tls-verify=false'],
   ['--insecure-transport Off', '--insecure-transport=Off'],

@@ -4,16 +4,14 @@ import { currentCall } from '../options/current-call.ts';
 import { destinationFlags } from '../options/destination-option.ts';
 import { etcdFlags } from '../options/etcd-options.ts';
 import { flagsOf } from '../options/flag-index.ts';
-import { flagWords } from '../options/flag-words.ts';
-import { directory, type Flag } from '../options/flag.ts';
+import { ANY_VALUE, flagWords, withoutLogin } from '../options/flag-words.ts';
+import type { Flag } from '../options/flag.ts';
 import { historyFlags } from '../options/history-options.ts';
 import { findingFlags, natsFlags, natsOpsFlags } from '../options/nats-options.ts';
 import { identityFlags } from '../options/packing-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
 import { sshFlags } from '../options/ssh-options.ts';
 
-/** A placeholder for any flag that takes a value. Only the names of the flags matter in this file. */
-const VALUE = directory({ en: '', zh: '' });
 const clientFlags = Object.fromEntries(
   Object.entries(etcdFlags).filter(([name]) => !/^(?:maintenance|etcdSnapshot|etcdDefrag)/.test(name)),
 );
@@ -26,8 +24,8 @@ const STORE_VIEW = { ...asOfFlags, ...destinationFlags };
 const UNDO = {
   ...READ_BACKUPS,
   ...STORE_VIEW,
-  encryptionConfig: VALUE,
-  registryPrefix: VALUE,
+  encryptionConfig: ANY_VALUE,
+  registryPrefix: ANY_VALUE,
   ...natsOpsFlags,
   ...clientFlags,
 };
@@ -55,11 +53,11 @@ export const TAKEN: Readonly<Record<string, Record<string, Flag>>> = {
 /** Commands in a daemon's alerts keep only these flags, because they are also pasted on hosts without its files and its endpoint. */
 const PORTABLE_FLAGS = /^(?:bucket|cluster-name|storage-provider|store-(?:folder|endpoint|region|account|addressing))$/;
 const START = {
-  startFiles: VALUE,
-  startDataDir: VALUE,
-  etcdImage: VALUE,
-  owner: VALUE,
-  memberConfig: VALUE,
+  startFiles: ANY_VALUE,
+  startDataDir: ANY_VALUE,
+  etcdImage: ANY_VALUE,
+  owner: ANY_VALUE,
+  memberConfig: ANY_VALUE,
 };
 /** Further flags that `recover` keeps when it suggests running the same action again. */
 const REPEATED: Readonly<Record<string, Record<string, Flag>>> = {
@@ -68,15 +66,15 @@ const REPEATED: Readonly<Record<string, Record<string, Flag>>> = {
     ...START,
     ...historyFlags,
     ...asOfFlags,
-    clientUrls: VALUE,
-    dataDir: VALUE,
-    fromDataDir: VALUE,
-    tempDir: VALUE,
-    pools: VALUE,
-    timeline: VALUE,
+    clientUrls: ANY_VALUE,
+    dataDir: ANY_VALUE,
+    fromDataDir: ANY_VALUE,
+    tempDir: ANY_VALUE,
+    pools: ANY_VALUE,
+    timeline: ANY_VALUE,
   },
-  cluster: { ...historyFlags, ...asOfFlags, tempDir: VALUE },
-  undo: { tempDir: VALUE },
+  cluster: { ...historyFlags, ...asOfFlags, tempDir: ANY_VALUE },
+  undo: { tempDir: ANY_VALUE },
 };
 
 /**
@@ -100,7 +98,7 @@ export function reachFlags(advised: readonly string[] = [], call = currentCall()
     }
     // A time such as `2h` would mean another moment when the command is pasted.
     if (flag.readTime !== undefined && !text.endsWith('Z')) return flagWords(call.options, { [option]: flag });
-    return [`--${name}`, flag.secret === undefined ? text.replaceAll(/(?<=\/\/)[^/,]*@/g, '') : text.split(':')[0]!];
+    return [`--${name}`, withoutLogin(option, flag, text)];
   });
 }
 

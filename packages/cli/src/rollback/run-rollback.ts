@@ -21,12 +21,12 @@ import { checkKubeconfigFlags, openApiServer } from '../moments/open-api-server.
 import { openSource } from '../moments/open-source.ts';
 import { momentFields } from '../moments/remote-reads.ts';
 import { settleWords } from '../moments/selection-words.ts';
+import { undoFlags } from '../options/connection-flags.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { writeStderr } from '../output/say.ts';
 import { confirm } from '../output/confirm.ts';
 import { askOtherCluster, canAsk, requireWriter } from '../undelete/permissions.ts';
 import { openRestorers, planAndApply, sayProgress } from '../undelete/plan-and-apply.ts';
-import { reachFlagsOf } from '../undelete/reach-flags.ts';
 import { withChosenRegistry, type CheckRegistry, type WithoutRegistry } from '../undelete/registry-choice.ts';
 import { renderRollbackOutcome, renderRollbackPlan } from './report-rollback.ts';
 import { rollbackRequestOf, type RollbackCommandOptions } from './rollback-options.ts';
@@ -145,7 +145,7 @@ async function applyWithUndoCommand(
   context: RollbackContext,
   { options, request }: RollbackRun,
 ): Promise<RollbackResult> {
-  const flags = reachFlagsOf(options);
+  const flags = undoFlags(options);
   let command: string | undefined;
   const onProgress = (progress: UndeleteProgress): void => {
     if (progress.phase !== 'pinned') return sayProgress(progress);

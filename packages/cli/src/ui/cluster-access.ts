@@ -2,12 +2,12 @@ import type { MomentCacheOptions } from '@etcd-ops/core';
 import type { ClusterAccess } from '@etcd-ops/daemon/console';
 import { writerAccess } from '../daemon/writer-access.ts';
 import { momentCacheOf } from '../moments/cache-env.ts';
+import { connectionFlags } from '../options/connection-flags.ts';
 import type { ConsoleOptions } from '../options/console-options.ts';
 import { optionsOfEtcd } from '../options/etcd-spec.ts';
 import { cacheFlags } from '../options/keys-options.ts';
 import { identitiesOf } from '../options/packing-options.ts';
 import { optionsOfStore } from '../store/options-of-store.ts';
-import { etcdFlagsOf, repairEtcdFlagsOf, repositoryFlagsOf, storeFlagsOf } from './source-flags.ts';
 
 type WriteOptions = Pick<ConsoleOptions, 'allowWrites' | 'writeClusters' | 'writeUsername' | 'writePasswordFile'>;
 
@@ -28,9 +28,14 @@ export function clusterAccess(
     commandFlags: (spec) => {
       const [store, etcd] = [optionsOfStore(spec.store), optionsOfEtcd(spec)];
       return {
-        store: storeFlagsOf({ ...store, identityFile: identityFiles }),
-        etcd: etcdFlagsOf({ ...etcd, ...(mayWrite(spec.name) ? writer : {}) }),
-        repair: ['--cluster-name', spec.name, ...repositoryFlagsOf(store), ...repairEtcdFlagsOf(etcd)],
+        store: connectionFlags('backups', { ...store, identityFile: identityFiles }),
+        etcd: connectionFlags('writer', { ...etcd, ...(mayWrite(spec.name) ? writer : {}) }),
+        repair: [
+          '--cluster-name',
+          spec.name,
+          ...connectionFlags('repository', store),
+          ...connectionFlags('reader', etcd),
+        ],
       };
     },
     identities: async () => await identitiesOf({ identityFile: [...(identityFiles ?? [])] }),

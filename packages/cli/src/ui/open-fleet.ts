@@ -11,6 +11,7 @@ import { isEtcdOpsError } from '@etcd-ops/core';
 import { FleetLines, RemoteReads, type FleetConnection } from '@etcd-ops/gateway';
 import { processEnvironment } from '@etcd-ops/service-kit';
 import { momentCacheOf } from '../moments/cache-env.ts';
+import { connectionFlags } from '../options/connection-flags.ts';
 import type { CacheOptions } from '../options/keys-options.ts';
 import type { IdentityOptions } from '../options/packing-options.ts';
 import type { RemoteReadOptions } from '../options/nats-options.ts';
@@ -25,8 +26,8 @@ import {
   stateDirectory,
 } from '@etcd-ops/daemon';
 import { DaemonClusters, refuseUnknownClusters } from '@etcd-ops/daemon/console';
+import { natsReachOf } from './nats-reach.ts';
 import { mayWrite, type LiveOptions } from './open-live.ts';
-import { fleetFlagsOf, natsReachOf } from './source-flags.ts';
 import { clusterAccess } from './cluster-access.ts';
 
 export interface FleetOptions extends RemoteReadOptions, RepositoryOptions, IdentityOptions, LiveOptions, CacheOptions {
@@ -76,7 +77,7 @@ export async function openFleet(options: FleetOptions, opened: AsyncDisposableSt
     clusters.map(({ cluster }) => cluster),
   );
   const place = named === undefined ? stateDir! : [named.url].flat().map(withoutCredentials).join(', ');
-  const flags = named === undefined ? daemonFlags(options, stateDir!) : fleetFlagsOf(options);
+  const flags = named === undefined ? daemonFlags(options, stateDir!) : connectionFlags('fleet', options);
   const nearby = stateDir === undefined ? undefined : opened.use(clustersOfDaemon(options, { bus, stateDir }));
   const reads = new RemoteReads({ bus, lines, place, flags, nearby });
   const nats = named === undefined ? undefined : natsReachOf(options);

@@ -5,9 +5,9 @@ import { accessFromFlags } from '../daemon/etcd-access.ts';
 import { writerAccess } from '../daemon/writer-access.ts';
 import { backupsOfFlags } from '../moments/flag-backups.ts';
 import type { SourceOptions } from '../moments/open-source.ts';
+import { connectionFlags } from '../options/connection-flags.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import type { WriterOptions } from '../options/writer-options.ts';
-import { repairEtcdFlagsOf, storeFlagsOf } from './source-flags.ts';
 
 export interface LiveOptions extends Partial<EtcdOptions>, WriterOptions {
   allowWrites: boolean;
@@ -38,7 +38,7 @@ export async function openLive(
   const read = opened.use(await accessFromFlags(options)).value;
   const write = mayWrite(options) ? opened.use(await writerAccess(options)).value : undefined;
   const failure = await probeAccess(read, signal);
-  const repairFlags = [...place, ...repairEtcdFlagsOf(options)];
+  const repairFlags = [...place, ...connectionFlags('reader', options)];
   return {
     cluster: await LiveCluster.open({ read, write, repairFlags }, flags, ownBackups(options, signal)),
     endpoints: read.endpoints,
@@ -53,7 +53,7 @@ function ownBackups(options: LiveOptions, signal: AbortSignal): OwnBackups | und
   const sourceOf = (clusterName: string) => ({ ...options, ...(isFile ? {} : { clusterName }), progress: 'none' });
   return {
     open: (cluster, opened) => backupsOfFlags(sourceOf(cluster) as unknown as SourceOptions, opened, signal),
-    flags: (cluster) => storeFlagsOf(sourceOf(cluster)),
+    flags: (cluster) => connectionFlags('backups', sourceOf(cluster)),
   };
 }
 

@@ -1,10 +1,10 @@
 import { callApi, isDefiniteRefusal, settingsAnswerSchema, viewAnswerSchema, type Bus } from '@etcd-ops/bus';
 import { isEtcdOpsError } from '@etcd-ops/core';
+import { connectionFlags } from '../options/connection-flags.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
 import { say } from '../output/say.ts';
 import type { OpenedFleet } from './open-fleet.ts';
 import { mayWrite, openLive, type LiveOptions, type OpenedLive } from './open-live.ts';
-import { etcdFlagsOf, repositoryFlagsOf } from './source-flags.ts';
 
 /**
  * Sets up how the console of a fleet or daemon reaches live etcd clusters: directly, through the restorers, or not at all.
@@ -35,10 +35,14 @@ export async function reachFleet(
   const place = [
     '--cluster-name',
     name,
-    ...(isDaemon ? repositoryFlagsOf({ ...options, clusterName: undefined }) : fleet.flags),
+    ...(isDaemon ? connectionFlags('repository', { ...options, clusterName: undefined }) : fleet.flags),
   ];
   // `undelete --nats` has the restorers write, and takes no address of etcd.
-  const live = await openLive(reached, { ...context, flags: isDaemon ? etcdFlagsOf(reached) : [], place });
+  const live = await openLive(reached, {
+    ...context,
+    flags: isDaemon ? connectionFlags('writer', reached) : [],
+    place,
+  });
   return { name, live: live! };
 }
 

@@ -17,6 +17,7 @@ import { readLayout } from '../layouts/read-layout.ts';
 import { momentCacheOf } from '../moments/cache-env.ts';
 import { namesFile, openDatabaseFile } from '../moments/database-file.ts';
 import { openRepository, type RepositorySourceOptions } from '../moments/open-repository.ts';
+import { connectionFlags } from '../options/connection-flags.ts';
 import type { CacheOptions, FileSourceOptions } from '../options/keys-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
@@ -25,7 +26,6 @@ import { openFleet, type FleetOptions } from './open-fleet.ts';
 import { openKubeTarget, type KubeTargetFlags } from './open-kube-target.ts';
 import { openLive, type OpenedLive } from './open-live.ts';
 import { reachFleet } from './reach-fleet.ts';
-import { etcdFlagsOf, repositoryFlagsOf, storeFlagsOf } from './source-flags.ts';
 
 export interface UiOptions
   extends RepositorySourceOptions, FileSourceOptions, CacheOptions, KubeTargetFlags, Omit<FleetOptions, 'layout'> {
@@ -78,7 +78,11 @@ async function openLocal(
   context: Pick<Context, 'signal' | 'opened'>,
 ): Promise<{ reads: LocalReads; place: string; name: string; live: OpenedLive | undefined }> {
   const cache = momentCacheOf(options);
-  const live = await openLive(options, { ...context, flags: etcdFlagsOf(options), place: repositoryFlagsOf(options) });
+  const live = await openLive(options, {
+    ...context,
+    flags: connectionFlags('writer', options),
+    place: connectionFlags('repository', options),
+  });
   const source = await openClusterSource(options, { ...context, cache, live });
   const { name, place } = source.facts;
   return { reads: new LocalReads([source], cache), place: `${name}, ${place}`, name, live };
@@ -135,7 +139,7 @@ async function openRepositorySource(options: UiOptions, { signal, opened }: Cont
     ...(isTranslated && { readInventory: () => Promise.resolve(inventory) }),
     identities,
     isTranslated,
-    flags: storeFlagsOf({ ...options }),
+    flags: connectionFlags('backups', options),
   });
 }
 
@@ -147,5 +151,12 @@ async function openFileSource(options: UiOptions, { cache, signal, opened }: Con
   line.clear();
   const { revision, compactRevision } = newest.facts;
   const shown = options.fromFile ?? options.dataDir ?? path;
-  return new FileSource({ path, isTemporary, shown, flags: storeFlagsOf({ ...options }), revision, compactRevision });
+  return new FileSource({
+    path,
+    isTemporary,
+    shown,
+    flags: connectionFlags('backups', options),
+    revision,
+    compactRevision,
+  });
 }

@@ -9,10 +9,11 @@ import {
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { terminalLanguage } from '@etcd-ops/texts';
 import { connectRestorers, sayWarnings, type RemoteOptions } from '../moments/remote-reads.ts';
+import { undoFlags } from '../options/connection-flags.ts';
+import { ANY_VALUE, flagWords } from '../options/flag-words.ts';
 import type { EncryptionAtRestOptions } from '../options/kubernetes-options.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { writeStderr } from '../output/say.ts';
-import { undeleteFlagsOf } from './reach-flags.ts';
 import type { CheckRegistry } from './registry-choice.ts';
 import { holderLines } from './report-namespaces.ts';
 import { reportOf, type ReportStyle } from './report-undelete.ts';
@@ -61,7 +62,7 @@ export async function planAndApply<Request, Result extends Omit<UndeleteResult, 
     language: terminalLanguage(),
     showAll: options.showAll,
     nowMs: Date.now(),
-    flags: undeleteFlagsOf(options),
+    flags: [...undoFlags(options), ...flagWords(options, { destination: ANY_VALUE, kubeTarget: ANY_VALUE })],
   };
   if (options.output === 'table') emitText(steps.renderPlan(result, style));
   if (!options.plan && (steps.hasWork(result) || hasVolumeWork(result) || result.terminating !== undefined)) {

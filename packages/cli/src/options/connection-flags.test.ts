@@ -1,10 +1,11 @@
 import { expect, test } from 'vitest';
-import { fleetFlagsOf, natsReachOf, repairEtcdFlagsOf } from './source-flags.ts';
+import { natsReachOf } from '../ui/nats-reach.ts';
+import { connectionFlags } from './connection-flags.ts';
 
 test('commands for the same fleet have no password of the addresses of NATS', () => {
   const nats = ['nats://ada:p@ss@10.0.0.5:4222', 'ada:secret@b:4222', 'tls://token@[::1]:4222', 'nats://c:4222'];
   const options = { nats, natsUser: 'reader-ops' };
-  expect(fleetFlagsOf(options)).toEqual([
+  expect(connectionFlags('fleet', options)).toEqual([
     ...['--nats', 'nats://10.0.0.5:4222', '--nats', 'b:4222', '--nats', 'tls://[::1]:4222', '--nats', 'nats://c:4222'],
     ...['--nats-user', 'reader-ops'],
   ]);
@@ -18,5 +19,5 @@ test('another program reaches the fleet as the user of the account OPS, if there
 
 test('a repair gets no user for writing', () => {
   const options = { endpoints: ['https://a:2379'], writeUsername: 'root', cacert: '/ca.pem' };
-  expect(repairEtcdFlagsOf(options)).toEqual(['--endpoints', 'https://a:2379', '--cacert', '/ca.pem']);
+  expect(connectionFlags('reader', options)).toEqual(['--endpoints', 'https://a:2379', '--cacert', '/ca.pem']);
 });

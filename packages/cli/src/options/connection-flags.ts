@@ -1,0 +1,75 @@
+import { resolve } from 'node:path';
+import { asOfFlags } from './as-of-option.ts';
+import type { Flags } from './define-command.ts';
+import { destinationFlags } from './destination-option.ts';
+import { etcdFlags } from './etcd-options.ts';
+import { flagWords, ANY_VALUE } from './flag-words.ts';
+import { fileSourceFlags } from './keys-options.ts';
+import { layoutFlags } from './layout-options.ts';
+import { liveWriteFlags } from './live-write-options.ts';
+import { natsFlags, natsOpsFlags } from './nats-options.ts';
+import { identityFlags } from './packing-options.ts';
+import { repositoryFlags } from './repository-options.ts';
+import { writerFlags } from './writer-options.ts';
+
+const { endpoints, cacert, cert, key, insecureSkipTlsVerify, etcdUsername, etcdPasswordFile } = etcdFlags;
+const ETCD = { endpoints, cacert, cert, key, insecureSkipTlsVerify };
+// The arguments of --identity-command may contain a token, so only the file is repeated.
+const { identityFile } = identityFlags;
+const GROUPS = {
+  backups: { ...fileSourceFlags, ...repositoryFlags, ...asOfFlags, ...destinationFlags, ...layoutFlags, identityFile },
+  repository: repositoryFlags,
+  reader: { ...ETCD, etcdUsername, etcdPasswordFile },
+  writer: { ...ETCD, etcdUsername, etcdPasswordFile, ...writerFlags },
+  fleet: { ...natsFlags, ...natsOpsFlags },
+};
+
+type Options = Record<string, unknown>;
+
+/**
+ * Returns the flags that lead to the same place from any directory and any shell. Unlike `reachFlags`, they include what came from
+ * variables, files or the spec of a cluster.
+ */
+export function connectionFlags(group: keyof typeof GROUPS, options: object): string[] {
+  const given = withAbsolutePaths(options, GROUPS[group]);
+  const { storageProvider = 'Local', bucket, fromFile, dataDir, etcdUsername: user } = options as Options;
+  // With the default bucket, a repair finds the repository of the daemon.
+  const isFound = group === 'repository' && bucket === repositoryFlags.bucket.defaultValue;
+  if (isFound || storageProvider !== 'Local' || (fromFile ?? dataDir) !== undefined) given['bucket'] = bucket;
+  // Commands write only as a user that is named for it.
+  if (given['writeUsername'] === undefined && typeof user === 'string') {
+    given['writeUsername'] = given['etcdPasswordFile'] === undefined ? user.split(':')[0] : user;
+    given['writePasswordFile'] = given['etcdPasswordFile'];
+  }
+  return flagWords(given, GROUPS[group]);
+}
+
+/** Returns the flags with which an undelete or rollback reaches the same backups and cluster. Its request names the destination. */
+export function undoFlags(options: object): string[] {
+  const { destination: _, ...given } = options as Options;
+  if (given['nats'] !== undefined) {
+    return ['--cluster-name', String(given['clusterName']), ...connectionFlags('fleet', given)];
+  }
+  const { encryptionConfig, writeUsername, writePasswordFile } = liveWriteFlags;
+  // With --user, the password file is a temporary one.
+  const writer = given['etcdUsername'] === given['writeUsername'] ? {} : { writeUsername, writePasswordFile };
+  return flagWords(given, {
+    ...GROUPS.backups,
+    ...ETCD,
+    encryptionConfig,
+    ...writer,
+    kubeconfig: ANY_VALUE,
+    context: ANY_VALUE,
+  });
+}
+
+export function withAbsolutePaths(options: object, flags: Flags = GROUPS.fleet): Options {
+  const absolute = (path: unknown): unknown =>
+    Array.isArray(path) ? path.map(absolute) : typeof path === 'string' && path !== '-' ? resolve(path) : path;
+  return Object.fromEntries(
+    Object.entries(options).map(([name, value]) => [
+      name,
+      flags[name]?.completes === undefined ? value : absolute(value),
+    ]),
+  );
+}
