@@ -37,6 +37,29 @@ const ADD_KEY: Readonly<Record<Language, string>> = {
 };
 const PAGE_FOLDERS: Readonly<Record<Language, string>> = { en: 'docs/operations', zh: 'docs/zh/operations' };
 
+/** The advised commands that send requests to a fleet. The others refuse the login of its account OPS. */
+const SENDS_REQUESTS = new Set([
+  'check',
+  'deleted',
+  'fleet',
+  'members',
+  'recover',
+  'rollback',
+  'status',
+  'undelete',
+  'usage',
+]);
+
+/** Gives each advised command those flags of a daemon or fleet that it takes. */
+export function fleetReach(flags: readonly string[]): (command: readonly string[]) => string[] {
+  const isOfOps = (index: number): boolean =>
+    [flags[index - 1], flags[index]].some((word) => word?.startsWith('--nats-ops-'));
+  return ([name = '']) =>
+    name === 'init' || name === 'service'
+      ? []
+      : flags.filter((_, index) => SENDS_REQUESTS.has(name) || !isOfOps(index));
+}
+
 /** Puts a problem into words. Every command, page, condition and notification shows these words. */
 export function describeProblem({ id, since, facts }: HealthProblem, options: DescribeOptions): DescribedProblem {
   const { language, cluster } = options;

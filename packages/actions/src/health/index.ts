@@ -37,6 +37,7 @@ export { describeEtcd } from './describe-etcd.ts';
 export {
   describedProblemSchema,
   describeProblem,
+  fleetReach,
   invariantsSchema,
   problemInOneLine,
   type DescribedProblem,

@@ -14,6 +14,7 @@ import {
   newestProof,
   restorableMs,
   summarizeAlarms,
+  fleetReach,
 } from '@etcd-ops/actions/health';
 import type { ClusterReport } from '@etcd-ops/bus';
 import { EtcdOpsError, ERROR_CODES, type ErrorCode } from '@etcd-ops/core';
@@ -85,7 +86,7 @@ export function describeServices(
 ): Pick<Fleet, 'problems'> {
   const problems = services === undefined ? [] : judgeServices(services);
   if (problems.length === 0) return {};
-  return { problems: problems.map((problem) => describeProblem(problem, { language, flags: () => flags })) };
+  return { problems: problems.map((problem) => describeProblem(problem, { language, flags: fleetReach(flags) })) };
 }
 
 /** Finds the alarm behind a deletion problem, whose facts are that alarm. Restorers up to 0.3 send only the newest one. */
@@ -131,7 +132,7 @@ export function describeReport(
     ...describeProblem(problem, {
       language,
       cluster: name,
-      flags: () => flags,
+      flags: fleetReach(flags),
       lacksKey: report.repository?.lacksKey === true,
     }),
     group: groupOf(problem, report),

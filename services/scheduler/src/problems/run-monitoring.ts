@@ -1,3 +1,4 @@
+import { fleetReach } from '@etcd-ops/actions/health';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import type { Notifications } from '../notify/notification-settings.ts';
 import { runNotifier } from '../notify/notifier.ts';
@@ -34,7 +35,7 @@ export async function runMonitoring(
       observe: (confirm) => observeServices(bus, { nowMs: clock.now(), confirm }),
       term: () => lease.term,
       notificationLog: new NotificationLog({ shared: natsLog(bus) }),
-      reach: reach ?? { flags: ([command]) => (command === 'service' ? [] : ['--nats', bus.address]) },
+      reach: reach ?? { flags: fleetReach(['--nats', bus.address]) },
       logger,
       clock,
     });
