@@ -354,9 +354,10 @@ test('nothing stops without the key of the backups, and a daemon that runs has t
     'IDENTITY_MISSING',
   );
   const backups = await sampleBackups(scratch.file('in use'), 'in use');
-  for (const isStoreAsOf of [false, true]) {
-    await using planned = (await plan(call, { openBackups: async () => backups, isStoreAsOf })) as RebuildPlan;
-    expect(planned.steps.at(-1)).toBe(isStoreAsOf ? 'compare' : 'await-backups');
+  for (const storeAsOfMs of [undefined, 1_000]) {
+    await using planned = (await plan(call, { openBackups: async () => backups, storeAsOfMs })) as RebuildPlan;
+    expect(planned.steps.at(-1)).toBe(storeAsOfMs ? 'compare' : 'await-backups');
+    expect(planned.record.storeAsOf).toBe(storeAsOfMs && '1970-01-01T00:00:01.000Z');
   }
 });
 
