@@ -38,6 +38,7 @@ import { describeOther, findForeign, LAYOUT_NAMES, otherLayoutLine } from '../la
 import { readLayout } from '../layouts/read-layout.ts';
 import type { LayoutOptions } from '../options/layout-options.ts';
 import { emitJson, emitText } from '../output/emit.ts';
+import { TERMINAL } from '../output/reach-flags.ts';
 import type { ChosenStoreOptions } from '../store/chosen-store.ts';
 import { describeProofs, proofLines } from './describe-proofs.ts';
 import { protectionLines } from '../retention/render-protection.ts';
@@ -258,8 +259,8 @@ function markedLines({ retention }: Inventory): string[] {
     ? []
     : [
         ownText({
-          en: `Marked for removal: ${formatNumberOf(count, 'object')}; \`etcd-ops gc plan\` shows the reasons`,
-          zh: `已标记为待删除：${formatCount(count)} 个对象；原因见 \`etcd-ops gc plan\``,
+          en: `Marked for removal: ${formatNumberOf(count, 'object')}; ${TERMINAL.command('gc', 'plan')} shows the reasons`,
+          zh: `已标记为待删除：${formatCount(count)} 个对象；原因见 ${TERMINAL.command('gc', 'plan')}`,
         }),
       ];
 }

@@ -1,5 +1,6 @@
 import type { ProtectedRange, Protection } from '@etcd-ops/core';
 import { formatCount, formatTime, ownText, renderTable } from '@etcd-ops/texts';
+import { TERMINAL } from '../output/reach-flags.ts';
 
 const ROWS_MAX = 12;
 const DAY_MS = 86_400_000;
@@ -35,8 +36,8 @@ export function protectionLines(protection: Protection): string[] {
       zh: '拥有特殊权限者可解除这些锁定（governance 模式）。',
     },
     protection.ranges.some(endsEarly) && {
-      en: 'Some revisions lose their protection early, with the lock of their full: `etcd-ops protect` extends it.',
-      zh: '部分 revision 会随其全量备份的锁定到期而提前失去保护：可用 `etcd-ops protect` 延长。',
+      en: `Some revisions lose their protection early, with the lock of their full: ${TERMINAL.command('protect')} extends it.`,
+      zh: `部分 revision 会随其全量备份的锁定到期而提前失去保护：可用 ${TERMINAL.command('protect')} 延长。`,
     },
   ];
   return [

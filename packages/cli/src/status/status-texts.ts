@@ -10,6 +10,7 @@ import {
   formatSpan,
   formatTime,
 } from '@etcd-ops/texts';
+import { TERMINAL } from '../output/reach-flags.ts';
 
 function percent(bytes: number, quotaBytes: number): number {
   return Math.floor((bytes / quotaBytes) * 100);
@@ -126,7 +127,7 @@ const EN = {
   back: (what: string, at: string) => `${what}, ${at}; it is back`,
   gone: (what: string, at: string, until: string | undefined) =>
     `${what}, ${at}; the state before is ${until === undefined ? 'NOT pinned' : `pinned until ${until}`}`,
-  moreDeletions: (count: number) => `${count} more within a day: see \`etcd-ops deleted\``,
+  moreDeletions: (count: number) => `${count} more within a day: see ${TERMINAL.command('deleted')}`,
   range: ({ from, to, timeline }: { from: number; to: number; timeline: number }) =>
     `revisions ${formatCount(from)} to ${formatCount(to)} of timeline ${timeline}`,
   stored: ({ fulls, deltas, bytes, store }: { fulls: number; deltas: number; bytes: number; store: string }) =>
@@ -252,7 +253,7 @@ const ZH: StatusTexts = {
     `${kind}，${at}${attempts === 1 ? '' : `，已尝试 ${attempts} 次`}：${cause}`,
   back: (what, at) => `${what}，${at}；已找回`,
   gone: (what, at, until) => `${what}，${at}；删除前的状态${until === undefined ? '未被固定' : `已固定至 ${until}`}`,
-  moreDeletions: (count) => `一天内另有 ${count} 次，见 \`etcd-ops deleted\``,
+  moreDeletions: (count) => `一天内另有 ${count} 次，见 ${TERMINAL.command('deleted')}`,
   range: ({ from, to, timeline }) => `时间线 ${timeline} 的 revision ${formatCount(from)} 至 ${formatCount(to)}`,
   stored: ({ fulls, deltas, bytes, store }) =>
     `${formatCount(fulls)} 个全量备份，${formatCount(deltas)} 个增量备份，共 ${formatBytes(bytes)}，位于 ${store}`,
