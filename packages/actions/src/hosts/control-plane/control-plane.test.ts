@@ -154,6 +154,36 @@ describe('on a host', skipFor(missingHostPrograms()), () => {
   });
 
   test.for([
+    ['k3s', '\n'],
+    ['rke2', '\r\n'],
+  ] as const)('the files that the settings of %s name are stored, but no logs or programs', async ([way, lineEnd]) => {
+    await using root = tempDir();
+    const shell = folderHost(root.path);
+    const config = [
+      'token-file: /srv/the token # not /old.yaml',
+      'write-kubeconfig: "/written.yaml"',
+      'kube-apiserver-arg:',
+      "  - 'admission-control-config-file=/srv/psa.yaml'",
+      '  - audit-log-path=/audit',
+      'kubelet-arg: [config=/srv/kubelet.yaml, tls-cert-file=/missing]',
+    ];
+    const unit = ['EnvironmentFile=-/srv/env', `ExecStart=/opt/${way} server \\`, "'--config' \\", "'/srv/more.yaml'"];
+    for (const path of ['old.yaml', 'written.yaml', 'audit', `opt/${way}`]) shell.write(path, '');
+    const expected = [
+      shell.write(`etc/rancher/${way}/config.yaml`, config.join(lineEnd)),
+      shell.write(`etc/rancher/${way}/registries.yaml`, '{"tls":{"ca_file":"/srv/ca.pem"}}'),
+      shell.write(`etc/systemd/system/${way}.service`, unit.join(lineEnd)),
+      shell.write('srv/psa.yaml', 'plugins:\n- path: /srv/limits.yaml\n- path: /srv/psa.yaml'),
+      shell.write('srv/env', 'K3S_AGENT_TOKEN_FILE=/srv/agent'),
+      shell.write('srv/more.yaml', 'data-dir: /srv'),
+      ...['the token', 'kubelet.yaml', 'ca.pem', 'limits.yaml', 'agent', 'server/token'].map((name) =>
+        shell.write(`srv/${name}`, ''),
+      ),
+    ];
+    expect((await findControlPlaneFiles(root.path, shell))?.paths).toEqual(expected.toSorted());
+  });
+
+  test.for([
     ['etc/rancher/rke2/config.yaml', '# data-dir: /data', 'var/lib/rancher/rke2'],
     ['etc/rancher/k3s/config.yaml', 'data-dir: "/data"', 'data'],
     ['etc/systemd/system/k3s.service', "ExecStart=k3s server \\\n\t'--data-dir' \\\n\t'/data' \\\n", 'data'],

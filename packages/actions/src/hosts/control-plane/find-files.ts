@@ -4,7 +4,7 @@ import { localShell, type HostShell } from '../host-shell.ts';
 import { programOf, type HostService } from '../inspect/host-service.ts';
 import { inspectHost } from '../inspect/inspect-host.ts';
 import { fetchParts, FIND_FUNCTIONS } from '../inspect/survey-host.ts';
-import { namedPaths, pathsInFlags } from './named-paths.ts';
+import { namedPaths, pathsInFlags, pathsInSettings } from './named-paths.ts';
 
 export interface ControlPlaneFiles {
   /** The files and folders. A required file is listed even if it is missing, so that its backup fails. */
@@ -70,12 +70,21 @@ function findRancherFiles(
   root: string,
   expand: (patterns: string[]) => string[],
 ): string[] | undefined {
-  const settings = expand([
-    `/etc/rancher/${way}/{config.yaml,config.yaml.d/*.yaml,registries.yaml}`,
-    `/etc/systemd/system/${way}{,-server}.service{,.env,.d/*.conf}`,
-    `/etc/{default,sysconfig}/${way}{,-server}`,
-  ]);
-  const configured = /^[^#\n]*data[-_]dir["'\s\\:=]+(\/[^\s"']+)/im.exec(settings.map(readText).join('\n'))?.[1];
+  const settings = new Set(
+    expand([
+      `/etc/rancher/${way}/{config.yaml,config.yaml.d/*.{yaml,yml},registries.yaml,audit-policy.yaml}`,
+      `/etc/systemd/system/${way}{,-server}.service{,.env,.d/*.conf}`,
+      `/etc/{default,sysconfig}/${way}{,-server}`,
+    ]),
+  );
+  // The loop also visits what it adds, because a named file may name others, as an admission configuration does.
+  for (const file of settings) {
+    for (const named of pathsInSettings(readText(file))) {
+      const path = named.startsWith(`${root}/`) ? named : root + named;
+      if (isFile(path) && !SYSTEM_FILES.test(path.slice(root.length)) && !isProgram(path)) settings.add(path);
+    }
+  }
+  const configured = /^[^#\n]*data[-_]dir["'\s\\:=]+(\/[^\s"']+)/im.exec([...settings].map(readText).join('\n'))?.[1];
   const server = `${configured ?? `/var/lib/rancher/${way}`}/server`;
   if (!existsSync(`${root}${server}/token`)) {
     return undefined;
@@ -99,6 +108,11 @@ function normalize(paths: readonly string[]): string[] {
 
 function isFile(path: string): boolean {
   return existsSync(path) && statSync(path).isFile();
+}
+
+/** Units name programs, too. Nothing of the size of k3s itself is a setting. */
+function isProgram(path: string): boolean {
+  return statSync(path).size > TEXT_BYTES_MAX || /^(?:#!|.ELF)/.test(readText(path));
 }
 
 /** Returns an empty text for a file that is unreadable or too large. A read error is reported later, when the file is backed up. */

@@ -2,10 +2,12 @@ import { flagsOfWords } from '../../start-files/member-config.ts';
 import { programOf, type HostService } from '../inspect/host-service.ts';
 
 /** These flags name files that the program writes. */
-const OUTPUT_FLAGS = /^(?:audit-log-path|log-file|log-outputs|write-config-to)$/;
+const OUTPUT_FLAGS = /^(?:audit-log-path|log|log-file|log-outputs|write-config-to|write-kubeconfig|kubeconfig-output)$/;
 const REQUIRED_FLAGS = /(?:file|config|-key|-certificate)$/;
 /** A field of YAML or JSON that names a file, as in a kubeconfig, an admission configuration or a `hostPath`. */
 const PATH_FIELD = /(?:file|path|certificate|key|authority|kubeconfig)"?:[ \t]*["']?(\/[^\s"',}]+)/gi;
+/** An absolute path with the word before it. Between quotes, or as the whole value of a line, it may have spaces. */
+const SETTING = /([\w-]{0,64})[\s"'\\:=,[]+-?(?=(\/(?!\/)[^\n\r"']+))/g;
 const CONTROL_PLANE = /^(?:etcd|kube-(?:apiserver|controller-manager|scheduler))$/;
 
 export function isControlPlane(service: HostService): boolean {
@@ -45,6 +47,21 @@ export function namedPaths(services: readonly HostService[], readText: (path: st
       ...pathsInText(readText(path)).flatMap((inner) => service.onHost(inner) ?? []),
     ]),
   ];
+}
+
+/**
+ * Returns what may be paths of input files in YAML, a systemd unit or a file of variables. k3s passes flags on to Kubernetes inside its
+ * own settings, as in `kube-apiserver-arg: [audit-policy-file=/a.yaml]`, so no list of fields would be complete.
+ */
+export function pathsInSettings(text: string): string[] {
+  return [...text.replaceAll(/(?:^|\s)#.*/g, '').matchAll(SETTING)].flatMap(([, word = '', rest = '']) => {
+    const flag = word
+      .toLowerCase()
+      .replaceAll('_', '-')
+      .replace(/^(?:-+|k3s-|rke2-)/, '');
+    const isInput = !OUTPUT_FLAGS.test(flag) && !/^exec|restore-path$/.test(flag);
+    return isInput ? [rest.trim(), rest.split(/[\s,:\]}]/)[0]!] : [];
+  });
 }
 
 function pathsInText(text: string): string[] {
