@@ -158,9 +158,9 @@ export class EtcdKeys implements Disposable {
   }
 
   /** @returns the id of a new lease. */
-  async grantLease(ttlSeconds: number): Promise<bigint> {
+  async grantLease(ttlSeconds: number, id?: bigint): Promise<bigint> {
     try {
-      return decodeLeaseGrant(await this.#call('Lease', 'LeaseGrant', encodeLeaseGrant(ttlSeconds)));
+      return decodeLeaseGrant(await this.#call('Lease', 'LeaseGrant', encodeLeaseGrant(ttlSeconds, id)));
     } catch (error) {
       throw explainFull(error);
     }

@@ -33,7 +33,7 @@ export function liveCluster(keys: EtcdKeys, clock: Clock = systemClock): TargetS
       return names;
     },
     putAll: (puts) => keys.putAll(puts),
-    grantLease: (ttlSeconds) => keys.grantLease(ttlSeconds),
+    grantLease: (ttlSeconds, id) => keys.grantLease(ttlSeconds, id),
   };
 }
 

@@ -89,7 +89,7 @@ export async function rollbackRound(
     }
     return stdout === '' ? undefined : (JSON.parse(stdout) as RollbackResult);
   };
-  const args = [...words, ...place];
+  const args = [...words, '--leased-keys', 'renew', ...place];
   if (story === 'killed') await killedAtFirstWrite(args, { keys, prefix: folder, run });
   const result = await judge(args, new Map([...[...before].filter(([key]) => !key.startsWith(folder)), ...then]));
   for await (const page of keys.scan(Buffer.from(root), { keysOnly: true })) {

@@ -43,7 +43,7 @@ export function undoRequestOf(
     revision: undo.revision,
     timeline: undo.timeline,
     ...(generated === true ? { generated } : {}),
-    ...(leasedKeys === 'leave-out' ? { leasedKeys } : {}),
+    ...(leasedKeys === undefined ? {} : { leasedKeys }),
     ...(destination === undefined ? {} : { destination }),
   };
 }

@@ -1,7 +1,7 @@
 import { describe, expect, test, vi } from 'vitest';
 import { backupsInStore } from '../undelete/index.ts';
 import { outcomeOf, WAYS, World } from '../undelete/testing/index.ts';
-import { planRollback, undoRequestOf, type RollbackRequest } from './index.ts';
+import { planRollback, undoRequestOf, type RollbackRequest, rollbackFailure } from './index.ts';
 
 const DAY_MS = 86_400_000;
 /** A value, and `+` for a lease. */
@@ -44,12 +44,40 @@ test.for(['renew', 'leave-out'] as const)(
       revision: head,
       timeline: 1,
       registryPrefix: ['/registry'],
-      ...(leasedKeys === 'leave-out' && { leasedKeys }),
+      leasedKeys,
     });
     await world.rollback(undoing!);
     expect(states()).toEqual(CHANGES.map(({ now }) => now));
   },
 );
+
+test('by default, neither a rollback nor its undo takes a key from another live lease', async () => {
+  const world = new World();
+  const { etcd } = world;
+  const [ended, lasting, newer] = [etcd.grantLease(600), etcd.grantLease(600), etcd.grantLease(600)];
+  const write = (value: string, leases: Record<string, bigint>): void => {
+    for (const [name, lease] of Object.entries(leases)) etcd.write({ key: `/app/${name}`, value, lease });
+  };
+  const keysWith = (value: string): string[] =>
+    Object.entries(etcd.values('/app/'))
+      .flatMap(([key, found]) => (found === value ? key.slice(5) : []))
+      .toSorted();
+  write('old', { leader: ended, gone: ended, freed: ended, own: lasting, config: 0n, taken: 0n });
+  const request = { prefix: '/app/', revision: await world.backUp(), leaseUnknownTtlSeconds: 600 };
+  etcd.expireLeases([ended]);
+  write('new', { leader: newer, lock: newer, taken: newer, own: lasting, config: 0n, freed: 0n });
+  const before = etcd.values('/app/');
+
+  const result = await world.rollback(request);
+  expect(keysWith('old')).toEqual(['config', 'freed', 'gone', 'own']);
+  expect(keysWith('new')).toEqual(['leader', 'lock', 'taken']);
+  expect(result.leftOut.map(({ reason }) => reason)).toEqual(['held', 'held', 'held']);
+  expect(rollbackFailure(result)).toBeUndefined();
+
+  write('newest', { leader: etcd.grantLease(600) });
+  await world.rollback(undoRequestOf(request, result)!);
+  expect(etcd.values('/app/')).toEqual({ ...before, '/app/leader': 'newest' });
+});
 
 describe.for(WAYS)('through %s', (way) => {
   const [OLD, NEW] = ['configmaps/shop/old', 'configmaps/shop/new'];

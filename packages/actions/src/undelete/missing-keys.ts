@@ -10,6 +10,7 @@ const HARMLESS = new Set([
   'event',
   'allocation',
   'lease',
+  'held',
   'infrastructure',
   'protected',
   'kept',

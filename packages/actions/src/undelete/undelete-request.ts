@@ -44,7 +44,7 @@ export function plannerOptions(request: UndeleteRequest, registryPrefixes: reado
     orphans: request.orphans ?? false,
     cancelDeletion: request.cancelDeletion ?? false,
     accept: request.accept ?? [],
-    leasedKeys: request.leasedKeys ?? 'renew',
+    leasedKeys: request.leasedKeys,
   };
   return { ...options, namesEach: namesEach(request), registryPrefixes };
 }

@@ -33,7 +33,9 @@ export const undoOptionsShape = {
   leasedKeys: z
     .enum(['renew', 'leave-out'])
     .exactOptional()
-    .describe('Keys that had a lease get a new one, which is the default, or are left out.'),
+    .describe(
+      'Keys that had a lease get a new one, which is the default, or are left out. Only an explicit `renew` lets a rollback take a key from another live lease.',
+    ),
   leaseUnknownTtlSeconds: z
     .int()
     .min(1)

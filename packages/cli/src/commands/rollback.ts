@@ -77,9 +77,8 @@ export const rollbackCommand = defineCommand({
       zh: '同时回滚控制器生成的对象（Pod、EndpointSlice、CronJob 的 Job）以及事件和租约；指定 --kind 或 key 时同样如此',
     }),
     leasedKeys: choice(['renew', 'leave-out'], {
-      default: 'renew',
-      en: 'keys with a lease are rolled back, with a new lease if theirs has ended, or are left alone',
-      zh: '绑定租约的 key：一并回滚（原租约已结束时绑定新租约），或保持不变',
+      en: 'keys with a lease are rolled back, with a new lease if theirs has ended, or are left alone; by default, only those that another live lease has taken since are left alone',
+      zh: '绑定租约的 key：一并回滚（原租约已结束时绑定新租约），或保持不变；默认只保留此后被其他有效租约占用的 key',
     }),
     wait: duration({
       default: '2m',

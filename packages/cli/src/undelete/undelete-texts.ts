@@ -60,6 +60,7 @@ const EN = {
   notFound: (names: string) => `Neither the backups nor the cluster have ${names}.`,
   hints: {
     changed: '--overwrite also reverts keys that were changed since.',
+    held: 'Running programs may hold these keys as leaders or locks. --leased-keys renew rolls them back, too.',
     recreated: '--overwrite gives recreated objects their old content.',
     generated: '--generated also undeletes what controllers recreate.',
     identity:
@@ -168,6 +169,7 @@ const ZH: typeof EN = {
     busy: '其他写入者在持续修改它',
     terminating: '仍在删除中',
     lease: '绑定了租约',
+    held: '此后已被其他有效租约占用',
     generated: '控制器会重新生成',
     ephemeral: '只有运行中的进程能续期',
     event: '事件仅记录过去',
@@ -199,6 +201,7 @@ const ZH: typeof EN = {
   notFound: (names) => `备份和集群中都没有 ${names}。`,
   hints: {
     changed: '--overwrite 可同时还原此后被修改的 key。',
+    held: '运行中的程序可能正以 leader 或锁的形式持有这些 key。--leased-keys renew 会将它们一并回滚。',
     recreated: '--overwrite 可让重新创建的对象恢复旧内容。',
     generated: '--generated 可同时找回控制器会重新生成的对象。',
     identity: '重新创建的 Service 可先删除，再用 --revision 指定此时刻，即可恢复原地址。',

@@ -92,9 +92,9 @@ export class KeyHistory {
     return this.write(...writes.map(({ key, value, lease }) => ({ key: Buffer.from(key).toString(), value, lease })));
   }
 
-  grantLease(ttlSeconds: number): bigint {
-    this.leases.set(++this.#lastLease, ttlSeconds);
-    return this.#lastLease;
+  grantLease(ttlSeconds: number, id = ++this.#lastLease): bigint {
+    this.leases.set(id, ttlSeconds);
+    return id;
   }
 
   /** Ends leases, by default all. The keys of each are deleted in one revision. */

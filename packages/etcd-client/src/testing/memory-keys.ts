@@ -77,8 +77,8 @@ export class MemoryKeys extends EtcdKeys {
     return [];
   }
 
-  override async grantLease(ttlSeconds: number): Promise<bigint> {
-    return this.#etcd.grantLease(ttlSeconds);
+  override async grantLease(ttlSeconds: number, id?: bigint): Promise<bigint> {
+    return this.#etcd.grantLease(ttlSeconds, id);
   }
 
   override async grantedTtl(id: bigint): Promise<number> {

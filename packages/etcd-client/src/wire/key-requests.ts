@@ -70,6 +70,7 @@ export function encodeRanges(questions: readonly RangeQuestion[]): Buffer {
   return transaction.finish();
 }
 
-export function encodeLeaseGrant(ttlSeconds: number): Buffer {
-  return new ByteWriter().integer(1, ttlSeconds).finish();
+/** With the id 0, etcd chooses one. */
+export function encodeLeaseGrant(ttlSeconds: number, id = 0n): Buffer {
+  return new ByteWriter().integer(1, ttlSeconds).integer(2, id).finish();
 }

@@ -1,6 +1,7 @@
 import type { Moment } from '@etcd-ops/core';
 import { definitionKeyOf, factsOf, isBeingDeleted, locateIn, type StoredObject } from '@etcd-ops/kubernetes/objects';
 import { gatherEvidence } from '../undelete/gather-evidence.ts';
+import { isOwnLease } from '../undelete/own-leases.ts';
 import { planUndelete } from '../undelete/plan-undelete.ts';
 import { openValue, decodeKey, type SavedObject, type DecodedKey } from '../undelete/decode-key.ts';
 import type { ReadableStore } from '../undelete/target-store.ts';
@@ -91,20 +92,27 @@ class RollbackPlanner {
   #planOldKey({ key, value, lease }: SavedKey, today: LiveKey | undefined): void {
     const hasLease = [lease, today?.lease ?? 0n].map((one) => one !== 0n);
     if (today?.value.equals(value) === true && hasLease[0] === hasLease[1]) this.#plan.present.push(key);
-    else if (hasLease.includes(true) && this.#input.options.leasedKeys === 'leave-out') this.#leaveLeased(key);
-    else {
+    else if (!this.#leavesLeased(key, lease, today?.lease)) {
       this.#plan.steps.push({ ...stepOf(key, today), action: today === undefined ? 'create' : 'revert', value, lease });
     }
   }
 
   #planNewKey(key: Buffer, today: LiveKey): void {
-    if (today.lease !== 0n && this.#input.options.leasedKeys === 'leave-out') return this.#leaveLeased(key);
+    if (this.#leavesLeased(key, 0n, today.lease)) return;
     this.#plan.removals.push({ key, object: undefined, today });
     this.#plan.steps.push(stepOf(key, today));
   }
 
-  #leaveLeased(key: Buffer): void {
-    this.#plan.leftOut.push({ key, object: undefined, reason: 'lease' });
+  /**
+   * Leaves a key out because of its lease then or today, and returns whether it did. etcd deletes keys with their lease, so the lease of a
+   * live key is alive. Its program would go on as the leader or the holder of a lock, while a second one takes the key.
+   */
+  #leavesLeased(key: Buffer, then: bigint, today = 0n): boolean {
+    const { leasedKeys } = this.#input.options;
+    const isHeld = leasedKeys === undefined && today !== 0n && today !== then && !isOwnLease(today);
+    const isLeft = isHeld || (leasedKeys === 'leave-out' && (then !== 0n || today !== 0n));
+    if (isLeft) this.#plan.leftOut.push({ key, object: undefined, reason: isHeld ? 'held' : 'lease' });
+    return isLeft;
   }
 
   async #planObjects(saved: readonly SavedObject[], newObjects: readonly NewObject[]): Promise<void> {

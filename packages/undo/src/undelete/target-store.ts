@@ -31,7 +31,7 @@ export interface TargetStore {
   /** One transaction: all or nothing. */
   putAll(puts: readonly ConditionalPut[]): Promise<PutOutcome>;
   /** @returns the id of a new lease. */
-  grantLease(ttlSeconds: number): Promise<bigint>;
+  grantLease(ttlSeconds: number, id: bigint): Promise<bigint>;
 }
 
 /** A plan only reads. */

@@ -35,6 +35,7 @@ export const LEFT_OUT = {
   busy: 'another writer keeps changing it',
   terminating: 'it is still being deleted',
   lease: 'it had a lease',
+  held: 'another live lease has taken it since',
   generated: 'controllers recreate it',
   ephemeral: 'only a running process can renew it',
   event: 'events only record the past',
@@ -197,7 +198,8 @@ export interface UndeleteOptions {
   /** The request names each of its objects, so a Job that has finished returns, too. */
   namesEach?: boolean;
   /** Keys that had a lease: restore them with a new lease, or leave them out. */
-  leasedKeys: 'renew' | 'leave-out';
+  /** The default is `renew`, except that a rollback takes no key from another live lease. */
+  leasedKeys: 'renew' | 'leave-out' | undefined;
   /** Also restore events, and objects that controllers create. */
   generated: boolean;
   accept: readonly AcceptedRisk[];

@@ -1,5 +1,6 @@
 import { cancelled, EtcdOpsError, retry, systemClock, type Clock } from '@etcd-ops/core';
 import type { ObjectLocation } from '@etcd-ops/kubernetes/objects';
+import { newOwnLease } from './own-leases.ts';
 import type { ConditionalPut, TargetStore } from './target-store.ts';
 import { nameOfKey, type LiveKey } from './undelete-types.ts';
 import { namespaceOfInitialObject } from './write-order.ts';
@@ -165,7 +166,7 @@ class StepWriter {
     if (old === 0n) return 0n;
     let grant = this.#grants.get(old);
     if (grant === undefined) {
-      grant = this.#options.store.grantLease(this.#options.ttlOf(old));
+      grant = this.#options.store.grantLease(this.#options.ttlOf(old), newOwnLease());
       this.#grants.set(old, grant);
     }
     try {

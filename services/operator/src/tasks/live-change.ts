@@ -84,14 +84,16 @@ async function plan(run: TaskRun, change: LiveChange, why: string, refusal?: Etc
   if (refusal !== undefined && confirmation === run.status.plan?.confirmation) throw refusal;
   if (changes.length === 0) {
     if (failure !== undefined) return await run.finish('Failed', describeThrown(failure, run.surface));
-    return await run.finish('Succeeded', `Nothing is left to write for revision ${revision}.`, {
+    const held = leftOut.flatMap(({ key, reason }) => (reason === 'held' ? key : []));
+    const kept = held.length === 0 ? '' : ` Other live leases keep ${shortened(held).join(', ')}.`;
+    return await run.finish('Succeeded', `Nothing is left to write for revision ${revision}.${kept}`, {
       timeline,
       revision,
       keys: 0,
     });
   }
   const counts = [...Map.groupBy(changes, ({ action }) => action)].map(([action, { length }]) => `${action} ${length}`);
-  const missing = leftOut.filter((one) => !isHarmless(one) || one.reason === 'changed');
+  const missing = leftOut.filter((one) => !isHarmless(one) || one.reason === 'changed' || one.reason === 'held');
   const notes = [...warnings, ...missing.map(({ key, reason }) => `left out (${reason}): ${key}`)];
   return await run.propose(
     {

@@ -232,6 +232,7 @@ export const TEXTS_EN = {
     busy: 'another writer keeps changing it',
     terminating: 'still being deleted',
     lease: 'had a lease',
+    held: 'taken by another live lease since',
     generated: 'recreated by controllers',
     ephemeral: 'only a live process can renew it',
     event: 'events only record the past',

@@ -222,6 +222,7 @@ export const TEXTS_ZH: Texts = {
     busy: '其他写入者在持续修改它',
     terminating: '仍在删除中',
     lease: '绑定了租约',
+    held: '此后已被其他有效租约占用',
     generated: '控制器会重新生成',
     ephemeral: '只有运行中的进程能续期',
     event: '事件仅记录过去',
