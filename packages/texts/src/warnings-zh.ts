@@ -14,6 +14,11 @@ function later({ laterTimeline, capturedTo, gapFirst, gapLast }: WarningFacts<'m
   return `缺少 revision ${plainRangeZh(gapFirst, gapLast)}，其后的增量备份已到 ${capturedTo}`;
 }
 
+const storedConfiguration = (unpack: string[] | undefined, say: Surface): string =>
+  unpack === undefined
+    ? '这些备份中没有当时的主机文件，请使用你自己保存的配置。'
+    : `持有能打开主机文件的密钥时，可用 ${say.command('restore', '--files-to', 'files', ...unpack)} 解出当时的配置。`;
+
 const megabytes = (bytes: number): string =>
   `${(bytes / 1e6).toLocaleString('en-US', { maximumFractionDigits: bytes < 1e6 ? 3 : 1 })} MB`;
 
@@ -76,6 +81,17 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>, say: 
     `${time} 晚于最后一次备份（${last}）：这是该次备份时的状态；之后的更改不在备份中。`,
   namespacesTerminating: ({ names }) =>
     `在此状态下，命名空间 ${names.join('、')} 处于 Terminating：Kubernetes 会继续删除它及其全部对象。--before-delete-namespace ${names[0]} 可恢复到其删除之前。`,
+  encryptionKeysMissing: ({ keys, isCertain, unpack }, say) =>
+    `该状态中的 Secret 或其他对象需要加密密钥 ${keys.join('、')}，而${isCertain ? '有 API server 缺少它' : '集群已不再使用它'}。每个 API server 的 EncryptionConfiguration 都包含它之后，Kubernetes 才能读取这些对象。${storedConfiguration(unpack, say)}`,
+  encryptionKeysUnchecked: ({ keys, unpack }, say) =>
+    `该状态中的 Secret 或其他对象需要加密密钥 ${keys.join('、')}。无法确定 API server 是否仍有该密钥。${storedConfiguration(unpack, say)}`,
+  encryptionKeysUnread: ({ timeline, revision }, say) =>
+    `该状态太大，此处未查找其中已停用的 Kubernetes 加密密钥。${say.command('restore', '--plan', '--timeline', String(timeline), '--revision', String(revision))} 会列出它们。`,
+  raftTermFalls: () => 'raft term 将重新计数。若集群 ID 不变，请重启会拒绝较低 term 的客户端，如 Patroni。',
+  v2KeysLost: ({ names, host, save }) =>
+    `v2 API 的 key（${names.join(', ') || '如有'}）不在任何备份中，恢复后的集群也没有它们。请${host === undefined ? '' : `在 ${host} 上`}用 \`${save}\` 保存。`,
+  certificatesExpired: ({ host, paths }) =>
+    `${host} 的 ${paths.join('、')} 中的证书已过期。恢复之后，请在该主机上运行 \`sudo kubeadm certs renew all\`。`,
   leasesDropped: ({ count }) => `已丢弃 ${count} 个租约：原先绑定它们的 key 不会过期。`,
   leaseTtlsUnknown: ({ count, seconds }) =>
     `备份中没有 ${count} 个租约的 TTL：按 ${seconds} 秒处理，届时若没有客户端续期，其 key 就会过期。可用 --lease-unknown-ttl 另行设置。`,

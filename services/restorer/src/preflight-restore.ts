@@ -64,8 +64,8 @@ export async function preflightRestore(
     }
     const own = (await planTask(task, planned, { isHere })).warnings;
     warnings = settled([...planned.plan.warnings, ...own]);
-    // Skip the search for terminating Kubernetes namespaces. It may unpack the whole full, and the restore's result warns of them anyway.
-    const { readTerminating: _, ...quick } = planned;
+    // Skip the warnings about the objects of Kubernetes. They may need the whole full, and the restore's result has them anyway.
+    const { objects: _, ...quick } = planned;
     const forecast = await forecastRestore(quick, { members: isHere ? task.dataDirs : [], signal });
     warnings = settled([...forecast.plan.warnings, ...own]);
   };
@@ -106,9 +106,9 @@ export async function preflightRestore(
   }
 }
 
-/** Only the worker can say that changes are missing, because it flushes again and waits longer. */
+/** Only the worker can say that changes are missing, because it flushes again and waits longer. Its result has the note on the term. */
 function settled(warnings: readonly Warning[]): string[] {
   return warnings
-    .filter(({ id }) => id !== 'changesNotStored')
+    .filter(({ id }) => id !== 'changesNotStored' && id !== 'raftTermFalls')
     .map(({ id, text }) => (id === 'diskTooSmall' ? `On ${hostname()}: ${text}` : text));
 }

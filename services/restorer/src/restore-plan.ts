@@ -9,6 +9,8 @@ import {
   type PlannedRestore,
   sameRevisionWarnings,
   type WantedRestore,
+  planTerm,
+  TERM_FALLS,
 } from '@etcd-ops/actions/restore';
 import { fileName, planRestoredStarts, refuseTakenStartFiles, renderStartFiles } from '@etcd-ops/actions/start-files';
 import { type Bus, flushEvents, type RestoreTask } from '@etcd-ops/bus';
@@ -87,11 +89,12 @@ export async function planTask(
   const chosen = { name: task.dataDirs[0]!.member, allMembers: task.dataDirs.length > 1, startFiles: task.startFiles };
   // A snapshot file gets its members when it is restored.
   const others = isFile ? [] : otherMembersWarnings(planned, members, chosen, asFields);
+  const ofTerm = isFile ? [TERM_FALLS] : planTerm(planned, { ...members, dataDirs: members.members }).warnings;
   const { starts = [], notes = [] } =
     task.startFiles === undefined ? {} : await planRestoredStarts(planned, members, task, REQUEST_SURFACE);
   return {
     members,
-    warnings: [...sameRevisionWarnings(planned, members, asFields), ...others],
+    warnings: [...sameRevisionWarnings(planned, members, asFields), ...others, ...ofTerm],
     hasOtherMembers: others.length > 0,
     startTexts: starts.map((start) => renderStartFiles(start, task.etcdImage)),
     startNotes: notes.map(({ en }) => en),

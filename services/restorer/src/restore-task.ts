@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { applyClusterRestore, describeChosen, nextStep } from '@etcd-ops/actions/restore';
+import { applyClusterRestore, describeChosen, nextStep, describeWarnings } from '@etcd-ops/actions/restore';
 import { writeStartFile } from '@etcd-ops/actions/start-files';
 import type { RestoreTask, TaskContext, TaskOutcome } from '@etcd-ops/bus';
 import {
@@ -10,6 +10,7 @@ import {
   writeSignedSnapshot,
   writtenLeases,
   type RestoreAroundReport,
+  distinctWarnings,
 } from '@etcd-ops/core';
 import { z } from 'zod';
 import { withPinnedTargets, type Target } from './pinned-targets.ts';
@@ -152,7 +153,7 @@ async function restoreInto(
       leases: { ...leases, unknown: leases.unknown.map((id) => BigInt.asUintN(64, id).toString(16)) },
       ...describeChosen({ ...report, beforeDelete }),
       damaged: report.damaged,
-      warnings: [...report.warnings, ...taskPlan.warnings].map(String),
+      ...describeWarnings(distinctWarnings(report.warnings, taskPlan.warnings)),
       ...(startFiles.length > 0 && { startFiles, startNotes, startTexts }),
       next: `${describeNext(task, taskPlan)} The restored files are on ${hostname()}.`,
     };

@@ -10,10 +10,13 @@ import {
   type DataDirState,
   type MovedAside,
   type RestoreAroundReport,
+  raisedTerm,
+  skimLog,
 } from '@etcd-ops/core';
 import { planDirectoryRestore } from '../recover/restore-directory.ts';
+import { v2Warnings } from '../restore/applications/v2-warning.ts';
 import { applyClusterRestore } from '../restore/apply-restore.ts';
-import { describeRestore } from '../restore/describe-restore.ts';
+import { describeRestore, isNote } from '../restore/describe-restore.ts';
 import { giveMembersTo, missingParents, type Owner } from '../restore/owner.ts';
 import { planClusterRestore } from '../restore/plan-restore.ts';
 import type { EnsureResult } from './ensure-result.ts';
@@ -36,9 +39,11 @@ export async function applyEnsure(plan: EnsureStep, context: EnsureContext): Pro
   // An etcd that was stopped during its first start leaves only this directory.
   if (plan.state.kind === 'missing') await rmdir(join(dataDir, 'member')).catch(() => undefined);
   const stamp = new Date().toISOString().replaceAll(/[-:]|\.\d+/g, '');
+  const old = await skimLog(join(dataDir, 'member'), walDir, context.signal);
   const moved = plan.moveAside ? await moveBoth({ dataDir, walDir, stamp }) : [];
   try {
-    const report = await restore(plan, context);
+    const report = await restore(plan, old.term, context);
+    report.warnings.push(...v2Warnings(old.v2Keys, { dataDir: moved[0]?.to ?? dataDir, walDir: moved[1]?.to }));
     await giveMembersTo(owner, plan.members.members, parents);
     const planned = plan.warnings.filter((warning) => warning instanceof Warning);
     const notes = plan.salvaged?.notes ?? [];
@@ -57,14 +62,19 @@ export async function applyEnsure(plan: EnsureStep, context: EnsureContext): Pro
 }
 
 /** Restores from the backups, or from the state that was `salvaged` from the damaged directory if the plan chose that. */
-async function restore({ request, members, backups, salvaged }: EnsureRestore, { signal, onProgress }: EnsureContext) {
+async function restore(
+  { request, members, backups, salvaged }: EnsureRestore,
+  oldTerm: number | undefined,
+  { signal, onProgress }: EnsureContext,
+) {
   const { target, allowOlder, changes } = request;
   const wanted = { to: wantedMoment(request), target, allowOlder, ...changes };
   await using planned = await (salvaged?.state === undefined
     ? planClusterRestore(wanted, { backups, signal, onProgress })
     : planDirectoryRestore(salvaged.state, wanted, { inventory: inventoryOf(backups), signal, onProgress }));
   const place = { dataDirs: members.members, initialCluster: members.initialCluster, token: members.token };
-  return await applyClusterRestore(planned, place, { signal, onProgress });
+  const raftTerm = place.initialCluster.length === 1 ? raisedTerm(Date.now(), oldTerm) : undefined;
+  return await applyClusterRestore(planned, { ...place, raftTerm }, { signal, onProgress });
 }
 
 /** Returns the owner of the replaced directory, so that the new one gets the same owner. Only root can change owners. */
@@ -96,7 +106,9 @@ export function ensureResult(ensured: Ensured): EnsureResult {
       disagreement: salvaged.salvage.disagreement,
       missing: salvaged.salvage.missing,
     },
-    warnings: warnings.map((warning) => (warning instanceof Warning ? warning.text : warning.en)),
+    warnings: warnings
+      .filter((warning) => !(warning instanceof Warning && isNote(warning)))
+      .map((warning) => (warning instanceof Warning ? warning.text : warning.en)),
   };
 }
 

@@ -80,7 +80,7 @@ export async function applyRebuild(plan: RebuildPlan, context: HostsContext): Pr
     !plan.isKubernetes &&
     !hosts.some(({ disk }) => plan.known.clusterIds.includes(disk.identity?.clusterId ?? 0n));
   const { otherApiServers } = mayHideKubernetes ? await inspectKubernetes(hosts, record.absent, context.signal) : plan;
-  const result = { ...describeRebuild({ ...plan, record, otherApiServers }), isPlan: false };
+  const result = describeRebuild({ ...plan, record, otherApiServers }, true);
   return request.action === 'undo' ? result : { ...result, backups: record.hadDaemon ? 'continue' : 'unknown' };
 }
 

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { isEtcdOpsError, orError, planSafeBump, RECEIPT_NAME, targetOfVersion } from '@etcd-ops/core';
+import { isEtcdOpsError, orError, planSafeBump, RECEIPT_NAME, targetOfVersion, RESTORED_TERM } from '@etcd-ops/core';
 import { warningTexts, type LocalizedText } from '@etcd-ops/texts';
 import { AdvisedError } from '../health/way-out.ts';
 import { chooseNewestState } from '../recover/choose-state.ts';
@@ -64,14 +64,17 @@ export async function buildData(
       dataDirs: [{ member: members[0]!.name, dataDir }],
       initialCluster: members,
       token,
+      // The new token gives the cluster another id, so its term may begin anew.
+      raftTerm: RESTORED_TERM,
       // Each host syncs its own copy.
       isDurable: false,
       receipt: { id: token, resultOf: describeRestore },
     },
     { signal, onProgress },
   );
-  const reported = plan.restore?.plan.warnings.map(String) ?? [];
+  const reported = plan.warnings.map(String);
   for (const warning of report.warnings.filter((one) => !reported.includes(String(one)))) {
+    plan.warnings.push(warning);
     await context.onProgress({ kind: 'note', text: warningTexts(warning) });
   }
   const database = join(dataDir, 'member', 'snap', 'db');

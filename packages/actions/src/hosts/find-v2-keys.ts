@@ -1,6 +1,7 @@
 import { tmpdir } from 'node:os';
-import { isEtcdOpsError, makeDirectories, makeScratch, orError, readV2Keys } from '@etcd-ops/core';
-import { fetchV2Names, V2_NAMES_MAX } from '../recover/v2-keys.ts';
+import { isEtcdOpsError, makeDirectories, makeScratch, orError, readV2Keys, type Warning } from '@etcd-ops/core';
+import { fetchV2Names } from '../recover/v2-keys.ts';
+import { v2NamesOf, v2Warning } from '../restore/applications/v2-warning.ts';
 import { currentFolders, fetchData, keptFolders } from './copy-data.ts';
 import type { HostSite } from './host-site.ts';
 import type { HostsContext } from './hosts-request.ts';
@@ -47,6 +48,11 @@ async function readFromDisk(
   await makeDirectories(`${scratch.path}/member/snap`, 0o700);
   const folders = keptAs === undefined ? currentFolders(host) : keptFolders(host, keptAs);
   await fetchData(host, scratch.path, { signal, onBytes() {} }, { ...folders, isLogOnly: true });
-  const keys = await readV2Keys({ dataDir: scratch.path, signal });
-  return [...new Set(keys.map(({ key }) => key.split('/', 2).join('/')))].slice(0, V2_NAMES_MAX);
+  return v2NamesOf(await readV2Keys({ dataDir: scratch.path, signal }));
+}
+
+/** Says how to save the keys from the data directory or, with `keptAs`, from the folder to which a recovery has moved them. */
+export function warningOfFinding({ host, names }: V2Finding, keptAs: string | undefined): Warning {
+  const { member, wal } = keptAs === undefined ? { member: host.dataDir, wal: host.logDir } : keptFolders(host, keptAs);
+  return v2Warning(names, { host: host.shell.label, dataDir: member, walDir: host.logDir && wal });
 }

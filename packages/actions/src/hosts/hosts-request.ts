@@ -6,6 +6,7 @@ import type { MemberContext } from '../members/member-context.ts';
 import type { BackupsContext } from '../recover/compare-with-backups.ts';
 import type { ResumeChoice } from '../recover/resume-rules.ts';
 import type { OnRestoreProgress, WantedRestore } from '../restore/restore-request.ts';
+import { warningsShape } from '../restore/restore-result.ts';
 import type { HostRecord } from './host-record.ts';
 import { STEP_NAMES, type HostAction } from './host-steps.ts';
 import type { Connect } from './reach/connect-host.ts';
@@ -81,6 +82,7 @@ export const hostsResultSchema = z.object({
     .optional()
     .describe('addresses of API servers that are not stopped; empty: none is known'),
   v2Keys: z.array(z.string()).optional().describe('the first names of the v2 API, which the new cluster lacks'),
+  ...warningsShape,
   backups: z.enum(['continue', 'unknown']).optional().describe('continue, or unknown: no daemon was known to run'),
 });
 export type HostsResult = z.infer<typeof hostsResultSchema>;

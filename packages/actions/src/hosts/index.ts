@@ -23,13 +23,12 @@
 export { applyRebuild } from './apply-rebuild.ts';
 export { findControlPlaneFiles } from './control-plane/find-files.ts';
 export { keptFilesFolder } from './control-plane/write-files.ts';
-export { keptFolders } from './copy-data.ts';
 export { isRecent, parseRecord, readRecoveredIds, type HostRecord } from './host-record.ts';
 export { localShell, type HostShell } from './host-shell.ts';
 export { STEPS, type HostAction } from './host-steps.ts';
 export { hostsResultSchema, type HostsContext, type HostsResult } from './hosts-request.ts';
 export { type EtcdContainer, inspectContainers } from './inspect/inspect-containers.ts';
 export { inspectHost, type HostFacts } from './inspect/inspect-host.ts';
-export { describeHost, describeRebuild, planRebuild, type RebuildPlan } from './plan-rebuild.ts';
+export { describeHost, describeRebuild, planRebuild, rebuildWarnings, type RebuildPlan } from './plan-rebuild.ts';
 export { createConnector } from './reach/connect-host.ts';
 export { applyReplacement, planReplacement, type ReplacePlan } from './replace-member.ts';

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { createSecureContext } from 'node:tls';
-import { EtcdOpsError, type MemberSpec } from '@etcd-ops/core';
+import { EtcdOpsError, type MemberSpec, type Warning } from '@etcd-ops/core';
 import { readTlsFiles, type EtcdTlsAccess } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { failureTexts } from '@etcd-ops/texts/failures';
@@ -10,7 +10,7 @@ import { HOST_FUNCTIONS } from './host-functions.ts';
 import { WHILE_LOCKED } from './host-lock.ts';
 import { RECORD_FILE, RECORD_FOLDER, type HostRecord } from './host-record.ts';
 import { runScript, type HostShell, type ScriptOptions } from './host-shell.ts';
-import { certificatesOf, type ClientTls } from './inspect/client-certificate.ts';
+import { hasExpired, type ClientTls } from './inspect/client-certificate.ts';
 import { programOf, type HostService } from './inspect/host-service.ts';
 import type { HostEtcd, HostFacts } from './inspect/inspect-host.ts';
 import { readDisk, type HostDisk } from './inspect/read-disk.ts';
@@ -32,7 +32,12 @@ export interface MemberHost extends MemberSpec {
   /** What its etcd said during the inspection; undefined if it did not run. */
   running: RunningCluster | undefined;
   /** Set for a blank host, which gets the files of its control plane from the backups. */
-  restoredFiles?: { files: (PlacedFile & { state: FileState })[]; skipped: string[] };
+  restoredFiles?: {
+    files: (PlacedFile & { state: FileState })[];
+    skipped: string[];
+    texts: Map<string, string>;
+    warnings: Warning[];
+  };
   /** Runs a step with the functions of `HOST_FUNCTIONS`, if this command still holds the host's lock. */
   change(script: string, values?: ScriptOptions['values']): Promise<string>;
 }
@@ -239,8 +244,7 @@ function obstacleOf(facts: HostFacts, disk: HostDisk, given: EtcdTlsAccess | und
 
 function checkTlsFile(path: string, text: string | undefined): LocalizedText | undefined {
   if (text === undefined) return { en: `etcd needs ${path}, which is missing`, zh: `缺少 etcd 所需的 ${path}` };
-  const ends = certificatesOf(text).map(({ validToDate }) => validToDate.getTime());
-  if (ends.length === 0 || Math.max(...ends) > Date.now()) return undefined;
+  if (!hasExpired(text)) return undefined;
   return { en: `the certificate ${path} has expired`, zh: `证书 ${path} 已过期` };
 }
 

@@ -1,16 +1,26 @@
 import { statfs } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { computeMembership, EtcdOpsError, isEtcdOpsError, makeScratch, orError, requireIdentity } from '@etcd-ops/core';
+import {
+  computeMembership,
+  EtcdOpsError,
+  isEtcdOpsError,
+  makeScratch,
+  orError,
+  requireIdentity,
+  type Warning,
+} from '@etcd-ops/core';
 import { formatBytes, type LocalizedText } from '@etcd-ops/texts';
 import { readLastState } from '../recover/last-state.ts';
 import { newRecoveryToken, shouldResume } from '../recover/resume-rules.ts';
+import { describeWarnings } from '../restore/describe-restore.ts';
 import { forecastRestore } from '../restore/forecast-restore.ts';
 import { planClusterRestore, type PlannedRestore } from '../restore/plan-restore.ts';
 import { BlankHosts } from './control-plane/blank-hosts.ts';
+import { readConfiguredKeys } from './control-plane/configured-keys.ts';
 import { findDaemon } from './find-daemon.ts';
 import { inspectKubernetes, type KubernetesFacts } from './find-api-servers.ts';
 import { findHosts } from './find-hosts.ts';
-import { findV2Keys, type V2Finding } from './find-v2-keys.ts';
+import { findV2Keys, type V2Finding, warningOfFinding } from './find-v2-keys.ts';
 import { currentClusterId, type HostRecord } from './host-record.ts';
 import { kubernetesOf } from './host-services.ts';
 import { HostSite } from './host-site.ts';
@@ -28,6 +38,8 @@ import { findStandIns, isUnused, refuseRunningOriginals } from './stand-ins.ts';
 export interface RebuildPlan extends ObservedState, StepPlan, KubernetesFacts, AsyncDisposable {
   hosts: MemberHost[];
   v2: V2Finding | undefined;
+  /** Those of the restore and of the stored files. The step `build` adds what only the restored data shows. */
+  warnings: Warning[];
 }
 
 /** etcd allocates two segments of its log at its start. */
@@ -87,21 +99,24 @@ export async function planRebuild(request: RebuildRequest, context: HostsContext
     hosts,
     steps,
     v2,
+    warnings: [
+      ...(planned.restore?.plan.warnings ?? []),
+      ...hosts.flatMap(({ restoredFiles }) => restoredFiles?.warnings ?? []),
+    ],
     [Symbol.asyncDispose]: () => kept.disposeAsync(),
   };
 }
 
-export function describeRebuild({
-  hosts,
-  record,
-  steps,
-  isContinued,
-  otherApiServers,
-  v2,
-  standIns,
-}: RebuildPlan): HostsResult {
+/** Returns the warnings of a recovery. Once it `isDone`, the keys of the v2 API are in the folder of the old data. */
+export function rebuildWarnings({ warnings, v2, record }: RebuildPlan, isDone: boolean): Warning[] {
+  const open = warnings.filter(({ id }) => !isDone || id !== 'encryptionKeysUnread');
+  return v2 === undefined ? open : [...open, warningOfFinding(v2, v2.keptAs ?? (isDone ? record.token : undefined))];
+}
+
+export function describeRebuild(plan: RebuildPlan, isDone = false): HostsResult {
+  const { hosts, record, steps, isContinued, otherApiServers, v2, standIns } = plan;
   return {
-    isPlan: true,
+    isPlan: !isDone,
     token: record.token,
     isContinued,
     steps,
@@ -110,6 +125,7 @@ export function describeRebuild({
     replaced: standIns.replaced.map(({ name }) => name),
     otherApiServers,
     v2Keys: v2?.names,
+    ...describeWarnings(rebuildWarnings(plan, isDone)),
     ...(record.action !== 'undo' && { revision: record.state?.revision, raisedTo: record.raisedTo }),
   };
 }
@@ -163,7 +179,8 @@ async function planRecovery(
     if (isEtcdOpsError(cluster)) throw cluster;
   }
   const restore = opened.use(await planBackups(observed, isContinued, context));
-  const forecast = restore && (await forecastRestore(restore, { signal: context.signal }));
+  const { tempDir, signal } = context;
+  const forecast = restore && (await forecastRestore(restore, { isThorough: request.isPreview, tempDir, signal }));
   await refuseFullDisks(observed, forecast?.plan.expectedDbBytes ?? 0, context);
 
   const token = newRecoveryToken();
@@ -241,7 +258,7 @@ async function planBackups(
   if (backups.kind === 'repository') {
     await requireIdentity(backups.store, planned.plan, { identities: backups.identities, signal });
   }
-  return planned;
+  return { ...planned, keyEvidence: await readConfiguredKeys(site.hosts, signal) };
 }
 
 /**

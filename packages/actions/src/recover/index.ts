@@ -31,4 +31,4 @@ export {
 } from './recover-result.ts';
 export { applySpaceRecovery, planSpaceRecovery } from './recover-space.ts';
 export { describeSalvage } from './directory-texts.ts';
-export { describeV2Keys, fetchV2Names } from './v2-keys.ts';
+export { fetchV2Names } from './v2-keys.ts';

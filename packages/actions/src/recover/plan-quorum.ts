@@ -1,4 +1,4 @@
-import { resolve } from 'node:path';
+import { resolve, join } from 'node:path';
 import { callApi, planAnswerSchema, poolsWithoutRestorer, type Bus, type PlanAnswer } from '@etcd-ops/bus';
 import {
   EtcdOpsError,
@@ -10,15 +10,17 @@ import {
   requireIdentity,
   type RecordedMember,
   type MemberSpec,
+  skimLog,
 } from '@etcd-ops/core';
 import { memberWords } from '@etcd-ops/etcd-client';
-import { type LocalizedText, sentWarningsIn } from '@etcd-ops/texts';
+import { type LocalizedText, sentWarningsIn, warningTexts } from '@etcd-ops/texts';
 import { manual, runCommand } from '../health/advice.ts';
 import { findListeningAddresses } from '../health/ask-peers.ts';
 import { sharesPeerUrl, urlsFromHere } from '../health/member-urls.ts';
 import { AdvisedError } from '../health/way-out.ts';
 import type { WantedFull, MemberContext } from '../members/member-context.ts';
 import { DATA_DIR } from '../members/plan-join.ts';
+import { v2Warnings } from '../restore/applications/v2-warning.ts';
 import { readBackupWriters } from '../restore/backup-origin.ts';
 import { planMemberDirectories, type MemberPlan } from '../restore/member-directories.ts';
 import { refuseOpenLoss } from '../restore/open-loss.ts';
@@ -333,6 +335,11 @@ async function planNewest(
   );
   if (restore === undefined && isEtcdOpsError(planned)) throw planned;
   notes.push(...more);
+  for (const dataDir of new Set([...request.fromDataDirs, request.startDataDir ?? DATA_DIR].flatMap(placesOf))) {
+    const { v2Keys } = await skimLog(join(dataDir, 'member'), undefined, signal);
+    notes.push(...v2Warnings(v2Keys, { dataDir }).map((warning) => warningTexts(warning)));
+    if (v2Keys.length > 0) break;
+  }
   if (restore === ofBackups && ofBackups !== undefined && backups.kind === 'repository') {
     await requireIdentity(backups.store, ofBackups.plan, { identities: backups.identities, signal });
   }

@@ -7,6 +7,7 @@ import {
   parseInitialCluster,
   writeFileAtomic,
   type RestoreAroundReport,
+  RESTORED_TERM,
 } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { DATA_DIR } from '../members/plan-join.ts';
@@ -98,7 +99,14 @@ async function restoreHere(plan: PlanOf<'here'>, context: QuorumContext): Promis
   const parents = missingParents(dataDirs.map(({ dataDir }) => dataDir));
   await writeRecord(stateDir, record);
   const finished = await finishKilledRestore(dataDirs, token);
-  const place = { dataDirs, initialCluster, token, receipt: { id: token, resultOf: describeRestore } };
+  // The new token gives the cluster another id, so its term may begin anew.
+  const place = {
+    dataDirs,
+    initialCluster,
+    token,
+    raftTerm: RESTORED_TERM,
+    receipt: { id: token, resultOf: describeRestore },
+  };
   const made =
     finished === undefined
       ? { report: await applyClusterRestore(restore, place, { signal, onProgress }) }

@@ -26,10 +26,12 @@ export async function planDirectoryRestore(
       bumpRevision: planSafeBump(inventory, { revision, nowMs: Date.now() }).by,
       markCompacted: true,
     };
-  return await planClusterRestore(
+  const planned = await planClusterRestore(
     { ...wanted, ...bump, skipHashCheck: salvage === undefined },
     { ...context, backups: { kind: 'file', path: database, name: salvage && dataDir, settings } },
   );
+  // A member's own data is the newest state, so no key was retired since.
+  return { ...planned, keyEvidence: { kind: 'none' } };
 }
 
 /** Says whether a directory or the backups are used, with the revisions of both. */

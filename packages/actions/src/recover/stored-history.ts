@@ -33,7 +33,7 @@ export function storedHistory(
           },
           { backups, signal },
         );
-        await applyRestoreToFile(planned, path, { signal });
+        await applyRestoreToFile({ ...planned, keyEvidence: { kind: 'none' } }, path, { signal });
         return true;
       } catch (error) {
         if (isEtcdOpsError(error) && UNUSABLE_BACKUP_EXIT_CODES.includes(error.exitCode)) return false;

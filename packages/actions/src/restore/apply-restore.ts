@@ -2,12 +2,12 @@ import { join } from 'node:path';
 import {
   distinctWarnings,
   outlastOutages,
-  Warning,
   writeSnapshot,
   type RestoreAroundReport,
   type WrittenSnapshot,
 } from '@etcd-ops/core';
-import { terminatingNamespaces } from '@etcd-ops/undo/deletions';
+import { kubernetesWarnings } from './applications/kubernetes-warnings.ts';
+import { planTerm, TERM_FALLS } from './applications/raft-term.ts';
 import type { PlannedRestore, RunOptions } from './plan-restore.ts';
 import type { RestoreContext } from './restore-request.ts';
 import { giveMembersTo, missingParents, type Owner } from './owner.ts';
@@ -15,7 +15,7 @@ import { giveMembersTo, missingParents, type Owner } from './owner.ts';
 /** The data directories to write, and the options that depend on where they are written. The plan is the same for all of them. */
 export type RestorePlace = Pick<
   RunOptions,
-  'dataDirs' | 'initialCluster' | 'token' | 'membership' | 'receipt' | 'lastKeys' | 'sha256' | 'isDurable'
+  'dataDirs' | 'initialCluster' | 'token' | 'membership' | 'raftTerm' | 'receipt' | 'lastKeys' | 'sha256' | 'isDurable'
 > & {
   /** The owner of the directories, and of the parents that are created for them. */
   owner?: Owner | undefined;
@@ -37,15 +37,17 @@ export async function applyClusterRestore(
 ): Promise<RestoreAroundReport> {
   const { safeBump: _, ...changes } = planned.changes;
   const { target, skipHashCheck = false, maxFetchers, passwordHashes } = planned.wanted;
+  const { raftTerm, warnings: ofTerm } = planTerm(planned, place);
   const withPlanWarnings = <Report extends Pick<RestoreAroundReport, 'warnings'>>(report: Report): Report => ({
     ...report,
-    warnings: distinctWarnings(planned.plan.warnings, report.warnings),
+    warnings: distinctWarnings(planned.plan.warnings, report.warnings, ofTerm),
   });
   const parents = missingParents(place.dataDirs.flatMap(({ dataDir, walDir = dataDir }) => [dataDir, walDir]));
   const report = await outlastOutages({ signal, onProgress }, () =>
     planned.run({
       ...changes,
       ...place,
+      raftTerm,
       target,
       skipHashCheck,
       passwordHashes,
@@ -56,10 +58,9 @@ export async function applyClusterRestore(
     }),
   );
   const database = join(place.dataDirs[0]!.dataDir, 'member', 'snap', 'db');
-  const names = await terminatingNamespaces(database, signal);
-  const terminating = names.length === 0 ? [] : [new Warning('namespacesTerminating', { names })];
   await giveMembersTo(owner, report.members, parents);
-  return withPlanWarnings({ ...report, warnings: [...report.warnings, ...terminating] });
+  const ofKubernetes = await kubernetesWarnings(planned, { database, signal });
+  return withPlanWarnings({ ...report, warnings: [...report.warnings, ...ofKubernetes] });
 }
 
 /** Writes a planned restore as a file like that of `etcdctl snapshot save`. */
@@ -74,7 +75,7 @@ export async function applyRestoreToFile(
     onProgress: (done) => context.onProgress?.('hash', done, 0),
     restore: async (dataDir) =>
       await applyClusterRestore(
-        planned,
+        { ...planned, plan: { ...planned.plan, warnings: [...planned.plan.warnings, TERM_FALLS] } },
         { dataDirs: [{ member: name, dataDir }], initialCluster: [FILE_MEMBER], token: name },
         context,
       ),

@@ -1,7 +1,15 @@
-import { usersOf, writtenLeases, type BuiltReport, type RestoreAroundReport, type SafeBump } from '@etcd-ops/core';
+import {
+  usersOf,
+  writtenLeases,
+  type BuiltReport,
+  type RestoreAroundReport,
+  type SafeBump,
+  sendWarnings,
+  type Warning,
+} from '@etcd-ops/core';
 import type { MemberPlan } from './member-directories.ts';
 import type { PlannedRestore } from './plan-restore.ts';
-import type { RestorePlanDocument, RestoreResultDocument } from './restore-result.ts';
+import type { RestorePlanDocument, RestoreResultDocument, warningsShape } from './restore-result.ts';
 import type { ForecastRestore } from './forecast-restore.ts';
 
 /** Converts a restore plan to its JSON document. */
@@ -24,7 +32,7 @@ export function describeRestorePlan(planned: ForecastRestore, members: MemberPla
     bumped,
     safeBump: safeBump && describeSafeBump(safeBump),
     members: members.map(({ member, dataDir, walDir }) => ({ name: member, dataDir, walDir })),
-    warnings: plan.warnings.map(String),
+    ...describeWarnings(plan.warnings),
   };
 }
 
@@ -42,9 +50,24 @@ export function describeRestore(
     clusterId: report.clusterId.toString(16),
     members: report.members.map((member) => ({ ...member, id: member.id.toString(16) })),
     leases: { ...leases, unknown: leases.unknown.map((id) => BigInt.asUintN(64, id).toString(16)) },
-    warnings: report.warnings.map(String),
+    ...describeWarnings(report.warnings),
     origin: planned?.origin,
     beforeDelete: planned?.beforeDelete,
+  };
+}
+
+/** These accompany restores with which nothing is wrong, and programs may take any entry of `warnings` for a failure. */
+export function isNote({ id }: Warning): boolean {
+  return id === 'raftTermFalls' || id === 'encryptionKeysUnchecked' || id === 'encryptionKeysUnread';
+}
+
+/** Returns the JSON fields for the warnings of a plan or a result. */
+export function describeWarnings(all: readonly Warning[]): Pick<RestorePlanDocument, keyof typeof warningsShape> {
+  const [warnings, notes] = [all.filter((one) => !isNote(one)), all.filter(isNote)];
+  return {
+    ...sendWarnings([...warnings, ...notes]),
+    warnings: warnings.map(String),
+    ...(notes.length > 0 && { notes: notes.map(String) }),
   };
 }
 

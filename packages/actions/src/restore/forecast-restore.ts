@@ -1,4 +1,5 @@
 import { describeError, isEtcdOpsError, Warning, type DatabaseOutcome } from '@etcd-ops/core';
+import { kubernetesWarnings } from './applications/kubernetes-warnings.ts';
 import { diskWarnings } from './disk-warnings.ts';
 import type { PlannedRestore } from './plan-restore.ts';
 
@@ -12,6 +13,8 @@ export interface ForecastRestore extends Pick<
 
 interface ForecastRestoreOptions {
   isExact?: boolean;
+  /** An earlier state of Kubernetes is searched for retired keys, however large it is. The default is `isExact`. */
+  isThorough?: boolean | undefined;
   tempDir?: string | undefined;
   /** The disks of these members, whose data this host would write, are checked for free space. */
   members?: readonly { dataDir: string }[] | undefined;
@@ -25,7 +28,7 @@ interface ForecastRestoreOptions {
  */
 export async function forecastRestore(
   planned: PlannedRestore,
-  { isExact = false, tempDir, members = [], signal }: ForecastRestoreOptions = {},
+  { isExact = false, isThorough = isExact, tempDir, members = [], signal }: ForecastRestoreOptions = {},
 ): Promise<ForecastRestore> {
   const { plan, changes, wanted, bumped } = planned;
   const { keepHistory, onlyPrefix, quotaBackendBytes } = changes;
@@ -37,7 +40,7 @@ export async function forecastRestore(
     skipHashCheck: wanted.skipHashCheck ?? false,
     signal,
   };
-  const terminating = await terminatingWarnings(planned);
+  const ofKubernetes = await kubernetesWarnings(planned, { isThorough, scratchDir: tempDir, signal });
   const problems: Warning[] = [];
   for (const exact of isExact ? [{ scratchDir: tempDir }, undefined] : [undefined]) {
     try {
@@ -50,7 +53,7 @@ export async function forecastRestore(
       );
       const expected = {
         expectedDbBytes: database.bytes,
-        warnings: [...plan.warnings, ...warnings, ...disks, ...terminating, ...problems],
+        warnings: [...plan.warnings, ...warnings, ...disks, ...ofKubernetes, ...problems],
       };
       return { ...planned, plan: { ...plan, ...expected }, database };
     } catch (error) {
@@ -60,20 +63,7 @@ export async function forecastRestore(
   }
   return {
     ...planned,
-    plan: { ...plan, warnings: [...plan.warnings, ...terminating, ...problems] },
+    plan: { ...plan, warnings: [...plan.warnings, ...ofKubernetes, ...problems] },
     database: undefined,
   };
-}
-
-/**
- * Warns of namespaces that are terminating in the restored state. Read errors are ignored here, because the restore itself reports them.
- */
-async function terminatingWarnings({ readTerminating }: PlannedRestore): Promise<Warning[]> {
-  try {
-    const names = (await readTerminating?.()) ?? [];
-    return names.length === 0 ? [] : [new Warning('namespacesTerminating', { names })];
-  } catch (error) {
-    if (isEtcdOpsError(error, 'CANCELLED')) throw error;
-    return [];
-  }
 }

@@ -1,9 +1,11 @@
 export { adoptRepository, type AdoptedRepository } from './adopted-repository.ts';
+export { planTerm, TERM_FALLS } from './applications/raft-term.ts';
+export { v2Warning } from './applications/v2-warning.ts';
 export { applyClusterRestore, applyRestoreToFile } from './apply-restore.ts';
 export { type BackupOrigin, describeOrigin } from './backup-origin.ts';
 export { checkRestore } from './check-restore.ts';
 export { describeChosen } from './chosen.ts';
-export { describeRestore, describeRestorePlan } from './describe-restore.ts';
+export { describeRestore, describeRestorePlan, describeWarnings } from './describe-restore.ts';
 export { forecastRestore, type ForecastRestore } from './forecast-restore.ts';
 export { formerNameLines } from './former-name.ts';
 export { fillMember, isFilled } from './in-place/fill-member.ts';

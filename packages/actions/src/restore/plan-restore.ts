@@ -29,7 +29,7 @@ import {
   type RestoreTarget,
   type SafeBump,
 } from '@etcd-ops/core';
-import { type BeforeDelete, terminatingInPlan } from '@etcd-ops/undo/deletions';
+import type { BeforeDelete } from '@etcd-ops/undo/deletions';
 import { refuseHiddenNewer } from '../versions/refuse-hidden-newer.ts';
 import { adoptRepository } from './adopted-repository.ts';
 import { originOf, readBackupWriters, type BackupOrigin } from './backup-origin.ts';
@@ -58,8 +58,8 @@ interface RestoreSource extends AsyncDisposable {
   readSettings?: () => Promise<MemberSettings>;
   /** Estimates the size of the restored database. Absent for a preview of another tool's backups, which reads only their names. */
   forecast?(options: Omit<ForecastOptions, 'store' | 'plan'>): Promise<DatabaseForecast>;
-  /** Reads which Kubernetes namespaces are being deleted in that state; absent where `forecast` is. */
-  readTerminating?: () => Promise<string[]>;
+  /** Where the objects of the plan are read; absent where `forecast` is. */
+  objects?: Pick<RestoreOptions, 'store' | 'identities'>;
   /** Refuses the options that `run` would refuse; absent for a file and for backups of other tools. */
   checkOptions?: (options: Omit<RunOptions, 'receipt'>) => void;
   /** Refuses backups that no available key decrypts. It is absent if nothing is encrypted. */
@@ -74,6 +74,15 @@ export interface PlannedRestore extends RestoreSource {
   /** The bump that would be chosen now. */
   safeBump: SafeBump | undefined;
   bumped: { by: number; revision: number } | undefined;
+  /**
+   * What shows the present encryption keys of Kubernetes better than the newest backup: the configuration of the API servers, or the
+   * database that is replaced. With `none`, the keys are not checked.
+   */
+  keyEvidence?:
+    | { kind: 'configuration'; reads: (form: string) => boolean }
+    | { kind: 'database'; path: string }
+    | { kind: 'none' }
+    | undefined;
 }
 
 /**
@@ -145,7 +154,7 @@ async function planFromRepository(
     captured: inventory,
     readSettings: () => readClusterFacts(store, inventory, plan, { signal }),
     forecast: (options) => forecastDatabase({ ...options, store, inventory, identities, plan }),
-    readTerminating: () => terminatingInPlan(store, plan, { identities, signal }),
+    objects: { store, identities },
     checkOptions: (options) => void checkRestoreOptions({ ...options, store, plan }),
     checkIdentity: () => requireIdentity(store, plan, { identities, signal }),
     run: (options) =>
@@ -192,7 +201,7 @@ async function planFromForeign(
       beforeDelete,
       captured,
       forecast: (options) => forecastDatabase({ ...options, store, inventory, plan }),
-      readTerminating: () => terminatingInPlan(store, plan, { signal }),
+      objects: { store },
       run: async (options) => {
         const bump = { safeBump: safeBump && { captured } };
         const report = await restoreAround({
@@ -264,7 +273,7 @@ async function planFromFile(
     beforeDelete,
     ...(settings && { readSettings: () => Promise.resolve(settings) }),
     forecast: (options) => forecastDatabase({ ...options, store, plan, verify: false }),
-    readTerminating: () => terminatingInPlan(store, plan, { signal }),
+    objects: { store },
     run: async ({ receipt, ...options }) => {
       const whole = { plan, damaged: [] };
       const signed = receipt && {

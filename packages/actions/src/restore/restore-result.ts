@@ -38,6 +38,15 @@ const safeBump = z.object({
   explanation: z.string(),
 });
 
+export const warningsShape = {
+  warnings: z.array(z.string()),
+  notes: z.array(z.string()).optional().describe('what some clients need, and what was not checked'),
+  warningFacts: z
+    .array(z.object({ id: z.string(), facts: z.record(z.string(), z.unknown()) }))
+    .optional()
+    .describe('each warning and then each note, as data'),
+};
+
 const stateShape = {
   origin: origin.optional(),
   cluster: z.string(),
@@ -58,7 +67,7 @@ const stateShape = {
     .string()
     .optional()
     .describe('says that the revision goes back for watching clients, with the flags against it'),
-  warnings: z.array(z.string()),
+  ...warningsShape,
 };
 
 /** The JSON output of `restore --plan`. `full` and `deltas` are the object keys of the snapshot and of the changes applied to it. */

@@ -1,8 +1,10 @@
-import { describeV2Keys, fetchV2Names } from '@etcd-ops/actions/recover';
+import { fetchV2Names } from '@etcd-ops/actions/recover';
 import { localShell, inspectContainers, inspectHost, type HostFacts } from '@etcd-ops/actions/hosts';
+import { v2Warning } from '@etcd-ops/actions/restore';
 import { EtcdOpsError, isEtcdOpsError, orError } from '@etcd-ops/core';
 import { EtcdCluster } from '@etcd-ops/etcd-client';
 import { etcdAccess } from '@etcd-ops/service-kit';
+import { warningTexts } from '@etcd-ops/texts';
 import { failureTexts } from '@etcd-ops/texts/failures';
 import { clusterFromOptions } from '../daemon/cluster-from-options.ts';
 import { sharesAddress } from '../store/recorded-etcd.ts';
@@ -109,7 +111,7 @@ export async function warnOfV2Keys({ draft, warnings, signal }: InitContext): Pr
   const { etcd, hostname } = await inspectHost(localShell(), { signal });
   const place =
     etcd?.dataDir !== undefined && sharesAddress([...etcd.listenClientUrls, ...etcd.clientUrls], endpoints)
-      ? { host: hostname, dataDir: etcd.dataDir, logDir: etcd.flags.has('wal-dir') ? etcd.walDir : undefined }
+      ? { host: hostname, dataDir: etcd.dataDir, walDir: etcd.flags.has('wal-dir') ? etcd.walDir : undefined }
       : { host: endpoints[at]!, dataDir: 'DATA_DIR' };
-  warnings.push(describeV2Keys(answers[at]!, place));
+  warnings.push(warningTexts(v2Warning(answers[at]!, place)));
 }

@@ -1,10 +1,11 @@
 import { type LocalizedText, ownText, terminalLanguage, warningTexts } from '@etcd-ops/texts';
 import type { Warning } from '@etcd-ops/core';
+import { TERMINAL } from './reach-flags.ts';
 
 /** Returns warnings about a restore point in the user's language. Only for text: in JSON they are always English. */
 export function ownWarnings(warnings: readonly (Warning | string)[]): string[] {
   const language = terminalLanguage();
-  return warnings.map((warning) => (typeof warning === 'string' ? warning : warningTexts(warning)[language]));
+  return warnings.map((warning) => (typeof warning === 'string' ? warning : warningTexts(warning, TERMINAL)[language]));
 }
 
 /** Returns warnings as the last rows of a table of names and values. */

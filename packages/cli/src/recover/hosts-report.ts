@@ -1,5 +1,5 @@
 import { describeHost, STEPS, type HostsResult, type RebuildPlan, type ReplacePlan } from '@etcd-ops/actions/hosts';
-import { formatBytes, formatCount, formatTime, ownText, warningTexts, type LocalizedText } from '@etcd-ops/texts';
+import { formatBytes, formatCount, formatTime, ownText, type LocalizedText } from '@etcd-ops/texts';
 import { planLines } from '../members/plan-lines.ts';
 import { emitTable, emitText } from '../output/emit.ts';
 import { keptFilesLines, newHostsLines } from './new-hosts-report.ts';
@@ -26,7 +26,7 @@ export function emitHosts(hosts: HostsResult['hosts']): void {
 
 /** Prints the plan of a recovery over ssh: the hosts, the state to restore, the warnings and the steps. */
 export function emitRebuildPlan(plan: RebuildPlan, { hasSteps }: { hasSteps: boolean }): void {
-  const { hosts, absent, steps, restore, isContinued } = plan;
+  const { hosts, absent, steps, isContinued } = plan;
   emitHosts(hosts.map(describeHost));
   const sentences = [
     ...(isContinued ? [{ en: 'This continues an interrupted call.', zh: '继续上次中断的执行。' }] : []),
@@ -36,7 +36,6 @@ export function emitRebuildPlan(plan: RebuildPlan, { hasSteps }: { hasSteps: boo
     })),
     ...newHostsLines(plan),
     ...describeTargetState(plan),
-    ...(restore?.plan.warnings.map((warning) => warningTexts(warning)) ?? []),
     ...warningsBefore(plan),
   ];
   const numbered = hasSteps

@@ -12,6 +12,7 @@ import {
   type PlannedRestore,
   sameRevisionWarnings,
   staleWatchesWarning,
+  planTerm,
 } from '@etcd-ops/actions/restore';
 import {
   isEtcdOpsError,
@@ -73,6 +74,7 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
       members: members.members,
       signal,
     });
+    forecast.plan.warnings.push(...planTerm(source, { ...members, dataDirs: members.members }).warnings);
     return emitPlan({ ...forecast, staleWatches }, members, options);
   }
 

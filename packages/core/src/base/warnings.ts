@@ -15,6 +15,9 @@ type DroppedFacts = { revision: number; rows: number; bytes: number };
 /** A database of `bytes` that does not fit its quota; `neededBytes` is a quota that leaves room. */
 type QuotaFacts = { bytes: number; quotaBytes: number; isQuotaAssumed: boolean; neededBytes: number };
 
+/** Keys of Kubernetes' encryption at rest. `unpack` has the flags that select the host files of that time, if the backups have any. */
+type KeyFacts = { keys: string[]; unpack?: string[] | undefined };
+
 /** Not `toLocaleString`, whose first call takes 20 ms of a restore. */
 const grouped = (number: number): string =>
   String(number).replace(/\d+/, (whole) => whole.replaceAll(/\B(?=(?:\d{3})+$)/g, ','));
@@ -34,6 +37,11 @@ const quotaOf = ({ quotaBytes, isQuotaAssumed }: QuotaFacts): string =>
 const andMore = ({ key, others }: DoubtFacts): string => (others === 0 ? key : `${key} and ${others} more`);
 
 const counted = (count: number, noun: string): string => `${grouped(count)} ${noun}${count === 1 ? '' : 's'}`;
+
+const storedConfiguration = ({ unpack }: KeyFacts, say: Surface): string =>
+  unpack === undefined
+    ? 'These backups have no host files of that time, so use your own copy of the configuration.'
+    : `${say.command('restore', '--files-to', 'files', ...unpack)} unpacks the configuration of that time, with the key that opens the host files.`;
 
 const WITHOUT_LOG =
   'if this etcd was killed, the writes of its last moments are in its log alone, and they are missing here. To have them, restore from `member/snap/db` in a copy of the whole `member` directory, with the log of a separate --wal-dir as `member/wal`.';
@@ -101,6 +109,18 @@ const TEXTS = {
     `${time} is later than the last capture, at ${last}: this is the state at that capture; later changes are not in the backups.`,
   namespacesTerminating: ({ names }: { names: readonly string[] }, say: Surface) =>
     `In this state, the namespace ${names.join(', ')} is Terminating: Kubernetes will go on deleting it with all its objects. ${say.option('before-delete-namespace', names[0])} restores the state before its deletion.`,
+  encryptionKeysMissing: (facts: KeyFacts & { isCertain: boolean }, say: Surface) =>
+    `Secrets or other objects of this state need the encryption key ${facts.keys.join(', ')}, which ${facts.isCertain ? 'an API server lacks' : 'the cluster no longer uses'}. Kubernetes cannot read them until the EncryptionConfiguration of every API server has it. ${storedConfiguration(facts, say)}`,
+  encryptionKeysUnchecked: (facts: KeyFacts, say: Surface) =>
+    `Secrets or other objects of this state need the encryption key ${facts.keys.join(', ')}. It is not known whether the API servers still have it. ${storedConfiguration(facts, say)}`,
+  encryptionKeysUnread: ({ timeline, revision }: { timeline: number; revision: number }, say: Surface) =>
+    `This state is too large to be searched here for retired encryption keys of Kubernetes. ${say.command('restore', '--plan', '--timeline', String(timeline), '--revision', String(revision))} names them.`,
+  raftTermFalls: (_facts: Record<string, never>) =>
+    'The raft term begins anew. If the cluster keeps its id, restart the clients that reject a lower term, such as Patroni.',
+  v2KeysLost: ({ names, host, save }: { names: string[]; host?: string | undefined; save: string }) =>
+    `${names.length === 0 ? 'Keys of the v2 API, if there are any,' : `The keys of the v2 API (${names.join(', ')})`} are in no backup, and a recovered cluster lacks them. Save them${host === undefined ? '' : ` on ${host}`} with \`${save}\`.`,
+  certificatesExpired: ({ host, paths }: { host: string; paths: string[] }) =>
+    `The certificate in ${paths.join(' and ')} of ${host} has expired. After the recovery, run \`sudo kubeadm certs renew all\` there.`,
   leasesDropped: ({ count }: { count: number }) =>
     `${count} leases were dropped: keys that had one of them will not expire.`,
   leaseTtlsUnknown: ({ count, seconds }: { count: number; seconds: number }, say: Surface) =>

@@ -61,4 +61,5 @@ export { deletionsSince, findDeletionAt, findDeletionById, type LocatedDeletion 
 export { closeMs, DELETION_GAP_MS } from './revision-times.ts';
 export { putSummary } from './stored-summaries.ts';
 export { isForeign, removalsOf, type SummaryRemoval } from './summary-removals.ts';
-export { terminatingInPlan, terminatingNamespaces } from './terminating-namespaces.ts';
+export { stateInDatabase, stateInPlan } from './kubernetes-state.ts';
+export type { KubernetesState } from './replay-objects.ts';

@@ -18,6 +18,7 @@ import { fetchParts, readHostFiles } from '../inspect/survey-host.ts';
 import type { KnownBackups } from '../known-backups.ts';
 import { examineHost, failedOn, type Examination, type MemberHost } from '../member-host.ts';
 import { hostOfUrl } from '../reach/destinations.ts';
+import { checkCertificates } from './expired-certificates.ts';
 import { placeFiles, type Placement } from './place-files.ts';
 import { compareFiles } from './write-files.ts';
 
@@ -76,24 +77,26 @@ export class BlankHosts {
     const planned = { ...shell, plannedFiles: placement.texts };
     const facts = { ...(await inspectHost(planned, { signal })), isKubeletRunning: true };
     await requirePrepared(shell, facts, placement, signal);
+    const { skipped, texts, entry } = placement;
+    const warnings = checkCertificates(placement, entry, shell.root);
     const states = await compareFiles(shell, placement.files, signal);
     const files = placement.files.map((file, index) => ({ ...file, state: states[index]! }));
     const host = await examineHost(planned, facts, examination);
-    return { host: { ...host, shell, restoredFiles: { files, skipped: placement.skipped } } };
+    return { host: { ...host, shell, restoredFiles: { files, skipped, texts, warnings } } };
   }
 
   async #fetchPlacement(
     backups: Repository,
     entries: HostFilesEntry[],
     { root }: HostShell,
-  ): Promise<Placement | undefined> {
+  ): Promise<(Placement & { entry: HostFilesEntry }) | undefined> {
     for (const entry of orderVersions(entries, await (this.#cutoffMs ??= this.#findCutoff(backups))).slice(
       0,
       VERSIONS_MAX,
     )) {
       const placement = placeFiles(await this.#fetchFiles(backups, entry), root);
       if (placement.isComplete) {
-        return placement;
+        return { ...placement, entry };
       }
     }
     return undefined;

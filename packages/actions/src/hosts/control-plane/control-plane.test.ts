@@ -1,11 +1,15 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync } from 'node:fs';
-import type { HostFile } from '@etcd-ops/core';
+import { type HostFile, isEtcdOpsError, orError } from '@etcd-ops/core';
 import { skipFor, tempDir } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
+import { makeThrowawayCertificate } from '../../verify/index.ts';
 import { HOST_FUNCTIONS } from '../host-functions.ts';
 import { runScript } from '../host-shell.ts';
+import { readManifest } from '../inspect/read-pods.ts';
 import { folderHost, missingHostPrograms } from '../testing/folder-host.ts';
 import { orderVersions } from './blank-hosts.ts';
+import { readConfiguredKeys } from './configured-keys.ts';
+import { checkCertificates } from './expired-certificates.ts';
 import { findControlPlaneFiles } from './find-files.ts';
 import { MANIFESTS, placeFiles } from './place-files.ts';
 import { compareFiles, keptFilesFolder, writeFiles } from './write-files.ts';
@@ -79,6 +83,31 @@ test('an earlier state gets the files of its own time', () => {
   ]);
 });
 
+const EXPIRED = makeThrowawayCertificate(Date.UTC(2020, 0)).certificate;
+const EMBEDDED = `    client-certificate-data: ${Buffer.from(EXPIRED).toString('base64')}\r\n`;
+
+test.for([
+  ['pki/apiserver.crt', EXPIRED, /^HOST_FAILED.*--files-host cp1.*certs renew all`, then `systemctl/],
+  ['scheduler.conf', EMBEDDED, /^HOST_FAILED/],
+  [
+    'kubelet.conf',
+    'client-certificate: /var/lib/kubelet/pki/old.pem',
+    /^HOST_FAILED.*kubeconfig kubelet --node-name cp1/,
+  ],
+  ['admin.conf', EMBEDDED, /^The certificate.*certs renew all/],
+  ['pki/apiserver.crt', EXPIRED + makeThrowawayCertificate().certificate, /^$/],
+  ['pki/unused.crt', EXPIRED, /^$/],
+] as const)('an expired certificate in %s counts as far as it is needed (%#)', async ([name, text, expected]) => {
+  const placement = placeFiles([
+    file(`${MANIFESTS}/api.yaml`, manifest(['kube-apiserver', '--tls-cert-file=/etc/kubernetes/pki/apiserver.crt'])),
+    file(`${MANIFESTS}/scheduler.yaml`, manifest(['kube-scheduler', '--kubeconfig=/etc/kubernetes/scheduler.conf'])),
+    file('/var/lib/kubelet/pki/old.pem', EXPIRED),
+    file(`/etc/kubernetes/${name}`, text),
+  ]);
+  const found = await orError(async () => checkCertificates(placement, { host: 'cp1', createdAtMs: 0 }));
+  expect(isEtcdOpsError(found) ? `${found.code} ${found.remedy}` : found.join()).toMatch(expected);
+});
+
 describe('on a host', skipFor(missingHostPrograms()), () => {
   test('writing keeps what it replaces, follows no link, parks the control plane, and can be repeated', async () => {
     await using root = tempDir();
@@ -115,6 +144,30 @@ describe('on a host', skipFor(missingHostPrograms()), () => {
     expect(existsSync(`${root.path}${MANIFESTS}.stopped-by-etcd-ops/etcd.yaml`)).toBe(true);
     shell.write(outside, 'of another program');
     await expect(compareFiles(shell, files)).rejects.toThrow('outside the folders of Kubernetes');
+  });
+
+  test('a key counts if every API server has it, and a blank host is judged by the files that it gets', async () => {
+    await using root = tempDir();
+    const shell = folderHost(root.path);
+    const configOf = (...names: string[]): string => {
+      const keys = names.map((name) => ({ name, secret: Buffer.alloc(32).toString('base64') }));
+      return JSON.stringify({
+        kind: 'EncryptionConfiguration',
+        resources: [{ resources: ['secrets'], providers: [{ aescbc: { keys } }] }],
+      });
+    };
+    const path = shell.write('keys.yaml', `\uFEFF${configOf('new')}\r\n`);
+    const services = readManifest('api.yaml', manifest(['kube-apiserver', `--encryption-provider-config=${path}`]));
+    const host = { shell, facts: { services } };
+    const blank = { ...host, restoredFiles: { texts: new Map([[path, configOf('old', 'new')]]) } };
+    const readable = async (...hosts: (typeof host)[]) => {
+      const found = await readConfiguredKeys(hosts);
+      return found?.kind === 'configuration' && ['aescbc:v1:old', 'aescbc:v1:new', 'plain'].map(found.reads);
+    };
+    expect(await readable(blank)).toEqual([true, true, false]);
+    expect(await readable(blank, host)).toEqual([false, true, false]);
+    shell.write('keys.yaml', '{');
+    expect(await readable(blank, host)).toBe(false);
   });
 
   test('a link on the way is refused', async () => {

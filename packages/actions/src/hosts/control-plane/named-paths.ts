@@ -17,7 +17,7 @@ export function isControlPlane(service: HostService): boolean {
 /** Returns the paths on the host that the flags of these programs name. The control plane does not start without a required one. */
 export function pathsInFlags(
   services: readonly HostService[],
-): { path: string; isRequired: boolean; service: HostService }[] {
+): { path: string; flag: string; isRequired: boolean; service: HostService }[] {
   return services.flatMap((service) =>
     listFlags(service.words)
       .filter(([flag]) => !OUTPUT_FLAGS.test(flag))
@@ -28,7 +28,7 @@ export function pathsInFlags(
           .split(/[,:]/)
           .filter((value) => /^\/(?!\/)/.test(value))
           .flatMap((value) => service.onHost(value) ?? [])
-          .map((path) => ({ path, isRequired, service }));
+          .map((path) => ({ path, flag, isRequired, service }));
       }),
   );
 }

@@ -25,6 +25,8 @@ export interface Placement {
   skipped: string[];
   /** The files that the control plane needs, but that are not written. */
   lacking: string[];
+  /** The certificates and kubeconfigs with which the programs of the control plane reach each other. */
+  credentials: string[];
   /** The texts of the files, also under the paths that lead to them through links. */
   texts: Map<string, string>;
   /** It has the manifests of etcd and of the API server. */
@@ -44,6 +46,8 @@ const DATA_FILE = /\.(?:ya?ml|json|conf|kubeconfig|csv|crt|key|pem|pub)$/;
 const SYSTEM_FOLDER =
   /\/\.|\.d\/|^\/(?:boot|dev|proc|run|sys|usr|lib\w*|s?bin|var\/spool|etc\/(?:cron[^/]*|netplan|security|ssh|systemd))\/|^\/etc\/[^/]+\.conf$/;
 const UNSAFE_NAME = /[\p{Cc}\uFFFD]|\/\.{0,2}(?:\/|$)/u;
+const CREDENTIAL_FLAGS =
+  /^(?:(?:peer-)?(?:cert|trusted-ca)-file|etcd-(?:cert|ca)file|tls-cert-file|client-ca-file|kubeconfig)$/;
 const LINKS_MAX = 8;
 
 /**
@@ -97,6 +101,7 @@ export function placeFiles(stored: readonly HostFile[], root = ''): Placement {
   const rank = ({ path, isParked }: PlacedFile): number =>
     Number(isParked) + Number(runs(path, (pod) => programOf(pod) === 'etcd'));
   const required = new Set(pathsInFlags(pods).flatMap(({ path, isRequired }) => (isRequired ? inRoot(path) : [])));
+  const credentials = pathsInFlags(pods).filter(({ flag, isRequired }) => isRequired && CREDENTIAL_FLAGS.test(flag));
   const readable = [...all.keys(), ...required].filter((path) => follow(path) !== undefined);
   return {
     files: files.toSorted((left, right) => rank(left) - rank(right) || (left.path < right.path ? -1 : 1)),
@@ -104,6 +109,7 @@ export function placeFiles(stored: readonly HostFile[], root = ''): Placement {
       isAllowed(path, file) || file.type === 'directory' ? [] : `/${keyText(file.path)}`,
     ),
     lacking: [...required].filter((path) => follow(path) === undefined),
+    credentials: [...new Set(credentials.map(({ path }) => inRoot(path)))],
     texts: new Map(readable.map((path) => [root + path, textOf(follow(path)!)])),
     isComplete: ['etcd', 'kube-apiserver'].every((name) => pods.some((pod) => programOf(pod) === name)),
   };

@@ -62,6 +62,13 @@ export function certificatesOf(pem = ''): X509Certificate[] {
   });
 }
 
+/** A bundle of CAs works while any of them is valid, but a chain ends with its first certificate. */
+export function hasExpired(pem: string): boolean {
+  const all = certificatesOf(pem);
+  const deciding = all[0]?.ca === false && all[1]?.ca === true ? all.slice(0, 1) : all;
+  return all.length > 0 && deciding.every(({ validToDate }) => validToDate.getTime() <= Date.now());
+}
+
 function isIssued(chain: string | undefined, authorities: string | undefined): boolean {
   return certificatesOf(chain).some((one) => certificatesOf(authorities).some((ca) => one.verify(ca.publicKey)));
 }

@@ -2,7 +2,7 @@
  * `restore --replace` takes a stopped single etcd back in its own data directory.
  *
  * 1. `stopped-member.ts` locks the directory, and reads its owner, membership and revision.
- * 2. The plan keeps that membership, and raises the revision above all that a client can have seen.
+ * 2. The plan keeps that membership, and raises the revision and the raft term above all that a client can have seen.
  * 3. `fill-member.ts` restores beside the old data, and `swap-member.ts` exchanges the two. The operator's Jobs use these two steps, too.
  *
  * The old data is never deleted, and is not moved before the new data is whole.
@@ -19,7 +19,9 @@ import {
   planSafeBump,
   type RestoreAroundReport,
   Warning,
+  raisedTerm,
 } from '@etcd-ops/core';
+import { v2Warnings } from '../applications/v2-warning.ts';
 import { applyClusterRestore, type RestorePlace } from '../apply-restore.ts';
 import type { MemberPlan } from '../member-directories.ts';
 import type { PlannedRestore } from '../plan-restore.ts';
@@ -63,7 +65,11 @@ export function planInPlace(planned: PlannedRestore, old: StoppedMember, given: 
     },
     restore: {
       ...planned,
-      plan: { ...plan, warnings: [...plan.warnings, ...oldDataWarnings(planned, old)] },
+      plan: {
+        ...plan,
+        warnings: [...plan.warnings, ...oldDataWarnings(planned, old), ...v2Warnings(old.v2Keys ?? [], old)],
+      },
+      keyEvidence: old.database === undefined ? undefined : { kind: 'database', path: old.database },
       // An alarm of the old cluster would keep the new one from taking writes.
       changes: { ...changes, bumpRevision: by, clearAlarms: true },
       bumped: { by, revision },
@@ -84,7 +90,8 @@ export async function applyInPlace(
   const place = { id: randomBytes(4).toString('hex'), dataDir, walDir, owner };
   const report = await fillMember(place, (staged) => {
     const dataDirs = [{ member: members[0]!.member, ...staged }];
-    return applyClusterRestore(restore, { ...cluster, dataDirs, membership, sha256 }, context);
+    const raftTerm = raisedTerm(Date.now(), old.term);
+    return applyClusterRestore(restore, { ...cluster, dataDirs, membership, raftTerm, sha256 }, context);
   });
   try {
     await swapMember(place);
@@ -105,7 +112,9 @@ export async function applyInPlace(
     await rmdir(aside).catch(() => movedTo.push(aside));
   }
   const placed = { ...report.members[0]!, dataDir, walDir: walDir ?? join(dataDir, 'member', 'wal') };
-  return { report: { ...report, members: [placed] }, movedTo };
+  const kept = { dataDir: join(dataDir, asideName(place.id)), walDir: walDir && join(walDir, asideName(place.id)) };
+  const warnings = report.warnings.flatMap((one) => (one.id === 'v2KeysLost' ? v2Warnings(old.v2Keys!, kept) : one));
+  return { report: { ...report, members: [placed], warnings }, movedTo };
 }
 
 function keptMembership(

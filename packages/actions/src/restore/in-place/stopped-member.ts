@@ -14,6 +14,8 @@ import {
   occupies,
   readStoredMembers,
   readStoreInfo,
+  skimLog,
+  type V2Key,
 } from '@etcd-ops/core';
 import type { Owner } from '../owner.ts';
 import { ASIDE, asideName, type InPlace, STAGED } from './folder-names.ts';
@@ -28,6 +30,9 @@ export interface StoppedMember extends Directories {
   members?: Membership['members'] | undefined;
   clusterId?: bigint | undefined;
   revision?: number | undefined;
+  database?: string;
+  term?: number | undefined;
+  v2Keys?: V2Key[];
   /** It is set if etcd still runs on the directory, which only a preview tolerates. */
   inUse?: EtcdOpsError | undefined;
 }
@@ -122,7 +127,7 @@ function ownerToKeep(path: string): Owner | undefined {
 async function readMember(
   folder: string,
   walDir: string | undefined,
-): Promise<Pick<StoppedMember, 'members' | 'clusterId' | 'revision'>> {
+): Promise<Pick<StoppedMember, 'members' | 'clusterId' | 'revision' | 'database' | 'term' | 'v2Keys'>> {
   const [database, ownLog] = [join(folder, 'snap', 'db'), join(folder, 'wal')];
   // etcd would apply an old log that stays in its place to the restored database.
   if (existsSync(database) && (existsSync(ownLog) ? walDir !== undefined : !existsSync(walDir ?? ownLog))) {
@@ -147,6 +152,8 @@ async function readMember(
     members: members?.length ? members.map((member) => ({ ...member, id: BigInt(`0x${member.id}`) })) : undefined,
     clusterId: await unlessDamaged(walDir ?? ownLog, () => readClusterId(walDir ?? ownLog)),
     revision: (await fromDatabase(readStoreInfo))?.revision,
+    database,
+    ...(await skimLog(folder, walDir)),
   };
 }
 

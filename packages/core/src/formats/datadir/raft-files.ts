@@ -7,8 +7,16 @@ import { ProtoWriter } from './proto-writer.ts';
 import { encodeConfState, encodeRaftSnapshot, raftSnapshotName } from './raft-snapshot.ts';
 import { ENTRY_CONFIG_CHANGE, FIRST_WAL_NAME, WAL_FILE_BYTES, WAL_RECORD_TYPES, WalEncoder } from './wal-format.ts';
 
-/** The raft term of everything that a restore writes. */
+/** The raft term of the entries and the snapshot that a restore writes. */
 export const RESTORED_TERM = 1;
+
+/**
+ * Returns a term above any that clients of the old cluster have seen. Patroni rejects a lower one until the cluster id changes
+ * (StaleEtcdNodeGuard in patroni/dcs/etcd.py). No backup knows the last term, but no cluster holds an election each millisecond.
+ */
+export function raisedTerm(nowMs: number, knownTerm = RESTORED_TERM): number {
+  return Math.max(Math.floor(nowMs), knownTerm);
+}
 
 export interface RaftFiles {
   /** The records of the first WAL segment; the rest of its `walFileBytes` bytes is zeros. */
@@ -21,12 +29,13 @@ export interface RaftFiles {
 
 /**
  * Encodes the raft log and snapshot of a member of a new cluster, byte for byte as etcd's `snapshot restore` writes them. The raft history
- * contains one committed configuration change per member, followed by a snapshot.
+ * contains one committed configuration change per member, followed by a snapshot. A `term` changes only the hard state, as lost
+ * elections would.
  */
 export function encodeRaftFiles(
   membership: Membership,
   memberId: bigint,
-  options: { confStateInWal: boolean },
+  { confStateInWal, term = RESTORED_TERM }: { confStateInWal: boolean; term?: number | undefined },
 ): RaftFiles {
   const commit = membership.members.length;
   const types = WAL_RECORD_TYPES;
@@ -47,10 +56,10 @@ export function encodeRaftFiles(
     wal.append(types.entry, entry.finish());
   });
   const vote = membership.members[0]!.id;
-  wal.append(types.hardState, new ProtoWriter().varint(1, RESTORED_TERM).varint(2, vote).varint(3, commit).finish());
+  wal.append(types.hardState, new ProtoWriter().varint(1, term).varint(2, vote).varint(3, commit).finish());
   const snapshot = new ProtoWriter().varint(1, commit).varint(2, RESTORED_TERM);
   // etcd 3.5 reads the voters from this field; 3.4 does not know it.
-  if (options.confStateInWal) snapshot.bytes(3, encodeConfState(membership));
+  if (confStateInWal) snapshot.bytes(3, encodeConfState(membership));
   wal.append(types.snapshot, snapshot.finish());
   return {
     wal: wal.finish(),

@@ -57,6 +57,8 @@ export interface RestoreOptions {
   token: string;
   /** The ids of a cluster that is replaced in place, whose token is not known. By default they follow from the members and the token. */
   membership?: Membership | undefined;
+  /** The first election has the term after this one. The default is that of etcd's own restore. */
+  raftTerm?: number | undefined;
   /** The etcd version that will start from the directories; default: the one that made the full. */
   target?: EtcdTarget | undefined;
   /** TTL of a lease that a key needs and whose TTL is unknown; default: 60. */
@@ -142,6 +144,7 @@ export type BuiltReport = Omit<RestoreReport, 'phaseMs'>;
 /** Options with defaults and derived values. */
 export interface RestoreSettings {
   membership: Membership;
+  raftTerm: number | undefined;
   members: { member: Member; dataDir: string; walDir: string | undefined }[];
   target: EtcdTarget;
   leaseUnknownTtlSeconds: number;
@@ -190,6 +193,7 @@ export function settleOptions(options: RestoreOptions): RestoreSettings {
   }
   return {
     membership,
+    raftTerm: options.raftTerm,
     members,
     target,
     leaseUnknownTtlSeconds: bounded(

@@ -168,14 +168,14 @@ async function writeMembers(
   settings: RestoreSettings,
   options: { signal: AbortSignal | undefined; onBytes: (bytes: number) => void; databaseBytes: number },
 ): Promise<void> {
-  const { membership, target } = settings;
+  const { membership, target, raftTerm: term } = settings;
   const source = stages.members[0]!.databasePath;
   for (const [position, { member, databasePath, snapDir, walDir }] of stages.members.entries()) {
     if (databasePath !== source) {
       await cloneOrCopy(source, databasePath, options.signal);
       await syncFile(databasePath);
     }
-    await writeRaftFiles(encodeRaftFiles(membership, member.id, { confStateInWal: target !== '3.4' }), {
+    await writeRaftFiles(encodeRaftFiles(membership, member.id, { confStateInWal: target !== '3.4', term }), {
       snapDir,
       walDir,
     });

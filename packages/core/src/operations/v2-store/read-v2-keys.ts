@@ -2,7 +2,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { ProtoError, ProtoMessage } from '../../formats/datadir/proto-reader.ts';
-import { listWalSegments } from '../../formats/datadir/wal-segments.ts';
+import { scanWal } from '../../formats/datadir/scan-wal.ts';
+import { listWalSegments, segmentsFrom } from '../../formats/datadir/wal-segments.ts';
 import { listSnapFiles } from '../ensure/snap-files.ts';
 import { readWholeTail } from '../replay/log-tail.ts';
 import { mirroredWrites, readV2Request } from './v2-request.ts';
@@ -55,6 +56,37 @@ export async function readV2Keys({ dataDir, walDir, signal }: ReadV2Options): Pr
     else tree.apply(request);
   }
   return tree.keys();
+}
+
+/**
+ * Reads what only the raft log of a folder `member` has: its last term and the keys of the v2 API. Unlike `readV2Keys`, it keeps no entries
+ * in memory, and returns what it has found before any damage. So the keys are good for a warning, and not for an export.
+ */
+export async function skimLog(
+  member: string,
+  walDir = join(member, 'wal'),
+  signal?: AbortSignal,
+): Promise<{ term: number | undefined; v2Keys: V2Key[] }> {
+  let tree = new V2Tree();
+  let term: number | undefined;
+  try {
+    const snapshot = listSnapFiles(join(member, 'snap')).usable[0];
+    if (snapshot !== undefined) [tree, term] = [treeOf(snapshot.path), snapshot.term];
+    const from = (snapshot?.index ?? 0) + 1;
+    const { hardState } = await scanWal(
+      segmentsFrom(listWalSegments(walDir), from),
+      signal,
+      ({ type, index, data }) => {
+        const request = type === 0 && index >= from ? readV2Request(data) : undefined;
+        if (request !== undefined) tree.apply(request);
+      },
+    );
+    term = hardState?.term;
+  } catch (error) {
+    // Missing or damaged files are the usual reason for replacing a member.
+    if (signal?.aborted === true) throw error;
+  }
+  return { term, v2Keys: tree.keys() };
 }
 
 function treeOf(path: string): V2Tree {

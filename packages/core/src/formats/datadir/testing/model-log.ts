@@ -2,7 +2,10 @@ import { ProtoWriter } from '../proto-writer.ts';
 import { ENTRY_CONFIG_CHANGE, WAL_RECORD_TYPES, WalEncoder } from '../wal-format.ts';
 
 /** The log of a restored cluster of one member, which has put these keys since. */
-export function encodeModelLog(identity: { memberId: bigint; clusterId: bigint }, keys: readonly string[]): Buffer {
+export function encodeModelLog(
+  identity: { memberId: bigint; clusterId: bigint },
+  keys: readonly (string | { v2Path: string })[],
+): Buffer {
   const pair = (one: number | bigint, other: number | bigint) => new ProtoWriter().varint(1, one).varint(2, other);
   const wal = new WalEncoder();
   wal.append(WAL_RECORD_TYPES.crc);
@@ -13,7 +16,10 @@ export function encodeModelLog(identity: { memberId: bigint; clusterId: bigint }
   wal.append(WAL_RECORD_TYPES.snapshot, pair(1, 1).finish());
   for (const [position, key] of keys.entries()) {
     // An InternalRaftRequest has its put in the field 4.
-    const request = new ProtoWriter().bytes(4, new ProtoWriter().bytes(1, Buffer.from(key)).finish());
+    const request =
+      typeof key !== 'string'
+        ? new ProtoWriter().bytes(2, Buffer.from('PUT')).bytes(3, Buffer.from(key.v2Path))
+        : new ProtoWriter().bytes(4, new ProtoWriter().bytes(1, Buffer.from(key)).finish());
     wal.append(
       WAL_RECORD_TYPES.entry,
       pair(0, 2)

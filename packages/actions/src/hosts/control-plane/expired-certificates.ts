@@ -1,0 +1,71 @@
+import { EtcdOpsError, Warning, type HostFilesEntry, type Surface } from '@etcd-ops/core';
+import { shellLine } from '@etcd-ops/texts';
+import { certificatesOf, hasExpired } from '../inspect/client-certificate.ts';
+import type { Placement } from './place-files.ts';
+
+const KUBELET = '/etc/kubernetes/kubelet.conf';
+const KUBELET_CERTIFICATE = '/var/lib/kubelet/pki/kubelet-client-current.pem';
+/** The control plane runs with these expired, but people or some requests are refused. */
+const OTHERS = ['admin.conf', 'super-admin.conf', 'pki/apiserver-kubelet-client.crt', 'pki/front-proxy-client.crt'];
+
+/**
+ * Checks the certificates among the stored files of a blank host. Those that nothing uses, such as the kubelet's former ones, do not count.
+ * @throws EtcdOpsError HOST_FAILED if the control plane or the kubelet could not work.
+ */
+export function checkCertificates(
+  { texts, credentials }: Pick<Placement, 'texts' | 'credentials'>,
+  { host, createdAtMs, changedAtMs = 0 }: Pick<HostFilesEntry, 'host' | 'createdAtMs' | 'changedAtMs'>,
+  root = '',
+): Warning[] {
+  const pemOf = (path: string): string => {
+    const text = texts.get(root + path) ?? '';
+    // A kubeconfig holds its certificate, or names a file.
+    const [, isEmbedded, value] = /client-certificate(-data)?"?:\s*["']?([^\s"',]+)/.exec(text) ?? [];
+    if (value === undefined) return text;
+    return isEmbedded ? Buffer.from(value, 'base64').toString() : (texts.get(value) ?? texts.get(root + value) ?? '');
+  };
+  const isExpired = (path: string): boolean => hasExpired(pemOf(path));
+  const expired = [...credentials, KUBELET].filter(isExpired);
+  if (expired.length === 0) {
+    const paths = OTHERS.map((name) => `/etc/kubernetes/${name}`).filter(isExpired);
+    return paths.length === 0 ? [] : [new Warning('certificatesExpired', { host, paths })];
+  }
+  const time = new Date(Math.max(createdAtMs, changedAtMs)).toISOString();
+  const unpack = (say: Surface): string =>
+    say.command('restore', '--files-to', root || '/', '--files-overwrite', '--files-host', host, '--time', time);
+  const commands = [
+    'kubeadm certs renew all',
+    ...(expired.includes(KUBELET) ? [renewKubelet(host, pemOf(KUBELET), texts.get(root + KUBELET)!)] : []),
+    'systemctl daemon-reload && systemctl enable kubelet && systemctl restart kubelet',
+  ].map((command) => `\`${command}\``);
+  const hasAuthority = expired.some((path) => certificatesOf(pemOf(path)).every(({ ca }) => ca));
+  const ofAuthority = hasAuthority
+    ? {
+        en: ' kubeadm renews no CA, so replace that one right after unpacking.',
+        zh: 'kubeadm 不会续期 CA，请在解出文件后先更换它。',
+      }
+    : { en: '', zh: '' };
+  // The new kubeconfig holds a fixed certificate, until this points it at the one that the kubelet rotates.
+  const finalize = '`kubeadm init phase kubelet-finalize all`';
+  const last = expired.includes(KUBELET)
+    ? { en: `, and end with ${finalize} there`, zh: `，最后在该主机上运行 ${finalize}` }
+    : { en: '', zh: '' };
+  throw new EtcdOpsError('HOST_FAILED', {
+    message: {
+      en: `${host}: the stored certificates in ${expired.join(', ')} have expired`,
+      zh: `${host}：备份的 ${expired.join('、')} 中的证书已过期`,
+    },
+    remedy: (say) => ({
+      en: `Nothing was changed. As root on ${host}, with access to the backups and the recovery key, run ${[unpack(say), ...commands].join(', then ')}.${ofAuthority.en} Then repeat this command${last.en}.`,
+      zh: `未改动任何内容。请备好备份的访问权限和恢复密钥，以 root 身份在 ${host} 上依次运行 ${[unpack(say), ...commands].join('、')}。${ofAuthority.zh}然后重新执行本命令${last.zh}。`,
+    }),
+  });
+}
+
+/** `kubeadm certs renew` leaves out the kubelet, which rotates its certificate only while that is valid (kubernetes/kubeadm issue 2185). */
+function renewKubelet(host: string, pem: string, kubeconfig: string): string {
+  const node = /^CN=system:node:([\w.-]+)$/m.exec(certificatesOf(pem)[0]!.subject)?.[1] ?? host;
+  const server = /server"?:\s*["']?https:\/\/([\w.:[\]-]+)/.exec(kubeconfig)?.[1];
+  const flags = ['--node-name', node, ...(server === undefined ? [] : ['--control-plane-endpoint', server])];
+  return `rm -f ${KUBELET} ${KUBELET_CERTIFICATE} && kubeadm init phase kubeconfig kubelet ${shellLine(flags)}`;
+}

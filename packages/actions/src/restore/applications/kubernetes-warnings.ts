@@ -1,0 +1,134 @@
+import { isEtcdOpsError, keyText, planRestore, Warning } from '@etcd-ops/core';
+import { type KubernetesState, stateInDatabase, stateInPlan } from '@etcd-ops/undo/deletions';
+import type { PlannedRestore } from '../plan-restore.ts';
+import { isNewestState } from '../stale-watches.ts';
+
+const KEYS_NAMED_MAX = 10;
+
+interface Reading {
+  /** The restored database. Without it, the state is read from the backups. */
+  database?: string;
+  /** Backups of any size are read, if they hold an earlier state of Kubernetes. */
+  isThorough?: boolean;
+  scratchDir?: string | undefined;
+  signal?: AbortSignal | undefined;
+}
+
+/**
+ * Warns of what Kubernetes would meet in a restored state: terminating namespaces, and objects whose encryption key is retired. Every plan
+ * and every result gets these warnings here.
+ */
+export async function kubernetesWarnings(planned: PlannedRestore, reading: Reading): Promise<Warning[]> {
+  const { plan, captured, keyEvidence } = planned;
+  const { signal } = reading;
+  const isPast = keyEvidence?.kind !== 'none' && (captured === undefined || !isNewestState(plan, captured));
+  const withForms = keyEvidence === undefined ? isPast : keyEvidence.kind !== 'none';
+  const state = await unlessUnreadable(() => readState(planned, { ...reading, withForms, isPast }));
+  if (state === undefined) return [];
+  const names = [...state.terminating.values()].toSorted();
+  const warnings: Warning[] = names.length === 0 ? [] : [new Warning('namespacesTerminating', { names })];
+  if (withForms) warnings.push(...(await keyWarnings(planned, state, isPast, signal)));
+  if (isPast && state.hasObjects && !state.isWhole) {
+    warnings.push(new Warning('encryptionKeysUnread', { timeline: plan.timeline, revision: plan.revision }));
+  }
+  return warnings;
+}
+
+async function readState(
+  { plan, objects, captured }: PlannedRestore,
+  { database, isThorough, isPast, ...options }: Reading & { withForms: boolean; isPast: boolean },
+): Promise<KubernetesState | undefined> {
+  if (database !== undefined) return await stateInDatabase(database, options);
+  if (objects === undefined) return undefined;
+  const { store, identities } = objects;
+  const state = await stateInPlan(store, plan, { ...options, identities });
+  if (state.isWhole || !isPast) return state;
+  if (plan.deltas.length === 0) {
+    // Nothing was read so far. Kubernetes renews its leases all the time, so any delta shows whether it is worth reading the full.
+    const deltas = captured?.timelines.find(({ timeline }) => timeline === plan.timeline)?.deltas.slice(-1) ?? [];
+    const last = { full: plan.full, deltas, revision: deltas[0]?.last ?? plan.revision };
+    state.hasObjects = (await stateInPlan(store, last, { ...options, identities })).hasObjects;
+  }
+  if (isThorough !== true || !state.hasObjects) return state;
+  return (
+    (await unlessUnreadable(() => stateInPlan(store, plan, { ...options, identities, bytesMax: Infinity }))) ?? state
+  );
+}
+
+/** Keys are compared by provider and name, which are the header of each value. A new secret under an old name is not noticed. */
+async function keyWarnings(
+  planned: PlannedRestore,
+  state: KubernetesState,
+  isPast: boolean,
+  signal: AbortSignal | undefined,
+): Promise<Warning[]> {
+  const { keyEvidence, plan } = planned;
+  const needed = new Set(state.forms.values());
+  const factsOf = (forms: string[]) => ({
+    keys: forms.toSorted().slice(0, KEYS_NAMED_MAX).map(describeForm),
+    unpack: hostFilesFlags(planned),
+  });
+  if (keyEvidence?.kind === 'configuration') {
+    const missing = [...needed].filter((form) => !keyEvidence.reads(form));
+    return missing.length === 0 ? [] : [new Warning('encryptionKeysMissing', { ...factsOf(missing), isCertain: true })];
+  }
+  // A configuration usually keeps the provider identity, although no stored object shows that.
+  needed.delete('plain');
+  if (needed.size === 0) return [];
+  const readReplaced = async () =>
+    keyEvidence?.kind === 'database' ? await stateInDatabase(keyEvidence.path, { withForms: true, signal }) : undefined;
+  const replaced = await unlessUnreadable(readReplaced);
+  // The replaced data may itself be an earlier restore, which says nothing about the present keys.
+  const isLater = (replaced?.lastWrite?.revision ?? 0) > plan.revision;
+  if (!isLater && !isPast) return [];
+  const later = isLater ? replaced : ((await unlessUnreadable(() => readNewest(planned, state, signal))) ?? replaced);
+  const used = new Set([...(later?.forms.values() ?? []), later?.lastWrite?.form]);
+  const unused = [...needed].filter((form) => !used.has(form));
+  if (unused.length === 0) return [];
+  return later?.isWhole === true && later.lastWrite !== undefined
+    ? [new Warning('encryptionKeysMissing', { ...factsOf(unused), isCertain: false })]
+    : [new Warning('encryptionKeysUnchecked', factsOf(unused))];
+}
+
+/** Reads the newest state of the backups. If that has no later full, it continues from the restored `state`, which it changes. */
+async function readNewest(
+  { plan: { timeline, revision }, objects, captured }: PlannedRestore,
+  state: KubernetesState,
+  signal: AbortSignal | undefined,
+): Promise<KubernetesState | undefined> {
+  if (objects === undefined || captured === undefined) return undefined;
+  const newest = planRestore(captured, { kind: 'latest' }, { allowOlder: true });
+  const earlier = newest.timeline === timeline && newest.full.revision <= revision ? { state, revision } : undefined;
+  return await stateInPlan(objects.store, newest, { withForms: true, earlier, identities: objects.identities, signal });
+}
+
+/** Turns `aescbc:v1:key1` into `key1 (aescbc)`. It escapes control characters, because any writer of etcd chooses these names. */
+function describeForm(form: string): string {
+  const [provider, , ...name] = keyText(Buffer.from(form)).split(':');
+  return name.length === 0 ? 'identity' : `${name.join(':')} (${provider})`;
+}
+
+/** Returns the flags that select the host files of the restored time. */
+function hostFilesFlags({ plan, captured }: PlannedRestore): string[] | undefined {
+  const full = captured?.timelines
+    .flatMap(({ fulls }) => fulls)
+    .filter(({ timeline, revision }) => (timeline - plan.timeline || revision - plan.revision) <= 0)
+    .findLast(({ hostFiles = [] }) => hostFiles.length > 0);
+  if (full === undefined) return undefined;
+  const moment = [
+    '--timeline',
+    full.timeline,
+    ...(full.timeline === plan.timeline ? ['--revision', plan.revision] : []),
+  ];
+  return ['--files-host', full.hostFiles!.at(-1)!.host, ...moment.map(String)];
+}
+
+/** A warning must not fail a restore, and the restore itself reports the objects that it needs and cannot read. */
+async function unlessUnreadable<Result>(read: () => Promise<Result>): Promise<Result | undefined> {
+  try {
+    return await read();
+  } catch (error) {
+    if (isEtcdOpsError(error, 'CANCELLED')) throw error;
+    return undefined;
+  }
+}

@@ -1,0 +1,126 @@
+import {
+  BoltFile,
+  compareBytes,
+  fetchDeltas,
+  fileOfFull,
+  isStoredPlain,
+  REVISION_KEY_BYTES,
+  rowsAbove,
+  scanKeyValue,
+  UserKey,
+  type Identities,
+  type ObjectStore,
+  type RestorePlan,
+  type RowBlock,
+} from '@etcd-ops/core';
+import { isStoredNamespace } from '@etcd-ops/kubernetes/objects';
+import type { KubernetesState } from './replay-objects.ts';
+
+/** Kubernetes creates its namespaces and roles first and seldom changes them, so they are among the oldest rows. */
+const PROBED_BYTES = 2 * 1024 ** 2;
+/** The most that a plan fetches of a full, and of deltas. */
+const PLAN_BYTES_MAX = 64 * 1024 ** 2;
+const NAMESPACES = Buffer.from('/namespaces/');
+/** Four numbers with their tags lie between the key and the value of a row, so the value's header begins within this many bytes. */
+const VALUE_HEAD_BYTES = 48;
+
+interface StateOptions {
+  /** Without it, the `forms` of the result are incomplete. They cost a closer look at every row. */
+  withForms: boolean;
+  signal?: AbortSignal | undefined;
+}
+
+interface PlanOptions extends StateOptions {
+  identities?: Identities | undefined;
+  bytesMax?: number;
+  scratchDir?: string | undefined;
+  /** The state at a revision within the plan's deltas. Only later changes are then read, and applied to it. */
+  earlier?: { state: KubernetesState; revision: number } | undefined;
+}
+
+/** Reads the state of Kubernetes in a database. Reads only the first rows of one that is not of Kubernetes. */
+export async function stateInDatabase(path: string, { withForms, signal }: StateOptions): Promise<KubernetesState> {
+  using file = BoltFile.open(path);
+  if (!beginsWithObjects(file)) return emptyState();
+  return await replay({ ...emptyState(), hasObjects: true }, wantedRows(file, withForms), Infinity, signal);
+}
+
+/**
+ * Reads the state of a restore that is only planned. For large backups it reads only the newest deltas. Kubernetes updates a namespace
+ * while it empties it, so only one that has been stuck for long is missed.
+ * @throws EtcdOpsError IDENTITY_MISSING, DamagedObjectError, STORE_FAILED, CANCELLED.
+ */
+export async function stateInPlan(
+  store: ObjectStore,
+  { full, revision, ...plan }: Pick<RestorePlan, 'full' | 'deltas' | 'revision'>,
+  { withForms, earlier, bytesMax = PLAN_BYTES_MAX, ...options }: PlanOptions,
+): Promise<KubernetesState> {
+  const { signal } = options;
+  const fromRevision = (earlier ?? full).revision + 1;
+  const deltas = plan.deltas.filter(({ last }) => last >= fromRevision);
+  let bytes = 0;
+  const newest = deltas.toReversed().filter((delta, index) => (bytes += delta.bytes) <= bytesMax || index === 0);
+  const isLocalFile = isStoredPlain(full) && store.localPath?.(full.key) !== undefined;
+  const readsFull = earlier === undefined && (isLocalFile || full.manifest.plainBytes <= bytesMax);
+  await using fetched = readsFull ? await fileOfFull(store, full, options) : undefined;
+  using file = fetched && BoltFile.open(fetched.path);
+  const isWhole = (earlier?.state.isWhole ?? readsFull) && newest.length === deltas.length;
+  // The first full of a new cluster may be older than its first object.
+  if (file !== undefined && full.revision > 1 && !beginsWithObjects(file)) return emptyState();
+  async function* rows(): AsyncGenerator<RowBlock> {
+    if (file !== undefined && isWhole) yield* wantedRows(file, withForms);
+    for await (const { reader } of fetchDeltas({ ...options, store, deltas: newest.toReversed() })) {
+      yield* reader.rowBlocks({ fromRevision, toRevision: revision, signal });
+    }
+  }
+  return await replay({ ...emptyState(), ...(isWhole && earlier?.state), isWhole }, rows(), revision, signal);
+}
+
+function emptyState(): KubernetesState {
+  return { terminating: new Map(), forms: new Map(), hasObjects: false, isWhole: true };
+}
+
+async function replay(
+  state: KubernetesState,
+  rows: AsyncIterable<RowBlock> | Iterable<RowBlock>,
+  to: number,
+  signal: AbortSignal | undefined,
+): Promise<KubernetesState> {
+  // Loaded only now: the table of all kinds would slow down every other restore.
+  const { replayObjects } = await import('./replay-objects.ts');
+  await replayObjects(state, rows, to, signal);
+  return state;
+}
+
+/** The rows that may matter for the state. The others are not copied, because the restore of a Kubernetes cluster waits for this. */
+function wantedRows(file: BoltFile, withForms: boolean): Iterable<RowBlock> {
+  const key = new UserKey();
+  const encrypted = new Set<string>();
+  const isWanted = (bytes: Buffer, start: number, end: number): boolean => {
+    key.find(bytes, start, end);
+    if (withForms) {
+      const head = bytes.toString('latin1', key.start, Math.min(end, key.end + VALUE_HEAD_BYTES));
+      const name = head.slice(0, key.end - key.start);
+      if (head.includes('k8s:enc:', name.length)) encrypted.add(name);
+      if (encrypted.has(name) || name.includes('/secrets/')) return true;
+    }
+    let nameStart = key.end;
+    while (nameStart > key.start && bytes[nameStart - 1] !== NAMESPACES[0]) nameStart--;
+    const from = nameStart - NAMESPACES.length;
+    return from >= key.start && compareBytes(bytes, from, nameStart, NAMESPACES, 0, NAMESPACES.length) === 0;
+  };
+  return rowsAbove(file, 0, { isWanted });
+}
+
+function beginsWithObjects(file: BoltFile): boolean {
+  const [block] = rowsAbove(file, 0, { blockBytes: PROBED_BYTES });
+  if (block === undefined) return false;
+  for (let row = 0; row < block.rowCount; row++) {
+    if (block.isTombstone(row)) continue;
+    const { value } = scanKeyValue(
+      block.data.subarray(block.offsets[row]! + REVISION_KEY_BYTES, block.offsets[row + 1]),
+    );
+    if (isStoredNamespace(value.subarray(0, 256))) return true;
+  }
+  return false;
+}

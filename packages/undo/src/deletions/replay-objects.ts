@@ -1,0 +1,43 @@
+import { prefixRange, type RowBlock } from '@etcd-ops/core';
+import { hasDeletionTimestamp, isStoredNamespace, NAMESPACE_KEY } from '@etcd-ops/kubernetes/objects';
+import { encryptionOf, PLAIN } from '../undelete/cluster-evidence.ts';
+import { visitRows } from './stored-segments.ts';
+
+/** What a restore must know about the objects of Kubernetes at a revision. */
+export interface KubernetesState {
+  /** The names of the namespaces that have a deletionTimestamp, by their keys. */
+  terminating: Map<string, string>;
+  /** The form of each Secret and of each encrypted object, as `encryptionOf` names it. */
+  forms: Map<string, string>;
+  /** The last write of such an object, even if it was deleted afterwards. */
+  lastWrite?: { form: string; revision: number };
+  hasObjects: boolean;
+  /** It is false if only the newest changes were read. */
+  isWhole: boolean;
+}
+
+const SECRET_KEY = /^\/[^/]+\/secrets\/[^/]+\/[^/]+$/;
+
+/** Applies the MVCC rows up to revision `to` to a state. */
+export async function replayObjects(
+  state: KubernetesState,
+  rows: AsyncIterable<RowBlock> | Iterable<RowBlock>,
+  to: number,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const { terminating, forms } = state;
+  const span = { range: prefixRange(Buffer.from('/')), after: 0, to, signal };
+  await visitRows(rows, span, ({ key, revision, isTombstone, put }) => {
+    terminating.delete(key);
+    forms.delete(key);
+    if (isTombstone) return;
+    const { value } = put();
+    state.hasObjects ||= isStoredNamespace(value.subarray(0, 256));
+    const name = key.includes('/namespaces/') ? NAMESPACE_KEY.exec(key)?.[2] : undefined;
+    if (name !== undefined && isStoredNamespace(value) && hasDeletionTimestamp(value)) terminating.set(key, name);
+    const form = encryptionOf(value);
+    if (form === PLAIN && !SECRET_KEY.test(key)) return;
+    forms.set(key, form);
+    state.lastWrite = { form, revision };
+  });
+}
