@@ -277,7 +277,7 @@ spec:
                           - rule: self.matches(r'^(encryption-key|api-version|address|encryption-key=.+)$')
                             message: write encryption-key, api-version, address or encryption-key=<name>
                     leasedKeys:
-                      description: Keys that had a lease get a new one, which is the default, or are left out.
+                      description: Keys that had a lease get a new one, which is the default, or are left out. Only an explicit `renew` lets a rollback take a key from another live lease.
                       type: string
                       enum:
                         - renew
@@ -413,7 +413,7 @@ spec:
                           - rule: self.matches(r'^(encryption-key|api-version|address|encryption-key=.+)$')
                             message: write encryption-key, api-version, address or encryption-key=<name>
                     leasedKeys:
-                      description: Keys that had a lease get a new one, which is the default, or are left out.
+                      description: Keys that had a lease get a new one, which is the default, or are left out. Only an explicit `renew` lets a rollback take a key from another live lease.
                       type: string
                       enum:
                         - renew
@@ -882,6 +882,39 @@ spec:
                           - data
                     keptPasswords:
                       description: The users who keep the passwords of the Secrets.
+                      type: array
+                      items:
+                        type: string
+                    locksOut:
+                      description: Whether the restored state has other passwords than the Secrets.
+                      type: boolean
+                    findings:
+                      description: The warnings about the restored state, with ids that never change.
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          id:
+                            type: string
+                            description: Such as encryptionKeysMissing.
+                          message:
+                            type: string
+                            description: Its entry in warnings.
+                        required:
+                          - id
+                          - message
+                    v2Keys:
+                      description: The first names of the v2 API, which a restore drops. Empty if they are unknown.
+                      type: array
+                      items:
+                        type: string
+                    steps:
+                      description: The steps of a replacement, such as remove, add, start and promote.
+                      type: array
+                      items:
+                        type: string
+                    alsoRemoved:
+                      description: Other lost members that a replacement removes.
                       type: array
                       items:
                         type: string

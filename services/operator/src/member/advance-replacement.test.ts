@@ -231,3 +231,15 @@ test.for<[string, string, (namespace: Namespace) => unknown]>([
   await second.runTo('Succeeded');
   expect(etcd.voters.map(({ state, data }) => `${state} ${data}`)).toEqual(['runs 1', 'runs 1', 'runs 1']);
 });
+
+test.for([
+  ['has other words', { changes: ['reworded'] }],
+  ['was made by 0.6', { steps: undefined, alsoRemoved: undefined }],
+] as const)('an approved plan that %s is carried out', async ([, fields]) => {
+  using etcd = new ModelEtcd([{}, {}, LOST]);
+  const namespace = new Namespace(etcd);
+  await namespace.approve();
+  Object.assign(namespace.task.status!.plan!, fields);
+  await namespace.runTo('Succeeded');
+  expect(etcd.calls).toEqual(ALL_CALLS);
+});

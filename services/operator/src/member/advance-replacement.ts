@@ -11,7 +11,7 @@ import { goTo, stepMs } from '../tasks/steps.ts';
 import { TaskFailure, TaskWaits, type Advance, type TaskRun } from '../tasks/task-run.ts';
 import { holdPod, releasePod } from './held-pod.ts';
 import { applyRecovery, observeMember, planRecovery } from './member-recovery.ts';
-import { describeOtherRemovals, joinsAsVoter, needsNewData, planReplacement } from './plan-replacement.ts';
+import { approvesRemovals, joinsAsVoter, planReplacement } from './plan-replacement.ts';
 
 const POLL_MS = 1_000;
 /** Delay before a failed step is retried. It is long, because a step may compare hashes, and members serve no writes while they hash. */
@@ -95,14 +95,13 @@ async function save(run: TaskRun): Promise<number | undefined> {
   }
   // The member may be back by now, or another one lost.
   const [approved, plan] = [run.status.plan!, await planReplacement(run)];
-  if (
-    !(['statefulSetUid', 'members', 'changes'] as const).every((field) =>
-      isDeepStrictEqual(plan[field], approved[field]),
-    )
-  ) {
+  const actions = approved.steps === undefined ? (['changes'] as const) : (['steps', 'alsoRemoved'] as const);
+  const fields = ['statefulSetUid', 'members', ...actions] as const;
+  if (!fields.every((field) => isDeepStrictEqual(plan[field], approved[field]))) {
     return await run.propose(plan, 'The members have changed since the approved plan was made, so this is a new one. ');
   }
-  if (!needsNewData(plan)) {
+  // A member that has already joined needs only a promotion, or an alarm disarmed.
+  if (!plan.steps!.includes('start')) {
     return await goTo(run, 'Check', { result, message: 'Waiting for the member.' });
   }
   const { pod } = memberOf(run);
@@ -127,7 +126,7 @@ async function add(run: TaskRun): Promise<number> {
     return POLL_MS;
   }
   const recovery = await planRecovery(run, member, { isDown: true, asVoter });
-  if (!describeOtherRemovals(recovery).every((change) => run.status.plan?.changes?.includes(change))) {
+  if (!approvesRemovals(run.status.plan!, recovery)) {
     throw new TaskWaits('Another member is down, and the approved plan does not remove it.');
   }
   await applyRecovery(run, recovery);

@@ -63,6 +63,11 @@ export async function planReplacement(run: TaskRun): Promise<Omit<TaskPlan, 'id'
     target: 'SameCluster',
     statefulSetUid: set.metadata.uid,
     members: [member],
+    steps: [
+      ...recovery.rejoins[0]!.steps.filter((step) => step !== 'promote' || !asVoter),
+      ...recovery.steps.filter((step) => step === 'disarm'),
+    ],
+    alsoRemoved: recovery.alsoRemoved.map(({ name }) => name),
   };
 }
 
@@ -75,16 +80,19 @@ export function joinsAsVoter({ task }: TaskRun, set: StatefulSet): boolean {
   return etcdContainer(set, task.spec.replaceMember!).env?.some(({ name }) => name === 'ETCD_ON_K8S') === true;
 }
 
-export function describeOtherRemovals({ alsoRemoved }: MemberRecoveryPlan): string[] {
+/**
+ * Returns whether the approved plan removes all the other members that a recovery would. A plan of 0.6, or under its CRDs, records that only
+ * as the lines that the user has approved.
+ */
+export function approvesRemovals({ alsoRemoved, changes = [] }: TaskPlan, recovery: MemberRecoveryPlan): boolean {
+  return alsoRemoved === undefined
+    ? describeOtherRemovals(recovery).every((change) => changes.includes(change))
+    : recovery.alsoRemoved.every(({ name }) => alsoRemoved.includes(name));
+}
+
+function describeOtherRemovals({ alsoRemoved }: MemberRecoveryPlan): string[] {
   return alsoRemoved.map(({ name }) => `remove the lost ${name}, which then needs a task of its own`);
 }
-
-/** Returns whether the plan replaces the member's data. A member that has already joined needs only a promotion, or an alarm disarmed. */
-export function needsNewData({ changes = [] }: Pick<TaskPlan, 'changes'>): boolean {
-  return changes.some((change) => change.startsWith(STOP));
-}
-
-const STOP = 'stop the pod';
 
 function describeChanges(recovery: MemberRecoveryPlan, { pod, name, peerUrls, data }: PlannedMember): string[] {
   const { steps } = recovery.rejoins[0]!;
@@ -92,7 +100,7 @@ function describeChanges(recovery: MemberRecoveryPlan, { pod, name, peerUrls, da
   const starts = steps.includes('start');
   return [
     'take a full snapshot',
-    starts && `${STOP} ${pod}`,
+    starts && `stop the pod ${pod}`,
     steps.includes('remove') && `remove ${name} from the cluster`,
     ...describeOtherRemovals(recovery),
     steps.includes('add') && `add ${name} (${peerUrls.join(', ')}) as a ${asVoter ? 'voter' : 'learner'}`,

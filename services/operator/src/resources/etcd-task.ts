@@ -286,6 +286,22 @@ const planSchema = z.object({
   clusterToken: z.string().optional().describe('The token from which the ids of the restored cluster are made.'),
   members: z.array(memberSchema).optional().describe('The members that are restored or replaced.'),
   keptPasswords: z.array(z.string()).optional().describe('The users who keep the passwords of the Secrets.'),
+  locksOut: z.boolean().optional().describe('Whether the restored state has other passwords than the Secrets.'),
+  findings: z
+    .array(
+      z.object({
+        id: z.string().describe('Such as encryptionKeysMissing.'),
+        message: z.string().describe('Its entry in warnings.'),
+      }),
+    )
+    .optional()
+    .describe('The warnings about the restored state, with ids that never change.'),
+  v2Keys: z
+    .array(z.string())
+    .optional()
+    .describe('The first names of the v2 API, which a restore drops. Empty if they are unknown.'),
+  steps: z.array(z.string()).optional().describe('The steps of a replacement, such as remove, add, start and promote.'),
+  alsoRemoved: z.array(z.string()).optional().describe('Other lost members that a replacement removes.'),
 });
 export type TaskPlan = z.infer<typeof planSchema>;
 

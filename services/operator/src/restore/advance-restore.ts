@@ -12,6 +12,7 @@ import { TaskFailure, TaskWaits, type Advance, type TaskRun } from '../tasks/tas
 import { checkPasswords, plannedLockout } from './check-passwords.ts';
 import { examineOldMembers } from './examine-old-members.ts';
 import { MemberPods } from './member-pods.ts';
+import { describeV2Keys } from './old-v2-keys.ts';
 import { planMembers } from './plan-members.ts';
 import { findStatefulSet, planRestore, sameStatefulSet } from './plan-restore.ts';
 import { asSentence } from './pod-trouble.ts';
@@ -265,11 +266,15 @@ async function check(run: TaskRun): Promise<number | undefined> {
   const { state, why } = await examine(run);
   if (state === 'wrong') return await fail(why);
   if (state === 'serves') {
-    const message = `etcd serves the state of revision ${plan?.revision} at revision ${raisedRevision}. ${why} ${describeOldData(run)}`;
+    const message = [
+      `etcd serves the state of revision ${plan?.revision} at revision ${raisedRevision}. ${why} ${describeOldData(run)}`,
+      ...(plan?.findings ?? []).flatMap((one) => (one.id.startsWith('encryptionKeys') ? one.message : [])),
+      ...describeV2Keys(plan ?? {}, asideName(restoreId(run))),
+    ].join(' ');
     return await run.finish('Succeeded', message, { timeline: plan?.timeline, revision: plan?.revision });
   }
   if (stepMs(run) > CHECK_MS_MAX) return await fail(`The restored etcd did not pass its check. ${why}`);
-  await run.showProgress('Check', `Waiting for the members. ${why}${plannedLockout(run)}`);
+  await run.showProgress('Check', `Waiting for the members. ${why}${plannedLockout(plan)}`);
   return POLL_MS;
 }
 

@@ -1,6 +1,6 @@
 import type { PasswordMatch } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
-import { judgePasswords } from './check-passwords.ts';
+import { judgePasswords, plannedLockout } from './check-passwords.ts';
 
 test.for<[PasswordMatch, keep: boolean | undefined, kept: string, isRefused: boolean, warning: RegExp]>([
   ['same', undefined, '', false, /^$/],
@@ -24,4 +24,13 @@ test.for<[PasswordMatch, keep: boolean | undefined, kept: string, isRefused: boo
     expected[1],
     expect.stringMatching(expected[2]),
   ]);
+});
+
+test.for<[Parameters<typeof plannedLockout>[0], RegExp]>([
+  [{ locksOut: true }, /The plan found/],
+  [{ locksOut: false, warnings: ['would be locked out'] }, /^$/],
+  [{ warnings: ['of 0.6'] }, /If the plan found/],
+  [{}, /^$/],
+])('the advice for the plan %j follows from its fields', ([plan, advice]) => {
+  expect(plannedLockout(plan)).toMatch(advice);
 });

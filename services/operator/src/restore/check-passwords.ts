@@ -2,6 +2,7 @@ import { comparePasswords, hashPasswords } from '@etcd-ops/actions/restore';
 import { Identities, isEtcdOpsError, readInventory, type PasswordMatch } from '@etcd-ops/core';
 import { describeThrown } from '../control/conditions.ts';
 import { taskCommand } from '../control/task-command.ts';
+import type { TaskPlan } from '../resources/etcd-task.ts';
 import { planMoment } from '../tasks/moments.ts';
 import { TaskWaits, type TaskRun } from '../tasks/task-run.ts';
 
@@ -15,6 +16,8 @@ export interface PasswordCheck {
   lockout?: string | undefined;
   /** The task asks to keep a password that cannot be kept. Otherwise the approval decides, because the Secret can still be changed. */
   isRefused?: boolean;
+  /** The state has all these users, but another password for one of them. */
+  locksOut?: boolean;
   warnings: string[];
 }
 
@@ -53,13 +56,13 @@ export async function checkPasswords(run: TaskRun, moment: Moment): Promise<Pass
   }
 }
 
-const LOCKED_OUT = 'would be locked out';
-
-/** Returns advice for members that are not ready, if the approved plan has warned of their password. */
-export function plannedLockout({ status }: TaskRun): string {
-  return status.plan?.warnings?.some((warning) => warning.includes(LOCKED_OUT)) === true
-    ? ' The plan found another password than that of the Secret. Put the old one there, or replace this task by one with restore.keepPassword: true.'
-    : '';
+/** Returns advice for members that are not ready, if their password may be the cause. */
+export function plannedLockout({ locksOut, warnings, keptPasswords }: Partial<TaskPlan> = {}): string {
+  const remedy = 'the old one there, or replace this task by one with restore.keepPassword: true.';
+  if (locksOut === true) return ` The plan found another password than that of the Secret. Put ${remedy}`;
+  // A plan lacks the field if 0.6 made it, or if the CRDs are still those of 0.6.
+  const isUnknown = locksOut === undefined && warnings !== undefined && keptPasswords === undefined;
+  return isUnknown ? ` If the plan found another password than that of the Secret, put ${remedy}` : '';
 }
 
 const NO_USER = 'restore.keepPassword has no effect, because the EtcdBackup names no user.';
@@ -89,22 +92,23 @@ export function judgePasswords(
   const [cause, remedy] =
     absent === ''
       ? [
-          `This state has another password for ${other} than the Secret, so probes and clients that use the Secret ${LOCKED_OUT}.`,
+          `This state has another password for ${other} than the Secret, so probes and clients that use the Secret would be locked out.`,
           `To keep the password of the Secret, set restore.keepPassword: ${keeping}.`,
         ]
       : [
           `This state has no user ${absent} with a password.`,
           'Name one of its users in the EtcdBackup, or choose a later moment.',
         ];
+  const locksOut = absent === '';
   if (keepPassword === false) {
-    return { kept, warnings: [`${cause} Correct the credentials while etcd is stopped.`, ...warnings] };
+    return { kept, locksOut, warnings: [`${cause} Correct the credentials while etcd is stopped.`, ...warnings] };
   }
   const isRefused = keepPassword === true;
   const outcome = isRefused
     ? 'As it is, the task would fail at its approval.'
     : 'If you approve this task instead, correct the credentials while etcd is stopped.';
   const lockout = `${cause} ${remedy}`;
-  return { kept, lockout, isRefused, warnings: [`${lockout} ${outcome}`, ...warnings] };
+  return { kept, lockout, locksOut, isRefused, warnings: [`${lockout} ${outcome}`, ...warnings] };
 }
 
 /** Returns the hashes that the Jobs of an approved plan write. */

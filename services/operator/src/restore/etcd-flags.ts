@@ -57,6 +57,14 @@ export class EtcdFlags {
     return this.hasConfigFile ? undefined : this.#flagOrVariable(flag);
   }
 
+  /** Returns whether a switch may be on. Go takes its value only after `=`. */
+  isOn(flag: string): boolean {
+    const [found, value = 'true'] =
+      new RegExp(String.raw`--${flag}(?:=["']?(\S*)|(?![\w-]))`).exec(this.#script ?? this.#words.join(' ')) ?? [];
+    const setting = found === undefined ? (this.get(flag) ?? 'false') : value;
+    return setting === UNRESOLVED || !/^[0f]/i.test(setting);
+  }
+
   /** Replaces `$(NAME)` by earlier variables; an unknown one stays, as in Kubernetes. */
   expandAsKubelet(text: string): string {
     return text.replaceAll(/\$\$|\$\((\w+)\)/g, (whole, name?: string) =>

@@ -19,6 +19,7 @@ const PRE_STOP_WARNING =
 export interface PlannedMembers {
   members: PlannedMember[];
   clusterToken: string;
+  servesV2: boolean;
   warnings: string[];
 }
 
@@ -61,6 +62,7 @@ export function planMembers(set: StatefulSet, restore: Restore): PlannedMembers 
   return {
     members,
     clusterToken: known(flags.get('initial-cluster-token')) ?? CLUSTER_TOKEN,
+    servesV2: flags.isOn('enable-v2'),
     warnings: [
       ...(hasUnreadSettings
         ? ['etcd has settings in a file or in envFrom, which were not read. Check the members of this plan.']

@@ -5,6 +5,7 @@ import { TaskFailure, TaskWaits, type TaskRun } from '../tasks/task-run.ts';
 import { checkPasswords } from './check-passwords.ts';
 import { defaultMoment, type DefaultMoment } from './default-moment.ts';
 import { MemberPods } from './member-pods.ts';
+import { describeV2Keys, findV2Keys } from './old-v2-keys.ts';
 import { pauseFirst } from './other-owners.ts';
 import { etcdContainer, planMembers } from './plan-members.ts';
 import { judgeTarget, type Target } from './restore-target.ts';
@@ -37,7 +38,7 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
   }
   const set = await findStatefulSet(run);
   if (set === undefined) throw new TaskWaits(`There is no StatefulSet ${name} in this namespace.`);
-  const { members, clusterToken, warnings: statefulSetWarnings } = planMembers(set, restore);
+  const { members, clusterToken, servesV2, warnings: statefulSetWarnings } = planMembers(set, restore);
   for (const claim of new Set(members.flatMap(({ data, wal = data }) => [data.claim, wal.claim]))) {
     const found = await operator.api.get(
       `/api/v1/namespaces/${task.metadata.namespace}/persistentvolumeclaims/${claim}`,
@@ -63,13 +64,20 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
     latestObserved,
     database,
     warnings: backupWarnings,
+    warningFacts,
   } = await plan(run, await momentFields(run, chosen.to));
   if (database?.overQuota === 'live-keys') {
     throw new TaskFailure(
       `The keys of revision ${revision} exceed the quota of etcd, which would refuse all writes. Restore it by command.`,
     );
   }
-  const { kept, lockout, warnings: passwordWarnings } = await checkPasswords(run, { timeline, revision });
+  const {
+    kept,
+    lockout,
+    locksOut = false,
+    warnings: passwordWarnings,
+  } = await checkPasswords(run, { timeline, revision });
+  const v2Keys = servesV2 ? await findV2Keys(run, target) : undefined;
   const warnings = [
     ...passwordWarnings,
     ...targetWarnings,
@@ -77,6 +85,7 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
     ...statefulSetWarnings,
     ...(await peerWarnings(run, set, members)),
     ...backupWarnings,
+    ...describeV2Keys({ v2Keys, members }),
     ...(isCurrent ? [] : [NOT_THE_PRESENT]),
   ];
   const owners = pauseFirst(set);
@@ -105,6 +114,9 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
     clusterToken,
     members,
     keptPasswords: kept.length === 0 ? undefined : kept,
+    locksOut,
+    findings: warningFacts?.map(({ id }, index) => ({ id, message: backupWarnings[index]! })),
+    v2Keys,
   };
 }
 

@@ -23,6 +23,12 @@ const [SUCCEEDS, WAITS, FAILS] = ['Succeeded Succeeded', 'Running Running', 'Fai
 
 const ROWS: Record<string, Row> = {
   'all members agree': { phases: SUCCEEDS, message: /revision 50 at revision 1\d{3}\..*its members agree/ },
+  'the plan has found a retired key and keys of the v2 API': {
+    event: (scene) =>
+      Object.assign(planOf(scene), { findings: [{ id: 'encryptionKeysMissing', message: 'KEY.' }], v2Keys: ['/a'] }),
+    phases: SUCCEEDS,
+    message: /KEY\. The keys of the v2 API \(\/a\).*v2 export \S+before-restore-/,
+  },
   'clients have written': { event: ({ etcd }) => etcd.revision++, phases: SUCCEEDS, message: /agree/ },
   'the revision is one too low': { event: ({ etcd }) => etcd.revision--, phases: FAILS, message: /did not start from/ },
   'a member has other data': { members: [{}, {}, { data: 2 }], phases: FAILS, message: /members differ/ },

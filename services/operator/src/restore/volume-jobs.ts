@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { posix } from 'node:path';
+import { raisedTerm } from '@etcd-ops/core';
 import { isKubernetesError } from '@etcd-ops/kubernetes/api';
 import { environmentName, parseSecretPath } from '@etcd-ops/service-kit';
 import { OWN_LABELS } from '../operator.ts';
@@ -240,6 +241,8 @@ export class VolumeJobs {
       jobTimeline: timeline,
       jobRevision: revision,
       jobBumpRevision: (status.raisedRevision ?? revision) - revision,
+      // The start of the step is recorded, so all members get the same term.
+      jobRaftTerm: raisedTerm(Date.parse(status.stepStartedAt ?? this.#run.now())),
       jobMember: member.name,
       jobInitialCluster: initialClusterOf(this.#members),
       jobClusterToken: clusterToken,

@@ -16,8 +16,10 @@ export async function fillVolume(settings: JobSettings, store: ObjectStore, sign
       dataDirs: [{ member: settings.jobMember, ...staged }],
       initialCluster: parseInitialCluster(settings.jobInitialCluster),
       token: settings.jobClusterToken,
+      raftTerm: settings.jobRaftTerm || undefined,
     };
-    await applyClusterRestore(planned, place, { signal });
+    // The approved plan has the warnings, and etcd is down meanwhile.
+    await applyClusterRestore({ ...planned, keyEvidence: { kind: 'none' } }, place, { signal });
   });
 }
 

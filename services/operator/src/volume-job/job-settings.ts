@@ -30,6 +30,7 @@ export const jobSettings = z.object({
   jobTimeline: count,
   jobRevision: count,
   jobBumpRevision: count,
+  jobRaftTerm: count,
   jobMember: text,
   jobInitialCluster: text,
   jobClusterToken: text,

@@ -1,0 +1,24 @@
+import { posix } from 'node:path';
+import { fetchV2Names } from '@etcd-ops/actions/recover';
+import { v2Warning } from '@etcd-ops/actions/restore';
+import type { TaskPlan } from '../resources/etcd-task.ts';
+import type { TaskRun } from '../tasks/task-run.ts';
+
+/** Asks an etcd with --enable-v2 for its keys. Returns undefined if it has none, and no names if it cannot be asked. */
+export async function findV2Keys(run: TaskRun, target: TaskPlan['target']): Promise<string[] | undefined> {
+  if (target !== 'SameCluster') return [];
+  const { endpoints, tls } = await run.operator.context.etcd.accessOf(run.cluster());
+  const names = (await Promise.all(endpoints.map((endpoint) => fetchV2Names(endpoint, tls)))).find(Boolean);
+  return names?.length === 0 ? undefined : (names ?? []);
+}
+
+/** Says how to save those keys from the first member's volume, where a restore has moved them into the folder `aside`. */
+export function describeV2Keys({ v2Keys, members }: Pick<TaskPlan, 'v2Keys' | 'members'>, aside = ''): string[] {
+  if (v2Keys === undefined) return [];
+  const { data, wal } = members![0]!;
+  const { text } = v2Warning(v2Keys, {
+    dataDir: posix.join(data.path, aside),
+    walDir: wal && posix.join(wal.path, aside),
+  });
+  return [`${text} Run that in a pod that mounts ${data.claim} as etcd does.`];
+}
