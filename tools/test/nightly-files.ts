@@ -31,6 +31,7 @@ export const NIGHTLY_FILES: Readonly<Record<string, string>> = {
   'real-node/kubeadm.e2e': 'deploy/control-plane.e2e',
   'restore/after-restore.e2e': 'recover/recover.e2e',
   'restore/busy-cluster.e2e': 'releases/releases.e2e',
+  'restore/patroni.e2e': 'restore/all-members.e2e',
   'storage/wrong-answers.e2e': 'failures/store-failures.e2e',
   'undelete/several-deletions.e2e': 'undelete/deleted.e2e',
   'undelete/undelete.chaos': 'undelete/undelete.e2e',

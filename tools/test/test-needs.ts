@@ -20,6 +20,7 @@ const NEEDS = {
   kubelet: /(?<!function )\bstartRealNode\b/,
   azurite: /\bstartAzurite\b/,
   node: /\bfindNewestNode\b/,
+  patroni: /\bstartPatroni\b/,
   gcs: /\bstartFakeGcs\b/,
 } as const;
 export type Need = keyof typeof NEEDS | 'server';
