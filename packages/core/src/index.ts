@@ -475,3 +475,4 @@ export { openLineage, revisionAtTime } from './operations/moments/open-lineage.t
 export { originByDigests, raisedTo, traceOrigin } from './operations/moments/trace-origin.ts';
 export { isOfCluster } from './repository/full-origin.ts';
 export { holdScope } from './operations/verify/hold-scope.ts';
+export { proofsOfFulls, verdictOfFull, type ListedProof } from './repository/proofs-of-fulls.ts';

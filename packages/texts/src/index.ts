@@ -24,3 +24,4 @@ export {
   type Invariants,
   type Truth,
 } from './invariants.ts';
+export { PROOF_WORDS } from './proof-words.ts';

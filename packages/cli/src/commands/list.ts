@@ -5,19 +5,35 @@ import { outputFlags } from '../options/general-flags.ts';
 import { layoutFlags } from '../options/layout-options.ts';
 import { findingFlags } from '../options/nats-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
+import { boolean } from '../options/flag.ts';
 
 /** `etcd-ops list`: shows what is stored, and what can be restored from it. */
 export const listCommand = defineCommand({
   name: 'list',
   task: 'look',
-  summary: { en: 'show what is stored and what can be restored', zh: '列出已有备份和可恢复的范围' },
-  description: {
-    en: 'Shows the fulls, deltas, restorable ranges and gaps of a repository. Needs only the store.',
-    zh: '列出仓库中的全量备份、增量备份、可恢复的 revision 与时间范围以及缺口。只读取存储。',
+  summary: {
+    en: 'show the backups, their proofs and what can be restored',
+    zh: '列出已有备份、验证记录和可恢复的范围',
   },
-  flags: { ...repositoryFlags, ...asOfFlags, ...findingFlags, ...destinationFlags, ...layoutFlags, ...outputFlags },
+  description: {
+    en: 'Shows the fulls, deltas, pins, proofs, restorable ranges and gaps of a repository. Needs only the store.',
+    zh: '列出仓库中的全量备份、增量备份、固定点、验证记录、可恢复的 revision 与时间范围以及缺口。只读取存储。',
+  },
+  flags: {
+    all: boolean({
+      lineOnly: true,
+      en: 'show every full and read every proof, not only the newest',
+      zh: '显示全部全量备份并读取全部验证记录，而不只是最新的',
+    }),
+    ...repositoryFlags,
+    ...asOfFlags,
+    ...findingFlags,
+    ...destinationFlags,
+    ...layoutFlags,
+    ...outputFlags,
+  },
   help: {
-    flags: ['bucket', 'clusterName', 'output'],
+    flags: ['all', 'bucket', 'clusterName', 'output'],
     instead: [
       {
         command: 'status',
@@ -31,9 +47,9 @@ export const listCommand = defineCommand({
   examples: [
     { command: 'etcd-ops list', en: 'beside the daemon', zh: '在守护进程所在的主机上' },
     {
-      command: 'etcd-ops list --bucket /var/backups/etcd --cluster-name prod',
-      en: 'a repository in a folder',
-      zh: '目录中的仓库',
+      command: 'etcd-ops list --bucket /var/backups/etcd --cluster-name prod --all',
+      en: 'all backups and proofs in a folder, as for an auditor',
+      zh: '目录中的全部备份与验证记录，可用于审计',
     },
     {
       command: 'etcd-ops list --bucket s3://backups --cluster-name prod -o json',

@@ -1,5 +1,13 @@
-import { chains, groupDoubts, type Inventory, type ProofRecord, type Proofs } from '@etcd-ops/core';
-import { formatCount, formatDuration, formatTime, ownText } from '@etcd-ops/texts';
+import { chains, groupDoubts, proofsOfFulls, type Inventory, type ProofRecord, type Proofs } from '@etcd-ops/core';
+import {
+  formatCount,
+  formatDuration,
+  formatTime,
+  ownText,
+  PROOF_WORDS,
+  renderTable,
+  type LocalizedText,
+} from '@etcd-ops/texts';
 
 /** Describes the test restores (proofs) of a repository: `restorable to ..., proven ..., restore takes ...`, and why one has failed. */
 export function proofLines(inventory: Inventory, proofs: Proofs): string[] {
@@ -34,14 +42,60 @@ export function proofLines(inventory: Inventory, proofs: Proofs): string[] {
   ];
 }
 
+/** Renders the newest proofs, oldest first like the fulls. Only a record that was read has the last two columns. */
+export function proofTable({ listed = [] }: Proofs, shownMax: number, terminalWidth?: number): string[] {
+  if (listed.length === 0) return [];
+  const rows = listed
+    .slice(0, shownMax)
+    .map(({ provedAtMs, timeline, revision, proof, verdict, record }) => [
+      formatTime(new Date(provedAtMs).toISOString()),
+      `${formatCount(revision)}@${timeline}`,
+      ownText(PROOF_WORDS[proof]),
+      ownText(PROOF_WORDS[verdict]),
+      verdict === 'ok' && record?.provenTo !== undefined ? formatCount(record.provenTo) : '',
+      record?.restoreMs === undefined ? '' : formatDuration(record.restoreMs),
+    ]);
+  const headings = [
+    { en: 'made', zh: '验证时间' },
+    { en: 'full', zh: '全量备份' },
+    { en: 'kind', zh: '方式' },
+    { en: 'result', zh: '结果' },
+    { en: 'confirmed to', zh: '确认至' },
+    { en: 'restore', zh: '恢复用时' },
+  ];
+  const title = tableTitle({ en: 'Proofs', zh: '验证记录' }, rows.length, listed.length);
+  return [title, renderTable(headings.map(ownText), rows.toReversed(), terminalWidth), ''];
+}
+
+export function tableTitle({ en, zh }: LocalizedText, shown: number, all: number): string {
+  if (shown === all) return ownText({ en, zh });
+  return ownText({
+    en: `${en} (the newest ${shown} of ${all}; --all shows each)`,
+    zh: `${zh}（共 ${all} 个，显示最新的 ${shown} 个；--all 显示全部）`,
+  });
+}
+
 /** Returns the fields for `-o json`. */
-export function describeProofs(proofs: Proofs): unknown {
+export function describeProofs(proofs: Proofs, { timelines }: Inventory): unknown {
+  const proofsOf = proofsOfFulls(proofs.listed);
+  const fullOf = new Map(
+    timelines.flatMap(({ fulls }) => fulls).flatMap((full) => proofsOf(full).map(({ key }) => [key, full.key])),
+  );
   const { proven, restoreMs } = proofs;
   return {
     proven: proven === undefined ? undefined : describeRecord({ ...proven.record, provenTo: proven.provenTo }),
     restoreMs,
     chains: proofs.chains.map(({ record }) => describeRecord(record)),
     failed: failedOf(proofs).map(describeRecord),
+    all: (proofs.listed ?? []).map(({ key, proof, verdict, timeline, provedAtMs, record }) => ({
+      key,
+      proof,
+      verdict,
+      timeline,
+      full: fullOf.get(key),
+      provedAt: new Date(provedAtMs).toISOString(),
+      ...(record && describeRecord(record)),
+    })),
   };
 }
 
@@ -50,7 +104,7 @@ function failedOf({ chains: records, edges }: Proofs): ProofRecord[] {
   return [...records, ...edges].map(({ record }) => record).filter(({ verdict }) => verdict === 'failed');
 }
 
-function describeRecord(record: ProofRecord): unknown {
+function describeRecord(record: ProofRecord): object {
   const { proof, verdict, timeline, full, from, to, provenTo, provedAt, restoreMs, problem } = record;
   const { comparisons = [] } = record;
   const equal = comparisons.filter(({ outcome }) => outcome === 'equal').length;

@@ -29,6 +29,9 @@ export const listSchema = z.object({
     restoreMs: z.number().optional(),
     chains: z.array(proof).describe('newest proof of each full'),
     failed: z.array(proof),
+    all: z
+      .array(proof.partial({ full: true, from: true, to: true, equal: true }).extend({ key: z.string() }))
+      .describe('every stored proof, newest first; older ones are read only with --all, and may then be unreadable'),
   }),
   doubts: z.array(z.object({ key: z.string(), reason: z.string() }).describe('contradicted by a failed proof')),
   timelines: z.array(

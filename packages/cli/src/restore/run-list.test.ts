@@ -1,8 +1,12 @@
-import type { DeltaEntry, FullEntry, Inventory } from '@etcd-ops/core';
+import { writeProof, type DeltaEntry, type FullEntry, type Inventory } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
 import { displayWidth } from '@etcd-ops/texts';
 import { parseTime } from '@etcd-ops/texts/parse';
 import { renderInventory } from './run-list.ts';
+import { forkedBackups } from '../command-line/testing/forked-backups.ts';
+import { typeCommand } from '../command-line/testing/type-command.ts';
+import { listCommand } from '../commands/list.ts';
+import { listSchema } from './list-document.ts';
 
 const START_MS = Date.parse('2026-11-20T06:00:00Z');
 
@@ -46,10 +50,10 @@ const INVENTORY: Inventory = {
 };
 
 test('lists ranges, stale fulls, the deltas of each full, forks, gaps and damage', () => {
-  const text = renderInventory(INVENTORY, 200);
+  const text = renderInventory(INVENTORY, { terminalWidth: 200 });
   expect(text).toMatch(/^ +1 +100 +150 +2026-11-20 06:01:40Z +2026-11-20 06:02:30Z$/m);
-  expect(text).toMatch(/^ +1 +100 +2026-11-20 06:01:40Z +2\.0 MB +1, 1\.5 kB +生产\/t00000001/m);
-  expect(text).toMatch(/^ +1 +200 .*MB +1, 1\.5 kB +stale +生产/m);
+  expect(text).toMatch(/^ +1 +100 +2026-11-20 06:01:40Z +2\.0 MB +1, 1\.5 kB +not tested +生产\/t00000001/m);
+  expect(text).toMatch(/^ +1 +200 .*MB +1, 1\.5 kB +not tested +stale +生产/m);
   expect(text).toContain('3 fulls and 2 deltas, 6.0 MB');
   expect(text).toMatch(/^Timeline 2: begun at revision 180, because the cluster did not continue/m);
   expect(text).toMatch(/^Gap: timeline 1, revisions 201 onwards/m);
@@ -60,7 +64,7 @@ test('lists ranges, stale fulls, the deltas of each full, forks, gaps and damage
 });
 
 test('on a narrow terminal keys are not broken, but get separate lines', () => {
-  const lines = renderInventory(INVENTORY, 90).split('\n');
+  const lines = renderInventory(INVENTORY, { terminalWidth: 90 }).split('\n');
   const keys = lines.filter((line) => line.includes('生产/t'));
   expect(keys).toHaveLength(3);
   for (const line of keys) expect(line).toMatch(/^ {4}生产\/t\d{8}\/full\/\d{20}\.db$/);
@@ -75,8 +79,51 @@ test('a listed time selects its revision when given to --time', () => {
   };
   const text = renderInventory(
     { ...INVENTORY, timelines: [{ timeline: 1, fulls: [late as FullEntry], deltas: [] }] },
-    200,
+    { terminalWidth: 200 },
   );
   const [shown] = /2026-11-20 06:00:\d\dZ/.exec(text) ?? [];
   expect(parseTime(shown!, { nowMs: START_MS }).timeMs).toBeGreaterThanOrEqual(START_MS + 700);
+});
+
+test('lists every proof, and calls a full passed only after a confirmed test restore', async () => {
+  await using backups = await forkedBackups();
+  const { store } = backups.repository;
+  const fulls = (await backups.repository.inventory()).timelines.flatMap((timeline) => timeline.fulls);
+  const made = [
+    [0, 'edge', 'ok'],
+    [0, 'chain', 'ok'],
+    [0, 'chain', 'open'],
+    [1, 'chain', 'ok'],
+    [1, 'chain', 'failed'],
+    [2, 'edge', 'ok'],
+    [3, 'chain', 'ok'],
+  ] as const;
+  const keys: string[] = [];
+  for (const [second, [index, proof, verdict]] of made.entries()) {
+    const { key, timeline, revision } = fulls[index]!;
+    const counts = { from: revision, to: revision, provenTo: revision, durationMs: 1, deltas: 0, rows: 0, rowBytes: 0 };
+    const provedAt = new Date(START_MS + second * 1_000).toISOString();
+    keys.push(
+      await writeProof(
+        store,
+        { version: 1, kind: 'proof', cluster: 'test', proof, verdict, timeline, full: key, provedAt, ...counts },
+        fulls[index]!,
+      ),
+    );
+  }
+  for (const key of [keys[0]!, keys.at(-1)!]) await store.put(key, Buffer.from('{}'));
+  const list = (...more: string[]) => typeCommand(listCommand, ...backups.flags, ...more);
+
+  const table = await list('-o', 'table');
+  expect(table.split('Proofs')[0]!.match(/passed|FAILED|not tested|unreadable/g)).toEqual([
+    'passed',
+    'FAILED',
+    'not tested',
+    'unreadable',
+  ]);
+  expect(table).toContain('Proofs (the newest 5 of 7');
+  expect((await list('-o', 'table', '--all')).match(/^2026-11-20/gm)).toHaveLength(7);
+  const { all } = listSchema.parse(JSON.parse(await list('--all'))).proofs;
+  expect(all.map(({ key }) => key)).toEqual(keys.toReversed());
+  expect(all.at(-1)).toMatchObject({ verdict: 'unreadable', full: fulls[0]!.key });
 });

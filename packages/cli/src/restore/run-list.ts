@@ -8,12 +8,14 @@ import {
   markedKeys,
   mayHaveForeign,
   noBackup,
+  proofsOfFulls,
   raisesOf,
   readProofs,
   readProtection,
   restorableRanges,
   seenMsOf,
   supersededFulls,
+  verdictOfFull,
   type ForeignRepository,
   type FullEntry,
   type FullManifest,
@@ -31,6 +33,7 @@ import {
   formatTime,
   fullsAndDeltas,
   ownText,
+  PROOF_WORDS,
   renderTable,
   revisionRange,
 } from '@etcd-ops/texts';
@@ -40,11 +43,12 @@ import type { LayoutOptions } from '../options/layout-options.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { TERMINAL } from '../output/reach-flags.ts';
 import type { ChosenStoreOptions } from '../store/chosen-store.ts';
-import { describeProofs, proofLines } from './describe-proofs.ts';
+import { describeProofs, proofLines, proofTable, tableTitle } from './describe-proofs.ts';
 import { protectionLines } from '../retention/render-protection.ts';
 import { ownWarnings } from '../output/own-warnings.ts';
 
 const SHOWN_MAX = 20;
+const PROOFS_SHOWN_MAX = 5;
 const NO_PROOFS: Proofs = { chains: [], edges: [], provenChains: [], damaged: [] };
 
 /**
@@ -52,14 +56,15 @@ const NO_PROOFS: Proofs = { chains: [], edges: [], provenChains: [], damaged: []
  * @throws EtcdOpsError NO_BACKUP without a full snapshot; OBJECT_DAMAGED or MANIFEST_DAMAGED when all of them are damaged.
  */
 export async function runList(
-  options: ChosenStoreOptions & LayoutOptions & { output: 'table' | 'json' },
+  options: ChosenStoreOptions & LayoutOptions & { all?: boolean; output: 'table' | 'json' },
 ): Promise<void> {
   const { store, inventory, foreign } = await readLayout(options);
+  const { all = false } = options;
   const layout = foreign?.layout ?? 'native';
   const [proofs, beside, protection] =
     foreign === undefined
       ? await Promise.all([
-          readProofs(store, options.clusterName),
+          readProofs(store, options.clusterName, { readsAll: all }),
           mayHaveForeign(inventory) ? findForeign(store, options.clusterName, undefined) : undefined,
           readProtection(store, inventory, { nowMs: Date.now() }),
         ])
@@ -69,14 +74,19 @@ export async function runList(
     const locks =
       protection === undefined || protection.kind === 'unlocked' ? undefined : protectionDocument(protection);
     emitJson({ layout, ...describe(inventory, proofs), protection: locks, otherLayout: other });
-  } else if (foreign !== undefined) emitText([...foreignLines(foreign), renderInventory(inventory)].join('\n'));
+  } else if (foreign !== undefined) {
+    emitText([...foreignLines(foreign), renderInventory(inventory, { all })].join('\n'));
+  }
   // Empty tables would only distract from the message below.
   else if (holdsAnything(inventory)) {
     const behind = other === undefined ? [] : ['', ownText(otherLayoutLine(other))];
     emitText(
-      [renderInventory(inventory), ...proofLines(inventory, proofs), ...protectionLines(protection!), ...behind].join(
-        '\n',
-      ),
+      [
+        renderInventory(inventory, { all, proofs }),
+        ...proofLines(inventory, proofs),
+        ...protectionLines(protection!),
+        ...behind,
+      ].join('\n'),
     );
   }
   if (inventory.timelines.every(({ fulls }) => fulls.length === 0)) {
@@ -109,7 +119,7 @@ function describe(inventory: Inventory, proofs: Proofs): Record<string, unknown>
       toTime: iso(toTimeMs),
     })),
     gaps: gaps(inventory),
-    proofs: describeProofs(proofs),
+    proofs: describeProofs(proofs, inventory),
     doubts: (inventory.doubts ?? []).map(({ key, reason }) => ({ key, reason })),
     timelines: inventory.timelines.map(({ timeline, record, fulls, deltas }) => ({
       timeline,
@@ -132,7 +142,12 @@ function describe(inventory: Inventory, proofs: Proofs): Record<string, unknown>
   };
 }
 
-export function renderInventory(inventory: Inventory, terminalWidth?: number): string {
+export function renderInventory(
+  inventory: Inventory,
+  { all = false, proofs = NO_PROOFS, terminalWidth }: { all?: boolean; proofs?: Proofs; terminalWidth?: number },
+): string {
+  const proofsOf = proofsOfFulls(proofs.listed);
+  const pins = pinsOf(inventory);
   const ranges = restorableRanges(inventory).map(({ timeline, from, to, fromTimeMs, toTimeMs }) => [
     String(timeline),
     formatCount(from),
@@ -150,7 +165,12 @@ export function renderInventory(inventory: Inventory, terminalWidth?: number): s
         shownTime(seenMsOf(full) ?? full.createdAtMs),
         formatBytes(bytes),
         followers.count === 0 ? '' : `${formatCount(followers.count)}, ${formatBytes(followers.bytes)}`,
-        [...notesOf(manifest, isSuperseded), ...hostsOf(full)].join(', '),
+        ownText(PROOF_WORDS[verdictOfFull(proofsOf(full))]),
+        [
+          ...pins.flatMap((pin) => (pin.full === key && pin.revision === revision ? (pin.name ?? []) : [])),
+          ...notesOf(manifest, isSuperseded),
+          ...hostsOf(full),
+        ].join(', '),
         key,
       ];
     }),
@@ -161,7 +181,7 @@ export function renderInventory(inventory: Inventory, terminalWidth?: number): s
     .flatMap((timeline) => timeline.fulls)
     .reduce((sum, { bytes }) => sum + bytes, 0);
   const [stored, size] = [fullsAndDeltas(fulls.length, deltas.length), formatBytes(fullBytes + deltaBytes)];
-  const shown = fulls.slice(-SHOWN_MAX);
+  const shown = all ? fulls : fulls.slice(-SHOWN_MAX);
   return [
     ...ownWarnings(formerNameLines(inventory)).flatMap((said) => [said, '']),
     ownText({ en: 'Restorable', zh: '可恢复的范围' }),
@@ -177,12 +197,7 @@ export function renderInventory(inventory: Inventory, terminalWidth?: number): s
       terminalWidth,
     ),
     '',
-    fulls.length > shown.length
-      ? ownText({
-          en: `Fulls (the newest ${shown.length} of ${fulls.length})`,
-          zh: `全量备份（共 ${fulls.length} 个，显示最新的 ${shown.length} 个）`,
-        })
-      : ownText({ en: 'Fulls', zh: '全量备份' }),
+    tableTitle({ en: 'Fulls', zh: '全量备份' }, shown.length, fulls.length),
     renderTable(
       [
         { en: 'timeline', zh: '时间线' },
@@ -190,6 +205,7 @@ export function renderInventory(inventory: Inventory, terminalWidth?: number): s
         { en: 'taken', zh: '备份时间' },
         { en: 'size', zh: '大小' },
         { en: 'deltas behind it', zh: '其后的增量备份' },
+        { en: 'proof', zh: '验证' },
         { en: 'note', zh: '备注' },
         { en: 'key', zh: '对象' },
       ].map(ownText),
@@ -197,10 +213,11 @@ export function renderInventory(inventory: Inventory, terminalWidth?: number): s
       terminalWidth,
     ),
     '',
+    ...proofTable(proofs, all ? Infinity : PROOFS_SHOWN_MAX, terminalWidth),
     ownText({ en: `${stored.en}, ${size}`, zh: `共 ${stored.zh}，${size}` }),
     ...inventory.timelines.flatMap((timeline) => [...forkLine(timeline), ...raisesOf(timeline).map(raiseLine)]),
     ...gaps(inventory).map(gapLine),
-    ...pinsOf(inventory).map(pinLine),
+    ...pins.map(pinLine),
     ...markedLines(inventory),
     ...inventory.incomplete.map(({ key, missing }) =>
       ownText({
@@ -248,8 +265,8 @@ function pinsOf({ retention }: Inventory): PinRecord[] {
 function pinLine({ id, name, timeline, revision, reason, until }: PinRecord): string {
   const end = until === undefined ? '' : ` until ${formatTime(until)}`;
   return ownText({
-    en: `Pinned${name === undefined ? '' : ` as ${name}`}${end}: revision ${formatCount(revision)} of timeline ${timeline}: ${reason} (${id})`,
-    zh: `已固定${until === undefined ? '' : `至 ${formatTime(until)}`}：时间线 ${timeline} 的 revision ${formatCount(revision)}：${reason}（${name === undefined ? '' : `名称 ${name}，`}${id}）`,
+    en: `Pinned${name === undefined ? '' : ` as ${name}`}${end}: revision ${formatCount(revision)} of timeline ${timeline}${reason === name ? '' : `: ${reason}`} (${id})`,
+    zh: `已固定${until === undefined ? '' : `至 ${formatTime(until)}`}：时间线 ${timeline} 的 revision ${formatCount(revision)}：${reason}（${(name ?? reason) === reason ? '' : `名称 ${name}，`}${id}）`,
   });
 }
 

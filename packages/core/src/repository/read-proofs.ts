@@ -21,6 +21,7 @@ import { decodeProofRecord, encodeProofRecord, type ProofRecord, type StoredProo
 import { findProvenChains, downgradeIfUnconfirmed, type ProvenChain } from './proven-chains.ts';
 import { unusableRecord } from './unusable-record.ts';
 import { decodeWitness, encodeWitness, type WitnessRecord } from './witness-record.ts';
+import type { ListedProof } from './proofs-of-fulls.ts';
 
 /** A record that exists but cannot be read. */
 export interface DamagedRecord {
@@ -53,6 +54,8 @@ export interface Proofs {
   restoreMs?: number;
   /** Time from the start of a restore until etcd took a write, in the newest proof that started one. Absent after a later failure. */
   recovery?: { recoveryMs: number; measuredAt: string };
+  /** Every stored proof, newest first, if there are any. */
+  listed?: ListedProof[];
   /** Records that cannot be read. */
   damaged: DamagedRecord[];
 }
@@ -77,7 +80,11 @@ export async function listProofs(store: ObjectStore, cluster: string, options: R
  * Reads what is proven about a cluster's repository, and how long a restore takes. Needs one listing, and a few small objects.
  * @throws EtcdOpsError STORE_FAILED, CANCELLED. A damaged record is reported in the result.
  */
-export async function readProofs(store: ObjectStore, cluster: string, options: Reading = {}): Promise<Proofs> {
+export async function readProofs(
+  store: ObjectStore,
+  cluster: string,
+  options: Reading & { readsAll?: boolean } = {},
+): Promise<Proofs> {
   const entries = (await listProofs(store, cluster, options)).toSorted(byTimeOfProof);
   const damaged: DamagedRecord[] = [];
   const known = new Map<string, Promise<ProofRecord | undefined>>();
@@ -103,7 +110,17 @@ export async function readProofs(store: ObjectStore, cluster: string, options: R
   const edges = await read(edgesRelevantToDoubts(entries).toSorted(byTimeOfProof));
   const provenChains = await findProvenChains(entries, wanted, { readOne, isOfClusterFull });
   const restoreMs = chains.find(({ record }) => record.restoreMs !== undefined)?.record.restoreMs;
+  const judged = await read(
+    entries.filter(({ key }) => options.readsAll === true || known.has(key)),
+    async (record) => (record.proof === 'chain' ? await downgradeIfUnconfirmed(record, isOfClusterFull) : record),
+  );
+  const records = new Map(judged.map(({ key, record }) => [key, record]));
+  const listed = entries.map((entry): ListedProof => {
+    const record = records.get(entry.key);
+    return { ...entry, record, verdict: record?.verdict ?? (known.has(entry.key) ? 'unreadable' : entry.verdict) };
+  });
   return {
+    ...(listed.length > 0 && { listed }),
     chains,
     edges,
     provenChains,

@@ -40,6 +40,18 @@ export const timelineSchema = z.object({
     pointSchema.extend({
       bytes: z.int(),
       isProven: z.boolean(),
+      key: z.string().exactOptional(),
+      isEncrypted: z.boolean().exactOptional(),
+      proofs: z
+        .array(
+          z.object({
+            proof: z.enum(['chain', 'edge']),
+            verdict: z.enum(['ok', 'failed', 'open', 'unreadable']),
+            provedAt: timeSchema,
+          }),
+        )
+        .exactOptional()
+        .describe('Its stored proofs, newest first'),
       isLeaving: z.literal(true).exactOptional().describe('Retention removes it next'),
     }),
   ),

@@ -2,8 +2,10 @@ import {
   gaps,
   isLivePin,
   planRetention,
+  proofsOfFulls,
   restorableRanges,
   seenMsOf,
+  verdictOfFull,
   type Inventory,
   type PinRecord,
   type Proofs,
@@ -26,9 +28,7 @@ export interface Retention {
 export function describeTimeline(inventory: Inventory, proofs: Proofs, retention?: Retention): Timeline {
   const ranges = restorableRanges(inventory);
   const newest = ranges.at(-1);
-  const proven = new Set(
-    proofs.chains.filter(({ record }) => record.verdict === 'ok').map(({ record }) => record.full),
-  );
+  const proofsOf = proofsOfFulls(proofs.listed);
   const timeOf = timesIn(inventory);
   const pointAt = (timeline: number, revision: number): Point => ({
     timeline,
@@ -57,7 +57,14 @@ export function describeTimeline(inventory: Inventory, proofs: Proofs, retention
         timeline,
         revision: full.revision,
         bytes: full.bytes,
-        isProven: proven.has(full.key),
+        isProven: verdictOfFull(proofsOf(full)) === 'ok',
+        key: full.key,
+        isEncrypted: full.manifest.encryption !== undefined,
+        proofs: proofsOf(full).map(({ proof, verdict, provedAtMs }) => ({
+          proof,
+          verdict,
+          provedAt: new Date(provedAtMs).toISOString(),
+        })),
         ...(leaving.has(full.key) ? { isLeaving: true as const } : {}),
         ...isoTime(seenMsOf(full) ?? full.createdAtMs),
       })),

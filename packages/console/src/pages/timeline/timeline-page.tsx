@@ -13,6 +13,7 @@ import { Overview } from './overview.tsx';
 import { useActivity } from './use-activity.ts';
 import { useChoice } from './use-choice.ts';
 import { RANGE_NAMES, viewOf, type RangeName, type View, rangeWith, RANGES } from './view.ts';
+import { BackupList } from './backup-list.tsx';
 
 interface TimelineProps {
   place: ClusterPlace;
@@ -42,6 +43,7 @@ export function TimelinePage(props: TimelineProps): ReactNode {
       {notice}
       {timeline === undefined ? <Waiting>{texts.loading}</Waiting> : <Headline {...props} timeline={timeline} />}
       {timeline?.newest !== undefined && <TimelineBrowser {...props} timeline={timeline} />}
+      {timeline !== undefined && <BackupList timeline={timeline} />}
       {timeline !== undefined && children}
     </main>
   );
