@@ -368,6 +368,17 @@ export {
   type PolicySettings,
   type RetentionPolicy,
 } from './operations/retention/policy.ts';
+export {
+  isNamedBefore,
+  planCutoff,
+  precedes,
+  type Cutoff,
+  type CutoffCollection,
+} from './operations/retention/plan-cutoff.ts';
+export { proofsOfFulls, verdictOfFull, type ListedProof } from './repository/proofs-of-fulls.ts';
+export { resolveCutoff } from './operations/retention/resolve-cutoff.ts';
+export { findDivergence } from './repository/diverged-deltas.ts';
+export { findOverlaps } from './repository/overlaps.ts';
 export { planRetention } from './operations/retention/plan-retention.ts';
 export type { RetentionDecision } from './operations/retention/retention-decision.ts';
 export { adoptForRestore, type Adopted, type AdoptScope } from './operations/layouts/adopt-for-restore.ts';
@@ -475,4 +486,3 @@ export { openLineage, revisionAtTime } from './operations/moments/open-lineage.t
 export { originByDigests, raisedTo, traceOrigin } from './operations/moments/trace-origin.ts';
 export { isOfCluster } from './repository/full-origin.ts';
 export { holdScope } from './operations/verify/hold-scope.ts';
-export { proofsOfFulls, verdictOfFull, type ListedProof } from './repository/proofs-of-fulls.ts';

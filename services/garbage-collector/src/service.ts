@@ -26,7 +26,7 @@ import { garbageCollectorSettings, type GarbageCollectorSettings } from './setti
 const NAME = 'garbage-collector';
 /** Together with the pauses a quarter of an hour: a brief outage of a store is not reported. */
 const COPY_ATTEMPTS_MAX = 20;
-const KINDS = ['full', 'delta', 'leases', 'orphan', 'damaged'] as const;
+const KINDS = ['full', 'delta', 'leases', 'summary', 'orphan', 'damaged'] as const;
 /** Reasons for a removal: those codes of the core's decisions that remove something. */
 const CAUSES = ['beyond-policy', 'unneeded', 'superseded', 'stranded', 'orphan'] as const;
 const STAGES = ['marked', 'waiting', 'held', 'refused'] as const;

@@ -24,6 +24,7 @@ const WEIGHTED_STEPS: [weight: number, name: Step[0], ...given: fc.Arbitrary<unk
   [10, 'gc', policy, collecting],
   [6, 'merge', cut],
   [6, 'copy', fc.constantFrom('all', 'newest'), cut],
+  [2, 'removeBefore', index, fc.oneof(cut, fc.constant({ at: 'copy' }))],
   [2, 'pin', index],
   [1, 'unpin', index],
   [1, 'restore', index],

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { applyCompaction, planCompaction } from '@etcd-ops/actions/compact';
+import { applyCompaction, applyCutoff, planCompaction } from '@etcd-ops/actions/compact';
 import * as core from '@etcd-ops/core';
 import { checkSite, openRepository, readHealth, restorablePoints } from './check-site.ts';
 import { FaultyStore } from './faulty-store.ts';
@@ -75,6 +75,31 @@ const STEPS = {
     } else if (isDone) {
       for (const point of site.fulfilled) if (compare(point, newest) <= 0) site.recorded.add(point);
     }
+  },
+
+  async removeBefore(world: World, index: number, { at = 'main', cutAfter }: Collecting = {}) {
+    const { scratchDir: scratchRoot, identities, recipients } = world;
+    const site = world.sites[at];
+    const point = pick(site.fulfilled, index);
+    if (point === undefined) return;
+    const pinned = new Set(site.pins.values());
+    site.promised = new Set([...site.promised].filter((one) => compare(one, point) >= 0 || pinned.has(one)));
+    const rules = { policy: core.retentionPolicyOf({ maxBackups: 1 }), orphanGraceMs: DAY_MS, now: Date.now };
+    const writing = {
+      scratchRoot,
+      identities,
+      recipients,
+      signal: new AbortController().signal,
+      onProgress: () => undefined,
+    };
+    const isDone = await attempt(site, cutAfter, () =>
+      applyCutoff(point, { ...rules, ...writing, store: site.store, cluster }),
+    );
+    // An interrupted reader may have left a hold.
+    const isHeld = site.store.keys(/\/hold\//).length > 0 || [...pinned].some((one) => compare(one, point) < 0);
+    if (!isDone || isHeld) return;
+    const [oldest] = await restorablePoints(await openRepository(world, site));
+    assert(oldest === undefined || compare(oldest, point) >= 0, 'a state from before the moment is left');
   },
 
   async copy(world: World, kind: 'all' | 'newest', { cutAfter }: Interruptible = {}) {
@@ -214,7 +239,7 @@ export async function takeAndCheck(world: World, ...steps: Step[]): Promise<void
     await take(world, step);
     await checkSite(world, world.sites.main);
     // No other step changes the copy.
-    if (step[0] === 'copy' || step[0] === 'gc') await checkSite(world, world.sites.copy);
+    if (['copy', 'gc', 'removeBefore'].includes(step[0])) await checkSite(world, world.sites.copy);
   }
 }
 

@@ -1,6 +1,6 @@
-import { missingServers, skipFor } from '@etcd-ops/test-kit';
+import { missingServers, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
-import { Keys, knownHistory } from '../fixture/index.ts';
+import { Keys, knownHistory, Repository, startBackedUpEtcd } from '../fixture/index.ts';
 
 const KEEP_ONE_FULL = ['--garbage-collection-policy=LimitBased', '--max-backups=1', '--garbage-collection-grace=0'];
 
@@ -20,5 +20,42 @@ describe('retention', skipFor(missingServers()), () => {
     expect(await fulls()).toEqual([moments.secondFull.revision]);
     await using newest = await repository.boot();
     expect(await new Keys(newest).moment()).toEqual(moments.head);
+  });
+
+  test('a named backup restores, and after gc --before no object has the deleted value', async () => {
+    await using site = await startBackedUpEtcd();
+    const { keys, repository } = site;
+    const holders = async (): Promise<string[]> => {
+      const found: string[] = [];
+      for await (const { key } of repository.store.list('prod/t00000001/')) {
+        if ((await repository.store.get(key)).includes('marked-value')) found.push(key);
+      }
+      return found;
+    };
+    const backUp = (name: string) => repository.json(['backup', '--name', name, '--endpoints', site.etcd.endpoint]);
+    await keys.put('secret', 'marked-value');
+    const deleted = await keys.delete('secret');
+    await keys.put('version', 'old');
+    await site.store();
+    await backUp('before-upgrade');
+    await keys.put('version', 'new');
+    expect((await holders()).join()).toMatch(/\/delta\/.*\/full\//);
+
+    await repository.json(['gc', 'apply', '--before', String(deleted), '--yes']);
+    expect(await holders()).toEqual([]);
+    await using restored = await repository.boot(['--snapshot', 'before-upgrade']);
+    expect(await new Keys(restored).values()).toEqual({ version: 'old' });
+  });
+
+  test('gc --before a time between two single backups also removes what was deleted unobserved', async () => {
+    await using scratch = tempDir();
+    await using etcd = await startEtcd();
+    const [keys, repository] = [new Keys(etcd), new Repository(scratch.file('backups'))];
+    await keys.put('secret', 'marked-value');
+    await repository.json(['backup', '--endpoints', etcd.endpoint]);
+    const revision = await keys.delete('secret');
+    const time = new Date().toISOString();
+    await repository.json(['backup', '--endpoints', etcd.endpoint]);
+    expect(await repository.json(['gc', 'plan', '--before', time])).toMatchObject({ before: { revision } });
   });
 });

@@ -44,7 +44,8 @@ export async function storeFull(options: StoreFullOptions): Promise<{ key: strin
   const { codec, recipients } = packing;
   const { plan, path } = built;
   const base = plan.full.manifest;
-  const seenMs = seenMsOfSources(plan.full, plan.deltas);
+  const isInsideDelta = plan.revision < (plan.deltas.at(-1)?.last ?? 0);
+  const seenMs = isInsideDelta ? plan.latestObservedMs : seenMsOfSources(plan.full, plan.deltas);
   const beganMs = Date.now();
   const plain = await appendSnapshotHash(path, signal);
   const stored = await packFile(plain, { target: join(scratch, 'packed'), packing, signal });

@@ -104,7 +104,8 @@ export function parseConfigFile(
   const top = reader.readTop(document.contents);
   const valuesOf = (one: Command): FileValue[] => {
     const flags = settingsByName(flagsOf(one));
-    return [...top, ...(reader.sections.get(one.name) ?? [])].flatMap((setting) => {
+    const own = [one.aliasOf ?? '', one.name].flatMap((section) => reader.sections.get(section) ?? []);
+    return [...top, ...own].flatMap((setting) => {
       const named = setting.claimed ?? flags.get(setting.name);
       return named === undefined
         ? []

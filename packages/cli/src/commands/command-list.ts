@@ -1,6 +1,7 @@
 import type { Command } from '../options/define-command.ts';
 import { applyCommand } from './apply.ts';
 import { atCommand } from './at.ts';
+import { backupCommand } from './backup.ts';
 import { checkCommand } from './check.ts';
 import { clusterCommand } from './cluster.ts';
 import { compactCommand } from './compact.ts';
@@ -49,6 +50,7 @@ import { versionCommand } from './version.ts';
 export const COMMANDS: readonly Command[] = [
   demoCommand,
   snapshotCommand,
+  backupCommand,
   upCommand,
   initCommand,
   restoreCommand,

@@ -6,6 +6,7 @@ import { outputFlags, progressFlags } from '../options/general-flags.ts';
 import { identityFlags } from '../options/packing-options.ts';
 import { findingFlags } from '../options/nats-options.ts';
 import { repositoryFlags, uploadFlags } from '../options/repository-options.ts';
+import { upToPinFlags } from '../options/pin-options.ts';
 
 /** `etcd-ops export`: writes a timeline in the format of another tool. */
 export const exportCommand = defineCommand({
@@ -38,6 +39,7 @@ export const exportCommand = defineCommand({
       en: 'its folder there: --cluster-name of the Go etcd-ops, --store-prefix of gardener',
       zh: '其中的目录：Go 版 etcd-ops 的 --cluster-name，gardener 的 --store-prefix',
     }),
+    ...upToPinFlags,
     revision: revision({
       section: 'point',
       behindAt: 'timeline',
@@ -116,6 +118,7 @@ export const exportCommand = defineCommand({
   exitCodes: [3, 4, 6, 7, 9, 13],
   run: async (options) => {
     const { runExport } = await import('../layouts/run-export.ts');
-    await runExport(options);
+    const { withPinnedRevision } = await import('../store/read-moment-word.ts');
+    await runExport(await withPinnedRevision(options));
   },
 });

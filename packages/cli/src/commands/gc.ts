@@ -1,16 +1,20 @@
 import { defineCommand } from '../options/define-command.ts';
 import { destinationFlags } from '../options/destination-option.ts';
-import { boolean } from '../options/flag.ts';
-import { outputFlags, yesFlags } from '../options/general-flags.ts';
+import { boolean, directory, text } from '../options/flag.ts';
+import { outputFlags, progressFlags, yesFlags } from '../options/general-flags.ts';
 import { findingFlags } from '../options/nats-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
 import { retentionFlags, retentionZoneFlag } from '../options/retention-options.ts';
+import { identityFlags, recipientFlags } from '../options/packing-options.ts';
 
 /** `etcd-ops gc plan|apply`: shows what retention would remove and why, or removes it; works on a repository without a daemon. */
 export const gcCommand = defineCommand({
   name: 'gc',
   task: 'maintain',
-  summary: { en: 'show what retention would remove, or remove it', zh: '预览或执行备份清理' },
+  summary: {
+    en: 'remove old backups, by rules or all before a moment',
+    zh: '按规则删除旧备份，或删除某时刻之前的全部备份',
+  },
   description: {
     en: 'plan shows each decision with its reason, and what would become unrestorable. apply marks backups for removal, and removes those marked at least the grace period ago. The newest chain, the last proven chain, pinned revisions and locked objects always stay. Needs only the store. Pass the same policy flags as to the daemon, best in a configuration file.',
     zh: 'plan 显示每个备份保留或删除的原因，以及删除后无法再恢复的范围，不做任何改动。apply 标记要删除的备份，并删除标记已超过宽限期的备份。只需要存储。最新的链、最近一次验证过的链、被 pin 的 revision 以及被锁定的对象始终保留。策略以参数为准：请与守护进程使用相同的参数，最好写在配置文件中。',
@@ -23,6 +27,16 @@ export const gcCommand = defineCommand({
     zh: 'plan：仅预览；apply：执行',
   },
   flags: {
+    before: text({
+      value: 'moment',
+      lineOnly: true,
+      en: 'instead of rules, remove all data from before this time, revision, named backup or latest, at once',
+      zh: '不按规则，立即删除该时间、revision、已命名的备份或 latest 之前的全部数据',
+    }),
+    tempDir: directory({
+      en: 'with --before: scratch space of twice the size of the database',
+      zh: '与 --before 同用：临时目录，需要两倍数据库大小的空间',
+    }),
     ...repositoryFlags,
     ...findingFlags,
     ...destinationFlags,
@@ -34,15 +48,18 @@ export const gcCommand = defineCommand({
       zh: '用于 apply：不再报告目前已丢失的 revision',
       notInFile: true,
     }),
+    ...identityFlags,
+    ...recipientFlags,
+    ...progressFlags,
     ...yesFlags,
     ...outputFlags,
   },
   help: {
     about: {
-      en: 'Applies retention rules to the backups by hand; the daemon does that by itself. The newest backups and pinned ones always stay.',
-      zh: '手动对备份应用保留规则；守护进程会自动执行。最新的和被固定的备份始终保留。',
+      en: 'Applies retention rules to the backups by hand; the daemon does that by itself. The newest backups and pinned ones always stay. To get rid of a value, delete it in etcd, take a `backup`, and give --before latest. The report says what still holds it.',
+      zh: '手动对备份应用保留规则；守护进程会自动执行。最新的和被固定的备份始终保留。要彻底清除某个值，请先在 etcd 中删除它，执行 `backup`，再给出 --before latest；报告会列出仍含有它的地方。',
     },
-    flags: ['preset', 'keepDaily', 'keepWithin', 'pointInTimeWindow', 'maxBackups'],
+    flags: ['before', 'keepDaily', 'keepWithin', 'pointInTimeWindow', 'maxBackups'],
     instead: [
       { command: 'pin', en: 'to keep one moment regardless of the rules', zh: '要不受规则影响地保留某个时刻' },
       { command: 'recover space', en: 'to free space in etcd itself', zh: '要释放 etcd 自身的空间' },
@@ -54,7 +71,7 @@ export const gcCommand = defineCommand({
           en: 'Shows which backups the rules would remove, and which moments could then no longer be restored. It changes nothing.',
           zh: '显示规则将删除哪些备份，以及哪些时刻将无法再恢复。不做任何改动。',
         },
-        flags: ['preset', 'keepDaily', 'keepWithin', 'pointInTimeWindow', 'maxBackups'],
+        flags: ['before', 'preset', 'keepDaily', 'keepWithin', 'pointInTimeWindow', 'maxBackups'],
       },
       apply: {
         summary: { en: 'remove it', zh: '执行删除' },
@@ -63,6 +80,7 @@ export const gcCommand = defineCommand({
           zh: '标记要删除的备份，并删除标记已超过宽限期的备份。请使用与守护进程相同的规则。',
         },
         flags: [
+          'before',
           'preset',
           'keepDaily',
           'keepWithin',
@@ -87,14 +105,23 @@ export const gcCommand = defineCommand({
       zh: '每天一份全量保留一个月，一周内任意时刻可恢复',
     },
     {
+      command: 'etcd-ops gc apply --before "yesterday 14:00"',
+      en: 'remove all that was deleted or overwritten by then',
+      zh: '清除到那时为止已被删除或覆盖的全部内容',
+    },
+    {
       command: 'etcd-ops gc plan --config etcd-ops.yaml',
       en: 'with the settings file of the daemon',
       zh: '使用守护进程的配置文件',
     },
   ],
-  exitCodes: [4, 6, 9],
+  exitCodes: [4, 5, 6, 9, 11, 12, 13],
   run: async (options, action) => {
+    const step = action === 'apply' ? 'apply' : 'plan';
+    if (options.before !== undefined) {
+      return await (await import('../retention/run-gc-before.ts')).runGcBefore(options, options.before, step);
+    }
     const { runGc } = await import('../retention/run-gc.ts');
-    await runGc(options, action === 'apply' ? 'apply' : 'plan');
+    await runGc(options, step);
   },
 });

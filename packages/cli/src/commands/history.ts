@@ -9,6 +9,7 @@ import { adoptingFlags } from '../options/layout-options.ts';
 import { liveFlag } from '../options/live-options.ts';
 import { findingDaemonFlags, remoteReadFlags } from '../options/nats-options.ts';
 import { identityFlags } from '../options/packing-options.ts';
+import { upToPinFlags } from '../options/pin-options.ts';
 
 /** `etcd-ops history`: lists every revision that changed a key. */
 export const historyCommand = defineCommand({
@@ -42,6 +43,7 @@ export const historyCommand = defineCommand({
     }),
     since: time({ section: 'point', en: 'changes after this time', zh: '只列出该时间之后的修改' }),
     time: time({ section: 'point', conflicts: ['revision'], en: 'changes up to this time', zh: '只列到该时间' }),
+    snapshot: { ...upToPinFlags.snapshot, conflicts: ['revision', 'timeline', 'time', 'nats'] },
     revision: revision({
       section: 'point',
       behindAt: 'timeline',
@@ -98,6 +100,7 @@ export const historyCommand = defineCommand({
   exitCodes: [4, 6, 9, 13],
   run: async (options, argument, more) => {
     const { runHistory } = await import('../moments/run-history.ts');
-    await runHistory(options, argument === undefined ? [] : [argument, ...more]);
+    const { withPinnedRevision } = await import('../store/read-moment-word.ts');
+    await runHistory(await withPinnedRevision(options), argument === undefined ? [] : [argument, ...more]);
   },
 });

@@ -236,6 +236,9 @@ const OUTPUT = '`-o json`';
 /** The schemas of what each command prints for programs, by their titles in the manual. No command loads them. */
 export const JSON_DOCUMENTS: Readonly<Record<string, Readonly<Record<string, z.ZodType>>>> = {
   apply: { [OUTPUT]: applySchema, '`--check -o json`': fleetCheckSchema },
+  backup: {
+    [OUTPUT]: snapshotSchema.extend({ pin: pinSchema.pick({ id: true, name: true, until: true }).optional() }),
+  },
   check: { [OUTPUT]: checkSchema },
   cluster: {
     '`cluster add|edit|remove -o json`': clusterChangesSchema,

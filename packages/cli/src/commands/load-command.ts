@@ -4,6 +4,7 @@ import { defineCommand, type RunnableCommand } from '../options/define-command.t
 const LOADERS: Readonly<Record<string, () => Promise<RunnableCommand>>> = {
   apply: async () => (await import('./apply.ts')).applyCommand,
   at: async () => (await import('./at.ts')).atCommand,
+  backup: async () => (await import('./backup.ts')).backupCommand,
   check: async () => (await import('./check.ts')).checkCommand,
   cluster: async () => (await import('./cluster.ts')).clusterCommand,
   compact: async () => (await import('./compact.ts')).compactCommand,

@@ -15,6 +15,30 @@ import { lockFlags, retentionFlags } from '../options/retention-options.ts';
 import { gcPeriodFlag, scheduleFlags } from '../options/schedule-options.ts';
 import { serviceEndpointFlags } from '../options/unneeded-flags.ts';
 
+/** The settings that a daemon and a single backup share. */
+export const backupSettingFlags = {
+  ...etcdFlags,
+  ...repositoryFlags,
+  ...uploadFlags,
+  ...scheduleFlags,
+  ...retentionFlags,
+  ...lockFlags,
+  ...gcPeriodFlag,
+  ...packingFlags,
+  ...identityFlags,
+  ...withFilesFlags,
+  ...alarmFlags,
+  stateDir: directory({
+    section: 'daemon',
+    defaultText: {
+      en: '<bucket>/.etcd-ops/<cluster>; .etcd-ops/<bucket>/<cluster> for object storage',
+      zh: '<bucket>/.etcd-ops/<cluster>；对象存储为 .etcd-ops/<bucket>/<cluster>',
+    },
+    en: 'data directory of the private NATS server',
+    zh: '内置 NATS 的数据目录',
+  }),
+};
+
 /** `etcd-ops snapshot`: backs up one cluster until it is stopped. Flags and defaults are those of the README of the Go etcd-ops. */
 export const snapshotCommand = defineCommand({
   name: 'snapshot',
@@ -46,27 +70,8 @@ export const snapshotCommand = defineCommand({
       en: 'wait while another daemon backs this cluster up to the same place, and take over when it is gone',
       zh: '已有守护进程在备份该集群到同一位置时待命，待其停止后接管',
     }),
-    ...etcdFlags,
-    ...repositoryFlags,
-    ...uploadFlags,
-    ...scheduleFlags,
-    ...retentionFlags,
-    ...lockFlags,
-    ...gcPeriodFlag,
-    ...packingFlags,
-    ...identityFlags,
-    ...withFilesFlags,
-    ...alarmFlags,
+    ...backupSettingFlags,
     ...notifyFlags,
-    stateDir: directory({
-      section: 'daemon',
-      defaultText: {
-        en: '<bucket>/.etcd-ops/<cluster>; .etcd-ops/<bucket>/<cluster> for object storage',
-        zh: '<bucket>/.etcd-ops/<cluster>；对象存储为 .etcd-ops/<bucket>/<cluster>',
-      },
-      en: 'data directory of the private NATS server',
-      zh: '内置 NATS 的数据目录',
-    }),
     http: text({
       section: 'daemon',
       form: 'ascii',
@@ -91,8 +96,11 @@ export const snapshotCommand = defineCommand({
     ...serviceEndpointFlags,
   },
   help: {
-    flags: ['endpoints', 'bucket', 'clusterName', 'preset', 'notifyUrl', 'once', 'ui'],
-    instead: [{ command: 'up', en: 'to back up several clusters in one process', zh: '要在一个进程中备份多个集群' }],
+    flags: ['endpoints', 'bucket', 'clusterName', 'preset', 'notifyUrl', 'ui'],
+    instead: [
+      { command: 'backup', en: 'to add one backup now, and name it', zh: '要立即追加一次备份并为其命名' },
+      { command: 'up', en: 'to back up several clusters in one process', zh: '要在一个进程中备份多个集群' },
+    ],
   },
   examples: [
     {

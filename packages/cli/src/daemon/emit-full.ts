@@ -2,21 +2,41 @@ import type { ClusterSpec, LastDone } from '@etcd-ops/bus';
 import { placeOfObject } from '@etcd-ops/core';
 import { emitFacts, emitJson, emitText } from '../output/emit.ts';
 import type { ProgressLine } from '../output/progress-line.ts';
-import { formatBytes, formatCount, formatNumberOf, ownText, revisionOfTimeline } from '@etcd-ops/texts';
+import { formatBytes, formatCount, formatNumberOf, formatTime, ownText, revisionOfTimeline } from '@etcd-ops/texts';
 import type { StoredHostFiles } from '@etcd-ops/daemon';
+import { TERMINAL } from '../output/reach-flags.ts';
 
 interface OutputOptions {
   output: 'table' | 'json';
   progress: ProgressLine;
 }
 
+export interface BackupResult extends Pick<LastDone, 'summary'> {
+  pin?: { id: string; name: string | undefined; until: string | undefined };
+}
+
 /** Prints the result of a full snapshot as JSON, as one line on a terminal, or as a table for scripts. */
 export function emitFull(
-  { name: cluster, store }: ClusterSpec,
-  { summary }: Pick<LastDone, 'summary'>,
+  cluster: ClusterSpec,
+  { summary, pin }: BackupResult,
   { output, progress }: OutputOptions,
 ): void {
-  if (output === 'json') return emitJson({ cluster, full: summary });
+  if (output === 'json') return emitJson({ cluster: cluster.name, full: summary, pin });
+  emitStored(cluster, summary, progress);
+  if (pin === undefined) return;
+  const { id, name = id, until } = pin;
+  const { command } = TERMINAL;
+  const end = until === undefined ? command('unpin', name) : formatTime(until);
+  const restore = command('restore', '--snapshot', name, '--data-dir', 'restored');
+  emitText(
+    ownText({
+      en: `It is kept as ${name} until ${end}.\nTo go back to it: ${restore}. rollback and recover cluster take --snapshot too.`,
+      zh: `已固定为 ${name}，保留至 ${end}。\n回到该状态：${restore}。rollback 与 recover cluster 也接受 --snapshot。`,
+    }),
+  );
+}
+
+function emitStored({ name: cluster, store }: ClusterSpec, summary: LastDone['summary'], progress: ProgressLine): void {
   const { key, revision, timeline, bytes } = summary;
   const files = summary['hostFiles'] as StoredHostFiles | undefined;
   const filesOfHost =

@@ -17,7 +17,7 @@ import { withoutMissingFiles } from '../store/daemon-specs.ts';
 import { connectFleet, readFleetSpec, type NatsOptions } from '@etcd-ops/daemon';
 import { isSamePlace, readStoredSpec } from '@etcd-ops/daemon/stored-specs';
 import { isLoopback } from '../store/recorded-etcd.ts';
-import { chooseEncryption, type EncryptionOptions } from './choose-encryption.ts';
+import { chooseEncryption, type EncryptionOptions } from '../store/choose-encryption.ts';
 
 type ClusterOptions = EtcdOptions & RepositoryOptions & AsOfOptions & NatsOptions & EncryptionOptions;
 

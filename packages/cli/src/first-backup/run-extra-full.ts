@@ -1,22 +1,53 @@
-import { EtcdOpsError } from '@etcd-ops/core';
-import { finishStateMove, stateDirectory, takeFullHere } from '@etcd-ops/daemon';
+import { callApi, pinAnswerSchema, type ClusterSpec } from '@etcd-ops/bus';
+import { createPin, EtcdOpsError, isOtherCluster, requireFreeName, type ObjectStore } from '@etcd-ops/core';
+import {
+  connectRequests,
+  FenceFiles,
+  finishStateMove,
+  HostFilesBackup,
+  stateDirectory,
+  takeFull,
+  takeFullHere,
+} from '@etcd-ops/daemon';
 import { createLogger } from '@etcd-ops/service-kit';
-import { emitFull } from '../daemon/emit-full.ts';
+import { clusterFromOptions } from '../daemon/cluster-from-options.ts';
+import { emitFull, type BackupResult } from '../daemon/emit-full.ts';
 import type { SnapshotOptions } from '../daemon/run-snapshot.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
+import { noteIdleFlags } from '../options/idle-flags.ts';
+import { identitiesOf } from '../options/packing-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { ProgressLine } from '../output/progress-line.ts';
+import { wantedPin, type PinWords } from '../options/wanted-pin.ts';
+import { openGivenStore } from '../store/open-given-store.ts';
+import { readRecordedEtcd, sharesAddress } from '../store/recorded-etcd.ts';
+import { liveClusterId } from '../daemon/live-cluster-id.ts';
 import { clusterToChange } from './cluster-to-change.ts';
+import type { NotifyOptions } from '../options/alarm-options.ts';
+
+type ExtraFullOptions = Omit<SnapshotOptions, 'http' | keyof NotifyOptions> &
+  EtcdOptions &
+  PinWords & { likeDaemon?: boolean };
+
+interface Taking {
+  pin: ReturnType<typeof wantedPin> | undefined;
+  progress: ProgressLine;
+  signal: AbortSignal;
+  /** It is filled step by step, so that a stored full is reported even if a later step fails. */
+  result: Partial<BackupResult>;
+}
 
 /**
- * `snapshot --once --like-daemon`: adds a full to existing backups from any host, as a repair does before it changes the cluster.
- * @throws EtcdOpsError NO_BACKUP without recorded settings, because the defaults would store the keys unencrypted; as `runOnce`.
+ * `backup` and `snapshot --once --like-daemon`: adds a full to the backups from any host, as a repair does before it changes the cluster.
+ * @throws EtcdOpsError NO_BACKUP for --like-daemon without recorded settings; as `runOnce` and `createPin`.
  */
-export async function runExtraFull(given: SnapshotOptions & EtcdOptions): Promise<void> {
+export async function runExtraFull(given: ExtraFullOptions): Promise<void> {
+  const { likeDaemon = false, output = 'table' } = given;
+  const pin = (given.name ?? given.reason ?? given.until) === undefined ? undefined : wantedPin(given);
   using cancel = cancelOnSignal();
   await using target = await clusterToChange(given);
   const { cluster, options, isConfigured } = target;
-  if (!isConfigured) {
+  if (likeDaemon && !isConfigured) {
     throw new EtcdOpsError('NO_BACKUP', {
       message: { en: `No settings of ${cluster.name} are recorded there`, zh: `该处没有记录 ${cluster.name} 的设置` },
       remedy: {
@@ -25,17 +56,81 @@ export async function runExtraFull(given: SnapshotOptions & EtcdOptions): Promis
       },
     });
   }
-  const { output = 'table' } = options;
-  const stateDir = await finishStateMove(options.stateDir ?? stateDirectory(options), cluster.store);
+  const hasOwnSettings = !likeDaemon && (!isConfigured || options.standby === true);
+  if (!hasOwnSettings) {
+    const because = { en: 'the recorded settings apply', zh: '以已记录的设置为准' };
+    noteIdleFlags(given, { sections: ['schedule', 'retention', 'compression', 'alarm'], because });
+  }
   const progress = new ProgressLine(process.stderr, options.progress ?? 'auto');
+  const taking: Taking = { pin, progress, signal: cancel.signal, result: {} };
+  try {
+    if (options.nats !== undefined && !likeDaemon) return await askFleet(cluster, options, taking);
+    const recorded = await target.forBackup();
+    const { encryption, store } = recorded;
+    const spec = hasOwnSettings
+      ? { ...clusterFromOptions(options), store, ...(encryption && { encryption }) }
+      : recorded;
+    await takeHere(spec, options, taking);
+  } finally {
+    const { summary } = taking.result;
+    if (summary !== undefined) emitFull(cluster, { ...taking.result, summary }, { output, progress });
+  }
+}
+
+async function takeHere(
+  cluster: ClusterSpec,
+  options: ExtraFullOptions,
+  { pin, result, ...waiting }: Taking,
+): Promise<void> {
+  const store = await openGivenStore(cluster.store);
+  const pinning = pin && { ...pin, cluster: cluster.name, signal: waiting.signal };
+  if (pinning !== undefined) await requireFreeName(store, pinning);
+  const isBackupCommand = options.likeDaemon !== true;
+  if (isBackupCommand) await requireOwnEtcd(store, options);
+  const stateDir = await finishStateMove(options.stateDir ?? stateDirectory(options), cluster.store);
   const logger = createLogger({ level: options.logLevel ?? 'silent', name: 'etcd-ops', stream: process.stderr });
-  const full = await takeFullHere({
-    cluster: await target.forBackup(),
-    stateDir,
-    nats: undefined,
-    logger,
-    progress,
-    signal: cancel.signal,
+  const identities = await identitiesOf(options);
+  const context = { cluster, identities, logger, fenceFiles: new FenceFiles(stateDir, cluster) };
+  using hostFiles = isBackupCommand ? await HostFilesBackup.open(options, context) : undefined;
+  result.summary = (await takeFullHere({ ...waiting, cluster, stateDir, nats: undefined, logger })).summary;
+  const key = String(result.summary['key']);
+  if (pinning !== undefined) {
+    const { id, name, until } = (await createPin(store, { ...pinning, identities, target: { kind: 'snapshot', key } }))
+      .record;
+    result.pin = { id, name, until };
+  }
+  if (hostFiles !== undefined) result.summary['hostFiles'] = await hostFiles.storeBeside(key);
+}
+
+async function askFleet(
+  cluster: ClusterSpec,
+  options: ExtraFullOptions,
+  { pin, result, ...waiting }: Taking,
+): Promise<void> {
+  await using bus = await connectRequests(options);
+  result.summary = await takeFull(bus, cluster, waiting);
+  if (pin === undefined) return;
+  const { revision, timeline } = result.summary;
+  const { name, reason, untilMs } = pin;
+  const until = untilMs === undefined ? undefined : new Date(untilMs).toISOString();
+  const request = { cluster: cluster.name, revision, timeline, name, reason, until };
+  result.pin = { id: (await callApi(bus, 'pin', request, { answer: pinAnswerSchema })).id, name, until };
+}
+
+/** The backups were found without the user's help, and a full of another etcd would become their newest state. */
+async function requireOwnEtcd(store: ObjectStore, options: ExtraFullOptions): Promise<void> {
+  const { endpoints, clusterName } = options;
+  const recorded = await readRecordedEtcd(store, clusterName);
+  if (endpoints === undefined || recorded === undefined || sharesAddress(endpoints, recorded.endpoints)) return;
+  if (!isOtherCluster(recorded.clusterId, (await liveClusterId({ ...options })) ?? '0')) return;
+  throw new EtcdOpsError('ETCD_WRONG_CLUSTER', {
+    message: {
+      en: `The backups of ${clusterName} are those of the etcd at ${recorded.endpoints.join()}, and ${endpoints.join()} is another cluster`,
+      zh: `${clusterName} 的备份属于 ${recorded.endpoints.join()} 上的 etcd，而 ${endpoints.join()} 是另一个集群`,
+    },
+    remedy: {
+      en: 'Give it its own --bucket or --cluster-name. If it replaces the other cluster, back it up with snapshot --once first.',
+      zh: '请为它指定单独的 --bucket 或 --cluster-name。若它取代了原集群，请先用 snapshot --once 备份一次。',
+    },
   });
-  emitFull(cluster, full, { output, progress });
 }

@@ -82,6 +82,8 @@ export interface ResolvedCall {
 
 export interface CommandSpec<F extends Flags = Flags> {
   readonly name: string;
+  /** The command whose section of the configuration file also applies to this one. */
+  readonly aliasOf?: string;
   /** The heading under which `etcd-ops help all` lists the command. */
   readonly task: TaskName;
   /** Half a line for lists of commands, without a full stop. */

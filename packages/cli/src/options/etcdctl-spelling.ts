@@ -9,7 +9,7 @@ export interface Respelt {
 
 /** Commands of etcdctl and etcdutl that etcd-ops does not provide. */
 const ETCDCTL_COMMANDS: ReadonlySet<string> = new Set(
-  'alarm auth backup check compact compaction defrag del downgrade elect endpoint hashkv lease lock make-mirror member migrate move-leader put role set txn user watch'.split(
+  'alarm auth check compact compaction defrag del downgrade elect endpoint hashkv lease lock make-mirror member migrate move-leader put role set txn user watch'.split(
     ' ',
   ),
 );

@@ -23,3 +23,15 @@ export const pinFlags = {
     zh: 'pin 自动失效的时间，如 30d 或 2026-12-01；不指定则一直有效',
   }),
 };
+
+/** For the commands that read a span of revisions, and so take no full. */
+export const upToPinFlags = {
+  snapshot: text({
+    section: 'point',
+    value: 'name',
+    lineOnly: true,
+    conflicts: ['revision', 'timeline'],
+    en: 'up to this named backup or pin',
+    zh: '截至该已命名的备份或固定点',
+  }),
+};

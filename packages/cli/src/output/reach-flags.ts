@@ -31,11 +31,12 @@ const UNDO = {
 };
 /** For each suggested command, the flags that it inherits from the current call. Unlisted commands inherit none. */
 export const TAKEN: Readonly<Record<string, Record<string, Flag>>> = {
+  backup: { ...READ_BACKUPS, ...etcdFlags },
   check: { ...READ_BACKUPS, ...natsOpsFlags, ...etcdFlags, ...sshFlags },
   copy: LOCATE_BACKUPS,
   deleted: { ...READ_BACKUPS, ...STORE_VIEW, ...natsOpsFlags },
   fleet: { ...storeFlags, ...natsFlags, ...natsOpsFlags },
-  gc: LOCATE_BACKUPS,
+  gc: READ_BACKUPS,
   info: READ_BACKUPS,
   list: { ...LOCATE_BACKUPS, ...STORE_VIEW },
   members: BACKUPS_AND_ETCD,

@@ -6,6 +6,7 @@ const KINDS: Readonly<Record<RetentionDecision['kind'], LocalizedText>> = {
   delta: { en: 'delta', zh: '增量备份' },
   orphan: { en: 'orphan', zh: '孤立对象' },
   leases: { en: 'lease object', zh: '租约对象' },
+  summary: { en: 'deletion record', zh: '删除摘要' },
   damaged: { en: 'damaged object', zh: '损坏的对象' },
 };
 
@@ -22,6 +23,8 @@ const REASONS_ZH: Readonly<Record<RetentionDecision['code'], string>> = {
   locked: '存储已将其锁定',
   unrecorded: '尚无更新的备份取代它',
   damaged: '已损坏',
+  later: '不含该时刻之前的数据',
+  before: '含有该时刻之前的数据',
   'beyond-policy': '没有任何保留规则要求保留',
   unneeded: '保留的全量备份都不需要它',
   superseded: '更大的增量备份已包含相同内容',

@@ -27,6 +27,8 @@ import { countOfKind, describeReason } from './gc-texts.ts';
 interface GcContext {
   settings: PolicySettings & { graceMs: number };
   output: 'table' | 'json';
+  /** What --before adds to the report. */
+  before?: { heading: string; lines: string[]; document: object };
 }
 
 /** Garbage collection first marks a backup, and removes it after a grace period. These are the labels of the stages on that way. */
@@ -52,12 +54,13 @@ const RANGE_HEADINGS = [
 const SHOWN_MAX = 40;
 
 /** Prints the result of `gc plan`: what retention would remove and keep, and which revisions stay restorable. */
-export function emitPlan(collection: Collection, { settings, output }: GcContext): void {
+export function emitPlan(collection: Collection, { settings, output, before }: GcContext): void {
   const { inventory, plan, losses } = collection;
   if (output === 'json') {
     const { deltaRetention, windowMs, timeZone } = retentionPolicyOf(settings);
     emitJson({
       cluster: inventory.cluster,
+      before: before?.document,
       policy: {
         name: policyNameOf(settings),
         ...describeSettings(settings),
@@ -77,7 +80,7 @@ export function emitPlan(collection: Collection, { settings, output }: GcContext
   }
   emitText(
     [
-      describePolicy(settings),
+      before?.heading ?? describePolicy(settings),
       '',
       ...section(ownText({ en: 'Goes', zh: '将删除' }), removedTable(collection)),
       ...section(ownText({ en: 'Stays', zh: '将保留' }), keptTable(plan.keep)),
@@ -87,17 +90,23 @@ export function emitPlan(collection: Collection, { settings, output }: GcContext
         en: `${countObjects(plan.remove).en} to remove; ${withVerb(plan.keep, 'stays', 'stay')}.`,
         zh: `删除：${countObjects(plan.remove).zh}；保留：${countObjects(plan.keep).zh}。`,
       }),
+      ...(before?.lines ?? []),
     ].join('\n'),
   );
 }
 
 /** Prints the result of `gc apply`: what was marked, removed or refused. */
-export function emitApplied(collection: Collection, report: CollectionReport, { settings, output }: GcContext): void {
+export function emitApplied(
+  collection: Collection,
+  report: CollectionReport,
+  { settings, output, before }: GcContext,
+): void {
   const { inventory, stage, losses } = collection;
   const problems = [...report.refused, ...report.recordsRefused].map(({ key, problem }) => ({ key, problem }));
   if (output === 'json') {
     emitJson({
       cluster: inventory.cluster,
+      before: before?.document,
       marked: { ...totalOf(report.marked), keys: report.marked.flatMap(({ keys }) => keys) },
       removed: { ...totalOf(report.removed), keys: report.removed.flatMap(({ keys }) => keys) },
       waiting: totalOf(stage.waiting.map(({ decision }) => decision)),
@@ -164,7 +173,8 @@ export function emitApplied(collection: Collection, report: CollectionReport, { 
           zh: `已删除中断的写入留下的 ${formatCount(report.swept)} 个文件或上传。`,
         }),
   ].filter((line) => line !== undefined);
-  emitText(lines.length === 0 ? ownText({ en: 'Nothing to remove.', zh: '没有需要删除的内容。' }) : lines.join('\n'));
+  if (lines.length === 0) lines.push(ownText({ en: 'Nothing to remove.', zh: '没有需要删除的内容。' }));
+  emitText((before === undefined ? lines : [before.heading, ...lines, ...before.lines]).join('\n'));
 }
 
 /** Describes what will be removed, for the confirmation prompt. */
@@ -360,12 +370,12 @@ function totalOf(decisions: readonly RetentionDecision[]): { things: number; obj
 }
 
 /** Returns a text such as `3 fulls and 12 deltas (1.2 GB)`. */
-function countObjects(decisions: readonly RetentionDecision[]): LocalizedText {
+export function countObjects(decisions: readonly RetentionDecision[]): LocalizedText {
   const kinds = Map.groupBy(decisions, ({ kind }) => kind);
   const counts = [...kinds].map(([kind, group]) => countOfKind(group.length, kind));
   if (counts.length === 0) return { en: 'nothing', zh: '无' };
   return {
-    en: `${counts.map(({ en }) => en).join(' and ')} (${formatBytes(sum(decisions))})`,
+    en: `${new Intl.ListFormat('en-GB').format(counts.map(({ en }) => en))} (${formatBytes(sum(decisions))})`,
     zh: `${counts.map(({ zh }) => zh).join('、')}（${formatBytes(sum(decisions))}）`,
   };
 }

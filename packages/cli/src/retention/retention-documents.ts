@@ -1,7 +1,7 @@
 import { z } from 'zod';
 
 const decision = z.object({
-  kind: z.string().describe('full, delta, orphan (half of a full) or damaged'),
+  kind: z.string().describe('full, delta, leases, summary, orphan (half of a full) or damaged'),
   keys: z.array(z.string()),
   timeline: z.int().optional(),
   revision: z.int().optional(),
@@ -22,7 +22,25 @@ export const rangeSchema = z.object({
   fromTime: z.string().optional(),
   toTime: z.string().optional(),
 });
+const holder = z.object({
+  kind: z
+    .string()
+    .describe(
+      'pin, locked, unreadable, left, unstored, versions, destination, etcd, free-pages, host-files, foreign, state or hosts',
+    ),
+  isBackup: z.boolean().describe('true: apply ends with exit code 9'),
+  message: z.string(),
+});
 const losses = {
+  before: z
+    .object({
+      timeline: z.int(),
+      revision: z.int(),
+      rewritten: z.object({ fulls: z.int(), deltas: z.int() }),
+      heldBy: z.array(holder),
+    })
+    .describe('with --before: the oldest state that stays, and what may still hold older data')
+    .optional(),
   unrestorable: z.array(rangeSchema).describe('lost once all of it is removed'),
   restorable: z.array(rangeSchema),
 };

@@ -25,7 +25,7 @@ export interface GcOptions extends ChosenStoreOptions, RetentionFlagOptions {
 }
 
 /** Minimum age of an incomplete backup before it is removed, because its upload may still be running. The service uses the same. */
-const ORPHAN_GRACE_MS = 86_400_000;
+export const ORPHAN_GRACE_MS = 86_400_000;
 
 /**
  * Shows what the policy of the flags would remove from a repository, or removes it.

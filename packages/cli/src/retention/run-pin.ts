@@ -5,11 +5,9 @@ import { noteRows } from '../output/own-warnings.ts';
 import { formatBytes, formatCount, formatTime, numberOf, ownText, revisionOfTimeline } from '@etcd-ops/texts';
 import { openChosenStore, type ChosenStoreOptions } from '../store/chosen-store.ts';
 import { readMomentWord } from '../store/read-moment-word.ts';
+import { wantedPin, type PinWords } from '../options/wanted-pin.ts';
 
-interface PinOptions extends ChosenStoreOptions, IdentityOptions {
-  name?: string;
-  reason?: string;
-  until?: number;
+interface PinOptions extends ChosenStoreOptions, IdentityOptions, PinWords {
   timeline?: number;
   output: 'table' | 'json';
 }
@@ -19,28 +17,12 @@ interface PinOptions extends ChosenStoreOptions, IdentityOptions {
  * @throws EtcdOpsError USAGE; errors of planning a restore to this point.
  */
 export async function runPin(options: PinOptions, point: string): Promise<void> {
-  const { name, reason = name, until, clusterName: cluster, output } = options;
-  const nowMs = Date.now();
-  if (reason === undefined) {
-    throw new EtcdOpsError('USAGE', {
-      message: { en: 'A pin needs a reason or a name', zh: 'pin 需要说明原因或给出名称' },
-      remedy: {
-        en: 'Give a reason for later readers, such as --reason "before the upgrade", or --name before-upgrade.',
-        zh: '请为日后查看的人写明原因，如 --reason "升级之前"，或给出 --name before-upgrade。',
-      },
-    });
-  }
-  if (until !== undefined && until <= nowMs) {
-    throw new EtcdOpsError('USAGE', {
-      message: {
-        en: `--until ${new Date(until).toISOString()} has passed`,
-        zh: `--until ${new Date(until).toISOString()} 已经过去`,
-      },
-    });
-  }
+  const { clusterName: cluster, output } = options;
+  const wanted = wantedPin(options);
+  const { name, reason } = wanted;
   const [store, identities] = [await openChosenStore(options), await identitiesOf(options)];
   const target = await resolvePoint(point, options);
-  const pinning = { cluster, target, name, reason, untilMs: until, nowMs, identities };
+  const pinning = { ...wanted, cluster, target, identities };
   const { record, plan, warnings } = await createPin(store, pinning);
   const bytes = plan.bytesToFetch;
   if (output === 'json') {
@@ -91,7 +73,7 @@ export async function runUnpin(options: ChosenStoreOptions & { output: 'table' |
 /** Tells the name of a full snapshot from a time: it has a timeline folder, the word `full`, an extension or a 20-digit revision. */
 const NAME_OF_FULL = /(?:^|\/)t\d{8}|full|\.[a-z]{2,4}$|\d{20}/i;
 
-/** Reads the argument of `pin` and `protect`. */
+/** Reads the argument of `pin` and `protect`, and the moment of `gc --before`. */
 export async function resolvePoint(
   point: string,
   options: ChosenStoreOptions & { timeline?: number },
@@ -105,8 +87,8 @@ export async function resolvePoint(
   if (word.kind === 'latest') return { kind: 'latest', ...chosen };
   throw new EtcdOpsError('USAGE', {
     message: {
-      en: 'Only backups can be pinned or protected, not the live cluster',
-      zh: '只能固定或保护备份，而不是运行中的集群',
+      en: 'Only backups can be pinned, protected or removed, not the live cluster',
+      zh: '只能固定、保护或删除备份，而不是运行中的集群',
     },
     remedy: { en: 'Write latest for the newest state that is backed up.', zh: '最新已备份的状态请写 latest。' },
   });

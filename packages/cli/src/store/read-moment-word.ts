@@ -43,6 +43,15 @@ function parseWord(typed: string): MomentWord {
   }
 }
 
+/** Replaces --snapshot with the revision and timeline of the pin that it names. */
+export async function withPinnedRevision<Options extends MomentWordOptions & { snapshot?: string }>(
+  options: Options,
+): Promise<Options> {
+  if (options.snapshot === undefined) return options;
+  const { revision, timeline } = requirePin(await readPins(options), options.snapshot);
+  return { ...options, snapshot: undefined, revision, timeline };
+}
+
 /** Returns no pins if there is no repository to read. */
 export async function readPins(options: MomentWordOptions): Promise<{ record: PinRecord }[]> {
   if ((options.nats ?? options.fromFile ?? options.dataDir) !== undefined) return [];

@@ -291,6 +291,7 @@ const changesBackups = (options: Options): Uses => ({
 export const COMMAND_USES: Readonly<Record<string, (options: Options, words: readonly string[]) => Uses>> = {
   apply: (options) => ({ writes: when(!isOn(options, 'check') && !isOn(options, 'plan'), 'fleet') }),
   at: (options) => readsMoments(options),
+  backup: () => ({ repository: 'finds', etcd: 'of-backups', fleet: 'one-cluster', writes: 'repository' }),
   check,
   cluster: (options, [action]) => ({
     fleet: 'all-clusters',
@@ -311,7 +312,14 @@ export const COMMAND_USES: Readonly<Record<string, (options: Options, words: rea
     writes: when(!isOn(options, 'dryRun'), { options: ['toDir', 'toBucket'] }),
   }),
   fleet: (options) => ({ writes: when(!isOn(options, 'dryRun'), 'fleet') }),
-  gc: (_, [action]) => ({ ...MAINTAINS_BACKUPS, writes: when(action === 'apply', 'repository') }),
+  gc: (options, [action]) => ({
+    ...MAINTAINS_BACKUPS,
+    writes: when(action === 'apply', 'repository'),
+    idle: idleIf(isOn(options, 'before'), {
+      sections: ['retention'],
+      because: { en: '--before replaces the rules', zh: '--before 取代了保留规则' },
+    }),
+  }),
   get,
   history: (options) => readsLive(options, isOn(options, 'live'), '--live'),
   import: (options) => ({ repository: 'creates', writes: when(!isOn(options, 'dryRun'), 'repository') }),

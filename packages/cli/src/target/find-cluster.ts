@@ -183,7 +183,8 @@ async function filterByEndpoints(
 export async function findByEtcd(call: Call, host: Host): Promise<Found> {
   const { options, isSet } = call;
   const isStoreSet = isSet('bucket') || isSet('storageProvider');
-  const { liveClusterId, repositoriesOf } = await import('./same-etcd.ts');
+  const { liveClusterId } = await import('../daemon/live-cluster-id.ts');
+  const { repositoriesOf } = await import('./same-etcd.ts');
   const etcd = { endpoints: options['endpoints'] as string[], readId: () => liveClusterId(options) };
   const isWanted = ({ name, store }: KnownCluster): boolean =>
     (!isSet('clusterName') || name === options['clusterName']) && (!isStoreSet || isSameStore(store, options));

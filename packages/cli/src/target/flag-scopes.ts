@@ -25,6 +25,7 @@ const SCOPES: Readonly<Record<string, readonly Scope[]>> = {
     { options: ['dryRun'], actions: ['add', 'edit', 'remove'] },
   ],
   diff: [KUBE_CONTEXT],
+  gc: [{ options: ['tempDir'], needs: ['before'] }],
   members: [
     { options: ['watch'], actions: ['list'] },
     { sections: ['member'], actions: ['add'] },

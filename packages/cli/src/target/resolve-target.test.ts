@@ -51,6 +51,7 @@ async function resolved(line: string | string[], environment: Record<string, str
 }
 
 const REACH_ETCD = [
+  'backup',
   ...['snapshot', 'check', 'verify --against-cluster', 'get k --live', 'history k --live', 'diff 1 live', 'undelete k'],
   ...[
     'members',
@@ -63,6 +64,7 @@ const REACH_ETCD = [
   ],
 ];
 const READ_BACKUPS = [
+  'backup',
   ...[
     'list',
     'info',

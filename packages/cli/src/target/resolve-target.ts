@@ -111,7 +111,8 @@ export async function resolveTarget(command: Command, given: GivenCall, host: Ta
   const isTargetShown = !isForPrograms(options) && (uses.logs !== true || host.isTerminal);
   const target = isTargetShown ? describeTarget(options, uses) : undefined;
   for (const line of preamble({ variables, found: hasGained ? found : {}, target }, { options, uses })) host.tell(line);
-  if (FLUSHING_COMMANDS.has(command.name) && uses.repository !== undefined) {
+  const flushes = FLUSHING_COMMANDS.has(command.name) || (command.name === 'gc' && given.used.has('before'));
+  if (flushes && uses.repository !== undefined) {
     options = { ...options, capturedBy: await findCapture({ options, cluster: found.cluster }, given, host) };
   }
   const kept = opened.move();

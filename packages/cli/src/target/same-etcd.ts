@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { isEtcdOpsError, orError, readRecordedCluster } from '@etcd-ops/core';
+import { readRecordedCluster } from '@etcd-ops/core';
 import type { Options } from './command-uses.ts';
 import type { KnownCluster } from './known-cluster.ts';
 import { readRecordedEtcd, sharesAddress, type RecordedEtcd } from '../store/recorded-etcd.ts';
@@ -46,20 +46,6 @@ export async function ownerOfStray(
   if (record?.spec.store.bucket !== resolve(String(folder.store['bucket']))) return undefined;
   const owners = await repositoriesOf({ endpoints: record.endpoints }, known, host);
   return owners.length === 1 ? owners[0] : undefined;
-}
-
-/** Returns the id of the cluster that the options lead to, if it answers. */
-export async function liveClusterId(options: Options): Promise<string | undefined> {
-  const [{ EtcdCluster }, { accessFromFlags }] = await Promise.all([
-    import('@etcd-ops/etcd-client'),
-    import('../daemon/etcd-access.ts'),
-  ]);
-  const id = await orError(async () => {
-    await using access = await accessFromFlags(options);
-    await using cluster = await EtcdCluster.connect(access.value);
-    return cluster.clusterId.toString(16);
-  });
-  return isEtcdOpsError(id) ? undefined : id;
 }
 
 async function loadRecordedEtcd(

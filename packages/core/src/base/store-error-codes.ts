@@ -26,6 +26,12 @@ export const STORE_ERROR_CODES = {
     remedy: 'See the answer of the store; docs/operations/storage.md lists differences between servers.',
     retriable: false,
   },
+  REMOVAL_INCOMPLETE: {
+    exit: 9,
+    cause: 'Something still holds data that was to be removed.',
+    remedy: 'Release what the report names, and run the same command again.',
+    retriable: false,
+  },
   STORE_NO_BUCKET: {
     exit: 9,
     cause: 'The bucket does not exist, or lies in another region or at another endpoint.',

@@ -47,9 +47,9 @@ export async function backupFirst(
     const healthyEndpoints = isStale ? undefined : endpoints;
     if (options.nats !== undefined && !isStale && healthyEndpoints === undefined) {
       await using bus = await connectRequests(options);
-      const full = await takeFull(bus, cluster, { progress, signal });
+      const full = fullOf({ summary: await takeFull(bus, cluster, { progress, signal }) }, cluster);
       const captured = await storedByServices(bus, cluster, full.revision, signal);
-      return { ...full, place: placeOfObject(cluster.store, full.key), captured };
+      return { ...full, captured };
     }
     // The backup logs nothing, because that would hide the command's steps. A failure is thrown with its cause.
     const logger = createLogger({ level: 'silent', name: 'etcd-ops' });
@@ -102,7 +102,7 @@ function withEndpoints(once: OnceOptions, endpoints: readonly string[] = once.cl
   return { ...once, cluster: { ...once.cluster, endpoints: [...endpoints] } };
 }
 
-function fullOf({ summary }: LastDone, { store }: ClusterSpec): Omit<TakenFull, 'captured'> {
+function fullOf({ summary }: Pick<LastDone, 'summary'>, { store }: ClusterSpec): Omit<TakenFull, 'captured'> {
   const key = String(summary['key']);
   return { key, revision: Number(summary['revision']), place: placeOfObject(store, key) };
 }

@@ -7,6 +7,7 @@ import {
   statusAnswerSchema,
   type Bus,
   type ClusterSpec,
+  type LastDone,
 } from '@etcd-ops/bus';
 import { EtcdOpsError, isEtcdOpsError, pause } from '@etcd-ops/core';
 import { asFailure } from './await-full.ts';
@@ -24,16 +25,15 @@ export async function takeFull(
   bus: Bus,
   { name: cluster, timeouts }: ClusterSpec,
   { progress, signal }: { progress: FullProgress; signal: AbortSignal },
-): Promise<{ key: string; revision: number }> {
+): Promise<LastDone['summary']> {
   const startedMs = performance.now();
   for (;;) {
     const { id, outcome } = await request(bus, cluster, 'full');
     if (outcome === 'accepted') {
-      const full = await awaitJob(bus, id, {
+      return await awaitJob(bus, id, {
         signal,
         onProgress: ({ phase, bytesDone, bytesTotal = 0 }) => progress.update(phase, bytesDone, bytesTotal),
       });
-      return { key: String(full['key']), revision: Number(full['revision']) };
     }
     const waitedMs = performance.now() - startedMs;
     if (waitedMs > Math.min(OUTAGE_MS_MAX, timeouts.snapshotMs)) await requireStore(bus, cluster);

@@ -43,6 +43,11 @@ export const STORE_ZH = {
     why: '存储拒绝了该请求，重试也不会成功。',
     remedy: '请查看存储返回的信息；docs/zh/operations/storage.md 列出了各服务的差异。',
   },
+  REMOVAL_INCOMPLETE: {
+    what: '无法确认该时刻之前的备份已全部删除',
+    why: '仍有地方保存着应删除的数据。',
+    remedy: '请处理报告中列出的各项，再重新执行同一命令。',
+  },
   STORE_NO_BUCKET: {
     what: 'bucket 不存在',
     why: 'bucket 不存在，或位于其他地域或 endpoint。',

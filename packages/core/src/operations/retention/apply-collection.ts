@@ -90,11 +90,16 @@ export async function applyCollection(
   return report;
 }
 
-async function recordPromise({ inventory, losses }: Collection, options: CollectionOptions): Promise<void> {
+async function recordPromise({ inventory, losses, promise }: Collection, options: CollectionOptions): Promise<void> {
   // An empty folder may be the mount point of a disk that is gone.
   if (losses.left.length === 0) return;
   const nowMs = options.now();
-  await writePromise(options.store, inventory, nextPromise(inventory, losses.left, { ...options, nowMs }), nowMs);
+  await writePromise(
+    options.store,
+    inventory,
+    promise ?? nextPromise(inventory, losses.left, { ...options, nowMs }),
+    nowMs,
+  );
 }
 
 /** Returns the refusal of a store that has no room, and throws any other. */

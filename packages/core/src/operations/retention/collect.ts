@@ -13,6 +13,7 @@
 // - A run may be interrupted anywhere, or run beside another, because each makes a new plan.
 import { EtcdOpsError } from '../../base/errors.ts';
 import type { Inventory } from '../../repository/inventory.ts';
+import type { PromiseRecord } from '../../repository/promise-record.ts';
 import { readInventory } from '../../repository/read-inventory.ts';
 import { readProofs } from '../../repository/read-proofs.ts';
 import type { RetentionRecords, StoredRecord } from '../../repository/read-retention-records.ts';
@@ -52,6 +53,8 @@ export interface Collection {
   losses: RetentionLosses;
   /** Keys of pins that are released now, so that the next plan is made without them. */
   releasedPins: string[];
+  /** What the repository promises afterwards, if the policy does not decide that. */
+  promise?: PromiseRecord;
 }
 
 /**

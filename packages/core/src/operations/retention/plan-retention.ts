@@ -161,7 +161,7 @@ function allDeltas(timelines: readonly TimelineInventory[]): DeltaEntry[] {
   return timelines.flatMap(({ deltas }) => deltas);
 }
 
-function decideFull(full: FullEntry, code: RetentionCode, reason: string): RetentionDecision {
+export function decideFull(full: FullEntry, code: RetentionCode, reason: string): RetentionDecision {
   const files = full.hostFiles ?? [];
   const bytes = files.reduce((sum, one) => sum + one.bytes, full.bytes);
   // The files of hosts go before the data, so that none is ever without its full.

@@ -9,8 +9,10 @@
  * - `young`: it is still within the grace period for orphans.
  * - `unrecorded`: no newer backup covers its revisions yet.
  * - `locked`, `damaged`: it is under an object lock, or it is unusable and left for an operator.
+ * - `later`: it has nothing from before a cutoff.
  *
  * Removed:
+ * - `before`: it has data from before a cutoff.
  * - `beyond-policy`: no rule keeps this full.
  * - `unneeded`: no kept full needs it.
  * - `superseded`: a merged delta has the same content.
@@ -29,6 +31,8 @@ export type RetentionCode =
   | 'locked'
   | 'unrecorded'
   | 'damaged'
+  | 'later'
+  | 'before'
   | 'beyond-policy'
   | 'unneeded'
   | 'superseded'
@@ -38,7 +42,7 @@ export type RetentionCode =
 export interface RetentionDecision {
   /** In the order of deletion: the manifest of a full before its data. */
   keys: string[];
-  kind: 'full' | 'delta' | 'leases' | 'orphan' | 'damaged';
+  kind: 'full' | 'delta' | 'leases' | 'summary' | 'orphan' | 'damaged';
   bytes: number;
   code: RetentionCode;
   /** Shown to users. */

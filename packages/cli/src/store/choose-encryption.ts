@@ -9,14 +9,9 @@ import {
 } from '../options/packing-options.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { say } from '../output/say.ts';
-import {
-  confirmRecipients,
-  ignoredRecipients,
-  recipientsInUse,
-  unconfirmedRecipients,
-} from '../store/confirm-recipients.ts';
-import { specsOfStateDir } from '../store/daemon-specs.ts';
-import { storeSpec } from '../store/store-spec.ts';
+import { confirmRecipients, ignoredRecipients, recipientsInUse, unconfirmedRecipients } from './confirm-recipients.ts';
+import { specsOfStateDir } from './daemon-specs.ts';
+import { storeSpec } from './store-spec.ts';
 
 export type EncryptionOptions = RepositoryOptions & IdentityOptions & RecipientOptions & { stateDir?: string };
 

@@ -1,0 +1,138 @@
+import { createHash } from 'node:crypto';
+import {
+  applyCollection,
+  EtcdOpsError,
+  findDivergence,
+  findOverlaps,
+  makeScratch,
+  manifestKey,
+  mergeDeltas,
+  orError,
+  planCutoff,
+  planRestoreFrom,
+  readInventory,
+  removeObsoleteEvidence,
+  type CollectionOptions,
+  type CollectionReport,
+  type Cutoff,
+  type CutoffCollection,
+  type Inventory,
+  type Recipients,
+} from '@etcd-ops/core';
+import { storeCompacted, type StoreCompactedOptions } from './store-compacted.ts';
+
+/** A running daemon may store a further full with old history during each round. */
+const ROUNDS_MAX = 3;
+
+type CutoffContext = Omit<CollectionOptions, 'graceMs'> &
+  Pick<StoreCompactedOptions, 'identities' | 'signal' | 'onProgress'> & {
+    recipients: Recipients | undefined;
+    scratchRoot: string;
+  };
+
+/**
+ * Removes all data from before a cutoff (see plan-cutoff.ts in the core). Nothing is removed until every replacement is stored and read
+ * back. There is no grace period, because a daemon would take back marks that its own policy does not explain.
+ * @throws EtcdOpsError of `storeCompacted`, `mergeDeltas` and `applyCollection`; REMOVAL_INCOMPLETE.
+ */
+export async function applyCutoff(
+  cutoff: Cutoff,
+  context: CutoffContext,
+): Promise<{ collection: CutoffCollection; report: CollectionReport }> {
+  const { store, cluster, identities, recipients, scratchRoot, signal } = context;
+  for (let round = 0; round < ROUNDS_MAX; round++) {
+    const collection = await planCutoff(cutoff, context);
+    const { inventory, rebuild, trim } = collection;
+    // The newest state must survive, and the removal must not hide that the deltas around the cutoff are of two histories.
+    await planRestoreFrom(store, inventory, { kind: 'latest' }, { identities, signal });
+    await requireAgreement(cutoff, inventory, context);
+    if (rebuild.length + trim.length === 0) {
+      const report = await applyCollection(collection, { ...context, graceMs: 0 });
+      // Proofs and witnesses hold no keys or values, so the next collection may remove those that are refused now.
+      await orError(
+        async () => await removeObsoleteEvidence(store, await readInventory(store, cluster, { signal }), { signal }),
+      );
+      return { collection, report };
+    }
+    for (const one of rebuild) await rebuildFull(one, inventory, context);
+    for (const delta of trim) {
+      const { timeline, last, bytes } = delta;
+      const job = {
+        cluster,
+        timeline,
+        first: cutoff.revision + 1,
+        last,
+        bytes,
+        inputs: [delta],
+        leases: [],
+        windowMs: 0,
+      };
+      await mergeDeltas(job, { store, identities, recipients, scratchDir: scratchRoot, signal });
+    }
+  }
+  throw new EtcdOpsError('REMOVAL_INCOMPLETE', {
+    message: {
+      en: 'New backups with the old history keep arriving, so nothing was removed',
+      zh: '含有旧历史的新备份不断写入，因此没有删除任何内容',
+    },
+    remedy: { en: 'Compact etcd, and run this command again.', zh: '请先压缩 etcd，再重新执行本命令。' },
+  });
+}
+
+async function requireAgreement(
+  { timeline, revision }: Cutoff,
+  { timelines }: Inventory,
+  context: CutoffContext,
+): Promise<void> {
+  const deltas = timelines.find((found) => found.timeline === timeline)?.deltas ?? [];
+  const diverged = await findDivergence(
+    context.store,
+    findOverlaps(deltas, { from: revision, to: revision + 1 }),
+    context,
+  );
+  if (diverged === undefined) return;
+  throw new EtcdOpsError('PROOF_FAILED', {
+    message: {
+      en: `${diverged.keys.join(' and ')} differ, so nothing was removed`,
+      zh: `${diverged.keys.join(' 与 ')} 不一致，因此没有删除任何内容`,
+    },
+    remedy: { en: 'Name a moment after both.', zh: '请指定两者之后的时刻。' },
+  });
+}
+
+async function rebuildFull(
+  { source, revision, compactAt }: CutoffCollection['rebuild'][number],
+  whole: Inventory,
+  context: CutoffContext,
+): Promise<void> {
+  const { store, identities, recipients, signal } = context;
+  const { timeline, manifest } = source;
+  const inventory = {
+    ...whole,
+    timelines: whole.timelines.map((found) => (found.timeline === timeline ? { ...found, fulls: [source] } : found)),
+  };
+  const plan = await planRestoreFrom(
+    store,
+    inventory,
+    { kind: 'revision', revision, timeline },
+    { identities, signal },
+  );
+  await using scratch = await makeScratch(context.scratchRoot);
+  const stored = await storeCompacted({
+    ...context,
+    inventory,
+    plan,
+    compactAt,
+    packing: { codec: manifest.codec, recipients },
+    isInterim: manifest.interim === true && revision > compactAt,
+    scratch: scratch.path,
+  });
+  const hash = createHash('sha256');
+  for await (const chunk of store.stream(stored.key, { signal })) hash.update(chunk);
+  if (hash.digest('hex') === stored.manifest.storedSha256) return;
+  await store.delete([manifestKey(stored.key), stored.key]);
+  throw new EtcdOpsError('OBJECT_DAMAGED', {
+    message: `The store returns ${stored.key} with other bytes than were written, so nothing was removed`,
+    facts: { key: stored.key },
+  });
+}

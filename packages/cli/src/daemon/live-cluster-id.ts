@@ -1,0 +1,16 @@
+import { isEtcdOpsError, orError } from '@etcd-ops/core';
+import type { Options } from '../store/places.ts';
+
+/** Returns the id of the cluster that the options lead to, if it answers. */
+export async function liveClusterId(options: Options): Promise<string | undefined> {
+  const [{ EtcdCluster }, { accessFromFlags }] = await Promise.all([
+    import('@etcd-ops/etcd-client'),
+    import('./etcd-access.ts'),
+  ]);
+  const id = await orError(async () => {
+    await using access = await accessFromFlags(options);
+    await using cluster = await EtcdCluster.connect(access.value);
+    return cluster.clusterId.toString(16);
+  });
+  return isEtcdOpsError(id) ? undefined : id;
+}

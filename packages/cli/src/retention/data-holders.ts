@@ -1,0 +1,230 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import type { ClusterSpec, DestinationSpec } from '@etcd-ops/bus';
+import {
+  clusterPrefix,
+  describeError,
+  isEtcdOpsError,
+  isNamedBefore,
+  isOfCluster,
+  orError,
+  parseObjectKey,
+  planCutoff,
+  precedes,
+  type Cutoff,
+  type CutoffCollection,
+  type ObjectStore,
+  type RetentionDecision,
+} from '@etcd-ops/core';
+import { ownText, type LocalizedText } from '@etcd-ops/texts';
+import { TERMINAL } from '../output/reach-flags.ts';
+import type { ChosenStoreOptions } from '../store/chosen-store.ts';
+import { openGivenStore } from '../store/open-given-store.ts';
+import { storeSpec } from '../store/store-spec.ts';
+import { describeReason } from './gc-texts.ts';
+import { countObjects } from './report-gc.ts';
+import { stateDirectory } from '@etcd-ops/daemon';
+
+/** Something that has, or may have, data from before a cutoff. */
+export interface Holder {
+  kind: string;
+  /** It is part of the backups, so their removal is incomplete. */
+  isBackup: boolean;
+  text: LocalizedText;
+}
+
+interface Looking {
+  store: ObjectStore;
+  cluster: string;
+  cutoff: Cutoff;
+  options: ChosenStoreOptions & { offsite?: DestinationSpec; stateDir?: string };
+  spec: ClusterSpec | undefined;
+  isFlushed: boolean;
+  /** The removals of the plan are still to come. */
+  isPreview: boolean;
+  now: () => number;
+  signal: AbortSignal;
+}
+
+const { command } = TERMINAL;
+const backup = (kind: string, text: LocalizedText): Holder => ({ kind, isBackup: true, text });
+const other = (kind: string, text: LocalizedText): Holder => ({ kind, isBackup: false, text });
+
+export async function findHolders(collection: CutoffCollection, looking: Looking): Promise<Holder[]> {
+  return [
+    ...inRepository(collection, looking),
+    ...(await inVersions(collection, looking)),
+    ...(await inOtherStores(looking)),
+    ...outsideBackups(collection, looking),
+  ];
+}
+
+export function holderLines(holders: readonly Holder[]): string[] {
+  const section = (isBackup: boolean, title: LocalizedText): string[] => {
+    const lines = holders.filter((one) => one.isBackup === isBackup).map(({ text }) => `- ${ownText(text)}`);
+    return lines.length === 0 ? [] : ['', ownText(title), ...lines];
+  };
+  return [
+    ...section(true, { en: 'Backups that still hold older data', zh: '仍含有更早数据的备份' }),
+    ...section(false, { en: 'Not checked, and may hold it too', zh: '未检查，但也可能含有这些数据' }),
+  ];
+}
+
+function inRepository(
+  { pins, plan }: CutoffCollection,
+  { options: { destination }, isPreview, isFlushed }: Looking,
+): Holder[] {
+  const there = destination === undefined ? [] : ['--destination', destination];
+  const holders = pins.map(({ id, name = id, revision, reason }) =>
+    backup('pin', {
+      en: `A pin keeps revision ${revision} (${reason}). Release it with ${command('unpin', name, ...there)}.`,
+      zh: `固定点保留着 revision ${revision}（${reason}）。可用 ${command('unpin', name, ...there)} 解除。`,
+    }),
+  );
+  const groups: Record<string, RetentionDecision[]> = {
+    locked: plan.keep
+      .filter(({ code }) => code === 'locked')
+      .toSorted((left, right) => left.reason.localeCompare(right.reason)),
+    unreadable: plan.keep.filter(({ code }) => code === 'damaged'),
+    left: isPreview ? [] : plan.remove,
+  };
+  for (const [kind, group] of Object.entries(groups)) {
+    const [last, count] = [group.at(-1), countObjects(group)];
+    if (last === undefined) continue;
+    const key = last.keys.at(-1);
+    holders.push(
+      backup(kind, {
+        en: `${count.en}, such as ${key}: ${last.reason}.`,
+        zh: `${count.zh}，如 ${key}：${describeReason(last)}。`,
+      }),
+    );
+  }
+  if (!isFlushed) {
+    holders.push(
+      backup('unstored', {
+        en: 'Captured changes still wait in NATS, and will be stored.',
+        zh: '已捕获的变更仍在 NATS 中等待，之后会被保存。',
+      }),
+    );
+  }
+  return holders;
+}
+
+/** In a bucket with versions, a deletion only hides an object. etcd-ops never deletes a version, so that its keys cannot destroy backups. */
+async function inVersions(
+  { inventory, plan }: CutoffCollection,
+  { store, cluster, cutoff, isPreview, signal }: Looking,
+): Promise<Holder[]> {
+  const { versions } = store;
+  const versioning = versions && (await store.bucketFacts?.({ signal }))?.versioning;
+  if (versions === undefined || versioning === 'off') return [];
+  const rebuilt = inventory.timelines
+    .flatMap(({ fulls }) => fulls)
+    .findLast((full) => !isOfCluster(full) && full.manifest.compactRevision <= cutoff.revision);
+  const isOld = (key: string): boolean => {
+    const parsed = parseObjectKey(key);
+    return isNamedBefore(key, cutoff) || (parsed?.kind === 'full' && !precedes(rebuilt ?? cutoff, parsed));
+  };
+  const hidden = new Set(isPreview && versioning === 'on' ? plan.remove.flatMap(({ keys }) => keys) : []);
+  const failure = await orError(async () => {
+    for await (const history of versions.list(clusterPrefix(cluster), { signal })) {
+      if (isOld(history.key) && history.versions.some((one) => !one.isCurrent && !one.isDeleteMarker)) {
+        hidden.add(history.key);
+      }
+    }
+  });
+  if (isEtcdOpsError(failure)) {
+    const cause = describeError(failure);
+    return [
+      backup('versions', {
+        en: `Whether the bucket keeps older versions is unknown: ${cause}`,
+        zh: `无法确定 bucket 是否保留了旧版本：${cause}`,
+      }),
+    ];
+  }
+  if (hidden.size === 0) return [];
+  return [
+    backup('versions', {
+      en: `The bucket keeps ${hidden.size} of the removed objects as older versions. Delete the noncurrent versions below ${clusterPrefix(cluster)} with the tools of the store, once no lock protects them.`,
+      zh: `bucket 以旧版本的形式保留着 ${hidden.size} 个被删除的对象。请在锁定到期后，用存储自己的工具删除 ${clusterPrefix(cluster)} 下的非当前版本。`,
+    }),
+  ];
+}
+
+/** Looks into the other stores of the cluster. A server that only the record names is not asked, because it would get the user's credentials. */
+async function inOtherStores(looking: Looking): Promise<Holder[]> {
+  const { options, spec, cutoff } = looking;
+  const { offsite, destination } = options;
+  const copies = new Map(
+    (spec?.destinations ?? []).map(
+      ({ name, store }) =>
+        [name, store.provider === 'Local' ? store : undefined] as [string, ClusterSpec['store'] | undefined],
+    ),
+  );
+  if (offsite !== undefined) copies.set(offsite.name, offsite.store);
+  const holders: Holder[] = [];
+  for (const [name, place] of destination === undefined ? copies : ([[undefined, storeSpec(options)]] as const)) {
+    const holds =
+      place && (await orError(async () => await holdsOlder({ ...looking, store: await openGivenStore(place) })));
+    if (holds === false) continue;
+    const there = name === undefined ? [] : ['--destination', name];
+    const moment = `${cutoff.revision}@${cutoff.timeline}`;
+    const again = command('gc', 'apply', '--before', moment, ...there);
+    holders.push(
+      backup('destination', {
+        en: `${name === undefined ? 'The first store' : `The destination ${name}`} ${holds === true ? 'has older backups' : 'was not read'}. Run ${again}.`,
+        zh: `${name === undefined ? '第一存储' : `副本位置 ${name} `}${holds === true ? '中有更早的备份' : '未能检查'}。请执行 ${again}。`,
+      }),
+    );
+  }
+  return holders;
+}
+
+/** Returns undefined for an empty place, which may be a disk that is not mounted on this host. */
+async function holdsOlder(looking: Looking): Promise<boolean | undefined> {
+  const found = await planCutoff(looking.cutoff, looking);
+  if (found.inventory.timelines.length === 0) return undefined;
+  return (
+    [...found.plan.remove, ...found.plan.keep].some(({ code }) => code !== 'later') ||
+    (await inVersions(found, looking)).length > 0
+  );
+}
+
+function outsideBackups({ inventory, plan }: CutoffCollection, { cutoff, options }: Looking): Holder[] {
+  const nats = join(options.stateDir ?? stateDirectory(options), 'nats');
+  const fulls = inventory.timelines.flatMap((timeline) => timeline.fulls);
+  const revision = fulls.at(-1)?.timeline === cutoff.timeline ? cutoff.revision : fulls.at(-1)?.revision;
+  const later = new Set(plan.keep.flatMap(({ code, keys }) => (code === 'later' ? keys : [])));
+  const snapshots = fulls.filter((full) => later.has(full.key) && full.manifest.cause !== 'compact').length;
+  const hosts = [...new Set(fulls.flatMap(({ hostFiles = [] }) => hostFiles.map(({ host }) => host)))].join(', ');
+  return [
+    other('etcd', {
+      en: `etcd's own history and free pages, which each new full copies. Run \`etcdctl compact --physical ${revision}\` and \`etcdctl defrag --cluster\`, unless you have. Its write-ahead log keeps values longer.`,
+      zh: `etcd 自身的历史与空闲页，每个新的全量备份都会复制它们。若尚未执行，请运行 \`etcdctl compact --physical ${revision}\` 和 \`etcdctl defrag --cluster\`。其预写日志保留得更久。`,
+    }),
+    snapshots > 0 &&
+      other('free-pages', {
+        en: `The free pages of later fulls (${snapshots}), if etcd was not defragmented before them. A later moment removes them too.`,
+        zh: `之后的全量备份（${snapshots} 个）中的空闲页，除非此前已整理 etcd 的碎片。指定更晚的时刻可将其一并删除。`,
+      }),
+    hosts !== '' &&
+      other('host-files', {
+        en: `The files of ${hosts}. They go with an older full, and stay unchanged beside a rewritten one.`,
+        zh: `${hosts} 的主机文件：随更早的全量备份一起删除，在重写的全量备份旁则原样保留。`,
+      }),
+    inventory.foreign.length > 0 &&
+      other('foreign', {
+        en: `Files of other programs, such as ${inventory.foreign[0]}.`,
+        zh: `其他程序的文件，如 ${inventory.foreign[0]}。`,
+      }),
+    existsSync(nats) &&
+      other('state', {
+        en: `${nats} has recent changes in plain text. Delete it after you have stopped the daemon; the next start continues from the backups.`,
+        zh: `${nats} 以明文保存着最近的变更。请在停止守护进程后删除它；下次启动会从备份接续。`,
+      }),
+    other('hosts', {
+      en: 'The files of any other NATS, the cache of get and at (~/.cache/etcd-ops), mirrors, and your own copies and restores.',
+      zh: '其他 NATS 的文件、get 与 at 的缓存（~/.cache/etcd-ops）、镜像，以及你自己做的副本与恢复。',
+    }),
+  ].filter((holder) => holder !== false);
+}

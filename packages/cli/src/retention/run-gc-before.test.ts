@@ -1,0 +1,88 @@
+import { gaps, holdObjects, summaryKey } from '@etcd-ops/core';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { forkedBackups, keysIn, restorableIn, type ForkedBackups } from '../command-line/testing/forked-backups.ts';
+import { tryCommand, typeCommand } from '../command-line/testing/type-command.ts';
+import { gcCommand } from '../commands/gc.ts';
+import { pinCommand } from '../commands/pin.ts';
+import { unpinCommand } from '../commands/unpin.ts';
+import { gcAppliedSchema, gcPlanSchema } from './retention-documents.ts';
+
+let backups: ForkedBackups;
+beforeEach(async () => void (backups = await forkedBackups()));
+afterEach(() => backups[Symbol.asyncDispose]());
+
+const gc = (action: string, moment: string) =>
+  tryCommand(gcCommand, action, '--before', moment, '--yes', ...backups.flags);
+
+/** Returns the kinds of backups that still hold older data. The command must fail exactly if there are any. */
+async function apply(moment: string): Promise<string[]> {
+  const { printed, error } = await gc('apply', moment);
+  if (printed === '') throw error!;
+  const held = gcAppliedSchema.parse(JSON.parse(printed)).before!.heldBy.filter(({ isBackup }) => isBackup);
+  expect(error !== undefined).toBe(held.length > 0);
+  return held.map(({ kind }) => kind);
+}
+
+test.for([
+  ['15@1', '15-32@1 22-26@2'],
+  ['30', '30-32@1 22-26@2'],
+  ['2026-01-01T17:00:00Z', '17-32@1 22-26@2'],
+  ['2020-01-01T00:00:00Z', '2-32@1 22-26@2'],
+  ['latest', '26-26@2'],
+] as const)('--before %s leaves %s as planned, and a second run changes nothing', async ([moment, left]) => {
+  const { repository } = backups;
+  const untouched = await keysIn(repository);
+  const { restorable } = gcPlanSchema.parse(JSON.parse((await gc('plan', moment)).printed));
+  expect(restorable.map(({ from, to, timeline }) => `${from}-${to}@${timeline}`).join(' ')).toBe(left);
+  expect(await keysIn(repository)).toEqual(untouched);
+  expect(await apply(moment)).toEqual([]);
+  expect(await restorableIn(repository)).toBe(left);
+  expect(gaps(await repository.inventory())).toEqual([]);
+  const { timelines } = await repository.inventory();
+  expect(await apply(moment)).toEqual([]);
+  expect((await repository.inventory()).timelines).toEqual(timelines);
+});
+
+test.for([
+  ['25', 'USAGE'],
+  ['typo', 'USAGE'],
+  ['99', 'REVISION_NOT_RESTORABLE'],
+  ['2026-02-01T00:00:00Z', 'USAGE'],
+] as const)('--before %s is refused', async ([moment, code]) => {
+  const untouched = await keysIn(backups.repository);
+  expect((await gc('apply', moment)).error).toMatchObject({ code });
+  expect(await keysIn(backups.repository)).toEqual(untouched);
+});
+
+test('an earlier pin and a reader keep their backups, and a pin of the moment is no obstacle', async () => {
+  const { repository, flags } = backups;
+  await typeCommand(pinCommand, '5', '--name', 'early', ...flags);
+  await typeCommand(pinCommand, '19', '--name', 'clean', ...flags);
+  expect(await apply('clean')).toEqual(['pin']);
+  expect(await restorableIn(repository)).toBe('2-7@1 19-32@1 22-26@2');
+  await typeCommand(unpinCommand, 'early', ...flags);
+  {
+    await using _ = await holdObjects(repository.store, { cluster: 'test', purpose: 'copy' });
+    expect(await apply('clean')).toEqual(['left']);
+  }
+  expect(await apply('clean')).toEqual([]);
+  expect(await restorableIn(repository)).toBe('19-32@1 22-26@2');
+});
+
+test('older summaries and damaged fulls go, and a later damaged full is reported', async () => {
+  const { repository } = backups;
+  const [early, , late] = (await repository.inventory()).timelines[0]!.fulls.map(({ key }) => key);
+  const summary = summaryKey('test', { timeline: 1, first: 13, last: 17, isEmpty: false, isEncrypted: false });
+  for (const key of [`${early}.json`, `${late}.json`, summary]) await repository.store.put(key, Buffer.from('{}'));
+  expect(await apply('15@1')).toEqual(['unreadable']);
+  expect((await keysIn(repository)).filter((key) => [early, late, summary].includes(key))).toEqual([late]);
+});
+
+test('nothing is removed if the state of the moment cannot be built', async () => {
+  const { repository } = backups;
+  const { key, bytes } = (await repository.inventory()).timelines[0]!.deltas[2]!;
+  await repository.store.put(key, Buffer.alloc(bytes));
+  const untouched = await keysIn(repository);
+  expect((await gc('apply', '15@1')).error).toBeDefined();
+  expect(await keysIn(repository)).toEqual(expect.arrayContaining(untouched));
+});

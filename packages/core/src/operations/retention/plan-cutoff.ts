@@ -1,0 +1,230 @@
+// A cutoff removes all data from before one state, whatever the policy says, and keeps that state and all later ones.
+//
+// Older data also lies in objects that later states need: the full that leads to the cutoff, the history inside later fulls, and deltas
+// that straddle it. Those are first written again without it (`rebuild` and `trim`), and then removed like the others.
+import { lowestRevision, rangesOf } from '../../repository/coverage.ts';
+import { authDiffers } from '../../repository/auth-state.ts';
+import type { DeltaEntry, FullEntry, Inventory, TimelineInventory } from '../../repository/inventory.ts';
+import { parseObjectKey } from '../../repository/object-key.ts';
+import { forkOriginOf } from '../../repository/origins.ts';
+import { findRivals, rivalsAt } from '../../repository/overlaps.ts';
+import { planRestore } from '../../repository/plan-restore.ts';
+import { lostSpans, promiseOf } from '../../repository/promised.ts';
+import { unusableObjects } from '../../repository/proof-doubts.ts';
+import { readInventory } from '../../repository/read-inventory.ts';
+import type { PinRecord } from '../../repository/retention-records.ts';
+import type { ObjectInfo } from '../../storage/common/object-store.ts';
+import { livePins, recordsOf, type Collection, type CollectionOptions } from './collect.ts';
+import { lossesOf } from './losses.ts';
+import { decideFull, keepLockedObjects } from './plan-retention.ts';
+import { readLocks } from './read-locks.ts';
+import type { RetentionDecision, RetentionPlan } from './retention-decision.ts';
+import { stageRemoval } from './stage-removal.ts';
+import { markedKeys } from '../../repository/read-retention-records.ts';
+import { requireAvailable } from '../../repository/unavailable-fulls.ts';
+
+/** The oldest state that stays. */
+export interface Cutoff {
+  timeline: number;
+  revision: number;
+  /** If it was named by a time, an older full of this very state is replaced too, because it may be encrypted to a stolen key. */
+  timeMs?: number | undefined;
+}
+
+/** It MUST NOT be applied while `rebuild` or `trim` has entries, because it counts on their results. */
+export interface CutoffCollection extends Collection {
+  /** The fulls to store, each made from `source` and the deltas up to `revision`. */
+  rebuild: { source: FullEntry; revision: number; compactAt: number }[];
+  /** The deltas to store again from the revision after the cutoff. */
+  trim: DeltaEntry[];
+  /** The pins that keep older data. */
+  pins: PinRecord[];
+}
+
+const REASONS = {
+  later: 'has nothing from before the moment',
+  before: 'has data from before the moment',
+  pinned: 'a pin needs it',
+  damaged: 'cannot be read, so it may have data from before the moment',
+};
+
+/**
+ * Reads a repository, and plans the removal of all that precedes a cutoff.
+ * @throws EtcdOpsError as `planCollection`.
+ */
+export async function planCutoff(
+  cutoff: Cutoff,
+  { store, cluster, now, signal }: Pick<CollectionOptions, 'store' | 'cluster' | 'now' | 'signal'>,
+): Promise<CutoffCollection> {
+  const listed: ObjectInfo[] = [];
+  const inventory = await readInventory(store, cluster, { signal, onListed: (found) => void listed.push(found) });
+  const [records, nowMs] = [recordsOf(inventory), now()];
+  // A full that cannot be read now may be the only way to the cutoff or to a pin.
+  for (const { timeline, revision } of [cutoff, ...livePins(records, nowMs).map(({ record }) => record)]) {
+    requireAvailable(inventory, { kind: 'revision', timeline, revision });
+  }
+  // An interrupted run may have removed only the manifest of a later full, whose other objects are then still marked.
+  const marked = new Set(records.marks.flatMap(markedKeys));
+  const old = new Set(
+    [
+      ...listed.filter(({ key }) => isNamedBefore(key, cutoff)),
+      ...inventory.incomplete.filter(({ key }) => marked.has(key)),
+      ...inventory.timelines.flatMap((timeline) => oldFulls(timeline, cutoff)),
+    ].map(({ key }) => key),
+  );
+  const pinned = livePins(records, nowMs)
+    .map(({ record }) => ({ record, keys: pinnedKeys(inventory, record, cutoff).filter((key) => old.has(key)) }))
+    .filter(({ record, keys }) => keys.length > 0 || precedes(record, cutoff));
+  const decided = decide(inventory, listed, { old, pinned: new Set(pinned.flatMap(({ keys }) => keys)) });
+  const plan = keepLockedObjects(decided, await readLocks(store, decided.remove, { nowMs, signal }));
+  const { rebuild, trim } = planRewrites(inventory, cutoff, old);
+  const losses = lossesOf(withRewritten(inventory, { rebuild, trim }, cutoff), plan.remove);
+  const stillLost = lostSpans(inventory).filter(({ timeline, to }) => !precedes({ timeline, revision: to }, cutoff));
+  const fulls = inventory.promise?.record?.fulls.filter((full) => !precedes(full, cutoff)) ?? [];
+  return {
+    inventory,
+    plan,
+    stage: stageRemoval(plan, records, { nowMs, graceMs: 0 }),
+    losses,
+    releasedPins: [],
+    promise: promiseOf(inventory, [...losses.left, ...stillLost], fulls),
+    rebuild,
+    trim,
+    pins: pinned.map(({ record }) => record),
+  };
+}
+
+export function precedes({ timeline, revision }: Cutoff, cutoff: Cutoff): boolean {
+  return (timeline - cutoff.timeline || revision - cutoff.revision) < 0;
+}
+
+/** Returns whether the name of an object shows that it has data from before the cutoff. A change belongs to the state that it ends. */
+export function isNamedBefore(key: string, cutoff: Cutoff): boolean {
+  const parsed = parseObjectKey(key);
+  if (parsed?.kind === 'delta' || parsed?.kind === 'summary') {
+    return precedes({ timeline: parsed.timeline, revision: parsed.first - 1 }, cutoff);
+  }
+  const isOfState =
+    parsed?.kind === 'full' ||
+    parsed?.kind === 'manifest' ||
+    parsed?.kind === 'host-files' ||
+    parsed?.kind === 'leases';
+  return isOfState && precedes(parsed, cutoff);
+}
+
+/** Returns the lowest revision that a timeline may keep. A later timeline may have inherited older history through a restore. */
+function floorOf(found: TimelineInventory, { timeline, revision }: Cutoff): number {
+  if (found.timeline <= timeline) return found.timeline === timeline ? revision : Infinity;
+  const start = forkOriginOf(found)?.startsAt ?? found.record?.startedAtRevision ?? Infinity;
+  return Math.min(revision, start, found.fulls[0]?.revision ?? 1);
+}
+
+/** A snapshot of etcd includes its free pages, so even a compacted one of the cutoff itself has the values that were just deleted. */
+function oldFulls(found: TimelineInventory, cutoff: Cutoff): FullEntry[] {
+  const floor = floorOf(found, cutoff);
+  const isRebuilt = ({ manifest, createdAtMs }: FullEntry): boolean =>
+    manifest.cause === 'compact' && createdAtMs >= (cutoff.timeMs ?? 0);
+  return found.fulls.filter((full) => lowestRevision(full) < floor || (!precedes(cutoff, full) && !isRebuilt(full)));
+}
+
+/** A pin of a later state keeps its full only if the replacement would have other users. */
+function pinnedKeys(inventory: Inventory, pin: PinRecord, cutoff: Cutoff): string[] {
+  const found = inventory.timelines.find(({ timeline }) => timeline === pin.timeline);
+  if (found === undefined || !canRestore(found, pin.revision)) return [];
+  const { full, deltas } = planRestore(inventory, { kind: 'snapshot', key: pin.id });
+  if (!precedes(pin, cutoff)) {
+    const newest = found.fulls.findLast(({ revision }) => revision === full.revision)!;
+    return authDiffers(newest.manifest, full.manifest) ? [full.key] : [];
+  }
+  const last = deltas.at(-1)?.last ?? 0;
+  return [
+    full,
+    ...found.deltas.filter((delta) => delta.last > full.revision && delta.first <= last),
+    ...rivalsAt(findRivals(found.deltas), full.revision),
+    ...(found.leases ?? []).filter(({ revision }) => revision >= full.revision && revision <= pin.revision),
+  ].map(({ key }) => key);
+}
+
+function canRestore(timeline: TimelineInventory, revision: number): boolean {
+  return rangesOf(timeline).some(({ from, to }) => from <= revision && revision <= to);
+}
+
+/** Decides by the listing, so that damaged and incomplete backups go too. The order is that of `removeObjects`. */
+function decide(
+  { timelines, summaries = [] }: Inventory,
+  listed: readonly ObjectInfo[],
+  { old, pinned }: Record<'old' | 'pinned', ReadonlySet<string>>,
+): RetentionPlan {
+  const codeOf = (key: string) => (pinned.has(key) ? 'pinned' : old.has(key) ? 'before' : 'later');
+  const decisionOf = (
+    kind: RetentionDecision['kind'],
+    { key, bytes }: Pick<ObjectInfo, 'key' | 'bytes'>,
+  ): RetentionDecision => {
+    const code = kind === 'damaged' && !old.has(key) ? kind : codeOf(key);
+    return { keys: [key], kind, bytes, code, reason: REASONS[code] };
+  };
+  const usable = [
+    ...timelines
+      .flatMap(({ fulls }) => fulls)
+      .map((full) => decideFull(full, codeOf(full.key), REASONS[codeOf(full.key)])),
+    ...timelines.flatMap(({ deltas }) => deltas.toReversed()).map((delta) => decisionOf('delta', delta)),
+    ...timelines.flatMap(({ leases = [] }) => leases).map((leases) => decisionOf('leases', leases)),
+    ...summaries.map((summary) => decisionOf('summary', summary)),
+  ];
+  const known = new Set(usable.flatMap(({ keys }) => keys));
+  const others = listed.filter(({ key }) => !known.has(key) && (old.has(key) || parseObjectKey(key)?.kind === 'full'));
+  const all = [...usable, ...others.map((other) => decisionOf('damaged', other))];
+  return { keep: all.filter(({ code }) => code !== 'before'), remove: all.filter(({ code }) => code === 'before') };
+}
+
+type Rewrites = Pick<CutoffCollection, 'rebuild' | 'trim'>;
+
+function planRewrites(inventory: Inventory, cutoff: Cutoff, old: ReadonlySet<string>): Rewrites {
+  const { timeline, revision } = cutoff;
+  const unusable = unusableObjects(inventory);
+  const rebuild = inventory.timelines.flatMap((found) =>
+    [...Map.groupBy(found.fulls, (full) => full.revision).values()]
+      .map((equal) => equal.findLast(({ key }) => !unusable.has(key)) ?? equal.at(-1)!)
+      .filter((source) => old.has(source.key) && !precedes(source, cutoff))
+      .map((source) => ({ source, revision: source.revision, compactAt: floorOf(found, cutoff) })),
+  );
+  const own = inventory.timelines.find((found) => found.timeline === timeline);
+  if (own === undefined) return { rebuild, trim: [] };
+  const base = canRestore(own, revision)
+    ? planRestore(inventory, { kind: 'revision', revision, timeline }).full
+    : undefined;
+  if (base !== undefined && base.revision < revision) rebuild.unshift({ source: base, revision, compactAt: revision });
+  const endOf = ({ last, lastObservedMs }: DeltaEntry): string => `${last} ${lastObservedMs}`;
+  const trimmed = new Set(
+    own.deltas.filter(({ key, first }) => first === revision + 1 && !unusable.has(key)).map(endOf),
+  );
+  return {
+    rebuild,
+    trim: own.deltas.filter((delta) => old.has(delta.key) && delta.last > revision && !trimmed.has(endOf(delta))),
+  };
+}
+
+/** Returns the inventory as it will be after the rewrites, for the preview of what stays restorable. */
+function withRewritten(inventory: Inventory, { rebuild, trim }: Rewrites, cutoff: Cutoff): Inventory {
+  const fulls = rebuild.map(({ source, revision, compactAt }) => ({
+    ...source,
+    key: '',
+    revision,
+    // The time of a new base is not that of its source, and 0 stands for an unknown one.
+    manifest: {
+      ...source.manifest,
+      compactRevision: compactAt,
+      ...(revision > source.revision && { seenAt: new Date(0).toISOString() }),
+    },
+  }));
+  const deltas = trim.map((delta) => ({ ...delta, key: '', first: cutoff.revision + 1 }));
+  const timelines = inventory.timelines.map((found) => {
+    const isOwn = ({ timeline }: { timeline: number }): boolean => timeline === found.timeline;
+    return {
+      ...found,
+      fulls: [...found.fulls, ...fulls.filter(isOwn)].sort((left, right) => left.revision - right.revision),
+      deltas: [...found.deltas, ...deltas.filter(isOwn)].sort((left, right) => left.first - right.first),
+    };
+  });
+  return { ...inventory, timelines };
+}
