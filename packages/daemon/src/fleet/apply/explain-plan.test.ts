@@ -4,6 +4,7 @@ import { explainPlan } from './explain-plan.ts';
 import type { SpecChange } from './field-consequences.ts';
 import type { ObservedFleet } from './observe-fleet.ts';
 import { planFleet } from './plan-fleet.ts';
+import { requireNoLoss } from './refusals.ts';
 
 const MIB = 2 ** 20;
 const folder = (bucket: string) => ({ provider: 'Local', bucket });
@@ -25,8 +26,8 @@ const UNREADABLE: SpecChange['stores'] = {
   countRemovals: () => Promise.resolve(undefined),
 };
 
-function running(spec: ClusterSpec): ObservedFleet {
-  const stream = { bytesMax: spec.eventBytesMax, replicas: 3, bytes: 0, isOfLaterVersion: false };
+function running(spec: ClusterSpec, bytes = 0): ObservedFleet {
+  const stream = { bytesMax: spec.eventBytesMax, replicas: 3, bytes, isOfLaterVersion: false };
   return {
     clusters: [{ name: spec.name, revision: 1, spec }],
     streams: { core: new Map([[eventsStream(spec.name), stream]]) },
@@ -85,4 +86,24 @@ test.for([
   const desired = { clusters: [specOf(), specOf({ name: 'new' })], unsized: ['shop', 'new'], isPruned: () => false };
   const { clusters } = planFleet(running(specOf({ eventBytesMax: had * MIB })), desired, room * MIB);
   expect(clusters.map(({ after }) => after!.eventBytesMax / MIB)).toEqual(sizes);
+});
+
+const shrinking = (bytes: number) =>
+  planFleet(running(specOf(), bytes), { clusters: [specOf({ eventBytesMax: MIB })], isPruned: () => false });
+
+test.for([0, MIB])('a stream that holds %i bytes shrinks to 1 MiB', (bytes) => {
+  expect(shrinking(bytes).streams).toMatchObject([{ after: { bytesMax: MIB } }]);
+  expect(() => requireNoLoss(shrinking(bytes))).not.toThrow();
+});
+
+test.for([MIB + 1, 500 * MIB])('a stream that holds %i bytes does not shrink to 1 MiB', (bytes) => {
+  expect(shrinking(bytes).streams).toEqual([]);
+  expect(() => requireNoLoss(shrinking(bytes))).toThrow('would drop changes');
+});
+
+test('a lack of room shrinks no stream below what it holds', () => {
+  const desired = { clusters: [specOf()], unsized: ['shop'], isPruned: () => false };
+  const planWith = (bytes: number) => planFleet(running(specOf({ eventBytesMax: 512 * MIB }), bytes), desired, 0);
+  expect(planWith(240 * MIB).streams).toMatchObject([{ after: { bytesMax: 240 * MIB } }]);
+  expect(planWith(240 * MIB + 1)).toHaveProperty('shortage');
 });
