@@ -29,8 +29,7 @@ export async function parseKeyRecords(text: string, isKnownName: (name: string) 
   if (SECTION.test(text)) {
     return await profileRecords(text);
   }
-  const lines = text.split('\n');
-  return tableRecords(lines, isKnownName) ?? [{ label: '', fields: lines.flatMap(assignmentIn) }];
+  return tableRecords(text, isKnownName) ?? [{ label: '', fields: text.split('\n').flatMap(assignmentIn) }];
 }
 
 function jsonRecords(node: unknown, label: string, depth: number): KeyRecord[] {
@@ -60,12 +59,19 @@ async function profileRecords(text: string): Promise<KeyRecord[]> {
 }
 
 /** The header is the first line with two known names, because a spreadsheet may put a title above it. */
-function tableRecords(lines: readonly string[], isKnownName: (name: string) => boolean): KeyRecord[] | undefined {
+function tableRecords(text: string, isKnownName: (name: string) => boolean): KeyRecord[] | undefined {
   for (const delimiter of ',;\t|') {
-    const cell = new RegExp(`[${delimiter}]( *"(?:[^"]|"")*" *|[^${delimiter}]*)`, 'g');
-    const rows = lines.map((line) =>
-      Array.from((delimiter + line).matchAll(cell), ([, text]) => unquote(text!.trim())),
+    // A quoted cell may hold delimiters and line breaks. It spans lines only if it ends with its quote, which a stray quote does not.
+    const ends = `${delimiter}\n`;
+    const cells = new RegExp(
+      `([${ends}])( *"(?:[^"]|"")*"(?=\\s*(?:[${ends}]|$))| *"(?:[^"\n]|"")*"|[^${ends}]*)`,
+      'g',
     );
+    const rows: string[][] = [];
+    for (const [, before, cell] of `\n${text}`.matchAll(cells)) {
+      if (before === '\n') rows.push([]);
+      rows.at(-1)!.push(unquote(cell!.trim()));
+    }
     const isHeader = (row: string[]): boolean => row.filter(isKnownName).length >= 2;
     const at = rows.findIndex(isHeader);
     if (at >= 0) {
@@ -80,7 +86,7 @@ function tableRecords(lines: readonly string[], isKnownName: (name: string) => b
 }
 
 function unquote(cell: string): string {
-  return /^".*"$/.test(cell) ? cell.slice(1, -1).replaceAll('""', '"') : cell;
+  return /^".*"$/s.test(cell) ? cell.slice(1, -1).replaceAll('""', '"') : cell;
 }
 
 function assignmentIn(line: string): KeyRecord['fields'] {
