@@ -231,6 +231,7 @@ export { decodeProofRecord, PROOF_VERDICTS, type ProofRecord } from './repositor
 export {
   listProofs,
   listWitnesses,
+  readManifest,
   readProofs,
   readWitness,
   writeProof,

@@ -1,5 +1,5 @@
 import { comparePasswords, hashPasswords } from '@etcd-ops/actions/restore';
-import { Identities, isEtcdOpsError, readInventory, type PasswordMatch } from '@etcd-ops/core';
+import { Identities, isEtcdOpsError, parseObjectKey, readManifest, type PasswordMatch } from '@etcd-ops/core';
 import { describeThrown } from '../control/conditions.ts';
 import { taskCommand } from '../control/task-command.ts';
 import type { TaskPlan } from '../resources/etcd-task.ts';
@@ -36,7 +36,7 @@ export async function checkPasswords(run: TaskRun, moment: Moment): Promise<Pass
   if (names.length === 0) {
     return { kept: [], warnings: run.task.spec.restore!.keepPassword === true ? [NO_USER] : [] };
   }
-  const comparison = lastComparison.then(() => compareWithFull(run, moment));
+  const comparison = lastComparison.then(async () => await compareWithFull(run, (await planMoment(run, moment)).full));
   lastComparison = comparison.catch(() => undefined);
   const { keepPassword } = run.task.spec.restore!;
   try {
@@ -122,14 +122,14 @@ async function fetchUsers(run: TaskRun) {
   return [auth, maintenanceAuth].filter((user) => user !== undefined);
 }
 
-async function compareWithFull(run: TaskRun, moment: Moment): Promise<Map<string, PasswordMatch> | undefined> {
+export async function compareWithFull(run: TaskRun, key: string): Promise<Map<string, PasswordMatch> | undefined> {
   const { context, settings, signal } = run.operator;
-  const { name, store: place, identityFile } = run.cluster();
+  const { store: place, identityFile } = run.cluster();
   const users = await fetchUsers(run);
-  const { full: key } = await planMoment(run, moment);
   const store = await context.openStore(place);
-  const { timelines } = await readInventory(store, name, { signal });
-  const full = timelines.flatMap(({ fulls }) => fulls).find((one) => one.key === key);
+  const [found, stored] = await Promise.all([readManifest(store, key, { signal }), store.stat(key)]);
+  const named = parseObjectKey(key);
+  const full = named?.kind === 'full' && found && stored ? { ...named, ...stored, ...found } : undefined;
   if (full === undefined || full.manifest.plainBytes > settings.operatorScratchBytesMax) {
     return new Map(users.map(({ username }) => [username, 'unknown']));
   }
