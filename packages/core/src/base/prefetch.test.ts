@@ -45,3 +45,16 @@ test('small items are read at once, and a failure aborts those ahead', async () 
   await expect(fetchAll([...new Array(1_000).keys()], read)).rejects.toThrow('the first');
   expect(aborted).toBe(READS_AHEAD - 1);
 });
+
+test('after a cancellation no request starts, even if requests ignore the signal', async () => {
+  const stop = new AbortController();
+  const started: number[] = [];
+  const read = async (index: number): Promise<void> => {
+    started.push(index);
+    await nextTurn();
+    stop.abort();
+  };
+  const fetched = fetchAll([0, 1, 2, 3], read, { readsAhead: 2, signal: stop.signal });
+  await expect(fetched).rejects.toMatchObject({ code: 'CANCELLED' });
+  expect(started).toEqual([0, 1]);
+});

@@ -1,4 +1,7 @@
-/** A distant store answers this many small reads in the time of one. It equals a store's default limit of requests in flight. */
+import { cancelled } from './clock.ts';
+import { collect } from './collect.ts';
+
+/** A distant store answers this many small reads in the time of one. It is also a store's default limit of requests in flight. */
 export const READS_AHEAD = 64;
 const BYTES_AHEAD_MAX = 16 * 1024 * 1024;
 
@@ -54,13 +57,13 @@ export async function* prefetch<Item, Value>(
   }
 }
 
-/** Reads small items as `prefetch` does, and returns all values in order. */
+/** Makes a small request for each item as `prefetch` does, and returns all values in order. None starts once the signal is aborted. */
 export async function fetchAll<Item, Value>(
   items: readonly Item[],
   read: (item: Item, signal: AbortSignal) => Promise<Value>,
-  { signal }: { signal?: AbortSignal | undefined } = {},
+  { signal, readsAhead }: Pick<PrefetchOptions<Item, Value>, 'signal' | 'readsAhead'> = {},
 ): Promise<Value[]> {
-  const values: Value[] = [];
-  for await (const value of prefetch(items, read, { signal })) values.push(value);
-  return values;
+  const start: typeof read = (item, ahead) =>
+    ahead.aborted ? Promise.reject(cancelled(ahead.reason)) : read(item, ahead);
+  return await collect(prefetch(items, start, { signal, readsAhead }));
 }

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
+import { collect } from '../base/collect.ts';
 import {
   decodeDocument,
   DOCUMENT_BYTES_MAX,
@@ -12,7 +13,6 @@ import { countField, revisionField, timelineField } from '../base/document-field
 import { isEtcdOpsError, orError } from '../base/errors.ts';
 import { lazily } from '../base/lazily.ts';
 import { isArchived } from '../base/unavailable-object.ts';
-import { collect } from '../storage/common/collect.ts';
 import type { ObjectStore } from '../storage/common/object-store.ts';
 import { clusterPrefix } from './object-key.ts';
 import { parseRetentionKey, retentionRecordId, retentionRecordKey } from './retention-key.ts';

@@ -1,7 +1,7 @@
+import { collect } from '../base/collect.ts';
 import { isEtcdOpsError, orError } from '../base/errors.ts';
 import { fetchAll, prefetch } from '../base/prefetch.ts';
 import { isUnavailable } from '../base/unavailable-object.ts';
-import { collect } from '../storage/common/collect.ts';
 import type { ObjectInfo, ObjectStore } from '../storage/common/object-store.ts';
 import { DOCUMENT_BYTES_MAX, LaterFormatError } from '../base/checked-json.ts';
 import { ENDED_RECORD } from './end-record.ts';

@@ -16,7 +16,7 @@ import {
   StorageSharedKeyCredential,
 } from '@azure/storage-blob';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { collect } from './common/collect.ts';
+import { collect } from '../base/collect.ts';
 import type { ObjectStore } from './common/object-store.ts';
 import { openStore } from './open-store.ts';
 import { describeObjectStore } from './testing/object-store-conformance.ts';

@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import { FOREIGN_ANSWERS, type AzureServer, type GcsServer, type ServerFaultEffect } from '@etcd-ops/test-servers';
 import { afterAll, afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { collect } from './common/collect.ts';
+import { collect } from '../base/collect.ts';
 import type { ObjectStore } from './common/object-store.ts';
 import { storeAsOf } from './common/store-as-of.ts';
 import { imitateAzure, imitateGcs, hurriedClock, type ImitatedCloud } from './testing/imitated-clouds.ts';

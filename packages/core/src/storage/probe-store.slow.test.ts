@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { collect } from '../base/collect.ts';
 import { EtcdOpsError } from '../base/errors.ts';
-import { collect } from './common/collect.ts';
 import { probeStore } from './probe/probe-store.ts';
 import type { BehaviourName } from './probe/store-behaviours.ts';
 import type { PartReceipt, RemoteBucket } from './remote/remote-bucket.ts';

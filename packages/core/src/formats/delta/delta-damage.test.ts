@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
+import { collect } from '../../base/collect.ts';
 import { crc32c } from '../../base/crc32c.ts';
 import { isEtcdOpsError } from '../../base/errors.ts';
 import { bufferBytes } from '../../base/testing/buffer-bytes.ts';
 import { CODECS } from '../codec/codec.ts';
-import { collect } from '../../storage/common/collect.ts';
 import { decodeDelta } from './decode-delta.ts';
 import { encodeBlock } from './delta-block.ts';
 import { encodeDeltaFooter, readDeltaFooter, type DeltaFooter } from './delta-footer.ts';

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { collect } from '../../base/collect.ts';
 import { CODECS } from '../codec/codec.ts';
-import { collect } from '../../storage/common/collect.ts';
 import { RevisionDigest } from '../rows/row-block.ts';
 import { decodeDelta } from './decode-delta.ts';
 import { DeltaEncoder } from './delta-encoder.ts';

@@ -1,4 +1,5 @@
 import { expect, test, vi } from 'vitest';
+import { collect } from '../../base/collect.ts';
 import { EtcdOpsError, isEtcdOpsError, orError } from '../../base/errors.ts';
 import { readInventory } from '../../repository/read-inventory.ts';
 import {
@@ -7,7 +8,6 @@ import {
   SAMPLE_CLUSTER as cluster,
   SAMPLE_START_MS,
 } from '../../repository/testing/repository-samples.ts';
-import { collect } from '../../storage/common/collect.ts';
 import { imitateAzure } from '../../storage/testing/imitated-clouds.ts';
 import { extendLocks, lockFailure, planLocks } from '../versions/extend-locks.ts';
 import { findForeignChanges } from '../versions/find-foreign-changes.ts';

@@ -1,5 +1,5 @@
 import { describeError, EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
-import { runBounded } from '../../base/run-bounded.ts';
+import { fetchAll } from '../../base/prefetch.ts';
 import type { Inventory } from '../../repository/inventory.ts';
 import { clusterRecordKey, timelineRecordKey } from '../../repository/object-key.ts';
 import { planRestore, type RestorePlan } from '../../repository/plan-restore.ts';
@@ -189,14 +189,14 @@ export async function extendLocks(
   { signal, onProgress }: { signal?: AbortSignal | undefined; onProgress?: ((done: number) => void) | undefined } = {},
 ): Promise<LockReport> {
   const report: LockReport = { extended: [], failed: [], untried: 0, ...(incomplete && { incomplete }) };
-  const extend = (change: LockChange) => async (): Promise<void> => {
+  const extend = async (change: LockChange): Promise<void> => {
     if (report.failed.length >= FAILURES_MAX) return void report.untried++;
     const error = await extendOne(store, change);
     if (error === undefined) report.extended.push(change);
     else report.failed.push({ key: change.key, error });
     onProgress?.(report.extended.length + report.failed.length);
   };
-  await runBounded(changes.map(extend), { parallel: WRITES_PARALLEL, signal });
+  await fetchAll(changes, extend, { readsAhead: WRITES_PARALLEL, signal });
   return report;
 }
 

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { collect } from '../../base/collect.ts';
 import { clusterRecordKey, manifestKey } from '../../repository/object-key.ts';
 import { encodeClusterRecord } from '../../repository/repository-records.ts';
 import { encodeMark } from '../../repository/retention-records.ts';
@@ -9,7 +10,6 @@ import {
   SAMPLE_CLUSTER as cluster,
   SAMPLE_CLUSTER_ID,
 } from '../../repository/testing/repository-samples.ts';
-import { collect } from '../../storage/common/collect.ts';
 import { MemoryVersions } from '../../storage/testing/memory-versions.ts';
 import { applyCollection } from '../retention/apply-collection.ts';
 import { planCollection } from '../retention/collect.ts';

@@ -1,5 +1,5 @@
 import { isEtcdOpsError } from '../../base/errors.ts';
-import { runBounded } from '../../base/run-bounded.ts';
+import { fetchAll } from '../../base/prefetch.ts';
 import { ENDED_RECORD } from '../../repository/end-record.ts';
 import { clusterPrefix, manifestKey, parseObjectKey, type ParsedKey } from '../../repository/object-key.ts';
 import type { BucketFacts, ObjectStore, StoreVersions } from '../../storage/common/object-store.ts';
@@ -84,12 +84,10 @@ export async function findForeignChanges(
   const touched = all.filter((history) => history.versions.length > 1 || !history.versions[0]!.isCurrent);
   const hasDeletions = touched.some(({ parsed, versions: own }) => DELETED_BY_MARK.has(parsed.kind) && isDeleted(own));
   const own = await readOwnDeletions(versions, hasDeletions ? all : [], options);
-  const found: ForeignChange[] = [];
-  const judge = (history: History) => async (): Promise<void> => {
-    const change = await judgeHistory(history, { versions, histories, own, signal }).catch(unlessExpired);
-    if (change !== undefined) found.push(change);
-  };
-  await runBounded(touched.map(judge), { parallel: READS_PARALLEL, signal });
+  const judge = (history: History, ahead: AbortSignal) =>
+    judgeHistory(history, { versions, histories, own, signal: ahead }).catch(unlessExpired);
+  const judged = await fetchAll(touched, judge, { readsAhead: READS_PARALLEL, signal });
+  const found = judged.filter((change) => change !== undefined);
   const changes = found
     .filter(({ atMs = Infinity }) => atMs >= sinceMs)
     .toSorted((left, right) => (left.atMs ?? nowMs) - (right.atMs ?? nowMs) || (left.key < right.key ? -1 : 1));

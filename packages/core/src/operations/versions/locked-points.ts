@@ -1,5 +1,5 @@
 import { isEtcdOpsError } from '../../base/errors.ts';
-import { runBounded } from '../../base/run-bounded.ts';
+import { fetchAll } from '../../base/prefetch.ts';
 import { chooseDeltas } from '../../repository/choose-deltas.ts';
 import { chains } from '../../repository/coverage.ts';
 import type { DeltaEntry, FullEntry, Inventory, TimelineInventory } from '../../repository/inventory.ts';
@@ -41,10 +41,8 @@ export async function readObjectLocks(
   keys: Iterable<string>,
   signal: AbortSignal | undefined,
 ): Promise<Map<string, ObjectLock | undefined>> {
-  const locks = new Map<string, ObjectLock | undefined>();
-  const read = (key: string) => async (): Promise<void> => void locks.set(key, await store.objectLock?.(key));
-  await runBounded(Array.from(new Set(keys), read), { parallel: READS_PARALLEL, signal });
-  return locks;
+  const read = async (key: string) => [key, await store.objectLock?.(key)] as const;
+  return new Map(await fetchAll([...new Set(keys)], read, { readsAhead: READS_PARALLEL, signal }));
 }
 
 /** Revisions whose objects are all locked until the same time. */

@@ -1,5 +1,5 @@
 import { isEtcdOpsError } from '../../base/errors.ts';
-import { runBounded } from '../../base/run-bounded.ts';
+import { fetchAll } from '../../base/prefetch.ts';
 import { clusterPrefix, type ParsedKey } from '../../repository/object-key.ts';
 import { decodeMark } from '../../repository/retention-records.ts';
 import type { BucketFacts, StoreVersions } from '../../storage/common/object-store.ts';
@@ -80,6 +80,6 @@ async function readMarks(
         for (const named of record?.keys ?? []) marks.set(prefix + named, [...(marks.get(prefix + named) ?? []), mark]);
       }),
     );
-  await runBounded(jobs, { parallel: READS_PARALLEL, signal });
+  await fetchAll(jobs, (job) => job(), { readsAhead: READS_PARALLEL, signal });
   return marks;
 }

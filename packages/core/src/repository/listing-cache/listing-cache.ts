@@ -5,7 +5,7 @@
 // - It is also listed when a part shows that something was removed, or that a timeline has begun.
 //
 // So an old object may be gone although it is shown. Retention, pins, holds and restores MUST list the store itself.
-import { collect } from '../../storage/common/collect.ts';
+import { collect } from '../../base/collect.ts';
 import type { ObjectInfo, ObjectStore } from '../../storage/common/object-store.ts';
 import { Semaphore } from '../../storage/common/semaphore.ts';
 import { witnessPrefix } from '../evidence-key.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import { collect } from '../../base/collect.ts';
 import { MemoryVersions } from '../testing/memory-versions.ts';
 import { describeLocks, describeVersions } from '../testing/versions-conformance.ts';
-import { collect } from './collect.ts';
 import { storeAsOf } from './store-as-of.ts';
 import { parseVersionPage } from './version-page.ts';
 

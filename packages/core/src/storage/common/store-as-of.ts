@@ -1,5 +1,5 @@
+import { collect } from '../../base/collect.ts';
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
-import { collect } from './collect.ts';
 import { assertPrefix } from './key-rules.ts';
 import type {
   BucketFacts,

@@ -15,7 +15,7 @@ import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { withoutRoot } from '@etcd-ops/test-servers';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { collect } from '../common/collect.ts';
+import { collect } from '../../base/collect.ts';
 import { storeError } from '../common/local-errors.ts';
 import { TEMPORARY_PREFIX } from './local-paths.ts';
 import { LocalStore } from './local-store.ts';

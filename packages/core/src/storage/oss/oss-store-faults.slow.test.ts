@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import { OssServer, type OssAccount, type OssFault } from '@etcd-ops/test-servers';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { collect } from '../../base/collect.ts';
 import { systemClock, type Clock } from '../../base/clock.ts';
 import { describeError } from '../../base/errors.ts';
 import { describeObjectStore } from '../testing/object-store-conformance.ts';
-import { collect } from '../common/collect.ts';
 import { OssCredentialChain } from './oss-credentials.ts';
 import { openOssBucket } from './oss-open.ts';
 import { RemoteStore } from '../remote/remote-store.ts';

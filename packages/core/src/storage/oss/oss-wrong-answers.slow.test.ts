@@ -1,6 +1,6 @@
 import { FOREIGN_ANSWERS, OssServer, type OssAccount } from '@etcd-ops/test-servers';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { collect } from '../common/collect.ts';
+import { collect } from '../../base/collect.ts';
 import type { ObjectStore } from '../common/object-store.ts';
 import { RemoteStore } from '../remote/remote-store.ts';
 import { retryingBucket } from '../remote/retrying-bucket.ts';

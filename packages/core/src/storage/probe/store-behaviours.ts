@@ -1,8 +1,8 @@
 import { createHash, randomBytes } from 'node:crypto';
+import { collect } from '../../base/collect.ts';
 import { isEtcdOpsError } from '../../base/errors.ts';
 import type { LocalizedText } from '../../base/localized-text.ts';
-import { runBounded } from '../../base/run-bounded.ts';
-import { collect } from '../common/collect.ts';
+import { fetchAll } from '../../base/prefetch.ts';
 import { listFolders } from '../common/list-folders.ts';
 import type { ObjectStore } from '../common/object-store.ts';
 
@@ -174,8 +174,10 @@ async function listsInOrder({ store, folder, keyOf, signal }: Trial): Promise<Do
 
 async function listsAllPages({ store, folder, keyOf, signal }: Trial): Promise<Doubt | undefined> {
   const keys = Array.from({ length: PAGING_OBJECTS }, (_, index) => keyOf(String(index).padStart(6, '0')));
-  const writes = keys.map((key) => async () => void (await store.put(key, Buffer.from('x'), { signal })));
-  await runBounded(writes, { parallel: REQUESTS_PARALLEL, signal });
+  await fetchAll(keys, (key) => store.put(key, Buffer.from('x'), { signal }), {
+    readsAhead: REQUESTS_PARALLEL,
+    signal,
+  });
   const listed = (await collect(store.list(folder, { signal }))).map(({ key }) => key);
   if (listed.join() === keys.join()) return undefined;
   return no({

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
-import { collect } from '../common/collect.ts';
+import { collect } from '../../base/collect.ts';
 import { outlastOutages } from '../common/outage-wait.ts';
 import { storeFailure } from '../common/store-failures.ts';
 import type { S3StoreSpec } from '../common/store-spec.ts';

@@ -1,4 +1,5 @@
 import { systemClock, type Clock } from '../../base/clock.ts';
+import { READS_AHEAD } from '../../base/prefetch.ts';
 import type { ObjectStore } from '../common/object-store.ts';
 import { Semaphore } from '../common/semaphore.ts';
 import type { OpenStoreOptions } from '../common/store-meter.ts';
@@ -31,7 +32,6 @@ interface BucketLoadLimits extends Pick<OpenStoreOptions, 'onRequest'> {
   clock: Clock;
 }
 
-const REQUESTS_IN_FLIGHT_MAX_DEFAULT = 64;
 /** Retry deadline: a command reports an unreachable store after this time; daemons retry their tasks. */
 const RETRY_DEADLINE_MS_DEFAULT = 30_000;
 
@@ -42,7 +42,7 @@ export function remoteStoreOf(
   options: OpenStoreOptions = {},
 ): ObjectStore {
   const { clock = systemClock, random = Math.random, meter, firstAnswerMs = Infinity } = options;
-  const { requestsInFlightMax = REQUESTS_IN_FLIGHT_MAX_DEFAULT } = spec;
+  const { requestsInFlightMax = READS_AHEAD } = spec;
   const limited = limitedBucket(detectingTls(bucket, spec.endpoint), {
     clock,
     onRequest: options.onRequest,

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { collect } from '../common/collect.ts';
+import { collect } from '../../base/collect.ts';
 import { listingCuts } from './listing-cuts.ts';
 import type { RemoteBucket } from './remote-bucket.ts';
 import { listKeys } from './remote-list.ts';

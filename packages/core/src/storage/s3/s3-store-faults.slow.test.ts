@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { type ServerFaultEffect } from '@etcd-ops/test-servers';
 import { eventually } from '@etcd-ops/local-servers';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { collect } from '../common/collect.ts';
+import { collect } from '../../base/collect.ts';
 import type { ObjectStore } from '../common/object-store.ts';
 import type { RequestName } from '../common/store-meter.ts';
 import { BUCKET, ImitatedS3 } from '../testing/imitated-s3.ts';

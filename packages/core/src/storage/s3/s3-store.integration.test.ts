@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { eventually, missingBinary } from '@etcd-ops/local-servers';
 import { skipFor, findVersitygw, startVersitygw, type LocalS3Gateway } from '@etcd-ops/test-servers';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { collect } from '../common/collect.ts';
+import { collect } from '../../base/collect.ts';
 import { describeObjectStore } from '../testing/object-store-conformance.ts';
 import { openStore } from '../open-store.ts';
 import type { S3StoreSpec } from '../common/store-spec.ts';

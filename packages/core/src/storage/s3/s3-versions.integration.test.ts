@@ -1,6 +1,6 @@
 import { missingMinio, skipFor, startMinio, type LocalMinio } from '@etcd-ops/test-servers';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { collect } from '../common/collect.ts';
+import { collect } from '../../base/collect.ts';
 import type { ObjectStore } from '../common/object-store.ts';
 import { openStore } from '../open-store.ts';
 import { describeLocks, describeVersions } from '../testing/versions-conformance.ts';

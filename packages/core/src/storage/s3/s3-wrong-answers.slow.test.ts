@@ -1,6 +1,6 @@
 import { FOREIGN_ANSWERS } from '@etcd-ops/test-servers';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { collect } from '../common/collect.ts';
+import { collect } from '../../base/collect.ts';
 import type { ObjectStore } from '../common/object-store.ts';
 import { BUCKET, ImitatedS3 } from '../testing/imitated-s3.ts';
 

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { collect } from '../common/collect.ts';
+import { collect } from '../../base/collect.ts';
 import type { ObjectStore } from '../common/object-store.ts';
 
 /** More than two parts of the smallest size, and not a multiple of it. */

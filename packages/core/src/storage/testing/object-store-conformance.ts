@@ -3,7 +3,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { collect } from '../common/collect.ts';
+import { collect } from '../../base/collect.ts';
 import { tryBehaviour } from '../probe/probe-store.ts';
 import { STORE_BEHAVIOURS, type BehaviourName } from '../probe/store-behaviours.ts';
 import { testLargeObjects, testSweeping } from './object-store-conformance-large.ts';

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { collect } from '../common/collect.ts';
+import { collect } from '../../base/collect.ts';
 import type { ObjectStore } from '../common/object-store.ts';
 import { currentVersion, versionAt, type ObjectVersion } from '../common/object-versions.ts';
 import { Semaphore } from '../common/semaphore.ts';
