@@ -8,20 +8,23 @@ import type { MemberHost } from './member-host.ts';
 import { hostOfUrl } from './reach/destinations.ts';
 
 export interface KubernetesFacts {
+  /** It is also true if the search did not finish, because the precautions for Kubernetes lose no data of others. */
   isKubernetes: boolean;
   /**
    * The addresses of API servers on other hosts, which a recovery cannot stop. It is empty if the data is of Kubernetes but no API server
-   * was found anywhere, and undefined if there is nothing to warn about.
+   * was found anywhere, or if the search did not finish. It is undefined if there is nothing to warn about.
    */
   otherApiServers: string[] | undefined;
 }
 
+/** This line sorts before all keys. */
+const UNFINISHED = '+unfinished';
 /**
  * Each API server keeps the key `<prefix>/masterleases/<its address>`. Searching the file needs no quorum, no user and no knowledge of the
- * prefix. In a stored KeyValue, the byte 0x10 follows the key: it is the tag of `create_revision`.
+ * prefix. In a stored KeyValue, the byte 0x10 follows the key: it is the tag of `create_revision`. A status above 2 is not from grep.
  */
-const FIND_KEYS = String.raw`timeout 60 grep -saozE "/(masterleases/[0-9a-f.:]+|namespaces/kube-system)$(printf '\020')" "$data/member/snap/db" |
-  tr '\0\020' '\n\n' | sort -u | head -n 100`;
+const FIND_KEYS = String.raw`{ timeout 60 grep -saozE "/(masterleases/[0-9a-f.:]+|namespaces/kube-system)$(printf '\020')" "$data/member/snap/db" ||
+  [ $? -le 2 ] || printf '\n%s\n' ${UNFINISHED}; } | tr '\0\020' '\n\n' | sort -u | head -n 100`;
 const LIST_ADDRESSES = 'ip -o address 2>/dev/null || hostname -I 2>/dev/null || :';
 
 /**
@@ -46,5 +49,6 @@ export async function inspectKubernetes(
   const others = keys
     .map((key) => key.split('/').at(-1)!)
     .filter((address) => isIP(address) !== 0 && !known.has(address));
-  return { isKubernetes: true, otherApiServers: others.length > 0 || controlPlane.length === 0 ? others : undefined };
+  const mayHaveOthers = others.length > 0 || controlPlane.length === 0 || keys.includes(UNFINISHED);
+  return { isKubernetes: true, otherApiServers: mayHaveOthers ? others : undefined };
 }

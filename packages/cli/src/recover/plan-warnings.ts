@@ -35,11 +35,16 @@ export function warningsAfter(plan: RebuildPlan, { otherApiServers }: HostsResul
 /** Warns of API servers that the recovery cannot stop itself. An empty list means that their addresses are unknown. */
 function describeApiServers(addresses: readonly string[] | undefined, advice: LocalizedText): LocalizedText[] {
   if (addresses === undefined) return [];
-  const at = addresses.length === 0 ? '' : ` (${addresses.join(', ')})`;
+  const at = addresses.join(', ');
   return [
-    {
-      en: `This is the data of Kubernetes, and it has API servers that were not found on these hosts${at}. ${advice.en}`,
-      zh: `这是 Kubernetes 的数据，但有 API server 不在这些主机上${at}。${advice.zh}`,
-    },
+    at === ''
+      ? {
+          en: `This is the data of Kubernetes, or the search for its keys did not finish. API servers may run on other hosts. ${advice.en}`,
+          zh: `这是 Kubernetes 的数据，或者对其 key 的搜索未能完成。其他主机上可能运行着 API server。${advice.zh}`,
+        }
+      : {
+          en: `This is the data of Kubernetes, and it has API servers that were not found on these hosts (${at}). ${advice.en}`,
+          zh: `这是 Kubernetes 的数据，但有 API server 不在这些主机上 (${at})。${advice.zh}`,
+        },
   ];
 }

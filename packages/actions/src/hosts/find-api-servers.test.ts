@@ -1,0 +1,25 @@
+import { skipFor, tempDir } from '@etcd-ops/test-kit';
+import { describe, expect, test } from 'vitest';
+import { inspectKubernetes } from './find-api-servers.ts';
+import type { MemberHost } from './member-host.ts';
+import { folderHost, missingHostPrograms } from './testing/folder-host.ts';
+
+describe('the search for the keys of Kubernetes', skipFor(missingHostPrograms()), () => {
+  test.for([
+    { what: 'other keys', db: '/app/key\u0010', found: undefined },
+    { what: 'a missing database', found: undefined },
+    { what: 'a lease', db: '/registry/masterleases/192.0.2.7\u0010', found: ['192.0.2.7'] },
+    { what: 'the timeout of coreutils', db: '', status: 124, found: [] },
+    { what: 'the timeout of BusyBox', db: '', status: 143, found: [] },
+  ])('gives $found for $what', async ({ db, status, found }, { signal }) => {
+    await using scratch = tempDir();
+    const shell = folderHost(scratch.path);
+    if (db !== undefined) shell.write('data/member/snap/db', db);
+    if (status !== undefined) shell.write('bin/timeout', `#!/bin/sh\nexit ${status}\n`);
+    const host = { shell, dataDir: scratch.file('data'), facts: { services: [] } } as unknown as MemberHost;
+    expect(await inspectKubernetes([host], [], signal)).toEqual({
+      isKubernetes: found !== undefined,
+      otherApiServers: found,
+    });
+  });
+});
