@@ -1,7 +1,6 @@
 import { fleetId, type ClusterSpec } from '@etcd-ops/bus';
 import {
   describeWriter,
-  EtcdOpsError,
   otherWriters,
   type ObjectStore,
   extendLocks,
@@ -13,6 +12,7 @@ import {
   createTaskService,
   joinServices,
   keepSpec,
+  requireSpec,
   type Logger,
   type Metrics,
   type Service,
@@ -54,7 +54,7 @@ function createCollectLoop(context: ServiceContext, settings: GarbageCollectorSe
     kind: 'gc',
     concurrencyMax: settings.garbageCollectorConcurrency,
     async handler({ cluster }, { signal, lastDone }) {
-      const spec = specOf(context, cluster);
+      const spec = requireSpec(context, cluster);
       const store = await context.openStore(spec.store);
       const report = await collector.run(spec, store, signal);
       observe(metrics, cluster, report);
@@ -165,16 +165,6 @@ class Collector {
     }
     return report;
   }
-}
-
-function specOf({ clusters }: ServiceContext, cluster: string): ClusterSpec {
-  const spec = clusters.get(cluster);
-  if (spec === undefined) {
-    throw new EtcdOpsError('CONFIG_INVALID', {
-      message: { en: `The cluster ${cluster} is not managed`, zh: `集群 ${cluster} 未被管理` },
-    });
-  }
-  return spec;
 }
 
 /** The list of kept objects belongs in a preview, not in each entry of the task history. */

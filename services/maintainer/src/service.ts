@@ -1,9 +1,9 @@
 import { defragAndDisarm, type DefragReport } from '@etcd-ops/actions/defrag';
-import { positions, type ClusterSpec } from '@etcd-ops/bus';
-import { EtcdOpsError } from '@etcd-ops/core';
+import { positions } from '@etcd-ops/bus';
 import {
   createTaskService,
   joinServices,
+  requireSpec,
   type Metrics,
   type Service,
   type ServiceContext,
@@ -35,7 +35,7 @@ function createWitnessLoop(context: ServiceContext, settings: MaintainerSettings
     attemptsMax: ATTEMPTS_MAX,
     backoffMs: FIRST_PAUSE_MS,
     async handler(task, { signal, lastDone }) {
-      const spec = specOf(context, task.cluster);
+      const spec = requireSpec(context, task.cluster);
       const store = await context.openStore(spec.store);
       return await context.etcd.use(spec, { signal }, async (etcd) => {
         // Compacts first, because etcd caches the hash that it computes during a compaction, which makes HashKV cheap.
@@ -62,7 +62,7 @@ function createDefragLoop(context: ServiceContext, settings: MaintainerSettings)
       tick === undefined ? ATTEMPTS_MAX : attemptsWithin(context.clusters.get(cluster)?.defrag.windowMs),
     backoffMs: pauseAfter,
     async handler(task, { signal, ...taskContext }) {
-      const spec = specOf(context, task.cluster);
+      const spec = requireSpec(context, task.cluster);
       return await context.etcd.use(spec, { signal }, async (etcd) => {
         const compactedTo = await compactHistory(etcd, spec, { ...context, signal });
         const { minReclaimBytes, minReclaimPercent = settings.maintainerReclaimPercentMin } = spec.defrag;
@@ -89,16 +89,6 @@ function createDefragLoop(context: ServiceContext, settings: MaintainerSettings)
       });
     },
   });
-}
-
-function specOf({ clusters }: ServiceContext, cluster: string): ClusterSpec {
-  const spec = clusters.get(cluster);
-  if (spec === undefined) {
-    throw new EtcdOpsError('CONFIG_INVALID', {
-      message: { en: `The cluster ${cluster} is not managed`, zh: `集群 ${cluster} 未被管理` },
-    });
-  }
-  return spec;
 }
 
 /** Metrics of defragmentations. */

@@ -1,4 +1,6 @@
-import { clusterSpecSchema } from '@etcd-ops/bus';
+import { clusterSpecSchema, failureOf } from '@etcd-ops/bus';
+import { orError } from '@etcd-ops/core';
+import { requireSpec, type ServiceContext } from '@etcd-ops/service-kit';
 import { expect, test } from 'vitest';
 import { endedFailures, standing } from './read-status.ts';
 
@@ -37,4 +39,26 @@ test('a failure ends when its work is switched off or its destination is removed
   };
   expect(left('2020-01-01T00:00:00Z')).toEqual(['gc', 'copy.far']);
   expect(left(new Date().toISOString())).toEqual(['defrag', 'gc', 'copy.far']);
+});
+
+test('"not managed" ends when the cluster is captured again, and other failures stay', async () => {
+  const spec = clusterSpecSchema.parse({
+    version: 1,
+    name: 'prod',
+    endpoints: ['a:1'],
+    store: { provider: 'Local', bucket: '/a' },
+  });
+  const error = await orError(async () => requireSpec({ clusters: new Map() } as unknown as ServiceContext, 'prod'));
+  const nowMs = Date.now();
+  const owner = { version: 1, watcher: 'w', since: new Date(nowMs).toISOString() } as const;
+  const left = (atMs: number): string[] => {
+    const at = new Date(atMs).toISOString();
+    const failures = [
+      { of: 'full', at, ...failureOf(error) },
+      { of: 'gc', at, code: 'CONFIG_INVALID', message: 'no' },
+    ];
+    return standing(spec, owner, failures).map(({ of }) => of);
+  };
+  expect(left(nowMs - 1)).toEqual(['gc']);
+  expect(left(nowMs + 1)).toEqual(['full', 'gc']);
 });

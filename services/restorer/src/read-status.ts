@@ -144,7 +144,7 @@ export function schedulesOf({
 
 /**
  * Returns the failures that still apply, newest first. A disabled kind of task never succeeds again, so its failure expires with a restart
- * or after an hour.
+ * or after an hour. So does the failure of a task that ran while its cluster was removed.
  */
 export function standing(
   spec: ClusterSpec,
@@ -163,7 +163,8 @@ export function standing(
     of.startsWith('copy.') && !destinations.some(({ name }) => of === `copy.${name}`);
   const endedMs = Math.max(Date.now() - UNSCHEDULED_FAILURE_MS, owner === undefined ? 0 : Date.parse(owner.since));
   return failures
-    .filter(({ of, at }) => (isOff[of] !== true || Date.parse(at) > endedMs) && !isRemoved(of))
+    .filter(({ of, at, facts }) => (isOff[of] !== true && !facts?.['unmanaged']) || Date.parse(at) > endedMs)
+    .filter(({ of }) => !isRemoved(of))
     .toSorted((left, right) => Date.parse(right.at) - Date.parse(left.at));
 }
 

@@ -6,7 +6,6 @@ import {
   serveApi,
   storeOf,
   type ApiEndpoint,
-  type ClusterSpec,
   type ServeApiOptions,
   type TaskContext,
   type TaskOutcome,
@@ -18,6 +17,7 @@ import {
   etcdOpsVersion,
   joinServices,
   packingOf,
+  requireSpec,
   type Service,
   type ServiceContext,
 } from '@etcd-ops/service-kit';
@@ -219,7 +219,7 @@ function createRestoreLoop(context: ServiceContext, settings: RestorerSettings, 
       let store: ObjectStore | undefined;
       const openSource = async (): Promise<RestoreSource> => {
         assertStillExpected(task, { servingSinceMs, attempt: taskContext.attempt });
-        store = await context.openStore(storeOf(specOf(context, task.cluster), task.destination));
+        store = await context.openStore(storeOf(requireSpec(context, task.cluster, 'USAGE'), task.destination));
         return { store, bus: context.bus, identities: await createIdentityLoader(context, settings)(task.cluster) };
       };
       try {
@@ -296,7 +296,7 @@ async function prepareTask<Context>(
   { cluster, metrics, taskContext }: { cluster: string; metrics: ProofMetrics; taskContext: Context },
 ) {
   const { logger, clock } = context;
-  const spec = specOf(context, cluster);
+  const spec = requireSpec(context, cluster, 'USAGE');
   const store = await context.openStore(spec.store);
   const scratchRoot = join(settings.scratchDir ?? context.spoolDir, 'restorer');
   const identities = await createIdentityLoader(context, settings)(cluster);
@@ -314,14 +314,4 @@ async function inScratch(
   return await guardReserve(scratch.path, context.signal, (signal) =>
     run({ scratchDir: scratch.path, context: { signal, progress: context.progress } }),
   );
-}
-
-function specOf({ clusters }: ServiceContext, cluster: string): ClusterSpec {
-  const spec = clusters.get(cluster);
-  if (spec === undefined) {
-    throw new EtcdOpsError('USAGE', {
-      message: { en: `The cluster ${cluster} is not managed`, zh: `集群 ${cluster} 未被管理` },
-    });
-  }
-  return spec;
 }

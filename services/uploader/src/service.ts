@@ -1,11 +1,11 @@
 import { streamFacts, type ClusterSpec } from '@etcd-ops/bus';
 import { followMajority } from '@etcd-ops/actions/health';
-import { EtcdOpsError } from '@etcd-ops/core';
 import {
   createTaskService,
   keepSpec,
   RepositoryPresence,
   packingOf,
+  requireSpec,
   type Service,
   type ServiceContext,
 } from '@etcd-ops/service-kit';
@@ -80,7 +80,7 @@ function createDeltaService(context: ServiceContext, settings: UploaderOptions, 
     backoffMs: settings.taskBackoffMs,
     ackWaitMs: settings.taskAckWaitMs,
     async handler(task, { signal, lastDone, isRedelivered }) {
-      const spec = specOf(context, task.cluster);
+      const spec = requireSpec(context, task.cluster);
       const options = await prepare(spec, signal);
       const { store, packing } = options;
       const review = await startReview({ spec, taskId: task.id, context, store, packing, signal });
@@ -114,12 +114,12 @@ function createFullService(
     kind: 'full',
     concurrencyMax: settings.fullConcurrencyMax,
     waitsForStores: settings.isOnRequest !== true,
-    measure: async ({ cluster }) => await measureFull(specOf(context, cluster), context),
+    measure: async ({ cluster }) => await measureFull(requireSpec(context, cluster), context),
     attemptsMax: settings.taskAttemptsMax,
     backoffMs: (attempt, { code }) => fullBackoffMs(attempt, code, settings),
     ackWaitMs: settings.taskAckWaitMs,
     async handler(task, taskContext) {
-      const spec = specOf(context, task.cluster);
+      const spec = requireSpec(context, task.cluster);
       const store = await openStore(spec.store);
       // A full that a person asks for begins a lost repository anew.
       if (task.cause !== 'request' && settings.isOnRequest !== true) await presence.require(spec, store);
@@ -162,16 +162,6 @@ function createFullService(
       });
     },
   });
-}
-
-function specOf({ clusters }: ServiceContext, cluster: string): ClusterSpec {
-  const spec = clusters.get(cluster);
-  if (spec === undefined) {
-    throw new EtcdOpsError('CONFIG_INVALID', {
-      message: { en: `The cluster ${cluster} is not managed any more`, zh: `集群 ${cluster} 已不再被管理` },
-    });
-  }
-  return spec;
 }
 
 /** Runs loops until all have ended; a failure of one ends the others. */
