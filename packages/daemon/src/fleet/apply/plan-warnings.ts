@@ -7,7 +7,7 @@ import {
   TASKS_STREAM,
   type Bus,
 } from '@etcd-ops/bus';
-import { describeStoreSpec, storePlace, type StoreSpec } from '@etcd-ops/core';
+import { describeStoreSpec, fetchAll, storePlace, type StoreSpec } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 import type { Fleet } from '../fleet-file.ts';
 import type { StoreInspector } from './inspect-stores.ts';
@@ -37,22 +37,19 @@ export async function findUnregistered(
   const hasBucket = observed.streams.core.has(bucketStream(CLUSTERS_BUCKET));
   const unregistered: Unregistered[] = [];
   const warnings: LocalizedText[] = [];
-  for (let first = 0; first < stores.length; first += READS_MAX) {
-    const some = stores.slice(first, first + READS_MAX);
-    const listed = await Promise.all(some.map((store) => inspector.listOthers(store, known)));
-    for (const [index, store] of some.entries()) {
-      const names: string[] = [];
-      for (const name of listed[index] ?? []) {
-        if (!hasBucket || !(await clusterSpecs(bus).wasDeleted(clusterKey(name)))) names.push(name);
-      }
-      if (names.length > 0) unregistered.push({ store, clusters: names });
-      if (listed[index] !== undefined || inUse.has(JSON.stringify(store))) continue;
-      const place = describeStoreSpec(store);
-      warnings.push({
-        en: `${place} cannot be read from here, so it is unknown whether it works and what it holds.`,
-        zh: `本机无法读取 ${place}，因此不知道它是否可用、存有什么。`,
-      });
+  const listed = await fetchAll(stores, (store) => inspector.listOthers(store, known), { readsAhead: READS_MAX });
+  for (const [index, store] of stores.entries()) {
+    const names: string[] = [];
+    for (const name of listed[index] ?? []) {
+      if (!hasBucket || !(await clusterSpecs(bus).wasDeleted(clusterKey(name)))) names.push(name);
     }
+    if (names.length > 0) unregistered.push({ store, clusters: names });
+    if (listed[index] !== undefined || inUse.has(JSON.stringify(store))) continue;
+    const place = describeStoreSpec(store);
+    warnings.push({
+      en: `${place} cannot be read from here, so it is unknown whether it works and what it holds.`,
+      zh: `本机无法读取 ${place}，因此不知道它是否可用、存有什么。`,
+    });
   }
   return { unregistered, warnings };
 }
@@ -60,16 +57,18 @@ export async function findUnregistered(
 /** Warns of what the plan leaves undone in NATS. */
 export function natsWarnings(
   bus: Bus,
-  { observed, replicas }: FleetPlan,
+  { observed, replicas, streams }: FleetPlan,
   requestedReplicas: number | undefined,
 ): LocalizedText[] {
   const { core, ops } = observed.streams;
   const warnings: LocalizedText[] = [];
   const isNew = !core.has(TASKS_STREAM);
-  if (!isNew && ops === undefined && !core.has(bucketStream(JOBS_BUCKET))) {
+  const changesCopies = streams.some(({ before, after }) => before !== undefined && before.replicas !== after.replicas);
+  // Only the lack of this bucket points to a second account, and the first run without its user creates the bucket here.
+  if (!isNew && ops === undefined && (changesCopies || !core.has(bucketStream(JOBS_BUCKET)))) {
     warnings.push({
-      en: 'This fleet has a second account, whose streams are left as they are. Add --nats-ops-nkey to include them.',
-      zh: '这套服务还有第二个账户，其中的流保持不变。加上 --nats-ops-nkey 可一并处理。',
+      en: 'If this fleet has a second account, its streams keep their sizes and copies. Add --nats-ops-nkey to include them.',
+      zh: '若这套服务还有第二个账户，其中各流的大小与副本数保持不变。加上 --nats-ops-nkey 可一并处理。',
     });
   }
   const hasOneCopy =
