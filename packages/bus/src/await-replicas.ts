@@ -1,6 +1,6 @@
-import { EtcdOpsError, retry } from '@etcd-ops/core';
-import { isDefiniteRefusal, toBusError } from './bus-error.ts';
+import { EtcdOpsError } from '@etcd-ops/core';
 import type { Bus } from './connection.ts';
+import { retryRead } from './retry-read.ts';
 
 /** An event stream is nearly empty while its store works, so a healthy cluster needs seconds. */
 const CATCH_UP_MS = 120_000;
@@ -17,12 +17,7 @@ export async function awaitReplicas(bus: Bus, name: string): Promise<void> {
     const settled = replicas.filter(({ current, offline }) => current || offline);
     if (leader === '' || settled.length + 1 < config.num_replicas) throw notCurrent(name);
   };
-  const shouldRetry = (error: unknown): boolean => bus.connected && !isDefiniteRefusal(error);
-  try {
-    await retry(requireCurrent, { deadlineMs: CATCH_UP_MS, delayMs: 50, delayMsMax: 1_000, shouldRetry });
-  } catch (error) {
-    throw toBusError(error, `Reading the stream ${name}`);
-  }
+  await retryRead(bus, `Reading the stream ${name}`, requireCurrent, CATCH_UP_MS);
 }
 
 function notCurrent(name: string): EtcdOpsError {

@@ -1,11 +1,11 @@
 import { eventually, findBinary, missingBinary, NATS_VERSIONS, PATIENT, startNatsCluster } from '@etcd-ops/test-kit';
 import { describe, expect, test, type TestContext } from 'vitest';
-import { connectBus } from './connection.ts';
+import { connectBus, type Bus } from './connection.ts';
 import type { EventRead } from './events/event-assembler.ts';
 import { EventWriter } from './events/event-writer.ts';
 import { readEvents } from './events/read-events.ts';
-import { eventsStream } from './names.ts';
-import { owners } from './state.ts';
+import { eventsStream, STATE_BUCKET } from './names.ts';
+import { owners, positions } from './state.ts';
 import { checkContiguous, rowsEvent, startEvent } from './testing/rows.ts';
 import { ensureEventStream, ensureTopology } from './topology.ts';
 
@@ -34,6 +34,17 @@ describe.each(NATS_VERSIONS)('three nats-servers %s', (version) => {
     }
     for (const bus of buses) await bus.close();
     expect(stale).toBe(0);
+
+    const kv = await writer.js.views.kv(STATE_BUCKET, { bindOnly: true });
+    for (const key of ['position.kept', 'position.deleted', 'other.key']) await kv.put(key, '{}');
+    await kv.delete('position.deleted');
+    const emptyReplica = { keys: async () => [], get: (key: string) => kv.get(key) };
+    const lagging = {
+      requestTimeoutMs: 2_000,
+      jsm: () => writer.jsm(),
+      js: { views: { kv: async () => emptyReplica } },
+    };
+    expect(await positions(lagging as unknown as Bus).keys('position.')).toEqual(['position.kept']);
   });
 
   test('of concurrent creates or updates of a document one succeeds, and the others report a conflict', async (context) => {

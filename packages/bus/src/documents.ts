@@ -1,9 +1,11 @@
-import { EtcdOpsError, ResponseTimer, systemClock } from '@etcd-ops/core';
+import { EtcdOpsError, fetchAll, ResponseTimer, systemClock } from '@etcd-ops/core';
 import type { JetStreamClient, KV, KvEntry } from 'nats';
 import type { z } from 'zod';
 import { API_ERROR, isApiError, isDefiniteRefusal, toBusError } from './bus-error.ts';
 import type { Bus } from './connection.ts';
 import { readTolerantly, withUnknown, type Read, type UnknownField } from './messages/read-tolerantly.ts';
+import { bucketStream } from './names.ts';
+import { BUS_READS } from './retry-read.ts';
 
 export interface Stored<T> {
   key: string;
@@ -38,7 +40,7 @@ const VIEWS = new WeakMap<JetStreamClient, Map<string, Promise<KV>>>();
 
 /**
  * JSON documents of one schema in a KV bucket. Reads go to the stream's leader: the client's default handle asks any replica, and replicas
- * returned old values, and "missing" for keys that had just been created. Only listings and watches may be served by a replica, so a key that
+ * returned old values, and "missing" for keys that had just been created. Only scans and watches rely on a replica, so a key that
  * they lack is not known to be absent until `get` confirms it.
  */
 export class Documents<T> {
@@ -93,8 +95,30 @@ export class Documents<T> {
     return (await this.#try('Asking for its settings', (kv) => kv.status())).ttl;
   }
 
-  /** Returns the keys that begin with `prefix` (`position.`), by default all. */
+  /** Returns the keys that begin with `prefix` (`position.`), by default all. None is missing, but one that was just deleted may be among them. */
   async keys(prefix = ''): Promise<string[]> {
+    const listed = new Set(await this.#keysOfReplica(prefix));
+    const subject = `$KV.${this.#bucket}.`;
+    const missed = await this.#try('Listing keys', async (kv) => {
+      const { streams } = await this.#bus.jsm();
+      const { config, cluster, state } = await streams.info(bucketStream(this.#bucket), {
+        subjects_filter: `${subject}${prefix}>`,
+      });
+      if (config.num_replicas === 1) return [];
+      // A replica answers only while there is no leader. Source: `jsStreamInfoRequest` in nats-server's server/jetstream_api.go.
+      if (!cluster?.leader) throw new Error('the bucket has no leader');
+      // Deleted keys have subjects, too.
+      const written = Object.keys(state.subjects ?? {}).map((one) => one.slice(subject.length));
+      return await fetchAll(
+        written.filter((key) => !listed.has(key)),
+        (key) => kv.get(key),
+        BUS_READS,
+      );
+    });
+    return [...listed, ...missed.flatMap((entry) => (entry?.operation === 'PUT' ? entry.key : []))].toSorted();
+  }
+
+  async #keysOfReplica(prefix: string): Promise<string[]> {
     const keys: string[] = [];
     const list = (kv: KV) => kv.keys(prefix === '' ? '>' : `${prefix}>`);
     const iterator = await this.#openConsumer('Listing keys', list);
@@ -115,7 +139,7 @@ export class Documents<T> {
       const cause = new Error('the server announced more keys than it delivered');
       throw toBusError(cause, `Listing the keys of ${this.#bucket}`);
     }
-    return keys.toSorted();
+    return keys;
   }
 
   async entries(prefix = ''): Promise<Stored<T>[]> {

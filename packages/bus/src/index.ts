@@ -77,6 +77,7 @@ export {
   type StreamSize,
 } from './topology.ts';
 export { observeStreams, type ObservedStream } from './observe-streams.ts';
+export { BUS_READS, retryRead } from './retry-read.ts';
 export { checkStandalone, isLackOfRoom, measureRoom, REPLICAS_MAX } from './stream-room.ts';
 
 export { type Expectation } from './events/accept-event.ts';

@@ -1,12 +1,9 @@
-import { retry } from '@etcd-ops/core';
-import { API_ERROR, isApiError, isDefiniteRefusal, toBusError } from './bus-error.ts';
+import { fetchAll } from '@etcd-ops/core';
+import { API_ERROR, isApiError } from './bus-error.ts';
 import type { Bus } from './connection.ts';
+import { BUS_READS, retryRead } from './retry-read.ts';
 import { isOfLaterTopology } from './topology-version.ts';
 import type { StreamSize } from './topology.ts';
-
-const PARALLEL_READS_MAX = 16;
-/** Gives the election of a leader time to finish. */
-const ELECTION_MS = 10_000;
 
 export interface ObservedStream extends StreamSize {
   /** The bytes that the stream holds now. */
@@ -24,7 +21,7 @@ export async function observeStreams(
   isWanted: (name: string) => boolean,
 ): Promise<Map<string, ObservedStream>> {
   const { streams } = await bus.jsm();
-  const names = await ask('Listing the streams', async () => {
+  const names = await retryRead(bus, 'Listing the streams', async () => {
     const listed: string[] = [];
     for await (const name of streams.names()) if (isWanted(name)) listed.push(name);
     return listed;
@@ -39,18 +36,6 @@ export async function observeStreams(
       if (!isApiError(error, API_ERROR.streamNotFound)) throw error;
     }
   };
-  for (let first = 0; first < names.length; first += PARALLEL_READS_MAX) {
-    await Promise.all(
-      names.slice(first, first + PARALLEL_READS_MAX).map((name) => ask(`Reading the stream ${name}`, () => read(name))),
-    );
-  }
+  await fetchAll(names, (name) => retryRead(bus, `Reading the stream ${name}`, () => read(name)), BUS_READS);
   return found;
-}
-
-async function ask<T>(what: string, request: () => Promise<T>): Promise<T> {
-  try {
-    return await retry(request, { deadlineMs: ELECTION_MS, shouldRetry: (error) => !isDefiniteRefusal(error) });
-  } catch (error) {
-    throw toBusError(error, what);
-  }
 }

@@ -1,4 +1,4 @@
-import { clusterKey, type Bus } from '@etcd-ops/bus';
+import { clusterKey, CLUSTERS_BUCKET, type Bus } from '@etcd-ops/bus';
 import { expect, test } from 'vitest';
 import { busSpecSource } from './bus-spec-source.ts';
 import { ClusterRegistry } from './cluster-registry.ts';
@@ -15,7 +15,13 @@ test('a cluster is removed when the leader lacks it, and not when a lagging repl
     get: async (key: string) =>
       leader.has(key) ? { key, operation: 'PUT', revision: 1, string: () => JSON.stringify(leader.get(key)) } : null,
   };
-  const bus = { requestTimeoutMs: 2_000, js: { views: { kv: async () => kv } } } as unknown as Bus;
+  const info = async () => ({
+    config: { num_replicas: 3 },
+    cluster: { leader: 'n1' },
+    state: { subjects: Object.fromEntries([...leader.keys()].map((key) => [`$KV.${CLUSTERS_BUCKET}.${key}`, 1])) },
+  });
+  const jsm = async () => ({ streams: { info } });
+  const bus = { requestTimeoutMs: 2_000, jsm, js: { views: { kv: async () => kv } } } as unknown as Bus;
   const logger = createLogger({ level: 'silent', name: 'test' });
   const registry = new ClusterRegistry({ source: busSpecSource(bus), logger });
   await registry.refresh();

@@ -1,10 +1,7 @@
-import { clusterSpecs, type Bus, type ClusterSpec } from '@etcd-ops/bus';
-import { decodeClusterName, isEtcdOpsError, type EtcdOpsError } from '@etcd-ops/core';
+import { BUS_READS, clusterSpecs, type Bus } from '@etcd-ops/bus';
+import { decodeClusterName, fetchAll, isEtcdOpsError } from '@etcd-ops/core';
 import type { ReadSpec, SpecSource } from './cluster-registry.ts';
 import { orCancelled } from './or-cancelled.ts';
-
-/** Specs read in parallel; one by one, a thousand of them would take a second. */
-const READS_MAX = 16;
 
 /** Returns the source from which `ClusterRegistry` lists and watches the cluster specs in their KV bucket. */
 export function busSpecSource(bus: Bus): SpecSource {
@@ -35,14 +32,10 @@ export function busSpecSource(bus: Bus): SpecSource {
   };
   return {
     async list() {
-      // A lagging replica lists too little, so a known cluster is gone only when the leader says so.
-      const keys = [...new Set([...(await documents.keys()), ...revisions.keys()])];
-      const specs = new Map<string, ClusterSpec | EtcdOpsError>();
-      for (let first = 0; first < keys.length; first += READS_MAX) {
-        const found = await Promise.all(keys.slice(first, first + READS_MAX).map(read));
-        for (const { name, spec } of found) if (spec !== 'gone') specs.set(name, spec);
-      }
-      return specs;
+      // Reading a key that has vanished forgets its revision, which a new bucket would not reach.
+      const keys = new Set([...(await documents.keys()), ...revisions.keys()]);
+      const found = await fetchAll([...keys], read, BUS_READS);
+      return new Map(found.flatMap(({ name, spec }) => (spec === 'gone' ? [] : [[name, spec] as const])));
     },
     read,
     async watch(onChange, signal) {

@@ -1,8 +1,13 @@
-import { clusterKey, clusterSpecs, type Bus, type ClusterSpec, type Stored, type UnknownField } from '@etcd-ops/bus';
-import { decodeClusterName, EtcdOpsError, isEtcdOpsError, nearestName } from '@etcd-ops/core';
-
-/** Number of concurrent reads from NATS. */
-const READS_MAX = 16;
+import {
+  BUS_READS,
+  clusterKey,
+  clusterSpecs,
+  type Bus,
+  type ClusterSpec,
+  type Stored,
+  type UnknownField,
+} from '@etcd-ops/bus';
+import { decodeClusterName, EtcdOpsError, fetchAll, isEtcdOpsError, nearestName } from '@etcd-ops/core';
 
 export interface StoredSpec {
   name: string;
@@ -21,11 +26,6 @@ export type ListedSpec = Pick<StoredSpec, 'name'> & Partial<StoredSpec> & { prob
  * @throws EtcdOpsError of the bus.
  */
 export async function readSpecs(bus: Bus): Promise<ListedSpec[]> {
-  return await readSpecsAt(bus, await clusterSpecs(bus).keys());
-}
-
-/** Reads the specs at these keys from the bucket's leader, and returns those that exist, sorted by name. */
-export async function readSpecsAt(bus: Bus, keys: readonly string[]): Promise<ListedSpec[]> {
   const documents = clusterSpecs(bus);
   const read = async (key: string): Promise<ListedSpec[]> => {
     try {
@@ -36,10 +36,7 @@ export async function readSpecsAt(bus: Bus, keys: readonly string[]): Promise<Li
       return [{ name: decodeClusterName(key) ?? key, problem: error.message }];
     }
   };
-  const found: ListedSpec[] = [];
-  for (let first = 0; first < keys.length; first += READS_MAX) {
-    found.push(...(await Promise.all(keys.slice(first, first + READS_MAX).map(read))).flat());
-  }
+  const found = (await fetchAll(await documents.keys(), read, BUS_READS)).flat();
   return found.toSorted((left, right) => (left.name < right.name ? -1 : 1));
 }
 

@@ -1,15 +1,7 @@
-import {
-  clusterSpecs,
-  connectBus,
-  ensureTopology,
-  eventsStream,
-  eventsSubject,
-  observeStreams,
-  type Bus,
-} from '@etcd-ops/bus';
+import { connectBus, ensureTopology, eventsStream, eventsSubject, observeStreams, type Bus } from '@etcd-ops/bus';
 import type { EtcdOpsError } from '@etcd-ops/core';
 import { findBinary, missingBinary, natsOrSkip, oldestAndNewestNats, startNatsCluster } from '@etcd-ops/test-kit';
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { applyClusters } from '../../run/apply-clusters.ts';
 import { editCluster, registerClusters } from '../change-clusters.ts';
 import { parseFleet, type Fleet } from '../fleet-file.ts';
@@ -86,22 +78,6 @@ test('no writer shrinks a stream below the changes that wait in it', async (cont
   expect(await streamsOf(bus)).toEqual(before);
   await applyClusters(bus, small.clusters, () => false);
   expect((await streamsOf(bus)).get(eventsStream('a'))).toEqual(before.get(eventsStream('a')));
-});
-
-test('clusters that a lagging replica does not list are still compared and pruned', async (context) => {
-  await using nats = await natsOrSkip(context, '2.10');
-  await apply(nats.url, fleetOf(['my.prod', 'old'], { eventBytesMax: MIB }));
-  await using bus = await connectBus({ url: nats.url, name: 'test' });
-  const everyBucket = Object.getPrototypeOf(clusterSpecs(bus)) as ReturnType<typeof clusterSpecs>;
-  using _lagging = vi.spyOn(everyBucket, 'keys').mockResolvedValue([]);
-  const fleet = fleetOf(['my.prod'], { eventBytesMax: 2 * MIB });
-  for (const plan of [true, false]) {
-    expect(await apply(nats.url, fleet, { prune: true, plan })).toEqual({
-      added: [],
-      changed: ['my.prod'],
-      removed: ['old'],
-    });
-  }
 });
 
 test('two runs at once leave one of the two files, not a mix', async (context) => {

@@ -5,16 +5,14 @@ import {
   CLUSTERS_BUCKET,
   clusterSpecs,
   fixedStreams,
-  isNotPermitted,
   observeStreams,
+  retryRead,
   type Bus,
   type ClusterSpec,
   type ObservedStream,
 } from '@etcd-ops/bus';
-import { isEtcdOpsError, retry } from '@etcd-ops/core';
-import { readSpecsAt, type ListedSpec } from '../read-specs.ts';
-
-const ELECTION_MS = 20_000;
+import { isEtcdOpsError } from '@etcd-ops/core';
+import { readSpecs, type ListedSpec } from '../read-specs.ts';
 
 /** Connections to the NATS accounts of a fleet. `core` is that of the backup services; `ops` carries operators' requests. */
 export interface Accounts {
@@ -48,46 +46,34 @@ export interface ObservedFleet {
  * Reads the observed state of a fleet from NATS: its registered clusters and its streams.
  * @throws EtcdOpsError BUS_VERSION_UNKNOWN when a later version has registered one of the desired clusters.
  */
-export async function observeFleet(accounts: Accounts, desired: DesiredFleet): Promise<ObservedFleet> {
-  const { core } = accounts;
-  // NATS answers no read of a bucket while that elects its leader.
-  const shouldRetry = (error: unknown): boolean =>
-    core.isClustered && core.connected && isEtcdOpsError(error, 'BUS_UNREACHABLE') && !isNotPermitted(error);
-  return await retry(() => readFleet(accounts, desired), { deadlineMs: ELECTION_MS, shouldRetry });
-}
-
-async function readFleet({ core, ops }: Accounts, desired: DesiredFleet): Promise<ObservedFleet> {
+export async function observeFleet({ core, ops }: Accounts, desired: DesiredFleet): Promise<ObservedFleet> {
   const fixed = fixedStreams('all', { hasConsole: true });
   const named = new Set(desired.clusters.map(({ name }) => name));
   const streams = await observeStreams(core, (name) => fixed.has(name));
   const hasBucket = streams.has(bucketStream(CLUSTERS_BUCKET));
-  const keys = new Set(hasBucket ? await clusterSpecs(core).keys() : []);
+  const ask = <T>(read: () => Promise<T>): Promise<T> => retryRead(core, 'Reading the clusters', read);
+  const listed = hasBucket ? await ask(() => readSpecs(core)) : [];
+  const registered = new Set(listed.map(({ name }) => name));
   const events = await observeStreams(core, (name) => {
     const cluster = clusterOfStream(name);
-    return (
-      cluster !== undefined && (desired.replicas !== undefined || named.has(cluster) || !keys.has(clusterKey(cluster)))
-    );
+    return cluster !== undefined && (desired.replicas !== undefined || named.has(cluster) || !registered.has(cluster));
   });
-  // A lagging replica lists too few keys, but every registered cluster also has an event stream.
-  for (const name of events.keys()) keys.add(clusterKey(clusterOfStream(name)!));
-  const listed = hasBucket ? await readSpecsAt(core, [...keys]) : [];
   const clusters: ListedSpec[] = [];
   for (const one of listed) {
     try {
-      if (one.spec === undefined) await clusterSpecs(core).get(clusterKey(one.name));
+      if (one.spec === undefined) await ask(() => clusterSpecs(core).get(clusterKey(one.name)));
     } catch (error) {
       if (isEtcdOpsError(error, 'BUS_VERSION_UNKNOWN') && !named.has(one.name)) continue;
       if (!isEtcdOpsError(error, 'BUS_MESSAGE_INVALID')) throw error;
     }
     clusters.push(one);
   }
-  const registered = new Set(listed.map(({ name }) => name));
   const orphaned: string[] = [];
   for (const [name, stream] of events) {
     streams.set(name, stream);
     const cluster = clusterOfStream(name)!;
     if (!hasBucket || named.has(cluster) || registered.has(cluster)) continue;
-    if (await clusterSpecs(core).wasDeleted(clusterKey(cluster))) orphaned.push(name);
+    if (await ask(() => clusterSpecs(core).wasDeleted(clusterKey(cluster)))) orphaned.push(name);
   }
   return {
     clusters,

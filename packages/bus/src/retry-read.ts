@@ -1,0 +1,28 @@
+import { retry } from '@etcd-ops/core';
+import { isDefiniteRefusal, toBusError } from './bus-error.ts';
+import type { Bus } from './connection.ts';
+
+/** The limit of `fetchAll` for reads from NATS. One by one, a thousand would take a second. */
+export const BUS_READS = { readsAhead: 16 };
+const PATIENCE_MS = { election: 30_000, loneServer: 10_000 };
+
+/**
+ * Repeats a read until NATS answers or refuses it, or the connection is lost. A stream does not answer while it elects its leader.
+ * @throws EtcdOpsError BUS_FAILED, BUS_UNREACHABLE.
+ */
+export async function retryRead<T>(
+  bus: Bus,
+  what: string,
+  read: () => Promise<T>,
+  deadlineMs = bus.isClustered ? PATIENCE_MS.election : PATIENCE_MS.loneServer,
+): Promise<T> {
+  const shouldRetry = (error: unknown): boolean => {
+    const { code, cause } = toBusError(error, what);
+    return bus.connected && ['BUS_UNREACHABLE', 'BUS_FAILED'].includes(code) && !isDefiniteRefusal(cause);
+  };
+  try {
+    return await retry(read, { deadlineMs, delayMsMax: 1_000, shouldRetry });
+  } catch (error) {
+    throw toBusError(error, what);
+  }
+}
