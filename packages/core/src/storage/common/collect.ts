@@ -1,0 +1,1 @@
+export { collect } from '../../base/collect.ts';
