@@ -430,6 +430,7 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
     expect(message).toContain('It takes writes, and its members agree.');
     expect(await node.get('/shop/price')).toBe('43');
     expect(raisedRevision).toBeGreaterThan(last);
+    expect(await node.etcdctl('get', '/shop/price', '-w', 'fields')).toMatch(/"RaftTerm" : \d{13}/);
     await expect(node.etcdctl('get', '/shop/price', `--rev=${last}`)).rejects.toThrow('compacted');
     const [aside, ...kept] = readdirSync(node.dataDirOf('etcd-2')).toSorted();
     expect(kept).toEqual(['member']);

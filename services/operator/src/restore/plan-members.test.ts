@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { EtcdFlags } from './etcd-flags.ts';
 import { pauseFirst } from './other-owners.ts';
 import { initialClusterOf, planMembers } from './plan-members.ts';
 import type { Container, StatefulSet } from './stateful-set.ts';
@@ -155,4 +156,15 @@ test('the plan names the owner that would start the StatefulSet again', () => {
     { apiVersion: 'druid.gardener.cloud/v1alpha1', kind: 'Etcd', name: 'main', uid: 'a', controller: true },
   ];
   expect(pauseFirst(set)).toEqual([expect.stringContaining('Etcd main (druid.gardener.cloud) owns etcd: pause')]);
+});
+
+test.for<[Partial<Container>, boolean]>([
+  [{ args: ['--enable-v2', '--name=a'] }, true],
+  [{ command: ['sh', '-c', 'exec etcd --enable-v2'] }, true],
+  [{ env: [{ name: 'ETCD_ENABLE_V2', value: 'true' }] }, true],
+  [{ args: ['--enable-v2=false'] }, false],
+  [PLAIN, false],
+])('with %j, the v2 API is on: %s', ([container, isOn]) => {
+  const flags = new EtcdFlags({ name: 'etcd', ...container }, { name: 'etcd-0', namespace: 'shop', ordinal: 0 });
+  expect(flags.isOn('enable-v2')).toBe(isOn);
 });

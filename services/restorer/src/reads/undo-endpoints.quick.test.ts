@@ -51,11 +51,16 @@ test('a restorer writes only an approved plan, and reports all of its outcome', 
 
   await set('/app/a');
   await set('/app/b', 'stored');
+  await keys.write([], [{ key: Buffer.from('/app/lock'), value: Buffer.alloc(0), lease: await keys.grantLease(600) }]);
   const rollback = await planRollback({ ...request, revision, withoutPin: true }, context);
   expect(
     isPlanOutdated(await orError(() => applyRollback({ ...rollback, confirmation: plan.confirmation }, context))),
   ).toBe(true);
   expect(await values()).toBe('b=stored');
-  expect((await applyRollback(rollback, context)).result).toMatchObject({ changes: [{ key: '/app/a' }], verified: 1 });
+  expect((await applyRollback(rollback, context)).result).toMatchObject({
+    changes: [{ key: '/app/a' }],
+    leftOut: [{ key: '/app/lock', reason: 'held' }],
+    verified: 1,
+  });
   expect(await values()).toBe('a=stored b=stored');
 });
