@@ -32,11 +32,11 @@ jobs:
           - bin/nightly new-hosts
           - bin/nightly blank-hosts
           - bin/nightly fuzz
-          - bin/mutate retention restorable
-          - bin/mutate operator mirror selection
-          - bin/mutate --every 3 rights replay
-          - bin/mutate --every 3 hosts undo
-          - bin/mutate --every 3 members directories
+          - tools/mutate/mutate.sh retention restorable
+          - tools/mutate/mutate.sh operator mirror selection
+          - tools/mutate/mutate.sh --every 3 rights replay
+          - tools/mutate/mutate.sh --every 3 hosts undo
+          - tools/mutate/mutate.sh --every 3 members directories
     runs-on: ubuntu-24.04
     # The tests take their older servers, Chromium and Prometheus from Debian's packages.
     container:

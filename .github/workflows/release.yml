@@ -1,4 +1,4 @@
-# Publishes a pushed tag once all tests are green: the files of bin/build-release, the image for both architectures, and the Helm chart.
+# Publishes a pushed tag once all tests are green: the files of tools/release/build-release.sh, the image for both architectures, and the Helm chart.
 name: release
 on:
   push:
@@ -25,11 +25,11 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: { persist-credentials: false }
       - name: Build
-        run: bin/build-release "$GITHUB_REF_NAME"
+        run: tools/release/build-release.sh "$GITHUB_REF_NAME"
       - name: Build again, and compare
         run: |
           mv dist/release "$RUNNER_TEMP/first"
-          bin/build-release "$GITHUB_REF_NAME"
+          tools/release/build-release.sh "$GITHUB_REF_NAME"
           diff "$RUNNER_TEMP/first/SHA256SUMS" dist/release/SHA256SUMS
       - name: Take the notes from the changelog
         run: |

@@ -8,5 +8,5 @@ const cwd = join(import.meta.dirname, '..', '..');
 test.for(Object.entries(AREAS))('the files of %s exist, and the nightly run plants faults in them', ([name, area]) => {
   expect([...area.files, ...area.tests].filter((pattern) => globSync(pattern, { cwd }).length === 0)).toEqual([]);
   const workflow = readFileSync(join(cwd, '.github', 'workflows', 'nightly.yml'), 'utf8');
-  expect(workflow).toMatch(new RegExp(`- bin/mutate .*\\b${name}\\b`));
+  expect(workflow).toMatch(new RegExp(`- tools/mutate/mutate.sh .*\\b${name}\\b`));
 });

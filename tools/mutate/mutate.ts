@@ -1,4 +1,4 @@
-// Tries the faults of one area after the other, for `bin/mutate`.
+// Tries the faults of one area after the other, for `tools/mutate/mutate.sh`.
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, globSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
@@ -24,7 +24,7 @@ const { values, positionals } = parseArgs({
 const names = positionals.length > 0 ? positionals : Object.keys(AREAS);
 const areCounts = [values.every, values.workers].every((text) => /^[1-9]\d*$/.test(text));
 if (!areCounts || !names.every((name) => Object.hasOwn(AREAS, name))) {
-  console.error(`usage: bin/mutate [--every N] [--workers N] [--again] [${Object.keys(AREAS).join(' | ')}]...`);
+  console.error(`usage: tools/mutate/mutate.sh [--every N] [--workers N] [--again] [${Object.keys(AREAS).join(' | ')}]...`);
   process.exit(2);
 }
 

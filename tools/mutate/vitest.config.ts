@@ -8,7 +8,7 @@ export default defineConfig({
   test: {
     ...common,
     ...ofProject,
-    // A planted fault that hangs is ended by bin/mutate itself, and its worker waits for long between two faults.
+    // A planted fault that hangs is ended by tools/mutate/mutate.sh itself, and its worker waits for long between two faults.
     setupFiles: SETUP_FILES,
     include: ['turns/*.js'],
     maxWorkers: 1,

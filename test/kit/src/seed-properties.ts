@@ -3,6 +3,6 @@ import fc from 'fast-check';
 
 fc.configureGlobal({
   seed: Number(process.env['ETCD_OPS_TEST_SEED'] ?? 20_261_226),
-  // `bin/mutate` only needs to know that a property fails, and shrinking its input would take most of the time.
+  // `tools/mutate/mutate.sh` only needs to know that a property fails, and shrinking its input would take most of the time.
   endOnFailure: process.env['ETCD_OPS_MUTATE_SOCKET'] !== undefined,
 });

@@ -1,12 +1,12 @@
 #!/bin/sh
 # Builds what a release publishes from a tag, into dist/release: the npm package, the Debian packages, the files for Compose, the list of all
 # libraries (SBOM, CycloneDX) and the checksums of these. The same tag gives the same bytes. Compression `none` is for tests.
-#   bin/build-release v0.2.0 ['amd64 arm64' [xz|gzip|none]]
+#   tools/release/build-release.sh v0.2.0 ['amd64 arm64' [xz|gzip|none]]
 set -eu
 
-[ $# -gt 0 ] || { echo "usage: bin/build-release <tag> ['<architecture> ...' [xz|gzip|none]]" >&2 && exit 2; }
+[ $# -gt 0 ] || { echo "usage: tools/release/build-release.sh <tag> ['<architecture> ...' [xz|gzip|none]]" >&2 && exit 2; }
 tag=$1 architectures=${2:-amd64 arm64} compression=${3:-xz}
-checkout=$(CDPATH='' cd -P -- "$(dirname -- "$0")/.." && pwd -P)
+checkout=$(CDPATH='' cd -P -- "$(dirname -- "$0")/../.." && pwd -P)
 
 source=$(mktemp -d "${TMPDIR:-/tmp}/etcd-ops-release.XXXXXX")
 trap 'rm -rf "$source"' EXIT

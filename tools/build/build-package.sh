@@ -6,7 +6,7 @@ set -eu
 case ${1:-prepare}:${npm_config_user_agent:-npm} in
   prepare:pnpm/* | prepack:npm*) exit 0 ;;
 esac
-root=$(CDPATH='' cd -P -- "$(dirname -- "$0")/.." && pwd -P)
+root=$(CDPATH='' cd -P -- "$(dirname -- "$0")/../.." && pwd -P)
 # Installed, there is nothing to make from.
 [ -d "$root/packages" ] || exit 0
 

@@ -1,10 +1,10 @@
 #!/bin/sh
 # Plants small faults with Stryker in the code that decides what is deleted, overwritten or shown, and counts how many the quick tests catch.
-#   bin/mutate                    all areas of tools/mutate/areas.ts
-#   bin/mutate mirror operator    only these
-#   bin/mutate --every 10         only in about every tenth line; the same lines in every run
-#   bin/mutate --again            leave out the faults that the last run has caught
-#   bin/mutate --workers 1        default: one for each core
+#   tools/mutate/mutate.sh                    all areas of tools/mutate/areas.ts
+#   tools/mutate/mutate.sh mirror operator    only these
+#   tools/mutate/mutate.sh --every 10         only in about every tenth line; the same lines in every run
+#   tools/mutate/mutate.sh --again            leave out the faults that the last run has caught
+#   tools/mutate/mutate.sh --workers 1        default: one for each core
 # A timeout does not count as caught, because a busy machine causes one, too.
 # It works on a copy of the checkout. The faults that pass are printed, and all verdicts are kept in .tools/mutation/<area>.json.
 # <area>-unreached.txt beside it lists the faults of all lines that no test could notice, whatever the sample.
@@ -18,7 +18,7 @@ while [ -L "$self" ]; do
     *) self=$(dirname "$self")/$target ;;
   esac
 done
-root=$(CDPATH='' cd -P -- "$(dirname -- "$self")/.." && pwd -P)
+root=$(CDPATH='' cd -P -- "$(dirname -- "$self")/../.." && pwd -P)
 . "$root/tools/launch/bootstrap.sh"
 
 stryker_version=10.1.1

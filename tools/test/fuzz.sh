@@ -1,6 +1,6 @@
 #!/bin/sh
 # The long form of the damage tests: damaged databases, logs, deltas, archives and documents, seed after seed until the time is over.
-# bin/fuzz --minutes 60 --seed 7. Ends at the first failure and names its seed, which repeats it: ETCD_OPS_TEST_SEED=7 bin/test damage.
+# tools/test/fuzz.sh --minutes 60 --seed 7. Ends at the first failure and names its seed, which repeats it: ETCD_OPS_TEST_SEED=7 bin/test damage.
 set -eu
 
 self=$0
@@ -11,11 +11,11 @@ while [ -L "$self" ]; do
     *) self=$(dirname "$self")/$target ;;
   esac
 done
-root=$(CDPATH='' cd -P -- "$(dirname -- "$self")/.." && pwd -P)
+root=$(CDPATH='' cd -P -- "$(dirname -- "$self")/../.." && pwd -P)
 . "$root/tools/launch/bootstrap.sh"
 
 usage() {
-  say 'usage: bin/fuzz [--minutes N] [--seed N]'
+  say 'usage: tools/test/fuzz.sh [--minutes N] [--seed N]'
   exit 2
 }
 
