@@ -13,25 +13,24 @@ import { missingServers, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit'
 import { expect, test } from 'vitest';
 import { Keys, runCliOk } from '../fixture/index.ts';
 
-/** `init --yes --role host` of 0.5 wrote these files into this folder, for an etcd at this endpoint. */
-const RECORDED = {
-  files: join(import.meta.dirname, 'fixtures', 'init-0.5'),
-  folder: '/var/tmp/init-0.5',
-  endpoint: 'http://127.0.0.1:23795',
-};
+/** `init --yes --role host` of each release wrote its files into `/var/tmp/init-<release>`, for an etcd at this endpoint. */
+const RECORDED_ENDPOINT = 'http://127.0.0.1:23795';
 
-test(
-  'the file of init 0.5 still works, stores files of the host only on request, and survives a rotation',
+test.for([
+  { release: '0.5', storesFiles: false },
+  { release: '0.6', storesFiles: true },
+])(
+  'the file of init $release still works, stores files of the host only on request, and survives a rotation',
   skipFor(missingServers()),
-  async () => {
+  async ({ release, storesFiles }) => {
     await using scratch = tempDir();
     await using etcd = await startEtcd();
     await new Keys(etcd).put('/registry/namespaces/kube-system', 'a');
-    cpSync(RECORDED.files, scratch.path, { recursive: true });
+    cpSync(join(import.meta.dirname, 'fixtures', `init-${release}`), scratch.path, { recursive: true });
     const config = scratch.file('config.yaml');
     const text = readFileSync(config, 'utf8')
-      .replaceAll(RECORDED.folder, scratch.path)
-      .replace(RECORDED.endpoint, etcd.endpoint);
+      .replaceAll(`/var/tmp/init-${release}`, scratch.path)
+      .replace(RECORDED_ENDPOINT, etcd.endpoint);
     writeFileSync(config, text);
     mkdirSync(scratch.file('etc/kubernetes/manifests'), { recursive: true });
     writeFileSync(
@@ -60,11 +59,13 @@ test(
       };
     };
 
-    expect((await init()).stdout).toMatch(/--control-plane-files[^]*EQUAL/);
+    expect((await init()).stdout).toMatch(
+      storesFiles ? /manifests\/api\.yaml[^]*EQUAL/ : /--control-plane-files[^]*EQUAL/,
+    );
     expect(readFileSync(config, 'utf8').replace(/^ +state-dir: .*\n/m, '')).toBe(text);
-    expect(await newestFiles()).toBeUndefined();
+    expect((await newestFiles()) !== undefined).toBe(storesFiles);
 
-    expect((await init('--control-plane-files')).stdout).toContain('manifests/api.yaml');
+    if (!storesFiles) await init('--control-plane-files');
     const [oldRecovery, oldDaemon] = [await keyIn('etcd-recovery-key.txt'), await keyIn('config.secrets/identity')];
     expect(await openedBy(oldRecovery)).toEqual({ backup: true, secrets: true, files: true });
     expect(await openedBy(oldDaemon)).toEqual({ backup: true, secrets: true, files: false });
