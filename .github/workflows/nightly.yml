@@ -31,6 +31,7 @@ jobs:
           - bin/nightly first-day
           - bin/nightly new-hosts
           - bin/nightly blank-hosts
+          - bin/nightly packages
           - bin/nightly fuzz
           - tools/mutate/mutate.sh retention restorable
           - tools/mutate/mutate.sh operator mirror selection
@@ -55,10 +56,10 @@ jobs:
       - name: Install the programs that the tests need
         run: |
           /usr/share/miniconda/bin/conda create --yes --quiet --prefix /opt/tools --override-channels --channel conda-forge micromamba go-nocgo
-          apt-get update && apt-get install --yes --no-install-recommends debootstrap iproute2 openssh-client pigz procps qpdf systemd zstd
+          apt-get update && apt-get install --yes --no-install-recommends debootstrap iproute2 openssh-client pigz procps qpdf rpm systemd zstd
           echo /opt/tools/bin >>"$GITHUB_PATH"
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - name: Mount the cgroups of version 1 that systemd uses in the hosts of the drill
-        if: startsWith(matrix.command, 'bin/nightly') && (endsWith(matrix.command, 'hosts') || endsWith(matrix.command, 'first-day'))
+        if: startsWith(matrix.command, 'bin/nightly') && (endsWith(matrix.command, 'hosts') || endsWith(matrix.command, 'first-day') || endsWith(matrix.command, 'packages'))
         run: mount --mkdir -t cgroup -o none,name=systemd cgroup /sys/fs/cgroup/systemd
       - run: ${{ matrix.command }}

@@ -24,6 +24,11 @@ jobs:
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: { persist-credentials: false }
+      - name: Install rpmbuild, and the Go that builds nats-server
+        run: |
+          sudo apt-get update && sudo apt-get install --yes --no-install-recommends rpm
+          /usr/share/miniconda/bin/conda create --yes --quiet --prefix "$RUNNER_TEMP/go" --override-channels --channel conda-forge go-nocgo=1.26
+          echo "$RUNNER_TEMP/go/bin" >>"$GITHUB_PATH"
       - name: Build
         run: tools/release/build-release.sh "$GITHUB_REF_NAME"
       - name: Build again, and compare
@@ -82,3 +87,7 @@ jobs:
           grep -qx "  repository: $IMAGE" deploy/helm/etcd-ops/values.yaml
           helm package deploy/helm/etcd-ops --destination "$RUNNER_TEMP"
           helm push "$RUNNER_TEMP"/etcd-ops-*.tgz "oci://${IMAGE%/*}/charts"
+      # `helm pull` returns these bytes.
+      - uses: actions/attest-build-provenance@a2bbfa25375fe432b6a289bc6b6cd05ecd0c4c32 # v4.1.0
+        with:
+          subject-path: ${{ runner.temp }}/etcd-ops-*.tgz

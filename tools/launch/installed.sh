@@ -1,9 +1,12 @@
 # shellcheck shell=sh
-# An installed package runs the program that it holds. That of Debian brings its Node. That of npm takes the Node of PATH if it is new enough, and
+# An installed package runs the program that it holds. Those for Linux bring their Node. That of npm takes the Node of PATH if it is new enough, and
 # otherwise fetches one as a checkout does. What is fetched goes to the user's cache. Sourced by bin/etcd-ops after tools/launch/bootstrap.sh.
 
 tools=${XDG_CACHE_HOME:-${HOME:-/nonexistent}/.cache}/etcd-ops
 log=$tools/fetch.log
+
+# The RPM and the archive bring their nats-server.
+[ ! -d "$root/libexec" ] || export PATH="$root/libexec:$PATH"
 
 if [ -x "$root/bin/node" ]; then
   node_dir=$root/bin

@@ -24,7 +24,9 @@ const { values, positionals } = parseArgs({
 const names = positionals.length > 0 ? positionals : Object.keys(AREAS);
 const areCounts = [values.every, values.workers].every((text) => /^[1-9]\d*$/.test(text));
 if (!areCounts || !names.every((name) => Object.hasOwn(AREAS, name))) {
-  console.error(`usage: tools/mutate/mutate.sh [--every N] [--workers N] [--again] [${Object.keys(AREAS).join(' | ')}]...`);
+  console.error(
+    `usage: tools/mutate/mutate.sh [--every N] [--workers N] [--again] [${Object.keys(AREAS).join(' | ')}]...`,
+  );
   process.exit(2);
 }
 

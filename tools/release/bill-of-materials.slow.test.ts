@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { billOfMaterials } from './bill-of-materials.ts';
 
-const release = { version: '1.2.3', node: '24.21.0', time: new Date(1_800_000_000_000) };
+const release = { version: '1.2.3', node: '24.21.0', nats: '2.15.3', time: new Date(1_800_000_000_000) };
 
 test('it lists the libraries of the program and its Node, the same each time', (context) => {
   const cwd = join(import.meta.dirname, '..', '..');
@@ -21,6 +21,7 @@ test('it lists the libraries of the program and its Node, the same each time', (
   };
   expect(metadata.component.purl).toBe('pkg:npm/etcd-ops@1.2.3');
   expect(components).toContainEqual(expect.objectContaining({ name: 'node', version: '24.21.0' }));
+  expect(components).toContainEqual(expect.objectContaining({ name: 'nats-server', version: '2.15.3' }));
   const names = components.map(({ name }) => name);
   expect(names).toEqual(expect.arrayContaining(['nats', 'etcd3', 'grpc-js', 'client-s3', 'ali-oss', 'zod']));
   expect(names).toEqual(expect.arrayContaining(['storage-blob', 'identity', 'google-auth-library']));

@@ -12,29 +12,41 @@ interface Bill {
 
 export interface Release {
   readonly version: string;
-  /** Version of the Node that the Debian packages hold. */
+  /** Version of the Node that the packages for Linux hold. */
   readonly node: string;
+  /** Version of the nats-server that the RPMs and the archives hold. */
+  readonly nats: string;
   readonly time: Date;
 }
 
 /**
- * Turns what `pnpm sbom` prints for the command line (CycloneDX 1.7) into the list of a release: named after the product, with Node, and equal for each build of
- * a commit. pnpm gives it a random number, the time of the call, and an order of its own.
+ * Turns what `pnpm sbom` prints for the command line (CycloneDX 1.7) into the list of a release: named after the product, with its programs, and equal for each
+ * build of a commit. pnpm gives it a random number, the time of the call, and an order of its own.
  */
-export function billOfMaterials(printed: string, { version, node, time }: Release): string {
+export function billOfMaterials(printed: string, { version, node, nats, time }: Release): string {
   const { serialNumber: _, ...bill } = JSON.parse(printed) as Bill & { readonly serialNumber: string };
   const product = { type: 'application', name: 'etcd-ops', version, ...reference(`pkg:npm/etcd-ops@${version}`) };
-  const runtime = { type: 'platform', name: 'node', version: node, ...reference(`pkg:generic/node@${node}`) };
+  const programs = [
+    { type: 'platform', name: 'node', version: node, ...reference(`pkg:generic/node@${node}`) },
+    {
+      type: 'application',
+      name: 'nats-server',
+      version: nats,
+      ...reference(`pkg:golang/github.com/nats-io/nats-server/v2@v${nats}`),
+    },
+  ];
   const replaced = bill.metadata.component['bom-ref'];
   const dependencies = bill.dependencies.map(({ ref, dependsOn = [] }) =>
     ref === replaced
-      ? { ref: product['bom-ref'], dependsOn: [...dependsOn, runtime['bom-ref']].toSorted() }
+      ? { ref: product['bom-ref'], dependsOn: [...dependsOn, ...programs.map(({ purl }) => purl)].toSorted() }
       : { ref, dependsOn: dependsOn.toSorted() },
   );
   const listed = {
     ...bill,
     metadata: { ...bill.metadata, timestamp: time.toISOString(), component: { ...product, licenses: APACHE } },
-    components: [...bill.components, runtime].toSorted((left, right) => (left['bom-ref'] < right['bom-ref'] ? -1 : 1)),
+    components: [...bill.components, ...programs].toSorted((left, right) =>
+      left['bom-ref'] < right['bom-ref'] ? -1 : 1,
+    ),
     dependencies: dependencies.toSorted((left, right) => (left.ref < right.ref ? -1 : 1)),
   };
   return `${JSON.stringify(listed, undefined, 2)}\n`;
@@ -47,10 +59,12 @@ function reference(purl: string): { purl: string; 'bom-ref': string } {
 }
 
 if (import.meta.main) {
-  const [version, node, seconds] = process.argv.slice(2);
-  if (version === undefined || node === undefined || seconds === undefined) {
-    throw new Error('usage: pnpm sbom ... | bill-of-materials.ts <version> <version of Node> <seconds since 1970>');
+  const [version, node, nats, seconds] = process.argv.slice(2);
+  if (version === undefined || node === undefined || nats === undefined || seconds === undefined) {
+    throw new Error(
+      'usage: pnpm sbom ... | bill-of-materials.ts <version> <of Node> <of nats-server> <seconds since 1970>',
+    );
   }
   const time = new Date(Number(seconds) * 1000);
-  process.stdout.write(billOfMaterials(await text(process.stdin), { version, node, time }));
+  process.stdout.write(billOfMaterials(await text(process.stdin), { version, node, nats, time }));
 }

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Builds what a release publishes from a tag, into dist/release: the npm package, the Debian packages, the files for Compose, the list of all
-# libraries (SBOM, CycloneDX) and the checksums of these. The same tag gives the same bytes. Compression `none` is for tests.
+# Builds the files of a release (docs/operations/install.md) from a tag, into dist/release. It needs dpkg-deb, rpmbuild and Go.
+# The same tag and tools give the same bytes. Compression `none` is for tests.
 #   tools/release/build-release.sh v0.2.0 ['amd64 arm64' [xz|gzip|none]]
 set -eu
 
@@ -29,13 +29,14 @@ mkdir "$release"
 cd "$root"
 pnpm pack --pack-destination "$release" >&2
 for architecture in $architectures; do
-  mv "$(bin/build-deb "$architecture" "$compression")" "$release"
+  tools/release/pack-linux.sh 'deb rpm tar' "$architecture" "$compression" >&2
 done
+mv dist/etcd-ops[-_]* "$release"
 # The workflow pushes the image under this name.
 repository=$(echo "${GITHUB_REPOSITORY:+ghcr.io/}${GITHUB_REPOSITORY:-etcd-ops}" | tr '[:upper:]' '[:lower:]')
 tools/release/pack-compose.sh "$repository:$version" >"$release/etcd-ops-compose-$version.tar.gz"
 pnpm sbom --sbom-format cyclonedx --prod --filter @etcd-ops/cli |
-  node tools/release/bill-of-materials.ts "$version" "$node_version" "$SOURCE_DATE_EPOCH" >"$release/etcd-ops-$version.cdx.json"
+  node tools/release/bill-of-materials.ts "$version" "$node_version" "$nats_server_version" "$SOURCE_DATE_EPOCH" >"$release/etcd-ops-$version.cdx.json"
 (cd "$release" && sha256sum -- * >SHA256SUMS)
 
 rm -rf "$checkout/dist/release"

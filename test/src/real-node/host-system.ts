@@ -7,7 +7,7 @@ import { findOnMachine } from './node-programs.ts';
 
 const SYSTEMD_CGROUPS = '/sys/fs/cgroup/systemd';
 const PACKAGES =
-  'systemd,openssh-server,sudo,etcd-server,containerd,runc,containernetworking-plugins,iptables,iproute2,haproxy';
+  'systemd,openssh-server,sudo,etcd-server,containerd,runc,containernetworking-plugins,iptables,iproute2,haproxy,rpm';
 
 /** The files of a small Debian with its own etcd and containerd, which all hosts begin with. Other packages give it another folder. */
 export function hostSystem(): string {

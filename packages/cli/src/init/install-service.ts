@@ -65,8 +65,8 @@ function findUnits(config: string): string | LocalizedText {
   const source = launcher && join(realpathSync(launcher), '..', '..', 'deploy', 'systemd');
   if (source === undefined || !existsSync(join(source, UNIT))) {
     return {
-      en: 'etcd-ops is not installed in /usr/local/bin or /usr/bin',
-      zh: 'etcd-ops 未安装在 /usr/local/bin 或 /usr/bin',
+      en: 'etcd-ops is neither installed nor linked in /usr/bin or /usr/local/bin',
+      zh: 'etcd-ops 未安装或链接到 /usr/bin 或 /usr/local/bin',
     };
   }
   const options = { ...NOBODY, cwd: '/', env: { PATH: [...SEARCH_PATH, '/bin'].join(':') } };

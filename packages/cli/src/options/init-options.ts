@@ -66,8 +66,8 @@ export const initFlags = {
   }),
   installService: boolean({
     notInFile: true,
-    en: 'install the systemd units and their user, on a host without the Debian package',
-    zh: '在没有 Debian 软件包的主机上安装 systemd 单元及其用户',
+    en: 'install the systemd units and their user, on a host without our deb or RPM',
+    zh: '在未安装 deb 或 RPM 包的主机上安装 systemd 单元及其用户',
   }),
   ...sshFlags,
   ssh: {

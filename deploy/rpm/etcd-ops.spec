@@ -1,0 +1,72 @@
+# tools/release/pack-linux.sh puts the files and the scripts of the Debian package into the top directory, and builds this.
+
+# The programs are packed as they are. Links of build ids would conflict with another package of the same Node.
+%global __os_install_post %{nil}
+%global debug_package %{nil}
+%global _build_id_links none
+# 8 is SHA-256, which hosts in FIPS mode need.
+%global _binary_filedigest_algorithm 8
+# The same commit gives the same bytes.
+%global _buildhost localhost
+%global use_source_date_epoch_as_buildtime 1
+%global clamp_mtime_to_source_date_epoch 1
+
+Name: etcd-ops
+Version: %{product_version}
+Release: 1
+Summary: Continuous backup, exact restore and maintenance of etcd
+License: Apache-2.0
+AutoProv: no
+# Red Hat and SUSE have useradd in packages of different names. rpmbuild adds the libraries that Node needs.
+Requires(post): /usr/sbin/useradd, coreutils, grep, sed
+Requires: coreutils, findutils
+
+%description
+Takes full snapshots on a schedule and every change between them, and
+restores any revision or time into a data directory that etcd boots from.
+
+The service etcd-ops-snapshot backs up the etcd of this host. The package
+brings its own Node.js and nats-server.
+
+%install
+mkdir -p "%{buildroot}"
+cp -al "%{_topdir}/rpm/." "%{buildroot}"
+
+%pre
+# The argument is the number of versions that will be installed after this step: rpm-scriptlets(7).
+[ "$1" -gt 1 ] || exit 0
+set -- upgrade
+%include %{_topdir}/prerm
+
+%post
+[ "$1" -eq 1 ] || exit 0
+set -- configure
+%include %{_topdir}/postinst
+
+%posttrans
+# Only now are the files of the earlier version gone, so that the services start with the new program.
+set -- configure %{version}
+%include %{_topdir}/postinst
+
+%preun
+[ "$1" -eq 0 ] || exit 0
+set -- remove
+%include %{_topdir}/prerm
+
+%postun
+[ "$1" -eq 0 ] || exit 0
+set -- remove
+%include %{_topdir}/postrm
+
+%files
+%dir /etc/etcd-ops
+/usr/bin/etcd-ops
+/usr/lib/etcd-ops
+/usr/lib/systemd/system/*
+/usr/share/etcd-ops
+/usr/share/bash-completion/completions/*
+/usr/share/fish/vendor_completions.d/*
+/usr/share/zsh/site-functions/*
+%doc /usr/share/doc/etcd-ops
+%doc /usr/share/man/man1/*
+%doc /usr/share/man/*/man1/*
