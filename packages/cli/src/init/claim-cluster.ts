@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { chown, rm } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import {
   clusterRecordKey,
@@ -20,6 +20,10 @@ import { withSharedSecrets } from './shared-secrets.ts';
 
 /** In a store without conditional puts, the time to wait for a competing host's write before the record is read back. */
 const SETTLE_MS = 3_000;
+
+type RecordPlan = Pick<InitPlan, 'store' | 'storeSpec' | 'name'> & {
+  service?: { uid: number; gid: number } | undefined;
+};
 
 /** Another host has claimed the cluster since the plan was made. */
 export class ClaimLost extends EtcdOpsError {
@@ -57,11 +61,17 @@ export async function claimCluster(plan: InitPlan, context: InitContext): Promis
 }
 
 /** Creates the cluster's record if there is none. In a local store, all files that root creates must belong to the user of the service. */
-async function createRecord({ store, name, service }: InitPlan, body: Buffer, signal: AbortSignal): Promise<string> {
+export async function createRecord(
+  { store, storeSpec, name, service }: RecordPlan,
+  body: Buffer,
+  signal: AbortSignal,
+): Promise<string> {
   const key = clusterRecordKey(name);
-  const path = store.localPath?.(key);
-  if (service === undefined || path === undefined) return await store.put(key, body, { ifAbsent: true, signal });
-  const bucket = dirname(dirname(path));
+  if (service === undefined || storeSpec.provider !== 'Local') {
+    return await store.put(key, body, { ifAbsent: true, signal });
+  }
+  const { bucket } = storeSpec;
+  const path = join(bucket, key);
   const created = [bucket, dirname(path), path].filter((one) => !existsSync(one));
   await makeDirectories(dirname(bucket), 0o755);
   const outcome = await store.put(key, body, { ifAbsent: true, signal });
