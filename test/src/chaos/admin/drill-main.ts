@@ -15,7 +15,7 @@ import { parseArgs } from 'node:util';
 import { Random } from '@etcd-ops/test-kit';
 import { chaosSeed } from '../world/chaos-env.ts';
 import { ACT_NAMES, type ActName } from './acts.ts';
-import { HARMLESS_ACTS } from './harmless-acts.ts';
+import { EARLIER_RELEASE, HARMLESS_ACTS } from './harmless-acts.ts';
 import { runRound } from './run-round.ts';
 
 const { values } = parseArgs({
@@ -41,7 +41,7 @@ function parseAct(text: string): ActName {
 }
 
 function drawActs(number: number, random: Random): ActName[] {
-  const names = ACT_NAMES.filter((name) => name in HARMLESS_ACTS === values.harmless);
+  const names = ACT_NAMES.filter((name) => name in HARMLESS_ACTS === values.harmless && (name !== 'upgrade' || EARLIER_RELEASE !== undefined));
   const further = Array.from({ length: random.integer(1, 2) }, () => random.pick(names));
   return [names[(number - 1) % names.length]!, ...further];
 }
@@ -64,6 +64,9 @@ async function work(): Promise<void> {
 }
 
 process.stdout.write(`seed ${seed}\n`);
+if (values.harmless && EARLIER_RELEASE === undefined) {
+  process.stdout.write('No upgrades are drawn, because ETCD_OPS_TEST_EARLIER_RELEASE names no program.\n');
+}
 await Promise.all(Array.from({ length: Number(values.parallel) }, work));
 process.stdout.write(`seed ${seed}: ${JSON.stringify(ends)}\n`);
 process.exitCode = ends.failed === 0 && ends.protected + ends.alarmed > 0 ? 0 : 1;

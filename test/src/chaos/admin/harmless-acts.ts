@@ -1,9 +1,18 @@
 import { rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { startEtcd, type Random } from '@etcd-ops/test-kit';
 import { UserShell, type CliResult } from '../../fixture/index.ts';
 import { PATIENT_COMMAND } from '../oracle/new-machine.ts';
+import type { Host } from './host.ts';
 import type { Site } from './site.ts';
+
+/** The `etcd-ops` of an earlier release. Without it, no upgrade is drawn. */
+export const EARLIER_RELEASE = process.env['ETCD_OPS_TEST_EARLIER_RELEASE'];
+/** S3 refuses a host whose clock is wrong by 15 minutes, which is no longer harmless. */
+const SKEW_SECONDS_MAX = 600;
+/** A daemon has started and stored deltas, or stands by, after this time. */
+const RUN_MS = 40_000;
 
 /** After any sequence of these, the backups must go on without a person, and nobody may be paged. */
 export const HARMLESS_ACTS = {
@@ -15,7 +24,50 @@ export const HARMLESS_ACTS = {
   'pause-daemon': ({ host }, random) => host.pauseDaemon(random.integer(20, 90) * 1_000),
   'manual-backup': async ({ host }) => requireSuccess(await host.run(['snapshot', '--once'])),
   rehearse,
-} satisfies Record<string, (site: Site, random: Random) => Promise<void>>;
+  'set-clock-back': ({ host }, random) => skew(host, -random.integer(20, SKEW_SECONDS_MAX)),
+  'set-clock-ahead': ({ host }, random) => skew(host, random.integer(20, SKEW_SECONDS_MAX)),
+  'recreate-container': ({ host }, random) => recreate(host, random, { hasVolume: true }),
+  'recreate-without-volume': ({ host }, random) => recreate(host, random, { hasVolume: false }),
+  'fail-over': failOver,
+  upgrade,
+} satisfies Record<string, (site: Site, random: Random) => Promise<string | void>>;
+
+async function skew(host: Host, seconds: number): Promise<string> {
+  await host.setClock(seconds * 1_000);
+  return `the clock is off by ${seconds} s`;
+}
+
+async function recreate(host: Host, random: Random, { hasVolume }: { hasVolume: boolean }): Promise<void> {
+  await host.stopDaemon();
+  if (!hasVolume) await rm(join(host.home, '.local', 'state'), { recursive: true, force: true });
+  host.container = `container-${random.integer(1, 1_000_000)}`;
+  host.startDaemon();
+}
+
+/** Stops the daemon for long enough that a standby with a wrong clock takes over. */
+async function failOver({ host, peers, owned, scratch }: Site, random: Random): Promise<string> {
+  const name = `peer-${peers.length + 1}`;
+  const peer = owned.use(await host.addPeer(name, scratch.file(name)));
+  peers.push(peer);
+  const note = await skew(peer, random.integer(-SKEW_SECONDS_MAX, SKEW_SECONDS_MAX));
+  peer.startDaemon();
+  await delay(RUN_MS);
+  await host.stopDaemon(random.pick(['SIGTERM', 'SIGKILL'] as const));
+  await delay(RUN_MS);
+  host.startDaemon();
+  return note;
+}
+
+/** Lets the earlier release work on the state and the backups, and then replaces it. */
+async function upgrade({ host }: Site): Promise<void> {
+  if (EARLIER_RELEASE === undefined) throw new Error('An upgrade needs ETCD_OPS_TEST_EARLIER_RELEASE.');
+  for (const executable of [EARLIER_RELEASE, undefined]) {
+    await host.stopDaemon();
+    host.executable = executable;
+    host.startDaemon();
+    await delay(RUN_MS);
+  }
+}
 
 /** Restores the backups on a spare host, and tries to set that up under the name of production. */
 async function rehearse({ host, scratch, s3, safe }: Site): Promise<void> {

@@ -1,11 +1,12 @@
 import { execFile } from 'node:child_process';
-import { readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { startEtcd, type TestEtcd } from '@etcd-ops/test-kit';
 import { Keys, UserShell, type CliResult, type RunningCli } from '../../fixture/index.ts';
 import { PATIENT_COMMAND } from '../oracle/new-machine.ts';
+import { NO_FAULTS } from '../world/process-faults.ts';
 
 export const DELTA_PERIOD_MS = 3_000;
 const WRITE_PERIOD_MS = 2_000;
@@ -13,6 +14,8 @@ const WRITE_PERIOD_MS = 2_000;
 const RESTART_MS = 15_000;
 /** The oracle reads the last writes within this time. */
 const SETTLE_MS = 2_000;
+const UNDER_NAME = ['unshare', '--map-root-user', '--uts', 'sh', '-c', 'hostname "$0" && exec "$@"'];
+const FAULT_HOOK = new URL('../world/fault-hook.ts', import.meta.url).href;
 
 interface HostOptions {
   name: string;
@@ -30,6 +33,10 @@ export class Host implements AsyncDisposable {
   readonly disk: string;
   readonly home: string;
   readonly configFile: string;
+  /** The host name of the container in which the next daemon starts. */
+  container: string | undefined;
+  /** An earlier release, as which the next daemon starts. */
+  executable: string | undefined;
   readonly #options: HostOptions;
   readonly #runs: RunningCli[] = [];
   readonly #timers: NodeJS.Timeout[];
@@ -54,14 +61,34 @@ export class Host implements AsyncDisposable {
     return new Host(options, await startEtcd({ dataDir: join(options.disk, 'etcd') }));
   }
 
+  /** Returns a second machine with these settings, whose daemon backs up the same etcd. */
+  async addPeer(name: string, disk: string): Promise<Host> {
+    const peer = new Host({ ...this.#options, name, disk }, this.etcd);
+    peer.#isWriting = false;
+    peer.container = name;
+    await mkdir(peer.home, { recursive: true });
+    const settings = await readFile(this.configFile, 'utf8');
+    await writeFile(peer.configFile, settings.replace(join(this.home, '.local'), join(peer.home, '.local')));
+    return peer;
+  }
+
+  /** Makes the wall clock of etcd-ops on this machine wrong by so much, also in the running daemon. */
+  async setClock(clockOffsetMs: number): Promise<void> {
+    await writeFile(join(this.disk, 'faults.json'), JSON.stringify({ ...NO_FAULTS, clockOffsetMs }));
+  }
+
   async run(words: readonly string[]): Promise<CliResult> {
     return await this.#shell().run([...words, '--config', this.configFile], PATIENT_COMMAND);
   }
 
   startDaemon(): void {
     const flags = ['--http', '127.0.0.1:0', '--delta-snapshot-period', `${DELTA_PERIOD_MS}ms`];
-    const { through = [] } = this.#options;
-    this.#runs.push(this.#shell().start(['snapshot', '--config', this.configFile, ...flags], { through }));
+    const { container, executable } = this;
+    const { through = container === undefined ? [] : [...UNDER_NAME, container] } = this.#options;
+    // Another release keeps its own tools.
+    const env = executable === undefined ? {} : { ETCD_OPS_TOOLS_DIR: '' };
+    const words = ['snapshot', '--config', this.configFile, ...flags];
+    this.#runs.push(this.#shell().start(words, { through, executable, env }));
     this.#isEnabled = true;
   }
 
@@ -108,7 +135,11 @@ export class Host implements AsyncDisposable {
   }
 
   #shell(): UserShell {
-    return new UserShell(this.home, this.#options.variables);
+    return new UserShell(this.home, {
+      ...this.#options.variables,
+      NODE_OPTIONS: `--import ${FAULT_HOOK}`,
+      ETCD_OPS_TEST_FAULTS: join(this.disk, 'faults.json'),
+    });
   }
 
   /** No key is written twice, so a single row of another history shows in every later state. */

@@ -45,7 +45,7 @@ export async function runRound(acts: readonly ActName[], random: Random): Promis
     findings.push(`the round broke off: ${String(error)}`);
   }
   const end = hasHeartbeat(site, Date.now() - SILENCE_MS) ? 'protected' : 'alarmed';
-  const hosts = [site.host, ...site.clones];
+  const hosts = [site.host, ...site.clones, ...site.peers];
   await Promise.all(hosts.map((host) => host.stopDaemon('SIGKILL')));
   const verdict = await site.oracle.verdict();
   findings.push(...verdict.findings);

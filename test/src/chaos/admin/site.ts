@@ -43,5 +43,5 @@ export async function startSite(owned: AsyncDisposableStack) {
   };
   /** An earlier disk of production, and the key that its settings name. */
   const image = { disk: scratch.file('image'), recoveryKey: '' };
-  return { owned, scratch, s3, webhook, host, clones: [] as Host[], safe, image, oracle, init };
+  return { owned, scratch, s3, webhook, host, clones: [] as Host[], peers: [] as Host[], safe, image, oracle, init };
 }
