@@ -16,6 +16,8 @@ import { tell } from '../output/say.ts';
 import type { InitContext } from './init-context.ts';
 
 const POLL_MS = 2_000;
+/** A busy host renews its record late, and must not be taken for a lost one. */
+const LATE_RENEWAL = 1.5;
 
 /**
  * Tells a rehearsal from a recovery: in a rehearsal, the daemon of the original etcd goes on reporting answers from it.
@@ -46,8 +48,10 @@ export async function refuseRehearsal(
     const ageMs = Math.max(0, Date.now() - entry.modifiedAtMs);
     const renewed = await pollUntil(
       async () =>
-        (await readWriters(store, name, [entry], { signal })).find((one) => one.record.seenAt > record.seenAt),
-      { everyMs: POLL_MS, timeoutMs: renewalDueMs({ record, modifiedAtMs: 0 }) - ageMs, signal },
+        (await readWriters(store, name, [entry], { signal })).find(
+          (one) => one.record.seenAt !== record.seenAt && Date.parse(one.record.seenAt) !== 0,
+        ),
+      { everyMs: POLL_MS, timeoutMs: renewalDueMs({ record, modifiedAtMs: 0 }) * LATE_RENEWAL - ageMs, signal },
     );
     // A daemon that has survived the recovery reports the new etcd by now.
     if (renewed?.record.state === 'writes' && (await hasOtherEtcd(renewed.record))) throw stillRuns(name, record.host);
