@@ -3,6 +3,7 @@
  * against real parts. All are below `test/src`.
  */
 export const NIGHTLY_FILES: Readonly<Record<string, string>> = {
+  'backup/dispute.e2e': 'backup/cloned-host.e2e',
   'chaos/bursts.chaos': 'chaos/storm.chaos',
   'chaos/clusters.chaos': 'members/advice.e2e',
   'chaos/disks.chaos': 'ensure/ensure.e2e',

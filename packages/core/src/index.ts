@@ -323,6 +323,7 @@ export {
 export { describeWriter, repositoryInUse } from './repository/repository-in-use.ts';
 export {
   endWriter,
+  etcdSilentMs,
   isAtSameAddress,
   isLiveWriter,
   listWriters,
@@ -333,6 +334,13 @@ export {
   type ListedWriter,
   type WriterEntry,
 } from './repository/read-writers.ts';
+export {
+  findDeadStandbys,
+  readStandbys,
+  renewStandby,
+  retireStandby,
+  type StandbyRecord,
+} from './repository/standbys.ts';
 export { decodeWriter, encodeWriter, writerKey, type WriterRecord } from './repository/writer-record.ts';
 export {
   membershipFields,
@@ -353,7 +361,16 @@ export { markedKeys } from './repository/read-retention-records.ts';
 export { decodeHold, decodeMark, decodePin, type PinRecord } from './repository/retention-records.ts';
 export { applyCollection, type CollectionReport } from './operations/retention/apply-collection.ts';
 export { planCollection, type Collection, type CollectionOptions } from './operations/retention/collect.ts';
-export { openDisputes, pinDispute, type Dispute } from './operations/retention/disputes.ts';
+export {
+  closeTimeline,
+  displacedStore,
+  disputePin,
+  findDispute,
+  openDispute,
+  readClaimant,
+  withdrawDispute,
+  type Dispute,
+} from './operations/retention/disputes.ts';
 export { holdObjects } from './operations/retention/hold.ts';
 export { keepLastState } from './operations/retention/keep-last-state.ts';
 export { findPin, isLivePin, requirePin, resolvePin } from './repository/find-pin.ts';

@@ -11,7 +11,10 @@ export interface WriterOfCluster {
    */
   isAlone: boolean;
   seenAtMs: number;
-  cluster: Pick<WriterFacts, 'clusterId' | 'timeline' | 'members' | 'formerMembers' | 'auth' | 'headRevision'>;
+  cluster: Pick<
+    WriterFacts,
+    'clusterId' | 'timeline' | 'members' | 'formerMembers' | 'auth' | 'headRevision' | 'silentMs'
+  >;
 }
 
 /** Builds the content of the writer record, which shows other installations who is backing up into a repository. */

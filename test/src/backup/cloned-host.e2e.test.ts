@@ -1,8 +1,8 @@
 import { cp } from 'node:fs/promises';
-import { openDisputes, openStore, pinDispute, readInventory } from '@etcd-ops/core';
+import { openStore, readInventory } from '@etcd-ops/core';
 import { missingServers, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { Keys, Repository, runCli, startCli, startS3Bucket } from '../fixture/index.ts';
+import { Keys, Repository, startCli, startS3Bucket } from '../fixture/index.ts';
 import { untilRestorable } from '../fixture/repository.ts';
 
 test(
@@ -47,17 +47,5 @@ test(
     await untilRestorable(store, 'prod', await new Keys(copy).put('d', 'after the revert'));
     const { timelines } = await readInventory(store, 'prod');
     expect(timelines.map(({ deltas }) => deltas.map(({ last }) => last))).toEqual([[3], [6]]);
-
-    // A displaced host that returns pins its last state once, and a plain restore then asks.
-    const claim = { host: 'origin', rival: 'older', timeline: 1, revision: 9 };
-    await pinDispute(store, 'prod', claim);
-    await pinDispute(store, 'prod', claim);
-    expect(openDisputes(await readInventory(store, 'prod'))).toMatchObject([{ timeline: 1, revision: 3 }]);
-    expect(
-      await runCli(['restore', ...s3.flags, '--cluster-name', 'prod', '--data-dir', scratch.file('restored')]),
-    ).toMatchObject({
-      exitCode: 5,
-      stderr: expect.stringContaining('--timeline 1 --revision 3'),
-    });
   },
 );

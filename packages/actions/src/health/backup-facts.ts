@@ -5,7 +5,8 @@ import {
   describeLater,
   gaps,
   lostStates,
-  openDisputes,
+  findDeadStandbys,
+  findDispute,
   restorableRanges,
   seenMsAtOrBelow,
   type DamagedEntry,
@@ -55,6 +56,8 @@ export interface BackupFacts {
   /** The occasions on which the cluster lost its data, each with the last backed-up state before the loss. */
   lost: LostState[];
   dispute?: Dispute | undefined;
+  /** The hosts whose daemons no longer renew their standby records. */
+  deadStandbys?: string[];
   /** The objects of the newest timeline that are dated in the future. */
   future: { key: string; timeMs: number }[];
   /** The number of expired objects that the store refused to delete. */
@@ -102,9 +105,10 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
   const end = ranges.at(-1);
   const later = end && capturedLater(inventory, { timeline: end.timeline, revision: end.to });
   const { proven } = proofs;
-  const [chain, found] = await Promise.all([
+  const [chain, found, deadStandbys] = await Promise.all([
     readNewestChain(store, inventory, { identities: (decryption ?? writer)?.identities, signal }),
     findClusterRecord(store, inventory.cluster, signal),
+    findDeadStandbys(store, inventory, signal),
   ]);
   const facts: BackupFacts = {
     chain,
@@ -124,7 +128,8 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
     proven: proven && { full: proven.record.full, to: proven.provenTo, timeMs: Date.parse(proven.record.provedAt) },
     failedProof: failedProof(inventory, proofs),
     lost: lostStates(inventory),
-    dispute: openDisputes(inventory).at(-1),
+    dispute: findDispute(inventory),
+    deadStandbys,
     future,
     refusedDeletions: (inventory.retention?.marks ?? []).flatMap(({ record }) => record.refused ?? []).length,
     alarmPins: alarmPins(inventory.retention?.pins ?? [], nowMs),

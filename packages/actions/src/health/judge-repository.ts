@@ -5,6 +5,9 @@ import type { BackupFacts } from './backup-facts.ts';
 import { DELETION_ALARM_MS, LOSS_MS, UNPROVEN_MS, type AgeLimits } from './health-limits.ts';
 import type { HealthProblem } from './problems/problem.ts';
 
+/** A host whose clock is slow by less than this still reaches S3, and sees a new proof of another host in the future. */
+const SKEW_MS_MAX = 900_000;
+
 /** The cluster at the endpoints, if it was asked and has answered. */
 export interface LiveHead {
   headRevision: number;
@@ -31,6 +34,9 @@ export function judgeRepository(backups: BackupFacts, context: RepositoryContext
     ...judgeRecord(backups, context.nowMs),
   ];
   if (backups.dispute !== undefined) problems.push({ id: 'repository-disputed', facts: backups.dispute });
+  for (const host of backups.deadStandbys ?? []) {
+    problems.push({ id: 'standby-down', facts: { host, isRecorded: true } });
+  }
   const recipients = lockedOut(backups);
   if (recipients.length > 0) problems.push({ id: 'recipients-changed', facts: { recipients } });
   // After a change of the settings, the full that mends the chain also updates the record.
@@ -176,7 +182,8 @@ export function judgeProofs(
     : [];
   if ((proven === undefined || isRefused) && limits?.maxProofAgeMs === undefined) return keyless;
   const limitMs = limits?.maxProofAgeMs ?? UNPROVEN_MS;
-  const old = olderThan(proven?.timeMs ?? 0, limitMs, nowMs);
+  const provenMs = proven?.timeMs ?? 0;
+  const old = olderThan(provenMs - nowMs < SKEW_MS_MAX ? Math.min(provenMs, nowMs) : provenMs, limitMs, nowMs);
   return old === undefined ? keyless : [{ id: 'not-proven', ...old, facts: { limitMs } }, ...keyless];
 }
 

@@ -1,5 +1,5 @@
 import { noticesSchema, type LoggedAlert } from '@etcd-ops/bus';
-import { isLiveWriter, noticesPrefix, type ObjectStore, type WriterEntry } from '@etcd-ops/core';
+import { etcdSilentMs, isLiveWriter, noticesPrefix, type ObjectStore, type WriterEntry } from '@etcd-ops/core';
 import type { HealthFacts } from './health-facts.ts';
 import { OUTAGE_IDS } from './problems/problem-rules.ts';
 
@@ -36,8 +36,8 @@ export async function readRemoteFacts(
 /** A daemon that stops soon after an outage leaves its alert open, but its record shows that etcd has answered since. */
 function isEtcdBack({ beganAt, command }: LoggedAlert, writers: readonly WriterEntry[]): boolean {
   const last = writers.toSorted((left, right) => left.modifiedAtMs - right.modifiedAtMs).at(-1)!;
-  const earliestMs = Math.max(Date.parse(beganAt) + OUTAGE_MS_MIN, last.modifiedAtMs - ANSWER_AGE_MS_MAX);
-  return !command.includes('--resume') && Date.parse(last.record.seenAt) > earliestMs;
+  const hasAnswered = Date.parse(last.record.seenAt) > Date.parse(beganAt) + OUTAGE_MS_MIN;
+  return !command.includes('--resume') && hasAnswered && etcdSilentMs(last) < ANSWER_AGE_MS_MAX;
 }
 
 /** A daemon records each alert in the repository before it sends it. An empty list is no evidence of health, or of a delivery. */

@@ -1,4 +1,12 @@
-import { EtcdOpsError, openDisputes, openLosses, type Inventory, type LostState, type Surface } from '@etcd-ops/core';
+import {
+  disputePin,
+  EtcdOpsError,
+  findDispute,
+  openLosses,
+  type Inventory,
+  type LostState,
+  type Surface,
+} from '@etcd-ops/core';
 import { formatCount, formatTime, type LocalizedText } from '@etcd-ops/texts';
 
 /**
@@ -32,9 +40,15 @@ export function refuseOpenLoss(inventory: Inventory): void {
 
 /** The newest backups may be those of a clone, and only a person knows which etcd is the real one. */
 function refuseOpenDispute(inventory: Inventory): void {
-  const dispute = openDisputes(inventory).at(-1);
+  const dispute = findDispute(inventory);
   if (dispute === undefined) return;
-  const { host, rival, pin, timeline, revision } = dispute;
+  const { host, rival, isSettled } = dispute;
+  const { timeline, revision } = dispute.before;
+  const [forHost, forRival] = [disputePin('rival', dispute.timeline), disputePin('host', dispute.timeline)];
+  const settling = (say: Surface): LocalizedText => ({
+    en: ` To settle it, run ${say.command('unpin', forHost)} if the displaced host has the real cluster, or else ${say.command('unpin', forRival)}.`,
+    zh: `若被取代的主机才是真正的集群，请运行 ${say.command('unpin', forHost)} 来裁定，否则运行 ${say.command('unpin', forRival)}。`,
+  });
   const newest = inventory.timelines.findLast(({ fulls }) => fulls.length > 0)?.timeline ?? timeline;
   throw new EtcdOpsError('LOSS_OPEN', {
     message: {
@@ -42,8 +56,8 @@ function refuseOpenDispute(inventory: Inventory): void {
       zh: `主机 ${host} 与 ${rival} 把不同的 etcd 都保存为 ${inventory.cluster}，因此必须选择一段历史`,
     },
     remedy: (say) => ({
-      en: `${say.option('timeline', timeline)} ${say.option('revision', revision)} restores what ${host} had before ${rival} took over. ${say.option('timeline', newest)} restores the newest backup, and ${say.command('unpin', pin)} makes that the default again.`,
-      zh: `--timeline ${timeline} --revision ${revision} 恢复 ${host} 在被 ${rival} 接管之前的状态。--timeline ${newest} 恢复最新的备份；${say.command('unpin', pin)} 可让它重新成为默认。`,
+      en: `${say.option('destination', `displaced-${dispute.timeline}`)} restores the newest state of the displaced ${host}, and ${say.option('timeline', timeline)} ${say.option('revision', revision)} its last one before that. ${say.option('timeline', newest)} restores the new writer ${rival}.${isSettled ? '' : settling(say).en}`,
+      zh: `--destination displaced-${dispute.timeline} 恢复被取代的 ${host} 的最新状态，--timeline ${timeline} --revision ${revision} 恢复它被取代前的状态。--timeline ${newest} 恢复新的写入者 ${rival}。${isSettled ? '' : settling(say).zh}`,
     }),
     cause: new Error('One of them is a copy, and the newest backup may be its own.'),
     facts: { timeline, revision, newest, rival, whyZh: '其中一个是副本，最新的备份可能来自它。' },

@@ -70,6 +70,12 @@ export const snapshotCommand = defineCommand({
       en: 'wait while another daemon backs this cluster up to the same place, and take over when it is gone',
       zh: '已有守护进程在备份该集群到同一位置时待命，待其停止后接管',
     }),
+    retireStandby: text({
+      value: 'host',
+      en: 'stop reporting that the standby of this host does not run, and exit',
+      zh: '不再报告该主机的待命守护进程未运行，然后退出',
+      notInFile: true,
+    }),
     ...backupSettingFlags,
     ...notifyFlags,
     http: text({
@@ -147,6 +153,9 @@ export const snapshotCommand = defineCommand({
   run: async (options) => {
     if (options.sealFiles) {
       return await (await import('../daemon/run-seal-files.ts')).runSealFiles(options);
+    }
+    if (options.retireStandby !== undefined) {
+      return await (await import('../daemon/run-retire-standby.ts')).runRetireStandby(options, options.retireStandby);
     }
     if (options.likeDaemon) return await (await import('../first-backup/run-extra-full.ts')).runExtraFull(options);
     const { runSnapshot } = await import('../daemon/run-snapshot.ts');

@@ -1,4 +1,4 @@
-import { createPin, EtcdOpsError, removePin, type RestoreTarget } from '@etcd-ops/core';
+import { createPin, EtcdOpsError, readClaimant, removePin, type RestoreTarget } from '@etcd-ops/core';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
 import { emitFacts, emitJson, emitText } from '../output/emit.ts';
 import { noteRows } from '../output/own-warnings.ts';
@@ -66,6 +66,14 @@ export async function runUnpin(options: ChosenStoreOptions & { output: 'table' |
     ownText({
       en: `The pin ${removed.id} was removed${what}. The retention policy applies again.`,
       zh: `已解除固定 ${removed.id}${what}。保留策略重新生效。`,
+    }),
+  );
+  const claimant = record?.dispute && (await readClaimant(store, options.clusterName, record.dispute.timeline));
+  if (claimant === undefined) return;
+  emitText(
+    ownText({
+      en: `The daemon of the displaced ${claimant.host} takes over within about three minutes. Until then, a restore still asks.`,
+      zh: `被取代的 ${claimant.host} 上的守护进程约三分钟内接管。在此之前，恢复时仍会要求选择。`,
     }),
   );
 }

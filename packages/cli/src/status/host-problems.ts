@@ -4,6 +4,7 @@ import type { ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { FenceFiles, readDaemonRecord, readFenceProblems, readHostFilesProblems } from '@etcd-ops/daemon';
 import { specsOfStateDir } from '../store/daemon-specs.ts';
+import type { RepositoryReading } from './repository-status.ts';
 
 /**
  * Returns the problems that `status` can find on a host whose backup daemon stands by or is down. `localSpec` is that daemon's
@@ -28,7 +29,9 @@ export async function findHostProblems(
 }
 
 /** Returns a problem if the standby of this host has ended, while another host backs the cluster up. */
-export function findStandbyProblems(cluster: string, stateDir: string): HealthProblem[] {
+export function findStandbyProblems({ cluster, backups }: RepositoryReading, stateDir: string): HealthProblem[] {
+  // The repository shows it too, some minutes later.
+  if (!(backups instanceof EtcdOpsError) && backups.deadStandbys?.includes(hostname()) === true) return [];
   const isDown =
     readDaemonRecord(stateDir)?.isDeadStandby === true &&
     specsOfStateDir(stateDir).some(({ name }) => name === cluster);

@@ -15,9 +15,8 @@ export type EtcdReach = Pick<Partial<EtcdOptions>, 'endpoints' | 'cacert' | 'cer
 const UNSEEN_MS_MAX = 180_000;
 
 /** Returns whether a daemon or fleet has renewed its record in the repository, and reached etcd shortly before. */
-export function isBackedUp({ status }: RepositoryReading): boolean {
-  const { writer } = status.repository ?? {};
-  return writer !== undefined && Date.parse(writer.renewedAt) - Date.parse(writer.seenAt) <= UNSEEN_MS_MAX;
+export function isBackedUp({ etcdSilentMs = Infinity }: RepositoryReading): boolean {
+  return etcdSilentMs <= UNSEEN_MS_MAX;
 }
 
 /**

@@ -2,6 +2,7 @@ import {
   describeError,
   EtcdOpsError,
   gaps,
+  etcdSilentMs,
   isLiveWriter,
   lostStates,
   orError,
@@ -76,6 +77,8 @@ export interface RepositoryReading {
   place?: StoreSpec;
   isEncrypted?: boolean;
   hasHostFiles?: boolean;
+  /** For how long etcd had not answered any running writer. It is infinite if there is none. */
+  etcdSilentMs?: number;
   status: RepositoryAnswer;
   backups: BackupFacts | EtcdOpsError;
   /** What the active daemon has recorded in the repository, so that `status` on other hosts can show it. */
@@ -105,11 +108,12 @@ export async function readRepository(
     return { cluster, status: { repositoryError: { code: read.code, message: describeError(read) } }, backups: read };
   }
   const { place, store, inventory, proofs, writers } = read;
+  const running = writers.filter((entry) => entry.record.state === 'writes' && isLiveWriter(entry, Date.now()));
   const repository = {
     store: store.description,
     ...describeInventory(inventory),
     ...provenOf(proofs),
-    ...writerOf(writers),
+    ...writerOf(running),
   };
   const backups = await orError(async () => await readBackupFacts(store, { inventory, proofs, nowMs: Date.now() }));
   const pins = (inventory.retention?.pins ?? []).map(({ record }) => record.id);
@@ -119,6 +123,7 @@ export async function readRepository(
     place,
     isEncrypted,
     hasHostFiles: inventory.timelines.some(({ fulls }) => fulls.some(({ hostFiles }) => hostFiles !== undefined)),
+    etcdSilentMs: Math.min(...running.map(etcdSilentMs)),
     status: { repository },
     backups,
     remote: await readRemoteFacts(store, cluster, writers),
@@ -150,9 +155,7 @@ function describeInventory(inventory: Inventory): Omit<RepositoryStatus, 'store'
 }
 
 function writerOf(writers: readonly WriterEntry[]): Pick<RepositoryStatus, 'writer'> {
-  const [newest] = writers
-    .filter((entry) => entry.record.state === 'writes' && isLiveWriter(entry, Date.now()))
-    .toSorted((left, right) => right.record.seenAt.localeCompare(left.record.seenAt));
+  const [newest] = writers.toSorted((left, right) => right.record.seenAt.localeCompare(left.record.seenAt));
   if (newest === undefined) return {};
   const { host, seenAt } = newest.record;
   return { writer: { host, renewedAt: new Date(newest.modifiedAtMs).toISOString(), seenAt } };

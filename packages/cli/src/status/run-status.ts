@@ -188,7 +188,7 @@ async function storedCluster(reading: RepositoryReading, context: StatusContext)
   const { members, compared } = isPresent && !context.isFleet ? await membersFromHere(reading, own, options) : {};
   const found = [...(reading.remote?.found ?? []), ...(await findHostProblems(own, backups, context.stateDir))];
   if (isPresent && isBackedUp(reading)) {
-    found.push(...findStandbyProblems(name, options.stateDir ?? options.daemonStateDir ?? context.stateDir));
+    found.push(...findStandbyProblems(reading, options.stateDir ?? options.daemonStateDir ?? context.stateDir));
   }
   const seenAt = reading.status.repository?.writer?.seenAt;
   const recovery = isPresent ? await findRecovery({ ...options, clusterName: name }, seenAt) : undefined;

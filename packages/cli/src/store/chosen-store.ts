@@ -1,4 +1,4 @@
-import { EtcdOpsError, isEtcdOpsError, type ObjectStore, type StoreSpec } from '@etcd-ops/core';
+import { displacedStore, EtcdOpsError, isEtcdOpsError, type ObjectStore, type StoreSpec } from '@etcd-ops/core';
 import type { AsOfOptions } from '../options/as-of-option.ts';
 import type { DestinationOptions } from '../options/destination-option.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
@@ -41,6 +41,10 @@ export async function chosenStoreSpec(options: ChosenStoreOptions): Promise<Stor
     const stored = await readStoredSpec(store, cluster).catch((error: unknown) => {
       throw withDestinationRemedy(error, name);
     });
+    const disputed = /^displaced-(\d+)$/.exec(name)?.[1];
+    if (disputed !== undefined && stored?.spec?.destinations?.some((one) => one.name === name) !== true) {
+      return displacedStore(first, cluster, Number(disputed));
+    }
     if (stored?.spec === undefined) {
       const { problem = `it holds no repository of ${cluster}` } = stored ?? {};
       throw new EtcdOpsError('CONFIG_INVALID', {

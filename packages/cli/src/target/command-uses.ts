@@ -343,7 +343,7 @@ export const COMMAND_USES: Readonly<Record<string, (options: Options, words: rea
   restore,
   rollback: (options) => undo(options, ['leaseUnknownTtl']),
   snapshot: (options) => ({
-    repository: isOn(options, 'likeDaemon') ? 'finds' : 'creates',
+    repository: isOn(options, 'likeDaemon') || options['retireStandby'] !== undefined ? 'finds' : 'creates',
     etcd: 'of-backups',
     writes: 'repository',
     logs: true,

@@ -112,6 +112,8 @@ export interface Inventory {
   promise?: StoredPromise;
   /** The heartbeat records of the daemons that write to this repository, if they were listed. */
   writers?: ListedWriter[];
+  /** The records of the daemons that run with --standby, if any. */
+  standbys?: ListedWriter[];
   /** Summaries of deletions, if any, sorted by key. */
   summaries?: SummaryEntry[];
 }

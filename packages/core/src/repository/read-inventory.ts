@@ -32,6 +32,10 @@ import type {
   UnavailableFull,
 } from './inventory.ts';
 import { unusableRecord } from './unusable-record.ts';
+import { STANDBY_ID_PREFIX } from './writer-record.ts';
+
+/** The repository of a displaced host (`displacedStore`) is read by itself. */
+const DISPLACED = /^[^/]+\/displaced-\d+\//;
 
 /** What a listing shows of fulls and of the files beside them. */
 interface ListedHostFiles {
@@ -111,7 +115,7 @@ export async function readInventory(
     retention,
     ...(promise && { promise }),
     ...(unavailable.length > 0 && { unavailable }),
-    ...(listing.writers.length === 0 ? {} : { writers: listing.writers }),
+    ...Object.groupBy(listing.writers, ({ writer }) => (writer.startsWith(STANDBY_ID_PREFIX) ? 'standbys' : 'writers')),
     ...(listing.summaries.length === 0 ? {} : { summaries: listing.summaries }),
     damaged: [...found.damaged, ...damagedRecords].toSorted(compareKeys),
     ...(strayHostFiles.length === 0 ? {} : { strayHostFiles }),
@@ -150,7 +154,7 @@ export async function listCluster(
   for await (const found of store.list(clusterPrefix(cluster), { isIgnored, ...(signal && { signal }) })) {
     onListed?.(found);
     const parsed = parseObjectKey(found.key);
-    if (parsed === undefined && noticesNumber(found.key) !== undefined) continue;
+    if (parsed === undefined && (noticesNumber(found.key) !== undefined || DISPLACED.test(found.key))) continue;
     if (parsed === undefined) listing.foreign.push(found.key);
     else if (parsed.kind === 'full') listing.fulls.set(found.key, { ...found, ...parsed });
     else if (parsed.kind === 'manifest') listing.manifests.set(parsed.fullKey, found);

@@ -8,6 +8,7 @@ import {
   decodeWriter,
   encodeWriter,
   parseWriterKey,
+  STANDBY_ID_PREFIX,
   writerKey,
   writerPrefix,
   type WriterRecord,
@@ -21,6 +22,12 @@ export type ListedWriter = ObjectInfo & { writer: string };
 
 export interface WriterEntry extends ListedWriter {
   record: WriterRecord;
+}
+
+/** With these errors, a record says nothing of a daemon. */
+export function isNoRecord(error: unknown): boolean {
+  const codes = ['STORE_NOT_FOUND', 'MANIFEST_DAMAGED', 'LIMIT_EXCEEDED'] as const;
+  return isArchived(error) || codes.some((code) => isEtcdOpsError(error, code));
 }
 
 type Reading = { signal?: AbortSignal | undefined };
@@ -37,7 +44,7 @@ export async function listWriters(
   const found: ListedWriter[] = [];
   for await (const info of store.list(writerPrefix(cluster), signal === undefined ? {} : { signal })) {
     const parsed = parseWriterKey(info.key);
-    if (parsed !== undefined) found.push({ ...info, writer: parsed.writer });
+    if (parsed?.writer.startsWith(STANDBY_ID_PREFIX) === false) found.push({ ...info, writer: parsed.writer });
   }
   return found;
 }
@@ -61,8 +68,7 @@ export async function readWriters(
       const record = decodeWriter(bytes);
       return record.cluster === cluster && record.writer === info.writer ? [{ ...info, record }] : [];
     } catch (error) {
-      const isUnusable = ['STORE_NOT_FOUND', 'MANIFEST_DAMAGED', 'LIMIT_EXCEEDED'] as const;
-      if (isArchived(error) || isUnusable.some((code) => isEtcdOpsError(error, code))) return [];
+      if (isNoRecord(error)) return [];
       throw error;
     }
   });
@@ -72,6 +78,11 @@ export async function readWriters(
 /** Whether the writer of a record may still be running. `nowMs`: by the store's clock, like `modifiedAtMs`. */
 export function isLiveWriter({ record, modifiedAtMs }: WriterEntry, nowMs: number): boolean {
   return record.state !== 'ended' && nowMs - modifiedAtMs <= record.ttlMs && !isKnownDead(record.process);
+}
+
+/** Returns for how long etcd had not answered at the last renewal. Only for the records of 0.6 and earlier does that compare two clocks. */
+export function etcdSilentMs({ record, modifiedAtMs }: WriterEntry): number {
+  return record.silentMs ?? modifiedAtMs - Date.parse(record.seenAt);
 }
 
 /** A writer renews its record three times within the record's life. */

@@ -36,8 +36,10 @@ export const pinRecordSchema = lazily(() =>
     deletion: z.string().min(1).max(64).exactOptional(),
     /** The id of a deletion whose keys are back. This pin ends the alarm of that deletion's own pin, and expires with the alarm. */
     undone: z.string().min(1).max(64).exactOptional(),
-    /** Set if this is the last state that `host` stored before `rival`, which has another etcd, took the repository. */
-    dispute: z.object({ host: z.string().max(1_000), rival: z.string().max(1_000) }).exactOptional(),
+    /** Set on both pins of a dispute: `rival` has another etcd than `host`, which it displaced, and writes `timeline`. */
+    dispute: z
+      .object({ host: z.string().max(1_000), rival: z.string().max(1_000), timeline: timelineField() })
+      .exactOptional(),
   }),
 );
 export type PinRecord = z.infer<ReturnType<typeof pinRecordSchema>>;

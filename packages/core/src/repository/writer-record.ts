@@ -6,6 +6,8 @@ import { lazily } from '../base/lazily.ts';
 
 /** Id of a writer: 16 hex digits, the same for all services on one NATS. */
 export const WRITER_ID = /^[0-9a-f]{16}$/;
+/** The records of standbys have names of writers with this beginning, so that earlier versions and lifecycle rules treat them alike. */
+export const STANDBY_ID_PREFIX = '57a4db10';
 /** Maximum TTL of a record. */
 const WRITER_TTL_MS_MAX = 86_400_000;
 const LIST_MAX = 100;
@@ -62,6 +64,8 @@ export const writerRecordSchema = lazily(() =>
     seenAt: timeField(),
     /** etcd's revision in that response. */
     headRevision: countField().exactOptional(),
+    /** The age of that response when the record was written, by the monotonic clock. */
+    silentMs: countField().exactOptional(),
     /** Set by a daemon with a private NATS. The count reveals an outdated state directory, and the random number a clone. */
     renewal: z.object({ count: countField(), nonce: textField() }).exactOptional(),
     /** The record expires this long after the store last wrote it. */

@@ -1,8 +1,8 @@
 import { eventsStream, isStreamMissing, positionKey, positions, type Bus, type ClusterSpec } from '@etcd-ops/bus';
-import { decodeClusterName, storePlace, type ObjectStore } from '@etcd-ops/core';
+import { decodeClusterName, openStore, storePlace, type ObjectStore } from '@etcd-ops/core';
 import { ownProcess, type ServiceContext } from '@etcd-ops/service-kit';
 import { FenceFiles } from './fence-files.ts';
-import { FenceReview } from './fence-review.ts';
+import { reviewFence } from './fence-review.ts';
 import { fencedStore } from './fenced-store.ts';
 import { compareStoredEnd } from './stored-end.ts';
 import { WriterFence, type WriterFenceOptions } from './writer-fence.ts';
@@ -24,15 +24,13 @@ export function withFences(context: ServiceContext, options: FenceOptions): Serv
       const spec = fences.has(cluster) ? undefined : clusters.get(cluster);
       // A destination has no writer record, and gets only copies of the repository.
       if (spec === undefined || storePlace(spec.store) !== place) return fences.get(cluster);
-      const files = new FenceFiles(stateDir, spec);
       const fence = new WriterFence({
         ...options,
         store,
         cluster,
         clock,
         process: ownProcess(),
-        files,
-        review: new FenceReview(spec, files, clock),
+        files: new FenceFiles(stateDir, spec),
         compare: () => compareStoredEnd(store, clusters.get(cluster) ?? spec, options),
         onWaiting: (host) => logger.info({ cluster, host }, 'Waiting to see whether the previous writer has ended'),
         onFenced: (error) =>
@@ -55,6 +53,17 @@ export function withFences(context: ServiceContext, options: FenceOptions): Serv
   };
 }
 
+/** Reviews the fence of a cluster, if it has one. Without the store or etcd, the fence stays. */
+export async function reviewCluster(spec: ClusterSpec, files: FenceFiles, signal: AbortSignal): Promise<void> {
+  const fencing = await files.readFencing();
+  const store = fencing && (await openStore(spec.store).catch(() => undefined));
+  if (fencing === undefined || store === undefined) return;
+  await compareStoredEnd(store, spec, { signal })
+    .then((end) => reviewFence(fencing, { store, cluster: spec.name, files, end, nowMs: Date.now() }))
+    .catch(() => undefined);
+  await store.close?.();
+}
+
 /**
  * Removes the events and the position of each cluster whose state was found outdated. While the store was away, a reverted host may have
  * captured other rows for revisions that the repository already has.
@@ -62,12 +71,11 @@ export function withFences(context: ServiceContext, options: FenceOptions): Serv
 export async function dropOutdatedEvents(bus: Bus, stateDir: string, clusters: readonly ClusterSpec[]): Promise<void> {
   for (const spec of clusters) {
     const files = new FenceFiles(stateDir, spec);
-    const state = await files.readState();
-    if (state?.isOutdated !== true) continue;
+    if ((await files.readState())?.isOutdated !== true) continue;
     await (await bus.jsm()).streams.delete(eventsStream(spec.name)).catch((error: unknown) => {
       if (!isStreamMissing(error)) throw error;
     });
     await positions(bus).delete(positionKey(spec.name));
-    await files.saveState({ ...state, isOutdated: false });
+    await files.updateState({ isOutdated: false });
   }
 }

@@ -2,13 +2,11 @@ import { expect, test } from 'vitest';
 import { DivergenceCheck } from './divergence-check.ts';
 import type { StoredEnd } from './stored-end.ts';
 
-const MEMBER = { name: 'm', id: '1', peerUrls: [] };
 const IDLE = {
   local: 50,
   head: 50,
   stored: 50,
   rows: 'same' as StoredEnd['rows'],
-  members: 3,
   timeline: 1,
   raftTerm: 2n,
 };
@@ -18,22 +16,16 @@ type Poll = Partial<typeof IDLE> & { seenAt?: string };
 function play(polls: Poll[]): string {
   const check = new DivergenceCheck();
   const verdicts = [{}, ...polls].map((poll, index) => {
-    const { local, head, stored, rows, members, timeline, raftTerm, seenAt } = {
+    const { local, head, stored, rows, timeline, raftTerm, seenAt } = {
       ...IDLE,
       seenAt: String(index),
       ...poll,
     };
     const sample = { clusterId: 1n, revision: local, raftTerm };
-    const writer = {
-      writer: 'w',
-      timeline,
-      seenAt,
-      headRevision: head,
-      members: Array.from({ length: members }, () => MEMBER),
-    };
+    const writer = { timeline, seenAt, headRevision: head };
     check.note(sample);
     return check.isDue(writer)
-      ? check.judge(writer, { timeline: 1, revision: stored, rows, local: sample })
+      ? check.judge(writer, { timeline: 1, revision: stored, rows, clusterId: '1' })
       : 'skipped';
   });
   return verdicts.at(-1)!;
@@ -53,13 +45,7 @@ test.for<[string, string, Poll[]]>([
   ],
   ['unknown', 'a restore between two polls', [OTHER, OTHER, { ...OTHER, raftTerm: 3n }]],
   ['unknown', 'a writer that begins a timeline', thrice({ ...OTHER, timeline: 2 })],
-  ['other', 'writes that the writer of a lone etcd never saw', thrice({ local: 60, members: 1 })],
-  ['unknown', 'writes that a lagging member has not applied', thrice({ local: 60 })],
-  [
-    'unknown',
-    'writes that the writer sees a moment later',
-    [60, 70, 80].map((local) => ({ local, head: local - 1, members: 1 })),
-  ],
+  ['unknown', 'writes that a lagging member applies later', [51, 52, 53].map((head) => ({ local: 60, head }))],
   ['same', 'new rows on both sides', [SHARED]],
   ['skipped', 'no change', [{}]],
   ['skipped', 'a recent proof', [SHARED, { local: 70, head: 70 }]],

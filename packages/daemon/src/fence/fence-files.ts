@@ -10,11 +10,10 @@ const writerStateSchema = z.object({
   writer: z.string(),
   /** Counter of this daemon's renewals of its writer record. A higher count in the store means that this directory is outdated. */
   count: z.number(),
-  /** Digest of a writer record whose process is known to have ended, so that a restart need not wait for it again. */
+  /** The nonce of a writer record whose process is known to have ended, so that a restart need not wait for it again. */
   outlived: z.string().optional(),
   /** The event stream is older than the repository, and is removed at the next start. */
   isOutdated: z.boolean().optional(),
-  wasFenced: z.boolean().optional(),
   /** What the last record of an active writer on this directory said. On a clone, `host` is the name of its origin. */
   wrote: z.object({ host: z.string(), timeline: z.number(), revision: z.number() }).optional(),
 });
@@ -29,10 +28,13 @@ const fencingSchema = z.object({
   isProven: z.boolean().optional(),
   /** The id of the etcd that had diverged. */
   clusterId: z.string().optional(),
-  /** The end of the backups, if that etcd had no other rows there, but later ones that the writer never saw. */
-  aheadOf: z.string().optional(),
+  /** The rival's timeline, while this host disputes it. */
+  disputes: z.number().optional(),
 });
 export type Fencing = z.infer<typeof fencingSchema>;
+
+/** The fences that could not be saved, by their paths. A full disk must not lift them. */
+const UNSAVED = new Map<string, Fencing>();
 
 /**
  * The files in the state directory that record whether this daemon may write to a repository. Each pair of store and cluster name has its
@@ -44,8 +46,6 @@ export class FenceFiles {
   readonly fencePath: string;
   readonly #statePath: string;
   readonly #cluster: string;
-  /** A full disk must not lift a fence. */
-  #unsaved: Fencing | undefined;
 
   constructor(stateDir: string, { name, store }: Pick<ClusterSpec, 'name' | 'store'>) {
     const id = createHash('sha256')
@@ -68,8 +68,13 @@ export class FenceFiles {
       .catch(() => undefined);
   }
 
+  async updateState(change: Partial<Pick<WriterState, 'wrote' | 'isOutdated'>>): Promise<void> {
+    const state = await this.readState();
+    if (state !== undefined) await this.saveState({ ...state, ...change });
+  }
+
   async readFencing(): Promise<Fencing | undefined> {
-    return this.#unsaved ?? (await readJson(this.fencePath, fencingSchema));
+    return UNSAVED.get(this.fencePath) ?? (await readJson(this.fencePath, fencingSchema));
   }
 
   /** Returns why this host may not write, if it is fenced. */
@@ -79,15 +84,18 @@ export class FenceFiles {
   }
 
   async fence(fencing: Fencing): Promise<void> {
-    await writeFileAtomic(this.fencePath, Buffer.from(JSON.stringify(fencing))).catch(() => (this.#unsaved = fencing));
+    await writeFileAtomic(this.fencePath, Buffer.from(JSON.stringify(fencing))).then(
+      () => UNSAVED.delete(this.fencePath),
+      () => UNSAVED.set(this.fencePath, fencing),
+    );
   }
 
   async release(): Promise<void> {
-    this.#unsaved = undefined;
+    UNSAVED.delete(this.fencePath);
     await rm(this.fencePath, { force: true });
   }
 
-  refusal({ reason, host, at }: Fencing): EtcdOpsError {
+  refusal({ reason, host, at, disputes }: Fencing): EtcdOpsError {
     const [cluster, path, own] = [this.#cluster, this.fencePath, hostname()];
     const why = {
       cloned: {
@@ -104,10 +112,16 @@ export class FenceFiles {
         en: `The host ${own} writes nothing to the repository ${cluster}: ${why.en}`,
         zh: `主机 ${own} 不会向仓库 ${cluster} 写入任何内容：${why.zh}`,
       },
-      remedy: {
-        en: `If ${own} is a clone, stop its daemon or give it a --cluster-name of its own. If it has the real cluster, stop the daemon on ${host}, and then remove ${path}.`,
-        zh: `若 ${own} 是克隆，请停止其守护进程，或用 --cluster-name 为它另起名称。若它才是真正的集群，请先停止 ${host} 上的守护进程，再删除 ${path}。`,
-      },
+      remedy: (say) =>
+        disputes !== undefined
+          ? {
+              en: `It was displaced, and backs up to the folder displaced-${disputes} meanwhile. ${say.command('status')} prints the command that settles this.`,
+              zh: `它已被取代，其间备份到目录 displaced-${disputes}。${say.command('status')} 会给出用于裁定的命令。`,
+            }
+          : {
+              en: `If ${own} is a clone, stop its daemon or give it a --cluster-name of its own. If it has the real cluster, stop the daemon on ${host}, and then remove ${path}.`,
+              zh: `若 ${own} 是克隆，请停止其守护进程，或用 --cluster-name 为它另起名称。若它才是真正的集群，请先停止 ${host} 上的守护进程，再删除 ${path}。`,
+            },
       facts: { cluster, host, ownHost: own, path, at },
       isFinal: true,
     });

@@ -1,68 +1,83 @@
 import { hostname } from 'node:os';
 import { isLoopback } from '@etcd-ops/actions/health';
-import type { ClusterSpec } from '@etcd-ops/bus';
-import { monotonicMs, pinDispute, type Clock, type ObjectStore } from '@etcd-ops/core';
+import {
+  closeTimeline,
+  isLiveWriter,
+  listWriters,
+  openDispute,
+  readClaimant,
+  readWriters,
+  withdrawDispute,
+  type ObjectStore,
+  type WriterEntry,
+  type WriterRecord,
+} from '@etcd-ops/core';
 import type { FenceFiles, Fencing, WriterState } from './fence-files.ts';
-import { ORIGIN_BOOT_MS, SLOW_REBOOT_MS } from './possible-origin.ts';
-import { positionOf, type StoredEnd } from './stored-end.ts';
+import { ORIGIN_BOOT_MS } from './possible-origin.ts';
+import type { StoredEnd } from './stored-end.ts';
 
-/** Each review lists the repository. */
-const REVIEW_PERIOD_MS = 30_000;
+interface Review {
+  store: ObjectStore;
+  cluster: string;
+  files: FenceFiles;
+  end: StoredEnd | undefined;
+  /** A wrong clock can only lift a fence early, and a rival that runs is then proven again. */
+  nowMs: number;
+}
 
-/** Lifts a fence whose evidence no longer holds, and opens a dispute if the fenced host was the writer before its rival. */
-export class FenceReview {
-  readonly #spec: Pick<ClusterSpec, 'name' | 'endpoints'>;
-  readonly #files: FenceFiles;
-  readonly #clock: Clock;
-  #dueMs = -Infinity;
-  #rival: { sign: string | undefined; sinceMs: number } | undefined;
-  #hasDisputed = false;
+/** An etcd on loopback was copied with its host, so a proven clone allows for a slow reboot of its origin. */
+const SLOW_REBOOT_MS = 900_000;
 
-  constructor(spec: Pick<ClusterSpec, 'name' | 'endpoints'>, files: FenceFiles, clock: Clock) {
-    this.#spec = spec;
-    this.#files = files;
-    this.#clock = clock;
+/** Lifts a fence whose evidence no longer holds. A host that was displaced disputes the repository instead. */
+export async function reviewFence(fencing: Fencing, review: Review): Promise<void> {
+  const { store, cluster, files, end, nowMs } = review;
+  const { disputes, ...undisputed } = fencing;
+  // This host's etcd was restored or replaced.
+  if (end !== undefined && end.clusterId !== (fencing.clusterId ?? end.clusterId)) return await files.release();
+  if (end !== undefined && disputes !== undefined && (end.rows === 'same' || end.timeline !== disputes)) {
+    await withdrawDispute(store, cluster, disputes);
+    return await files.fence(undisputed);
   }
+  const listed = (await listWriters(store, cluster)).toSorted((left, right) => left.modifiedAtMs - right.modifiedAtMs);
+  const [rival] = await readWriters(store, cluster, listed.slice(-1));
+  if (end?.rows === 'other' || disputes !== undefined) return await dispute(fencing, rival, review);
+  if (end !== undefined && (await readClaimant(store, cluster, end.timeline))?.isChosen === true) return;
+  const silenceMs = rival?.record.endpoints.some(isLoopback) === true ? SLOW_REBOOT_MS : ORIGIN_BOOT_MS;
+  const hasLapsed =
+    fencing.reason === 'cloned' ? nowMs - (rival?.modifiedAtMs ?? 0) >= silenceMs : end?.rows === 'same';
+  if (hasLapsed || fencing.isProven !== true) await files.release();
+}
 
-  /** @param sign A text that changes whenever the other daemon renews its record. */
-  async review(
-    store: ObjectStore,
-    sign: string | undefined,
-    compare: () => Promise<StoredEnd | undefined>,
-  ): Promise<void> {
-    const nowMs = monotonicMs(this.#clock);
-    if (this.#rival === undefined || this.#rival.sign !== sign) this.#rival = { sign, sinceMs: nowMs };
-    const fencing = await this.#files.readFencing();
-    if (fencing === undefined || nowMs < this.#dueMs) return;
-    this.#dueMs = nowMs + REVIEW_PERIOD_MS;
-    const end = await compare();
-    if (end?.rows === 'other') await this.dispute(store, fencing.host);
-    if (await this.#hasLapsed(fencing, end, nowMs - this.#rival.sinceMs)) await this.#files.release();
-  }
+/**
+ * Returns whether this host was the writer before its rival. A clone has the same memory of that, but under another name, or else it finds
+ * its origin going on with the same id and timeline.
+ */
+export function wasDisplaced(state: WriterState | undefined, { host, writer, timeline }: WriterRecord): boolean {
+  if (state?.wrote?.host !== hostname()) return false;
+  return host !== hostname() || writer !== state.writer || timeline > state.wrote.timeline;
+}
 
-  /** Pins this host's last stored state, if the rival has displaced it. A clone that never was the writer stores nothing. */
-  async dispute(store: ObjectStore, rival: string): Promise<void> {
-    const wrote = await this.#readDisplaced(rival);
-    if (wrote === undefined || this.#hasDisputed) return;
-    await pinDispute(store, this.#spec.name, { ...wrote, rival });
-    this.#hasDisputed = true;
-  }
-
-  async #hasLapsed(fencing: Fencing, end: StoredEnd | undefined, silentMs: number): Promise<boolean> {
-    const { reason, host, isProven, clusterId, aheadOf } = fencing;
-    if (silentMs >= ORIGIN_BOOT_MS && (await this.#readDisplaced(host)) !== undefined) return true;
-    if (clusterId !== undefined && end !== undefined && end.local.clusterId.toString(16) !== clusterId) return true;
-    if (end?.rows === 'other') return false;
-    if (isProven !== true) return true;
-    // An etcd on loopback was copied with its host, whereas two daemons may well share a remote one.
-    if (reason === 'cloned') {
-      return silentMs >= (this.#spec.endpoints.some(isLoopback) ? SLOW_REBOOT_MS : ORIGIN_BOOT_MS);
-    }
-    return end?.rows === 'same' && (aheadOf !== positionOf(end) || end.local.revision === end.revision);
-  }
-
-  async #readDisplaced(rival: string): Promise<WriterState['wrote']> {
-    const wrote = (await this.#files.readState())?.wrote;
-    return wrote?.host === hostname() && rival !== wrote.host ? wrote : undefined;
+/** Opens the dispute about a timeline that this host's etcd does not continue, and follows its outcome. */
+async function dispute(fencing: Fencing, rival: WriterEntry | undefined, review: Review): Promise<void> {
+  const { store, cluster, files, end, nowMs } = review;
+  const timeline = fencing.disputes ?? end!.timeline;
+  const [state, claimant] = [await files.readState(), await readClaimant(store, cluster, timeline)];
+  if (fencing.disputes === undefined) {
+    if (state?.wrote === undefined || rival === undefined || !wasDisplaced(state, rival.record)) return;
+    const { wrote } = state;
+    const hasLost =
+      wrote.timeline < timeline && (await readClaimant(store, cluster, wrote.timeline))?.isChosen === true;
+    if (hasLost) return await files.updateState({ wrote: undefined });
+    const parties = { host: wrote.host, rival: rival.record.host, timeline };
+    const isParty =
+      claimant === undefined ? await openDispute(store, cluster, parties, wrote) : claimant.host === wrote.host;
+    if (isParty) await files.fence({ ...fencing, disputes: timeline });
+  } else if (claimant === undefined) {
+    await files.updateState({ wrote: undefined });
+    await files.fence({ ...fencing, reason: 'diverged', disputes: undefined });
+  } else if (claimant.isChosen && (rival === undefined || !isLiveWriter(rival, nowMs))) {
+    if (end?.rows === 'unknown') await closeTimeline(store, cluster, end);
+    await files.updateState({ isOutdated: true });
+    await files.release();
   }
 }

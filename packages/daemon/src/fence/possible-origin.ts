@@ -4,8 +4,6 @@ import type { WriterRecord } from '@etcd-ops/core';
 
 /** An origin that boots within this time after its clone keeps the repository. A renamed host waits as long, once. */
 export const ORIGIN_BOOT_MS = 120_000;
-/** A host that has further signs of being a clone allows for a slow reboot of its origin. */
-export const SLOW_REBOOT_MS = 900_000;
 
 /**
  * Returns whether this host may be a clone of the one that wrote a record. A new name alone says little, because a container gets one at

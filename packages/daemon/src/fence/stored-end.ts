@@ -9,14 +9,11 @@ export interface StoredEnd {
   revision: number;
   /** Whether the local etcd has the `same` changes at that revision as the backups, `other` ones, or cannot tell (`unknown`). */
   rows: HistoryOutcome;
-  local: { clusterId: bigint; revision: number };
+  /** The id of the local etcd. */
+  clusterId: string;
 }
 
 const TIMEOUT_MS = 5_000;
-
-export function positionOf({ timeline, revision }: StoredEnd): string {
-  return `${timeline}/${revision}`;
-}
 
 /**
  * Compares the end of the backups with a member, by default one of the spec. It needs no key, and returns undefined where nothing is stored.
@@ -36,11 +33,10 @@ export async function compareStoredEnd(
   const { timeline, revision } = end;
   // After this read, a member of the same cluster has applied all that is stored.
   const local = await member.linearizableRead();
-  if (local.clusterId !== end.clusterId || local.revision < revision) {
-    return { timeline, revision, local, rows: 'other' };
-  }
+  const found = { timeline, revision, clusterId: local.clusterId.toString(16) };
+  if (local.clusterId !== end.clusterId || local.revision < revision) return { ...found, rows: 'other' };
   const rows = await compareHistory(member, end, { signal, timeoutMs: TIMEOUT_MS });
   // A compaction at the revision itself may have removed its tombstones.
   const isIncomplete = rows === 'other' && (await member.readAt(revision - 1)) !== 'ok';
-  return { timeline, revision, local, rows: isIncomplete ? 'unknown' : rows };
+  return { ...found, rows: isIncomplete ? 'unknown' : rows };
 }

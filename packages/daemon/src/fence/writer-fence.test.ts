@@ -4,7 +4,7 @@ import { encodeWriter, LocalStore, type WriterRecord } from '@etcd-ops/core';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, onTestFinished, test } from 'vitest';
 import { FenceFiles } from './fence-files.ts';
-import { FenceReview } from './fence-review.ts';
+import { reviewFence } from './fence-review.ts';
 import { fencedStore } from './fenced-store.ts';
 import type { StoredEnd } from './stored-end.ts';
 import { WriterFence } from './writer-fence.ts';
@@ -36,19 +36,18 @@ async function createSite() {
       store: { provider: 'Local', bucket: dir.file('store') },
     });
     const clock = { now: () => nowMs, sleep };
+    const end = { timeline: 1, revision: 5, rows: rows as StoredEnd['rows'], clusterId: '1' };
+    const review = async (): Promise<void> => {
+      const fencing = await files.readFencing();
+      if (fencing !== undefined) await reviewFence(fencing, { store, cluster: 'prod', files, end, nowMs });
+    };
     const fence = new WriterFence({
       ...OWN,
       store,
       files,
       process: { place, pid: 1, start: '1' },
       clock,
-      review: new FenceReview({ name: 'prod', endpoints: ['etcd:2379'] }, files, clock),
-      compare: async () => ({
-        timeline: 1,
-        revision: 5,
-        rows: rows as StoredEnd['rows'],
-        local: { clusterId: 1n, revision: 9 },
-      }),
+      compare: async () => end,
       onWaiting: () => undefined,
       onFenced: () => undefined,
       onOutdated: isOnce ? undefined : () => void (seen.isOutdated = true),
@@ -72,7 +71,7 @@ async function createSite() {
       await utimes(store.localPath(fence.key)!, new Date(nowMs), new Date(nowMs));
       nowMs += 5_000;
     };
-    return { seen, files, view, renew, write: () => view.put(`prod/of-${disk}`, Buffer.from('rows')) };
+    return { seen, files, view, renew, review, write: () => view.put(`prod/of-${disk}`, Buffer.from('rows')) };
   };
   return {
     store,
@@ -112,7 +111,7 @@ test('a clone with the same name writes and deletes nothing, also after its orig
 });
 
 test.for([
-  ['localhost:2379', 895_000],
+  ['localhost:2379', 120_000],
   ['etcd:2379', 0],
 ] as const)(
   'an older copy under a new name that backs up %s waits %i ms, and is not fenced',
@@ -149,8 +148,13 @@ test.for([
   async ([reason, isProven, rows, expected]) => {
     const { boot, pass } = await createSite();
     const host = boot('origin', { rows });
+    await host.renew();
     await host.files.fence({ reason, host: 'elsewhere', at: AT, isProven });
-    const writes = () => host.write().then(Boolean, () => false);
+    const writes = () =>
+      host
+        .review()
+        .then(host.write)
+        .then(Boolean, () => false);
     const atOnce = await writes();
     pass(120_000);
     expect([atOnce, await writes()]).toEqual(expected);

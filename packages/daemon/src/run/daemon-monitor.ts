@@ -15,6 +15,8 @@ import {
 } from '@etcd-ops/scheduler';
 import type { Metrics } from '@etcd-ops/service-kit';
 import { FenceFiles } from '../fence/fence-files.ts';
+import { announceStandby } from './announce-standby.ts';
+import { attendFences } from './attend-fences.ts';
 import { HostProblems } from './host-problems.ts';
 import { readHostFilesFailures } from './host-files-alert.ts';
 import { startLastingDaemon } from './lasting-daemon.ts';
@@ -49,6 +51,7 @@ export class DaemonMonitor implements AsyncDisposable {
   readonly #standby: StandbyObserver | undefined;
   readonly #stop = new AbortController();
   readonly #running: Promise<void> | undefined;
+  readonly #chores: Promise<unknown>;
   readonly #asked = new Map<string, { dueMs: number; members?: Assessment | undefined }>();
   readonly #quotas = new QuotaCache();
   #store: Promise<ObjectStore> | undefined;
@@ -84,6 +87,14 @@ export class DaemonMonitor implements AsyncDisposable {
       clock: systemClock,
     });
     this.#running = nats === undefined ? this.#monitor.run(this.#stop.signal) : undefined;
+    this.#chores = Promise.allSettled([
+      attendFences(
+        () => (cluster === undefined ? (this.#daemon?.specs() ?? []) : [cluster]),
+        options,
+        this.#stop.signal,
+      ),
+      ...(isStandby && cluster && this.shared ? [announceStandby(cluster, this.shared, this.#stop.signal)] : []),
+    ]);
   }
 
   /** Serves the metrics of problems and invariants while no scheduler does. */
@@ -117,6 +128,7 @@ export class DaemonMonitor implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#stop.abort();
     await this.#running;
+    await this.#chores;
     if (this.#failure !== undefined && this.#running !== undefined) {
       await this.#monitor.sendLast(noDaemonObservation(this.#failure), AbortSignal.timeout(LAST_MESSAGE_MS));
     }

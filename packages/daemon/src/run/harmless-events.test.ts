@@ -1,11 +1,14 @@
 /**
- * Simulates the election of three daemons on manual clocks. Their readings of the records and their judgement of divergence are the real
- * ones; etcd, the store and the capture are a model. `bin/chaos admin --harmless` plays such events with real processes.
+ * Simulates the election of three daemons on manual clocks. Their readings of the records, their judgement of divergence and the problems that
+ * standbys report are real; etcd, the store and the capture are a model. `bin/chaos admin --harmless` plays such events with real processes.
  */
+import { ruleOf } from '@etcd-ops/actions/health';
+import type { ClusterSpec } from '@etcd-ops/bus';
 import { encodeWriter, writerKey, type ObjectStore } from '@etcd-ops/core';
 import { ManualClock, Random } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { DivergenceCheck } from '../fence/divergence-check.ts';
+import { StandbyObserver } from './standby-observer.ts';
 import { WriterPoll } from './writer-poll.ts';
 
 const START_MS = Date.UTC(2026, 10, 20);
@@ -14,10 +17,12 @@ const POLLS_PER_RENEWAL = 6;
 /** The life of a record, and the two polls that notice its last renewal and its end. */
 const TAKEOVER_POLLS_MAX = 20;
 const EVENTS = ['reboot', 'crash', 'pause', 'set-clock', 'lag', 'election'] as const;
+const SOUND_ETCD = { assess: async () => undefined, lacksLeader: async () => false };
 
 class Site {
   readonly findings: string[] = [];
   takeovers = 0;
+  canStart = true;
   readonly #random: Random;
   readonly #members: number;
   readonly #objects = new Map<string, { key: string; body: Buffer; bytes: number; modifiedAtMs: number }>();
@@ -70,14 +75,18 @@ class Site {
         if (++this.#writer.polls % POLLS_PER_RENEWAL === 0) this.#renew('writes');
         continue;
       }
+      const problem = (await host.observer.observe()).findings[0]?.problem;
+      host.troubledMs = problem === undefined ? 0 : host.troubledMs + POLL_MS;
+      if (problem && host.troubledMs > ruleOf(problem).delayMs) this.findings.push(`${host.name} pages: ${problem.id}`);
       const local = { ...this.#etcd };
       host.divergence.note(local);
       const active = host.writers.active(await host.writers.list());
-      const end = { timeline: 1, revision: this.#stored, rows: 'same', local } as const;
+      const end = { timeline: 1, revision: this.#stored, rows: 'same', clusterId: '1' } as const;
       if (active && host.divergence.judge(active.record, end) === 'other') this.findings.push(`${host.name} is fenced`);
       host.waited = this.#writer === undefined ? host.waited + 1 : 0;
       if (host.waited > TAKEOVER_POLLS_MAX) this.findings.push(`${host.name} does not take over`);
-      if (active !== undefined) continue;
+      if (active !== undefined || !this.canStart) continue;
+      host.observer.noteAttended();
       if (this.#writer !== undefined) this.findings.push(`${host.name} displaces a living writer`);
       this.#writer = { name: host.name, polls: 0, since: new Date(host.clock.now()).toISOString() };
       this.#renew('writes');
@@ -86,12 +95,15 @@ class Site {
     }
   }
 
-  #boot(clock: ManualClock): { writers: WriterPoll; divergence: DivergenceCheck } {
-    const store = { list: () => this.#objects.values(), get: async (key: string) => this.#objects.get(key)!.body };
-    return {
-      writers: new WriterPoll('prod', async () => store as unknown as ObjectStore, clock),
-      divergence: new DivergenceCheck(),
+  #boot(clock: ManualClock) {
+    const store = {
+      list: () => this.#objects.values(),
+      get: async (key: string) => this.#objects.get(key)!.body,
+      stat: async (key: string) => this.#objects.get(key),
     };
+    const writers = new WriterPoll('prod', async () => store as unknown as ObjectStore, clock);
+    const observer = new StandbyObserver({ name: 'prod' } as ClusterSpec, writers, clock, SOUND_ETCD);
+    return { writers, observer, divergence: new DivergenceCheck(), troubledMs: 0 };
   }
 
   #renew(state: 'writes' | 'ended'): void {
@@ -99,7 +111,7 @@ class Site {
     const { clock, head: headRevision } = this.#hosts.find(({ name }) => name === host)!;
     const own = { cluster: 'prod', writer: host.repeat(16), host, state, since, ttlMs: 180_000 };
     const members = Array.from({ length: this.#members }, () => ({ name: 'm', id: '1', peerUrls: [] }));
-    const seen = { endpoints: [], clusterId: '1', timeline: 1, members, headRevision };
+    const seen = { endpoints: [], clusterId: '1', timeline: 1, members, headRevision, silentMs: 0 };
     const body = encodeWriter({
       version: 1,
       kind: 'writer',
@@ -111,7 +123,7 @@ class Site {
   }
 }
 
-test('after any sequence of harmless events, one daemon writes and none is fenced', async () => {
+test('after any sequence of harmless events, one daemon writes, none is fenced, and no standby pages', async () => {
   const findings: string[] = [];
   let takeovers = 0;
   for (let seed = 1; seed <= 40; seed++) {
@@ -126,4 +138,11 @@ test('after any sequence of harmless events, one daemon writes and none is fence
   }
   expect(findings).toEqual([]);
   expect(takeovers).toBeGreaterThan(80);
+});
+
+test('standbys page if none of them can take over', async () => {
+  const site = new Site(new Random(1));
+  site.canStart = false;
+  for (let polls = 0; polls < 25; polls++) await site.poll();
+  expect(site.findings).toContain('a pages: no-daemon');
 });

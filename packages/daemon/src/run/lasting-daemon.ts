@@ -65,6 +65,7 @@ export async function startLastingDaemon(options: DaemonOptions, start: Start = 
     },
     httpPort: daemon.httpPort,
     specOf: (name) => daemon.specOf(name),
+    specs: () => daemon.specs(),
     apply: async (clusters, unsized = []) => {
       current = { ...options, clusters, unsized };
       return await daemon.apply(clusters, unsized);

@@ -29,12 +29,14 @@ export class StandbyObserver {
   readonly #spec: ClusterSpec;
   readonly #writers: WriterPoll;
   readonly #clock: Clock;
+  readonly #etcd;
   #probeDueMs = -Infinity;
   #hasNoQuorum = false;
   /** Since when no daemon has been backing the cluster up (it is unattended); undefined while one does. An outage restarts the count. */
   #unattendedSinceMs: number | undefined;
 
-  constructor(spec: ClusterSpec, writers: WriterPoll, clock: Clock) {
+  constructor(spec: ClusterSpec, writers: WriterPoll, clock: Clock, etcd = { assess, lacksLeader }) {
+    this.#etcd = etcd;
     this.#spec = spec;
     this.#writers = writers;
     this.#clock = clock;
@@ -65,7 +67,7 @@ export class StandbyObserver {
       return partialObservation(lost.map((problem) => ({ cluster: this.#spec.name, problem, isOfStandby: true })));
     }
     const nowMs = monotonicMs(this.#clock);
-    problems.push(...judgeHealth({ members: await assess(this.#spec) }, { nowMs: this.#clock.now() }));
+    problems.push(...judgeHealth({ members: await this.#etcd.assess(this.#spec) }, { nowMs: this.#clock.now() }));
     const findings = problems.map((problem) => ({ cluster: this.#spec.name, problem, isOfStandby: true }));
     const isExplained = problems.some(({ id }) =>
       ['store-unreadable', 'etcd-unreachable', 'no-quorum', 'quorum-unknown'].includes(id),
@@ -81,10 +83,10 @@ export class StandbyObserver {
     if (!this.#hasNoQuorum) {
       if (nowMs < this.#probeDueMs) return [];
       this.#probeDueMs = nowMs + PROBE_EVERY_MS;
-      if (!(await lacksLeader(this.#spec).catch(() => false))) return [];
+      if (!(await this.#etcd.lacksLeader(this.#spec).catch(() => false))) return [];
     }
     // A member that is only cut off cannot prove the loss, so it raises no alarm while another daemon is at work.
-    return judgeHealth({ members: await assess(this.#spec) }, { nowMs: this.#clock.now() }).filter(
+    return judgeHealth({ members: await this.#etcd.assess(this.#spec) }, { nowMs: this.#clock.now() }).filter(
       ({ id }) => id === 'no-quorum',
     );
   }

@@ -26,7 +26,8 @@ import {
 } from '@etcd-ops/service-kit';
 import { createUploaderService, uploaderSettings } from '@etcd-ops/uploader';
 import { createWatcherService, watcherSettings } from '@etcd-ops/watcher';
-import { dropOutdatedEvents, withFences } from '../fence/daemon-fences.ts';
+import { dropOutdatedEvents, reviewCluster, withFences } from '../fence/daemon-fences.ts';
+import { FenceFiles } from '../fence/fence-files.ts';
 import type { ClusterChanges } from '../fleet/apply/reconcile-fleet.ts';
 import { applyClusters } from './apply-clusters.ts';
 import { createFinalDelta } from './final-delta.ts';
@@ -35,6 +36,7 @@ import { createPrivateServerGuard } from './private-server-guard.ts';
 import { isInStore } from './state-directory.ts';
 
 const DRAIN_TIMEOUT_MS = 30_000;
+const REVIEW_TIMEOUT_MS = 30_000;
 const ONCE_ATTEMPTS_MAX = 2;
 
 /**
@@ -84,6 +86,7 @@ export interface Daemon extends AsyncDisposable {
   readonly httpPort: number;
   /** Returns the settings of a cluster. On an existing NATS only those that this daemon gave, because others can write there. */
   specOf(name: string): ClusterSpec | undefined;
+  specs(): readonly ClusterSpec[];
   /** Replaces the set of clusters that this daemon backs up. */
   apply(clusters: readonly ClusterSpec[], unsized?: readonly string[]): Promise<ClusterChanges>;
   /** Settles when the services have ended; rejects with the first failure. */
@@ -115,6 +118,9 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
   const bus = await connectBus({ ...nats, name: 'etcd-ops' });
   starting.defer(() => bus.close());
   await ensureTopology(bus);
+  // A single backup has no later review, and a daemon would begin with failed tasks.
+  const reviewing = AbortSignal.timeout(REVIEW_TIMEOUT_MS);
+  for (const spec of options.clusters) await reviewCluster(spec, new FenceFiles(stateDir, spec), reviewing);
   if (server !== undefined) await dropOutdatedEvents(bus, stateDir, options.clusters);
   // A private server holds only our clusters; an existing one may also hold those of other daemons.
   const ours = new Set<string>();
@@ -181,6 +187,7 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
     httpPort: health.port,
     specOf: (name) =>
       options.nats === undefined ? context.clusters.get(name) : given.find((spec) => spec.name === name),
+    specs: () => (options.nats === undefined ? context.clusters.all() : given),
     apply,
     ended,
     get hasLostServer() {

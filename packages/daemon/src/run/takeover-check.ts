@@ -1,14 +1,14 @@
 import { hostname } from 'node:os';
 import { readAccessWithRecord, findReachableEndpoints } from '@etcd-ops/actions/health';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { EtcdOpsError, monotonicMs, orError, repositoryInUse, type Clock, type WriterEntry } from '@etcd-ops/core';
+import { EtcdOpsError, monotonicMs, orError, repositoryInUse, type Clock, type WriterRecord } from '@etcd-ops/core';
 import { EtcdCluster, type EtcdMember } from '@etcd-ops/etcd-client';
 import { etcdAccess } from '@etcd-ops/service-kit';
 import { DivergenceCheck } from '../fence/divergence-check.ts';
 import type { FenceFiles } from '../fence/fence-files.ts';
-import { FenceReview } from '../fence/fence-review.ts';
+import { wasDisplaced } from '../fence/fence-review.ts';
 import { isPossibleOrigin, ORIGIN_BOOT_MS } from '../fence/possible-origin.ts';
-import { compareStoredEnd, positionOf, type StoredEnd } from '../fence/stored-end.ts';
+import { compareStoredEnd } from '../fence/stored-end.ts';
 import { POLL_TIMEOUT_MS_MAX } from './check-etcd.ts';
 import type { WriterPoll } from './writer-poll.ts';
 
@@ -30,7 +30,6 @@ export interface TakeoverOptions {
 export class TakeoverCheck {
   readonly #options: TakeoverOptions;
   readonly #divergence = new DivergenceCheck();
-  readonly #review: FenceReview;
   #wasFenced = false;
   /** Set when the configured endpoints may not lead to the members recorded in the backups. `#connect` then checks that first. */
   #isInDoubt = false;
@@ -39,7 +38,6 @@ export class TakeoverCheck {
 
   constructor(options: TakeoverOptions) {
     this.#options = options;
-    this.#review = new FenceReview(options.cluster, options.fenceFiles, options.clock);
     this.#yieldsUntilMs = monotonicMs(options.clock) + ORIGIN_BOOT_MS;
   }
 
@@ -54,20 +52,15 @@ export class TakeoverCheck {
     if (this.#wasFenced && !isFenced) this.#divergence.note(undefined);
     this.#wasFenced = isFenced;
     await using etcd = await this.#connect();
-    const member = await this.#sample(etcd);
+    const chosen = await etcd.chooseForWatch({ signal }).catch(() => undefined);
+    this.#divergence.note(chosen?.head);
     let entries = await writers.read({ signal });
     if (writers.active(entries)?.writer === own) entries = await writers.list(signal);
     const others = entries.filter(({ writer, record }) => writer !== own && record.state !== 'claims');
     const active = writers.active(others);
     const last = active ?? others.toSorted((left, right) => right.modifiedAtMs - left.modifiedAtMs)[0];
-    if (member !== undefined) {
-      const store = await writers.openStore();
-      let compared: Promise<StoredEnd | undefined> | undefined;
-      const compare = () => (compared ??= compareStoredEnd(store, cluster, { member, signal }));
-      if (last !== undefined && (active === undefined ? !isFenced : this.#divergence.isDue(last.record))) {
-        await this.#judge(last, await compare(), { isActive: active !== undefined });
-      }
-      await this.#review.review(store, last && JSON.stringify(last.record), compare);
+    if (chosen && last && (active === undefined ? !isFenced : this.#divergence.isDue(last.record))) {
+      await this.#judge(last.record, chosen.member, { isActive: active !== undefined });
     }
     const refusal = await fenceFiles.readRefusal();
     this.#wasFenced = isFenced || refusal !== undefined;
@@ -77,15 +70,17 @@ export class TakeoverCheck {
       const facts = { cluster: cluster.name, host: hostname(), clusterId, endpoints: cluster.endpoints };
       throw repositoryInUse(await writers.openStore(), facts, [active]);
     }
-    if (active === undefined && last?.record.clusterId === clusterId) this.#yieldToOrigin(last, entries);
+    if (active === undefined && last?.record.clusterId === clusterId) await this.#yieldToOrigin(last.record);
     return active?.record.host;
   }
 
   /** A clone and its origin often boot together, and then no rows tell which of them has the real cluster. */
-  #yieldToOrigin({ record, modifiedAtMs }: WriterEntry, entries: readonly WriterEntry[]): void {
-    const { own, clock } = this.#options;
-    const hasWrittenSince = entries.some((entry) => entry.writer === own && entry.modifiedAtMs >= modifiedAtMs);
-    if (hasWrittenSince || monotonicMs(clock) >= this.#yieldsUntilMs || !isPossibleOrigin(record)) return;
+  async #yieldToOrigin(record: WriterRecord): Promise<void> {
+    const { fenceFiles, clock } = this.#options;
+    if (monotonicMs(clock) >= this.#yieldsUntilMs || !isPossibleOrigin(record)) return;
+    const state = await fenceFiles.readState();
+    // A host with a state of its own has written here before, and `WriterFence` guards a copied one.
+    if (state !== undefined && (this.#options.own !== '' || state.wrote?.host === hostname())) return;
     const [{ host, cluster }, seconds] = [record, ORIGIN_BOOT_MS / 1_000];
     throw new EtcdOpsError('REPOSITORY_IN_USE', {
       message: {
@@ -119,40 +114,23 @@ export class TakeoverCheck {
     }
   }
 
-  /** Records etcd's revision and raft index, and returns the member that answered. Returns undefined without a quorum. */
-  async #sample(etcd: EtcdCluster): Promise<EtcdMember | undefined> {
-    const chosen = await etcd.chooseForWatch({ signal: this.#options.signal }).catch(() => undefined);
-    const status = await chosen?.member.status().catch(() => undefined);
-    this.#divergence.note(chosen && { ...chosen.head, raftIndex: status?.raftIndex });
-    return chosen?.member;
-  }
-
-  async #judge(
-    { record }: WriterEntry,
-    end: StoredEnd | undefined,
-    { isActive }: { isActive: boolean },
-  ): Promise<void> {
-    const { writers, fenceFiles } = this.#options;
+  async #judge(record: WriterRecord, member: EtcdMember, { isActive }: { isActive: boolean }): Promise<void> {
+    const { cluster, writers, fenceFiles: files, signal } = this.#options;
+    const end = await compareStoredEnd(await writers.openStore(), cluster, { member, signal });
     this.#isInDoubt ||= end?.rows === 'other';
-    const history = this.#divergence.judge(record, end);
-    if (end === undefined) return;
-    const earlier = await fenceFiles.readFencing();
-    if (history === 'same') {
+    const [history, fencing] = [this.#divergence.judge(record, end), await files.readFencing()];
+    if (history === 'same' && fencing?.disputes === undefined) {
       this.#yieldsUntilMs = -Infinity;
-      await fenceFiles.release();
-    } else if (history === 'other' && earlier?.clusterId === undefined) {
-      await fenceFiles.fence({
-        reason: 'diverged',
-        host: record.host,
-        at: earlier?.at ?? new Date().toISOString(),
-        isProven: true,
-        clusterId: end.local.clusterId.toString(16),
-        aheadOf: end.rows === 'other' ? undefined : positionOf(end),
-      });
+      // The writer has continued what this host stored, so it has displaced nobody.
+      await files.updateState({ wrote: undefined });
+      await files.release();
     }
-    // The proof takes two renewals, and until then a restore would take the other history without asking.
-    if (isActive && end.rows === 'other' && record.timeline === end.timeline && isPossibleOrigin(record)) {
-      await this.#review.dispute(await writers.openStore(), record.host);
+    if (end?.rows !== 'other' || fencing?.clusterId !== undefined) return;
+    // A lone etcd on the loopback of another host is not this one. Until its renewals prove that, a restore would take it without asking.
+    const isElsewhere = isActive && record.timeline === end.timeline && isPossibleOrigin(record);
+    if (history === 'other' || (isElsewhere && wasDisplaced(await files.readState(), record))) {
+      const [at, { clusterId }] = [new Date().toISOString(), end];
+      await files.fence({ at, ...fencing, reason: 'diverged', host: record.host, isProven: true, clusterId });
     }
   }
 }

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import {
+  etcdSilentMs,
   isLiveWriter,
   listWriters,
   monotonicMs,
@@ -32,8 +33,6 @@ export class WriterPoll {
   #listedMs = -Infinity;
   /** The difference between the store's clock and the monotonic one. */
   #storeAheadMs: number;
-  /** When each writer last reported a new answer of etcd, by the store's clock. */
-  readonly #answeredMs = new Map<string, number>();
 
   constructor(cluster: string, openStore: () => Promise<ObjectStore>, clock: Clock) {
     this.#cluster = cluster;
@@ -110,12 +109,6 @@ export class WriterPoll {
   /** A record that has changed was written between the reading before and now, which bounds the store's time on both sides. */
   #note({ key, record, modifiedAtMs }: WriterEntry, beforeMs: number): void {
     const known = this.#entries.find((one) => one.key === key)?.record;
-    if (known?.seenAt !== record.seenAt) {
-      // The writer's clock may be slow, so an answer that looks a little too old counts until the next renewal.
-      const ageMs = Math.max(0, modifiedAtMs - Date.parse(record.seenAt));
-      const likelyMs = known === undefined ? Math.min(ageMs, ETCD_SILENT_MS_MAX - ROUNDING_MS) : 0;
-      this.#answeredMs.set(key, modifiedAtMs - (ageMs > SKEW_MS_MAX ? ageMs : likelyMs));
-    }
     if (known !== undefined && !isDeepStrictEqual(known, record)) {
       this.#storeAheadMs = Math.min(this.#storeAheadMs, modifiedAtMs + ROUNDING_MS - beforeMs);
     }
@@ -123,8 +116,10 @@ export class WriterPoll {
   }
 
   #isActive(entry: WriterEntry): boolean {
-    const { key, record, modifiedAtMs } = entry;
-    const silentMs = modifiedAtMs - (this.#answeredMs.get(key) ?? modifiedAtMs);
-    return record.state === 'writes' && isLiveWriter(entry, this.storeNowMs) && silentMs <= ETCD_SILENT_MS_MAX;
+    return (
+      entry.record.state === 'writes' &&
+      isLiveWriter(entry, this.storeNowMs) &&
+      etcdSilentMs(entry) <= ETCD_SILENT_MS_MAX
+    );
   }
 }

@@ -6,6 +6,7 @@ import {
   describeError,
   isEtcdOpsError,
   membershipFields,
+  monotonicMs,
   nextMembership,
   recordedCluster,
   RepositoryClaim,
@@ -72,7 +73,7 @@ export class ClusterClaim {
   #writer = '';
   #cluster: ClusterFacts | undefined;
   #seenAtMs = 0;
-  #seenHead: Pick<WriterFacts, 'headRevision'> = {};
+  #seenHead: { revision: number; monotonicMs: number } | undefined;
   /**
    * The cluster's revision when another writer was first seen. If that writer has stored later rows that this cluster has too,
    * both back up the same cluster. Earlier rows prove nothing, because a clone shares them.
@@ -106,7 +107,7 @@ export class ClusterClaim {
 
   /** Records the revision that etcd has just reported. */
   noteSeen(headRevision: number): void {
-    this.#seenHead = { headRevision };
+    this.#seenHead = { revision: headRevision, monotonicMs: monotonicMs(this.#options.context.clock) };
     this.#seenAtMs = this.#options.context.clock.now();
   }
 
@@ -346,7 +347,13 @@ export class ClusterClaim {
           writer: this.#writer,
           isAlone: isAlone(),
           seenAtMs: this.#seenAtMs,
-          cluster: { ...this.#clusterFacts(), ...this.#seenHead },
+          cluster: {
+            ...this.#clusterFacts(),
+            ...(this.#seenHead && {
+              headRevision: this.#seenHead.revision,
+              silentMs: Math.max(0, Math.round(monotonicMs(context.clock) - this.#seenHead.monotonicMs)),
+            }),
+          },
         }),
       ttlMs: () => MISSED_RENEWALS_MAX * renewMs(),
       clock: context.clock,

@@ -41,7 +41,9 @@ function parseAct(text: string): ActName {
 }
 
 function drawActs(number: number, random: Random): ActName[] {
-  const names = ACT_NAMES.filter((name) => name in HARMLESS_ACTS === values.harmless && (name !== 'upgrade' || EARLIER_RELEASE !== undefined));
+  const names = ACT_NAMES.filter(
+    (name) => name in HARMLESS_ACTS === values.harmless && (name !== 'upgrade' || EARLIER_RELEASE !== undefined),
+  );
   const further = Array.from({ length: random.integer(1, 2) }, () => random.pick(names));
   return [names[(number - 1) % names.length]!, ...further];
 }

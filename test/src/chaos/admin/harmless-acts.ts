@@ -24,15 +24,16 @@ export const HARMLESS_ACTS = {
   'pause-daemon': ({ host }, random) => host.pauseDaemon(random.integer(20, 90) * 1_000),
   'manual-backup': async ({ host }) => requireSuccess(await host.run(['snapshot', '--once'])),
   rehearse,
-  'set-clock-back': ({ host }, random) => skew(host, -random.integer(20, SKEW_SECONDS_MAX)),
-  'set-clock-ahead': ({ host }, random) => skew(host, random.integer(20, SKEW_SECONDS_MAX)),
+  'set-clock-back': (site, random) => skew(site, -random.integer(20, SKEW_SECONDS_MAX)),
+  'set-clock-ahead': (site, random) => skew(site, random.integer(20, SKEW_SECONDS_MAX)),
   'recreate-container': ({ host }, random) => recreate(host, random, { hasVolume: true }),
   'recreate-without-volume': ({ host }, random) => recreate(host, random, { hasVolume: false }),
   'fail-over': failOver,
   upgrade,
 } satisfies Record<string, (site: Site, random: Random) => Promise<string | void>>;
 
-async function skew(host: Host, seconds: number): Promise<string> {
+async function skew({ host, oracle }: Pick<Site, 'host' | 'oracle'>, seconds: number): Promise<string> {
+  oracle.noteClock(seconds * 1_000);
   await host.setClock(seconds * 1_000);
   return `the clock is off by ${seconds} s`;
 }
@@ -45,11 +46,11 @@ async function recreate(host: Host, random: Random, { hasVolume }: { hasVolume: 
 }
 
 /** Stops the daemon for long enough that a standby with a wrong clock takes over. */
-async function failOver({ host, peers, owned, scratch }: Site, random: Random): Promise<string> {
+async function failOver({ host, peers, owned, scratch, oracle }: Site, random: Random): Promise<string> {
   const name = `peer-${peers.length + 1}`;
   const peer = owned.use(await host.addPeer(name, scratch.file(name)));
   peers.push(peer);
-  const note = await skew(peer, random.integer(-SKEW_SECONDS_MAX, SKEW_SECONDS_MAX));
+  const note = await skew({ host: peer, oracle }, random.integer(-SKEW_SECONDS_MAX, SKEW_SECONDS_MAX));
   peer.startDaemon();
   await delay(RUN_MS);
   await host.stopDaemon(random.pick(['SIGTERM', 'SIGKILL'] as const));

@@ -77,9 +77,11 @@ async function playActs(
   random: Random,
   note: (text: string) => void,
 ): Promise<boolean> {
+  let hasProblem = false;
   const askStatus = async (): Promise<boolean> => {
     const { stdout, stderr } = await site.host.run(['status']);
     note(`status: ${stdout || stderr}`);
+    hasProblem = stdout.includes('CRITICAL');
     return site.oracle.noteStatus(stdout);
   };
   for (const name of acts) {
@@ -90,6 +92,10 @@ async function playActs(
   let isWell = false;
   for (const endMs = Date.now() + WATCH_MS; Date.now() < endMs; isWell = await askStatus()) {
     await delay(Math.min(STATUS_PAUSE_MS, endMs - Date.now()));
+  }
+  // A standby cannot confirm backups whose times come from a slow clock, so the host that has taken over is asked too.
+  for (const peer of hasProblem ? [] : site.peers) {
+    isWell ||= site.oracle.noteStatus((await peer.run(['status'])).stdout);
   }
   return isWell;
 }

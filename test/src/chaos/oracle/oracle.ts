@@ -48,6 +48,7 @@ export class Oracle implements AsyncDisposable {
   readonly #options: OracleOptions;
   readonly #states: EtcdStates;
   readonly #verdict: Verdict = { claims: 0, findings: [], lagMsMax: 0 };
+  #clockAheadMs = 0;
   #checks = Promise.resolve();
   #lastRestore: { remains: Remains; state: ReturnType<typeof restoreOnNewMachine> } | undefined;
   #deletedMs = -Infinity;
@@ -71,8 +72,13 @@ export class Oracle implements AsyncDisposable {
   noteStatus(output: string): boolean {
     if (!/^\S+: (?:all is|the backups are) well/m.test(output)) return false;
     const until = /restorable +until (\S+ \S+Z)/.exec(output)?.[1];
-    this.#noteClaim('status', until === undefined ? 0 : Date.parse(until) - OBSERVATION_LAG_MS);
+    this.#noteClaim('status', until === undefined ? 0 : Date.parse(until) - this.#clockAheadMs - OBSERVATION_LAG_MS);
     return true;
+  }
+
+  /** The times that `status` shows may from now on be too late by so much. */
+  noteClock(aheadMs: number): void {
+    this.#clockAheadMs = Math.max(this.#clockAheadMs, aheadMs);
   }
 
   /** Waits for the restores of all claims so far. */

@@ -70,8 +70,9 @@ const RULES: Readonly<Record<ProblemId, Row>> = {
   'more-deletions': { delayMs: MINUTE },
 
   'no-daemon': { delayMs: 45_000 },
-  'standby-down': { per: 'host', delayMs: REBOOT },
-  'repository-disputed': { delayMs: ELECTION },
+  // After an outage of all hosts, the records have expired, and the hosts boot in any order.
+  'standby-down': { per: 'host', delayMs: 2 * REBOOT, causes: ['member-down'] },
+  'repository-disputed': { obscures: ['history'], delayMs: ELECTION },
   'nats-empty': { delayMs: MINUTE },
   'service-missing': { per: 'service', delayMs: MINUTE },
   'services-unknown': { delayMs: REBOOT },

@@ -1,3 +1,4 @@
+import { disputePin, type Dispute } from '@etcd-ops/core';
 import type { Failure, StandingFailure } from '@etcd-ops/bus';
 import { formatCount, formatNumberOf, formatSpan, type LocalizedText } from '@etcd-ops/texts';
 import { generalTexts } from '@etcd-ops/texts/failures';
@@ -94,36 +95,50 @@ export const SERVICE_PROBLEMS = {
     describe: ({ failure }) => (failure === undefined ? NO_DAEMON : withCause(SERVICES_SILENT, failure)),
   }),
 
-  'standby-down': problemKind<{ host: string }>({
+  /** `isRecorded`: the repository shows it, and not only the host itself. */
+  'standby-down': problemKind<{ host: string; isRecorded?: boolean }>({
     severity: 'warning',
-    page: STILL_PAGE,
-    describe: ({ host }) => ({
+    page: 'kubernetes.md#back-up-this-kubeadm-cluster',
+    describe: ({ host, isRecorded = false }) => ({
       message: {
         en: `The daemon of the host ${host} does not run, so it cannot take over the backups.`,
         zh: `主机 ${host} 的守护进程没有运行，因此无法接管备份。`,
       },
       advice: {
-        en: 'Start `etcd-ops snapshot` or its service there, and ask again:',
-        zh: '请在该主机上启动 `etcd-ops snapshot` 或其服务，然后再次查询：',
+        en: `Start \`etcd-ops snapshot\` or its service there${isRecorded ? '. If that daemon is gone for good, retire it' : ', and ask again'}:`,
+        zh: `请在该主机上启动 \`etcd-ops snapshot\` 或其服务${isRecorded ? '。若该守护进程已永久停用，请注销它' : '，然后再次查询'}：`,
       },
-      command: ['status'],
+      command: isRecorded ? ['snapshot', `--retire-standby=${host}`] : ['status'],
     }),
   }),
 
-  'repository-disputed': problemKind<{ host: string; rival: string; pin: string }>({
+  'repository-disputed': problemKind<Omit<Dispute, 'before'>>({
     severity: 'critical',
     page: 'restore.md#a-cloned-or-reverted-host',
-    describe: ({ host, rival, pin }) => ({
-      message: {
-        en: `The hosts ${host} and ${rival} have backed up different etcds here, so a restore asks which is meant.`,
-        zh: `主机 ${host} 与 ${rival} 在此备份了不同的 etcd，因此恢复时会要求选择。`,
-      },
-      advice: {
-        en: 'Stop the daemon of the copy, and the other one goes on by itself. Once the real host writes the backups, confirm that:',
-        zh: '请停止副本上的守护进程，另一个会自行继续。待真正的主机开始写入备份后，请确认：',
-      },
-      command: ['unpin', pin],
-    }),
+    describe: ({ host, rival, timeline, isSettled }) =>
+      isSettled
+        ? {
+            message: {
+              en: `The displaced host ${host} was chosen, but the newest backups are still those of ${rival}.`,
+              zh: `已选定被取代的主机 ${host}，但最新的备份仍来自 ${rival}。`,
+            },
+            advice: {
+              en: 'Its daemon takes over within about three minutes. If not, start it, stop that of the copy, and ask again:',
+              zh: '其守护进程约三分钟内接管。若未接管，请启动它，停止副本上的守护进程，然后再次查询：',
+            },
+            command: ['status'],
+          }
+        : {
+            message: {
+              en: `The host ${rival} has displaced ${host} and backs up another etcd, so a restore asks which is meant.`,
+              zh: `主机 ${rival} 取代了 ${host}，且备份的是另一个 etcd，因此恢复时会要求选择。`,
+            },
+            advice: (say) => ({
+              en: `If the new writer ${rival} has the real cluster, run ${say.command('unpin', disputePin('host', timeline))}. If the displaced ${host} has it:`,
+              zh: `若新的写入者 ${rival} 才是真正的集群，请运行 ${say.command('unpin', disputePin('host', timeline))}。若是被取代的 ${host}：`,
+            }),
+            command: ['unpin', disputePin('rival', timeline)],
+          },
   }),
 
   /** `storeFlags` is empty when no restorer remembers the store. */

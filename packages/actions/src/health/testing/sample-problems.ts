@@ -29,7 +29,7 @@ const FACTS: { [Id in ProblemId]: Extract<HealthProblem, { id: Id }>['facts'] } 
   'more-deletions': { count: 2 },
   'no-daemon': {},
   'standby-down': { host: 'cp2' },
-  'repository-disputed': { host: 'cp1', rival: 'staging', pin: '5f3a9c1e' },
+  'repository-disputed': { host: 'cp1', rival: 'staging', timeline: 2, isSettled: false },
   'nats-empty': { storeFlags: ['--bucket', '/var/backups/fleet'] },
   'service-missing': { service: 'uploader' },
   'services-unknown': { services: ['maintainer'] },

@@ -1,43 +1,131 @@
+/**
+ * A dispute arises when a `rival` with another etcd has taken the repository from a `host` that still runs. Each side gets a pin, and a
+ * person settles it by removing the pin of the copy. The ids follow from the rival's timeline, so a writer finds them without a listing.
+ */
+import { createHash } from 'node:crypto';
+import { posix } from 'node:path';
 import { restorableRanges } from '../../repository/coverage.ts';
+import { endRecord } from '../../repository/end-record.ts';
 import type { Inventory } from '../../repository/inventory.ts';
+import { clusterPrefix, timelineRecordKey } from '../../repository/object-key.ts';
 import { readInventory } from '../../repository/read-inventory.ts';
+import { readListedRecords } from '../../repository/read-retention-records.ts';
+import { encodeTimelineRecord } from '../../repository/repository-records.ts';
+import { retentionRecordId, retentionRecordKey } from '../../repository/retention-key.ts';
+import type { PinRecord } from '../../repository/retention-records.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
+import type { StoreSpec } from '../../storage/common/store-spec.ts';
 import { createPin } from './pin.ts';
 
-/** Two running etcds have claimed the repository. The pin keeps the last state that `host` stored, and removing it settles the dispute. */
-export interface Dispute {
-  host: string;
-  rival: string;
-  pin: string;
-  timeline: number;
-  revision: number;
+type Parties = NonNullable<PinRecord['dispute']>;
+type Side = 'host' | 'rival';
+
+export interface Dispute extends Parties {
+  /** The last state that the host stored in the repository. */
+  before: { timeline: number; revision: number };
+  /** The host was chosen, but the newest backups are still the rival's. */
+  isSettled: boolean;
 }
 
-export function openDisputes({ retention }: Inventory): Dispute[] {
-  return (retention?.pins ?? []).flatMap(({ record: { dispute, id, timeline, revision } }) =>
-    dispute === undefined ? [] : { ...dispute, pin: id, timeline, revision },
-  );
+/** Returns the short id of a side's pin. */
+export function disputePin(side: Side, timeline: number): string {
+  return createHash('sha256').update(`${side} ${timeline}`).digest('hex').slice(0, 8);
+}
+
+function pinId(side: Side, timeline: number): string {
+  return retentionRecordId(timeline, disputePin(side, timeline));
+}
+
+/** Returns where the displaced host backs up meanwhile. It is below the cluster's folder, to which a daemon's rights may be limited. */
+export function displacedStore(store: StoreSpec, cluster: string, timeline: number): StoreSpec {
+  const folder = `${clusterPrefix(cluster)}displaced-${timeline}`;
+  return store.provider === 'Local'
+    ? { ...store, bucket: posix.join(store.bucket, folder) }
+    : { ...store, prefix: posix.join(store.prefix ?? '', folder) };
+}
+
+/** Returns the dispute for which the newest backups may not be those of the real cluster. */
+export function findDispute({ retention, timelines }: Inventory): Dispute | undefined {
+  const pins = (retention?.pins ?? []).map(({ record }) => record);
+  const own = pins.findLast(({ id, dispute }) => dispute !== undefined && id === pinId('host', dispute.timeline));
+  if (own?.dispute === undefined) return undefined;
+  const { dispute, timeline, revision } = own;
+  const isSettled = !pins.some(({ id }) => id === pinId('rival', dispute.timeline));
+  const hasResumed = timelines.some((one) => one.timeline > dispute.timeline && one.fulls.length > 0);
+  return isSettled && hasResumed ? undefined : { ...dispute, before: { timeline, revision }, isSettled };
 }
 
 /**
- * Pins the newest restorable state up to the revision that a displaced host saw last. Later ones of that timeline may be the rival's.
- * @throws EtcdOpsError as `createPin` does.
+ * Returns the host that disputes a timeline, and whether it was chosen. Without a dispute, that takes one request.
+ * @throws EtcdOpsError STORE_...
  */
-export async function pinDispute(
+export async function readClaimant(
   store: ObjectStore,
   cluster: string,
-  { host, rival, timeline, revision }: Omit<Dispute, 'pin'>,
-): Promise<void> {
+  timeline: number,
+): Promise<{ host: string; isChosen: boolean } | undefined> {
+  const read = (side: Side) => {
+    const key = retentionRecordKey({ kind: 'pin', cluster, id: pinId(side, timeline) });
+    return readListedRecords(store, [{ key, bytes: 0, modifiedAtMs: 0 }]);
+  };
+  const host = (await read('host')).pins[0]?.record.dispute?.host;
+  if (host === undefined) return undefined;
+  const { pins, damaged } = await read('rival');
+  return { host, isChosen: pins.length + damaged.length === 0 };
+}
+
+/**
+ * Pins both sides. `seen` is what the host saw last, because later revisions of its timeline may be the rival's. Returns false if nothing
+ * of the host is left.
+ * @throws EtcdOpsError as `createPin` does.
+ */
+export async function openDispute(
+  store: ObjectStore,
+  cluster: string,
+  dispute: Parties,
+  seen: Dispute['before'],
+): Promise<boolean> {
   const inventory = await readInventory(store, cluster);
-  if (openDisputes(inventory).some((one) => one.host === host && one.timeline === timeline)) return;
-  const range = restorableRanges(inventory).findLast((one) => one.timeline === timeline && one.from <= revision);
-  if (range === undefined) return;
+  const range = restorableRanges(inventory).findLast(
+    (one) => one.timeline === seen.timeline && one.from <= seen.revision,
+  );
+  if (range === undefined) return false;
+  const { host, rival, timeline } = dispute;
+  const common = { cluster, inventory, dispute, nowMs: Date.now() };
+  // The host's pin comes last, because alone it means that the host was chosen.
   await createPin(store, {
-    cluster,
-    inventory,
-    target: { kind: 'revision', timeline, revision: Math.min(revision, range.to) },
-    reason: `the last state of ${host} before ${rival} stored another history`,
-    dispute: { host, rival },
-    nowMs: Date.now(),
+    ...common,
+    id: pinId('rival', timeline),
+    target: { kind: 'latest', timeline },
+    reason: `the history of ${rival}, which displaced ${host}`,
   });
+  await createPin(store, {
+    ...common,
+    id: pinId('host', timeline),
+    target: { kind: 'revision', timeline: seen.timeline, revision: Math.min(seen.revision, range.to) },
+    reason: `the history of ${host}, which was displaced by ${rival}`,
+  });
+  return true;
+}
+
+/** @throws EtcdOpsError STORE_... */
+export async function withdrawDispute(store: ObjectStore, cluster: string, timeline: number): Promise<void> {
+  for (const side of ['host', 'rival'] as const) {
+    await endRecord(store, retentionRecordKey({ kind: 'pin', cluster, id: pinId(side, timeline) }));
+  }
+}
+
+/**
+ * Ends the rival's timeline by beginning an empty one. An etcd that has compacted the rival's last revision would otherwise continue it.
+ * @throws EtcdOpsError STORE_...
+ */
+export async function closeTimeline(
+  store: ObjectStore,
+  cluster: string,
+  end: { timeline: number; revision: number; clusterId: string },
+): Promise<void> {
+  const timeline = end.timeline + 1;
+  const start = { clusterId: end.clusterId, startedAtRevision: end.revision, startedAt: new Date().toISOString() };
+  const record = encodeTimelineRecord({ version: 1, kind: 'timeline', cause: 'fork', timeline, ...start });
+  await store.put(timelineRecordKey(cluster, timeline), record, { ifAbsent: true });
 }

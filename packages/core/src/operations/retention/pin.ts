@@ -33,6 +33,8 @@ export interface PinOptions {
   nowMs: number;
   /** 8 hex digits at the end of the id; default: random. */
   tag?: string;
+  /** The whole id, for a pin that must be found without a listing. */
+  id?: string;
   /** Set for the automatic pin of a timeline's last state: the number of the timeline that followed it. */
   endedBy?: number;
   /** Set for the automatic pin of the state before a mass deletion of keys: the id of that deletion. */
@@ -65,7 +67,7 @@ export async function createPin(store: ObjectStore, options: PinOptions): Promis
     purpose: 'pin',
     chain: { timeline, full: full.key, to: revision },
   });
-  const id = retentionRecordId(nowMs, options.tag ?? randomBytes(4).toString('hex'));
+  const id = options.id ?? retentionRecordId(nowMs, options.tag ?? randomBytes(4).toString('hex'));
   const record: PinRecord = {
     version: 1,
     kind: 'pin',

@@ -1,0 +1,71 @@
+import { hostname } from 'node:os';
+import { isLoopback } from '@etcd-ops/actions/health';
+import type { ClusterSpec } from '@etcd-ops/bus';
+import { readStandbys, renewStandby, retireStandby, systemClock, type ObjectStore } from '@etcd-ops/core';
+import { EtcdMember } from '@etcd-ops/etcd-client';
+import { etcdAccess, loadServiceConfig, processEnvironment } from '@etcd-ops/service-kit';
+import { watcherSettings } from '@etcd-ops/watcher';
+import type { FenceFiles } from '../fence/fence-files.ts';
+import { compareStoredEnd } from '../fence/stored-end.ts';
+import type { WriterPoll } from './writer-poll.ts';
+
+/** These count the renewals of a writer, which are minutes by default. Seven are left for a reboot. */
+const RENEWALS = { period: 3, ttl: 10 };
+
+/** Renews this host's standby record until the signal is aborted. The record stays after that, because a stopped daemon is missed too. */
+export async function announceStandby(
+  cluster: ClusterSpec,
+  { writers, fenceFiles }: { writers: WriterPoll; fenceFiles: FenceFiles },
+  signal: AbortSignal,
+): Promise<void> {
+  const { writerRenewMs } = loadServiceConfig(processEnvironment(), watcherSettings.pick({ writerRenewMs: true }));
+  let member: string | undefined;
+  const renew = async (): Promise<boolean> => {
+    if ((await fenceFiles.readFencing()) !== undefined) return false;
+    // A daemon can take over while its own member is down, so the member that was known last counts then.
+    const found = await findMember(cluster, signal).catch(() => member);
+    if (found === 'alone') return true;
+    const store = await writers.openStore();
+    member = member === undefined ? await enrol(store, cluster, found, signal) : found;
+    if (member === undefined) return false;
+    const ttlMs = RENEWALS.ttl * writerRenewMs;
+    await renewStandby(store, cluster.name, { version: 1, kind: 'standby', host: hostname(), member, ttlMs }, signal);
+    return true;
+  };
+  while (!signal.aborted) {
+    // The active daemon reports the failures of the store.
+    const isDone = await renew().catch(() => false);
+    await systemClock.sleep((isDone ? RENEWALS.period : 1) * writerRenewMs, signal).catch(() => undefined);
+  }
+}
+
+/** A lone etcd on loopback is `alone`: a second host of it can only be a clone, which must store nothing. */
+async function findMember(cluster: ClusterSpec, signal: AbortSignal): Promise<string> {
+  using member = new EtcdMember(cluster.endpoints[0]!, etcdAccess(cluster));
+  const { memberId } = await member.linearizableRead({ signal });
+  const isAlone = cluster.endpoints.some(isLoopback) && (await member.memberList({ signal })).length === 1;
+  return isAlone ? 'alone' : memberId.toString(16);
+}
+
+/** Returns the member under which this host is recorded, or undefined if it is not to be recorded yet. */
+async function enrol(
+  store: ObjectStore,
+  cluster: ClusterSpec,
+  member: string | undefined,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const records = await readStandbys(store, cluster.name, { signal });
+  const own = records.find(({ host }) => host === hostname());
+  if (own !== undefined || member === undefined) return member ?? own?.member;
+  if ((await compareStoredEnd(store, cluster, { signal }))?.rows === 'other') return undefined;
+  // A recreated container has a new name, so it replaces the others of its member. Those that run write their records again.
+  for (const { host } of records.filter((one) => one.member === member || !isOfOneMember(cluster))) {
+    await retireStandby(store, cluster.name, host).catch(() => undefined);
+  }
+  return member;
+}
+
+/** A name may lead to another member at each connection, as that of a Kubernetes Service does. */
+function isOfOneMember({ endpoints: [first = ''] }: ClusterSpec): boolean {
+  return isLoopback(first) || /(?:^|\/\/)(?:\[|[\d.]+(?::|$))/.test(first);
+}

@@ -1,0 +1,68 @@
+import { rm } from 'node:fs/promises';
+import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
+import { displacedStore, monotonicMs, repeatEvery } from '@etcd-ops/core';
+import { reviewCluster } from '../fence/daemon-fences.ts';
+import { FenceFiles } from '../fence/fence-files.ts';
+import { startLastingDaemon } from './lasting-daemon.ts';
+import type { Daemon, DaemonOptions } from './start-daemon.ts';
+
+type Options = Pick<DaemonOptions, 'stateDir' | 'logger'>;
+
+const POLL_MS = 5_000;
+/** Each review lists the repository. */
+const REVIEW_PERIOD_MS = 30_000;
+
+/**
+ * Reviews the fences of this process until the signal is aborted. While a cluster is in a dispute, a second set of services backs it up
+ * apart from its rival, so that no change of either side is lost before a person has chosen.
+ */
+export async function attendFences(
+  clusters: () => readonly ClusterSpec[],
+  options: Options,
+  signal: AbortSignal,
+): Promise<void> {
+  const dueMs = new Map<string, number>();
+  const apart = new Map<string, Daemon>();
+  const attend = async (): Promise<void> => {
+    const unneeded = new Map(apart);
+    for (const spec of clusters()) {
+      const files = new FenceFiles(options.stateDir, spec);
+      if ((await files.readFencing()) === undefined) continue;
+      const isDue = monotonicMs() >= (dueMs.get(spec.name) ?? -Infinity);
+      if (isDue) dueMs.set(spec.name, monotonicMs() + REVIEW_PERIOD_MS);
+      if (isDue) await reviewCluster(spec, files, signal);
+      const timeline = (await files.readFencing())?.disputes;
+      const stateDir = files.fencePath.replace(/\.json$/, `-${timeline}`);
+      if (timeline === undefined || unneeded.delete(stateDir) || !isDue) continue;
+      await startApart(spec, timeline, { ...options, stateDir }).then(
+        (daemon) => apart.set(stateDir, daemon),
+        (error: unknown) =>
+          options.logger.error(
+            { cluster: spec.name, error },
+            'The cluster is not backed up: another daemon uses its repository',
+          ),
+      );
+    }
+    for (const [stateDir, daemon] of unneeded) {
+      apart.delete(stateDir);
+      await daemon
+        .stop()
+        .then(() => rm(stateDir, { recursive: true }))
+        .catch(() => undefined);
+    }
+  };
+  await repeatEvery(attend, { everyMs: POLL_MS, signal });
+  await Promise.allSettled([...apart.values()].map((daemon) => daemon.stop()));
+}
+
+/** These services call no receiver, copy to no destination, and do not maintain etcd. */
+async function startApart(spec: ClusterSpec, timeline: number, { stateDir, logger }: Options): Promise<Daemon> {
+  const { destinations: _destinations, defrag: _defrag, compaction: _compaction, ...kept } = spec;
+  return await startLastingDaemon({
+    clusters: [clusterSpecSchema.parse({ ...kept, store: displacedStore(spec.store, spec.name, timeline) })],
+    stateDir,
+    logger: logger.child({ destination: `displaced-${timeline}` }),
+    restoreRoots: [],
+    http: { host: '127.0.0.1', port: 0 },
+  });
+}
