@@ -1,4 +1,5 @@
-import { gaps, holdObjects, summaryKey } from '@etcd-ops/core';
+import { cp } from 'node:fs/promises';
+import { clusterRecordKey, encodeClusterRecord, gaps, holdObjects, planCutoff, summaryKey } from '@etcd-ops/core';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { forkedBackups, keysIn, restorableIn, type ForkedBackups } from '../command-line/testing/forked-backups.ts';
 import { tryCommand, typeCommand } from '../command-line/testing/type-command.ts';
@@ -11,12 +12,12 @@ let backups: ForkedBackups;
 beforeEach(async () => void (backups = await forkedBackups()));
 afterEach(() => backups[Symbol.asyncDispose]());
 
-const gc = (action: string, moment: string) =>
-  tryCommand(gcCommand, action, '--before', moment, '--yes', ...backups.flags);
+const gc = (action: string, moment: string, ...more: string[]) =>
+  tryCommand(gcCommand, action, '--before', moment, '--yes', ...more, ...backups.flags);
 
 /** Returns the kinds of backups that still hold older data. The command must fail exactly if there are any. */
-async function apply(moment: string): Promise<string[]> {
-  const { printed, error } = await gc('apply', moment);
+async function apply(moment: string, ...more: string[]): Promise<string[]> {
+  const { printed, error } = await gc('apply', moment, ...more);
   if (printed === '') throw error!;
   const held = gcAppliedSchema.parse(JSON.parse(printed)).before!.heldBy.filter(({ isBackup }) => isBackup);
   expect(error !== undefined).toBe(held.length > 0);
@@ -85,4 +86,44 @@ test('nothing is removed if the state of the moment cannot be built', async () =
   const untouched = await keysIn(repository);
   expect((await gc('apply', '15@1')).error).toBeDefined();
   expect(await keysIn(repository)).toEqual(expect.arrayContaining(untouched));
+});
+
+test('a destination counts until it has had its own removal', async () => {
+  const [store, copy] = ['backups', 'copy'].map((name) => ({ provider: 'Local', bucket: backups.scratch.file(name) }));
+  const spec = {
+    version: 1,
+    name: 'test',
+    endpoints: ['http://etcd.invalid:2379'],
+    store,
+    destinations: [{ name: 'near', store: copy }],
+  };
+  const createdAt = '2026-01-01T00:00:00.000Z';
+  const record = encodeClusterRecord({
+    version: 1,
+    kind: 'cluster',
+    cluster: 'test',
+    clusterId: '1',
+    createdAt,
+    spec,
+    specAt: createdAt,
+  });
+  await backups.repository.store.put(clusterRecordKey('test'), record);
+  await cp(store!.bucket, copy!.bucket, { recursive: true });
+  expect(await apply('15@1')).toEqual(['destination']);
+  expect(await apply('15@1', '--destination', 'near')).toEqual([]);
+  expect(await apply('15@1')).toEqual([]);
+});
+
+test('a locked full stays until its lock ends', async () => {
+  const { store } = backups.repository;
+  const locked = (await backups.repository.inventory()).timelines[0]!.fulls[0]!.key;
+  Object.assign(store, {
+    capabilities: { ...store.capabilities, objectLock: true },
+    objectLock: async (key: string) => (key === locked ? { retainUntilMs: 2_000, legalHold: false } : undefined),
+  });
+  const codeAt = async (nowMs: number) => {
+    const { plan } = await planCutoff({ timeline: 1, revision: 15 }, { store, cluster: 'test', now: () => nowMs });
+    return [...plan.keep, ...plan.remove].find(({ keys }) => keys.includes(locked))!.code;
+  };
+  expect([await codeAt(1_000), await codeAt(3_000)]).toEqual(['locked', 'before']);
 });
