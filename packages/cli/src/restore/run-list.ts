@@ -167,7 +167,9 @@ export function renderInventory(
         followers.count === 0 ? '' : `${formatCount(followers.count)}, ${formatBytes(followers.bytes)}`,
         ownText(PROOF_WORDS[verdictOfFull(proofsOf(full))]),
         [
-          ...pins.flatMap((pin) => (pin.full === key && pin.revision === revision ? (pin.name ?? []) : [])),
+          ...pins.flatMap((pin) =>
+            pin.timeline === full.timeline && pin.revision === revision ? (pin.name ?? []) : [],
+          ),
           ...notesOf(manifest, isSuperseded),
           ...hostsOf(full),
         ].join(', '),

@@ -1,5 +1,5 @@
 import type { Timeline } from '@etcd-ops/http-api';
-import { formatBytes, formatTime, PROOF_WORDS } from '@etcd-ops/texts';
+import { formatBytes, formatNumberOf, formatTime, PROOF_WORDS } from '@etcd-ops/texts';
 import { useState, type ReactNode } from 'react';
 import { textsHook, usePreferences, useTexts } from '../base/preferences.ts';
 import { Icon } from '../parts/icon.tsx';
@@ -8,7 +8,7 @@ import { pinWords } from './overview.tsx';
 const EN = {
   title: 'Backups and proofs',
   about: (fulls: number, time: string) =>
-    `Full snapshots at ${time}: ${fulls}. A proof has passed if the cluster confirmed the data, and is unconfirmed if there was nothing to compare with.`,
+    `${formatNumberOf(fulls, 'full snapshot')} as of ${time}. A proof has passed if the cluster confirmed the data, and is unconfirmed if there was nothing to compare with.`,
   columns: ['Taken (UTC)', 'State', 'Size', 'Proofs'],
   state: (revision: string, timeline: number) => `Revision ${revision} of timeline ${timeline}`,
   encrypted: 'encrypted',
