@@ -16,6 +16,9 @@ const [one, two] = await Promise.all([Identities.generate(), Identities.generate
 const to = (...keys: Identities[]) => ({ encryption: { recipients: keys.flatMap(({ recipients }) => recipients) } });
 const keep = (retention: object) => ({ retention });
 const days = (count: number) => keep({ pointInTimeWindowMs: count * DAY_MS });
+const copied = (bucket: string, count = 30) => ({
+  destinations: [{ name: 'far', store: { provider: 'Local', bucket }, ...days(count) }],
+});
 
 test.for<[string, object[], string[]]>([
   ['no encryption and no window', [{ ...to(one), ...days(7) }, {}], ['encryption', 'retention']],
@@ -28,6 +31,14 @@ test.for<[string, object[], string[]]>([
   ['a limit in place of none', [keep({ policy: 'KeepAlways' }), days(7)], ['retention']],
   ['a window in place of the default', [{}, days(7)], []],
   ['a window that is partly back', [days(7), days(1), days(3)], ['retention']],
+  ['a dropped destination', [copied('/far'), {}], ['destinations']],
+  ['a destination that keeps less', [copied('/far'), copied('/far', 7)], ['destinations']],
+  ['a destination that is back', [{}, copied('/far'), {}, copied('/far/', 60)], []],
+  [
+    'a destination that became the store',
+    [copied('/far'), { store: { provider: 'Local', bucket: '/far' }, ...days(30) }],
+    [],
+  ],
   ['no limit', [days(7), keep({ policy: 'KeepAlways' })], []],
 ])('the record says what became weaker: %s', async ([, changes, expected], { signal }) => {
   await using dir = tempDir();

@@ -2,6 +2,7 @@ import { clusterSpecSchema, readTolerantly, type ClusterSpec } from '@etcd-ops/b
 import {
   retentionPolicyOf,
   standingWeakenings,
+  storePlace,
   type ClusterRecord,
   type RetentionRule,
   type Weakening,
@@ -11,12 +12,19 @@ const IS_WEAKER: Record<string, (spec: ClusterSpec, before: ClusterSpec) => bool
   encryption: (spec, before) => spec.encryption === undefined && before.encryption !== undefined,
   recipients: (spec, before) => spec.encryption !== undefined && lacksRecipient(spec, before),
   retention: keepsLess,
+  destinations: ({ store, retention, destinations = [] }, { destinations: before = [] }) =>
+    before.some((old) => {
+      const kept = [{ store, retention }, ...destinations].find(
+        (one) => storePlace(one.store) === storePlace(old.store),
+      );
+      return kept === undefined || keepsLess(kept, old);
+    }),
 };
 
 /**
  * Compares a new spec with the one stored beside the backups, and returns how it protects them less: encryption was turned off, a recipient
- * (a public key) was removed, or retention is shorter. An earlier finding stays until its setting is restored, so that a second change
- * cannot hide the first.
+ * (a public key) or a destination was removed, or retention is shorter. An earlier finding stays until its setting is restored, so that a
+ * second change cannot hide the first.
  */
 export function findWeakenings(
   record: ClusterRecord,
@@ -51,7 +59,7 @@ export function parseRecordedSpec(recorded: unknown): ClusterSpec | undefined {
   }
 }
 
-function keepsLess(spec: ClusterSpec, recorded: ClusterSpec): boolean {
+function keepsLess(spec: Pick<ClusterSpec, 'retention'>, recorded: Pick<ClusterSpec, 'retention'>): boolean {
   const [now, before] = [retentionPolicyOf(spec.retention), retentionPolicyOf(recorded.retention)];
   if (now.rules.some(({ kind }) => kind === 'always')) return false;
   if (now.windowMs < before.windowMs) return true;

@@ -35,7 +35,7 @@ export const clusterRecordSchema = lazily(() =>
     hostsNotify: z.boolean().exactOptional(),
     /** Set by `init` on a host that backs up the files of its control plane, so that further hosts do, too. */
     filesRecipients: z.array(z.string()).exactOptional(),
-    /** Where `spec` protects less than the configuration `before`. `what` is `encryption`, `recipients` or `retention`. */
+    /** Where `spec` protects less than the configuration `before`. `what` is `encryption`, `recipients`, `retention` or `destinations`. */
     weakened: z
       .array(
         z.object({ what: z.string(), at: timeField(), host: z.string(), before: z.record(z.string(), z.unknown()) }),

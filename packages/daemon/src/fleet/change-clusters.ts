@@ -181,8 +181,8 @@ function fileWarning({ name, managedBy }: ClusterSpec): LocalizedText[] {
   if (managedBy === 'operator') return [];
   return [
     {
-      en: `${name} comes from a file: change it there, too, because the next \`apply\` of the file overwrites this change`,
-      zh: `${name} 来自配置文件：请同时修改该文件，否则下次 \`apply\` 会覆盖这次更改`,
+      en: `${name} comes from a file: change it there, too, because the next \`apply\` of the file, or the next start of its daemon, overwrites this change`,
+      zh: `${name} 来自配置文件：请同时修改该文件，否则下次 \`apply\` 或其守护进程重启时会覆盖这次更改`,
     },
   ];
 }
