@@ -240,6 +240,14 @@ export {
 } from './repository/read-proofs.ts';
 export { type ProvenChain } from './repository/proven-chains.ts';
 export { copyRepository, type CopyReport } from './operations/copy/copy-repository.ts';
+export { followsOther, readReceipts, replicate, requireOwnReplica } from './operations/copy/replicate.ts';
+export {
+  readReceipt,
+  readReplicaReceipt,
+  receiptKey,
+  writeReceipt,
+  type CopyReceipt,
+} from './repository/copy-receipt.ts';
 export { type CopyScope } from './operations/copy/copy-scope.ts';
 export { mergeDeltas, type MergedDelta } from './operations/merge/merge-deltas.ts';
 export { planMerges, windowName, type MergeDoubts, type MergeJob } from './operations/merge/plan-merges.ts';

@@ -1,5 +1,5 @@
 import type { ClusterSpec, DestinationSpec, TaskContext, TaskOutcome } from '@etcd-ops/bus';
-import { copyRepository, retentionPolicyOf, type ObjectStore } from '@etcd-ops/core';
+import { copyRepository, replicate, retentionPolicyOf, type ObjectStore } from '@etcd-ops/core';
 import type { Clock, Logger } from '@etcd-ops/service-kit';
 import type { CollectReport } from './collect.ts';
 
@@ -20,31 +20,30 @@ const KEYS_MAX = 8;
 
 /**
  * Copies the backups that a destination (a secondary store) lacks, then applies its retention. Objects that this retention would remove are
- * not copied. Neither are pins, which exempt restore points from retention, because the backups that they keep may be large.
+ * not copied. Pins go only to a replica, because the backups that they keep may be large.
  * @throws EtcdOpsError of `copyRepository` and `collectGarbage`; objects copied before the error stay.
  */
 export async function runCopyTask(options: CopyTaskOptions): Promise<TaskOutcome> {
   const { spec, destination, source, target, collect, clock, logger, context } = options;
   const { name: cluster, timezone: timeZone } = spec;
-  const { planned, copied, present, damaged, gone } = await copyRepository({
+  const { name, replica = false } = destination;
+  const { planned, copied, present, damaged, gone } = await (replica ? replicate : copyRepository)({
     source,
     target,
     cluster,
     clock,
-    pins: false,
+    destination: name,
+    pins: replica,
     signal: context.signal,
     policy: retentionPolicyOf({ ...destination.retention, timeZone }),
     onProgress: ({ bytes, bytesTotal }) => context.progress({ phase: 'copy', bytesDone: bytes, bytesTotal }),
   });
   if (damaged.length > 0) {
-    logger.error(
-      { cluster, destination: destination.name, damaged },
-      'COPY: damaged objects of the source were not copied',
-    );
+    logger.error({ cluster, destination: name, damaged }, 'COPY: damaged objects of the source were not copied');
   }
   const { kept, changed: _, ...collected } = await collect();
   const summary = {
-    destination: destination.name,
+    destination: name,
     planned,
     copied,
     present,

@@ -32,6 +32,7 @@ import { knownMirrors } from './known-mirrors.ts';
 import { refusedDeletions } from './refused-deletions.ts';
 import { standingAttempt } from './standing-attempt.ts';
 import { readable } from './readable.ts';
+import { failuresOfReplicas } from './verify-replicas.ts';
 
 type ClusterStatus = StatusAnswer['clusters'][number];
 type Done = readonly (readonly [string, LastDone | undefined])[];
@@ -191,6 +192,7 @@ export function endedFailures(last: Done): StandingFailure[] {
   return last.flatMap(([kind, done]) => {
     if (done === undefined) return [];
     if (kind.startsWith('copy.')) return failuresOfCopy(kind, done);
+    if (done.ok && kind === 'verify') return failuresOfReplicas(done);
     if (done.ok) return kind === 'gc' ? refusedDeletions(kind, done.summary, done.finishedAt) : [];
     const failure = failureSchema.safeParse(done.summary['failure']);
     return failure.success

@@ -42,6 +42,7 @@ import type { RestorerSettings } from './settings.ts';
 import { assertStillExpected } from './start-deadline.ts';
 import { sweepPartialRestores } from './sweep-restores.ts';
 import { runVerifyTask } from './verify-task.ts';
+import { verifyReplicas } from './verify-replicas.ts';
 
 /** A check that hangs must not block the proofs of other clusters. */
 const CHECK_MS_MAX = 30 * 60_000;
@@ -254,7 +255,11 @@ function createVerifyLoop(
     async handler(task, taskContext) {
       const work = await prepareTask(context, settings, { cluster: task.cluster, metrics, taskContext });
       const rehearse = task.depth === 'prove' ? scheduledRehearsal(settings) : undefined;
-      return await inScratch(work, (scratch) => runVerifyTask(task, { ...work, ...scratch, rehearse }));
+      return await inScratch(work, async (scratch) => {
+        const options = { ...work, ...scratch, rehearse };
+        const { summary } = await runVerifyTask(task, options);
+        return { summary: { ...summary, ...(await verifyReplicas(task, options, (spec) => context.openStore(spec))) } };
+      });
     },
   });
 }

@@ -26,7 +26,7 @@ export interface VerifyTaskOptions {
   /** Without it, the verification starts no etcd. */
   rehearse?: Rehearsal | undefined;
   logger: Logger;
-  metrics: ProofMetrics;
+  metrics: ProofMetrics | undefined;
   clock: Clock;
   context: Pick<TaskContext, 'signal' | 'progress'>;
 }
@@ -69,7 +69,7 @@ export async function runVerifyTask(task: VerifyTask, options: VerifyTaskOptions
       if (full?.kind === 'full' && (await shouldStoreProof(record, store, signal))) {
         await writeProof(store, record, full, { signal });
       }
-      metrics.noteProof(record);
+      metrics?.noteProof(record);
       if (record.isUnreadable === true) return;
       logger[record.verdict === 'failed' ? 'error' : 'info'](
         {
@@ -84,7 +84,7 @@ export async function runVerifyTask(task: VerifyTask, options: VerifyTaskOptions
       );
     },
   });
-  metrics.noteReport(report, clock.now());
+  metrics?.noteReport(report, clock.now());
   return { summary: summaryOf(report) };
 }
 

@@ -140,7 +140,7 @@ function copies(options: ClusterScheduleOptions): RecurringJob[] {
 }
 
 function copyJob(
-  { name: destination, periodMs, retention }: DestinationSpec,
+  { name: destination, periodMs, retention, replica = false }: DestinationSpec,
   options: ClusterScheduleOptions,
 ): RecurringJob {
   const { spec, settings, port, clock, logger } = options;
@@ -153,6 +153,8 @@ function copyJob(
         ...(['full', 'delta', 'merge'] as const).map((kind) => port.lastDone(kind, spec.name)),
         port.lastDone('copy', spec.name, destination),
       ]);
+      // Pins and keys change in the store without any task.
+      if (replica) return doneUntilMs(full) !== undefined || delta?.ok === true;
       const state = {
         lastFullMs: doneUntilMs(full),
         lastDeltaMs: lastChangeMs(delta),
@@ -162,7 +164,11 @@ function copyJob(
       const retryAfterMs = Math.max(GC_AGAIN_MS_MIN, retention.graceMs);
       return copyIsDue(state, { nowMs: clock.now(), sweepEveryMs: settings.schedulerGcRestsEveryMs, retryAfterMs });
     },
-    coveredUntilMs: sinceLastOrFull(options),
+    async coveredUntilMs(last) {
+      const untilMs = await sinceLastOrFull(options)(last);
+      // The first copy to a replica does not wait for a tick.
+      return replica && last === undefined && untilMs !== undefined ? 0 : untilMs;
+    },
     onReadError: (error) => logger.warn({ error, destination }, 'Could not determine whether a copy is due'),
   };
 }

@@ -19,6 +19,8 @@ const destinationSchema = z.strictObject({
   retention: retentionSchema.prefault({}),
   /** How often to check for new objects to copy. */
   periodMs: periodMsSchema.default(300_000),
+  /** It also gets the pins and their removal, is part of each scheduled proof, and takes copies from one store only. */
+  replica: z.boolean().exactOptional(),
 });
 export type DestinationSpec = z.infer<typeof destinationSchema>;
 

@@ -33,6 +33,7 @@ import type {
 } from './inventory.ts';
 import { unusableRecord } from './unusable-record.ts';
 import { STANDBY_ID_PREFIX } from './writer-record.ts';
+import { isReceiptKey } from './copy-receipt.ts';
 
 /** The repository of a displaced host (`displacedStore`) is read by itself. */
 const DISPLACED = /^[^/]+\/displaced-\d+\//;
@@ -155,6 +156,7 @@ export async function listCluster(
     onListed?.(found);
     const parsed = parseObjectKey(found.key);
     if (parsed === undefined && (noticesNumber(found.key) !== undefined || DISPLACED.test(found.key))) continue;
+    if (parsed === undefined && isReceiptKey(found.key)) continue;
     if (parsed === undefined) listing.foreign.push(found.key);
     else if (parsed.kind === 'full') listing.fulls.set(found.key, { ...found, ...parsed });
     else if (parsed.kind === 'manifest') listing.manifests.set(parsed.fullKey, found);

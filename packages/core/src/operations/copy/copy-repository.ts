@@ -69,6 +69,7 @@ export interface CopyOptions {
   bytesPerSecondMax?: number | undefined;
   clock?: Clock;
   signal?: AbortSignal | undefined;
+  onListed?: (sides: CopySides) => void;
   onProgress?: (progress: CopyProgress) => void;
 }
 
@@ -110,6 +111,7 @@ export async function copyRepository(options: CopyOptions): Promise<CopyReport> 
     source: await readSide(source, cluster, signal),
     target: await readSide(target, cluster, signal),
   };
+  options.onListed?.(sides);
   const warnings = warningsOfNewest(sides.source.inventory, scope);
   const planning: CopyPlanOptions = {
     scope,

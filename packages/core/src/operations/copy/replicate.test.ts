@@ -1,0 +1,78 @@
+import { cpSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { readInventory } from '../../repository/read-inventory.ts';
+import { retentionRecordKey } from '../../repository/retention-key.ts';
+import { minute, putFull, SAMPLE_CLUSTER as cluster } from '../../repository/testing/repository-samples.ts';
+import type { ObjectStore } from '../../storage/common/object-store.ts';
+import { LocalStore } from '../../storage/local/local-store.ts';
+import { createPin, removePin } from '../retention/pin.ts';
+import { retentionPolicyOf } from '../retention/policy.ts';
+import { copyRepository } from './copy-repository.ts';
+import { replicate } from './replicate.ts';
+import { contentOf, failingAfter, TwoStores } from './testing/two-stores.ts';
+
+const FULLS = [{ revision: 10 }, { revision: 20 }, { revision: 30 }];
+const policy = retentionPolicyOf({ maxBackups: 1 });
+
+async function send({ source, target }: Record<'source' | 'target', ObjectStore>, host = 'cp1'): Promise<void> {
+  await replicate({ source, target, cluster, destination: 'far', host, policy });
+}
+
+async function pin(store: ObjectStore, revision: number): Promise<string> {
+  const { record } = await createPin(store, {
+    cluster,
+    target: { kind: 'revision', revision },
+    reason: 'audit',
+    nowMs: minute(revision),
+  });
+  return record.id;
+}
+
+async function held(store: ObjectStore) {
+  const { retention, timelines, foreign } = await readInventory(store, cluster);
+  const fulls = timelines[0]!.fulls.map(({ revision }) => revision);
+  return { pins: retention?.pins.map(({ record }) => record.revision) ?? [], fulls, foreign };
+}
+
+test('a pin arrives with its backup, and its removal spares the pins of the replica', async () => {
+  await using stores = await TwoStores.make(FULLS);
+  const id = await pin(stores.source, 10);
+  await send(stores);
+  expect(await held(stores.target)).toEqual({ pins: [10], fulls: [10, 30], foreign: [] });
+  await pin(stores.target, 30);
+  await removePin(stores.source, { cluster, id });
+  await send(stores, 'cp2');
+  expect((await held(stores.target)).pins).toEqual([30]);
+});
+
+test('a pin that the source has lost stays in the replica', async () => {
+  await using stores = await TwoStores.make(FULLS);
+  const { source, target } = stores;
+  const id = await pin(source, 10);
+  await send(stores);
+  await source.put(retentionRecordKey({ kind: 'pin', cluster, id }), Buffer.from('torn'));
+  await send(stores);
+  rmSync(join(stores.directory, 'source', cluster), { recursive: true });
+  await expect(send(stores)).rejects.toMatchObject({ code: 'NO_BACKUP' });
+  await copyRepository({ source: target, target: source, cluster, scope: { kind: 'newest' } });
+  await expect(send(stores, 'rehearsal')).rejects.toMatchObject({ code: 'STORE_EXISTS' });
+  await send(stores);
+  await send(stores);
+  expect((await held(target)).pins).toEqual([10]);
+});
+
+test('a clone of the source writes nothing, while interrupted and concurrent copies go on', async () => {
+  await using stores = await TwoStores.make(FULLS);
+  const { source, target, directory } = stores;
+  await send(stores);
+  cpSync(join(directory, 'source'), join(directory, 'clone'), { recursive: true });
+  await expect(send({ source, target: failingAfter(target, 0) })).rejects.toMatchObject({ code: 'STORE_UNREACHABLE' });
+  await Promise.all([send(stores), send(stores, 'cp2')]);
+  await send(stores);
+
+  const [clone, before] = [new LocalStore(join(directory, 'clone')), await contentOf(target)];
+  await putFull(clone, { revision: 40 });
+  await expect(send({ source: clone, target })).rejects.toMatchObject({ code: 'STORE_EXISTS' });
+  expect(await contentOf(target)).toEqual(before);
+});

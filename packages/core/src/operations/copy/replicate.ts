@@ -1,0 +1,109 @@
+// A replica is a destination that follows one source, including its pins and their removal.
+//
+// Each complete copy leaves the same receipt in both stores, first in the source. From that follows:
+// - A source whose receipt is older than the replica's is a clone, a reverted disk or a rehearsal, and writes nothing there.
+// - A pin is removed only if both receipts list it. So pins that were made in the replica stay, and a rebuilt source removes none.
+import { hostname } from 'node:os';
+import { systemClock } from '../../base/clock.ts';
+import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
+import { readReceipt, receiptKey, writeReceipt, type CopyReceipt } from '../../repository/copy-receipt.ts';
+import { ENDED_RECORD, endRecord } from '../../repository/end-record.ts';
+import { retentionRecordKey } from '../../repository/retention-key.ts';
+import type { ObjectStore } from '../../storage/common/object-store.ts';
+import { copyRepository, type CopyOptions, type CopyReport } from './copy-repository.ts';
+
+export interface ReplicaOptions extends Pick<CopyOptions, 'source' | 'target' | 'cluster' | 'signal'> {
+  destination: string;
+  /** Default: this host's name. */
+  host?: string;
+}
+
+type Receipts = Record<'sent' | 'received', CopyReceipt | undefined>;
+
+/**
+ * Brings a replica up to date. A copy of only a part leaves no receipt.
+ * @throws EtcdOpsError as `copyRepository` and `requireOwnReplica`.
+ */
+export async function replicate(options: ReplicaOptions & Omit<CopyOptions, 'onListed'>): Promise<CopyReport> {
+  const { source, target, cluster, destination, host = hostname(), clock = systemClock, signal } = options;
+  const startedAt = new Date(clock.now()).toISOString();
+  await requireOwnReplica(options);
+  const pins = new Set<string>();
+  const report = await copyRepository({
+    ...options,
+    onListed: (sides) => {
+      for (const { record } of sides.source.inventory.retention?.pins ?? []) pins.add(record.id);
+    },
+  });
+  if (options.dryRun === true || options.pins === false || (options.scope?.kind ?? 'all') !== 'all') return report;
+
+  // Another copy from the same source may have ended meanwhile.
+  const { sent, received } = await requireOwnReplica(options);
+  for (const id of received?.pins.filter((one) => !pins.has(one) && sent?.pins.includes(one)) ?? []) {
+    const key = retentionRecordKey({ kind: 'pin', cluster, id });
+    // The pin may be damaged in the source, or newer than the listing.
+    if ((await holdsPin(source, key)) || !(await isPermitted(() => endRecord(target, key)))) pins.add(id);
+  }
+  const sequence = Math.max(sent?.sequence ?? 0, (received?.sequence ?? 0) + 1);
+  const receipt: CopyReceipt = { version: 1, kind: 'receipt', sequence, host, startedAt, pins: [...pins] };
+  await isPermitted(async () => {
+    await writeReceipt(source, receiptKey(cluster, destination), receipt, signal);
+    await writeReceipt(target, receiptKey(cluster), receipt, signal);
+  });
+  return report;
+}
+
+/** The replica's receipt is written last and read first, so that a running copy cannot make it look newer. */
+export async function readReceipts({
+  source,
+  target,
+  cluster,
+  destination,
+  signal,
+}: ReplicaOptions): Promise<Receipts> {
+  const received = await readReceipt(target, receiptKey(cluster), signal);
+  return { received, sent: await readReceipt(source, receiptKey(cluster, destination), signal) };
+}
+
+/** Returns whether the replica follows another source. The `host` of the last copy may move its backups, or copy them back. */
+export function followsOther({ sent, received }: Receipts, host: string | undefined): boolean {
+  if (received === undefined) return false;
+  return sent === undefined
+    ? received.host !== host || received.isPromoted === true
+    : sent.sequence < received.sequence;
+}
+
+/** @throws EtcdOpsError STORE_EXISTS if the replica follows another source; STORE_.... */
+export async function requireOwnReplica(options: ReplicaOptions): Promise<Receipts> {
+  const receipts = await readReceipts(options);
+  if (!followsOther(receipts, options.host ?? hostname())) return receipts;
+  const { host, startedAt } = receipts.received!;
+  const [place, key] = [options.target.description, receiptKey(options.cluster)];
+  throw new EtcdOpsError('STORE_EXISTS', {
+    message: {
+      en: `${place} got its last backups from another store, through ${host} at ${startedAt}`,
+      zh: `${place} 最近的备份来自另一个存储（主机 ${host}，${startedAt}）`,
+    },
+    remedy: {
+      en: `If the first store is only away, bring it back. A clone or a rehearsal needs an off-site store of its own. If this store replaces the other one, delete ${key} in the copy.`,
+      zh: `若第一存储只是暂时不可用，请将其恢复。克隆或演练的主机需要自己的异地存储。若本存储要取代另一个，请删除副本中的 ${key}。`,
+    },
+    facts: { key },
+  });
+}
+
+async function holdsPin(store: ObjectStore, key: string): Promise<boolean> {
+  const found = await store.stat(key);
+  return found !== undefined && found.bytes !== ENDED_RECORD.length;
+}
+
+/** A store that lets nothing be replaced or deleted still takes backups. */
+async function isPermitted(change: () => Promise<void>): Promise<boolean> {
+  try {
+    await change();
+    return true;
+  } catch (error) {
+    if (isEtcdOpsError(error, 'STORE_DENIED') || isEtcdOpsError(error, 'STORE_REFUSED')) return false;
+    throw error;
+  }
+}

@@ -1,0 +1,76 @@
+import {
+  failureOf,
+  failureSchema,
+  type ClusterSpec,
+  type LastDone,
+  type StandingFailure,
+  type VerifyTask,
+} from '@etcd-ops/bus';
+import { EtcdOpsError, orError, requireOwnReplica, type ObjectStore } from '@etcd-ops/core';
+import { z } from 'zod';
+import { runVerifyTask, type VerifyTaskOptions } from './verify-task.ts';
+
+const resultsSchema = z.record(z.string(), z.object({ verdict: z.string(), failure: failureSchema.optional() }));
+type Results = z.infer<typeof resultsSchema>;
+const summarySchema = z.object({
+  verdict: z.string(),
+  findings: z.array(z.object({ what: z.string(), why: z.string() })),
+  isUnreadable: z.boolean().optional(),
+});
+
+/** Restores the newest backups of each replica as a test, and returns the results for the summary of the cluster's own proof. */
+export async function verifyReplicas(
+  task: VerifyTask,
+  options: VerifyTaskOptions,
+  openStore: (spec: ClusterSpec['store']) => Promise<ObjectStore>,
+): Promise<{ replicas?: Results }> {
+  const {
+    spec,
+    store: source,
+    context: { signal },
+  } = options;
+  const replicas: Results = {};
+  for (const { name: destination, store } of spec.destinations?.filter(({ replica }) => replica) ?? []) {
+    const outcome = await orError(async () => {
+      const target = await openStore(store);
+      const { received } = await requireOwnReplica({ source, target, cluster: spec.name, destination, signal });
+      const logger = options.logger.child({ destination });
+      // The metrics describe the first store.
+      const there = { ...options, store: target, logger, metrics: undefined, rehearse: undefined };
+      return received && (await runVerifyTask({ ...task, scope: { kind: 'newest' } }, there));
+    });
+    if (outcome instanceof EtcdOpsError && signal.aborted) throw outcome;
+    replicas[destination] = resultOf(destination, outcome instanceof EtcdOpsError ? outcome : outcome?.summary);
+  }
+  return Object.keys(replicas).length === 0 ? {} : { replicas };
+}
+
+function resultOf(destination: string, found: EtcdOpsError | Record<string, unknown> | undefined): Results[string] {
+  if (found === undefined) return { verdict: 'unknown' };
+  if (found instanceof EtcdOpsError) {
+    // The copy reports an outage or another source, and does so only for as long as that lasts.
+    const isOfCopy = ['STORE_UNREACHABLE', 'STORE_CREDENTIALS', 'STORE_EXISTS'].includes(found.code);
+    return { verdict: 'unknown', ...(!isOfCopy && { failure: failureOf(found) }) };
+  }
+  const {
+    verdict,
+    findings: [first],
+    isUnreadable,
+  } = summarySchema.parse(found);
+  if (first === undefined || (verdict === 'partial' && isUnreadable === true)) return { verdict };
+  const error = new EtcdOpsError(verdict === 'damaged' ? 'OBJECT_DAMAGED' : 'PROOF_FAILED', {
+    message: { en: `${first.what}: ${first.why}`, zh: `${first.what} 未通过验证` },
+    remedy: (say) => ({
+      en: `See ${say.command('verify', '--destination', destination)}. A damaged object that you delete there is copied again.`,
+      zh: `请查看 ${say.command('verify', '--destination', destination)}。在副本中删除损坏的对象后，它会被重新复制。`,
+    }),
+  });
+  return { verdict, failure: failureOf(error) };
+}
+
+/** Returns what the last proof has found in the replicas. */
+export function failuresOfReplicas({ summary, finishedAt: at }: LastDone): StandingFailure[] {
+  return Object.entries(resultsSchema.safeParse(summary['replicas']).data ?? {}).flatMap(([name, { failure }]) =>
+    failure === undefined ? [] : [{ ...failure, of: `copy.${name}`, at }],
+  );
+}
