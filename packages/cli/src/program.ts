@@ -63,23 +63,32 @@ async function dispatch(args: readonly string[], context: ProgramContext): Promi
   for (const message of [...said, ...line.notes]) context.stderr.write(`etcd-ops: ${visible(mask(message))}\n`);
   using _ = printNotices();
   await using target = await targetOf(command, line, host);
+  let exitCode;
   try {
     const { options, idleFlags } = target;
     // `idleFlags` records which options the command reads, in order to warn of flags that had no effect.
-    const exitCode = await command.run(idleFlags?.watch(options) ?? options, line.argument, line.more);
+    exitCode = await command.run(idleFlags?.watch(options) ?? options, line.argument, line.more);
     if (!exitCode) {
       idleFlags?.reportUnread();
     }
-    return exitCode;
   } catch (error) {
     const { explainFailure } = await import('./failure/explain-failure.ts');
     const { withBucket } = await import('./failure/with-bucket.ts');
     const { withCommands } = await import('./failure/with-commands.ts');
     const { withFleetPaths } = await import('./target/with-fleet-paths.ts');
-    const explained = await withBucket(explainFailure(error, target.options), target.options);
+    const { withCopy } = await import('./failure/with-copy.ts');
+    const explained = withCopy(
+      await withBucket(explainFailure(error, target.options), target.options),
+      command,
+      target.options,
+    );
     const call = { ...line, command, words: wordsOf(line), clusterName: target.options['clusterName'] };
     throw withCommands(await withFleetPaths(explained, call, host), command, rest);
   }
+  if (!exitCode && line.options['offsite'] !== undefined && line.isOfWorkstation !== true) {
+    await (await import('./copy/copy-change.ts')).copyChange(command.name, target.options);
+  }
+  return exitCode;
 }
 
 function hostOf({ environment, stderr, service = serviceFolders(environment) }: ProgramContext): TargetHost {
@@ -100,6 +109,10 @@ async function readCall(command: Command, args: readonly string[], host: TargetH
   }
   const { daemonStateDir } = completed;
   if (daemonStateDir !== undefined) completed = { ...completed, options: { ...completed.options, daemonStateDir } };
+  const hasOffsiteFlags = [...completed.used.keys()].some((key) => key.startsWith('offsite'));
+  if (command.name !== 'init' && (hasOffsiteFlags || completed.offsiteSettings !== undefined)) {
+    completed = await (await import('./target/with-offsite.ts')).withOffsite(command, completed);
+  }
   if (completed.isOfWorkstation !== true) return completed;
   const { withoutPlainText } = await import('./target/workstation-file.ts');
   return { ...completed, options: await withoutPlainText(command, completed.options) };

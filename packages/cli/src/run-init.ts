@@ -16,6 +16,7 @@
  * - The file has no secret, and names private files instead.
  * - A machine with a key or a fingerprint encrypts only to recipients that these confirm (`store/confirm-recipients.ts`).
  * - No host joins silently without a receiver where the others have one, because it may be the only one that survives.
+ * - The address of the off-site copy is never taken from an unauthenticated record, and a rehearsal does not write there.
  * - A host that joins adopts the retention policy of the others, because its daemon may one day run the garbage collection.
  */
 import { mkdtempDisposable } from 'node:fs/promises';
@@ -119,6 +120,7 @@ function resultOf(plan: InitPlan, { given, draft, warnings }: InitContext): Init
     container: plan.container,
     isNew: plan.stored === undefined,
     bucket: draft.get('bucket')!,
+    offsiteBucket: plan.offsite && draft.get('offsiteBucket'),
     config: draft.path,
     recipients: [...(draft.values.get('encryptionRecipients') ?? [])],
     recoveryKeyFile: plan.recoveryKey?.path,

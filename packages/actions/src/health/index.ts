@@ -83,3 +83,4 @@ export { findListeningAddresses } from './ask-peers.ts';
 export { describeRecovery, type RecoveryFacts } from './problems/recovery-problems.ts';
 export { readHostRecovery, recoveryFactsOf, withRecovery } from './unfinished-recovery.ts';
 export { judgeRepository } from './judge-repository.ts';
+export { UNCOPIED_MS } from './health-limits.ts';

@@ -98,7 +98,10 @@ function judgeStoring(report: ClusterReport, nowMs: number): HealthProblem[] {
   const { capture, last, schedules, failures, repository } = report;
   const refusedAt = failures.find(({ code }) => code === 'REPOSITORY_GONE')?.at;
   const goneSince = capture?.repositoryGoneSince ?? refusedAt;
-  if (goneSince !== undefined) return [{ id: 'repository-gone', since: goneSince, facts: {} }];
+  if (goneSince !== undefined) {
+    const [copy] = report.destinations ?? [];
+    return [{ id: 'repository-gone', since: goneSince, facts: copy === undefined ? {} : { destination: copy.name } }];
+  }
   // While only a full fails, changes are still stored, so its failure must not hide that of a delta.
   const failure = failures.find(({ of }) => of === 'delta') ?? failures.find(({ of }) => of === 'full');
   // Whether changes reach the store is judged by the services' own record.

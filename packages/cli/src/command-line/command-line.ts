@@ -38,6 +38,7 @@ export type CommandLine =
       /** Whether `init` wrote the configuration file for a workstation, which takes no backups. */
       isOfWorkstation?: boolean | undefined;
       daemonStateDir?: string | undefined;
+      offsiteSettings?: ConfigFile['offsiteSettings'];
       readonly options: Record<string, unknown>;
       readonly argument: string | undefined;
       /** Further arguments, for commands that take several. */
@@ -110,6 +111,7 @@ export async function readCommandLine(
     file,
     isOfWorkstation: config?.isOfWorkstation,
     daemonStateDir: config?.daemonStateDir,
+    offsiteSettings: config?.offsiteSettings,
     notes: [
       ...(config?.warning === undefined ? [] : [config.warning[languageOf(environment)]]),
       ...notesOf(resolved, environment),

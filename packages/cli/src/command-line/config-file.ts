@@ -23,6 +23,8 @@ export interface ConfigFile {
   readonly isOfWorkstation?: boolean;
   /** The state directory of `snapshot`, for the other commands. */
   readonly daemonStateDir?: string | undefined;
+  /** The values for `snapshot`, if they name an off-site store, which the other commands also use. */
+  readonly offsiteSettings?: readonly FileValue[] | undefined;
   /** Returns the values that the same file has for another command. */
   valuesOf(command: Command): readonly FileValue[];
 }
@@ -114,7 +116,9 @@ export function parseConfigFile(
   };
   const saved = reader.sections.get('snapshot')?.find((setting) => setting.name === 'state-dir')?.texts[0];
   const daemonStateDir = saved !== undefined && isAbsolute(saved) ? saved : undefined;
-  return { values: valuesOf(command), problems: reader.problems, daemonStateDir, valuesOf };
+  const ofDaemon = commands.filter((one) => one.name === 'snapshot').flatMap(valuesOf);
+  const offsiteSettings = ofDaemon.some(({ key }) => key === 'offsiteBucket') ? ofDaemon : undefined;
+  return { values: valuesOf(command), problems: reader.problems, daemonStateDir, offsiteSettings, valuesOf };
 }
 
 interface Setting {

@@ -8,6 +8,7 @@ export const initResultSchema = z.object({
   container: z.string().optional().describe('the container in which etcd runs'),
   isNew: z.boolean().describe('whether the bucket had no backups of the cluster'),
   bucket: z.string(),
+  offsiteBucket: z.string().optional().describe('the store that gets a copy'),
   config: z.string().describe('the file of settings'),
   recipients: z.array(z.string()).describe('the public keys that this host encrypts to'),
   recoveryKeyFile: z.string().optional().describe('the key that has to be moved to a safe place'),
@@ -26,6 +27,7 @@ export const initResultSchema = z.object({
         'host-files',
         'secrets',
         'proof',
+        'offsite',
       ]),
     )
     .describe('what has succeeded, or with --plan what would be done'),

@@ -14,7 +14,19 @@ export const initCommand: Omit<CommandSpec<typeof initFlags>, 'run'> = {
     zh: '在 etcd 主机上配置加密备份与通知，并通过一次恢复验证首个备份；在其他机器上则只记住备份的位置。此后其他命令无需再给出存储或密钥的参数。',
   },
   flags: initFlags,
-  help: { flags: ['bucket', 'storeEndpoint', 'clusterName', 'notifyUrl', 'identityFile', 'ssh', 'plan', 'yes'] },
+  help: {
+    flags: [
+      'bucket',
+      'storeEndpoint',
+      'offsiteBucket',
+      'clusterName',
+      'notifyUrl',
+      'identityFile',
+      'ssh',
+      'plan',
+      'yes',
+    ],
+  },
   examples: [
     {
       command: 'etcd-ops init --bucket s3://backups',
@@ -25,6 +37,11 @@ export const initCommand: Omit<CommandSpec<typeof initFlags>, 'run'> = {
       command: 'etcd-ops init --bucket s3://backups --identity-file etcd-recovery-key.txt',
       en: 'on a workstation, or on the day after',
       zh: '在工作站上，或在灾难发生之后',
+    },
+    {
+      command: 'etcd-ops init --bucket /var/backups/etcd --keep-last 10 --offsite-bucket s3://backups',
+      en: 'ten backups on this host, and a month off site',
+      zh: '本机保留十份备份，异地保留一个月',
     },
     {
       command: 'etcd-ops init --bucket s3://backups --notify-url-file hook-url --yes',

@@ -14,12 +14,14 @@ import { repositoryFlags, uploadFlags } from '../options/repository-options.ts';
 import { lockFlags, retentionFlags } from '../options/retention-options.ts';
 import { gcPeriodFlag, scheduleFlags } from '../options/schedule-options.ts';
 import { serviceEndpointFlags } from '../options/unneeded-flags.ts';
+import { offsiteFlags } from '../options/offsite-options.ts';
 
 /** The settings that a daemon and a single backup share. */
 export const backupSettingFlags = {
   ...etcdFlags,
   ...repositoryFlags,
   ...uploadFlags,
+  ...offsiteFlags,
   ...scheduleFlags,
   ...retentionFlags,
   ...lockFlags,

@@ -1,6 +1,7 @@
 import {
   copyRepository,
   EtcdOpsError,
+  replicate,
   retentionPolicyOf,
   storePlace,
   type CopyReport,
@@ -22,6 +23,7 @@ import { storeSpec } from '../store/store-spec.ts';
 import { retentionZone } from '../retention/retention-zone.ts';
 import { checkedRetention } from '../retention/run-gc.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
+import { OFFSITE } from '../options/offsite-options.ts';
 
 export interface CopyOptions
   extends
@@ -57,13 +59,17 @@ export async function runCopy(options: CopyOptions): Promise<void> {
       message: { en: '--parallel is a count from 1 to 64', zh: '--parallel 应为 1 到 64' },
     });
   }
-  const specs = await resolveStoreSpecs(options);
+  const offsite =
+    (options.toBucket ?? options.destination ?? options.storeAsOf) === undefined ? options.offsite : undefined;
+  const specs =
+    offsite === undefined ? await resolveStoreSpecs(options) : { source: storeSpec(options), target: offsite.store };
   using cancel = cancelOnSignal();
   const [source, target] = [await openGivenStore(specs.source, options), await openGivenStore(specs.target)];
   const line = new ProgressLine(process.stderr, options.progress);
   const startedMs = performance.now();
   try {
-    const report = await copyRepository({
+    const report = await (offsite === undefined ? copyRepository : replicate)({
+      destination: OFFSITE,
       source,
       target,
       cluster: clusterName,
@@ -71,7 +77,7 @@ export async function runCopy(options: CopyOptions): Promise<void> {
       parallel,
       dryRun,
       pins,
-      policy: await readPolicy(source, options),
+      policy: offsite === undefined ? await readPolicy(source, options) : retentionPolicyOf(offsite.retention),
       signal: cancel.signal,
       bytesPerSecondMax: bandwidth,
       onProgress: ({ bytes, bytesTotal, objects, objectsTotal }) =>

@@ -7,9 +7,12 @@ import { recipientsSpecOf, type PackingOptions } from '../options/packing-option
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { FLAGS_OF_RETENTION, retentionSpec, type RetentionFlagOptions } from '../options/retention-options.ts';
 import { storeSpec } from '../store/store-spec.ts';
+import type { OffsiteOptions } from '../options/offsite-options.ts';
+import { offsiteSpec } from '../store/offsite-spec.ts';
 
 /** Flags that describe a backed-up cluster. */
-export interface ClusterOptions extends RepositoryOptions, PackingOptions, RetentionFlagOptions, AlarmOptions {
+export interface ClusterOptions
+  extends RepositoryOptions, PackingOptions, RetentionFlagOptions, AlarmOptions, OffsiteOptions {
   endpoints?: string[];
   cacert?: string;
   cert?: string;
@@ -46,11 +49,13 @@ export interface ClusterOptions extends RepositoryOptions, PackingOptions, Reten
  * @throws EtcdOpsError CONFIG_INVALID naming every invalid field.
  */
 export function clusterFromOptions(options: ClusterOptions): ClusterSpec {
+  const offsite = offsiteSpec(options);
   const input: ClusterSpecInput = {
     version: 1,
     name: options.clusterName,
     ...etcdSpecOf(options),
     store: storeSpec(options),
+    ...(offsite && { destinations: [offsite] }),
     snapshots: {
       schedule: options.schedule,
       codec: options.enableCompression ? options.compressionPolicy : 'none',
@@ -138,6 +143,7 @@ export const FLAGS_OF_FIELDS: Readonly<Record<string, string>> = {
   name: '--cluster-name',
   endpoints: '--endpoints',
   timezone: '--timezone',
+  'destinations.store': '--offsite-bucket',
   'snapshots.schedule': '--schedule',
   'snapshots.compressionLevel': '--compression-level',
   'snapshots.deltaPeriodMs': '--delta-snapshot-period',

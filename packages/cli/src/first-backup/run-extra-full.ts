@@ -24,6 +24,7 @@ import { readRecordedEtcd, sharesAddress } from '../store/recorded-etcd.ts';
 import { liveClusterId } from '../daemon/live-cluster-id.ts';
 import { clusterToChange } from './cluster-to-change.ts';
 import type { NotifyOptions } from '../options/alarm-options.ts';
+import { refuseReplica } from '../store/refuse-replica.ts';
 
 type ExtraFullOptions = Omit<SnapshotOptions, 'http' | keyof NotifyOptions> &
   EtcdOptions &
@@ -83,6 +84,7 @@ async function takeHere(
   { pin, result, ...waiting }: Taking,
 ): Promise<void> {
   const store = await openGivenStore(cluster.store);
+  await refuseReplica(store, cluster.name);
   const pinning = pin && { ...pin, cluster: cluster.name, signal: waiting.signal };
   if (pinning !== undefined) await requireFreeName(store, pinning);
   const isBackupCommand = options.likeDaemon !== true;

@@ -1,5 +1,13 @@
 import { requireWritableStore } from '@etcd-ops/actions/check';
-import { isEtcdOpsError, orError, pollUntil, readInventory, restorableRanges, systemClock } from '@etcd-ops/core';
+import {
+  isEtcdOpsError,
+  orError,
+  pollUntil,
+  readInventory,
+  restorableRanges,
+  systemClock,
+  writeReceipt,
+} from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { failureLine } from '@etcd-ops/texts/failures';
 import { tell } from '../output/say.ts';
@@ -16,10 +24,12 @@ import { parseSettings } from './settings-draft.ts';
 import { hasReceiver, hasSharedKey, shareWithHosts } from './shared-secrets.ts';
 import { writeFiles } from './write-files.ts';
 import { warnOfExposedState } from './choose-state-dir.ts';
+import { probeOffsite } from './claim-offsite.ts';
 
 const POLL_MS = 2_000;
 /** The first start may have to fetch a nats-server. */
 const START_MS_MAX = 180_000;
+const PROOF = ['verify', '--prove', '--newest', '--against-cluster', '--progress', 'none'];
 const BACKUP_TRIES = { count: 4, pauseMsMax: 15_000 };
 
 /** One step of `init`. Its `en` and `zh` texts are the progress message, and `isDue` says whether this machine needs it. */
@@ -32,6 +42,8 @@ interface Step extends LocalizedText {
 const isHost = ({ etcd }: InitPlan): boolean => etcd !== undefined;
 const hasKey = ({ draft, isLockedOut }: InitPlan): boolean =>
   isLockedOut !== true && draft.has('identityFile', 'identityCommand');
+const canProve = (plan: InitPlan): boolean =>
+  hasKey(plan) || !plan.draft.has('encryptionRecipients', 'encryptionRecipientsFile');
 
 /** The steps run in this order. Each is idempotent, so a second call continues one that failed. */
 const STEPS: Record<InitStep, Step> = {
@@ -39,9 +51,15 @@ const STEPS: Record<InitStep, Step> = {
     en: 'Trying to write to the store',
     zh: '正在试写存储',
     // A local folder is not tested here: it is created later, for the user of the service.
-    isDue: (plan) => isHost(plan) && plan.storeSpec.provider !== 'Local',
-    run: async ({ store, storeSpec: spec, name }, { signal, warnings }) => {
-      warnings.push(...(await requireWritableStore(store, { cluster: name, spec, signal })));
+    isDue: (plan) =>
+      isHost(plan) && [plan.storeSpec, plan.offsite?.store].some((spec) => spec && spec.provider !== 'Local'),
+    run: async (plan, context) => {
+      const { store, storeSpec: spec, name } = plan;
+      const { signal, warnings } = context;
+      if (spec.provider !== 'Local') {
+        warnings.push(...(await requireWritableStore(store, { cluster: name, spec, signal })));
+      }
+      await probeOffsite(plan, context);
     },
   },
   units: {
@@ -57,12 +75,16 @@ const STEPS: Record<InitStep, Step> = {
     run: async (plan, context) => {
       const { service, draft, storeSpec: spec } = plan;
       await writeFiles(plan, context);
+      for (const [key, receipt] of plan.takeover ?? []) await writeReceipt(plan.store, key, receipt, context.signal);
       if (draft.has('sealedFiles')) {
         // An unreadable control-plane file must not keep the backups of etcd from starting. The step `host-files` reports this failure.
         await orError(async () => await runSealFiles(await parseSettings(draft.values)));
       }
       if (service !== undefined) {
-        await configureService(service, draft.path, spec.provider === 'Local' ? spec.bucket : undefined);
+        const [folder, copy] = [spec, plan.offsite?.store].map((one) =>
+          one?.provider === 'Local' ? one.bucket : undefined,
+        );
+        await configureService(service, draft.path, { folder, copy });
       }
     },
   },
@@ -109,14 +131,18 @@ const STEPS: Record<InitStep, Step> = {
   proof: {
     en: 'Restoring the backup, and comparing it with etcd',
     zh: '正在恢复备份并与 etcd 比较',
-    isDue: (plan) =>
-      isHost(plan) && (hasKey(plan) || !plan.draft.has('encryptionRecipients', 'encryptionRecipientsFile')),
-    run: (plan, context) =>
-      runOwnCommand(
-        ['verify', '--prove', '--newest', '--against-cluster', '--record', '--progress', 'none'],
-        plan,
-        context,
-      ),
+    isDue: (plan) => isHost(plan) && canProve(plan),
+    run: (plan, context) => runOwnCommand([...PROOF, '--record'], plan, context),
+  },
+  offsite: {
+    en: 'Copying the backups off site, and checking them there',
+    zh: '正在把备份复制到异地并在那里校验',
+    isDue: (plan) => isHost(plan) && plan.offsite !== undefined,
+    run: async (plan, context) => {
+      await runOwnCommand(['copy', '--progress', 'none'], plan, context);
+      const check = canProve(plan) ? PROOF : ['verify', '--quick', '--newest'];
+      await runOwnCommand([...check, '--destination', plan.offsite!.name], plan, context);
+    },
   },
 };
 

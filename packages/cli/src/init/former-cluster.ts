@@ -3,6 +3,7 @@ import { encodeClusterName } from '@etcd-ops/core';
 import { flagName } from '../options/define-command.ts';
 import type { ChosenCluster } from './choose-cluster.ts';
 import type { InitContext } from './init-context.ts';
+import { OFFSITE_KEYS } from '../options/offsite-options.ts';
 
 const OF_CLUSTER = [
   'heartbeatUrlFile',
@@ -11,6 +12,7 @@ const OF_CLUSTER = [
   'notifyHeadersFile',
   'notifyCommand',
   'stateDir',
+  ...OFFSITE_KEYS,
 ];
 const KEYS = ['encryptionRecipients', 'encryptionRecipientsFile', 'identityFile', 'identityCommand'];
 

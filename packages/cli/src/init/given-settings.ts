@@ -3,6 +3,9 @@ import { flagsOf } from '../options/flag-index.ts';
 import { settingFlags } from '../options/init-options.ts';
 import { bucketUrl } from '../store/bucket-url.ts';
 import type { InitContext } from './init-context.ts';
+import { NO_OFFSITE, OFFSITE_KEYS } from '../options/offsite-options.ts';
+import { offsitePlace } from '../store/offsite-spec.ts';
+import { durationText } from './inherited-settings.ts';
 
 /** These options are saved together as one URL, such as `s3://bucket/folder`. */
 const BUCKET_URL_PARTS = new Set(['bucket', 'storageProvider', 'storeFolder']);
@@ -23,6 +26,20 @@ export function takeGivenSettings({ given, draft }: InitContext): void {
   if (given.bucket !== undefined) {
     for (const key of BUCKET_URL_PARTS) draft.values.delete(key);
     draft.set('bucket', bucketUrl({ ...given, bucket: given.bucket }));
+  }
+  if (given.offsiteKeep !== undefined) draft.set('offsiteKeep', durationText(given.offsiteKeep));
+  if (given.offsiteBucket !== undefined) {
+    const place = offsitePlace(given.offsiteBucket);
+    const isFolder = place?.provider === 'Local' && place.mistakenFor === undefined;
+    draft.set(
+      'offsiteBucket',
+      place === undefined ? NO_OFFSITE : isFolder ? resolve(place.bucket) : given.offsiteBucket,
+    );
+    // The address and the credentials of an earlier store do not fit one of another kind.
+    const [earlier] = draft.earlier.get('offsiteBucket') ?? [];
+    if (earlier !== undefined && offsitePlace(earlier)?.provider !== place?.provider) {
+      for (const key of OFFSITE_KEYS) if (given[key] === undefined && key !== 'offsiteKeep') draft.values.delete(key);
+    }
   }
   const [, user, inlinePassword] = /^([^:]*):(.*)$/s.exec(given.etcdUsername ?? '') ?? [];
   if (user !== undefined) draft.set('etcdUsername', user);

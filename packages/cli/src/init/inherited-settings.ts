@@ -4,7 +4,7 @@ import { clusterFromOptions, FLAGS_OF_FIELDS } from '../daemon/cluster-from-opti
 import { parseSettings, type Settings } from './settings-draft.ts';
 
 /** These fields are not inherited: they differ from host to host, or another step of `init` sets them. */
-const NOT_SHARED = /^(?:name|endpoints|encryption\.)/;
+const NOT_SHARED = /^(?:name|endpoints|destinations|encryption\.)/;
 const UNITS = Object.entries({ d: 86_400_000, h: 3_600_000, m: 60_000, s: 1000, ms: 1 });
 
 /** Returns the fewest settings that reproduce a recorded spec, so that a joining host gets the same retention and schedules. */
@@ -49,7 +49,7 @@ function settingsOf(spec: ClusterSpec): Settings {
   return new Map(texts.filter(([, values]) => values.length > 0));
 }
 
-function durationText(ms: number): string {
+export function durationText(ms: number): string {
   const [unit, size] = UNITS.find(([, length]) => ms % length === 0)!;
   return `${ms / size}${unit}`;
 }

@@ -45,7 +45,7 @@ export function findPackagedService(): PackagedService | undefined {
     const text = variablesOf(named)
       .map((name) => variables[name])
       .find(Boolean);
-    const isPath = named.key !== 'bucket' && named.flag.completes !== undefined;
+    const isPath = !/bucket$/i.test(named.key) && named.flag.completes !== undefined;
     if (text !== undefined) settings.set(named.key, [isPath ? resolve(SERVICE_FOLDERS.state, text) : text]);
   }
   // The package sets the preset, and it must not replace the retention of backups that other hosts began.
@@ -53,11 +53,11 @@ export function findPackagedService(): PackagedService | undefined {
   return { uid, gid, variables, settings };
 }
 
-/** Lets the service read the file of settings instead of its variables, and write to a local folder of backups. */
+/** Lets the service read the file of settings instead of its variables, and write to the folders of the backups and of their copy. */
 export async function configureService(
   { uid, gid }: PackagedService,
   config: string,
-  folder: string | undefined,
+  { folder, copy }: Record<'folder' | 'copy', string | undefined>,
 ): Promise<void> {
   const moved = new Set(flagsOf(snapshotCommand).flatMap(variablesOf));
   const earlier = existsSync(VARIABLES_FILE)
@@ -67,19 +67,28 @@ export async function configureService(
     moved.has(name) ? `#${line}` : line,
   );
   await writeFileAtomic(VARIABLES_FILE, Buffer.from(rest + configPointer(config)));
-  for (const path of [SERVICE_FOLDERS.state, folder].filter((one) => one !== undefined)) {
+  for (const path of [SERVICE_FOLDERS.state, folder, copy].filter((one) => one !== undefined)) {
     await makeDirectories(resolve(path, '..'), 0o755);
     if ((await makeDirectories(path, 0o700)) !== undefined) chownSync(path, uid, gid);
   }
-  if (folder === undefined) return;
+  if ((folder ?? copy) === undefined) return;
   const dropIns = `/etc/systemd/system/${UNIT}.d`;
   await makeDirectories(dropIns, 0o755);
-  // Quotes and backslashes are escaped as in JSON, and % begins a specifier: systemd.syntax(7), systemd.unit(5).
-  const quoted = JSON.stringify(folder).replaceAll('%', '%%');
-  await writeFileAtomic(
-    join(dropIns, 'backups.conf'),
-    Buffer.from(`[Unit]\nRequiresMountsFor=${quoted}\n[Service]\nReadWritePaths=${quoted}\n`),
-  );
+  const lines = [
+    ...(folder === undefined
+      ? []
+      : ['[Unit]', `RequiresMountsFor=${quoted(folder)}`, '[Service]', `ReadWritePaths=${quoted(folder)}`]),
+    // The backups must start while the second store is away, and "-" lets a path be absent: systemd.exec(5).
+    ...(copy === undefined
+      ? []
+      : ['[Unit]', 'After=remote-fs.target', '[Service]', `ReadWritePaths=${quoted(`-${copy}`)}`]),
+  ];
+  await writeFileAtomic(join(dropIns, 'backups.conf'), Buffer.from(`${lines.join('\n')}\n`));
+}
+
+/** Quotes and backslashes are escaped as in JSON, and % begins a specifier: systemd.syntax(7), systemd.unit(5). */
+function quoted(path: string): string {
+  return JSON.stringify(path).replaceAll('%', '%%');
 }
 
 /** Starts the service with its new settings. Returns a function that throws once that process has ended. */

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
-import { EtcdOpsError } from '@etcd-ops/core';
+import type { DestinationSpec } from '@etcd-ops/bus';
+import { EtcdOpsError, type CopyReceipt } from '@etcd-ops/core';
 import { notificationsFromOptions } from '../daemon/notifications-from-options.ts';
 import { chooseCluster, type ChosenCluster } from './choose-cluster.ts';
 import { chooseHostFiles, planSealedFiles } from './choose-host-files.ts';
@@ -15,10 +16,13 @@ import { planService } from './install-service.ts';
 import { SERVICE_HTTP, type PackagedService } from './packaged-service.ts';
 import { adoptSse, reachStore, type ReachedStore } from './reach-store.ts';
 import { rotateKeys } from './rotate-keys.ts';
-import { planCopies, type FileCopy } from './service-files.ts';
+import { HIDDEN, planCopies, type FileCopy } from './service-files.ts';
 import type { SettingsDraft } from './settings-draft.ts';
 import type { HostSecrets } from '../store/host-secrets.ts';
 import { chooseStateDir } from './choose-state-dir.ts';
+import { chooseOffsite } from './choose-offsite.ts';
+import { planTakeover } from './claim-offsite.ts';
+import { missingAnswer } from './questions.ts';
 
 export interface InitPlan extends ChosenCluster, ReachedStore {
   draft: SettingsDraft;
@@ -30,6 +34,9 @@ export interface InitPlan extends ChosenCluster, ReachedStore {
   isLockedOut?: boolean;
   /** The state directory in the folder of the backups, which moves to this host. */
   earlierStateDir?: string | undefined;
+  offsite?: DestinationSpec | undefined;
+  /** The receipts with which this host takes an off-site copy over, by their keys in the first store. */
+  takeover?: ReadonlyMap<string, CopyReceipt>;
   recoveryKey?: RecoveryKey | undefined;
   /** The service that is given the settings, and the files that it gets a copy of. */
   service?: (PackagedService & { isStarted: boolean; copies: FileCopy[] }) | undefined;
@@ -59,9 +66,18 @@ export async function planInit(context: InitContext, installed: PackagedService 
       zh: `不会向 ${given.recoveryKeyFile} 写入密钥，因为只有集群的首次设置才会生成恢复密钥。`,
     });
   }
+  plan.offsite = await chooseOffsite(context, plan, secrets);
+  if (reached.storeSpec.provider === 'Local' && plan.offsite === undefined) {
+    const folder = draft.get('bucket')!;
+    context.warnings.unshift({
+      en: `${folder} is a folder. Unless it is mounted from elsewhere, the backups are lost with this machine. --offsite-bucket adds a second store.`,
+      zh: `${folder} 是一个目录。除非它挂载自别处，否则备份会随本机一起丢失。可用 --offsite-bucket 添加第二个存储。`,
+    });
+  }
   // A workstation only reads backups, so it needs no daemon settings.
   if (chosen.etcd === undefined) return { ...plan, earlierStateDir: await chooseStateDir(context, plan) };
 
+  plan.takeover = await planTakeover(context, plan);
   plan.isLockedOut = chosen.stored !== undefined && (await warnIfLockedOut(context, reached.store, chosen.name));
   refuseEphemeralPaths(context, {
     newRecoveryKey: plan.recoveryKey?.text === undefined ? undefined : plan.recoveryKey.path,
@@ -77,6 +93,13 @@ export async function planInit(context: InitContext, installed: PackagedService 
   await notificationsFromOptions(options);
   const packaged = await planService(context, installed);
   if (packaged === undefined) return { ...plan, earlierStateDir: await chooseStateDir(context, plan) };
+  const { provider, bucket } = plan.offsite?.store ?? {};
+  if (provider === 'Local' && HIDDEN.test(`${bucket}/`)) {
+    throw missingAnswer(
+      { en: `systemd hides ${bucket} from the service`, zh: `systemd 不允许服务访问 ${bucket}` },
+      '--offsite-bucket /mnt/...',
+    );
+  }
   if (plan.hostFiles.length > 0) {
     planSealedFiles(draft);
   }

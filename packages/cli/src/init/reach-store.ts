@@ -29,10 +29,8 @@ const BUCKET_QUESTION = {
   en: 'Where do the backups go? Name s3://bucket, oss://, az://, gs:// or a folder.',
   zh: '备份存放在哪里？请填写 s3://bucket、oss://、az://、gs:// 或一个目录。',
 };
-const ENDPOINT_QUESTION = {
-  en: "What is the bucket's region, or the address of your own server (https://host:port)?",
-  zh: 'bucket 所在的区域，或自建服务器的地址（https://主机:端口）是什么？',
-};
+/** The stores in questions, by the prefix of their settings. */
+const STORES = { store: { en: 'the store', zh: '存储' }, offsite: { en: 'the off-site store', zh: '异地存储' } };
 
 /**
  * Connects to the backup store for `init`, and lists its clusters. The endpoint and credentials are taken from this shell's variables or
@@ -50,7 +48,7 @@ export async function reachStore(context: InitContext): Promise<ReachedStore> {
   }
   const { storageProvider: provider, storeProfile } = await draft.options();
   if (provider === 'Local') {
-    noteLocalFolder(context);
+    refuseServerFlags(context);
     return await listClusters(context);
   }
 
@@ -67,17 +65,13 @@ export async function reachStore(context: InitContext): Promise<ReachedStore> {
     draft.setDefault('storeRegion', found.region);
   }
   // A file of credentials may contain the endpoint or the region.
-  const needsEndpoint = (provider === 'S3' || provider === 'OSS') && !hasFiles && found.path === undefined;
-  if (needsEndpoint && !draft.has('storeEndpoint', 'storeRegion')) {
-    const answer = await ask.text(ENDPOINT_QUESTION);
-    draft.setDefault(/[.:]/.test(answer ?? '') ? 'storeEndpoint' : 'storeRegion', answer);
-  }
+  if (!hasFiles && found.path === undefined) await askForServer(context, provider, 'store');
   if (
     !draft.has('storeCredentialsDir', 'storeCredentialsFile', 'storeProfile') &&
     !found.isTemporary &&
     draft.earlier.size === 0
   ) {
-    await askForKeys(context, KEY_NAMES[provider]);
+    await askForKeys(context, KEY_NAMES[provider], 'store');
   }
   try {
     return await listClusters(context);
@@ -129,19 +123,36 @@ async function keepSelectedProfile({ given, draft, environment }: InitContext): 
   }
 }
 
-async function askForKeys({ draft, ask }: InitContext, names: readonly [string, string] | undefined): Promise<void> {
-  const [first = 'serviceaccount.json', second] = names ?? [];
-  const id = await ask.text({
-    en: `What is the store's ${first}? Leave it empty if this machine has a role in the cloud.`,
-    zh: `存储的 ${first} 是什么？若本机已有云上的角色，请留空。`,
+export async function askForServer(
+  { draft, ask }: InitContext,
+  provider: StoreSpec['provider'],
+  of: keyof typeof STORES,
+): Promise<void> {
+  if ((provider !== 'S3' && provider !== 'OSS') || draft.has(`${of}Endpoint`, `${of}Region`)) return;
+  const answer = await ask.text({
+    en: `What is ${STORES[of].en}'s region, or the address of your own server (https://host:port)?`,
+    zh: `${STORES[of].zh}所在的区域，或自建服务器的地址（https://主机:端口）是什么？`,
   });
-  if (id === undefined) return;
-  if (second === undefined) return draft.set('storeCredentialsFile', resolve(id));
-  const secret = await ask.secret({ en: `What is its ${second}?`, zh: `对应的 ${second} 是什么？` });
-  draft.setSecret('storeCredentialsFile', JSON.stringify({ [first]: id, [second]: secret }));
+  draft.setDefault(/[.:]/.test(answer ?? '') ? `${of}Endpoint` : `${of}Region`, answer);
 }
 
-function noteLocalFolder({ draft, given, warnings }: InitContext): void {
+export async function askForKeys(
+  { draft, ask }: InitContext,
+  names: readonly [string, string] | undefined,
+  of: keyof typeof STORES,
+): Promise<void> {
+  const [first = 'serviceaccount.json', second] = names ?? [];
+  const id = await ask.text({
+    en: `What is ${STORES[of].en}'s ${first}? Leave it empty if this machine has a role in the cloud.`,
+    zh: `${STORES[of].zh}的 ${first} 是什么？若本机已有云上的角色，请留空。`,
+  });
+  if (id === undefined) return;
+  if (second === undefined) return draft.set(`${of}CredentialsFile`, resolve(id));
+  const secret = await ask.secret({ en: `What is its ${second}?`, zh: `对应的 ${second} 是什么？` });
+  draft.setSecret(`${of}CredentialsFile`, JSON.stringify({ [first]: id, [second]: secret }));
+}
+
+function refuseServerFlags({ draft, given }: InitContext): void {
   const folder = draft.get('bucket')!;
   if ((given.storeEndpoint ?? given.storeRegion) !== undefined) {
     const message = {
@@ -150,10 +161,6 @@ function noteLocalFolder({ draft, given, warnings }: InitContext): void {
     };
     throw missingAnswer(message, `--bucket s3://${folder.split('/').at(-1)}`);
   }
-  warnings.push({
-    en: `${folder} is a folder. Unless it is mounted from elsewhere, the backups are lost with this machine.`,
-    zh: `${folder} 是一个目录。除非它挂载自别处，否则备份会随本机一起丢失。`,
-  });
 }
 
 async function listClusters({ draft }: InitContext): Promise<ReachedStore> {

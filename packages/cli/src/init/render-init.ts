@@ -1,3 +1,4 @@
+import type { StoreSpec } from '@etcd-ops/core';
 import { renderTable, shellLine, type Language } from '@etcd-ops/texts';
 import { parseUrlFile } from '@etcd-ops/scheduler';
 import { flagName } from '../options/define-command.ts';
@@ -5,6 +6,12 @@ import type { InitResult } from '../commands/init-result.ts';
 import { UNIT } from './packaged-service.ts';
 import type { InitPlan } from './plan-init.ts';
 import { recipientsFingerprint } from '../store/confirm-recipients.ts';
+import { flagWords } from '../options/flag-words.ts';
+import { OFFSITE_KEEP_DEFAULT } from '../options/offsite-options.ts';
+import { bucketUrl } from '../store/bucket-url.ts';
+import { optionsOfStore } from '../store/options-of-store.ts';
+import { hasSharedKey, OFFSITE_SETTINGS } from './shared-secrets.ts';
+import { repositoryFlags } from '../options/repository-options.ts';
 
 const EN = {
   labels: {
@@ -12,6 +19,7 @@ const EN = {
     etcd: 'etcd',
     container: 'container',
     backups: 'backups',
+    offsite: 'off site',
     keeps: 'keeps',
     keys: 'encrypted to',
     recovery: 'recovery key',
@@ -30,6 +38,10 @@ const EN = {
   reads: 'this machine only reads them',
   recommended: 'a full snapshot each day, and every moment of a week; defragments etcd every three days',
   asBefore: 'as set before',
+  newest: (count: string) => `the newest ${count} full snapshots`,
+  offsite: (place: string, keep: string) => `${place}, with every moment of ${keep}`,
+  offsiteProven: 'So is a backup that was restored from the off-site copy.',
+  offsiteCommand: 'the credentials of the off-site store, and this command, for the day that the first store is lost:',
   nobody: 'nobody',
   plain: 'no key: the backups are not encrypted',
   starts: (isStarted: boolean): string => (isStarted ? 'starts now, and with each boot' : 'is not started'),
@@ -59,6 +71,7 @@ const TEXTS: Record<Language, typeof EN> = {
       etcd: 'etcd',
       container: '容器',
       backups: '备份',
+      offsite: '异地副本',
       keeps: '保留',
       keys: '加密给',
       recovery: '恢复密钥',
@@ -77,6 +90,10 @@ const TEXTS: Record<Language, typeof EN> = {
     reads: '本机只读取',
     recommended: '每天一次全量备份，以及一周内的每个时刻；每三天整理一次 etcd 的碎片',
     asBefore: '沿用先前的设置',
+    newest: (count) => `最新的 ${count} 份全量备份`,
+    offsite: (place, keep) => `${place}，保留 ${keep} 内的每个时刻`,
+    offsiteProven: '从异地副本恢复的备份同样一致。',
+    offsiteCommand: '异地存储的凭证，以及下面这条在第一存储丢失后使用的命令：',
     nobody: '无',
     plain: '无密钥：备份不加密',
     starts: (isStarted) => (isStarted ? '现在启动，并随系统启动' : '不启动'),
@@ -128,10 +145,12 @@ export function renderPlan(
   const receivers = (['notifyUrlFile', 'heartbeatUrlFile'] as const).map((key) =>
     etcd && draft.has(key) ? parseUrlFile(draft.readSecret(key)!, draft.get(key)!).host : undefined,
   );
+  const offsitePlace = [result.offsiteBucket, draft.get('offsiteEndpoint')].filter(Boolean).join(' @ ');
   const hostRows = etcd && [
     [labels.etcd, texts.members(draft.values.get('endpoints')!.join(','), etcd.members.toSorted())],
     ...rows(labels.container, [container]),
     [labels.keeps, result.isNew && draft.earlier.size === 0 ? texts.recommended : texts.asBefore],
+    ...rows('', draft.values.get('keepLast')?.map(texts.newest) ?? []),
     ...rows(labels.keys, [...result.recipients, draft.get('encryptionRecipientsFile')], texts.plain),
     ...rows(labels.recovery, [result.recoveryKeyFile]),
     ...rows(labels.hostFiles, result.controlPlaneFiles),
@@ -145,6 +164,9 @@ export function renderPlan(
         labels.backups,
         `${result.bucket} (${etcd === undefined ? texts.reads : result.isNew ? texts.isNew : texts.joins})`,
       ],
+      ...rows(labels.offsite, [
+        result.offsiteBucket && texts.offsite(offsitePlace, draft.get('offsiteKeep') ?? OFFSITE_KEEP_DEFAULT),
+      ]),
       ...(hostRows ?? []),
       [labels.file, draft.path],
       ...rows(labels.moves, [earlierStateDir && `${earlierStateDir} -> ${draft.get('stateDir')}`]),
@@ -167,7 +189,9 @@ export function renderOutcome(
   const texts = TEXTS[language];
   const { name, draft, service } = plan;
   const line = (...words: string[]): string => shellLine([...(service === undefined ? [] : ['sudo']), ...words]);
-  const locationFlags = LOCATION_SETTINGS.flatMap((key) =>
+  // Without a key to authenticate them, further hosts take these settings only from the command.
+  const offsiteKeys = plan.offsite === undefined || hasSharedKey(draft) ? [] : OFFSITE_SETTINGS;
+  const locationFlags = [...LOCATION_SETTINGS, ...offsiteKeys].flatMap((key) =>
     draft.has(key) ? [`--${flagName(key)}`, draft.get(key)!] : [],
   );
   const fingerprint =
@@ -182,12 +206,17 @@ export function renderOutcome(
   const start =
     service === undefined ? line('etcd-ops', 'snapshot', ...config) : line('systemctl', 'enable', '--now', UNIT);
   return [
-    result.steps.includes('proof') ? texts.proven(name) : texts.connected(name),
+    result.steps.includes('proof')
+      ? [texts.proven(name), ...(plan.offsite === undefined ? [] : [texts.offsiteProven])].join('\n')
+      : texts.connected(name),
     result.role === 'host' &&
       [
         lacksFiles ? texts.safeForEtcd : texts.safe,
         ...safe.map((item) => `  - ${item}`),
         `      ${shellLine(['etcd-ops', 'init', ...locationFlags, ...fingerprint])}`,
+        ...(plan.offsite === undefined
+          ? []
+          : [`  - ${texts.offsiteCommand}`, `      ${commandForCopy(name, plan.offsite.store)}`]),
       ].join('\n'),
     lacksFiles && texts.kubernetes,
     plan.isRotation && texts.rotated,
@@ -198,6 +227,13 @@ export function renderOutcome(
   ]
     .filter((paragraph) => paragraph !== false)
     .join('\n\n');
+}
+
+function commandForCopy(clusterName: string, store: StoreSpec): string {
+  const options = optionsOfStore(store);
+  const { storeEndpoint, storeRegion, storeAccount, storeAddressing } = options;
+  const place = { bucket: bucketUrl(options), storeEndpoint, storeRegion, storeAccount, storeAddressing, clusterName };
+  return shellLine(['etcd-ops', 'init', '--role', 'workstation', ...flagWords(place, repositoryFlags)]);
 }
 
 export function renderWarning(text: string, language: Language): string {

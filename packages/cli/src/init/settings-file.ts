@@ -17,6 +17,11 @@ const HEADING = {
 const PARAGRAPHS: readonly (LocalizedText & { sections: readonly string[] })[] = [
   { sections: ['repository', 'store', 'upload'], en: 'Where the backups are.', zh: '备份所在的位置。' },
   {
+    sections: ['offsite'],
+    en: 'The second store. Commands read it with --destination offsite-copy.',
+    zh: '第二个存储；命令加上 --destination offsite-copy 即可读取。',
+  },
+  {
     sections: ['etcd'],
     en: 'The way into etcd. The other members are found from there.',
     zh: '访问 etcd 的入口；其他成员会由此找到。',

@@ -20,6 +20,23 @@ const RECORD_BYTES_MAX = 1024 * 1024;
  */
 const FILE_SETTINGS = ['notifyUrlFile', 'notifySecretFile', 'notifyHeadersFile', 'heartbeatUrlFile'] as const;
 const TEXT_SETTINGS = ['notifyFormat', 'notifyLanguage'] as const;
+/** The credentials of the off-site store are not shared, so that a key that reads the first store cannot also delete the second. */
+export const OFFSITE_SETTINGS = [
+  'offsiteBucket',
+  'offsiteEndpoint',
+  'offsiteRegion',
+  'offsiteKeep',
+  'offsiteAddressing',
+  'offsiteSse',
+] as const;
+
+/** Gives the draft the off-site store of the other hosts. The fields MUST be authentic. */
+export function adoptOffsite(draft: SettingsDraft, shared: HostSecrets['fields']): void {
+  for (const key of OFFSITE_SETTINGS) draft.setDefault(key, shared[key]);
+  if (shared['offsiteCacert'] !== undefined && !draft.has('offsiteCacert')) {
+    draft.setSecret('offsiteCacert', shared['offsiteCacert']);
+  }
+}
 
 /** Gives the draft the authenticated receivers of the other hosts, except where it has its own. */
 export function adoptReceivers(draft: SettingsDraft, { fields: shared, isAuthentic }: HostSecrets): void {
@@ -74,8 +91,10 @@ async function sealSecrets(record: ClusterRecord, { draft, given, warnings }: In
     recipients: recipients.toSorted().join(),
     ...Object.fromEntries([
       ...FILE_SETTINGS.map((name) => [name, draft.readSecret(name)]),
-      ...TEXT_SETTINGS.map((name) => [name, draft.get(name)]),
+      ...[...TEXT_SETTINGS, ...OFFSITE_SETTINGS].map((name) => [name, draft.get(name)]),
     ]),
+    offsiteCacert: draft.readSecret('offsiteCacert'),
+    offsiteHasKeys: draft.has('offsiteCredentialsFile') ? 'true' : undefined,
   };
   const plain = JSON.stringify(withMacs(fields, cluster, key.only(recipients)));
   const earlier = await openHostSecrets(record, { cluster, key, trusted: recipients });

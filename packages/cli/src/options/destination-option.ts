@@ -7,8 +7,8 @@ export const destinationFlags = {
     section: 'repository',
     value: 'name',
     defaultText: { en: 'the main store', zh: '主存储' },
-    en: "use this destination of the cluster, looked up in the main repository; if that is lost, give the destination's own --storage-provider and --bucket instead",
-    zh: '对集群的该目标存储执行操作；其位置从其他参数所指的仓库中读取。若主存储不可用，请直接指定目标存储的 --storage-provider 与 --bucket',
+    en: 'use this copy of the backups: offsite-copy after `init`, or a destination that the main store records',
+    zh: '使用备份的该副本：`init` 设置的 offsite-copy，或主存储中记录的副本位置',
   }),
 };
 

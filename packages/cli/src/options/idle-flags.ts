@@ -28,7 +28,7 @@ type Options = Readonly<Record<string, unknown>>;
 
 /** These choose the cluster or shape the output before the command runs, so it need not read them. */
 const READ_EARLIER = {
-  sections: ['general', 'repository', 'store', 'finding', 'etcd'],
+  sections: ['general', 'repository', 'store', 'offsite', 'finding', 'etcd'],
   options: /^(?:nats|stateDir$|clusterName$|likeDaemon$)/,
 };
 const UNREAD = { en: 'this call did not need the setting', zh: '本次执行没有用到该设置' };

@@ -7,6 +7,8 @@ import { withFilesFlags } from './host-files-options.ts';
 import { identityFlags, packingFlags } from './packing-options.ts';
 import { repositoryFlags } from './repository-options.ts';
 import { sshFlags } from './ssh-options.ts';
+import { offsiteFlags } from './offsite-options.ts';
+import { retentionFlags } from './retention-options.ts';
 
 const { endpoints, cacert, cert, key, etcdUsername, etcdPassword, etcdPasswordFile } = etcdFlags;
 const { notifyUrl, notifyUrlFile, notifyFormat, notifySecretFile, notifyHeadersFile, notifyLanguage } = notifyFlags;
@@ -30,6 +32,8 @@ export const settingFlags = {
     en: 'name of the cluster',
     zh: '集群的名称',
   }),
+  ...offsiteFlags,
+  keepLast: retentionFlags.keepLast,
   endpoints: { ...endpoints, defaultText: { en: "this host's member", zh: '本机的成员' } },
   cacert,
   cert,

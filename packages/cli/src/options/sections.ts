@@ -16,6 +16,7 @@ export const SECTIONS = {
   target: { en: 'Copy target', zh: '复制目标' },
   store: { en: 'Object storage (S3, OSS, ABS, GCS)', zh: '对象存储（S3、OSS、ABS、GCS）' },
   upload: { en: 'Uploads (S3, OSS, ABS, GCS)', zh: '上传（S3、OSS、ABS、GCS）' },
+  offsite: { en: 'Off-site copy', zh: '异地副本' },
   schedule: { en: 'Schedule', zh: '计划' },
   retention: { en: 'Retention', zh: '保留策略' },
   compression: { en: 'Compression', zh: '压缩' },

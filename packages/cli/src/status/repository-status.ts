@@ -24,10 +24,11 @@ import {
   type BackupFacts,
   type HealthFacts,
 } from '@etcd-ops/actions/health';
-import type { AsOfOptions } from '../options/as-of-option.ts';
-import type { RepositoryOptions } from '../options/repository-options.ts';
+import { parseRecordedSpec } from '@etcd-ops/service-kit';
+import type { ChosenStoreOptions } from '../store/chosen-store.ts';
 import { storeSpec } from '../store/store-spec.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
+import { readReplicas, type ReplicaStatus } from './replica-status.ts';
 
 /** The newest stored object of its kind. */
 export interface NewestObject {
@@ -83,6 +84,7 @@ export interface RepositoryReading {
   backups: BackupFacts | EtcdOpsError;
   /** What the active daemon has recorded in the repository, so that `status` on other hosts can show it. */
   remote?: Pick<HealthFacts, 'writerHead' | 'found' | 'alertedOutage'>;
+  replicas?: ReplicaStatus | undefined;
   /** The ids of its pins, if it holds backups. */
   pins?: string[] | undefined;
 }
@@ -93,7 +95,7 @@ export function hasBackups({ status }: RepositoryReading): boolean {
 
 /** Reads the status of a repository. An unreadable store is reported in the result, because the daemon's status is still useful. */
 export async function readRepository(
-  options: RepositoryOptions & AsOfOptions,
+  options: ChosenStoreOptions,
   /** Takes the place of the store that the options name. */
   spec?: StoreSpec,
 ): Promise<RepositoryReading> {
@@ -118,9 +120,18 @@ export async function readRepository(
   const backups = await orError(async () => await readBackupFacts(store, { inventory, proofs, nowMs: Date.now() }));
   const pins = (inventory.retention?.pins ?? []).map(({ record }) => record.id);
   const isEncrypted = inventory.timelines.some(({ fulls }) => fulls.at(-1)?.manifest.encryption !== undefined);
+  const record = backups instanceof EtcdOpsError ? undefined : backups.record;
+  // A copy has the record of its source, but no writer.
+  const recorded =
+    typeof record === 'object' && writers.length > 0 ? parseRecordedSpec(record.spec)?.destinations : undefined;
+  const destinations = options.offsite === undefined ? recorded : [options.offsite];
   return {
     cluster,
     place,
+    replicas:
+      destinations && repository.fulls > 0 && options.storeAsOf === undefined
+        ? await readReplicas(store, inventory, destinations)
+        : undefined,
     isEncrypted,
     hasHostFiles: inventory.timelines.some(({ fulls }) => fulls.some(({ hostFiles }) => hostFiles !== undefined)),
     etcdSilentMs: Math.min(...running.map(etcdSilentMs)),

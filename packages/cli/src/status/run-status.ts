@@ -19,7 +19,7 @@ import {
   type HealthFacts,
   type HealthProblem,
 } from '@etcd-ops/actions/health';
-import { readConnectionFile, type ClusterSpec, type StatusAnswer } from '@etcd-ops/bus';
+import { readConnectionFile, type ClusterSpec, type DestinationSpec, type StatusAnswer } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import {
   natsAccess,
@@ -50,11 +50,14 @@ import { isBackedUp, membersFromHere, type EtcdReach } from './members-from-here
 import { missingFilesNotes } from './missing-files.ts';
 import { renderStatus, type ShownCluster } from './render-status.ts';
 import { hasBackups, type RepositoryReading } from './repository-status.ts';
+import { withReceipts } from './replica-status.ts';
+import { describeCopy } from '../failure/with-copy.ts';
 
 export interface StatusOptions
   extends RepositoryOptions, AsOfOptions, NatsOptions, OpsOptions, IdentityOptions, EtcdReach {
   stateDir?: string;
   daemonStateDir?: string;
+  offsite?: DestinationSpec;
   verbose?: boolean;
   output: 'table' | 'json';
 }
@@ -124,6 +127,9 @@ export async function runStatus(options: StatusOptions): Promise<void> {
       say(note);
     }
   }
+  if (options.offsite !== undefined && options.output !== 'json' && !found.readings.some(hasBackups)) {
+    say(describeCopy(options.offsite));
+  }
   for (const { cluster, place, isEncrypted } of found.readings) {
     const notes = place !== undefined && isEncrypted === true ? exposedStateNotes(cluster, place, stateDir) : [];
     for (const { en, zh } of notes) say({ en: `WARNING: ${en}`, zh: `警告：${zh}` });
@@ -186,7 +192,11 @@ async function storedCluster(reading: RepositoryReading, context: StatusContext)
   const own = specs.find((spec) => spec.name === name);
   const isPresent = options.storeAsOf === undefined;
   const { members, compared } = isPresent && !context.isFleet ? await membersFromHere(reading, own, options) : {};
-  const found = [...(reading.remote?.found ?? []), ...(await findHostProblems(own, backups, context.stateDir))];
+  const found = [
+    ...(reading.remote?.found ?? []),
+    ...(reading.replicas?.problems ?? []),
+    ...(await findHostProblems(own, backups, context.stateDir)),
+  ];
   if (isPresent && isBackedUp(reading)) {
     found.push(...findStandbyProblems(reading, options.stateDir ?? options.daemonStateDir ?? context.stateDir));
   }
@@ -205,7 +215,17 @@ async function storedCluster(reading: RepositoryReading, context: StatusContext)
     checkDecryptionKey(reading, context),
   );
   const etcd = members === undefined || members.facts.failure !== undefined ? {} : { etcd: describeMembers(members) };
-  const status = { cluster: name, problems, invariants, last: {}, failures: [], ...reading.status, ...etcd };
+  const { destinations = [] } = reading.replicas ?? {};
+  const status = {
+    cluster: name,
+    problems,
+    invariants,
+    last: {},
+    failures: [],
+    ...reading.status,
+    ...etcd,
+    ...(destinations.length > 0 && { destinations }),
+  };
   const groups = judged.map((problem) => groupOf(problem));
   return { status, facts, groups, title: isPlaceholderName ? describeStore({ ...options }) : undefined };
 }
@@ -245,6 +265,7 @@ async function reportedCluster(
   const { problems: judged, invariants } = judgeCluster(facts, { nowMs });
   const status = {
     ...describeCluster(reported, nowMs, reading?.status ?? {}),
+    ...(given.destinations && { destinations: withReceipts(given.destinations, reading?.replicas) }),
     ...(deletions === undefined ? {} : { deletions: withPinsLeft(deletions, pins, nowMs) }),
     ...(members === undefined ? {} : { etcd: describeMembers(members) }),
     problems: describeProblems(judged, name, context.language, checkDecryptionKey(reading, context)),

@@ -108,7 +108,7 @@ const EN = {
     `to revision ${formatCount(revision)}, ${formatBytes(bytes)}, ${at}`,
   outcome: (isOk: boolean, at: string) => `${isOk ? 'done' : 'FAILED'} ${at}`,
   destinationName: (name: string) => `destination ${name}`,
-  nothingCopied: 'nothing copied yet',
+  nothingCopied: 'no copy is recorded',
   copied: (outcome: string, behindMs: number) =>
     `copy ${outcome}${behindMs === 0 ? '' : `; ${formatDuration(behindMs)} behind the store`}`,
   mirrorName: (name: string) => `mirror ${name}`,
@@ -236,7 +236,7 @@ const ZH: StatusTexts = {
   delta: (revision, bytes, at) => `至 revision ${formatCount(revision)}，${formatBytes(bytes)}，${at}`,
   outcome: (isOk, at) => `${isOk ? '完成于' : '失败于'} ${at}`,
   destinationName: (name) => `复制目标 ${name}`,
-  nothingCopied: '尚未复制',
+  nothingCopied: '没有复制记录',
   copied: (outcome, behindMs) => `${outcome}${behindMs === 0 ? '' : `；落后主存储 ${formatDuration(behindMs)}`}`,
   mirrorName: (name) => `镜像 ${name}`,
   mirror: ({ state, target, behindRevisions, lagMs, delayMs = 0 }, silentMs) => {

@@ -1,16 +1,19 @@
+import type { DestinationSpec } from '@etcd-ops/bus';
 import { displacedStore, EtcdOpsError, isEtcdOpsError, type ObjectStore, type StoreSpec } from '@etcd-ops/core';
 import type { AsOfOptions } from '../options/as-of-option.ts';
 import type { DestinationOptions } from '../options/destination-option.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { storeSpec } from './store-spec.ts';
 import { openGivenStore } from './open-given-store.ts';
+import { OFFSITE } from '../options/offsite-options.ts';
 
 const NAME_DIRECTLY_REMEDY = {
   en: "Name the destination's own --storage-provider and --bucket instead of --destination.",
   zh: '请去掉 --destination，直接给出该副本位置的 --storage-provider 与 --bucket。',
 };
 
-export type ChosenStoreOptions = RepositoryOptions & DestinationOptions & AsOfOptions;
+/** `offsite` is no flag. It comes from this machine's settings, or from its daemon. */
+export type ChosenStoreOptions = RepositoryOptions & DestinationOptions & AsOfOptions & { offsite?: DestinationSpec };
 
 /** Opens the store of `chosenStoreSpec`. */
 export async function openChosenStore(options: ChosenStoreOptions): Promise<ObjectStore> {
@@ -19,13 +22,28 @@ export async function openChosenStore(options: ChosenStoreOptions): Promise<Obje
 
 /**
  * Returns the backup store that a command works on. That is the primary store of --bucket, unless --destination names a secondary store to
- * which the backups are copied. The location of a destination is read from the cluster's configuration in the primary store.
+ * which the backups are copied. The off-site copy is known only from this machine. Other destinations are read from the primary store.
  * @throws EtcdOpsError CONFIG_INVALID when the configuration is missing, or has no such destination; errors of the first store.
  */
 export async function chosenStoreSpec(options: ChosenStoreOptions): Promise<StoreSpec> {
-  const { clusterName: cluster, destination: name } = options;
+  const { clusterName: cluster, destination: name, offsite } = options;
   const first = storeSpec(options);
   if (name === undefined) return first;
+  if (name === offsite?.name) return offsite.store;
+  const disputed = /^displaced-(\d+)$/.exec(name)?.[1];
+  if (offsite !== undefined && disputed !== undefined) return displacedStore(first, cluster, Number(disputed));
+  if (name === OFFSITE || offsite !== undefined) {
+    throw new EtcdOpsError('CONFIG_INVALID', {
+      message: {
+        en: `The settings of this machine have no destination ${name}, and the store is not trusted with its address`,
+        zh: `本机的设置中没有副本位置 ${name}，而存储中记录的地址不可信`,
+      },
+      remedy:
+        offsite === undefined
+          ? NAME_DIRECTLY_REMEDY
+          : { en: `Give --destination ${OFFSITE}.`, zh: `请给出 --destination ${OFFSITE}。` },
+    });
+  }
   // Loaded only for --destination, because the bus schemas are half of what a command loads.
   const [{ isInStore, readStoredSpec }, { storeOf }] = await Promise.all([
     import('@etcd-ops/daemon/stored-specs'),
@@ -41,7 +59,6 @@ export async function chosenStoreSpec(options: ChosenStoreOptions): Promise<Stor
     const stored = await readStoredSpec(store, cluster).catch((error: unknown) => {
       throw withDestinationRemedy(error, name);
     });
-    const disputed = /^displaced-(\d+)$/.exec(name)?.[1];
     if (disputed !== undefined && stored?.spec?.destinations?.some((one) => one.name === name) !== true) {
       return displacedStore(first, cluster, Number(disputed));
     }

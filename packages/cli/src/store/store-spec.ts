@@ -27,7 +27,7 @@ const FLAG_OF_FIELD: Readonly<Record<string, keyof StoreOptions>> = {
 
 /**
  * Converts the store flags into a validated store spec.
- * @param flagPrefix Prefix of the flag names: `to-` for the flags of a second store.
+ * @param flagPrefix Prefix of the flag names: `to-` or `offsite-` for the flags of a second store.
  * @throws EtcdOpsError CONFIG_INVALID naming the flag with the invalid value.
  */
 export function storeSpec(options: StoreOptions, flagPrefix = ''): ClusterSpec['store'] {
@@ -44,14 +44,22 @@ export function storeSpec(options: StoreOptions, flagPrefix = ''): ClusterSpec['
   if (parsed.success) return resolveStorePaths(parsed.data, '.');
   const issue = parsed.error.issues[0]!;
   const setting = String(issue.path[0]);
-  const own = Object.entries(providerOf(storageProvider).flags).find(([, flag]) => flag.setting === setting);
+  const own = Object.entries(providerOf(storageProvider).flags).find(([, one]) => one.setting === setting);
   const field = own?.[0] ?? FLAG_OF_FIELD[setting];
+  const flag = field && spell(flagPrefix, field);
   throw new EtcdOpsError('CONFIG_INVALID', {
     message: {
-      en: `${field === undefined ? 'The store' : `--${flagPrefix}${flagName(field)}`} cannot be used: ${issue.message}`,
-      zh: `${field === undefined ? '存储设置' : `--${flagPrefix}${flagName(field)} `}无法使用：${issueText(issue).zh}`,
+      en: `${flag ?? 'The store'} cannot be used: ${issue.message}`,
+      zh: `${flag === undefined ? '存储设置' : `${flag} `}无法使用：${issueText(issue).zh}`,
     },
   });
+}
+
+/** The flags of the off-site store lack the word `store`, and its folder is a part of its bucket. */
+function spell(flagPrefix: string, key: string): string {
+  return `--${flagPrefix}${flagName(key)}`
+    .replace('offsite-store-folder', 'offsite-bucket')
+    .replace('offsite-store', 'offsite');
 }
 
 function fieldsOf(options: StoreOptions): Record<string, unknown> {
@@ -82,8 +90,8 @@ function providerFieldsOf(
     if (values !== undefined && !Object.hasOwn(values, given)) {
       throw new EtcdOpsError('CONFIG_INVALID', {
         message: {
-          en: `--${flagPrefix}${flagName(key)} ${given} is not for ${provider}, which has ${Object.keys(values).join(' and ')}`,
-          zh: `--${flagPrefix}${flagName(key)} ${given} 不适用于 ${provider}，它支持 ${Object.keys(values).join(' 和 ')}`,
+          en: `${spell(flagPrefix, key)} ${given} is not for ${provider}, which has ${Object.keys(values).join(' and ')}`,
+          zh: `${spell(flagPrefix, key)} ${given} 不适用于 ${provider}，它支持 ${Object.keys(values).join(' 和 ')}`,
         },
       });
     }

@@ -79,10 +79,15 @@ export async function withDefaultConfig(
   const values = file.valuesOf(command).filter((value) => !isWithheld(value) && !isOverruled(value, command, line));
   if (!isForPrograms(options)) host.tell({ en: `Settings from ${path}`, zh: `设置取自 ${path}` });
   const completed = (await readCommandLine(command, args, host.environment, values)) as Line;
-  return { ...completed, isOfWorkstation: file.isOfWorkstation, daemonStateDir: file.daemonStateDir };
+  return {
+    ...completed,
+    isOfWorkstation: file.isOfWorkstation,
+    daemonStateDir: file.daemonStateDir,
+    offsiteSettings: file.offsiteSettings,
+  };
 }
 
-function namesOtherBackups({ options, used }: Line, saved: Options): boolean {
+export function namesOtherBackups({ options, used }: Line, saved: Options): boolean {
   // The account is not compared, because a call may add one that the file leaves to its credentials.
   const { storageProvider, bucket, storeFolder } = options;
   const differs = (key: string): boolean => used.has(key) && options[key] !== saved[key];

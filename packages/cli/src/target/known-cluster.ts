@@ -1,9 +1,10 @@
-import type { ClusterSpec } from '@etcd-ops/bus';
+import type { ClusterSpec, DestinationSpec } from '@etcd-ops/bus';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { addressOf, optionsOfEtcd } from '../options/etcd-spec.ts';
 import { optionsOfStore } from '../store/options-of-store.ts';
 import { describeStore } from '../store/places.ts';
 import type { Options } from './command-uses.ts';
+import { OFFSITE } from '../options/offsite-options.ts';
 
 /** A cluster that a daemon, the installed service or a fleet backs up. Commands take from it the options that the user omitted. */
 export interface KnownCluster {
@@ -12,6 +13,7 @@ export interface KnownCluster {
   source: LocalizedText;
   /** The flags of the store. */
   store: Options;
+  offsite?: DestinationSpec | undefined;
   /** Endpoints, certificates and users. */
   etcd: Options;
   /** It is set for a daemon with a private NATS. */
@@ -26,7 +28,8 @@ export interface KnownCluster {
 }
 
 export function knownBySpec(spec: ClusterSpec, about: Omit<KnownCluster, 'name' | 'store' | 'etcd'>): KnownCluster {
-  return { ...about, name: spec.name, store: optionsOfStore(spec.store), etcd: optionsOfEtcd(spec) };
+  const offsite = spec.destinations?.find(({ name, replica }) => name === OFFSITE && replica);
+  return { ...about, name: spec.name, offsite, store: optionsOfStore(spec.store), etcd: optionsOfEtcd(spec) };
 }
 
 /**

@@ -181,6 +181,7 @@ function withFound(command: Command, { options, uses, isSet }: Call, found: Foun
       : known;
   if (cluster?.variables !== undefined) offerStoreVariables(cluster.variables);
   const completed: Record<string, unknown> = {
+    ...(cluster?.offsite && { offsite: cluster.offsite }),
     ...options,
     ...Object.fromEntries(Object.entries(offered).filter(isUnset)),
     ...found.store,

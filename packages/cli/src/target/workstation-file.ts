@@ -4,12 +4,13 @@ import type { Command } from '../options/define-command.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { storeSpec } from '../store/store-spec.ts';
 import { COMMAND_USES, type Options } from './command-uses.ts';
+import { refuseReplica } from '../store/refuse-replica.ts';
 
 /**
  * Keeps a workstation from adding unencrypted backups to an encrypted repository. The configuration that `init` writes for a workstation
  * has no encryption recipients and no retention. So `snapshot --once` gets `likeDaemon`, which applies the settings that the daemon
  * recorded in the repository.
- * @throws EtcdOpsError USAGE for a daemon or an import; any error of the store.
+ * @throws EtcdOpsError USAGE for a daemon, an import, or a write to an off-site copy; any error of the store.
  */
 export async function withoutPlainText({ name }: Command, options: Options): Promise<Options> {
   const { repository, writes } = COMMAND_USES[name]?.(options, []) ?? {};
@@ -43,6 +44,7 @@ async function inspectRepository(
   const { clusterName: cluster } = place;
   const store = await openStore(storeSpec(place));
   try {
+    await refuseReplica(store, cluster);
     const { timelines, writers = [] } = await readInventory(store, cluster);
     // The newest full may be plain text by this very mistake.
     const hasEncrypted = timelines.some(({ fulls }) => fulls.some(({ manifest }) => manifest.encryption !== undefined));

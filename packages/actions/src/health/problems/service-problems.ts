@@ -70,6 +70,12 @@ const NO_DAEMON: ProblemTexts = {
   command: ['check'],
 };
 
+/** A destination refuses the backups of a repository that was begun anew. */
+const COPY_BACK: LocalizedText = {
+  en: 'Mount the disk again; new changes wait until then. If it is lost, copy the backups back: docs/operations/copies.md#when-the-first-store-is-lost.',
+  zh: '请重新挂载磁盘，新的变更会等到那时再保存。若磁盘已丢失，请把备份复制回来：docs/zh/operations/copies.md#when-the-first-store-is-lost。',
+};
+
 /** Describes a problem whose cause a service has reported. `subject` is a clause without a full stop. */
 function withCause(subject: LocalizedText, failure: Failure): ProblemTexts {
   const { cause, remedy } = describeCause(failure);
@@ -192,16 +198,20 @@ export const SERVICE_PROBLEMS = {
     }),
   }),
 
-  'repository-gone': problemKind({
+  'repository-gone': problemKind<{ destination?: string }>({
     severity: 'critical',
     state: 'backup-fails',
     page: 'monitoring.md#the-backups-are-gone',
-    describe: () => {
-      const { remedy } = generalTexts('REPOSITORY_GONE');
+    describe: ({ destination }) => {
+      const left =
+        destination === undefined
+          ? { en: 'nothing', zh: '无法' }
+          : { en: `only the destination ${destination}`, zh: `只能从副本位置 ${destination} ` };
+      const remedy = destination === undefined ? generalTexts('REPOSITORY_GONE').remedy : COPY_BACK;
       return {
         message: {
-          en: 'The backups are gone from their folder, so nothing can be restored and nothing new is stored.',
-          zh: '备份已从其目录中消失，因此无法恢复，也不会保存新的备份。',
+          en: `The backups are gone from their folder, so ${left.en} can be restored and nothing new is stored.`,
+          zh: `备份已从其目录中消失，因此${left.zh}恢复，也不会保存新的备份。`,
         },
         advice: { en: `${remedy.en} ${CHECK.en}`, zh: `${remedy.zh}${CHECK.zh}` },
         command: ['check'],

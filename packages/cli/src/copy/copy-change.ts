@@ -1,0 +1,39 @@
+import { EtcdOpsError, orError, replicate, retentionPolicyOf } from '@etcd-ops/core';
+import { failureLine } from '@etcd-ops/texts/failures';
+import { cancelOnSignal } from '../output/cancel-on-signal.ts';
+import { say } from '../output/say.ts';
+import type { ChosenStoreOptions } from '../store/chosen-store.ts';
+import { openGivenStore } from '../store/open-given-store.ts';
+import type { Options } from '../store/places.ts';
+import { storeSpec } from '../store/store-spec.ts';
+
+/**
+ * Sends a new backup or a change of pins to the off-site store at once, because no daemon may run.
+ * @throws EtcdOpsError of the copy after a backup. For a pin that is only a warning, because a second call would make a second pin.
+ */
+export async function copyChange(command: string, given: Options): Promise<void> {
+  const options = given as ChosenStoreOptions;
+  const { offsite, destination, clusterName: cluster } = options;
+  const isBackup =
+    command === 'backup' || (command === 'snapshot' && (given['once'] === true || given['likeDaemon'] === true));
+  if (offsite === undefined || destination !== undefined || !(isBackup || ['pin', 'unpin'].includes(command))) return;
+  using cancel = cancelOnSignal();
+  const outcome = await orError(async () => {
+    const [source, target] = [await openGivenStore(storeSpec(options)), await openGivenStore(offsite.store)];
+    const policy = retentionPolicyOf(offsite.retention);
+    try {
+      return await replicate({ source, target, cluster, destination: offsite.name, policy, signal: cancel.signal });
+    } finally {
+      await Promise.all([source.close?.(), target.close?.()]);
+    }
+  });
+  if (!(outcome instanceof EtcdOpsError)) return;
+  if (given['output'] !== 'json' || !isBackup) {
+    say({
+      en: 'WARNING: Only the first store has this change. The daemon or the command copy sends it to the off-site store later.',
+      zh: '警告：目前只有第一存储有这项变更。守护进程或 copy 命令之后会把它发送到异地存储。',
+    });
+  }
+  if (isBackup) throw outcome;
+  say(failureLine(outcome));
+}

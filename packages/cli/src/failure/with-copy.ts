@@ -1,0 +1,31 @@
+import type { DestinationSpec } from '@etcd-ops/bus';
+import { describeStoreSpec, EtcdOpsError, isEtcdOpsError, type Surface } from '@etcd-ops/core';
+import type { LocalizedText } from '@etcd-ops/texts';
+import { failureTexts } from '@etcd-ops/texts/failures';
+import type { Command } from '../options/define-command.ts';
+import type { ChosenStoreOptions } from '../store/chosen-store.ts';
+import type { Options } from '../store/places.ts';
+
+const OF_LOST_BACKUPS =
+  /^(?:STORE_(?!EXISTS)|NO_BACKUP|REPOSITORY_GONE|(?:OBJECT|MANIFEST)_DAMAGED|\w+_NOT_RESTORABLE)/;
+
+/** Names the off-site copy in an error that says that the first store is away, or lacks what was asked for. */
+export function withCopy(error: unknown, command: Command, options: Options): unknown {
+  const { offsite, destination } = options as ChosenStoreOptions;
+  if (offsite === undefined || destination !== undefined || command.name === 'copy') return error;
+  if (!isEtcdOpsError(error) || !OF_LOST_BACKUPS.test(error.code)) return error;
+  const { code, message, facts, cause, retriable } = error;
+  const remedy = (say: Surface): LocalizedText => {
+    const [given, copy] = [failureTexts(error, say).remedy, describeCopy(offsite)];
+    return { en: `${given.en} ${copy.en}`, zh: `${given.zh}${copy.zh}` };
+  };
+  return EtcdOpsError.relayed(code, { message, remedy, facts, cause, isFinal: !retriable });
+}
+
+export function describeCopy({ name, store }: DestinationSpec): LocalizedText {
+  const place = describeStoreSpec(store);
+  return {
+    en: `The backups are also copied to ${place}: add --destination ${name} to a command such as list or restore.`,
+    zh: `备份还会复制到 ${place}：请为 list、restore 等命令加上 --destination ${name}。`,
+  };
+}

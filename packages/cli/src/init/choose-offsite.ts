@@ -1,0 +1,112 @@
+import { statSync } from 'node:fs';
+import { resolve } from 'node:path';
+import type { DestinationSpec } from '@etcd-ops/bus';
+import { EtcdOpsError, KEY_NAMES, readReplicaReceipt, readStoreEnvironment } from '@etcd-ops/core';
+import { isInStore } from '@etcd-ops/daemon';
+import { OFFSITE } from '../options/offsite-options.ts';
+import type { HostSecrets } from '../store/host-secrets.ts';
+import { offsitePlace, offsiteSpec, requireOffsiteBucket, sharesConnection } from '../store/offsite-spec.ts';
+import type { ChosenCluster } from './choose-cluster.ts';
+import type { InitContext } from './init-context.ts';
+import { missingAnswer } from './questions.ts';
+import { askForKeys, askForServer, type ReachedStore } from './reach-store.ts';
+import { adoptOffsite } from './shared-secrets.ts';
+
+/**
+ * Completes the settings of the off-site store. Its address comes from a flag, from the earlier file, or from the authenticated secrets of
+ * the other hosts. The destinations in `cluster.json` only show that an address is missing.
+ * @throws EtcdOpsError USAGE, CONFIG_INVALID.
+ */
+export async function chooseOffsite(
+  context: InitContext,
+  { store, storeSpec, name, etcd, stored }: ChosenCluster & ReachedStore,
+  secrets: HostSecrets | undefined,
+): Promise<DestinationSpec | undefined> {
+  const { draft, warnings, signal } = context;
+  const isRecorded = stored?.spec?.destinations?.some((one) => one.name === OFFSITE) === true;
+  const shared = secrets?.isAuthentic === true ? secrets.fields : undefined;
+  if (!draft.has('offsiteBucket') && (isRecorded || shared?.['offsiteBucket'] !== undefined)) {
+    // The store is the copy itself.
+    if ((await readReplicaReceipt(store, name, signal)) !== undefined) return undefined;
+    if (shared?.['offsiteBucket'] !== undefined) adoptOffsite(draft, shared);
+    else {
+      const message = {
+        en: `The store says that ${name} has an off-site copy, but nothing here confirms where`,
+        zh: `存储中记录 ${name} 有异地副本，但本机无法确认其位置`,
+      };
+      if (etcd !== undefined && shared === undefined && !draft.earlier.has('standby')) {
+        throw missingAnswer(message, '--offsite-bucket');
+      }
+      warnings.push({
+        en: `${message.en}. To use it here, give --offsite-bucket.`,
+        zh: `${message.zh}。如需在本机使用，请给出 --offsite-bucket。`,
+      });
+    }
+  }
+  requireOffsiteBucket(await draft.options());
+  const isShared = shared?.['offsiteBucket'] === draft.get('offsiteBucket');
+  const isComplete = await chooseConnection(context, { isShared, isHost: etcd !== undefined });
+  if (!isComplete && isShared && shared?.['offsiteHasKeys'] !== undefined) {
+    const bucket = draft.get('offsiteBucket')!;
+    const message = {
+      en: `The off-site store ${bucket} has credentials of its own`,
+      zh: `异地存储 ${bucket} 使用单独的凭证`,
+    };
+    if (etcd !== undefined) throw missingAnswer(message, '--offsite-credentials-file');
+    warnings.push({
+      en: `${message.en}. To read it here, give --offsite-credentials-file.`,
+      zh: `${message.zh}。如需在本机读取，请给出 --offsite-credentials-file。`,
+    });
+  }
+  const offsite = offsiteSpec(await draft.options());
+  if (offsite?.store.provider === 'Local' && isInStore(offsite.store.bucket, storeSpec)) {
+    throw new EtcdOpsError('CONFIG_INVALID', {
+      message: {
+        en: '--offsite-bucket lies in the first store, and would be lost with it',
+        zh: '--offsite-bucket 位于第一存储之内，会随其一起丢失',
+      },
+    });
+  }
+  if (
+    etcd !== undefined &&
+    stored !== undefined &&
+    isRecorded !== (offsite !== undefined) &&
+    context.given.offsiteBucket !== undefined
+  ) {
+    warnings.push({
+      en: 'Only the daemon that backs up makes the off-site copy. Give the same --offsite-bucket to init on every other host, and restart daemons that init does not start.',
+      zh: '异地副本只由正在备份的守护进程写入。请在其他每台主机上用相同的 --offsite-bucket 运行 init，并重启不由 init 启动的守护进程。',
+    });
+  }
+  return offsite;
+}
+
+/** Saves what this shell knows of a new store, or asks for it. Returns false if the store is left without credentials of its own. */
+async function chooseConnection(
+  context: InitContext,
+  { isShared, isHost }: { isShared: boolean; isHost: boolean },
+): Promise<boolean> {
+  const { draft, environment } = context;
+  const options = await draft.options();
+  const place = options.offsiteBucket === undefined ? undefined : offsitePlace(options.offsiteBucket);
+  if (place === undefined || place.provider === 'Local') return true;
+  if (String(draft.earlier.get('offsiteBucket')) === options.offsiteBucket && draft.earlier.has('standby')) return true;
+  if (sharesConnection(options, place)) return false;
+  // With one provider for both stores, the variables are those of the first.
+  const found =
+    place.provider === options.storageProvider ? undefined : await readStoreEnvironment(place.provider, environment);
+  if (!isShared && !draft.has('offsiteEndpoint')) {
+    draft.setDefault('offsiteEndpoint', found?.endpoint);
+    draft.setDefault('offsiteRegion', found?.region);
+  }
+  if (draft.has('offsiteCredentialsFile')) return true;
+  if (found?.path !== undefined && statSync(found.path, { throwIfNoEntry: false })?.isFile() === true) {
+    draft.set('offsiteCredentialsFile', resolve(found.path));
+    return true;
+  }
+  if (isHost && !isShared) await askForServer(context, place.provider, 'offsite');
+  if (found?.keys !== undefined && !found.isTemporary) {
+    draft.setSecret('offsiteCredentialsFile', JSON.stringify(found.keys));
+  } else await askForKeys(context, KEY_NAMES[place.provider], 'offsite');
+  return draft.has('offsiteCredentialsFile');
+}

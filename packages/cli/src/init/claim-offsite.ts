@@ -1,0 +1,145 @@
+import { hostname } from 'node:os';
+import { requireWritableStore } from '@etcd-ops/actions/check';
+import type { DestinationSpec } from '@etcd-ops/bus';
+import {
+  copyRepository,
+  EtcdOpsError,
+  followsOther,
+  readReplicaReceipt,
+  readReceipts,
+  receiptKey,
+  type CopyReceipt,
+  type ObjectStore,
+} from '@etcd-ops/core';
+import { isSamePlace } from '@etcd-ops/daemon/stored-specs';
+import { formatTime } from '@etcd-ops/texts';
+import { openGivenStore } from '../store/open-given-store.ts';
+import { hasBackup } from './first-backup.ts';
+import type { InitContext } from './init-context.ts';
+import type { ChosenCluster } from './choose-cluster.ts';
+import type { ReachedStore } from './reach-store.ts';
+import { missingAnswer } from './questions.ts';
+
+/** A running daemon renews the receipt every five minutes, so after this time it has missed two turns. */
+const ABANDONED_MS = 11 * 60_000;
+
+interface OffsitePlan extends ChosenCluster, ReachedStore {
+  offsite?: DestinationSpec | undefined;
+}
+
+/**
+ * Keeps a rehearsal from writing to the off-site copy of production, be that its first store or its second. Returns the receipts, by their
+ * keys in the first store, with which a host that replaces production takes the copy over.
+ * @throws EtcdOpsError REPOSITORY_IN_USE, STORE_EXISTS, or that of a store.
+ */
+export async function planTakeover(
+  context: InitContext,
+  { store: source, storeSpec, stored, name: cluster, offsite }: OffsitePlan,
+): Promise<Map<string, CopyReceipt>> {
+  const { given, draft, signal } = context;
+  const receipts = new Map<string, CopyReceipt>();
+  const ownHost = draft.earlier.has('offsiteBucket') && draft.earlier.has('standby') ? hostname() : undefined;
+  const [former = cluster] = draft.earlier.get('clusterName') ?? [];
+  if (former !== cluster && given.bucket === undefined && (await readReplicaReceipt(source, former, signal))) {
+    const message = {
+      en: `The saved store is the off-site copy of ${former}`,
+      zh: `已保存的存储是 ${former} 的异地副本`,
+    };
+    throw missingAnswer(message, '--bucket');
+  }
+  const asCopy = await readReplicaReceipt(source, cluster, signal);
+  if (asCopy !== undefined) {
+    requireAbandoned(context, source, { cluster, receipt: asCopy, isOwn: asCopy.host === ownHost });
+    receipts.set(receiptKey(cluster), { ...asCopy, sequence: asCopy.sequence + 1, host: hostname(), isPromoted: true });
+  }
+  if (offsite === undefined) return receipts;
+  const target = await openGivenStore(offsite.store);
+  try {
+    if (!(await hasBackup(target, cluster, signal))) return receipts;
+    if (!(await hasBackup(source, cluster, signal))) throw hasOtherBackups(target, cluster);
+    // The plan of a copy refuses the backups of another cluster.
+    await copyRepository({ source, target, cluster, signal, dryRun: true });
+    const found = await readReceipts({ source, target, cluster, signal, destination: offsite.name });
+    if (!followsOther(found, ownHost)) {
+      // A duplicate of the first store has the current receipt until production copies again.
+      const isMoved = stored?.spec !== undefined && !isSamePlace(stored.spec.store, storeSpec);
+      const isReplacement = given.overwrite && storeSpec.provider === 'Local' && !draft.earlier.has('standby');
+      if ((isMoved || isReplacement) && given.offsiteBucket === undefined) {
+        throw mayBeRehearsal(draft.get('offsiteBucket')!);
+      }
+      return receipts;
+    }
+    requireAbandoned(context, target, { cluster, receipt: found.received!, isOwn: false });
+    return receipts.set(receiptKey(cluster, offsite.name), { ...found.received!, pins: [] });
+  } finally {
+    await target.close?.();
+  }
+}
+
+/** Tests a remote off-site store. A folder is created later, for the user of the service. */
+export async function probeOffsite(
+  { name: cluster, offsite }: OffsitePlan,
+  { warnings, signal }: InitContext,
+): Promise<void> {
+  if (offsite === undefined || offsite.store.provider === 'Local') return;
+  const store = await openGivenStore(offsite.store);
+  try {
+    const found = await requireWritableStore(store, { cluster, spec: offsite.store, signal });
+    warnings.push(...found.map(({ en, zh }) => ({ en: `Off site: ${en}`, zh: `异地存储：${zh}` })));
+  } finally {
+    await store.close?.();
+  }
+}
+
+function requireAbandoned(
+  { given }: InitContext,
+  { description: place }: ObjectStore,
+  { cluster, receipt: { host, startedAt }, isOwn }: { cluster: string; receipt: CopyReceipt; isOwn: boolean },
+): void {
+  const freeMs = isOwn ? 0 : Date.parse(startedAt) + ABANDONED_MS;
+  if (given.overwrite && given.offsiteBucket !== undefined && Date.now() >= freeMs) return;
+  const [last, free, key] = [formatTime(startedAt), formatTime(new Date(freeMs).toISOString()), receiptKey(cluster)];
+  const wait =
+    Date.now() >= freeMs
+      ? { en: '', zh: '' }
+      : {
+          en: ` That works from ${free} on, or once you have deleted ${key} in the copy.`,
+          zh: `这须等到 ${free} 之后，或先删除副本中的 ${key}。`,
+        };
+  throw new EtcdOpsError('REPOSITORY_IN_USE', {
+    message: {
+      en: `${place} is the off-site copy of another store, which ${host} last renewed at ${last}`,
+      zh: `${place} 是另一个存储的异地副本，${host} 最近一次于 ${last} 更新`,
+    },
+    remedy: {
+      en: `To restore, add --role workstation. A rehearsal needs a --bucket of its own, and --offsite-bucket none. If this host replaces ${host}, add --overwrite, and --offsite-bucket with the place of its copy or with none.${wait.en}`,
+      zh: `若只需恢复，请加上 --role workstation；演练请使用单独的 --bucket，并加上 --offsite-bucket none。若本机要取代 ${host}，请加上 --overwrite，并用 --offsite-bucket 给出副本的位置或 none。${wait.zh}`,
+    },
+  });
+}
+
+function mayBeRehearsal(bucket: string): EtcdOpsError {
+  return new EtcdOpsError('USAGE', {
+    message: {
+      en: `This store may be a duplicate of the one that is copied to ${bucket}`,
+      zh: `本存储可能只是复制到 ${bucket} 的那个存储的一份拷贝`,
+    },
+    remedy: {
+      en: `For a rehearsal, add --offsite-bucket none. For production, add --offsite-bucket ${bucket}.`,
+      zh: `演练请加上 --offsite-bucket none；生产环境请加上 --offsite-bucket ${bucket}。`,
+    },
+  });
+}
+
+function hasOtherBackups({ description: place }: ObjectStore, cluster: string): EtcdOpsError {
+  return new EtcdOpsError('STORE_EXISTS', {
+    message: {
+      en: `${place} has backups of ${cluster}, and the first store has none`,
+      zh: `${place} 中已有 ${cluster} 的备份，而第一存储中没有`,
+    },
+    remedy: {
+      en: 'If the first store was lost, copy them back first: docs/operations/copies.md#when-the-first-store-is-lost. A host with a first store of its own needs its own folder, as in --offsite-bucket s3://name/host2.',
+      zh: '若第一存储已丢失，请先把备份复制回来：docs/zh/operations/copies.md#when-the-first-store-is-lost。拥有独立第一存储的主机需要单独的目录，如 --offsite-bucket s3://名称/host2。',
+    },
+  });
+}

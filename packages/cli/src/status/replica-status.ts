@@ -1,0 +1,52 @@
+import { UNCOPIED_MS, type HealthProblem } from '@etcd-ops/actions/health';
+import type { DestinationSpec, StatusAnswer } from '@etcd-ops/bus';
+import { describeStoreSpec, orError, readReceipt, receiptKey, type Inventory, type ObjectStore } from '@etcd-ops/core';
+
+type Destinations = NonNullable<StatusAnswer['clusters'][number]['destinations']>;
+
+export interface ReplicaStatus {
+  destinations: Destinations;
+  problems: HealthProblem[];
+}
+
+/** Reads the lag of the replicas from their receipts in the first store. That needs neither a daemon nor their credentials. */
+export async function readReplicas(
+  store: ObjectStore,
+  { cluster, timelines }: Inventory,
+  specs: readonly DestinationSpec[],
+): Promise<ReplicaStatus> {
+  const status: ReplicaStatus = { destinations: [], problems: [] };
+  for (const { name, periodMs, store: place } of specs.filter(({ replica }) => replica)) {
+    const receipt = await orError(() => readReceipt(store, receiptKey(cluster, name)));
+    const tick = receipt instanceof Error ? undefined : receipt?.startedAt;
+    const copiedMs = tick === undefined ? 0 : Date.parse(tick);
+    const uncopied = timelines
+      .flatMap(({ fulls, deltas }) => [
+        ...fulls.map((full) => full.createdAtMs),
+        ...deltas.map((delta) => delta.modifiedAtMs),
+      ])
+      .filter((storedMs) => storedMs > copiedMs)
+      .toSorted((left, right) => left - right);
+    status.destinations.push({
+      name,
+      store: describeStoreSpec(place),
+      ...(tick !== undefined && {
+        last: { version: 1, taskId: `copy-${name}-${tick}`, ok: true, tick, finishedAt: tick, summary: {} },
+        behindMs: Math.round((uncopied.at(-1) ?? copiedMs) - copiedMs),
+      }),
+    });
+    const [sinceMs = Infinity] = uncopied;
+    if (Date.now() - sinceMs > UNCOPIED_MS + 3 * periodMs) {
+      status.problems.push({ id: 'copy-late', since: new Date(sinceMs).toISOString(), facts: { destination: name } });
+    }
+  }
+  return status;
+}
+
+/** Commands copy, too, so a receipt may be newer than the last copy that the daemon reports. */
+export function withReceipts(reported: Destinations, stored: ReplicaStatus | undefined): Destinations {
+  return reported.map((one) => {
+    const { last, behindMs = 0 } = stored?.destinations.find(({ name }) => name === one.name) ?? {};
+    return last !== undefined && last.finishedAt > (one.last?.finishedAt ?? '') ? { ...one, last, behindMs } : one;
+  });
+}

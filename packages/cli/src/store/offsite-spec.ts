@@ -1,0 +1,90 @@
+import { clusterSpecSchema, type DestinationSpec } from '@etcd-ops/bus';
+import { EtcdOpsError } from '@etcd-ops/core';
+import { UsageError, ValueError, type LocalizedText } from '@etcd-ops/texts';
+import { parseDuration, parsePlace, type Place } from '@etcd-ops/texts/parse';
+import { flagName } from '../options/define-command.ts';
+import {
+  NO_OFFSITE,
+  OFFSITE,
+  OFFSITE_KEEP_DEFAULT,
+  OFFSITE_KEYS,
+  type OffsiteOptions,
+} from '../options/offsite-options.ts';
+import type { RepositoryOptions } from '../options/repository-options.ts';
+import { invalidValueProblem } from '../options/resolve-options.ts';
+import { storeSpec } from './store-spec.ts';
+
+/**
+ * Converts the --offsite flags into a destination.
+ * @throws UsageError; EtcdOpsError CONFIG_INVALID naming the flag.
+ */
+export function offsiteSpec(options: OffsiteOptions & RepositoryOptions): DestinationSpec | undefined {
+  const { offsiteBucket, offsiteKeep: keepMs = parseDuration(OFFSITE_KEEP_DEFAULT) } = options;
+  const place = offsiteBucket === undefined ? undefined : offsitePlace(offsiteBucket);
+  if (place === undefined) return undefined;
+  const remote = OFFSITE_KEYS.find((key) => !/Bucket|Keep/.test(key) && options[key] !== undefined);
+  if (place.provider === 'Local' && (remote ?? place.mistakenFor) !== undefined) {
+    throw invalid({
+      en: `--offsite-bucket ${offsiteBucket} is a folder of this machine, but a server seems to be meant. Write s3://name, or the path of a mounted share without the flags of a server`,
+      zh: `--offsite-bucket ${offsiteBucket} 是本机目录，而本意似乎是服务器。请写 s3://名称，或写已挂载共享的路径并去掉服务器的参数`,
+    });
+  }
+  const own = Object.entries({
+    storeEndpoint: options.offsiteEndpoint ?? place.endpoint,
+    storeAccount: place.account,
+    storeRegion: options.offsiteRegion,
+    storeCredentialsFile: options.offsiteCredentialsFile,
+    storeCacert: options.offsiteCacert,
+    storeAddressing: options.offsiteAddressing,
+    storeSse: options.offsiteSse,
+    storeFolder: place.folder,
+    storageProvider: place.provider,
+    bucket: place.bucket,
+  }).filter(([, value]) => value !== undefined);
+  const inherited = Object.entries(sharesConnection(options, place) ? options : {}).filter(([key]) =>
+    /^store(?!Folder|Sse)/.test(key),
+  );
+  const store = storeSpec(Object.fromEntries([...inherited, ...own]) as RepositoryOptions, 'offsite-');
+  const retention = { keepWithinMs: keepMs, pointInTimeWindowMs: keepMs };
+  const parsed = clusterSpecSchema.shape.destinations.safeParse([{ name: OFFSITE, store, retention, replica: true }]);
+  if (parsed.success && keepMs > 0) return parsed.data[0];
+  throw invalid({
+    en: '--offsite-keep must be above 0, and at most 100 years',
+    zh: '--offsite-keep 必须大于 0，且不超过 100 年',
+  });
+}
+
+/** Returns undefined for `none`. */
+export function offsitePlace(text: string): Place | undefined {
+  try {
+    return text.toLowerCase() === NO_OFFSITE ? undefined : parsePlace(text, undefined);
+  } catch (error) {
+    throw error instanceof ValueError
+      ? new UsageError([invalidValueProblem('--offsite-bucket', [text], error)])
+      : error;
+  }
+}
+
+/** A bucket of the same provider, without an address or credentials of its own, is reached as the first store is. */
+export function sharesConnection(options: OffsiteOptions & RepositoryOptions, { provider, account }: Place): boolean {
+  const { storageProvider, offsiteEndpoint, offsiteCredentialsFile } = options;
+  return (
+    provider !== 'Local' &&
+    provider === storageProvider &&
+    (offsiteEndpoint ?? offsiteCredentialsFile ?? account) === undefined
+  );
+}
+
+/** Without the bucket, the other flags would promise a copy that nobody makes. */
+export function requireOffsiteBucket(options: OffsiteOptions): void {
+  const stray = OFFSITE_KEYS.find((key) => options[key] !== undefined);
+  if (stray === undefined || options.offsiteBucket !== undefined) return;
+  throw invalid({
+    en: `--${flagName(stray)} needs --offsite-bucket`,
+    zh: `--${flagName(stray)} 需要与 --offsite-bucket 一同给出`,
+  });
+}
+
+function invalid(message: LocalizedText): EtcdOpsError {
+  return new EtcdOpsError('CONFIG_INVALID', { message });
+}
