@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
-import { EtcdOpsError, type ObjectStore } from '@etcd-ops/core';
+import { EtcdOpsError, storePlace, type ObjectStore } from '@etcd-ops/core';
 import { parseEndpoint } from '@etcd-ops/etcd-client';
 import { shellLine } from '@etcd-ops/texts';
 import { withEtcdctlVariables } from '../daemon/etcdctl-variables.ts';
@@ -54,6 +54,10 @@ export async function clusterToChange<Options extends ClusterOptions>(
   const cluster = clusterSpecSchema.parse({
     ...(stored ?? { version: 1, name: options.clusterName }),
     store: withRecordedSse(place, stored),
+    // The record in a destination is that of its source, so it names this very store.
+    ...(stored?.destinations && {
+      destinations: stored.destinations.filter(({ store }) => storePlace(store) !== storePlace(place)),
+    }),
     ...(usesGivenEndpoints ? { endpoints } : {}),
     ...(tls === undefined ? {} : { tls }),
     ...(auth === undefined ? {} : { auth }),
