@@ -188,8 +188,13 @@ class CopyPlanner {
     const sha256 = manifest.storedSha256;
     const record = manifestKey(key);
     const found = this.#targetFulls.get(key);
-    if (target.objects.has(record) && found?.manifest.storedSha256 !== sha256) throw this.#conflictAt(record);
     const isThere = target.objects.has(key);
+    if (target.objects.has(record) && !isThere) {
+      // The target has lost the data. Copying the manifest first compares it with the one that is left.
+      this.#add([{ kind: 'manifest', key: record, bytes: source.objects.get(record)?.bytes ?? 0, sha256 }]);
+      return this.#add([{ kind: 'full', key, bytes, sha256 }]);
+    }
+    if (target.objects.has(record) && found?.manifest.storedSha256 !== sha256) throw this.#conflictAt(record);
     if (isThere && target.objects.get(key)!.bytes !== bytes) throw this.#conflictAt(key);
     if (found !== undefined) {
       this.#countPresent(bytes);

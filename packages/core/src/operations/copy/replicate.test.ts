@@ -62,6 +62,21 @@ test('a pin that the source has lost stays in the replica', async () => {
   expect((await held(target)).pins).toEqual([10]);
 });
 
+test('a full that the replica has lost is copied again, unless the manifest there is another', async () => {
+  await using stores = await TwoStores.make(FULLS);
+  const { target } = stores;
+  await send(stores);
+  const { key } = (await readInventory(target, cluster)).timelines[0]!.fulls[0]!;
+  await target.delete([key]);
+  await send(stores);
+  expect((await held(target)).fulls).toEqual([30]);
+
+  await target.delete([key]);
+  await target.put(`${key}.json`, Buffer.from('{}'));
+  await expect(send(stores)).rejects.toMatchObject({ code: 'STORE_EXISTS' });
+  expect(await target.stat(key)).toBeUndefined();
+});
+
 test('a clone of the source writes nothing, while interrupted and concurrent copies go on', async () => {
   await using stores = await TwoStores.make(FULLS);
   const { source, target, directory } = stores;
