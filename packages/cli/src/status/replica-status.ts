@@ -47,6 +47,7 @@ export async function readReplicas(
 export function withReceipts(reported: Destinations, stored: ReplicaStatus | undefined): Destinations {
   return reported.map((one) => {
     const { last, behindMs = 0 } = stored?.destinations.find(({ name }) => name === one.name) ?? {};
-    return last !== undefined && last.finishedAt > (one.last?.finishedAt ?? '') ? { ...one, last, behindMs } : one;
+    if (last === undefined || last.finishedAt < (one.last?.tick ?? '')) return one;
+    return { ...one, behindMs, ...(last.finishedAt > (one.last?.finishedAt ?? '') && { last }) };
   });
 }
