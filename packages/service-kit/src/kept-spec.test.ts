@@ -80,6 +80,9 @@ test('the configuration is stored when it has changed, and otherwise there is no
   // Another kind of task may have kept it: then it is only looked at.
   expect(await keepSpec(spec('@weekly'), options)).toEqual(changed);
   expect(asked).toEqual(['get', 'put', 'get']);
+  // A kind of task that never saw the change still records its end.
+  await keepSpec(spec('@daily'), { ...options, lastDone: done(first) });
+  expect((await record()).spec).toEqual(spec('@daily'));
 });
 
 test('the configuration of a stale full replaces none, and is stored only if there is none', async () => {

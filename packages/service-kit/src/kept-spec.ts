@@ -14,6 +14,8 @@ import type { Logger } from './logger.ts';
 import { findWeakenings } from './weakened-settings.ts';
 
 const RECORD_BYTES_MAX = 1024 * 1024;
+/** The fingerprints that this process last compared, by cluster. Another kind of task may have recorded settings that are undone since. */
+const compared = new Map<string, string>();
 
 export interface KeepSpecOptions {
   store: ObjectStore;
@@ -41,7 +43,9 @@ export interface KeptSpec {
 export async function keepSpec(spec: ClusterSpec, options: KeepSpecOptions): Promise<KeptSpec> {
   const { store, lastDone, isStale = false, clock, logger, signal } = options;
   const kept = { spec: fingerprintOf(spec) };
-  if (lastDone?.ok === true && lastDone.summary['spec'] === kept.spec) return kept;
+  const isCompared = compared.get(spec.name) === kept.spec;
+  if (isCompared && lastDone?.ok === true && lastDone.summary['spec'] === kept.spec) return kept;
+  compared.set(spec.name, kept.spec);
   try {
     await recordSpec(store, spec, { atMs: clock.now(), isStale, logger, signal });
     return isStale ? {} : kept;

@@ -88,7 +88,20 @@ function createCopyLoop(context: ServiceContext, settings: GarbageCollectorSetti
       const { retention } = destination;
       const collect = (): Promise<CollectReport> => collector.run({ ...spec, retention }, target, taskContext.signal);
       const { clock } = context;
-      return await runCopyTask({ spec, destination, source, target, collect, clock, logger, context: taskContext });
+      // The destination is recorded before it is used, so that its removal is noticed even if no backup follows.
+      const keep = { store: source, lastDone: taskContext.lastDone, clock, logger, signal: taskContext.signal };
+      const kept = settings.garbageCollectorDryRun ? {} : await keepSpec(spec, keep);
+      const { summary } = await runCopyTask({
+        spec,
+        destination,
+        source,
+        target,
+        collect,
+        clock,
+        logger,
+        context: taskContext,
+      });
+      return { summary: { ...summary, ...kept } };
     },
   });
 }
