@@ -11,14 +11,10 @@ import {
 import type { DescribedProblem } from '@etcd-ops/actions/health';
 import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError, renderOn } from '@etcd-ops/core';
-import { stateDirectory, type NatsOptions, type OpsOptions } from '@etcd-ops/daemon';
+import { stateDirectory } from '@etcd-ops/daemon';
 import { renderTable, terminalLanguage, type Language } from '@etcd-ops/texts';
-import type { AsOfOptions } from '../options/as-of-option.ts';
-import type { EtcdOptions } from '../options/etcd-options.ts';
 import { etcdSpecOf } from '../options/etcd-spec.ts';
-import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
-import type { RepositoryOptions } from '../options/repository-options.ts';
-import type { SshOptions } from '../options/ssh-options.ts';
+import { identitiesOf } from '../options/packing-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { invariantRows } from '../output/invariant-rows.ts';
@@ -28,24 +24,7 @@ import { findHostProblems } from '../status/host-problems.ts';
 import { specsOfStateDir } from '../store/daemon-specs.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
 import { storeSpec } from '../store/store-spec.ts';
-
-export interface CheckOptions
-  extends RepositoryOptions, EtcdOptions, IdentityOptions, AsOfOptions, NatsOptions, OpsOptions, SshOptions {
-  recovery?: boolean;
-  stateDir?: string;
-  etcd: boolean;
-  probe: boolean;
-  fullProbe?: boolean;
-  versions: boolean;
-  changesSince?: number;
-  maxAge?: number;
-  maxDeltaAge?: number;
-  maxProofAge?: number;
-  deletions?: boolean;
-  strict: boolean;
-  failOnCritical?: boolean;
-  output: 'table' | 'json';
-}
+import type { CheckOptions } from './check-flags.ts';
 
 const TEXTS = {
   en: {
@@ -76,7 +55,7 @@ export async function runCheck(options: CheckOptions): Promise<void> {
 }
 
 async function check(options: CheckOptions, signal: AbortSignal): Promise<CheckResult> {
-  if (options.fullProbe === true && (!options.probe || options.storeAsOf !== undefined)) {
+  if (options.fullProbe && (!options.probe || options.storeAsOf !== undefined)) {
     throw new EtcdOpsError('USAGE', {
       message: {
         en: '--full-probe writes to the store, which --no-probe and --store-as-of forbid',
@@ -86,7 +65,7 @@ async function check(options: CheckOptions, signal: AbortSignal): Promise<CheckR
     });
   }
   const spec = storeSpec(options);
-  const isRehearsed = options.recovery === true;
+  const isRehearsed = options.recovery;
   const ofRecovery = isRehearsed ? await (await import('./check-recovery.ts')).checkRecovery(options, signal) : [];
   // A workstation reaches etcd only through the hosts.
   const etcd = options.etcd && (!isRehearsed || options.endpoints !== undefined) ? etcdSpec(options) : undefined;
@@ -106,7 +85,7 @@ async function check(options: CheckOptions, signal: AbortSignal): Promise<CheckR
       probe: options.probe && isPresent,
       fullProbe: options.fullProbe,
       changes: options.versions && isPresent ? { sinceMs: options.changesSince } : undefined,
-      deletions: options.deletions === true,
+      deletions: options.deletions,
       limits: { maxAgeMs: options.maxAge, maxDeltaAgeMs: options.maxDeltaAge, maxProofAgeMs: options.maxProofAge },
       askReport: async (pins) => (isPresent ? await askReport(options, pins) : undefined),
       findHostProblems: async (backups) => {
@@ -179,7 +158,7 @@ function describeAll(cluster: string, { problems, lacksKey }: CheckResult, langu
 }
 
 function criticalFailure(result: CheckResult, { failOnCritical, clusterName }: CheckOptions): EtcdOpsError | undefined {
-  if (failOnCritical !== true) return undefined;
+  if (!failOnCritical) return undefined;
   const [[en], [zh]] = [describeAll(clusterName, result, 'en'), describeAll(clusterName, result, 'zh')];
   if (en?.severity !== 'critical') return undefined;
   return new EtcdOpsError('CRITICAL_PROBLEM', {

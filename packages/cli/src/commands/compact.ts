@@ -1,18 +1,5 @@
 import { defineCommand } from '../options/define-command.ts';
-import { boolean, count, directory, text, unneeded } from '../options/flag.ts';
-import { outputFlags, progressFlags } from '../options/general-flags.ts';
-import { OLDER_WILL_DO } from '../options/moment-options.ts';
-import { identityFlags, packingFlags } from '../options/packing-options.ts';
-import { findingFlags } from '../options/nats-options.ts';
-import { repositoryFlags, uploadFlags } from '../options/repository-options.ts';
-import { autoCompactionFlags, embeddedEtcdFlags } from '../options/unneeded-flags.ts';
-
-/** The reason given for restore flags that are `unneeded` here: they are accepted, and ignored with a note. */
-const NO_MEMBER = {
-  en: 'compact works in a scratch directory of its own and makes no member',
-  zh: 'compact 使用自己的临时目录，不生成成员',
-};
-const { restoreTempSnapshotsDir: _, ...embedded } = embeddedEtcdFlags;
+import { compactFlags } from '../compact/compact-flags.ts';
 
 /** `etcd-ops compact`: combines the newest full and its deltas into a new full. */
 export const compactCommand = defineCommand({
@@ -23,44 +10,7 @@ export const compactCommand = defineCommand({
     en: 'Works on backups; the history of a live etcd is compacted by `recover space`. Restores the newest state in scratch space, compacts it (at the newest revision, --revision, or as --keep-history allows), removes free pages, checks its HashKV and stores it as an additional full. Needs no etcd and removes nothing. Exit code 3: nothing to do.',
     zh: '处理的是备份；压缩运行中 etcd 的历史请用 `recover space`。在临时目录中恢复最新状态，压缩到最新 revision（或 --revision、--keep-history 指定的位置），重写并去除碎片，用 HashKV 校验后保存为一个新的全量备份。不需要 etcd；不删除任何备份，也不改动任何已有目录。无事可做时退出码为 3。',
   },
-  flags: {
-    revision: count({
-      value: 'revision',
-      conflicts: ['keep-history'],
-      en: 'compact at this revision instead of the newest; later ones stay restorable from the new full',
-      zh: '压缩到该 revision 而非最新：新的全量备份可恢复从该 revision 起的每个 revision',
-    }),
-    keepHistory: text({
-      value: 'duration|count',
-      conflicts: ['revision'],
-      en: 'history to keep in the new full: a duration such as 24h, or a number of revisions',
-      zh: '保留这么多历史：时长（如 24h）或 revision 数量',
-    }),
-    allowOlder: boolean(OLDER_WILL_DO),
-    tempDir: directory({
-      aliases: ['restore-temp-snapshots-dir', 'restoration-temp-snapshots-dir'],
-      defaultText: { en: '<bucket>/.etcd-ops/<cluster>', zh: '<bucket>/.etcd-ops/<cluster>' },
-      en: 'scratch space; needs twice the size of the database',
-      zh: '临时目录所在位置；需要两倍数据库大小的空间',
-    }),
-    ...packingFlags,
-    ...identityFlags,
-    ...repositoryFlags,
-    ...findingFlags,
-    ...uploadFlags,
-    ...outputFlags,
-    ...progressFlags,
-    dataDir: unneeded(NO_MEMBER),
-    name: unneeded(NO_MEMBER),
-    initialCluster: unneeded(NO_MEMBER),
-    initialClusterToken: unneeded(NO_MEMBER),
-    initialAdvertisePeerUrls: unneeded(NO_MEMBER),
-    skipHashCheck: unneeded({ en: 'what is compacted is always checked', zh: '合并时始终校验' }),
-    maxFetchers: unneeded({ en: 'deltas are fetched ahead as they are needed', zh: '增量备份按需预取' }),
-    defrag: unneeded({ en: 'the new file never has free pages', zh: '新文件没有碎片' }),
-    ...autoCompactionFlags,
-    ...embedded,
-  },
+  flags: compactFlags,
   help: {
     about: {
       en: 'Combines the newest full and its deltas into a new full, so that a restore reads less. It needs no etcd, and removes nothing.',

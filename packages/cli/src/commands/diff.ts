@@ -1,15 +1,5 @@
-import { asOfFlags } from '../options/as-of-option.ts';
 import { defineCommand } from '../options/define-command.ts';
-import { destinationFlags } from '../options/destination-option.ts';
-import { boolean, count } from '../options/flag.ts';
-import { outputFlags, progressFlags } from '../options/general-flags.ts';
-import { cacheFlags, fileSourceFlags, keysFlags, repositoryFlagsBesideKeys } from '../options/keys-options.ts';
-import { kubeconfigFlags } from '../options/kubeconfig-options.ts';
-import { encryptionAtRestFlags, kubernetesFlags } from '../options/kubernetes-options.ts';
-import { adoptingFlags } from '../options/layout-options.ts';
-import { liveReadFlags } from '../options/live-options.ts';
-import { findingDaemonFlags, remoteReadFlags } from '../options/nats-options.ts';
-import { identityFlags } from '../options/packing-options.ts';
+import { diffFlags } from '../moments/diff-flags.ts';
 
 /** `etcd-ops diff`: shows what changed between two moments, or between one and the live cluster. */
 export const diffCommand = defineCommand({
@@ -27,39 +17,7 @@ export const diffCommand = defineCommand({
     en: 'the earlier moment (a time, a revision or a named backup), and behind it the later one (`latest` unless told); then a key, or objects as for kubectl. Without a moment, --from-file is compared with `live`',
     zh: '较早的时刻（时间、revision 或备份的名称），其后为较晚的时刻（默认 `latest`）；再其后可给出 key，或按 kubectl 的写法给出的对象。未给出时刻时，将 --from-file 与 `live` 比较',
   },
-  flags: {
-    ...keysFlags,
-    ...kubernetesFlags,
-    ...encryptionAtRestFlags,
-    values: boolean({ en: 'show what changed in each value', zh: '显示每个 value 的变化' }),
-    timeline: count({
-      section: 'point',
-      value: 'number',
-      en: 'timeline of both moments, unless they specify one',
-      zh: '两个时刻所属的时间线（时刻中已注明的除外）',
-    }),
-    allowOlder: boolean({
-      section: 'point',
-      en: 'accept an older state for latest if the newest cannot be restored',
-      zh: '已备份到更晚但无法恢复时，latest 取仍可恢复的最新时刻',
-    }),
-    ...fileSourceFlags,
-    ...remoteReadFlags,
-    ...cacheFlags,
-    ...kubeconfigFlags({
-      en: 'read `live` through the API server of this kubeconfig instead of etcd',
-      zh: '通过该 kubeconfig 的 API server 而非 etcd 读取 `live`',
-    }),
-    ...liveReadFlags,
-    ...identityFlags,
-    ...repositoryFlagsBesideKeys,
-    ...asOfFlags,
-    ...findingDaemonFlags,
-    ...destinationFlags,
-    ...adoptingFlags,
-    ...outputFlags,
-    ...progressFlags,
-  },
+  flags: diffFlags,
   help: {
     about: {
       en: 'Lists the keys created, changed and deleted between two moments. A moment is a time, a revision, `latest`, or `live` for the running cluster.',

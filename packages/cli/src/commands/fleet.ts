@@ -1,12 +1,5 @@
-import { asOfFlags } from '../options/as-of-option.ts';
 import { defineCommand } from '../options/define-command.ts';
-import { boolean, count, directory } from '../options/flag.ts';
-import { outputFlags, yesFlags } from '../options/general-flags.ts';
-import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
-import { repositoryFlags } from '../options/repository-options.ts';
-import { packingFlags } from '../options/packing-options.ts';
-
-const { clusterName: _, ...storeFlags } = repositoryFlags;
+import { fleetFlags } from '../fleet/fleet-flags.ts';
 
 /** `etcd-ops fleet rebuild`: restores the list of backed-up clusters from the store. */
 export const fleetCommand = defineCommand({
@@ -24,47 +17,7 @@ export const fleetCommand = defineCommand({
     en: 'what is done: rebuild',
     zh: '操作：rebuild',
   },
-  flags: {
-    fromStore: boolean({
-      default: true,
-      en: 'read the records in the given store, the only source there is',
-      zh: '读取参数所指存储中的记录；这是唯一的来源',
-      notInFile: true,
-    }),
-    thisStore: boolean({
-      en: 'store backups where the records were found, not where they say',
-      zh: '集群此后备份到找到记录的存储，而不是记录中所写的存储',
-      notInFile: true,
-    }),
-    dryRun: boolean({ en: 'show what would be registered', zh: '只显示将要登记的内容', notInFile: true }),
-    encryptionRecipients: {
-      ...packingFlags.encryptionRecipients,
-      lineOnly: true,
-      en: 'your public keys: each cluster is encrypted to those that its record names, or else to all',
-      zh: '你的公钥：每个集群加密给其记录中列出的那些；若均未列出，则加密给全部',
-    },
-    ...storeFlags,
-    ...asOfFlags,
-    replicas: count({
-      defaultText: { en: 'as the fleet has; 1 in a new one', zh: '保持现有数量；新建时为 1' },
-      en: 'copies of each new stream: 3 with three NATS nodes',
-      zh: '新建流的副本数：三节点 NATS 用 3',
-    }),
-    stateDir: directory({
-      section: 'daemon',
-      en: 'state directory of the daemon',
-      zh: '守护进程的状态目录',
-      defaultText: { en: '<bucket>/.etcd-ops/up', zh: '<bucket>/.etcd-ops/up' },
-    }),
-    ...natsFlags,
-    nats: {
-      ...natsFlags.nats,
-      defaultText: { en: 'the private server of --state-dir', zh: '--state-dir 的内置 NATS' },
-    },
-    ...natsOpsFlags,
-    ...yesFlags,
-    ...outputFlags,
-  },
+  flags: fleetFlags,
   help: {
     about: {
       en: 'Registers the clusters again after NATS was lost, from the records beside their backups. Check the endpoints before you confirm: anyone who can write to the store can change them.',

@@ -1,21 +1,5 @@
-import { asOfFlags } from '../options/as-of-option.ts';
 import { defineCommand } from '../options/define-command.ts';
-import { destinationFlags } from '../options/destination-option.ts';
-import { boolean, choice, count, unneeded } from '../options/flag.ts';
-import { progressFlags } from '../options/general-flags.ts';
-import {
-  cacheFlags,
-  fileSourceFlags,
-  keysFlags,
-  pairOutputFlags,
-  readMomentFlags,
-  repositoryFlagsBesideKeys,
-} from '../options/keys-options.ts';
-import { encryptionAtRestFlags, kubernetesFlags } from '../options/kubernetes-options.ts';
-import { adoptingFlags } from '../options/layout-options.ts';
-import { liveFlag } from '../options/live-options.ts';
-import { findingDaemonFlags, remoteReadFlags } from '../options/nats-options.ts';
-import { identityFlags } from '../options/packing-options.ts';
+import { getFlags } from '../moments/get-flags.ts';
 
 /** `etcd-ops get`: reads keys and values of any moment, with the flags and formats of `etcdctl get`. */
 export const getCommand = defineCommand({
@@ -33,61 +17,7 @@ export const getCommand = defineCommand({
     en: 'a key, and perhaps the key before which reading ends, or objects as for kubectl; bytes that are no text as \\x2f, as `etcdctl get --hex` prints them',
     zh: '一个 key，其后可再给出结束 key（不含），或按 kubectl 的写法给出的对象；非文本字节写作 \\x2f，与 `etcdctl get --hex` 的输出相同',
   },
-  flags: {
-    ...keysFlags,
-    ...kubernetesFlags,
-    ...encryptionAtRestFlags,
-    fromKey: boolean({ section: 'keys', en: 'this key and all keys after it', zh: '该 key 及其后的所有 key' }),
-    keysOnly: boolean({ en: 'omit values', zh: '只输出 key' }),
-    countOnly: boolean({ en: 'print only the number of keys', zh: '只输出 key 的数量' }),
-    printValueOnly: boolean({ en: 'omit keys (simple format)', zh: '只输出 value（simple 格式）' }),
-    limit: count({
-      default: 0,
-      defaultText: { en: 'all', zh: '全部' },
-      en: 'maximum number of keys',
-      zh: '最多输出的 key 数量',
-    }),
-    sortBy: choice(['KEY', 'CREATE', 'MODIFY', 'VERSION', 'VALUE'], {
-      value: 'target',
-      default: 'KEY',
-      en: 'sort by',
-      zh: '排序依据',
-    }),
-    order: choice(['ASCEND', 'DESCEND'], { default: 'ASCEND', en: 'sort order', zh: '升序或降序' }),
-    consistency: unneeded({
-      en: 'one revision is read, which is the same on every member',
-      zh: '读取的是一个 revision，在各成员上都相同',
-    }),
-    hex: boolean({ en: 'print keys and values as \\x2f...', zh: '以 \\x2f... 形式输出 key 与 value' }),
-    ...readMomentFlags,
-    ...liveFlag({
-      conflicts: [
-        'time',
-        'snapshot',
-        'before-delete',
-        'before-delete-prefix',
-        'before-delete-namespace',
-        'timeline',
-        'allow-older',
-        'from-file',
-        'data-dir',
-        'nats',
-      ],
-      en: 'read the running cluster at --endpoints instead of backups',
-      zh: '读取 --endpoints 指定的运行中集群，而不是备份',
-    }),
-    ...fileSourceFlags,
-    ...remoteReadFlags,
-    ...cacheFlags,
-    ...identityFlags,
-    ...repositoryFlagsBesideKeys,
-    ...asOfFlags,
-    ...findingDaemonFlags,
-    ...destinationFlags,
-    ...adoptingFlags,
-    ...pairOutputFlags,
-    ...progressFlags,
-  },
+  flags: getFlags,
   help: {
     about: {
       en: 'Reads keys as they were at any moment, with the flags and formats of `etcdctl get`. Needs only the backups or a snapshot file.',

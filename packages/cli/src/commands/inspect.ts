@@ -1,7 +1,5 @@
 import { defineCommand } from '../options/define-command.ts';
-import { directory } from '../options/flag.ts';
-import { outputFlags, progressFlags } from '../options/general-flags.ts';
-import { identityFlags } from '../options/packing-options.ts';
+import { inspectFlags } from '../inspect/inspect-flags.ts';
 
 /** `etcd-ops inspect`: describes any file or directory that etcd or etcd-ops writes, without its repository. */
 export const inspectCommand = defineCommand({
@@ -16,20 +14,7 @@ export const inspectCommand = defineCommand({
     zh: '识别全量备份（包括压缩的、etcdctl snapshot save 的文件、拷贝的 db）、增量备份、清单、WAL、raft 快照或数据目录，说明其内容并完整校验。若含有 v3 备份不会包含的 v2 API 数据也会指出。不完好时退出码为 4。只读。',
   },
   argument: { name: 'file', required: true, completes: 'file', en: 'a file or a directory', zh: '文件或目录' },
-  flags: {
-    walDir: directory({
-      en: 'write-ahead log, if outside the data directory',
-      zh: 'WAL 目录（与数据目录分开时）',
-    }),
-    tempDir: directory({
-      defaultText: { en: "the system's", zh: '系统临时目录' },
-      en: 'where to decompress a full',
-      zh: '临时解压压缩备份的目录',
-    }),
-    ...identityFlags,
-    ...outputFlags,
-    ...progressFlags,
-  },
+  flags: inspectFlags,
   help: {
     flags: ['walDir', 'identityFile', 'output'],
     instead: [

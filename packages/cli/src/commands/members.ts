@@ -1,42 +1,7 @@
 import { defineCommand } from '../options/define-command.ts';
-import { etcdFlags } from '../options/etcd-options.ts';
-import { boolean, choice, clusterName, directory, duration, list, texts } from '../options/flag.ts';
-import { outputFlags, progressFlags, yesFlags } from '../options/general-flags.ts';
-import { joinFlags } from '../options/join-options.ts';
-import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
-import { identityFlags, recipientFlags } from '../options/packing-options.ts';
-import { repositoryFlags } from '../options/repository-options.ts';
-
-const { clusterName: _, ...storeFlags } = repositoryFlags;
+import { membersFlags } from '../members/members-flags.ts';
 
 const ACTIONS = ['add', 'promote', 'remove', 'update', 'move-leader'] as const;
-
-const changeFlags = {
-  peerUrls: list({
-    value: 'urls',
-    en: 'add, update: URLs for the other members, such as https://10.0.0.4:2380',
-    zh: 'add、update：其他成员访问它的地址，如 https://10.0.0.4:2380',
-    notInFile: true,
-  }),
-  plan: boolean({
-    aliases: ['dry-run'],
-    en: 'show the steps, and their effect on the quorum',
-    zh: '只显示将要做的事及其对法定人数的影响',
-    notInFile: true,
-  }),
-  timeout: duration({
-    default: '5m',
-    en: 'promote: time for a learner to copy the data',
-    zh: 'promote 等待 learner 完成数据同步的最长时间',
-  }),
-  backup: boolean({
-    default: true,
-    en: 'promote, remove, update: take a full first; --no-backup skips it',
-    zh: 'promote、remove、update：先做一次全量备份；--no-backup 跳过',
-    notInFile: true,
-  }),
-  ...joinFlags,
-};
 
 /** `etcd-ops members`: shows the members of a cluster, or of all clusters of a fleet, and changes them. */
 export const membersCommand = defineCommand({
@@ -55,52 +20,7 @@ export const membersCommand = defineCommand({
     en: 'add, promote, remove, update or move-leader, then the member; without it, the members are shown',
     zh: '操作及成员：add、promote、remove、update 或 move-leader；不给出时显示成员',
   },
-  flags: {
-    watch: duration({
-      bare: '2s',
-      value: 'duration',
-      en: 'repeat every 2 s or this duration, until Ctrl-C; with -o json, one line each time',
-      zh: '持续刷新（默认每 2 秒），直到 Ctrl-C；配合 -o json 时每次输出一行',
-    }),
-    hash: choice(['auto', 'always', 'never'], {
-      default: 'auto',
-      bare: 'always',
-      en: 'compare the members by HashKV, which blocks their writes; auto skips databases above 100 MB, and --watch, but never add and promote',
-      zh: '用 HashKV 比较各成员的数据；计算期间该成员无法写入，因此 auto 会跳过超过 100 MB 的数据库和 --watch，但 add 和 promote 总会比较',
-    }),
-    ...changeFlags,
-    ...etcdFlags,
-    ...storeFlags,
-    ...identityFlags,
-    ...recipientFlags,
-    clusterName: clusterName({
-      section: 'daemon',
-      en: 'with --nats or --state-dir: only this cluster; else the repository of the first backup, by default etcd.bak',
-      zh: '配合 --nats 或 --state-dir：只查看该集群；否则为变更前备份所用的仓库，默认 etcd.bak',
-    }),
-    label: texts({
-      section: 'daemon',
-      value: 'key=value',
-      en: 'with --nats or --state-dir: only clusters with this label',
-      zh: '配合 --nats 或 --state-dir：只查看带有该标签的集群',
-    }),
-    stateDir: directory({
-      section: 'daemon',
-      en: 'show the clusters of the daemon with this state directory',
-      zh: '使用该状态目录的守护进程所备份的集群',
-    }),
-    ...natsFlags,
-    nats: {
-      ...natsFlags.nats,
-      defaultText: { en: 'the cluster of --endpoints', zh: '无：使用 --endpoints 的集群' },
-      en: 'show the clusters of the fleet with this NATS, such as nats://host:4222',
-      zh: '使用该 NATS 的所有集群，如 nats://host:4222',
-    },
-    ...natsOpsFlags,
-    ...yesFlags,
-    ...outputFlags,
-    ...progressFlags,
-  },
+  flags: membersFlags,
   help: {
     about: {
       en: 'Shows every member with its role, space and alarms, how many more may fail, and what to do about each problem.',

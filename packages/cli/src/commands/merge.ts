@@ -1,9 +1,5 @@
 import { defineCommand } from '../options/define-command.ts';
-import { boolean, bytes, directory, duration, list } from '../options/flag.ts';
-import { outputFlags, progressFlags } from '../options/general-flags.ts';
-import { identityFlags, packingFlags } from '../options/packing-options.ts';
-import { findingFlags } from '../options/nats-options.ts';
-import { repositoryFlags, uploadFlags } from '../options/repository-options.ts';
+import { mergeFlags } from '../merge/merge-flags.ts';
 
 /** `etcd-ops merge`: merges small deltas on demand, as the schedule does. */
 export const mergeCommand = defineCommand({
@@ -14,37 +10,7 @@ export const mergeCommand = defineCommand({
     en: 'Merges the deltas of each past five minutes, then hour, then day into one, so that restores read fewer objects. Needs no etcd. Removes nothing: garbage collection deletes the merged deltas after its grace period. Safe during restores and when run twice at once. Exit code 3: nothing to merge.',
     zh: '将已结束的时间窗口内的增量备份合并为一个：先按 5 分钟，再按小时，再按天，使长链只需读取少量对象。不需要 etcd，也不删除任何内容：被覆盖的小增量由垃圾回收在宽限期后清理。合并时可同时恢复。无事可做时退出码为 3。',
   },
-  flags: {
-    windows: list({
-      default: ['5m', '1h', '1d'],
-      en: 'time windows to merge; each a multiple of the previous one',
-      zh: '合并的时间窗口；每个是前一个的整数倍',
-    }),
-    settle: duration({
-      default: '10m',
-      en: 'wait this long after the end of a window',
-      zh: '窗口结束后等待多久再合并',
-    }),
-    maxBytes: bytes({
-      default: 512 * 1024 * 1024,
-      defaultText: { en: '512Mi', zh: '512Mi' },
-      en: 'skip windows with more bytes',
-      zh: '增量备份超过该字节数的窗口不合并',
-    }),
-    dryRun: boolean({ en: 'show what would be merged', zh: '只显示将要合并的内容' }),
-    tempDir: directory({
-      defaultText: { en: "the system's", zh: '系统临时目录' },
-      en: 'scratch space; emptied afterwards',
-      zh: '生成合并结果的临时目录；用后清空',
-    }),
-    ...packingFlags,
-    ...identityFlags,
-    ...repositoryFlags,
-    ...findingFlags,
-    ...uploadFlags,
-    ...outputFlags,
-    ...progressFlags,
-  },
+  flags: mergeFlags,
   help: {
     about: {
       en: 'Merges small deltas by five minutes, hour and day, so that a restore reads fewer objects. The daemon does this by itself. It needs no etcd, and removes nothing.',

@@ -1,16 +1,7 @@
-import { asOfFlags } from '../options/as-of-option.ts';
 import { defineCommand } from '../options/define-command.ts';
-import { destinationFlags } from '../options/destination-option.ts';
-import { boolean, choice, count, directory, duration, text, time } from '../options/flag.ts';
-import { LOG_LEVELS, outputFlags, progressFlags } from '../options/general-flags.ts';
-import { cacheFlags, repositoryFlagsBesideKeys } from '../options/keys-options.ts';
-import { adoptingFlags } from '../options/layout-options.ts';
-import { liveFlags } from '../options/live-options.ts';
-import { MIRROR_ACTIONS, mirrorFlags, targetEtcdFlags, type MirrorAction } from '../options/mirror-options.ts';
+import { MIRROR_ACTIONS, type MirrorAction } from '../options/mirror-options.ts';
 import { checkMirrorPrefixes } from '../options/mirror-prefix.ts';
-import { OLDER_WILL_DO } from '../options/moment-options.ts';
-import { natsFlags } from '../options/nats-options.ts';
-import { identityFlags } from '../options/packing-options.ts';
+import { mirrorCommandFlags } from '../mirror/mirror-flags.ts';
 
 /** `etcd-ops mirror`: keeps a second etcd equal to a cluster that is backed up. */
 export const mirrorCommand = defineCommand({
@@ -32,84 +23,7 @@ export const mirrorCommand = defineCommand({
     en: 'run (the default); status; pause and resume; skip REVISION...; promote [REVISION]: end there, or at --time, by default at the newest one; compare: name keys that differ',
     zh: 'run（默认）；status；pause 与 resume；skip REVISION...：跳过这些 revision；promote [REVISION]：到该处或 --time（默认最新）后结束；compare：列出不一致的 key',
   },
-  flags: {
-    fromRepository: boolean({
-      en: 'read only the backups; without --delay, reach one state and exit',
-      zh: '只读取备份；未指定 --delay 时，达到某个状态后退出',
-    }),
-    fromCluster: boolean({
-      conflicts: ['from-repository', 'delay'],
-      en: 'read only the running cluster at --endpoints: needs neither backups nor a daemon',
-      zh: '只读取 --endpoints 处运行中的集群；无需备份或守护进程',
-    }),
-    ...mirrorFlags,
-    deletionsBelow: text({
-      value: 'prefix',
-      form: 'verbatim',
-      lineOnly: true,
-      en: 'skip: the deletions below this prefix that were made until now',
-      zh: 'skip：跳过此前缀下截至目前的删除',
-    }),
-    repair: boolean({
-      en: 'compare: let the mirror make the range equal again',
-      zh: 'compare：由镜像恢复一致',
-    }),
-    wait: duration({
-      default: '5m',
-      en: 'promote, compare: how long to wait for the mirror to arrive',
-      zh: 'promote、compare：等待镜像到达的最长时间',
-    }),
-    revision: count({
-      section: 'point',
-      value: 'revision',
-      conflicts: ['time'],
-      en: 'with --from-repository, promote or skip: this revision',
-      zh: '与 --from-repository、promote 或 skip 同用：该 revision',
-    }),
-    time: time({
-      section: 'point',
-      conflicts: ['revision'],
-      en: 'with --from-repository or promote: the last revision certain to be no later than this time',
-      zh: '与 --from-repository 或 promote 同用：不晚于该时间的最后一个 revision',
-    }),
-    allowOlder: boolean({ section: 'point', conflicts: ['revision', 'time'], ...OLDER_WILL_DO }),
-    ...liveFlags,
-    ...targetEtcdFlags,
-    ...repositoryFlagsBesideKeys,
-    ...asOfFlags,
-    ...destinationFlags,
-    ...adoptingFlags,
-    ...identityFlags,
-    ...cacheFlags,
-    stateDir: directory({
-      section: 'daemon',
-      defaultText: { en: '<bucket>/.etcd-ops/<cluster>', zh: '<bucket>/.etcd-ops/<cluster>' },
-      en: 'state directory of the daemon that backs up the source',
-      zh: '备份源集群的守护进程的状态目录',
-    }),
-    ...natsFlags,
-    nats: {
-      ...natsFlags.nats,
-      conflicts: ['from-repository'],
-      defaultText: { en: 'the private server of --state-dir', zh: '--state-dir 的内置 NATS' },
-    },
-    http: text({
-      section: 'daemon',
-      form: 'ascii',
-      value: 'host:port',
-      default: '127.0.0.1:0',
-      en: 'address for /livez, /readyz and /metrics',
-      zh: '/livez、/readyz 和 /metrics 的监听地址',
-    }),
-    logLevel: choice(LOG_LEVELS, {
-      section: 'general',
-      defaultText: { en: 'info; for a single run on a terminal, warn', zh: 'info；在终端上单次运行时为 warn' },
-      en: 'log level',
-      zh: '日志级别',
-    }),
-    ...outputFlags,
-    ...progressFlags,
-  },
+  flags: mirrorCommandFlags,
   help: {
     about: {
       en: 'Copies the keys of a cluster into a second etcd, and then every change. After an interruption it continues where it stopped.',

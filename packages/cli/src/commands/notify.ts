@@ -1,7 +1,5 @@
-import { notifyFlags } from '../options/alarm-options.ts';
 import { defineCommand } from '../options/define-command.ts';
-import { file } from '../options/flag.ts';
-import { outputFlags } from '../options/general-flags.ts';
+import { notifyCommandFlags } from '../notify/notify-flags.ts';
 
 /** `etcd-ops notify test`: sends a test message to the receivers of notifications. */
 export const notifyCommand = defineCommand({
@@ -13,16 +11,7 @@ export const notifyCommand = defineCommand({
     zh: '向每个接收方发送一条测试消息，并报告对方是否接受。接收方取自命令行参数（与 `snapshot` 相同）、`up` 的配置文件或 ETCD_OPS_SCHEDULER_NOTIFICATIONS。退出码 12 表示有接收方未接受。',
   },
   argument: { name: 'action', required: false, choices: ['test'], en: 'what is done: test', zh: '操作：test' },
-  flags: {
-    file: file({
-      short: 'f',
-      notInFile: true,
-      en: 'take the receivers from this file of `up`',
-      zh: '从 `up` 的配置文件读取接收方',
-    }),
-    ...notifyFlags,
-    ...outputFlags,
-  },
+  flags: notifyCommandFlags,
   help: {
     about: {
       en: 'Sends one test message to each receiver of notifications, and says whether it was taken. `snapshot` has the same flags.',

@@ -1,11 +1,5 @@
-import { asOfFlags } from '../options/as-of-option.ts';
 import { defineCommand } from '../options/define-command.ts';
-import { destinationFlags } from '../options/destination-option.ts';
-import { boolean, choice, count, time } from '../options/flag.ts';
-import { outputFlags, yesFlags } from '../options/general-flags.ts';
-import { findingFlags } from '../options/nats-options.ts';
-import { identityFlags } from '../options/packing-options.ts';
-import { repositoryFlags } from '../options/repository-options.ts';
+import { protectFlags } from '../retention/protect-flags.ts';
 
 /** `etcd-ops protect`: extends the store's locks on all that a restore point needs. */
 export const protectCommand = defineCommand({
@@ -22,30 +16,7 @@ export const protectCommand = defineCommand({
     en: 'a revision, a time as 2026-11-20T06:00:00Z, latest, or a pin or full as `list` names it',
     zh: 'revision、时间（如 2026-11-20T06:00:00Z）、latest，或 list 中的固定点或全量备份名称',
   },
-  flags: {
-    until: time({
-      direction: 'future',
-      // `pin` has a flag of this name, and a lock cannot be shortened.
-      lineOnly: true,
-      defaultText: { en: "the bucket's default time, from now", zh: '从现在起 bucket 的默认锁定时长' },
-      en: 'end of the locks, such as 90d or 2027-06-30; without a point, for the newest state',
-      zh: '锁定的截止时间，如 90d 或 2027-06-30；不指定恢复点时针对最新状态',
-    }),
-    timeline: count({ value: 'number', en: 'timeline to use', zh: '选择时间线' }),
-    lockMode: choice(['compliance', 'governance'], {
-      defaultText: { en: "the bucket's", zh: 'bucket 的默认模式' },
-      en: 'mode for objects that are not locked now',
-      zh: '当前未锁定的对象所用的模式',
-    }),
-    plan: boolean({ aliases: ['dry-run'], en: 'only show what would be extended', zh: '只显示将要延长的锁定' }),
-    ...repositoryFlags,
-    ...asOfFlags,
-    ...findingFlags,
-    ...destinationFlags,
-    ...identityFlags,
-    ...yesFlags,
-    ...outputFlags,
-  },
+  flags: protectFlags,
   help: {
     about: {
       en: 'Extends the locks of a bucket with object lock, so that all that a restore point needs stays locked. A lock in compliance mode cannot be taken back.',

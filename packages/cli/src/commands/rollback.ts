@@ -1,12 +1,5 @@
-import type { RollbackRequestOptions } from '@etcd-ops/bus';
-import { defineCommand, type FlagsFor } from '../options/define-command.ts';
-import { boolean, choice, duration, list, text } from '../options/flag.ts';
-import { kubeconfigFlags } from '../options/kubeconfig-options.ts';
-import { liveWriteFlags } from '../options/live-write-options.ts';
-import type { ConvertedRollbackOption } from '../rollback/rollback-options.ts';
-import type { ConvertedOption } from '../undelete/undelete-options.ts';
-
-const { time } = liveWriteFlags;
+import { defineCommand } from '../options/define-command.ts';
+import { rollbackFlags } from '../rollback/rollback-flags.ts';
 
 /** `etcd-ops rollback`: makes part of the live cluster equal to a past moment. */
 export const rollbackCommand = defineCommand({
@@ -27,75 +20,7 @@ export const rollbackCommand = defineCommand({
     en: 'one or more keys, or objects as for kubectl',
     zh: '一个或多个 key，或按 kubectl 的写法给出的对象',
   },
-  flags: {
-    plan: boolean({ aliases: ['dry-run'], en: 'show the plan, and write nothing', zh: '只显示计划，不写入' }),
-    lastChange: boolean({
-      lineOnly: true,
-      conflicts: [
-        'revision',
-        'time',
-        'snapshot',
-        'before-delete',
-        'before-delete-prefix',
-        'before-delete-namespace',
-        'timeline',
-      ],
-      en: 'undo the newest change of one key or object; a new status does not count as a change',
-      zh: '撤销单个 key 或对象的最近一次变更；仅 status 的更新不算变更',
-    }),
-    release: text({
-      value: 'name',
-      lineOnly: true,
-      en: 'this Helm release of --namespace, with its records and its cluster-wide objects',
-      zh: '--namespace 中的该 Helm release，含其记录与集群级对象',
-    }),
-    allowDelete: list({
-      value: 'kinds',
-      lineOnly: true,
-      en: 'confirm deleting claims, volumes, namespaces, definitions, or encrypted (Secrets and ConfigMaps whose finalizers are hidden); --yes does not confirm that',
-      zh: '确认删除 claims（PVC）、volumes（PV）、namespaces、definitions（CRD）或 encrypted（看不到 finalizer 的加密 Secret 与 ConfigMap）；--yes 不包含此项确认',
-    }),
-    keep: list({
-      value: 'kinds',
-      lineOnly: true,
-      en: 'do not delete these, named as for --allow-delete, nor what they would go with',
-      zh: '不删除这些内容（写法同 --allow-delete），也不删除会连带删除它们的对象',
-    }),
-    pin: boolean({
-      default: true,
-      lineOnly: true,
-      en: 'pin the present before the first write; with --no-pin, the rollback cannot be undone',
-      zh: '首次写入前固定现状；使用 --no-pin 时回滚无法撤销',
-    }),
-    pinFor: duration({ default: '7d', en: 'how long the present stays pinned', zh: '现状保持固定的时长' }),
-    ...kubeconfigFlags({
-      en: 'read and write through the API server of this kubeconfig instead of etcd; restored objects get new uids',
-      zh: '通过该 kubeconfig 的 API server 而非 etcd 读写；恢复的对象会获得新的 uid',
-    }),
-    generated: boolean({
-      en: 'include what controllers make (pods, endpoint slices, jobs of cron jobs), events and leases; --kind or naming the keys includes them, too',
-      zh: '同时回滚控制器生成的对象（Pod、EndpointSlice、CronJob 的 Job）以及事件和租约；指定 --kind 或 key 时同样如此',
-    }),
-    leasedKeys: choice(['renew', 'leave-out'], {
-      en: 'keys with a lease are rolled back, with a new lease if theirs has ended, or are left alone; by default, only those that another live lease has taken since are left alone',
-      zh: '绑定租约的 key：一并回滚（原租约已结束时绑定新租约），或保持不变；默认只保留此后被其他有效租约占用的 key',
-    }),
-    wait: duration({
-      default: '2m',
-      en: 'how long to wait for the backups to reach the present, and for finalizers',
-      zh: '等待备份追上现状以及等待 finalizer 的最长时间',
-    }),
-    output: choice(['table', 'json'], {
-      short: 'o',
-      aliases: ['write-out'],
-      section: 'general',
-      default: 'table',
-      en: 'format of the plan and the result',
-      zh: '计划与结果的输出格式',
-    }),
-    ...liveWriteFlags,
-    time: { ...time, textOption: 'timeText' },
-  } satisfies FlagsFor<Omit<RollbackRequestOptions, ConvertedOption | ConvertedRollbackOption>>,
+  flags: rollbackFlags,
   help: {
     about: {
       en: 'Makes a part of the running cluster equal to a past moment: it restores what was deleted, reverts what was changed, and deletes what was created. It shows a plan, asks first, and prints the command that undoes it.',

@@ -1,13 +1,5 @@
-import { asOfFlags } from '../options/as-of-option.ts';
 import { defineCommand } from '../options/define-command.ts';
-import { etcdFlags } from '../options/etcd-options.ts';
-import { directory } from '../options/flag.ts';
-import { outputFlags, verboseFlags } from '../options/general-flags.ts';
-import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
-import { identityFlags } from '../options/packing-options.ts';
-import { repositoryFlags } from '../options/repository-options.ts';
-
-const { endpoints, cacert, cert, key } = etcdFlags;
+import { statusFlags } from '../status/status-flags.ts';
 
 /** `etcd-ops status`: shows the state of the running daemon. */
 export const statusCommand = defineCommand({
@@ -18,31 +10,7 @@ export const statusCommand = defineCommand({
     en: 'Lists the problems of the cluster, its backups and its deletion alarms, the most urgent first, each with the command that helps. Then it says until when the backups restore, when that was proven, and how long a recovery takes. It reads the repository, and asks the daemon of this host, or with --nats a fleet. Elsewhere, the repository shows which host backs up. The printed commands repeat the flags for the store, etcd and the key. Problems do not change the exit code; it is 10 when the daemon does not answer, or none backs up.',
     zh: '列出集群、备份与删除告警的问题，最紧急的在前，每个问题都附有处理命令；然后说明可恢复到何时、何时经过验证、恢复需要多久。它读取仓库，并查询本机的守护进程（或用 --nats 查询整套服务）；在其他主机上，则从仓库得知由哪台主机备份。输出的命令会带上存储、etcd 与密钥的参数。有问题时退出码不变；守护进程无响应或没有守护进程在备份时，退出码为 10。',
   },
-  flags: {
-    stateDir: directory({
-      en: 'state directory of the daemon',
-      zh: '守护进程的状态目录',
-      defaultText: { en: '<bucket>/.etcd-ops/<cluster>', zh: '<bucket>/.etcd-ops/<cluster>' },
-    }),
-    ...repositoryFlags,
-    ...asOfFlags,
-    endpoints: {
-      ...endpoints,
-      defaultText: { en: 'those of the daemon, or the recorded members', zh: '守护进程的 endpoints，或记录中的成员' },
-    },
-    cacert,
-    cert,
-    key,
-    ...identityFlags,
-    ...natsFlags,
-    nats: {
-      ...natsFlags.nats,
-      defaultText: { en: 'the private server of --state-dir', zh: '--state-dir 的内置 NATS' },
-    },
-    ...natsOpsFlags,
-    ...verboseFlags,
-    ...outputFlags,
-  },
+  flags: statusFlags,
   help: {
     flags: ['clusterName', 'bucket', 'verbose', 'output'],
     instead: [

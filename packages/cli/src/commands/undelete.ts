@@ -1,9 +1,5 @@
-import type { UndeleteRequestOptions } from '@etcd-ops/bus';
-import { defineCommand, type FlagsFor } from '../options/define-command.ts';
-import { boolean, choice, duration, list, text, time } from '../options/flag.ts';
-import { kubeconfigFlags } from '../options/kubeconfig-options.ts';
-import { liveWriteFlags } from '../options/live-write-options.ts';
-import type { ConvertedOption } from '../undelete/undelete-options.ts';
+import { defineCommand } from '../options/define-command.ts';
+import { undeleteFlags } from '../undelete/undelete-flags.ts';
 
 /** `etcd-ops undelete`: writes deleted keys and objects back to the live cluster. */
 export const undeleteCommand = defineCommand({
@@ -21,76 +17,7 @@ export const undeleteCommand = defineCommand({
     en: 'one or more keys, or objects as for kubectl; bytes that are no text as \\x2f, as `etcdctl get --hex` prints them',
     zh: '一个或多个 key，或按 kubectl 的写法给出的对象；非文本字节写作 \\x2f，与 `etcdctl get --hex` 的输出相同',
   },
-  flags: {
-    deletion: list({
-      value: 'id',
-      en: 'undo this deletion or accident, as `etcd-ops deleted` or an alarm names it; repeat it for several; a selection narrows them',
-      zh: '撤销这一次删除或整个事故，ID 来自 `etcd-ops deleted` 或告警；可重复指定多个；可再指定 key 或对象以缩小范围',
-    }),
-    since: time({
-      lineOnly: true,
-      conflicts: ['deletion'],
-      en: 'undo all deletions from this time on, such as 10m, except routine ones',
-      zh: '撤销该时间（如 10m）之后的所有删除，例行删除除外',
-    }),
-    plan: boolean({
-      aliases: ['dry-run'],
-      en: 'show the plan, and write nothing',
-      zh: '只显示将恢复的内容，不写入',
-    }),
-    overwrite: boolean({
-      en: 'also revert keys changed since then',
-      zh: '同时恢复此后被修改过的 key 的原值',
-    }),
-    toPrefix: text({
-      value: 'prefix',
-      form: 'verbatim',
-      lineOnly: true,
-      conflicts: ['to-namespace', 'kubeconfig', 'kube-target'],
-      en: 'restore beside the original: this replaces --prefix, or is put before each key',
-      zh: '恢复到原位置之外：用它替换 --prefix，或加在每个 key 之前',
-    }),
-    toNamespace: text({
-      value: 'name',
-      lineOnly: true,
-      en: 'restore the objects into this namespace, as new objects; the original stays as it is',
-      zh: '把对象作为新对象恢复到该命名空间；原对象保持不变',
-    }),
-    ...kubeconfigFlags({
-      conflicts: ['kube-target'],
-      en: 'restore through the API server of this kubeconfig instead of etcd, also into another cluster; objects get new uids',
-      zh: '通过该 kubeconfig 的 API server 而非 etcd 恢复，也可恢复到另一个集群；对象会获得新的 uid',
-    }),
-    kubeTarget: text({
-      value: 'name',
-      lineOnly: true,
-      en: 'like --kubeconfig, with --nats: the restorers use their file <name>.kubeconfig',
-      zh: '作用同 --kubeconfig，用于 --nats：restorer 使用它们自己的文件 <name>.kubeconfig',
-    }),
-    generated: boolean({
-      en: 'include what controllers recreate (pods, endpoint slices, jobs of cron jobs), events and leases; --kind or naming the keys includes them, too',
-      zh: '同时恢复控制器会重新生成的对象（Pod、EndpointSlice、CronJob 的 Job）以及事件和租约；指定 --kind 或 key 时同样如此',
-    }),
-    leasedKeys: choice(['renew', 'leave-out'], {
-      default: 'renew',
-      en: 'keys with a lease get a new lease with its TTL, or are left out',
-      zh: '原先绑定租约的 key：按原 TTL 绑定新租约，或不恢复',
-    }),
-    wait: duration({
-      default: '5m',
-      en: 'how long to wait for a namespace that is still being deleted',
-      zh: '等待仍在删除中的命名空间的最长时间',
-    }),
-    output: choice(['table', 'json', 'yaml'], {
-      short: 'o',
-      aliases: ['write-out'],
-      section: 'general',
-      default: 'table',
-      en: 'format of the plan; yaml prints manifests for `kubectl apply` or Git and changes nothing',
-      zh: '计划的输出格式；yaml 输出可供 `kubectl apply` 或 Git 仓库使用的清单，不做任何写入',
-    }),
-    ...liveWriteFlags,
-  } satisfies FlagsFor<Omit<UndeleteRequestOptions, ConvertedOption>>,
+  flags: undeleteFlags,
   help: {
     about: {
       en: 'Writes deleted keys back into the running cluster, as they were just before the deletion. It shows a plan and asks first. Keys that exist now stay as they are.',

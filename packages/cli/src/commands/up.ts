@@ -1,13 +1,5 @@
-import { consoleFlags } from '../options/console-options.ts';
 import { defineCommand } from '../options/define-command.ts';
-import { boolean, directory, file, text } from '../options/flag.ts';
-import { logFlags } from '../options/general-flags.ts';
-import { identityFlags } from '../options/packing-options.ts';
-import { rehearsalFlags } from '../options/rehearsal-options.ts';
-import { restoreRootFlags } from '../options/restore-root-options.ts';
-import { metricsFlags } from '../options/metrics-options.ts';
-import { natsFlags } from '../options/nats-options.ts';
-import { presetFlags } from '../options/preset-option.ts';
+import { upFlags } from '../up/up-flags.ts';
 
 /** `etcd-ops up`: runs all services for all clusters of a file. */
 export const upCommand = defineCommand({
@@ -18,44 +10,7 @@ export const upCommand = defineCommand({
     en: 'Runs all services in one process for the clusters of a YAML file, with a private NATS server or a given one. Changes of the file apply without a restart, also after SIGHUP; an invalid file changes nothing. SIGTERM stores the last deltas first.',
     zh: '在一个进程中为 YAML 文件中的所有集群运行全部服务，使用内置或指定的 NATS。SIGHUP 或文件变化会热加载；文件有误时保持原状。SIGTERM 会写完最后的增量备份。',
   },
-  flags: {
-    config: file({
-      default: 'etcd-ops.yaml',
-      en: 'file of clusters; see docs/operations/fleet.md',
-      zh: '集群配置文件；完整示例见 docs/zh/operations/fleet.md',
-      notInFile: true,
-    }),
-    check: boolean({
-      aliases: ['dry-run'],
-      en: 'only check the file and the files it names',
-      zh: '只读取并检查配置文件及其引用的文件',
-    }),
-    stateDir: directory({
-      section: 'daemon',
-      defaultText: {
-        en: 'stateDir of the file, else <bucket>/.etcd-ops/up',
-        zh: '文件中的 stateDir，否则为 <bucket>/.etcd-ops/up',
-      },
-      en: 'data directory of the private NATS server',
-      zh: '内置 NATS 的数据目录',
-    }),
-    http: text({
-      section: 'daemon',
-      form: 'ascii',
-      value: 'host:port',
-      defaultText: { en: 'http of the file, else 127.0.0.1:0', zh: '文件中的 http 或 127.0.0.1:0' },
-      en: 'address for /livez, /readyz and /metrics',
-      zh: '/livez、/readyz 和 /metrics 的监听地址',
-    }),
-    ...presetFlags,
-    ...consoleFlags,
-    ...metricsFlags,
-    ...identityFlags,
-    ...restoreRootFlags,
-    ...rehearsalFlags,
-    ...natsFlags,
-    ...logFlags,
-  },
+  flags: upFlags,
   help: {
     flags: ['config', 'preset', 'check', 'ui', 'http'],
     instead: [

@@ -1,19 +1,5 @@
-import { asOfFlags } from '../options/as-of-option.ts';
 import { defineCommand } from '../options/define-command.ts';
-import { destinationFlags } from '../options/destination-option.ts';
-import { count, text } from '../options/flag.ts';
-import { outputFlags, progressFlags } from '../options/general-flags.ts';
-import {
-  cacheFlags,
-  fileSourceFlags,
-  keysFlags,
-  readMomentFlags,
-  repositoryFlagsBesideKeys,
-} from '../options/keys-options.ts';
-import { kubernetesFlags } from '../options/kubernetes-options.ts';
-import { adoptingFlags } from '../options/layout-options.ts';
-import { findingDaemonFlags, remoteReadFlags } from '../options/nats-options.ts';
-import { identityFlags } from '../options/packing-options.ts';
+import { usageFlags } from '../moments/usage-flags.ts';
 
 /** `etcd-ops usage`: shows which keys take up the space of an etcd. */
 export const usageCommand = defineCommand({
@@ -31,33 +17,7 @@ export const usageCommand = defineCommand({
     en: 'a prefix, or objects as for kubectl',
     zh: '一个前缀，或按 kubectl 的写法给出的对象',
   },
-  flags: {
-    ...keysFlags,
-    ...kubernetesFlags,
-    depth: count({
-      default: 2,
-      en: 'number of slashes in a prefix: 2 is /registry/pods/, 3 is /registry/pods/shop/',
-      zh: '前缀包含的层级：2 为 /registry/pods/，3 为 /registry/pods/shop/',
-    }),
-    limit: count({ default: 20, en: 'rows of each table; 0 shows all', zh: '每个表的行数；0 表示全部' }),
-    since: text({
-      value: 'moment',
-      en: 'show what grew since this time, revision or pin',
-      zh: '显示自该时间、revision 或固定点以来的增长',
-    }),
-    ...readMomentFlags,
-    ...fileSourceFlags,
-    ...remoteReadFlags,
-    ...cacheFlags,
-    ...identityFlags,
-    ...repositoryFlagsBesideKeys,
-    ...asOfFlags,
-    ...findingDaemonFlags,
-    ...destinationFlags,
-    ...adoptingFlags,
-    ...outputFlags,
-    ...progressFlags,
-  },
+  flags: usageFlags,
   help: {
     flags: ['depth', 'since', 'prefix', 'limit', 'fromFile'],
     instead: [{ command: 'recover space', en: 'to free a full database', zh: '要释放已满的数据库' }],

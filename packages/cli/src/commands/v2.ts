@@ -1,9 +1,5 @@
 import { defineCommand } from '../options/define-command.ts';
-import { etcdFlags } from '../options/etcd-options.ts';
-import { boolean, directory, text } from '../options/flag.ts';
-import { outputFlags } from '../options/general-flags.ts';
-
-const { etcdSnapshotTimeout: _, etcdDefragTimeout: __, ...reachFlags } = etcdFlags;
+import { v2Flags } from '../v2/v2-flags.ts';
 
 /** `etcd-ops v2 export|migrate`: reads keys of etcd's old API, which no v3 backup includes. */
 export const v2Command = defineCommand({
@@ -22,26 +18,7 @@ export const v2Command = defineCommand({
     en: 'export or migrate, then the data directory',
     zh: '操作及数据目录：export 或 migrate',
   },
-  flags: {
-    walDir: directory({
-      en: 'write-ahead log, if outside the data directory',
-      zh: 'WAL 目录（与数据目录分开时）',
-    }),
-    toPrefix: text({
-      form: 'verbatim',
-      value: 'prefix',
-      en: 'migrate: prefix for each key',
-      zh: 'migrate：在每个 key 之前加上该前缀',
-    }),
-    plan: boolean({
-      aliases: ['dry-run'],
-      en: 'migrate: show what would be written',
-      zh: 'migrate：只显示将要写入的内容',
-      notInFile: true,
-    }),
-    ...reachFlags,
-    ...outputFlags,
-  },
+  flags: v2Flags,
   help: {
     about: {
       en: 'Reads the keys of the v2 API from the data directory of a stopped etcd. No v3 backup includes them, and etcd 3.6 drops them.',

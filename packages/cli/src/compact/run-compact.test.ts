@@ -6,7 +6,8 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { forkedBackups } from '../command-line/testing/forked-backups.ts';
 import { typeCommand } from '../command-line/testing/type-command.ts';
 import { compactCommand } from '../commands/compact.ts';
-import { runCompact, type CompactOptions } from './run-compact.ts';
+import { runCompact } from './run-compact.ts';
+import type { CompactOptions } from './compact-flags.ts';
 
 const BEGAN_MS = Date.UTC(2026, 10, 20);
 const SHA256 = 'ab'.repeat(32);

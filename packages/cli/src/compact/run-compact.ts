@@ -1,23 +1,17 @@
 import { tmpdir } from 'node:os';
-import { applyCompaction, planCompaction, type CompactRequest, type CompactResult } from '@etcd-ops/actions/compact';
+import { applyCompaction, planCompaction, type CompactResult } from '@etcd-ops/actions/compact';
 import { completeHostFiles, readInventory, type Warning } from '@etcd-ops/core';
 import { stateDirectory } from '@etcd-ops/daemon';
 import { formatBytes, formatDuration, renderTable, terminalLanguage } from '@etcd-ops/texts';
-import { identitiesOf, packingOf, type IdentityOptions, type PackingOptions } from '../options/packing-options.ts';
-import type { RepositoryOptions } from '../options/repository-options.ts';
+import { identitiesOf, packingOf } from '../options/packing-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ownWarnings } from '../output/own-warnings.ts';
-import { withProgress, type ProgressMode } from '../output/progress-line.ts';
+import { withProgress } from '../output/progress-line.ts';
 import { storeSpec } from '../store/store-spec.ts';
 import { COMPACT_TEXTS } from './compact-texts.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
-
-export interface CompactOptions extends RepositoryOptions, PackingOptions, IdentityOptions, CompactRequest {
-  tempDir?: string;
-  output: 'table' | 'json';
-  progress?: ProgressMode;
-}
+import type { CompactOptions } from './compact-flags.ts';
 
 /**
  * Combines the newest full and its deltas into a new full, and prints the report.

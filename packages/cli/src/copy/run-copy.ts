@@ -11,39 +11,19 @@ import {
   type StoreSpec,
 } from '@etcd-ops/core';
 import type { UploadOptions } from '../options/repository-options.ts';
-import type { RetentionFlagOptions } from '../options/retention-options.ts';
-import { repositoryOf, type TargetOptions } from '../options/target-options.ts';
+import { repositoryOf } from '../options/target-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ownWarnings } from '../output/own-warnings.ts';
-import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
+import { ProgressLine } from '../output/progress-line.ts';
 import { formatBytes, formatCount, formatDuration, formatNumberOf, numberOf, ownText } from '@etcd-ops/texts';
-import { chosenStoreSpec, type ChosenStoreOptions } from '../store/chosen-store.ts';
+import { chosenStoreSpec } from '../store/chosen-store.ts';
 import { storeSpec } from '../store/store-spec.ts';
 import { retentionZone } from '../retention/retention-zone.ts';
 import { checkedRetention } from '../retention/run-gc.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
 import { OFFSITE } from '../options/offsite-options.ts';
-
-export interface CopyOptions
-  extends
-    ChosenStoreOptions,
-    TargetOptions,
-    Omit<RetentionFlagOptions, 'garbageCollectionGrace'>,
-    Partial<Omit<UploadOptions, 'uploadBandwidth'>> {
-  snapshot?: string;
-  newest: boolean;
-  allowOlder: boolean;
-  since?: number;
-  pins: boolean;
-  keptOnly: boolean;
-  timezone?: string;
-  dryRun: boolean;
-  parallel: number;
-  bandwidth?: number;
-  output: 'table' | 'json';
-  progress: ProgressMode;
-}
+import type { CopyOptions } from './copy-flags.ts';
 
 /** Maximum number of objects that the report lists for each kind of problem. */
 const SHOWN_MAX = 20;

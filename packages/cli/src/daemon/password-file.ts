@@ -4,15 +4,11 @@ import { join } from 'node:path';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { ownText } from '@etcd-ops/texts';
 import { askHidden, type Conversation } from '../output/ask-hidden.ts';
+import type { EtcdOptions } from '../options/etcd-options.ts';
 
 const OWNER_ONLY = 0o600;
 
-interface PasswordOptions {
-  /** It may also be `name:password`, as in etcdctl's --user. */
-  etcdUsername?: string;
-  etcdPassword?: string;
-  etcdPasswordFile?: string;
-}
+type PasswordOptions = Pick<EtcdOptions, 'etcdUsername' | 'etcdPassword' | 'etcdPasswordFile'>;
 
 export interface PasswordFile extends AsyncDisposable {
   /** Overrides for the given options. */

@@ -4,25 +4,15 @@ import type { DeletedList } from '@etcd-ops/bus';
 import { DamagedObjectError } from '@etcd-ops/core';
 import { terminalLanguage } from '@etcd-ops/texts';
 import { historyOfFlags } from '../moments/read-context.ts';
-import { openRepository, type RepositorySourceOptions } from '../moments/open-repository.ts';
+import { openRepository } from '../moments/open-repository.ts';
 import { connectReader, given, isoTime } from '../moments/remote-reads.ts';
-import { settleWords, type WordOptions } from '../moments/selection-words.ts';
+import { settleWords } from '../moments/selection-words.ts';
 import { noteEarlierTimeline } from '../moments/timeline-notes.ts';
-import type { EncryptionAtRestOptions } from '../options/kubernetes-options.ts';
-import type { RemoteReadOptions } from '../options/nats-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ProgressLine } from '../output/progress-line.ts';
 import { renderDeleted } from './render-deleted.ts';
-
-export interface DeletedOptions
-  extends RepositorySourceOptions, WordOptions, EncryptionAtRestOptions, RemoteReadOptions {
-  routine: boolean;
-  showAll: boolean;
-  limit: number;
-  since?: number;
-  output: 'table' | 'json';
-}
+import type { DeletedOptions } from './deleted-flags.ts';
 
 /**
  * Runs `etcd-ops deleted`: lists the deletions of etcd keys that the backups record. This process reads the backups, or with --nats the

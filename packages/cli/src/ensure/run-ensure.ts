@@ -1,24 +1,14 @@
-import { applyEnsure, planEnsure, type EnsureContext, type EnsureRequest } from '@etcd-ops/actions/ensure';
+import { applyEnsure, planEnsure, type EnsureContext } from '@etcd-ops/actions/ensure';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { type IdleFlags, noteIdleFlags } from '../options/idle-flags.ts';
-import type { AdoptingOptions } from '../options/layout-options.ts';
-import type { ChangeOptions } from '../options/moment-options.ts';
-import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
-import type { RepositoryOptions } from '../options/repository-options.ts';
+import { identitiesOf } from '../options/packing-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { confirm } from '../output/confirm.ts';
-import { withProgress, type ProgressMode } from '../output/progress-line.ts';
+import { withProgress } from '../output/progress-line.ts';
 import { openBackups } from '../restore/restore-source.ts';
 import { wantedChangesOf } from '../restore/state-changes.ts';
 import { emitEnsured } from './report.ts';
-
-export interface EnsureOptions
-  extends Omit<EnsureRequest, 'changes'>, RepositoryOptions, AdoptingOptions, IdentityOptions, ChangeOptions {
-  check: boolean;
-  yes: boolean;
-  output: 'table' | 'json';
-  progress?: ProgressMode;
-}
+import type { EnsureOptions } from './ensure-flags.ts';
 
 /** The flags that matter only for a restore, such as --time. If none is needed, the user is told that they had no effect. */
 const RESTORE_FLAGS: IdleFlags = {

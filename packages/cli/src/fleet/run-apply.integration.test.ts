@@ -5,7 +5,8 @@ import { applyCommand } from '../commands/apply.ts';
 import { readCommandLine } from '../command-line/command-line.ts';
 import { findTargets } from '../members/members-targets.ts';
 import { optionsOfStore } from '../store/options-of-store.ts';
-import { runApply, type ApplyOptions } from './run-apply.ts';
+import { runApply } from './run-apply.ts';
+import type { ApplyOptions } from './apply-flags.ts';
 
 afterEach(() => void vi.restoreAllMocks());
 

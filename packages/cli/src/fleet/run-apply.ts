@@ -5,14 +5,12 @@ import { describeFailure } from '@etcd-ops/texts/failures';
 import { emitJson, emitText } from '../output/emit.ts';
 import { say } from '../output/say.ts';
 import { fleetWarnings, reportCheck } from '../up/check-fleet.ts';
-import type { PresetName } from '@etcd-ops/texts/parse';
 import {
   applyFleet,
   natsOfFile,
   natsOptionsOf,
   NatsCapacityError,
   readFleetFile,
-  type ApplyFleetOptions,
   type ClusterChanges,
   type ExplainedPlan,
   type Fleet,
@@ -23,6 +21,7 @@ import { flagWords } from '../options/flag-words.ts';
 import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
 import { renderPlan } from './render-plan.ts';
+import type { ApplyOptions } from './apply-flags.ts';
 
 const CHECK_OR_PLAN = {
   message: {
@@ -31,15 +30,6 @@ const CHECK_OR_PLAN = {
   },
   remedy: { en: 'Give one of them. Neither changes anything.', zh: '请只指定其中一个；两者都不会做任何更改。' },
 };
-
-export interface ApplyOptions extends ApplyFleetOptions {
-  config: string;
-  preset?: PresetName;
-  check: boolean;
-  /** How long to try again while NATS does not answer, in milliseconds. */
-  wait: number;
-  output: 'table' | 'json';
-}
 
 /** Prints how a file differs from the running fleet, and applies it. */
 export async function runApply(options: ApplyOptions): Promise<void> {

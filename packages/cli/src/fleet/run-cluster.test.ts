@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { clusterCommand } from '../commands/cluster.ts';
 import { readCommandLine } from '../command-line/command-line.ts';
-import { runCluster, type ClusterAction, type ClusterCommandOptions } from './run-cluster.ts';
+import { runCluster, type ClusterAction } from './run-cluster.ts';
+import type { ClusterCommandOptions } from './cluster-flags.ts';
 
 /** Mistakes in the arguments are reported before a connection to NATS; here there is no NATS. */
 async function cluster(action: ClusterAction, ...line: string[]): Promise<void> {

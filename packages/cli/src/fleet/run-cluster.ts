@@ -3,7 +3,7 @@ import type { Bus, ClusterSpec } from '@etcd-ops/bus';
 import { readRecipients } from '@etcd-ops/core';
 import { readSettingsText } from '@etcd-ops/service-kit/settings-files';
 import { type LocalizedText, ownText, UsageError } from '@etcd-ops/texts';
-import { clusterFromOptions, type ClusterOptions } from '../daemon/cluster-from-options.ts';
+import { clusterFromOptions } from '../daemon/cluster-from-options.ts';
 import { withEtcdctlVariables } from '../daemon/etcdctl-variables.ts';
 import { confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
@@ -23,24 +23,10 @@ import {
   removeCluster,
   readFleetSpec,
   type ClusterChange,
-  type NatsOptions,
 } from '@etcd-ops/daemon';
+import type { ClusterCommandOptions } from './cluster-flags.ts';
 
 export type ClusterAction = 'add' | 'edit' | 'remove' | 'list' | 'show';
-
-export interface ClusterCommandOptions extends Omit<ClusterOptions, 'clusterName'>, NatsOptions {
-  clusterName?: string;
-  file?: string;
-  set?: string[];
-  unset?: string[];
-  revision?: number;
-  label?: string[];
-  check: boolean;
-  dryRun: boolean;
-  yes: boolean;
-  stateDir?: string;
-  output: 'table' | 'json';
-}
 
 const FILE_BYTES_MAX = 16 * 1024 * 1024;
 

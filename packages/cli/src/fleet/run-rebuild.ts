@@ -1,31 +1,16 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { checkRecipients, describeStoreSpec, EtcdOpsError } from '@etcd-ops/core';
-import type { RepositoryOptions } from '../options/repository-options.ts';
 import { confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ownText, renderTable } from '@etcd-ops/texts';
 import { storeSpec } from '../store/store-spec.ts';
-import {
-  connectFleet,
-  planFleetRebuild,
-  registerClusters,
-  type RebuildOptions,
-  type RebuildStep,
-} from '@etcd-ops/daemon';
+import { connectFleet, planFleetRebuild, registerClusters, type RebuildStep } from '@etcd-ops/daemon';
 import { readStoredSpecs, type StoredConfiguration } from '@etcd-ops/daemon/stored-specs';
-import type { AsOfOptions } from '../options/as-of-option.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
 import { withEnglishWarnings } from '../output/own-warnings.ts';
 import { writeStderr } from '../output/say.ts';
 import { withCheckedRecipients } from './rebuilt-encryption.ts';
-
-export interface RebuildCommandOptions extends AsOfOptions, Omit<RepositoryOptions, 'clusterName'>, RebuildOptions {
-  fromStore: boolean;
-  encryptionRecipients?: string[];
-  stateDir?: string;
-  yes: boolean;
-  output: 'table' | 'json';
-}
+import type { RebuildCommandOptions } from './fleet-flags.ts';
 
 /**
  * Runs `etcd-ops fleet rebuild`: registers the clusters that have backups in a store but are missing in NATS.

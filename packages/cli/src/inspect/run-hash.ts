@@ -11,20 +11,13 @@ import {
   type HashKVResult,
   type StoreInfo,
 } from '@etcd-ops/core';
-import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
+import { identitiesOf } from '../options/packing-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
-import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
+import { ProgressLine } from '../output/progress-line.ts';
 import { ownText, renderTable } from '@etcd-ops/texts';
 import { asDiskFailure } from './disk-failure.ts';
-
-export interface HashOptions extends IdentityOptions {
-  revision?: number;
-  compactRevision?: number;
-  tempDir?: string;
-  output: 'table' | 'json';
-  progress: ProgressMode;
-}
+import type { HashOptions } from './hash-flags.ts';
 
 /**
  * Runs `etcd-ops hash`: prints the HashKV of a snapshot file or data directory.

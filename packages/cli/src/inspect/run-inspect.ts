@@ -1,23 +1,17 @@
 import { resolve } from 'node:path';
 import { statSync } from 'node:fs';
 import { EtcdOpsError } from '@etcd-ops/core';
-import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
+import { identitiesOf } from '../options/packing-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitFacts, emitJson } from '../output/emit.ts';
-import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
+import { ProgressLine } from '../output/progress-line.ts';
 import { asDiskFailure } from './disk-failure.ts';
 import { inspectDirectory } from './inspect-directory.ts';
 import { inspectFile } from './inspect-file.ts';
 import type { Inspection } from './inspection.ts';
 import { inspectionDocument, inspectionRows } from './render-inspection.ts';
 import { kindLabel } from './fact-labels.ts';
-
-export interface InspectOptions extends IdentityOptions {
-  walDir?: string;
-  tempDir?: string;
-  output: 'table' | 'json';
-  progress: ProgressMode;
-}
+import type { InspectOptions } from './inspect-flags.ts';
 
 /**
  * Runs `etcd-ops inspect`: recognises a file or directory, and prints its facts and any damage.

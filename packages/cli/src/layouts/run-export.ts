@@ -6,37 +6,20 @@ import {
   planExport,
   readForeignRepository,
   readInventory,
-  type ExportCodec,
   type ExportLink,
-  type ForeignLayout,
   type Inventory,
   type ObjectStore,
   type TimelineInventory,
 } from '@etcd-ops/core';
-import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
-import type { RepositoryOptions, UploadOptions } from '../options/repository-options.ts';
+import { identitiesOf } from '../options/packing-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
-import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
+import { ProgressLine } from '../output/progress-line.ts';
 import { formatBytes, formatCount, fullsAndDeltas, ownText, renderTable, revisionRange } from '@etcd-ops/texts';
 import { openChosenStore } from '../store/chosen-store.ts';
 import { storeSpec } from '../store/store-spec.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
-
-export interface ExportOptions extends RepositoryOptions, Partial<UploadOptions>, IdentityOptions {
-  layout?: ForeignLayout;
-  toDir?: string;
-  toBucket?: string;
-  toClusterName?: string;
-  revision?: number;
-  newest: boolean;
-  timeline?: number;
-  codec: ExportCodec;
-  deltaBytes: number;
-  dryRun: boolean;
-  output: 'table' | 'json';
-  progress: ProgressMode;
-}
+import type { ExportOptions } from './export-flags.ts';
 
 /**
  * Runs `etcd-ops export`: writes the backups of one timeline in the layout of another tool.

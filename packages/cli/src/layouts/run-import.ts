@@ -9,36 +9,21 @@ import {
   planImport,
   readForeignRepository,
   type AdoptTarget,
-  type ForeignLayout,
   type ImportJob,
   type ImportReport,
   type ImportStep,
   type ObjectStore,
   makeScratch,
 } from '@etcd-ops/core';
-import type { AsOfOptions } from '../options/as-of-option.ts';
-import { packingOf, type PackingOptions } from '../options/packing-options.ts';
-import type { RepositoryOptions, UploadOptions } from '../options/repository-options.ts';
+import { packingOf } from '../options/packing-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
-import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
+import { ProgressLine } from '../output/progress-line.ts';
 import { formatCount, formatNumberOf, fullsAndDeltas, ownText, renderTable } from '@etcd-ops/texts';
 import { storeSpec } from '../store/store-spec.ts';
 import { listSnapshotFiles, snapshotFileSource } from './snapshot-files.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
-
-export interface ImportOptions extends RepositoryOptions, AsOfOptions, Partial<UploadOptions>, PackingOptions {
-  fromFiles?: string[];
-  fromDir?: string;
-  fromBucket?: string;
-  fromClusterName?: string;
-  layout: 'auto' | ForeignLayout;
-  clusterId?: string;
-  dryRun: boolean;
-  tempDir?: string;
-  output: 'table' | 'json';
-  progress: ProgressMode;
-}
+import type { ImportOptions } from './import-flags.ts';
 
 const HEX_ID = /^(?:0x)?([0-9a-f]{1,16})$/i;
 /** An id as etcdctl prints it: more digits than a 64-bit number has in hex. */

@@ -1,4 +1,3 @@
-import type { HashMode } from '@etcd-ops/actions/health';
 import {
   applyMemberChange,
   planMemberChange,
@@ -17,39 +16,30 @@ import {
   type StartFiles,
 } from '@etcd-ops/actions/start-files';
 import { EtcdOpsError } from '@etcd-ops/core';
-import { stateDirectory, type OpsOptions } from '@etcd-ops/daemon';
+import { stateDirectory } from '@etcd-ops/daemon';
 import { ownText, shellLine, UsageError, type LocalizedText } from '@etcd-ops/texts';
-import type { EtcdOptions } from '../options/etcd-options.ts';
 import { DEFAULT_CLUSTER } from '../options/repository-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
-import type { ProgressMode } from '../output/progress-line.ts';
 import { say } from '../output/say.ts';
-import { refuseExistingFiles, showEvent, type StartMemberOptions } from './member-events.ts';
-import { findTargets, type Target, type TargetOptions } from './members-targets.ts';
+import { refuseExistingFiles, showEvent } from './member-events.ts';
+import { findTargets, type Target } from './members-targets.ts';
 import { planLines } from './plan-lines.ts';
 import { reachFlags } from '../output/reach-flags.ts';
+import type { MembersOptions } from './members-flags.ts';
 
 export type ChangeAction = Change['kind'];
-
-export interface ChangeOptions
-  extends Omit<TargetOptions, keyof EtcdOptions>, EtcdOptions, OpsOptions, StartMemberOptions {
-  backup: boolean;
-  progress: ProgressMode;
-  peerUrls?: string[];
-  plan: boolean;
-  yes: boolean;
-  timeout: number;
-  hash: HashMode;
-  output: 'table' | 'json';
-}
 
 /**
  * Changes the members of one cluster: plans, asks before a removal, and reports each step.
  * @throws UsageError; EtcdOpsError MEMBER_CHANGE_REFUSED, PROOF_FAILED, ETCD_*, CANCELLED.
  */
-export async function runChange(options: ChangeOptions, action: ChangeAction, word: string | undefined): Promise<void> {
+export async function runChange(
+  options: MembersOptions,
+  action: ChangeAction,
+  word: string | undefined,
+): Promise<void> {
   const change = readChange(options, action, word);
   using cancel = cancelOnSignal();
   const { signal } = cancel;
@@ -98,7 +88,7 @@ export async function runChange(options: ChangeOptions, action: ChangeAction, wo
 async function backUp(
   { spec }: Target,
   wanted: WantedFull,
-  options: ChangeOptions,
+  options: MembersOptions,
   signal: AbortSignal,
 ): Promise<TakenFull> {
   const { runBackup } = await import('../first-backup/run-backup.ts');
@@ -111,7 +101,7 @@ async function backUp(
   return await runBackup(await target.forBackup(), wanted, { ...options, stateDir }, signal);
 }
 
-function readChange({ peerUrls }: ChangeOptions, action: ChangeAction, word: string | undefined): Change {
+function readChange({ peerUrls }: MembersOptions, action: ChangeAction, word: string | undefined): Change {
   if (action === 'move-leader') return { kind: action, member: word };
   if (word === undefined) {
     throw new UsageError([
@@ -139,7 +129,7 @@ function readChange({ peerUrls }: ChangeOptions, action: ChangeAction, word: str
   return action === 'add' ? { kind: action, name: word, peerUrls } : { kind: action, member: word, peerUrls };
 }
 
-function report(result: MemberChangeResult, { why, start }: MemberChangePlan, { output }: ChangeOptions): void {
+function report(result: MemberChangeResult, { why, start }: MemberChangePlan, { output }: MembersOptions): void {
   if (output === 'json') return emitJson(result);
   const { isPlan, steps, startFiles = [] } = result;
   const lines = [

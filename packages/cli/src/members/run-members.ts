@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { QuotaCache, type HashMode } from '@etcd-ops/actions/health';
+import { QuotaCache } from '@etcd-ops/actions/health';
 import {
   adviseOnNoAnswer,
   listMembers,
@@ -11,15 +11,10 @@ import { processEnvironment } from '@etcd-ops/service-kit';
 import { languageOf } from '@etcd-ops/texts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
-import { findTargets, type TargetOptions } from './members-targets.ts';
+import { findTargets } from './members-targets.ts';
 import { reachFlags } from '../output/reach-flags.ts';
 import { renderMembers } from './render-members.ts';
-
-export interface MembersOptions extends TargetOptions {
-  watch?: number;
-  hash: HashMode;
-  output: 'table' | 'json';
-}
+import type { MembersOptions } from './members-flags.ts';
 
 const CLEAR_SCREEN = '\u001B[H\u001B[2J';
 

@@ -12,23 +12,13 @@ import {
 } from '@etcd-ops/core';
 import { formatBytes, formatCount, formatDuration, ownText, renderTable, revisionRange } from '@etcd-ops/texts';
 import { parseDuration } from '@etcd-ops/texts/parse';
-import { identitiesOf, packingOf, type IdentityOptions, type PackingOptions } from '../options/packing-options.ts';
-import type { RepositoryOptions, UploadOptions } from '../options/repository-options.ts';
+import { identitiesOf, packingOf } from '../options/packing-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
-import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
+import { ProgressLine } from '../output/progress-line.ts';
 import { storeSpec } from '../store/store-spec.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
-
-export interface MergeOptions extends RepositoryOptions, Partial<UploadOptions>, PackingOptions, IdentityOptions {
-  windows: string[];
-  settle: number;
-  maxBytes: number;
-  dryRun: boolean;
-  tempDir?: string;
-  output: 'table' | 'json';
-  progress: ProgressMode;
-}
+import type { MergeOptions } from './merge-flags.ts';
 
 /**
  * Runs `etcd-ops merge`: combines the small incremental backups (deltas) of each completed time window, such as an hour, into one.

@@ -2,7 +2,7 @@ import { readInventory } from '@etcd-ops/core';
 import type { RepositorySource } from '@etcd-ops/mirror';
 import { momentCacheOf } from '../moments/cache-env.ts';
 import type { ReadableRepository } from '../moments/open-repository.ts';
-import type { MirrorCommandOptions } from './mirror-command-options.ts';
+import type { MirrorCommandOptions } from './mirror-flags.ts';
 
 /** Returns the options of the `RepositorySource` through which a mirror reads the backups of its source cluster. */
 export function backupsOf(

@@ -14,7 +14,6 @@ import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { ProgressLine } from '../output/progress-line.ts';
 import { say, writeStderr } from '../output/say.ts';
 import { describeChanges } from './client-changes.ts';
-import type { MirrorCommandOptions } from './mirror-command-options.ts';
 import { mirrorSource } from './mirror-source.ts';
 import { openTarget } from './open-target.ts';
 import { readOrder, refuseAmbiguousRevisions } from './read-order.ts';
@@ -22,6 +21,7 @@ import { refuseStrayFlags } from './refuse-stray-flags.ts';
 import { forgetMirror } from './report-mirror.ts';
 import { runMirror } from './run-mirror.ts';
 import { emitComparison, emitMirror } from './show-mirror.ts';
+import type { MirrorCommandOptions } from './mirror-flags.ts';
 
 /**
  * Runs an action of `etcd-ops mirror`, which replicates a cluster into a second etcd (the target). `run` is the replication itself. Actions

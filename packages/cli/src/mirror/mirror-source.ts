@@ -8,9 +8,9 @@ import { openRepository } from '../moments/open-repository.ts';
 import type { ProgressLine } from '../output/progress-line.ts';
 import { backupsOf } from './backups-of.ts';
 import { EventSource } from './event-source.ts';
-import type { MirrorCommandOptions } from './mirror-command-options.ts';
 import { mappingOf, openSource } from './open-target.ts';
 import { runMirror } from './run-mirror.ts';
+import type { MirrorCommandOptions } from './mirror-flags.ts';
 
 interface SourceScope {
   /** Collects the resources to close when the command ends. */

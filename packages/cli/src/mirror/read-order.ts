@@ -2,7 +2,7 @@ import type { MirrorOrder, NamedRevision } from '@etcd-ops/actions/mirror';
 import { SKIPS_MAX } from '@etcd-ops/etcd-client/mirror-records';
 import { UsageError, type LocalizedText } from '@etcd-ops/texts';
 import type { MirrorAction } from '../options/mirror-options.ts';
-import type { MirrorCommandOptions } from './mirror-command-options.ts';
+import type { MirrorCommandOptions } from './mirror-flags.ts';
 
 type OrderFlags = Pick<MirrorCommandOptions, 'revision' | 'time' | 'deletionsBelow' | 'repair' | 'replace'>;
 

@@ -1,6 +1,6 @@
 import type { MirrorAction } from '../options/mirror-options.ts';
 import { UsageError } from '@etcd-ops/texts';
-import type { MirrorCommandOptions } from './mirror-command-options.ts';
+import type { MirrorCommandOptions } from './mirror-flags.ts';
 
 type Given = Pick<MirrorCommandOptions, 'revision' | 'time' | 'deletionsBelow' | 'repair' | 'fromRepository' | 'delay'>;
 

@@ -6,7 +6,7 @@ import { readCompared, type Checkpoint } from '@etcd-ops/etcd-client/mirror-reco
 import type { MirrorMetrics } from '@etcd-ops/mirror';
 import type { Logger } from '@etcd-ops/service-kit';
 import { EventSource } from './event-source.ts';
-import type { MirrorCommandOptions } from './mirror-command-options.ts';
+import type { MirrorCommandOptions } from './mirror-flags.ts';
 
 const REPORT_MS = 5_000;
 const TARGET_LENGTH_MAX = 2_048;

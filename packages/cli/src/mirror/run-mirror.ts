@@ -17,12 +17,12 @@ import { ProgressLine } from '../output/progress-line.ts';
 import { targetOf } from '../restore/restore-source.ts';
 import { backupsOf } from './backups-of.ts';
 import { EventSource } from './event-source.ts';
-import type { MirrorCommandOptions } from './mirror-command-options.ts';
 import { mappingOf, openSource, openTarget } from './open-target.ts';
 import { emitMirrored } from './show-mirror.ts';
 import { MirrorReporter, type ReportedMirror } from './report-mirror.ts';
 import { terminalLanguage } from '@etcd-ops/texts';
 import { parseAddress, stateDirectory } from '@etcd-ops/daemon';
+import type { MirrorCommandOptions } from './mirror-flags.ts';
 
 type BackgroundTaskOptions = Omit<ReportedMirror, 'signal' | 'checkpoint'> &
   Omit<ScheduledComparisonOptions, 'clock' | 'signal'>;

@@ -2,9 +2,9 @@ import { readKeys, timeOfMoment, type KeysResult, type ReadContext } from '@etcd
 import type { KeysRequest } from '@etcd-ops/actions/selection';
 import type { KeyValue } from '@etcd-ops/core';
 import type { ByteOutput } from '../output/byte-output.ts';
-import type { GetOptions } from './get-options.ts';
 import { given, type momentFields } from './remote-reads.ts';
 import { renderTables } from './render-tables.ts';
+import type { GetOptions } from './get-flags.ts';
 
 interface TableJob {
   options: GetOptions;

@@ -2,17 +2,11 @@ import { readDiff } from '@etcd-ops/actions/reads';
 import { namesObjects } from '@etcd-ops/actions/selection';
 import { findPin } from '@etcd-ops/core';
 import { shellLine, UsageError } from '@etcd-ops/texts';
-import type { EtcdOptions } from '../options/etcd-options.ts';
 import { namesMomentOfFile } from '../options/keys-options.ts';
-import type { KubeconfigOptions } from '../options/kubeconfig-options.ts';
-import type { EncryptionAtRestOptions, KubernetesOptions } from '../options/kubernetes-options.ts';
-import type { RemoteReadOptions } from '../options/nats-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { namesFile } from './database-file.ts';
-import type { SelectionOptions } from './key-selection.ts';
 import { parseMomentWord, TimeError, type MomentWord } from '@etcd-ops/texts/parse';
 import { readMomentWord, readPins } from '../store/read-moment-word.ts';
-import type { SourceOptions } from './open-source.ts';
 import { printChanges } from './print-changes.ts';
 import { given } from './remote-reads.ts';
 import { settleWords } from './selection-words.ts';
@@ -20,19 +14,7 @@ import { requestOf } from './keys-request.ts';
 import { checkKubeconfigFlags, openApiServer } from './open-api-server.ts';
 import { openDecryption } from './open-decryption.ts';
 import { keysAt, openReadContext } from './read-context.ts';
-
-export interface DiffOptions
-  extends
-    SourceOptions,
-    SelectionOptions,
-    KubeconfigOptions,
-    KubernetesOptions,
-    EncryptionAtRestOptions,
-    RemoteReadOptions,
-    Partial<EtcdOptions> {
-  values: boolean;
-  output: 'table' | 'json';
-}
+import type { DiffOptions } from './diff-flags.ts';
 
 /**
  * Runs `etcd-ops diff FROM [TO] [KEYS]`: prints which keys were created, changed and deleted between two moments. A moment is a time, a

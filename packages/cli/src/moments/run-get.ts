@@ -4,7 +4,6 @@ import type { KeyValue } from '@etcd-ops/core';
 import { ByteOutput } from '../output/byte-output.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { say } from '../output/say.ts';
-import type { GetOptions } from './get-options.ts';
 import { withDeletion } from './key-selection.ts';
 import { requestOf } from './keys-request.ts';
 import { openDecryption } from './open-decryption.ts';
@@ -13,6 +12,7 @@ import { keysAt, openReadContext } from './read-context.ts';
 import { given, momentFields } from './remote-reads.ts';
 import { settleWords } from './selection-words.ts';
 import { sortedRange } from './sorted-keys.ts';
+import type { GetOptions } from './get-flags.ts';
 
 const EMPTY_VALUE = new Uint8Array(0);
 

@@ -1,38 +1,13 @@
 import { historyOfBackups, readHistory, type HistoryResult, type ReadContext } from '@etcd-ops/actions/reads';
-import type { EtcdOptions } from '../options/etcd-options.ts';
-import type { FileSourceOptions } from '../options/keys-options.ts';
-import type { EncryptionAtRestOptions, KubernetesOptions } from '../options/kubernetes-options.ts';
-import type { RemoteReadOptions } from '../options/nats-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
-import type { SelectionOptions } from './key-selection.ts';
 import { requestOf } from './keys-request.ts';
 import { openDecryption } from './open-decryption.ts';
-import type { RepositorySourceOptions } from './open-repository.ts';
 import { printHistory } from './print-history.ts';
 import { openReadContext } from './read-context.ts';
 import { given, isoTime } from './remote-reads.ts';
 import { settleWords } from './selection-words.ts';
 import { noteEarlierTimeline } from './timeline-notes.ts';
-
-export interface HistoryOptions
-  extends
-    RepositorySourceOptions,
-    FileSourceOptions,
-    SelectionOptions,
-    KubernetesOptions,
-    EncryptionAtRestOptions,
-    RemoteReadOptions,
-    Partial<EtcdOptions> {
-  /** Continue with what the running cluster has beyond the backups. */
-  live: boolean;
-  since?: number;
-  time?: number;
-  revision?: number;
-  diff: boolean;
-  showAll: boolean;
-  fields: boolean;
-  output: 'table' | 'json';
-}
+import type { HistoryOptions } from './history-flags.ts';
 
 /** Prints every revision that changed a key, or the keys of a prefix, oldest first. */
 export async function runHistory(options: HistoryOptions, words: readonly string[]): Promise<void> {

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { renderUsage, runUsage, type UsageOptions } from './run-usage.ts';
+import { renderUsage, runUsage } from './run-usage.ts';
+import type { UsageOptions } from './usage-flags.ts';
 
 const counts = { keys: 1, liveBytes: 10, revisions: 1, bytes: 10, keysBefore: 0, liveBytesBefore: 0 };
 const group = { ...counts, prefix: Buffer.from('/app/') };

@@ -1,25 +1,16 @@
 import { readUsage, type UsageResult } from '@etcd-ops/actions/reads';
 import { EtcdOpsError, keyText, type UsageReport, type UsageTotals } from '@etcd-ops/core';
-import type { KubernetesOptions } from '../options/kubernetes-options.ts';
-import type { RemoteReadOptions } from '../options/nats-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { formatBytes, formatCount, formatNumberOf, ownText, renderTable } from '@etcd-ops/texts';
-import { withDeletion, type SelectionOptions } from './key-selection.ts';
+import { withDeletion } from './key-selection.ts';
 import type { MomentWord } from '@etcd-ops/texts/parse';
 import { readMomentWord } from '../store/read-moment-word.ts';
-import type { SourceOptions } from './open-source.ts';
 import { given, momentFields } from './remote-reads.ts';
 import { settleWords } from './selection-words.ts';
 import { requestOf } from './keys-request.ts';
 import { keysAt, openReadContext } from './read-context.ts';
-
-export interface UsageOptions extends SourceOptions, SelectionOptions, KubernetesOptions, RemoteReadOptions {
-  depth: number;
-  limit: number;
-  since?: string;
-  output: 'table' | 'json';
-}
+import type { UsageOptions } from './usage-flags.ts';
 
 const BUSIEST = { en: 'Written most often:', zh: '写入最频繁的 key：' };
 const NO_SLASH = { en: '(no slash)', zh: '（不含斜杠）' };

@@ -11,17 +11,12 @@ import {
 } from '@etcd-ops/scheduler';
 import { processEnvironment, systemClock } from '@etcd-ops/service-kit';
 import { noReceiver, notificationsFromOptions } from '../daemon/notifications-from-options.ts';
-import type { NotifyOptions } from '../options/alarm-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { say } from '../output/say.ts';
+import type { NotifyCommandOptions } from './notify-flags.ts';
 
 const VARIABLE = 'ETCD_OPS_SCHEDULER_NOTIFICATIONS';
-
-export interface NotifyCommandOptions extends NotifyOptions {
-  file?: string;
-  output: 'table' | 'json';
-}
 
 /**
  * Runs `etcd-ops notify test`: sends a test message to each configured receiver.

@@ -1,10 +1,6 @@
 import type { LocalizedText } from '@etcd-ops/texts';
 import { file, text, type FlagSpec } from './flag.ts';
-
-export interface KubeconfigOptions {
-  kubeconfig?: string;
-  context?: string;
-}
+import type { OptionsOf } from './define-command.ts';
 
 /** Returns the flags of commands that can reach the running cluster through its API server. */
 export function kubeconfigFlags(kubeconfig: LocalizedText & Pick<FlagSpec, 'conflicts'>) {
@@ -18,3 +14,5 @@ export function kubeconfigFlags(kubeconfig: LocalizedText & Pick<FlagSpec, 'conf
     }),
   };
 }
+
+export type KubeconfigOptions = OptionsOf<ReturnType<typeof kubeconfigFlags>>;

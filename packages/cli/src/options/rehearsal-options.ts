@@ -1,9 +1,5 @@
 import { text } from './flag.ts';
-
-export interface RehearsalOptions {
-  proofEtcd?: string;
-  proofCommand?: string;
-}
+import type { OptionsOf } from './define-command.ts';
 
 /** Daemon flags that set what a scheduled test restore (a proof) does with the restored database. */
 export const rehearsalFlags = {
@@ -21,3 +17,5 @@ export const rehearsalFlags = {
     zh: '对该 etcd 运行的自定义检查，同 `verify --then`',
   }),
 };
+
+export type RehearsalOptions = OptionsOf<typeof rehearsalFlags>;

@@ -1,4 +1,5 @@
 import { file, list } from './flag.ts';
+import type { OptionsOf } from './define-command.ts';
 
 export const sshFlags = {
   ssh: list({
@@ -13,7 +14,4 @@ export const sshFlags = {
   }),
 };
 
-export interface SshOptions {
-  ssh?: string[];
-  sudoPasswordFile?: string;
-}
+export type SshOptions = OptionsOf<typeof sshFlags>;

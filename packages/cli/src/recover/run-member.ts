@@ -6,7 +6,8 @@ import { planLines } from '../members/plan-lines.ts';
 import { confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { say } from '../output/say.ts';
-import { runRecovery, type RecoverOptions } from './run-recover.ts';
+import { runRecovery } from './run-recover.ts';
+import type { RecoverOptions } from './recover-flags.ts';
 
 /**
  * Replaces lost or damaged members. Prints the commands for the host of each, and waits until they were run.

@@ -16,8 +16,6 @@ import { currentCall } from '../options/current-call.ts';
 import { flagName } from '../options/define-command.ts';
 import { etcdSpecOf } from '../options/etcd-spec.ts';
 import { wantedHistoryOf } from '../options/history-options.ts';
-import type { MomentOptions } from '../options/moment-options.ts';
-import type { SshOptions } from '../options/ssh-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { askYesOrNo, confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
@@ -35,18 +33,10 @@ import {
 import { initLine } from './new-hosts-report.ts';
 import { obtainRecoveryKey } from './recovery-key.ts';
 import { reportInterruption } from './report-interruption.ts';
-import type { RecoverOptions } from './run-recover.ts';
 import { sshConnector } from './ssh-connector.ts';
+import type { RecoverOptions } from './recover-flags.ts';
 
-export type HostsOptions = RecoverOptions &
-  SshOptions &
-  MomentOptions & {
-    ssh: string[];
-    fromFile?: string;
-    skipHashCheck: boolean;
-    allowOtherCluster: boolean;
-    resume: boolean;
-  };
+export type HostsOptions = RecoverOptions & { ssh: string[] };
 
 /**
  * Runs `recover cluster`, `recover quorum` or `recover undo` with --ssh. It prints the plan, asks for confirmation, and replaces etcd's

@@ -17,7 +17,8 @@ import { withProgress } from '../output/progress-line.ts';
 import { say } from '../output/say.ts';
 import { emitFinished, emitPlan, emitReport } from '../restore/report.ts';
 import { planMemberStarts, writeFiles } from '../restore/start-files.ts';
-import { runRecovery, type RecoverOptions } from './run-recover.ts';
+import { runRecovery } from './run-recover.ts';
+import type { RecoverOptions } from './recover-flags.ts';
 
 /**
  * Rebuilds a cluster that lost its quorum. The first call backs up the last state of a live member, and asks the operator to stop

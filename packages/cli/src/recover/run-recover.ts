@@ -1,43 +1,12 @@
-import { readAccessWithRecord, type HashMode } from '@etcd-ops/actions/health';
+import { readAccessWithRecord } from '@etcd-ops/actions/health';
 import type { MemberRecoveryContext, QuorumContext } from '@etcd-ops/actions/recover';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { stateDirectory } from '@etcd-ops/daemon';
-import type { BackupOptions } from '../first-backup/run-backup.ts';
 import { clusterToChange } from '../first-backup/cluster-to-change.ts';
-import { showEvent, type StartMemberOptions } from '../members/member-events.ts';
-import type { AsOfOptions } from '../options/as-of-option.ts';
-import type { EtcdOptions } from '../options/etcd-options.ts';
-import type { HistoryOptions } from '../options/history-options.ts';
-import type { IdentityOptions } from '../options/packing-options.ts';
-import type { RepositoryOptions } from '../options/repository-options.ts';
+import { showEvent } from '../members/member-events.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
-
-export interface RecoverOptions
-  extends
-    EtcdOptions,
-    RepositoryOptions,
-    AsOfOptions,
-    IdentityOptions,
-    HistoryOptions,
-    StartMemberOptions,
-    Omit<BackupOptions, 'stateDir'> {
-  stateDir?: string;
-  tempDir?: string;
-  peerUrls?: string[];
-  initialCluster?: string;
-  timeline?: number;
-  stopped?: string[];
-  dataDir?: string;
-  fromDataDir?: string[];
-  pools?: string[];
-  hash: HashMode;
-  timeout: number;
-  plan: boolean;
-  yes: boolean;
-  output: 'table' | 'json';
-  verbose?: boolean;
-}
+import type { RecoverOptions } from './recover-flags.ts';
 
 export interface Recovery {
   /** With --nats, the repository options come from the fleet. */

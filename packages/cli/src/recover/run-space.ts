@@ -3,7 +3,8 @@ import { formatBytes, formatCount, ownText, renderTable, type LocalizedText } fr
 import { confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { say } from '../output/say.ts';
-import { runRecovery, type RecoverOptions } from './run-recover.ts';
+import { runRecovery } from './run-recover.ts';
+import type { RecoverOptions } from './recover-flags.ts';
 
 const QUESTION = {
   en: 'A backup is taken; then the history before it is removed from etcd, and each member pauses to be defragmented.',

@@ -5,8 +5,8 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { readCommandLine } from '../command-line/command-line.ts';
 import { restoreCommand } from '../commands/restore.ts';
-import type { RestoreOptions } from './restore-options.ts';
 import { runRestore } from './run-restore.ts';
+import type { RestoreOptions } from './restore-flags.ts';
 
 let directory: string;
 const isRoot = process.geteuid?.() === 0;

@@ -13,14 +13,10 @@ import { readLayout } from '../layouts/read-layout.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { formatBytes, formatCount, formatNumberOf, formatTime, ownText, renderTable } from '@etcd-ops/texts';
 import { identitiesOf } from '../options/packing-options.ts';
-import { targetOf, type SourceOptions } from './restore-source.ts';
+import { targetOf } from './restore-source.ts';
+import type { RestoreOptions } from './restore-flags.ts';
 
-export interface RestoreFilesOptions extends SourceOptions {
-  filesTo: string;
-  filesHost?: string;
-  filesOverwrite: boolean;
-  output: 'table' | 'json';
-}
+export type RestoreFilesOptions = RestoreOptions & { filesTo: string };
 
 /**
  * Runs `restore --files-to`: restores a host's files, such as certificates and manifests, that were backed up with a full snapshot. With
@@ -49,7 +45,7 @@ export async function runRestoreFiles(options: RestoreFilesOptions): Promise<voi
     identities,
   });
   const files = await fetchHostFiles(store, entry, identities);
-  if (options.plan === true) return emitFiles(entry, files, output);
+  if (options.plan) return emitFiles(entry, files, output);
   const directory = resolve(filesTo);
   const { written, unchanged } = await writeHostFiles(files, { directory, overwrite: filesOverwrite });
   const { key, host, revision } = entry;

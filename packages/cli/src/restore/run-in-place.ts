@@ -13,9 +13,9 @@ import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitText } from '../output/emit.ts';
 import { withProgress } from '../output/progress-line.ts';
 import { emitPlan, emitReport } from './report.ts';
-import type { RestoreOptions } from './restore-options.ts';
 import { planSource } from './restore-source.ts';
 import { withKeyWarning, withRefusalWarning } from './run-restore.ts';
+import type { RestoreOptions } from './restore-flags.ts';
 
 const MEMBERSHIP_FLAGS = {
   options: ['name', 'initialCluster', 'initialClusterToken', 'initialAdvertisePeerUrls'],
@@ -32,7 +32,7 @@ const NEXT = {
  * because the flag is explicit and the old data is kept.
  */
 export async function runInPlace(options: RestoreOptions): Promise<void> {
-  const { output, verbose, tempDir, plan: isPreview = false } = options;
+  const { output, verbose, tempDir, plan: isPreview } = options;
   const owner = options.owner === undefined ? undefined : parseOwner(options.owner);
   const given = planMemberDirectories({ ...options, initialCluster: initialClusterOf(options) });
   using cancel = cancelOnSignal();

@@ -28,8 +28,8 @@ import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { withProgress } from '../output/progress-line.ts';
 import { emitFile, emitPlan, emitReport } from './report.ts';
 import { planSource } from './restore-source.ts';
-import type { RestoreOptions } from './restore-options.ts';
 import { emitText } from '../output/emit.ts';
+import type { RestoreOptions } from './restore-flags.ts';
 
 const asFlags: FormatOptions = (options) => shellLine(restoreFlagWords(options));
 
@@ -66,7 +66,7 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
   const files =
     (options.startFiles ?? options.memberConfig) === undefined ? undefined : await import('./start-files.ts');
   const starts = (await files?.planMemberStarts(members, restoring, options)) ?? [];
-  if (options.plan === true) {
+  if (options.plan) {
     const checked = await withKeyWarning(await withRefusal(restoring, members), options);
     const forecast = await forecastRestore(checked, {
       isExact: true,

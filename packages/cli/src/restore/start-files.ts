@@ -7,7 +7,7 @@ import {
   writeStartFiles,
 } from '@etcd-ops/actions/start-files';
 import { say } from '../output/say.ts';
-import type { RestoreOptions } from './restore-options.ts';
+import type { RestoreOptions } from './restore-flags.ts';
 
 type StartFileOptions = Pick<
   RestoreOptions,

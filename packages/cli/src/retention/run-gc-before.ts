@@ -28,17 +28,17 @@ import { chooseEncryption, type EncryptionOptions } from '../store/choose-encryp
 import { identitiesOf } from '../options/packing-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { confirm } from '../output/confirm.ts';
-import { withProgress, type ProgressMode } from '../output/progress-line.ts';
+import { withProgress } from '../output/progress-line.ts';
 import { openChosenStore } from '../store/chosen-store.ts';
 import { flushCaptured } from '../store/flush-captured.ts';
 import type { CapturedBy } from '../store/request-flush.ts';
 import { findHolders, holderLines, type Holder } from './data-holders.ts';
 import { describeRemoval, emitApplied, emitPlan } from './report-gc.ts';
-import { ORPHAN_GRACE_MS, type GcOptions } from './run-gc.ts';
+import { ORPHAN_GRACE_MS } from './run-gc.ts';
 import { resolvePoint } from './run-pin.ts';
+import type { GcOptions } from './gc-flags.ts';
 
-type BeforeOptions = GcOptions &
-  EncryptionOptions & { capturedBy?: CapturedBy; tempDir?: string; progress: ProgressMode };
+type BeforeOptions = GcOptions & EncryptionOptions & { capturedBy?: CapturedBy };
 
 const SETTINGS = { policy: 'KeepAlways', maxBackups: 1, graceMs: 0 } as const;
 

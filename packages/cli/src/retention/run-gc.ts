@@ -13,16 +13,10 @@ import {
 import { FLAGS_OF_RETENTION, retentionSpec, type RetentionFlagOptions } from '../options/retention-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { confirm } from '../output/confirm.ts';
-import { openChosenStore, type ChosenStoreOptions } from '../store/chosen-store.ts';
+import { openChosenStore } from '../store/chosen-store.ts';
 import { emitApplied, emitPlan, describeRemoval } from './report-gc.ts';
 import { retentionZone } from './retention-zone.ts';
-
-export interface GcOptions extends ChosenStoreOptions, RetentionFlagOptions {
-  timezone?: string;
-  acceptLosses?: boolean;
-  yes: boolean;
-  output: 'table' | 'json';
-}
+import type { GcOptions } from './gc-flags.ts';
 
 /** Minimum age of an incomplete backup before it is removed, because its upload may still be running. The service uses the same. */
 export const ORPHAN_GRACE_MS = 86_400_000;

@@ -13,22 +13,14 @@ import {
   revisionOfTimeline,
   type LocalizedText,
 } from '@etcd-ops/texts';
-import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
+import { identitiesOf } from '../options/packing-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
-import { openChosenStore, type ChosenStoreOptions } from '../store/chosen-store.ts';
+import { openChosenStore } from '../store/chosen-store.ts';
 import { protectionLines } from './render-protection.ts';
 import { resolvePoint } from './run-pin.ts';
-
-interface ProtectOptions extends ChosenStoreOptions, IdentityOptions {
-  until?: number;
-  timeline?: number;
-  lockMode?: 'governance' | 'compliance';
-  plan: boolean;
-  yes: boolean;
-  output: 'table' | 'json';
-}
+import type { ProtectOptions } from './protect-flags.ts';
 
 /**
  * Runs `etcd-ops protect`: extends the object locks on the backups that a restore point needs.

@@ -1,30 +1,10 @@
 import { checkRollbackRequest, type RollbackRequest } from '@etcd-ops/actions/rollback';
 import { requestFields } from '@etcd-ops/actions/undelete';
 import { type MomentPoint } from '@etcd-ops/actions/reads';
-import { rollbackOptionsShape, type RollbackRequestOptions } from '@etcd-ops/bus';
+import { rollbackOptionsShape } from '@etcd-ops/bus';
 import { GUARDED, type Guarded } from '@etcd-ops/undo/rollback';
-import {
-  sharedRequestOf,
-  unknownValue,
-  wholeSeconds,
-  type ConvertedOption,
-  type UndoCommandOptions,
-} from '../undelete/undelete-options.ts';
-
-/** Request fields whose name or type differs from their flag. All other fields are copied from the flag of the same name. */
-export type ConvertedRollbackOption = 'allowDelete' | 'keep' | 'withoutPin' | 'pinSeconds' | 'waitSeconds';
-
-export interface RollbackCommandOptions
-  extends UndoCommandOptions, Omit<RollbackRequestOptions, ConvertedOption | ConvertedRollbackOption> {
-  lastChange: boolean;
-  timeText?: string;
-  release?: string;
-  allowDelete?: string[];
-  keep?: string[];
-  pin: boolean;
-  pinFor: number;
-  output: 'table' | 'json';
-}
+import { sharedRequestOf, unknownValue, wholeSeconds } from '../undelete/undelete-options.ts';
+import type { RollbackCommandOptions, ConvertedRollbackOption } from './rollback-flags.ts';
 
 /** This many reverted keys get a diff without --show-all. */
 const DIFFS = 40;

@@ -29,8 +29,9 @@ import { askOtherCluster, canAsk, requireWriter } from '../undelete/permissions.
 import { openRestorers, planAndApply, sayProgress } from '../undelete/plan-and-apply.ts';
 import { withChosenRegistry, type CheckRegistry, type WithoutRegistry } from '../undelete/registry-choice.ts';
 import { renderRollbackOutcome, renderRollbackPlan } from './report-rollback.ts';
-import { rollbackRequestOf, type RollbackCommandOptions } from './rollback-options.ts';
+import { rollbackRequestOf } from './rollback-options.ts';
 import { ROLLBACK_TEXTS } from './rollback-texts.ts';
+import type { RollbackCommandOptions } from './rollback-flags.ts';
 
 interface RollbackRun {
   options: RollbackCommandOptions;

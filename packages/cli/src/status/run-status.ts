@@ -19,21 +19,11 @@ import {
   type HealthFacts,
   type HealthProblem,
 } from '@etcd-ops/actions/health';
-import { readConnectionFile, type ClusterSpec, type DestinationSpec, type StatusAnswer } from '@etcd-ops/bus';
+import { readConnectionFile, type ClusterSpec, type StatusAnswer } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
-import {
-  natsAccess,
-  type NatsOptions,
-  type OpsOptions,
-  readDaemonRecord,
-  readHostFilesFailures,
-  requestOptions,
-  stateDirectory,
-} from '@etcd-ops/daemon';
+import { natsAccess, readDaemonRecord, readHostFilesFailures, requestOptions, stateDirectory } from '@etcd-ops/daemon';
 import { terminalLanguage, type Language } from '@etcd-ops/texts';
-import type { AsOfOptions } from '../options/as-of-option.ts';
-import type { IdentityOptions } from '../options/packing-options.ts';
-import { DEFAULT_CLUSTER, type RepositoryOptions } from '../options/repository-options.ts';
+import { DEFAULT_CLUSTER } from '../options/repository-options.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { describeProblems } from '../output/render-problems.ts';
 import { say } from '../output/say.ts';
@@ -46,21 +36,13 @@ import { emptyNatsProblems, isNatsEmpty, rememberedClusters } from './empty-nats
 import { exposedStateNotes } from './exposed-state.ts';
 import { findRepositories, type FoundRepositories } from './find-repositories.ts';
 import { findHostProblems, findStandbyProblems } from './host-problems.ts';
-import { isBackedUp, membersFromHere, type EtcdReach } from './members-from-here.ts';
+import { isBackedUp, membersFromHere } from './members-from-here.ts';
 import { missingFilesNotes } from './missing-files.ts';
 import { renderStatus, type ShownCluster } from './render-status.ts';
 import { hasBackups, type RepositoryReading } from './repository-status.ts';
 import { withReceipts } from './replica-status.ts';
 import { describeCopy } from '../failure/with-copy.ts';
-
-export interface StatusOptions
-  extends RepositoryOptions, AsOfOptions, NatsOptions, OpsOptions, IdentityOptions, EtcdReach {
-  stateDir?: string;
-  daemonStateDir?: string;
-  offsite?: DestinationSpec;
-  verbose?: boolean;
-  output: 'table' | 'json';
-}
+import type { StatusOptions } from './status-flags.ts';
 
 /** What this host and its user can reach. */
 interface StatusContext extends FoundRepositories {
@@ -119,7 +101,7 @@ export async function runStatus(options: StatusOptions): Promise<void> {
   if (options.output === 'json') emitJson(status);
   else if (answer !== undefined || isEmpty || clusters.length > 0) {
     const named = options.clusterName === DEFAULT_CLUSTER ? undefined : options.clusterName;
-    const verbose = options.verbose === true;
+    const { verbose } = options;
     const { rows, columns } = process.stdout;
     const screen = rows > 0 && columns > 0 ? { rows, columns } : undefined;
     emitText(renderStatus(status.problems, clusters, { nowMs: Date.now(), language, verbose, named, screen }));

@@ -9,27 +9,14 @@ import {
   type User,
   type Users,
 } from '@etcd-ops/gateway';
-import {
-  labelsOf,
-  natsAccess,
-  type NatsOptions,
-  type OpsOptions,
-  readReplicas,
-  requestOptions,
-} from '@etcd-ops/daemon';
+import { labelsOf, natsAccess, readReplicas, requestOptions } from '@etcd-ops/daemon';
 import { type LocalizedText, ownText, renderTable, UsageError } from '@etcd-ops/texts';
 import { promptHidden } from '../output/ask-hidden.ts';
 import { emitText } from '../output/emit.ts';
+import type { UiUserOptions } from './ui-user-flags.ts';
 
 /** NIST SP 800-63B asks for at least 8, and for 15 where the password is the only factor. */
 const PASSWORD_LENGTH_MIN = 12;
-
-export interface UiUserOptions extends NatsOptions, OpsOptions {
-  usersFile: string;
-  role: Grant['role'];
-  label?: string[];
-  secrets: boolean;
-}
 
 export type UiUserAction = 'add' | 'role' | 'password' | 'remove' | 'list';
 

@@ -16,23 +16,16 @@ import { reportFailure } from '../failure/failure.ts';
 import { readLayout } from '../layouts/read-layout.ts';
 import { momentCacheOf } from '../moments/cache-env.ts';
 import { namesFile, openDatabaseFile } from '../moments/database-file.ts';
-import { openRepository, type RepositorySourceOptions } from '../moments/open-repository.ts';
+import { openRepository } from '../moments/open-repository.ts';
 import { connectionFlags } from '../options/connection-flags.ts';
-import type { CacheOptions, FileSourceOptions } from '../options/keys-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { ProgressLine } from '../output/progress-line.ts';
-import { openFleet, type FleetOptions } from './open-fleet.ts';
-import { openKubeTarget, type KubeTargetFlags } from './open-kube-target.ts';
+import { openFleet } from './open-fleet.ts';
+import { openKubeTarget } from './open-kube-target.ts';
 import { openLive, type OpenedLive } from './open-live.ts';
 import { reachFleet } from './reach-fleet.ts';
-
-export interface UiOptions
-  extends RepositorySourceOptions, FileSourceOptions, CacheOptions, KubeTargetFlags, Omit<FleetOptions, 'layout'> {
-  port: number;
-  writeClusters?: string[];
-  accessFile?: string;
-}
+import type { UiOptions } from './ui-flags.ts';
 
 const HOW: LocalizedText = {
   en: 'Open this link in a browser on this machine. It works once: Enter prints another one, Ctrl+C ends.',

@@ -27,8 +27,9 @@ import { askOtherCluster, requireWriter } from './permissions.ts';
 import { openRestorers, planAndApply, sayProgress } from './plan-and-apply.ts';
 import { withChosenRegistry, type CheckRegistry, type WithoutRegistry } from './registry-choice.ts';
 import { renderMoment, renderOutcome, renderPlan } from './report-undelete.ts';
-import { undeleteRequestOf, type UndeleteCommandOptions } from './undelete-options.ts';
+import { undeleteRequestOf } from './undelete-options.ts';
 import { UNDELETE_TEXTS } from './undelete-texts.ts';
+import type { UndeleteCommandOptions } from './undelete-flags.ts';
 
 interface UndeleteRun {
   options: UndeleteCommandOptions;

@@ -1,43 +1,15 @@
 import { requestFields, type UndeleteRequest } from '@etcd-ops/actions/undelete';
-import { undeleteOptionsShape, type UndeleteRequestOptions, type UndoRequestOptions } from '@etcd-ops/bus';
+import { undeleteOptionsShape } from '@etcd-ops/bus';
 import { ACCEPTABLE, isAcceptedRisk, type AcceptedRisk } from '@etcd-ops/undo/undelete';
 import { UsageError } from '@etcd-ops/texts';
-import type { SourceOptions } from '../moments/open-source.ts';
 import { isoTime, momentFields } from '../moments/remote-reads.ts';
-import type { EtcdOptions } from '../options/etcd-options.ts';
-import type { KubeconfigOptions } from '../options/kubeconfig-options.ts';
-import type { EncryptionAtRestOptions, KubernetesOptions } from '../options/kubernetes-options.ts';
-import type { RemoteReadOptions } from '../options/nats-options.ts';
-
-/** The values of these options are converted. Every other option is the value of the flag with its name. */
-export type ConvertedOption = 'accept' | 'leaseUnknownTtlSeconds';
+import type { UndeleteCommandOptions, ConvertedOption } from './undelete-flags.ts';
+import type { OptionsOf } from '../options/define-command.ts';
+import type { liveWriteFlags } from '../options/live-write-options.ts';
 
 /** The flags that `undelete` and `rollback` share. */
-export interface UndoCommandOptions
-  extends
-    Omit<UndoRequestOptions, ConvertedOption>,
-    SourceOptions,
-    KubeconfigOptions,
-    KubernetesOptions,
-    EncryptionAtRestOptions,
-    RemoteReadOptions,
-    Partial<EtcdOptions> {
-  prefix?: string;
-  plan: boolean;
-  accept?: string[];
-  showAll: boolean;
-  leaseUnknownTtl?: number;
-  wait: number;
-  writeUsername?: string;
-  writePasswordFile?: string;
-  yes: boolean;
-}
-
-export interface UndeleteCommandOptions extends UndoCommandOptions, Omit<UndeleteRequestOptions, ConvertedOption> {
-  deletion?: string[];
-  since?: number;
-  output: 'table' | 'json' | 'yaml';
-}
+export type UndoCommandOptions = OptionsOf<typeof liveWriteFlags> &
+  Pick<UndeleteCommandOptions, 'kubeconfig' | 'context' | 'plan' | 'wait' | 'registryPrefix'>;
 
 /**
  * Converts the flags and arguments of `etcd-ops undelete` into a request.

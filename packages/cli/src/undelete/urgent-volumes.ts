@@ -11,7 +11,8 @@ import { VOLUME_TEXTS } from './volume-texts.ts';
 
 type Planned = Omit<UndeleteResult, 'returns'>;
 type Options = WriterNames &
-  Pick<UndoCommandOptions, 'yes' | 'plan' | 'nats' | 'kubeconfig' | 'allowOtherCluster' | 'cancelDeletion' | 'orphans'>;
+  Pick<UndoCommandOptions, 'kubeconfig' | 'nats' | 'plan' | 'yes'> &
+  Partial<Pick<UndoCommandOptions, 'allowOtherCluster' | 'cancelDeletion' | 'orphans'>>;
 
 /**
  * The terminal dialog about PersistentVolumes whose disks are about to be deleted. It asks to keep them before the plan of an undelete or

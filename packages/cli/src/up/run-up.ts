@@ -1,11 +1,9 @@
 import { readRecipients } from '@etcd-ops/core';
-import { createLogger, processEnvironment, type LogLevel, type MetricsCompat } from '@etcd-ops/service-kit';
-import type { RehearsalOptions } from '../options/rehearsal-options.ts';
+import { createLogger, processEnvironment } from '@etcd-ops/service-kit';
 import { identitiesAtStart } from '../daemon/identities-at-start.ts';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
 import { terminalLanguage } from '@etcd-ops/texts';
 import { reportCheck } from './check-fleet.ts';
-import type { PresetName } from '@etcd-ops/texts/parse';
 import {
   ALONE,
   announceDefaultStorage,
@@ -22,20 +20,8 @@ import {
   warnOfLocalStores,
   warnOfPlainText,
   type Fleet,
-  type NatsOptions,
 } from '@etcd-ops/daemon';
-
-export interface UpOptions extends RehearsalOptions, IdentityOptions, NatsOptions {
-  config: string;
-  preset?: PresetName;
-  stateDir?: string;
-  http?: string;
-  restoreRoot?: string[];
-  metricsCompat?: MetricsCompat;
-  check: boolean;
-  logLevel?: LogLevel;
-  verbose?: boolean;
-}
+import type { UpOptions } from './up-flags.ts';
 
 /**
  * Runs all services for all clusters of a file until a signal arrives. SIGHUP, or a change of the file, applies it again. `beside` runs

@@ -1,17 +1,10 @@
 import { EtcdOpsError, readV2Keys, type V2Key } from '@etcd-ops/core';
 import { EtcdKeys, type GuardedPut } from '@etcd-ops/etcd-client';
 import { accessFromFlags } from '../daemon/etcd-access.ts';
-import type { EtcdOptions } from '../options/etcd-options.ts';
 import { formatBytes, formatNumberOf, ownText, renderTable, UsageError } from '@etcd-ops/texts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
-
-export interface V2Options extends Partial<EtcdOptions> {
-  walDir?: string;
-  toPrefix?: string;
-  plan: boolean;
-  output: 'table' | 'json';
-}
+import type { V2Options } from './v2-flags.ts';
 
 interface Migrated {
   isPlan: boolean;

@@ -4,12 +4,9 @@ import { EtcdOpsError, type ObjectStore, type Rehearsal } from '@etcd-ops/core';
 import { readStoredSpec } from '@etcd-ops/daemon/stored-specs';
 import type { ProgressLine } from '../output/progress-line.ts';
 import type { IdentityOptions } from '../options/packing-options.ts';
+import type { VerifyOptions } from './verify-flags.ts';
 
-export interface BootOptions extends IdentityOptions {
-  clusterName: string;
-  etcdBinary?: string;
-  then?: string;
-}
+export type BootOptions = IdentityOptions & Pick<VerifyOptions, 'clusterName' | 'etcdBinary' | 'then'>;
 
 /**
  * Prepares `verify --boot`, which starts an etcd on the restored data, before any backup is read. The output of `--then` goes to standard

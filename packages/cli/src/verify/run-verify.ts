@@ -26,32 +26,15 @@ import { formatNumberOf, terminalLanguage } from '@etcd-ops/texts';
 import { accessFromFlags } from '../daemon/etcd-access.ts';
 import { adoptWithProgress } from '../layouts/adopted-repository.ts';
 import { readLayout, type ReadLayout } from '../layouts/read-layout.ts';
-import type { LayoutOptions } from '../options/layout-options.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
-import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
+import { identitiesOf } from '../options/packing-options.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
-import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
-import { openRehearsal, type BootOptions } from './open-rehearsal.ts';
+import { ProgressLine } from '../output/progress-line.ts';
+import { openRehearsal } from './open-rehearsal.ts';
 import { renderReport, reportDocument } from './render-report.ts';
-
-export interface VerifyOptions extends RepositoryOptions, LayoutOptions, EtcdOptions, IdentityOptions, BootOptions {
-  quick: boolean;
-  prove: boolean;
-  boot: boolean;
-  quotaBackendBytes?: number;
-  snapshot?: string;
-  revision?: number;
-  newest: boolean;
-  timeline?: number;
-  againstCluster: boolean;
-  record: boolean;
-  witnesses: number;
-  tempDir?: string;
-  output: 'table' | 'json';
-  progress: ProgressMode;
-}
+import type { VerifyOptions } from './verify-flags.ts';
 
 /**
  * Verifies a repository and prints the report.

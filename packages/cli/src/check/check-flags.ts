@@ -1,0 +1,72 @@
+import { asOfFlags } from '../options/as-of-option.ts';
+import type { OptionsOf } from '../options/define-command.ts';
+import { boolean, duration, time } from '../options/flag.ts';
+import { etcdFlags } from '../options/etcd-options.ts';
+import { outputFlags } from '../options/general-flags.ts';
+import { identityFlags } from '../options/packing-options.ts';
+import { findingFlags, natsOpsFlags } from '../options/nats-options.ts';
+import { repositoryFlags } from '../options/repository-options.ts';
+import { sshFlags } from '../options/ssh-options.ts';
+
+export const checkFlags = {
+  maxAge: duration({
+    en: 'maximum age of the newest full',
+    zh: '最新的全量备份早于该时长时失败',
+  }),
+  maxDeltaAge: duration({
+    en: 'maximum age of the newest backed-up change, unless etcd shows none since',
+    zh: '备份中最新的变更早于该时长、且 etcd（若可访问）此后又有变更时失败',
+  }),
+  maxProofAge: duration({
+    en: 'maximum age of the newest proof',
+    zh: '该时长内没有任何链通过恢复验证时失败',
+  }),
+  etcd: boolean({ default: true, en: 'check etcd; turn off with --no-etcd', zh: '检查 etcd；--no-etcd 则跳过' }),
+  probe: boolean({
+    default: true,
+    en: 'write and delete an object of 64 bytes; use --no-probe for a read-only store',
+    zh: '写入一个 64 字节的对象并随即删除；存储只读时使用 --no-probe',
+  }),
+  fullProbe: boolean({
+    en: 'try each behaviour of the store that backups rely on; writes and deletes about 1,100 small objects and one of two parts',
+    zh: '逐项尝试备份所依赖的存储行为；会写入并删除约 1,100 个小对象和一个分片上传的对象',
+  }),
+  versions: boolean({
+    default: true,
+    en: "look for changes by others in the bucket's versions, which lists all of them; turn off with --no-versions",
+    zh: '在 bucket 的历史版本中查找他人的改动（需列出全部版本）；--no-versions 则跳过',
+  }),
+  changesSince: time({
+    en: 'report only the changes by others from this time on, because the earlier ones are known',
+    zh: '只报告该时刻之后他人的改动，此前的改动视为已知',
+  }),
+  deletions: boolean({
+    en: 'fail while an alarm for a deletion has its pin',
+    zh: '存在删除告警所建的固定点时失败',
+  }),
+  recovery: boolean({
+    lineOnly: true,
+    en: 'log in on the hosts and plan `recover cluster`, without changing anything',
+    zh: '登录各主机并生成 `recover cluster` 的计划，不做任何改动',
+  }),
+  ...sshFlags,
+  ssh: {
+    ...sshFlags.ssh,
+    en: 'with --recovery: the hosts, unless init has saved them',
+    zh: '配合 --recovery：各主机；init 已保存时无需给出',
+  },
+  strict: boolean({ en: 'treat warnings as failures', zh: '警告也视为失败' }),
+  failOnCritical: boolean({
+    en: 'also fail on each critical problem, such as a stopped service',
+    zh: '有任何严重问题（如服务已停止）时也失败',
+  }),
+  ...identityFlags,
+  ...repositoryFlags,
+  ...asOfFlags,
+  ...findingFlags,
+  ...natsOpsFlags,
+  ...etcdFlags,
+  ...outputFlags,
+};
+
+export type CheckOptions = OptionsOf<typeof checkFlags>;

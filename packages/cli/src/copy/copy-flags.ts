@@ -1,0 +1,67 @@
+import { asOfFlags } from '../options/as-of-option.ts';
+import type { OptionsOf } from '../options/define-command.ts';
+import { destinationFlags } from '../options/destination-option.ts';
+import { boolean, bytes, count, text, time } from '../options/flag.ts';
+import { OLDER_WILL_DO } from '../options/moment-options.ts';
+import { outputFlags, progressFlags } from '../options/general-flags.ts';
+import { findingFlags } from '../options/nats-options.ts';
+import { repositoryFlags, uploadFlags } from '../options/repository-options.ts';
+import { retentionFlags, retentionZoneFlag } from '../options/retention-options.ts';
+import { targetFlags } from '../options/target-options.ts';
+import type { ChosenStoreOptions } from '../store/chosen-store.ts';
+
+const { uploadBandwidth: _, ...partFlags } = uploadFlags;
+const { garbageCollectionGrace: __, ...policyFlags } = retentionFlags;
+
+export const copyFlags = {
+  snapshot: text({
+    section: 'point',
+    value: 'key',
+    conflicts: ['newest', 'since'],
+    en: 'only this full, or that of this pin, and the deltas after it',
+    zh: '只复制该全量备份（或该固定点的全量备份）及其后的增量备份',
+  }),
+  newest: boolean({
+    section: 'point',
+    conflicts: ['snapshot', 'since'],
+    en: 'only the newest chain',
+    zh: '只复制恢复最新状态所用的链',
+  }),
+  allowOlder: boolean({ section: 'point', conflicts: ['snapshot', 'since'], ...OLDER_WILL_DO }),
+  since: time({
+    section: 'point',
+    conflicts: ['snapshot', 'newest'],
+    en: 'only what is needed to restore moments from this time on',
+    zh: '只复制可恢复该时刻之后任意时刻所需的内容，如 2026-11-20T06:00:00Z',
+  }),
+  pins: boolean({
+    default: true,
+    en: 'copy pins, too, with a whole repository',
+    zh: '复制整个仓库时同时复制 pin',
+  }),
+  keptOnly: boolean({
+    conflicts: ['snapshot', 'newest', 'since'],
+    en: 'copy only what the retention flags keep in the target; `gc apply` there with the same flags removes the rest for good',
+    zh: '不复制按保留策略参数在目标中不会保留的内容；在目标上以相同参数执行 gc apply 删除的内容不会再次复制',
+  }),
+  dryRun: boolean({ en: 'show what would be copied', zh: '只显示将要复制的内容' }),
+  parallel: count({
+    value: 'count',
+    default: 4,
+    en: 'small objects copied in parallel, each in memory (up to 4 MiB); large ones are copied one at a time, in parts',
+    zh: '同时复制的小对象数，每个最多占用 4 MiB 内存；大对象逐个分块复制',
+  }),
+  bandwidth: bytes({ en: 'maximum read rate in bytes per second', zh: '每秒最多读取的字节数' }),
+  ...repositoryFlags,
+  ...asOfFlags,
+  ...findingFlags,
+  ...destinationFlags,
+  ...targetFlags,
+  ...partFlags,
+  ...policyFlags,
+  ...retentionZoneFlag,
+  ...outputFlags,
+  ...progressFlags,
+};
+
+export type CopyOptions = OptionsOf<typeof copyFlags> & Pick<ChosenStoreOptions, 'offsite'>;

@@ -1,0 +1,47 @@
+import { asOfFlags } from '../options/as-of-option.ts';
+import type { OptionsOf } from '../options/define-command.ts';
+import { destinationFlags } from '../options/destination-option.ts';
+import { boolean, count, time } from '../options/flag.ts';
+import { outputFlags, progressFlags } from '../options/general-flags.ts';
+import { keysFlags, repositoryFlagsBesideKeys } from '../options/keys-options.ts';
+import { encryptionAtRestFlags, kubernetesFlags } from '../options/kubernetes-options.ts';
+import { adoptingFlags } from '../options/layout-options.ts';
+import { findingDaemonFlags, remoteReadFlags } from '../options/nats-options.ts';
+import { identityFlags } from '../options/packing-options.ts';
+
+export const deletedFlags = {
+  showAll: boolean({ en: 'list every part of an accident', zh: '列出事故的每一个组成部分' }),
+  routine: boolean({
+    aliases: ['all'],
+    en: 'also list expired leases, events, and pods that controllers replace; this reads every delta of the time',
+    zh: '同时列出租约过期、事件以及由控制器替换的 Pod；需要读取该时段的全部增量备份',
+  }),
+  limit: count({ default: 50, en: 'list at most this many; 0: all', zh: '最多列出的条数；0 表示全部' }),
+  ...keysFlags,
+  ...kubernetesFlags,
+  ...encryptionAtRestFlags,
+  since: time({
+    section: 'point',
+    defaultText: { en: 'a day before the newest backup', zh: '最新备份之前一天' },
+    en: 'deletions from this time on',
+    zh: '只列出该时间之后的删除',
+  }),
+  timeline: count({
+    section: 'point',
+    value: 'number',
+    defaultText: { en: 'the newest', zh: '最新' },
+    en: 'timeline to show',
+    zh: '显示该时间线的历史',
+  }),
+  ...remoteReadFlags,
+  ...identityFlags,
+  ...repositoryFlagsBesideKeys,
+  ...asOfFlags,
+  ...findingDaemonFlags,
+  ...destinationFlags,
+  ...adoptingFlags,
+  ...outputFlags,
+  ...progressFlags,
+};
+
+export type DeletedOptions = OptionsOf<typeof deletedFlags>;

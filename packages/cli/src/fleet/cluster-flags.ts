@@ -1,0 +1,106 @@
+import { alarmFlags } from '../options/alarm-options.ts';
+import type { OptionsOf } from '../options/define-command.ts';
+import { boolean, clusterName, count, directory, duration, file, text, texts } from '../options/flag.ts';
+import { etcdFlags } from '../options/etcd-options.ts';
+import { outputFlags, yesFlags } from '../options/general-flags.ts';
+import { natsFlags } from '../options/nats-options.ts';
+import { packingFlags } from '../options/packing-options.ts';
+import { repositoryFlags, uploadFlags } from '../options/repository-options.ts';
+import { lockFlags, retentionFlags } from '../options/retention-options.ts';
+import { gcPeriodFlag, scheduleFlags } from '../options/schedule-options.ts';
+
+// A password given here would have to be stored in NATS: specs name files, never secrets.
+const { etcdPassword: _, ...reachFlags } = etcdFlags;
+
+/**
+ * Flags whose defaults for a fleet differ from those of `snapshot`. They equal the defaults of a clusters file, so that a cluster gets the
+ * same settings either way.
+ */
+const fleetFlags = {
+  etcdConnectionTimeout: duration({ ...etcdFlags.etcdConnectionTimeout, default: '10s' }),
+  etcdSnapshotTimeout: duration({ ...etcdFlags.etcdSnapshotTimeout, default: '1h' }),
+  schedule: text({
+    ...scheduleFlags.schedule,
+    default: '@daily',
+    en: `${scheduleFlags.schedule.en}; long chains get a full earlier`,
+    zh: `${scheduleFlags.schedule.zh}；备份链过长时会提前做全量备份`,
+  }),
+  defragSchedule: text({ ...scheduleFlags.defragSchedule, default: 'never' }),
+  timezone: text({ ...scheduleFlags.timezone, default: 'UTC', defaultText: { en: 'UTC', zh: 'UTC' } }),
+};
+
+export const clusterFlags = {
+  file: file({
+    short: 'f',
+    en: 'add, edit: the cluster as YAML or JSON, in the format of `up`; - is standard input; add also accepts a file of many clusters',
+    zh: 'add、edit：YAML 或 JSON 格式的集群配置，写法与 `up` 的文件相同；- 为标准输入；add 也接受整个集群文件',
+    notInFile: true,
+  }),
+  set: texts({
+    value: 'path=value',
+    en: 'edit: new YAML value of a field, such as snapshots.schedule="0 * * * *"',
+    zh: 'edit：字段的新值，如 snapshots.schedule="0 * * * *"；值为 YAML',
+    notInFile: true,
+  }),
+  unset: texts({
+    value: 'path',
+    en: 'edit: reset a field to its default, or remove it',
+    zh: 'edit：将字段恢复为新集群的默认值或删除',
+    notInFile: true,
+  }),
+  revision: count({
+    value: 'revision',
+    en: 'edit, remove: only if the configuration still has this revision, as printed by show',
+    zh: 'edit、remove：仅当集群配置仍为该版本（见 show）时执行',
+    notInFile: true,
+  }),
+  label: texts({
+    value: 'key=value',
+    en: 'add: a label; list: only clusters with it',
+    zh: 'add：标签；list：只列出带有该标签的集群',
+  }),
+  check: boolean({
+    en: 'add, edit: fail if etcd cannot be reached; by default that is a warning',
+    zh: 'add、edit：无法连接 etcd 时失败；否则仅警告',
+    notInFile: true,
+  }),
+  dryRun: boolean({
+    en: 'add, edit, remove: only show the change',
+    zh: 'add、edit、remove：只显示将要做的事',
+    notInFile: true,
+  }),
+  ...reachFlags,
+  ...repositoryFlags,
+  clusterName: clusterName({
+    section: 'repository',
+    value: 'name',
+    en: 'name of the cluster and its repository',
+    zh: '集群名称，也是其仓库名称',
+  }),
+  ...uploadFlags,
+  ...scheduleFlags,
+  ...alarmFlags,
+  ...fleetFlags,
+  ...retentionFlags,
+  ...lockFlags,
+  ...gcPeriodFlag,
+  ...packingFlags,
+  stateDir: directory({
+    section: 'daemon',
+    en: 'state directory of the daemon',
+    zh: '守护进程的状态目录',
+    defaultText: {
+      en: '<bucket>/.etcd-ops/up, else that of `snapshot`',
+      zh: '<bucket>/.etcd-ops/up，否则为 `snapshot` 的',
+    },
+  }),
+  ...natsFlags,
+  nats: {
+    ...natsFlags.nats,
+    defaultText: { en: 'the private server of --state-dir', zh: '--state-dir 的内置 NATS' },
+  },
+  ...yesFlags,
+  ...outputFlags,
+};
+
+export type ClusterCommandOptions = OptionsOf<typeof clusterFlags>;

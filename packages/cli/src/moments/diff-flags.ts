@@ -1,0 +1,48 @@
+import { asOfFlags } from '../options/as-of-option.ts';
+import type { OptionsOf } from '../options/define-command.ts';
+import { destinationFlags } from '../options/destination-option.ts';
+import { boolean, count } from '../options/flag.ts';
+import { outputFlags, progressFlags } from '../options/general-flags.ts';
+import { cacheFlags, fileSourceFlags, keysFlags, repositoryFlagsBesideKeys } from '../options/keys-options.ts';
+import { kubeconfigFlags } from '../options/kubeconfig-options.ts';
+import { encryptionAtRestFlags, kubernetesFlags } from '../options/kubernetes-options.ts';
+import { adoptingFlags } from '../options/layout-options.ts';
+import { liveReadFlags } from '../options/live-options.ts';
+import { findingDaemonFlags, remoteReadFlags } from '../options/nats-options.ts';
+import { identityFlags } from '../options/packing-options.ts';
+
+export const diffFlags = {
+  ...keysFlags,
+  ...kubernetesFlags,
+  ...encryptionAtRestFlags,
+  values: boolean({ en: 'show what changed in each value', zh: '显示每个 value 的变化' }),
+  timeline: count({
+    section: 'point',
+    value: 'number',
+    en: 'timeline of both moments, unless they specify one',
+    zh: '两个时刻所属的时间线（时刻中已注明的除外）',
+  }),
+  allowOlder: boolean({
+    section: 'point',
+    en: 'accept an older state for latest if the newest cannot be restored',
+    zh: '已备份到更晚但无法恢复时，latest 取仍可恢复的最新时刻',
+  }),
+  ...fileSourceFlags,
+  ...remoteReadFlags,
+  ...cacheFlags,
+  ...kubeconfigFlags({
+    en: 'read `live` through the API server of this kubeconfig instead of etcd',
+    zh: '通过该 kubeconfig 的 API server 而非 etcd 读取 `live`',
+  }),
+  ...liveReadFlags,
+  ...identityFlags,
+  ...repositoryFlagsBesideKeys,
+  ...asOfFlags,
+  ...findingDaemonFlags,
+  ...destinationFlags,
+  ...adoptingFlags,
+  ...outputFlags,
+  ...progressFlags,
+};
+
+export type DiffOptions = OptionsOf<typeof diffFlags>;

@@ -1,0 +1,177 @@
+import { asOfFlags } from '../options/as-of-option.ts';
+import type { Flags, OptionsOf } from '../options/define-command.ts';
+import { etcdFlags } from '../options/etcd-options.ts';
+import { boolean, choice, count, directory, duration, file, type Flag, list, text } from '../options/flag.ts';
+import { outputFlags, progressFlags, yesFlags } from '../options/general-flags.ts';
+import { joinFlags } from '../options/join-options.ts';
+import { momentFlags, OLDER_WILL_DO } from '../options/moment-options.ts';
+import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
+import { identityFlags, recipientFlags } from '../options/packing-options.ts';
+import { repositoryFlags } from '../options/repository-options.ts';
+import { sshFlags } from '../options/ssh-options.ts';
+import { historyFlags } from '../options/history-options.ts';
+
+/** Adapts a shared flag for `recover`: its help text says that only the actions `quorum` and `cluster` use it. */
+function forQuorum<Value>({ section: _section, en, zh, ...flag }: Flag<Value>): Flag<Value> {
+  return { ...flag, en: `quorum, cluster: ${en}`, zh: `quorum、cluster：${zh}` };
+}
+
+/**
+ * Restricts a flag of `recover cluster` to the command line. A variable or file meant for `restore` must not choose the state of a running
+ * cluster.
+ */
+function forCluster<Value>({ en, zh, ...flag }: Flag<Value>): Flag<Value> {
+  return { ...flag, section: 'point', lineOnly: true, en: `cluster: ${en}`, zh: `cluster：${zh}` };
+}
+
+export const clusterFlags = {
+  time: forCluster(momentFlags.time),
+  revision: forCluster(momentFlags.revision),
+  snapshot: forCluster(momentFlags.snapshot),
+  beforeDelete: forCluster(momentFlags.beforeDelete),
+  beforeDeletePrefix: forCluster(momentFlags.beforeDeletePrefix),
+  beforeDeleteNamespace: forCluster(momentFlags.beforeDeleteNamespace),
+  fromFile: forCluster(
+    file({
+      conflicts: ['snapshot', 'time', 'timeline', 'allow-older'],
+      en: 'a file of `etcdctl snapshot save`, instead of the backups',
+      zh: '使用 `etcdctl snapshot save` 的文件，而不是备份',
+    }),
+  ),
+  skipHashCheck: forCluster(
+    boolean({ en: 'accept a file without its hash, such as a copied db', zh: '接受没有 hash 的文件，如拷贝的 db' }),
+  ),
+};
+
+export const recoverFlags = {
+  plan: boolean({
+    aliases: ['dry-run'],
+    en: 'show what would be done',
+    zh: '只显示将要做的事',
+    notInFile: true,
+  }),
+  ...sshFlags,
+  allowOtherCluster: boolean({
+    lineOnly: true,
+    en: 'with --ssh: replace the data of hosts although the backups do not know their cluster',
+    zh: '配合 --ssh：即使备份不认识主机上的集群，也更换其数据',
+  }),
+  resume: boolean({
+    lineOnly: true,
+    conflicts: ['restart'],
+    en: 'quorum, cluster, undo: only continue an unfinished recovery, also if the cluster has changed since',
+    zh: 'quorum、cluster、undo：只继续未完成的恢复，即使集群此后已有变化',
+  }),
+  restart: boolean({
+    lineOnly: true,
+    en: 'quorum, cluster, undo: begin a new recovery in place of an unfinished one',
+    zh: 'quorum、cluster、undo：放弃未完成的恢复，重新开始',
+  }),
+  ...clusterFlags,
+  allowOlder: {
+    ...momentFlags.allowOlder,
+    lineOnly: true,
+    en: `with --ssh: ${OLDER_WILL_DO.en}`,
+    zh: `配合 --ssh：${OLDER_WILL_DO.zh}`,
+  },
+  peerUrls: list({
+    value: 'urls',
+    defaultText: { en: 'its previous ones', zh: '原地址' },
+    en: 'member: its URLs for the other members; needed if an interrupted call has removed it; for several, name=url',
+    zh: 'member：其他成员访问它的地址；上次执行在移除后中断时需要给出；多个成员写作 name=url',
+    notInFile: true,
+  }),
+  timeout: duration({
+    default: '30m',
+    en: 'time for the hosts to start etcd, and for copying the data',
+    zh: '等待各主机启动 etcd 并完成数据同步的最长时间',
+  }),
+  hash: choice(['auto', 'always', 'never'], {
+    default: 'auto',
+    bare: 'always',
+    en: 'member, space: compare the members by HashKV; auto does, except for space above 100 MB',
+    zh: 'member、space：用 HashKV 比较各成员；auto 会比较，但 space 在数据库超过 100 MB 时跳过',
+  }),
+  ...joinFlags,
+  clientUrls: {
+    ...joinFlags.clientUrls,
+    en: 'client URLs of the new member; quorum: name=url for each member',
+    zh: '新成员的客户端地址；quorum：每个成员写作 name=url',
+  },
+  initialCluster: text({
+    section: 'member',
+    value: 'members',
+    defaultText: { en: 'as a live member reports them', zh: '存活成员给出的成员列表' },
+    en: 'quorum: all members of the new cluster: name=peer-url,...; also cluster, undo: with --ssh, further members to find',
+    zh: 'quorum：新集群的全部成员：name=peer-url,...；配合 --ssh 时（含 cluster、undo）为还需查找的成员',
+  }),
+  timeline: count({
+    section: 'member',
+    value: 'number',
+    defaultText: { en: 'the newest', zh: '最新的时间线' },
+    en: 'quorum, cluster: timeline whose last state is restored; needed after an etcd came back empty and was backed up',
+    zh: 'quorum、cluster：恢复哪条时间线的最后状态；etcd 以空数据重启并被备份之后必须给出',
+    notInFile: true,
+  }),
+  stopped: list({
+    section: 'member',
+    value: 'members',
+    en: 'members that give no answer, and whose hosts are off for certain; quorum: also old URLs at which only a proxy listens',
+    zh: '没有响应、且已确认其主机停机的成员；quorum：也可给出只有代理在监听的旧 URL',
+    notInFile: true,
+  }),
+  dataDir: directory({
+    section: 'member',
+    defaultText: { en: 'recovered-<id>/{name}', zh: 'recovered-<id>/{name}' },
+    en: 'quorum: data directories to create on this host; through restorers, on each host, by default inside --start-data-dir',
+    zh: 'quorum：在本机生成各成员数据目录的位置；由 restorer 恢复时位于各主机，默认在 --start-data-dir 内部',
+  }),
+  fromDataDir: list({
+    section: 'member',
+    value: 'paths',
+    defaultText: { en: 'those at --start-data-dir on this host', zh: '本机上位于 --start-data-dir 的目录' },
+    en: 'quorum: data directories of stopped members, or copies, also damaged ones; the newest is used if it has more than the backups',
+    zh: 'quorum：已停止成员的数据目录或其副本（可以是已损坏的）；若其中最新的比备份更新，则使用它',
+    notInFile: true,
+  }),
+  tempDir: directory({
+    section: 'member',
+    defaultText: { en: "the system's", zh: '系统临时目录' },
+    en: 'scratch space for comparing with the backups, and for rebuilding the state of a damaged directory; emptied afterwards',
+    zh: '与备份比较、重建已损坏目录的状态时所用的临时目录；用后清空',
+  }),
+  pools: list({
+    section: 'member',
+    value: 'member=pool',
+    defaultText: { en: 'the name of each member', zh: '各成员的名称' },
+    en: 'quorum with --nats: ETCD_OPS_RESTORE_POOL of the restorer on the host of each member',
+    zh: 'quorum 配合 --nats：各成员主机上 restorer 的 ETCD_OPS_RESTORE_POOL',
+    notInFile: true,
+  }),
+  keepHistory: forQuorum(historyFlags.keepHistory),
+  quotaBackendBytes: forQuorum(historyFlags.quotaBackendBytes),
+  ...identityFlags,
+  ...recipientFlags,
+  ...etcdFlags,
+  ...repositoryFlags,
+  storeAsOf: { ...forQuorum(asOfFlags.storeAsOf), section: 'store', conflicts: [] },
+  stateDir: directory({
+    section: 'daemon',
+    defaultText: { en: '<bucket>/.etcd-ops/<cluster>', zh: '<bucket>/.etcd-ops/<cluster>' },
+    en: 'state directory of the daemon',
+    zh: '守护进程的状态目录',
+  }),
+  ...natsFlags,
+  nats: {
+    ...natsFlags.nats,
+    defaultText: { en: 'the daemon of --state-dir, or none', zh: '--state-dir 的守护进程；没有则直接备份' },
+    en: 'NATS of the fleet that backs up the cluster, such as nats://host:4222: takes its configuration from there, backs up and restores through its services',
+    zh: '备份该集群的整套服务所用的 NATS，如 nats://host:4222：从中读取集群配置，并由其服务备份与恢复',
+  },
+  ...natsOpsFlags,
+  ...yesFlags,
+  ...outputFlags,
+  ...progressFlags,
+} satisfies Flags;
+
+export type RecoverOptions = OptionsOf<typeof recoverFlags> & { verbose?: boolean };

@@ -1,0 +1,129 @@
+import { asOfFlags } from '../options/as-of-option.ts';
+import type { OptionsOf } from '../options/define-command.ts';
+import { destinationFlags } from '../options/destination-option.ts';
+import { etcdRelease, boolean, choice, count, directory, file, text, texts } from '../options/flag.ts';
+import { outputFlags, progressFlags } from '../options/general-flags.ts';
+import { joinFlags } from '../options/join-options.ts';
+import { memberFlags, ownerFlags } from '../options/member-options.ts';
+import { changeFlags, momentFlags } from '../options/moment-options.ts';
+import { filesToFlags } from '../options/host-files-options.ts';
+import { identityFlags } from '../options/packing-options.ts';
+import { adoptingFlags } from '../options/layout-options.ts';
+import { findingFlags, natsOpsFlags } from '../options/nats-options.ts';
+import { repositoryFlags } from '../options/repository-options.ts';
+import { chunkFlags, embeddedEtcdFlags, serviceEndpointFlags } from '../options/unneeded-flags.ts';
+
+const { restoreTempSnapshotsDir: _, ...embedded } = embeddedEtcdFlags;
+
+const startFlags = {
+  startFiles: directory({
+    section: 'member',
+    en: 'write files that start each member here: systemd unit, etcd.env, etcd.conf.yml, static pod',
+    zh: '把每个成员的启动文件写入该目录：systemd unit、etcd.env、etcd.conf.yml、静态 Pod',
+  }),
+  startDataDir: text({
+    section: 'member',
+    value: 'path',
+    defaultText: { en: 'the directory that was restored', zh: '恢复出的目录' },
+    en: 'data directory on the nodes, for --start-files; {name} is the member',
+    zh: '启动文件中使用的数据目录；{name} 代表成员名',
+  }),
+  clientUrls: text({
+    section: 'member',
+    value: 'members',
+    defaultText: { en: 'port 2379 of each peer host', zh: '各成员主机的 2379 端口' },
+    en: 'client URLs for --start-files: name=client-url,...',
+    zh: '启动文件中各成员的客户端地址：name=client-url,...',
+  }),
+  memberConfig: joinFlags.memberConfig,
+  etcdImage: joinFlags.etcdImage,
+  cacert: file({
+    section: 'member',
+    aliases: ['ca-cert', 'trusted-ca-file'],
+    en: 'path of the CA on the nodes, for --start-files; restore itself connects to no etcd',
+    zh: '启动文件中的 CA 证书路径；恢复本身不连接 etcd',
+  }),
+  cert: file({ section: 'member', en: 'certificate, for --start-files', zh: '启动文件中的证书路径' }),
+  key: file({ section: 'member', en: 'key, for --start-files', zh: '启动文件中的私钥路径' }),
+};
+
+export const restoreFlags = {
+  plan: boolean({
+    aliases: ['dry-run'],
+    en: 'show what would be restored, and from which objects',
+    zh: '只显示恢复计划，不执行',
+  }),
+  skipHashCheck: boolean({ en: "skip etcd's own hash of the full", zh: '忽略 hash 校验' }),
+  verify: choice(['crc', 'sha256'], {
+    default: 'crc',
+    en: 'checksum for reading objects; sha256 is much slower on CPUs without SHA instructions',
+    zh: '校验备份对象的方式：写入时记录的 CRC，或 SHA-256（在没有 SHA 指令的 CPU 上慢得多）',
+  }),
+  maxFetchers: count({
+    en: 'deltas fetched in parallel (default: 6 large or 64 small ones)',
+    zh: '并行获取增量备份的最大数量（默认：大的 6 个，小的 64 个）',
+  }),
+  fromFile: file({
+    conflicts: ['snapshot', 'time', 'timeline', 'allow-older', 'safe-bump'],
+    en: 'restore a file of `etcdctl snapshot save` instead, also in a zip, tar or gzip; with --skip-hash-check also a copied db',
+    zh: '从 `etcdctl snapshot save` 的文件恢复（可位于 zip、tar 或 gzip 中）；配合 --skip-hash-check 也可用拷贝的 db 文件',
+  }),
+  fromVersion: etcdRelease({
+    defaultText: { en: 'unknown', zh: '未知' },
+    en: 'release of the etcd that wrote the log beside --from-file, such as 3.5.16: it decides which transactions were refused',
+    zh: '写下 --from-file 旁日志的 etcd 版本，如 3.5.16：它决定哪些事务当时被拒绝',
+  }),
+  ...momentFlags,
+  ...changeFlags,
+  keepPassword: texts({
+    section: 'change',
+    value: '[user=]file',
+    conflicts: ['files-to'],
+    en: 'file with the present password of root, or of that user; it replaces the one in the backup',
+    zh: '保存 root（或所指用户）当前密码的文件；该密码将取代备份中的密码',
+  }),
+  forMirror: text({
+    section: 'change',
+    value: 'name',
+    conflicts: ['from-file', 'to-file', 'files-to', 'bump-revision', 'safe-bump'],
+    en: 'let the mirror of this name follow on from the restored state; by default, a mirror is named like its cluster',
+    zh: '使该名称的镜像从恢复出的状态继续同步；镜像默认与其集群同名',
+  }),
+  toFile: file({
+    section: 'member',
+    conflicts: ['data-dir', 'wal-dir', 'all-members', 'start-files', 'owner', 'initial-cluster', 'plan'],
+    en: 'write a file like that of `etcdctl snapshot save` instead: for `etcdctl snapshot restore`, k3s, RKE2, Talos and OpenShift',
+    zh: '改为写出快照文件，格式与 `etcdctl snapshot save` 相同：供 `etcdctl snapshot restore`、k3s、RKE2、Talos 与 OpenShift 使用',
+  }),
+  ...memberFlags,
+  replace: boolean({
+    section: 'member',
+    // In variables and files, this name is the flag of `mirror`.
+    lineOnly: true,
+    conflicts: ['to-file', 'files-to', 'all-members', 'start-files', 'member-config', 'for-mirror'],
+    en: 'replace the data of a stopped single etcd in --data-dir: keeps its owner, membership and old data, and raises the revision',
+    zh: '就地替换 --data-dir 中已停止的单成员 etcd 的数据：保留属主、成员信息和旧数据，并提高 revision',
+  }),
+  allMembers: boolean({
+    section: 'member',
+    en: 'create the directories of all members (1 to 7): {name} in --data-dir, else <data-dir>-<name>',
+    zh: '一次生成所有成员（1 到 7 个）的目录：--data-dir 中的 {name}，否则为 <data-dir>-<name>',
+  }),
+  ...ownerFlags,
+  ...startFlags,
+  ...identityFlags,
+  ...filesToFlags,
+  ...repositoryFlags,
+  ...asOfFlags,
+  ...findingFlags,
+  ...natsOpsFlags,
+  ...destinationFlags,
+  ...adoptingFlags,
+  ...outputFlags,
+  ...progressFlags,
+  ...embedded,
+  ...chunkFlags,
+  ...serviceEndpointFlags,
+};
+
+export type RestoreOptions = OptionsOf<typeof restoreFlags> & { verbose?: boolean };

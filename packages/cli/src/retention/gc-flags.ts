@@ -1,0 +1,39 @@
+import type { OptionsOf } from '../options/define-command.ts';
+import { destinationFlags } from '../options/destination-option.ts';
+import { boolean, directory, text } from '../options/flag.ts';
+import { outputFlags, progressFlags, yesFlags } from '../options/general-flags.ts';
+import { findingFlags } from '../options/nats-options.ts';
+import { repositoryFlags } from '../options/repository-options.ts';
+import { retentionFlags, retentionZoneFlag } from '../options/retention-options.ts';
+import { identityFlags, recipientFlags } from '../options/packing-options.ts';
+
+export const gcFlags = {
+  before: text({
+    value: 'moment',
+    lineOnly: true,
+    en: 'instead of rules, remove all data from before this time, revision, named backup or latest, at once',
+    zh: '不按规则，立即删除该时间、revision、已命名的备份或 latest 之前的全部数据',
+  }),
+  tempDir: directory({
+    en: 'with --before: scratch space of twice the size of the database',
+    zh: '与 --before 同用：临时目录，需要两倍数据库大小的空间',
+  }),
+  ...repositoryFlags,
+  ...findingFlags,
+  ...destinationFlags,
+  ...retentionFlags,
+  ...retentionZoneFlag,
+  acceptLosses: boolean({
+    section: 'retention',
+    en: 'with apply: stop reporting the revisions that are lost now',
+    zh: '用于 apply：不再报告目前已丢失的 revision',
+    notInFile: true,
+  }),
+  ...identityFlags,
+  ...recipientFlags,
+  ...progressFlags,
+  ...yesFlags,
+  ...outputFlags,
+};
+
+export type GcOptions = OptionsOf<typeof gcFlags>;

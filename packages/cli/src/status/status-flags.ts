@@ -1,0 +1,39 @@
+import type { DestinationSpec } from '@etcd-ops/bus';
+import { asOfFlags } from '../options/as-of-option.ts';
+import type { OptionsOf } from '../options/define-command.ts';
+import { etcdFlags } from '../options/etcd-options.ts';
+import { directory } from '../options/flag.ts';
+import { outputFlags, verboseFlags } from '../options/general-flags.ts';
+import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
+import { identityFlags } from '../options/packing-options.ts';
+import { repositoryFlags } from '../options/repository-options.ts';
+
+const { endpoints, cacert, cert, key } = etcdFlags;
+
+export const statusFlags = {
+  stateDir: directory({
+    en: 'state directory of the daemon',
+    zh: '守护进程的状态目录',
+    defaultText: { en: '<bucket>/.etcd-ops/<cluster>', zh: '<bucket>/.etcd-ops/<cluster>' },
+  }),
+  ...repositoryFlags,
+  ...asOfFlags,
+  endpoints: {
+    ...endpoints,
+    defaultText: { en: 'those of the daemon, or the recorded members', zh: '守护进程的 endpoints，或记录中的成员' },
+  },
+  cacert,
+  cert,
+  key,
+  ...identityFlags,
+  ...natsFlags,
+  nats: {
+    ...natsFlags.nats,
+    defaultText: { en: 'the private server of --state-dir', zh: '--state-dir 的内置 NATS' },
+  },
+  ...natsOpsFlags,
+  ...verboseFlags,
+  ...outputFlags,
+};
+
+export type StatusOptions = OptionsOf<typeof statusFlags> & { daemonStateDir?: string; offsite?: DestinationSpec };

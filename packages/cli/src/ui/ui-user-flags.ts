@@ -1,0 +1,38 @@
+import type { OptionsOf } from '../options/define-command.ts';
+import { boolean, choice, file, texts } from '../options/flag.ts';
+import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
+
+export const uiUserFlags = {
+  usersFile: file({
+    default: 'users.json',
+    en: 'file of the users, which only its owner can read',
+    zh: '保存用户的文件，仅所有者可读',
+  }),
+  role: choice(['viewer', 'reader', 'operator', 'admin'], {
+    default: 'viewer',
+    en: 'add, role: what the user may do',
+    zh: 'add、role：用户的角色',
+    notInFile: true,
+  }),
+  label: texts({
+    value: 'key=value',
+    en: 'add, role: only for clusters with this label',
+    zh: 'add、role：仅限带有该标签的集群',
+    notInFile: true,
+  }),
+  secrets: boolean({
+    en: 'add, role: also show values of Kubernetes Secrets',
+    zh: 'add、role：同时可查看 Kubernetes Secret 的值',
+    notInFile: true,
+  }),
+  ...natsFlags,
+  nats: {
+    ...natsFlags.nats,
+    en: 'NATS of the fleet that has the users, with the user operator-ops',
+    zh: '保存用户的集群所用的 NATS，需使用用户 operator-ops',
+    defaultText: { en: '--users-file', zh: '--users-file' },
+  },
+  ...natsOpsFlags,
+};
+
+export type UiUserOptions = OptionsOf<typeof uiUserFlags>;

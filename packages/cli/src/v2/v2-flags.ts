@@ -1,0 +1,29 @@
+import type { OptionsOf } from '../options/define-command.ts';
+import { etcdFlags } from '../options/etcd-options.ts';
+import { boolean, directory, text } from '../options/flag.ts';
+import { outputFlags } from '../options/general-flags.ts';
+
+const { etcdSnapshotTimeout: _, etcdDefragTimeout: __, ...reachFlags } = etcdFlags;
+
+export const v2Flags = {
+  walDir: directory({
+    en: 'write-ahead log, if outside the data directory',
+    zh: 'WAL 目录（与数据目录分开时）',
+  }),
+  toPrefix: text({
+    form: 'verbatim',
+    value: 'prefix',
+    en: 'migrate: prefix for each key',
+    zh: 'migrate：在每个 key 之前加上该前缀',
+  }),
+  plan: boolean({
+    aliases: ['dry-run'],
+    en: 'migrate: show what would be written',
+    zh: 'migrate：只显示将要写入的内容',
+    notInFile: true,
+  }),
+  ...reachFlags,
+  ...outputFlags,
+};
+
+export type V2Options = OptionsOf<typeof v2Flags>;
