@@ -20,7 +20,13 @@ export { refuseOpenLoss } from './open-loss.ts';
 export { parseOwner, type Owner } from './owner.ts';
 export { comparePasswords, hashPasswords } from './passwords.ts';
 export { beforeDeleteInFile, planClusterRestore, type PlannedRestore } from './plan-restore.ts';
-export { type SayChange, settleChanges, type StateChanges, type WantedChanges } from './restore-changes.ts';
+export {
+  type SayChange,
+  pickChanges,
+  settleChanges,
+  type StateChanges,
+  type WantedChanges,
+} from './restore-changes.ts';
 export type { RestoreBackups, WantedRestore } from './restore-request.ts';
 export { restorePlanSchema, restoreResultSchema } from './restore-result.ts';
 export { deletedObjectsOf, settleMoment } from './settle-moment.ts';

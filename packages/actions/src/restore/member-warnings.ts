@@ -1,7 +1,7 @@
-import type { RestoreChanges } from '@etcd-ops/bus';
 import { Warning } from '@etcd-ops/core';
 import { memberList, type MemberPlan } from './member-directories.ts';
 import type { PlannedRestore } from './plan-restore.ts';
+import { pickChanges } from './restore-changes.ts';
 
 /** Writes options as the caller types them: `--revision 5`, or `"revision":5`. */
 export type FormatOptions = (options: Record<string, string | number | boolean | string[] | undefined>) => string;
@@ -42,19 +42,9 @@ export function sameRevisionWarnings(
   file?: Parameters<FormatOptions>[0],
 ): Warning[] {
   if (members.length >= initialCluster.length) return [];
-  const { to, leases, leaseUnknownTtlSeconds, bumpRevision, markCompacted, safeBump, clearAlarms } = wanted;
-  const { keepHistory, onlyPrefix, quotaBackendBytes, target } = wanted;
-  const changes = {
-    leaseUnknownTtlSeconds,
-    bumpRevision,
-    markCompacted,
-    safeBump,
-    clearAlarms,
-    keepHistory,
-    onlyPrefix,
-    quotaBackendBytes,
-    leases: leases === 'renew' ? undefined : leases,
-  } satisfies Record<keyof RestoreChanges, unknown>;
+  const { to, target } = wanted;
+  const { leases, ...others } = pickChanges(wanted);
+  const changes = { ...others, leases: leases === 'renew' ? undefined : leases };
   const ask = format({ ...(file ? { ...file, revision } : { revision, timeline }), ...changes, target });
   if (file !== undefined) return [new Warning('sameFileForOthers', { hasLog: deltas.length > 0, ask })];
   // Backups grow meanwhile, so only a request that names its state can be repeated as it is.

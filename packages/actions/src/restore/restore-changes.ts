@@ -9,18 +9,7 @@ export type WantedChanges = { [Name in keyof RestoreChanges]?: RestoreChanges[Na
 };
 
 /** The same changes as options of the engine. */
-export type StateChanges = Pick<
-  RestoreOptions,
-  | 'bumpRevision'
-  | 'leases'
-  | 'leaseUnknownTtlSeconds'
-  | 'clearAlarms'
-  | 'keepHistory'
-  | 'onlyPrefix'
-  | 'quotaBackendBytes'
-> & {
-  safeBump: boolean;
-};
+export type StateChanges = Pick<RestoreOptions, keyof RestoreChanges & keyof RestoreOptions> & { safeBump: boolean };
 
 /** Formats an option as the caller writes it: `--bump-revision 5`, or `"bumpRevision":5`. */
 export type SayChange = (name: keyof WantedChanges, value?: string | number) => string;
@@ -30,25 +19,32 @@ const REMOVE_ONE = { en: 'Remove one of them.', zh: '请去掉其中一个。' }
 const asField: SayChange = (name, value) =>
   value === undefined ? name : `${JSON.stringify(name)}:${JSON.stringify(value)}`;
 
+/** Every option has an entry, so that a new one cannot be accepted and then dropped. */
+const CONVERSIONS: Record<keyof RestoreChanges, (wanted: WantedChanges, say: SayChange) => Partial<StateChanges>> = {
+  leases: ({ leases = 'renew' }) => ({ leases }),
+  leaseUnknownTtlSeconds: unknownTtl,
+  bumpRevision: (wanted, say) => ({ bumpRevision: bump(wanted, say) }),
+  // Every bump already marks the older revisions as compacted.
+  markCompacted: () => ({}),
+  safeBump: ({ safeBump = false }) => ({ safeBump }),
+  clearAlarms: ({ clearAlarms = false }) => ({ clearAlarms }),
+  keepHistory: history,
+  onlyPrefix: prefixes,
+  quotaBackendBytes: quota,
+};
+
+/** Takes the changes out of flags or a request as one value, so that the layers between need not name them. */
+export function pickChanges(source: Omit<WantedChanges, 'leaseUnknownTtl'>): WantedChanges {
+  const names = Object.keys(CONVERSIONS) as (keyof RestoreChanges)[];
+  return Object.fromEntries(names.map((name) => [name, source[name]]));
+}
+
 /**
  * Validates the options that change the restored data, such as a revision bump, and converts them for the restore engine.
  * @throws EtcdOpsError USAGE for options that contradict each other, named as the caller writes them.
  */
 export function settleChanges(wanted: WantedChanges, say: SayChange = asField): StateChanges {
-  // Every option has an entry, so that a new one cannot be accepted and then dropped.
-  const settled: Record<keyof RestoreChanges, Partial<StateChanges>> = {
-    leases: { leases: wanted.leases ?? 'renew' },
-    leaseUnknownTtlSeconds: unknownTtl(wanted, say),
-    bumpRevision: { bumpRevision: bump(wanted, say) },
-    // Every bump already marks the older revisions as compacted.
-    markCompacted: {},
-    safeBump: { safeBump: wanted.safeBump ?? false },
-    clearAlarms: { clearAlarms: wanted.clearAlarms ?? false },
-    keepHistory: history(wanted, say),
-    onlyPrefix: prefixes(wanted, say),
-    quotaBackendBytes: quota(wanted),
-  };
-  return Object.assign({}, ...Object.values(settled)) as StateChanges;
+  return Object.assign({}, ...Object.values(CONVERSIONS).map((convert) => convert(wanted, say))) as StateChanges;
 }
 
 function bump(

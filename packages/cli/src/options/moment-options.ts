@@ -1,5 +1,6 @@
 import type { SelectionWords } from '@etcd-ops/undo/undelete';
-import type { OptionsOf } from './define-command.ts';
+import type { RestoreChanges } from '@etcd-ops/bus';
+import type { OptionsOf, FlagsFor } from './define-command.ts';
 import { boolean, choice, count, duration, text, texts, time, revision } from './flag.ts';
 import { historyFlags } from './history-options.ts';
 
@@ -119,7 +120,7 @@ export const changeFlags = {
     en: 'remove alarms; NOSPACE would keep the new cluster read-only',
     zh: '清除告警：NOSPACE 会使新集群只读',
   }),
-};
+} satisfies FlagsFor<Omit<RestoreChanges, 'leaseUnknownTtlSeconds'>>;
 
 export type MomentOptions = OptionsOf<typeof momentFlags> & {
   /** What --before-delete without a value stands for when objects are selected. */

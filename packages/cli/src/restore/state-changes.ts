@@ -1,5 +1,4 @@
-import { settleChanges, type SayChange, type WantedChanges } from '@etcd-ops/actions/restore';
-import type { RestoreChanges } from '@etcd-ops/bus';
+import { pickChanges, settleChanges, type SayChange, type WantedChanges } from '@etcd-ops/actions/restore';
 import { flagName } from '../options/define-command.ts';
 import type { ChangeOptions } from '../options/moment-options.ts';
 import { wantedHistoryOf } from '../options/history-options.ts';
@@ -12,21 +11,9 @@ const asFlag: SayChange = (name, value) => `--${flagName(name)}${value === undef
  * @throws EtcdOpsError USAGE for flags that contradict each other.
  */
 export function wantedChangesOf(options: Partial<ChangeOptions>): WantedChanges {
-  const { leases, leaseUnknownTtl, bumpRevision, markCompacted, safeBump, clearAlarms, onlyPrefix } = options;
+  const { leaseUnknownTtl } = options;
   const leaseUnknownTtlSeconds = leaseUnknownTtl === undefined ? undefined : leaseUnknownTtl / 1000;
-  const { keepHistory, quotaBackendBytes } = wantedHistoryOf(options);
-  // Every field of a request has its flag.
-  const wanted = {
-    leases,
-    leaseUnknownTtlSeconds,
-    bumpRevision,
-    markCompacted,
-    safeBump,
-    clearAlarms,
-    keepHistory,
-    onlyPrefix,
-    quotaBackendBytes,
-  } satisfies Record<keyof RestoreChanges, unknown>;
+  const wanted = pickChanges({ ...options, ...wantedHistoryOf(options), leaseUnknownTtlSeconds });
   // Called only to validate the combination.
   settleChanges(wanted, asFlag);
   return wanted;
