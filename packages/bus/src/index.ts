@@ -102,6 +102,7 @@ export {
   checkClusterSpec,
   clusterSpecFields,
   clusterSpecSchema,
+  CRON_PATTERN,
   type ClusterSpec,
   type ClusterSpecInput,
 } from './messages/cluster-spec.ts';

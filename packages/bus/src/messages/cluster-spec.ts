@@ -1,5 +1,6 @@
 import { brokenRule, hasPossiblePort, LEVEL_MAX, rule, storePlace, storeSpecSchema } from '@etcd-ops/core';
 import { z } from 'zod';
+import { parseDuration, SPEC_DEFAULTS } from '@etcd-ops/texts/parse';
 import { deletionAlarmSpecSchema } from './deletion-alarm.ts';
 import { destinationsSchema } from './destination-spec.ts';
 import { retentionSchema } from './retention-spec.ts';
@@ -25,11 +26,12 @@ const encryptionSpecSchema = z
 
 const pathSchema = z.string().min(1).max(4096);
 /** Checks the shape only; the scheduler validates the rest, see its `parseSchedule`. */
+export const CRON_PATTERN = /^\s*((CRON_)?TZ=\S+\s+)?(@\w+(\s+\w+)?|[^@\s]\S*(\s+\S+){4,5})\s*$/;
 const cronSchema = z
   .string()
   .max(256)
   .regex(
-    /^\s*((CRON_)?TZ=\S+\s+)?(@\w+(\s+\w+)?|[^@\s]\S*(\s+\S+){4,5})\s*$/,
+    CRON_PATTERN,
     rule({
       en: 'five or six cron fields, @hourly, @daily, ... or @every 20m',
       zh: '应为五个或六个 cron 字段，或 @hourly、@daily、@every 20m 等',
@@ -52,15 +54,17 @@ const endpointSchema = z
 const credentialSchema = z.strictObject({ username: z.string().min(1).max(256), passwordFile: pathSchema });
 
 const snapshotsFields = z.strictObject({
-  schedule: cronSchema.default('*/20 * * * *'),
+  schedule: cronSchema.default(SPEC_DEFAULTS['snapshots.schedule']),
   /** Codec of fulls and deltas. */
   codec: z.enum(['none', 'gzip', 'zlib', 'zstd']).default('none'),
   /** Default 1. */
   compressionLevel: z.number().int().min(1).max(19).exactOptional(),
   /** 0 turns deltas off. */
-  deltaPeriodMs: z.union([z.literal(0), periodMsSchema]).default(10_000),
+  deltaPeriodMs: z
+    .union([z.literal(0), periodMsSchema])
+    .default(parseDuration(SPEC_DEFAULTS['snapshots.deltaPeriodMs'])),
   /** A delta is made early when this many bytes of events are waiting. */
-  deltaBytesMax: bytesSchema.default(10 * 1024 * 1024),
+  deltaBytesMax: bytesSchema.default(SPEC_DEFAULTS['snapshots.deltaBytesMax']),
   /** Also take a full from a member without a quorum: the last backup of a dying cluster. */
   allowStale: z.boolean().exactOptional(),
 });
@@ -77,7 +81,7 @@ const snapshotsSchema = snapshotsFields.refine(
 );
 
 const defragSchema = z.strictObject({
-  schedule: cronSchema.default('0 0 */3 * *'),
+  schedule: cronSchema.default(SPEC_DEFAULTS['defrag.schedule']),
   enabled: z.boolean().default(false),
   /** Members that would reclaim less are skipped. */
   minReclaimBytes: bytesSchema.default(64 * 1024 * 1024),
@@ -110,7 +114,7 @@ const compactionSchema = z
  */
 const proofSchema = z.strictObject({
   /** When the newest chains are rebuilt in scratch space and hashed. */
-  schedule: cronSchema.default('17 3 * * *'),
+  schedule: cronSchema.default(SPEC_DEFAULTS['proof.schedule']),
   enabled: z.boolean().default(true),
   /** Compare each full with the deltas before it. */
   edge: z.boolean().default(true),
@@ -118,7 +122,7 @@ const proofSchema = z.strictObject({
    * `free`: members are only asked for hashes that a compaction has already computed (etcd 3.5.5). `follower`: if there are none, one
    * follower in a cluster of three or more members may hash all its rows, at most once an hour. `off`: members are never asked.
    */
-  witnesses: z.enum(['free', 'follower', 'off']).default('follower'),
+  witnesses: z.enum(['free', 'follower', 'off']).default(SPEC_DEFAULTS['proof.witnesses']),
   /** How often members are asked whether a compaction has happened; each check is one call of about a millisecond. */
   witnessPeriodMs: periodMsSchema.default(300_000),
   /** Maximum bytes of a rebuilt chain in the restorer's scratch space. */
@@ -153,10 +157,10 @@ const mergingSchema = z.strictObject({
 });
 
 const timeoutsSchema = z.strictObject({
-  connectMs: periodMsSchema.default(10_000),
+  connectMs: periodMsSchema.default(parseDuration(SPEC_DEFAULTS['timeouts.connectMs'])),
   requestMs: periodMsSchema.default(10_000),
-  snapshotMs: periodMsSchema.default(3_600_000),
-  defragMs: periodMsSchema.default(480_000),
+  snapshotMs: periodMsSchema.default(parseDuration(SPEC_DEFAULTS['timeouts.snapshotMs'])),
+  defragMs: periodMsSchema.default(parseDuration(SPEC_DEFAULTS['timeouts.defragMs'])),
 });
 
 const labelKeySchema = z.string().regex(

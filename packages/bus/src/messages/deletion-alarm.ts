@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { parseDuration, SPEC_DEFAULTS } from '@etcd-ops/texts/parse';
 import { deletionIdSchema } from './deleted-api.ts';
 import { isoTimeSchema, nameSchema, periodMsSchema, revisionSchema, timelineSchema } from './task-base.ts';
 
@@ -25,10 +26,10 @@ export const deletionAlarmSpecSchema = z.strictObject({
 
 export const ALARM_DEFAULTS: Required<z.infer<typeof deletionAlarmSpecSchema>> = {
   enabled: true,
-  keysMin: 20,
-  percentMin: 50,
+  keysMin: SPEC_DEFAULTS['deletionAlarm.keysMin'],
+  percentMin: SPEC_DEFAULTS['deletionAlarm.percentMin'],
   ignore: [],
-  pinMs: 3 * 86_400_000,
+  pinMs: parseDuration(SPEC_DEFAULTS['deletionAlarm.pinMs']),
   pinsMax: 10,
   alarmsPerHourMax: 10,
 };

@@ -1,5 +1,6 @@
 import { DELTA_RETENTIONS, keepRulesOf, POLICY_NAMES, rule } from '@etcd-ops/core';
 import { z } from 'zod';
+import { parseDuration, SPEC_DEFAULTS } from '@etcd-ops/texts/parse';
 import { periodMsSchema } from './task-base.ts';
 
 const keepCountSchema = z.number().int().min(0).max(1_000_000).exactOptional();
@@ -16,7 +17,7 @@ export const retentionSchema = z
     /** Absent: KeepRules if a `keep...` rule is given, else LimitBased. */
     policy: z.enum(POLICY_NAMES).exactOptional(),
     /** Number of fulls that LimitBased keeps. */
-    maxBackups: z.number().int().min(1).max(1_000_000).default(240),
+    maxBackups: z.number().int().min(1).max(1_000_000).default(SPEC_DEFAULTS['retention.maxBackups']),
     keepLast: keepCountSchema,
     keepHourly: keepCountSchema,
     keepDaily: keepCountSchema,
@@ -30,14 +31,14 @@ export const retentionSchema = z
     deltaRetention: z.enum(DELTA_RETENTIONS).exactOptional(),
     /** In a bucket with object lock, each garbage collection first extends the locks, as `etcd-ops protect` does. */
     extendLocks: z.boolean().exactOptional(),
-    gcPeriodMs: periodMsSchema.default(60_000),
+    gcPeriodMs: periodMsSchema.default(parseDuration(SPEC_DEFAULTS['retention.gcPeriodMs'])),
     /** Time between marking an object for removal and removing it. Readers that cannot write a hold have to finish within it. */
     graceMs: z
       .number()
       .int()
       .min(0)
       .max(31 * 86_400_000)
-      .default(900_000),
+      .default(parseDuration(SPEC_DEFAULTS['retention.graceMs'])),
   })
   .refine((retention) => retention.policy !== 'KeepRules' || keepRulesOf(retention).length > 0, {
     path: ['policy'],

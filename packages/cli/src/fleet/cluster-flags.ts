@@ -8,6 +8,7 @@ import { packingFlags } from '../options/packing-options.ts';
 import { repositoryFlags, uploadFlags } from '../options/repository-options.ts';
 import { lockFlags, retentionFlags } from '../options/retention-options.ts';
 import { gcPeriodFlag, scheduleFlags } from '../options/schedule-options.ts';
+import { fieldWithDefault } from '../options/spec-fields.ts';
 
 // A password given here would have to be stored in NATS: specs name files, never secrets.
 const { etcdPassword: _, ...reachFlags } = etcdFlags;
@@ -17,8 +18,8 @@ const { etcdPassword: _, ...reachFlags } = etcdFlags;
  * same settings either way.
  */
 const fleetFlags = {
-  etcdConnectionTimeout: duration({ ...etcdFlags.etcdConnectionTimeout, default: '10s' }),
-  etcdSnapshotTimeout: duration({ ...etcdFlags.etcdSnapshotTimeout, default: '1h' }),
+  etcdConnectionTimeout: duration({ ...etcdFlags.etcdConnectionTimeout, ...fieldWithDefault('timeouts.connectMs') }),
+  etcdSnapshotTimeout: duration({ ...etcdFlags.etcdSnapshotTimeout, ...fieldWithDefault('timeouts.snapshotMs') }),
   schedule: text({
     ...scheduleFlags.schedule,
     default: '@daily',

@@ -1,10 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { clusterFromOptions, FLAGS_OF_FIELDS } from '../daemon/cluster-from-options.ts';
+import { clusterFromOptions, settingFlags } from '../daemon/cluster-from-options.ts';
 import { parseSettings, type Settings } from './settings-draft.ts';
+import type { Flags } from '../options/define-command.ts';
+import { isPathFlag, optionsOfFields } from '../options/spec-fields.ts';
 
-/** These fields are not inherited: they differ from host to host, or another step of `init` sets them. */
-const NOT_SHARED = /^(?:name|endpoints|destinations|encryption\.)/;
+/** Paths are not inherited, because they differ from host to host. Another step of `init` sets the encryption. */
+const SHARED_FLAGS: Flags = Object.fromEntries(
+  Object.entries(settingFlags).filter(([, flag]) => !isPathFlag(flag) && flag.section !== 'encryption'),
+);
 const UNITS = Object.entries({ d: 86_400_000, h: 3_600_000, m: 60_000, s: 1000, ms: 1 });
 
 /** Returns the fewest settings that reproduce a recorded spec, so that a joining host gets the same retention and schedules. */
@@ -22,30 +26,20 @@ export async function inheritedSettings(recorded: ClusterSpec): Promise<Settings
 
 /** Converts a cluster's spec back into flag settings, as the inverse of `clusterFromOptions`. */
 function settingsOf(spec: ClusterSpec): Settings {
-  const { snapshots, defrag, proof, merging, deletionAlarm, retention } = spec;
-  const plain = Object.entries(FLAGS_OF_FIELDS)
-    .filter(([field]) => !NOT_SHARED.test(field) && field !== 'retention.policy')
-    .map(([field, flag]) => {
-      const value = field
-        .split('.')
-        .reduce<unknown>((part, name) => (part as Record<string, unknown> | undefined)?.[name], spec);
-      const key = flag.slice(2).replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase());
-      return [key, field.endsWith('Ms') && typeof value === 'number' ? durationText(value) : value] as const;
-    });
-  const all = {
-    enableCompression: snapshots.codec !== 'none',
-    compressionPolicy: snapshots.codec === 'none' ? undefined : snapshots.codec,
-    ...Object.fromEntries(plain),
-    ...(!defrag.enabled && { defragSchedule: 'never' }),
-    ...(!proof.enabled && { proofSchedule: 'never' }),
-    ...(deletionAlarm?.pinsMax === 0 && { alarmPin: '0' }),
-    garbageCollectionPolicy: retention.policy,
-    deltaRetention: retention.deltaRetention,
-    clusterWitnesses: proof.witnesses,
-    mergeDeltas: merging.enabled,
-    deletionAlarm: deletionAlarm?.enabled ?? true,
+  const { codec } = spec.snapshots;
+  const { garbageCollectionPolicy, ...others } = optionsOfFields(SHARED_FLAGS, spec);
+  const all: Record<string, unknown> = {
+    enableCompression: codec !== 'none',
+    compressionPolicy: codec === 'none' ? undefined : codec,
+    ...others,
+    // The policy KeepRules is only valid once its rules are set.
+    garbageCollectionPolicy,
   };
-  const texts = Object.entries(all).map(([key, value]) => [key, [value ?? []].flat().map(String)] as const);
+  const texts = Object.entries(all).map(([key, value]) => {
+    const { field, off } = SHARED_FLAGS[key]!;
+    const isDuration = field?.endsWith('Ms') === true && typeof value === 'number' && value !== off?.value;
+    return [key, isDuration ? [durationText(value)] : [value ?? []].flat().map(String)] as const;
+  });
   return new Map(texts.filter(([, values]) => values.length > 0));
 }
 

@@ -1,44 +1,46 @@
 import type { OptionsOf } from './define-command.ts';
 import { boolean, choice, count, duration, file, list, text, texts } from './flag.ts';
+import { fieldShowingDefault } from './spec-fields.ts';
 
 const shown = (value: string) => ({ en: value, zh: value });
 
-/** Flags of `snapshot` and `cluster add` that set when a deletion raises an alarm. The defaults are `ALARM_DEFAULTS` of the bus. */
+/** Flags of `snapshot` and `cluster add` that set when a deletion raises an alarm. */
 export const alarmFlags = {
   deletionAlarm: boolean({
+    field: 'deletionAlarm.enabled',
     section: 'alarm',
     default: true,
     en: 'raise an alarm when a namespace, a CRD, or a large share of a prefix or kind is deleted',
     zh: '命名空间、CRD，或某个前缀或类型的大部分被删除时告警',
   }),
   alarmKeys: count({
+    ...fieldShowingDefault('deletionAlarm.keysMin'),
     section: 'alarm',
-    defaultText: shown('20'),
     en: 'a prefix or kind must lose at least this many keys',
     zh: '某个前缀或类型至少失去这么多 key 才告警',
   }),
   alarmPercent: count({
+    ...fieldShowingDefault('deletionAlarm.percentMin'),
     section: 'alarm',
     value: 'percent',
-    defaultText: shown('50'),
     en: 'a prefix or kind must lose at least this share of its keys',
     zh: '某个前缀或类型至少失去该百分比的 key 才告警',
   }),
   alarmIgnore: list({
+    field: 'deletionAlarm.ignore',
     section: 'alarm',
     value: 'patterns',
     en: "namespaces, CRDs and keys whose deletion raises nothing, such as 'ci-*,/queue/*'",
     zh: "删除这些命名空间、CRD 或 key 时不告警，如 'ci-*,/queue/*'",
   }),
   alarmPin: duration({
+    ...fieldShowingDefault('deletionAlarm.pinMs'),
+    off: { value: 0, field: 'deletionAlarm.pinsMax', to: 0 },
     section: 'alarm',
-    defaultText: shown('3d'),
     en: 'how long the state before such a deletion is pinned; 0: not at all',
     zh: '删除前的状态被固定的时长；0 表示不固定',
   }),
 };
-
-export type AlarmOptions = Partial<OptionsOf<typeof alarmFlags>>;
 
 /** Notification flags of `snapshot` and `notify`. They correspond to `notifications` in the file of `up`. */
 export const notifyFlags = {

@@ -1,9 +1,11 @@
 import type { OptionsOf } from './define-command.ts';
 import { boolean, duration, endpoints, file, text } from './flag.ts';
+import { fieldWithDefault } from './spec-fields.ts';
 
-/** Connection flags for a live etcd, shared by every command that connects to one. */
-export const etcdFlags = {
+/** The address of a live etcd, and the credentials for it. */
+export const etcdAccessFlags = {
   endpoints: endpoints({
+    field: 'endpoints',
     section: 'etcd',
     short: 'e',
     value: 'urls',
@@ -12,19 +14,28 @@ export const etcdFlags = {
     zh: 'etcd endpoints；未写协议时，提供了证书则用 https，否则用 http',
   }),
   cacert: file({
+    field: 'tls.caFile',
     section: 'etcd',
     aliases: ['ca-cert', 'ca-cert-file', 'trusted-ca-file'],
     en: 'CA of the servers (PEM)',
     zh: 'etcd CA 证书（PEM）',
   }),
-  cert: file({ section: 'etcd', aliases: ['cert-file'], en: 'client certificate (PEM)', zh: '客户端证书（PEM）' }),
+  cert: file({
+    field: 'tls.certFile',
+    section: 'etcd',
+    aliases: ['cert-file'],
+    en: 'client certificate (PEM)',
+    zh: '客户端证书（PEM）',
+  }),
   key: file({
+    field: 'tls.keyFile',
     section: 'etcd',
     aliases: ['key-file'],
     en: 'key of the client certificate (PEM)',
     zh: '客户端证书的私钥（PEM）',
   }),
   insecureSkipTlsVerify: boolean({
+    field: 'tls.insecureSkipVerify',
     section: 'etcd',
     en: 'skip verification of server certificates',
     zh: '跳过服务器证书验证',
@@ -40,6 +51,7 @@ export const etcdFlags = {
     zh: '未写协议且未提供证书时是否允许明文；false：未写协议的 endpoint 一律用 https（未给 --cacert 时用系统 CA 验证），http:// 会被拒绝',
   }),
   etcdUsername: text({
+    field: 'auth.username',
     section: 'etcd',
     value: 'name',
     aliases: ['user'],
@@ -48,7 +60,12 @@ export const etcdFlags = {
     en: 'etcd user, or user:password; a terminal asks for a missing password; full snapshots need the role root',
     zh: 'etcd 用户名，或 用户名:密码；未给密码时在终端上询问；全量备份需要 root 角色',
   }),
-  etcdPasswordFile: file({ section: 'etcd', en: 'file with the password', zh: '保存 etcd 密码的文件' }),
+  etcdPasswordFile: file({
+    field: 'auth.passwordFile',
+    section: 'etcd',
+    en: 'file with the password',
+    zh: '保存 etcd 密码的文件',
+  }),
   etcdPassword: text({
     section: 'etcd',
     value: 'password',
@@ -60,17 +77,23 @@ export const etcdFlags = {
     notInFile: true,
   }),
   maintenanceUsername: text({
+    field: 'maintenanceAuth.username',
     section: 'etcd',
     value: 'name',
     en: 'etcd user with the role root for full snapshots and defragmentation; --etcd-username then only needs to read',
     zh: '另一个具有 root 角色的 etcd 用户，用于全量备份与碎片整理；此时 --etcd-username 只需读权限',
   }),
   maintenancePasswordFile: file({
+    field: 'maintenanceAuth.passwordFile',
     section: 'etcd',
     en: 'password file of --maintenance-username',
     zh: '保存 --maintenance-username 密码的文件',
   }),
+};
+
+export const etcdTimeoutFlags = {
   etcdConnectionTimeout: duration({
+    field: 'timeouts.connectMs',
     section: 'etcd',
     aliases: ['dial-timeout'],
     default: '30s',
@@ -78,17 +101,21 @@ export const etcdFlags = {
     zh: 'etcd 连接超时时间',
   }),
   etcdSnapshotTimeout: duration({
+    field: 'timeouts.snapshotMs',
     section: 'etcd',
     default: '15m',
     en: 'timeout of a full snapshot',
     zh: 'etcd 全量备份超时时间',
   }),
   etcdDefragTimeout: duration({
+    ...fieldWithDefault('timeouts.defragMs'),
     section: 'etcd',
-    default: '8m',
     en: 'timeout of defragmenting a member',
     zh: 'etcd 碎片整理超时时间',
   }),
 };
+
+/** Connection flags for a live etcd, shared by every command that connects to one. */
+export const etcdFlags = { ...etcdAccessFlags, ...etcdTimeoutFlags };
 
 export type EtcdOptions = OptionsOf<typeof etcdFlags>;

@@ -1,7 +1,8 @@
 import { resolve } from 'node:path';
 import type { ClusterSpec, ClusterSpecInput } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
-import type { EtcdOptions } from './etcd-options.ts';
+import { type EtcdOptions, etcdAccessFlags } from './etcd-options.ts';
+import { fieldsOfOptions, optionsOfFields } from './spec-fields.ts';
 
 type EtcdSpec = Pick<ClusterSpecInput, 'endpoints' | 'tls' | 'auth' | 'maintenanceAuth'>;
 
@@ -24,7 +25,8 @@ type ConnectionOptions = Partial<EtcdOptions>;
  * @throws EtcdOpsError USAGE, CONFIG_INVALID.
  */
 export function etcdSpecOf(options: ConnectionOptions): EtcdSpec {
-  return { endpoints: endpointsOf(options), ...tlsOf(options), ...authOf(options) };
+  const { tls } = fieldsOfOptions(etcdAccessFlags, options);
+  return { endpoints: endpointsOf(options), ...(tls && { tls }), ...authOf(options) };
 }
 
 /** `--insecure-transport false` has the same meaning as in etcdctl: no unencrypted connections. */
@@ -44,16 +46,6 @@ function endpointsOf({ endpoints = [...ENDPOINTS_DEFAULT], insecureTransport }: 
     });
   }
   return endpoints.map((endpoint) => (endpoint.includes('://') ? endpoint : `https://${endpoint}`));
-}
-
-function tlsOf(options: ConnectionOptions): Pick<EtcdSpec, 'tls'> {
-  const tls = {
-    ...(options.cacert === undefined ? {} : { caFile: resolve(options.cacert) }),
-    ...(options.cert === undefined ? {} : { certFile: resolve(options.cert) }),
-    ...(options.key === undefined ? {} : { keyFile: resolve(options.key) }),
-    ...(options.insecureSkipTlsVerify === true ? { insecureSkipVerify: true } : {}),
-  };
-  return Object.keys(tls).length === 0 ? {} : { tls };
 }
 
 /** Returns the etcd logins. One user may do everything, or capture has a read-only user and maintenance has one with the role root. */
@@ -100,21 +92,6 @@ function credential(
 }
 
 /** Returns the flags that lead to a configured cluster: the opposite of `etcdSpecOf`. */
-export function optionsOfEtcd({
-  endpoints,
-  tls,
-  auth,
-  maintenanceAuth,
-}: ClusterSpec): Readonly<Record<string, unknown>> {
-  return {
-    endpoints,
-    cacert: tls?.caFile,
-    cert: tls?.certFile,
-    key: tls?.keyFile,
-    insecureSkipTlsVerify: tls?.insecureSkipVerify,
-    etcdUsername: auth?.username,
-    etcdPasswordFile: auth?.passwordFile,
-    maintenanceUsername: maintenanceAuth?.username,
-    maintenancePasswordFile: maintenanceAuth?.passwordFile,
-  };
+export function optionsOfEtcd(spec: ClusterSpec): Readonly<Record<string, unknown>> {
+  return optionsOfFields(etcdAccessFlags, spec);
 }

@@ -16,6 +16,13 @@ import {
   type TimeContext,
   type TypedTime,
 } from '@etcd-ops/texts/parse';
+import type { ClusterSpec } from '@etcd-ops/bus';
+
+type FieldsIn<Group> = Group extends readonly unknown[] ? never : Group extends object ? keyof Group & string : never;
+/** A field of a cluster's spec, such as `timezone` or `defrag.windowMs`. */
+export type SpecField = {
+  [Name in keyof ClusterSpec]-?: Name | `${Name}.${FieldsIn<ClusterSpec[Name]>}`;
+}[keyof ClusterSpec];
 
 /** Description of a flag of any kind; source for help, completion, variables, configuration keys and docs/COMMANDS.md. */
 export interface FlagSpec extends LocalizedText {
@@ -61,6 +68,10 @@ export interface FlagSpec extends LocalizedText {
   readonly implies?: Readonly<Record<string, Readonly<Record<string, string>>>>;
   /** A second short form, for users of etcdctl. */
   readonly otherShort?: string;
+  /** The field of a cluster's spec that gets the value; see `spec-fields.ts`. */
+  readonly field?: SpecField;
+  /** The value, such as `never`, that sets another field `to` its value for off instead. Any other value sets that field to `otherwise`. */
+  readonly off?: { value: string | number; field: SpecField; to: false | 0; otherwise?: true };
 }
 
 export type FlagKind = 'value' | 'list' | 'boolean' | 'unneeded';

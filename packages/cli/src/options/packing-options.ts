@@ -1,7 +1,7 @@
 import type { Identities, Packing, RecipientsSpec } from '@etcd-ops/core';
-import { resolve } from 'node:path';
 import type { OptionsOf } from './define-command.ts';
 import { boolean, choice, count, file, files, list, text } from './flag.ts';
+import { fieldsOfOptions } from './spec-fields.ts';
 
 /** Compression and encryption of stored data: the same flags on every command that stores. */
 export const packingFlags = {
@@ -19,6 +19,7 @@ export const packingFlags = {
     zh: '压缩算法',
   }),
   compressionLevel: count({
+    field: 'snapshots.compressionLevel',
     section: 'compression',
     value: 'level',
     defaultText: { en: '1', zh: '1' },
@@ -26,12 +27,14 @@ export const packingFlags = {
     zh: '压缩级别：gzip、zlib 为 1 到 9，zstd 为 1 到 19',
   }),
   encryptionRecipients: list({
+    field: 'encryption.recipients',
     section: 'encryption',
     value: 'recipients',
     en: 'encrypt to these age recipients (public keys age1...); only their identities can decrypt',
     zh: '加密给这些 age 接收者（公钥 age1...）；只有对应的私钥才能解密',
   }),
   encryptionRecipientsFile: file({
+    field: 'encryption.recipientsFile',
     section: 'encryption',
     en: 'file of recipients, one per line; read at each backup, so rotation needs no restart',
     zh: '接收者文件，每行一个；每次备份时重新读取，轮换密钥无需重启',
@@ -91,12 +94,7 @@ export async function identitiesOf({
 export function recipientsSpecOf(
   options: RecipientOptions,
 ): { recipients?: string[]; recipientsFile?: string } | undefined {
-  const { encryptionRecipients: recipients, encryptionRecipientsFile: path } = options;
-  if (recipients === undefined && path === undefined) return undefined;
-  return {
-    ...(recipients === undefined ? {} : { recipients }),
-    ...(path === undefined ? {} : { recipientsFile: resolve(path) }),
-  };
+  return fieldsOfOptions(recipientFlags, options).encryption;
 }
 
 /**

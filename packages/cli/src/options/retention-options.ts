@@ -2,8 +2,9 @@ import type { ClusterSpecInput } from '@etcd-ops/bus';
 import { DELTA_RETENTIONS, POLICY_NAMES, policyNameOf } from '@etcd-ops/core/retention-policy';
 import type { LocalizedText } from '@etcd-ops/texts';
 import type { OptionsOf } from './define-command.ts';
-import { boolean, choice, count, duration, text } from './flag.ts';
+import { boolean, choice, count, duration, text, type SpecField } from './flag.ts';
 import { presetFlags } from './preset-option.ts';
+import { fieldWithDefault, fieldsOfOptions } from './spec-fields.ts';
 
 /** Says why `--max-backups` does not count. */
 function whyNotCounted(options: Partial<RetentionFlagOptions>): LocalizedText | undefined {
@@ -18,8 +19,9 @@ function whyNotCounted(options: Partial<RetentionFlagOptions>): LocalizedText | 
   return { en: `the policy is ${policy}, and not LimitBased`, zh: `保留策略是 ${policy}，而不是 LimitBased` };
 }
 
-function keep(period: { en: string; zh: string }) {
+function keep(field: SpecField, period: { en: string; zh: string }) {
   return count({
+    field,
     section: 'retention',
     en: `keep the newest full of each of the last ${period.en} with one, up to this number`,
     zh: `保留最近若干个有备份的${period.zh}中每${period.zh}最新的一份全量备份`,
@@ -30,6 +32,7 @@ function keep(period: { en: string; zh: string }) {
 export const retentionFlags = {
   ...presetFlags,
   garbageCollectionPolicy: choice(POLICY_NAMES, {
+    field: 'retention.policy',
     section: 'retention',
     value: 'policy',
     defaultText: {
@@ -40,8 +43,8 @@ export const retentionFlags = {
     zh: '全量备份保留策略；任何 --keep-... 规则要求保留的也会保留',
   }),
   maxBackups: count({
+    ...fieldWithDefault('retention.maxBackups'),
     section: 'retention',
-    default: 240,
     note(origin, options): LocalizedText | undefined {
       const why = whyNotCounted(options);
       return why && { en: `${origin} has no effect: ${why.en}.`, zh: `${origin} 不起作用：${why.zh}。` };
@@ -49,24 +52,32 @@ export const retentionFlags = {
     en: 'number of fulls kept by LimitBased',
     zh: 'LimitBased 最多保留多少份全量备份',
   }),
-  keepLast: count({ section: 'retention', en: 'keep this many of the newest fulls', zh: '保留最新的若干份全量备份' }),
-  keepHourly: keep({ en: 'hours', zh: '小时' }),
-  keepDaily: keep({ en: 'days', zh: '天' }),
-  keepWeekly: keep({ en: 'weeks (from Monday)', zh: '周' }),
-  keepMonthly: keep({ en: 'months', zh: '月' }),
-  keepYearly: keep({ en: 'years', zh: '年' }),
+  keepLast: count({
+    field: 'retention.keepLast',
+    section: 'retention',
+    en: 'keep this many of the newest fulls',
+    zh: '保留最新的若干份全量备份',
+  }),
+  keepHourly: keep('retention.keepHourly', { en: 'hours', zh: '小时' }),
+  keepDaily: keep('retention.keepDaily', { en: 'days', zh: '天' }),
+  keepWeekly: keep('retention.keepWeekly', { en: 'weeks (from Monday)', zh: '周' }),
+  keepMonthly: keep('retention.keepMonthly', { en: 'months', zh: '月' }),
+  keepYearly: keep('retention.keepYearly', { en: 'years', zh: '年' }),
   keepWithin: duration({
+    field: 'retention.keepWithinMs',
     section: 'retention',
     en: 'keep all fulls up to this age, such as 72h or 30d',
     zh: '保留最近该时长内的全量备份，如 72h、30d',
   }),
   pointInTimeWindow: duration({
+    field: 'retention.pointInTimeWindowMs',
     section: 'retention',
     aliases: ['delta-snapshot-retention-period'],
     en: 'keep every revision of this period restorable',
     zh: '在该时长内保留所有增量备份及其所需的全量备份：其间任意 revision 与时间均可恢复',
   }),
   deltaRetention: choice(DELTA_RETENTIONS, {
+    field: 'retention.deltaRetention',
     section: 'retention',
     value: 'rule',
     defaultText: {
@@ -77,8 +88,8 @@ export const retentionFlags = {
     zh: '窗口之外的增量备份：with-base：随所依赖的全量备份一同保留或删除；newest-chain：仅保留最新全量备份的增量',
   }),
   garbageCollectionGrace: duration({
+    ...fieldWithDefault('retention.graceMs'),
     section: 'retention',
-    default: '15m',
     en: 'time from marking a backup to removing it; a restore with read-only access must finish within it',
     zh: '从标记到真正删除的间隔；无法写入存储的恢复任务须在此时间内完成',
   }),
@@ -89,6 +100,7 @@ export type RetentionFlagOptions = OptionsOf<typeof retentionFlags>;
 /** Object-lock flags of the commands that configure a daemon. `protect` sets such locks by hand. */
 export const lockFlags = {
   extendLocks: boolean({
+    field: 'retention.extendLocks',
     section: 'retention',
     en: 'in a bucket with object lock, keep each full locked as long as its deltas, and the newest state and pins always',
     zh: '在已开启对象锁定的 bucket 中，让全量备份与其增量备份锁定得一样久，并持续锁定最新状态与 pin',
@@ -96,42 +108,9 @@ export const lockFlags = {
 };
 
 /** Converts the flags to the fields of a cluster spec. */
-export function retentionSpec(
-  options: Partial<RetentionFlagOptions> & { extendLocks?: boolean },
-): NonNullable<ClusterSpecInput['retention']> {
-  const fields = {
-    policy: options.garbageCollectionPolicy,
-    maxBackups: options.maxBackups,
-    keepLast: options.keepLast,
-    keepHourly: options.keepHourly,
-    keepDaily: options.keepDaily,
-    keepWeekly: options.keepWeekly,
-    keepMonthly: options.keepMonthly,
-    keepYearly: options.keepYearly,
-    keepWithinMs: options.keepWithin,
-    pointInTimeWindowMs: options.pointInTimeWindow,
-    deltaRetention: options.deltaRetention,
-    graceMs: options.garbageCollectionGrace,
-    extendLocks: options.extendLocks === true ? true : undefined,
-  };
-  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
+export function retentionSpec(options: Partial<RetentionFlagOptions>): NonNullable<ClusterSpecInput['retention']> {
+  return fieldsOfOptions(retentionFlags, options).retention ?? {};
 }
-
-/** Flag for each field of the spec. */
-export const FLAGS_OF_RETENTION: Readonly<Record<string, string>> = {
-  'retention.policy': '--garbage-collection-policy',
-  'retention.maxBackups': '--max-backups',
-  'retention.keepLast': '--keep-last',
-  'retention.keepHourly': '--keep-hourly',
-  'retention.keepDaily': '--keep-daily',
-  'retention.keepWeekly': '--keep-weekly',
-  'retention.keepMonthly': '--keep-monthly',
-  'retention.keepYearly': '--keep-yearly',
-  'retention.keepWithinMs': '--keep-within',
-  'retention.pointInTimeWindowMs': '--point-in-time-window',
-  'retention.extendLocks': '--extend-locks',
-  'retention.graceMs': '--garbage-collection-grace',
-};
 
 /** Time zone in which retention counts hours to years, for commands without a schedule. */
 export const retentionZoneFlag = {

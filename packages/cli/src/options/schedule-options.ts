@@ -1,43 +1,47 @@
 import { boolean, bytes, choice, count, duration, text } from './flag.ts';
+import { fieldWithDefault } from './spec-fields.ts';
 
 /** Schedules of the tasks of a cluster, for `snapshot` and `cluster add`. */
 export const scheduleFlags = {
   schedule: text({
+    ...fieldWithDefault('snapshots.schedule'),
     section: 'schedule',
     form: 'ascii',
     value: 'cron',
-    default: '*/20 * * * *',
     en: 'schedule of full snapshots: five cron fields, six with seconds first, @daily, @every 20m, ...',
     zh: '全量备份计划：5 段 cron（或带秒的 6 段）、@hourly、@daily、@every 20m 等',
   }),
   deltaSnapshotPeriod: duration({
+    ...fieldWithDefault('snapshots.deltaPeriodMs'),
     section: 'schedule',
-    default: '10s',
     en: 'interval between deltas; 0 turns them off',
     zh: '增量备份间隔；0 表示关闭增量备份',
   }),
   deltaSnapshotMemoryLimit: bytes({
+    ...fieldWithDefault('snapshots.deltaBytesMax'),
     section: 'schedule',
-    default: 10_485_760,
     en: 'store a delta earlier at this size',
     zh: '待写入的变更达到该大小时提前生成增量备份',
   }),
   defragSchedule: text({
+    ...fieldWithDefault('defrag.schedule'),
+    off: { value: 'never', field: 'defrag.enabled', to: false, otherwise: true },
     section: 'schedule',
     form: 'ascii',
     value: 'cron',
     aliases: ['defragmentation-schedule'],
-    default: '0 0 */3 * *',
     en: "schedule of defragmentation; 'never' turns it off",
     zh: 'etcd 碎片整理计划；never 表示关闭',
   }),
   defragWindow: duration({
+    field: 'defrag.windowMs',
     section: 'schedule',
     defaultText: { en: 'no limit', zh: '不限' },
     en: 'time after --defrag-schedule in which members may be defragmented; until its end, an unhealthy cluster is tried again',
     zh: '从 --defrag-schedule 开始允许碎片整理的时长；在此期间，集群不健康时会重试',
   }),
   defragThreshold: count({
+    field: 'defrag.minReclaimPercent',
     section: 'schedule',
     value: 'percent',
     defaultText: { en: '20', zh: '20' },
@@ -45,12 +49,14 @@ export const scheduleFlags = {
     zh: '成员的数据库文件中空闲部分达到该百分比时才进行碎片整理',
   }),
   etcdKeepHistory: duration({
+    field: 'compaction.keepMs',
     section: 'schedule',
     defaultText: { en: 'all: etcd or Kubernetes compacts', zh: '全部：由 etcd 或 Kubernetes 压缩' },
     en: "compact etcd's own history when it is older than this and in the backups",
     zh: '压缩 etcd 自身早于该时长且已备份的历史',
   }),
   etcdKeepRevisions: count({
+    field: 'compaction.keepRevisions',
     section: 'schedule',
     value: 'revisions',
     defaultText: { en: 'all: etcd or Kubernetes compacts', zh: '全部：由 etcd 或 Kubernetes 压缩' },
@@ -58,26 +64,29 @@ export const scheduleFlags = {
     zh: '压缩 etcd 自身已备份的历史，保留最新的这么多个 revision',
   }),
   proofSchedule: text({
+    ...fieldWithDefault('proof.schedule'),
+    off: { value: 'never', field: 'proof.enabled', to: false },
     section: 'schedule',
     form: 'ascii',
     value: 'cron',
-    default: '17 3 * * *',
     en: "schedule of test restores that compare the newest chains with what the cluster held; 'never' turns them off",
     zh: '在临时目录重建最新的备份链并与集群内容比较的计划；never 表示关闭',
   }),
   clusterWitnesses: choice(['follower', 'free', 'off'], {
+    ...fieldWithDefault('proof.witnesses'),
     section: 'schedule',
-    default: 'follower',
     en: 'hashes from members as proof of backups: free: only those left by a compaction (from etcd 3.5.5 on); follower: otherwise also hash a follower of three or more members, at most once an hour; off: none',
     zh: '验证备份时向成员请求哪些哈希：free：仅压缩留下的哈希（etcd 3.5.5 起）；follower：没有时可由三成员以上集群的一个 follower 计算，每小时至多一次；off：不询问',
   }),
   mergeDeltas: boolean({
+    field: 'merging.enabled',
     section: 'schedule',
     default: true,
     en: 'merge small deltas by five minutes, hour and day',
     zh: '将 5 分钟、1 小时、1 天内的小增量备份合并为大的',
   }),
   timezone: text({
+    field: 'timezone',
     section: 'schedule',
     form: 'ascii',
     value: 'zone',
@@ -89,8 +98,8 @@ export const scheduleFlags = {
 
 export const gcPeriodFlag = {
   garbageCollectionPeriod: duration({
+    ...fieldWithDefault('retention.gcPeriodMs'),
     section: 'retention',
-    default: '1m',
     en: 'interval of the check for removals, which happen after a new full and after the grace period',
     zh: '检查是否需要清理备份的计划；实际清理在新的全量备份之后，以及已标记对象的宽限期结束后进行',
   }),

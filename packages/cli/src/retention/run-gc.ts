@@ -10,13 +10,14 @@ import {
   removeObsoleteEvidence,
   retentionPolicyOf,
 } from '@etcd-ops/core';
-import { FLAGS_OF_RETENTION, retentionSpec, type RetentionFlagOptions } from '../options/retention-options.ts';
+import { retentionSpec, type RetentionFlagOptions, retentionFlags } from '../options/retention-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { confirm } from '../output/confirm.ts';
 import { openChosenStore } from '../store/chosen-store.ts';
 import { emitApplied, emitPlan, describeRemoval } from './report-gc.ts';
 import { retentionZone } from './retention-zone.ts';
 import type { GcOptions } from './gc-flags.ts';
+import { flagOfField } from '../options/spec-fields.ts';
 
 /** Minimum age of an incomplete backup before it is removed, because its upload may still be running. The service uses the same. */
 export const ORPHAN_GRACE_MS = 86_400_000;
@@ -79,10 +80,7 @@ export async function runGc(options: GcOptions, action: 'plan' | 'apply'): Promi
 export function checkedRetention(options: RetentionFlagOptions): ClusterSpec['retention'] {
   const parsed = clusterSpecSchema.shape.retention.safeParse(retentionSpec(options));
   if (parsed.success) return parsed.data;
-  const said = issueTexts(parsed.error.issues, (path) => {
-    const field = ['retention', ...path].join('.');
-    return FLAGS_OF_RETENTION[field] ?? field;
-  });
+  const said = issueTexts(parsed.error.issues, (path) => flagOfField(retentionFlags, ['retention', ...path].join('.')));
   throw new EtcdOpsError('CONFIG_INVALID', {
     message: { en: `The policy cannot be used: ${joinTexts(said).en}`, zh: `保留策略无法使用：${joinTexts(said).zh}` },
   });

@@ -6,11 +6,13 @@ import { COMMAND_USES } from './command-uses.ts';
 import type { KnownCluster } from './known-cluster.ts';
 import { askFleet, fleetOfEnvironment, type Host } from './list-known.ts';
 import type { GivenCall } from './resolve-target.ts';
+import { etcdAccessFlags } from '../options/etcd-options.ts';
+import { isPathFlag } from '../options/spec-fields.ts';
 
 /** The options that a fleet's configuration fills with paths. A host that lacks one file of a group mostly lacks the others, too. */
 const PATH_GROUPS = [
   ['bucket', 'storeCredentialsFile', 'storeCredentialsDir', 'storeCacert'],
-  ['cacert', 'cert', 'key', 'etcdPasswordFile', 'maintenancePasswordFile'],
+  Object.entries(etcdAccessFlags).flatMap(([key, flag]) => (isPathFlag(flag) ? [key] : [])),
 ];
 
 interface FailedCall extends GivenCall {

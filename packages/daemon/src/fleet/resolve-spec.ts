@@ -1,31 +1,19 @@
 import { resolve } from 'node:path';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { resolveStorePaths } from '@etcd-ops/core';
+import { mapTexts } from './value-paths.ts';
+
+/** Fields that name files and folders of the hosts. */
+export const PATH_FIELDS = /(?:File|Files|Dir|Roots)(?:\.\d+)?$|credentials\.(?:file|directory)$/;
 
 /** Makes the paths in a cluster spec absolute, starting at `directory`, because the daemon may run in any working directory. */
 export function resolveSpec(spec: ClusterSpec, directory: string): ClusterSpec {
-  const at = (path: string): string => resolve(directory, path);
-  const { tls, auth, maintenanceAuth, encryption, identityFile, store, destinations } = spec;
+  const { store, destinations } = spec;
+  const resolved = mapTexts(spec, [], (text, path) =>
+    path[0] !== 'labels' && PATH_FIELDS.test(path.join('.')) ? resolve(directory, text) : text,
+  );
   return {
-    ...spec,
-    ...(tls === undefined
-      ? {}
-      : {
-          tls: {
-            ...tls,
-            ...(tls.caFile === undefined ? {} : { caFile: at(tls.caFile) }),
-            ...(tls.certFile === undefined ? {} : { certFile: at(tls.certFile) }),
-            ...(tls.keyFile === undefined ? {} : { keyFile: at(tls.keyFile) }),
-          },
-        }),
-    ...(auth === undefined ? {} : { auth: { ...auth, passwordFile: at(auth.passwordFile) } }),
-    ...(maintenanceAuth === undefined
-      ? {}
-      : { maintenanceAuth: { ...maintenanceAuth, passwordFile: at(maintenanceAuth.passwordFile) } }),
-    ...(encryption?.recipientsFile === undefined
-      ? {}
-      : { encryption: { ...encryption, recipientsFile: at(encryption.recipientsFile) } }),
-    ...(identityFile === undefined ? {} : { identityFile: at(identityFile) }),
+    ...(resolved as ClusterSpec),
     store: resolveStorePaths(store, directory),
     ...(destinations === undefined
       ? {}

@@ -14,11 +14,10 @@ import { ValueError } from '@etcd-ops/texts';
 import { type ReadSpec, readSpecOrFaults, type SpecFault } from '../run/spec-faults.ts';
 import { mapTexts, type Path, valueAt, withValueAt } from './value-paths.ts';
 import { withPlaces } from './written-places.ts';
+import { PATH_FIELDS } from './resolve-spec.ts';
 
 /** These fields are not normalised. Labels and notifications are free text, and `clusters` and `defaults` are parsed per cluster. */
 const VERBATIM = /^(?:labels|notifications|clusters|defaults)(?:\.|$)/;
-/** Fields that name files and folders of the hosts. */
-const PATHS = /(?:File|Files|Dir|Roots)(?:\.\d+)?$|credentials\.(?:file|directory)$/;
 /** Maximum passes of validating and converting. One conversion, such as that of `provider`, can reveal further fields to convert. */
 const ROUNDS_MAX = 4;
 
@@ -82,7 +81,7 @@ export function coerceSettings(
     const at = path.join('.');
     if (VERBATIM.test(at)) return text;
     const plain = readValue(text, 'word');
-    const parse = parsers[at] ?? (PATHS.test(at) ? parsePath : undefined);
+    const parse = parsers[at] ?? (PATH_FIELDS.test(at) ? parsePath : undefined);
     return parse === undefined || plain === '' ? plain : attempt(path, plain, parse);
   });
   value = withEndpoints(value, attempt);

@@ -18,3 +18,4 @@ export {
 } from './values.ts';
 export { historyOfAutoCompaction, parseHistory, parseQuota } from './history.ts';
 export { PRESET_NAMES, type PresetName, RECOMMENDED } from './presets.ts';
+export { SPEC_DEFAULTS } from './spec-defaults.ts';

@@ -1,4 +1,6 @@
 import { z } from 'zod';
+import { CRON_PATTERN } from '@etcd-ops/bus';
+import { SPEC_DEFAULTS } from '@etcd-ops/texts/parse';
 import {
   conditionColumn,
   conditionsSchema,
@@ -25,7 +27,7 @@ import {
 export const NEW_STORE = `${GROUP}/new-store`;
 
 const scheduleSchema = textMatching(
-  /^\s*((CRON_)?TZ=\S+\s+)?(@\w+(\s+\w+)?|[^@\s]\S*(\s+\S+){4,5})\s*$/,
+  CRON_PATTERN,
   256,
   'write five or six cron fields such as "0 3 * * *", or @hourly, @daily, @weekly or "@every 6h"',
 );
@@ -94,7 +96,11 @@ const retentionSchema = z.object({
 
 const maintenanceSchema = z.object({
   defrag: z
-    .object({ schedule: scheduleSchema.default('0 0 */3 * *').describe('When, in cron fields or as @weekly.') })
+    .object({
+      schedule: scheduleSchema
+        .default(SPEC_DEFAULTS['defrag.schedule'])
+        .describe('When, in cron fields or as @weekly.'),
+    })
     .optional()
     .describe('Defragments one member after the other. Absent: never.'),
   compaction: z
@@ -127,7 +133,9 @@ const specSchema = z.object({
   schedule: scheduleSchema
     .default('@daily')
     .describe('When full snapshots are taken, in cron fields or as @daily. The first one is taken at once.'),
-  deltaPeriod: durationSchema.default('10s').describe('How often changes are stored; `0s` stores only fulls.'),
+  deltaPeriod: durationSchema
+    .default(SPEC_DEFAULTS['snapshots.deltaPeriodMs'])
+    .describe('How often changes are stored; `0s` stores only fulls.'),
   timezone: z.string().min(1).max(64).default('UTC').describe('The time zone of schedules and retention.'),
   compression: z.enum(['none', 'gzip', 'zstd']).default('zstd').describe('How fulls and deltas are compressed.'),
   retention: retentionSchema

@@ -1,0 +1,69 @@
+import { resolve } from 'node:path';
+import type { ClusterSpec, ClusterSpecInput } from '@etcd-ops/bus';
+import { SPEC_DEFAULTS } from '@etcd-ops/texts/parse';
+import { flagName, type Flags } from './define-command.ts';
+import type { Flag, SpecField } from './flag.ts';
+
+type Values = Record<string, unknown>;
+
+/** Gives a flag its field in a cluster's spec, and the default of that field. */
+export function fieldWithDefault<Field extends keyof typeof SPEC_DEFAULTS>(field: Field) {
+  return { field, default: SPEC_DEFAULTS[field] };
+}
+
+/** Like `fieldWithDefault`, for a field that stays absent unless the flag is given. Its reader applies the default. */
+export function fieldShowingDefault(field: keyof typeof SPEC_DEFAULTS) {
+  const shown = String(SPEC_DEFAULTS[field]);
+  return { field, defaultText: { en: shown, zh: shown } };
+}
+
+export function isPathFlag({ completes }: Flag): boolean {
+  return completes !== undefined;
+}
+
+/**
+ * Converts the options of those flags that have a `field` to a part of a spec, which is not validated. Paths become absolute. A switch at
+ * its default and a group without values are left out, because older services refuse fields that they do not know.
+ */
+export function fieldsOfOptions(flags: Flags, options: object): Partial<ClusterSpecInput> {
+  const spec: Values = {};
+  const set = (field: SpecField, value: unknown): void => {
+    const [name, inner] = field.split('.') as [string, string?];
+    spec[name] = inner === undefined ? value : { ...(spec[name] as Values | undefined), [inner]: value };
+  };
+  for (const [key, flag] of Object.entries(flags)) {
+    const { field, off, kind, defaultValue } = flag;
+    const value = (options as Values)[key];
+    if (field === undefined || value === undefined || (kind === 'boolean' && value === defaultValue)) continue;
+    if (off !== undefined && value === off.value) {
+      set(off.field, off.to);
+      continue;
+    }
+    if (off?.otherwise !== undefined) set(off.field, off.otherwise);
+    set(field, isPathFlag(flag) ? absolute(value as string | string[]) : value);
+  }
+  return spec;
+}
+
+function absolute(paths: string | string[]): string | string[] {
+  return Array.isArray(paths) ? paths.map((path) => resolve(path)) : resolve(paths);
+}
+
+/** The inverse of `fieldsOfOptions`. */
+export function optionsOfFields(flags: Flags, spec: ClusterSpec): Values {
+  const get = (field: SpecField): unknown =>
+    field.split('.').reduce<unknown>((group, name) => (group as Values | undefined)?.[name], spec);
+  const options: Values = {};
+  for (const [key, { field, off, defaultValue }] of Object.entries(flags)) {
+    if (field === undefined) continue;
+    options[key] = off !== undefined && get(off.field) === off.to ? off.value : get(field);
+    if (defaultValue === true) options[key] ??= true;
+  }
+  return options;
+}
+
+/** Returns the flag of a field for an error message, or the field itself if none of these flags sets it. */
+export function flagOfField(flags: Flags, field: string): string {
+  const key = Object.keys(flags).find((one) => flags[one]!.field === field);
+  return key === undefined ? field : `--${flagName(key)}`;
+}

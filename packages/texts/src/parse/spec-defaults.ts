@@ -1,0 +1,21 @@
+/**
+ * The defaults that a field of a cluster's spec shares with its flag. They are apart from the schema, which help must not load. Durations
+ * are written as help shows them.
+ */
+export const SPEC_DEFAULTS = {
+  'snapshots.schedule': '*/20 * * * *',
+  'snapshots.deltaPeriodMs': '10s',
+  'snapshots.deltaBytesMax': 10 * 1024 * 1024,
+  'defrag.schedule': '0 0 */3 * *',
+  'proof.schedule': '17 3 * * *',
+  'proof.witnesses': 'follower',
+  'retention.maxBackups': 240,
+  'retention.gcPeriodMs': '1m',
+  'retention.graceMs': '15m',
+  'deletionAlarm.keysMin': 20,
+  'deletionAlarm.percentMin': 50,
+  'deletionAlarm.pinMs': '3d',
+  'timeouts.connectMs': '10s',
+  'timeouts.snapshotMs': '1h',
+  'timeouts.defragMs': '8m',
+} as const;
