@@ -3,7 +3,7 @@ import { boolean } from '../options/flag.ts';
 import { onceLogFlags, outputFlags, progressFlags } from '../options/general-flags.ts';
 import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
 import { pinFlags } from '../options/pin-options.ts';
-import { backupSettingFlags } from './snapshot.ts';
+import { backupSettingFlags } from '../daemon/snapshot-flags.ts';
 
 /** `etcd-ops backup`: `snapshot --once` for a cluster that is found as by `status`, followed by `pin`. */
 export const backupCommand = defineCommand({

@@ -1,45 +1,5 @@
-import { alarmFlags, notifyFlags } from '../options/alarm-options.ts';
-import { consoleFlags } from '../options/console-options.ts';
 import { defineCommand } from '../options/define-command.ts';
-import { boolean, directory, text } from '../options/flag.ts';
-import { etcdFlags } from '../options/etcd-options.ts';
-import { onceLogFlags, outputFlags, progressFlags } from '../options/general-flags.ts';
-import { withFilesFlags } from '../options/host-files-options.ts';
-import { identityFlags, packingFlags } from '../options/packing-options.ts';
-import { rehearsalFlags } from '../options/rehearsal-options.ts';
-import { restoreRootFlags } from '../options/restore-root-options.ts';
-import { metricsFlags } from '../options/metrics-options.ts';
-import { natsFlags } from '../options/nats-options.ts';
-import { repositoryFlags, uploadFlags } from '../options/repository-options.ts';
-import { lockFlags, retentionFlags } from '../options/retention-options.ts';
-import { gcPeriodFlag, scheduleFlags } from '../options/schedule-options.ts';
-import { serviceEndpointFlags } from '../options/unneeded-flags.ts';
-import { offsiteFlags } from '../options/offsite-options.ts';
-
-/** The settings that a daemon and a single backup share. */
-export const backupSettingFlags = {
-  ...etcdFlags,
-  ...repositoryFlags,
-  ...uploadFlags,
-  ...offsiteFlags,
-  ...scheduleFlags,
-  ...retentionFlags,
-  ...lockFlags,
-  ...gcPeriodFlag,
-  ...packingFlags,
-  ...identityFlags,
-  ...withFilesFlags,
-  ...alarmFlags,
-  stateDir: directory({
-    section: 'daemon',
-    defaultText: {
-      en: '<bucket>/.etcd-ops/<cluster>; .etcd-ops/<bucket>/<cluster> for object storage',
-      zh: '<bucket>/.etcd-ops/<cluster>；对象存储为 .etcd-ops/<bucket>/<cluster>',
-    },
-    en: 'data directory of the private NATS server',
-    zh: '内置 NATS 的数据目录',
-  }),
-};
+import { snapshotFlags } from '../daemon/snapshot-flags.ts';
 
 /** `etcd-ops snapshot`: backs up one cluster until it is stopped. Flags and defaults are those of the README of the Go etcd-ops. */
 export const snapshotCommand = defineCommand({
@@ -50,59 +10,7 @@ export const snapshotCommand = defineCommand({
     en: 'Backs up one etcd cluster until stopped: full snapshots on schedule, and every change between them. SIGTERM stores the last delta first.',
     zh: '持续备份一个 etcd 集群：定期全量备份，并记录其间的每一次变更。收到 SIGTERM 时写完最后一个增量备份再退出。',
   },
-  flags: {
-    once: boolean({
-      en: 'store one full and the changes since the last backup, then exit; needs no daemon',
-      zh: '只做一次全量备份（并补齐上次备份以来的增量）后退出；无需守护进程',
-    }),
-    likeDaemon: boolean({
-      en: 'add one full to existing backups, with their recorded compression and confirmed recipients; finds them as status does',
-      zh: '按已记录的压缩设置与已确认的接收者，为现有备份追加一个全量备份；查找方式与 status 相同',
-      notInFile: true,
-    }),
-    allowStale: boolean({
-      en: 'also take a full from a member without quorum: the last backup of a failing cluster',
-      zh: '集群失去法定人数时也从存活成员备份：濒临失效的集群的最后一次备份',
-      warning: {
-        en: 'a full of a member without a quorum may lack what the cluster acknowledged',
-        zh: '无法定人数的成员的备份可能缺少集群已确认的写入',
-      },
-    }),
-    standby: boolean({
-      en: 'wait while another daemon backs this cluster up to the same place, and take over when it is gone',
-      zh: '已有守护进程在备份该集群到同一位置时待命，待其停止后接管',
-    }),
-    retireStandby: text({
-      value: 'host',
-      en: 'stop reporting that the standby of this host does not run, and exit',
-      zh: '不再报告该主机的待命守护进程未运行，然后退出',
-      notInFile: true,
-    }),
-    ...backupSettingFlags,
-    ...notifyFlags,
-    http: text({
-      section: 'daemon',
-      form: 'ascii',
-      value: 'host:port',
-      default: '127.0.0.1:0',
-      en: 'address for /livez, /readyz and /metrics',
-      zh: '/livez、/readyz 和 /metrics 的监听地址',
-    }),
-    ...consoleFlags,
-    ui: { ...consoleFlags.ui, conflicts: ['once'] },
-    ...metricsFlags,
-    ...restoreRootFlags,
-    ...rehearsalFlags,
-    ...natsFlags,
-    ...onceLogFlags,
-    ...outputFlags,
-    progress: {
-      ...progressFlags.progress,
-      en: `with --once: ${progressFlags.progress.en}`,
-      zh: `与 --once 同用：${progressFlags.progress.zh}`,
-    },
-    ...serviceEndpointFlags,
-  },
+  flags: snapshotFlags,
   help: {
     flags: ['endpoints', 'bucket', 'clusterName', 'preset', 'notifyUrl', 'ui'],
     instead: [

@@ -1,20 +1,10 @@
 import { readRecipients } from '@etcd-ops/core';
-import {
-  createLogger,
-  processEnvironment,
-  type LogLevel,
-  type Metrics,
-  type MetricsCompat,
-} from '@etcd-ops/service-kit';
+import { createLogger, processEnvironment, type Metrics } from '@etcd-ops/service-kit';
 import { readUrlWarnings } from '@etcd-ops/scheduler';
-import type { NotifyOptions } from '../options/alarm-options.ts';
-import type { WithFilesOptions } from '../options/host-files-options.ts';
-import type { IdentityOptions } from '../options/packing-options.ts';
-import type { RehearsalOptions } from '../options/rehearsal-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
-import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
+import { ProgressLine } from '../output/progress-line.ts';
 import { identitiesAtStart } from './identities-at-start.ts';
-import { clusterFromOptions, type ClusterOptions } from './cluster-from-options.ts';
+import { clusterFromOptions } from './cluster-from-options.ts';
 import { daemonReach } from './daemon-reach.ts';
 import { emitFull } from './emit-full.ts';
 import { notificationsFromOptions } from './notifications-from-options.ts';
@@ -38,22 +28,8 @@ import {
   warnOfPlainText,
   warnOfV2Keys,
   type Daemon,
-  type NatsOptions,
 } from '@etcd-ops/daemon';
-
-export interface SnapshotOptions
-  extends RehearsalOptions, ClusterOptions, IdentityOptions, WithFilesOptions, NotifyOptions, NatsOptions {
-  stateDir?: string;
-  http: string;
-  restoreRoot?: string[];
-  once?: boolean;
-  standby?: boolean;
-  output?: 'table' | 'json';
-  progress?: ProgressMode;
-  metricsCompat?: MetricsCompat;
-  logLevel?: LogLevel;
-  verbose?: boolean;
-}
+import type { SnapshotOptions } from './snapshot-flags.ts';
 
 /**
  * Runs `etcd-ops snapshot`. With --once it takes one backup. Otherwise it runs the daemon until SIGTERM or SIGINT, and a second signal
@@ -62,7 +38,7 @@ export interface SnapshotOptions
  */
 export async function runSnapshot(options: SnapshotOptions, withCompanion = ALONE): Promise<void> {
   const cluster = clusterFromOptions(options);
-  const { output = 'table', progress = 'auto', once = false } = options;
+  const { output, progress, once } = options;
   const line = new ProgressLine(process.stderr, progress);
   const isInteractive = once && process.stderr.isTTY;
   const logger = createLogger({
@@ -114,7 +90,7 @@ export async function runSnapshot(options: SnapshotOptions, withCompanion = ALON
   await alert.clear();
   void hostFiles?.follow(alert);
   const addMetrics = hostFiles === undefined ? undefined : alert.addTo;
-  const isStandby = options.standby === true;
+  const isStandby = options.standby;
   registerDaemon(
     { stateDir, clusters: [cluster], isStandby, nats, identityFiles: options.identityFile },
     processEnvironment(),

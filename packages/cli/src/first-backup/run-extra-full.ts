@@ -12,8 +12,6 @@ import {
 import { createLogger } from '@etcd-ops/service-kit';
 import { clusterFromOptions } from '../daemon/cluster-from-options.ts';
 import { emitFull, type BackupResult } from '../daemon/emit-full.ts';
-import type { SnapshotOptions } from '../daemon/run-snapshot.ts';
-import type { EtcdOptions } from '../options/etcd-options.ts';
 import { noteIdleFlags } from '../options/idle-flags.ts';
 import { identitiesOf } from '../options/packing-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
@@ -23,12 +21,11 @@ import { openGivenStore } from '../store/open-given-store.ts';
 import { readRecordedEtcd, sharesAddress } from '../store/recorded-etcd.ts';
 import { liveClusterId } from '../daemon/live-cluster-id.ts';
 import { clusterToChange } from './cluster-to-change.ts';
-import type { NotifyOptions } from '../options/alarm-options.ts';
 import { refuseReplica } from '../store/refuse-replica.ts';
+import type { SnapshotOptions, backupSettingFlags } from '../daemon/snapshot-flags.ts';
+import type { OptionsOf } from '../options/define-command.ts';
 
-type ExtraFullOptions = Omit<SnapshotOptions, 'http' | keyof NotifyOptions> &
-  EtcdOptions &
-  PinWords & { likeDaemon?: boolean };
+type ExtraFullOptions = OptionsOf<typeof backupSettingFlags> & Partial<SnapshotOptions> & PinWords;
 
 interface Taking {
   pin: ReturnType<typeof wantedPin> | undefined;

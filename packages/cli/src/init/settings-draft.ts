@@ -3,8 +3,8 @@ import { join, parse } from 'node:path';
 import { decodeLines } from '@etcd-ops/core';
 import { readCommandLine } from '../command-line/command-line.ts';
 import { snapshotCommand } from '../commands/snapshot.ts';
-import type { SnapshotOptions } from '../daemon/run-snapshot.ts';
 import { flagName } from '../options/define-command.ts';
+import type { SnapshotOptions } from '../daemon/snapshot-flags.ts';
 
 export type SettingKey = keyof SnapshotOptions;
 
