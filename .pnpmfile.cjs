@@ -10,6 +10,7 @@ const ROOT = {
     '@types/node': 'catalog:',
     '@vitest/coverage-v8': 'catalog:',
     'fast-check': 'catalog:',
+    knip: 'catalog:',
     oxfmt: 'catalog:',
     oxlint: 'catalog:',
     'oxlint-tsgolint': 'catalog:',

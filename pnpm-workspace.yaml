@@ -49,6 +49,7 @@ catalog:
   fastify-type-provider-zod: 7.0.0
   fastify: 5.12.8
   google-auth-library: 11.4.1
+  knip: 6.56.0
   kubernetes-models: 5.1.0
   markdown-to-jsx: 9.12.0
   nats: 2.29.3
