@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { doubtsOf, groupDoubts, settledTo } from './proof-doubts.ts';
+import { damageOf, doubtsOf, groupDoubts, settledTo } from './proof-doubts.ts';
 import type { ProofRecord } from './proof-record.ts';
 import { failedEdge, sampleEdge } from './testing/proof-samples.ts';
 
@@ -86,4 +86,10 @@ test('timelines do not affect each other', () => {
   const edge = failedEdge();
   expect(keysOf([edge, failedEdge({ revision: 300, timeline: 2 })])).toHaveLength(4);
   expect(settledTo([sampleEdge({ timeline: 2 })], 1)).toBe(0);
+});
+
+test('an object counts as damaged until one of another size replaces it', () => {
+  const proofs = [{ ...failedEdge(), damaged: { key: 'a', bytes: 5 } }];
+  expect(damageOf(proofs, [{ key: 'a', bytes: 5 }])).toMatchObject([{ key: 'a', isDamaged: true }]);
+  expect([...damageOf(proofs, [{ key: 'a', bytes: 6 }]), ...damageOf(proofs, [{ key: 'b', bytes: 5 }])]).toEqual([]);
 });

@@ -1,0 +1,75 @@
+import { expect, test } from 'vitest';
+import { restorableRanges } from '../../repository/coverage.ts';
+import type { Inventory } from '../../repository/inventory.ts';
+import { gaps } from '../../repository/promised.ts';
+import type { PinRecord } from '../../repository/retention-records.ts';
+import { inventoryOf, minute } from '../../repository/testing/repository-samples.ts';
+import { nextPromise } from './next-promise.ts';
+import { retentionPolicyOf } from './policy.ts';
+
+type Rules = { keepLast: number; pointInTimeWindowMs?: number };
+
+const NOW_MS = minute(40);
+const ALL = { keepLast: 9 };
+const lastMinutes = (minutes: number, keepLast = 1): Rules => ({ keepLast, pointInTimeWindowMs: minutes * 60_000 });
+
+/** Revision n is written in minute n. Each full has no history, and a delta has the ten revisions up to its number. */
+function repository(fulls: number[], deltas: number[], earlier?: Inventory): Inventory {
+  const inventory = inventoryOf(
+    fulls.map((revision) => ({ revision, compact: revision })),
+    deltas.map((last) => ({ first: last - 9, last })),
+  );
+  return earlier?.promise === undefined ? inventory : { ...inventory, promise: earlier.promise };
+}
+
+function collected(inventory: Inventory, rules: Rules, acceptsLosses = false): Inventory {
+  const options = { policy: retentionPolicyOf({ maxBackups: 1, ...rules }), nowMs: NOW_MS, acceptsLosses };
+  return { ...inventory, promise: { keys: [], record: nextPromise(inventory, restorableRanges(inventory), options) } };
+}
+
+function gapsOf(inventory: Inventory): string {
+  return gaps(inventory, NOW_MS)
+    .map(({ after, before = Infinity }) => `${after + 1}-${before - 1}`)
+    .join(' ');
+}
+
+const WHOLE = collected(repository([10, 20, 30, 40], [20, 30, 40]), ALL);
+
+test('the loss of the oldest or the newest backups shows only against a promise', () => {
+  expect(gapsOf(WHOLE)).toBe('');
+  expect(gapsOf(repository([20, 30], [30]))).toBe('');
+  expect(gapsOf(repository([20, 30], [30], WHOLE))).toBe('10-19 31-40');
+});
+
+test('all that was captured after a collection is promised', () => {
+  expect(gapsOf(repository([60], [], WHOLE))).toBe('10-59');
+  expect(gapsOf(repository([10, 20, 30, 40, 50], [20, 30, 40], WHOLE))).toBe('41-49');
+});
+
+test.for([
+  { rules: ALL, gap: '11-19' },
+  { rules: { keepLast: 3 }, gap: '' },
+  { rules: lastMinutes(35), gap: '11-19' },
+  { rules: lastMinutes(5, 9), gap: '' },
+])('lost deltas stay a gap as long as $rules would keep them', ({ rules, gap }) => {
+  const robbed = repository([10, 20, 30, 40], [30, 40], WHOLE);
+  expect(gapsOf(collected(collected(robbed, rules), rules))).toBe(gap);
+  expect(gapsOf(collected(robbed, rules, true))).toBe('');
+});
+
+test.for([
+  { rules: { keepLast: 4 }, gap: '10-19' },
+  { rules: { keepLast: 3 }, gap: '' },
+  { rules: lastMinutes(35), gap: '10-19' },
+  { rules: lastMinutes(5, 4), gap: '10-10' },
+])('a lost full stays a gap as long as $rules would keep it', ({ rules, gap }) => {
+  expect(gapsOf(collected(collected(repository([20, 30, 40], [30, 40], WHOLE), rules), rules))).toBe(gap);
+});
+
+test('a pin is promised until it expires', () => {
+  const withPin = (untilMs: number): Inventory => {
+    const record = { timeline: 1, revision: 5, until: new Date(untilMs).toISOString() } as PinRecord;
+    return { ...WHOLE, retention: { pins: [{ key: '', modifiedAtMs: 0, record }], holds: [], marks: [], damaged: [] } };
+  };
+  expect([NOW_MS + 1, NOW_MS].map((untilMs) => gapsOf(withPin(untilMs)))).toEqual(['5-5', '']);
+});
