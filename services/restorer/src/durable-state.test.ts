@@ -1,5 +1,5 @@
 import type { LastDone, Position } from '@etcd-ops/bus';
-import { fullKey } from '@etcd-ops/core';
+import { deltaKey, fullKey } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
 import { durableState } from './durable-state.ts';
 
@@ -33,4 +33,13 @@ test.for<[string, Position | undefined, LastDone | undefined, object | undefined
   const state = durableState(recorded, done);
   if (expected === undefined) expect(state).toBeUndefined();
   else expect(state).toMatchObject(expected);
+});
+
+test('a delta counts from its capture, unless that time is unknown or in the future', () => {
+  const stored = { version: 1, timeline: 1, revision: 9, digest: null, sequence: 1 } as const;
+  const times = [2_000, 0, 9_000].map((lastObservedMs) => {
+    const key = deltaKey({ cluster: 'prod', timeline: 1, first: 9, last: 9, lastObservedMs });
+    return Date.parse(durableState({ ...stored, deltaKey: key, updatedAt: new Date(5_000).toISOString() }, undefined)!.at);
+  });
+  expect(times).toEqual([2_000, 5_000, 5_000]);
 });

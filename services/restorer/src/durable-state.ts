@@ -10,12 +10,20 @@ type DurableState = NonNullable<ClusterReport['durable']>;
 export function durableState(position: Position | undefined, lastFull: LastDone | undefined): DurableState | undefined {
   const full = stateOfFull(lastFull);
   if (position === undefined) return full;
-  const { timeline, revision, updatedAt: at } = position;
+  const { timeline, revision } = position;
+  const at = capturedAt(position);
   const recorded = { timeline, revision, at };
   if (full === undefined) return recorded;
   // After a full of the same revision, the cluster is known to have been unchanged until then.
   const order = full.timeline - timeline || full.revision - revision || Date.parse(full.at) - Date.parse(at);
   return order > 0 ? full : recorded;
+}
+
+/** A delta may be stored long after its capture, as after a restart, and lacks what etcd has taken in between. */
+function capturedAt({ deltaKey = '', updatedAt }: Position): string {
+  const delta = parseObjectKey(deltaKey);
+  const observedMs = delta?.kind === 'delta' ? delta.lastObservedMs : 0;
+  return observedMs > 0 && observedMs < Date.parse(updatedAt) ? new Date(observedMs).toISOString() : updatedAt;
 }
 
 /** Derives the durable state from the last full. It contains every change before its start, and its key records that time. */
