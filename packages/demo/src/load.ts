@@ -16,7 +16,7 @@ const SECRETS = 400;
 const VALUE_BYTES_MAX = 1_000_000;
 
 /** Prefix of the keys that the demo deletes 'by mistake'. */
-export const MISTAKE_PREFIX = '/registry/secrets/';
+const MISTAKE_PREFIX = '/registry/secrets/';
 
 /**
  * Generates a load like that of a busy Kubernetes, but heavier: puts, overwrites, deletions, transactions of many operations, range

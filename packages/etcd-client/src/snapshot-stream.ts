@@ -4,7 +4,7 @@ import type { EtcdConnection } from './grpc/connection.ts';
 import { SNAPSHOT_METHOD, SnapshotBlocks } from './snapshot-blocks.ts';
 
 /** etcd sends the first part as soon as it has opened its read transaction. If nothing arrives within this time, it hangs. */
-export const SNAPSHOT_SILENCE_DEFAULT_MS = 60_000;
+const SNAPSHOT_SILENCE_DEFAULT_MS = 60_000;
 
 export interface SnapshotOptions {
   signal?: AbortSignal | undefined;

@@ -81,7 +81,7 @@ function withEvents(warnings: RepeatedWarnings) {
 const CAUSES_MAX = 5;
 
 /** Operational errors have code, message and remedy; only bugs get a stack. */
-export function serializeError(error: unknown, depth = 0): unknown {
+function serializeError(error: unknown, depth = 0): unknown {
   if (!(error instanceof Error)) return { message: String(error) };
   const cause =
     error.cause === undefined || depth >= CAUSES_MAX ? {} : { cause: serializeError(error.cause, depth + 1) };

@@ -48,7 +48,7 @@ export interface HistogramMetric<L extends Labels> {
 }
 
 /** Seconds, from a quick call to a large restore. */
-export const DURATION_BUCKETS = [0.01, 0.05, 0.1, 0.5, 1, 2.5, 5, 10, 30, 60, 300, 900, 3600];
+const DURATION_BUCKETS = [0.01, 0.05, 0.1, 0.5, 1, 2.5, 5, 10, 30, 60, 300, 900, 3600];
 
 /** Facts about a metric without values, for documentation and for tests of queries. */
 export interface MetricDescription {

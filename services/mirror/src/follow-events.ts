@@ -30,7 +30,7 @@ export function eventFeed(
  * revision (any more), or continues with another history: the repository has both.
  * @throws EtcdOpsError MIRROR_ONTO_SOURCE when the mirror would copy its own copies.
  */
-export async function followEvents(options: FollowEventsOptions): Promise<'behind' | 'aborted'> {
+async function followEvents(options: FollowEventsOptions): Promise<'behind' | 'aborted'> {
   const { bus, cluster, from, mapping, target, signal, onRevisions, onTtl } = options;
   const position = { timeline: from.timeline, clusterId: BigInt(`0x${from.clusterId}`), revision: from.revision + 1 };
   const assembler = new EventAssembler(position);

@@ -132,7 +132,7 @@ function judgeQuorum({ endpoints, members }: ClusterFacts): UndatedFact {
 }
 
 /** A member counts as stopped if its host refuses connections to the peer port and its client port has not answered. */
-export function isStopped({ status, peer, failure }: MemberFacts): boolean {
+function isStopped({ status, peer, failure }: MemberFacts): boolean {
   return status === undefined && peer === 'refuses' && (failure === undefined || failure.code === 'ETCD_UNREACHABLE');
 }
 

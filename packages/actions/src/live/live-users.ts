@@ -96,7 +96,7 @@ function rangeOf({ key, kind, end }: Pick<LivePermission, 'key' | 'kind' | 'end'
   return { key: from, range_end: Buffer.from(prefixRange(bytes).to ?? NO_END) };
 }
 
-export function permissionOf({ permType: access, key, range_end: end }: IPermission): LivePermission {
+function permissionOf({ permType: access, key, range_end: end }: IPermission): LivePermission {
   if (end.length === 0) return { access, key: keyText(key), kind: 'key', end: '' };
   if (key.equals(NO_END) && end.equals(NO_END)) return { access, key: '', kind: 'prefix', end: '' };
   if (end.equals(prefixRange(key).to ?? NO_END)) return { access, key: keyText(key), kind: 'prefix', end: '' };

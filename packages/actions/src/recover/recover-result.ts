@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { backupResultSchema } from '../members/members-result.ts';
 
 /** The steps of `recover space`, in order. `disarm` clears the NOSPACE alarm, and `prove` tests that etcd accepts a write. */
-export const SPACE_STEPS = ['backup', 'compact', 'defragment', 'disarm', 'prove'] as const;
+const SPACE_STEPS = ['backup', 'compact', 'defragment', 'disarm', 'prove'] as const;
 
 export const spaceResultSchema = z.object({
   isPlan: z.boolean(),

@@ -4,10 +4,10 @@ import { newerVersion } from '../messages/read-tolerantly.ts';
 import { invalid, START_CAUSES, type EventHeaders, type EventMessage } from './event-message.ts';
 
 /** Source of the byte table: docs/internals/MESSAGES.md. */
-export const EVENT_VERSION = 1;
+const EVENT_VERSION = 1;
 const ROW_BLOCK_LENGTH_BYTES = 4;
 /** Maximum payload of an event. A larger one would be a revision of more than a gigabyte, and etcd refuses far smaller requests. */
-export const EVENT_PAYLOAD_BYTES_MAX = 2 ** 30;
+const EVENT_PAYLOAD_BYTES_MAX = 2 ** 30;
 export const EVENT_PARTS_MAX = 65_536;
 
 /** The NATS header for each field of `EventHeaders`. An event carries either captured etcd changes (`rows`), or a `start` marker. */

@@ -3,7 +3,7 @@ import { isoTimeSchema, nameSchema, revisionSchema, timelineSchema } from './tas
 
 /** `etcdops.list`: returns the states to which a cluster can be restored. */
 export const listRequestSchema = z.strictObject({ cluster: nameSchema });
-export type ListRequest = z.infer<typeof listRequestSchema>;
+type ListRequest = z.infer<typeof listRequestSchema>;
 
 export const listAnswerSchema = z.object({
   cluster: nameSchema,

@@ -11,4 +11,4 @@ export const waitingForSchema = z.object({
   message: z.string().max(4096),
   since: isoTimeSchema,
 });
-export type WaitingFor = z.infer<typeof waitingForSchema>;
+type WaitingFor = z.infer<typeof waitingForSchema>;

@@ -6,12 +6,12 @@ import type { RowsEvent, StartEvent } from '../events/event-message.ts';
 export const CLUSTER_ID = 0xcdf8_1818_e32a_66f1n;
 
 /** The value that the test's etcd stored at a revision: the same for every writer, so that rows of different writers can be compared. */
-export function rowValue(revision: number, bytes: number): Buffer {
+function rowValue(revision: number, bytes: number): Buffer {
   const seed = createHash('sha256').update(`row ${revision}`).digest();
   return Buffer.alloc(bytes, seed);
 }
 
-export function rowBlock(first: number, last: number, bytes = 64): Buffer {
+function rowBlock(first: number, last: number, bytes = 64): Buffer {
   const builder = new RowBlockBuilder();
   for (let revision = first; revision <= last; revision++) {
     builder.append(revision, 0, false, rowValue(revision, bytes));

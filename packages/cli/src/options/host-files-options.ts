@@ -82,4 +82,4 @@ export const filesToFlags = {
 };
 
 export type WithFilesOptions = OptionsOf<typeof withFilesFlags>;
-export type FilesToOptions = OptionsOf<typeof filesToFlags>;
+type FilesToOptions = OptionsOf<typeof filesToFlags>;

@@ -54,4 +54,4 @@ export const ownerFlags = {
   }),
 };
 
-export type MemberOptions = OptionsOf<typeof memberFlags & typeof ownerFlags>;
+type MemberOptions = OptionsOf<typeof memberFlags & typeof ownerFlags>;

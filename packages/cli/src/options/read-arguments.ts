@@ -2,7 +2,7 @@ import { flagsByName, type NamedFlag, shortForms } from './flag-index.ts';
 import type { UsageProblem } from '@etcd-ops/texts';
 
 /** Values accepted after a switch. Digits and single letters are excluded, because they may be file names. */
-export const SWITCH_WORD = /^(?:true|false|yes|no|on|off)$/i;
+const SWITCH_WORD = /^(?:true|false|yes|no|on|off)$/i;
 
 export const HELP_FLAGS: ReadonlySet<string> = new Set(['-h', '--help', '--help-all']);
 

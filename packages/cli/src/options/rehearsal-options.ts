@@ -18,4 +18,4 @@ export const rehearsalFlags = {
   }),
 };
 
-export type RehearsalOptions = OptionsOf<typeof rehearsalFlags>;
+type RehearsalOptions = OptionsOf<typeof rehearsalFlags>;

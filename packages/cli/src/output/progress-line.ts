@@ -107,7 +107,7 @@ export interface ProgressFacts {
   etaSeconds?: number;
 }
 
-export function progressFacts(given: {
+function progressFacts(given: {
   phase: string;
   bytesDone: number;
   bytesTotal: number;
@@ -125,7 +125,7 @@ export function progressFacts(given: {
   };
 }
 
-export function progressText({ phase, bytesDone, bytesTotal, bytesPerSecond, etaSeconds }: ProgressFacts): string {
+function progressText({ phase, bytesDone, bytesTotal, bytesPerSecond, etaSeconds }: ProgressFacts): string {
   const share =
     bytesTotal > 0
       ? ` of ${formatBytes(bytesTotal)} (${Math.min(100, Math.floor((bytesDone / bytesTotal) * 100))} %)`

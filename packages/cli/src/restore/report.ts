@@ -220,7 +220,7 @@ const KEPT_BY: Record<DatabaseOutcome['keptBy'], LocalizedText> = {
 };
 
 /** Returns the report's rows about the quota and the kept history of the database. */
-export function outcomeRows(database: DatabaseOutcome | undefined): string[][] {
+function outcomeRows(database: DatabaseOutcome | undefined): string[][] {
   if (database === undefined) return [];
   const { quotaBytes, quotaSource, compactRevision, keptBy } = database;
   const [source, kept, from] = [QUOTA_SOURCES[quotaSource], KEPT_BY[keptBy], formatCount(Math.max(compactRevision, 1))];

@@ -12,7 +12,7 @@ const ROUND_BUMP_STEP = 100_000;
  * restored cluster began (`startsAt`). At most one restore began the timeline (`fork`), and the others bumped the revision within it. An
  * origin that was found by comparing rows (`traced`) overrides that of a manifest.
  */
-export function originsOf({ timeline, fulls, traced = [] }: TimelineInventory): Origin[] {
+function originsOf({ timeline, fulls, traced = [] }: TimelineInventory): Origin[] {
   const all = [...fulls.flatMap(({ manifest }) => manifest.origins ?? []), ...traced];
   return [...new Map(all.map((one) => [one.timeline === timeline ? one.startsAt : 'fork', one])).values()];
 }

@@ -29,7 +29,7 @@ export interface DamagedRecord {
   reason: string;
 }
 
-export interface StoredWitness {
+interface StoredWitness {
   key: string;
   record: WitnessRecord;
 }
@@ -298,7 +298,7 @@ async function readRecord<T extends { cluster: string; timeline: number }>(
 }
 
 /** Returns the newest proof of this kind for each full. `entries` must be sorted newest first. */
-export function newestOfEachFull(entries: readonly ProofEntry[], proof: ProofEntry['proof']): ProofEntry[] {
+function newestOfEachFull(entries: readonly ProofEntry[], proof: ProofEntry['proof']): ProofEntry[] {
   const newest = new Map<string, ProofEntry>();
   for (const entry of entries) {
     if (entry.proof !== proof) continue;
@@ -308,7 +308,7 @@ export function newestOfEachFull(entries: readonly ProofEntry[], proof: ProofEnt
   return [...newest.values()];
 }
 
-export function isFailedEdge({ proof, verdict }: ProofEntry): boolean {
+function isFailedEdge({ proof, verdict }: ProofEntry): boolean {
   return proof === 'edge' && verdict === 'failed';
 }
 

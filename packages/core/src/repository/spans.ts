@@ -8,7 +8,7 @@ export interface Span {
 }
 
 /** Returns the same revisions as ascending spans that neither touch nor overlap. */
-export function unite(spans: readonly Span[]): Span[] {
+function unite(spans: readonly Span[]): Span[] {
   const united: Span[] = [];
   for (const { timeline, from, to } of spans.toSorted(
     (left, right) => left.timeline - right.timeline || left.from - right.from,

@@ -4,7 +4,7 @@ import { decodeDocument, DOCUMENT_BYTES_MAX, encodeDocument, type DocumentKind }
 import { countField, idField, textField } from '../base/document-fields.ts';
 import { lazily } from '../base/lazily.ts';
 import { fetchAll } from '../base/prefetch.ts';
-import { collect } from '../storage/common/collect.ts';
+import { collect } from '../base/collect.ts';
 import type { ObjectInfo, ObjectStore } from '../storage/common/object-store.ts';
 import { endRecord } from './end-record.ts';
 import type { Inventory } from './inventory.ts';

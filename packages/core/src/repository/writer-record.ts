@@ -5,7 +5,7 @@ import { countField, idField, textField, timeField, timelineField } from '../bas
 import { lazily } from '../base/lazily.ts';
 
 /** Id of a writer: 16 hex digits, the same for all services on one NATS. */
-export const WRITER_ID = /^[0-9a-f]{16}$/;
+const WRITER_ID = /^[0-9a-f]{16}$/;
 /** The records of standbys have names of writers with this beginning, so that earlier versions and lifecycle rules treat them alike. */
 export const STANDBY_ID_PREFIX = '57a4db10';
 /** Maximum TTL of a record. */

@@ -1,7 +1,7 @@
 import { EtcdOpsError, issueText, joinTexts, nearestName, plainValue } from '@etcd-ops/core';
 import type { z } from 'zod';
 
-export const ENVIRONMENT_PREFIX = 'ETCD_OPS_';
+const ENVIRONMENT_PREFIX = 'ETCD_OPS_';
 
 /** Variables with other readers: the launcher's tools, the tests' servers. */
 const FOREIGN_PREFIXES = ['TOOLS_', 'SYSTEM_ROOT', 'TEST_', 'BENCH_', 'DEMO_'];

@@ -100,7 +100,7 @@ export function scheduleProblems({
 /** The clusters of a fleet usually name one zone. Asking ICU a thousand times takes 0.14 s of CPU and 30 MB. */
 let lastTimezone: string | undefined;
 
-export function isTimezone(name: string): boolean {
+function isTimezone(name: string): boolean {
   if (name === lastTimezone) return true;
   try {
     new Intl.DateTimeFormat('en-US', { timeZone: name }).resolvedOptions();

@@ -86,7 +86,7 @@ function lagOf({ line, storedUntilMs }: BackupFacts, nowMs: number): Pick<Backup
 }
 
 /** Formats a duration as coarsely as kubectl shows ages, because each change of the text causes a status update. */
-export function durationOf(ms: number): string {
+function durationOf(ms: number): string {
   if (ms > 0 && ms < 1_000) return `${Math.ceil(ms)}ms`;
   if (ms < 10_000) return `${Math.round(ms / 100) / 10}s`;
   if (ms < 120_000) return `${Math.round(ms / 1_000)}s`;

@@ -97,7 +97,7 @@ export function isOrdered({ spec }: StatefulSet): boolean {
 }
 
 /** Returns the pod that the controller would create, and so keeps (`newStatefulSetPod` in Kubernetes' stateful_set_utils.go). */
-export function memberPod({ metadata: owner, spec, status }: StatefulSet, name: string): object {
+function memberPod({ metadata: owner, spec, status }: StatefulSet, name: string): object {
   const { labels, annotations, finalizers } = spec.template.metadata ?? {};
   const claims = (spec.volumeClaimTemplates ?? []).map(({ metadata }) => ({
     name: metadata.name,

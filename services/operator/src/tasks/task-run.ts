@@ -19,7 +19,7 @@ import { GROUP, pathOf } from '../resources/fields.ts';
 /** Keeps a task from vanishing while it has stopped a StatefulSet or one of its pods. */
 export const FINALIZER = `${GROUP}/restore`;
 /** A second record of a task's end, for when its status is lost: tools that restore or copy resources keep annotations, and drop statuses. */
-export const OUTCOME = `${GROUP}/outcome`;
+const OUTCOME = `${GROUP}/outcome`;
 /** A change of the progress alone is written at most this often. */
 const PROGRESS_MS = 2_000;
 const MESSAGE_LENGTH_MAX = 2_000;

@@ -20,7 +20,7 @@ const BASE64_GROUP = 3;
  * Splits an entry whose bytes do not fit into one page: all parts have the same fields, and all but the last one say `continues`.
  * @throws EtcdOpsError LIMIT_EXCEEDED when not even the other fields fit.
  */
-export function* entriesOf({ entry, bytes = {} }: ListedPart, sizeMax: number): Generator<object, void, undefined> {
+function* entriesOf({ entry, bytes = {} }: ListedPart, sizeMax: number): Generator<object, void, undefined> {
   const fields = Object.entries(bytes).flatMap(([name, value]) =>
     value === undefined ? [] : [[name, value] as const],
   );

@@ -8,7 +8,7 @@ import type { ClusterReads } from '../deletions/cluster-reads.ts';
 import { EVENTS_MAX, reviewChanges, watchBefore, type ReviewContext } from '../deletions/review-changes.ts';
 import { updateAlarms } from '../deletions/update-alarms.ts';
 
-export const SIMULATION_BEGINS_MS = Date.UTC(2026, 10, 20);
+const SIMULATION_BEGINS_MS = Date.UTC(2026, 10, 20);
 const DELTA_PERIOD_MS = 10_000;
 
 export type Write = { key: string; value?: string; lease?: bigint } | { key: string; isDeleted: true };

@@ -55,7 +55,7 @@ export function chooseCatchUpStrategy(facts: BacklogFacts, limits: CatchUpLimits
 }
 
 /** Estimates the bytes of the backlog, which cannot exceed the size of the database. */
-export function bytesOfBacklog(
+function bytesOfBacklog(
   { revisionsBehind, revisionBytes, dbBytes }: BacklogFacts,
   { revisionBytesGuess }: CatchUpLimits,
 ): number {

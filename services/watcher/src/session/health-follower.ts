@@ -125,7 +125,7 @@ export class HealthFollower implements Disposable {
 }
 
 /** Returns the endpoints that capture must avoid. In a split brain it stays with its current side, because only the user may choose one. */
-export function divergedEndpoints({ members, facts }: Assessment, watched: string | undefined): string[] {
+function divergedEndpoints({ members, facts }: Assessment, watched: string | undefined): string[] {
   const others = facts.sides?.filter((side) => !side.members.some(({ endpoint }) => endpoint === watched));
   const diverged = others?.flatMap((side) => side.members) ?? members.filter(({ sound }) => sound.value === 'no');
   return diverged.flatMap(({ endpoint }) => endpoint ?? []);

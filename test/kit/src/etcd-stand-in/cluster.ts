@@ -19,8 +19,8 @@ export class GrpcError extends Error {
 }
 
 const FUTURE = 'etcdserver: mvcc: required revision is a future revision';
-export const OUT_OF_RANGE = 11;
-export const UNIMPLEMENTED = 12;
+const OUT_OF_RANGE = 11;
+const UNIMPLEMENTED = 12;
 
 export type Send = (message: Buffer) => void;
 

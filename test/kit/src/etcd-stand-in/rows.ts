@@ -4,7 +4,7 @@ import { readFile, rm } from 'node:fs/promises';
 import { bytesField, numberField } from './proto.ts';
 
 /** The first row of a store has revision 2. */
-export const FIRST_ROW = 2;
+const FIRST_ROW = 2;
 /** Number of cached files: clusters that were never written to share one. */
 const FILES_MAX = 32;
 /** Initial auth revision of etcd. */

@@ -5,7 +5,7 @@ import { keySchema, momentIdSchema, revisionSchema, timeSchema } from './common.
 const { registryPrefix, ...selectionShape } = undoSelectionShape;
 
 /** Selects keys with the fields of `etcdops.undelete`. The items of a tree have `key`, `kinds` and one `namespace`, which are taken, too. */
-export const requestSelectionSchema = z
+const requestSelectionSchema = z
   .strictObject({
     ...selectionShape,
     namespace: z.union([z.string().min(1).max(253), selectionShape.namespace.unwrap()]).exactOptional(),

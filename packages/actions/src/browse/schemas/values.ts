@@ -30,7 +30,7 @@ export const shownValueSchema = z.object({
 });
 export type ShownValue = z.infer<typeof shownValueSchema>;
 
-export const fieldChangeSchema = z.object({
+const fieldChangeSchema = z.object({
   path: z.string(),
   before: z.string().exactOptional().describe('Absent: it was not there'),
   after: z.string().exactOptional(),

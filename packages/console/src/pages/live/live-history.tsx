@@ -114,7 +114,7 @@ function useStoredHistory(
 }
 
 /** The backups know the times, so their entry is shown where both have a version. Newest first. */
-export function mergeVersions(live: readonly Version[], stored: readonly Version[]): Version[] {
+function mergeVersions(live: readonly Version[], stored: readonly Version[]): Version[] {
   const known = new Set(stored.map(({ revision }) => revision));
   const all = [...live.filter(({ revision }) => !known.has(revision)), ...stored];
   return all.toSorted((left, right) => right.revision - left.revision);

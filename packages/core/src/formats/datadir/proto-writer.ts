@@ -1,7 +1,7 @@
 const VARINT_BYTES_MAX = 10;
 const UINT64_MAX = 0xffff_ffff_ffff_ffffn;
 /** Maximum size of a message. The raft metadata of a new cluster is far smaller. */
-export const PROTO_MESSAGE_BYTES_MAX = 16 * 1024 * 1024;
+const PROTO_MESSAGE_BYTES_MAX = 16 * 1024 * 1024;
 
 /**
  * Writes one protobuf message, field by field in the order of the calls. Supports only what etcd's raft files need: varints and
@@ -37,7 +37,7 @@ export class ProtoWriter {
   }
 }
 
-export function encodeVarint(value: bigint | number): Buffer {
+function encodeVarint(value: bigint | number): Buffer {
   let rest = BigInt(value);
   if (rest < 0n || rest > UINT64_MAX) throw new RangeError(`${value} is not an unsigned 64-bit number`);
   const bytes = Buffer.allocUnsafe(VARINT_BYTES_MAX);

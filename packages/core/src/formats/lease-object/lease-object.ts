@@ -8,7 +8,7 @@ import { assertZero, BLOCK_HEADER_BYTES, readSafeUint64, writeSafeUint64 } from 
 import { decodeLeaseRecords, encodeLeaseRecords, LEASE_RECORD_BYTES, type LeaseRecord } from '../mvcc/lease-record.ts';
 
 /** The format of lease objects, version 1; docs/internals/FORMAT.md holds the byte table. */
-export const LEASE_OBJECT_VERSION = 1;
+const LEASE_OBJECT_VERSION = 1;
 const HEADER_BYTES = 64;
 const CRC_OFFSET = HEADER_BYTES - 4;
 const SHA256_BYTES = 32;
@@ -20,7 +20,7 @@ export const LEASE_OBJECT_RECORDS_MAX = 2 ** 18;
 export const LEASE_OBJECT_BYTES_MAX =
   HEADER_BYTES + BLOCK_HEADER_BYTES + LEASE_OBJECT_RECORDS_MAX * LEASE_RECORD_BYTES + SHA256_BYTES;
 /** Minimum size: header and hash, and a block of one record that was compressed to almost nothing. */
-export const LEASE_OBJECT_BYTES_MIN = HEADER_BYTES + BLOCK_HEADER_BYTES + SHA256_BYTES;
+const LEASE_OBJECT_BYTES_MIN = HEADER_BYTES + BLOCK_HEADER_BYTES + SHA256_BYTES;
 
 /**
  * A small backup object that holds only lease TTLs. They normally go into a delta, but a delta needs at least one write. This object stores

@@ -15,7 +15,7 @@ import { REVISION_KEY_BYTES, readMain, TOMBSTONE_KEY_BYTES, writeRevisionKey, ty
 export const ROW_BLOCK_COUNT_BYTES = 4;
 export const ROW_ENTRY_BYTES = 4;
 /** etcd limits a value by its request size, bbolt to 2^31 - 2. Anything larger than this is damage. */
-export const ROW_VALUE_BYTES_MAX = 2 ** 30;
+const ROW_VALUE_BYTES_MAX = 2 ** 30;
 
 /** Initial allocation of a builder. */
 const ROWS_MIN = 8;

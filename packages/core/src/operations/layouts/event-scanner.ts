@@ -6,7 +6,7 @@ import { JsonCursor, NEED_MORE } from './json-cursor.ts';
  * Maximum size of an event as JSON. etcd limits a request to 1.5 MiB by default, but the limit can be raised; base64 makes a value a third
  * longer.
  */
-export const EVENT_BYTES_MAX = 256 * 1024 * 1024;
+const EVENT_BYTES_MAX = 256 * 1024 * 1024;
 const NOTHING = Buffer.alloc(0);
 const [OPEN_BRACKET, CLOSE_BRACKET, COMMA] = [0x5b, 0x5d, 0x2c];
 /** etcd mvccpb: Event.EventType. */

@@ -20,7 +20,7 @@ import type { ForeignRepository } from './foreign-repository.ts';
 import { foreignPath, type ForeignLayout } from './snapshot-name.ts';
 
 /** The other tools hold a parsed delta in memory during a restore, and write deltas up to this size themselves. */
-export const EXPORT_DELTA_BYTES = 10 * 1024 * 1024;
+const EXPORT_DELTA_BYTES = 10 * 1024 * 1024;
 export const EXPORT_CODECS = ['none', 'gzip', 'zlib'] as const;
 export type ExportCodec = (typeof EXPORT_CODECS)[number];
 

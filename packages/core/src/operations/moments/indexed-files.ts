@@ -7,7 +7,7 @@ import { IndexFile } from './index-file.ts';
 
 /** File names in the cache folder of a moment, which is a restored database with an index of its rows by user key. */
 export const DATABASE_NAME = 'db';
-export const INDEX_NAME = 'keys';
+const INDEX_NAME = 'keys';
 
 export type OpenProgress = (phase: string, bytesDone: number, bytesTotal: number) => void;
 

@@ -32,7 +32,7 @@ export class Calendar {
 }
 
 /** Whether the time zone is known on this host. */
-export function isTimeZone(timeZone: string): boolean {
+function isTimeZone(timeZone: string): boolean {
   try {
     return new Intl.DateTimeFormat('en-US', { timeZone }).resolvedOptions().timeZone !== '';
   } catch {

@@ -17,7 +17,7 @@ export const azureAdapter: Adapter<AzureSpec> = {
  * Opens the Azure Blob container of a spec. The SDK is loaded only now.
  * @throws EtcdOpsError STORE_CREDENTIALS, CONFIG_INVALID.
  */
-export async function openAzureBucket(spec: AzureSpec, environment: Environment): Promise<RemoteBucket> {
+async function openAzureBucket(spec: AzureSpec, environment: Environment): Promise<RemoteBucket> {
   const source = new AzureSettingsSource(spec, environment);
   const [settings, options] = [await source.read(), await httpOptionsOf(spec, environment)];
   const { AzureConnection } = await import('./azure-connection.ts');

@@ -2,7 +2,7 @@ import { EtcdOpsError } from '../../base/errors.ts';
 
 /** Maximum lengths of a key and of one of its parts that every store and file system accepts. */
 export const KEY_BYTES_MAX = 900;
-export const KEY_PART_BYTES_MAX = 240;
+const KEY_PART_BYTES_MAX = 240;
 
 /** A part never begins with a dot: `.` and `..` would change the path, and stores use hidden names for their own temporary files. */
 const PART = /^[A-Za-z0-9_=-][A-Za-z0-9._=-]*$/;

@@ -18,7 +18,7 @@ export const gcsAdapter: Adapter<GcsSpec> = {
  * Opens the Google Cloud Storage bucket of a spec.
  * @throws EtcdOpsError STORE_CREDENTIALS, CONFIG_INVALID.
  */
-export async function openGcsBucket(spec: GcsSpec, environment: Environment): Promise<RemoteBucket> {
+async function openGcsBucket(spec: GcsSpec, environment: Environment): Promise<RemoteBucket> {
   const source = new GcsSettingsSource(spec, environment);
   const [settings, options] = [await source.read(), await httpOptionsOf(spec, environment)];
   return new GcsBucket(new GcsConnection(spec.bucket, source, settings, options), spec);

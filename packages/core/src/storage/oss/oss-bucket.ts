@@ -249,7 +249,7 @@ function crcOfParts(parts: readonly PartReceipt[]): string {
   );
 }
 
-export function remoteObject(
+function remoteObject(
   key: string,
   headers: Readonly<Record<string, string | string[] | undefined>>,
 ): RemoteObject {

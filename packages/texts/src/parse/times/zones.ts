@@ -84,7 +84,7 @@ export const LOCAL_ZONE: Zone = {
   offsetMs: (atMs) => -new Date(atMs).getTimezoneOffset() * MINUTE_MS,
 };
 
-export function fixedZone(offsetMs: number): Zone {
+function fixedZone(offsetMs: number): Zone {
   return { name: () => undefined, offsetMs: () => offsetMs };
 }
 

@@ -1,1 +1,0 @@
-export { collect } from '../../base/collect.ts';

@@ -1,1 +1,0 @@
-export { isKubernetesError, KubernetesApi, KubernetesError } from './api/kubernetes-api.ts';
