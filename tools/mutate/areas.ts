@@ -20,10 +20,14 @@ export const AREAS: Readonly<Record<string, Area>> = {
   restorable: {
     files: inFolder(
       'packages/core/src',
-      'repository/overlaps repository/promised repository/promise-record repository/spans',
+      'repository/planning/overlaps repository/planning/promised repository/promise-record repository/planning/spans',
       'operations/retention/next-promise operations/copy/promise-of-copy operations/copy/renew-cluster-record',
     ),
-    tests: ['test/src/model/model.test.ts', 'packages/core/src/operations/{copy,merge,retention}/*.test.ts'],
+    tests: [
+      'test/src/model/model.test.ts',
+      'packages/core/src/repository/planning/*.test.ts',
+      'packages/core/src/operations/{copy,merge,retention}/*.test.ts',
+    ],
   },
   operator: {
     files: [

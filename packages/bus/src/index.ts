@@ -108,9 +108,9 @@ export {
 } from './messages/cluster-spec.ts';
 export { type DestinationSpec } from './messages/destination-spec.ts';
 export { mistakenFolders, storeOf } from './messages/store-of.ts';
-export { type Attempt } from './messages/attempt.ts';
-export { deadLetterSchema } from './messages/dead-letter.ts';
-export { type DeltaTask } from './messages/delta-task.ts';
+export { type Attempt } from './messages/tasks/attempt.ts';
+export { deadLetterSchema } from './messages/tasks/dead-letter.ts';
+export { type DeltaTask } from './messages/tasks/delta-task.ts';
 export {
   blockedSchema,
   fleetAnswerSchema,
@@ -119,41 +119,41 @@ export {
   type ClusterReport,
   type StoreLocation,
   type FleetRequest,
-} from './messages/fleet-api.ts';
-export { pinAnswerSchema, pinRequestSchema, type PinAnswer, type PinRequest } from './messages/pin-api.ts';
+} from './messages/api/fleet-api.ts';
+export { pinAnswerSchema, pinRequestSchema, type PinAnswer, type PinRequest } from './messages/api/pin-api.ts';
 export {
   liveOutcomeSchema,
   liveRequestSchema,
   type LiveCall,
   type LiveOutcome,
   type LiveRequest,
-} from './messages/live-api.ts';
+} from './messages/api/live-api.ts';
 export {
   viewAnswerSchema,
   viewRequestSchema,
   type ViewAnswer,
   type ViewName,
   type ViewRequest,
-} from './messages/view-api.ts';
+} from './messages/api/view-api.ts';
 export {
   settingsAnswerSchema,
   settingsRequestSchema,
   type SettingsAnswer,
   type SettingsRequest,
-} from './messages/settings-api.ts';
+} from './messages/api/settings-api.ts';
 export { failureSchema, type Failure } from './messages/failure.ts';
 export { failureOf } from './tasks/failure-of.ts';
-export { type FullTask } from './messages/full-task.ts';
-export { diffAnswerSchema, diffRequestSchema, type DiffAnswer, type DiffRequest } from './messages/diff-api.ts';
-export { getAnswerSchema, getRequestSchema, type GetAnswer, type GetRequest } from './messages/get-api.ts';
+export { type FullTask } from './messages/tasks/full-task.ts';
+export { diffAnswerSchema, diffRequestSchema, type DiffAnswer, type DiffRequest } from './messages/api/diff-api.ts';
+export { getAnswerSchema, getRequestSchema, type GetAnswer, type GetRequest } from './messages/api/get-api.ts';
 export {
   changeNoteShape,
   historyAnswerSchema,
   historyRequestSchema,
   type HistoryAnswer,
   type HistoryRequest,
-} from './messages/history-api.ts';
-export { readMomentShape, type MomentDescription } from './messages/read-api.ts';
+} from './messages/api/history-api.ts';
+export { readMomentShape, type MomentDescription } from './messages/api/read-api.ts';
 export {
   deletedAnswerSchema,
   deletedListSchema,
@@ -162,7 +162,7 @@ export {
   type DeletedRequest,
   listedAccidentSchema,
   type ListedDeletionFacts,
-} from './messages/deleted-api.ts';
+} from './messages/api/deleted-api.ts';
 export {
   ALARM_DEFAULTS,
   ALARM_SUBJECTS,
@@ -175,12 +175,17 @@ export {
   type DeletionWatch,
   type StandingAlarms,
 } from './messages/deletion-alarm.ts';
-export { usageAnswerSchema, usageRequestSchema, type UsageAnswer, type UsageRequest } from './messages/usage-api.ts';
+export {
+  usageAnswerSchema,
+  usageRequestSchema,
+  type UsageAnswer,
+  type UsageRequest,
+} from './messages/api/usage-api.ts';
 export { joinEntries, readPages, type PageOptions } from './services/read-pages.ts';
-export { jobAnswerSchema, jobRequestSchema, type JobAnswer } from './messages/job-api.ts';
-export { type Job } from './messages/job.ts';
-export { type LastDone } from './messages/last-done.ts';
-export { listAnswerSchema, listRequestSchema, type ListAnswer } from './messages/list-api.ts';
+export { jobAnswerSchema, jobRequestSchema, type JobAnswer } from './messages/api/job-api.ts';
+export { type Job } from './messages/tasks/job.ts';
+export { type LastDone } from './messages/tasks/last-done.ts';
+export { listAnswerSchema, listRequestSchema, type ListAnswer } from './messages/api/list-api.ts';
 export { MESSAGES } from './messages/message-list.ts';
 export {
   NOTIFIED_EVENTS,
@@ -191,7 +196,7 @@ export {
 } from './messages/notification.ts';
 export { noticeSchema, noticesSchema, type LoggedAlert, type ProblemGroup } from './messages/notice.ts';
 export { type CaptureFacts, type EtcdFacts, type Owner } from './messages/owner.ts';
-export { planAnswerSchema, planRequestSchema, type PlanAnswer, type PlanRequest } from './messages/plan-api.ts';
+export { planAnswerSchema, planRequestSchema, type PlanAnswer, type PlanRequest } from './messages/api/plan-api.ts';
 export {
   kubeTargetSchema,
   deletionsShape,
@@ -203,30 +208,30 @@ export {
   type UndeleteRequest,
   type UndeleteRequestOptions,
   type UndoRequestOptions,
-} from './messages/undelete-api.ts';
+} from './messages/api/undelete-api.ts';
 export { recordChange } from './tasks/record-change.ts';
 export { type MirrorReport } from './messages/mirror-report.ts';
 export { type Position } from './messages/position.ts';
 export { readTolerantly, type UnknownField } from './messages/read-tolerantly.ts';
-export { progressSchema, type Progress } from './messages/progress.ts';
+export { progressSchema, type Progress } from './messages/tasks/progress.ts';
 export {
   restoreAnswerSchema,
   restoreRequestSchema,
   type RestoreAnswer,
   type RestoreRequest,
-} from './messages/restore-api.ts';
+} from './messages/api/restore-api.ts';
 export { COMMAND_ONLY_OPTIONS } from './messages/command-only-options.ts';
 export { type RestoreTarget } from './messages/restore-target.ts';
 export { restoreChangesSchema, type RestoreChanges } from './messages/restore-changes.ts';
 export { restoreOptionsShape } from './messages/restore-options.ts';
 export { databaseOutcomeSchema, type RestoreChosen } from './messages/restore-chosen.ts';
-export { restoreTaskSchema, versionOfRestore, type RestoreTask } from './messages/restore-task.ts';
+export { restoreTaskSchema, versionOfRestore, type RestoreTask } from './messages/tasks/restore-task.ts';
 export {
   snapshotAnswerSchema,
   snapshotRequestSchema,
   type SnapshotAnswer,
   type SnapshotRequest,
-} from './messages/snapshot-api.ts';
+} from './messages/api/snapshot-api.ts';
 export {
   statusAnswerSchema,
   statusRequestSchema,
@@ -234,17 +239,17 @@ export {
   type StandingFailure,
   type StatusAnswer,
   type StatusRequest,
-} from './messages/status-api.ts';
-export { taskResultSchema, type TaskResult } from './messages/task-result.ts';
-export { taskSchema, type Task, type TaskInput, type TaskOf } from './messages/task.ts';
+} from './messages/api/status-api.ts';
+export { taskResultSchema, type TaskResult } from './messages/tasks/task-result.ts';
+export { taskSchema, type Task, type TaskInput, type TaskOf } from './messages/tasks/task.ts';
 
 export {
   verifyAnswerSchema,
   verifyRequestSchema,
   type VerifyAnswer,
   type VerifyRequest,
-} from './messages/verify-api.ts';
-export { type VerifyTask } from './messages/verify-task.ts';
+} from './messages/api/verify-api.ts';
+export { type VerifyTask } from './messages/tasks/verify-task.ts';
 
 export { dispatchTask, type DispatchOutcome } from './tasks/dispatch-task.ts';
 export { findResult } from './tasks/find-result.ts';
@@ -254,7 +259,7 @@ export { ensureReader, readBatch } from './tasks/durable-reader.ts';
 export { hasQueuedTask, queuedTask, readQueuedRestores } from './tasks/queued-task.ts';
 export { hostRestoreRequest, poolsWithoutRestorer, type HostRestore } from './tasks/host-restore.ts';
 export { isPoolServed } from './tasks/served-pools.ts';
-export { WAIT_REASONS, type WaitReason } from './messages/waiting-for.ts';
+export { WAIT_REASONS, type WaitReason } from './messages/tasks/waiting-for.ts';
 export { WAIT_RECORD_MS } from './tasks/await-slot.ts';
 export { isCancelledJob } from './tasks/cancel-watch.ts';
 export { TaskSlots, type Obstacle, type SlotOptions, type TaskSize } from './tasks/task-slots.ts';
@@ -295,7 +300,7 @@ export {
   rollbackRequestSchema,
   type RollbackRequest,
   type RollbackRequestOptions,
-} from './messages/rollback-api.ts';
+} from './messages/api/rollback-api.ts';
 export { undeleteReportShape } from './messages/undelete-report.ts';
 export { isRepeatedTask, repeatedTaskId } from './tasks/repeated-task.ts';
 export { followDiskErrors, takesWrites } from './private-server/takes-writes.ts';

@@ -1,13 +1,13 @@
 import type { Bus } from './connection.ts';
 import { Documents } from './documents.ts';
-import { attemptSchema, type Attempt } from './messages/attempt.ts';
-import { cancellationSchema, type Cancellation } from './messages/cancellation.ts';
+import { attemptSchema, type Attempt } from './messages/tasks/attempt.ts';
+import { cancellationSchema, type Cancellation } from './messages/tasks/cancellation.ts';
 import { clusterSpecSchema, type ClusterSpec } from './messages/cluster-spec.ts';
 import { consoleUserSchema, type ConsoleUser } from './messages/console-user.ts';
 import { deletionWatchSchema, type DeletionWatch } from './messages/deletion-alarm.ts';
 import { endedSessionSchema, type EndedSession } from './messages/ended-session.ts';
-import { jobSchema, type Job } from './messages/job.ts';
-import { lastDoneSchema, type LastDone } from './messages/last-done.ts';
+import { jobSchema, type Job } from './messages/tasks/job.ts';
+import { lastDoneSchema, type LastDone } from './messages/tasks/last-done.ts';
 import { mirrorReportSchema, type MirrorReport } from './messages/mirror-report.ts';
 import { noticesSchema, senderLeaseSchema, type Notices, type SenderLease } from './messages/notice.ts';
 import { ownerSchema, type Owner } from './messages/owner.ts';

@@ -82,7 +82,7 @@ export { decodeDelta } from './formats/delta/decode-delta.ts';
 export { DeltaEncoder, type FinishedDelta } from './formats/delta/delta-encoder.ts';
 export { DeltaReader } from './formats/delta/delta-reader.ts';
 export { DELTA_BYTES_MAX, type ObservedTime } from './formats/delta/delta-format.ts';
-export { decodeClusterName, encodeClusterName } from './repository/cluster-name.ts';
+export { decodeClusterName, encodeClusterName } from './repository/keys/cluster-name.ts';
 export {
   clusterPrefix,
   clusterRecordKey,
@@ -93,7 +93,7 @@ export {
   timelinePrefix,
   timelineRecordKey,
   type DeltaKeyFacts,
-} from './repository/object-key.ts';
+} from './repository/keys/object-key.ts';
 export type { StoredHistory } from './operations/ensure/continue-backups.ts';
 export { countDoubts, type Doubts } from './operations/replay/doubts.ts';
 export { salvageDataDir, type Salvage, type SalvagedState } from './operations/ensure/salvage-data-dir.ts';
@@ -220,14 +220,20 @@ export { writtenLeases } from './operations/restore/written-leases.ts';
 export { restore } from './operations/restore/restore.ts';
 export { findKilledRestores, type KilledRestore, removeKilledRestore } from './operations/restore/killed-restores.ts';
 export { finishKilledRestore, isBeingRestored } from './operations/restore/finish-killed.ts';
-export { chains, DeltaCoverage, restorableRanges, type Gap, type RestorableRange } from './repository/coverage.ts';
-export { gaps } from './repository/promised.ts';
-export { capturedLater, describeLater } from './repository/captured-later.ts';
+export {
+  chains,
+  DeltaCoverage,
+  restorableRanges,
+  type Gap,
+  type RestorableRange,
+} from './repository/planning/coverage.ts';
+export { gaps } from './repository/planning/promised.ts';
+export { capturedLater, describeLater } from './repository/planning/captured-later.ts';
 export { findFullBeyond, type FullBeyond } from './repository/full-beyond.ts';
-export { noBackup } from './repository/not-restorable.ts';
-export { groupDoubts, unusableObjects } from './repository/proof-doubts.ts';
-export { recordDamage } from './repository/record-damage.ts';
-export { decodeProofRecord, PROOF_VERDICTS, type ProofRecord } from './repository/proof-record.ts';
+export { noBackup } from './repository/planning/not-restorable.ts';
+export { groupDoubts, unusableObjects } from './repository/proofs/proof-doubts.ts';
+export { recordDamage } from './repository/proofs/record-damage.ts';
+export { decodeProofRecord, PROOF_VERDICTS, type ProofRecord } from './repository/proofs/proof-record.ts';
 export {
   listProofs,
   listWitnesses,
@@ -237,8 +243,8 @@ export {
   writeProof,
   writeWitness,
   type Proofs,
-} from './repository/read-proofs.ts';
-export { type ProvenChain } from './repository/proven-chains.ts';
+} from './repository/proofs/read-proofs.ts';
+export { type ProvenChain } from './repository/proofs/proven-chains.ts';
 export { copyRepository, type CopyReport } from './operations/copy/copy-repository.ts';
 export { followsOther, readReceipts, replicate, requireOwnReplica } from './operations/copy/replicate.ts';
 export {
@@ -254,7 +260,7 @@ export { planMerges, windowName, type MergeDoubts, type MergeJob } from './opera
 export { proveEdge } from './operations/verify/prove-edge.ts';
 export { proveStoredEdge } from './operations/verify/prove-stored-edge.ts';
 export type { Rehearsal, RehearsedRestore } from './operations/verify/prove-outcome.ts';
-export type { ProofComparison, ProofOutcome } from './repository/proof-record.ts';
+export type { ProofComparison, ProofOutcome } from './repository/proofs/proof-record.ts';
 export { removeObsoleteEvidence } from './operations/verify/obsolete-evidence.ts';
 export { type ExpectedHash } from './operations/verify/hash-comparison.ts';
 export { verifyRepository } from './operations/verify/verify-repository.ts';
@@ -276,7 +282,7 @@ export {
   withinReserve,
   type ReserveErrorFactory,
 } from './base/disk-reserve.ts';
-export { decodeWitness, type WitnessRecord } from './repository/witness-record.ts';
+export { decodeWitness, type WitnessRecord } from './repository/proofs/witness-record.ts';
 export { openStoredDelta, readDeltaEnd, type OpenDeltaOptions } from './repository/delta-source.ts';
 export { canOpenNewest, requireIdentity, type NewestOpens } from './repository/can-open-newest.ts';
 export {
@@ -312,10 +318,10 @@ export { outlastOutages, OUTAGE_PHASE, OUTAGE_RETRIES } from './storage/common/o
 export { listingCacheOf, withFreshEnd, type ListingAges } from './repository/listing-cache/listing-cache.ts';
 export { readRepositoryNames, type RepositoryNames } from './repository/repository-names.ts';
 export { LaterFormatError } from './base/checked-json.ts';
-export { requireOneHistory } from './repository/diverged-deltas.ts';
-export { chooseDeltas } from './repository/choose-deltas.ts';
+export { requireOneHistory } from './repository/planning/diverged-deltas.ts';
+export { chooseDeltas } from './repository/planning/choose-deltas.ts';
 export { refuseOccupiedMember } from './operations/restore/staged-directory.ts';
-export { planRestore, timelinesFor, type RestorePlan, type RestoreTarget } from './repository/plan-restore.ts';
+export { planRestore, timelinesFor, type RestorePlan, type RestoreTarget } from './repository/planning/plan-restore.ts';
 export { readInventoryHead, repositoryHead, type RepositoryHead } from './repository/repository-head.ts';
 export {
   decodeClusterRecord,
@@ -328,7 +334,7 @@ export {
   type TimelineRecord,
   type Weakening,
 } from './repository/repository-records.ts';
-export { describeWriter, repositoryInUse } from './repository/repository-in-use.ts';
+export { describeWriter, repositoryInUse } from './repository/writers/repository-in-use.ts';
 export {
   endWriter,
   etcdSilentMs,
@@ -341,15 +347,15 @@ export {
   renewalDueMs,
   type ListedWriter,
   type WriterEntry,
-} from './repository/read-writers.ts';
+} from './repository/writers/read-writers.ts';
 export {
   findDeadStandbys,
   readStandbys,
   renewStandby,
   retireStandby,
   type StandbyRecord,
-} from './repository/standbys.ts';
-export { decodeWriter, encodeWriter, writerKey, type WriterRecord } from './repository/writer-record.ts';
+} from './repository/writers/standbys.ts';
+export { decodeWriter, encodeWriter, writerKey, type WriterRecord } from './repository/writers/writer-record.ts';
 export {
   membershipFields,
   nextMembership,
@@ -358,13 +364,13 @@ export {
   recordedVoters,
   type RecordedCluster,
   type RecordedMember,
-} from './repository/recorded-cluster.ts';
-export { RepositoryClaim, type Kinship, type WriterFacts } from './repository/repository-claim.ts';
+} from './repository/writers/recorded-cluster.ts';
+export { RepositoryClaim, type Kinship, type WriterFacts } from './repository/writers/repository-claim.ts';
 export { authDiffers, laterAuthChange, usersOf, type AuthState, type RestoredUsers } from './repository/auth-state.ts';
 export { BCRYPT_HASH, hashPassword, matchPassword, type PasswordMatch } from './formats/datadir/user-passwords.ts';
 export { recordUndone } from './operations/retention/record-undone.ts';
 export { areMostKeysLost, isOtherCluster, lostStates, openLosses, type LostState } from './repository/lost-state.ts';
-export { planRestoreFrom, resolveTime } from './repository/resolve-time.ts';
+export { planRestoreFrom, resolveTime } from './repository/planning/resolve-time.ts';
 export { markedKeys } from './repository/read-retention-records.ts';
 export { decodeHold, decodeMark, decodePin, type PinRecord } from './repository/retention-records.ts';
 export { applyCollection, type CollectionReport } from './operations/retention/apply-collection.ts';
@@ -401,10 +407,10 @@ export {
   type Cutoff,
   type CutoffCollection,
 } from './operations/retention/plan-cutoff.ts';
-export { proofsOfFulls, verdictOfFull, type ListedProof } from './repository/proofs-of-fulls.ts';
+export { proofsOfFulls, verdictOfFull, type ListedProof } from './repository/proofs/proofs-of-fulls.ts';
 export { resolveCutoff } from './operations/retention/resolve-cutoff.ts';
-export { findDivergence } from './repository/diverged-deltas.ts';
-export { findOverlaps } from './repository/overlaps.ts';
+export { findDivergence } from './repository/planning/diverged-deltas.ts';
+export { findOverlaps } from './repository/planning/overlaps.ts';
 export { planRetention } from './operations/retention/plan-retention.ts';
 export type { RetentionDecision } from './operations/retention/retention-decision.ts';
 export { adoptForRestore, type Adopted, type AdoptScope } from './operations/layouts/adopt-for-restore.ts';
@@ -471,7 +477,7 @@ export { openMoment, openPlannedMoment } from './operations/moments/open-moment.
 export { FullFollower, type NewestFull } from './operations/host-files/follow-fulls.ts';
 export type { HostFile } from './operations/host-files/host-file.ts';
 export { isExcluded as isExcludedHostFile } from './operations/host-files/left-out.ts';
-export { hostFilesKey } from './repository/host-files-key.ts';
+export { hostFilesKey } from './repository/keys/host-files-key.ts';
 export { readHostFiles } from './operations/host-files/read-host-files.ts';
 export {
   carryHostFiles,
@@ -490,14 +496,14 @@ export { leasesOfDeltas, readLeaseRecords } from './operations/restore/lease-hin
 export { fileOfFull } from './operations/restore/rows-of-full.ts';
 export { KeyHash, KeyTable } from './formats/mvcc/key-table.ts';
 export { UserKey } from './operations/restore/user-key.ts';
-export { noticesKey, noticesNumber, noticesPrefix } from './repository/notices-key.ts';
-export { outermostSummaries, summaryKey, type SummaryEntry } from './repository/summary-key.ts';
+export { noticesKey, noticesNumber, noticesPrefix } from './repository/keys/notices-key.ts';
+export { outermostSummaries, summaryKey, type SummaryEntry } from './repository/keys/summary-key.ts';
 export type { KeySpan } from './formats/mvcc/live-rows.ts';
 export { lazily } from './base/lazily.ts';
 export { compareBytes } from './base/compare-bytes.ts';
 export { isStoredPlain } from './operations/restore/fetch-full.ts';
 export { originSchema, ORIGINS_MAX, type Origin } from './repository/full-manifest.ts';
-export { raisesOf } from './repository/coverage.ts';
+export { raisesOf } from './repository/planning/coverage.ts';
 export {
   lineageOf,
   stretchAt,
@@ -505,7 +511,7 @@ export {
   timelineLeftOut,
   type Lineage,
   type Stretch,
-} from './repository/lineage.ts';
+} from './repository/planning/lineage.ts';
 export { forkOriginOf } from './repository/origins.ts';
 export { chainTo } from './operations/moments/history-plan.ts';
 export { openLineage, revisionAtTime } from './operations/moments/open-lineage.ts';

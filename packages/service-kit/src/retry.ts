@@ -1,9 +1,1 @@
-export {
-  isRetriable,
-  retry,
-  
-  
-  retryDelayMs,
-  
-  
-} from '@etcd-ops/core';
+export { isRetriable, retry, retryDelayMs } from '@etcd-ops/core';

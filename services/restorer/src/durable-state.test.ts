@@ -39,7 +39,9 @@ test('a delta counts from its capture, unless that time is unknown or in the fut
   const stored = { version: 1, timeline: 1, revision: 9, digest: null, sequence: 1 } as const;
   const times = [2_000, 0, 9_000].map((lastObservedMs) => {
     const key = deltaKey({ cluster: 'prod', timeline: 1, first: 9, last: 9, lastObservedMs });
-    return Date.parse(durableState({ ...stored, deltaKey: key, updatedAt: new Date(5_000).toISOString() }, undefined)!.at);
+    return Date.parse(
+      durableState({ ...stored, deltaKey: key, updatedAt: new Date(5_000).toISOString() }, undefined)!.at,
+    );
   });
   expect(times).toEqual([2_000, 5_000, 5_000]);
 });

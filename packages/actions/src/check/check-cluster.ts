@@ -16,15 +16,15 @@ import {
   type WriterEntry,
 } from '@etcd-ops/core';
 import type { InvariantId, Invariants } from '@etcd-ops/texts';
-import { alarmPins, readBackupFacts, type BackupFacts } from '../health/backup-facts.ts';
-import { compareChain } from '../health/compare-chain.ts';
+import { alarmPins, readBackupFacts, type BackupFacts } from '../health/backups/backup-facts.ts';
+import { compareChain } from '../health/backups/compare-chain.ts';
 import type { AgeLimits } from '../health/health-limits.ts';
 import { judgeCluster, judgeServices, liveHead } from '../health/judge-health.ts';
-import type { LiveHead } from '../health/judge-repository.ts';
+import type { LiveHead } from '../health/backups/judge-repository.ts';
 import { mostUrgentFirst, type HealthProblem } from '../health/problems/problem.ts';
 import { skip, type CheckFinding } from './check-finding.ts';
-import { tryReadRecordedCluster } from '../health/reach-cluster.ts';
-import { readRemoteFacts } from '../health/remote-facts.ts';
+import { tryReadRecordedCluster } from '../health/members/reach-cluster.ts';
+import { readRemoteFacts } from '../health/backups/remote-facts.ts';
 import { readHostRecovery } from '../health/unfinished-recovery.ts';
 import { readEtcdFacts } from './etcd-facts.ts';
 import { judgeBackups, judgeDeletions, unknownBackups } from './judge-backups.ts';

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import type { CheckLevel } from './check-finding.ts';
-import type { BackupFacts } from '../health/backup-facts.ts';
+import type { BackupFacts } from '../health/backups/backup-facts.ts';
 import type { AgeLimits } from '../health/health-limits.ts';
-import type { LiveHead } from '../health/judge-repository.ts';
+import type { LiveHead } from '../health/backups/judge-repository.ts';
 import { judgeBackups } from './judge-backups.ts';
 
 const NOW = Date.UTC(2026, 10, 20, 12);

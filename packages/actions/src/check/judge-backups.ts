@@ -1,8 +1,8 @@
 import { type ErrorCode, type EtcdOpsError, renderOn, type Remedy } from '@etcd-ops/core';
 import { accidentId } from '@etcd-ops/undo/deletions';
 import { formatCount, formatSpan, formatTime, type LocalizedText } from '@etcd-ops/texts';
-import type { AlarmPin, BackupFacts } from '../health/backup-facts.ts';
-import { credibleAgeMs, judgeRepository, type RepositoryContext } from '../health/judge-repository.ts';
+import type { AlarmPin, BackupFacts } from '../health/backups/backup-facts.ts';
+import { credibleAgeMs, judgeRepository, type RepositoryContext } from '../health/backups/judge-repository.ts';
 import { kindOf, type HealthProblem, type ProblemId } from '../health/problems/problem.ts';
 import { fail, ok, skip, warn, type CheckFinding } from './check-finding.ts';
 

@@ -1,4 +1,4 @@
-import { assessCluster } from '../health/assess-cluster.ts';
+import { assessCluster } from '../health/members/assess-cluster.ts';
 import { hashed, sampleCluster, type SampleMember } from '../health/testing/sample-members.ts';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { expect, test } from 'vitest';

@@ -1,7 +1,7 @@
 import { describeError } from '@etcd-ops/core';
 import type { EtcdAlarm, EtcdCluster, MemberStatus } from '@etcd-ops/etcd-client';
-import { assessCluster } from '../health/assess-cluster.ts';
-import { MemberReader, type ReaderOptions } from '../health/read-members.ts';
+import { assessCluster } from '../health/members/assess-cluster.ts';
+import { MemberReader, type ReaderOptions } from '../health/members/read-members.ts';
 
 /** What maintenance needs of the assessment of one member. */
 export interface MemberView {

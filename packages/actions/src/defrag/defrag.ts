@@ -2,7 +2,7 @@ import { describeError, EtcdOpsError, monotonicMs, pollUntil } from '@etcd-ops/c
 import type { EtcdAccess, EtcdCluster } from '@etcd-ops/etcd-client';
 import { isRetriable, type Clock, type Logger } from '@etcd-ops/service-kit';
 import { formatBytes, type LocalizedText } from '@etcd-ops/texts';
-import { MemberReader } from '../health/read-members.ts';
+import { MemberReader } from '../health/members/read-members.ts';
 import { observeCluster, type ClusterView, type MemberView } from './cluster-view.ts';
 import { hasNoSpace, healthProblems, nextDefragStep, shown, type DefragLimits } from './defrag-plan.ts';
 import { defragmentMember } from './defragment-member.ts';

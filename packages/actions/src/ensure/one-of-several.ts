@@ -1,5 +1,5 @@
 import { EtcdOpsError, type DataDirState, type RestorePlan, type RestoreTarget } from '@etcd-ops/core';
-import { findListeningAddresses } from '../health/ask-peers.ts';
+import { findListeningAddresses } from '../health/members/ask-peers.ts';
 import type { MemberPlan } from '../restore/member-directories.ts';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { wasRestored } from './decide.ts';

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { problemInOneLine } from './describe-problem.ts';
 import { groupOf } from './group-problems.ts';
 import { judgeHealth } from './judge-health.ts';
-import { locateStore, withStoreOutages } from './store-outages.ts';
+import { locateStore, withStoreOutages } from './report/store-outages.ts';
 
 const nowMs = Date.parse('2026-11-20T12:00:00Z');
 const ago = (seconds: number): string => new Date(nowMs - seconds * 1_000).toISOString();

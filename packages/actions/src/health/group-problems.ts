@@ -3,7 +3,7 @@ import type { ClusterReport, ProblemGroup, StoreLocation } from '@etcd-ops/bus';
 import { renderOn } from '@etcd-ops/core';
 import { formatCount, type Language } from '@etcd-ops/texts';
 import { kindOf, type HealthProblem } from './problems/problem.ts';
-import { isStoreOutage } from './store-outages.ts';
+import { isStoreOutage } from './report/store-outages.ts';
 
 type Stores = Partial<Pick<ClusterReport, 'store' | 'storeOutage' | 'destinations' | 'failures'>>;
 

@@ -1,8 +1,8 @@
 import type { ClusterReport } from '@etcd-ops/bus';
 import type { EtcdOpsError } from '@etcd-ops/core';
-import type { Assessment } from './assessment.ts';
-import type { BackupFacts } from './backup-facts.ts';
-import type { ChainComparison } from './compare-chain.ts';
+import type { Assessment } from './members/assessment.ts';
+import type { BackupFacts } from './backups/backup-facts.ts';
+import type { ChainComparison } from './backups/compare-chain.ts';
 import type { HealthProblem } from './problems/problem.ts';
 import type { RecoveryFacts } from './problems/recovery-problems.ts';
 

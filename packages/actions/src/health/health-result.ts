@@ -9,9 +9,9 @@ import {
   type AssessedMember,
   type Assessment,
   type Fact,
-} from './assessment.ts';
-import { outlineOf } from './split-advice.ts';
-import { isHealthy } from './votes.ts';
+} from './members/assessment.ts';
+import { outlineOf } from './members/split-advice.ts';
+import { isHealthy } from './members/votes.ts';
 
 const factSchema = z.object({
   value: z.enum(FACT_VALUES).describe('yes, no or unknown'),

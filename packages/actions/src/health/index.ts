@@ -3,7 +3,7 @@
  * its result: six *invariants* that need evidence (`invariants.ts`), and the *problems* that explain a false one or need a person for
  * another reason. `problems/problem-rules.ts` says which invariant each problem breaks, and how it becomes an alert.
  *
- * A caller gives it the sources that it reaches:
+ * A caller gives it the sources that it reaches, each of which has its folder:
  * - The *report* is what the services have recorded in NATS. `judge-report.ts` finds what fails, and `judge-upkeep.ts` what is left undone.
  * - The *members* are read by `read-members.ts`, assessed by `assess-cluster.ts` and judged by `judge-members.ts`.
  * - The *backups* are read by `backup-facts.ts` and judged by `judge-repository.ts`.
@@ -18,9 +18,9 @@
  * - Each cluster keeps its own problems. Only what people read joins those of one cause (`group-problems.ts`).
  * - A problem is an id with facts, which cross processes and versions. Its words are in `problems/`, and its limit in `health-limits.ts`.
  */
-export { assessCluster } from './assess-cluster.ts';
-export type { AssessedMember, Assessment } from './assessment.ts';
-export { askMembers, describeMembers, type EtcdHealth } from './etcd-health.ts';
+export { assessCluster } from './members/assess-cluster.ts';
+export type { AssessedMember, Assessment } from './members/assessment.ts';
+export { askMembers, describeMembers, type EtcdHealth } from './members/etcd-health.ts';
 export { membersResultSchema, verdictResultSchema, type Role } from './health-result.ts';
 export {
   alarmsNotUndone,
@@ -29,11 +29,11 @@ export {
   newestProof,
   reportFromStatus,
   summarizeAlarms,
-} from './cluster-report.ts';
-export { clusterState } from './cluster-state.ts';
+} from './report/cluster-report.ts';
+export { clusterState } from './report/cluster-state.ts';
 export { describeClusters, groupOf } from './group-problems.ts';
-export { isStoreOutage, locateStore, serverOf, withStoreOutages } from './store-outages.ts';
-export { describeEtcd } from './describe-etcd.ts';
+export { isStoreOutage, locateStore, serverOf, withStoreOutages } from './report/store-outages.ts';
+export { describeEtcd } from './members/describe-etcd.ts';
 export {
   describedProblemSchema,
   describeProblem,
@@ -44,20 +44,20 @@ export {
 } from './describe-problem.ts';
 export { judgeCluster, judgeHealth, judgeServices, liveHead } from './judge-health.ts';
 export type { HealthFacts } from './health-facts.ts';
-export { QuotaCache } from './quota-cache.ts';
+export { QuotaCache } from './members/quota-cache.ts';
 export { isProtected, isWell, observedEtcd, unconfigured } from './invariants.ts';
-export { compareChain } from './compare-chain.ts';
-export { findClusterRecord, readFingerprints, recordDiffers } from './recorded-facts.ts';
-export { readRemoteFacts } from './remote-facts.ts';
+export { compareChain } from './backups/compare-chain.ts';
+export { findClusterRecord, readFingerprints, recordDiffers } from './backups/recorded-facts.ts';
+export { readRemoteFacts } from './backups/remote-facts.ts';
 export { failureClassOf, OUTAGE_IDS, ruleOf } from './problems/problem-rules.ts';
-export { databaseBytes, isAlmostFull, withProblemTimes } from './judge-members.ts';
-export { currentEtcd, failedTaskProblem, restorableMs, restorableState } from './judge-report.ts';
+export { databaseBytes, isAlmostFull, withProblemTimes } from './members/judge-members.ts';
+export { currentEtcd, failedTaskProblem, restorableMs, restorableState } from './report/judge-report.ts';
 export { describeCause, type ClusterState } from './problems/problem-kind.ts';
 export { ETCD_PROBLEMS } from './problems/etcd-problems.ts';
 export { kindOf, PROBLEM_IDS, type HealthProblem } from './problems/problem.ts';
 export { SERVICE_PROBLEMS } from './problems/service-problems.ts';
-export { chooseBackupMembers } from './backup-members.ts';
-export { isLoopback, urlsFromHere } from './member-urls.ts';
+export { chooseBackupMembers } from './members/backup-members.ts';
+export { isLoopback, urlsFromHere } from './members/member-urls.ts';
 export {
   readAccessWithRecord,
   chooseFallback,
@@ -65,22 +65,22 @@ export {
   findReachableEndpoints,
   tryReadRecordedCluster,
   surveyCluster,
-} from './reach-cluster.ts';
-export { partitionedError, findMajorityElsewhere } from './entry-points.ts';
-export { MemberReader, readMembers, type HashMode } from './read-members.ts';
-export { hasVote, votesNeeded } from './votes.ts';
-export { AdvisedError } from './way-out.ts';
-export { readBackupFacts, withStoredEnd, type BackupFacts } from './backup-facts.ts';
+} from './members/reach-cluster.ts';
+export { partitionedError, findMajorityElsewhere } from './members/entry-points.ts';
+export { MemberReader, readMembers, type HashMode } from './members/read-members.ts';
+export { hasVote, votesNeeded } from './members/votes.ts';
+export { AdvisedError } from './members/way-out.ts';
+export { readBackupFacts, withStoredEnd, type BackupFacts } from './backups/backup-facts.ts';
 export {
   readRepositoryProblems,
   withoutKnownAlarms,
   type RepositoryContents,
   type RepositoryReading,
-} from './repository-reading.ts';
-export { newestSeen } from './newest-seen.ts';
-export { expiresSoon, isMirrorSilent } from './judge-upkeep.ts';
-export { findListeningAddresses } from './ask-peers.ts';
+} from './backups/repository-reading.ts';
+export { newestSeen } from './backups/newest-seen.ts';
+export { expiresSoon, isMirrorSilent } from './report/judge-upkeep.ts';
+export { findListeningAddresses } from './members/ask-peers.ts';
 export { describeRecovery, type RecoveryFacts } from './problems/recovery-problems.ts';
 export { readHostRecovery, recoveryFactsOf, withRecovery } from './unfinished-recovery.ts';
-export { judgeRepository } from './judge-repository.ts';
+export { judgeRepository } from './backups/judge-repository.ts';
 export { UNCOPIED_MS } from './health-limits.ts';

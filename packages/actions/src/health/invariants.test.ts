@@ -2,12 +2,12 @@ import type { EtcdFacts, ClusterReport } from '@etcd-ops/bus';
 import { DEFAULT_QUOTA_BYTES } from '@etcd-ops/core';
 import { INVARIANT_IDS, type Invariants } from '@etcd-ops/texts';
 import { expect, test } from 'vitest';
-import { withStoredEnd, type BackupFacts } from './backup-facts.ts';
+import { withStoredEnd, type BackupFacts } from './backups/backup-facts.ts';
 import type { HealthFacts } from './health-facts.ts';
 import { judgeCluster } from './judge-health.ts';
-import { restorableMs } from './judge-report.ts';
+import { restorableMs } from './report/judge-report.ts';
 import { unconfigured } from './invariants.ts';
-import { recordDiffers } from './recorded-facts.ts';
+import { recordDiffers } from './backups/recorded-facts.ts';
 
 const nowMs = Date.parse('2026-12-20T03:12:00Z');
 const ago = (seconds: number): string => new Date(nowMs - seconds * 1_000).toISOString();

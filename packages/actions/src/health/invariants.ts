@@ -1,16 +1,16 @@
 import type { EtcdFacts, ClusterReport } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { INVARIANT_IDS, TRUTHS, type InvariantId, type Invariants, type Truth } from '@etcd-ops/texts';
-import type { BackupFacts } from './backup-facts.ts';
-import { describeEtcd } from './describe-etcd.ts';
+import type { BackupFacts } from './backups/backup-facts.ts';
+import { describeEtcd } from './members/describe-etcd.ts';
 import type { HealthFacts } from './health-facts.ts';
 import { WATCHER_SILENT_MS } from './health-limits.ts';
-import { isQuotaUnknown } from './judge-members.ts';
-import { currentEtcd, hasFullSinceReading, restorableMs, unstoredLimitMs } from './judge-report.ts';
-import { repositoryEvidence } from './judge-repository.ts';
+import { isQuotaUnknown } from './members/judge-members.ts';
+import { currentEtcd, hasFullSinceReading, restorableMs, unstoredLimitMs } from './report/judge-report.ts';
+import { repositoryEvidence } from './backups/judge-repository.ts';
 import { ruleOf } from './problems/problem-rules.ts';
 import type { HealthProblem } from './problems/problem.ts';
-import { recordedSettings } from './recorded-facts.ts';
+import { recordedSettings } from './backups/recorded-facts.ts';
 
 /**
  * An invariant is a condition that must hold for a cluster to be protected. Each function here looks for positive evidence of one:

@@ -1,11 +1,11 @@
 import type { DeletionAlarm, ClusterReport } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { describe, expect, test } from 'vitest';
-import { clusterState } from './cluster-state.ts';
+import { clusterState } from './report/cluster-state.ts';
 import { judgeHealth } from './judge-health.ts';
-import { restorableMs } from './judge-report.ts';
-import { withProblemTimes } from './judge-members.ts';
-import { withoutKnownAlarms } from './repository-reading.ts';
+import { restorableMs } from './report/judge-report.ts';
+import { withProblemTimes } from './members/judge-members.ts';
+import { withoutKnownAlarms } from './backups/repository-reading.ts';
 
 const NOW = Date.parse('2026-12-20T03:12:00Z');
 const ago = (seconds: number): string => new Date(NOW - seconds * 1_000).toISOString();

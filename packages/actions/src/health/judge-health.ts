@@ -2,19 +2,19 @@ import { failureOf, type ClusterReport } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import type { Invariants } from '@etcd-ops/texts';
 import { SERVICES } from '@etcd-ops/texts/parse';
-import type { Assessment } from './assessment.ts';
-import { describeEtcd } from './describe-etcd.ts';
+import type { Assessment } from './members/assessment.ts';
+import { describeEtcd } from './members/describe-etcd.ts';
 import type { HealthFacts } from './health-facts.ts';
 import type { AgeLimits } from './health-limits.ts';
 import { isReadingSuperseded, judgeInvariants, unexplained } from './invariants.ts';
-import { judgeMembers } from './judge-members.ts';
-import { currentEtcd, hasFullSinceReading, judgeReport } from './judge-report.ts';
-import { judgeProofs, judgeRepository, type LiveHead } from './judge-repository.ts';
-import { judgeUpkeep } from './judge-upkeep.ts';
-import { accessFailureOf } from './require-facts.ts';
+import { judgeMembers } from './members/judge-members.ts';
+import { currentEtcd, hasFullSinceReading, judgeReport } from './report/judge-report.ts';
+import { judgeProofs, judgeRepository, type LiveHead } from './backups/judge-repository.ts';
+import { judgeUpkeep } from './report/judge-upkeep.ts';
+import { accessFailureOf } from './members/require-facts.ts';
 import { failureClassOf, ruleOf } from './problems/problem-rules.ts';
 import { mostUrgentFirst, PROBLEM_IDS, type HealthProblem, type ProblemId } from './problems/problem.ts';
-import { outlineOf } from './split-advice.ts';
+import { outlineOf } from './members/split-advice.ts';
 import { withRecovery } from './unfinished-recovery.ts';
 
 export interface Health {

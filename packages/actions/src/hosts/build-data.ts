@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isEtcdOpsError, orError, planSafeBump, RECEIPT_NAME, targetOfVersion, RESTORED_TERM } from '@etcd-ops/core';
 import { warningTexts, type LocalizedText } from '@etcd-ops/texts';
-import { AdvisedError } from '../health/way-out.ts';
+import { AdvisedError } from '../health/members/way-out.ts';
 import { chooseNewestState } from '../recover/choose-state.ts';
 import { applyClusterRestore } from '../restore/apply-restore.ts';
 import { describeRestore } from '../restore/describe-restore.ts';

@@ -1,8 +1,8 @@
 import { EtcdOpsError, openLosses, parseInitialCluster, type MemberSpec } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { failureTexts } from '@etcd-ops/texts/failures';
-import { manual, runCommand } from '../health/advice.ts';
-import { AdvisedError } from '../health/way-out.ts';
+import { manual, runCommand } from '../health/members/advice.ts';
+import { AdvisedError } from '../health/members/way-out.ts';
 import { DATA_DIR } from '../members/plan-join.ts';
 import { newClusterId } from './host-record.ts';
 import { runScript } from './host-shell.ts';

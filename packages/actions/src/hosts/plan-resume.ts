@@ -1,6 +1,6 @@
 import { formatTime } from '@etcd-ops/texts';
-import { runCommand } from '../health/advice.ts';
-import { AdvisedError } from '../health/way-out.ts';
+import { runCommand } from '../health/members/advice.ts';
+import { AdvisedError } from '../health/members/way-out.ts';
 import type { UnfinishedState } from '../recover/resume-rules.ts';
 import { hasServed, isRecent, newClusterId, stateFlags, typedAction, type HostRecord } from './host-record.ts';
 import { apiServersOf } from './host-services.ts';

@@ -1,8 +1,8 @@
 import { EtcdOpsError, isEtcdOpsError, orError, type MemberSpec } from '@etcd-ops/core';
 import { EtcdMember } from '@etcd-ops/etcd-client';
-import { runCommand } from '../health/advice.ts';
-import type { HashMode } from '../health/read-members.ts';
-import { AdvisedError } from '../health/way-out.ts';
+import { runCommand } from '../health/members/advice.ts';
+import type { HashMode } from '../health/members/read-members.ts';
+import { AdvisedError } from '../health/members/way-out.ts';
 import type { TakenFull, WantedFull } from '../members/member-context.ts';
 import { urlsOf } from '../members/plan-join.ts';
 import {

@@ -1,8 +1,8 @@
 import { isEtcdOpsError, orError } from '@etcd-ops/core';
 import { EtcdMember } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/texts';
-import { runCommand } from '../health/advice.ts';
-import { AdvisedError } from '../health/way-out.ts';
+import { runCommand } from '../health/members/advice.ts';
+import { AdvisedError } from '../health/members/way-out.ts';
 import type { HostsContext } from './hosts-request.ts';
 import type { ObservedState } from './observed-state.ts';
 

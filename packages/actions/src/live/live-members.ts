@@ -1,11 +1,11 @@
 import type { EtcdAccess } from '@etcd-ops/etcd-client';
 import type { Language } from '@etcd-ops/texts';
 import type { ClusterMember, LiveMembers } from './schemas/live-admin.ts';
-import { assessCluster } from '../health/assess-cluster.ts';
-import type { AssessedMember, Assessment } from '../health/assessment.ts';
+import { assessCluster } from '../health/members/assess-cluster.ts';
+import type { AssessedMember, Assessment } from '../health/members/assessment.ts';
 import { lowestQuota } from '../health/health-result.ts';
-import { readMembers } from '../health/read-members.ts';
-import { describeAdvice } from '../health/way-out.ts';
+import { readMembers } from '../health/members/read-members.ts';
+import { describeAdvice } from '../health/members/way-out.ts';
 import { describeProblem } from '../health/describe-problem.ts';
 import { judgeHealth } from '../health/judge-health.ts';
 

@@ -2,15 +2,15 @@ import { EtcdOpsError, orError } from '@etcd-ops/core';
 import type { EtcdAccess } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { failureTexts } from '@etcd-ops/texts/failures';
-import { NO_ANSWER } from '../health/advice.ts';
-import { assessCluster } from '../health/assess-cluster.ts';
-import type { AssessedMember, Assessment } from '../health/assessment.ts';
+import { NO_ANSWER } from '../health/members/advice.ts';
+import { assessCluster } from '../health/members/assess-cluster.ts';
+import type { AssessedMember, Assessment } from '../health/members/assessment.ts';
 import { fragmentationOf, healthResult, roleOf, type MembersResult, type Role } from '../health/health-result.ts';
-import { accessFailureOf, wayOutOf } from '../health/require-facts.ts';
-import { readMembers, type HashMode, type ObserveOptions, type ReaderOptions } from '../health/read-members.ts';
-import { splitSentences } from '../health/split-advice.ts';
-import { describeVotes } from '../health/votes.ts';
-import { describeAdvice, AdvisedError } from '../health/way-out.ts';
+import { accessFailureOf, wayOutOf } from '../health/members/require-facts.ts';
+import { readMembers, type HashMode, type ObserveOptions, type ReaderOptions } from '../health/members/read-members.ts';
+import { splitSentences } from '../health/members/split-advice.ts';
+import { describeVotes } from '../health/members/votes.ts';
+import { describeAdvice, AdvisedError } from '../health/members/way-out.ts';
 
 export interface ClusterToList {
   /** The name in its fleet. It is absent for a cluster that was given by its endpoints. */

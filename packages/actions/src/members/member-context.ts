@@ -1,12 +1,12 @@
 import { isEtcdOpsError, readUntil } from '@etcd-ops/core';
 import type { EtcdAccess } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/texts';
-import { assessCluster } from '../health/assess-cluster.ts';
-import type { Assessment } from '../health/assessment.ts';
-import { soundEndpoints } from '../health/backup-members.ts';
-import { QuotaCache } from '../health/quota-cache.ts';
-import { chooseFallback } from '../health/reach-cluster.ts';
-import { MemberReader, type HashMode } from '../health/read-members.ts';
+import { assessCluster } from '../health/members/assess-cluster.ts';
+import type { Assessment } from '../health/members/assessment.ts';
+import { soundEndpoints } from '../health/members/backup-members.ts';
+import { QuotaCache } from '../health/members/quota-cache.ts';
+import { chooseFallback } from '../health/members/reach-cluster.ts';
+import { MemberReader, type HashMode } from '../health/members/read-members.ts';
 import type { MemberStart } from '../start-files/member-start.ts';
 
 export type MemberEvent =

@@ -1,10 +1,10 @@
 import { EtcdOpsError, isEtcdOpsError, pause } from '@etcd-ops/core';
 import { changeMembers, type EtcdMember } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/texts';
-import type { AssessedMember, Assessment } from '../health/assessment.ts';
-import { memberName } from '../health/member-facts.ts';
-import { isAmong } from '../health/member-urls.ts';
-import { isHealthy } from '../health/votes.ts';
+import type { AssessedMember, Assessment } from '../health/members/assessment.ts';
+import { memberName } from '../health/members/member-facts.ts';
+import { isAmong } from '../health/members/member-urls.ts';
+import { isHealthy } from '../health/members/votes.ts';
 import { pollCluster, type ClusterSession } from './member-context.ts';
 import { disconnectedVoters, leaderOf, learnerLimitError, notAddable, type ChangeStep } from './plan-change.ts';
 

@@ -8,7 +8,7 @@ import {
   verifyRepository,
   type HashKVResult,
 } from '@etcd-ops/core';
-import type { Fact } from '../health/assessment.ts';
+import type { Fact } from '../health/members/assessment.ts';
 import type { RestoreBackups } from '../restore/restore-request.ts';
 
 export interface BackupsContext {

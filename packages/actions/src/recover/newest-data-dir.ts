@@ -9,8 +9,8 @@ import {
   type DataDirState,
 } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
-import { manual } from '../health/advice.ts';
-import { AdvisedError } from '../health/way-out.ts';
+import { manual } from '../health/members/advice.ts';
+import { AdvisedError } from '../health/members/way-out.ts';
 import { isNewerThanBackups, type BackupsEnd, type DirectoryState, type DirectoryStates } from './directory-states.ts';
 import { describeSalvage, DIRECTORY_TEXTS as TEXTS } from './directory-texts.ts';
 import { describeChoice } from './restore-directory.ts';

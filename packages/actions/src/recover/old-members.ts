@@ -1,10 +1,10 @@
 import { EtcdOpsError, type MemberSpec } from '@etcd-ops/core';
 import type { EtcdTlsAccess } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/texts';
-import { manual, runCommand } from '../health/advice.ts';
-import { askAddresses, readPeerCluster, type PeerAnswer } from '../health/ask-peers.ts';
-import { isAmong } from '../health/member-urls.ts';
-import { AdvisedError } from '../health/way-out.ts';
+import { manual, runCommand } from '../health/members/advice.ts';
+import { askAddresses, readPeerCluster, type PeerAnswer } from '../health/members/ask-peers.ts';
+import { isAmong } from '../health/members/member-urls.ts';
+import { AdvisedError } from '../health/members/way-out.ts';
 
 /** What `recover quorum` knows of the cluster that it replaces, in order to check that all its members are stopped. */
 export interface OldCluster {

@@ -1,8 +1,8 @@
 import type { LocalizedText } from '@etcd-ops/texts';
-import { QUOTA_SHARE_HIGH } from '../health/assess-cluster.ts';
-import type { AssessedMember, Assessment } from '../health/assessment.ts';
-import { accessFailureOf, requireQuorum } from '../health/require-facts.ts';
-import { AdvisedError } from '../health/way-out.ts';
+import { QUOTA_SHARE_HIGH } from '../health/members/assess-cluster.ts';
+import type { AssessedMember, Assessment } from '../health/members/assessment.ts';
+import { accessFailureOf, requireQuorum } from '../health/members/require-facts.ts';
+import { AdvisedError } from '../health/members/way-out.ts';
 import type { SpaceResult } from './recover-result.ts';
 
 export interface SpaceSteps {

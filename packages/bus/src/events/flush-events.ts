@@ -3,7 +3,7 @@ import { describeError, isEtcdOpsError, monotonicMs, systemClock, type UnstoredC
 import type { Bus } from '../connection.ts';
 import { failureSchema } from '../messages/failure.ts';
 import type { Position } from '../messages/position.ts';
-import { snapshotAnswerSchema } from '../messages/snapshot-api.ts';
+import { snapshotAnswerSchema } from '../messages/api/snapshot-api.ts';
 import { attemptKey, clusterKey, lastDoneKey, positionKey } from '../names.ts';
 import { callApi } from '../services/call-api.ts';
 import { attempts, lastDone, owners, positions } from '../state.ts';

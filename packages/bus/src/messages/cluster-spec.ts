@@ -4,7 +4,7 @@ import { parseDuration, SPEC_DEFAULTS } from '@etcd-ops/texts/parse';
 import { deletionAlarmSpecSchema } from './deletion-alarm.ts';
 import { destinationsSchema } from './destination-spec.ts';
 import { retentionSchema } from './retention-spec.ts';
-import { nameSchema, periodMsSchema } from './task-base.ts';
+import { nameSchema, periodMsSchema } from './tasks/task-base.ts';
 
 /** A public key for encryption. Its checksum and kind are checked on use: a wrong key fails the backup, and never leaves it unencrypted. */
 const recipientSchema = z

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { isoTimeSchema } from './task-base.ts';
+import { isoTimeSchema } from './tasks/task-base.ts';
 
 /** An entry of the console's audit log. It never contains the value of a key. */
 export const consoleActionSchema = z.object({

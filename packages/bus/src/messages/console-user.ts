@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { isoTimeSchema, nameSchema } from './task-base.ts';
+import { isoTimeSchema, nameSchema } from './tasks/task-base.ts';
 
 /** A user who signs in to the console with a password. */
 export const consoleUserSchema = z.object({

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { parseDuration, SPEC_DEFAULTS } from '@etcd-ops/texts/parse';
-import { deletionIdSchema } from './deleted-api.ts';
-import { isoTimeSchema, nameSchema, periodMsSchema, revisionSchema, timelineSchema } from './task-base.ts';
+import { deletionIdSchema } from './api/deleted-api.ts';
+import { isoTimeSchema, nameSchema, periodMsSchema, revisionSchema, timelineSchema } from './tasks/task-base.ts';
 
 const countSchema = z.number().int().min(0);
 

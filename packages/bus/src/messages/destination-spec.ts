@@ -1,7 +1,7 @@
 import { rule, storePlace, storeSpecSchema } from '@etcd-ops/core';
 import { z } from 'zod';
 import { retentionSchema } from './retention-spec.ts';
-import { periodMsSchema } from './task-base.ts';
+import { periodMsSchema } from './tasks/task-base.ts';
 
 /** The name becomes part of subjects, ids and terminal output. */
 export const destinationNameSchema = z

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { isoTimeSchema, nameSchema, revisionSchema, timelineSchema } from './task-base.ts';
+import { isoTimeSchema, nameSchema, revisionSchema, timelineSchema } from './tasks/task-base.ts';
 
 /** The status that a mirror reports every few seconds. A mirror replicates a source cluster's changes into another etcd, its target. */
 export const mirrorReportSchema = z.object({

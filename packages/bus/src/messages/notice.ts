@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { isoTimeSchema, nameSchema } from './task-base.ts';
+import { isoTimeSchema, nameSchema } from './tasks/task-base.ts';
 
 /** A group of alerts. Those with the same key are shown to people as one. */
 const problemGroupSchema = z.object({

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { deletionAlarmSchema } from './deletion-alarm.ts';
 import { failureSchema } from './failure.ts';
-import { isoTimeSchema, nameSchema } from './task-base.ts';
+import { isoTimeSchema, nameSchema } from './tasks/task-base.ts';
 
 /**
  * Events that trigger a notification: a task given up, lost revisions, a cluster that went back to an older state, a failed proof, an

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { failureSchema } from './failure.ts';
-import { isoTimeSchema, nameSchema, revisionSchema, timelineSchema } from './task-base.ts';
+import { isoTimeSchema, nameSchema, revisionSchema, timelineSchema } from './tasks/task-base.ts';
 
 /** The health of an etcd cluster, as last observed by its watcher (the service that captures its changes). */
 const etcdFactsSchema = z.object({

@@ -1,6 +1,6 @@
 import { SEALED_DIGEST } from '@etcd-ops/core';
 import { z } from 'zod';
-import { digestSchema, hexIdSchema, isoTimeSchema, revisionSchema, timelineSchema } from './task-base.ts';
+import { digestSchema, hexIdSchema, isoTimeSchema, revisionSchema, timelineSchema } from './tasks/task-base.ts';
 
 /** The uploader's checkpoint: the revision and stream sequence up to which a cluster's captured changes are stored in its repository. */
 export const positionSchema = z.object({

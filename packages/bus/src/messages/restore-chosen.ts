@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { isoTimeSchema, revisionSchema, timelineSchema } from './task-base.ts';
+import { isoTimeSchema, revisionSchema, timelineSchema } from './tasks/task-base.ts';
 
 /** The size of a restored or planned database, and the quota that etcd will apply to it. */
 export const databaseOutcomeSchema = z.object({

@@ -3,7 +3,7 @@ import { BCRYPT_HASH, ETCD_TARGETS } from '@etcd-ops/core';
 import { z } from 'zod';
 import { destinationNameSchema } from './destination-spec.ts';
 import { restoreChangesShape } from './restore-changes.ts';
-import { nameSchema } from './task-base.ts';
+import { nameSchema } from './tasks/task-base.ts';
 
 export const pathSchema = z.string().min(1).max(4096);
 

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { revisionSchema, timelineSchema } from './task-base.ts';
+import { revisionSchema, timelineSchema } from './tasks/task-base.ts';
 
 const onTimeline = { timeline: timelineSchema.exactOptional() };
 /** etcd accepts keys of any length up to its request size limit. */

@@ -1,7 +1,7 @@
 import { DELTA_RETENTIONS, keepRulesOf, POLICY_NAMES, rule } from '@etcd-ops/core';
 import { z } from 'zod';
 import { parseDuration, SPEC_DEFAULTS } from '@etcd-ops/texts/parse';
-import { periodMsSchema } from './task-base.ts';
+import { periodMsSchema } from './tasks/task-base.ts';
 
 const keepCountSchema = z.number().int().min(0).max(1_000_000).exactOptional();
 const keepDurationMsSchema = z

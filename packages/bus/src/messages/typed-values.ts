@@ -2,7 +2,7 @@ import { DURATION_PATTERN, readValue } from '@etcd-ops/core';
 import { ValueError } from '@etcd-ops/texts';
 import { parseCount, parseDuration, parseTime } from '@etcd-ops/texts/parse';
 import { z } from 'zod';
-import { isoTimeSchema, revisionSchema, timelineSchema } from './task-base.ts';
+import { isoTimeSchema, revisionSchema, timelineSchema } from './tasks/task-base.ts';
 
 const textSchema = z.string().max(200);
 

@@ -1,8 +1,8 @@
 import { DELETION_KINDS } from '@etcd-ops/undo/deletions';
 import { CLAIM_DATA, PENDING_ACTIONS, VOLUME_STATES } from '@etcd-ops/undo/undelete';
 import { z } from 'zod';
-import { keyTextSchema } from './read-api.ts';
-import { isoTimeSchema, revisionSchema } from './task-base.ts';
+import { keyTextSchema } from './api/read-api.ts';
+import { isoTimeSchema, revisionSchema } from './tasks/task-base.ts';
 
 const count = z.number().int().min(0);
 

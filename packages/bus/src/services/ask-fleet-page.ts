@@ -1,6 +1,6 @@
 import { isEtcdOpsError } from '@etcd-ops/core';
 import type { Bus } from '../connection.ts';
-import { fleetAnswerSchema, type FleetAnswer, type FleetRequest } from '../messages/fleet-api.ts';
+import { fleetAnswerSchema, type FleetAnswer, type FleetRequest } from '../messages/api/fleet-api.ts';
 import { callApi } from './call-api.ts';
 
 /**

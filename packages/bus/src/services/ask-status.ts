@@ -1,6 +1,6 @@
 import { isEtcdOpsError } from '@etcd-ops/core';
 import type { Bus } from '../connection.ts';
-import { statusAnswerSchema, type StatusAnswer } from '../messages/status-api.ts';
+import { statusAnswerSchema, type StatusAnswer } from '../messages/api/status-api.ts';
 import { callApi } from './call-api.ts';
 
 /** A restorer reads this many clusters well within the timeout of a request. */

@@ -1,6 +1,6 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
-import type { JobAnswer } from '../messages/job-api.ts';
+import type { JobAnswer } from '../messages/api/job-api.ts';
 import { followJob } from './await-job.ts';
 
 /** `answerAt` returns undefined while the services are away. */

@@ -9,7 +9,7 @@ import {
   type ErrorCode,
 } from '@etcd-ops/core';
 import type { Bus } from '../connection.ts';
-import { jobAnswerSchema, type JobAnswer } from '../messages/job-api.ts';
+import { jobAnswerSchema, type JobAnswer } from '../messages/api/job-api.ts';
 import { callApi } from './call-api.ts';
 
 const PAUSE_MS = 500;

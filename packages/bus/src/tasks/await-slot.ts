@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { monotonicMs } from '@etcd-ops/core';
 import type { Bus } from '../connection.ts';
 import type { Failure } from '../messages/failure.ts';
-import type { Task } from '../messages/task.ts';
+import type { Task } from '../messages/tasks/task.ts';
 import { taskDurable, TASKS_STREAM } from '../names.ts';
 import type { TaskDelivery } from './task-delivery.ts';
 import type { TaskEvent } from './task-events.ts';

@@ -1,7 +1,7 @@
 import type { Bus } from '../connection.ts';
 import type { Failure } from '../messages/failure.ts';
-import type { TaskResult } from '../messages/task-result.ts';
-import type { Task } from '../messages/task.ts';
+import type { TaskResult } from '../messages/tasks/task-result.ts';
+import type { Task } from '../messages/tasks/task.ts';
 import { cancellationKey } from '../names.ts';
 import { cancellations } from '../state.ts';
 import { isRequested } from './task-needs.ts';

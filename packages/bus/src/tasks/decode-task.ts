@@ -1,8 +1,8 @@
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { z } from 'zod';
 import { readTolerantly } from '../messages/read-tolerantly.ts';
-import { taskSchema, taskVersionMax, type Task, type TaskOf } from '../messages/task.ts';
-import { nameSchema, taskBaseShape } from '../messages/task-base.ts';
+import { taskSchema, taskVersionMax, type Task, type TaskOf } from '../messages/tasks/task.ts';
+import { nameSchema, taskBaseShape } from '../messages/tasks/task-base.ts';
 import { TASK_KINDS, type TaskAddress } from '../names.ts';
 
 /**

@@ -1,7 +1,7 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import { API_ERROR, apiErrorText, isApiError, toBusError } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
-import { taskSchema, type Task, type TaskInput } from '../messages/task.ts';
+import { taskSchema, type Task, type TaskInput } from '../messages/tasks/task.ts';
 import { taskSubject } from '../names.ts';
 
 /**

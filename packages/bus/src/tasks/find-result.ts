@@ -1,7 +1,7 @@
 import { DeliverPolicy } from 'nats';
 import { toBusError } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
-import { taskResultSchema, type TaskResult } from '../messages/task-result.ts';
+import { taskResultSchema, type TaskResult } from '../messages/tasks/task-result.ts';
 import { doneSubject, HISTORY_STREAM, type TaskKind } from '../names.ts';
 import { pull } from '../pull-request.ts';
 import { createReadingConsumer, deleteReadingConsumer } from '../reading-consumer.ts';

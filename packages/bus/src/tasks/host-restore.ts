@@ -1,6 +1,6 @@
 import { readUntil } from '@etcd-ops/core';
 import type { Bus } from '../connection.ts';
-import type { PlanAnswer, PlanRequest } from '../messages/plan-api.ts';
+import type { PlanAnswer, PlanRequest } from '../messages/api/plan-api.ts';
 import { isPoolServed } from './served-pools.ts';
 import type { RestoreChanges } from '../messages/restore-changes.ts';
 

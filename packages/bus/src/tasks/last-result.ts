@@ -1,6 +1,6 @@
 import { API_ERROR, isApiError, toBusError } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
-import { taskResultSchema, type TaskResult } from '../messages/task-result.ts';
+import { taskResultSchema, type TaskResult } from '../messages/tasks/task-result.ts';
 import { HISTORY_STREAM } from '../names.ts';
 
 /** Returns the newest entry of the task history with a subject of `doneSubject`; undefined when there is none. */

@@ -1,6 +1,6 @@
 import { API_ERROR, isApiError, toBusError } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
-import { taskSchema, type Task, type TaskOf } from '../messages/task.ts';
+import { taskSchema, type Task, type TaskOf } from '../messages/tasks/task.ts';
 import { ANY_POOL, laneFilter, taskFilter, TASKS_STREAM, taskSubject, type TaskAddress } from '../names.ts';
 
 /**

@@ -1,7 +1,7 @@
 import { retry } from '@etcd-ops/core';
 import { toBusError } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
-import { taskResultSchema, type TaskResult } from '../messages/task-result.ts';
+import { taskResultSchema, type TaskResult } from '../messages/tasks/task-result.ts';
 import { doneSubject } from '../names.ts';
 
 const DEADLINE_MS = 30_000;

@@ -4,10 +4,10 @@ import { JSONCodec } from 'nats';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { Bus } from '../connection.ts';
-import { deadLetterSchema, type DeadLetter } from '../messages/dead-letter.ts';
-import { progressSchema, type Progress } from '../messages/progress.ts';
-import { taskResultSchema, type TaskResult } from '../messages/task-result.ts';
-import type { TaskInput } from '../messages/task.ts';
+import { deadLetterSchema, type DeadLetter } from '../messages/tasks/dead-letter.ts';
+import { progressSchema, type Progress } from '../messages/tasks/progress.ts';
+import { taskResultSchema, type TaskResult } from '../messages/tasks/task-result.ts';
+import type { TaskInput } from '../messages/tasks/task.ts';
 import {
   bucketStream,
   DEAD_STREAM,

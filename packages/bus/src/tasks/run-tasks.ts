@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { endsWithin, systemClock } from '@etcd-ops/core';
 import { toBusError } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
-import type { Task } from '../messages/task.ts';
+import type { Task } from '../messages/tasks/task.ts';
 import { ANY_POOL, TASKS_STREAM } from '../names.ts';
 import { pull } from '../pull-request.ts';
 import { ensureTaskConsumer } from './task-consumer.ts';

@@ -1,7 +1,7 @@
 import type { EtcdOpsError } from '@etcd-ops/core';
 import type { Failure } from '../messages/failure.ts';
-import type { Task } from '../messages/task.ts';
-import type { WaitReason } from '../messages/waiting-for.ts';
+import type { Task } from '../messages/tasks/task.ts';
+import type { WaitReason } from '../messages/tasks/waiting-for.ts';
 
 /** Task events for logs and metrics. */
 export type TaskEvent =

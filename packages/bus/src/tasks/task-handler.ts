@@ -1,5 +1,5 @@
-import type { LastDone } from '../messages/last-done.ts';
-import type { Task, TaskOf } from '../messages/task.ts';
+import type { LastDone } from '../messages/tasks/last-done.ts';
+import type { Task, TaskOf } from '../messages/tasks/task.ts';
 import type { ProgressReport } from './task-progress.ts';
 
 export interface TaskContext {

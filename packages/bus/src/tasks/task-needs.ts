@@ -1,4 +1,4 @@
-import type { Task, TaskOf } from '../messages/task.ts';
+import type { Task, TaskOf } from '../messages/tasks/task.ts';
 import type { Obstacle, SlotDemand, TaskSize } from './task-slots.ts';
 
 /**

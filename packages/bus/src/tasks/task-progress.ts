@@ -1,8 +1,8 @@
 import { hostname } from 'node:os';
 import { monotonicMs } from '@etcd-ops/core';
 import type { Bus } from '../connection.ts';
-import type { Progress } from '../messages/progress.ts';
-import type { Task } from '../messages/task.ts';
+import type { Progress } from '../messages/tasks/progress.ts';
+import type { Task } from '../messages/tasks/task.ts';
 import { progressSubject } from '../names.ts';
 
 export interface ProgressReport {

@@ -1,6 +1,6 @@
 import { monotonicMs, type Clock } from '@etcd-ops/core';
 import type { Failure } from '../messages/failure.ts';
-import type { WaitReason } from '../messages/waiting-for.ts';
+import type { WaitReason } from '../messages/tasks/waiting-for.ts';
 
 // Decides which of the tasks that a worker has received may run. Taking turns would not be fair, because slow tasks stay longest and so
 // collect all slots. Capacity is therefore reserved.

@@ -1,4 +1,4 @@
-import type { Task } from '../messages/task.ts';
+import type { Task } from '../messages/tasks/task.ts';
 import type { TaskOutcome } from './task-handler.ts';
 
 /** Successfully finished work, for the records. */

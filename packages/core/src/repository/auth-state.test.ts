@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { laterAuthChange, usersOf } from './auth-state.ts';
 import type { FullManifest } from './full-manifest.ts';
 import { fullEntry, inventoryOf, minute, type SampleFull } from './testing/repository-samples.ts';
-import type { WriterRecord } from './writer-record.ts';
+import type { WriterRecord } from './writers/writer-record.ts';
 
 const iso = (minutes: number): string => new Date(minute(minutes)).toISOString();
 const full = (minutes: number, manifest: Partial<FullManifest>): SampleFull => ({

@@ -1,7 +1,7 @@
 import { Warning } from '../base/warnings.ts';
 import type { FullManifest } from './full-manifest.ts';
 import type { FullEntry, Inventory } from './inventory.ts';
-import type { WriterRecord } from './writer-record.ts';
+import type { WriterRecord } from './writers/writer-record.ts';
 
 /**
  * The state of etcd's users, roles and passwords, which only fulls contain. `auth enable` does not raise the revision (etcd

@@ -6,7 +6,7 @@ import type { ObjectStore } from '../storage/common/object-store.ts';
 import { storedDeltaSource } from './delta-source.ts';
 import type { DeltaEntry, FullEntry, Inventory } from './inventory.ts';
 import { readInventory } from './read-inventory.ts';
-import { planRestore, type RestorePlan } from './plan-restore.ts';
+import { planRestore, type RestorePlan } from './planning/plan-restore.ts';
 
 export interface NewestOpens {
   /** Whether the given identities decrypt every encrypted object of the newest state; true when none is encrypted. */

@@ -5,7 +5,7 @@ import { removeObsoleteEvidence } from '../operations/verify/obsolete-evidence.t
 import type { ObjectStore } from '../storage/common/object-store.ts';
 import { listFacts, readClusterFacts, type ClusterFacts } from './cluster-facts.ts';
 import { encodeFacts } from './facts-record.ts';
-import { manifestKey } from './object-key.ts';
+import { manifestKey } from './keys/object-key.ts';
 import { readInventory } from './read-inventory.ts';
 import { fullEntry, minute, SAMPLE_CLUSTER } from './testing/repository-samples.ts';
 

@@ -3,12 +3,12 @@ import { isEtcdOpsError } from '../base/errors.ts';
 import { fetchAll } from '../base/prefetch.ts';
 import { isUnavailable } from '../base/unavailable-object.ts';
 import type { ObjectStore } from '../storage/common/object-store.ts';
-import { rangesOf } from './coverage.ts';
+import { rangesOf } from './planning/coverage.ts';
 import { decodeFacts, parseFactsKey, type FactsEntry, type FactsRecord } from './facts-record.ts';
 import { isOfCluster } from './full-origin.ts';
 import type { FullEntry, Inventory, TimelineInventory } from './inventory.ts';
-import { digits, REVISION_DIGITS } from './key-digits.ts';
-import { timelinePrefix } from './object-key.ts';
+import { digits, REVISION_DIGITS } from './keys/key-digits.ts';
+import { timelinePrefix } from './keys/object-key.ts';
 
 /** How a member was configured. An absent field is unknown, not etcd's default. */
 export interface MemberSettings {

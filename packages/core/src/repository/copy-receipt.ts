@@ -10,7 +10,7 @@ import { countField, timeField } from '../base/document-fields.ts';
 import { isEtcdOpsError } from '../base/errors.ts';
 import { lazily } from '../base/lazily.ts';
 import type { ObjectStore } from '../storage/common/object-store.ts';
-import { clusterPrefix } from './object-key.ts';
+import { clusterPrefix } from './keys/object-key.ts';
 
 /** `receipt`: the last complete copy to a replica. Both stores have it, and no backup depends on it. */
 const receiptSchema = lazily(() =>

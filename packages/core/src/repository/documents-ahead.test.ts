@@ -3,11 +3,11 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { decodeManifest } from './full-manifest.ts';
-import { decodeProofRecord } from './proof-record.ts';
+import { decodeProofRecord } from './proofs/proof-record.ts';
 import { decodeClusterRecord, decodeTimelineRecord } from './repository-records.ts';
 import { decodeHold, decodeMark, decodePin } from './retention-records.ts';
-import { decodeWitness } from './witness-record.ts';
-import { decodeWriter } from './writer-record.ts';
+import { decodeWitness } from './proofs/witness-record.ts';
+import { decodeWriter } from './writers/writer-record.ts';
 
 const FIXTURES = join(import.meta.dirname, 'fixtures');
 const DECODERS: Record<string, (bytes: Uint8Array) => object> = {

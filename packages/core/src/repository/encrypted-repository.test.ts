@@ -13,11 +13,11 @@ import { canOpenNewest } from './can-open-newest.ts';
 import { openStoredDelta, readDeltaEnd } from './delta-source.ts';
 import { encodeManifest } from './full-manifest.ts';
 import { readInventory } from './read-inventory.ts';
-import { deltaKey, fullKey, manifestKey } from './object-key.ts';
+import { deltaKey, fullKey, manifestKey } from './keys/object-key.ts';
 import { putDelta } from './put-delta.ts';
 import { repositoryHead } from './repository-head.ts';
 import { minute, SAMPLE_CLUSTER as cluster, SAMPLE_CLUSTER_ID, sampleManifest } from './testing/repository-samples.ts';
-import { planRestoreFrom } from './resolve-time.ts';
+import { planRestoreFrom } from './planning/resolve-time.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcd-ops-encrypted-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true, maxRetries: 5 }));

@@ -2,8 +2,8 @@ import { z } from 'zod';
 import { decodeDocument, encodeDocument, type DocumentKind } from '../base/checked-json.ts';
 import { countField, idField, revisionField, timeField, timelineField } from '../base/document-fields.ts';
 import { lazily } from '../base/lazily.ts';
-import { decodeClusterName, encodeClusterName } from './cluster-name.ts';
-import { digits, REVISION_DIGITS, TIME_DIGITS, TIMELINE_DIGITS } from './key-digits.ts';
+import { decodeClusterName, encodeClusterName } from './keys/cluster-name.ts';
+import { digits, REVISION_DIGITS, TIME_DIGITS, TIMELINE_DIGITS } from './keys/key-digits.ts';
 
 /** Keeps a record far below the size limit of documents. */
 export const FACT_SAMPLES_MAX = 2_000;

@@ -1,6 +1,6 @@
 import { EtcdOpsError } from '../base/errors.ts';
 import type { Inventory } from './inventory.ts';
-import { unusableObjects } from './proof-doubts.ts';
+import { unusableObjects } from './proofs/proof-doubts.ts';
 import type { PinRecord } from './retention-records.ts';
 
 const NAMES_SHOWN_MAX = 10;

@@ -1,4 +1,4 @@
-import { DeltaCoverage } from './coverage.ts';
+import { DeltaCoverage } from './planning/coverage.ts';
 import type { FullEntry, Inventory } from './inventory.ts';
 
 export interface FullBeyond {

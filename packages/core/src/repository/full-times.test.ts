@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { restorableRanges } from './coverage.ts';
+import { restorableRanges } from './planning/coverage.ts';
 import { reachedMsOf, seenMsAtOrBelow, seenMsOf, seenMsOfSources } from './full-times.ts';
 import { fullEntry, inventoryOf, minute, type SampleDeltaName, type SampleFull } from './testing/repository-samples.ts';
-import { resolveTimeByPoints } from './time-points.ts';
+import { resolveTimeByPoints } from './planning/time-points.ts';
 
 const iso = (timeMs: number): string => new Date(timeMs).toISOString();
 const OF_CLUSTER: SampleFull = { revision: 100 };

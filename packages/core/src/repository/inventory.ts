@@ -1,11 +1,11 @@
 import type { FullManifest, Origin } from './full-manifest.ts';
-import type { HostFilesKeyFacts } from './host-files-key.ts';
-import type { Encryption } from './object-key.ts';
+import type { HostFilesKeyFacts } from './keys/host-files-key.ts';
+import type { Encryption } from './keys/object-key.ts';
 import type { StoredPromise } from './promise-record.ts';
 import type { RetentionRecords } from './read-retention-records.ts';
-import type { ListedWriter } from './read-writers.ts';
+import type { ListedWriter } from './writers/read-writers.ts';
 import type { TimelineRecord } from './repository-records.ts';
-import type { SummaryEntry } from './summary-key.ts';
+import type { SummaryEntry } from './keys/summary-key.ts';
 import type { DamagedEntry } from './unusable-record.ts';
 
 /** A complete full: its data and a valid manifest that matches it. */

@@ -1,8 +1,8 @@
-import { restorableRanges } from './coverage.ts';
+import { restorableRanges } from './planning/coverage.ts';
 import type { FullManifest, Origin } from './full-manifest.ts';
 import { isOfCluster } from './full-origin.ts';
 import type { FullEntry, Inventory, TimelineInventory } from './inventory.ts';
-import { endOf } from './lineage.ts';
+import { endOf } from './planning/lineage.ts';
 import { forkOriginOf } from './origins.ts';
 import type { PinRecord } from './retention-records.ts';
 

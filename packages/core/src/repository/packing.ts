@@ -12,7 +12,7 @@ import type { Codec } from '../formats/codec/codec.ts';
 import { encryptStage } from '../formats/encryption/age-stream.ts';
 import type { Recipients } from '../formats/encryption/recipients.ts';
 import type { FullManifest } from './full-manifest.ts';
-import type { Encryption } from './object-key.ts';
+import type { Encryption } from './keys/object-key.ts';
 import { asSpoolDamage } from './read-back.ts';
 
 /** Compression and encryption of stored snapshots. */

@@ -14,8 +14,8 @@ import { isEtcdOpsError, orError } from '../base/errors.ts';
 import { lazily } from '../base/lazily.ts';
 import { isArchived } from '../base/unavailable-object.ts';
 import type { ObjectStore } from '../storage/common/object-store.ts';
-import { clusterPrefix } from './object-key.ts';
-import { parseRetentionKey, retentionRecordId, retentionRecordKey } from './retention-key.ts';
+import { clusterPrefix } from './keys/object-key.ts';
+import { parseRetentionKey, retentionRecordId, retentionRecordKey } from './keys/retention-key.ts';
 
 /** `promise`: what retention or a copy has left restorable. It tells history that was thinned on purpose from history that is lost. */
 const promiseRecordSchema = lazily(() =>

@@ -5,7 +5,7 @@ import type { Recipients } from '../formats/encryption/recipients.ts';
 import { sealDigest } from '../formats/encryption/sealed-digest.ts';
 import type { ObjectStore } from '../storage/common/object-store.ts';
 import { compareStoredDelta } from './compare-delta.ts';
-import { deltaKey, parseObjectKey } from './object-key.ts';
+import { deltaKey, parseObjectKey } from './keys/object-key.ts';
 import { DeltaEncoder, type FinishedDelta } from '../formats/delta/delta-encoder.ts';
 import { decodeDelta } from '../formats/delta/decode-delta.ts';
 

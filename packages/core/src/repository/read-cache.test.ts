@@ -3,7 +3,7 @@ import { buffer } from 'node:stream/consumers';
 import { expect, test, vi } from 'vitest';
 import { freeBuffer } from '../base/free-buffer.ts';
 import type { ObjectStore, ReadOptions } from '../storage/common/object-store.ts';
-import { clusterRecordKey, deltaKey } from './object-key.ts';
+import { clusterRecordKey, deltaKey } from './keys/object-key.ts';
 import { withReadCache } from './read-cache.ts';
 
 const MEBIBYTE = 1024 * 1024;

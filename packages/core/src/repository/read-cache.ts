@@ -1,7 +1,7 @@
 import { orError } from '../base/errors.ts';
 import { fetchAll } from '../base/prefetch.ts';
 import type { ObjectStore, ReadOptions } from '../storage/common/object-store.ts';
-import { parseObjectKey, type ParsedKey } from './object-key.ts';
+import { parseObjectKey, type ParsedKey } from './keys/object-key.ts';
 
 const MEBIBYTE = 1024 * 1024;
 /**

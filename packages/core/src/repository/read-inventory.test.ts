@@ -6,8 +6,8 @@ import { LocalStore } from '../storage/local/local-store.ts';
 import type { ObjectStore } from '../storage/common/object-store.ts';
 import { encodeManifest } from './full-manifest.ts';
 import { readInventory } from './read-inventory.ts';
-import { manifestKey, timelineRecordKey } from './object-key.ts';
-import { planRestore } from './plan-restore.ts';
+import { manifestKey, timelineRecordKey } from './keys/object-key.ts';
+import { planRestore } from './planning/plan-restore.ts';
 import { encodeTimelineRecord } from './repository-records.ts';
 import { repositoryHead } from './repository-head.ts';
 import {
@@ -19,7 +19,7 @@ import {
   SAMPLE_CLUSTER_ID,
   sampleManifest,
 } from './testing/repository-samples.ts';
-import { planRestoreFrom, resolveTime } from './resolve-time.ts';
+import { planRestoreFrom, resolveTime } from './planning/resolve-time.ts';
 
 let folder: string;
 let store: LocalStore;

@@ -5,7 +5,7 @@ import { DELTA_BYTES_MIN } from '../formats/delta/delta-format.ts';
 import type { ObjectInfo, ObjectStore } from '../storage/common/object-store.ts';
 import { DOCUMENT_BYTES_MAX } from '../base/checked-json.ts';
 import { decodeManifest, type FullManifest } from './full-manifest.ts';
-import { fullId, type HostFilesKeyFacts } from './host-files-key.ts';
+import { fullId, type HostFilesKeyFacts } from './keys/host-files-key.ts';
 import {
   clusterPrefix,
   manifestKey,
@@ -13,16 +13,16 @@ import {
   type DeltaKeyFacts,
   type FullKeyFacts,
   type LeaseObjectKeyFacts,
-} from './object-key.ts';
-import { noticesNumber } from './notices-key.ts';
+} from './keys/object-key.ts';
+import { noticesNumber } from './keys/notices-key.ts';
 import { listPromises, readPromise } from './promise-record.ts';
-import { lostSpans } from './promised.ts';
-import { readDoubts } from './read-proofs.ts';
+import { lostSpans } from './planning/promised.ts';
+import { readDoubts } from './proofs/read-proofs.ts';
 import { readListedRecords } from './read-retention-records.ts';
-import type { ListedWriter } from './read-writers.ts';
+import type { ListedWriter } from './writers/read-writers.ts';
 import { formerName } from './renamed-folder.ts';
 import { decodeTimelineRecord } from './repository-records.ts';
-import type { SummaryEntry } from './summary-key.ts';
+import type { SummaryEntry } from './keys/summary-key.ts';
 import type {
   DamagedEntry,
   HostFilesEntry,
@@ -32,7 +32,7 @@ import type {
   UnavailableFull,
 } from './inventory.ts';
 import { unusableRecord } from './unusable-record.ts';
-import { STANDBY_ID_PREFIX } from './writer-record.ts';
+import { STANDBY_ID_PREFIX } from './writers/writer-record.ts';
 import { isReceiptKey } from './copy-receipt.ts';
 
 /** The repository of a displaced host (`displacedStore`) is read by itself. */

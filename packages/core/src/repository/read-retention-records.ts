@@ -5,8 +5,8 @@ import { isUnavailable } from '../base/unavailable-object.ts';
 import type { ObjectInfo, ObjectStore } from '../storage/common/object-store.ts';
 import { DOCUMENT_BYTES_MAX, LaterFormatError } from '../base/checked-json.ts';
 import { ENDED_RECORD } from './end-record.ts';
-import { clusterPrefix, parseObjectKey } from './object-key.ts';
-import type { RetentionRecordKind } from './retention-key.ts';
+import { clusterPrefix, parseObjectKey } from './keys/object-key.ts';
+import type { RetentionRecordKind } from './keys/retention-key.ts';
 import { inPresentFolder } from './renamed-folder.ts';
 import {
   decodeHold,

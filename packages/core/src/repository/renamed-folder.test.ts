@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { LocalStore } from '../storage/local/local-store.ts';
 import { encodeManifest } from './full-manifest.ts';
-import { clusterPrefix, fullKey, manifestKey, timelineRecordKey } from './object-key.ts';
+import { clusterPrefix, fullKey, manifestKey, timelineRecordKey } from './keys/object-key.ts';
 import { readInventory } from './read-inventory.ts';
 import { encodeTimelineRecord } from './repository-records.ts';
-import { retentionRecordKey } from './retention-key.ts';
+import { retentionRecordKey } from './keys/retention-key.ts';
 import { encodePin } from './retention-records.ts';
 import { minute, putDelta, putFull, SAMPLE_CLUSTER_ID, sampleManifest } from './testing/repository-samples.ts';
 

@@ -1,5 +1,5 @@
-import { decodeClusterName } from './cluster-name.ts';
-import { clusterPrefix } from './object-key.ts';
+import { decodeClusterName } from './keys/cluster-name.ts';
+import { clusterPrefix } from './keys/object-key.ts';
 
 /** A full snapshot with the cluster name that its manifest records. */
 interface NamedFull {

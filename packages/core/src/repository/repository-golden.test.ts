@@ -3,7 +3,14 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { CODECS } from '../formats/codec/codec.ts';
 import { decodeManifest, encodeManifest, type FullManifest } from './full-manifest.ts';
-import { clusterRecordKey, deltaKey, fullKey, manifestKey, parseObjectKey, timelineRecordKey } from './object-key.ts';
+import {
+  clusterRecordKey,
+  deltaKey,
+  fullKey,
+  manifestKey,
+  parseObjectKey,
+  timelineRecordKey,
+} from './keys/object-key.ts';
 import {
   decodeClusterRecord,
   decodeTimelineRecord,
@@ -11,7 +18,7 @@ import {
   encodeTimelineRecord,
 } from './repository-records.ts';
 import { sampleManifest } from './testing/repository-samples.ts';
-import { decodeWriter, encodeWriter, writerKey, type WriterRecord } from './writer-record.ts';
+import { decodeWriter, encodeWriter, writerKey, type WriterRecord } from './writers/writer-record.ts';
 
 /** Documents and names as written by version 1, and readable for ever. (ETCD_OPS_WRITE_GOLDEN=1 writes files that do not exist yet.) */
 async function golden(name: string, bytes: Buffer): Promise<Buffer> {

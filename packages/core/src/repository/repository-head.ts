@@ -1,12 +1,12 @@
 import type { ErrorCode } from '../base/error-codes.ts';
 import { isEtcdOpsError } from '../base/errors.ts';
 import type { ObjectStore } from '../storage/common/object-store.ts';
-import { chains, DeltaCoverage } from './coverage.ts';
-import { chooseDeltas } from './choose-deltas.ts';
+import { chains, DeltaCoverage } from './planning/coverage.ts';
+import { chooseDeltas } from './planning/choose-deltas.ts';
 import { readDeltaEnd } from './delta-source.ts';
 import type { DeltaEntry, FullEntry, Inventory, TimelineInventory } from './inventory.ts';
 import { readInventory } from './read-inventory.ts';
-import { without } from './plan-restore.ts';
+import { without } from './planning/plan-restore.ts';
 
 /** Where a watcher resumes when it has only the repository. */
 export interface RepositoryHead {

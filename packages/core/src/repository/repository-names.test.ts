@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { LocalStore } from '../storage/local/local-store.ts';
-import { deltaKey, fullKey, manifestKey, timelineRecordKey } from './object-key.ts';
+import { deltaKey, fullKey, manifestKey, timelineRecordKey } from './keys/object-key.ts';
 import { readRepositoryNames } from './repository-names.ts';
 
 let folder: string;

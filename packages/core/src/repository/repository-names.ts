@@ -2,7 +2,7 @@ import type { Revision } from '../formats/rows/revision.ts';
 import type { ObjectStore } from '../storage/common/object-store.ts';
 import type { DeltaEntry } from './inventory.ts';
 import { listCluster } from './read-inventory.ts';
-import type { ListedWriter } from './read-writers.ts';
+import type { ListedWriter } from './writers/read-writers.ts';
 
 /** Facts about the newest timeline of a cluster from object names. They may promise more than the objects contain, never less. */
 export interface RepositoryNames {

@@ -4,7 +4,7 @@ import { countField, idField, timeField, timelineField } from '../base/document-
 import { isEtcdOpsError } from '../base/errors.ts';
 import { lazily } from '../base/lazily.ts';
 import type { ObjectStore } from '../storage/common/object-store.ts';
-import { clusterRecordKey } from './object-key.ts';
+import { clusterRecordKey } from './keys/object-key.ts';
 
 /**
  * How long a configuration change that weakens the backups is reported. Turning encryption off is reported longer, because it is seldom

@@ -2,8 +2,8 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { parseObjectKey } from './object-key.ts';
-import { parseRetentionKey, retentionRecordId, retentionRecordKey } from './retention-key.ts';
+import { parseObjectKey } from './keys/object-key.ts';
+import { parseRetentionKey, retentionRecordId, retentionRecordKey } from './keys/retention-key.ts';
 import {
   decodeHold,
   decodeMark,

@@ -3,7 +3,7 @@ import { fetchAll } from '../base/prefetch.ts';
 import { decryptBuffer, encryptBuffer } from '../formats/encryption/age-buffer.ts';
 import { AGE_HEADER_BYTES_MAX } from '../formats/encryption/age-header.ts';
 import type { Identities } from '../formats/encryption/identities.ts';
-import { leaseObjectKey } from './object-key.ts';
+import { leaseObjectKey } from './keys/object-key.ts';
 import { encryptionOfPacking, type Packing } from './packing.ts';
 import type { LeaseEntry } from './inventory.ts';
 import { blaming } from '../base/damaged-object.ts';

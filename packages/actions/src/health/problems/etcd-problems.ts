@@ -1,5 +1,5 @@
-import { diagnoseAddress, diagnoseJoin, WITH_SSH, type AddressFacts, type JoinFacts } from '../advice.ts';
-import { describeSide, type SideOutline } from '../split-advice.ts';
+import { diagnoseAddress, diagnoseJoin, WITH_SSH, type AddressFacts, type JoinFacts } from '../members/advice.ts';
+import { describeSide, type SideOutline } from '../members/split-advice.ts';
 import { formatCount, type LocalizedText } from '@etcd-ops/texts';
 import { problemKind, type ProblemKind, type ProblemTexts } from './problem-kind.ts';
 import { describeRecovery, type RecoveryFacts } from './recovery-problems.ts';

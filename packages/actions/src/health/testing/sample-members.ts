@@ -1,8 +1,8 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import type { MemberStatus } from '@etcd-ops/etcd-client';
-import { assessCluster } from '../assess-cluster.ts';
-import type { Assessment } from '../assessment.ts';
-import type { ClusterFacts, MemberFacts } from '../member-facts.ts';
+import { assessCluster } from '../members/assess-cluster.ts';
+import type { Assessment } from '../members/assessment.ts';
+import type { ClusterFacts, MemberFacts } from '../members/member-facts.ts';
 
 export interface SampleMember extends Omit<Partial<MemberFacts>, 'status'> {
   /** False: the member gives no status, and its host refuses connections unless `peer` says otherwise. */

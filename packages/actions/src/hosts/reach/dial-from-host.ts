@@ -2,7 +2,7 @@ import { request, type IncomingMessage } from 'node:http';
 import { Duplex } from 'node:stream';
 import { connect, type ConnectionOptions } from 'node:tls';
 import { bodyOf } from '@etcd-ops/etcd-client';
-import type { PeerAnswer } from '../../health/ask-peers.ts';
+import type { PeerAnswer } from '../../health/members/ask-peers.ts';
 import { endScript, firstOutput, startScript, type HostShell } from '../host-shell.ts';
 import { hostOfUrl } from './destinations.ts';
 

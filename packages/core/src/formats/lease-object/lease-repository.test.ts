@@ -9,7 +9,7 @@ import { planMerges } from '../../operations/merge/plan-merges.ts';
 import { readLeases } from '../mvcc/leases.ts';
 import { rowsOfHistory, writeModelStore } from '../mvcc/testing/model-store.ts';
 import { STORED_PLAIN } from '../../repository/packing.ts';
-import { planRestore, type RestoreTarget } from '../../repository/plan-restore.ts';
+import { planRestore, type RestoreTarget } from '../../repository/planning/plan-restore.ts';
 import { retentionPolicyOf } from '../../operations/retention/policy.ts';
 import { planRetention } from '../../operations/retention/plan-retention.ts';
 import { stageRemoval } from '../../operations/retention/stage-removal.ts';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Inventory, TimelineInventory } from '../../repository/inventory.ts';
-import { manifestKey } from '../../repository/object-key.ts';
+import { manifestKey } from '../../repository/keys/object-key.ts';
 import type { PinRecord } from '../../repository/retention-records.ts';
 import { inventoryOf } from '../../repository/testing/repository-samples.ts';
 import { planRetention } from '../retention/plan-retention.ts';
@@ -12,7 +12,7 @@ import {
   retentionHistoryOnTime,
   retentionPolicy,
 } from '../retention/testing/retention-arbitrary.ts';
-import { supersededDeltas } from '../../repository/overlaps.ts';
+import { supersededDeltas } from '../../repository/planning/overlaps.ts';
 import type { ObjectInfo } from '../../storage/common/object-store.ts';
 import { beyondPolicy } from './beyond-policy.ts';
 import { planCopy, type CopySides } from './copy-plan.ts';

@@ -4,11 +4,11 @@ import { DELTA_SHA256_BYTES } from '../../formats/delta/delta-format.ts';
 import { DOCUMENT_BYTES_MAX } from '../../base/checked-json.ts';
 import { decodeFacts } from '../../repository/facts-record.ts';
 import { decodeManifest } from '../../repository/full-manifest.ts';
-import { parseObjectKey } from '../../repository/object-key.ts';
-import { decodeProofRecord } from '../../repository/proof-record.ts';
+import { parseObjectKey } from '../../repository/keys/object-key.ts';
+import { decodeProofRecord } from '../../repository/proofs/proof-record.ts';
 import { decodeClusterRecord, decodeTimelineRecord } from '../../repository/repository-records.ts';
 import { decodePin } from '../../repository/retention-records.ts';
-import { decodeWitness } from '../../repository/witness-record.ts';
+import { decodeWitness } from '../../repository/proofs/witness-record.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { otherObject, type CopyItem } from './copy-plan.ts';
 

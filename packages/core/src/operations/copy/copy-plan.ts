@@ -1,14 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { factsOfRestorable } from '../../repository/cluster-facts.ts';
-import { rangesOf } from '../../repository/coverage.ts';
+import { rangesOf } from '../../repository/planning/coverage.ts';
 import { parseFactsKey } from '../../repository/facts-record.ts';
-import { fullId } from '../../repository/host-files-key.ts';
+import { fullId } from '../../repository/keys/host-files-key.ts';
 import type { DeltaEntry, FullEntry, Inventory } from '../../repository/inventory.ts';
-import { clusterRecordKey, manifestKey, parseObjectKey, timelineRecordKey } from '../../repository/object-key.ts';
-import { contains, findRivals, lastInputs } from '../../repository/overlaps.ts';
-import { without } from '../../repository/plan-restore.ts';
-import { summariesOfRestorable } from '../../repository/summary-key.ts';
+import { clusterRecordKey, manifestKey, parseObjectKey, timelineRecordKey } from '../../repository/keys/object-key.ts';
+import { contains, findRivals, lastInputs } from '../../repository/planning/overlaps.ts';
+import { without } from '../../repository/planning/plan-restore.ts';
+import { summariesOfRestorable } from '../../repository/keys/summary-key.ts';
 import type { ObjectInfo } from '../../storage/common/object-store.ts';
 import { scopeOfCopy, type CopiedTimeline, type CopyScope } from './copy-scope.ts';
 

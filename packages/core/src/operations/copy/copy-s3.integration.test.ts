@@ -6,7 +6,7 @@ import { eventually } from '@etcd-ops/local-servers';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { encodeManifest } from '../../repository/full-manifest.ts';
 import { readInventory } from '../../repository/read-inventory.ts';
-import { manifestKey } from '../../repository/object-key.ts';
+import { manifestKey } from '../../repository/keys/object-key.ts';
 import { fullEntry, SAMPLE_CLUSTER, sampleManifest } from '../../repository/testing/repository-samples.ts';
 import { ImitatedS3 } from '../../storage/testing/imitated-s3.ts';
 import { copyRepository } from './copy-repository.ts';

@@ -1,12 +1,12 @@
 import { EtcdOpsError } from '../../base/errors.ts';
-import { DeltaCoverage } from '../../repository/coverage.ts';
+import { DeltaCoverage } from '../../repository/planning/coverage.ts';
 import { reachedMsOf } from '../../repository/full-times.ts';
 import type { DeltaEntry, FullEntry, Inventory, LeaseEntry, TimelineInventory } from '../../repository/inventory.ts';
-import { noBackup } from '../../repository/not-restorable.ts';
-import { findRivals, rivalsAt, supersededDeltas } from '../../repository/overlaps.ts';
-import { plannedLeases } from '../../repository/planned-leases.ts';
-import { planRestore } from '../../repository/plan-restore.ts';
-import { unusableObjects } from '../../repository/proof-doubts.ts';
+import { noBackup } from '../../repository/planning/not-restorable.ts';
+import { findRivals, rivalsAt, supersededDeltas } from '../../repository/planning/overlaps.ts';
+import { plannedLeases } from '../../repository/planning/planned-leases.ts';
+import { planRestore } from '../../repository/planning/plan-restore.ts';
+import { unusableObjects } from '../../repository/proofs/proof-doubts.ts';
 
 /** What to copy of a repository. */
 export type CopyScope =

@@ -2,11 +2,11 @@ import fc from 'fast-check';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { Clock } from '../../base/clock.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
-import { restorableRanges } from '../../repository/coverage.ts';
+import { restorableRanges } from '../../repository/planning/coverage.ts';
 import { repository } from '../../repository/testing/history-arbitrary.ts';
 import type { Inventory } from '../../repository/inventory.ts';
 import { readInventory } from '../../repository/read-inventory.ts';
-import { clusterRecordKey, leaseObjectKey, manifestKey, timelineRecordKey } from '../../repository/object-key.ts';
+import { clusterRecordKey, leaseObjectKey, manifestKey, timelineRecordKey } from '../../repository/keys/object-key.ts';
 import { decodeClusterRecord, encodeClusterRecord, encodeTimelineRecord } from '../../repository/repository-records.ts';
 import {
   fullEntry,
@@ -16,7 +16,7 @@ import {
   SAMPLE_CLUSTER,
   SAMPLE_CLUSTER_ID,
 } from '../../repository/testing/repository-samples.ts';
-import { summaryKey } from '../../repository/summary-key.ts';
+import { summaryKey } from '../../repository/keys/summary-key.ts';
 import { holdObjects } from '../retention/hold.ts';
 import { createPin } from '../retention/pin.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';

@@ -1,7 +1,7 @@
-import { restorableRanges } from '../../repository/coverage.ts';
+import { restorableRanges } from '../../repository/planning/coverage.ts';
 import type { PromiseRecord } from '../../repository/promise-record.ts';
-import { lostSpans, promiseOf } from '../../repository/promised.ts';
-import { subtract } from '../../repository/spans.ts';
+import { lostSpans, promiseOf } from '../../repository/planning/promised.ts';
+import { subtract } from '../../repository/planning/spans.ts';
 import { mergeTimelines } from './beyond-policy.ts';
 import type { CopyPlan, CopySides } from './copy-plan.ts';
 

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { DOCUMENT_BYTES_MAX } from '../../base/checked-json.ts';
 import { isEtcdOpsError } from '../../base/errors.ts';
-import { clusterRecordKey } from '../../repository/object-key.ts';
+import { clusterRecordKey } from '../../repository/keys/object-key.ts';
 import { decodeClusterRecord, type ClusterRecord } from '../../repository/repository-records.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import type { CopySides } from './copy-plan.ts';

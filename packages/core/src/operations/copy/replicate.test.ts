@@ -2,7 +2,7 @@ import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { readInventory } from '../../repository/read-inventory.ts';
-import { retentionRecordKey } from '../../repository/retention-key.ts';
+import { retentionRecordKey } from '../../repository/keys/retention-key.ts';
 import { minute, putFull, SAMPLE_CLUSTER as cluster } from '../../repository/testing/repository-samples.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { LocalStore } from '../../storage/local/local-store.ts';

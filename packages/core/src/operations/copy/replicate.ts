@@ -8,7 +8,7 @@ import { systemClock } from '../../base/clock.ts';
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
 import { readReceipt, receiptKey, writeReceipt, type CopyReceipt } from '../../repository/copy-receipt.ts';
 import { ENDED_RECORD, endRecord } from '../../repository/end-record.ts';
-import { retentionRecordKey } from '../../repository/retention-key.ts';
+import { retentionRecordKey } from '../../repository/keys/retention-key.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { copyRepository, type CopyOptions, type CopyReport } from './copy-repository.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { hostFilesKey } from '../../repository/host-files-key.ts';
+import { hostFilesKey } from '../../repository/keys/host-files-key.ts';
 import { readInventory } from '../../repository/read-inventory.ts';
 import { minute, putDelta, putFull, SAMPLE_CLUSTER } from '../../repository/testing/repository-samples.ts';
 import { MemoryStore } from '../copy/testing/two-stores.ts';

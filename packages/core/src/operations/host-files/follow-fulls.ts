@@ -1,11 +1,11 @@
-import { fullId, hostFilesFolder } from '../../repository/host-files-key.ts';
+import { fullId, hostFilesFolder } from '../../repository/keys/host-files-key.ts';
 import {
   clusterPrefix,
   parseObjectKey,
   timelinePrefix,
   timelineRecordKey,
   type FullKeyFacts,
-} from '../../repository/object-key.ts';
+} from '../../repository/keys/object-key.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 
 const TIMELINE = /\/t(\d{8})\//;

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { Identities } from '../../formats/encryption/identities.ts';
 import { checkRecipients, type Recipients } from '../../formats/encryption/recipients.ts';
 import type { FullEntry } from '../../repository/inventory.ts';
-import { parseObjectKey } from '../../repository/object-key.ts';
+import { parseObjectKey } from '../../repository/keys/object-key.ts';
 import { readInventory } from '../../repository/read-inventory.ts';
 import { putFull, SAMPLE_CLUSTER } from '../../repository/testing/repository-samples.ts';
 import { LocalStore } from '../../storage/local/local-store.ts';

@@ -3,7 +3,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Packing } from '../../repository/packing.ts';
 import { encryptionOfPacking } from '../../repository/packing.ts';
-import { deltaKey } from '../../repository/object-key.ts';
+import { deltaKey } from '../../repository/keys/object-key.ts';
 import { putDelta } from '../../repository/put-delta.ts';
 import { blaming } from '../../base/damaged-object.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';

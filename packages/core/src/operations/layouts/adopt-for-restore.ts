@@ -7,7 +7,7 @@ import {
   without,
   type RestorePlan,
   type RestoreTarget,
-} from '../../repository/plan-restore.ts';
+} from '../../repository/planning/plan-restore.ts';
 import { DamagedObjectError } from '../../base/damaged-object.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { adoptDelta, type AdoptTarget } from './adopt-delta.ts';

@@ -10,7 +10,7 @@ import { sealDigest } from '../../formats/encryption/sealed-digest.ts';
 import { transferDamage } from '../../formats/bolt/transfer-damage.ts';
 import { readStoreInfo, type StoreInfo } from '../../formats/mvcc/store-info.ts';
 import { encodeManifest, type FullManifest } from '../../repository/full-manifest.ts';
-import { fullKey, manifestKey } from '../../repository/object-key.ts';
+import { fullKey, manifestKey } from '../../repository/keys/object-key.ts';
 import { checksumFields, encryptionOfPacking, packFile } from '../../repository/packing.ts';
 import { cloneOrCopy } from '../../base/file-copy/clone-file.ts';
 import { readAhead, SnapshotHasher, TRAILER_BYTES, type SnapshotHashes } from '../../base/file-copy/copy-with-hash.ts';

@@ -7,9 +7,9 @@ import { compressStream, decompressStream } from '../../formats/codec/codec-stre
 import type { ObservedTime } from '../../formats/delta/delta-format.ts';
 import { decryptStage } from '../../formats/encryption/age-stream.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
-import { chooseDeltas } from '../../repository/choose-deltas.ts';
-import { DeltaCoverage } from '../../repository/coverage.ts';
-import { requireOneHistory } from '../../repository/diverged-deltas.ts';
+import { chooseDeltas } from '../../repository/planning/choose-deltas.ts';
+import { DeltaCoverage } from '../../repository/planning/coverage.ts';
+import { requireOneHistory } from '../../repository/planning/diverged-deltas.ts';
 import { reachedMsOf } from '../../repository/full-times.ts';
 import type { DeltaEntry, FullEntry, TimelineInventory } from '../../repository/inventory.ts';
 import { blaming, DamagedObjectError } from '../../base/damaged-object.ts';

@@ -1,4 +1,4 @@
-import { clusterPrefix } from '../../repository/object-key.ts';
+import { clusterPrefix } from '../../repository/keys/object-key.ts';
 import type { ObjectInfo, ObjectStore } from '../../storage/common/object-store.ts';
 import type { DeltaEntry, FullEntry, Inventory, TimelineInventory } from '../../repository/inventory.ts';
 import { assertPrefix } from '../../storage/common/key-rules.ts';

@@ -1,8 +1,8 @@
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
-import { chains, DeltaCoverage } from '../../repository/coverage.ts';
+import { chains, DeltaCoverage } from '../../repository/planning/coverage.ts';
 import type { Inventory } from '../../repository/inventory.ts';
 import { readInventory } from '../../repository/read-inventory.ts';
-import { clusterRecordKey, timelineRecordKey } from '../../repository/object-key.ts';
+import { clusterRecordKey, timelineRecordKey } from '../../repository/keys/object-key.ts';
 import { encodeClusterRecord, encodeTimelineRecord } from '../../repository/repository-records.ts';
 import { DamagedObjectError } from '../../base/damaged-object.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';

@@ -1,8 +1,8 @@
 import { afterAll, expect, test } from 'vitest';
 import { Scratch } from '../../formats/bolt/testing/scratch.ts';
 import { rowsOfHistory, writeModelStore, type ModelRow } from '../../formats/mvcc/testing/model-store.ts';
-import { findOverlaps, supersededDeltas } from '../../repository/overlaps.ts';
-import { planRestoreFrom } from '../../repository/resolve-time.ts';
+import { findOverlaps, supersededDeltas } from '../../repository/planning/overlaps.ts';
+import { planRestoreFrom } from '../../repository/planning/resolve-time.ts';
 import { deltaEntry } from '../../repository/testing/repository-samples.ts';
 import { mergeDeltas } from './merge-deltas.ts';
 import { planMerges } from './plan-merges.ts';

@@ -8,7 +8,7 @@ import { hashKV } from '../../formats/mvcc/hash-kv.ts';
 import type { LeaseRecord } from '../../formats/mvcc/lease-record.ts';
 import { rowsOfHistory, writeModelStore, type ModelRow } from '../../formats/mvcc/testing/model-store.ts';
 import type { DeltaEntry, Inventory } from '../../repository/inventory.ts';
-import { planRestore } from '../../repository/plan-restore.ts';
+import { planRestore } from '../../repository/planning/plan-restore.ts';
 import { deltaEntry, inventoryOf } from '../../repository/testing/repository-samples.ts';
 import { restoreAround } from '../restore/restore-around.ts';
 import { TestRepository } from '../restore/testing/repository-of.ts';

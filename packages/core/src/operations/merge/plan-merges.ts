@@ -1,8 +1,8 @@
 import { EtcdOpsError } from '../../base/errors.ts';
-import { chooseDeltas } from '../../repository/choose-deltas.ts';
-import { DeltaCoverage } from '../../repository/coverage.ts';
-import { findOverlaps, type Overlap } from '../../repository/overlaps.ts';
-import { foldsIn } from '../../repository/planned-leases.ts';
+import { chooseDeltas } from '../../repository/planning/choose-deltas.ts';
+import { DeltaCoverage } from '../../repository/planning/coverage.ts';
+import { findOverlaps, type Overlap } from '../../repository/planning/overlaps.ts';
+import { foldsIn } from '../../repository/planning/planned-leases.ts';
 import type { DeltaEntry, Inventory, LeaseEntry } from '../../repository/inventory.ts';
 
 export interface MergePolicy {

@@ -1,7 +1,7 @@
 import { scanKeyValue } from '../../formats/mvcc/key-value.ts';
 import { REVISION_KEY_BYTES, TOMBSTONE_KEY_BYTES, type Revision } from '../../formats/rows/revision.ts';
 import type { RowBlock } from '../../formats/rows/row-block.ts';
-import { chooseDeltas } from '../../repository/choose-deltas.ts';
+import { chooseDeltas } from '../../repository/planning/choose-deltas.ts';
 import { UserKey } from '../restore/user-key.ts';
 import type { KeyChange } from './changes.ts';
 import { KEY_MAIN, KEY_ROWS, KEY_SIZE } from './index-format.ts';

@@ -9,7 +9,7 @@ import {
   type Operation,
 } from '../../formats/mvcc/testing/model-store.ts';
 import type { Inventory } from '../../repository/inventory.ts';
-import { planRestore } from '../../repository/plan-restore.ts';
+import { planRestore } from '../../repository/planning/plan-restore.ts';
 import { TestRepository } from '../restore/testing/repository-of.ts';
 import { changesOfDeltas } from './changes-of-deltas.ts';
 import { changesOfMoments } from './changes-of-moments.ts';

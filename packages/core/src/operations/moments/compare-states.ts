@@ -1,8 +1,8 @@
 import { DamagedObjectError } from '../../base/damaged-object.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
 import type { Inventory } from '../../repository/inventory.ts';
-import type { RestorePlan } from '../../repository/plan-restore.ts';
-import { deltasNotInDoubt } from '../../repository/proof-doubts.ts';
+import type { RestorePlan } from '../../repository/planning/plan-restore.ts';
+import { deltasNotInDoubt } from '../../repository/proofs/proof-doubts.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import type { KeyChange } from './changes.ts';
 import { changesOfDeltas } from './changes-of-deltas.ts';

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Scratch } from '../../formats/bolt/testing/scratch.ts';
 import { rowsOfHistory, writeModelStore, type Operation } from '../../formats/mvcc/testing/model-store.ts';
-import { planRestore, type RestoreTarget } from '../../repository/plan-restore.ts';
+import { planRestore, type RestoreTarget } from '../../repository/planning/plan-restore.ts';
 import { TestRepository } from '../restore/testing/repository-of.ts';
 import { momentsOf } from './compare-states.ts';
 import { compareToLatest } from './compare-to-latest.ts';

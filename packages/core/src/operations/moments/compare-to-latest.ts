@@ -1,6 +1,6 @@
-import { rangesOf } from '../../repository/coverage.ts';
+import { rangesOf } from '../../repository/planning/coverage.ts';
 import type { Inventory } from '../../repository/inventory.ts';
-import { planRestore, type RestorePlan, type RestoreTarget } from '../../repository/plan-restore.ts';
+import { planRestore, type RestorePlan, type RestoreTarget } from '../../repository/planning/plan-restore.ts';
 import type { KeyChange } from './changes.ts';
 import { compareStates, type CompareStatesOptions, type Comparison } from './compare-states.ts';
 import { sideBySide } from './side-by-side.ts';

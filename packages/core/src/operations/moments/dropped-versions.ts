@@ -1,6 +1,6 @@
 import type { Identities } from '../../formats/encryption/identities.ts';
 import type { Revision } from '../../formats/rows/revision.ts';
-import type { RestorePlan } from '../../repository/plan-restore.ts';
+import type { RestorePlan } from '../../repository/planning/plan-restore.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { keyHistory, type StoredHistoryEntry } from './key-history.ts';
 import { keyAfter, type KeyVersion, type Moment } from './moment.ts';

@@ -1,6 +1,6 @@
 import type { Revision } from '../../formats/rows/revision.ts';
-import { chooseDeltas } from '../../repository/choose-deltas.ts';
-import { DeltaCoverage, lowestRevision } from '../../repository/coverage.ts';
+import { chooseDeltas } from '../../repository/planning/choose-deltas.ts';
+import { DeltaCoverage, lowestRevision } from '../../repository/planning/coverage.ts';
 import type { DeltaEntry, FullEntry, TimelineInventory } from '../../repository/inventory.ts';
 
 /** An object to read for the rows with `after` < revision <= `to`. */

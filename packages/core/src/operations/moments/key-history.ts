@@ -14,7 +14,7 @@ import {
 import type { RowBlock } from '../../formats/rows/row-block.ts';
 import { reachedMsOf } from '../../repository/full-times.ts';
 import type { TimelineInventory } from '../../repository/inventory.ts';
-import { stretchesOf, type Lineage } from '../../repository/lineage.ts';
+import { stretchesOf, type Lineage } from '../../repository/planning/lineage.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { DeltaMemory, fetchDeltas, type FetchedDelta } from '../restore/fetch-deltas.ts';
 import { rowsOfFulls } from '../restore/rows-of-full.ts';

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { Scratch } from '../../formats/bolt/testing/scratch.ts';
 import { rowsOfHistory, writeModelStore, type ModelRow } from '../../formats/mvcc/testing/model-store.ts';
-import type { RestoreTarget } from '../../repository/plan-restore.ts';
+import type { RestoreTarget } from '../../repository/planning/plan-restore.ts';
 import { TestRepository } from '../restore/testing/repository-of.ts';
 import type { CachedFacts, MomentCacheOptions } from './moment-cache.ts';
 import type { KeyRange, KeyRows, StoredMoment } from './moment.ts';

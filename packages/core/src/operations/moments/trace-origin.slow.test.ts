@@ -9,8 +9,8 @@ import {
   type Operation,
 } from '../../formats/mvcc/testing/model-store.ts';
 import { encodeRevisionKey } from '../../formats/rows/revision.ts';
-import { gaps } from '../../repository/promised.ts';
-import { timelineLeftOut } from '../../repository/lineage.ts';
+import { gaps } from '../../repository/planning/promised.ts';
+import { timelineLeftOut } from '../../repository/planning/lineage.ts';
 import { TestRepository } from '../restore/testing/repository-of.ts';
 import { keyHistory } from './key-history.ts';
 import { openLineage } from './open-lineage.ts';

@@ -9,7 +9,7 @@ import { RevisionDigest } from '../../formats/rows/row-block.ts';
 import { readDeltaEnd } from '../../repository/delta-source.ts';
 import type { Origin } from '../../repository/full-manifest.ts';
 import type { Inventory } from '../../repository/inventory.ts';
-import { endOf, lineageOf, stretchAt, type Lineage } from '../../repository/lineage.ts';
+import { endOf, lineageOf, stretchAt, type Lineage } from '../../repository/planning/lineage.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { chainTo } from './history-plan.ts';
 import { historyOfFile, keyHistory, type KeyHistoryOptions, type StoredHistoryEntry } from './key-history.ts';

@@ -4,7 +4,7 @@ import { RevisionDigest, type RowBlock } from '../../formats/rows/row-block.ts';
 import type { Revision } from '../../formats/rows/revision.ts';
 import { openStoredDelta } from '../../repository/delta-source.ts';
 import type { Inventory } from '../../repository/inventory.ts';
-import { planRestore, type RestorePlan } from '../../repository/plan-restore.ts';
+import { planRestore, type RestorePlan } from '../../repository/planning/plan-restore.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { rowsOfFulls } from './rows-of-full.ts';
 

@@ -17,7 +17,7 @@ import { readStoreInfo } from '../../formats/mvcc/store-info.ts';
 import { hardLoad } from '../../formats/mvcc/testing/hard-load.ts';
 import { LiveStore } from '../../formats/mvcc/testing/live-store.ts';
 import { Randomness } from '../../formats/mvcc/testing/randomness.ts';
-import { planRestore } from '../../repository/plan-restore.ts';
+import { planRestore } from '../../repository/planning/plan-restore.ts';
 import { restore } from './restore.ts';
 import { TestRepository } from './testing/repository-of.ts';
 

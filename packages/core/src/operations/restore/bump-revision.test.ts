@@ -9,7 +9,7 @@ import { encodeLeaseRow, readLeases } from '../../formats/mvcc/leases.ts';
 import { encodeRevisionKey } from '../../formats/rows/revision.ts';
 import { readStoreInfo } from '../../formats/mvcc/store-info.ts';
 import { rowsOfHistory, writeModelStore } from '../../formats/mvcc/testing/model-store.ts';
-import { planRestore } from '../../repository/plan-restore.ts';
+import { planRestore } from '../../repository/planning/plan-restore.ts';
 import type { RestoreOptions } from './restore-options.ts';
 import { restoreAround } from './restore-around.ts';
 import { restore } from './restore.ts';

@@ -1,7 +1,7 @@
 import { describeError, isEtcdOpsError, orError, type EtcdOpsError } from '../../base/errors.ts';
 import { prefetch } from '../../base/prefetch.ts';
 import type { LeaseRecord } from '../../formats/mvcc/lease-record.ts';
-import { OBJECT_COST_BYTES } from '../../repository/choose-deltas.ts';
+import { OBJECT_COST_BYTES } from '../../repository/planning/choose-deltas.ts';
 import { readAllLeases } from '../../repository/stored-leases.ts';
 import type { DeltaEntry, LeaseEntry } from '../../repository/inventory.ts';
 import { openStoredDelta, type OpenDeltaOptions } from '../../repository/delta-source.ts';

@@ -1,10 +1,10 @@
 import type { ErrorCode } from '../../base/error-codes.ts';
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
-import { requireOneHistory } from '../../repository/diverged-deltas.ts';
+import { requireOneHistory } from '../../repository/planning/diverged-deltas.ts';
 import type { DeltaEntry, Inventory } from '../../repository/inventory.ts';
-import { planRestore, type RestorePlan, type RestoreTarget } from '../../repository/plan-restore.ts';
-import { recordDamage } from '../../repository/record-damage.ts';
-import { planRestoreFrom } from '../../repository/resolve-time.ts';
+import { planRestore, type RestorePlan, type RestoreTarget } from '../../repository/planning/plan-restore.ts';
+import { recordDamage } from '../../repository/proofs/record-damage.ts';
+import { planRestoreFrom } from '../../repository/planning/resolve-time.ts';
 import { holdPlan } from '../retention/hold-plan.ts';
 import { DamagedObjectError } from '../../base/damaged-object.ts';
 import type { WantedReceipt } from '../../formats/datadir/receipt.ts';

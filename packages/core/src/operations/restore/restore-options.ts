@@ -9,7 +9,7 @@ import type { Identities } from '../../formats/encryption/identities.ts';
 import type { Revision } from '../../formats/rows/revision.ts';
 import type { DeltaEntry, Inventory, LeaseEntry } from '../../repository/inventory.ts';
 import type { RestoredUsers } from '../../repository/auth-state.ts';
-import type { RestorePlan } from '../../repository/plan-restore.ts';
+import type { RestorePlan } from '../../repository/planning/plan-restore.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import type { WantedReceipt } from '../../formats/datadir/receipt.ts';
 import type { FetchMethod } from './fetch-full.ts';

@@ -2,7 +2,7 @@ import type { Revision } from '../../formats/rows/revision.ts';
 import { isOfCluster } from '../../repository/full-origin.ts';
 import { reachedMsOf, seenMsOf } from '../../repository/full-times.ts';
 import type { FullEntry, Inventory, TimelineInventory } from '../../repository/inventory.ts';
-import { parseObjectKey } from '../../repository/object-key.ts';
+import { parseObjectKey } from '../../repository/keys/object-key.ts';
 
 export interface SafeBumpOptions {
   /** The revision to restore. */

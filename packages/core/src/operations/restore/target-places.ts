@@ -2,8 +2,8 @@ import { realpathSync } from 'node:fs';
 import { basename, dirname, join, relative, sep } from 'node:path';
 import { EtcdOpsError } from '../../base/errors.ts';
 import type { LocalizedText } from '../../base/localized-text.ts';
-import { clusterPrefix } from '../../repository/object-key.ts';
-import type { RestorePlan } from '../../repository/plan-restore.ts';
+import { clusterPrefix } from '../../repository/keys/object-key.ts';
+import type { RestorePlan } from '../../repository/planning/plan-restore.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 
 /**

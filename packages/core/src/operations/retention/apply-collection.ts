@@ -1,11 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import { describeError, EtcdOpsError, isEtcdOpsError, orError } from '../../base/errors.ts';
 import { endRecord, isLockedNow } from '../../repository/end-record.ts';
-import { clusterPrefix } from '../../repository/object-key.ts';
+import { clusterPrefix } from '../../repository/keys/object-key.ts';
 import { writePromise } from '../../repository/promise-record.ts';
-import { lostSpans } from '../../repository/promised.ts';
+import { lostSpans } from '../../repository/planning/promised.ts';
 import { markedKeys, readRetentionRecords, type RetentionRecords } from '../../repository/read-retention-records.ts';
-import { retentionRecordId, retentionRecordKey } from '../../repository/retention-key.ts';
+import { retentionRecordId, retentionRecordKey } from '../../repository/keys/retention-key.ts';
 import { encodeMark, MARK_KEYS_MAX, type MarkRecord } from '../../repository/retention-records.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { livePins, recordsOf, type Collection, type CollectionOptions } from './collect.ts';

@@ -1,5 +1,5 @@
 import type { DeltaEntry, TimelineInventory } from '../../repository/inventory.ts';
-import { findRivals, rivalsAt } from '../../repository/overlaps.ts';
+import { findRivals, rivalsAt } from '../../repository/planning/overlaps.ts';
 import type { KeptChains } from './kept-chains.ts';
 import type { RetentionOptions } from './retention-options.ts';
 import type { ObjectDecision, RetentionCode } from './retention-decision.ts';

@@ -1,5 +1,5 @@
 import type { DeltaEntry, FullEntry, LeaseEntry, TimelineInventory } from '../../repository/inventory.ts';
-import { foldsIn } from '../../repository/planned-leases.ts';
+import { foldsIn } from '../../repository/planning/planned-leases.ts';
 import type { ObjectDecision, RetentionCode } from './retention-decision.ts';
 
 export interface LeaseContext {

@@ -4,14 +4,14 @@
  */
 import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
-import { restorableRanges } from '../../repository/coverage.ts';
+import { restorableRanges } from '../../repository/planning/coverage.ts';
 import { endRecord } from '../../repository/end-record.ts';
 import type { Inventory } from '../../repository/inventory.ts';
-import { clusterPrefix, timelineRecordKey } from '../../repository/object-key.ts';
+import { clusterPrefix, timelineRecordKey } from '../../repository/keys/object-key.ts';
 import { readInventory } from '../../repository/read-inventory.ts';
 import { readListedRecords } from '../../repository/read-retention-records.ts';
 import { encodeTimelineRecord } from '../../repository/repository-records.ts';
-import { retentionRecordId, retentionRecordKey } from '../../repository/retention-key.ts';
+import { retentionRecordId, retentionRecordKey } from '../../repository/keys/retention-key.ts';
 import type { PinRecord } from '../../repository/retention-records.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import type { StoreSpec } from '../../storage/common/store-spec.ts';

@@ -1,5 +1,5 @@
 import type { Inventory } from '../../repository/inventory.ts';
-import { planRestore, type RestorePlan } from '../../repository/plan-restore.ts';
+import { planRestore, type RestorePlan } from '../../repository/planning/plan-restore.ts';
 import { markedKeys, readRetentionRecords } from '../../repository/read-retention-records.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { holdObjects, type Hold } from './hold.ts';

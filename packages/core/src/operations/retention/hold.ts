@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
 import { describeError } from '../../base/errors.ts';
 import { endRecord } from '../../repository/end-record.ts';
-import { retentionRecordId, retentionRecordKey } from '../../repository/retention-key.ts';
+import { retentionRecordId, retentionRecordKey } from '../../repository/keys/retention-key.ts';
 import { encodeHold, type HoldRecord } from '../../repository/retention-records.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 

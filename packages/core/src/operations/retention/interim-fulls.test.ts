@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { restorableRanges } from '../../repository/coverage.ts';
+import { restorableRanges } from '../../repository/planning/coverage.ts';
 import type { Inventory } from '../../repository/inventory.ts';
-import { planRestore, without } from '../../repository/plan-restore.ts';
+import { planRestore, without } from '../../repository/planning/plan-restore.ts';
 import { inventoryOf, minute, type SampleFull } from '../../repository/testing/repository-samples.ts';
 import { planRetention } from './plan-retention.ts';
 import { retentionPolicyOf, type PolicySettings } from './policy.ts';

@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import type { ErrorCode } from '../../base/error-codes.ts';
 import { isEtcdOpsError } from '../../base/errors.ts';
-import { restorableRanges } from '../../repository/coverage.ts';
+import { restorableRanges } from '../../repository/planning/coverage.ts';
 import { readInventory } from '../../repository/read-inventory.ts';
-import { retentionRecordId, retentionRecordKey } from '../../repository/retention-key.ts';
+import { retentionRecordId, retentionRecordKey } from '../../repository/keys/retention-key.ts';
 import type { PinRecord } from '../../repository/retention-records.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { createPin } from './pin.ts';

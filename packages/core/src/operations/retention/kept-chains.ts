@@ -1,7 +1,7 @@
-import { chains, type Chain } from '../../repository/coverage.ts';
+import { chains, type Chain } from '../../repository/planning/coverage.ts';
 import { reachedMsOf } from '../../repository/full-times.ts';
 import type { FullEntry, Inventory } from '../../repository/inventory.ts';
-import { unusableObjects } from '../../repository/proof-doubts.ts';
+import { unusableObjects } from '../../repository/proofs/proof-doubts.ts';
 import type { PinnedPoint, ProvenState, RetentionOptions } from './retention-options.ts';
 import type { RetentionCode } from './retention-decision.ts';
 import type { RetentionPolicy } from './policy.ts';

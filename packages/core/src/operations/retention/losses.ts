@@ -1,8 +1,8 @@
-import { restorableRanges, type RestorableRange } from '../../repository/coverage.ts';
+import { restorableRanges, type RestorableRange } from '../../repository/planning/coverage.ts';
 import { reachedMsOf } from '../../repository/full-times.ts';
 import type { Inventory } from '../../repository/inventory.ts';
-import { without } from '../../repository/plan-restore.ts';
-import { firstEndingFrom, subtract, type Span } from '../../repository/spans.ts';
+import { without } from '../../repository/planning/plan-restore.ts';
+import { firstEndingFrom, subtract, type Span } from '../../repository/planning/spans.ts';
 import type { RetentionDecision } from './retention-decision.ts';
 
 export interface RetentionLosses {

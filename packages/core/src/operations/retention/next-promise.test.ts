@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { restorableRanges } from '../../repository/coverage.ts';
+import { restorableRanges } from '../../repository/planning/coverage.ts';
 import type { Inventory } from '../../repository/inventory.ts';
-import { gaps } from '../../repository/promised.ts';
+import { gaps } from '../../repository/planning/promised.ts';
 import type { PinRecord } from '../../repository/retention-records.ts';
 import { inventoryOf, minute } from '../../repository/testing/repository-samples.ts';
 import { nextPromise } from './next-promise.ts';

@@ -1,10 +1,10 @@
-import { chains } from '../../repository/coverage.ts';
+import { chains } from '../../repository/planning/coverage.ts';
 import { reachedMsOf } from '../../repository/full-times.ts';
 import type { Inventory } from '../../repository/inventory.ts';
 import type { PromiseRecord } from '../../repository/promise-record.ts';
-import { lostSpans, promiseOf } from '../../repository/promised.ts';
-import { intersect, type Span } from '../../repository/spans.ts';
-import { unknownSpans } from '../../repository/unavailable-fulls.ts';
+import { lostSpans, promiseOf } from '../../repository/planning/promised.ts';
+import { intersect, type Span } from '../../repository/planning/spans.ts';
+import { unknownSpans } from '../../repository/planning/unavailable-fulls.ts';
 import { clockOf } from './kept-chains.ts';
 import type { RetentionPolicy } from './policy.ts';
 import { wantedFulls } from './wanted-fulls.ts';

@@ -2,15 +2,15 @@
 //
 // Older data also lies in objects that later states need: the full that leads to the cutoff, the history inside later fulls, and deltas
 // that straddle it. Those are first written again without it (`rebuild` and `trim`), and then removed like the others.
-import { lowestRevision, rangesOf } from '../../repository/coverage.ts';
+import { lowestRevision, rangesOf } from '../../repository/planning/coverage.ts';
 import { authDiffers } from '../../repository/auth-state.ts';
 import type { DeltaEntry, FullEntry, Inventory, TimelineInventory } from '../../repository/inventory.ts';
-import { parseObjectKey } from '../../repository/object-key.ts';
+import { parseObjectKey } from '../../repository/keys/object-key.ts';
 import { forkOriginOf } from '../../repository/origins.ts';
-import { findRivals, rivalsAt } from '../../repository/overlaps.ts';
-import { planRestore } from '../../repository/plan-restore.ts';
-import { lostSpans, promiseOf } from '../../repository/promised.ts';
-import { unusableObjects } from '../../repository/proof-doubts.ts';
+import { findRivals, rivalsAt } from '../../repository/planning/overlaps.ts';
+import { planRestore } from '../../repository/planning/plan-restore.ts';
+import { lostSpans, promiseOf } from '../../repository/planning/promised.ts';
+import { unusableObjects } from '../../repository/proofs/proof-doubts.ts';
 import { readInventory } from '../../repository/read-inventory.ts';
 import type { PinRecord } from '../../repository/retention-records.ts';
 import type { ObjectInfo } from '../../storage/common/object-store.ts';
@@ -21,7 +21,7 @@ import { readLocks } from './read-locks.ts';
 import type { RetentionDecision, RetentionPlan } from './retention-decision.ts';
 import { stageRemoval } from './stage-removal.ts';
 import { markedKeys } from '../../repository/read-retention-records.ts';
-import { requireAvailable } from '../../repository/unavailable-fulls.ts';
+import { requireAvailable } from '../../repository/planning/unavailable-fulls.ts';
 
 /** The oldest state that stays. */
 export interface Cutoff {

@@ -1,8 +1,8 @@
 import type { DeltaEntry, FullEntry, Inventory, TimelineInventory } from '../../repository/inventory.ts';
-import { manifestKey } from '../../repository/object-key.ts';
-import { supersededDeltas } from '../../repository/overlaps.ts';
-import { without } from '../../repository/plan-restore.ts';
-import { unusableObjects } from '../../repository/proof-doubts.ts';
+import { manifestKey } from '../../repository/keys/object-key.ts';
+import { supersededDeltas } from '../../repository/planning/overlaps.ts';
+import { without } from '../../repository/planning/plan-restore.ts';
+import { unusableObjects } from '../../repository/proofs/proof-doubts.ts';
 import { decideDeltas } from './decide-deltas.ts';
 import { decideLeases } from './decide-leases.ts';
 import { keptChains } from './kept-chains.ts';

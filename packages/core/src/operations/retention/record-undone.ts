@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { readRetentionRecords } from '../../repository/read-retention-records.ts';
-import { retentionRecordId, retentionRecordKey } from '../../repository/retention-key.ts';
+import { retentionRecordId, retentionRecordKey } from '../../repository/keys/retention-key.ts';
 import { encodePin } from '../../repository/retention-records.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 

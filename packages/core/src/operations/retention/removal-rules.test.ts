@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { readInventory } from '../../repository/read-inventory.ts';
-import { restorableRanges } from '../../repository/coverage.ts';
+import { restorableRanges } from '../../repository/planning/coverage.ts';
 import type { RetentionRecords } from '../../repository/read-retention-records.ts';
 import { deltaEntry, fullEntry, minute, putDelta, putFull } from '../../repository/testing/repository-samples.ts';
 import { LocalStore } from '../../storage/local/local-store.ts';

@@ -1,6 +1,6 @@
 import { describeError, EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
-import { manifestKey, parseObjectKey } from '../../repository/object-key.ts';
-import { hostFilesFolder, type HostFilesKeyFacts } from '../../repository/host-files-key.ts';
+import { manifestKey, parseObjectKey } from '../../repository/keys/object-key.ts';
+import { hostFilesFolder, type HostFilesKeyFacts } from '../../repository/keys/host-files-key.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import type { RetentionDecision } from './retention-decision.ts';
 

@@ -1,9 +1,9 @@
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
-import { restorableRanges } from '../../repository/coverage.ts';
+import { restorableRanges } from '../../repository/planning/coverage.ts';
 import { reachedMsOf } from '../../repository/full-times.ts';
 import type { Inventory, TimelineInventory } from '../../repository/inventory.ts';
-import { planRestore, type RestoreTarget } from '../../repository/plan-restore.ts';
-import { resolveTime, type ResolveTimeOptions } from '../../repository/resolve-time.ts';
+import { planRestore, type RestoreTarget } from '../../repository/planning/plan-restore.ts';
+import { resolveTime, type ResolveTimeOptions } from '../../repository/planning/resolve-time.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import type { Cutoff } from './plan-cutoff.ts';
 import { openStoredDelta } from '../../repository/delta-source.ts';

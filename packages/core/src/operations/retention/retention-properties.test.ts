@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { chains } from '../../repository/coverage.ts';
+import { chains } from '../../repository/planning/coverage.ts';
 import type { FullEntry, Inventory, TimelineInventory } from '../../repository/inventory.ts';
-import { capturedLater } from '../../repository/captured-later.ts';
-import { planRestore, without } from '../../repository/plan-restore.ts';
-import { resolveTimeByPoints } from '../../repository/time-points.ts';
+import { capturedLater } from '../../repository/planning/captured-later.ts';
+import { planRestore, without } from '../../repository/planning/plan-restore.ts';
+import { resolveTimeByPoints } from '../../repository/planning/time-points.ts';
 import { gardenerKeeps } from './testing/gardener-walk.ts';
 import { planRetention } from './plan-retention.ts';
 import type { RetentionOptions } from './retention-options.ts';

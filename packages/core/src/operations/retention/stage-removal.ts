@@ -1,5 +1,5 @@
 import type { HoldRecord } from '../../repository/retention-records.ts';
-import { parseObjectKey, type ParsedKey } from '../../repository/object-key.ts';
+import { parseObjectKey, type ParsedKey } from '../../repository/keys/object-key.ts';
 import { markedKeys, type RetentionRecords, type StoredRecord } from '../../repository/read-retention-records.ts';
 import type { RetentionDecision, RetentionPlan } from './retention-decision.ts';
 

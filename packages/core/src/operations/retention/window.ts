@@ -1,4 +1,4 @@
-import type { Chain } from '../../repository/coverage.ts';
+import type { Chain } from '../../repository/planning/coverage.ts';
 import { reachedMsOf } from '../../repository/full-times.ts';
 import type { DeltaEntry, FullEntry, Inventory, TimelineInventory } from '../../repository/inventory.ts';
 import { RevisionSpans } from './revision-spans.ts';

@@ -1,7 +1,7 @@
 import { fetchAll } from '../../base/prefetch.ts';
 import type { DamagedEntry } from '../../repository/inventory.ts';
-import { listWitnesses, readWitness } from '../../repository/read-proofs.ts';
-import type { WitnessEntry } from '../../repository/evidence-key.ts';
+import { listWitnesses, readWitness } from '../../repository/proofs/read-proofs.ts';
+import type { WitnessEntry } from '../../repository/keys/evidence-key.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import type { ExpectedHash } from './hash-comparison.ts';
 import type { ChainTarget } from './verify-scope.ts';

@@ -1,4 +1,4 @@
-import { DeltaCoverage } from '../../repository/coverage.ts';
+import { DeltaCoverage } from '../../repository/planning/coverage.ts';
 import type { FullManifest } from '../../repository/full-manifest.ts';
 import { isOfCluster } from '../../repository/full-origin.ts';
 import type { DeltaEntry } from '../../repository/inventory.ts';

@@ -4,7 +4,7 @@ import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import { hashKV } from '../../formats/mvcc/hash-kv.ts';
 import { readStoreRevisions, ROW_BUCKET } from '../../formats/mvcc/store-info.ts';
 import { markSupersededRows } from '../../formats/mvcc/superseded-rows.ts';
-import type { ProofComparison } from '../../repository/proof-record.ts';
+import type { ProofComparison } from '../../repository/proofs/proof-record.ts';
 
 /** A HashKV result that a database restored from a chain (a full and its deltas) must reproduce. */
 export interface ExpectedHash {

@@ -1,7 +1,7 @@
-import { gaps } from '../../repository/promised.ts';
+import { gaps } from '../../repository/planning/promised.ts';
 import type { Inventory, TimelineInventory } from '../../repository/inventory.ts';
-import { describeGap } from '../../repository/not-restorable.ts';
-import { groupDoubts } from '../../repository/proof-doubts.ts';
+import { describeGap } from '../../repository/planning/not-restorable.ts';
+import { groupDoubts } from '../../repository/proofs/proof-doubts.ts';
 import type { Finding } from './verify-report.ts';
 
 /** Returns the problems that `verify` can find from the listing and the manifests alone. `timeline` limits them to one timeline. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { ProofEntry, WitnessEntry } from '../../repository/evidence-key.ts';
+import type { ProofEntry, WitnessEntry } from '../../repository/keys/evidence-key.ts';
 import { inventoryOf, minute, SAMPLE_CLUSTER as cluster } from '../../repository/testing/repository-samples.ts';
 import { obsoleteEvidence } from './obsolete-evidence.ts';
 

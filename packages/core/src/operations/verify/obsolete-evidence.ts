@@ -1,12 +1,12 @@
 import { fetchAll } from '../../base/prefetch.ts';
 import { deleteUnlessLocked } from '../../repository/end-record.ts';
 import { factsOfRestorable, listFacts } from '../../repository/cluster-facts.ts';
-import { lowestRevision, rangesOf } from '../../repository/coverage.ts';
+import { lowestRevision, rangesOf } from '../../repository/planning/coverage.ts';
 import type { FactsEntry } from '../../repository/facts-record.ts';
 import type { Inventory } from '../../repository/inventory.ts';
-import { listProofs, listWitnesses } from '../../repository/read-proofs.ts';
-import type { ProofEntry, WitnessEntry } from '../../repository/evidence-key.ts';
-import { outermostSummaries, summariesOfRestorable, type SummaryEntry } from '../../repository/summary-key.ts';
+import { listProofs, listWitnesses } from '../../repository/proofs/read-proofs.ts';
+import type { ProofEntry, WitnessEntry } from '../../repository/keys/evidence-key.ts';
+import { outermostSummaries, summariesOfRestorable, type SummaryEntry } from '../../repository/keys/summary-key.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 
 /** Maximum number of witnesses per timeline. With one every five minutes, this covers the last month. */

@@ -5,7 +5,7 @@ import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import { Scratch } from '../../formats/bolt/testing/scratch.ts';
 import { hashKV } from '../../formats/mvcc/hash-kv.ts';
 import { rowsOfHistory, writeModelStore, type ModelRow } from '../../formats/mvcc/testing/model-store.ts';
-import type { ProofRecord } from '../../repository/proof-record.ts';
+import type { ProofRecord } from '../../repository/proofs/proof-record.ts';
 import { TestRepository } from '../restore/testing/repository-of.ts';
 import type { ExpectedHash } from './hash-comparison.ts';
 import { proveChain, type ProveChainOptions } from './prove-chain.ts';

@@ -1,6 +1,6 @@
 import type { Inventory } from '../../repository/inventory.ts';
-import { planRestore, type RestorePlan, type RestoreTarget } from '../../repository/plan-restore.ts';
-import type { ProofOutcome, ProofRecord } from '../../repository/proof-record.ts';
+import { planRestore, type RestorePlan, type RestoreTarget } from '../../repository/planning/plan-restore.ts';
+import type { ProofOutcome, ProofRecord } from '../../repository/proofs/proof-record.ts';
 import { forecastDatabase } from '../restore/history/forecast-database.ts';
 import type { DatabaseOutcome } from '../restore/history/keep-history.ts';
 import type { RestoreOptions } from '../restore/restore-options.ts';

@@ -1,4 +1,4 @@
-import { restorableRanges } from '../../repository/coverage.ts';
+import { restorableRanges } from '../../repository/planning/coverage.ts';
 import type { Inventory, TimelineInventory } from '../../repository/inventory.ts';
 import { readInventory } from '../../repository/read-inventory.ts';
 import { DamagedObjectError } from '../../base/damaged-object.ts';

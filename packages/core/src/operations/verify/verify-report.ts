@@ -1,5 +1,5 @@
-import type { RestorableRange } from '../../repository/coverage.ts';
-import type { ProofRecord } from '../../repository/proof-record.ts';
+import type { RestorableRange } from '../../repository/planning/coverage.ts';
+import type { ProofRecord } from '../../repository/proofs/proof-record.ts';
 
 /**
  * `quick`: the listing and the manifests. `read`: every byte, checksums, structure, neighbours. `prove`: rebuilds chains in scratch space

@@ -1,11 +1,11 @@
 import { EtcdOpsError } from '../../base/errors.ts';
-import { chains, DeltaCoverage, rangesOf } from '../../repository/coverage.ts';
-import { chooseDeltas } from '../../repository/choose-deltas.ts';
+import { chains, DeltaCoverage, rangesOf } from '../../repository/planning/coverage.ts';
+import { chooseDeltas } from '../../repository/planning/choose-deltas.ts';
 import type { DeltaEntry, FullEntry, Inventory, TimelineInventory } from '../../repository/inventory.ts';
 import { isOfCluster } from '../../repository/full-origin.ts';
-import { noBackup } from '../../repository/not-restorable.ts';
-import { findOverlaps } from '../../repository/overlaps.ts';
-import { planRestore } from '../../repository/plan-restore.ts';
+import { noBackup } from '../../repository/planning/not-restorable.ts';
+import { findOverlaps } from '../../repository/planning/overlaps.ts';
+import { planRestore } from '../../repository/planning/plan-restore.ts';
 import type { LeaseEntry } from '../../repository/inventory.ts';
 import type { RevisionSpan } from './edge-span.ts';
 import { resolvePin } from '../../repository/find-pin.ts';

@@ -1,10 +1,10 @@
 import { collect } from '../../base/collect.ts';
 import { DOCUMENT_BYTES_MAX } from '../../base/checked-json.ts';
 import { isEtcdOpsError } from '../../base/errors.ts';
-import type { ParsedKey } from '../../repository/object-key.ts';
+import type { ParsedKey } from '../../repository/keys/object-key.ts';
 import { decodeClusterRecord } from '../../repository/repository-records.ts';
 import { decodeHold, decodeMark } from '../../repository/retention-records.ts';
-import { decodeWriter } from '../../repository/writer-record.ts';
+import { decodeWriter } from '../../repository/writers/writer-record.ts';
 import type { StoreVersions } from '../../storage/common/object-store.ts';
 import type { ObjectVersion } from '../../storage/common/object-versions.ts';
 

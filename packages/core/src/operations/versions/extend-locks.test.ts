@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { EtcdOpsError } from '../../base/errors.ts';
-import { manifestKey } from '../../repository/object-key.ts';
-import { planRestore } from '../../repository/plan-restore.ts';
+import { manifestKey } from '../../repository/keys/object-key.ts';
+import { planRestore } from '../../repository/planning/plan-restore.ts';
 import { readInventory } from '../../repository/read-inventory.ts';
 import {
   putDelta,

@@ -1,9 +1,9 @@
 import { describeError, EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
 import { fetchAll } from '../../base/prefetch.ts';
 import type { Inventory } from '../../repository/inventory.ts';
-import { clusterRecordKey, timelineRecordKey } from '../../repository/object-key.ts';
-import { planRestore, type RestorePlan } from '../../repository/plan-restore.ts';
-import { plannedLeases } from '../../repository/planned-leases.ts';
+import { clusterRecordKey, timelineRecordKey } from '../../repository/keys/object-key.ts';
+import { planRestore, type RestorePlan } from '../../repository/planning/plan-restore.ts';
+import { plannedLeases } from '../../repository/planning/planned-leases.ts';
 import type { BucketFacts, LockExtension, ObjectLock, ObjectStore } from '../../storage/common/object-store.ts';
 import { observeDefaultLock } from './default-lock.ts';
 import {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { collect } from '../../base/collect.ts';
-import { clusterRecordKey, manifestKey } from '../../repository/object-key.ts';
+import { clusterRecordKey, manifestKey } from '../../repository/keys/object-key.ts';
 import { encodeClusterRecord } from '../../repository/repository-records.ts';
 import { encodeMark } from '../../repository/retention-records.ts';
 import {

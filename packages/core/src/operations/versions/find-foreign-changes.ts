@@ -1,7 +1,7 @@
 import { isEtcdOpsError } from '../../base/errors.ts';
 import { fetchAll } from '../../base/prefetch.ts';
 import { ENDED_RECORD } from '../../repository/end-record.ts';
-import { clusterPrefix, manifestKey, parseObjectKey, type ParsedKey } from '../../repository/object-key.ts';
+import { clusterPrefix, manifestKey, parseObjectKey, type ParsedKey } from '../../repository/keys/object-key.ts';
 import type { BucketFacts, ObjectStore, StoreVersions } from '../../storage/common/object-store.ts';
 import {
   currentVersion,

@@ -1,8 +1,8 @@
 import { describe, expect, test, vi } from 'vitest';
 import { collect } from '../../base/collect.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
-import { manifestKey } from '../../repository/object-key.ts';
-import { planRestore } from '../../repository/plan-restore.ts';
+import { manifestKey } from '../../repository/keys/object-key.ts';
+import { planRestore } from '../../repository/planning/plan-restore.ts';
 import { readInventory } from '../../repository/read-inventory.ts';
 import { encodeMark } from '../../repository/retention-records.ts';
 import { minute, putDelta, putFull, SAMPLE_CLUSTER as cluster } from '../../repository/testing/repository-samples.ts';

@@ -1,9 +1,9 @@
 import type { ErrorCode } from '../../base/error-codes.ts';
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
 import type { Inventory } from '../../repository/inventory.ts';
-import { digits, REVISION_DIGITS } from '../../repository/key-digits.ts';
-import { clusterPrefix, parseObjectKey, timelinePrefix } from '../../repository/object-key.ts';
-import type { RestorePlan } from '../../repository/plan-restore.ts';
+import { digits, REVISION_DIGITS } from '../../repository/keys/key-digits.ts';
+import { clusterPrefix, parseObjectKey, timelinePrefix } from '../../repository/keys/object-key.ts';
+import type { RestorePlan } from '../../repository/planning/plan-restore.ts';
 import type { ObjectStore, StoreVersions } from '../../storage/common/object-store.ts';
 import { currentVersion, versionAt, type KeyHistory } from '../../storage/common/object-versions.ts';
 import type { ForeignChanges } from './find-foreign-changes.ts';

@@ -1,9 +1,9 @@
 import { isEtcdOpsError } from '../../base/errors.ts';
 import { fetchAll } from '../../base/prefetch.ts';
-import { chooseDeltas } from '../../repository/choose-deltas.ts';
-import { chains } from '../../repository/coverage.ts';
+import { chooseDeltas } from '../../repository/planning/choose-deltas.ts';
+import { chains } from '../../repository/planning/coverage.ts';
 import type { DeltaEntry, FullEntry, Inventory, TimelineInventory } from '../../repository/inventory.ts';
-import { manifestKey } from '../../repository/object-key.ts';
+import { manifestKey } from '../../repository/keys/object-key.ts';
 import type { ObjectLock, ObjectStore } from '../../storage/common/object-store.ts';
 
 const READS_PARALLEL = 16;

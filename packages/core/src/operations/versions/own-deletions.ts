@@ -1,6 +1,6 @@
 import { isEtcdOpsError } from '../../base/errors.ts';
 import { fetchAll } from '../../base/prefetch.ts';
-import { clusterPrefix, type ParsedKey } from '../../repository/object-key.ts';
+import { clusterPrefix, type ParsedKey } from '../../repository/keys/object-key.ts';
 import { decodeMark } from '../../repository/retention-records.ts';
 import type { BucketFacts, StoreVersions } from '../../storage/common/object-store.ts';
 import { currentVersion, type KeyHistory } from '../../storage/common/object-versions.ts';

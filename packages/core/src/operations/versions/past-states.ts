@@ -1,5 +1,5 @@
-import { DeltaCoverage } from '../../repository/coverage.ts';
-import { manifestKey, type ParsedKey } from '../../repository/object-key.ts';
+import { DeltaCoverage } from '../../repository/planning/coverage.ts';
+import { manifestKey, type ParsedKey } from '../../repository/keys/object-key.ts';
 import { versionAt, type KeyHistory } from '../../storage/common/object-versions.ts';
 
 /** A past time of a versioned bucket, and the newest revision that was restorable then, judged by object names. */

@@ -1,5 +1,5 @@
 import type { ObjectInfo } from '../../storage/common/object-store.ts';
-import { parseObjectKey } from '../object-key.ts';
+import { parseObjectKey } from '../keys/object-key.ts';
 
 const BACKUP_KINDS = ['cluster', 'timeline', 'full', 'manifest', 'delta'];
 

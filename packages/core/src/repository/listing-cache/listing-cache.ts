@@ -8,9 +8,15 @@
 import { collect } from '../../base/collect.ts';
 import type { ObjectInfo, ObjectStore } from '../../storage/common/object-store.ts';
 import { Semaphore } from '../../storage/common/semaphore.ts';
-import { witnessPrefix } from '../evidence-key.ts';
-import { noticesPrefix } from '../notices-key.ts';
-import { clusterPrefix, clusterRecordKey, parseObjectKey, timelinePrefix, timelineRecordKey } from '../object-key.ts';
+import { witnessPrefix } from '../keys/evidence-key.ts';
+import { noticesPrefix } from '../keys/notices-key.ts';
+import {
+  clusterPrefix,
+  clusterRecordKey,
+  parseObjectKey,
+  timelinePrefix,
+  timelineRecordKey,
+} from '../keys/object-key.ts';
 import { compareListings } from './compare-listings.ts';
 import { pack, PackedNames, unpack } from './packed-names.ts';
 

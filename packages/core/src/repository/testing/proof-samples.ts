@@ -1,6 +1,6 @@
-import type { ProofRecord } from '../proof-record.ts';
+import type { ProofRecord } from '../proofs/proof-record.ts';
 import { fullEntry, minute, SAMPLE_CLUSTER, SAMPLE_CLUSTER_ID } from './repository-samples.ts';
-import type { WitnessRecord } from '../witness-record.ts';
+import type { WitnessRecord } from '../proofs/witness-record.ts';
 
 /** Proofs and witnesses for tests. Not exported from the package. */
 export function sampleEdge(facts: Partial<ProofRecord> & { revision?: number } = {}): ProofRecord {

@@ -5,7 +5,7 @@ import { DeltaEncoder } from '../../formats/delta/delta-encoder.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { encodeManifest, type FullManifest } from '../full-manifest.ts';
 import type { DeltaEntry, FullEntry, Inventory, TimelineInventory } from '../inventory.ts';
-import { deltaKey, fullKey, manifestKey } from '../object-key.ts';
+import { deltaKey, fullKey, manifestKey } from '../keys/object-key.ts';
 
 /** Objects and inventories for tests. Not exported from the package. */
 export const SAMPLE_CLUSTER = 'prod';

@@ -249,10 +249,7 @@ function crcOfParts(parts: readonly PartReceipt[]): string {
   );
 }
 
-function remoteObject(
-  key: string,
-  headers: Readonly<Record<string, string | string[] | undefined>>,
-): RemoteObject {
+function remoteObject(key: string, headers: Readonly<Record<string, string | string[] | undefined>>): RemoteObject {
   const text = (name: string): string => String(headers[name] ?? '');
   return {
     key,

@@ -3,7 +3,7 @@ import type { DeltaReader } from '../../../formats/delta/delta-reader.ts';
 import type { Revision } from '../../../formats/rows/revision.ts';
 import type { RowBlock } from '../../../formats/rows/row-block.ts';
 import type { DeltaEntry } from '../../../repository/inventory.ts';
-import type { RestorePlan } from '../../../repository/plan-restore.ts';
+import type { RestorePlan } from '../../../repository/planning/plan-restore.ts';
 import { requireOfChain } from '../append-deltas.ts';
 import type { ChainLeases } from '../chain-leases.ts';
 import { fetchDeltas, type FetchDeltasOptions } from '../fetch-deltas.ts';

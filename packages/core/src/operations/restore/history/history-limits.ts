@@ -2,7 +2,7 @@ import { EtcdOpsError, isEtcdOpsError } from '../../../base/errors.ts';
 import type { Revision } from '../../../formats/rows/revision.ts';
 import { describeQuota, readClusterFacts, type ClusterFacts } from '../../../repository/cluster-facts.ts';
 import type { Inventory } from '../../../repository/inventory.ts';
-import { resolveTime } from '../../../repository/resolve-time.ts';
+import { resolveTime } from '../../../repository/planning/resolve-time.ts';
 import type { RestoreOptions } from '../restore-options.ts';
 import { fileBytesMax } from './file-size.ts';
 import { DEFAULT_QUOTA_BYTES, type KeepHistory, type KeptBy, type Quota } from './keep-history.ts';

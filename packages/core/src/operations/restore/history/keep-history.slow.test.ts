@@ -6,7 +6,7 @@ import { BoltWriter } from '../../../formats/bolt/bolt-writer.ts';
 import { scannedEntries, Scratch } from '../../../formats/bolt/testing/scratch.ts';
 import { readStoreInfo } from '../../../formats/mvcc/store-info.ts';
 import { rowsOfHistory, writeModelStore } from '../../../formats/mvcc/testing/model-store.ts';
-import { planRestore } from '../../../repository/plan-restore.ts';
+import { planRestore } from '../../../repository/planning/plan-restore.ts';
 import type { ObjectStore } from '../../../storage/common/object-store.ts';
 import type { RestoreAroundOptions } from '../restore-around.ts';
 import { compacted, repositoryOfRows, rewrites } from '../testing/busy-cluster.ts';

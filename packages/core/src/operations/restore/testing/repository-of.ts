@@ -13,8 +13,8 @@ import { encodeFacts, type FactSample } from '../../../repository/facts-record.t
 import { encodeManifest, type FullManifest } from '../../../repository/full-manifest.ts';
 import type { Inventory } from '../../../repository/inventory.ts';
 import { readInventory } from '../../../repository/read-inventory.ts';
-import { deltaKey, fullKey, manifestKey } from '../../../repository/object-key.ts';
-import { encodeWriter, writerKey, type WriterRecord } from '../../../repository/writer-record.ts';
+import { deltaKey, fullKey, manifestKey } from '../../../repository/keys/object-key.ts';
+import { encodeWriter, writerKey, type WriterRecord } from '../../../repository/writers/writer-record.ts';
 import { LocalStore } from '../../../storage/local/local-store.ts';
 
 const CLUSTER = 'test';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import type { FullManifest } from '../../../repository/full-manifest.ts';
 import type { Inventory, LeaseEntry } from '../../../repository/inventory.ts';
-import { leaseObjectKey } from '../../../repository/object-key.ts';
+import { leaseObjectKey } from '../../../repository/keys/object-key.ts';
 import {
   deltaEntry,
   inventoryOf,

@@ -1,0 +1,45 @@
+import type { ClusterSpec } from '@etcd-ops/bus';
+import { EtcdOpsError, orError } from '@etcd-ops/core';
+import { compareHistory, EtcdMember } from '@etcd-ops/etcd-client';
+import { etcdAccess } from '@etcd-ops/service-kit';
+import type { Assessment } from '../members/assessment.ts';
+import type { BackupFacts } from './backup-facts.ts';
+
+const TIMEOUT_MS = 3_000;
+/** Maximum distance from the head at which rows are compared. A watch from further back would slow down etcd's writers. */
+const BACKLOG_MAX = 10_000;
+
+/** How the end of the backups compares with the running etcd. `ahead` counts the revisions that etcd has after it. */
+export interface ChainComparison {
+  rows: 'same' | 'other' | 'unknown';
+  ahead: number;
+}
+
+/**
+ * Checks that the running etcd has the same history as the backups, by comparing the changes (`rows`) of the newest backed-up revision.
+ * Cluster ids cannot show that, because a clone has the same ones. Returns undefined without backups, without an answer, or in a split
+ * brain.
+ */
+export async function compareChain(
+  spec: ClusterSpec,
+  members: Assessment | undefined,
+  backups: BackupFacts | EtcdOpsError | undefined,
+): Promise<ChainComparison | undefined> {
+  const chain = backups instanceof EtcdOpsError ? undefined : backups?.chain;
+  const asked = members === undefined ? [] : [...members.facts.members, ...members.facts.endpoints];
+  const endpoint = asked.find(({ readRevision }) => readRevision !== undefined)?.endpoint;
+  if (chain === undefined || endpoint === undefined || members?.facts.sides !== undefined) return undefined;
+  const compared = await orError(async (): Promise<ChainComparison> => {
+    using member = new EtcdMember(endpoint, etcdAccess(spec));
+    const call = { timeoutMs: TIMEOUT_MS, signal: AbortSignal.timeout(3 * TIMEOUT_MS) };
+    // This read follows the listing, so even a member that lags has every stored revision of its own history.
+    const ahead = (await member.linearizableRead(call)).revision - chain.revision;
+    if (ahead < 0 || ahead > BACKLOG_MAX) return { rows: ahead < 0 ? 'other' : 'unknown', ahead };
+    const rows = await compareHistory(member, chain, call);
+    if (rows !== 'other' || chain.revision <= 2) return { rows, ahead };
+    // A compaction at this revision may have removed some of its rows. In that case, the previous revision is unreadable.
+    const before = await compareHistory(member, { ...chain, revision: chain.revision - 1 }, call);
+    return { rows: before === 'unknown' ? before : rows, ahead };
+  });
+  return compared instanceof EtcdOpsError ? undefined : compared;
+}

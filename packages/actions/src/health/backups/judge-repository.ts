@@ -1,0 +1,194 @@
+import { failureOf } from '@etcd-ops/bus';
+import { standingWeakenings, type LostState, EtcdOpsError, type Remedy } from '@etcd-ops/core';
+import { formatNumberOf, isInFuture, type Invariants } from '@etcd-ops/texts';
+import type { BackupFacts } from './backup-facts.ts';
+import { DELETION_ALARM_MS, LOSS_MS, UNPROVEN_MS, type AgeLimits } from '../health-limits.ts';
+import type { HealthProblem } from '../problems/problem.ts';
+
+/** A host whose clock is slow by less than this still reaches S3, and sees a new proof of another host in the future. */
+const SKEW_MS_MAX = 900_000;
+
+/** The cluster at the endpoints, if it was asked and has answered. */
+export interface LiveHead {
+  headRevision: number;
+  clusterId: string;
+}
+
+export interface RepositoryContext {
+  nowMs: number;
+  live?: LiveHead | undefined;
+  limits?: AgeLimits | undefined;
+}
+
+/** Returns the problems of the stored backups: their age, damage and gaps, lost data, failed test restores (proofs) and wrong keys. */
+export function judgeRepository(backups: BackupFacts, context: RepositoryContext): HealthProblem[] {
+  const { newestFull, opens, future, refusedDeletions } = backups;
+  const { live } = context;
+  if (newestFull === undefined) return [{ id: 'no-backup', facts: {} }];
+  const problems = [
+    ...judgeAges(backups, context),
+    ...judgeChains(backups),
+    ...backups.lost.map(lossProblem),
+    ...judgeProofs(backups, context),
+    ...judgeAlarmPins(backups, context.nowMs),
+    ...judgeRecord(backups, context.nowMs),
+  ];
+  if (backups.dispute !== undefined) problems.push({ id: 'repository-disputed', facts: backups.dispute });
+  for (const host of backups.deadStandbys ?? []) {
+    problems.push({ id: 'standby-down', facts: { host, isRecorded: true } });
+  }
+  const recipients = lockedOut(backups);
+  if (recipients.length > 0) problems.push({ id: 'recipients-changed', facts: { recipients } });
+  // After a change of the settings, the full that mends the chain also updates the record.
+  else if (backups.differingHost !== undefined) {
+    problems.push({ id: 'recipients-differ', facts: { host: backups.differingHost } });
+  }
+  if (live !== undefined && live.clusterId !== newestFull.clusterId) {
+    problems.push({ id: 'other-cluster', facts: { stored: newestFull.clusterId, live: live.clusterId } });
+  }
+  if (opens?.encrypted === true && opens.hasIdentity && !opens.opens) {
+    problems.push({ id: 'key-wrong', facts: { reason: opens.reason } });
+  }
+  if (future.length > 0) problems.push({ id: 'future-dates', facts: { count: future.length, key: future[0]!.key } });
+  if (refusedDeletions > 0) {
+    const message = `The store refused to delete ${formatNumberOf(refusedDeletions, 'expired object')}`;
+    const remedy: Remedy<string> = (say) =>
+      `Give the daemon the right to delete, or wait until a lock ends; ${say.command('gc', 'plan')} names them.`;
+    const failure = failureOf(EtcdOpsError.relayed('STORE_DENIED', { message, remedy }));
+    problems.push({ id: 'task-fails', facts: { failure: { of: 'gc', ...failure } } });
+  }
+  return problems;
+}
+
+/** Returns whether the newest state is restorable (`chain`), the configured `keys` decrypt it, and `cluster.json` is intact (`records`). */
+export function repositoryEvidence(backups: BackupFacts): Pick<Invariants, 'chain' | 'keys' | 'records'> {
+  const { chain, later, record, recipients = [], opens } = backups;
+  if (chain === undefined) return { chain: 'no', keys: 'unknown', records: 'unknown' };
+  const areKeysKnown = chain.recipients.length === 0 || recipients.length > 0 || opens?.opens === true;
+  return {
+    chain: chain.isSound && later === undefined ? 'yes' : 'no',
+    keys: lockedOut(backups).length > 0 ? 'no' : areKeysKnown ? 'yes' : 'unknown',
+    records: record === undefined || record === 'later-format' ? 'unknown' : typeof record === 'object' ? 'yes' : 'no',
+  };
+}
+
+/**
+ * Returns the recipients (public keys) to which some object of the newest backup chain is not encrypted. If the configured recipients are
+ * unknown, those of the newest object are assumed.
+ */
+function lockedOut({ chain, recipients = chain?.recipients.at(-1) ?? [] }: BackupFacts): string[] {
+  return recipients.filter((one) => chain?.recipients.some((ofObject) => !ofObject.includes(one)));
+}
+
+function judgeRecord({ record }: BackupFacts, nowMs: number): HealthProblem[] {
+  if (typeof record !== 'object') {
+    return record === undefined || record === 'later-format' ? [] : [{ id: 'record-missing', facts: {} }];
+  }
+  const losses = (record.losses ?? []).filter(
+    ({ what, at }) => nowMs - Date.parse(at) < LOSS_MS[what === 'records' ? what : 'backups'],
+  );
+  return [
+    ...losses.map(({ what, at }): HealthProblem => ({ id: 'backups-lost', since: at, facts: { what } })),
+    ...standingWeakenings(record, nowMs).map(({ what, at, host }): HealthProblem => ({
+      id: 'settings-weakened',
+      since: at,
+      facts: { what, host },
+    })),
+  ];
+}
+
+/** Returns undefined when the time is unknown, or cannot be true. */
+export function credibleAgeMs(timeMs: number, nowMs: number): number | undefined {
+  return timeMs === 0 || isInFuture(timeMs, nowMs) ? undefined : Math.max(0, nowMs - timeMs);
+}
+
+/** Returns the `since` of a problem if a time is older than its limit. An unknown age is beyond every limit. */
+function olderThan(timeMs: number, limitMs: number, nowMs: number): { since?: string } | undefined {
+  const ageMs = credibleAgeMs(timeMs, nowMs);
+  if (ageMs === undefined) return {};
+  return ageMs > limitMs ? { since: new Date(timeMs).toISOString() } : undefined;
+}
+
+/**
+ * Checks the age of the backups against the user's limits. There is no default, because the store does not show when a missing change was
+ * made.
+ */
+function judgeAges({ newestFull, end }: BackupFacts, { nowMs, live, limits = {} }: RepositoryContext): HealthProblem[] {
+  const { maxAgeMs, maxDeltaAgeMs } = limits;
+  const problems: HealthProblem[] = [];
+  if (maxAgeMs !== undefined) {
+    const old = olderThan(newestFull!.timeMs, maxAgeMs, nowMs);
+    if (old !== undefined) problems.push({ id: 'full-old', ...old, facts: { limitMs: maxAgeMs } });
+  }
+  // An idle cluster makes no deltas, so their age has no limit while etcd shows that nothing is missing.
+  if (maxDeltaAgeMs !== undefined && end !== undefined && (live === undefined || live.headRevision > end.revision)) {
+    const old = olderThan(end.timeMs, maxDeltaAgeMs, nowMs);
+    if (old !== undefined) problems.push({ id: 'not-stored', ...old, facts: { limitMs: maxDeltaAgeMs } });
+  }
+  return problems;
+}
+
+function judgeChains({ damaged, later, end, gaps }: BackupFacts): HealthProblem[] {
+  const [first] = damaged;
+  if (first !== undefined) {
+    return [{ id: 'damaged', facts: { count: damaged.length, ...first } }];
+  }
+  if (later !== undefined) return [{ id: 'newest-not-restorable', facts: { revision: end?.revision ?? 0, later } }];
+  const newest = gaps.at(-1);
+  if (newest === undefined) return [];
+  const { since, ...place } = newest;
+  return [{ id: 'gap', since, facts: { count: gaps.length, ...place } }];
+}
+
+function lossProblem({ what, before, now, pin, isOpen }: LostState): HealthProblem {
+  const state = {
+    before,
+    isSameTimeline: now.timeline === before.timeline,
+    ...(pin === undefined ? {} : { pin }),
+    ...(isOpen && { isOpen }),
+  };
+  const since = before.time;
+  return what === 'keys'
+    ? { id: 'keys-lost', since, facts: { keys: now.keys ?? 0, keysBefore: before.keys ?? 0, ...state } }
+    : {
+        id: 'cluster-replaced',
+        since,
+        facts: { clusterId: now.clusterId, clusterIdBefore: before.clusterId, ...state },
+      };
+}
+
+/**
+ * Returns the problems of proofs. Never having been proven is none by itself, as the first proof may be a day away or proofs may
+ * be off.
+ */
+export function judgeProofs(
+  {
+    proven,
+    failedProof,
+    sealed,
+  }: Pick<BackupFacts, 'failedProof' | 'sealed'> & { proven?: { timeMs: number } | undefined },
+  { nowMs, limits }: RepositoryContext,
+): HealthProblem[] {
+  if (failedProof !== undefined) {
+    const { at, problem } = failedProof;
+    const reason = problem === undefined ? undefined : { en: problem, zh: problem };
+    return [{ id: 'proof-failed', since: at, facts: { reason } }];
+  }
+  // The backups are encrypted, and test restores have lacked the private key for too long.
+  const isRefused =
+    sealed !== undefined && sealed.refusedMs > sealed.decryptedMs && nowMs - sealed.decryptedMs > UNPROVEN_MS;
+  const keyless: HealthProblem[] = isRefused
+    ? [{ id: 'nothing-proven', since: new Date(proven?.timeMs ?? sealed.sinceMs).toISOString(), facts: {} }]
+    : [];
+  if ((proven === undefined || isRefused) && limits?.maxProofAgeMs === undefined) return keyless;
+  const limitMs = limits?.maxProofAgeMs ?? UNPROVEN_MS;
+  const provenMs = proven?.timeMs ?? 0;
+  const old = olderThan(provenMs - nowMs < SKEW_MS_MAX ? Math.min(provenMs, nowMs) : provenMs, limitMs, nowMs);
+  return old === undefined ? keyless : [{ id: 'not-proven', ...old, facts: { limitMs } }, ...keyless];
+}
+
+function judgeAlarmPins({ alarmPins }: BackupFacts, nowMs: number): HealthProblem[] {
+  return alarmPins
+    .filter(({ at }) => nowMs - Date.parse(at) < DELETION_ALARM_MS)
+    .map((facts) => ({ id: 'deletion', since: facts.at, facts }));
+}

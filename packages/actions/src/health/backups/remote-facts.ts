@@ -1,0 +1,56 @@
+import { noticesSchema, type LoggedAlert } from '@etcd-ops/bus';
+import { etcdSilentMs, isLiveWriter, noticesPrefix, type ObjectStore, type WriterEntry } from '@etcd-ops/core';
+import type { HealthFacts } from '../health-facts.ts';
+import { OUTAGE_IDS } from '../problems/problem-rules.ts';
+
+const NOTICES_BYTES_MAX = 1024 * 1024;
+/** A daemon asks etcd more often than this, so a record with an older answer shows that etcd was silent. */
+const ANSWER_AGE_MS_MAX = 30_000;
+/** An outage may be dated a little before etcd's last answer. */
+const OUTAGE_MS_MIN = 10_000;
+
+/**
+ * Reads the backup daemon's state from the repository, for a standby or a workstation that cannot query the daemon. `writers` are the
+ * daemons' heartbeat records. Returns the etcd revision that the active daemon saw last (`writerHead`), and its firing alerts about an etcd
+ * outage or undelivered notifications.
+ */
+export async function readRemoteFacts(
+  store: ObjectStore,
+  cluster: string,
+  writers: readonly WriterEntry[],
+): Promise<Pick<HealthFacts, 'writerHead' | 'found' | 'alertedOutage'>> {
+  const writer = writers.find((entry) => entry.record.state === 'writes' && isLiveWriter(entry, Date.now()));
+  const firing = writers.length === 0 ? [] : await readFiringAlerts(store, cluster);
+  const outage = firing.find((alert) => OUTAGE_IDS.includes(alert.id) && !isEtcdBack(alert, writers));
+  const alertedOutage = outage && { since: outage.beganAt, isOfRecovery: outage.command.includes('--resume') };
+  if (writer === undefined) return { alertedOutage };
+  const { headRevision: revision, seenAt: at } = writer.record;
+  const since = firing.find(({ id }) => id === 'alerts-undelivered')?.beganAt;
+  return {
+    alertedOutage,
+    writerHead: revision === undefined ? undefined : { revision, at },
+    found: since === undefined ? [] : [{ id: 'alerts-undelivered', since, facts: {} }],
+  };
+}
+
+/** A daemon that stops soon after an outage leaves its alert open, but its record shows that etcd has answered since. */
+function isEtcdBack({ beganAt, command }: LoggedAlert, writers: readonly WriterEntry[]): boolean {
+  const last = writers.toSorted((left, right) => left.modifiedAtMs - right.modifiedAtMs).at(-1)!;
+  const hasAnswered = Date.parse(last.record.seenAt) > Date.parse(beganAt) + OUTAGE_MS_MIN;
+  return !command.includes('--resume') && hasAnswered && etcdSilentMs(last) < ANSWER_AGE_MS_MAX;
+}
+
+/** A daemon records each alert in the repository before it sends it. An empty list is no evidence of health, or of a delivery. */
+async function readFiringAlerts(store: ObjectStore, cluster: string): Promise<LoggedAlert[]> {
+  try {
+    let newest: string | undefined;
+    for await (const { key } of store.list(noticesPrefix(cluster))) newest = key;
+    if (newest === undefined) return [];
+    const { notices } = noticesSchema.parse(
+      JSON.parse(String(await store.get(newest, { bytesMax: NOTICES_BYTES_MAX }))),
+    );
+    return notices.filter(({ endedAt }) => endedAt === undefined);
+  } catch {
+    return [];
+  }
+}

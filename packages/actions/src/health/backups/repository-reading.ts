@@ -1,0 +1,99 @@
+import { failureOf, type DeletionAlarm, type ClusterReport } from '@etcd-ops/bus';
+import {
+  EtcdOpsError,
+  isEtcdOpsError,
+  readInventory,
+  readProofs,
+  restorableRanges,
+  type Inventory,
+  type ObjectStore,
+} from '@etcd-ops/core';
+import { readBackupFacts, withStoredEnd, type BackupFacts } from './backup-facts.ts';
+import { MESSAGE_LENGTH_MAX } from '../report/cluster-report.ts';
+import { judgeRepository, repositoryEvidence } from './judge-repository.ts';
+import type { HealthProblem } from '../problems/problem.ts';
+import { reviewKey, type Prover } from './review-key.ts';
+
+/** The result of one scan of a cluster's backups, which the restorer service publishes in that cluster's health report. */
+export type RepositoryReading = NonNullable<ClusterReport['repository']>;
+
+/** What a reading was judged from. */
+export interface RepositoryContents {
+  inventory: Inventory;
+  backups: BackupFacts;
+}
+
+interface ReadingOptions {
+  cluster: string;
+  /** What the services had stored before this reading. */
+  durable: ClusterReport['durable'];
+  /** The fingerprints of the configured recipients, if they are known. */
+  recipients: readonly string[] | undefined;
+  prover: Prover;
+  nowMs: number;
+  signal: AbortSignal;
+}
+
+/**
+ * Scans a repository as `status` does, and returns its problems. Other processes, possibly of other versions, read the `facts` of those
+ * problems, so fields may be added to them but never removed.
+ */
+export async function readRepositoryProblems(
+  openStore: () => Promise<ObjectStore>,
+  options: ReadingOptions,
+): Promise<{ reading: RepositoryReading; contents: RepositoryContents | undefined }> {
+  const { cluster, durable, recipients, prover, nowMs, signal } = options;
+  let contents: RepositoryContents | undefined;
+  const found: Omit<RepositoryReading, 'problems'> = { at: new Date(nowMs).toISOString() };
+  let problems: HealthProblem[];
+  try {
+    const store = await openStore();
+    const [inventory, proofs] = await Promise.all([
+      readInventory(store, cluster, { signal }),
+      readProofs(store, cluster, { signal }),
+    ]);
+    const isEncrypted = inventory.timelines.some(({ fulls }) => fulls.at(-1)?.manifest.encryption !== undefined);
+    const writer = { recipients, identities: isEncrypted ? await prover.identities() : undefined };
+    const backups = withStoredEnd(await readBackupFacts(store, { inventory, proofs, writer, nowMs, signal }), durable);
+    const range = restorableRanges(inventory).at(-1);
+    if (range?.toTimeMs !== undefined) {
+      found.restorable = { timeline: range.timeline, revision: range.to, at: new Date(range.toTimeMs).toISOString() };
+    }
+    const { lacksKey, sealed } = await reviewKey(store, backups.sealed, options);
+    if (lacksKey) found.lacksKey = true;
+    const { proven } = proofs;
+    // After a restore, the revisions of an earlier timeline mean other states.
+    if (proven !== undefined && proven.record.timeline === inventory.timelines.at(-1)?.timeline) {
+      found.proven = { at: proven.record.provedAt, verdict: 'ok', revision: proven.provenTo };
+    }
+    problems = judgeRepository({ ...backups, sealed }, { nowMs: Date.now() });
+    found.invariants = repositoryEvidence(backups);
+    if (backups.chain?.recipients.length === 0) found.isPlainText = true;
+    contents = { inventory, backups };
+  } catch (error) {
+    const isLate = signal.reason instanceof DOMException && signal.reason.name === 'TimeoutError';
+    const cause = isLate ? new EtcdOpsError('STORE_FAILED', { message: 'The store did not answer in time' }) : error;
+    if (!isEtcdOpsError(cause) || cause.code === 'CANCELLED') throw error;
+    problems = [{ id: 'store-unreadable', facts: { failure: failureOf(cause) } }];
+  }
+  const short = JSON.stringify(problems, (_, value: unknown) =>
+    typeof value === 'string' ? value.slice(0, MESSAGE_LENGTH_MAX) : value,
+  );
+  return { reading: { ...found, problems: JSON.parse(short) as RepositoryReading['problems'] }, contents };
+}
+
+/**
+ * Removes duplicate deletion alarms from a report. A scan finds an alarm by its pin in the store, but the services' own alarm is better,
+ * because it knows whether the keys are back. So a scanned alarm stays only if it is not `known` and predates the current watcher, as after
+ * a takeover or after NATS lost its data.
+ */
+export function withoutKnownAlarms(report: ClusterReport, known: readonly DeletionAlarm[]): ClusterReport {
+  const { repository, watchedSince = '' } = report;
+  if (repository === undefined) return report;
+  const problems = repository.problems.filter(
+    ({ id, since = '', facts }) =>
+      id !== 'deletion' ||
+      (Date.parse(since) < Date.parse(watchedSince) && !known.some(({ pin }) => pin === facts['pin'])),
+  );
+  return { ...report, repository: { ...repository, problems } };
+}

@@ -1,0 +1,65 @@
+import type { EtcdFacts } from '@etcd-ops/bus';
+import type { Assessment } from './assessment.ts';
+import { lowestQuota } from '../health-result.ts';
+import { memberName } from './member-facts.ts';
+
+/**
+ * Converts a cluster's assessment to the message that a watcher (the service that captures changes) publishes. A member that this host
+ * merely cannot reach is left out, because older gateways show every member without a version as down.
+ * `sides` are the groups of a split brain, and `elsewhere` is a majority that runs but cannot be queried from here. In `verdict`, `equal`
+ * says whether the members hold the same data, and `room` whether they are well below their quota.
+ */
+export function describeEtcd(cluster: Assessment): EtcdFacts {
+  const { facts, members, alarms, quorum, equal, room } = cluster;
+  const { removed = [] } = facts;
+  const isGiven = (endpoint: string | undefined): boolean => facts.endpoints.some((one) => one.endpoint === endpoint);
+  const asked = members.filter(
+    ({ endpoint, state, isHanging, isLearner, sound }) =>
+      state !== 'unreachable' || isHanging === true || isLearner || sound.value === 'no' || isGiven(endpoint),
+  );
+  return {
+    at: new Date(facts.atMs).toISOString(),
+    members: asked.map(
+      ({
+        word,
+        peerUrls: [peerUrl],
+        clientUrls: [clientUrl],
+        isLearner,
+        status,
+        lag = 0,
+        latencyMs,
+        state,
+        sound,
+        isHanging,
+        otherClusterId,
+        replaces,
+        actualPeerUrls,
+      }) => ({
+        name: word,
+        state,
+        ...(peerUrl === undefined ? {} : { peerUrl }),
+        ...(clientUrl === undefined ? {} : { clientUrl }),
+        ...(isLearner ? { learner: true } : {}),
+        ...(sound.value === 'no' ? { differs: true } : {}),
+        ...(isHanging === true ? { hangs: true } : {}),
+        ...(otherClusterId === undefined ? {} : { foreign: true }),
+        ...(replaces === undefined ? {} : { replacement: true }),
+        ...(actualPeerUrls && { actualPeerUrls }),
+        ...(status?.isLeader === true ? { leader: true } : {}),
+        ...(latencyMs === undefined ? {} : { latencyMs }),
+        ...(status && {
+          version: status.version,
+          databaseBytes: status.dbBytes,
+          inUseBytes: status.dbInUseBytes,
+          raftLag: lag,
+        }),
+      }),
+    ),
+    alarms,
+    ...lowestQuota(cluster),
+    ...(facts.sides && { sides: facts.sides.map((side) => side.members.map(memberName)) }),
+    ...(removed.length === 0 ? {} : { removed: removed.map(memberName) }),
+    ...(facts.elsewhere && { elsewhere: facts.elsewhere.map(memberName) }),
+    verdict: { quorum: quorum.value, equal: equal.value, room: room.value, voters: cluster.votes.voters },
+  };
+}

@@ -1,0 +1,126 @@
+import type { EtcdFacts } from '@etcd-ops/bus';
+import { DEFAULT_QUOTA_BYTES } from '@etcd-ops/core';
+import { QUOTA_SHARE_HIGH } from './assess-cluster.ts';
+import { isVoteWanted } from './advice.ts';
+import type { HealthProblem } from '../problems/problem.ts';
+
+type Member = EtcdFacts['members'][number];
+
+/**
+ * Returns the problems of the running cluster, from what a watcher or a command has seen of its members. In a split brain, `sides` lists
+ * the member names of each separate cluster. `elsewhere` names a majority of members that still runs, although the endpoints no longer lead
+ * to it. A member without a `version` did not answer.
+ */
+export function judgeMembers(etcd: EtcdFacts): HealthProblem[] {
+  const { sides, removed, elsewhere } = etcd;
+  if (elsewhere !== undefined) {
+    return [
+      { id: 'majority-elsewhere', since: etcd.problemsSince?.['majority-elsewhere'], facts: { members: elsewhere } },
+    ];
+  }
+  // The other facts of a split cluster are a mixture of its sides.
+  const problems: HealthProblem[] =
+    sides === undefined
+      ? [...judgeVotes(etcd), ...judgeData(etcd), ...judgeSpace(etcd)]
+      : [{ id: 'split', facts: { sides } }];
+  const returned = returnedMembers(etcd);
+  if (returned.length > 0) problems.push({ id: 'member-returned', facts: { members: returned } });
+  else if (removed !== undefined) problems.push({ id: 'member-removed', facts: { members: removed } });
+  return problems.map((problem) => ({ ...problem, since: etcd.problemsSince?.[problem.id] }));
+}
+
+/** Adds when each problem of the members was first seen, given the facts of the reading before. */
+export function withProblemTimes(etcd: EtcdFacts, before: EtcdFacts | undefined): EtcdFacts {
+  const times = judgeMembers(etcd).map(({ id }) => [id, before?.problemsSince?.[id] ?? etcd.at] as const);
+  return times.length === 0 ? etcd : { ...etcd, problemsSince: Object.fromEntries(times) };
+}
+
+function names(members: readonly Member[]): string[] {
+  return members.map(({ name }) => name);
+}
+
+/**
+ * Returns the members that were down during a recovery, and now run again outside the recovered cluster. Such a recovery is recognised by
+ * the learner that it adds as a placeholder (`replacement`).
+ */
+function returnedMembers({ members, removed = [] }: EtcdFacts): string[] {
+  const awaited = members.find(({ learner, replacement }) => learner === true && replacement === true);
+  return [...new Set(awaited && [...(awaited.foreign === true ? [awaited.name] : []), ...removed])];
+}
+
+function judgeVotes(etcd: EtcdFacts): HealthProblem[] {
+  const { members, verdict } = etcd;
+  const voting = members.filter(({ learner }) => learner !== true);
+  const silent = voting.filter(({ version }) => version === undefined);
+  const counts = { voters: verdict?.voters ?? voting.length, answering: voting.length - silent.length };
+  // Watchers up to 0.2 send no verdict and no states.
+  const quorum = verdict?.quorum ?? (counts.answering > counts.voters / 2 ? 'yes' : 'no');
+  if (quorum !== 'yes') {
+    return [{ id: quorum === 'no' ? 'no-quorum' : 'quorum-unknown', facts: { ...counts, members: names(silent) } }];
+  }
+  // A member that cannot be reached from here is not down.
+  const down = voting.filter(({ version, state, hangs }) =>
+    state === undefined ? version === undefined : hangs === true || ['lost', 'cut-off', 'unstarted'].includes(state),
+  );
+  const cutOff = names(down.filter(({ state }) => state === 'cut-off'));
+  const behind = names(voting.filter(({ state }) => state === 'behind'));
+  const foreign = names(down.filter((member) => member.foreign === true));
+  const hanging = names(down.filter(({ hangs, state }) => hangs === true && state === 'unreachable'));
+  const causes = { cutOff, ...(foreign.length > 0 && { foreign }), ...(hanging.length > 0 && { hanging }) };
+  const problems: HealthProblem[] = [];
+  if (down.length > 0) problems.push({ id: 'member-down', facts: { ...counts, members: names(down), ...causes } });
+  if (behind.length > 0) problems.push({ id: 'member-behind', facts: { members: behind } });
+  // Only the first learner is reported, because the advised command repairs one member at a time.
+  const learner = members.find((member) => member.learner === true && member.differs !== true);
+  if (learner !== undefined && !returnedMembers(etcd).includes(learner.name)) {
+    const { name: member, peerUrl = '', state, version, replacement = false } = learner;
+    const isRunning = version !== undefined || state === 'unreachable';
+    const isWanted = isVoteWanted(counts.voters, replacement);
+    problems.push({
+      id: 'member-joining',
+      facts: { member, peerUrl, isRunning, isWanted, isForeign: learner.foreign === true },
+    });
+  }
+  const moved = members.find(({ actualPeerUrls }) => actualPeerUrls !== undefined);
+  if (moved !== undefined) {
+    const { name: member, peerUrl = '', actualPeerUrls = [] } = moved;
+    problems.push({ id: 'member-address', facts: { member, peerUrl, actualPeerUrls } });
+  }
+  return problems;
+}
+
+function judgeData({ members, alarms, verdict }: EtcdFacts): HealthProblem[] {
+  if (verdict?.equal !== 'no' && !alarms.some(({ kind }) => kind === 'CORRUPT')) return [];
+  return [{ id: 'corrupt', facts: { members: names(members.filter(({ differs }) => differs === true)) } }];
+}
+
+function judgeSpace(etcd: EtcdFacts): HealthProblem[] {
+  if (etcd.alarms.some(({ kind }) => kind !== 'CORRUPT')) return [{ id: 'refuses-writes', facts: {} }];
+  if (isQuotaUnknown(etcd)) {
+    // A database that has outgrown the default without an alarm has a larger quota.
+    const share = (databaseBytes(etcd) ?? 0) / DEFAULT_QUOTA_BYTES;
+    const isNear = share >= QUOTA_SHARE_HIGH && share <= 1;
+    return isNear ? [{ id: 'near-default-quota', facts: { percent: Math.floor(share * 100) } }] : [];
+  }
+  if (!isAlmostFull(etcd)) return [];
+  return [{ id: 'almost-full', facts: { bytes: databaseBytes(etcd)!, quotaBytes: etcd.quotaBytes! } }];
+}
+
+/** Before 3.6 the quota is only in the metrics, which k3s and RKE2 serve only to their own host. */
+export function isQuotaUnknown({ quotaBytes, verdict }: EtcdFacts): boolean {
+  return quotaBytes === undefined && verdict?.room !== 'yes';
+}
+
+export function isAlmostFull(etcd: EtcdFacts | undefined): boolean {
+  const bytes = databaseBytes(etcd);
+  const { quotaBytes, verdict } = etcd ?? {};
+  if (bytes === undefined || quotaBytes === undefined) return false;
+  // Members mostly share one quota, so the known one stands in for those that only their own hosts can see.
+  return verdict?.room === 'no' || (verdict?.room !== 'yes' && bytes >= QUOTA_SHARE_HIGH * quotaBytes);
+}
+
+/** Returns the size of the largest member's database. */
+export function databaseBytes(etcd: EtcdFacts | undefined): number | undefined {
+  const sizes = (etcd?.members ?? []).flatMap(({ databaseBytes: bytes }) => bytes ?? []);
+  return sizes.length === 0 ? undefined : Math.max(...sizes);
+}

@@ -1,0 +1,66 @@
+import type { ClusterReport, StandingFailure } from '@etcd-ops/bus';
+import { judgeHealth } from '../judge-health.ts';
+import { CLUSTER_STATES, type ClusterState } from '../problems/problem-kind.ts';
+import { kindOf, type HealthProblem } from '../problems/problem.ts';
+
+/** The one state that the HTTP API and the operator give a cluster, with the facts of the problem that causes it. */
+export interface StateOfCluster {
+  state: ClusterState;
+  since?: string | undefined;
+  /** A part and its total, depending on the problem: working members of all voters, keys left of the keys before, or bytes of the quota. */
+  counts?: [number, number] | undefined;
+  failure?: StandingFailure | undefined;
+}
+
+/**
+ * Reduces a cluster's health problems to one state: the first of `CLUSTER_STATES` that a problem maps to, or else `fine`. Only problems
+ * that the running services report count, and not those found by reading the repository. Programs wait for this state, and the repository
+ * would still show an intended mass deletion as a problem for days.
+ */
+export function clusterState(all: readonly HealthProblem[], report: ClusterReport, nowMs: number): StateOfCluster {
+  const { repository, ...ofServices } = report;
+  const reported = repository === undefined || all.length === 0 ? all : judgeHealth({ report: ofServices }, { nowMs });
+  const problems = reported.filter(({ id }) => all.some((one) => one.id === id));
+  for (const state of CLUSTER_STATES) {
+    const cause = problems.find(({ id }) => kindOf(id).state === state);
+    if (cause === undefined) continue;
+    const { id } = cause;
+    // Older watchers do not report since when a quorum is lost.
+    const seenAt = id === 'no-quorum' || id === 'quorum-unknown' ? report.capture?.etcd?.at : undefined;
+    const failure = report.failures.find(({ of, code }) =>
+      id === 'repository-gone' ? code === 'REPOSITORY_GONE' : of === failedTask(cause),
+    );
+    return { state, since: cause.since ?? seenAt, counts: countsOf(cause), failure };
+  }
+  return { state: 'fine' };
+}
+
+function failedTask(problem: HealthProblem): string | undefined {
+  switch (problem.id) {
+    case 'etcd-unreachable':
+      return 'capture';
+    case 'not-captured':
+    case 'not-stored':
+    case 'backup-fails':
+    case 'task-fails':
+      return problem.facts.failure?.of;
+    default:
+      return undefined;
+  }
+}
+
+function countsOf({ id, facts }: HealthProblem): StateOfCluster['counts'] {
+  switch (id) {
+    case 'no-quorum':
+    case 'quorum-unknown':
+      return [facts.answering, facts.voters];
+    case 'member-down':
+      return [facts.voters - facts.members.length, facts.voters];
+    case 'keys-lost':
+      return [facts.keys, facts.keysBefore];
+    case 'almost-full':
+      return [facts.bytes, facts.quotaBytes];
+    default:
+      return undefined;
+  }
+}

@@ -1,0 +1,189 @@
+import type { EtcdFacts, ClusterReport, StandingFailure } from '@etcd-ops/bus';
+import { parseSchedule } from '@etcd-ops/service-kit/schedules';
+import { CAPTURE_LAG_MS, FULL_LATE_MS, MEMBERS_SILENT_MS, UNSTORED_MS, WATCHER_SILENT_MS } from '../health-limits.ts';
+import type { HealthProblem } from '../problems/problem.ts';
+
+const BACKUP_KINDS = ['full', 'delta'];
+
+/**
+ * Returns the problems of the capture and the tasks of a cluster, from what its services report. The capture is the watch that records
+ * etcd's changes, and `durable` the position up to which they are in the store. `last` has the last finished task of each kind, and a tick
+ * is a task's scheduled time.
+ */
+export function judgeReport(report: ClusterReport, nowMs: number): HealthProblem[] {
+  return [
+    ...judgeCapture(report, nowMs),
+    ...judgeStoring(report, nowMs),
+    ...judgeOtherTasks(report),
+    ...judgeDeletions(report),
+    ...judgeMirrors(report),
+    ...judgeDelivery(report),
+  ];
+}
+
+/** Returns what the watcher knows of the members, unless it is too old, or the capture has lost etcd since. */
+export function currentEtcd(capture: ClusterReport['capture'], nowMs: number): EtcdFacts | undefined {
+  const { etcd, watching, failure } = capture ?? {};
+  if (etcd === undefined || nowMs - Date.parse(etcd.at) >= MEMBERS_SILENT_MS) return undefined;
+  // While members are in trouble, they are asked at least every 20 s: those facts are newer than the failure, or soon will be.
+  const wasWell = etcd.members.every(({ version }) => version !== undefined) && etcd.verdict?.quorum !== 'no';
+  const isLost =
+    watching === false && failure?.code === 'ETCD_UNREACHABLE' && Date.parse(failure.at) > Date.parse(etcd.at);
+  return wasWell && isLost ? undefined : etcd;
+}
+
+/**
+ * Returns the newest restorable state. The last reading of the store may be minutes old, so the services' stored position is
+ * preferred. The reading wins if NATS has lost that position, or if the store lacks a full or a delta for it.
+ */
+export function restorableState(report: ClusterReport): ClusterReport['durable'] {
+  const { durable } = report;
+  if (lacksFull(report)) return undefined;
+  const { restorable, problems = [] } = report.repository ?? {};
+  if (restorable === undefined || hasFullSinceReading(report)) return durable;
+  const isBroken =
+    durable?.timeline !== restorable.timeline || problems.some(({ id }) => id === 'newest-not-restorable');
+  return isBroken || durable.revision < restorable.revision ? restorable : durable;
+}
+
+/** Returns whether a full was stored after the repository was last read. It may have repaired what that reading found. */
+export function hasFullSinceReading({ last: { full }, repository }: ClusterReport): boolean {
+  return full?.ok === true && Date.parse(full.at) > Date.parse(repository?.at ?? '');
+}
+
+/** Returns whether the cluster has no full yet. Deltas are stored before the first full, and restore nothing without it. */
+function lacksFull(report: ClusterReport): boolean {
+  const { repository, last } = report;
+  if (repository === undefined) return last['full'] === undefined;
+  return repository.problems.some(({ id }) => id === 'no-backup') && !hasFullSinceReading(report);
+}
+
+/**
+ * Returns the time before which every change is stored. While all captured revisions are stored, that is when etcd was last asked, also if
+ * the last change was long ago.
+ */
+export function restorableMs(report: ClusterReport): number | undefined {
+  return lacksFull(report) ? undefined : storedUntilMs(report, restorableState(report));
+}
+
+function storedUntilMs({ capture, last }: ClusterReport, durable: ClusterReport['durable']): number | undefined {
+  if (durable === undefined) {
+    const { ok = false, at, tick } = last['full'] ?? {};
+    // After a full that failed for good, only the tick of the last good one is known: it has every change before its tick.
+    const storedAt = ok ? at : tick;
+    return storedAt === undefined ? undefined : Date.parse(storedAt);
+  }
+  const times = [durable.at];
+  if (capture?.revision !== undefined && capture.timeline === durable.timeline) {
+    const seenAt = capture.watching ? capture.at : capture.etcd?.at;
+    if (seenAt !== undefined && durable.revision >= (capture.headRevision ?? capture.revision)) times.push(seenAt);
+    if (capture.idle !== undefined && durable.revision >= capture.idle.revision) times.push(capture.idle.until);
+  }
+  return Math.max(...times.map((time) => Date.parse(time)));
+}
+
+function judgeCapture(report: ClusterReport, nowMs: number): HealthProblem[] {
+  const { capture, schedules, watcher, failures } = report;
+  // Without deltas, no watcher captures.
+  if (schedules.deltaPeriodMs === 0) return [];
+  if (capture === undefined) return watcher === undefined ? [{ id: 'not-captured', facts: {} }] : [];
+  if (nowMs - Date.parse(capture.at) > WATCHER_SILENT_MS) return [{ id: 'no-answer', since: capture.at, facts: {} }];
+  const failure = failures.find(({ of }) => of === 'capture');
+  // A capture that only begins, or waits for its first full, has no failure.
+  if (capture.watching || failure === undefined) return [];
+  return [{ id: 'not-captured', since: capture.failingSince ?? failure.at, facts: { failure } }];
+}
+
+function judgeStoring(report: ClusterReport, nowMs: number): HealthProblem[] {
+  const { capture, last, schedules, failures, repository } = report;
+  const refusedAt = failures.find(({ code }) => code === 'REPOSITORY_GONE')?.at;
+  const goneSince = capture?.repositoryGoneSince ?? refusedAt;
+  if (goneSince !== undefined) {
+    const [copy] = report.destinations ?? [];
+    return [{ id: 'repository-gone', since: goneSince, facts: copy === undefined ? {} : { destination: copy.name } }];
+  }
+  // While only a full fails, changes are still stored, so its failure must not hide that of a delta.
+  const failure = failures.find(({ of }) => of === 'delta') ?? failures.find(({ of }) => of === 'full');
+  // Whether changes reach the store is judged by the services' own record.
+  const storedMs = storedUntilMs(report, report.durable);
+  if (storedMs === undefined && failure === undefined) {
+    return repository?.restorable === undefined ? [{ id: 'first-backup', facts: {} }] : [];
+  }
+  const facts = failure === undefined ? explainDelay(report) : { failure };
+  if (schedules.deltaPeriodMs === 0) {
+    if (missesFull(report, nowMs)) return [{ id: 'not-stored', since: last['full']!.at, facts }];
+  } else if (storedMs !== undefined) {
+    // A capture that lags stores deltas on time, but they hold old changes.
+    const sinceMs = Math.min(storedMs, nowMs - (capture?.lagMs ?? 0));
+    if (nowMs - sinceMs > unstoredLimitMs(schedules.deltaPeriodMs)) {
+      return [{ id: 'not-stored', since: new Date(sinceMs).toISOString(), facts }];
+    }
+  }
+  if (failure !== undefined) return [failedTaskProblem(failure)];
+  return last['full'] === undefined && lacksFull(report) ? [{ id: 'first-backup', facts: {} }] : [];
+}
+
+export function unstoredLimitMs(deltaPeriodMs: number): number {
+  return UNSTORED_MS + 3 * deltaPeriodMs;
+}
+
+/** Returns what is known of a late backup whose task has not failed. */
+function explainDelay({ store, storeOutage, capture, durable }: ClusterReport): {
+  failure?: StandingFailure;
+  isQueued?: true;
+} {
+  if (store !== undefined && storeOutage !== undefined) {
+    return {
+      failure: { ...storeOutage, of: 'delta', message: `Other backups fail at ${store.server ?? store.bucket}` },
+    };
+  }
+  const { watching = false, revision = 0, lagMs = 0 } = capture ?? {};
+  return watching && lagMs < CAPTURE_LAG_MS && revision > (durable?.revision ?? Infinity) ? { isQueued: true } : {};
+}
+
+export function failedTaskProblem(failure: StandingFailure): HealthProblem {
+  return {
+    id: BACKUP_KINDS.includes(failure.of) ? 'backup-fails' : 'task-fails',
+    since: failure.since ?? failure.at,
+    facts: { failure },
+  };
+}
+
+/**
+ * Returns whether a scheduled full is overdue. Every tick gives a full, also when nothing has changed. A full that failed for good
+ * is reported as a failure instead.
+ */
+function missesFull({ last, schedules: { full: schedule, timezone } }: ClusterReport, nowMs: number): boolean {
+  const full = last['full'];
+  if (full?.ok !== true) return false;
+  const due = parseSchedule(schedule, timezone).next(Date.parse(full.at));
+  return due !== undefined && nowMs - due > FULL_LATE_MS;
+}
+
+/** Reports failed tasks other than captures and backups. A failed restore is left out, because it changed neither cluster nor backups. */
+function judgeOtherTasks({ failures }: ClusterReport): HealthProblem[] {
+  const isOther = ({ of }: StandingFailure): boolean => !['capture', 'restore', ...BACKUP_KINDS].includes(of);
+  return failures
+    .filter((failure, index) => isOther(failure) && failures.findIndex(({ of }) => of === failure.of) === index)
+    .map(failedTaskProblem);
+}
+
+function judgeDeletions({ deletions }: ClusterReport): HealthProblem[] {
+  if (deletions === undefined) return [];
+  const { open, newest, alarms = [newest] } = deletions;
+  const problems = alarms.map((alarm): HealthProblem => ({ id: 'deletion', since: alarm.at, facts: alarm }));
+  const count = open - alarms.length;
+  return count === 0 ? problems : [...problems, { id: 'more-deletions', facts: { count } }];
+}
+
+function judgeMirrors({ mirrors = [] }: ClusterReport): HealthProblem[] {
+  return mirrors.flatMap(({ name, compared }): HealthProblem[] =>
+    compared === undefined || compared.differences === 0
+      ? []
+      : [{ id: 'mirror-differs', since: compared.at, facts: { mirror: name, keys: compared.differences } }],
+  );
+}
+
+function judgeDelivery({ undelivered = [] }: ClusterReport): HealthProblem[] {
+  return undelivered.map(({ since, ...facts }) => ({ id: 'alerts-undelivered', since, facts }));
+}

@@ -1,0 +1,90 @@
+import type { ClusterReport } from '@etcd-ops/bus';
+import { parseSchedule } from '@etcd-ops/service-kit/schedules';
+import { BLOCKED, CERTIFICATE_MS, MIRROR_SILENT_MS, UNCOLLECTED_MS, UNCOPIED_MS } from '../health-limits.ts';
+import type { HealthProblem } from '../problems/problem.ts';
+
+/**
+ * Returns the problems that produce no error: overdue retention or copies, a mirror that stopped reporting, a certificate that expires
+ * soon, and backups that go to a local folder which was probably meant to be a remote store.
+ */
+export function judgeUpkeep(report: ClusterReport, nowMs: number): HealthProblem[] {
+  const { mistakenFolders = [], mirrors = [], capture } = report;
+  const problems = [
+    ...mistakenFolders.map((facts): HealthProblem => ({ id: 'store-is-local', facts })),
+    ...judgeRetention(report, nowMs),
+    ...judgeCopies(report, nowMs),
+  ];
+  for (const { name, at } of mirrors) {
+    if (isMirrorSilent({ at }, nowMs)) problems.push({ id: 'mirror-silent', since: at, facts: { mirror: name } });
+  }
+  const certificate = capture?.etcd?.certificate;
+  if (certificate !== undefined && expiresSoon(Date.parse(certificate.endsAt), nowMs)) {
+    problems.push({ id: 'certificate-expires', facts: certificate });
+  }
+  return problems;
+}
+
+export function isMirrorSilent({ at }: { at: string }, nowMs: number): boolean {
+  return nowMs - Date.parse(at) > MIRROR_SILENT_MS;
+}
+
+export function expiresSoon(endMs: number, nowMs: number): boolean {
+  return endMs - nowMs < CERTIFICATE_MS;
+}
+
+/** Reports that expired backups are not being deleted: either a reader still holds them, or garbage collection has not run. */
+function judgeRetention(report: ClusterReport, nowMs: number): HealthProblem[] {
+  if (report.failures.some(({ of }) => of === 'gc')) return [];
+  const { at, blocked } = report.last['gc'] ?? {};
+  if (blocked !== undefined) {
+    const limitMs = blocked.fulls >= BLOCKED.fulls ? BLOCKED.withFullsMs : BLOCKED.ms;
+    // The reader may have ended since that collection, so the time after it does not count.
+    if (msOf(at) - msOf(blocked.since) > limitMs) {
+      return [{ id: 'retention-stands', since: blocked.since, facts: { reader: blocked.by } }];
+    }
+  }
+  const since = lateSince(report, firstFullAfter(report, at), nowMs - UNCOLLECTED_MS - 3 * report.schedules.gcPeriodMs);
+  return since === undefined ? [] : [{ id: 'retention-stands', since, facts: {} }];
+}
+
+/** Reports destinations whose copy is overdue. Those with a recorded failure are skipped, because that failure is reported instead. */
+function judgeCopies(report: ClusterReport, nowMs: number): HealthProblem[] {
+  const { destinations = [], failures } = report;
+  return destinations.flatMap(({ name, periodMs, copiedAt }): HealthProblem[] => {
+    if (failures.some(({ of }) => of === `copy.${name}` || of === `copy ${name}`)) return [];
+    const storedMs = Math.min(firstFullAfter(report, copiedAt), firstDeltaAfter(report, copiedAt));
+    const since = lateSince(report, storedMs, nowMs - UNCOPIED_MS - 3 * periodMs);
+    return since === undefined ? [] : [{ id: 'copy-late', since, facts: { destination: name } }];
+  });
+}
+
+/** Returns since when work has been due, if that is before `limitMs`. The time before the daemon started does not count. */
+function lateSince({ watchedSince }: ClusterReport, dueMs: number, limitMs: number): string | undefined {
+  const sinceMs = Math.max(dueMs, msOf(watchedSince));
+  return sinceMs < limitMs ? new Date(sinceMs).toISOString() : undefined;
+}
+
+/**
+ * Returns the latest time by which the first full after `time` was stored, or Infinity if there is none. The report has only the
+ * newest full, so earlier ones are estimated from the schedule: the full of one tick has ended by the next tick.
+ */
+function firstFullAfter({ last, schedules, watchedSince }: ClusterReport, time: string | undefined): number {
+  const full = last['full'];
+  if (full?.ok !== true || msOf(full.at) <= msOf(time)) return Infinity;
+  const schedule = parseSchedule(schedules.full, schedules.timezone);
+  const tick = schedule.next(msOf(time ?? watchedSince ?? full.at));
+  return Math.min(msOf(full.at), (tick && schedule.next(tick)) ?? Infinity);
+}
+
+/** Estimates when the first delta after `time` was stored, assuming steady writes since the last idle time. Infinity means none. */
+function firstDeltaAfter({ last, capture, schedules }: ClusterReport, time: string | undefined): number {
+  const delta = last['delta'];
+  if (!delta?.bytes || capture === undefined || msOf(delta.at) <= msOf(time)) return Infinity;
+  // A delta of leases alone does not end an idle time.
+  if (delta.plainBytes === 0) return msOf(delta.at);
+  return Math.min(msOf(delta.at), Math.max(msOf(time), msOf(capture.idle?.until)) + schedules.deltaPeriodMs);
+}
+
+function msOf(time: string | undefined): number {
+  return time === undefined ? 0 : Date.parse(time);
+}

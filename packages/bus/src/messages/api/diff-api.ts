@@ -1,0 +1,44 @@
+import { z } from 'zod';
+import { comparedSideSchema, continuesSchema, keysShape, keyTextSchema, pageShape, valueSchema } from './read-api.ts';
+import { nameSchema, revisionSchema, timelineSchema } from '../tasks/task-base.ts';
+
+/** A time, a revision, a revision with its timeline (`184467@2`), or `latest`. */
+const momentWordSchema = z.string().min(1).max(64);
+
+/** `etcdops.diff`: returns the keys that were created, changed and deleted between two moments. */
+export const diffRequestSchema = z.strictObject({
+  cluster: nameSchema,
+  from: momentWordSchema,
+  /** Default `latest`. */
+  to: momentWordSchema.exactOptional(),
+  ...keysShape,
+  timeline: timelineSchema.exactOptional(),
+  allowOlder: z.boolean().exactOptional(),
+  destination: nameSchema.exactOptional(),
+  /** Also return the values of both sides. */
+  values: z.boolean().exactOptional(),
+});
+export type DiffRequest = z.infer<typeof diffRequestSchema>;
+
+export const diffAnswerSchema = z.object({
+  read: z.literal('diff'),
+  /** Only the first page describes the two sides. */
+  from: comparedSideSchema.exactOptional(),
+  to: comparedSideSchema.exactOptional(),
+  /** The same fields as in `etcd-ops diff -o json`, in the order of the keys. */
+  changes: z.array(
+    z.object({
+      key: keyTextSchema,
+      change: z.enum(['created', 'changed', 'deleted']),
+      revision: revisionSchema.exactOptional(),
+      /** Only this earlier timeline has the change; `latest` lacks it. */
+      timeline: timelineSchema.exactOptional(),
+      bytes: z.number().int().min(0),
+      before: valueSchema.exactOptional(),
+      after: valueSchema.exactOptional(),
+      continues: continuesSchema,
+    }),
+  ),
+  ...pageShape,
+});
+export type DiffAnswer = z.infer<typeof diffAnswerSchema>;

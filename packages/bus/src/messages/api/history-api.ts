@@ -1,0 +1,59 @@
+import { z } from 'zod';
+import { continuesSchema, keysShape, keyTextSchema, pageShape, valueSchema } from './read-api.ts';
+import { isoTimeSchema, nameSchema, revisionSchema, timelineSchema } from '../tasks/task-base.ts';
+
+/** What a write did to a Kubernetes object. */
+export const changeNoteShape = {
+  managers: z.array(z.string()).describe('field managers that wrote it: programs, not people').exactOptional(),
+  fields: z
+    .array(z.object({ path: z.string(), before: z.string().exactOptional(), after: z.string().exactOptional() }))
+    .describe('the first fields that differ; of a Secret without values')
+    .exactOptional(),
+  moreFields: z.number().int().min(1).exactOptional(),
+};
+
+/** `etcdops.history`: returns every revision that changed a key, oldest first. */
+export const historyRequestSchema = z.strictObject({
+  cluster: nameSchema,
+  ...keysShape,
+  /** Only later revisions. */
+  since: isoTimeSchema.exactOptional(),
+  /** Only up to this time or revision. */
+  time: isoTimeSchema.exactOptional(),
+  revision: revisionSchema.min(1).exactOptional(),
+  timeline: timelineSchema.exactOptional(),
+  destination: nameSchema.exactOptional(),
+  /** Also return the values. */
+  values: z.boolean().exactOptional(),
+  /** False leaves out the managers and changed fields of objects, which is quicker. */
+  fields: z.boolean().exactOptional(),
+});
+export type HistoryRequest = z.infer<typeof historyRequestSchema>;
+
+export const historyAnswerSchema = z.object({
+  read: z.literal('history'),
+  /** Only the first page has this field. */
+  timeline: timelineSchema.exactOptional(),
+  /** The same fields as in `etcd-ops history -o json`. */
+  history: z.array(
+    z.object({
+      revision: revisionSchema,
+      /** It is set only for a revision from before a restore. */
+      timeline: timelineSchema.exactOptional(),
+      time: isoTimeSchema.exactOptional(),
+      /** It replaces `time` if only an upper bound is known. The revision may be much older. */
+      before: isoTimeSchema.exactOptional(),
+      key: keyTextSchema,
+      change: z.enum(['put', 'delete']),
+      bytes: z.number().int().min(0).exactOptional(),
+      version: revisionSchema.exactOptional(),
+      createRevision: revisionSchema.exactOptional(),
+      lease: z.string().max(16).exactOptional(),
+      ...changeNoteShape,
+      value: valueSchema.exactOptional(),
+      continues: continuesSchema,
+    }),
+  ),
+  ...pageShape,
+});
+export type HistoryAnswer = z.infer<typeof historyAnswerSchema>;

@@ -1,0 +1,42 @@
+import { z } from 'zod';
+import { isoTimeSchema, nameSchema, revisionSchema, timelineSchema } from '../tasks/task-base.ts';
+
+/** `etcdops.list`: returns the states to which a cluster can be restored. */
+export const listRequestSchema = z.strictObject({ cluster: nameSchema });
+type ListRequest = z.infer<typeof listRequestSchema>;
+
+export const listAnswerSchema = z.object({
+  cluster: nameSchema,
+  ranges: z.array(
+    z.object({
+      timeline: timelineSchema,
+      from: revisionSchema,
+      to: revisionSchema,
+      fromTime: isoTimeSchema.exactOptional(),
+      toTime: isoTimeSchema.exactOptional(),
+    }),
+  ),
+  /** The same fields as in `etcd-ops list -o json`. */
+  fulls: z.array(
+    z.object({
+      key: z.string(),
+      timeline: timelineSchema,
+      revision: revisionSchema,
+      compactRevision: z.number().int().min(-1),
+      createdAt: isoTimeSchema,
+      bytes: z.number().int().min(0),
+      /** When the cluster was last seen in this state or an earlier one; absent when no time is known. */
+      seenAt: isoTimeSchema.exactOptional(),
+      /** Why it was taken. `compact` and `import` fulls are made from other backups, so they prove nothing. */
+      cause: z.string().exactOptional(),
+      etcdVersion: z.string().exactOptional(),
+      codec: z.string().exactOptional(),
+      /** Taken from a member without a quorum: writes that the cluster acknowledged may be missing. */
+      stale: z.boolean().exactOptional(),
+      /** A later full contains every revision of this one. */
+      superseded: z.boolean().exactOptional(),
+    }),
+  ),
+  deltas: z.object({ count: z.number().int().min(0), bytes: z.number().int().min(0) }),
+});
+export type ListAnswer = z.infer<typeof listAnswerSchema>;

@@ -1,0 +1,32 @@
+import { z } from 'zod';
+import { isoTimeSchema, nameSchema, revisionSchema, timelineSchema } from '../tasks/task-base.ts';
+import { warningsShape } from '../warnings-shape.ts';
+
+/** `etcdops.pin`: keeps a restore point regardless of retention, or releases a pin. */
+export const pinRequestSchema = z.strictObject({
+  cluster: nameSchema,
+  revision: revisionSchema.min(1).exactOptional(),
+  timeline: timelineSchema.exactOptional(),
+  /** A word for the moment, which `snapshot` takes in other requests. */
+  name: z.string().min(1).max(200).exactOptional(),
+  /** For later readers; required for a new pin without a name. */
+  reason: z.string().min(1).max(1_000).exactOptional(),
+  /** When the pin expires. By default it never does. */
+  until: isoTimeSchema.exactOptional(),
+  /** The end of the pin's id, chosen by a client that may repeat the request: an existing pin with it is returned. */
+  tag: z
+    .string()
+    .regex(/^[0-9a-f]{8}$/)
+    .exactOptional(),
+  /** Releases the pin with this name or id, instead of creating one. */
+  release: z.string().min(1).max(200).exactOptional(),
+});
+export type PinRequest = z.infer<typeof pinRequestSchema>;
+
+export const pinAnswerSchema = z.object({
+  id: z.string(),
+  timeline: timelineSchema.exactOptional(),
+  revision: revisionSchema.exactOptional(),
+  ...warningsShape,
+});
+export type PinAnswer = z.infer<typeof pinAnswerSchema>;

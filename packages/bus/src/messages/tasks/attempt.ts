@@ -1,0 +1,22 @@
+import { z } from 'zod';
+import { failureSchema } from '../failure.ts';
+import { isoTimeSchema, nameSchema } from './task-base.ts';
+import { waitingForSchema } from './waiting-for.ts';
+
+/**
+ * The stored count of a task's failed attempts. JetStream's own delivery count cannot serve, because it decreases when a server is killed.
+ */
+export const attemptSchema = z.object({
+  version: z.literal(1),
+  taskId: nameSchema,
+  /** Attempts that failed, or whose worker vanished. */
+  attempts: z.number().int().min(0),
+  /** Deliveries that only waited, or that a stopping worker handed back. They do not count as attempts. */
+  released: z.number().int().min(0),
+  failure: failureSchema.exactOptional(),
+  /** When this kind of task first failed for the cluster after its last success. */
+  failingSince: isoTimeSchema.exactOptional(),
+  waitingFor: waitingForSchema.exactOptional(),
+  updatedAt: isoTimeSchema,
+});
+export type Attempt = z.infer<typeof attemptSchema>;

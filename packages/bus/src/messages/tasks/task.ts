@@ -1,0 +1,67 @@
+import { z } from 'zod';
+import { deltaTaskSchema } from './delta-task.ts';
+import { fullTaskSchema } from './full-task.ts';
+import { RESTORE_TASK_VERSION, restoreTaskSchema } from './restore-task.ts';
+import { verifyTaskSchema } from './verify-task.ts';
+import { taskBaseShape } from './task-base.ts';
+import { destinationNameSchema } from '../destination-spec.ts';
+
+/** Copies the contents of a cluster's store to one of its destinations and applies the destination's retention there. */
+const copyTaskSchema = z.object({
+  ...taskBaseShape,
+  kind: z.literal('copy'),
+  cause: z.enum(['schedule', 'request']),
+  /** Name of the destination in the cluster's spec. */
+  destination: destinationNameSchema,
+});
+
+/** Defragments the members of a cluster one after the other. */
+const defragTaskSchema = z.object({
+  ...taskBaseShape,
+  kind: z.literal('defrag'),
+  cause: z.enum(['schedule', 'quota', 'request']),
+});
+
+/** Applies the retention policy to a cluster's repository. */
+const gcTaskSchema = z.object({
+  ...taskBaseShape,
+  kind: z.literal('gc'),
+  cause: z.enum(['schedule', 'full', 'request']),
+});
+
+/** Merges the small deltas of past windows. */
+const mergeTaskSchema = z.object({
+  ...taskBaseShape,
+  kind: z.literal('merge'),
+  cause: z.enum(['schedule', 'request']),
+  /** Instead, merges the newest full and its deltas into an interim full. A restorer of 0.2 ignores this, and reports no `base`. */
+  interim: z.literal(true).exactOptional(),
+});
+
+/** Requests a hash of the running cluster's contents, if one is available for free or the spec allows the cost. */
+const witnessTaskSchema = z.object({
+  ...taskBaseShape,
+  kind: z.literal('witness'),
+  cause: z.enum(['schedule', 'request']),
+});
+
+export const taskSchema = z.discriminatedUnion('kind', [
+  fullTaskSchema,
+  deltaTaskSchema,
+  gcTaskSchema,
+  defragTaskSchema,
+  restoreTaskSchema,
+  verifyTaskSchema,
+  mergeTaskSchema,
+  witnessTaskSchema,
+  copyTaskSchema,
+]);
+export type Task = z.infer<typeof taskSchema>;
+export type TaskInput = z.input<typeof taskSchema>;
+/** The task of one kind. */
+export type TaskOf<K extends Task['kind']> = Extract<Task, { kind: K }>;
+
+/** The highest task version of a kind that this etcd-ops can read. */
+export function taskVersionMax(kind: Task['kind']): number {
+  return kind === 'restore' ? RESTORE_TASK_VERSION : 1;
+}

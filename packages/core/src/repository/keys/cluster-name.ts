@@ -1,0 +1,52 @@
+import { EtcdOpsError } from '../../base/errors.ts';
+
+/** Maximum length of an encoded name: it must fit into one part of an object key, and into a stream name with a prefix. */
+const ENCODED_BYTES_MAX = 200;
+const NOT_PLAIN = /[^A-Za-z0-9_-]+/g;
+const ENCODED = /^(?:[A-Za-z0-9_-]|=[0-9A-F]{2})+$/;
+
+/**
+ * Encodes the name of a cluster for object keys and bus names: every byte (of its UTF-8) outside [A-Za-z0-9_-] becomes `=XX`, upper-case
+ * hex. `etcd.bak` becomes `etcd=2Ebak`.
+ * @throws EtcdOpsError CONFIG_INVALID when the name is empty, too long, or not well-formed text.
+ */
+export function encodeClusterName(name: string): string {
+  if (name === '' || !name.isWellFormed()) {
+    throw new EtcdOpsError('CONFIG_INVALID', {
+      message: {
+        en: `${JSON.stringify(name)} is not a name for a cluster`,
+        zh: `${JSON.stringify(name)} 不能用作集群名称`,
+      },
+    });
+  }
+  const encoded = name.replaceAll(NOT_PLAIN, (run) =>
+    Buffer.from(run, 'utf8').toString('hex').toUpperCase().replaceAll(/../g, '=$&'),
+  );
+  if (encoded.length > ENCODED_BYTES_MAX) {
+    throw new EtcdOpsError('CONFIG_INVALID', {
+      message: {
+        en: `The cluster name ${JSON.stringify(`${name.slice(0, 60)}...`)} is too long: encoded it has ${encoded.length} letters, and ${ENCODED_BYTES_MAX} are allowed`,
+        zh: `集群名称 ${JSON.stringify(`${name.slice(0, 60)}...`)} 过长：编码后有 ${encoded.length} 个字符，最多允许 ${ENCODED_BYTES_MAX} 个`,
+      },
+    });
+  }
+  return encoded;
+}
+
+/** Caches the last decoded name: a listing repeats one cluster's name up to a hundred thousand times. */
+let decoded: { encoded: string; name: string | undefined } = { encoded: '', name: undefined };
+
+/** Returns the name that `encodeClusterName` encodes as exactly `encoded`; undefined when there is none. */
+export function decodeClusterName(encoded: string): string | undefined {
+  if (decoded.encoded !== encoded) decoded = { encoded, name: decode(encoded) };
+  return decoded.name;
+}
+
+function decode(encoded: string): string | undefined {
+  if (encoded.length > ENCODED_BYTES_MAX || !ENCODED.test(encoded)) return undefined;
+  const bytes = encoded.replaceAll(/=([0-9A-F]{2})/g, (_, hex: string) =>
+    String.fromCharCode(Number.parseInt(hex, 16)),
+  );
+  const name = Buffer.from(bytes, 'latin1').toString('utf8');
+  return encodeClusterName(name) === encoded ? name : undefined;
+}

@@ -1,0 +1,133 @@
+import { EtcdOpsError } from '../../base/errors.ts';
+import { missingRevisionsText } from '../../base/revisions-text.ts';
+import type { Inventory, TimelineInventory } from '../inventory.ts';
+import { parseObjectKey } from '../keys/object-key.ts';
+import { Warning } from '../../base/warnings.ts';
+
+/** What was captured after the newest restorable revision, according to the listing. */
+export interface CapturedLater {
+  /** The timeline and revision at which the restorable history ends. */
+  timeline: number;
+  revision: number;
+  /** The timeline of the later objects: the same one, or a newer one that has no full. */
+  laterTimeline: number;
+  /** The highest revision in any of their names. */
+  capturedTo: number;
+  /** The lowest revision in readable deltas after the gap; absent when there are none. */
+  resumesAt?: number;
+  /** Later objects that exist but cannot be used. */
+  unusable: { key: string; reason: string }[];
+}
+
+export interface CapturedLaterOptions {
+  /** Check only this timeline: if it was requested by number, newer ones do not matter. */
+  only?: boolean;
+  /** Consider only newer timelines that had begun by then; default: all. */
+  timeMs?: number;
+}
+
+/**
+ * Looks for anything captured after `revision`, the end of what can be restored of `timeline`: deltas after a gap, deltas and fulls that
+ * are damaged or incomplete, and newer timelines with rows but without a full. Ignores fulls whose manifest is not written yet, because
+ * they were never finished.
+ */
+export function capturedLater(
+  inventory: Inventory,
+  { timeline, revision }: { timeline: number; revision: number },
+  { only = false, timeMs = Infinity }: CapturedLaterOptions = {},
+): CapturedLater | undefined {
+  const unusable = unusableIn(inventory);
+  const newer = inventory.timelines.filter((one) => one.timeline > timeline && hadBegun(one, timeMs));
+  const numbers = new Set([...newer.map((one) => one.timeline), ...unusable.map((one) => one.timeline)]);
+  const candidates = [timeline, ...[...numbers].filter((one) => !only && one > timeline).toSorted((a, b) => b - a)];
+  for (const laterTimeline of candidates) {
+    const found = inventory.timelines.find((one) => one.timeline === laterTimeline);
+    if (found !== undefined && !hadBegun(found, timeMs)) continue;
+    const above = laterTimeline === timeline ? revision : 0;
+    const deltas = found?.deltas.filter(({ last }) => last > above) ?? [];
+    const lost = unusable.filter((one) => one.timeline === laterTimeline && one.to > above);
+    if (deltas.length === 0 && lost.length === 0) continue;
+    const capturedTo = Math.max(
+      deltas.reduce((highest, { last }) => Math.max(highest, last), 0),
+      lost.reduce((highest, { to }) => Math.max(highest, to), 0),
+    );
+    return {
+      timeline,
+      revision,
+      laterTimeline,
+      capturedTo,
+      ...(deltas.length === 0 ? {} : { resumesAt: deltas[0]!.first }),
+      unusable: lost.map(({ key, reason }) => ({ key, reason })),
+    };
+  }
+  return undefined;
+}
+
+/** Describes the gap and the unusable objects: `revisions 51 to 105 are missing, and deltas behind them reach 151`. */
+export function describeLater(later: CapturedLater): string {
+  const { timeline, revision, laterTimeline, capturedTo, resumesAt, unusable } = later;
+  const [first] = unusable;
+  const others = unusable.length > 1 ? `, and ${unusable.length - 1} more` : '';
+  const named = first === undefined ? '' : `: ${first.key} (${first.reason}${others})`;
+  if (laterTimeline !== timeline) {
+    return `timeline ${laterTimeline} has rows up to revision ${capturedTo}, but no full that can be used${named}`;
+  }
+  if (resumesAt === undefined) return `objects that reach revision ${capturedTo} cannot be used${named}`;
+  const [gapFirst, gapLast] = [revision + 1, resumesAt - 1];
+  return `${missingRevisionsText(gapFirst, gapLast)}, though deltas behind ${gapFirst === gapLast ? 'it' : 'them'} reach ${capturedTo}${named}`;
+}
+
+/** Warns that a plan for the newest state ends before what was captured. */
+export function laterWarning(later: CapturedLater): Warning {
+  const { timeline, revision, laterTimeline, capturedTo, resumesAt, unusable } = later;
+  const gap = resumesAt === undefined ? {} : { gapFirst: revision + 1, gapLast: resumesAt - 1 };
+  return new Warning('moreCaptured', {
+    description: describeLater(later),
+    capturedTo,
+    unusable: unusable[0] === undefined ? '' : `${unusable[0].key} (${unusable[0].reason})`,
+    ...(laterTimeline === timeline ? gap : { laterTimeline }),
+  });
+}
+
+/** Error for a request of the newest state when an older one is the newest restorable state. */
+export function newestNotRestorable(later: CapturedLater): EtcdOpsError {
+  const { timeline, revision, laterTimeline, capturedTo, resumesAt, unusable } = later;
+  return new EtcdOpsError('NEWEST_NOT_RESTORABLE', {
+    message: `Revision ${revision} of timeline ${timeline} is the newest that can be restored, but more was captured: ${describeLater(later)}`,
+    remedy: (say) =>
+      `Bring the missing objects back (a copy of the repository, older versions in the bucket); or accept an older state: \`restore --revision ${revision} --timeline ${timeline}\`, or ${say.option('allow-older')} for the newest restorable revision.`,
+    facts: {
+      revision,
+      timeline,
+      capturedTo,
+      laterTimeline: laterTimeline === timeline ? undefined : laterTimeline,
+      gapFirst: laterTimeline === timeline ? revision + 1 : undefined,
+      gapLast: laterTimeline !== timeline || resumesAt === undefined ? undefined : resumesAt - 1,
+      key: unusable[0]?.key,
+    },
+  });
+}
+
+function hadBegun({ record }: TimelineInventory, timeMs: number): boolean {
+  return record === undefined || Date.parse(record.startedAt) <= timeMs;
+}
+
+interface Unusable {
+  key: string;
+  reason: string;
+  timeline: number;
+  /** The last revision in its name. */
+  to: number;
+}
+
+function unusableIn({ damaged, incomplete }: Inventory): Unusable[] {
+  const withoutData = incomplete.filter(({ missing }) => missing === 'data');
+  return [...damaged, ...withoutData.map(({ key }) => ({ key, reason: 'its full is gone' }))].flatMap(
+    ({ key, reason }): Unusable[] => {
+      const parsed = parseObjectKey(key);
+      if (parsed?.kind === 'delta') return [{ key, reason, timeline: parsed.timeline, to: parsed.last }];
+      if (parsed?.kind !== 'full' && parsed?.kind !== 'manifest') return [];
+      return [{ key, reason, timeline: parsed.timeline, to: parsed.revision }];
+    },
+  );
+}

@@ -1,0 +1,121 @@
+import { blaming, DamagedObjectError } from '../../base/damaged-object.ts';
+import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
+import { prefetch } from '../../base/prefetch.ts';
+import type { Surface } from '../../base/remedy/remedy.ts';
+import { digestOfRevisionIn, firstDifference } from '../../formats/delta/delta-digest.ts';
+import type { DeltaReader } from '../../formats/delta/delta-reader.ts';
+import { digestFits } from '../../formats/encryption/sealed-digest.ts';
+import type { ObjectStore } from '../../storage/common/object-store.ts';
+import { openStoredDelta, type OpenDeltaOptions } from '../delta-source.ts';
+import type { DeltaEntry, Inventory } from '../inventory.ts';
+import { findOverlaps, type Overlap } from './overlaps.ts';
+import type { RestorePlan } from './plan-restore.ts';
+
+/** Two objects of one timeline that have different rows, first at `revision`. */
+export interface Divergence {
+  keys: [string, string];
+  revision: number;
+}
+
+type PlannedChain = Pick<RestorePlan, 'full' | 'deltas' | 'timeline' | 'revision'>;
+type Reading = Pick<OpenDeltaOptions, 'identities' | 'signal'>;
+
+/** A delta up to this size is fetched with one request. */
+const WHOLE_BYTES_MAX = 1024 * 1024;
+
+/**
+ * Refuses a plan whose revisions two writers have stored with different rows, because nothing in the repository says which rows are the
+ * cluster's. It makes no request where no objects overlap.
+ * @throws EtcdOpsError PROOF_FAILED, which names the newest revision that is not in question; STORE_..., CANCELLED.
+ */
+export async function requireOneHistory(
+  store: ObjectStore,
+  inventory: Pick<Inventory, 'timelines'>,
+  plan: PlannedChain,
+  reading: Reading,
+): Promise<void> {
+  const { full, deltas, timeline, revision: to } = plan;
+  if (deltas.length === 0) return;
+  const candidates = inventory.timelines.find((one) => one.timeline === timeline)?.deltas ?? deltas;
+  // The full's own revision counts, because the deltas after it may continue either history.
+  const overlaps = findOverlaps(candidates, { from: full.revision, to });
+  const found = (await compareWithFull(store, plan, reading)) ?? (await findDivergence(store, overlaps, reading));
+  if (found === undefined || found.revision > to) return;
+  const { keys, revision } = found;
+  const newest = Math.max(full.revision, revision - 1);
+  const flags = (say: Surface): string => `${say.option('revision', newest)} ${say.option('timeline', timeline)}`;
+  throw new EtcdOpsError('PROOF_FAILED', {
+    message: {
+      en: `Timeline ${timeline} holds two histories, as after a host was cloned: ${keys.join(' and ')} differ at revision ${revision}`,
+      zh: `时间线 ${timeline} 中有两段不同的历史（例如主机被克隆后）：${keys.join(' 与 ')} 在 revision ${revision} 处不一致`,
+    },
+    remedy: (say) => ({
+      en: `Revision ${newest} can still be restored, with ${flags(say)}, and so can each full snapshot, with ${say.option('snapshot')}. If the cluster still runs, stop the second writer and take a full snapshot.`,
+      zh: `仍可用 ${flags(say)} 恢复到 revision ${newest}，也可用 --snapshot 恢复任一全量备份。若集群仍在运行，请停止第二个写入者并做一次全量备份。`,
+    }),
+    facts: { key: keys[1], revision, newest, timeline },
+  });
+}
+
+/**
+ * Returns the lowest revision at which the deltas of a pair differ.
+ * @throws EtcdOpsError STORE_..., CANCELLED.
+ */
+export async function findDivergence(
+  store: ObjectStore,
+  overlaps: readonly Overlap[],
+  reading: Reading,
+): Promise<Divergence | undefined> {
+  let lowest: Divergence | undefined;
+  const compare = async ([one, other]: Overlap, signal: AbortSignal): Promise<Divergence | undefined> => {
+    const span = { from: Math.max(one.first, other.first), to: Math.min(one.last, other.last) };
+    if (span.from >= (lowest?.revision ?? Infinity)) return undefined;
+    const revision = await readIfPossible(store, one, { ...reading, signal }, (ours) =>
+      readIfPossible(store, other, { ...reading, signal }, (theirs) => firstDifference(ours, theirs, span, signal)),
+    );
+    return revision === undefined ? undefined : { keys: [one.key, other.key], revision };
+  };
+  const bytesOf = (pair: Overlap): number => pair.reduce((sum, { bytes }) => sum + Math.min(bytes, WHOLE_BYTES_MAX), 0);
+  for await (const found of prefetch(overlaps, compare, { bytesOf, signal: reading.signal })) {
+    if (found !== undefined && found.revision < (lowest?.revision ?? Infinity)) lowest = found;
+  }
+  return lowest;
+}
+
+async function compareWithFull(
+  store: ObjectStore,
+  { full: { key, revision, manifest }, deltas: [delta] }: PlannedChain,
+  reading: Reading,
+): Promise<Divergence | undefined> {
+  const { lastRevisionDigest: recorded, compactRevision } = manifest;
+  if (delta === undefined || delta.first > revision || recorded === null || compactRevision >= revision) {
+    return undefined;
+  }
+  const digest = await readIfPossible(store, delta, reading, (reader) =>
+    digestOfRevisionIn(reader, revision, reading.signal),
+  );
+  return digest === undefined || digestFits(recorded, digest.hex()) ? undefined : { keys: [key, delta.key], revision };
+}
+
+/** A delta that is damaged, gone or encrypted to another key contradicts nothing. A reader that needs it reports that itself. */
+async function readIfPossible<Result>(
+  store: ObjectStore,
+  delta: DeltaEntry,
+  { identities, signal }: Reading,
+  read: (reader: DeltaReader) => Promise<Result>,
+): Promise<Result | undefined> {
+  try {
+    return await blaming(delta.key, async () => {
+      const reader = await openStoredDelta(store, delta, {
+        identities,
+        signal,
+        isWhole: delta.bytes <= WHOLE_BYTES_MAX,
+      });
+      const { firstRevision, lastRevision } = reader.facts;
+      return firstRevision === delta.first && lastRevision === delta.last ? await read(reader) : undefined;
+    });
+  } catch (error) {
+    if (error instanceof DamagedObjectError || isEtcdOpsError(error, 'IDENTITY_MISSING')) return undefined;
+    throw error;
+  }
+}

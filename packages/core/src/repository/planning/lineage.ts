@@ -1,0 +1,68 @@
+import { rangesOf } from './coverage.ts';
+import type { Inventory, TimelineInventory } from '../inventory.ts';
+import { noBackup } from './not-restorable.ts';
+import { forkOriginOf } from '../origins.ts';
+
+/** The revisions above `after`, up to `to`, as one timeline has them. */
+export interface Stretch {
+  timeline: TimelineInventory;
+  after: number;
+  to: number;
+}
+
+/**
+ * The history of a cluster across restores. If timeline 2 was restored from revision 500 of timeline 1 (its origin), its lineage has two
+ * stretches: timeline 1 up to 500, and timeline 2 above 500.
+ */
+export interface Lineage {
+  inventory: Inventory;
+  timeline: TimelineInventory;
+  /** Oldest first and contiguous. The last one is that of `timeline`, and has no end. */
+  stretches: Stretch[];
+}
+
+/**
+ * Follows a timeline back as far as the origins in the inventory lead. Pure; `openLineage` also finds the origins that are not recorded.
+ * @param wanted Default: the newest timeline that holds anything.
+ * @throws EtcdOpsError NO_BACKUP
+ */
+export function lineageOf(inventory: Inventory, wanted?: number): Lineage {
+  const timeline = inventory.timelines.findLast(
+    (one) => (wanted ?? one.timeline) === one.timeline && one.fulls.length + one.deltas.length > 0,
+  );
+  if (timeline === undefined) throw noBackup(inventory, wanted);
+  return { inventory, timeline, stretches: stretchesTo(inventory, timeline, Infinity) };
+}
+
+function stretchesTo(inventory: Inventory, timeline: TimelineInventory, to: number): Stretch[] {
+  const whole = [{ timeline, after: 0, to }];
+  const origin = forkOriginOf(timeline);
+  const source = inventory.timelines.find((one) => one.timeline === origin?.timeline);
+  if (origin === undefined || source === undefined) return whole;
+  const cut = Math.min(origin.revision, endOf(source), to);
+  const earlier = stretchesTo(inventory, source, cut);
+  // Retention may have removed that state; the first full of this timeline still has its keys.
+  if (!rangesOf(earlier.at(-1)!.timeline).some((range) => range.from <= cut && cut <= range.to)) return whole;
+  return cut < to ? [...earlier, { timeline, after: cut, to }] : earlier;
+}
+
+/** Returns the newest restorable revision of a timeline, and 0 without one. */
+export function endOf(timeline: TimelineInventory): number {
+  return rangesOf(timeline).at(-1)?.to ?? 0;
+}
+
+/** Returns the stretches of a lineage, or a single unbounded stretch for a plain timeline. */
+export function stretchesOf(source: TimelineInventory | Lineage): Stretch[] {
+  return 'stretches' in source ? source.stretches : [{ timeline: source, after: 0, to: Infinity }];
+}
+
+export function stretchAt({ stretches }: Pick<Lineage, 'stretches'>, revision: number): Stretch {
+  return stretches.find(({ to }) => revision <= to)!;
+}
+
+/** Returns the newest earlier timeline with revisions outside of the lineage: those that a restore dropped, or those of another cluster. */
+export function timelineLeftOut({ inventory, timeline, stretches }: Lineage): number | undefined {
+  const includedTo = (one: TimelineInventory): number => stretches.find((stretch) => stretch.timeline === one)?.to ?? 0;
+  return inventory.timelines.findLast((one) => one.timeline < timeline.timeline && endOf(one) > includedTo(one))
+    ?.timeline;
+}

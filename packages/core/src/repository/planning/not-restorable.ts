@@ -1,0 +1,186 @@
+import { EtcdOpsError } from '../../base/errors.ts';
+import type { Surface } from '../../base/remedy/remedy.ts';
+import { revisionsText } from '../../base/revisions-text.ts';
+import { holesOf, raisesOf, rangesOf, type Gap, type RestorableRange } from './coverage.ts';
+import type { Inventory, TimelineInventory } from '../inventory.ts';
+import { parseObjectKey } from '../keys/object-key.ts';
+
+/** Maximum number of ranges in a message; a repository may have hundreds. */
+const RANGES_NAMED_MAX = 5;
+
+/**
+ * Error when no full can be used: there is none (NO_BACKUP), or all are damaged (OBJECT_DAMAGED, MANIFEST_DAMAGED). Monitoring must be able
+ * to distinguish the two.
+ */
+export function noBackup(inventory: Inventory, timeline?: number): EtcdOpsError {
+  const { cluster, incomplete, damaged } = inventory;
+  const place = timeline === undefined ? '' : `, timeline ${timeline},`;
+  const extras = [
+    incomplete.length === 0 ? undefined : `${incomplete.length} incomplete`,
+    damaged.length === 0 ? undefined : `${damaged.length} damaged (${damaged[0]!.key}: ${damaged[0]!.reason})`,
+  ].filter((text) => text !== undefined);
+  const found = extras.length === 0 ? '' : `; found: ${extras.join(', ')}`;
+  const facts = {
+    cluster,
+    timeline,
+    incomplete: incomplete.length,
+    damaged: damaged.length,
+    key: damaged[0]?.key ?? incomplete[0]?.key,
+  };
+  const message = `Cluster ${cluster}${place} has no complete full snapshot${found}`;
+  const code = codeOfDamage(damaged, timeline);
+  if (code === undefined && incomplete.length === 0) {
+    return new EtcdOpsError('NO_BACKUP', {
+      message,
+      facts,
+      ...(timeline === undefined
+        ? {}
+        : {
+            remedy: (say) => ({
+              en: `${say.command('list')} shows the timelines.`,
+              zh: `${say.command('list')} 会列出各时间线。`,
+            }),
+          }),
+    });
+  }
+  return new EtcdOpsError(code ?? 'NO_BACKUP', {
+    message,
+    facts,
+    remedy: (say) => ({
+      en: `Take a new full while the cluster lives (${say.command('snapshot', '--once', '--like-daemon')}), or bring back an undamaged copy of these files; ${say.command('list')} names all of them.`,
+      zh: `趁集群还在，执行 ${say.command('snapshot', '--once', '--like-daemon')} 重新备份，或找回这些文件的完好副本；${say.command('list')} 会列出它们。`,
+    }),
+  });
+}
+
+/** Error code for the newest full that would exist if it were not damaged. */
+function codeOfDamage(
+  damaged: Inventory['damaged'],
+  timeline: number | undefined,
+): 'OBJECT_DAMAGED' | 'MANIFEST_DAMAGED' | undefined {
+  const kinds = damaged.flatMap(({ key }) => {
+    const parsed = parseObjectKey(key);
+    if (parsed?.kind !== 'full' && parsed?.kind !== 'manifest') return [];
+    const full = parsed.kind === 'full' ? parsed : parseObjectKey(parsed.fullKey);
+    const isMeant = timeline === undefined || (full?.kind === 'full' && full.timeline === timeline);
+    return isMeant ? [parsed.kind] : [];
+  });
+  const newest = kinds.at(-1);
+  if (newest === undefined) return undefined;
+  return newest === 'full' ? 'OBJECT_DAMAGED' : 'MANIFEST_DAMAGED';
+}
+
+/** Error that names the nearest restorable revisions and, within a gap, the gap. `all` includes the timelines that were not searched. */
+export function revisionNotRestorable(
+  timelines: readonly TimelineInventory[],
+  revision: number,
+  all = timelines,
+): EtcdOpsError {
+  const ranges = timelines.flatMap(rangesOf);
+  const gap = timelines
+    .flatMap((timeline) => holesOf(timeline, rangesOf(timeline)))
+    .find((found) => isInside(found, revision));
+  const below = nearest(
+    ranges.filter((range) => range.to < revision),
+    (range) => revision - range.to,
+  );
+  const above = nearest(
+    ranges.filter((range) => range.from > revision),
+    (range) => range.from - revision,
+  );
+  const neighbours = [
+    below === undefined ? undefined : `before it ${below.to}${inTimeline(below.timeline, timelines)}`,
+    above === undefined ? undefined : `after it ${above.from}${inTimeline(above.timeline, timelines)}`,
+  ].filter((text) => text !== undefined);
+  const holder = all.flatMap(rangesOf).findLast(({ from, to }) => from <= revision && revision <= to)?.timeline;
+  const raise = timelines
+    .flatMap((timeline) => raisesOf(timeline))
+    .find(({ origin, after }) => revision > Math.max(after, origin.revision) && revision < origin.startsAt);
+  const skipped = raise && ` It never existed: a restore raised the revision to ${raise.origin.startsAt}.`;
+  const why = skipped ?? (gap === undefined ? '' : ` It lies in a gap: ${describeGap(gap)}.`);
+  const message = `Revision ${revision} cannot be restored.${why} The nearest restorable: ${neighbours.join(', ')}`;
+  return new EtcdOpsError('REVISION_NOT_RESTORABLE', {
+    message,
+    remedy: (say) => `Restorable: ${describeRanges(ranges)}.${adviseTimeline(revision, holder, all, say)}`,
+    facts: {
+      revision,
+      heldBy: holder,
+      timelines: all.length,
+      below: below?.to,
+      above: above?.from,
+      ranges: shortRanges(ranges),
+      ...(gap === undefined
+        ? {}
+        : { gapFirst: gap.after + 1, gapLast: gap.before === undefined ? undefined : gap.before - 1 }),
+    },
+  });
+}
+
+function adviseTimeline(
+  revision: number,
+  holder: number | undefined,
+  all: readonly TimelineInventory[],
+  say: Surface,
+): string {
+  if (holder !== undefined) return ` Timeline ${holder} has a revision ${revision}: ${say.option('timeline', holder)}.`;
+  return all.length > 1 ? ` ${say.option('timeline')} chooses among the timelines.` : '';
+}
+
+export function timeNotRestorable(
+  message: string,
+  timelines: readonly TimelineInventory[],
+  time?: string,
+): EtcdOpsError {
+  return new EtcdOpsError('TIME_NOT_RESTORABLE', {
+    message,
+    remedy: `Restorable: ${describeRanges(timelines.flatMap(rangesOf))}.`,
+    facts: { time, ranges: shortRanges(timelines.flatMap(rangesOf)) },
+  });
+}
+
+/** Formats ranges as `1-120, 200-340`, which needs no translation. */
+function shortRanges(ranges: readonly RestorableRange[]): string {
+  return ranges
+    .slice(-RANGES_NAMED_MAX)
+    .map(({ from, to }) => `${from}-${to}`)
+    .join(', ');
+}
+
+/** Describes a gap as far as it is known: `revisions 101 to 199 of timeline 1 are covered by no chain`. */
+export function describeGap(gap: Gap): string {
+  const first = gap.after + 1;
+  const captured = gap.capturedTo === undefined ? '' : `, though deltas hold some up to ${gap.capturedTo}`;
+  if (gap.before === undefined) return `there is no unbroken chain from ${first} on${captured}`;
+  const last = gap.before - 1;
+  return `${revisionsText(first, last)} of timeline ${gap.timeline} ${first === last ? 'is' : 'are'} covered by no chain${captured}`;
+}
+
+export function describeRanges(ranges: readonly RestorableRange[]): string {
+  const named = ranges.slice(-RANGES_NAMED_MAX).map((range) => {
+    const times =
+      range.fromTimeMs === undefined || range.toTimeMs === undefined
+        ? ''
+        : `, ${new Date(range.fromTimeMs).toISOString()} to ${new Date(range.toTimeMs).toISOString()}`;
+    return `${revisionsText(range.from, range.to)} (timeline ${range.timeline}${times})`;
+  });
+  const more = ranges.length > RANGES_NAMED_MAX ? `${ranges.length - RANGES_NAMED_MAX} older ranges, ` : '';
+  return `${more}${named.join(', ')}`;
+}
+
+function isInside(gap: Gap, revision: number): boolean {
+  return revision > gap.after && revision < (gap.before ?? Infinity);
+}
+
+function nearest(
+  ranges: readonly RestorableRange[],
+  distance: (range: RestorableRange) => number,
+): RestorableRange | undefined {
+  return ranges.reduce<RestorableRange | undefined>(
+    (best, range) => (best === undefined || distance(range) < distance(best) ? range : best),
+    undefined,
+  );
+}
+
+function inTimeline(timeline: number, all: readonly TimelineInventory[]): string {
+  return all.length > 1 ? ` (timeline ${timeline})` : '';
+}

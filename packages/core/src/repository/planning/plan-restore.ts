@@ -1,0 +1,306 @@
+import { EtcdOpsError } from '../../base/errors.ts';
+import { authDiffers } from '../auth-state.ts';
+import { capturedLater, laterWarning, newestNotRestorable } from './captured-later.ts';
+import { chains, rangesOf } from './coverage.ts';
+import { chooseDeltas } from './choose-deltas.ts';
+import { pinNames, resolvePin } from '../find-pin.ts';
+import { isOfCluster } from '../full-origin.ts';
+import { reachedMsOf } from '../full-times.ts';
+import type { DeltaEntry, FullEntry, Inventory, LeaseEntry, TimelineInventory } from '../inventory.ts';
+import { lineageOf, stretchAt } from './lineage.ts';
+import { noBackup, revisionNotRestorable } from './not-restorable.ts';
+import { parseObjectKey } from '../keys/object-key.ts';
+import { plannedLeases } from './planned-leases.ts';
+import { doubtsByReason, unusableObjects } from '../proofs/proof-doubts.ts';
+import { markedKeys } from '../read-retention-records.ts';
+import { describeTimeBehindEnd } from './time-behind-end.ts';
+import { describeResolved, resolveTimeByPoints } from './time-points.ts';
+import { Warning } from '../../base/warnings.ts';
+import { requireAvailable } from './unavailable-fulls.ts';
+
+const EMPTY_TIMELINE: TimelineInventory = { timeline: 0, fulls: [], deltas: [] };
+
+export type RestoreTarget =
+  | { kind: 'latest'; timeline?: number }
+  | { kind: 'revision'; revision: number; timeline?: number }
+  | { kind: 'time'; timeMs: number; timeline?: number }
+  /** Exactly this full: the key of its data, or the last part of the key. The name or id of a pin means its state. */
+  | { kind: 'snapshot'; key: string };
+
+export interface RestorePlan {
+  cluster: string;
+  timeline: number;
+  /** Revision of the restored store. */
+  revision: number;
+  full: FullEntry;
+  /** The revision is below that of the full, whose later rows are removed. */
+  cutFull: boolean;
+  /** In the order in which to apply them. They may overlap the full and each other: existing rows are skipped. */
+  deltas: DeltaEntry[];
+  /** The lease objects of the chain, if any. They are too small to count in the sizes. */
+  leases?: LeaseEntry[];
+  bytesToFetch: number;
+  /** An estimate: the full's file and all bytes of the deltas. */
+  expectedDbBytes: number;
+  /** What the operator should know before the restore. */
+  warnings: Warning[];
+  /**
+   * Time by which `revision` had certainly been reached: the earliest known time of it, or of a later one. Absent when no time is known.
+   */
+  latestObservedMs?: number;
+}
+
+export interface PlanOptions {
+  /** Keys that proved damaged or missing: the plan avoids them. */
+  exclude?: ReadonlySet<string>;
+  /** `latest` means the newest restorable state, even if the listing shows that more was captured; that is then a warning. */
+  allowOlder?: boolean | undefined;
+}
+
+/**
+ * Chooses the objects for the target: the nearest full at or below it with deltas (the leases are then known at the target), otherwise a
+ * full above it, without its later rows. Pure: resolves a time only from names, to the end of a delta (`resolveTime` reads the times in a
+ * delta).
+ *
+ * @throws EtcdOpsError NO_BACKUP, REVISION_NOT_RESTORABLE, TIME_NOT_RESTORABLE, NEWEST_NOT_RESTORABLE (which name the alternatives),
+ * STORE_NOT_FOUND for an unknown snapshot.
+ */
+export function planRestore(inventory: Inventory, named: RestoreTarget, options: PlanOptions = {}): RestorePlan {
+  const usable = without(inventory, options.exclude ?? new Set());
+  const target = resolvePin(usable, named);
+  requireAvailable(inventory, target);
+  const isFixed = target.kind === 'snapshot';
+  const plan = avoidDoubtedObjects(usable, planOf(usable, target, { inventory, ...options }), { isFixed });
+  return avoidMarkedObjects(usable, plan, { isFixed });
+}
+
+/**
+ * Replaces a plan that needs objects marked for removal, if other objects that are neither marked nor in doubt give the same revision of
+ * the same timeline. Otherwise keeps the plan: a hold protects the objects while they are read.
+ */
+function avoidMarkedObjects(inventory: Inventory, plan: RestorePlan, { isFixed }: { isFixed: boolean }): RestorePlan {
+  const marked = new Set(inventory.retention?.marks.flatMap(markedKeys));
+  const hit = [plan.full, ...plan.deltas].filter(({ key }) => marked.has(key));
+  if (hit.length === 0) return plan;
+  const avoided = new Set([...marked, ...unusableObjects(inventory).keys()]);
+  const timeline = without(inventory, avoided).timelines.find((found) => found.timeline === plan.timeline);
+  const { revision } = plan;
+  const isPossible = rangesOf(timeline ?? EMPTY_TIMELINE).some(({ from, to }) => from <= revision && revision <= to);
+  if (timeline === undefined || !isPossible || isFixed) {
+    const warning = new Warning('markedForRemoval', { count: hit.length, key: hit[0]!.key });
+    return { ...plan, warnings: [...plan.warnings, warning] };
+  }
+  const others = plan.warnings.filter(({ id }) => id !== 'fullCut');
+  return planAt(inventory, [timeline], timeline, revision, others);
+}
+
+/**
+ * Replaces a plan that needs objects in doubt, if other objects give the same revision of the same timeline. Otherwise keeps the plan, with
+ * a warning for each: the operator decides whether to use them.
+ */
+function avoidDoubtedObjects(inventory: Inventory, plan: RestorePlan, { isFixed }: { isFixed: boolean }): RestorePlan {
+  const doubts = inventory.doubts ?? [];
+  const used = new Set([plan.full.key, ...plan.deltas.map(({ key }) => key)]);
+  const hit = doubts.filter(({ key }) => used.has(key));
+  if (hit.length === 0) return plan;
+  const trusted = without(inventory, new Set(doubts.map(({ key }) => key)));
+  const timeline = trusted.timelines.find((found) => found.timeline === plan.timeline);
+  const { revision } = plan;
+  const isPossible = rangesOf(timeline ?? EMPTY_TIMELINE).some(({ from, to }) => from <= revision && revision <= to);
+  if (timeline !== undefined && isPossible && !isFixed) {
+    const avoidedWarnings = doubtsByReason(hit).map((facts) => new Warning('doubtedNotUsed', facts));
+    const others = plan.warnings.filter(({ id }) => id !== 'fullCut');
+    return planAt(trusted, [timeline], timeline, revision, [...others, ...avoidedWarnings]);
+  }
+  const warnings = doubtsByReason(hit).map((facts) => new Warning('doubtedNeeded', facts));
+  return { ...plan, warnings: [...plan.warnings, ...warnings] };
+}
+
+/** Plans from the objects in `usable`. `inventory` also has those that must be avoided. */
+function planOf(
+  usable: Inventory,
+  target: RestoreTarget,
+  { inventory, allowOlder }: PlanOptions & { inventory: Inventory },
+): RestorePlan {
+  if (target.kind === 'snapshot') return planSnapshot(usable, target.key);
+  const timelines = timelinesFor(usable, target.timeline);
+  switch (target.kind) {
+    case 'latest': {
+      const timeline = timelines[0]!;
+      const revision = rangesOf(timeline).at(-1)!.to;
+      const place = { timeline: timeline.timeline, revision };
+      const later = capturedLater(inventory, place, { only: target.timeline !== undefined });
+      if (later !== undefined && allowOlder !== true) throw newestNotRestorable(later);
+      const begun = target.timeline === undefined ? emptyTimelineWarnings(usable, timeline) : [];
+      const warnings = later === undefined ? begun : [laterWarning(later)];
+      return planAt(usable, timelines, timeline, revision, warnings);
+    }
+    case 'revision': {
+      const { revision } = target;
+      const isInherited = target.timeline !== undefined && !hasRevision(timelines[0]!, revision);
+      const source = isInherited ? stretchAt(lineageOf(usable, target.timeline), revision).timeline : undefined;
+      return planRevision(usable, source === undefined ? timelines : [source], revision);
+    }
+    case 'time': {
+      const { timeMs } = target;
+      const resolved = resolveTimeByPoints(timelines, timeMs);
+      const only = target.timeline !== undefined;
+      const behind = describeTimeBehindEnd(inventory, timelines, resolved, { timeMs, only });
+      const timeline = timelines.find((found) => found.timeline === resolved.timeline)!;
+      const warnings = [...describeResolved(resolved), ...behind];
+      const plan = planAt(usable, timelines, timeline, resolved.revision, warnings);
+      return { ...plan, latestObservedMs: resolved.observedMs };
+    }
+  }
+}
+
+/** The inventory as if some objects did not exist. */
+export function without(inventory: Inventory, exclude: ReadonlySet<string>): Inventory {
+  if (exclude.size === 0) return inventory;
+  const timelines = inventory.timelines.map((timeline) => ({
+    ...timeline,
+    fulls: timeline.fulls.filter(({ key }) => !exclude.has(key)),
+    deltas: timeline.deltas.filter(({ key }) => !exclude.has(key)),
+  }));
+  return { ...inventory, timelines };
+}
+
+/** Timelines with at least one full, newest first. */
+export function timelinesFor(inventory: Inventory, timeline: number | undefined): TimelineInventory[] {
+  const found = inventory.timelines.filter(
+    (one) => one.fulls.length > 0 && (timeline === undefined || one.timeline === timeline),
+  );
+  if (found.length === 0) throw noBackup(inventory, timeline);
+  return found.toReversed();
+}
+
+function hasRevision(timeline: TimelineInventory, revision: number): boolean {
+  return rangesOf(timeline).some(({ from, to }) => from <= revision && revision <= to);
+}
+
+function planRevision(inventory: Inventory, timelines: readonly TimelineInventory[], revision: number): RestorePlan {
+  const able = timelines.filter((timeline) => hasRevision(timeline, revision));
+  if (able.length === 0) throw revisionNotRestorable(timelines, revision, inventory.timelines);
+  const others = able.slice(1).map(({ timeline }) => timeline);
+  const warning = new Warning('revisionInOtherTimelines', {
+    others: others.join(', '),
+    revision,
+    timeline: able[0]!.timeline,
+  });
+  return planAt(inventory, timelines, able[0]!, revision, others.length === 0 ? [] : [warning]);
+}
+
+function planAt(
+  inventory: Inventory,
+  timelines: readonly TimelineInventory[],
+  timeline: TimelineInventory,
+  revision: number,
+  warnings: readonly Warning[],
+): RestorePlan {
+  const all = chains(timeline);
+  // A full below the revision comes first, because deltas know the leases granted or ended in between; a cut full does not.
+  // Fulls are sorted by revision, then time: the last match is the nearest, and the newest of several at one revision.
+  const leading = all.filter(({ full, to }) => full.revision <= revision && revision <= to);
+  const base = leading.findLast(({ full }) => !missesAuthChange(full, leading));
+  if (base !== undefined) {
+    const deltas = chooseDeltas(timeline.deltas, base.full.revision, revision);
+    // The end of the chain was computed from the same deltas that are chosen from here.
+    if (deltas === undefined) throw revisionNotRestorable(timelines, revision);
+    return buildPlan(inventory, timeline, base.full, deltas, revision, warnings);
+  }
+  const cut = all.find(({ full, from }) => from <= revision && revision < full.revision);
+  if (cut === undefined) throw revisionNotRestorable(timelines, revision);
+  return buildPlan(inventory, timeline, cut.full, [], revision, [
+    ...warnings,
+    new Warning('fullCut', { full: cut.full.revision, revision }),
+  ]);
+}
+
+/**
+ * Returns whether a full has outdated users and roles. An interim full is built from an older full and deltas, which hold no auth data. So
+ * it can have a higher revision than a real snapshot of the cluster, and yet older users.
+ */
+function missesAuthChange({ manifest }: FullEntry, leading: readonly { full: FullEntry }[]): boolean {
+  if (manifest.interim !== true || isOfCluster({ manifest })) return false;
+  const real = leading.findLast(({ full }) => isOfCluster(full))?.full.manifest;
+  return real !== undefined && authDiffers(real, manifest);
+}
+
+function planSnapshot(inventory: Inventory, key: string): RestorePlan {
+  for (const timeline of inventory.timelines) {
+    const full = timeline.fulls.find((found) => found.key === key || found.key.endsWith(`/${key}`));
+    if (full !== undefined) return buildPlan(inventory, timeline, full, [], full.revision, []);
+  }
+  const damage = inventory.damaged.find((found) => found.key === key || found.key === `${key}.json`);
+  if (damage !== undefined) {
+    throw new EtcdOpsError('OBJECT_DAMAGED', {
+      message: `The full ${key} cannot be used: ${damage.reason}`,
+      facts: { key },
+    });
+  }
+  if (inventory.timelines.every(({ fulls }) => fulls.length === 0)) throw noBackup(inventory);
+  const kind = parseObjectKey(key)?.kind;
+  const hint = kind === 'delta' || kind === 'manifest' ? `; it names a ${kind}` : '';
+  const names = pinNames(inventory.retention?.pins ?? []);
+  throw new EtcdOpsError('STORE_NOT_FOUND', {
+    message: {
+      en: `Cluster ${inventory.cluster} has no full snapshot ${key}${hint || ', and no pin of that name'}${names && `; its named pins: ${names}`}`,
+      zh: `集群 ${inventory.cluster} 没有全量备份 ${key}，也没有同名的固定点${names && `；已命名的固定点：${names}`}`,
+    },
+    remedy: {
+      en: '`list` shows the keys of the fulls and the names of the pins.',
+      zh: '`list` 会列出全量备份的 key 与固定点的名称。',
+    },
+    facts: { key, cluster: inventory.cluster },
+  });
+}
+
+function buildPlan(
+  inventory: Inventory,
+  timeline: TimelineInventory,
+  full: FullEntry,
+  deltas: DeltaEntry[],
+  revision: number,
+  warnings: readonly Warning[],
+): RestorePlan {
+  const deltaBytes = deltas.reduce((sum, delta) => sum + delta.bytes, 0);
+  const lastDelta = deltas.at(-1);
+  const endMs = lastDelta === undefined ? reachedMsOf(full) : lastDelta.lastObservedMs;
+  const leases = plannedLeases(timeline, { from: full.revision, to: revision, deltas });
+  const isExact = revision === (lastDelta?.last ?? full.revision) && endMs > 0;
+  const observedMs = isExact ? endMs : earliestTimeReached(timeline, revision);
+  return {
+    cluster: inventory.cluster,
+    timeline: timeline.timeline,
+    revision,
+    full,
+    cutFull: revision < full.revision,
+    deltas,
+    ...(leases.length === 0 ? {} : { leases }),
+    bytesToFetch: full.bytes + deltaBytes,
+    expectedDbBytes: full.manifest.plainBytes + deltaBytes,
+    warnings: [...warnings],
+    ...(observedMs === undefined ? {} : { latestObservedMs: observedMs }),
+  };
+}
+
+/** The earliest known time at which a revision or a later one had been reached. */
+function earliestTimeReached({ fulls, deltas }: TimelineInventory, revision: number): number | undefined {
+  const behind = [
+    ...fulls.filter((full) => full.revision >= revision).map(reachedMsOf),
+    ...deltas
+      .filter(({ last, lastObservedMs }) => last >= revision && lastObservedMs > 0)
+      .map((one) => one.lastObservedMs),
+  ];
+  return behind.reduce<number | undefined>(
+    (least, timeMs) => (least === undefined ? timeMs : Math.min(least, timeMs)),
+    undefined,
+  );
+}
+
+/** Warns about newer timelines that are still empty. */
+function emptyTimelineWarnings(inventory: Inventory, { timeline }: TimelineInventory): Warning[] {
+  return inventory.timelines
+    .filter((found) => found.timeline > timeline)
+    .map((found) => new Warning('newerTimelineEmpty', { newer: found.timeline, timeline }));
+}

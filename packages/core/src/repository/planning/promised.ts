@@ -1,0 +1,65 @@
+import { holesOf, rangesOf, restorableRanges, type Gap } from './coverage.ts';
+import type { Inventory } from '../inventory.ts';
+import type { PromiseRecord } from '../promise-record.ts';
+import { subtract, type Span } from './spans.ts';
+import { isLivePin } from '../find-pin.ts';
+import { unknownSpans } from './unavailable-fulls.ts';
+
+/** A promise has the newest of its spans and fulls up to this number, which keeps it below the maximum size of a document. */
+const ENTRIES_MAX = 4_000;
+
+/**
+ * Returns the promised revisions that cannot be restored. This is the only definition of a gap. Promised are the pins, what retention or a
+ * copy has recorded, and all that was captured since. Without a record, that is everything from the oldest restorable revision on.
+ */
+export function gaps(inventory: Inventory, nowMs = Date.now()): Gap[] {
+  const pinned = (inventory.retention?.pins ?? [])
+    .filter(({ record }) => isLivePin(record, nowMs))
+    .map(({ record: { timeline, revision } }) => ({ timeline, from: revision, to: revision }));
+  const holes = inventory.timelines.flatMap((timeline) => holesOf(timeline, rangesOf(timeline)));
+  const known = new Map(holes.map((hole) => [JSON.stringify(spanOf(hole)), hole]));
+  return lostSpans(inventory, pinned).map(
+    (span) => known.get(JSON.stringify(span)) ?? { timeline: span.timeline, after: span.from - 1, before: span.to + 1 },
+  );
+}
+
+/** Returns the gaps as spans. A pin is its own record, so it counts only if it is among `further`. */
+export function lostSpans(inventory: Inventory, further: readonly Span[] = []): Span[] {
+  const { timelines = [], spans = [] } = inventory.promise?.record ?? {};
+  const captured = inventory.timelines.flatMap((found) => {
+    const ranges = rangesOf(found);
+    const holes = holesOf(found, ranges).map(spanOf);
+    const { timeline } = found;
+    const through = timelines.find((one) => one.timeline === timeline)?.through;
+    if (through === undefined) return holes;
+    const front = { timeline, from: 1, to: (ranges[0]?.from ?? 0) - 1 };
+    return subtract([front, ...holes], [{ timeline, from: 1, to: through }]);
+  });
+  return subtract([...spans, ...captured, ...further], [...restorableRanges(inventory), ...unknownSpans(inventory)]);
+}
+
+/**
+ * Returns the record that promises these revisions of a repository, and no others up to its newest full. The deltas after that full need no
+ * record, so it does not change with each of them.
+ */
+export function promiseOf(
+  inventory: Inventory,
+  promised: readonly Span[],
+  fulls: PromiseRecord['fulls'],
+): PromiseRecord {
+  const newest = inventory.timelines.flatMap((timeline) => timeline.fulls).at(-1);
+  const earlier = inventory.promise?.record?.timelines ?? [];
+  const timelines = inventory.timelines.flatMap(({ timeline, fulls: own, deltas }) => {
+    if (timeline > (newest?.timeline ?? 0) || own.length + deltas.length === 0) return [];
+    const known = Math.max(own.at(-1)?.revision ?? 0, earlier.find((one) => one.timeline === timeline)?.through ?? 0);
+    const ended = timeline === newest?.timeline ? [] : deltas;
+    return { timeline, through: ended.reduce((end, { last }) => Math.max(end, last), known) };
+  });
+  const later = timelines.map(({ timeline, through }) => ({ timeline, from: through + 1, to: Infinity }));
+  const spans = subtract(promised, later).slice(-ENTRIES_MAX);
+  return { version: 1, kind: 'promise', timelines, spans, fulls: fulls.slice(-ENTRIES_MAX) };
+}
+
+function spanOf({ timeline, after, before, capturedTo = after }: Gap): Span {
+  return { timeline, from: after + 1, to: before === undefined ? capturedTo : before - 1 };
+}

@@ -1,0 +1,144 @@
+import type { ErrorCode } from '../../base/error-codes.ts';
+import { isEtcdOpsError } from '../../base/errors.ts';
+import type { ObservedTime } from '../../formats/delta/delta-format.ts';
+import type { Identities } from '../../formats/encryption/identities.ts';
+import type { ObjectStore } from '../../storage/common/object-store.ts';
+import { openStoredDelta } from '../delta-source.ts';
+import { requireOneHistory } from './diverged-deltas.ts';
+import { reachedMsOf } from '../full-times.ts';
+import type { DeltaEntry, Inventory, TimelineInventory } from '../inventory.ts';
+import {
+  planRestore,
+  timelinesFor,
+  without,
+  type PlanOptions,
+  type RestorePlan,
+  type RestoreTarget,
+} from './plan-restore.ts';
+import { describeTimeBehindEnd } from './time-behind-end.ts';
+import {
+  deltaAroundTime,
+  describeResolved,
+  resolveTimeByPoints,
+  timelinesAt,
+  type ResolvedTime,
+} from './time-points.ts';
+import { requireAvailable } from './unavailable-fulls.ts';
+
+export interface ResolveTimeOptions extends PlanOptions {
+  timeline?: number | undefined;
+  /** Keys to decrypt deltas: without them, times are only as precise as the object names. */
+  identities?: Identities | undefined;
+  signal?: AbortSignal | undefined;
+}
+
+/**
+ * Finds the largest revision that is certainly not later than `timeMs`, by reading the times in the one delta that matters (in each
+ * timeline that had begun by then; mostly that is one). If that delta is damaged, or encrypted and no given identity decrypts it, uses its
+ * name instead; in the latter case `undecryptedDeltas` contains it.
+ * @throws EtcdOpsError NO_BACKUP, TIME_NOT_RESTORABLE, STORE_FAILED, CANCELLED.
+ */
+export async function resolveTime(
+  store: ObjectStore,
+  inventory: Inventory,
+  timeMs: number,
+  options: ResolveTimeOptions = {},
+): Promise<ResolvedTime> {
+  const timelines = timelinesFor(without(inventory, options.exclude ?? new Set()), options.timeline);
+  const seen = new Map<number, readonly ObservedTime[]>();
+  const locked: string[] = [];
+  for (const timeline of timelinesAt(timelines, timeMs)) {
+    seen.set(timeline.timeline, await readTimes(store, timeline, timeMs, { ...options, locked }));
+    // Once something is known to be that old, older timelines need not be read.
+    if (seen.get(timeline.timeline)!.some(({ observedMs }) => observedMs <= timeMs)) break;
+    if (timeline.fulls.some((full) => reachedMsOf(full) <= timeMs)) break;
+  }
+  const resolved = resolveTimeByPoints(timelines, timeMs, seen);
+  return locked.length === 0 ? resolved : { ...resolved, undecryptedDeltas: locked };
+}
+
+/** As `planRestore`, but resolves a time as precisely as the deltas allow, and refuses deltas that contradict each other. */
+export async function planRestoreFrom(
+  store: ObjectStore,
+  inventory: Inventory,
+  target: RestoreTarget,
+  options: Omit<ResolveTimeOptions, 'timeline'> = {},
+): Promise<RestorePlan> {
+  const plan = await planWithTimes(store, inventory, target, options);
+  await requireOneHistory(store, inventory, plan, options);
+  return plan;
+}
+
+async function planWithTimes(
+  store: ObjectStore,
+  inventory: Inventory,
+  target: RestoreTarget,
+  options: Omit<ResolveTimeOptions, 'timeline'>,
+): Promise<RestorePlan> {
+  if (target.kind !== 'time') {
+    return await withPreciseTime(store, inventory, planRestore(inventory, target, options), options);
+  }
+  requireAvailable(inventory, target);
+  const { timeMs } = target;
+  const resolved = await resolveTime(store, inventory, timeMs, { ...options, timeline: target.timeline });
+  const { timeline, revision, observedMs } = resolved;
+  const timelines = timelinesFor(without(inventory, options.exclude ?? new Set()), target.timeline);
+  const only = target.timeline !== undefined;
+  const behind = describeTimeBehindEnd(inventory, timelines, resolved, { timeMs, only });
+  const plan = planRestore(inventory, { kind: 'revision', revision, timeline }, options);
+  return {
+    ...plan,
+    latestObservedMs: observedMs,
+    warnings: [...describeResolved(resolved), ...behind, ...plan.warnings],
+  };
+}
+
+/** Refines the plan's `latestObservedMs` from the timestamps inside the delta that contains its revision. */
+async function withPreciseTime(
+  store: ObjectStore,
+  inventory: Inventory,
+  plan: RestorePlan,
+  { identities, signal }: ResolveTimeOptions,
+): Promise<RestorePlan> {
+  const { revision } = plan;
+  if (revision === (plan.deltas.at(-1)?.last ?? plan.full.revision)) return plan;
+  const deltas = inventory.timelines.find(({ timeline }) => timeline === plan.timeline)?.deltas ?? [];
+  const delta = plan.deltas.at(-1) ?? deltas.find(({ first, last }) => first <= revision && revision <= last);
+  if (delta === undefined) return plan;
+  const times = await loadTimes(store, delta, { identities, signal, locked: [] });
+  const seen = times.find((time) => time.revision >= revision);
+  return seen === undefined ? plan : { ...plan, latestObservedMs: seen.observedMs };
+}
+
+/** After these errors, the time in a delta's name is used instead of the times inside it. */
+const UNREADABLE_DELTA_CODES: readonly ErrorCode[] = [
+  'DELTA_DAMAGED',
+  'OBJECT_DAMAGED',
+  'STORE_NOT_FOUND',
+  'IDENTITY_MISSING',
+];
+
+async function readTimes(
+  store: ObjectStore,
+  timeline: TimelineInventory,
+  timeMs: number,
+  options: ResolveTimeOptions & { locked: string[] },
+): Promise<readonly ObservedTime[]> {
+  const delta = deltaAroundTime(timeline, timeMs);
+  return delta === undefined ? [] : await loadTimes(store, delta, options);
+}
+
+async function loadTimes(
+  store: ObjectStore,
+  delta: DeltaEntry,
+  { identities, signal, locked }: ResolveTimeOptions & { locked: string[] },
+): Promise<readonly ObservedTime[]> {
+  try {
+    const reader = await openStoredDelta(store, delta, { identities, signal });
+    return await reader.times();
+  } catch (error) {
+    if (!isEtcdOpsError(error) || !UNREADABLE_DELTA_CODES.includes(error.code)) throw error;
+    if (error.code === 'IDENTITY_MISSING') locked.push(delta.key);
+    return [];
+  }
+}

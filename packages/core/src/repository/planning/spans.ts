@@ -1,0 +1,46 @@
+import { firstIndex } from '../../base/first-index.ts';
+
+/** The revisions of one timeline from `from` to `to`, both inclusive. */
+export interface Span {
+  timeline: number;
+  from: number;
+  to: number;
+}
+
+/** Returns the same revisions as ascending spans that neither touch nor overlap. */
+function unite(spans: readonly Span[]): Span[] {
+  const united: Span[] = [];
+  for (const { timeline, from, to } of spans.toSorted(
+    (left, right) => left.timeline - right.timeline || left.from - right.from,
+  )) {
+    const last = united.at(-1);
+    if (last?.timeline === timeline && from <= last.to + 1) last.to = Math.max(last.to, to);
+    else if (from <= to) united.push({ timeline, from, to });
+  }
+  return united;
+}
+
+/** Only `others` may end at Infinity. */
+export function subtract(spans: readonly Span[], others: readonly Span[]): Span[] {
+  const byTimeline = Map.groupBy(unite(others), ({ timeline }) => timeline);
+  return unite(spans).flatMap(({ timeline, from, to }) => {
+    const cuts = byTimeline.get(timeline) ?? [];
+    const rest: Span[] = [];
+    let at = from;
+    for (let index = firstEndingFrom(cuts, from); index < cuts.length && cuts[index]!.from <= to; index++) {
+      const cut = cuts[index]!;
+      if (cut.from > at) rest.push({ timeline, from: at, to: cut.from - 1 });
+      at = cut.to + 1;
+    }
+    return at <= to ? [...rest, { timeline, from: at, to }] : rest;
+  });
+}
+
+export function intersect(spans: readonly Span[], others: readonly Span[]): Span[] {
+  return subtract(spans, subtract(spans, others));
+}
+
+/** Returns the index of the first of the ascending spans of one timeline that reaches a revision. */
+export function firstEndingFrom(spans: readonly Span[], revision: number): number {
+  return firstIndex(spans.length, (index) => spans[index]!.to >= revision);
+}

@@ -1,0 +1,37 @@
+import { capturedLater, describeLater } from './captured-later.ts';
+import { rangesOf } from './coverage.ts';
+import type { Inventory, TimelineInventory } from '../inventory.ts';
+import { timeNotRestorable } from './not-restorable.ts';
+import type { ResolvedTime } from './time-points.ts';
+import { Warning } from '../../base/warnings.ts';
+
+/**
+ * Handles a restore time that resolved to the last restorable revision of its timeline. Returns a warning if the time is later than the
+ * last capture, because etcd may have changed in between.
+ * @param timelines The timelines that were searched for the time. With `only`, newer timelines are ignored.
+ * @throws EtcdOpsError TIME_NOT_RESTORABLE when the store holds later revisions that cannot be restored: the requested state may be among
+ * them.
+ */
+export function describeTimeBehindEnd(
+  inventory: Inventory,
+  timelines: readonly TimelineInventory[],
+  resolved: ResolvedTime,
+  { timeMs, only }: { timeMs: number; only: boolean },
+): Warning[] {
+  const { timeline, revision } = resolved;
+  const end = rangesOf(timelines.find((found) => found.timeline === timeline)!).at(-1)!;
+  if (revision < end.to) return [];
+  const time = new Date(timeMs).toISOString();
+  const later = capturedLater(inventory, { timeline, revision }, { only, timeMs });
+  if (later !== undefined) {
+    const why = `The state of ${time} cannot be restored: ${describeLater(later)}`;
+    throw timeNotRestorable(
+      `${why}. Ask for revision ${revision} of timeline ${timeline}, the last before`,
+      timelines,
+      time,
+    );
+  }
+  const lastMs = end.toTimeMs ?? resolved.observedMs;
+  if (timeMs <= lastMs || resolved.fellBackFrom !== undefined) return [];
+  return [new Warning('timeAfterLastCapture', { time, last: new Date(lastMs).toISOString() })];
+}

@@ -1,0 +1,174 @@
+import type { EtcdOpsError } from '../../base/errors.ts';
+import type { ObservedTime } from '../../formats/delta/delta-format.ts';
+import { holesOf, rangesOf, type Gap, type RestorableRange } from './coverage.ts';
+import { reachedMsOf } from '../full-times.ts';
+import type { DeltaEntry, TimelineInventory } from '../inventory.ts';
+import { describeGap, timeNotRestorable } from './not-restorable.ts';
+import { Warning } from '../../base/warnings.ts';
+
+/** A revision that had certainly been reached at a time. */
+export interface TimePoint {
+  revision: number;
+  timeMs: number;
+  /**
+   * Source of the point:
+   * - `seen`: a timestamp inside a delta. The revisions since the previous point were written just before it.
+   * - `end`: the last revision and time in a delta's object name. The timestamps inside that delta were not read.
+   * - `file`: a full snapshot. Its last revision may have been written long before the snapshot was taken.
+   */
+  kind: 'seen' | 'end' | 'file';
+}
+
+/** The result of resolving a time. */
+export interface ResolvedTime {
+  timeline: number;
+  /** The largest restorable revision that is certainly not later than the time. */
+  revision: number;
+  /** Time by which that revision had certainly been reached. */
+  observedMs: number;
+  /**
+   * Set when later revisions, up to this one, may also be as old as the time: their individual times were not recorded, only that all of
+   * them existed at `timeMs`.
+   */
+  uncertainTo?: { revision: number; timeMs: number };
+  /** A newer timeline that had begun by then, but has nothing known to be that old. */
+  fellBackFrom?: number;
+  /** Encrypted deltas whose times might be more precise: no given identity decrypts them. */
+  undecryptedDeltas?: string[];
+}
+
+/** Times read from deltas, by timeline. */
+export type SeenTimes = ReadonlyMap<number, readonly ObservedTime[]>;
+
+/**
+ * Finds the revision to restore for a wall-clock time. etcd keeps no timestamps, so the result rests on the times that the backup recorded.
+ * Object names give one time for each full snapshot and delta; `seen` adds the finer times read from inside deltas.
+ * @param timelines Newest first, each with a full snapshot.
+ * @throws EtcdOpsError TIME_NOT_RESTORABLE naming the alternatives, and the gap if the time is in one.
+ */
+export function resolveTimeByPoints(
+  timelines: readonly TimelineInventory[],
+  timeMs: number,
+  seen: SeenTimes = new Map(),
+): ResolvedTime {
+  let newer: number | undefined;
+  for (const timeline of timelinesAt(timelines, timeMs)) {
+    const points = timePoints(timeline, seen.get(timeline.timeline) ?? []);
+    const resolved = resolveInTimeline(timeline, timelines, points, timeMs);
+    if (resolved !== undefined) return newer === undefined ? resolved : { ...resolved, fellBackFrom: newer };
+    newer ??= timeline.timeline;
+  }
+  const points = timelines.flatMap((timeline) => timePoints(timeline, seen.get(timeline.timeline) ?? []));
+  const earliest = points.reduce((first, point) => Math.min(first, point.timeMs), Infinity);
+  const known = earliest === Infinity ? 'no time is known at all' : `the earliest known time is ${iso(earliest)}`;
+  throw timeNotRestorable(
+    `No restorable revision is known to be as old as ${iso(timeMs)}: ${known}`,
+    timelines,
+    iso(timeMs),
+  );
+}
+
+/** Timelines that had begun at a time; later ones cannot be meant. */
+export function timelinesAt(timelines: readonly TimelineInventory[], timeMs: number): TimelineInventory[] {
+  return timelines.filter(({ record }) => record === undefined || Date.parse(record.startedAt) <= timeMs);
+}
+
+/** Returns the delta that spans `timeMs`. Reading the timestamps inside it may resolve the time more precisely than its name does. */
+export function deltaAroundTime(timeline: TimelineInventory, timeMs: number): DeltaEntry | undefined {
+  const points = timePoints(timeline, []);
+  const next = points.findIndex((point) => point.timeMs > timeMs);
+  const known = next === -1 ? points.at(-1) : points[next - 1];
+  const reached = known?.revision ?? 0;
+  const bound = next === -1 ? Infinity : points[next]!.revision;
+  const holding = timeline.deltas.filter(({ first, last }) => last > reached && first <= bound);
+  // The lowest one continues where the known times end.
+  return holding.reduce<DeltaEntry | undefined>(
+    (best, delta) => (best === undefined || delta.last < best.last ? delta : best),
+    undefined,
+  );
+}
+
+/** Warnings for the plan about a time that could not be matched exactly. */
+export function describeResolved(resolved: ResolvedTime): Warning[] {
+  const warnings: Warning[] = [];
+  if (resolved.fellBackFrom !== undefined) {
+    warnings.push(new Warning('newerTimelineTooYoung', { newer: resolved.fellBackFrom, timeline: resolved.timeline }));
+  }
+  for (const key of resolved.undecryptedDeltas ?? []) {
+    warnings.push(new Warning('timesEncrypted', { key }));
+  }
+  if (resolved.uncertainTo !== undefined) {
+    const { revision, timeMs } = resolved.uncertainTo;
+    warnings.push(
+      new Warning('timeUncertain', {
+        first: resolved.revision + 1,
+        last: revision,
+        from: iso(resolved.observedMs),
+        to: iso(timeMs),
+      }),
+    );
+  }
+  return warnings;
+}
+
+function resolveInTimeline(
+  timeline: TimelineInventory,
+  all: readonly TimelineInventory[],
+  points: readonly TimePoint[],
+  timeMs: number,
+): ResolvedTime | undefined {
+  const ranges = rangesOf(timeline);
+  const next = points.find((point) => point.timeMs > timeMs);
+  const found = points.findLast((point) => point.timeMs <= timeMs && isRestorable(ranges, point.revision));
+  if (found === undefined) return undefined;
+  const gap = holesOf(timeline, ranges).find(
+    ({ after }) => after >= found.revision && after < (next?.revision ?? Infinity),
+  );
+  if (gap !== undefined) throw insideGap(gap, found, timeMs, all);
+  const resolved = { timeline: timeline.timeline, revision: found.revision, observedMs: found.timeMs };
+  if (next === undefined || next.kind === 'seen') return resolved;
+  return { ...resolved, uncertainTo: { revision: next.revision, timeMs: next.timeMs } };
+}
+
+/**
+ * A time between the last known one before a gap and the first one after it belongs to a state that was not captured. The operator decides
+ * what to restore instead: it is not silently resolved to the state before the gap.
+ */
+function insideGap(gap: Gap, found: TimePoint, timeMs: number, all: readonly TimelineInventory[]): EtcdOpsError {
+  const behind = gap.before === undefined ? '' : `, or for revision ${gap.before}, the first after it`;
+  const message = `The state of ${iso(timeMs)} was not captured: ${describeGap(gap)}`;
+  const reached = gap.after === found.revision ? `, reached at ${iso(found.timeMs)}` : '';
+  return timeNotRestorable(`${message}. Ask for revision ${gap.after}${reached}${behind}`, all, iso(timeMs));
+}
+
+function isRestorable(ranges: readonly RestorableRange[], revision: number): boolean {
+  return ranges.some(({ from, to }) => from <= revision && revision <= to);
+}
+
+/**
+ * The known times of a timeline by ascending revision, never decreasing: writers on several machines have different clocks, and a revision
+ * is certainly not later than T only when none before it is.
+ */
+function timePoints(timeline: TimelineInventory, seen: readonly ObservedTime[]): TimePoint[] {
+  const points: TimePoint[] = [
+    ...seen.map(({ revision, observedMs }) => ({ revision, timeMs: observedMs, kind: 'seen' as const })),
+    ...timeline.deltas
+      .filter(({ lastObservedMs }) => lastObservedMs > 0)
+      .map(({ last, lastObservedMs }) => ({ revision: last, timeMs: lastObservedMs, kind: 'end' as const })),
+    ...timeline.fulls.map((full) => ({ revision: full.revision, timeMs: reachedMsOf(full), kind: 'file' as const })),
+  ];
+  // A stable sort: of points with the same revision and time, the most informative one stays first.
+  points.sort((left, right) => left.revision - right.revision || left.timeMs - right.timeMs);
+  const known: TimePoint[] = [];
+  let latest = 0;
+  for (const point of points) {
+    if (known.at(-1)?.revision === point.revision) continue;
+    latest = Math.max(latest, point.timeMs);
+    known.push({ ...point, timeMs: latest });
+  }
+  return known;
+}
+
+function iso(timeMs: number): string {
+  return Number.isFinite(timeMs) && Math.abs(timeMs) <= 8.64e15 ? new Date(timeMs).toISOString() : String(timeMs);
+}

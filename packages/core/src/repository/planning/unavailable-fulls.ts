@@ -1,0 +1,41 @@
+// A full whose manifest the store refuses to read is in no timeline of the inventory. Whether its revisions can be restored is unknown:
+// they are no gap, retention keeps their deltas, and a plan for them fails with the error of the store.
+import { restorableRanges } from './coverage.ts';
+import type { Inventory, UnavailableFull } from '../inventory.ts';
+import { subtract, type Span } from './spans.ts';
+
+/** The fields of a `RestoreTarget`. The latest state has none of the first three. */
+type Wanted = { key?: string; revision?: number; timeMs?: number; timeline?: number | undefined; kind: string };
+
+/** Returns the revisions that only these fulls may restore. */
+export function unknownSpans(inventory: Inventory, fulls = inventory.unavailable ?? []): Span[] {
+  if (fulls.length === 0) return [];
+  const spans = fulls.map(({ timeline, revision }) => {
+    const { fulls: readable = [], deltas = [] } = inventory.timelines.find((one) => one.timeline === timeline) ?? {};
+    const next = readable.find((full) => full.revision >= revision);
+    const to = next?.revision ?? deltas.reduce((end, { last }) => Math.max(end, last), revision);
+    return { timeline, from: readable.findLast((full) => full.revision < revision)?.revision ?? 1, to };
+  });
+  return subtract(spans, restorableRanges(inventory));
+}
+
+/** @throws EtcdOpsError of the store, if the target needs a full whose manifest cannot be read. */
+export function requireAvailable(inventory: Inventory, target: Wanted): void {
+  const needed = inventory.unavailable?.findLast((full) => isNeeded(inventory, full, target));
+  if (needed !== undefined) throw needed.error;
+}
+
+function isNeeded(inventory: Inventory, full: UnavailableFull, target: Wanted): boolean {
+  if (target.key !== undefined) return `/${full.key}`.endsWith(`/${target.key}`);
+  if (target.kind === 'latest' || (target.timeline ?? full.timeline) !== full.timeline) return false;
+  const { revision = full.revision, timeMs } = target;
+  const hasRevision = ({ from, to }: Span): boolean => from <= revision && revision <= to;
+  if (!unknownSpans(inventory, [full]).some(hasRevision)) return false;
+  if (timeMs === undefined) {
+    const newer = restorableRanges(inventory).filter(({ timeline }) => timeline > full.timeline);
+    return target.timeline !== undefined || !newer.some(hasRevision);
+  }
+  const isReached = ({ createdAtMs }: { createdAtMs: number }): boolean =>
+    full.createdAtMs <= createdAtMs && createdAtMs <= timeMs;
+  return isReached(full) && !inventory.timelines.some(({ fulls }) => fulls.some(isReached));
+}

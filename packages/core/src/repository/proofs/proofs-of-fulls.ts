@@ -1,0 +1,23 @@
+import type { ProofEntry } from '../keys/evidence-key.ts';
+import { fullId } from '../keys/host-files-key.ts';
+import type { FullEntry } from '../inventory.ts';
+import type { ProofRecord, ProofVerdict } from './proof-record.ts';
+
+/** A proof as its name describes it. If it was read, the record decides the verdict. */
+export interface ListedProof extends Omit<ProofEntry, 'verdict'> {
+  verdict: ProofVerdict | 'unreadable';
+  record?: ProofRecord | undefined;
+}
+
+/** Returns a lookup of the proofs of each full, in the given order. */
+export function proofsOfFulls(listed: readonly ListedProof[] = []): (full: FullEntry) => ListedProof[] {
+  const byFull = Map.groupBy(listed, fullId);
+  return (full) => byFull.get(fullId(full)) ?? [];
+}
+
+/** Returns the verdict on a full, given its proofs newest first. Only a test restore proves it, and an open one revokes nothing. */
+export function verdictOfFull(proofs: readonly ListedProof[]): ListedProof['verdict'] | 'none' {
+  if (proofs.find(({ proof }) => proof === 'edge')?.verdict === 'failed') return 'failed';
+  const restores = proofs.filter(({ proof }) => proof === 'chain');
+  return (restores.find(({ verdict }) => verdict !== 'open') ?? restores[0])?.verdict ?? 'none';
+}

@@ -1,0 +1,322 @@
+import { isEtcdOpsError } from '../../base/errors.ts';
+import { fetchAll } from '../../base/prefetch.ts';
+import { isUnavailable } from '../../base/unavailable-object.ts';
+import type { ObjectInfo, ObjectStore } from '../../storage/common/object-store.ts';
+import { DOCUMENT_BYTES_MAX } from '../../base/checked-json.ts';
+import { inPresentFolder } from '../renamed-folder.ts';
+import {
+  proofKey,
+  proofPrefix,
+  witnessKey,
+  witnessPrefix,
+  type ProofEntry,
+  type WitnessEntry,
+} from '../keys/evidence-key.ts';
+import { decodeManifest, type FullManifest } from '../full-manifest.ts';
+import { isOfCluster } from '../full-origin.ts';
+import type { DeltaEntry, Doubt } from '../inventory.ts';
+import { manifestKey, parseObjectKey } from '../keys/object-key.ts';
+import { damageOf, doubtsOf } from './proof-doubts.ts';
+import { decodeProofRecord, encodeProofRecord, type ProofRecord, type StoredProof } from './proof-record.ts';
+import { findProvenChains, downgradeIfUnconfirmed, type ProvenChain } from './proven-chains.ts';
+import { unusableRecord } from '../unusable-record.ts';
+import { decodeWitness, encodeWitness, type WitnessRecord } from './witness-record.ts';
+import type { ListedProof } from './proofs-of-fulls.ts';
+
+/** A record that exists but cannot be read. */
+export interface DamagedRecord {
+  key: string;
+  reason: string;
+}
+
+interface StoredWitness {
+  key: string;
+  record: WitnessRecord;
+}
+
+/**
+ * The stored verification results (proofs) of a repository. A chain proof restores a full with its deltas, and compares its HashKV with the
+ * cluster's. An edge proof compares a full with the deltas before it. The verdict `open` means inconclusive.
+ */
+export interface Proofs {
+  /**
+   * The newest chain proof of each full that has one, newest first; at most `CHAINS_READ_MAX`. A proof that says `ok` but was compared only
+   * with derived backups, as in older versions, is `open` here.
+   */
+  chains: StoredProof[];
+  /** Failed edges and, for timelines with failed ones, also their other edges: newest first. */
+  edges: StoredProof[];
+  /** What the cluster confirmed, newest proof first: retention keeps the chain of the first full that still exists. */
+  provenChains: ProvenChain[];
+  /** The first of `provenChains`. */
+  proven?: ProvenChain;
+  /** Duration of the newest restore in scratch space, whatever the result of its proof. */
+  restoreMs?: number;
+  /** Time from the start of a restore until etcd took a write, in the newest proof that started one. Absent after a later failure. */
+  recovery?: { recoveryMs: number; measuredAt: string };
+  /** Every stored proof, newest first, if there are any. */
+  listed?: ListedProof[];
+  /** Records that cannot be read. */
+  damaged: DamagedRecord[];
+}
+
+type Reading = { signal?: AbortSignal | undefined };
+
+/** Maximum number of chain proofs to read: records are small, but a remote store may be slow. */
+const CHAINS_READ_MAX = 16;
+const EDGES_READ_MAX = 200;
+
+/** Lists all proofs by timeline, then by the revision of their full, oldest first; reads none. */
+export async function listProofs(store: ObjectStore, cluster: string, options: Reading = {}): Promise<ProofEntry[]> {
+  const entries: ProofEntry[] = [];
+  for await (const { key } of store.list(proofPrefix(cluster), withSignal(options))) {
+    const parsed = parseObjectKey(key);
+    if (parsed?.kind === 'proof') entries.push({ ...parsed, key });
+  }
+  return entries;
+}
+
+/**
+ * Reads what is proven about a cluster's repository, and how long a restore takes. Needs one listing, and a few small objects.
+ * @throws EtcdOpsError STORE_FAILED, CANCELLED. A damaged record is reported in the result.
+ */
+export async function readProofs(
+  store: ObjectStore,
+  cluster: string,
+  options: Reading & { readsAll?: boolean } = {},
+): Promise<Proofs> {
+  const entries = (await listProofs(store, cluster, options)).toSorted(byTimeOfProof);
+  const damaged: DamagedRecord[] = [];
+  const known = new Map<string, Promise<ProofRecord | undefined>>();
+  const readOne = async (key: string): Promise<ProofRecord | undefined> => {
+    const found = known.get(key) ?? readProof(store, key, damaged, options);
+    known.set(key, found);
+    return await found;
+  };
+  const read = async (wanted: readonly ProofEntry[], judge = (one: ProofRecord) => Promise.resolve(one)) => {
+    const found = await fetchAll(wanted, async ({ key }): Promise<StoredProof[]> => {
+      const record = await readOne(key);
+      return record === undefined ? [] : [{ key, record: await judge(record) }];
+    });
+    return found.flat();
+  };
+  const isOfClusterFull = fullsOfCluster(store, options);
+  const wanted = newestOfEachFull(entries, 'chain').slice(0, CHAINS_READ_MAX);
+  const all = await read(wanted, async (record) => await downgradeIfUnconfirmed(record, isOfClusterFull));
+  const outcomes = all.filter(({ record }) => record.outcome !== undefined);
+  // An outcome is about the cluster, not about one full: a newer one replaces its failure.
+  const chains = all.filter((proof) => proof.record.outcome?.failure === undefined || proof === outcomes[0]);
+  const recovery = newestRecovery(outcomes);
+  const edges = await read(edgesRelevantToDoubts(entries).toSorted(byTimeOfProof));
+  const provenChains = await findProvenChains(entries, wanted, { readOne, isOfClusterFull });
+  const restoreMs = chains.find(({ record }) => record.restoreMs !== undefined)?.record.restoreMs;
+  const judged = await read(
+    entries.filter(({ key }) => options.readsAll === true || known.has(key)),
+    async (record) => (record.proof === 'chain' ? await downgradeIfUnconfirmed(record, isOfClusterFull) : record),
+  );
+  const records = new Map(judged.map(({ key, record }) => [key, record]));
+  const listed = entries.map((entry): ListedProof => {
+    const record = records.get(entry.key);
+    return { ...entry, record, verdict: record?.verdict ?? (known.has(entry.key) ? 'unreadable' : entry.verdict) };
+  });
+  return {
+    ...(listed.length > 0 && { listed }),
+    chains,
+    edges,
+    provenChains,
+    ...(provenChains[0] === undefined ? {} : { proven: provenChains[0] }),
+    ...(restoreMs === undefined ? {} : { restoreMs }),
+    ...(recovery === undefined ? {} : { recovery }),
+    damaged: damaged.toSorted((left, right) => (left.key < right.key ? 1 : -1)),
+  };
+}
+
+function newestRecovery(outcomes: readonly StoredProof[]): Proofs['recovery'] {
+  for (const { record } of outcomes) {
+    const { recovery, failure } = record.outcome ?? {};
+    if (recovery !== undefined) return { recoveryMs: recovery.recoveryMs, measuredAt: record.provedAt };
+    if (failure !== undefined) break;
+  }
+  return undefined;
+}
+
+/** Reads the manifest of each full at most once. A full that is gone or damaged confirms nothing. */
+function fullsOfCluster(store: ObjectStore, options: Reading): (key: string) => Promise<boolean> {
+  const known = new Map<string, Promise<boolean>>();
+  return async (key) => {
+    const found =
+      known.get(key) ?? readManifest(store, key, options).then((full) => full !== undefined && isOfCluster(full));
+    known.set(key, found);
+    return await found;
+  };
+}
+
+/**
+ * Reads the manifest of a full by the full's key; undefined when it is gone or damaged.
+ * @throws EtcdOpsError STORE_FAILED, CANCELLED.
+ */
+export async function readManifest(
+  store: ObjectStore,
+  key: string,
+  options: Reading = {},
+): Promise<{ manifest: FullManifest } | undefined> {
+  try {
+    const bytes = await store.get(manifestKey(key), { bytesMax: DOCUMENT_BYTES_MAX, ...withSignal(options) });
+    return { manifest: decodeManifest(bytes) };
+  } catch (error) {
+    if (isEtcdOpsError(error, 'STORE_NOT_FOUND') || isEtcdOpsError(error, 'MANIFEST_DAMAGED')) return undefined;
+    if (isUnavailable(error) || isEtcdOpsError(error, 'LIMIT_EXCEEDED')) return undefined;
+    throw error;
+  }
+}
+
+/**
+ * Finds the objects that failed proofs put in doubt. `keys`, `fulls` and `deltas` are all that were listed. Reads nothing unless a
+ * proof failed.
+ */
+export async function readDoubts(
+  store: ObjectStore,
+  keys: readonly string[],
+  options: Reading & { damaged: DamagedRecord[]; deltas: readonly DeltaEntry[]; fulls?: readonly ObjectInfo[] },
+): Promise<Doubt[]> {
+  const entries = keys.flatMap((key): ProofEntry[] => {
+    const parsed = parseObjectKey(key);
+    return parsed?.kind === 'proof' ? [{ ...parsed, key }] : [];
+  });
+  const chains = newestOfEachFull(entries.toSorted(byTimeOfProof), 'chain').filter(
+    ({ verdict }) => verdict === 'failed',
+  );
+  const records = await fetchAll(
+    [...edgesRelevantToDoubts(entries), ...chains.slice(0, CHAINS_READ_MAX)],
+    ({ key }, signal) => readProof(store, key, options.damaged, { signal }),
+    options,
+  );
+  const { edge = [], chain = [] } = Object.groupBy(
+    records.filter((record) => record !== undefined),
+    ({ proof }) => proof,
+  );
+  const { deltas, fulls = [] } = options;
+  return [...doubtsOf(edge, deltas), ...damageOf(chain, [...fulls, ...deltas])];
+}
+
+/**
+ * Selects the edges that matter for doubts: the failed ones, however old, because later good ones do not resolve a doubt; and of the others
+ * in the same timeline, those of the fulls nearest to a failed one, which were compared with the same revisions.
+ */
+function edgesRelevantToDoubts(entries: readonly ProofEntry[]): ProofEntry[] {
+  const edges = entries.filter(({ proof }) => proof === 'edge');
+  const failed = edges.filter(isFailedEdge).toSorted(byTimeOfProof).slice(0, EDGES_READ_MAX);
+  const distance = ({ timeline, revision }: ProofEntry): number =>
+    Math.min(
+      ...failed.map((one) =>
+        one.timeline === timeline ? Math.abs(one.revision - revision) : Number.POSITIVE_INFINITY,
+      ),
+    );
+  const others = edges
+    .filter((edge) => !isFailedEdge(edge))
+    .map((edge) => ({ edge, away: distance(edge) }))
+    .filter(({ away }) => away < Number.POSITIVE_INFINITY)
+    .toSorted((left, right) => left.away - right.away || byTimeOfProof(left.edge, right.edge))
+    .slice(0, EDGES_READ_MAX);
+  return [...failed, ...others.map(({ edge }) => edge)];
+}
+
+/** Writes a proof under a name that contains its result. `createdAtMs` and `revision`: those of its full. */
+export async function writeProof(
+  store: ObjectStore,
+  record: ProofRecord,
+  full: { revision: number; createdAtMs: number },
+  options: Reading = {},
+): Promise<string> {
+  const { cluster, timeline, proof, verdict } = record;
+  const provedAtMs = Date.parse(record.provedAt);
+  const key = proofKey({ cluster, timeline, proof, verdict, provedAtMs, ...full });
+  await store.put(key, encodeProofRecord(record), { ifAbsent: true, ...withSignal(options) });
+  return key;
+}
+
+/** Reads the record of one entry; undefined, and recorded in `damaged`, when it cannot be read. */
+export async function readProof(
+  store: ObjectStore,
+  key: string,
+  damaged: DamagedRecord[],
+  options: Reading = {},
+): Promise<ProofRecord | undefined> {
+  return await readRecord(store, key, { decode: decodeProofRecord, damaged, ...options });
+}
+
+/** Lists the witnesses, or those from a revision on, by timeline and then by revision; reads none. */
+export async function listWitnesses(
+  store: ObjectStore,
+  cluster: string,
+  { from, ...options }: Reading & { from?: { timeline: number; revision: number } } = {},
+): Promise<WitnessEntry[]> {
+  const start = from && { after: witnessKey({ cluster, ...from, askedAtMs: 0, memberId: '0' }) };
+  const entries: WitnessEntry[] = [];
+  for await (const { key } of store.list(witnessPrefix(cluster), { ...start, ...withSignal(options) })) {
+    const parsed = parseObjectKey(key);
+    if (parsed?.kind === 'witness') entries.push({ ...parsed, key });
+  }
+  return entries;
+}
+
+export async function readWitness(
+  store: ObjectStore,
+  key: string,
+  damaged: DamagedRecord[],
+  options: Reading = {},
+): Promise<WitnessRecord | undefined> {
+  return await readRecord(store, key, { decode: decodeWitness, damaged, ...options });
+}
+
+export async function writeWitness(store: ObjectStore, record: WitnessRecord, options: Reading = {}): Promise<string> {
+  const { cluster, timeline, revision, memberId } = record;
+  const key = witnessKey({ cluster, timeline, revision, memberId, askedAtMs: Date.parse(record.askedAt) });
+  await store.put(key, encodeWitness(record), { ifAbsent: true, ...withSignal(options) });
+  return key;
+}
+
+async function readRecord<T extends { cluster: string; timeline: number }>(
+  store: ObjectStore,
+  key: string,
+  options: Reading & { decode: (bytes: Buffer) => T; damaged: DamagedRecord[] },
+): Promise<T | undefined> {
+  const { decode, damaged } = options;
+  try {
+    const record = decode(await store.get(key, { bytesMax: DOCUMENT_BYTES_MAX, ...withSignal(options) }));
+    const named = parseObjectKey(key);
+    if (named !== undefined && 'timeline' in named && named.timeline === record.timeline) {
+      return inPresentFolder(key, record);
+    }
+    damaged.push({ key, reason: 'it records something else' });
+  } catch (error) {
+    // Not found: it was cleaned up between our listing and our read.
+    if (isEtcdOpsError(error, 'STORE_NOT_FOUND')) return undefined;
+    damaged.push(unusableRecord(key, error));
+  }
+  return undefined;
+}
+
+/** Returns the newest proof of this kind for each full. `entries` must be sorted newest first. */
+function newestOfEachFull(entries: readonly ProofEntry[], proof: ProofEntry['proof']): ProofEntry[] {
+  const newest = new Map<string, ProofEntry>();
+  for (const entry of entries) {
+    if (entry.proof !== proof) continue;
+    const full = `${entry.timeline}/${entry.revision}/${entry.createdAtMs}`;
+    if (!newest.has(full)) newest.set(full, entry);
+  }
+  return [...newest.values()];
+}
+
+function isFailedEdge({ proof, verdict }: ProofEntry): boolean {
+  return proof === 'edge' && verdict === 'failed';
+}
+
+/** Newest first; at the same time, the higher full first. */
+function byTimeOfProof(left: ProofEntry, right: ProofEntry): number {
+  return right.provedAtMs - left.provedAtMs || right.timeline - left.timeline || right.revision - left.revision;
+}
+
+function withSignal({ signal }: Reading): { signal?: AbortSignal } {
+  return signal === undefined ? {} : { signal };
+}

@@ -1,0 +1,184 @@
+import { placeOfPids, processStart } from '../../base/process-start.ts';
+import { isEtcdOpsError } from '../../base/errors.ts';
+import { isArchived } from '../../base/unavailable-object.ts';
+import type { ObjectInfo, ObjectStore } from '../../storage/common/object-store.ts';
+import { DOCUMENT_BYTES_MAX } from '../../base/checked-json.ts';
+import { deleteUnlessLocked } from '../end-record.ts';
+import {
+  decodeWriter,
+  encodeWriter,
+  parseWriterKey,
+  STANDBY_ID_PREFIX,
+  writerKey,
+  writerPrefix,
+  type WriterRecord,
+} from './writer-record.ts';
+
+/**
+ * A writer record as listed. A writer is a process that stores backups in the repository. It renews its own record as a heartbeat, with the
+ * state `claims` (about to start), `writes` or `ended`.
+ */
+export type ListedWriter = ObjectInfo & { writer: string };
+
+export interface WriterEntry extends ListedWriter {
+  record: WriterRecord;
+}
+
+/** With these errors, a record says nothing of a daemon. */
+export function isNoRecord(error: unknown): boolean {
+  const codes = ['STORE_NOT_FOUND', 'MANIFEST_DAMAGED', 'LIMIT_EXCEEDED'] as const;
+  return isArchived(error) || codes.some((code) => isEtcdOpsError(error, code));
+}
+
+type Reading = { signal?: AbortSignal | undefined };
+
+/**
+ * Lists a cluster's writer records with one request.
+ * @throws EtcdOpsError STORE_..., CANCELLED.
+ */
+export async function listWriters(
+  store: ObjectStore,
+  cluster: string,
+  { signal }: Reading = {},
+): Promise<ListedWriter[]> {
+  const found: ListedWriter[] = [];
+  for await (const info of store.list(writerPrefix(cluster), signal === undefined ? {} : { signal })) {
+    const parsed = parseWriterKey(info.key);
+    if (parsed?.writer.startsWith(STANDBY_ID_PREFIX) === false) found.push({ ...info, writer: parsed.writer });
+  }
+  return found;
+}
+
+/**
+ * Reads listed records. Skips records that were removed meanwhile, are damaged, or belong to a folder copied from another cluster: none of
+ * them shows a running writer.
+ */
+export async function readWriters(
+  store: ObjectStore,
+  cluster: string,
+  listed: readonly ListedWriter[],
+  { signal }: Reading = {},
+): Promise<WriterEntry[]> {
+  const read = listed.map(async (info): Promise<WriterEntry[]> => {
+    try {
+      const bytes = await store.get(info.key, {
+        bytesMax: DOCUMENT_BYTES_MAX,
+        ...(signal === undefined ? {} : { signal }),
+      });
+      const record = decodeWriter(bytes);
+      return record.cluster === cluster && record.writer === info.writer ? [{ ...info, record }] : [];
+    } catch (error) {
+      if (isNoRecord(error)) return [];
+      throw error;
+    }
+  });
+  return (await Promise.all(read)).flat();
+}
+
+/** Whether the writer of a record may still be running. `nowMs`: by the store's clock, like `modifiedAtMs`. */
+export function isLiveWriter({ record, modifiedAtMs }: WriterEntry, nowMs: number): boolean {
+  return record.state !== 'ended' && nowMs - modifiedAtMs <= record.ttlMs && !isKnownDead(record.process);
+}
+
+/** Returns for how long etcd had not answered at the last renewal. Only for the records of 0.6 and earlier does that compare two clocks. */
+export function etcdSilentMs({ record, modifiedAtMs }: WriterEntry): number {
+  return record.silentMs ?? modifiedAtMs - Date.parse(record.seenAt);
+}
+
+/** A writer renews its record three times within the record's life. */
+const RENEWALS = 3;
+const RENEWAL_GRACE_MS = 5_000;
+
+/** Returns the time by which a running writer has renewed this record. */
+export function renewalDueMs({ record, modifiedAtMs }: Pick<WriterEntry, 'record' | 'modifiedAtMs'>): number {
+  return modifiedAtMs + record.ttlMs / RENEWALS + RENEWAL_GRACE_MS;
+}
+
+/** Whether a writer that stopped cleanly may only be restarting. A process of this machine that is gone does not count, as after a crash. */
+export function mayReturn({ record, modifiedAtMs }: WriterEntry, nowMs: number): boolean {
+  const { state, graceMs = 0, process } = record;
+  return state === 'ended' && nowMs - modifiedAtMs < graceMs && !isKnownDead(process);
+}
+
+/** Only a process of this machine and this pid namespace can be checked; any other may be running. */
+function isKnownDead(process: WriterRecord['process']): boolean {
+  if (process === undefined || process.place === '' || process.place !== placeOfPids()) return false;
+  return processStart(process.pid) !== process.start;
+}
+
+/**
+ * Returns whether a writer certainly reads the same running cluster: on one machine, an address leads to one cluster. Elsewhere rows must
+ * prove it (`Kinship`), because two networks may use the same private addresses, and two clusters the same ids.
+ */
+export function isAtSameAddress({ record }: WriterEntry, own: Pick<WriterRecord, 'clusterId' | 'endpoints'>): boolean {
+  const { process, clusterId, endpoints } = record;
+  const isHere = process !== undefined && process.place !== '' && process.place === placeOfPids();
+  return isHere && clusterId === own.clusterId && endpoints.some((endpoint) => own.endpoints.includes(endpoint));
+}
+
+/**
+ * Changes a writer's own record from `writes` to `ended`. A one-off backup needs this, because it has no watcher service to do so.
+ * @throws EtcdOpsError STORE_..., CANCELLED.
+ */
+export async function endWriter(
+  store: ObjectStore,
+  { cluster, writer, signal }: { cluster: string; writer: string } & Reading,
+): Promise<void> {
+  const key = writerKey({ cluster, writer });
+  const [entry] = await readWriters(store, cluster, [{ key, writer, bytes: 0, modifiedAtMs: 0 }], { signal });
+  if (entry?.record.state !== 'writes') return;
+  await store.put(key, encodeWriter({ ...entry.record, state: 'ended' }), signal === undefined ? {} : { signal });
+}
+
+/**
+ * Finds other running writers of a repository in which `writer` has no valid record of its own. For services that only occasionally store
+ * or remove objects: the watcher maintains the record. Ages are computed from the newest of this host's clock and the store's times.
+ * `returning`: include writers that may only be restarting.
+ */
+export async function otherWriters(
+  store: ObjectStore,
+  options: {
+    cluster: string;
+    writer: string;
+    nowMs: number;
+    listed?: readonly ListedWriter[] | undefined;
+    returning?: boolean;
+  } & Reading,
+): Promise<WriterEntry[]> {
+  const { cluster, writer, nowMs, returning = false, signal } = options;
+  const listed = options.listed ?? (await listWriters(store, cluster, { signal }));
+  if (listed.every((one) => one.writer === writer)) return [];
+  const storeNowMs = Math.max(nowMs, ...listed.map(({ modifiedAtMs }) => modifiedAtMs));
+  const live = (await readWriters(store, cluster, listed, { signal })).filter(
+    (entry) =>
+      (entry.record.state === 'writes' && isLiveWriter(entry, storeNowMs)) ||
+      (returning && mayReturn(entry, storeNowMs)),
+  );
+  const isOwn = (one: WriterEntry): boolean => one.writer === writer;
+  return live.some((one) => isOwn(one) && one.record.state === 'writes') ? [] : live.filter((one) => !isOwn(one));
+}
+
+/** Number of records that are kept whatever their age: `ensure` uses them to find the cluster to which a timeline belongs. */
+const RECORDS_KEPT = 16;
+const RECORD_AGE_MS_MAX = 7 * 86_400_000;
+
+/**
+ * Removes the records of writers that stopped long ago, except the newest few.
+ * @throws EtcdOpsError STORE_..., CANCELLED.
+ */
+export async function removeOldWriters(
+  store: ObjectStore,
+  listed: readonly ListedWriter[],
+  nowMs: number,
+): Promise<number> {
+  const old = listed
+    .toSorted((left, right) => right.modifiedAtMs - left.modifiedAtMs)
+    .slice(RECORDS_KEPT)
+    .filter(({ modifiedAtMs }) => nowMs - modifiedAtMs > RECORD_AGE_MS_MAX);
+  await deleteUnlessLocked(
+    store,
+    old.map(({ key }) => key),
+    nowMs,
+  );
+  return old.length;
+}

@@ -1,0 +1,93 @@
+import { hostname } from 'node:os';
+import type { ObjectStore } from '../../storage/common/object-store.ts';
+import { listWriters, readWriters } from './read-writers.ts';
+import type { WriterRecord } from './writer-record.ts';
+
+/** An entry of etcd's member list. */
+export interface RecordedMember {
+  id: bigint;
+  /** It is empty until the member has started. */
+  name: string;
+  peerUrls: string[];
+  clientUrls: string[];
+  isLearner: boolean;
+}
+
+/** The last known members of a cluster, from the heartbeat records that its backup daemons (writers) keep in the repository. */
+export interface RecordedCluster {
+  clusterId: bigint;
+  timeline: number;
+  members: RecordedMember[];
+  /** The members that were removed last, oldest first. */
+  former: RecordedMember[];
+  /** The endpoints of its writers. A loopback address among them may mean another host. */
+  endpoints: string[];
+  /** The endpoints of those writers that ran on this host. */
+  localEndpoints: string[];
+}
+
+/** A cluster of seven, the largest that etcd recommends, can have all its members replaced. */
+const FORMER_MAX = 7;
+
+/**
+ * Reads the current members from a repository. Returns undefined if no writer has recorded any.
+ * @throws EtcdOpsError STORE_..., CANCELLED.
+ */
+export async function readRecordedCluster(
+  store: ObjectStore,
+  cluster: string,
+  options: { signal?: AbortSignal | undefined } = {},
+): Promise<RecordedCluster | undefined> {
+  return recordedCluster(await readWriters(store, cluster, await listWriters(store, cluster, options), options));
+}
+
+/** Returns the members that were seen last on the newest timeline that has any. */
+export function recordedCluster(writers: readonly { record: WriterRecord }[]): RecordedCluster | undefined {
+  // A writer in the state `claims` has only asked for the repository, and may belong to another cluster.
+  const records = writers.map(({ record }) => record).filter(({ state }) => state !== 'claims');
+  // Versions up to 0.4 renew the list of their first start, so its date says nothing.
+  const isKeptCurrent = ({ members }: WriterRecord): number => Number(members?.[0]?.clientUrls !== undefined);
+  const newest = records
+    .filter(({ members = [] }) => members.length > 0)
+    .toSorted(
+      (a, b) => a.timeline - b.timeline || isKeptCurrent(a) - isKeptCurrent(b) || a.seenAt.localeCompare(b.seenAt),
+    )
+    .at(-1);
+  if (newest === undefined) return undefined;
+  const ofCluster = records.filter(({ clusterId }) => clusterId === newest.clusterId);
+  const endpointsOf = (some: WriterRecord[]): string[] => [...new Set(some.flatMap(({ endpoints }) => endpoints))];
+  const decode = (members: WriterRecord['members'] = []): RecordedMember[] =>
+    members.map((member) => ({ clientUrls: [], isLearner: false, ...member, id: BigInt(`0x${member.id}`) }));
+  return {
+    clusterId: BigInt(`0x${newest.clusterId}`),
+    timeline: newest.timeline,
+    members: decode(newest.members),
+    former: decode(newest.formerMembers),
+    endpoints: endpointsOf(ofCluster),
+    localEndpoints: endpointsOf(ofCluster.filter(({ host }) => host === hostname())),
+  };
+}
+
+/** Returns the members that vote and have started, of which a restored cluster consists. */
+export function recordedVoters({ members }: Pick<RecordedCluster, 'members'>): RecordedMember[] {
+  return members.filter(({ name, isLearner }) => name !== '' && !isLearner);
+}
+
+type Membership = Pick<RecordedCluster, 'members' | 'former'>;
+
+/** Returns what to record of a new member list. A member that has left is remembered until another one has started at its address. */
+export function nextMembership(before: Membership | undefined, list: readonly RecordedMember[]): Membership {
+  const members = list
+    .map(({ id, name, peerUrls, clientUrls, isLearner }) => ({ id, name, peerUrls, clientUrls, isLearner }))
+    .toSorted((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }) || Number(a.id - b.id));
+  const isGone = ({ id, name, peerUrls }: RecordedMember): boolean =>
+    name !== '' &&
+    !members.some((one) => one.id === id || (one.name !== '' && one.peerUrls.some((url) => peerUrls.includes(url))));
+  return { members, former: [...(before?.former ?? []), ...(before?.members ?? [])].filter(isGone).slice(-FORMER_MAX) };
+}
+
+/** Returns the fields of a writer record for these members. */
+export function membershipFields({ members, former }: Membership): Pick<WriterRecord, 'members' | 'formerMembers'> {
+  const encode = (member: RecordedMember) => ({ ...member, id: member.id.toString(16) });
+  return { members: members.map(encode), ...(former.length === 0 ? {} : { formerMembers: former.map(encode) }) };
+}

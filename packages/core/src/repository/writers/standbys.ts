@@ -1,0 +1,94 @@
+import { createHash } from 'node:crypto';
+import { z } from 'zod';
+import { decodeDocument, DOCUMENT_BYTES_MAX, encodeDocument, type DocumentKind } from '../../base/checked-json.ts';
+import { countField, idField, textField } from '../../base/document-fields.ts';
+import { lazily } from '../../base/lazily.ts';
+import { fetchAll } from '../../base/prefetch.ts';
+import { collect } from '../../base/collect.ts';
+import type { ObjectInfo, ObjectStore } from '../../storage/common/object-store.ts';
+import { endRecord } from '../end-record.ts';
+import type { Inventory } from '../inventory.ts';
+import { isNoRecord, readWriters } from './read-writers.ts';
+import { STANDBY_ID_PREFIX, writerKey, writerPrefix } from './writer-record.ts';
+
+/** `standby`: shows the other hosts that a daemon with --standby runs, whether or not it is the active one. */
+const standbySchema = lazily(() =>
+  z.object({
+    version: z.literal(1),
+    kind: z.literal('standby'),
+    host: textField(),
+    /** The member at the daemon's first endpoint. */
+    member: idField(),
+    ttlMs: countField(),
+  }),
+);
+export type StandbyRecord = z.infer<ReturnType<typeof standbySchema>>;
+
+const KIND: DocumentKind<StandbyRecord> = {
+  name: 'standby record',
+  version: 1,
+  schema: standbySchema,
+  damage: 'MANIFEST_DAMAGED',
+};
+
+function standbyKey(cluster: string, host: string): string {
+  return writerKey({
+    cluster,
+    writer: STANDBY_ID_PREFIX + createHash('sha256').update(host).digest('hex').slice(0, 8),
+  });
+}
+
+export async function renewStandby(
+  store: ObjectStore,
+  cluster: string,
+  record: StandbyRecord,
+  signal: AbortSignal,
+): Promise<void> {
+  await store.put(standbyKey(cluster, record.host), encodeDocument(KIND, record), { signal });
+}
+
+export async function retireStandby(store: ObjectStore, cluster: string, host: string): Promise<void> {
+  await endRecord(store, standbyKey(cluster, host));
+}
+
+/** Skips the records that are removed or damaged. */
+export async function readStandbys(
+  store: ObjectStore,
+  cluster: string,
+  { listed, signal }: { listed?: readonly ObjectInfo[]; signal?: AbortSignal | undefined } = {},
+): Promise<(StandbyRecord & { modifiedAtMs: number })[]> {
+  const all = listed ?? (await collect(store.list(writerPrefix(cluster), signal && { signal })));
+  const read = async ({ key, modifiedAtMs }: ObjectInfo, cancel: AbortSignal) => {
+    if (!key.startsWith(writerPrefix(cluster) + STANDBY_ID_PREFIX)) return [];
+    try {
+      const record = decodeDocument(KIND, await store.get(key, { bytesMax: DOCUMENT_BYTES_MAX, signal: cancel }));
+      return key === standbyKey(cluster, record.host) ? [{ ...record, modifiedAtMs }] : [];
+    } catch (error) {
+      if (isNoRecord(error)) return [];
+      throw error;
+    }
+  };
+  return (await fetchAll(all, read, { signal })).flat();
+}
+
+/**
+ * Returns the hosts whose records had expired when a writer last renewed its own, so only the store's clock counts. A host whose member
+ * has left the cluster is not missed.
+ * @throws EtcdOpsError STORE_..., CANCELLED.
+ */
+export async function findDeadStandbys(
+  store: ObjectStore,
+  { cluster, writers = [], standbys = [] }: Inventory,
+  signal?: AbortSignal,
+): Promise<string[]> {
+  const newest = writers.toSorted((left, right) => left.modifiedAtMs - right.modifiedAtMs).at(-1);
+  if (newest === undefined) return [];
+  const listed = standbys.filter(({ modifiedAtMs }) => modifiedAtMs < newest.modifiedAtMs);
+  const records = await readStandbys(store, cluster, { listed, signal });
+  const expired = records.filter(({ modifiedAtMs, ttlMs }) => modifiedAtMs + ttlMs < newest.modifiedAtMs);
+  if (expired.length === 0) return [];
+  const writer = (await readWriters(store, cluster, [newest], { signal }))[0]?.record;
+  return expired
+    .filter(({ host, member }) => host !== writer?.host && writer?.members?.some(({ id }) => id === member) !== false)
+    .map(({ host }) => host);
+}

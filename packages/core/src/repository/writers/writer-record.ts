@@ -1,0 +1,116 @@
+import { z } from 'zod';
+import { decodeDocument, encodeDocument, type DocumentKind } from '../../base/checked-json.ts';
+import { decodeClusterName, encodeClusterName } from '../keys/cluster-name.ts';
+import { countField, idField, textField, timeField, timelineField } from '../../base/document-fields.ts';
+import { lazily } from '../../base/lazily.ts';
+
+/** Id of a writer: 16 hex digits, the same for all services on one NATS. */
+const WRITER_ID = /^[0-9a-f]{16}$/;
+/** The records of standbys have names of writers with this beginning, so that earlier versions and lifecycle rules treat them alike. */
+export const STANDBY_ID_PREFIX = '57a4db10';
+/** Maximum TTL of a record. */
+const WRITER_TTL_MS_MAX = 86_400_000;
+const LIST_MAX = 100;
+
+function membersField() {
+  const urls = z.array(z.string().max(2_048)).max(LIST_MAX);
+  const member = z.object({
+    name: z.string().max(1_000),
+    id: idField(),
+    peerUrls: urls,
+    /** Versions up to 0.4 recorded neither of these two fields. */
+    clientUrls: urls.exactOptional(),
+    isLearner: z.boolean().exactOptional(),
+  });
+  return z.array(member).max(LIST_MAX);
+}
+
+/**
+ * `writer`: records which installation of etcd-ops stores backups of which running cluster here. Each writer has one record and renews it
+ * while it runs, so that a second cluster with the same name is detected before it mixes its history in.
+ */
+export const writerRecordSchema = lazily(() =>
+  z.object({
+    version: z.literal(1),
+    kind: z.literal('writer'),
+    cluster: z.string().min(1).max(200),
+    writer: z.string().regex(WRITER_ID),
+    /** `claims`: about to write, and still checking for other writers. `writes`: active. `ended`: stopped cleanly. */
+    state: z.enum(['claims', 'writes', 'ended']),
+    /** Shown to users: host and process that wrote this record last. */
+    host: textField(),
+    /** Id of the machine, if it has one (see `machineId`). Host names are not unique. */
+    machine: textField().exactOptional(),
+    /** Only for a writer with a single process: other processes on the same machine can detect immediately that it has ended. */
+    process: z.object({ place: textField(), pid: z.int().min(1), start: textField() }).exactOptional(),
+    /** etcd's client URLs, as configured. */
+    endpoints: z.array(z.string().min(1).max(2_048)).max(LIST_MAX),
+    clusterId: idField(),
+    /** As listed by etcd; absent when the credentials lack the permission to list them. */
+    members: membersField().exactOptional(),
+    /** Recently removed members, oldest first. A replacement has no name until it starts, so its name is looked up here by address. */
+    formerMembers: membersField().exactOptional(),
+    /** The newest auth state that the writer saw, and when it first saw it. It may be newer than every full snapshot. */
+    auth: z
+      .object({ authRevision: countField().optional(), authEnabled: z.boolean().optional(), since: timeField() })
+      .exactOptional(),
+    /** The timeline that it writes. */
+    timeline: timelineField(),
+    /** The first timeline that this writer wrote. Two writers that began with different timelines back up different clusters. */
+    firstTimeline: timelineField().exactOptional(),
+    /** Start time of its writing here. */
+    since: timeField(),
+    /** Time of etcd's last response. */
+    seenAt: timeField(),
+    /** etcd's revision in that response. */
+    headRevision: countField().exactOptional(),
+    /** The age of that response when the record was written, by the monotonic clock. */
+    silentMs: countField().exactOptional(),
+    /** Set by a daemon with a private NATS. The count reveals an outdated state directory, and the random number a clone. */
+    renewal: z.object({ count: countField(), nonce: textField() }).exactOptional(),
+    /** The record expires this long after the store last wrote it. */
+    ttlMs: z.int().min(1_000).max(WRITER_TTL_MS_MAX),
+    /** For `ended`: other clusters leave the repository alone for this long, because the writer may only be restarting. */
+    graceMs: z.int().min(0).max(WRITER_TTL_MS_MAX).exactOptional(),
+  }),
+);
+export type WriterRecord = z.infer<ReturnType<typeof writerRecordSchema>>;
+
+const KIND: DocumentKind<WriterRecord> = {
+  name: 'writer record',
+  version: 1,
+  schema: writerRecordSchema,
+  damage: 'MANIFEST_DAMAGED',
+};
+
+export function encodeWriter(record: WriterRecord): Buffer {
+  return encodeDocument(KIND, record);
+}
+
+/** @throws EtcdOpsError MANIFEST_DAMAGED naming the rule. */
+export function decodeWriter(bytes: Uint8Array): WriterRecord {
+  return decodeDocument(KIND, bytes);
+}
+
+export interface WriterKeyFacts {
+  kind: 'writer';
+  cluster: string;
+  writer: string;
+}
+
+/** Returns `<cluster>/writer/<16 hex>.json`. */
+export function writerKey({ cluster, writer }: Omit<WriterKeyFacts, 'kind'>): string {
+  return `${writerPrefix(cluster)}${writer}.json`;
+}
+
+export function writerPrefix(cluster: string): string {
+  return `${encodeClusterName(cluster)}/writer/`;
+}
+
+const KEY = /^([^/]+)\/writer\/([0-9a-f]{16})\.json$/;
+
+export function parseWriterKey(key: string): WriterKeyFacts | undefined {
+  const [, name, writer] = KEY.exec(key) ?? [];
+  const cluster = decodeClusterName(name ?? '');
+  return cluster === undefined || writer === undefined ? undefined : { kind: 'writer', cluster, writer };
+}
