@@ -4,13 +4,13 @@
 const PORT_GUARDS = process.env['ETCD_OPS_TEST_OWN_NETWORK'] === '1' ? [] : ['refuse-default-ports.ts'];
 
 /** A deprecated call becomes an error in a later Node, so it fails the tests today. */
-const GUARD_NODE_FLAGS: readonly string[] = [
+export const GUARD_NODE_FLAGS: readonly string[] = [
   '--throw-deprecation',
   ...['allow-url-parse.ts', ...PORT_GUARDS].map((file) => `--import=${new URL(file, import.meta.url).href}`),
 ];
 
 /** The variables of each process of the test runner. */
-const ISOLATION_VARIABLES = {
+export const ISOLATION_VARIABLES = {
   ETCD_OPS_SYSTEM_ROOT: '/nonexistent',
   // Daemons cannot register there, so a command of one test does not find the cluster of another.
   XDG_STATE_HOME: '/dev/null',

@@ -82,4 +82,3 @@ export const filesToFlags = {
 };
 
 export type WithFilesOptions = OptionsOf<typeof withFilesFlags>;
-type FilesToOptions = OptionsOf<typeof filesToFlags>;

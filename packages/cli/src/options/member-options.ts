@@ -1,4 +1,3 @@
-import type { OptionsOf } from './define-command.ts';
 import { choice, directory, list, text } from './flag.ts';
 
 /** Names and locations of restored members: etcdctl's flags, with the defaults of the Go etcd-ops. */
@@ -53,5 +52,3 @@ export const ownerFlags = {
     zh: '将恢复出的目录的属主设为该用户和组（名称或编号）；需要 root',
   }),
 };
-
-type MemberOptions = OptionsOf<typeof memberFlags & typeof ownerFlags>;

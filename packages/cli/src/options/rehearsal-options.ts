@@ -1,5 +1,4 @@
 import { text } from './flag.ts';
-import type { OptionsOf } from './define-command.ts';
 
 /** Daemon flags that set what a scheduled test restore (a proof) does with the restored database. */
 export const rehearsalFlags = {
@@ -17,5 +16,3 @@ export const rehearsalFlags = {
     zh: '对该 etcd 运行的自定义检查，同 `verify --then`',
   }),
 };
-
-type RehearsalOptions = OptionsOf<typeof rehearsalFlags>;

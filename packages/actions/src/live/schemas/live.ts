@@ -74,7 +74,6 @@ export type LiveChange = z.infer<typeof liveChangeSchema>;
 
 export const CHANGES_MAX = 100;
 export const liveWriteRequestSchema = z.strictObject({ changes: z.array(liveChangeSchema).min(1).max(CHANGES_MAX) });
-type LiveWriteRequest = z.infer<typeof liveWriteRequestSchema>;
 
 const writtenSchema = z.object({
   outcome: z.literal('done'),

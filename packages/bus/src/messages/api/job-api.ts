@@ -6,7 +6,6 @@ import { waitingForSchema } from '../tasks/waiting-for.ts';
 
 /** `etcdops.job` returns the state of a request by the id from its answer, and `etcdops.cancel` cancels it first. */
 export const jobRequestSchema = z.strictObject({ id: nameSchema });
-type JobRequest = z.infer<typeof jobRequestSchema>;
 
 export const jobAnswerSchema = z.object({
   id: nameSchema,

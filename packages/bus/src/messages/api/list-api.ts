@@ -3,7 +3,6 @@ import { isoTimeSchema, nameSchema, revisionSchema, timelineSchema } from '../ta
 
 /** `etcdops.list`: returns the states to which a cluster can be restored. */
 export const listRequestSchema = z.strictObject({ cluster: nameSchema });
-type ListRequest = z.infer<typeof listRequestSchema>;
 
 export const listAnswerSchema = z.object({
   cluster: nameSchema,

@@ -11,4 +11,3 @@ export const waitingForSchema = z.object({
   message: z.string().max(4096),
   since: isoTimeSchema,
 });
-type WaitingFor = z.infer<typeof waitingForSchema>;

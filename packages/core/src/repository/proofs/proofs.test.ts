@@ -72,7 +72,7 @@ test.each([
   ['proof-v1-chain-proven-to.json', encodeProofRecord(sampleChain({ provenTo: 250 }))],
   ['witness-v1.json', encodeWitness(sampleWitness())],
 ])('the record %s of version 1', async (name, bytes) => {
-  const path = join(import.meta.dirname, 'fixtures', name);
+  const path = join(import.meta.dirname, '..', 'fixtures', name);
   if (process.env['ETCD_OPS_WRITE_GOLDEN'] === '1') await writeFile(path, bytes, { flag: 'wx' });
   const found = await readFile(path);
   expect(bytes.toString()).toBe(found.toString());

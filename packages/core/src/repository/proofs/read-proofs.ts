@@ -29,11 +29,6 @@ export interface DamagedRecord {
   reason: string;
 }
 
-interface StoredWitness {
-  key: string;
-  record: WitnessRecord;
-}
-
 /**
  * The stored verification results (proofs) of a repository. A chain proof restores a full with its deltas, and compares its HashKV with the
  * cluster's. An edge proof compares a full with the deltas before it. The verdict `open` means inconclusive.
