@@ -20,6 +20,7 @@ async function world() {
     destinations: [
       { name: 'near', store: { provider: 'Local', bucket: scratch.file('near') } },
       { name: 'far', store: far },
+      { name: 'offsite-copy', store: { ...far, prefix: 'fleet' } },
     ],
     timezone: 'Asia/Shanghai',
   });
@@ -44,13 +45,14 @@ test('the location of a destination comes from the configuration stored with the
   expect(await chosenStoreSpec(at.options('prod'))).toEqual({ provider: 'Local', bucket: at.bucket });
   expect(await chosenStoreSpec(at.options('prod', 'near'))).toEqual({ provider: 'Local', bucket: at.near });
   expect(await chosenStoreSpec(at.options('prod', 'far'))).toEqual(at.far);
+  expect(await chosenStoreSpec(at.options('prod', 'offsite-copy'))).toMatchObject({ prefix: 'fleet' });
 });
 
 test('a missing configuration or destination is reported with a remedy', async () => {
   await using at = await world();
   await expect(chosenStoreSpec(at.options('prod', 'moon'))).rejects.toMatchObject({
     code: 'CONFIG_INVALID',
-    message: 'The cluster prod has no destination moon; it has near, far',
+    message: 'The cluster prod has no destination moon; it has near, far, offsite-copy',
   });
   for (const [cluster, why] of [
     ['old', /its record holds no configuration/],

@@ -1,5 +1,12 @@
 import type { DestinationSpec } from '@etcd-ops/bus';
-import { displacedStore, EtcdOpsError, isEtcdOpsError, type ObjectStore, type StoreSpec } from '@etcd-ops/core';
+import {
+  displacedStore,
+  EtcdOpsError,
+  isEtcdOpsError,
+  type LocalizedText,
+  type ObjectStore,
+  type StoreSpec,
+} from '@etcd-ops/core';
 import type { AsOfOptions } from '../options/as-of-option.ts';
 import type { DestinationOptions } from '../options/destination-option.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
@@ -32,18 +39,8 @@ export async function chosenStoreSpec(options: ChosenStoreOptions): Promise<Stor
   if (name === offsite?.name) return offsite.store;
   const disputed = /^displaced-(\d+)$/.exec(name)?.[1];
   if (offsite !== undefined && disputed !== undefined) return displacedStore(first, cluster, Number(disputed));
-  if (name === OFFSITE || offsite !== undefined) {
-    throw new EtcdOpsError('CONFIG_INVALID', {
-      message: {
-        en: `The settings of this machine have no destination ${name}, and the store is not trusted with its address`,
-        zh: `本机的设置中没有副本位置 ${name}，而存储中记录的地址不可信`,
-      },
-      remedy:
-        offsite === undefined
-          ? NAME_DIRECTLY_REMEDY
-          : { en: `Give --destination ${OFFSITE}.`, zh: `请给出 --destination ${OFFSITE}。` },
-    });
-  }
+  if (offsite !== undefined)
+    throw notInSettings(name, { en: `Give --destination ${OFFSITE}.`, zh: `请给出 --destination ${OFFSITE}。` });
   // Loaded only for --destination, because the bus schemas are half of what a command loads.
   const [{ isInStore, readStoredSpec }, { storeOf }] = await Promise.all([
     import('@etcd-ops/daemon/stored-specs'),
@@ -72,6 +69,10 @@ export async function chosenStoreSpec(options: ChosenStoreOptions): Promise<Stor
         remedy: NAME_DIRECTLY_REMEDY,
       });
     }
+    // A fleet may have an ordinary destination of this name.
+    if (name === OFFSITE && !stored.spec.destinations?.some((one) => one.name === name && one.replica !== true)) {
+      throw notInSettings(name, NAME_DIRECTLY_REMEDY);
+    }
     const remedy = {
       en: 'Give one of these. Changes since the newest full, delta or garbage collection are not recorded there yet.',
       zh: '请指定其中之一。最近一次全量备份、增量或垃圾回收之后的更改尚未记录在那里。',
@@ -89,6 +90,14 @@ export async function chosenStoreSpec(options: ChosenStoreOptions): Promise<Stor
   } finally {
     await store.close?.();
   }
+}
+
+function notInSettings(name: string, remedy: LocalizedText): EtcdOpsError {
+  const message = {
+    en: `The settings of this machine have no destination ${name}, and the store is not trusted with its address`,
+    zh: `本机的设置中没有副本位置 ${name}，而存储中记录的地址不可信`,
+  };
+  return new EtcdOpsError('CONFIG_INVALID', { message, remedy });
 }
 
 /** Replaces the remedy: a destination is used when the main store is unavailable, so advice to repair that store would not help. */
