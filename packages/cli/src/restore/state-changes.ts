@@ -13,7 +13,12 @@ const asFlag: SayChange = (name, value) => `--${flagName(name)}${value === undef
 export function wantedChangesOf(options: Partial<ChangeOptions>): WantedChanges {
   const { leaseUnknownTtl } = options;
   const leaseUnknownTtlSeconds = leaseUnknownTtl === undefined ? undefined : leaseUnknownTtl / 1000;
-  const wanted = pickChanges({ ...options, ...wantedHistoryOf(options), leaseUnknownTtlSeconds });
+  // Copying the options would count as a use of every flag, and hide those that have no effect.
+  const wanted = pickChanges({
+    ...pickChanges(options),
+    ...wantedHistoryOf(options),
+    leaseUnknownTtlSeconds,
+  });
   // Called only to validate the combination.
   settleChanges(wanted, asFlag);
   return wanted;
