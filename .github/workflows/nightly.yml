@@ -27,6 +27,7 @@ jobs:
           - bin/nightly healing
           - bin/nightly problems
           - bin/nightly admin
+          - bin/nightly harmless
           - bin/nightly hosts
           - bin/nightly first-day
           - bin/nightly new-hosts

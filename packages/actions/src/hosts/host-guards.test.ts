@@ -82,6 +82,7 @@ describe('what has to be seen before a host is changed', skipFor(missingHostProg
       standIns: { replaced: [] },
       hosts: [host],
       steps: [step],
+      warnings: [],
       request: { ssh: [], timeoutMs: 0 },
       record,
       known,

@@ -8,7 +8,7 @@ const VOLUME = { key, claim: 'claim', policy: 'Delete' };
 
 test('only keys that exist, that controllers make, or that were not wanted may stay out of a success', () => {
   const harmless =
-    'allocation changed ephemeral event finished generated infrastructure kept lease not-copied protected';
+    'allocation changed ephemeral event finished generated held infrastructure kept lease not-copied protected';
   expect(
     Object.keys(LEFT_OUT)
       .filter((reason) => isHarmless({ reason }))

@@ -34,6 +34,7 @@ function withSamples({ kind, words }: Suggestion): string[] {
   return (kind === 'quote' && isOpen === true ? [...words, UNKNOWN] : words).map((word, index) => {
     if (words[index - 1] === '--config') return '/dev/null';
     if (!PLACEHOLDER.test(word)) return word;
+    if (/^--[\w-]+=/.test(word)) return word.replace(UNKNOWN, '1');
     const flag = flagOf(words[index - 1]);
     if (flag === undefined) return command?.argument?.choices?.[0] ?? '1';
     const fits = (sample: string): boolean => {

@@ -39,8 +39,9 @@ export async function chosenStoreSpec(options: ChosenStoreOptions): Promise<Stor
   if (name === offsite?.name) return offsite.store;
   const disputed = /^displaced-(\d+)$/.exec(name)?.[1];
   if (offsite !== undefined && disputed !== undefined) return displacedStore(first, cluster, Number(disputed));
-  if (offsite !== undefined)
+  if (offsite !== undefined) {
     throw notInSettings(name, { en: `Give --destination ${OFFSITE}.`, zh: `请给出 --destination ${OFFSITE}。` });
+  }
   // Loaded only for --destination, because the bus schemas are half of what a command loads.
   const [{ isInStore, readStoredSpec }, { storeOf }] = await Promise.all([
     import('@etcd-ops/daemon/stored-specs'),
