@@ -117,6 +117,7 @@ describe('beside a daemon of a cluster with users', skipFor(missingServers()), (
   });
 
   const LINES: Readonly<Record<string, string>> = {
+    backup: '--output json',
     check: '--no-probe',
     cluster: 'add --check',
     diff: 'latest live',

@@ -1,6 +1,6 @@
 import { clusterSpecSchema, type Bus } from '@etcd-ops/bus';
 import { expect, test } from 'vitest';
-import { planFleetRebuild, type RebuildOptions } from './plan-rebuild.ts';
+import { planFleetRebuild } from './plan-rebuild.ts';
 
 const EMPTY_NATS = { slowJsm: () => ({ streams: { names: () => [] } }) } as unknown as Bus;
 const storeOf = (name: string) => ({ provider: 'Local', bucket: `/${name}` }) as const;
