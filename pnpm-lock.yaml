@@ -287,9 +287,6 @@ importers:
       '@etcd-ops/test-kit':
         specifier: workspace:*
         version: link:../test/kit
-      '@etcd-ops/test-servers':
-        specifier: workspace:*
-        version: link:../test/servers
       '@etcd-ops/texts':
         specifier: workspace:*
         version: link:../packages/texts
@@ -605,9 +602,9 @@ importers:
       '@etcd-ops/local-servers':
         specifier: workspace:*
         version: link:../local-servers
-      '@etcd-ops/test-servers':
+      '@etcd-ops/test-kit':
         specifier: workspace:*
-        version: link:../../test/servers
+        version: link:../../test/kit
       '@types/node':
         specifier: 'catalog:'
         version: 24.10.1
@@ -1346,18 +1343,9 @@ importers:
 
   test/kit:
     dependencies:
-      '@etcd-ops/core':
-        specifier: workspace:*
-        version: link:../../packages/core
       '@etcd-ops/local-servers':
         specifier: workspace:*
         version: link:../../packages/local-servers
-      '@etcd-ops/test-servers':
-        specifier: workspace:*
-        version: link:../servers
-      etcd3:
-        specifier: 'catalog:'
-        version: 1.1.2
       nats:
         specifier: 'catalog:'
         version: 2.29.3(patch_hash=fcf44200be1ffc1a7643b181c86e93054c6e3acc9d1d800465b9901e3a098a8b)
@@ -1368,19 +1356,6 @@ importers:
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
-      vitest:
-        specifier: 'catalog:'
-        version: 5.1.0(@opentelemetry/api@1.10.0)(@types/node@24.10.1)(@vitest/coverage-v8@5.1.0)(vite@8.4.2(@types/node@24.10.1)(jiti@2.7.0)(yaml@2.9.1))
-
-  test/servers:
-    dependencies:
-      '@etcd-ops/local-servers':
-        specifier: workspace:*
-        version: link:../../packages/local-servers
-    devDependencies:
-      '@types/node':
-        specifier: 'catalog:'
-        version: 24.10.1
       vitest:
         specifier: 'catalog:'
         version: 5.1.0(@opentelemetry/api@1.10.0)(@types/node@24.10.1)(@vitest/coverage-v8@5.1.0)(vite@8.4.2(@types/node@24.10.1)(jiti@2.7.0)(yaml@2.9.1))

@@ -4,7 +4,6 @@ packages:
   - tools/docs
   - test
   - test/kit
-  - test/servers
   - bench
 
 # One version of each library for the whole house.

@@ -1,7 +1,7 @@
 import { availableParallelism, tmpdir, totalmem } from 'node:os';
 import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
-import { GUARD_NODE_FLAGS, ISOLATION_VARIABLES, removeUserSettings } from './test/servers/src/isolation.ts';
+import { GUARD_NODE_FLAGS, ISOLATION_VARIABLES, removeUserSettings } from './test/kit/src/isolation.ts';
 import { NIGHTLY_FILES, testPath } from './tools/test/nightly-files.ts';
 import { DrillsFirst } from './tools/test/test-order.ts';
 import { ProgressReporter } from './tools/test/test-progress.ts';

@@ -26,9 +26,8 @@ COPY tsconfig.base.json ./
 # The console has the runbooks built in.
 COPY docs/operations docs/operations
 COPY docs/zh/operations docs/zh/operations
-# The lockfile links the packages to these two, which only their tests use.
+# The lockfile links the packages to this one, which only their tests use.
 COPY test/kit/package.json test/kit/
-COPY test/servers/package.json test/servers/
 COPY tools/build/bundle.ts tools/build/
 # All that a process loads becomes a few files (docs/internals/DESIGN.md), and only these are in the image.
 RUN --mount=type=cache,id=etcd-ops-pnpm,target=/pnpm \

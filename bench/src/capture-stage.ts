@@ -27,7 +27,7 @@ import {
   type GuardedProcess,
   type LocalEtcd,
 } from '@etcd-ops/local-servers';
-import { SERVICE_NODE_FLAGS, serviceEnvironment } from '@etcd-ops/test-servers';
+import { SERVICE_NODE_FLAGS, serviceEnvironment } from '@etcd-ops/test-kit';
 import { bundledProgram } from './bundle.ts';
 
 export const CLUSTER = 'bench';

@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { StoreSpec } from '@etcd-ops/core';
 import { tempDir } from '@etcd-ops/local-servers';
-import { startAzurite, startFakeGcs } from '@etcd-ops/test-servers';
+import { startAzurite, startFakeGcs } from '@etcd-ops/test-kit';
 import type { Direction } from './cloud-transfer.ts';
 import { median, timedRun, type TimedRun } from './timed-run.ts';
 

@@ -16,7 +16,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs, promisify } from 'node:util';
 import { EtcdKeys, EtcdMember } from '@etcd-ops/etcd-client';
 import { findBinary, spawnGuarded, startEtcd, tempDir } from '@etcd-ops/local-servers';
-import { SERVICE_NODE_FLAGS, serviceEnvironment } from '@etcd-ops/test-servers';
+import { SERVICE_NODE_FLAGS, serviceEnvironment } from '@etcd-ops/test-kit';
 import { bundledProgram } from './bundle.ts';
 import { memoryOf, until } from './scale/process-facts.ts';
 

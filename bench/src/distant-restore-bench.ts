@@ -16,7 +16,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { Identities, openStore, readInventory, type FullEntry, type TimelineInventory } from '@etcd-ops/core';
-import { startMinio } from '@etcd-ops/test-servers';
+import { startMinio } from '@etcd-ops/test-kit';
 import { makeData } from './engine-data.ts';
 import { findOfficial, LiveEtcd } from './live-etcd.ts';
 import { startPacedLink } from './paced-link.ts';

@@ -12,7 +12,7 @@ import { appendFile, mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { cpus, loadavg, tmpdir, totalmem } from 'node:os';
 import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { serviceEnvironment, SERVICE_NODE_FLAGS } from '@etcd-ops/test-servers';
+import { serviceEnvironment, SERVICE_NODE_FLAGS } from '@etcd-ops/test-kit';
 import { bundledScript } from './bundle.ts';
 import { cpuKinds, sha256Clock, type CpuKind } from './cpu-kind.ts';
 import { makeData, SHAPES, type BenchData, type ShapeName } from './engine-data.ts';

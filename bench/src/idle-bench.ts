@@ -11,7 +11,7 @@ import { loadavg } from 'node:os';
 import { resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { SERVICE_NODE_FLAGS } from '@etcd-ops/test-servers';
+import { SERVICE_NODE_FLAGS } from '@etcd-ops/test-kit';
 import { costOf, describeWindow, measureFor } from './scale/measure.ts';
 import { ScaleStage } from './scale/stage.ts';
 

@@ -14,8 +14,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { connectToDaemon, readConnectionFile } from '@etcd-ops/bus';
 import { eventually, findBinary, spawnGuarded, startEtcd, tempDir } from '@etcd-ops/local-servers';
-import { oldestAndNewestNats } from '@etcd-ops/test-kit';
-import { SERVICE_NODE_FLAGS, serviceEnvironment } from '@etcd-ops/test-servers';
+import { oldestAndNewestNats, SERVICE_NODE_FLAGS, serviceEnvironment } from '@etcd-ops/test-kit';
 import { bundledProgram } from './bundle.ts';
 import { cpuSecondsOf, memoryOf, openFilesOf, sum } from './scale/process-facts.ts';
 

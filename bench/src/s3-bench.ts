@@ -13,7 +13,7 @@ import { mkdtemp, rm, stat } from 'node:fs/promises';
 import { cpus, loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { startVersitygw } from '@etcd-ops/test-servers';
+import { startVersitygw } from '@etcd-ops/test-kit';
 import { makeData, type Shape } from './engine-data.ts';
 import { findBuilt, findOfficial, LiveEtcd } from './live-etcd.ts';
 import type { PutLoadOptions } from './put-load.ts';

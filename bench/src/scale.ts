@@ -12,7 +12,7 @@ import { cpus, loadavg } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { SERVICE_NODE_FLAGS } from '@etcd-ops/test-servers';
+import { SERVICE_NODE_FLAGS } from '@etcd-ops/test-kit';
 import { describeWindow, measureFor, sample } from './scale/measure.ts';
 import { sum, until } from './scale/process-facts.ts';
 import { RealWrites } from './scale/real-writes.ts';

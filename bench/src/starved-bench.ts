@@ -10,7 +10,7 @@ import { resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { positionKey, positions } from '@etcd-ops/bus';
-import { SERVICE_NODE_FLAGS } from '@etcd-ops/test-servers';
+import { SERVICE_NODE_FLAGS } from '@etcd-ops/test-kit';
 import { startAlertReceiver } from './scale/alert-receiver.ts';
 import { describeMachine, interruption } from './scale/conditions.ts';
 import { CpuGroups } from './scale/cpu-groups.ts';

@@ -14,7 +14,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { text as textOf } from 'node:stream/consumers';
 import { openCodePack } from '../../packages/cli/src/code-pack.ts';
-import { OssServer } from '../../test/servers/src/index.ts';
+import { OssServer } from '../../test/kit/src/index.ts';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { bundleProgram } from './bundle.ts';
 

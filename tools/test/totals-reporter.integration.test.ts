@@ -146,7 +146,7 @@ it('is red when no file matches', () => {
 it('names the reason of a skipped suite, and keeps the logs of a failed test only', () => {
   const { totals, output } = runVitest({
     'a.test.ts': `import { execFile } from 'node:child_process';
-      import { skipFor } from ${JSON.stringify(join(root, 'test/servers/src/skip-for.ts'))};
+      import { skipFor } from ${JSON.stringify(join(root, 'test/kit/src/skip-for.ts'))};
       const run = (word) => new Promise((resolve) => execFile('sh', ['-c', 'echo $0 happened >&2', word], (_, __, log) => resolve(log)));
       describe('suite', skipFor('no server'), () => { describe('inner', () => { it('test', () => {}); }); });
       it('good', async () => { expect(await run('nothing')).toBe('nothing happened\\n'); });

@@ -13,7 +13,7 @@ import {
   type ClusterSpecInput,
 } from '@etcd-ops/bus';
 import { startEtcd, tempDir, type LocalEtcd } from '@etcd-ops/local-servers';
-import { SERVICE_NODE_FLAGS } from '@etcd-ops/test-servers';
+import { SERVICE_NODE_FLAGS } from '@etcd-ops/test-kit';
 import { mkdir } from 'node:fs/promises';
 import { ScaleNats } from './nats.ts';
 import { ObjectWriter } from './object-writer.ts';

@@ -1,7 +1,7 @@
 import { mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { freePorts, spawnGuarded, type GuardedProcess } from '@etcd-ops/local-servers';
-import { serviceEnvironment } from '@etcd-ops/test-servers';
+import { serviceEnvironment } from '@etcd-ops/test-kit';
 import { bundledProgram } from '../bundle.ts';
 import { cpuSecondsOf, forgetPeak, memoryOf, sum, until, type MemoryFacts } from './process-facts.ts';
 

@@ -1,5 +1,5 @@
 /** Imitates many etcds in a separate process, so that its resources are not counted as those of the services. */
-import { EtcdStandIn } from '@etcd-ops/test-kit';
+import { EtcdStandIn } from '@etcd-ops/etcd-client/testing';
 import type { StandInQuestion, StandInReport } from './stand-in.ts';
 
 const TICK_MS = 50;

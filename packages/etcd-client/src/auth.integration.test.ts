@@ -9,10 +9,10 @@ import {
   skipFor,
   startEtcd,
   tempDir,
-  WatchRows,
   type TestEtcd,
 } from '@etcd-ops/test-kit';
 import { EtcdCluster, EtcdMember, openEtcd3 } from './index.ts';
+import { WatchRows } from './testing/index.ts';
 
 const code = (name: string) => expect.objectContaining({ code: name });
 

@@ -2,16 +2,9 @@ import { generateKeyPairSync } from 'node:crypto';
 import { rm, writeFile } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
-import {
-  etcdVersions,
-  eventually,
-  startEtcd,
-  tempDir,
-  WatchRows,
-  type TempDir,
-  type TestEtcd,
-} from '@etcd-ops/test-kit';
+import { etcdVersions, eventually, startEtcd, tempDir, type TempDir, type TestEtcd } from '@etcd-ops/test-kit';
 import { EtcdCluster, EtcdMember, type EtcdAuth } from './index.ts';
+import { WatchRows } from './testing/index.ts';
 
 /** Long enough for a call after its login, even on a busy machine: an expired login is repeated only once. */
 const TOKEN_SECONDS = 5;

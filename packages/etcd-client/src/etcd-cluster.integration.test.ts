@@ -1,18 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import {
-  etcdVersions,
-  eventually,
-  freePorts,
-  missingBinary,
-  startEtcd,
-  tempDir,
-  WatchRows,
-  faultProxy,
-} from '@etcd-ops/test-kit';
+import { etcdVersions, eventually, freePorts, missingBinary, startEtcd, tempDir, faultProxy } from '@etcd-ops/test-kit';
 import type { EtcdOpsError } from '@etcd-ops/core';
 import { EtcdCluster } from './index.ts';
 import { orderForSnapshot } from './snapshot-choice.ts';
+import { WatchRows } from './testing/index.ts';
 
 const versions = etcdVersions();
 const code = (name: string) => expect.objectContaining({ code: name });

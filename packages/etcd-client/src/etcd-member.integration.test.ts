@@ -8,9 +8,9 @@ import {
   freePorts,
   startEtcd,
   type TestEtcd,
-  WatchRows,
 } from '@etcd-ops/test-kit';
 import { EtcdMember } from './index.ts';
+import { WatchRows } from './testing/index.ts';
 
 async function drain(parts: AsyncIterator<Buffer>): Promise<number> {
   let bytes = 0;

@@ -10,9 +10,9 @@ import {
   missingOpenssl,
   startEtcd,
   tempDir,
-  WatchRows,
 } from '@etcd-ops/test-kit';
 import { bodyOf, EtcdCluster, EtcdMember, getFromEtcd, openEtcd3, type EtcdTlsAccess } from './index.ts';
+import { WatchRows } from './testing/index.ts';
 
 const code = (name: string) => expect.objectContaining({ code: name });
 const says = (name: string, text: string) =>

@@ -1,9 +1,10 @@
 import { createWriteStream } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
 import { BoltFile, rowsAbove } from '@etcd-ops/core';
-import { etcdVersions, eventually, HARD_LOAD_FLAGS, hardLoad, startEtcd, tempDir, WatchRows } from '@etcd-ops/test-kit';
+import { etcdVersions, eventually, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import { EtcdMember, type SegmentLimits } from './index.ts';
+import { HARD_LOAD_FLAGS, hardLoad, WatchRows } from './testing/index.ts';
 import { writeRevisionToCut } from './testing/revision-to-cut.ts';
 
 const LIMITS: SegmentLimits = { segmentRevisions: 1_000, segmentsMax: 32, bytesMax: 2 ** 24, tailRevisions: 100 };

@@ -2,21 +2,11 @@ import { createWriteStream } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
 import { setTimeout as backoff } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
-import { BoltFile, readStoreInfo, rowsAbove, type StoreInfo } from '@etcd-ops/core';
-import {
-  distinctEtcdVersions,
-  etcdVersions,
-  eventually,
-  faultProxy,
-  HARD_LOAD_FLAGS,
-  hardLoad,
-  Random,
-  startEtcd,
-  tempDir,
-  WatchRows,
-} from '@etcd-ops/test-kit';
+import { BoltFile, Random, readStoreInfo, rowsAbove, type StoreInfo } from '@etcd-ops/core';
+import { distinctEtcdVersions, etcdVersions, eventually, faultProxy, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { FLOW_CONTROL_WINDOW_BYTES } from './grpc/channel-options.ts';
 import { EtcdMember, openEtcd3, type WatchEnd } from './index.ts';
+import { HARD_LOAD_FLAGS, hardLoad, WatchRows } from './testing/index.ts';
 import { writeRevisionToCut } from './testing/revision-to-cut.ts';
 
 interface FileRows {

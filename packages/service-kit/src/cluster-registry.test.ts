@@ -1,10 +1,10 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
+import { ManualClock } from '@etcd-ops/core/testing';
 import { describe, expect, it } from 'vitest';
 import { runClusterJobs } from './cluster-jobs.ts';
 import { ClusterRegistry, type SpecSource } from './cluster-registry.ts';
 import { createLogger } from './logger.ts';
-import { ManualClock } from '@etcd-ops/test-kit';
 import { createMetrics } from './metrics.ts';
 
 const logger = createLogger({ level: 'silent', name: 'test' });

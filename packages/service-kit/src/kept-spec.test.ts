@@ -7,11 +7,11 @@ import {
   LocalStore,
   type ObjectStore,
 } from '@etcd-ops/core';
+import { ManualClock } from '@etcd-ops/core/testing';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { keepSpec, type KeptSpec } from './kept-spec.ts';
 import { createLogger } from './logger.ts';
-import { ManualClock } from '@etcd-ops/test-kit';
 
 const logger = createLogger({ level: 'silent', name: 'test' });
 const { signal } = new AbortController();

@@ -1,6 +1,6 @@
+import { ManualClock } from '@etcd-ops/core/testing';
 import { expect, test } from 'vitest';
 import { Pace } from './pace.ts';
-import { ManualClock } from '@etcd-ops/test-kit';
 
 test('admits the first caller at once, and the others one per interval, also after an idle period', async () => {
   const clock = new ManualClock(0);

@@ -1,7 +1,7 @@
 import { EtcdOpsError } from '@etcd-ops/core';
+import { ManualClock } from '@etcd-ops/core/testing';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { ManualClock } from '@etcd-ops/test-kit';
 import { retry, retryDelayMs } from './retry.ts';
 
 const unreachable = (): EtcdOpsError => new EtcdOpsError('ETCD_UNREACHABLE', { message: 'gone' });

@@ -1,5 +1,5 @@
 import { EtcdOpsError, LocalStore } from '@etcd-ops/core';
-import { ManualClock } from '@etcd-ops/test-kit';
+import { ManualClock } from '@etcd-ops/core/testing';
 import { expect, test } from 'vitest';
 import { StoreBreaker } from './store-breaker.ts';
 import { StoreBreakers } from './store-breakers.ts';

@@ -1,4 +1,4 @@
-import { ManualClock } from '@etcd-ops/test-kit';
+import { ManualClock } from '@etcd-ops/core/testing';
 import { expect, test } from 'vitest';
 import { CopyPace } from './copy-pace.ts';
 

@@ -1,6 +1,6 @@
+import { ManualClock } from '@etcd-ops/core/testing';
 import { readSignsOfLife } from '@etcd-ops/etcd-client/mirror-records';
 import { MemoryEtcd } from '@etcd-ops/etcd-client/testing';
-import { ManualClock } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { Heartbeat } from './heartbeat.ts';
 

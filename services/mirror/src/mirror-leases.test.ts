@@ -1,7 +1,7 @@
 import { systemClock, type Clock } from '@etcd-ops/core';
+import { ManualClock } from '@etcd-ops/core/testing';
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
 import type { MirrorTarget } from '@etcd-ops/etcd-client/mirror-records';
-import { ManualClock } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { MirrorLeases } from './mirror-leases.ts';
 

@@ -11,9 +11,9 @@ import {
   restoreRequestSchema,
 } from '@etcd-ops/bus';
 import { computeMembership, EtcdOpsError, inspectDataDir, parseInitialCluster } from '@etcd-ops/core';
-import { rowsOfHistory, TestRepository, writeModelStore } from '@etcd-ops/core/testing';
+import { ManualClock, rowsOfHistory, TestRepository, writeModelStore } from '@etcd-ops/core/testing';
 import type { ServiceContext } from '@etcd-ops/service-kit';
-import { eventually, ManualClock, missingServers, skipFor } from '@etcd-ops/test-kit';
+import { eventually, missingServers, skipFor } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { acceptRestore, awaitEnd } from './accept-restore.ts';
 import { preflightRestore } from './preflight-restore.ts';

@@ -1,7 +1,7 @@
 import { clusterSpecSchema, type TaskOutcome } from '@etcd-ops/bus';
 import { deltaKey, LocalStore, type ObjectStore } from '@etcd-ops/core';
+import { ManualClock } from '@etcd-ops/core/testing';
 import { createLogger, createMetrics } from '@etcd-ops/service-kit';
-import { ManualClock } from '@etcd-ops/test-kit';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

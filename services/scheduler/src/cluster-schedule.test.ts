@@ -6,8 +6,8 @@ import {
   type TaskInput,
 } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
+import { ManualClock } from '@etcd-ops/core/testing';
 import { createLogger, createMetrics } from '@etcd-ops/service-kit';
-import { ManualClock } from '@etcd-ops/test-kit';
 import { describe, expect, it } from 'vitest';
 import { runClusterSchedule } from './cluster-schedule.ts';
 import type { StreamState } from './decisions.ts';

@@ -1,5 +1,5 @@
+import { ManualClock } from '@etcd-ops/core/testing';
 import fc from 'fast-check';
-import { ManualClock } from '@etcd-ops/test-kit';
 import { describe, expect, it } from 'vitest';
 import { cronSchedule, dueTick, partOfPeriod, periodSchedule } from '@etcd-ops/service-kit/schedules';
 import { ticks, type TicksOptions } from './ticks.ts';

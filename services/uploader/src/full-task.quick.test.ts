@@ -1,7 +1,8 @@
 import { EventWriter, positionKey, positions } from '@etcd-ops/bus';
 import { Identities, parseObjectKey, planRestore, readInventory, type ObjectStore } from '@etcd-ops/core';
+import { faultyStore } from '@etcd-ops/core/testing';
 import { EtcdCluster } from '@etcd-ops/etcd-client';
-import { faultyStore, missingServers, skipFor, startEtcd, type TestEtcd } from '@etcd-ops/test-kit';
+import { missingServers, skipFor, startEtcd, type TestEtcd } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runDeltaTask } from './delta-task.ts';
 import { CLUSTER, deltaTask, proxy, UploaderFixture } from './testing/uploader-fixture.ts';

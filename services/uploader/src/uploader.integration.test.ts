@@ -1,7 +1,8 @@
 import { dispatchTask, ensureEventStream, positionKey, positions, removeEventStream, streamFacts } from '@etcd-ops/bus';
 import { listProofs, readInventory, type ObjectStore } from '@etcd-ops/core';
 import { EtcdCluster } from '@etcd-ops/etcd-client';
-import { eventually, HARD_LOAD_FLAGS, hardLoad, startEtcd } from '@etcd-ops/test-kit';
+import { HARD_LOAD_FLAGS, hardLoad } from '@etcd-ops/etcd-client/testing';
+import { eventually, startEtcd } from '@etcd-ops/test-kit';
 import { describe, expect, it } from 'vitest';
 import { runDeltaTask } from './delta-task.ts';
 import { CLUSTER, deltaTask, EVENT_BYTES, need, proxy, versions, UploaderFixture } from './testing/uploader-fixture.ts';

@@ -1,5 +1,5 @@
 import { findBinary, missingBinary } from '@etcd-ops/local-servers';
-import { etcdVersions } from '@etcd-ops/test-servers';
+import { etcdVersions } from './server-versions.ts';
 
 /** Why tests that need an etcd and a nats-server cannot run; undefined when both are there. */
 export function missingServers(): string | undefined {

@@ -1,5 +1,5 @@
 import { findBinary, freePorts, missingBinary, tempDir } from '@etcd-ops/local-servers';
-import { natsReleases } from '@etcd-ops/test-servers';
+import { natsReleases } from './server-versions.ts';
 import { NatsProcess, type NatsAccess, type TestNats } from './nats-process.ts';
 
 export interface StartNatsOptions {

@@ -2,7 +2,8 @@ import { execFile } from 'node:child_process';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { eventually, findBinary, Random } from '@etcd-ops/test-kit';
+import { Random } from '@etcd-ops/core';
+import { eventually, findBinary } from '@etcd-ops/test-kit';
 import { Keys, Repository } from '../fixture/index.ts';
 import {
   findApiServer,

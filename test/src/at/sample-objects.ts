@@ -1,4 +1,4 @@
-import type { Random } from '@etcd-ops/test-kit';
+import type { Random } from '@etcd-ops/core';
 
 /** An object for a collection, with the status that a controller or a kubelet would give it. */
 export interface Sample {

@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { positionKey, positions } from '@etcd-ops/bus';
-import { eventually, faultProxy, Random, startEtcd, type FaultProxy, type TestEtcd } from '@etcd-ops/test-kit';
+import { Random } from '@etcd-ops/core';
+import { eventually, faultProxy, startEtcd, type FaultProxy, type TestEtcd } from '@etcd-ops/test-kit';
 import { Keys } from '../fixture/index.ts';
 import { readState } from '../mirror/mirrored-state.ts';
 import { OrderedWrites, type OrderReport } from '../mirror/ordered-writes.ts';

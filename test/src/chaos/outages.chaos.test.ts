@@ -1,7 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { streamFacts } from '@etcd-ops/bus';
 import { readInventory } from '@etcd-ops/core';
-import { eventually, findBinary, hardLoad, missingBinary } from '@etcd-ops/test-kit';
+import { hardLoad } from '@etcd-ops/etcd-client/testing';
+import { eventually, findBinary, missingBinary } from '@etcd-ops/test-kit';
 import { expect, test, type TestContext } from 'vitest';
 import { checkWorld } from './checks/check-world.ts';
 import { StreamAudit } from './checks/stream-audit.ts';

@@ -1,4 +1,5 @@
-import { etcdVersions, Random } from '@etcd-ops/test-kit';
+import { Random } from '@etcd-ops/core';
+import { etcdVersions } from '@etcd-ops/test-kit';
 import { parseArgs } from 'node:util';
 import { chaosSeed } from './world/chaos-env.ts';
 import { runStorm, type RoundReport } from './storm.ts';

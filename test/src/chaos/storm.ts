@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { Random } from '@etcd-ops/test-kit';
+import { Random } from '@etcd-ops/core';
 import { checkWorld } from './checks/check-world.ts';
 import { TickCheck } from './checks/history-check.ts';
 import { ProcessCheck } from './checks/process-check.ts';

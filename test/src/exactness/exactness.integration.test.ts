@@ -1,15 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { EtcdCluster, EtcdKeys, EtcdMember, type EtcdAuth } from '@etcd-ops/etcd-client';
-import {
-  distinctEtcdVersions,
-  etcdVersions,
-  eventually,
-  HARD_LOAD_FLAGS,
-  hardLoad,
-  missingBinary,
-  startEtcd,
-  tempDir,
-} from '@etcd-ops/test-kit';
+import { HARD_LOAD_FLAGS, hardLoad } from '@etcd-ops/etcd-client/testing';
+import { distinctEtcdVersions, etcdVersions, eventually, missingBinary, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import { compactBehind } from './compact-behind.ts';
 import { differences, readFileRows } from './file-rows.ts';

@@ -1,5 +1,5 @@
 import { ByteSlice, encodeRevisionKey } from '@etcd-ops/core';
-import { WatchRows } from '@etcd-ops/test-kit';
+import { WatchRows } from '@etcd-ops/etcd-client/testing';
 import { expect, test } from 'vitest';
 import { differences, type FileRows } from './file-rows.ts';
 

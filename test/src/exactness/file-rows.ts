@@ -2,7 +2,7 @@ import { createWriteStream } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
 import { BoltFile, readStoreInfo } from '@etcd-ops/core';
 import type { EtcdMember } from '@etcd-ops/etcd-client';
-import type { WatchRows } from '@etcd-ops/test-kit';
+import type { WatchRows } from '@etcd-ops/etcd-client/testing';
 
 /** The bucket `key` of a snapshot. */
 export interface FileRows {

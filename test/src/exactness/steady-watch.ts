@@ -1,5 +1,7 @@
+import { Random } from '@etcd-ops/core';
 import type { EtcdMember, Watch } from '@etcd-ops/etcd-client';
-import { eventually, Random, WatchRows } from '@etcd-ops/test-kit';
+import { WatchRows } from '@etcd-ops/etcd-client/testing';
+import { eventually } from '@etcd-ops/test-kit';
 
 export interface SteadyWatchOptions {
   fragment?: boolean;

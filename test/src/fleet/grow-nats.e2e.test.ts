@@ -1,10 +1,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { connectBus, inboxPrefix, observeStreams } from '@etcd-ops/bus';
 import { LocalStore, readInventory, restorableRanges } from '@etcd-ops/core';
+import { hardLoad } from '@etcd-ops/etcd-client/testing';
 import {
   etcdVersions,
   eventually,
-  hardLoad,
   missingBinary,
   natsOrSkip,
   QUIET_SCHEDULE,

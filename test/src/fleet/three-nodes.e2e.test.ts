@@ -13,12 +13,12 @@ import {
   type Bus,
 } from '@etcd-ops/bus';
 import { LocalStore, readInventory, restorableRanges } from '@etcd-ops/core';
+import { hardLoad } from '@etcd-ops/etcd-client/testing';
 import {
   QUIET_SCHEDULE,
   etcdVersions,
   eventually,
   findBinary,
-  hardLoad,
   missingBinary,
   startEtcd,
   tempDir,

@@ -1,13 +1,12 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { Random } from '@etcd-ops/core';
 import { undescribedPaths } from '@etcd-ops/docs';
 import { EtcdKeys } from '@etcd-ops/etcd-client';
+import { HARD_LOAD_FLAGS, hardLoad } from '@etcd-ops/etcd-client/testing';
 import {
   skipFor,
   eventually,
-  HARD_LOAD_FLAGS,
-  hardLoad,
   missingServers,
-  Random,
   startEtcd,
   tempDir,
   type TempDir,

@@ -4,11 +4,11 @@ import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFi
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { LocalStore } from '@etcd-ops/core';
+import { hardLoad, type HardLoadOperation } from '@etcd-ops/etcd-client/testing';
 import {
   etcdVersions,
   eventually,
   findBinary,
-  hardLoad,
   initialClusterOf,
   missingBinary,
   planMembers,
@@ -16,7 +16,6 @@ import {
   tempDir,
   toolsDirectory,
   type EtcdMemberPlan,
-  type HardLoadOperation,
   type TempDir,
 } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';

@@ -18,12 +18,11 @@ import {
   scanKeyValue,
   type HashKVResult,
 } from '@etcd-ops/core';
+import { HARD_LOAD_FLAGS, hardLoad } from '@etcd-ops/etcd-client/testing';
 import {
   skipFor,
   etcdVersions,
   findBinary,
-  HARD_LOAD_FLAGS,
-  hardLoad,
   missingBinary,
   planMembers,
   initialClusterOf,

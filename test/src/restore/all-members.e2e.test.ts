@@ -1,11 +1,11 @@
 import { copyFileSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { hardLoad } from '@etcd-ops/etcd-client/testing';
 import {
   etcdReleases,
   etcdVersions,
   findBinary,
   freePorts,
-  hardLoad,
   missingBinary,
   planMembers,
   runEtcdctl,

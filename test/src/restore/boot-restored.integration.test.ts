@@ -9,12 +9,12 @@ import {
   readStoreInfo,
   restore,
 } from '@etcd-ops/core';
+import { hardLoad } from '@etcd-ops/etcd-client/testing';
 import {
   etcdReleases,
   etcdVersions,
   eventually,
   findBinary,
-  hardLoad,
   initialClusterOf,
   missingBinary,
   NIGHTLY_ONLY,

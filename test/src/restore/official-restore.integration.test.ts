@@ -9,11 +9,11 @@ import {
   readInventory,
   restore,
 } from '@etcd-ops/core';
+import { hardLoad } from '@etcd-ops/etcd-client/testing';
 import {
   etcdReleases,
   etcdVersions,
   findBinary,
-  hardLoad,
   missingBinary,
   runEtcdutl,
   startEtcd,

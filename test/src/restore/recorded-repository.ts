@@ -1,6 +1,8 @@
 import { join } from 'node:path';
 import { LocalStore, type Codec } from '@etcd-ops/core';
-import { faultyStore, hardLoad, startEtcd, type FaultyStore, type StoreFault } from '@etcd-ops/test-kit';
+import { faultyStore, type FaultyStore, type StoreFault } from '@etcd-ops/core/testing';
+import { hardLoad } from '@etcd-ops/etcd-client/testing';
+import { startEtcd } from '@etcd-ops/test-kit';
 import { madeOnce } from '../fixture/index.ts';
 import { putDeltas, putFull } from './recorded-history.ts';
 

@@ -10,6 +10,7 @@ import {
   FIRST_WAL_NAME,
   parseInitialCluster,
   planRestore,
+  Random,
   readInventory,
   readRaftSnapshot,
   readStoreInfo,
@@ -17,7 +18,7 @@ import {
   type LocalStore,
 } from '@etcd-ops/core';
 import { checkRaftFiles, readWal } from '@etcd-ops/core/testing';
-import { etcdVersions, missingBinary, Random, tempDir } from '@etcd-ops/test-kit';
+import { etcdVersions, missingBinary, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { CLUSTER } from './recorded-history.ts';
 import { recordedSnapshots, storeChain } from './recorded-repository.ts';

@@ -22,16 +22,11 @@ const belowPackages: Readonly<Record<string, readonly string[]>> = {
   console: ['http-api', 'texts'],
 };
 const belowServices = [...(belowPackages['actions'] ?? []), 'actions', 'http-api'];
-const belowTestSupport: Readonly<Record<string, readonly string[]>> = {
-  'test/servers': ['local-servers'],
-  'test/kit': ['core', 'local-servers', 'test-servers'],
-};
+/** The test kit builds on `local-servers` alone, so that every other package can be tested with it without a cycle. */
+const belowTestKit = ['local-servers'];
 
-/** A package cannot be tested with support that builds on it, because the workspace would have a cycle. */
 function mayTestWith(directory: string, name: string): boolean {
-  const support = { 'test-servers': 'test/servers', 'test-kit': 'test/kit' }[name];
-  if (support === undefined) return name === 'local-servers';
-  return support !== directory && belowTestSupport[support]?.includes(posix.basename(directory)) === false;
+  return name === 'local-servers' || (name === 'test-kit' && !belowTestKit.includes(posix.basename(directory)));
 }
 
 /** TypeScript does not check the properties of a spread object for unknown names, so a literal is never spread directly. */
@@ -100,7 +95,7 @@ export const arrowsPointDown: Rule = (files) => {
 /** Undefined: may import everything, because no package imports it. */
 function allowedImports(directory: string, serviceNames: readonly string[]): readonly string[] | undefined {
   if (directory.startsWith('services/')) return belowServices;
-  if (!directory.startsWith('packages/')) return belowTestSupport[directory];
+  if (!directory.startsWith('packages/')) return directory === 'test/kit' ? belowTestKit : undefined;
   const name = posix.basename(directory);
   const belowDaemon = [...belowServices, 'console', ...serviceNames];
   if (name === 'daemon') return belowDaemon;

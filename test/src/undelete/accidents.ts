@@ -1,5 +1,5 @@
+import type { Random } from '@etcd-ops/core';
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
-import type { Random } from '@etcd-ops/test-kit';
 
 /** A key's value, with the TTL of its lease; 0: none. */
 export interface Stored {

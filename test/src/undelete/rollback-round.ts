@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { RollbackResult } from '@etcd-ops/actions/rollback';
+import type { Random } from '@etcd-ops/core';
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
-import type { Random } from '@etcd-ops/test-kit';
 import { killedAtFirstWrite, undoArguments, type RunRollback } from '../rollback/run-rollback.ts';
 import type { Stored } from './accidents.ts';
 

@@ -1,5 +1,6 @@
 import { parseArgs } from 'node:util';
-import { distinctEtcdVersions, Random } from '@etcd-ops/test-kit';
+import { Random } from '@etcd-ops/core';
+import { distinctEtcdVersions } from '@etcd-ops/test-kit';
 import { chaosSeed } from '../chaos/world/chaos-env.ts';
 import { ROLLBACK_STORIES } from './rollback-round.ts';
 import { runUndeleteDrill } from './undelete-drill.ts';

@@ -1,9 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import type { UndeleteResult } from '@etcd-ops/actions/undelete';
-import { LocalStore, readInventory } from '@etcd-ops/core';
+import { LocalStore, Random, readInventory } from '@etcd-ops/core';
 import { EtcdKeys } from '@etcd-ops/etcd-client';
-import { eventually, Random, startEtcd, tempDir } from '@etcd-ops/test-kit';
+import { eventually, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { runCli, startCli } from '../fixture/index.ts';
 import type { RunRollback } from '../rollback/run-rollback.ts';
 import { causeAccident, LOCK_TTL_SECONDS, type Accident, type AccidentWorld, type Stored } from './accidents.ts';

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { ManualClock } from '@etcd-ops/core/testing';
 import {
   EtcdMember,
   type EtcdAlarm,
@@ -9,7 +10,6 @@ import {
   type MemberStatus,
 } from '@etcd-ops/etcd-client';
 import { createLogger } from '@etcd-ops/service-kit';
-import { ManualClock } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { MIB, ModelEtcd } from '../members/testing/model-etcd.ts';
 import { defragAndDisarm } from './defrag-and-disarm.ts';

@@ -2,7 +2,8 @@ import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { EtcdStandIn, freePorts, tempDir } from '@etcd-ops/test-kit';
+import { EtcdStandIn } from '@etcd-ops/etcd-client/testing';
+import { freePorts, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { findNewCluster, type NewClusterState } from './new-cluster.ts';
 

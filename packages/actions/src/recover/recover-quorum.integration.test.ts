@@ -1,4 +1,5 @@
-import { EtcdStandIn, tempDir } from '@etcd-ops/test-kit';
+import { EtcdStandIn } from '@etcd-ops/etcd-client/testing';
+import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { planQuorumRecovery, type QuorumContext } from './plan-quorum.ts';
 import { clusterIdOf, readRecord, writeRecord, type QuorumRecord } from './quorum-record.ts';

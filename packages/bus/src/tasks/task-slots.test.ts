@@ -1,4 +1,4 @@
-import { ManualClock } from '@etcd-ops/test-kit';
+import { ManualClock } from '@etcd-ops/core/testing';
 import { expect, test, vi } from 'vitest';
 import { TaskSlots, type Obstacle, type SlotClaim, type SlotDemand, type SlotOptions } from './task-slots.ts';
 

@@ -9,7 +9,7 @@ import {
   startFakeGcs,
   type LocalAzurite,
   type LocalFakeGcs,
-} from '@etcd-ops/test-servers';
+} from '@etcd-ops/test-kit';
 import {
   ContainerSASPermissions,
   generateBlobSASQueryParameters,

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { Readable } from 'node:stream';
-import { FOREIGN_ANSWERS, type AzureServer, type GcsServer, type ServerFaultEffect } from '@etcd-ops/test-servers';
+import { FOREIGN_ANSWERS, type AzureServer, type GcsServer, type ServerFaultEffect } from '@etcd-ops/test-kit';
 import { afterAll, afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { collect } from '../base/collect.ts';
 import type { ObjectStore } from './common/object-store.ts';

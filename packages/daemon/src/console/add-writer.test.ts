@@ -1,7 +1,7 @@
 import type { Bus } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
+import { ManualClock } from '@etcd-ops/core/testing';
 import type { FleetConnection } from '@etcd-ops/gateway';
-import { ManualClock } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { addWriter } from './add-writer.ts';
 

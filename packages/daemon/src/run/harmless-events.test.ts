@@ -4,8 +4,8 @@
  */
 import { ruleOf } from '@etcd-ops/actions/health';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { encodeWriter, writerKey, type ObjectStore } from '@etcd-ops/core';
-import { ManualClock, Random } from '@etcd-ops/test-kit';
+import { encodeWriter, Random, writerKey, type ObjectStore } from '@etcd-ops/core';
+import { ManualClock } from '@etcd-ops/core/testing';
 import { expect, test } from 'vitest';
 import { DivergenceCheck } from '../fence/divergence-check.ts';
 import { StandbyObserver } from './standby-observer.ts';

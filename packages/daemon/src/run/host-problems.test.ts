@@ -1,7 +1,8 @@
 import { clusterSpecSchema } from '@etcd-ops/bus';
 import { clusterRecordKey, encodeClusterRecord, Identities, LocalStore } from '@etcd-ops/core';
+import { ManualClock } from '@etcd-ops/core/testing';
 import { partialObservation, repositoryLog } from '@etcd-ops/scheduler';
-import { ManualClock, tempDir } from '@etcd-ops/test-kit';
+import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { FenceFiles } from '../fence/fence-files.ts';
 import { HostProblems } from './host-problems.ts';

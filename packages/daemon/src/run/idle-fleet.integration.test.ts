@@ -7,6 +7,7 @@ import {
   ensureTopology,
   type Bus,
 } from '@etcd-ops/bus';
+import { EtcdStandIn } from '@etcd-ops/etcd-client/testing';
 import { createGarbageCollectorService } from '@etcd-ops/garbage-collector';
 import { createMaintainerService } from '@etcd-ops/maintainer';
 import { createRestorerService, restorerSettings } from '@etcd-ops/restorer';
@@ -14,7 +15,6 @@ import { createSchedulerService } from '@etcd-ops/scheduler';
 import { createLogger, createMetrics, createServiceContext, runServices, type Service } from '@etcd-ops/service-kit';
 import {
   QUIET_SCHEDULE,
-  EtcdStandIn,
   eventually,
   findBinary,
   missingBinary,

@@ -1,5 +1,5 @@
 import type { HealthFacts } from '@etcd-ops/actions/health';
-import { ManualClock } from '@etcd-ops/test-kit';
+import { ManualClock } from '@etcd-ops/core/testing';
 import { expect, test, vi } from 'vitest';
 import { StandbyHealth } from './standby-health.ts';
 

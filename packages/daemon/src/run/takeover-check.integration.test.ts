@@ -1,7 +1,8 @@
 import { clusterSpecSchema } from '@etcd-ops/bus';
 import { encodeWriter, LocalStore, systemClock, writerKey } from '@etcd-ops/core';
+import { ManualClock } from '@etcd-ops/core/testing';
 import { EtcdMember } from '@etcd-ops/etcd-client';
-import { ManualClock, missingServers, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
+import { missingServers, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { FenceFiles } from '../fence/fence-files.ts';
 import { ORIGIN_BOOT_MS } from '../fence/possible-origin.ts';

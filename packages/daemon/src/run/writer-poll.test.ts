@@ -1,6 +1,7 @@
 import { utimes } from 'node:fs/promises';
 import { encodeWriter, LocalStore, writerKey, type WriterRecord } from '@etcd-ops/core';
-import { ManualClock, tempDir } from '@etcd-ops/test-kit';
+import { ManualClock } from '@etcd-ops/core/testing';
+import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test, vi } from 'vitest';
 import { WriterPoll } from './writer-poll.ts';
 

@@ -1,9 +1,10 @@
-import { isEtcdOpsError, orError } from '@etcd-ops/core';
-import { eventually, missingServers, Random, skipFor, startEtcd, WatchRows } from '@etcd-ops/test-kit';
+import { isEtcdOpsError, orError, Random } from '@etcd-ops/core';
+import { eventually, missingServers, skipFor, startEtcd } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { EtcdKeys } from '../etcd-keys.ts';
 import { EtcdMember } from '../etcd-member.ts';
 import type { FoundKey } from '../wire/key-responses.ts';
+import { WatchRows } from './index.ts';
 import { MemoryEtcd } from './memory-etcd.ts';
 
 const KEYS = ['a', 'a/1', 'a/2', 'a/é', 'a0', 'b'].map((key) => Buffer.from(key));

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import type { Clock } from '@etcd-ops/core';
+import { ManualClock } from '@etcd-ops/core/testing';
 import {
   checkpointKey,
   KeyMapping,
@@ -8,7 +9,6 @@ import {
   type Orders,
 } from '@etcd-ops/etcd-client/mirror-records';
 import { MemoryEtcd } from '@etcd-ops/etcd-client/testing';
-import { ManualClock } from '@etcd-ops/test-kit';
 import fc from 'fast-check';
 import { LiveSource } from '../live-source.ts';
 import type { MirrorOptions } from '../mirror-options.ts';

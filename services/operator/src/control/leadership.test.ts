@@ -1,5 +1,5 @@
+import { ManualClock } from '@etcd-ops/core/testing';
 import { KubernetesError } from '@etcd-ops/kubernetes/api';
-import { ManualClock } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { Leadership } from './leadership.ts';
 import type { LoopTools } from './loop-tools.ts';

@@ -1,7 +1,7 @@
 import type { HealthProblem } from '@etcd-ops/actions/health';
 import type { NotifiedEvent } from '@etcd-ops/bus';
+import { ManualClock } from '@etcd-ops/core/testing';
 import { createLogger } from '@etcd-ops/service-kit';
-import { ManualClock } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { Announcer } from '../problems/announcer.ts';
 import { NotificationLog } from '../problems/notification-log.ts';

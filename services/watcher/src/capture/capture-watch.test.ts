@@ -1,8 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
 import { ByteSlice, encodeRevisionKey, EtcdOpsError, RevisionDigest } from '@etcd-ops/core';
+import { ManualClock } from '@etcd-ops/core/testing';
 import type { EtcdMember, WatchEnd, WatchOptions, WatchSink } from '@etcd-ops/etcd-client';
 import { createLogger, createMetrics, systemClock, type Clock, type ServiceContext } from '@etcd-ops/service-kit';
-import { ManualClock } from '@etcd-ops/test-kit';
 import { describe, expect, it } from 'vitest';
 import { beginHistory } from '../resume/begin-history.ts';
 import { CaptureWatch } from './capture-watch.ts';

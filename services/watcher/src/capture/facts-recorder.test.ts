@@ -1,6 +1,6 @@
 import type { FactsRecord, ObjectStore } from '@etcd-ops/core';
+import { ManualClock } from '@etcd-ops/core/testing';
 import type { Logger } from '@etcd-ops/service-kit';
-import { ManualClock } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { FactsRecorder } from './facts-recorder.ts';
 

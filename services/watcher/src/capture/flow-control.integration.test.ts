@@ -1,5 +1,6 @@
 import { ensureEventStream, streamFacts } from '@etcd-ops/bus';
-import { eventually, findBinary, HARD_LOAD_FLAGS, missingBinary, startEtcd, tempDir } from '@etcd-ops/test-kit';
+import { HARD_LOAD_FLAGS } from '@etcd-ops/etcd-client/testing';
+import { eventually, findBinary, missingBinary, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { openEtcd3 } from '@etcd-ops/etcd-client';
 import { describe, expect, it } from 'vitest';
 import { burst, CLUSTER, headOf, IMPATIENT, put, WatcherFixture } from '../testing/watcher-fixture.ts';

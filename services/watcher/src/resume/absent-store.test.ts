@@ -1,7 +1,7 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError, type ObjectStore } from '@etcd-ops/core';
+import { ManualClock } from '@etcd-ops/core/testing';
 import { Pace } from '@etcd-ops/service-kit';
-import { ManualClock } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { awaitStore, tryListRepository } from './absent-store.ts';
 

@@ -11,12 +11,11 @@ import {
   rowsAbove,
   type FullManifest,
 } from '@etcd-ops/core';
+import { HARD_LOAD_FLAGS, hardLoad } from '@etcd-ops/etcd-client/testing';
 import {
   etcdVersions,
   eventually,
   findBinary,
-  HARD_LOAD_FLAGS,
-  hardLoad,
   missingBinary,
   planMembers,
   runEtcdutl,

@@ -1,8 +1,9 @@
 import { hostname } from 'node:os';
 import { clusterSpecSchema, fleetId, type Bus } from '@etcd-ops/bus';
 import { listWriters, LocalStore, readWriters, RepositoryClaim, systemClock } from '@etcd-ops/core';
+import { ManualClock } from '@etcd-ops/core/testing';
 import { createLogger } from '@etcd-ops/service-kit';
-import { eventually, ManualClock, tempDir } from '@etcd-ops/test-kit';
+import { eventually, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { ClusterClaim } from './cluster-claim.ts';
 

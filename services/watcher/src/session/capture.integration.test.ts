@@ -1,10 +1,9 @@
 import { ensureEventStream, eventsStream } from '@etcd-ops/bus';
+import { HARD_LOAD_FLAGS, hardLoad } from '@etcd-ops/etcd-client/testing';
 import {
   etcdVersions,
   eventually,
   findBinary,
-  HARD_LOAD_FLAGS,
-  hardLoad,
   missingBinary,
   planMembers,
   runEtcdutl,

@@ -12,7 +12,7 @@
  * `--harmless` draws from harmless-acts.ts instead. Such a round also fails if anybody is paged, or if `status` is not well at its end.
  */
 import { parseArgs } from 'node:util';
-import { Random } from '@etcd-ops/test-kit';
+import { Random } from '@etcd-ops/core';
 import { chaosSeed } from '../world/chaos-env.ts';
 import { ACT_NAMES, type ActName } from './acts.ts';
 import { EARLIER_RELEASE, HARMLESS_ACTS } from './harmless-acts.ts';

@@ -1,7 +1,8 @@
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { startEtcd, type Random } from '@etcd-ops/test-kit';
+import type { Random } from '@etcd-ops/core';
+import { startEtcd } from '@etcd-ops/test-kit';
 import { UserShell, type CliResult } from '../../fixture/index.ts';
 import { PATIENT_COMMAND } from '../oracle/new-machine.ts';
 import type { Host } from './host.ts';

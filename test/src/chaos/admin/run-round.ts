@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { notificationSchema } from '@etcd-ops/bus';
-import { eventually, type Random } from '@etcd-ops/test-kit';
+import type { Random } from '@etcd-ops/core';
+import { eventually } from '@etcd-ops/test-kit';
 import { describeVerdict, STATED_LAG_MS } from '../oracle/oracle.ts';
 import { ACTS, type ActName } from './acts.ts';
 import { HARMLESS_ACTS } from './harmless-acts.ts';

@@ -10,7 +10,7 @@ import {
   writeSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import type { Random } from '@etcd-ops/test-kit';
+import type { Random } from '@etcd-ops/core';
 import type { Frame } from './log-frames.ts';
 
 /** The database of a member at a moment when it had all entries up to `index`. */

@@ -1,4 +1,4 @@
-import { Random } from '@etcd-ops/test-kit';
+import { Random } from '@etcd-ops/core';
 import { DATABASE_DAMAGE, LOG_DAMAGE, SNAPSHOT_DAMAGE } from './damage.ts';
 
 export interface Damage {

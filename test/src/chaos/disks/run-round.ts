@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { initialClusterOf, planMembers, Random, startEtcd, tempDir, type EtcdMemberPlan } from '@etcd-ops/test-kit';
+import { Random } from '@etcd-ops/core';
+import { initialClusterOf, planMembers, startEtcd, tempDir, type EtcdMemberPlan } from '@etcd-ops/test-kit';
 import { runCli, type CliResult } from '../../fixture/index.ts';
 import { database, DATABASE_DAMAGE, LOG_DAMAGE, SNAPSHOT_DAMAGE, type Flush } from './damage.ts';
 import type { Round } from './draw-round.ts';

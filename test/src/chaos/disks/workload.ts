@@ -1,4 +1,4 @@
-import type { Random } from '@etcd-ops/test-kit';
+import type { Random } from '@etcd-ops/core';
 
 /** A state that the cluster had. The drill speaks to etcd through its JSON gateway, so the judge shares no code with what it judges. */
 export interface ClusterState {

@@ -1,4 +1,4 @@
-import { Random } from '@etcd-ops/test-kit';
+import { Random } from '@etcd-ops/core';
 
 /** Faults of some members. `damaged`: a value has other bytes. `behind`: it lacks writes, although its raft index is that of the others. */
 const OF_MEMBERS = ['killed', 'wiped', 'frozen', 'isolated', 'unreachable', 'damaged', 'behind', 'expired'] as const;

@@ -1,4 +1,4 @@
-import type { Random } from '@etcd-ops/test-kit';
+import type { Random } from '@etcd-ops/core';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { StreamAudit } from '../checks/stream-audit.ts';
 import type { TickCheck } from '../checks/history-check.ts';

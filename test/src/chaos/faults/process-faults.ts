@@ -1,7 +1,7 @@
+import type { Random } from '@etcd-ops/core';
 import { NO_FAULTS } from '../world/process-faults.ts';
 import type { ChaosWorld } from '../world/chaos-world.ts';
 import { SERVICE_NAMES, type ServiceName, type ServiceProcess } from '../world/service-process.ts';
-import type { Random } from '@etcd-ops/test-kit';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { FaultMaker } from './fault.ts';
 

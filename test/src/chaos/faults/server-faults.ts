@@ -1,6 +1,7 @@
+import type { Random } from '@etcd-ops/core';
 import type { FaultMaker } from './fault.ts';
 import { bucketStream, CLUSTERS_BUCKET } from '@etcd-ops/bus';
-import { cutTail, type FaultProxy, type Random } from '@etcd-ops/test-kit';
+import { cutTail, type FaultProxy } from '@etcd-ops/test-kit';
 
 const isEvents = (stream: string): boolean => stream.startsWith('ETCDOPS_EVENTS_');
 /** Excludes the bucket of cluster specs: an operator wrote them, and they were synced long ago. */

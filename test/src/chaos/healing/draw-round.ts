@@ -1,4 +1,4 @@
-import { Random } from '@etcd-ops/test-kit';
+import { Random } from '@etcd-ops/core';
 import { SERVICE_NAMES } from '../world/service-process.ts';
 
 /** These strike one of the two stores, and one of the two etcds. */

@@ -14,10 +14,10 @@ import {
 } from '@etcd-ops/bus';
 import { LocalStore } from '@etcd-ops/core';
 import { EtcdCluster } from '@etcd-ops/etcd-client';
+import { HARD_LOAD_FLAGS } from '@etcd-ops/etcd-client/testing';
 import {
   eventually,
   faultProxy,
-  HARD_LOAD_FLAGS,
   PATIENT,
   startEtcd,
   startNats,

@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { eventually, hardLoad, type HardLoadOperation } from '@etcd-ops/test-kit';
+import { hardLoad, type HardLoadOperation } from '@etcd-ops/etcd-client/testing';
+import { eventually } from '@etcd-ops/test-kit';
 import { Keys } from '../../fixture/index.ts';
 import type { ChaosWorld } from './chaos-world.ts';
 

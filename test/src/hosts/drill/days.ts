@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { eventually, type Random } from '@etcd-ops/test-kit';
+import type { Random } from '@etcd-ops/core';
+import { eventually } from '@etcd-ops/test-kit';
 import { askMember, type Daemon } from '../../fixture/index.ts';
 import type { SshHost } from '../../real-node/ssh-host.ts';
 import type { Operator } from './operator.ts';

@@ -1,6 +1,6 @@
 // bin/chaos hosts --rounds 10 --seed 7: the recoveries over ssh, each with a kill or a loss of power at a random moment.
 import { parseArgs } from 'node:util';
-import { Random } from '@etcd-ops/test-kit';
+import { Random } from '@etcd-ops/core';
 import { chaosSeed } from '../../chaos/world/chaos-env.ts';
 import { startDaemon } from '../../fixture/index.ts';
 import { DAYS, judgeRound } from './days.ts';

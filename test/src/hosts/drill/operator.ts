@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { eventually, type Random } from '@etcd-ops/test-kit';
+import type { Random } from '@etcd-ops/core';
+import { eventually } from '@etcd-ops/test-kit';
 import { runCli, startCli, type CliResult, type RunningCli } from '../../fixture/index.ts';
 import type { SshHost } from '../../real-node/ssh-host.ts';
 import type { Site } from './site.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { renameSync } from 'node:fs';
-import { ERROR_CODES, Identities, openStore, readInventory, restorableRanges } from '@etcd-ops/core';
-import { eventually, type Random } from '@etcd-ops/test-kit';
+import { ERROR_CODES, Identities, openStore, readInventory, restorableRanges, type Random } from '@etcd-ops/core';
+import { eventually } from '@etcd-ops/test-kit';
 import { startKubeadmCluster, type KubeadmCluster } from '../../real-node/kubeadm-cluster.ts';
 import { bootBlankHost, KUBEADM_DROP_IN } from '../../real-node/kubeadm-host.ts';
 import { PAUSE_IMAGE } from '../../real-node/node-images.ts';

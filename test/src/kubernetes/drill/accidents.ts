@@ -1,7 +1,8 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { eventually, type Random } from '@etcd-ops/test-kit';
+import type { Random } from '@etcd-ops/core';
+import { eventually } from '@etcd-ops/test-kit';
 import { PATIENCE, type ClusterState } from './cluster-state.ts';
 import type { DrillWorld } from './drill-world.ts';
 import { CONFIG_MAP, DEFINITIONS, DEPLOYMENT, SECRET, type Shop } from './shop.ts';

@@ -1,5 +1,5 @@
 import { inspect, parseArgs } from 'node:util';
-import { Random } from '@etcd-ops/test-kit';
+import { Random } from '@etcd-ops/core';
 import { chaosSeed } from '../../chaos/world/chaos-env.ts';
 import { ACCIDENTS, type AccidentName } from './accidents.ts';
 import { APPLICATION_ACCIDENTS, type ApplicationAccident } from './application-accidents.ts';

@@ -1,7 +1,8 @@
 import { execFile } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
-import { eventually, findBinary, tempDir, type Random, type TempDir } from '@etcd-ops/test-kit';
+import type { Random } from '@etcd-ops/core';
+import { eventually, findBinary, tempDir, type TempDir } from '@etcd-ops/test-kit';
 import { Repository, runCli, startDaemon, type CliOptions, type CliResult, type Tasks } from '../../fixture/index.ts';
 import { startKubernetes, type TestKubernetes } from '../start-kubernetes.ts';
 import { listCluster, PATIENCE, settledState, type ClusterState } from './cluster-state.ts';

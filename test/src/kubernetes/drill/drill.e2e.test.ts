@@ -1,4 +1,4 @@
-import { Random } from '@etcd-ops/test-kit';
+import { Random } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
 import { chaosSeed } from '../../chaos/world/chaos-env.ts';
 import { DrillWorld } from './drill-world.ts';

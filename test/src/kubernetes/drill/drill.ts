@@ -1,5 +1,6 @@
 import { copyFile, writeFile } from 'node:fs/promises';
-import { eventually, findBinary, missingBinary, Random } from '@etcd-ops/test-kit';
+import { Random } from '@etcd-ops/core';
+import { eventually, findBinary, missingBinary } from '@etcd-ops/test-kit';
 import type { CliResult } from '../../fixture/index.ts';
 import { findApiServer, NO_API_SERVER } from '../start-kubernetes.ts';
 import { ACCIDENTS, type Accident, type AccidentName } from './accidents.ts';

@@ -1,6 +1,7 @@
 import { cp, readFile, writeFile } from 'node:fs/promises';
 import type { RollbackResult } from '@etcd-ops/actions/rollback';
-import { eventually, Random, skipFor } from '@etcd-ops/test-kit';
+import { Random } from '@etcd-ops/core';
+import { eventually, skipFor } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Keys, runCli, startCli, type CliResult } from '../../fixture/index.ts';
 import type { KubernetesObject } from '../start-kubernetes.ts';

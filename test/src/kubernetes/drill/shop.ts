@@ -1,4 +1,5 @@
-import { eventually, type Random } from '@etcd-ops/test-kit';
+import type { Random } from '@etcd-ops/core';
+import { eventually } from '@etcd-ops/test-kit';
 import type { KubernetesObject, TestKubernetes } from '../start-kubernetes.ts';
 import { PATIENCE } from './cluster-state.ts';
 

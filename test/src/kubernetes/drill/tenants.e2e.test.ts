@@ -1,8 +1,9 @@
 import type { RollbackResult } from '@etcd-ops/actions/rollback';
 import type { UndeleteResult } from '@etcd-ops/actions/undelete';
+import { Random } from '@etcd-ops/core';
 import { EtcdKeys } from '@etcd-ops/etcd-client';
 import type { UndeleteSummary } from '@etcd-ops/http-api';
-import { eventually, Random, skipFor } from '@etcd-ops/test-kit';
+import { eventually, skipFor } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { chaosSeed } from '../../chaos/world/chaos-env.ts';
 import { startUi, type RunningUi } from '../../console/start-ui.ts';

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { skipFor } from '@etcd-ops/test-servers';
+import { skipFor } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import type { Codec } from './codec.ts';
 import { compressStream, decompressStream } from './codec-stream.ts';

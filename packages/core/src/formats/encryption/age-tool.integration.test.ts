@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { findBinary, missingBinary } from '@etcd-ops/local-servers';
-import { skipFor } from '@etcd-ops/test-servers';
+import { skipFor } from '@etcd-ops/test-kit';
 import { afterAll, describe, expect, test } from 'vitest';
 import { decryptBuffer, encryptBuffer } from './age-buffer.ts';
 import { AGE_CHUNK_BYTES } from './age-payload.ts';

@@ -1,7 +1,7 @@
 import { readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually, startEtcd } from '@etcd-ops/local-servers';
-import { distinctEtcdVersions } from '@etcd-ops/test-servers';
+import { distinctEtcdVersions } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { FIRST_WAL_NAME } from '../../formats/datadir/wal-format.ts';
 import { LiveStore } from '../../formats/mvcc/testing/live-store.ts';

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { closeSync, mkdirSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { tempDir } from '@etcd-ops/local-servers';
-import { skipFor } from '@etcd-ops/test-servers';
+import { skipFor } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { BoltWriter } from '../../formats/bolt/bolt-writer.ts';
 import { computeMembership } from '../../formats/datadir/membership.ts';

@@ -1,7 +1,7 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { startEtcd, tempDir } from '@etcd-ops/local-servers';
-import { distinctEtcdVersions } from '@etcd-ops/test-servers';
+import { distinctEtcdVersions } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import { hashKV } from '../../formats/mvcc/hash-kv.ts';

@@ -1,7 +1,7 @@
 import { copyFileSync, cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { missingBinary, startEtcd, tempDir, type TempDir } from '@etcd-ops/local-servers';
-import { distinctEtcdVersions, etcdVersions, skipFor } from '@etcd-ops/test-servers';
+import { distinctEtcdVersions, etcdVersions, skipFor } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import { BoltWriter } from '../../formats/bolt/bolt-writer.ts';

@@ -1,4 +1,4 @@
-import { etcdReleases, etcdVersions } from '@etcd-ops/test-servers';
+import { etcdReleases, etcdVersions } from '@etcd-ops/test-kit';
 import { test } from 'vitest';
 import { expectReplayAgrees } from './testing/random-requests.ts';
 

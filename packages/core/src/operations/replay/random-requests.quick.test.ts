@@ -1,5 +1,5 @@
 import { missingBinary } from '@etcd-ops/local-servers';
-import { etcdVersions } from '@etcd-ops/test-servers';
+import { etcdVersions } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { expectReplayAgrees } from './testing/random-requests.ts';
 

@@ -1,7 +1,7 @@
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { startEtcd, tempDir, type LocalEtcd } from '@etcd-ops/local-servers';
-import { distinctEtcdVersions } from '@etcd-ops/test-servers';
+import { distinctEtcdVersions } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import { decodeDelta } from '../../formats/delta/decode-delta.ts';

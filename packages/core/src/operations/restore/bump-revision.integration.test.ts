@@ -9,7 +9,7 @@ import {
   tempDir,
   type LocalEtcd,
 } from '@etcd-ops/local-servers';
-import { etcdReleases } from '@etcd-ops/test-servers';
+import { etcdReleases } from '@etcd-ops/test-kit';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import { describeEntries, entriesOf } from '../../formats/bolt/testing/scratch.ts';
 import { hashKV } from '../../formats/mvcc/hash-kv.ts';

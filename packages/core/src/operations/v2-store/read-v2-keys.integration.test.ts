@@ -1,5 +1,5 @@
 import { missingBinary, startEtcd, tempDir } from '@etcd-ops/local-servers';
-import { etcdVersions } from '@etcd-ops/test-servers';
+import { etcdVersions } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import { readV2Keys } from './read-v2-keys.ts';
 

@@ -1,5 +1,5 @@
 import { writeFile } from 'node:fs/promises';
-import { AzureServer } from '@etcd-ops/test-servers';
+import { AzureServer } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { describeError } from '../../base/errors.ts';
 import { listFolders } from '../common/list-folders.ts';

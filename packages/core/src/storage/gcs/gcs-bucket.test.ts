@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { Readable } from 'node:stream';
-import type { GcsServer } from '@etcd-ops/test-servers';
+import type { GcsServer } from '@etcd-ops/test-kit';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { imitateGcs, hurriedClock, type ImitatedCloud } from '../testing/imitated-clouds.ts';
 

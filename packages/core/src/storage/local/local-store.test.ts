@@ -13,7 +13,7 @@ import {
 } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
-import { withoutRoot } from '@etcd-ops/test-servers';
+import { withoutRoot } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { collect } from '../../base/collect.ts';
 import { storeError } from '../common/local-errors.ts';

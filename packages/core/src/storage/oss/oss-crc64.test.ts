@@ -1,4 +1,4 @@
-import { ossCrc64 } from '@etcd-ops/test-servers';
+import { ossCrc64 } from '@etcd-ops/test-kit';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { combineCrc64, Crc64, crc64 } from './oss-crc64.ts';

@@ -1,6 +1,6 @@
 import { createServer, type Server } from 'node:http';
 import { chmod, writeFile } from 'node:fs/promises';
-import { OssServer, withoutRoot } from '@etcd-ops/test-servers';
+import { OssServer, withoutRoot } from '@etcd-ops/test-kit';
 import { tempDir } from '@etcd-ops/local-servers';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { describeError } from '../../base/errors.ts';

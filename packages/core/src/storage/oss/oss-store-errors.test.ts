@@ -1,5 +1,5 @@
 import { createServer } from 'node:http';
-import { OssServer, type OssAccount } from '@etcd-ops/test-servers';
+import { OssServer, type OssAccount } from '@etcd-ops/test-kit';
 import { freePorts } from '@etcd-ops/local-servers';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { collect } from '../../base/collect.ts';

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { OssServer, type OssAccount, type OssFault } from '@etcd-ops/test-servers';
+import { OssServer, type OssAccount, type OssFault } from '@etcd-ops/test-kit';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { collect } from '../../base/collect.ts';
 import { systemClock, type Clock } from '../../base/clock.ts';

@@ -1,4 +1,4 @@
-import { OssServer, type OssAccount } from '@etcd-ops/test-servers';
+import { OssServer, type OssAccount } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll } from 'vitest';
 import { describeObjectStore } from '../testing/object-store-conformance.ts';
 import { describeLocks, describeVersions } from '../testing/versions-conformance.ts';

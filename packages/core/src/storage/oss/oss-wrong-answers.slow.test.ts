@@ -1,4 +1,4 @@
-import { FOREIGN_ANSWERS, OssServer, type OssAccount } from '@etcd-ops/test-servers';
+import { FOREIGN_ANSWERS, OssServer, type OssAccount } from '@etcd-ops/test-kit';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { collect } from '../../base/collect.ts';
 import type { ObjectStore } from '../common/object-store.ts';

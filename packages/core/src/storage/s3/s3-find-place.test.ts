@@ -1,7 +1,7 @@
 import dns from 'node:dns';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { FOREIGN_ANSWERS } from '@etcd-ops/test-servers';
+import { FOREIGN_ANSWERS } from '@etcd-ops/test-kit';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { ACCOUNT, BUCKET, ImitatedS3 } from '../testing/imitated-s3.ts';
 import { S3Bucket } from './s3-bucket.ts';

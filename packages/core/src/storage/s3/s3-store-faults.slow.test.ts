@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type ServerFaultEffect } from '@etcd-ops/test-servers';
+import { type ServerFaultEffect } from '@etcd-ops/test-kit';
 import { eventually } from '@etcd-ops/local-servers';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { collect } from '../../base/collect.ts';

@@ -5,7 +5,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { eventually, missingBinary } from '@etcd-ops/local-servers';
-import { skipFor, findVersitygw, startVersitygw, type LocalS3Gateway } from '@etcd-ops/test-servers';
+import { skipFor, findVersitygw, startVersitygw, type LocalS3Gateway } from '@etcd-ops/test-kit';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { collect } from '../../base/collect.ts';
 import { describeObjectStore } from '../testing/object-store-conformance.ts';

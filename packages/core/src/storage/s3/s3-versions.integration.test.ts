@@ -1,4 +1,4 @@
-import { missingMinio, skipFor, startMinio, type LocalMinio } from '@etcd-ops/test-servers';
+import { missingMinio, skipFor, startMinio, type LocalMinio } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { collect } from '../../base/collect.ts';
 import type { ObjectStore } from '../common/object-store.ts';

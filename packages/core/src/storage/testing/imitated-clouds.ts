@@ -1,5 +1,5 @@
 import { writeFile } from 'node:fs/promises';
-import { AzureServer, GcsServer } from '@etcd-ops/test-servers';
+import { AzureServer, GcsServer } from '@etcd-ops/test-kit';
 import { tempDir, type TempDir } from '@etcd-ops/local-servers';
 import type { ObjectStore } from '../common/object-store.ts';
 import type { OpenStoreOptions } from '../common/store-meter.ts';

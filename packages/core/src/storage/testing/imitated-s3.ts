@@ -1,7 +1,7 @@
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { S3Server, type S3Account, type S3ServerOptions } from '@etcd-ops/test-servers';
+import { S3Server, type S3Account, type S3ServerOptions } from '@etcd-ops/test-kit';
 import type { ObjectStore } from '../common/object-store.ts';
 import type { OpenStoreOptions } from '../common/store-meter.ts';
 import { openStore } from '../open-store.ts';

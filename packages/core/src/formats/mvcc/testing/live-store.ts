@@ -3,7 +3,7 @@ import { runEtcdutl, startEtcd, tempDir, type TempDir, type LocalEtcd } from '@e
 import type { HashKVResult } from '../hash-kv.ts';
 
 export { eventually, missingBinary } from '@etcd-ops/local-servers';
-export { distinctEtcdVersions } from '@etcd-ops/test-servers';
+export { distinctEtcdVersions } from '@etcd-ops/test-kit';
 
 interface Header {
   header: { revision: string };

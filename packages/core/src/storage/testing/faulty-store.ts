@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
-import { EtcdOpsError, type ObjectStore } from '@etcd-ops/core';
+import { EtcdOpsError } from '../../base/errors.ts';
+import type { ObjectStore } from '../common/object-store.ts';
 
 const STORE_CALLS = ['put', 'putFile', 'putStream', 'get', 'stream', 'stat', 'list', 'delete'] as const;
 export type StoreCall = (typeof STORE_CALLS)[number];

@@ -1,4 +1,4 @@
-import { cancelled, type Clock } from '@etcd-ops/core';
+import { cancelled, type Clock } from '../clock.ts';
 
 interface Sleeper {
   /** By the monotonic time: a change of the wall clock wakes no sleeper. */

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { etcdVersions, HARD_LOAD_FLAGS, hardLoad, startEtcd } from './index.ts';
+import { etcdVersions, startEtcd } from '@etcd-ops/test-kit';
+import { HARD_LOAD_FLAGS, hardLoad } from './index.ts';
 
 test.each(etcdVersions())('every kind of operation reaches etcd %s', async (version) => {
   await using etcd = await startEtcd({ version, extraFlags: HARD_LOAD_FLAGS });

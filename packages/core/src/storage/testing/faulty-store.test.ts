@@ -1,5 +1,6 @@
 import { beforeEach, expect, test } from 'vitest';
-import { EtcdOpsError, type ObjectStore } from '@etcd-ops/core';
+import { EtcdOpsError } from '../../base/errors.ts';
+import type { ObjectStore } from '../common/object-store.ts';
 import { faultyStore } from './faulty-store.ts';
 
 const objects = new Map<string, Buffer>();

@@ -1,4 +1,4 @@
-import { tempDir, type TempDir } from '@etcd-ops/local-servers';
+import { tempDir, type TempDir } from '@etcd-ops/test-kit';
 import { once } from 'node:events';
 import {
   createServer,
