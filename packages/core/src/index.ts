@@ -176,7 +176,8 @@ export { makeDirectories, makeDirectoriesSync } from './base/make-directories.ts
 export { machineId, placeOfPids, processStart, UNKNOWN_START } from './base/process-start.ts';
 export { nearestName } from './base/nearest-name.ts';
 export { scanWal } from './formats/datadir/scan-wal.ts';
-export { explainFullDisk, makeScratch, type ScratchDirectory } from './base/scratch-directory.ts';
+export { displacedFolder } from './repository/keys/displaced-key.ts';
+export { explainFullDisk, isDiskFull, makeScratch, type ScratchDirectory } from './base/scratch-directory.ts';
 export { isArchived } from './base/unavailable-object.ts';
 export { asDamageOf, blaming, DamagedObjectError, layeredIfSound } from './base/damaged-object.ts';
 export {
@@ -518,3 +519,4 @@ export { openLineage, revisionAtTime } from './operations/moments/open-lineage.t
 export { originByDigests, raisedTo, traceOrigin } from './operations/moments/trace-origin.ts';
 export { isOfCluster } from './repository/full-origin.ts';
 export { holdScope } from './operations/verify/hold-scope.ts';
+export { isDamagedRecord } from './repository/unusable-record.ts';

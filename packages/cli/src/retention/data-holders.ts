@@ -4,6 +4,7 @@ import type { ClusterSpec, DestinationSpec } from '@etcd-ops/bus';
 import {
   clusterPrefix,
   describeError,
+  displacedFolder,
   isEtcdOpsError,
   isNamedBefore,
   isOfCluster,
@@ -53,6 +54,7 @@ const other = (kind: string, text: LocalizedText): Holder => ({ kind, isBackup: 
 export async function findHolders(collection: CutoffCollection, looking: Looking): Promise<Holder[]> {
   return [
     ...inRepository(collection, looking),
+    ...inDisplacedStores(collection),
     ...(await inVersions(collection, looking)),
     ...(await inOtherStores(looking)),
     ...outsideBackups(collection, looking),
@@ -110,6 +112,16 @@ function inRepository(
   return holders;
 }
 
+/** Such a store numbers its own timelines, so the cutoff cannot be applied to it. It may also be the only backup of its host. */
+function inDisplacedStores({ inventory: { displaced = [] } }: CutoffCollection): Holder[] {
+  return displaced.map((folder) =>
+    backup('displaced', {
+      en: `${folder} has the backups of a displaced host. Delete that folder once ${command('status')} shows no dispute.`,
+      zh: `${folder} 中有被取代主机的备份。待 ${command('status')} 不再显示争议后，请删除该目录。`,
+    }),
+  );
+}
+
 /** In a bucket with versions, a deletion only hides an object. etcd-ops never deletes a version, so that its keys cannot destroy backups. */
 async function inVersions(
   { inventory, plan }: CutoffCollection,
@@ -122,6 +134,7 @@ async function inVersions(
     .flatMap(({ fulls }) => fulls)
     .findLast((full) => !isOfCluster(full) && full.manifest.compactRevision <= cutoff.revision);
   const isOld = (key: string): boolean => {
+    if (displacedFolder(key) !== undefined) return true;
     const parsed = parseObjectKey(key);
     return isNamedBefore(key, cutoff) || (parsed?.kind === 'full' && !precedes(rebuilt ?? cutoff, parsed));
   };

@@ -26,7 +26,7 @@ const holder = z.object({
   kind: z
     .string()
     .describe(
-      'pin, locked, unreadable, left, unstored, versions, destination, etcd, free-pages, host-files, foreign, state or hosts',
+      'pin, locked, unreadable, left, unstored, displaced, versions, destination, etcd, free-pages, host-files, foreign, state or hosts',
     ),
   isBackup: z.boolean().describe('true: apply ends with exit code 9'),
   message: z.string(),

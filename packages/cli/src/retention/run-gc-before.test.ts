@@ -114,6 +114,15 @@ test('a destination counts until it has had its own removal', async () => {
   expect(await apply('15@1')).toEqual([]);
 });
 
+test('the backups of a displaced host count until they are deleted, and a file with a similar name does not', async () => {
+  const { store } = backups.repository;
+  const keys = ['test/displaced-2/test/cluster.json', 'test/displaced-2/test/t00000001/timeline.json'];
+  for (const key of [...keys, 'test/displaced-hosts.txt']) await store.put(key, Buffer.from('{}'));
+  expect(await apply('15@1')).toEqual(['displaced']);
+  await store.delete(keys);
+  expect(await apply('15@1')).toEqual([]);
+});
+
 test('a locked full stays until its lock ends', async () => {
   const { store } = backups.repository;
   const locked = (await backups.repository.inventory()).timelines[0]!.fulls[0]!.key;

@@ -98,6 +98,8 @@ export interface Inventory {
   timelines: TimelineInventory[];
   /** Keys that etcd-ops did not write; never changed. */
   foreign: string[];
+  /** The folders of displaced hosts, if there are any. */
+  displaced?: string[];
   incomplete: IncompleteEntry[];
   damaged: DamagedEntry[];
   /** Ascending, if there are any. Their manifests are among `damaged`. */

@@ -5,6 +5,7 @@ import { DELTA_BYTES_MIN } from '../formats/delta/delta-format.ts';
 import type { ObjectInfo, ObjectStore } from '../storage/common/object-store.ts';
 import { DOCUMENT_BYTES_MAX } from '../base/checked-json.ts';
 import { decodeManifest, type FullManifest } from './full-manifest.ts';
+import { displacedFolder } from './keys/displaced-key.ts';
 import { fullId, type HostFilesKeyFacts } from './keys/host-files-key.ts';
 import {
   clusterPrefix,
@@ -35,9 +36,6 @@ import { unusableRecord } from './unusable-record.ts';
 import { STANDBY_ID_PREFIX } from './writers/writer-record.ts';
 import { isReceiptKey } from './copy-receipt.ts';
 
-/** The repository of a displaced host (`displacedStore`) is read by itself. */
-const DISPLACED = /^[^/]+\/displaced-\d+\//;
-
 /** What a listing shows of fulls and of the files beside them. */
 interface ListedHostFiles {
   hostFiles: readonly HostFilesEntry[];
@@ -62,6 +60,7 @@ interface Listing {
   writers: ListedWriter[];
   summaries: SummaryEntry[];
   foreign: string[];
+  displaced: Set<string>;
 }
 
 /**
@@ -115,6 +114,7 @@ export async function readInventory(
     ...found,
     retention,
     ...(promise && { promise }),
+    ...(listing.displaced.size > 0 && { displaced: [...listing.displaced] }),
     ...(unavailable.length > 0 && { unavailable }),
     ...Object.groupBy(listing.writers, ({ writer }) => (writer.startsWith(STANDBY_ID_PREFIX) ? 'standbys' : 'writers')),
     ...(listing.summaries.length === 0 ? {} : { summaries: listing.summaries }),
@@ -150,14 +150,13 @@ export async function listCluster(
     writers: [],
     summaries: [],
     foreign: [],
+    displaced: new Set(),
   };
   const isIgnored = onListed === undefined ? isWitnessOrFacts : undefined;
   for await (const found of store.list(clusterPrefix(cluster), { isIgnored, ...(signal && { signal }) })) {
     onListed?.(found);
     const parsed = parseObjectKey(found.key);
-    if (parsed === undefined && (noticesNumber(found.key) !== undefined || DISPLACED.test(found.key))) continue;
-    if (parsed === undefined && isReceiptKey(found.key)) continue;
-    if (parsed === undefined) listing.foreign.push(found.key);
+    if (parsed === undefined) addUnparsed(listing, found.key);
     else if (parsed.kind === 'full') listing.fulls.set(found.key, { ...found, ...parsed });
     else if (parsed.kind === 'manifest') listing.manifests.set(parsed.fullKey, found);
     else if (parsed.kind === 'delta') listing.deltas.push({ ...found, ...parsed });
@@ -171,6 +170,12 @@ export async function listCluster(
     else if (parsed.kind === 'timeline') listing.timelineRecords.set(parsed.timeline, found.key);
   }
   return listing;
+}
+
+function addUnparsed({ displaced, foreign }: Listing, key: string): void {
+  const folder = displacedFolder(key);
+  if (folder !== undefined) displaced.add(folder);
+  else if (noticesNumber(key) === undefined && !isReceiptKey(key)) foreign.push(key);
 }
 
 function isWitnessOrFacts(key: string): boolean {
