@@ -15,6 +15,7 @@ import {
   planMemberDirectories,
 } from '../index.ts';
 import { sampleBackups, sampleDataDir } from '../testing/sample-backups.ts';
+import { kubernetesWarnings } from './kubernetes-warnings.ts';
 
 const LATEST = { to: { kind: 'latest' } } as const;
 const ALONE = planMemberDirectories({
@@ -86,6 +87,18 @@ test('a large full in a bucket is read only for a thorough plan, and never for t
   expect(await keys(true)).toBe('Unchecked old (aescbc)');
   Object.assign(first!.manifest, { plainBytes: 1e9, codec: 'zstd' });
   expect(await keys(false)).toBe('Unread');
+});
+
+test('a plan whose search fails says that the keys of an earlier state are unknown', async () => {
+  await using scratch = tempDir();
+  const backups = await backupsOf(scratch.file('store'), 'a=old b=old a=new b=new', [3]);
+  await using earlier = await planClusterRestore({ to: { kind: 'revision', revision: 4 } }, { backups });
+  await using newest = await planClusterRestore(LATEST, { backups });
+  await backups.store.delete([earlier.plan.full.key]);
+  expect(await kubernetesWarnings(earlier, {})).toMatchObject([
+    { id: 'encryptionKeysUnread', facts: { hasFailed: true } },
+  ]);
+  expect(await kubernetesWarnings(newest, {})).toEqual([]);
 });
 
 test('the keys of a file are compared with the data that it replaces, and are otherwise only a note', async () => {

@@ -23,14 +23,16 @@ export async function kubernetesWarnings(planned: PlannedRestore, reading: Readi
   const { signal } = reading;
   const isPast = keyEvidence?.kind !== 'none' && (captured === undefined || !isNewestState(plan, captured));
   const withForms = keyEvidence === undefined ? isPast : keyEvidence.kind !== 'none';
-  const state = await unlessUnreadable(() => readState(planned, { ...reading, withForms, isPast }));
+  const state = await readState(planned, { ...reading, withForms, isPast }).catch(orElse('unreadable' as const));
+  const moment = { timeline: plan.timeline, revision: plan.revision };
+  if (state === 'unreadable') {
+    return isPast ? [new Warning('encryptionKeysUnread', { ...moment, hasFailed: true })] : [];
+  }
   if (state === undefined) return [];
   const names = [...state.terminating.values()].toSorted();
   const warnings: Warning[] = names.length === 0 ? [] : [new Warning('namespacesTerminating', { names })];
   if (withForms) warnings.push(...(await keyWarnings(planned, state, isPast, signal)));
-  if (isPast && state.hasObjects && !state.isWhole) {
-    warnings.push(new Warning('encryptionKeysUnread', { timeline: plan.timeline, revision: plan.revision }));
-  }
+  if (isPast && state.hasObjects && !state.isWhole) warnings.push(new Warning('encryptionKeysUnread', moment));
   return warnings;
 }
 
@@ -50,9 +52,7 @@ async function readState(
     state.hasObjects = (await stateInPlan(store, last, { ...options, identities })).hasObjects;
   }
   if (isThorough !== true || !state.hasObjects) return state;
-  return (
-    (await unlessUnreadable(() => stateInPlan(store, plan, { ...options, identities, bytesMax: Infinity }))) ?? state
-  );
+  return await stateInPlan(store, plan, { ...options, identities, bytesMax: Infinity }).catch(orElse(state));
 }
 
 /** Keys are compared by provider and name, which are the header of each value. A new secret under an old name is not noticed. */
@@ -77,11 +77,11 @@ async function keyWarnings(
   if (needed.size === 0) return [];
   const readReplaced = async () =>
     keyEvidence?.kind === 'database' ? await stateInDatabase(keyEvidence.path, { withForms: true, signal }) : undefined;
-  const replaced = await unlessUnreadable(readReplaced);
+  const replaced = await readReplaced().catch(orElse(undefined));
   // The replaced data may itself be an earlier restore, which says nothing about the present keys.
   const isLater = (replaced?.lastWrite?.revision ?? 0) > plan.revision;
   if (!isLater && !isPast) return [];
-  const later = isLater ? replaced : ((await unlessUnreadable(() => readNewest(planned, state, signal))) ?? replaced);
+  const later = isLater ? replaced : ((await readNewest(planned, state, signal).catch(orElse(undefined))) ?? replaced);
   const used = new Set([...(later?.forms.values() ?? []), later?.lastWrite?.form]);
   const unused = [...needed].filter((form) => !used.has(form));
   if (unused.length === 0) return [];
@@ -124,11 +124,9 @@ function hostFilesFlags({ plan, captured }: PlannedRestore): string[] | undefine
 }
 
 /** A warning must not fail a restore, and the restore itself reports the objects that it needs and cannot read. */
-async function unlessUnreadable<Result>(read: () => Promise<Result>): Promise<Result | undefined> {
-  try {
-    return await read();
-  } catch (error) {
+function orElse<Fallback>(fallback: Fallback): (error: unknown) => Fallback {
+  return (error) => {
     if (isEtcdOpsError(error, 'CANCELLED')) throw error;
-    return undefined;
-  }
+    return fallback;
+  };
 }
