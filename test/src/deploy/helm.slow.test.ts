@@ -346,22 +346,30 @@ test('each pod gets the placement, labels, annotations and digest of the values'
   expect(workloadsOf(placement).filter(({ metadata }) => jobNames.has(metadata.name))).toEqual([]);
 });
 
-test.each(['standard', 'small'])("all services of the profile %s get the company's CAs", NO_HELM, (profile) => {
-  const workloads = render({
-    store: { bucket: 'backups', existingSecret: 'mine' },
-    controlPlane: { store: { existingSecret: 'mine' } },
-    fleet: { profile, console: { enabled: true } },
-    trustedCaConfigMap: 'company',
-  }).filter(({ kind }) => kind === 'Deployment' || kind === 'DaemonSet');
-  expect(workloads.length).toBeGreaterThan(2);
-  const mount = { name: 'trusted-ca', mountPath: '/etc/ssl/certs', readOnly: true };
-  for (const { metadata, spec } of workloads) {
-    expect(spec.template.spec, metadata.name).toMatchObject({
-      volumes: expect.arrayContaining([{ name: 'trusted-ca', configMap: { name: 'company' } }]),
-      containers: spec.template.spec.containers.map(() => ({ volumeMounts: expect.arrayContaining([mount]) })),
-    });
-  }
-});
+test.each(['standard', 'small'])(
+  "all services of the profile %s get the company's CAs and proxy",
+  NO_HELM,
+  (profile) => {
+    const workloads = render({
+      store: { bucket: 'backups', existingSecret: 'mine' },
+      controlPlane: { store: { existingSecret: 'mine' } },
+      fleet: { profile, console: { enabled: true } },
+      trustedCaConfigMap: 'company',
+      envFromSecret: 'proxy',
+    }).filter(({ kind }) => kind === 'Deployment' || kind === 'DaemonSet');
+    expect(workloads.length).toBeGreaterThan(2);
+    const mount = { name: 'trusted-ca', mountPath: '/etc/ssl/certs', readOnly: true };
+    for (const { metadata, spec } of workloads) {
+      expect(spec.template.spec, metadata.name).toMatchObject({
+        volumes: expect.arrayContaining([{ name: 'trusted-ca', configMap: { name: 'company' } }]),
+        containers: spec.template.spec.containers.map(() => ({
+          volumeMounts: expect.arrayContaining([mount]),
+          envFrom: expect.arrayContaining([{ secretRef: { name: 'proxy' } }]),
+        })),
+      });
+    }
+  },
+);
 
 test('an operator for named namespaces has its rights only there', NO_HELM, () => {
   const objects = render({ store: { bucket: 'backups', existingSecret: 'mine' }, operator: { namespaces: ['shop'] } });

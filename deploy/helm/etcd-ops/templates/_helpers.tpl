@@ -21,6 +21,9 @@
 {{- $_ := set $container "volumeMounts" (append $container.volumeMounts (dict "name" "trusted-ca" "mountPath" "/etc/ssl/certs" "readOnly" true)) }}
 {{- $_ := set $pod "volumes" (append $pod.volumes (dict "name" "trusted-ca" "configMap" (dict "name" .))) }}
 {{- end }}
+{{- with and (ne $object.kind "Job") .top.Values.envFromSecret }}
+{{- $_ := set $container "envFrom" (append (default list $container.envFrom) (dict "secretRef" (dict "name" .))) }}
+{{- end }}
 {{- $metadata := $object.spec.template.metadata }}
 {{- $_ := set $metadata "labels" (merge $metadata.labels (default dict .top.Values.podLabels)) }}
 {{- with .top.Values.podAnnotations }}{{ $_ := set $metadata "annotations" (merge (default dict $metadata.annotations) .) }}{{ end }}

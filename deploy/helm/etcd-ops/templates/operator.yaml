@@ -46,6 +46,9 @@ spec:
           args: [service, operator]
           envFrom:
             - configMapRef: { name: settings }
+            {{- with .Values.envFromSecret }}
+            - secretRef: { name: {{ quote . }} }
+            {{- end }}
           env:
             - { name: ETCD_OPS_NATS_NKEY_FILE, value: /users/operator/user.nk }
             - { name: ETCD_OPS_NATS_OPS_NKEY_FILE, value: /users/operator-ops/user.nk }
