@@ -26,8 +26,8 @@ export async function defragmentMember(
       },
       // etcd's changelogs of 3.4.35 and 3.5.17 name the fix of that crash.
       remedy: {
-        en: `Make ${room} free on the disk of its data directory, or enlarge that volume. Then restart etcd on ${name}, because versions before 3.5.17 crash after this failure, and run this again. A higher --quota-backend-bytes needs no second copy.`,
-        zh: `请在其数据目录所在的磁盘上腾出 ${room}，或扩容该卷。然后重启 ${name} 上的 etcd（3.5.17 之前的版本在此失败后会崩溃），再重新执行。调大 --quota-backend-bytes 则不需要第二份副本。`,
+        en: `Make ${room} free on the disk of its data directory, or enlarge that volume. Then restart etcd on ${name}, because versions before 3.4.35 and 3.5.17 crash after this failure, and run this again. A higher --quota-backend-bytes needs no second copy.`,
+        zh: `请在其数据目录所在的磁盘上腾出 ${room}，或扩容该卷。然后重启 ${name} 上的 etcd（3.4.35 与 3.5.17 之前的版本在此失败后会崩溃），再重新执行。调大 --quota-backend-bytes 则不需要第二份副本。`,
       },
       cause,
     });
