@@ -107,7 +107,7 @@ export {
   type ClusterSpecInput,
 } from './messages/cluster-spec.ts';
 export { type DestinationSpec } from './messages/destination-spec.ts';
-export { mistakenFolders, storeOf } from './messages/store-of.ts';
+export { mistakenFolders, storeOf, storingIn } from './messages/store-of.ts';
 export { type Attempt } from './messages/tasks/attempt.ts';
 export { deadLetterSchema } from './messages/tasks/dead-letter.ts';
 export { type DeltaTask } from './messages/tasks/delta-task.ts';

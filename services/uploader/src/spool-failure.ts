@@ -1,8 +1,6 @@
-import { describeRoom, EtcdOpsError, isEtcdOpsError, type ReserveErrorFactory } from '@etcd-ops/core';
+import { describeRoom, EtcdOpsError, isDiskFull, isEtcdOpsError, type ReserveErrorFactory } from '@etcd-ops/core';
 import { statfs } from 'node:fs/promises';
 import { dirname } from 'node:path';
-
-const FULL = ['ENOSPC', 'EDQUOT'];
 
 /** Returns a factory of the error SPOOL_FULL, for a snapshot that would use the disk's reserved space. `bytes` is its size, if known. */
 export function spoolRefusal(path: string, bytes?: number): ReserveErrorFactory {
@@ -12,7 +10,7 @@ export function spoolRefusal(path: string, bytes?: number): ReserveErrorFactory 
 /** Returns the error for a failed write to the spool; other errors are returned unchanged. */
 export async function spoolFailure(path: string, cause: unknown): Promise<unknown> {
   if (isEtcdOpsError(cause) || !(cause instanceof Error) || !('syscall' in cause)) return cause;
-  if ('code' in cause && FULL.includes(String(cause.code))) {
+  if (isDiskFull(cause)) {
     return spoolFull(path, `${await freeBytesAt(path)} free bytes, and the snapshot needs more`, cause);
   }
   return new EtcdOpsError('DISK_FAILED', { message: `Writing ${path} failed`, cause });

@@ -131,8 +131,8 @@ test('a restore that a version 1 worker would do differently has version 2, and 
   const versionMax = taskVersionMax('restore');
   expect(readTolerantly(taskSchema, restore, 'The task', { versionMax })).toEqual({ value: restore, unknown: [] });
   expect(() => readTolerantly(taskSchema, restore, 'The task')).toThrow('The task has version 2');
-  expect(() => readTolerantly(taskSchema, { ...restore, version: 8 }, 'The task', { versionMax })).toThrow(
-    'The task has version 8, and this etcd-ops reads version 7',
+  expect(() => readTolerantly(taskSchema, { ...restore, version: versionMax + 1 }, 'The task', { versionMax })).toThrow(
+    `The task has version ${versionMax + 1}, and this etcd-ops reads version ${versionMax}`,
   );
 });
 

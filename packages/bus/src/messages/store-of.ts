@@ -1,4 +1,4 @@
-import { EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, storePlace } from '@etcd-ops/core';
 import type { ClusterSpec } from './cluster-spec.ts';
 
 /**
@@ -36,4 +36,10 @@ export function mistakenFolders(
       ? [{ folder: store.bucket, mistakenFor: store.mistakenFor }]
       : [],
   );
+}
+
+/** Returns a spec with another first store. The record in a destination is that of its source, so it names that very store as a destination. */
+export function storingIn(spec: ClusterSpec, store: ClusterSpec['store']): ClusterSpec {
+  const destinations = spec.destinations?.filter((one) => storePlace(one.store) !== storePlace(store));
+  return { ...spec, store, ...(destinations && { destinations }) };
 }

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
-import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
-import { EtcdOpsError, storePlace, type ObjectStore } from '@etcd-ops/core';
+import { clusterSpecSchema, storingIn, type ClusterSpec } from '@etcd-ops/bus';
+import { EtcdOpsError, type ObjectStore } from '@etcd-ops/core';
 import { parseEndpoint } from '@etcd-ops/etcd-client';
 import { shellLine } from '@etcd-ops/texts';
 import { withEtcdctlVariables } from '../daemon/etcdctl-variables.ts';
@@ -52,12 +52,9 @@ export async function clusterToChange<Options extends ClusterOptions>(
     managed === undefined ? await readRecordedSpec(place, options, own) : withoutReplacedUsers(managed, own);
   const usesGivenEndpoints = options.endpoints !== undefined || stored === undefined;
   const cluster = clusterSpecSchema.parse({
-    ...(stored ?? { version: 1, name: options.clusterName }),
-    store: withRecordedSse(place, stored),
-    // The record in a destination is that of its source, so it names this very store.
-    ...(stored?.destinations && {
-      destinations: stored.destinations.filter(({ store }) => storePlace(store) !== storePlace(place)),
-    }),
+    ...(stored === undefined
+      ? { version: 1, name: options.clusterName, store: place }
+      : storingIn(stored, withRecordedSse(place, stored))),
     ...(usesGivenEndpoints ? { endpoints } : {}),
     ...(tls === undefined ? {} : { tls }),
     ...(auth === undefined ? {} : { auth }),
@@ -88,8 +85,8 @@ export async function clusterToChange<Options extends ClusterOptions>(
 }
 
 /** Adds the daemon's server-side encryption setting, because the bucket's policy may refuse uploads without it. */
-function withRecordedSse(place: ClusterSpec['store'], stored: ClusterSpec | undefined): ClusterSpec['store'] {
-  if (stored === undefined || !isSamePlace(stored.store, place) || !('sse' in stored.store)) return place;
+function withRecordedSse(place: ClusterSpec['store'], stored: ClusterSpec): ClusterSpec['store'] {
+  if (!isSamePlace(stored.store, place) || !('sse' in stored.store)) return place;
   return { sse: stored.store.sse, ...place } as ClusterSpec['store'];
 }
 

@@ -6,7 +6,7 @@
 import { createHash } from 'node:crypto';
 import {
   fingerprintOf,
-  isEtcdOpsError,
+  isDamagedRecord,
   readClusterRecord,
   readInventory,
   type Identities,
@@ -52,7 +52,7 @@ export async function confirmRecipients(
     ...(hasOwn(ofFingerprint) ? ofFingerprint : []),
   ];
   const record = await readClusterRecord(store, cluster).catch((error: unknown) => {
-    if (isEtcdOpsError(error, 'MANIFEST_DAMAGED') || isEtcdOpsError(error, 'LIMIT_EXCEEDED')) return undefined;
+    if (isDamagedRecord(error)) return undefined;
     throw error;
   });
   const secrets = await openHostSecrets(record, { cluster, key, trusted });

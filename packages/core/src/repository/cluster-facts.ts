@@ -1,5 +1,4 @@
 import { DOCUMENT_BYTES_MAX } from '../base/checked-json.ts';
-import { isEtcdOpsError } from '../base/errors.ts';
 import { fetchAll } from '../base/prefetch.ts';
 import { isUnavailable } from '../base/unavailable-object.ts';
 import type { ObjectStore } from '../storage/common/object-store.ts';
@@ -9,6 +8,7 @@ import { isOfCluster } from './full-origin.ts';
 import type { FullEntry, Inventory, TimelineInventory } from './inventory.ts';
 import { digits, REVISION_DIGITS } from './keys/key-digits.ts';
 import { timelinePrefix } from './keys/object-key.ts';
+import { isMissingOrDamaged } from './unusable-record.ts';
 
 /** How a member was configured. An absent field is unknown, not etcd's default. */
 export interface MemberSettings {
@@ -176,8 +176,7 @@ async function readRecord(
   try {
     return decodeFacts(await store.get(key, { bytesMax: DOCUMENT_BYTES_MAX, ...(signal && { signal }) }));
   } catch (error) {
-    const unusable = ['STORE_NOT_FOUND', 'MANIFEST_DAMAGED', 'LIMIT_EXCEEDED'];
-    if (isUnavailable(error) || (isEtcdOpsError(error) && unusable.includes(error.code))) return undefined;
+    if (isUnavailable(error) || isMissingOrDamaged(error)) return undefined;
     throw error;
   }
 }

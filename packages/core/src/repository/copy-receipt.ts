@@ -11,6 +11,7 @@ import { isEtcdOpsError } from '../base/errors.ts';
 import { lazily } from '../base/lazily.ts';
 import type { ObjectStore } from '../storage/common/object-store.ts';
 import { clusterPrefix } from './keys/object-key.ts';
+import { isMissingOrDamaged } from './unusable-record.ts';
 
 /** `receipt`: the last complete copy to a replica. Both stores have it, and no backup depends on it. */
 const receiptSchema = lazily(() =>
@@ -55,9 +56,7 @@ export async function readReceipt(
   try {
     return decodeDocument(RECEIPT, await store.get(key, { bytesMax: DOCUMENT_BYTES_MAX, ...(signal && { signal }) }));
   } catch (error) {
-    const isUnusable =
-      isEtcdOpsError(error) && ['STORE_NOT_FOUND', 'MANIFEST_DAMAGED', 'LIMIT_EXCEEDED'].includes(error.code);
-    if (!isUnusable || error instanceof LaterFormatError) throw error;
+    if (!isMissingOrDamaged(error) || error instanceof LaterFormatError) throw error;
     return undefined;
   }
 }

@@ -10,12 +10,13 @@ import {
   type DocumentKind,
 } from '../base/checked-json.ts';
 import { countField, revisionField, timelineField } from '../base/document-fields.ts';
-import { isEtcdOpsError, orError } from '../base/errors.ts';
+import { orError } from '../base/errors.ts';
 import { lazily } from '../base/lazily.ts';
 import { isArchived } from '../base/unavailable-object.ts';
 import type { ObjectStore } from '../storage/common/object-store.ts';
 import { clusterPrefix } from './keys/object-key.ts';
 import { parseRetentionKey, retentionRecordId, retentionRecordKey } from './keys/retention-key.ts';
+import { isMissingOrDamaged } from './unusable-record.ts';
 
 /** `promise`: what retention or a copy has left restorable. It tells history that was thinned on purpose from history that is lost. */
 const promiseRecordSchema = lazily(() =>
@@ -70,9 +71,7 @@ export async function readPromise(
     return { keys, record: decodeDocument(KIND, body) };
   } catch (error) {
     if (isArchived(error)) return { keys };
-    if (!isEtcdOpsError(error) || !['MANIFEST_DAMAGED', 'LIMIT_EXCEEDED', 'STORE_NOT_FOUND'].includes(error.code)) {
-      throw error;
-    }
+    if (!isMissingOrDamaged(error)) throw error;
     return { keys, isOfLaterFormat: error instanceof LaterFormatError };
   }
 }

@@ -3,11 +3,12 @@ import {
   connectBus,
   ensureTopology,
   inboxPrefix,
+  storingIn,
   TASKS_STREAM,
   type Bus,
   type ClusterSpec,
 } from '@etcd-ops/bus';
-import { describeStoreSpec, storePlace } from '@etcd-ops/core';
+import { describeStoreSpec } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { isSamePlace, type StoredConfiguration } from '../stored-specs/stored-specs.ts';
 import { natsAccess, type NatsOptions } from '../run/nats-access.ts';
@@ -81,14 +82,8 @@ function planStep(
       zh: `它的备份位于 ${describeStoreSpec(spec.store)}，而非找到其记录的位置；参见 --this-store`,
     });
   }
-  const rebuilt: ClusterSpec = { ...spec, ...(options.thisStore && storingIn(spec, place)), managedBy: 'operator' };
+  const rebuilt: ClusterSpec = { ...(options.thisStore ? storingIn(spec, place) : spec), managedBy: 'operator' };
   return { cluster, action: 'add', spec: rebuilt, ...(specAt === undefined ? {} : { specAt }), warnings };
-}
-
-/** The record in a destination is that of its source, so it names this very store as one of its destinations. */
-function storingIn({ destinations }: ClusterSpec, store: ClusterSpec['store']): Partial<ClusterSpec> {
-  const others = destinations?.filter((one) => storePlace(one.store) !== storePlace(store));
-  return { store, ...(others && { destinations: others }) };
 }
 
 async function prepare(bus: Bus, options: RebuildOptions): Promise<void> {

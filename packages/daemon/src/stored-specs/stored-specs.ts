@@ -7,6 +7,7 @@ import {
   decodeClusterRecord,
   describeError,
   isArchived,
+  isDamagedRecord,
   isEtcdOpsError,
   listFolders,
   parseObjectKey,
@@ -74,7 +75,7 @@ export async function readStoredSpec(store: ObjectStore, cluster: string): Promi
     if (isEtcdOpsError(error, 'BUS_MESSAGE_INVALID') || isEtcdOpsError(error, 'BUS_VERSION_UNKNOWN')) {
       return { cluster, problem: `this version cannot read its configuration: ${reasonOf(error)}` };
     }
-    if (isArchived(error) || isEtcdOpsError(error, 'MANIFEST_DAMAGED') || isEtcdOpsError(error, 'LIMIT_EXCEEDED')) {
+    if (isArchived(error) || isDamagedRecord(error)) {
       return { cluster, problem: describeError(error) };
     }
     throw error;

@@ -1,7 +1,7 @@
 import {
   fingerprintOf,
   isArchived,
-  isEtcdOpsError,
+  isDamagedRecord,
   LaterFormatError,
   readClusterRecord,
   readRecipients,
@@ -35,7 +35,7 @@ export async function findClusterRecord(
   } catch (error) {
     // An archived record is just as unknown, and must not be replaced either.
     if (error instanceof LaterFormatError || isArchived(error)) return 'later-format';
-    if (isEtcdOpsError(error, 'MANIFEST_DAMAGED') || isEtcdOpsError(error, 'LIMIT_EXCEEDED')) return 'damaged';
+    if (isDamagedRecord(error)) return 'damaged';
     throw error;
   }
 }

@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { DOCUMENT_BYTES_MAX } from '../../base/checked-json.ts';
-import { isEtcdOpsError } from '../../base/errors.ts';
 import { clusterRecordKey } from '../../repository/keys/object-key.ts';
 import { decodeClusterRecord, type ClusterRecord } from '../../repository/repository-records.ts';
+import { isMissingOrDamaged } from '../../repository/unusable-record.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import type { CopySides } from './copy-plan.ts';
 
@@ -43,9 +43,7 @@ async function readRecord(
     const record = decodeClusterRecord(body);
     return { body, record, changedMs: Date.parse(record.specAt ?? record.createdAt) };
   } catch (error) {
-    if (isEtcdOpsError(error) && ['MANIFEST_DAMAGED', 'LIMIT_EXCEEDED', 'STORE_NOT_FOUND'].includes(error.code)) {
-      return undefined;
-    }
+    if (isMissingOrDamaged(error)) return undefined;
     throw error;
   }
 }

@@ -44,9 +44,10 @@ export function keptChains(
     clock,
   );
   const keys = new Set(all.map(({ key }) => key));
+  const unusable = unusableObjects(inventory);
   const held: RequiredFulls = {
     newest: newestChain?.full.key,
-    newestTrusted: all.findLast(({ key }) => !unusableObjects(inventory).has(key))?.key,
+    newestTrusted: all.findLast(({ key }) => !unusable.has(key))?.key,
     newestCounted: counted.at(-1)?.key,
     proven: options.proven?.find(({ record }) => keys.has(record.full)),
     wanted,

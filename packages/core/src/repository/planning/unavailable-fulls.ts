@@ -8,31 +8,36 @@ import { subtract, type Span } from './spans.ts';
 type Wanted = { key?: string; revision?: number; timeMs?: number; timeline?: number | undefined; kind: string };
 
 /** Returns the revisions that only these fulls may restore. */
-export function unknownSpans(inventory: Inventory, fulls = inventory.unavailable ?? []): Span[] {
-  if (fulls.length === 0) return [];
-  const spans = fulls.map(({ timeline, revision }) => {
-    const { fulls: readable = [], deltas = [] } = inventory.timelines.find((one) => one.timeline === timeline) ?? {};
-    const next = readable.find((full) => full.revision >= revision);
-    const to = next?.revision ?? deltas.reduce((end, { last }) => Math.max(end, last), revision);
-    return { timeline, from: readable.findLast((full) => full.revision < revision)?.revision ?? 1, to };
-  });
+export function unknownSpans(inventory: Inventory): Span[] {
+  if (inventory.unavailable === undefined) return [];
+  const spans = inventory.unavailable.map((full) => spanOf(inventory, full));
   return subtract(spans, restorableRanges(inventory));
+}
+
+/** Returns the revisions between the readable neighbours of a full. */
+function spanOf({ timelines }: Inventory, { timeline, revision }: UnavailableFull): Span {
+  const { fulls = [], deltas = [] } = timelines.find((one) => one.timeline === timeline) ?? {};
+  const next = fulls.find((full) => full.revision >= revision);
+  const to = next?.revision ?? deltas.reduce((end, { last }) => Math.max(end, last), revision);
+  return { timeline, from: fulls.findLast((full) => full.revision < revision)?.revision ?? 1, to };
 }
 
 /** @throws EtcdOpsError of the store, if the target needs a full whose manifest cannot be read. */
 export function requireAvailable(inventory: Inventory, target: Wanted): void {
-  const needed = inventory.unavailable?.findLast((full) => isNeeded(inventory, full, target));
+  if (inventory.unavailable === undefined) return;
+  const restorable = restorableRanges(inventory);
+  const needed = inventory.unavailable.findLast((full) => isNeeded(inventory, restorable, full, target));
   if (needed !== undefined) throw needed.error;
 }
 
-function isNeeded(inventory: Inventory, full: UnavailableFull, target: Wanted): boolean {
+function isNeeded(inventory: Inventory, restorable: readonly Span[], full: UnavailableFull, target: Wanted): boolean {
   if (target.key !== undefined) return `/${full.key}`.endsWith(`/${target.key}`);
   if (target.kind === 'latest' || (target.timeline ?? full.timeline) !== full.timeline) return false;
   const { revision = full.revision, timeMs } = target;
   const hasRevision = ({ from, to }: Span): boolean => from <= revision && revision <= to;
-  if (!unknownSpans(inventory, [full]).some(hasRevision)) return false;
+  if (!subtract([spanOf(inventory, full)], restorable).some(hasRevision)) return false;
   if (timeMs === undefined) {
-    const newer = restorableRanges(inventory).filter(({ timeline }) => timeline > full.timeline);
+    const newer = restorable.filter(({ timeline }) => timeline > full.timeline);
     return target.timeline !== undefined || !newer.some(hasRevision);
   }
   const isReached = ({ createdAtMs }: { createdAtMs: number }): boolean =>

@@ -1,9 +1,9 @@
 import { placeOfPids, processStart } from '../../base/process-start.ts';
-import { isEtcdOpsError } from '../../base/errors.ts';
 import { isArchived } from '../../base/unavailable-object.ts';
 import type { ObjectInfo, ObjectStore } from '../../storage/common/object-store.ts';
 import { DOCUMENT_BYTES_MAX } from '../../base/checked-json.ts';
 import { deleteUnlessLocked } from '../end-record.ts';
+import { isMissingOrDamaged } from '../unusable-record.ts';
 import {
   decodeWriter,
   encodeWriter,
@@ -26,8 +26,7 @@ export interface WriterEntry extends ListedWriter {
 
 /** With these errors, a record says nothing of a daemon. */
 export function isNoRecord(error: unknown): boolean {
-  const codes = ['STORE_NOT_FOUND', 'MANIFEST_DAMAGED', 'LIMIT_EXCEEDED'] as const;
-  return isArchived(error) || codes.some((code) => isEtcdOpsError(error, code));
+  return isArchived(error) || isMissingOrDamaged(error);
 }
 
 type Reading = { signal?: AbortSignal | undefined };
