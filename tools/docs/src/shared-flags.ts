@@ -36,7 +36,8 @@ export class SharedFlags {
     const described = new Set(this.#groups.flatMap(({ flags }) => flags.map(flagText)));
     return listed(command).filter(
       (named) =>
-        !described.has(flagText(named)) && (named.flag.section === undefined || !this.#shared.has(flagId(named))),
+        !described.has(flagText(named)) &&
+        ([undefined, 'point'].includes(named.flag.section) || !this.#shared.has(flagId(named))),
     );
   }
 }
@@ -53,9 +54,9 @@ function mostFrequent(flags: readonly NamedFlag[]): NamedFlag {
   return [...byText.values()].toSorted((left, right) => right.length - left.length)[0]![0]!;
 }
 
-/** The same name may mean different flags in different sections. */
+/** The same name may mean different flags in different sections. Among those that choose a moment, it may even within the section. */
 function flagId({ name, flag }: NamedFlag): string {
-  return `${flag.section ?? 'own'} ${name}`;
+  return `${flag.section ?? 'own'} ${name} ${flag.section === 'point' ? flag.en : ''}`;
 }
 
 /** True for `--plan` and `--dry-run`, which mean the same in every command. */
