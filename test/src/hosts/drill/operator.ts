@@ -8,6 +8,9 @@ import type { Site } from './site.ts';
 
 const NOTHING_TO_DO = 3;
 const COMMAND_MS_MAX = 1_200_000;
+/** A host without power closes no connection, so its locks on the others stay for as long as the refusal says. */
+const LOCK_MS_MAX = 120_000;
+const LOCK_PAUSE_MS = 20_000;
 /** The end of ssh does not end a command on a host, so that leaves its process id there. */
 const PID_FILE = '/run/command.pid';
 
@@ -69,7 +72,12 @@ export class Operator {
     if (victim === undefined || victim === runner) await first.stop('SIGKILL');
     await victim?.boot();
     if ((await first.result).exitCode === 0) return;
-    const second = await this.start(words, entry, runner).result;
+    const unlockedAt = performance.now() + (victim !== undefined && victim === runner ? LOCK_MS_MAX : 0);
+    let second = await this.start(words, entry, runner).result;
+    while (second.stderr.includes('RECOVERY_RUNNING') && performance.now() < unlockedAt) {
+      await sleep(LOCK_PAUSE_MS);
+      second = await this.start(words, entry, runner).result;
+    }
     const isChoice = second.stderr.includes('may have changed since');
     assertSuccess(isChoice ? await this.start([...words, '--resume'], entry, runner).result : second);
   }
