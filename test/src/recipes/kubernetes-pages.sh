@@ -67,6 +67,7 @@ await 'kubectl apply -f shop-objects.yaml'
 kubectl -n shop create deployment web --image registry.example.com/web:1 >kubectl.log
 start_daemon
 await 'kubectl -n shop get pods | grep -q web && kubectl -n shop get pvc | grep -q Bound'
+ctl snapshot save nightly.db 2>save.log
 kubectl delete namespace shop >kubectl.log
 put_stored /mark 1
 await 'etcd-ops status | grep -q -e --deletion'
@@ -74,6 +75,7 @@ show deleted 0 'etcd-ops deleted'
 show deleted 0 'etcd-ops status'
 show at 0 'etcd-ops at --before-delete-namespace shop -- kubectl get pvc -n shop'
 show undelete-kubernetes 0 'etcd-ops undelete -n shop --plan'
+show snapshot-file 0 'etcd-ops undelete --from-file nightly.db --namespace shop --plan'
 etcd-ops undelete -n shop --yes >undelete.log 2>&1
 
 before=$(date -u +%FT%TZ)

@@ -10,6 +10,7 @@ start_daemon
 export ETCD_OPS_TO_ENDPOINTS=http://10.0.0.3:2379
 etcd-ops mirror 2>mirror.log &
 await 'LANG=C etcd-ops mirror status | grep -q following'
+show mirror 0 'etcd-ops mirror status'
 # The pause stands in for the hour of --delay.
 show mirror 0 'etcd-ops mirror pause'
 await 'LANG=C etcd-ops mirror status | grep -q paused'
@@ -26,8 +27,21 @@ put_stored /tenants/a/routes/web 10.1.0.1
 ctl put /tenants/a/limits 1
 ctl del /tenants/a/routes/web
 put_stored /tenants/a/routes/beta 10.1.0.2
+show retention 0 'etcd-ops list'
+show retention 0 'etcd-ops verify'
 show rollback 0 'etcd-ops rollback --prefix /tenants/a/ --revision 7 --yes'
+show elsewhere 0 'etcd-ops undelete --prefix /tenants/a/ --revision 7 --to-prefix /old/a/ --yes'
+(
+  unset "${!ETCD_OPS_@}"
+  show_start console http:// 'etcd-ops ui'
+) || exit
 stop $daemon
+
+node -e "http.createServer((_, answer) => answer.end()).listen(8080, '10.0.0.9', () => console.log('ready'))" >hooks.log &
+await 'grep -q ready hooks.log'
+echo http://10.0.0.9:8080/hook >hook-url
+echo http://10.0.0.9:8080/ping >heartbeat-url
+show notifications 0 'etcd-ops notify test --notify-url-file hook-url --heartbeat-url-file heartbeat-url'
 
 mkdir -p /var/lib/rancher/k3s/server/db/snapshots
 ctl snapshot save "/var/lib/rancher/k3s/server/db/snapshots/etcd-snapshot-s1-$(date +%s)" 2>save.log

@@ -26,6 +26,14 @@ show() {
   printf '%s\0' "$1" "$3" "$output" >&3
 }
 
+# show_start PAGE PATTERN COMMAND: for a command that keeps running. It is stopped once its output has the pattern.
+show_start() {
+  eval "exec $3" >start.log 2>&1 </dev/null &
+  await "grep -q '$2' start.log"
+  printf '%s\0' "$1" "$3" "$(cat start.log)" >&3
+  stop $!
+}
+
 await() {
   for _ in $(seq 90); do
     eval "$1" >await.log 2>&1 && return

@@ -21,6 +21,8 @@ show moments 0 'etcd-ops usage'
 show undelete 0 'etcd-ops undelete --prefix /config/ --yes'
 put_stored /orders/1 paid
 show monitoring 0 'etcd-ops status --cluster-name prod'
+show restore 0 'etcd-ops restore --bucket /var/backups/etcd --cluster-name prod --data-dir /var/lib/etcd-restored'
+rm -r /var/lib/etcd-restored
 show naming 0 "etcd-ops get /config/limits --time '1 second ago'"
 (
   unset "${!ETCD_OPS_@}"
@@ -109,6 +111,8 @@ up=$!
 await 'grep -q full-stored up.log'
 show fleet 0 'etcd-ops cluster add --preset recommended --cluster-name staging --endpoints http://10.0.0.2:2379 --bucket /var/backups/fleet --label env=staging'
 await '[ "$(grep -c full-stored up.log)" -ge 2 ]'
+await '[ "$(LANG=C etcd-ops status --verbose | grep -c "up to date with etcd")" = 2 ]'
+show fleet 0 'etcd-ops status'
 show fleet 0 'etcd-ops cluster edit --cluster-name staging --set snapshots.schedule="0 */6 * * *"'
 stop $up
 stop $nats
