@@ -53,3 +53,20 @@ test('with --wait, apply waits for a NATS that starts later, and says what for',
   const access = { endpoints: ['a:1'], tls: { caFile: '/own/ca.crt' } };
   expect(found.targets).toMatchObject([{ cluster: 'prod', access }]);
 });
+
+test.for([
+  ['notifications: { command: [/bin/true] }', true],
+  ['timezone: UTC', false],
+] as const)(
+  'a file with "%s" gets the warning that its alerts are not applied: %s',
+  async ([line, isWarned], context) => {
+    if (findBinary('nats-server') === undefined) return context.skip(missingBinary('nats-server'));
+    await using scratch = tempDir();
+    await using nats = await startNats();
+    writeFileSync(scratch.file('clusters.yaml'), `${line}\nclusters: []\n`);
+    const notes = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+    vi.spyOn(process.stdout, 'write').mockReturnValue(true);
+    await apply('--config', scratch.file('clusters.yaml'), '--nats', nats.url);
+    expect(notes.mock.calls.join().includes('ETCD_OPS_SCHEDULER_NOTIFICATIONS')).toBe(isWarned);
+  },
+);

@@ -31,6 +31,11 @@ const CHECK_OR_PLAN = {
   remedy: { en: 'Give one of them. Neither changes anything.', zh: '请只指定其中一个；两者都不会做任何更改。' },
 };
 
+const NOTIFICATIONS_UNUSED = {
+  en: 'Only `up` reads `notifications` from this file. A scheduler of its own sends alerts only with ETCD_OPS_SCHEDULER_NOTIFICATIONS.',
+  zh: '只有 `up` 会读取该文件中的 `notifications`。独立运行的 scheduler 须设置 ETCD_OPS_SCHEDULER_NOTIFICATIONS 才会发出告警。',
+};
+
 /** Prints how a file differs from the running fleet, and applies it. */
 export async function runApply(options: ApplyOptions): Promise<void> {
   if (options.check && options.plan) throw new UsageError([CHECK_OR_PLAN]);
@@ -43,6 +48,7 @@ export async function runApply(options: ApplyOptions): Promise<void> {
     warnings.add(warning.en);
   };
   (await fleetWarnings(fleet)).forEach(warn);
+  if (fleet.settings.notifications !== undefined) warn(NOTIFICATIONS_UNUSED);
   // Each retry makes a new plan, which may repeat unfinished entries. They are collected here, so that each is printed only once.
   const entries = new Map<string, PlanEntry>();
   let unregistered: string[] = [];
