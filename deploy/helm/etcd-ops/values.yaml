@@ -23,8 +23,8 @@ podLabels: {}
 podAnnotations: {}
 # A ConfigMap with your company's CA certificates (PEM). Stores, webhooks and the console's sign-in trust them besides the public ones.
 trustedCaConfigMap: ''
-# A Secret whose keys become variables of all services, such as HTTPS_PROXY and NO_PROXY. Restart the pods after a change of it. The port of a
-# proxy also belongs in fleet.networkPolicies.egress.
+# A Secret whose keys become variables of all services, such as HTTPS_PROXY or ETCD_OPS_SCHEDULER_NOTIFICATIONS. Restart the pods after a
+# change of it. The port of a proxy also belongs in fleet.networkPolicies.egress.
 envFromSecret: ''
 
 # `recommended` suits a new installation: a full each day with zstd, and every revision of a week, as with `--preset recommended`. Without

@@ -371,6 +371,16 @@ test.each(['standard', 'small'])(
   },
 );
 
+test.each(['', 'alerts'])(
+  'the scheduler may reach a webhook only with an envFromSecret: "%s"',
+  NO_HELM,
+  (envFromSecret) => {
+    const objects = render({ store: { bucket: 'backups', existingSecret: 'mine' }, envFromSecret });
+    const policy = objects.find(({ metadata }) => metadata.name === 'to-store')!;
+    expect(JSON.stringify(policy.spec).includes('"scheduler"')).toBe(envFromSecret !== '');
+  },
+);
+
 test('an operator for named namespaces has its rights only there', NO_HELM, () => {
   const objects = render({ store: { bucket: 'backups', existingSecret: 'mine' }, operator: { namespaces: ['shop'] } });
   const bindings = objects.filter((one) => (one as { roleRef?: { kind: string } }).roleRef?.kind === 'ClusterRole');

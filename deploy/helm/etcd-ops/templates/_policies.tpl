@@ -17,6 +17,10 @@
 {{- if and $settings.operator (ne .object.metadata.name "everybody") }}
 {{- $_ := set (first $spec.podSelector.matchExpressions) "values" (append (get (first $spec.podSelector.matchExpressions) "values") "operator") }}
 {{- end }}
+{{- if and (eq .object.metadata.name "to-store") .top.Values.envFromSecret }}
+{{- /* That Secret may give the scheduler a webhook and a heartbeat. */}}
+{{- $_ := set (first $spec.podSelector.matchExpressions) "values" (append (get (first $spec.podSelector.matchExpressions) "values") "scheduler") }}
+{{- end }}
 {{- if and (eq .object.metadata.name "to-store") (eq (default "" $settings.store.provider) "GCS") (not $settings.store.credentials) }}
 {{- /* The metadata server of GKE, with and without Dataplane V2. Source: "About Workload Identity Federation for GKE". */}}
 {{- range $cidr, $port := dict "169.254.169.254/32" 80 "169.254.169.252/32" 988 }}
