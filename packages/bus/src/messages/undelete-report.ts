@@ -169,7 +169,10 @@ export const undeleteReportShape = {
   leftOut: z.array(
     z.object({
       key: keyTextSchema,
-      reason: z.string().max(64).describe('such as changed, generated or no-owner; undelete-kubernetes.md lists them'),
+      reason: z
+        .string()
+        .max(64)
+        .describe('such as changed, generated or no-owner; the report for people explains each with --show-all'),
       detail: z.string().exactOptional().describe('such as the owner, key name or address'),
     }),
   ),
