@@ -2,7 +2,7 @@ import { EtcdOpsError } from '@etcd-ops/core';
 import { cutTail, eventually, oldestAndNewestNats, natsOrSkip, type TestNats } from '@etcd-ops/test-kit';
 import { JSONCodec } from 'nats';
 import { setTimeout as delay } from 'node:timers/promises';
-import { afterEach, describe, expect, test } from 'vitest';
+import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { Bus } from '../connection.ts';
 import { deadLetterSchema, type DeadLetter } from '../messages/tasks/dead-letter.ts';
 import { progressSchema, type Progress } from '../messages/tasks/progress.ts';
@@ -440,6 +440,26 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
     const second = work({ attemptsMax: 1, handler: async () => ({}) });
     await eventually(() => second.count('done') === 2);
     expect(await attemptRecords(bus).all('attempt.')).toEqual([]);
+  });
+
+  test('a task that arrives while its worker stops keeps its attempt', async (context) => {
+    const { bus, work } = await setUp(context);
+    await dispatchTask(bus, gcTask('a'));
+    const first = work({ attemptsMax: 1, handler: async () => ({}) });
+    const subscribe = bus.nc.subscribe.bind(bus.nc);
+    const spy = vi.spyOn(bus.nc, 'subscribe').mockImplementation((subject, options) =>
+      subscribe(subject, {
+        callback(error, message) {
+          if (message.reply?.startsWith('$JS.ACK.') === true) void first.end();
+          options!.callback!(error, message);
+        },
+      }),
+    );
+    await eventually(() => first.count('released') === 1);
+    spy.mockRestore();
+    const second = work({ attemptsMax: 1, handler: async () => ({}) });
+    await eventually(() => second.count('done') + second.count('dead') === 1);
+    expect(await history(bus)).toMatchObject([{ ok: true, attempt: 1 }]);
   });
 
   test('a task that waits in a busy worker moves to one that starts later', async (context) => {

@@ -178,8 +178,7 @@ class TaskLoop<K extends Task['kind']> {
   }
 
   async #handle(delivery: TaskDelivery): Promise<void> {
-    // The task arrived while this worker was stopping.
-    if (this.#signal.aborted) return this.#runner.release(delivery);
+    if (this.#signal.aborted) return this.#runner.decline(delivery);
     const settled = Promise.withResolvers<void>();
     const ended = this.#runner.run(delivery, settled.resolve).finally(() => {
       this.#received.delete(delivery);

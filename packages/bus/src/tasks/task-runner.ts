@@ -97,8 +97,7 @@ export class TaskRunner<K extends Task['kind']> {
       if (isEtcdOpsError(task, 'BUS_VERSION_UNKNOWN') && delivery.deliveries < NEWER_DELIVERIES_MAX) {
         this.#options.onEvent({ type: 'newer', subject: delivery.subject, error: task });
         // A task this version cannot decode does not count as an attempt.
-        const address = addressOfTask(delivery.text);
-        if (address !== undefined) await this.#records.countReleased(address, this.#options.now()).catch(() => {});
+        await this.#countReleased(delivery);
         delivery.nak(NEWER_RETRY_MS);
       } else if (task instanceof EtcdOpsError) {
         await this.#deadLetter(delivery, delivery.text.slice(0, 4096), 0, failureOf(task));
@@ -147,7 +146,7 @@ export class TaskRunner<K extends Task['kind']> {
   async #prepare(received: Received<K>): Promise<NextAttempt | undefined> {
     const { delivery, task, cancel } = received;
     const [earlier, before] = await this.#withRetries(delivery, () =>
-      Promise.all([this.#records.takeOverAttempts(task), this.#records.lastDoneOf(task), cancel.poll()]),
+      Promise.all([this.#readAttempts(received), this.#records.lastDoneOf(task), cancel.poll()]),
     );
     const lastDone = before?.value;
     if (isAlreadyDone(task, lastDone, this.#options.now())) {
@@ -173,6 +172,20 @@ export class TaskRunner<K extends Task['kind']> {
       return { ...next, earlier: record };
     } else return next;
     return undefined;
+  }
+
+  /**
+   * No attempt begins while the record says that the task waits, so all deliveries since then were released. Old servers also count one that
+   * they try on the pull request of a stopped worker (nats-io/nats-server, pull request 5338).
+   */
+  async #readAttempts({ delivery, task }: Received<K>): Promise<AttemptState | undefined> {
+    const found = await this.#records.takeOverAttempts(task);
+    if (found?.waitingFor === undefined) return found;
+    const released = delivery.deliveries - 1 - found.attempts;
+    if (released <= found.released) return found;
+    const corrected = { ...found, released };
+    await this.#record(task, corrected);
+    return corrected;
   }
 
   async #findUnreported(task: TaskOf<K>, attempts: number): Promise<DoneWork | 'working' | undefined> {
@@ -377,6 +390,17 @@ export class TaskRunner<K extends Task['kind']> {
     });
     await delivery.term();
     this.#options.onEvent({ type: 'dead', subject, attempts, failure: cause });
+  }
+
+  /** Hands back a task that has arrived while this worker was stopping. */
+  async decline(delivery: TaskDelivery): Promise<void> {
+    await this.#countReleased(delivery);
+    await this.release(delivery);
+  }
+
+  async #countReleased({ text }: TaskDelivery): Promise<void> {
+    const address = addressOfTask(text);
+    if (address !== undefined) await this.#records.countReleased(address, this.#options.now()).catch(() => {});
   }
 
   /** Hands a task back without counting an attempt. */
