@@ -5,7 +5,7 @@ const NO_SERVER = /^no (?:etcd|etcdctl|nats-server) below /;
 const EXPECTED_IN_RELEASE: readonly RegExp[] = [
   // These need a machine of their own, or long builds.
   /ETCD_OPS_BUILD_(?:PEERS|KUBERNETES)|ETCD_OPS_TEST_EARLIER/,
-  /containerd|^no Docker engine/,
+  /containerd|^a real node needs |^no Docker engine/,
   // These cases do not exist for that version, file or user.
   /^no etcdutl 3\.4 |restores without --bump-revision|^2\.9 with replicas|has schemas of its own|^this is root/,
 ];
