@@ -41,6 +41,15 @@ test('removes leftovers of a crashed writer, only of this cluster, and at most o
   expect(await sweep.run(request(store, nowMs + 3 * HOUR_MS))).toBe(1);
 });
 
+test.for([
+  { olderThanMs: 60_000, periodMs: 60_000 },
+  { olderThanMs: 24 * HOUR_MS, periodMs: HOUR_MS },
+])('an age limit of $olderThanMs ms is checked every $periodMs ms', async ({ olderThanMs, periodMs }) => {
+  const store = Object.assign(new LocalStore(root), { sweepAbandoned: () => Promise.resolve(1) });
+  const at = (nowMs: number) => sweep.run({ ...request(store, nowMs), olderThanMs });
+  expect([await at(0), await at(periodMs - 1), await at(periodMs)]).toEqual([1, 0, 1]);
+});
+
 test('a store that refuses the sweep is reported, and does not fail the collection', async () => {
   const denied = new EtcdOpsError('STORE_DENIED', { message: 'Listing the unfinished uploads failed' });
   const store = { sweepAbandoned: () => Promise.reject(denied) } as unknown as ObjectStore;

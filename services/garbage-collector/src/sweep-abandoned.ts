@@ -1,7 +1,7 @@
 import { clusterPrefix, describeError, isEtcdOpsError, type ObjectStore } from '@etcd-ops/core';
 import type { Logger } from '@etcd-ops/service-kit';
 
-/** Interval between sweeps. Leftovers cost storage but do no harm, so a rare check is enough. */
+/** Interval between sweeps, unless the age limit is shorter. Leftovers cost storage but do no harm, so a rare check is enough. */
 const SWEEP_PERIOD_MS = 3_600_000;
 
 export interface SweepRequest {
@@ -13,7 +13,7 @@ export interface SweepRequest {
   signal: AbortSignal;
 }
 
-/** Removes what crashed writers left behind: partial uploads, temporary files. At most once an hour per cluster. */
+/** Removes what crashed writers left behind: partial uploads, temporary files. */
 export class AbandonedSweep {
   readonly #logger: Logger;
   readonly #sweptAtMs = new Map<string, number>();
@@ -28,7 +28,7 @@ export class AbandonedSweep {
    */
   async run({ store, cluster, olderThanMs, nowMs, signal }: SweepRequest): Promise<number> {
     const sweptAtMs = this.#sweptAtMs.get(cluster) ?? -Infinity;
-    if (store.sweepAbandoned === undefined || nowMs - sweptAtMs < SWEEP_PERIOD_MS) return 0;
+    if (store.sweepAbandoned === undefined || nowMs - sweptAtMs < Math.min(SWEEP_PERIOD_MS, olderThanMs)) return 0;
     try {
       const swept = await store.sweepAbandoned(clusterPrefix(cluster), { olderThanMs, nowMs, signal });
       this.#sweptAtMs.set(cluster, nowMs);
