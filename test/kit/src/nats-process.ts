@@ -37,6 +37,7 @@ export class NatsProcess implements TestNats {
   readonly #access: NatsAccess | undefined;
   readonly #flags: readonly string[];
   #process: GuardedProcess | undefined;
+  #spawning: Promise<void> | undefined;
 
   constructor(plan: {
     binary: string;
@@ -80,8 +81,13 @@ export class NatsProcess implements TestNats {
     if (this.#process?.running !== true) throw new Error(`nats-server ended: ${this.log()}`);
   }
 
-  /** Returns before the server answers. */
+  /** Returns before the server answers. Two faults that overlap may both call this, and a second process would hide the first from later ones. */
   async launch(): Promise<void> {
+    if (this.#process?.running === true) return;
+    await (this.#spawning ??= this.#spawn().finally(() => (this.#spawning = undefined)));
+  }
+
+  async #spawn(): Promise<void> {
     const path = this.#dir.file('nats.conf');
     await writeFile(path, this.#config);
     this.#process = await spawnGuarded(this.#binary, ['-c', path, ...this.#flags]);
@@ -114,9 +120,12 @@ export class NatsProcess implements TestNats {
   }
 
   async pause(): Promise<void> {
-    this.#process?.signal('SIGSTOP');
+    const paused = this.#process;
+    paused?.signal('SIGSTOP');
     if (!existsSync('/proc/self')) return;
-    await eventually(async () => / T /.test(await readFile(`/proc/${this.pid}/stat`, 'utf8')));
+    await eventually(
+      async () => paused?.running !== true || / T /.test(await readFile(`/proc/${paused.pid}/stat`, 'utf8')),
+    );
   }
 
   resume(): void {
