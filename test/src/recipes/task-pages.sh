@@ -111,7 +111,7 @@ up=$!
 await 'grep -q full-stored up.log'
 show fleet 0 'etcd-ops cluster add --preset recommended --cluster-name staging --endpoints http://10.0.0.2:2379 --bucket /var/backups/fleet --label env=staging'
 await '[ "$(grep -c full-stored up.log)" -ge 2 ]'
-await '[ "$(LANG=C etcd-ops status --verbose | grep -c "up to date with etcd")" = 2 ]'
+await '[ "$(LANG=C etcd-ops status | grep -c ": all is well")" = 2 ]'
 show fleet 0 'etcd-ops status'
 show fleet 0 'etcd-ops cluster edit --cluster-name staging --set snapshots.schedule="0 */6 * * *"'
 stop $up
