@@ -12,7 +12,7 @@ export interface CapturedBy {
   nats?: Readonly<Record<string, unknown>> | undefined;
 }
 
-const CONNECTION = { name: 'etcd-ops flush', connectTimeoutMs: 2_000 };
+const CLIENT_NAME = 'etcd-ops flush';
 
 /** A command may flush many times, and tells of each writer that does not answer only once. */
 const reported = new Set<string>();
@@ -31,7 +31,7 @@ export async function requestFlush(
     }
     // A daemon that is stopped flushes, and then removes this file.
     if (stateDir === undefined || !existsSync(join(stateDir, 'nats.json'))) return undefined;
-    await using bus = await connectBus({ ...(await localDaemon(stateDir)), ...CONNECTION });
+    await using bus = await connectBus({ ...(await localDaemon(stateDir)), name: CLIENT_NAME });
     return await flushEvents(bus, cluster, flush);
   } catch (error) {
     if (!isEtcdOpsError(error) || error.code === 'CANCELLED') throw error;
@@ -48,5 +48,9 @@ export async function requestFlush(
 
 async function connectAs(usualRole: string, options: NatsOptions): Promise<Bus> {
   const role = inboxRole(options, usualRole);
-  return await connectBus({ ...natsAccess(options)!, ...CONNECTION, ...(role && { inboxPrefix: inboxPrefix(role) }) });
+  return await connectBus({
+    ...natsAccess(options)!,
+    name: CLIENT_NAME,
+    ...(role && { inboxPrefix: inboxPrefix(role) }),
+  });
 }
