@@ -32,11 +32,13 @@ function worldOf(random: Random): WorldOptions {
     natsVersion: random.pick(['2.9', '2.10']),
     natsServers: random.pick(['1', '1', '3']),
   };
+  const natsServers = (values.replicas ?? drawn.natsServers) === '3' ? 3 : 1;
   return {
     etcdVersion: values.etcd ?? drawn.etcdVersion,
-    natsVersion: values.nats ?? drawn.natsVersion,
+    // Replicas need 2.10, as docs/operations/fleet.md says.
+    natsVersion: values.nats ?? (natsServers === 3 ? '2.10' : drawn.natsVersion),
     etcdMembers: (values.members ?? drawn.etcdMembers) === '3' ? 3 : 1,
-    natsServers: (values.replicas ?? drawn.natsServers) === '3' ? 3 : 1,
+    natsServers,
     replicas: { scheduler: random.pick([1, 2]) },
   };
 }

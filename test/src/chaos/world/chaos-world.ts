@@ -78,6 +78,7 @@ export class ChaosWorld implements AsyncDisposable {
   readonly bucket: string;
   readonly store: LocalStore;
   services: readonly ServiceProcess[] = [];
+  #hasPositionFailed = false;
   /** Number of times a lone nats-server lost messages that it had acknowledged. */
   tailsLost = 0;
   etcdProxies: readonly FaultProxy[] = [];
@@ -157,6 +158,13 @@ export class ChaosWorld implements AsyncDisposable {
       }),
     ]);
     await eventually(() => this.#bus.connected);
+  }
+
+  /** Returns whether NATS has ever lost or refused an uploader's position. The answer is remembered, because logs keep only their end. */
+  hasLostPosition(): boolean {
+    const failure = `Updating ${positionKey(this.cluster)} in `;
+    this.#hasPositionFailed ||= this.servicesOf('uploader').some((uploader) => uploader.log().includes(failure));
+    return this.tailsLost > 0 || this.#hasPositionFailed;
   }
 
   /** Returns the tasks, events and positions in NATS, for a failure message. */
