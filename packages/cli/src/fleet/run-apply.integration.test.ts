@@ -56,7 +56,7 @@ test('with --wait, apply waits for a NATS that starts later, and says what for',
 
 test.for([
   ['notifications: { command: [/bin/true] }', true],
-  ['timezone: UTC', false],
+  ['preset: recommended', false],
 ] as const)(
   'a file with "%s" gets the warning that its alerts are not applied: %s',
   async ([line, isWarned], context) => {
