@@ -462,6 +462,17 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
     expect(await history(bus)).toMatchObject([{ ok: true, attempt: 1 }]);
   });
 
+  test('a task whose handler ignores the stop of its worker keeps its attempt', async (context) => {
+    const { bus, work } = await setUp(context);
+    await dispatchTask(bus, gcTask('a'));
+    const first = work({ attemptsMax: 1, drainTimeoutMs: 1, handler: () => new Promise(() => {}) });
+    await eventually(() => first.count('started') === 1);
+    await first.end();
+    const second = work({ attemptsMax: 1, handler: async () => ({}) });
+    await eventually(() => second.count('done') + second.count('dead') === 1);
+    expect(await history(bus)).toMatchObject([{ ok: true, attempt: 1 }]);
+  });
+
   test('a task that waits in a busy worker moves to one that starts later', async (context) => {
     const { bus, work } = await setUp(context);
     const go = Promise.withResolvers<undefined>();

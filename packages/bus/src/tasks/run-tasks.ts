@@ -144,7 +144,7 @@ class TaskLoop<K extends Task['kind']> {
     this.#abort.abort(this.#signal.reason);
     if (await endsWithin(work, ABORT_GRACE_MS)) return;
     // A handler ignored its signal. Another worker may start the task now, because handlers are idempotent.
-    for (const delivery of this.#received.keys()) await this.#runner.release(delivery);
+    await Promise.all(this.#received.keys().map((delivery) => this.#runner.release(delivery)));
   }
 
   async #pullTasks(): Promise<void> {
@@ -178,7 +178,7 @@ class TaskLoop<K extends Task['kind']> {
   }
 
   async #handle(delivery: TaskDelivery): Promise<void> {
-    if (this.#signal.aborted) return this.#runner.decline(delivery);
+    if (this.#signal.aborted) return this.#runner.release(delivery);
     const settled = Promise.withResolvers<void>();
     const ended = this.#runner.run(delivery, settled.resolve).finally(() => {
       this.#received.delete(delivery);

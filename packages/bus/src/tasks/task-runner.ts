@@ -392,12 +392,6 @@ export class TaskRunner<K extends Task['kind']> {
     this.#options.onEvent({ type: 'dead', subject, attempts, failure: cause });
   }
 
-  /** Hands back a task that has arrived while this worker was stopping. */
-  async decline(delivery: TaskDelivery): Promise<void> {
-    await this.#countReleased(delivery);
-    await this.release(delivery);
-  }
-
   async #countReleased({ text }: TaskDelivery): Promise<void> {
     const address = addressOfTask(text);
     if (address !== undefined) await this.#records.countReleased(address, this.#options.now()).catch(() => {});
@@ -406,7 +400,8 @@ export class TaskRunner<K extends Task['kind']> {
   /** Hands a task back without counting an attempt. */
   async release(delivery: TaskDelivery, task?: TaskOf<K>, earlier?: AttemptState): Promise<void> {
     if (delivery.settled) return;
-    if (task !== undefined) {
+    if (task === undefined) await this.#countReleased(delivery);
+    else {
       const { attempts = 0, failure } = earlier ?? {};
       const released = Math.max(delivery.deliveries - attempts, (earlier?.released ?? 0) + 1);
       const record = { attempts, released, ...(failure === undefined ? {} : { failure }) };
