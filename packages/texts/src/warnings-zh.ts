@@ -85,10 +85,10 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>, say: 
     `该状态中的 Secret 或其他对象需要加密密钥 ${keys.join('、')}，而${isCertain ? '有 API server 缺少它' : '集群已不再使用它'}。每个 API server 的 EncryptionConfiguration 都包含它之后，Kubernetes 才能读取这些对象。${storedConfiguration(unpack, say)}`,
   encryptionKeysUnchecked: ({ keys, unpack }, say) =>
     `该状态中的 Secret 或其他对象需要加密密钥 ${keys.join('、')}。无法确定 API server 是否仍有该密钥。${storedConfiguration(unpack, say)}`,
-  encryptionKeysUnread: ({ timeline, revision, hasFailed }, say) =>
-    hasFailed
-      ? '未能检查该状态。若它属于 Kubernetes，则可能需要已停用的加密密钥，或含有正在删除的命名空间。'
-      : `该状态太大，此处未查找其中已停用的 Kubernetes 加密密钥。${say.command('restore', '--plan', '--timeline', String(timeline), '--revision', String(revision))} 会列出它们。`,
+  kubernetesSearchFailed: () =>
+    '未能检查该状态。若它属于 Kubernetes，则可能需要已停用的加密密钥，或含有正在删除的命名空间。',
+  encryptionKeysUnread: ({ timeline, revision }, say) =>
+    `该状态太大，此处未查找其中已停用的 Kubernetes 加密密钥。${say.command('restore', '--plan', '--timeline', String(timeline), '--revision', String(revision))} 会列出它们。`,
   raftTermFalls: () => 'raft term 将重新计数。若集群 ID 不变，请重启会拒绝较低 term 的客户端，如 Patroni。',
   v2KeysLost: ({ names, host, save }) =>
     `v2 API 的 key（${names.join(', ') || '如有'}）不在任何备份中，恢复后的集群也没有它们。请${host === undefined ? '' : `在 ${host} 上`}用 \`${save}\` 保存。`,

@@ -6,6 +6,7 @@ import {
   type SafeBump,
   sendWarnings,
   type Warning,
+  type WarningId,
 } from '@etcd-ops/core';
 import type { MemberPlan } from './member-directories.ts';
 import type { PlannedRestore } from './plan-restore.ts';
@@ -57,8 +58,15 @@ export function describeRestore(
 }
 
 /** These accompany restores with which nothing is wrong, and programs may take any entry of `warnings` for a failure. */
+const NOTES: readonly WarningId[] = [
+  'raftTermFalls',
+  'encryptionKeysUnchecked',
+  'encryptionKeysUnread',
+  'kubernetesSearchFailed',
+];
+
 export function isNote({ id }: Warning): boolean {
-  return id === 'raftTermFalls' || id === 'encryptionKeysUnchecked' || id === 'encryptionKeysUnread';
+  return NOTES.includes(id);
 }
 
 /** Returns the JSON fields for the warnings of a plan or a result. */

@@ -7,6 +7,7 @@ import { TERMINAL } from '../output/reach-flags.ts';
 const LASTING: readonly WarningId[] = [
   'encryptionKeysMissing',
   'encryptionKeysUnchecked',
+  'kubernetesSearchFailed',
   'v2KeysLost',
   'certificatesExpired',
 ];

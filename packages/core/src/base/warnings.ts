@@ -113,13 +113,10 @@ const TEXTS = {
     `Secrets or other objects of this state need the encryption key ${facts.keys.join(', ')}, which ${facts.isCertain ? 'an API server lacks' : 'the cluster no longer uses'}. Kubernetes cannot read them until the EncryptionConfiguration of every API server has it. ${storedConfiguration(facts, say)}`,
   encryptionKeysUnchecked: (facts: KeyFacts, say: Surface) =>
     `Secrets or other objects of this state need the encryption key ${facts.keys.join(', ')}. It is not known whether the API servers still have it. ${storedConfiguration(facts, say)}`,
-  encryptionKeysUnread: (
-    { timeline, revision, hasFailed }: { timeline: number; revision: number; hasFailed?: true },
-    say: Surface,
-  ) =>
-    hasFailed
-      ? 'The search of this state has failed. If it is of Kubernetes, it may need retired encryption keys, or have terminating namespaces.'
-      : `This state is too large to be searched here for retired encryption keys of Kubernetes. ${say.command('restore', '--plan', '--timeline', String(timeline), '--revision', String(revision))} names them.`,
+  encryptionKeysUnread: ({ timeline, revision }: { timeline: number; revision: number }, say: Surface) =>
+    `This state is too large to be searched here for retired encryption keys of Kubernetes. ${say.command('restore', '--plan', '--timeline', String(timeline), '--revision', String(revision))} names them.`,
+  kubernetesSearchFailed: (_facts: Record<string, never>) =>
+    'The search of this state has failed. If it is of Kubernetes, it may need retired encryption keys, or have terminating namespaces.',
   raftTermFalls: (_facts: Record<string, never>) =>
     'The raft term begins anew. If the cluster keeps its id, restart the clients that reject a lower term, such as Patroni.',
   v2KeysLost: ({ names, host, save }: { names: string[]; host?: string | undefined; save: string }) =>

@@ -95,9 +95,7 @@ test('a plan whose search fails says that the keys of an earlier state are unkno
   await using earlier = await planClusterRestore({ to: { kind: 'revision', revision: 4 } }, { backups });
   await using newest = await planClusterRestore(LATEST, { backups });
   await backups.store.delete([earlier.plan.full.key]);
-  expect(await kubernetesWarnings(earlier, {})).toMatchObject([
-    { id: 'encryptionKeysUnread', facts: { hasFailed: true } },
-  ]);
+  expect(await kubernetesWarnings(earlier, {})).toMatchObject([{ id: 'kubernetesSearchFailed' }]);
   expect(await kubernetesWarnings(newest, {})).toEqual([]);
 });
 

@@ -24,15 +24,14 @@ export async function kubernetesWarnings(planned: PlannedRestore, reading: Readi
   const isPast = keyEvidence?.kind !== 'none' && (captured === undefined || !isNewestState(plan, captured));
   const withForms = keyEvidence === undefined ? isPast : keyEvidence.kind !== 'none';
   const state = await readState(planned, { ...reading, withForms, isPast }).catch(orElse('unreadable' as const));
-  const moment = { timeline: plan.timeline, revision: plan.revision };
-  if (state === 'unreadable') {
-    return isPast ? [new Warning('encryptionKeysUnread', { ...moment, hasFailed: true })] : [];
-  }
+  if (state === 'unreadable') return isPast ? [new Warning('kubernetesSearchFailed', {})] : [];
   if (state === undefined) return [];
   const names = [...state.terminating.values()].toSorted();
   const warnings: Warning[] = names.length === 0 ? [] : [new Warning('namespacesTerminating', { names })];
   if (withForms) warnings.push(...(await keyWarnings(planned, state, isPast, signal)));
-  if (isPast && state.hasObjects && !state.isWhole) warnings.push(new Warning('encryptionKeysUnread', moment));
+  if (isPast && state.hasObjects && !state.isWhole) {
+    warnings.push(new Warning('encryptionKeysUnread', { timeline: plan.timeline, revision: plan.revision }));
+  }
   return warnings;
 }
 
