@@ -11,15 +11,14 @@
 {{- $_ := set (first (first $spec.ingress).ports) "endPort" (add 9099 (include "etcd-ops.smallPorts" .)) }}
 {{- end }}
 {{- $_ := set $spec "egress" (concat $spec.egress (dig "networkPolicies" "egress" list .top.Values.fleet)) }}
-{{- else if $settings.small }}
-{{- $_ := set (first $spec.podSelector.matchExpressions) "values" (append (get (first $spec.podSelector.matchExpressions) "values") "services") }}
-{{- end }}
-{{- if and $settings.operator (ne .object.metadata.name "everybody") }}
-{{- $_ := set (first $spec.podSelector.matchExpressions) "values" (append (get (first $spec.podSelector.matchExpressions) "values") "operator") }}
-{{- end }}
-{{- if and (eq .object.metadata.name "to-store") .top.Values.envFromSecret }}
+{{- else }}
+{{- $selector := first $spec.podSelector.matchExpressions }}
+{{- $pods := get $selector "values" }}
+{{- if $settings.small }}{{ $pods = append $pods "services" }}{{ end }}
+{{- if $settings.operator }}{{ $pods = append $pods "operator" }}{{ end }}
 {{- /* That Secret may give the scheduler a webhook and a heartbeat. */}}
-{{- $_ := set (first $spec.podSelector.matchExpressions) "values" (append (get (first $spec.podSelector.matchExpressions) "values") "scheduler") }}
+{{- if and (eq .object.metadata.name "to-store") .top.Values.envFromSecret }}{{ $pods = append $pods "scheduler" }}{{ end }}
+{{- $_ := set $selector "values" $pods }}
 {{- end }}
 {{- if and (eq .object.metadata.name "to-store") (eq (default "" $settings.store.provider) "GCS") (not $settings.store.credentials) }}
 {{- /* The metadata server of GKE, with and without Dataplane V2. Source: "About Workload Identity Federation for GKE". */}}
