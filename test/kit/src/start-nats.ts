@@ -4,7 +4,7 @@ import { NatsProcess, type NatsAccess, type TestNats } from './nats-process.ts';
 
 export interface StartNatsOptions {
   /** `2.9`, `2.10.27`; default the newest found. */
-  version?: string;
+  version?: string | undefined;
   /** Further lines of the configuration, such as `max_payload: 65536`. */
   config?: string;
   access?: NatsAccess;
@@ -26,7 +26,7 @@ export function oldestAndNewestNats(): string[] {
 /** Starts a server, or skips the test with the reason where that version is not installed. */
 export async function natsOrSkip(
   context: { skip: (reason: string) => never },
-  version: string,
+  version?: string,
   options: Omit<StartNatsOptions, 'version'> = {},
 ): Promise<TestNats> {
   if (findBinary('nats-server', version) === undefined) context.skip(missingBinary('nats-server', version));

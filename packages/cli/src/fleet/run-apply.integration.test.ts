@@ -1,5 +1,5 @@
 import { writeFileSync } from 'node:fs';
-import { findBinary, missingBinary, startNats, tempDir } from '@etcd-ops/test-kit';
+import { natsOrSkip, tempDir } from '@etcd-ops/test-kit';
 import { afterEach, expect, test, vi } from 'vitest';
 import { applyCommand } from '../commands/apply.ts';
 import { readCommandLine } from '../command-line/command-line.ts';
@@ -17,9 +17,8 @@ async function apply(...line: string[]): Promise<void> {
 }
 
 test('with --wait, apply waits for a NATS that starts later, and says what for', async (context) => {
-  if (findBinary('nats-server') === undefined) return context.skip(missingBinary('nats-server'));
   await using scratch = tempDir();
-  await using nats = await startNats();
+  await using nats = await natsOrSkip(context);
   await nats.stop();
   const config = scratch.file('clusters.yaml');
   writeFileSync(config, 'clusters: [{ name: prod, endpoints: [a:1], store: { provider: Local, bucket: /b } }]\n');
@@ -60,9 +59,8 @@ test.for([
 ] as const)(
   'a file with "%s" gets the warning that its alerts are not applied: %s',
   async ([line, isWarned], context) => {
-    if (findBinary('nats-server') === undefined) return context.skip(missingBinary('nats-server'));
     await using scratch = tempDir();
-    await using nats = await startNats();
+    await using nats = await natsOrSkip(context);
     writeFileSync(scratch.file('clusters.yaml'), `${line}\nclusters: []\n`);
     const notes = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
     vi.spyOn(process.stdout, 'write').mockReturnValue(true);

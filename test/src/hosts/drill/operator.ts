@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Random } from '@etcd-ops/core';
+import { readUntil, type Random } from '@etcd-ops/core';
 import { eventually } from '@etcd-ops/test-kit';
 import { runCli, startCli, type CliResult, type RunningCli } from '../../fixture/index.ts';
 import type { SshHost } from '../../real-node/ssh-host.ts';
@@ -72,12 +72,11 @@ export class Operator {
     if (victim === undefined || victim === runner) await first.stop('SIGKILL');
     await victim?.boot();
     if ((await first.result).exitCode === 0) return;
-    const unlockedAt = performance.now() + (victim !== undefined && victim === runner ? LOCK_MS_MAX : 0);
-    let second = await this.start(words, entry, runner).result;
-    while (second.stderr.includes('RECOVERY_RUNNING') && performance.now() < unlockedAt) {
-      await sleep(LOCK_PAUSE_MS);
-      second = await this.start(words, entry, runner).result;
-    }
+    const second = await readUntil(
+      () => this.start(words, entry, runner).result,
+      ({ stderr }) => !stderr.includes('RECOVERY_RUNNING'),
+      { everyMs: LOCK_PAUSE_MS, timeoutMs: victim !== undefined && victim === runner ? LOCK_MS_MAX : 0 },
+    );
     const isChoice = second.stderr.includes('may have changed since');
     assertSuccess(isChoice ? await this.start([...words, '--resume'], entry, runner).result : second);
   }
