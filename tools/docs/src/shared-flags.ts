@@ -35,9 +35,7 @@ export class SharedFlags {
   othersOf(command: Command): NamedFlag[] {
     const described = new Set(this.#groups.flatMap(({ flags }) => flags.map(flagText)));
     return listed(command).filter(
-      (named) =>
-        !described.has(flagText(named)) &&
-        ([undefined, 'point'].includes(named.flag.section) || !this.#shared.has(flagId(named))),
+      (named) => !described.has(flagText(named)) && (hasOwnMeaning(named) || !this.#shared.has(flagId(named))),
     );
   }
 }
@@ -54,9 +52,14 @@ function mostFrequent(flags: readonly NamedFlag[]): NamedFlag {
   return [...byText.values()].toSorted((left, right) => right.length - left.length)[0]![0]!;
 }
 
-/** The same name may mean different flags in different sections. Among those that choose a moment, it may even within the section. */
-function flagId({ name, flag }: NamedFlag): string {
-  return `${flag.section ?? 'own'} ${name} ${flag.section === 'point' ? flag.en : ''}`;
+/** Outside the sections, and among the flags that choose a moment, each command may give a name another meaning. */
+function hasOwnMeaning({ flag }: NamedFlag): boolean {
+  return flag.section === undefined || flag.section === 'point';
+}
+
+/** The same name may mean different flags in different sections. */
+function flagId(named: NamedFlag): string {
+  return `${named.flag.section ?? 'own'} ${named.name} ${hasOwnMeaning(named) ? named.flag.en : ''}`;
 }
 
 /** True for `--plan` and `--dry-run`, which mean the same in every command. */
