@@ -40,11 +40,7 @@ export async function readFullBefore(
   const summary = summarySchema.safeParse(lastDone?.ok === true ? lastDone.summary : undefined);
   if (summary.success) return summary.data;
   const { timelines } = await readInventory(store, cluster, { signal });
-  const newest = timelines
-    .flatMap(({ fulls }) => fulls)
-    .toSorted((left, right) => left.createdAtMs - right.createdAtMs)
-    .at(-1);
-  return newest?.manifest ?? {};
+  return timelines.flatMap(({ fulls }) => fulls).at(-1)?.manifest ?? {};
 }
 
 /**

@@ -76,6 +76,14 @@ test('a sudden loss of most keys raises an alarm until they are back; a slow dec
   expect(lostStates(inventoryOf([full(10, 500), full(20, 300), full(30, 160), full(40, 90)], []))).toEqual([]);
 });
 
+test('a clock that was set back neither turns growth into a loss, nor hides a loss', () => {
+  const [early, late] = [{ createdAtMs: minute(5) }, { createdAtMs: minute(7) }];
+  expect(lostStates(inventoryOf([full(10, 9, late), full(63, 62, early)], []))).toEqual([]);
+  expect(lostStates(inventoryOf([full(63, 62, late), full(64, 9, early)], []))).toMatchObject([
+    { what: 'keys', before: { revision: 63 }, now: { revision: 64 } },
+  ]);
+});
+
 test('the state before is the pinned end of the old timeline, not its last full', () => {
   const old = full(10, 500);
   const inventory = inventoryOf([old, full(2, 0, anew)], [{ first: 11, last: 40, lastObservedMs: minute(90) }]);

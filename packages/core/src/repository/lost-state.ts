@@ -53,9 +53,10 @@ export function isOtherCluster(before: string | undefined, now: string): boolean
  * If etcd came back without its history, new keys do not end the alarm. Fulls of version 0.1 have no key count.
  */
 export function lostStates(inventory: Inventory): LostState[] {
-  const newest = inventory.timelines.flatMap(({ fulls }) => fulls.toSorted(byTime)).at(-1);
-  if (newest === undefined) return [];
+  // The inventory is in the order of revisions. Times would swap the states before and after a clock was set back.
   const found = inventory.timelines.flatMap(({ fulls }) => fulls);
+  const newest = found.at(-1);
+  if (newest === undefined) return [];
   const pinned: TimelineEnd[] = (inventory.retention?.pins ?? []).map(({ record }) => record);
   const lastWithHistory = inventory.timelines.findLast((one) => one.fulls.length > 0 && !beganAnew(one, inventory))!;
   const forks = [...pinned, ...endsNotPinned(inventory, newest, pinned)].flatMap((record): LostState[] => {
@@ -161,7 +162,7 @@ function endsNotPinned(inventory: Inventory, newest: FullEntry, pinned: readonly
 
 /** The last full of a timeline before most of its keys disappeared at once and did not come back. */
 function suddenDrop(fulls: readonly FullEntry[]): FullEntry | undefined {
-  const counted = fulls.filter(({ manifest }) => manifest.keys !== undefined).toSorted(byTime);
+  const counted = fulls.filter(({ manifest }) => manifest.keys !== undefined);
   const newest = counted.at(-1);
   return counted.findLast((full, index) => {
     const next = counted[index + 1];
@@ -173,10 +174,6 @@ function suddenDrop(fulls: readonly FullEntry[]): FullEntry | undefined {
       areMostKeysLost(full.manifest, newest?.manifest ?? {})
     );
   });
-}
-
-function byTime(left: FullEntry, right: FullEntry): number {
-  return left.createdAtMs - right.createdAtMs || left.revision - right.revision;
 }
 
 function factsOf({ timeline, revision, manifest }: FullEntry): LostState['before'] {

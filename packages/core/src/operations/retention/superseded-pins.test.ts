@@ -53,6 +53,12 @@ test('a state with many more keys than the newest backup stays, and so does one 
   expect(supersededPins(forked(days(60), { newestKeys: 0 }))).toEqual([]);
 });
 
+test('a full from a clock that was far ahead does not make the pins old', () => {
+  const inventory = forked(days(30));
+  inventory.timelines[0]!.fulls[0]!.createdAtMs += 365 * DAY_MS;
+  expect(supersededPins(inventory)).toEqual([]);
+});
+
 test('pins made by users stay', () => {
   expect(supersededPins(forked(days(60), { isManual: true }))).toEqual([]);
 });

@@ -14,7 +14,7 @@ const FORK_PIN_AGE_MS_MIN = 30 * 86_400_000;
  */
 export function supersededPins({ timelines, retention }: Inventory): string[] {
   const fulls = timelines.flatMap((timeline) => timeline.fulls);
-  const newest = fulls.toSorted((left, right) => left.createdAtMs - right.createdAtMs).at(-1);
+  const newest = fulls.at(-1);
   if (newest === undefined) return [];
   const isNeeded = (pin: PinRecord): boolean => {
     const { keys } = fulls.find(({ key }) => key === pin.full)?.manifest ?? {};
