@@ -2,7 +2,7 @@ import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Random } from '@etcd-ops/core';
-import { startEtcd } from '@etcd-ops/test-kit';
+import { eventually, startEtcd } from '@etcd-ops/test-kit';
 import { UserShell, type CliResult } from '../../fixture/index.ts';
 import { PATIENT_COMMAND } from '../oracle/new-machine.ts';
 import type { Host } from './host.ts';
@@ -14,6 +14,8 @@ export const EARLIER_RELEASE = process.env['ETCD_OPS_TEST_EARLIER_RELEASE'];
 const SKEW_SECONDS_MAX = 600;
 /** A daemon has started and stored deltas, or stands by, after this time. */
 const RUN_MS = 40_000;
+/** A renamed host waits two minutes before it writes. */
+const FIRST_DELTA_MS_MAX = 240_000;
 
 /** After any sequence of these, the backups must go on without a person, and nobody may be paged. */
 export const HARMLESS_ACTS = {
@@ -76,6 +78,12 @@ async function rehearse({ host, scratch, s3, safe }: Site): Promise<void> {
   const [dataDir, keyFile] = [scratch.file('rehearsed'), scratch.file('from-the-safe.txt')];
   await rm(dataDir, { recursive: true, force: true });
   await writeFile(keyFile, safe.recoveryKey, { mode: 0o600 });
+  // A daemon that still waits for its predecessor writes nothing, so `init` could not know that production runs.
+  const earlier = new Set(s3.bucket.keys());
+  await eventually(() => s3.bucket.keys().some((key) => key.includes('/delta/') && !earlier.has(key)), {
+    timeoutMs: FIRST_DELTA_MS_MAX,
+    intervalMs: 1_000,
+  });
   requireSuccess(await host.run(['restore', '--data-dir', dataDir, '--initial-cluster-token', 'spare']));
   await using etcd = await startEtcd({ dataDir, name: 'default' });
   const { stderr } = await new UserShell(scratch.file('spare'), s3.variables).run(

@@ -13,6 +13,8 @@ const STATUS_PAUSE_MS = 100_000;
 const WATCH_MS = STATED_LAG_MS + 60_000;
 /** The heartbeat comes every 30 s. */
 const SILENCE_MS = 90_000;
+/** After a clock was set back, this warning is true until the clock has caught up, which may take longer than a round. */
+const ONLY_FUTURE_DATES = /: 1 problem\s+WARNING .* dated in the future/;
 
 export interface Outcome {
   /** `protected`: the heartbeat is called at the end. `alarmed`: it has stopped, and `status` agrees. */
@@ -35,7 +37,8 @@ export async function runRound(acts: readonly ActName[], random: Random): Promis
       findings.push('status is well, but the heartbeat has stopped');
     }
     if (acts.every((name) => name in HARMLESS_ACTS)) {
-      if (!isWell) findings.push('status is not well after harmless acts');
+      if (!isWell && !ONLY_FUTURE_DATES.test(transcript.at(-1)!))
+        findings.push('status is not well after harmless acts');
       if (listAlerts(site).length > 0) findings.push('harmless acts have paged somebody');
     }
     // Another alarm may keep the heartbeat of a clone back, and then the oracle has no claim to refute.
