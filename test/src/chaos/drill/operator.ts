@@ -117,7 +117,7 @@ export class Operator {
       this.failures++;
       if (/ETCD_TLS/.test(stderr)) return void (await this.#doByHand('fix-access', []));
       const remedy = remedyIn(stderr);
-      if (/look at its hosts/.test(remedy) && (await this.#doByHand('check-hosts', []))) return;
+      if (/look at its hosts/.test(remedy) && (await this.#lookAtHosts())) return;
       if (/stop etcd|stop all its members/i.test(remedy)) {
         this.#note('by hand: stop etcd on every host');
         await Promise.all(this.#site.hosts.map((host) => host.kill()));
@@ -127,6 +127,12 @@ export class Operator {
       command = named ?? (flags.length === 0 ? undefined : [...command, ...flags.flat()]);
       if (command?.[0] === 'members' && (command[1] ?? '-').startsWith('-')) return;
     }
+  }
+
+  /** The advice also says to try the members' own endpoints: after a long outage, a gRPC proxy waits up to two minutes to reconnect. */
+  async #lookAtHosts(): Promise<boolean> {
+    const isMended = await this.#doByHand('check-hosts', []);
+    return (this.#site.knowsOnlyFront && (await this.#doByHand('give-endpoints', []))) || isMended;
   }
 
   /** The flags that a remedy asks to repeat the command with. The operator knows the peer URLs of the hosts. */

@@ -78,10 +78,14 @@ export class Site implements AsyncDisposable {
     return this.hosts.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(',');
   }
 
+  /** Whether the operator knows only the address of a balancer or proxy. */
+  get knowsOnlyFront(): boolean {
+    return !this.knowsMembers && (this.#balancer !== undefined || this.#proxy !== undefined);
+  }
+
   /** The addresses that the operator knows. */
   get endpoints(): string[] {
-    const hasFront = this.#balancer !== undefined || this.#proxy !== undefined;
-    if (!hasFront || this.knowsMembers) return this.hosts.map(({ clientUrl }) => clientUrl);
+    if (!this.knowsOnlyFront) return this.hosts.map(({ clientUrl }) => clientUrl);
     return [`${this.certificate === undefined ? 'http' : 'https'}://127.0.0.1:${this.#frontPort}`];
   }
 
