@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { Random } from '@etcd-ops/core';
+import { endsWithin, Random } from '@etcd-ops/core';
 import { checkWorld } from './checks/check-world.ts';
 import { TickCheck } from './checks/history-check.ts';
 import { ProcessCheck } from './checks/process-check.ts';
@@ -48,6 +48,9 @@ const LOAD_MS_MIN = 1_200;
 const FAULT_MS_MAX = 2_000;
 const BEGIN_MS_MAX = 1_000;
 const COMPACTING_ROUNDS = 0.3;
+/** The waits of a step end after two minutes, so a step that takes longer hangs in a call without a deadline. */
+const STEP_MS_MAX = 240_000;
+const FACTS_MS_MAX = 40_000;
 
 /**
  * Runs round after round: load, faults, healing, and then everything must be restorable.
@@ -77,7 +80,7 @@ export async function runStorm({
     } catch (error) {
       const what = error instanceof Error ? error.message : String(error);
       const plan = faults.map(described).join('; ');
-      const facts = await world.facts().catch((failure: unknown) => String(failure));
+      const facts = await step('Asking NATS', world.facts(), FACTS_MS_MAX).catch(String);
       const message = `Storm of seed ${seed}, round ${round} (${plan}): ${what}\n${facts}\n${world.logs()}`;
       throw new Error(message, { cause: error });
     }
@@ -108,6 +111,12 @@ function described({ text, atMs, durationMs }: PlannedFault): string {
   return `${text} at ${atMs} ms for ${durationMs} ms`;
 }
 
+/** @throws an Error with the name of the step, if it does not end. */
+async function step<T>(name: string, work: Promise<T>, timeoutMs = STEP_MS_MAX): Promise<T> {
+  if (!(await endsWithin(work, timeoutMs))) throw new Error(`${name} has not ended within ${timeoutMs} ms`);
+  return await work;
+}
+
 type LoadOptions = Pick<StormLoadOptions, 'seed' | 'pauseMs'>;
 
 class Storm {
@@ -129,16 +138,19 @@ class Storm {
 
   async round(round: number, faults: PlannedFault[]): Promise<RoundReport> {
     const begunMs = performance.now();
-    const operations = await this.#hit(round, faults);
-    const { plan, rows, gaps, settleMs } = await checkWorld({
-      world: this.#world,
-      audit: this.#audit,
-      compactions: this.#compactions,
-      after: this.#checkedRevision,
-    });
+    const operations = await step('The load with its faults', this.#hit(round, faults));
+    const { plan, rows, gaps, settleMs } = await step(
+      'The check of the repository',
+      checkWorld({
+        world: this.#world,
+        audit: this.#audit,
+        compactions: this.#compactions,
+        after: this.#checkedRevision,
+      }),
+    );
     this.#checkedRevision = plan.revision;
-    await this.ticks.check();
-    await this.processes.check();
+    await step('The check of the ticks', this.ticks.check());
+    await step('The check of the processes', this.processes.check());
     this.#audit.trust();
     return {
       round,
