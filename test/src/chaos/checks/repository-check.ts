@@ -193,23 +193,25 @@ export function checkGaps(inventory: Inventory, compactions: readonly number[]):
 
 /**
  * Captured events must have become deltas without a hole, even where a full could restore the missing revisions: only a compaction explains
- * a hole. No revision may be in two deltas, unless NATS lost a recorded position or could not record it: then the rows after an older
- * position are cut again, and readers clip them.
+ * a hole. No revision may be in two deltas, with two exceptions, which readers clip. If NATS has lost recorded positions (`mayOverlap`), the
+ * rows after an older one are cut again. If a task has ended before it recorded its position (`mayRepeat`), the next delta
+ * begins where the one before it begins.
  */
 export function checkDeltas(
   inventory: Inventory,
   compactions: readonly number[],
-  options: { mayOverlap: boolean },
+  { mayOverlap, mayRepeat = false }: { mayOverlap: boolean; mayRepeat?: boolean },
 ): void {
   for (const { timeline, fulls, deltas: all } of inventory.timelines) {
     // Deltas that no full needs any more may be in the middle of their removal.
     const deltas = all.filter(({ last }) => last > (fulls[0]?.revision ?? 0));
     let reached = (deltas[0]?.first ?? 1) - 1;
-    for (const { first, last, key } of deltas) {
+    for (const [index, { first, last, key }] of deltas.entries()) {
       const hole = `the revisions behind ${reached} and below ${first} of timeline ${timeline}`;
       const isHonest = compactions.some((compacted) => reached < compacted && compacted < first);
       if (first > reached + 1 && !isHonest) throw new Error(`No delta holds ${hole}, and no compaction explains it`);
-      if (first <= reached && !options.mayOverlap) {
+      const isRepeated = mayRepeat && first === deltas[index - 1]?.first;
+      if (first <= reached && !mayOverlap && !isRepeated) {
         throw new Error(`The delta ${key} repeats what another one holds: ${hole}`);
       }
       reached = Math.max(reached, last);

@@ -78,7 +78,7 @@ export class ChaosWorld implements AsyncDisposable {
   readonly bucket: string;
   readonly store: LocalStore;
   services: readonly ServiceProcess[] = [];
-  #hasPositionFailed = false;
+  #hasInterruptedDelta = false;
   /** Number of times a lone nats-server lost messages that it had acknowledged. */
   tailsLost = 0;
   etcdProxies: readonly FaultProxy[] = [];
@@ -160,11 +160,10 @@ export class ChaosWorld implements AsyncDisposable {
     await eventually(() => this.#bus.connected);
   }
 
-  /** Returns whether NATS has ever lost or refused an uploader's position. The answer is remembered, because logs keep only their end. */
-  hasLostPosition(): boolean {
-    const failure = `Updating ${positionKey(this.cluster)} in `;
-    this.#hasPositionFailed ||= this.servicesOf('uploader').some((uploader) => uploader.log().includes(failure));
-    return this.tailsLost > 0 || this.#hasPositionFailed;
+  /** Whether NATS has failed a delta task, perhaps between a delta and its position. Logs keep only their end, so the answer is remembered. */
+  hasInterruptedDelta(): boolean {
+    const lines = this.servicesOf('uploader').flatMap((uploader) => uploader.log().split('\n'));
+    return (this.#hasInterruptedDelta ||= lines.some(isInterruptedDelta));
   }
 
   /** Returns the tasks, events and positions in NATS, for a failure message. */
@@ -184,7 +183,10 @@ export class ChaosWorld implements AsyncDisposable {
 
   /** Returns the end of each process's output, for a failure message. */
   logs(): string {
-    return this.services.map((service) => `--- ${service.label}\n${service.log().slice(-LOG_BYTES)}`).join('\n');
+    const servers = this.#natsServers.map((server, index) => [`nats-server ${index + 1}`, server.log()] as const);
+    return [...servers, ...this.services.map((service) => [service.label, service.log()] as const)]
+      .map(([label, log]) => `--- ${label}\n${log.slice(-LOG_BYTES)}`)
+      .join('\n');
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -257,4 +259,11 @@ export class ChaosWorld implements AsyncDisposable {
     this.services = services;
     await Promise.all(services.map((service) => service.start()));
   }
+}
+
+function isInterruptedDelta(line: string): boolean {
+  // The first line of a log may lack its beginning, and the last one its end.
+  if (!/^\{"level".*"event":"task-failed".*\}$/.test(line)) return false;
+  const { kind, error } = JSON.parse(line) as { kind?: string; error?: { code?: string } };
+  return kind === 'delta' && error?.code?.startsWith('BUS_') === true;
 }
