@@ -35,7 +35,15 @@ export const HARMLESS_ACTS = {
   upgrade,
 } satisfies Record<string, (site: Site, random: Random) => Promise<string | void>>;
 
-async function skew({ host, oracle }: Pick<Site, 'host' | 'oracle'>, seconds: number): Promise<string> {
+async function awaitDelta({ bucket }: Site['s3']): Promise<void> {
+  const earlier = new Set(bucket.keys());
+  const hasNew = () => bucket.keys().some((key) => key.includes('/delta/') && !earlier.has(key));
+  await eventually(hasNew, { timeoutMs: FIRST_DELTA_MS_MAX, intervalMs: 1_000 });
+}
+
+async function skew({ host, oracle, s3 }: Pick<Site, 'host' | 'oracle' | 's3'>, seconds: number): Promise<string> {
+  // While a daemon waits for its predecessor, a step of its clock cannot be told from minutes without a backup.
+  await awaitDelta(s3);
   oracle.noteClock(seconds * 1_000);
   await host.setClock(seconds * 1_000);
   return `the clock is off by ${seconds} s`;
@@ -49,11 +57,11 @@ async function recreate(host: Host, random: Random, { hasVolume }: { hasVolume: 
 }
 
 /** Stops the daemon for long enough that a standby with a wrong clock takes over. */
-async function failOver({ host, peers, owned, scratch, oracle }: Site, random: Random): Promise<string> {
+async function failOver({ host, peers, owned, scratch, oracle, s3 }: Site, random: Random): Promise<string> {
   const name = `peer-${peers.length + 1}`;
   const peer = owned.use(await host.addPeer(name, scratch.file(name)));
   peers.push(peer);
-  const note = await skew({ host: peer, oracle }, random.integer(-SKEW_SECONDS_MAX, SKEW_SECONDS_MAX));
+  const note = await skew({ host: peer, oracle, s3 }, random.integer(-SKEW_SECONDS_MAX, SKEW_SECONDS_MAX));
   peer.startDaemon();
   await delay(RUN_MS);
   await host.stopDaemon(random.pick(['SIGTERM', 'SIGKILL'] as const));
@@ -79,11 +87,7 @@ async function rehearse({ host, scratch, s3, safe }: Site): Promise<void> {
   await rm(dataDir, { recursive: true, force: true });
   await writeFile(keyFile, safe.recoveryKey, { mode: 0o600 });
   // A daemon that still waits for its predecessor writes nothing, so `init` could not know that production runs.
-  const earlier = new Set(s3.bucket.keys());
-  await eventually(() => s3.bucket.keys().some((key) => key.includes('/delta/') && !earlier.has(key)), {
-    timeoutMs: FIRST_DELTA_MS_MAX,
-    intervalMs: 1_000,
-  });
+  await awaitDelta(s3);
   requireSuccess(await host.run(['restore', '--data-dir', dataDir, '--initial-cluster-token', 'spare']));
   await using etcd = await startEtcd({ dataDir, name: 'default' });
   const { stderr } = await new UserShell(scratch.file('spare'), s3.variables).run(
