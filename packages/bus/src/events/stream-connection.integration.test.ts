@@ -7,6 +7,7 @@ import { ensureEventStream } from '../topology.ts';
 import { EventWriter } from './event-writer.ts';
 import { readEvents } from './read-events.ts';
 import { connectStream, isReached, type StreamConnection } from './stream-connection.ts';
+import { trimEvents } from './trim-events.ts';
 import type { Skipped } from './part-joiner.ts';
 
 const CLUSTER = 'prod.eu';
@@ -55,6 +56,21 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
       { reason: 'missing', firstSequence: 9, lastSequence: 11 },
       { reason: 'beyond', firstSequence: 12, lastSequence: 21 },
     ]);
+  });
+
+  test('a message whose first part was trimmed is a hole, unless its rows are stored', async (context) => {
+    await using server = await natsOrSkip(context, version, { config: 'max_payload: 65536' });
+    await using bus = await connectTo(server);
+    await ensureEventStream(bus, CLUSTER, { bytesMax: 64 * 1024 * 1024 });
+    const { writer } = await EventWriter.open(bus, CLUSTER);
+    await writer.publish(startEvent(10));
+    await writer.publish(rowsEvent(11, 12, { bytes: 100_000 }));
+    await writer.publish(rowsEvent(13, 13));
+    await trimEvents(bus, CLUSTER, 2);
+    const reachesEnd = async (revision: number) =>
+      isReached(await connectStream(bus, CLUSTER, { timeline: 1, revision }), { timeline: 1, revision: 13 });
+    expect(await reachesEnd(10)).toBe(false);
+    expect(await reachesEnd(12)).toBe(true);
   });
 
   test('a reader without a position does not accept rows without a start', async (context) => {

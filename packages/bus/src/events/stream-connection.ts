@@ -74,7 +74,9 @@ export async function connectStream(
     // A reader without a position accepts a start, but no rows, because they connect to nothing.
     if (reader === undefined && known === undefined && whole.headers.kind !== 'start') continue;
     reader ??= new StreamFollower(expectationAt(known, whole.headers));
-    reader.push(whole);
+    // A trim keeps the last part of a stored message. After a lost tail, it can also take the first part of a new one, which nobody can read.
+    const isUnreadable = whole.firstSequence < firstSequence && whole.headers.last > (known?.revision ?? 0);
+    if (!isUnreadable) reader.push(whole);
   }
   const { last, expected, isWhole = false } = reader ?? {};
   const connection = {

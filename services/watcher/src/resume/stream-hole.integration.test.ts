@@ -81,6 +81,26 @@ describe.each(NATS_VERSIONS)('messages lost in the middle of the stream (nats-se
     await eventually(async () => (await streamFacts(fixture.bus, CLUSTER)).messages <= 1, WAIT);
   });
 
+  it('are captured again when only the first part of the oldest one is lost', async (ctx) => {
+    need(ctx);
+    await using etcd = await startEtcd();
+    await using fixture = await WatcherFixture.open(etcd, { natsVersion });
+    await using _uploader = await fixture.spawnUploader();
+    await using watcher = await fixture.startWatcher(SETTINGS);
+    await watcher.watching();
+    await put(etcd, 5);
+    await becomesDurable(fixture, etcd);
+    const { lastSequence } = await streamFacts(fixture.bus, CLUSTER);
+    // Key and value both contain this prefix, so the row exceeds the 1 MiB of one message.
+    await put(etcd, 1, 'x'.repeat(600_000));
+    await put(etcd, 3, 'after');
+    const head = await headOf(etcd);
+    await eventually(async () => (await fixture.capturedRevision()) >= head, WAIT);
+    await (await fixture.bus.jsm()).streams.purge(eventsStream(CLUSTER), { seq: lastSequence + 2 });
+    await becomesDurable(fixture, etcd);
+    expect(await watcher.metric('watcher_starts_total', { cause: 'gap' })).toBe(0);
+  });
+
   it('are captured again by the next watcher', async (ctx) => {
     need(ctx);
     await using etcd = await startEtcd();
