@@ -60,6 +60,7 @@ export async function runRound(world: DrillWorld, round: Round): Promise<RoundRe
   await shop.fill();
   await accident.prepare?.({ world, shop, random });
   const before = new Map(await world.settle());
+  const timeBefore = new Date().toISOString();
 
   const flags = await accident.happen({ world, shop, before, random });
   await world.settle();
@@ -68,7 +69,11 @@ export async function runRound(world: DrillWorld, round: Round): Promise<RoundRe
   const keyFlags = await rotate(world, round);
   const damaged = await listCluster(world.kubernetes);
 
-  const result = await undo(world, accident, [...flags, ...keyFlags]);
+  let result = await undo(world, accident, [...flags, ...keyFlags]);
+  // Encryption hides where an uninstall with a hook began, and the report then asks for a time.
+  if (round.accident === 'hook' && result.stdout.includes('release-unknown')) {
+    result = await undo(world, accident, [...flags, ...keyFlags, '--time', timeBefore]);
+  }
   const excuses = [...(accident.excuses ?? []), ...(lacksKeys(world, round) ? KEY_EXCUSES : [])];
   // Dependents of an owner that was made anew stay out, or vanish again if they are encrypted.
   if (round.accident === 'recreated') excuses.push('no-owner', ...(lacksKeys(world, round) ? ['vanished'] : []));
