@@ -29,6 +29,15 @@ export interface Scene {
 
 /** Each lets an accident happen, and returns the one command with which the administrator undoes it. */
 export const APPLICATION_ACCIDENTS = {
+  /** Flux prunes the part of the application that has no disk. It comes first, because only its alarm is subject to the hourly limit. */
+  async kustomization(scene) {
+    const { name } = scene.app;
+    await makeResource(scene, KUSTOMIZATION);
+    await remove(scene, '--namespace', name, `kustomizations.kustomize.toolkit.fluxcd.io/${name}`);
+    await remove(scene, '--namespace', name, 'deployment/worker', 'configmap/worker');
+    return await followAlarm(scene, { takesDisk: false });
+  },
+
   /** The database is still stopping when the alarm arrives. */
   async namespace(scene) {
     await remove(scene, 'namespace', scene.app.name);
@@ -88,15 +97,6 @@ export const APPLICATION_ACCIDENTS = {
   async all(scene) {
     await remove(scene, '--namespace', scene.app.name, 'all', '--all');
     return await followAlarm(scene);
-  },
-
-  /** Flux prunes the part of the application that has no disk. */
-  async kustomization(scene) {
-    const { name } = scene.app;
-    await makeResource(scene, KUSTOMIZATION);
-    await remove(scene, '--namespace', name, `kustomizations.kustomize.toolkit.fluxcd.io/${name}`);
-    await remove(scene, '--namespace', name, 'deployment/worker', 'configmap/worker');
-    return await followAlarm(scene, { takesDisk: false });
   },
 
   /** The claim and its volume are deleted while the database runs. They must stay when their pod and the controllers have restarted. */
