@@ -37,8 +37,8 @@ export async function runRound(acts: readonly ActName[], random: Random): Promis
       findings.push('status is well, but the heartbeat has stopped');
     }
     if (acts.every((name) => name in HARMLESS_ACTS)) {
-      if (!isWell && !ONLY_FUTURE_DATES.test(transcript.at(-1)!))
-        findings.push('status is not well after harmless acts');
+      const isAcceptable = isWell || ONLY_FUTURE_DATES.test(transcript.at(-1)!);
+      if (!isAcceptable) findings.push('status is not well after harmless acts');
       if (listAlerts(site).length > 0) findings.push('harmless acts have paged somebody');
     }
     // Another alarm may keep the heartbeat of a clone back, and then the oracle has no claim to refute.
