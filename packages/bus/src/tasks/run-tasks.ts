@@ -144,7 +144,7 @@ class TaskLoop<K extends Task['kind']> {
     this.#abort.abort(this.#signal.reason);
     if (await endsWithin(work, ABORT_GRACE_MS)) return;
     // A handler ignored its signal. Another worker may start the task now, because handlers are idempotent.
-    await Promise.all(this.#received.keys().map((delivery) => this.#runner.release(delivery)));
+    await Promise.all([...this.#received.keys()].map((delivery) => this.#runner.release(delivery)));
   }
 
   async #pullTasks(): Promise<void> {
