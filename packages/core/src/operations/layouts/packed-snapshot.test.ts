@@ -64,6 +64,11 @@ test.each<[string, () => Buffer | Promise<Buffer>]>([
 
 test.each<[string, () => Buffer | Promise<Buffer>, RegExp]>([
   ['a zip that is cut short', () => zipOf(RKE1).subarray(0, 200), /not a usable zip/],
+  [
+    'a zip with an offset that no file can have',
+    () => withHugeOffset(zipOf(RKE1, { isZip64: true })),
+    /not a usable zip/,
+  ],
   ['a tar that is cut short', async () => (await tarOf(RKE1)).subarray(0, 90_000), /not a usable tar/],
   ['an unknown method', () => zipOf(RKE1, { method: 9 }), /method 9, so unpack it/],
   ['two snapshots in a zip', () => zipOf({ a: SNAPSHOT, b: SNAPSHOT }), /several snapshots, among them a and b/],
@@ -101,6 +106,12 @@ async function tarOf(files: Files): Promise<Buffer> {
   for (const [name, content] of Object.entries(files)) archive.entry({ name }, content);
   archive.finalize();
   return await buffer(archive as AsyncIterable<Buffer>);
+}
+
+/** Changes where the locator of Zip64 says that the end record is. */
+function withHugeOffset(zip: Buffer): Buffer {
+  zip.writeBigUInt64LE(2n ** 60n, zip.lastIndexOf('PK\u0006\u0007') + 8);
+  return zip;
 }
 
 async function hugeHeader(type: string): Promise<Buffer> {

@@ -1,3 +1,5 @@
+import { createReadStream, read, type ReadStream } from 'node:fs';
+import { open } from 'node:fs/promises';
 import type { Entry, ZipFile } from 'yauzl';
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
 import { OTHER_FILE } from './foreign-bytes.ts';
@@ -10,10 +12,28 @@ const FILES_MAX = 25_000;
  */
 export async function* zipEntries(path: string): AsyncGenerator<{ name: string; content: AsyncIterable<Buffer> }> {
   const { default: yauzl } = await import('yauzl');
+  await using file = await open(path);
+  const { size } = await file.stat();
+  class Reader extends yauzl.RandomAccessReader {
+    override _readStreamForRange(start: number, end: number): ReadStream {
+      return createReadStream(path, { start, end: end - 1 });
+    }
+
+    /** With yauzl's own reader, a damaged offset above 2^53 ends the process with an uncaught RangeError. */
+    override read(
+      buffer: Buffer,
+      offset: number,
+      length: number,
+      at: number,
+      done: (error: Error | null) => void,
+    ): void {
+      read(file.fd, buffer, offset, length, Math.min(at, size), done);
+    }
+  }
   let archive: ZipFile | undefined;
   try {
     // Decoding would refuse the absolute names that RKE1 writes. No name is used as a path here.
-    archive = await yauzl.openPromise(path, { autoClose: false, decodeStrings: false });
+    archive = await yauzl.fromRandomAccessReaderPromise(new Reader(), size, { autoClose: false, decodeStrings: false });
     if (archive.entryCount > FILES_MAX) throw new Error(`it has more than ${FILES_MAX} files, so unpack it with unzip`);
     for await (const entry of archive.eachEntry()) {
       if (entry.compressedSize > 0) {
