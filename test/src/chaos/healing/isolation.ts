@@ -20,6 +20,8 @@ import type { Site, SiteCluster } from './site.ts';
 const BUDGET_MS = { delta: 20_000, full: 10_000, restore: 10_000 };
 /** When one of three nodes leaves or returns, NATS elects leaders, and clients reconnect. That time counts for no budget. */
 const ELECTION_MS = 20_000;
+/** A node that hangs is noticed only by its pings, and loses requests for this long (docs/operations/fleet.md). */
+const HANG_MS = 40_000;
 const GIVE_UP_MS = 60_000;
 const POLL_MS = 1_000;
 /** Fulls are rare, because a full would also store the change that waits for a delta. */
@@ -102,8 +104,11 @@ async function until<T>(holds: () => Promise<T>): Promise<Exclude<T, false>> {
 function withoutElections({ faults }: Round, fromMs: number, toMs: number): number {
   const overlaps = faults
     .filter((fault) => isAmong(fault, NATS_FAULTS))
-    .flatMap(({ fromSeconds, toSeconds }) => [fromSeconds * 1_000, toSeconds * 1_000])
-    .map((atMs) => Math.max(0, Math.min(toMs, atMs + ELECTION_MS) - Math.max(fromMs, atMs)));
+    .flatMap(({ kind, fromSeconds, toSeconds }) => [
+      { atMs: fromSeconds * 1_000, forMs: kind === 'NATS frozen' ? HANG_MS : ELECTION_MS },
+      { atMs: toSeconds * 1_000, forMs: ELECTION_MS },
+    ])
+    .map(({ atMs, forMs }) => Math.max(0, Math.min(toMs, atMs + forMs) - Math.max(fromMs, atMs)));
   return Math.max(
     0,
     overlaps.reduce((rest, ms) => rest - ms, toMs - fromMs),
