@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { mkdirSync, symlinkSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually } from '@etcd-ops/test-kit';
 import type { DocumentedCommand, Outcome } from './documented-commands.ts';
@@ -8,6 +8,8 @@ import type { DocumentedCommand, Outcome } from './documented-commands.ts';
 const [repository, commands] = [process.argv[2]!, JSON.parse(process.argv[3]!) as DocumentedCommand[]];
 const checkout = '/home/node/etcd-ops';
 const WAIT = { timeoutMs: 120_000 };
+const DAEMON_LOG = '/home/node/etcd-tutorial/backup.log';
+const LOG_BYTES = 4_000;
 const END = /<exit (\d+)>\n$/;
 
 mkdirSync(checkout, { recursive: true });
@@ -20,7 +22,10 @@ shell.stdout.setEncoding('utf8').on('data', (part: string) => (shown += part));
 async function type(command: string): Promise<Outcome> {
   shown = '';
   shell.stdin.write(`{ ${command}\n} </dev/null 2>&1; printf '<exit %s>\\n' $?\n`);
-  const [, exitCode] = await eventually(() => END.exec(shown) ?? false, WAIT);
+  const [, exitCode] = await eventually(() => END.exec(shown) ?? false, WAIT).catch((cause: unknown) => {
+    const log = existsSync(DAEMON_LOG) ? readFileSync(DAEMON_LOG, 'utf8').slice(-LOG_BYTES) : '';
+    throw new Error(`${command} has not ended:\n${shown}\n${log}`, { cause });
+  });
   const output = shown.replace(END, '').replaceAll(repository, checkout);
   return { command, exitCode: Number(exitCode), errors: output.slice(-2_000), output };
 }
