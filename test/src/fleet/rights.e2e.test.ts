@@ -149,8 +149,8 @@ test.for([
     const { clusters } = await callApi(operator, 'status', {}, { answer: statusAnswerSchema });
     return clusters[0]?.last ?? {};
   };
-  // A proof compares two fulls.
-  await eventually(async () => (await stored())!.fulls.length > 1, WAIT);
+  // A proof needs a full of a later revision than the first. The schedule may also store a second one of the same revision.
+  await eventually(async () => (await stored())!.fulls.at(-1)!.revision === 3, WAIT);
   // A collection follows the full; waiting for one is enough.
   if (!world.encrypted) await eventually(async () => (await last())['gc']?.ok === true, WAIT);
 

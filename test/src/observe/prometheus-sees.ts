@@ -56,7 +56,10 @@ export async function prometheusSees(
     ),
     ...panels.filter(({ who, expr }) => !(who in EMPTY_WHILE_WELL) && !NOT_OF_A_LONE_MEMBER.test(expr)),
   ];
-  await eventually(async () => expect((open = await unanswered(prometheus, open))).toEqual([]), WAIT);
+  await eventually(async () => {
+    open = await unanswered(prometheus, open);
+    if (open.length > 0) throw new Error(`No result for ${open.map(({ who, expr }) => `${who}: ${expr}`).join('; ')}`);
+  }, WAIT);
   // Queries that may be empty must at least be valid.
   await unanswered(prometheus, [...queriesOfAlerts(), ...panels]);
   for (const { metric, label } of variablesOfDashboards()) {
