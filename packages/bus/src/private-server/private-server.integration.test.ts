@@ -104,6 +104,15 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
   });
 });
 
+test('a server that takes long to read its store is waited for', async (context) => {
+  const binary = binaryOrSkip(context, oldestAndNewestNats().at(-1)!);
+  await using dir = tempDir();
+  await writeFile(dir.file('slow'), `#!/bin/sh\nsleep 16\nexec '${binary}' "$@"\n`, { mode: 0o755 });
+  await using server = await startPrivateServer({ stateDir: dir.file('state'), binary: dir.file('slow') });
+  await using bus = await connectBus({ url: server.url, token: server.token, name: 'x', ...PATIENT });
+  expect(bus.nc.isClosed()).toBe(false);
+});
+
 test('a program that is not nats-server is reported with its output', async () => {
   await using dir = tempDir();
   const error: unknown = await startPrivateServer({ stateDir: dir.path, binary: '/bin/false' }).catch(

@@ -40,7 +40,8 @@ export const connectionFileSchema = z.object({
 });
 export type ConnectionFile = z.infer<typeof connectionFileSchema>;
 
-const START_TIMEOUT_MS = 15_000;
+/** nats-server listens only when it has restored its streams. After a crash it reads them whole, which may be gigabytes on a slow disk. */
+const START_TIMEOUT_MS = 120_000;
 const STOP_TIMEOUT_MS = 10_000;
 const POLL_MS = 10;
 /** The default is three quarters of the free space at the start. After a full disk, that would not cover the limits of the streams. */
