@@ -102,17 +102,21 @@ async function until<T>(holds: () => Promise<T>): Promise<Exclude<T, false>> {
 }
 
 function withoutElections({ faults }: Round, fromMs: number, toMs: number): number {
-  const overlaps = faults
+  const windows = faults
     .filter((fault) => isAmong(fault, NATS_FAULTS))
     .flatMap(({ kind, fromSeconds, toSeconds }) => [
       { atMs: fromSeconds * 1_000, forMs: kind === 'NATS frozen' ? HANG_MS : ELECTION_MS },
       { atMs: toSeconds * 1_000, forMs: ELECTION_MS },
     ])
-    .map(({ atMs, forMs }) => Math.max(0, Math.min(toMs, atMs + forMs) - Math.max(fromMs, atMs)));
-  return Math.max(
-    0,
-    overlaps.reduce((rest, ms) => rest - ms, toMs - fromMs),
-  );
+    .toSorted((left, right) => left.atMs - right.atMs);
+  let countedMs = 0;
+  let reachedMs = fromMs;
+  // Windows may overlap, and a moment is excused only once.
+  for (const { atMs, forMs } of windows) {
+    countedMs += Math.max(0, Math.min(atMs, toMs) - reachedMs);
+    reachedMs = Math.max(reachedMs, atMs + forMs);
+  }
+  return countedMs + Math.max(0, toMs - reachedMs);
 }
 
 export function judgeSamples(samples: readonly Sample[]): string[] {
