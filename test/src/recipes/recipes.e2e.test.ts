@@ -52,7 +52,8 @@ const isRefresh = process.env['ETCD_OPS_TEST_REFRESH'] !== undefined;
 const editions = isRefresh ? EDITIONS : EDITIONS.slice(0, 1);
 
 function expectAllDone(outcomes: readonly Outcome[], commands: readonly DocumentedCommand[]): void {
-  expect(outcomes.filter(({ exitCode }) => exitCode !== 0)).toEqual([]);
+  const failed = outcomes.filter(({ exitCode }) => exitCode !== 0);
+  expect(failed, failed[0]?.command).toEqual([]);
   expect(outcomes.map(({ command }) => command)).toEqual(commands.map(({ text }) => text));
 }
 

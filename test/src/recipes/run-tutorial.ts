@@ -22,10 +22,11 @@ shell.stdout.setEncoding('utf8').on('data', (part: string) => (shown += part));
 async function type(command: string): Promise<Outcome> {
   shown = '';
   shell.stdin.write(`{ ${command}\n} </dev/null 2>&1; printf '<exit %s>\\n' $?\n`);
-  const [, exitCode] = await eventually(() => END.exec(shown) ?? false, WAIT).catch((cause: unknown) => {
+  const [, exitCode] = await eventually(() => END.exec(shown) ?? false, WAIT).catch(() => []);
+  if (exitCode === undefined) {
     const log = existsSync(DAEMON_LOG) ? readFileSync(DAEMON_LOG, 'utf8').slice(-LOG_BYTES) : '';
-    throw new Error(`${command} has not ended:\n${shown}\n${log}`, { cause });
-  });
+    return { command, exitCode: -1, errors: `It has not ended. The daemon's log ends with:\n${log}`, output: shown };
+  }
   const output = shown.replace(END, '').replaceAll(repository, checkout);
   return { command, exitCode: Number(exitCode), errors: output.slice(-2_000), output };
 }
