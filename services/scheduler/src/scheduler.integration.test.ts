@@ -21,6 +21,7 @@ import {
   eventually,
   findBinary,
   missingBinary,
+  natsOrSkip,
   oldestAndNewestNats,
   PATIENT,
   startNats,
@@ -103,8 +104,7 @@ describe.each(oldestAndNewestNats())('two schedulers on nats-server %s', (versio
   it('handle each tick once, request deltas where the head has moved, and collect garbage after a full', async ({
     skip,
   }) => {
-    skip(findBinary('nats-server', version) === undefined, missingBinary('nats-server', version));
-    await using nats = await startNats({ version });
+    await using nats = await natsOrSkip({ skip }, version);
     await using bus = await connectBus({ url: nats.url, name: 'test', ...PATIENT });
     await ensureTopology(bus);
     await putSpec(bus);
@@ -154,8 +154,7 @@ describe.each(oldestAndNewestNats())('two schedulers on nats-server %s', (versio
   });
 
   it('follow spec changes, drop ticks while a full is running, and survive a restart of the bus', async ({ skip }) => {
-    skip(findBinary('nats-server', version) === undefined, missingBinary('nats-server', version));
-    await using nats = await startNats({ version });
+    await using nats = await natsOrSkip({ skip }, version);
     await using bus = await connectBus({ url: nats.url, name: 'test', ...PATIENT });
     await ensureTopology(bus);
     const scheduler = await startScheduler(nats.url);

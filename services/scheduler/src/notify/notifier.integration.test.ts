@@ -13,15 +13,7 @@ import {
   type TaskResult,
 } from '@etcd-ops/bus';
 import { createLogger, createMetrics, systemClock } from '@etcd-ops/service-kit';
-import {
-  eventually,
-  findBinary,
-  missingBinary,
-  oldestAndNewestNats,
-  PATIENT,
-  startNats,
-  tempDir,
-} from '@etcd-ops/test-kit';
+import { eventually, natsOrSkip, oldestAndNewestNats, PATIENT, tempDir } from '@etcd-ops/test-kit';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { runMonitoring } from '../problems/run-monitoring.ts';
 import { notificationsSchema } from './notification-settings.ts';
@@ -107,8 +99,7 @@ const FAILED = {
 
 describe.each(oldestAndNewestNats())('notifications on nats-server %s', (version) => {
   it('report each event that is configured, and no other', async ({ skip }) => {
-    skip(findBinary('nats-server', version) === undefined, missingBinary('nats-server', version));
-    await using nats = await startNats({ version });
+    await using nats = await natsOrSkip({ skip }, version);
     await using bus = await connectBus({ url: nats.url, name: 'test', ...PATIENT });
     await ensureTopology(bus);
     await using receiver = await startReceiver();
@@ -183,8 +174,7 @@ describe.each(oldestAndNewestNats())('notifications on nats-server %s', (version
   });
 
   it('are repeated with the same id until the receiver accepts them, and a restart loses none', async ({ skip }) => {
-    skip(findBinary('nats-server', version) === undefined, missingBinary('nats-server', version));
-    await using nats = await startNats({ version });
+    await using nats = await natsOrSkip({ skip }, version);
     await using bus = await connectBus({ url: nats.url, name: 'test', ...PATIENT });
     await ensureTopology(bus);
     await using receiver = await startReceiver([503, 429]);
@@ -214,8 +204,7 @@ const version = '2.10';
 
 describe('notifications', () => {
   it('are shared by schedulers, and a burst is sent together', async ({ skip }) => {
-    skip(findBinary('nats-server', version) === undefined, missingBinary('nats-server', version));
-    await using nats = await startNats({ version });
+    await using nats = await natsOrSkip({ skip }, version);
     await using bus = await connectBus({ url: nats.url, name: 'test', ...PATIENT });
     await ensureTopology(bus);
     await using receiver = await startReceiver();
@@ -237,8 +226,7 @@ describe('notifications', () => {
   it('stop after the maximum number of attempts, at once where a retry is pointless, and contain no secrets', async ({
     skip,
   }) => {
-    skip(findBinary('nats-server', version) === undefined, missingBinary('nats-server', version));
-    await using nats = await startNats({ version });
+    await using nats = await natsOrSkip({ skip }, version);
     await using bus = await connectBus({ url: nats.url, name: 'test', ...PATIENT });
     await ensureTopology(bus);
     await using receiver = await startReceiver([500, 500, 403]);
@@ -269,8 +257,7 @@ describe('notifications', () => {
   });
 
   it('reach the command while the webhook hangs, and reach the webhook after a restart', async ({ skip }) => {
-    skip(findBinary('nats-server', version) === undefined, missingBinary('nats-server', version));
-    await using nats = await startNats({ version });
+    await using nats = await natsOrSkip({ skip }, version);
     await using bus = await connectBus({ url: nats.url, name: 'test', ...PATIENT });
     await ensureTopology(bus);
     await using receiver = await startReceiver([0]);
@@ -292,8 +279,7 @@ describe('notifications', () => {
   });
 
   it('run a command with the JSON on its standard input and an environment without keys', async ({ skip }) => {
-    skip(findBinary('nats-server', version) === undefined, missingBinary('nats-server', version));
-    await using nats = await startNats({ version });
+    await using nats = await natsOrSkip({ skip }, version);
     await using bus = await connectBus({ url: nats.url, name: 'test', ...PATIENT });
     await ensureTopology(bus);
     await using dir = tempDir();
