@@ -15,6 +15,7 @@ export async function* zipEntries(path: string): AsyncGenerator<{ name: string; 
   await using file = await open(path);
   const { size } = await file.stat();
   class Reader extends yauzl.RandomAccessReader {
+    /** Each stream opens the file itself, because one that is destroyed closes its descriptor, also a borrowed one. */
     override _readStreamForRange(start: number, end: number): ReadStream {
       return createReadStream(path, { start, end: end - 1 });
     }
