@@ -307,6 +307,7 @@ export {
 export { nameOfLeases, putLeases, readStoredLeases } from './repository/stored-leases.ts';
 export { decodeManifest, encodeManifest, type FullManifest } from './repository/full-manifest.ts';
 export { describeFulls } from './repository/describe-fulls.ts';
+export { newestFullOf } from './repository/newest-full.ts';
 export { supersededFulls } from './repository/superseded-fulls.ts';
 export { reachedMsOf, seenMsAtOrBelow, seenMsOf, seenMsOfSources } from './repository/full-times.ts';
 export type { DamagedEntry, DeltaEntry, FullEntry, Inventory, TimelineInventory } from './repository/inventory.ts';

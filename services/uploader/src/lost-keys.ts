@@ -2,6 +2,7 @@ import type { LastDone } from '@etcd-ops/bus';
 import {
   areMostKeysLost,
   isOtherCluster,
+  newestFullOf,
   originSchema,
   readInventory,
   type FullManifest,
@@ -39,8 +40,7 @@ export async function readFullBefore(
 ): Promise<FullBefore> {
   const summary = summarySchema.safeParse(lastDone?.ok === true ? lastDone.summary : undefined);
   if (summary.success) return summary.data;
-  const { timelines } = await readInventory(store, cluster, { signal });
-  return timelines.flatMap(({ fulls }) => fulls).at(-1)?.manifest ?? {};
+  return newestFullOf(await readInventory(store, cluster, { signal }))?.manifest ?? {};
 }
 
 /**

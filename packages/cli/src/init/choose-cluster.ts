@@ -1,6 +1,14 @@
 import { hostname } from 'node:os';
 import { readRecoveredIds } from '@etcd-ops/actions/hosts';
-import { EtcdOpsError, isLiveWriter, listWriters, readClusterRecord, readInventory, readWriters } from '@etcd-ops/core';
+import {
+  EtcdOpsError,
+  isLiveWriter,
+  listWriters,
+  newestFullOf,
+  readClusterRecord,
+  readInventory,
+  readWriters,
+} from '@etcd-ops/core';
 import type { StoredConfiguration } from '@etcd-ops/daemon/stored-specs';
 import { failureLine } from '@etcd-ops/texts/failures';
 import { awaitFirstBackup, hasBackup } from './first-backup.ts';
@@ -138,7 +146,7 @@ async function checkBackupsMatch(
   const hasOtherLiveWriter = writers.some(
     (entry) => entry.record.state === 'writes' && isLiveWriter(entry, Date.now()) && entry.record.host !== hostname(),
   );
-  const newest = (await readInventory(store, name)).timelines.flatMap(({ fulls }) => fulls).at(-1);
+  const newest = newestFullOf(await readInventory(store, name));
   const recorded = newest?.manifest ?? (await readClusterRecord(store, name));
   // A recovery gives the cluster a new id, and the lost daemon's record stays for some minutes.
   const recovered = await readRecoveredIds();

@@ -7,6 +7,7 @@ import { createHash } from 'node:crypto';
 import {
   fingerprintOf,
   isDamagedRecord,
+  newestFullOf,
   readClusterRecord,
   readInventory,
   type Identities,
@@ -73,7 +74,7 @@ export async function recipientsInUse(
   store: ObjectStore,
   { cluster, recorded }: ConfirmOptions,
 ): Promise<string[] | undefined> {
-  const newest = (await readInventory(store, cluster)).timelines.flatMap(({ fulls }) => fulls).at(-1);
+  const newest = newestFullOf(await readInventory(store, cluster));
   const inUse = newest?.manifest.encryption?.recipients;
   return inUse && recorded.filter((one) => inUse.includes(fingerprintOf(one)));
 }

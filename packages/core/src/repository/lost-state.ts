@@ -2,6 +2,7 @@ import { restorableRanges } from './planning/coverage.ts';
 import type { FullManifest, Origin } from './full-manifest.ts';
 import { isOfCluster } from './full-origin.ts';
 import type { FullEntry, Inventory, TimelineInventory } from './inventory.ts';
+import { newestFullOf } from './newest-full.ts';
 import { endOf } from './planning/lineage.ts';
 import { forkOriginOf } from './origins.ts';
 import type { PinRecord } from './retention-records.ts';
@@ -53,9 +54,8 @@ export function isOtherCluster(before: string | undefined, now: string): boolean
  * If etcd came back without its history, new keys do not end the alarm. Fulls of version 0.1 have no key count.
  */
 export function lostStates(inventory: Inventory): LostState[] {
-  // The inventory is in the order of revisions. Times would swap the states before and after a clock was set back.
   const found = inventory.timelines.flatMap(({ fulls }) => fulls);
-  const newest = found.at(-1);
+  const newest = newestFullOf(inventory);
   if (newest === undefined) return [];
   const pinned: TimelineEnd[] = (inventory.retention?.pins ?? []).map(({ record }) => record);
   const lastWithHistory = inventory.timelines.findLast((one) => one.fulls.length > 0 && !beganAnew(one, inventory))!;

@@ -4,6 +4,7 @@ import {
   describeError,
   isEtcdOpsError,
   monotonicMs,
+  newestFullOf,
   readInventory,
   withFreshEnd,
   type AuthState,
@@ -138,6 +139,5 @@ async function readRecorded(
   const recorded = authStateSchema.safeParse(done?.summary).data ?? known;
   if (recorded !== undefined || done === undefined) return recorded;
   const store = await withFreshEnd(await context.openStore(spec.store), spec.name, signal);
-  const { timelines } = await readInventory(store, spec.name, { signal });
-  return timelines.flatMap(({ fulls }) => fulls).at(-1)?.manifest ?? {};
+  return newestFullOf(await readInventory(store, spec.name, { signal }))?.manifest ?? {};
 }

@@ -4,6 +4,7 @@ import type { Identities } from '../../formats/encryption/identities.ts';
 import type { Recipients } from '../../formats/encryption/recipients.ts';
 import { hostFilesKey } from '../../repository/keys/host-files-key.ts';
 import type { FullEntry, HostFilesEntry, Inventory } from '../../repository/inventory.ts';
+import { newestFullOf } from '../../repository/newest-full.ts';
 import { noBackup } from '../../repository/planning/not-restorable.ts';
 import { parseObjectKey, type FullKeyFacts } from '../../repository/keys/object-key.ts';
 import type { RestoreTarget } from '../../repository/planning/plan-restore.ts';
@@ -61,7 +62,7 @@ export async function carryHostFiles(store: ObjectStore, from: FullEntry, toKey:
  * files that it still lacks from that older full. Returns whether anything was copied.
  */
 export async function completeHostFiles(store: ObjectStore, { timelines }: Inventory): Promise<boolean> {
-  const newest = timelines.findLast(({ fulls }) => fulls.length > 0)?.fulls.at(-1);
+  const newest = newestFullOf({ timelines });
   if (newest?.manifest.cause !== 'compact') return false;
   const { hostFiles = [], manifest } = newest;
   const base = timelines.flatMap(({ fulls }) => fulls).find(({ key }) => key === manifest.proof?.['base']);

@@ -1,4 +1,5 @@
 import type { Inventory } from '../../repository/inventory.ts';
+import { newestFullOf } from '../../repository/newest-full.ts';
 import type { PinRecord } from '../../repository/retention-records.ts';
 
 /** Number of the newest automatic pins that are always kept. */
@@ -14,7 +15,7 @@ const FORK_PIN_AGE_MS_MIN = 30 * 86_400_000;
  */
 export function supersededPins({ timelines, retention }: Inventory): string[] {
   const fulls = timelines.flatMap((timeline) => timeline.fulls);
-  const newest = fulls.at(-1);
+  const newest = newestFullOf({ timelines });
   if (newest === undefined) return [];
   const isNeeded = (pin: PinRecord): boolean => {
     const { keys } = fulls.find(({ key }) => key === pin.full)?.manifest ?? {};

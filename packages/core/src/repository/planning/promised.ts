@@ -1,5 +1,6 @@
 import { holesOf, rangesOf, restorableRanges, type Gap } from './coverage.ts';
 import type { Inventory } from '../inventory.ts';
+import { newestFullOf } from '../newest-full.ts';
 import type { PromiseRecord } from '../promise-record.ts';
 import { subtract, type Span } from './spans.ts';
 import { isLivePin } from '../find-pin.ts';
@@ -47,7 +48,7 @@ export function promiseOf(
   promised: readonly Span[],
   fulls: PromiseRecord['fulls'],
 ): PromiseRecord {
-  const newest = inventory.timelines.flatMap((timeline) => timeline.fulls).at(-1);
+  const newest = newestFullOf(inventory);
   const earlier = inventory.promise?.record?.timelines ?? [];
   const timelines = inventory.timelines.flatMap(({ timeline, fulls: own, deltas }) => {
     if (timeline > (newest?.timeline ?? 0) || own.length + deltas.length === 0) return [];
