@@ -10,7 +10,7 @@ import { decodeClusterRecord, decodeTimelineRecord } from '../../repository/repo
 import { decodePin } from '../../repository/retention-records.ts';
 import { decodeWitness } from '../../repository/proofs/witness-record.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
-import { otherObject, type CopyItem } from './copy-plan.ts';
+import { isRewritable, otherObject, type CopyItem } from './copy-plan.ts';
 
 /** Objects up to this size are held in memory and committed by a put that never replaces an object. */
 export const COPIED_WHOLE_BYTES_MAX = 4 * 1024 * 1024;
@@ -58,6 +58,7 @@ async function copyWhole(item: CopyItem, options: CopyObjectOptions): Promise<bo
   const body = Buffer.concat(chunks);
   assertDocument(item, body);
   if ((await target.put(item.key, body, { ifAbsent: true, signal })) === 'created') return true;
+  if (isRewritable(item.key)) return false;
   const found = await target.get(item.key, { bytesMax: Math.max(body.length, 1), signal }).catch(ignoreSizeLimit);
   if (found === undefined || !found.equals(body)) throw otherObject(item.key, target.description);
   return false;
@@ -143,7 +144,10 @@ class ObjectChecksum {
   /** @throws SourceProblem */
   assert(): void {
     const { key, bytes, kind, sha256 } = this.#item;
-    if (this.#bytes !== bytes) throw damaged(key, `it has ${this.#bytes} bytes and ${bytes} were listed`);
+    // A record that was rewritten since the listing is judged by its own checksum, in `assertDocument`.
+    if (this.#bytes !== bytes && !isRewritable(key)) {
+      throw damaged(key, `it has ${this.#bytes} bytes and ${bytes} were listed`);
+    }
     const expected = this.#endsInHash ? this.#tail.toString('hex') : kind === 'full' ? sha256 : undefined;
     if (expected !== undefined && this.#hash.digest('hex') !== expected) {
       throw damaged(key, `its SHA-256 is not the one that ${kind === 'full' ? 'its manifest' : 'it'} records`);

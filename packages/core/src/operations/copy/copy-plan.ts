@@ -211,8 +211,7 @@ class CopyPlanner {
       const { bytes } = source.objects.get(key) ?? { bytes: 0 };
       const there = target.objects.get(key);
       if (there === undefined) missing.push({ kind, key, bytes });
-      // The cluster record is rewritten when its configuration changes, and `renewClusterRecord` follows it.
-      else if (there.bytes === bytes || parseObjectKey(key)?.kind === 'cluster') this.#countPresent(bytes);
+      else if (there.bytes === bytes || isRewritable(key)) this.#countPresent(bytes);
       else throw this.#conflictAt(key);
     }
     this.#add(missing);
@@ -237,6 +236,11 @@ class CopyPlanner {
   #conflictAt(key: string): EtcdOpsError {
     return otherObject(key, this.#targetName);
   }
+}
+
+/** Only the cluster record is rewritten, when its configuration changes. `renewClusterRecord` follows it. */
+export function isRewritable(key: string): boolean {
+  return parseObjectKey(key)?.kind === 'cluster';
 }
 
 /** Builds the error for a key under which source and target hold different content. */

@@ -120,6 +120,35 @@ describe('a whole repository', () => {
     },
   );
 
+  describe('a cluster record that changes after the listing', () => {
+    const key = clusterRecordKey(SAMPLE_CLUSTER);
+    const copyAfter = async (change: (listed: Buffer) => Promise<unknown>): Promise<CopyReport> => {
+      fixture = await TwoStores.make(...HISTORY);
+      await putRecords();
+      const listed = await fixture.source.get(key);
+      return await copy({ exclude: () => change(listed).then(() => new Set()) });
+    };
+    const rewritten = (body: Buffer): Buffer =>
+      encodeClusterRecord({ ...decodeClusterRecord(body), spec: { name: SAMPLE_CLUSTER } });
+
+    test('is copied in its new form', async () => {
+      const { damaged } = await copyAfter((listed) => fixture.source.put(key, rewritten(listed)));
+      expect(damaged).toEqual([]);
+      expect(await fixture.target.get(key)).toEqual(await fixture.source.get(key));
+    });
+
+    test('is no conflict when a second copy has brought another form of it', async () => {
+      const { damaged, present } = await copyAfter((listed) => fixture.target.put(key, rewritten(listed)));
+      expect({ damaged, present: present.objects }).toEqual({ damaged: [], present: 1 });
+    });
+
+    test('is not copied when it was cut short', async () => {
+      const { damaged } = await copyAfter((listed) => fixture.source.put(key, listed.subarray(0, -5)));
+      expect(damaged).toMatchObject([{ key }]);
+      expect((await contentOf(fixture.target)).has(key)).toBe(false);
+    });
+  });
+
   test('two clusters with one name and id never share a target, whichever copy came first or was interrupted', async () => {
     fixture = await TwoStores.make(...HISTORY);
     await putRecords();
