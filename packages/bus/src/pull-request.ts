@@ -30,6 +30,13 @@ export interface Pulled {
 
 /** The server answers an expired request itself. If no answer arrives this long after expiry, the request is lost. */
 const SILENCE_MS = 2_000;
+/**
+ * A request that goes to a node that hangs, or that is losing the lead, is never answered. So in a cluster, a long pull asks for heartbeats,
+ * and is lost when two are missing. nats-server wants room for two before the expiry (server/consumer.go).
+ */
+const HEARTBEAT_MS = 2_000;
+const LONG_PULL_MS = 10_000;
+const HEARTBEAT_STATUS = 100;
 
 /**
  * Sends one pull request with its own subscription. The client's consumers hide the reason why a pull ended, and drop messages that arrive
@@ -46,13 +53,17 @@ export async function pull(bus: Bus, options: PullOptions): Promise<Pulled> {
     callback: (error, message) => {
       if (error !== null) return end('lost');
       const status = message.headers?.code ?? 0;
-      if (status !== 0 && message.subject === inbox) return end(endOf(status, message.headers!.description));
+      if (status !== 0 && message.subject === inbox) {
+        return status === HEARTBEAT_STATUS ? silence.refresh() : end(endOf(status, message.headers!.description));
+      }
       messages.push(message);
       silence.refresh();
       if (messages.length === batch) end('full');
     },
   });
-  const silence = new ResponseTimer(() => end('lost'), Math.max(expiresMs, bus.requestTimeoutMs) + SILENCE_MS);
+  const hasHeartbeat = bus.isClustered && expiresMs >= LONG_PULL_MS;
+  const quietMs = hasHeartbeat ? 2 * HEARTBEAT_MS : expiresMs;
+  const silence = new ResponseTimer(() => end('lost'), Math.max(quietMs, bus.requestTimeoutMs) + SILENCE_MS);
   const onAbort = () => end('cancelled');
   signal?.addEventListener('abort', onAbort, { once: true });
   const stopListening = bus.onStatus((status) => {
@@ -63,13 +74,16 @@ export async function pull(bus: Bus, options: PullOptions): Promise<Pulled> {
       batch,
       ...(bytesMax === undefined ? {} : { max_bytes: bytesMax }),
       ...(expiresMs === 0 ? { no_wait: true } : { expires: nanos(expiresMs) }),
+      ...(hasHeartbeat && { idle_heartbeat: nanos(HEARTBEAT_MS) }),
     };
     bus.nc.publish(`$JS.API.CONSUMER.MSG.NEXT.${options.stream}.${options.consumer}`, JSON.stringify(request), {
       reply: inbox,
     });
     const reason = await ended;
+    // A node that was only slow may still have the request.
+    const mayStillWait = reason === 'cancelled' || (reason === 'lost' && hasHeartbeat);
     // Drain collects messages still on their way; otherwise they would be redelivered only after their acknowledgement timeout.
-    if (reason === 'cancelled' && bus.connected) await subscription.drain().catch(() => {});
+    if (mayStillWait && bus.connected) await subscription.drain().catch(() => {});
     return { messages, end: messages.length >= batch ? 'full' : reason };
   } catch (error) {
     throw toBusError(error, `Pulling from ${options.stream}`);
