@@ -4,6 +4,7 @@ import { checkRaftFiles } from './testing/check-raft-files.ts';
 import { GOLDEN_CLUSTERS, readGolden } from './testing/golden-clusters.ts';
 import { decodeRaftSnapshot } from './raft-snapshot-reader.ts';
 import { decodeWal } from './testing/wal-reader.ts';
+import { WAL_RECORD_TYPES } from './wal-format.ts';
 
 const VARIANTS = 1000;
 const SEED = Number(process.env['ETCD_OPS_TEST_SEED'] ?? 20_261_226);
@@ -84,3 +85,11 @@ test.each(cases)(
     expect(found).toBeGreaterThan(VARIANTS / 3);
   },
 );
+
+test.for(['entry', 'hardState'] as const)('a first snapshot record whose type became %s is detected', (type) => {
+  const typeAt = 65;
+  const wal = Buffer.from(readGolden('1-members.3.5.16.wal-head'));
+  expect(wal[typeAt]).toBe(WAL_RECORD_TYPES.snapshot);
+  wal[typeAt] = WAL_RECORD_TYPES[type];
+  expect(() => decodeWal(wal)).toThrow('not snapshot');
+});

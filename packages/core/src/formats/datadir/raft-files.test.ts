@@ -71,6 +71,7 @@ test('a segment with any entries can be read back', () => {
       const encoder = new WalEncoder();
       encoder.append(4);
       encoder.append(1, Buffer.from('08011002', 'hex'));
+      encoder.append(5, Buffer.from('08001000', 'hex'));
       entries.forEach((entry, index) => {
         // {1: normal, 2: term 1, 3: index, 4: data}
         encoder.append(2, Buffer.concat([Buffer.from([0x08, 0, 0x10, 1, 0x18, index + 1, 0x22, entry.length]), entry]));

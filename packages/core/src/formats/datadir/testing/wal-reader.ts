@@ -87,6 +87,7 @@ function readWalSource(source: ByteSource, name: string): WalContent {
 class WalState {
   readonly #fileBytes: number;
   #crc = 0;
+  #isFirstSegment = false;
   #recordCount = 0;
   #contentBytes = 0;
   #identity: { memberId: bigint; clusterId: bigint } | undefined;
@@ -114,6 +115,7 @@ class WalState {
       if (crc > 0xffff_ffff) throw new ProtoError('the CRC has more than 32 bits');
       // A later segment begins with the final CRC of the previous one.
       this.#crc = crc;
+      this.#isFirstSegment = crc === 0;
     }
     // Copied, because the read window is reused.
     const data = view === undefined ? undefined : Buffer.from(view);
@@ -149,6 +151,10 @@ class WalState {
     if (data === undefined) throw new ProtoError(`a record of type ${type} holds no data`);
     if (this.#recordCount === 2 && type !== WAL_RECORD_TYPES.metadata) {
       throw new ProtoError(`the second record has type ${type}, not metadata`);
+    }
+    // The CRC does not cover the type, and the empty snapshot that etcd's `wal.Create` writes is also a valid entry or hard state.
+    if (this.#recordCount === 3 && this.#isFirstSegment && type !== WAL_RECORD_TYPES.snapshot) {
+      throw new ProtoError(`the third record of a new log has type ${type}, not snapshot`);
     }
     if (type === WAL_RECORD_TYPES.metadata) this.#addMetadata(new ProtoMessage(data, [1, 2]));
     else if (type === WAL_RECORD_TYPES.entry) this.#addEntry(new ProtoMessage(data, [1, 2, 3, 4]));
