@@ -1,11 +1,4 @@
-import {
-  eventually,
-  findBinary,
-  missingBinary,
-  oldestAndNewestNats,
-  PATIENT,
-  startNatsCluster,
-} from '@etcd-ops/test-kit';
+import { eventually, findBinary, missingBinary, oldestAndNewestNats, startNatsCluster } from '@etcd-ops/test-kit';
 import { AckPolicy } from 'nats';
 import { expect, test } from 'vitest';
 import { connectBus } from './connection.ts';
@@ -18,19 +11,19 @@ test.for(oldestAndNewestNats())(
   async (version, context) => {
     if (findBinary('nats-server', version) === undefined) context.skip(missingBinary('nats-server', version));
     await using cluster = await startNatsCluster({ version });
-    await using operator = await connectBus({ url: cluster.urls, name: 'operator', ...PATIENT });
-    const { streams, consumers } = await operator.jsm();
+    await using operator = await connectBus({ url: cluster.urls, name: 'operator' });
+    const { streams, consumers } = await eventually(() => operator.jsm());
     await eventually(() => streams.add({ name: ONE.stream, subjects: ['work'], num_replicas: 3 }));
     await eventually(() => consumers.add(ONE.stream, { durable_name: ONE.consumer, ack_policy: AckPolicy.Explicit }));
+
+    // This is longer than the silence after which a pull counts as lost.
+    await eventually(async () => (await pull(operator, { ...ONE, expiresMs: 10_000 })).end === 'empty');
+
     const leader = await eventually(
       async () => (await consumers.info(ONE.stream, ONE.consumer)).cluster?.leader ?? false,
     );
     const [own, other] = [0, 1].map((step) => cluster.servers[(Number(leader.slice(1)) - 1 + step) % 3]!);
     await using worker = await connectBus({ url: other!.url, name: 'worker' });
-
-    // This is longer than the silence after which a pull counts as lost.
-    await eventually(async () => (await pull(worker, { ...ONE, expiresMs: 10_000 })).end === 'empty');
-
     // A new leader ends the requests that the old one had replicated. This one reaches only the node that hangs.
     await own!.pause();
     try {
