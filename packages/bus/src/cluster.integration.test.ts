@@ -1,5 +1,5 @@
-import { eventually, findBinary, missingBinary, NATS_VERSIONS, PATIENT, startNatsCluster } from '@etcd-ops/test-kit';
-import { describe, expect, test, type TestContext } from 'vitest';
+import { eventually, NATS_VERSIONS, natsClusterOrSkip, PATIENT } from '@etcd-ops/test-kit';
+import { describe, expect, test } from 'vitest';
 import { connectBus, type Bus } from './connection.ts';
 import type { EventRead } from './events/event-assembler.ts';
 import { EventWriter } from './events/event-writer.ts';
@@ -12,13 +12,8 @@ import { ensureEventStream, ensureTopology } from './topology.ts';
 const CLUSTER = 'prod';
 
 describe.each(NATS_VERSIONS)('three nats-servers %s', (version) => {
-  async function clusterOrSkip(context: TestContext) {
-    if (findBinary('nats-server', version) === undefined) context.skip(missingBinary('nats-server', version));
-    return startNatsCluster({ version });
-  }
-
   test('a read returns the latest write, whichever server answers', async (context) => {
-    await using cluster = await clusterOrSkip(context);
+    await using cluster = await natsClusterOrSkip(context, version);
     await using operator = await connectBus({ url: cluster.urls[0]!, name: 'operator' });
     // A newly elected leader may not have received a heartbeat from the other nodes yet.
     await eventually(() => ensureTopology(operator, { replicas: 3 }));
@@ -51,7 +46,7 @@ describe.each(NATS_VERSIONS)('three nats-servers %s', (version) => {
     if (version === '2.9') {
       context.skip('2.9 with replicas accepts all writes that arrive together, as docs/operations/fleet.md says');
     }
-    await using cluster = await clusterOrSkip(context);
+    await using cluster = await natsClusterOrSkip(context, version);
     await using bus = await connectBus({ url: cluster.urls, name: 'racers', ...PATIENT });
     await eventually(() => ensureTopology(bus, { replicas: 3 }));
     const store = owners(bus);
@@ -70,7 +65,7 @@ describe.each(NATS_VERSIONS)('three nats-servers %s', (version) => {
   });
 
   test('killing the leader of a stream under load loses no acknowledged message', async (context) => {
-    await using cluster = await clusterOrSkip(context);
+    await using cluster = await natsClusterOrSkip(context, version);
     await using bus = await connectBus({ url: cluster.urls, name: 'writer' });
     await eventually(() => ensureEventStream(bus, CLUSTER, { bytesMax: 256 * 1024 * 1024, replicas: 3 }));
     let acknowledged = 0;

@@ -1,12 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import {
-  eventually,
-  findBinary,
-  missingBinary,
-  oldestAndNewestNats,
-  natsOrSkip,
-  startNatsCluster,
-} from '@etcd-ops/test-kit';
+import { eventually, natsClusterOrSkip, natsOrSkip, oldestAndNewestNats } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import { connectBus, type Bus } from './connection.ts';
 import { followStream } from './follow-stream.ts';
@@ -80,8 +73,7 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
 test('continues while the server that held its consumer is down', async (context) => {
   // The newest version is covered by the test in which a whole fleet loses a node.
   const version = '2.9';
-  if (findBinary('nats-server', version) === undefined) context.skip(missingBinary('nats-server', version));
-  await using cluster = await startNatsCluster({ version });
+  await using cluster = await natsClusterOrSkip(context, version);
   await using bus = await connectBus({ url: cluster.urls, name: 'follower' });
   await eventually(() => ensureEventStream(bus, 'prod', { bytesMax: 1_000_000, replicas: 3 }));
   const seen = new Seen(bus);

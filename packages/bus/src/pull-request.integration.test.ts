@@ -1,4 +1,4 @@
-import { eventually, findBinary, missingBinary, oldestAndNewestNats, startNatsCluster } from '@etcd-ops/test-kit';
+import { eventually, natsClusterOrSkip, oldestAndNewestNats } from '@etcd-ops/test-kit';
 import { AckPolicy } from 'nats';
 import { expect, test } from 'vitest';
 import { connectBus } from './connection.ts';
@@ -9,8 +9,7 @@ const ONE = { stream: 'WORK', consumer: 'worker', batch: 1 };
 test.for(oldestAndNewestNats())(
   'on three nodes of %s, a long pull outlasts a quiet queue, and ends when its node hangs',
   async (version, context) => {
-    if (findBinary('nats-server', version) === undefined) context.skip(missingBinary('nats-server', version));
-    await using cluster = await startNatsCluster({ version });
+    await using cluster = await natsClusterOrSkip(context, version);
     await using operator = await connectBus({ url: cluster.urls, name: 'operator' });
     const { streams, consumers } = await eventually(() => operator.jsm());
     await eventually(() => streams.add({ name: ONE.stream, subjects: ['work'], num_replicas: 3 }));

@@ -1,4 +1,4 @@
-import { eventually, findBinary, missingBinary, NATS_VERSIONS, startNatsCluster } from '@etcd-ops/test-kit';
+import { eventually, NATS_VERSIONS, natsClusterOrSkip } from '@etcd-ops/test-kit';
 import { AckPolicy } from 'nats';
 import { setTimeout as delay } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
@@ -110,8 +110,7 @@ describe.each(NATS_VERSIONS)('nats-server %s', (version) => {
 });
 
 test('the scheduler is found after the death of the NATS node on which it read the history', async (context) => {
-  if (findBinary('nats-server') === undefined) context.skip(missingBinary('nats-server'));
-  await using cluster = await startNatsCluster();
+  await using cluster = await natsClusterOrSkip(context);
   await using bus = await connectBus({ url: cluster.urls, name: 'scheduler' });
   await eventually(() => ensureTopology(bus, { replicas: 3 }));
   const { consumers } = await bus.jsm();

@@ -24,7 +24,7 @@ export { cutTail } from './cut-tail.ts';
 export { faultProxy, type FaultProxy } from './fault-proxy.ts';
 export { PATIENT, type TestNats } from './nats-process.ts';
 export { NATS_VERSIONS, natsOrSkip, oldestAndNewestNats, startNats } from './start-nats.ts';
-export { startNatsCluster, type TestNatsCluster } from './start-nats-cluster.ts';
+export { natsClusterOrSkip, startNatsCluster, type TestNatsCluster } from './start-nats-cluster.ts';
 export { createNatsOperator } from './nats-operator.ts';
 export { noResponders } from './no-responders.ts';
 export { programMain, serviceMain } from './program.ts';

@@ -30,10 +30,19 @@ export interface NatsNode {
 
 export interface StartNatsClusterOptions {
   /** As of `startNats`. */
-  version?: string;
+  version?: string | undefined;
   access?: NatsAccess;
   /** The configuration of a node; default: the minimum for a cluster. */
   configOf?: (node: NatsNode) => string;
+}
+
+/** Starts three servers, or skips the test with the reason where that version is not installed. */
+export async function natsClusterOrSkip(
+  context: { skip: (reason: string) => never },
+  version?: string,
+): Promise<TestNatsCluster> {
+  if (findBinary('nats-server', version) === undefined) context.skip(missingBinary('nats-server', version));
+  return startNatsCluster({ version });
 }
 
 /** @throws Error when there is no such nats-server */

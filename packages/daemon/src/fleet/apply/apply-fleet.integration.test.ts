@@ -1,6 +1,6 @@
 import { connectBus, ensureTopology, eventsStream, eventsSubject, observeStreams, type Bus } from '@etcd-ops/bus';
 import type { EtcdOpsError } from '@etcd-ops/core';
-import { findBinary, missingBinary, natsOrSkip, oldestAndNewestNats, startNatsCluster } from '@etcd-ops/test-kit';
+import { natsClusterOrSkip, natsOrSkip, oldestAndNewestNats } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { applyClusters } from '../../run/apply-clusters.ts';
 import { editCluster, registerClusters } from '../change-clusters.ts';
@@ -98,8 +98,7 @@ test('two runs at once leave one of the two files, not a mix', async (context) =
 });
 
 test('on three nodes, a late refusal is taken back, and copies change only when they are named', async (context) => {
-  if (findBinary('nats-server') === undefined) return context.skip(missingBinary('nats-server'));
-  await using nats = await startNatsCluster();
+  await using nats = await natsClusterOrSkip(context);
   await using bus = await connectBus({ url: nats.urls, name: 'test' });
   const small = (...names: string[]): Fleet => fleetOf(names, { eventBytesMax: MIB });
   await apply(nats.urls, small('a', 'other'));
