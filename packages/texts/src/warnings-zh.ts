@@ -58,6 +58,14 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>, say: 
           : `缺少最新的变更：时间线 ${captured.timeline} 已捕获到 revision ${captured.revision}，但`;
     return `${missing}尚未写入存储（${reason}）。要取回它们，请保留 NATS 的数据，排除 ${say.command('status')} 报告的 uploader 或存储故障，然后重新执行。`;
   },
+  writerUnreachable: ({ cluster, place, reason }) =>
+    `${cluster} 最新的变更可能仍在 ${place} 中等待，因而不在此结果中（${reason}）。守护进程或多集群服务恢复运行后会保存它们。`,
+  timeInFuture: ({ time }) =>
+    `【该时间在未来】${time} 尚未到来，因此该状态含有最新的变更，包括你想撤销的那些。请检查日期与时区。`,
+  clocksDiffer: ({ host, aheadSeconds }) =>
+    `【时间可能不准】变更的时间由 ${host} 记录，而它的时钟比存储${aheadSeconds > 0 ? '快' : '慢'} ${Math.abs(aheadSeconds)} 秒。若存储的时钟准确，该状态就比所给的时间${aheadSeconds > 0 ? '早' : '晚'}这么多。请查看变更，并改用 --revision。`,
+  afterDeletion: ({ time, timeline, revision }, say) =>
+    `【该状态在一次删除之后】这次删除于 ${time} 触发了告警。删除前的状态是时间线 ${timeline} 的 revision ${revision}，被删除的内容见 ${say.command('deleted')}。`,
   versionsNotSeen: ({ code }) => `无法确定是否有更新的备份被删除：未能列出 bucket 的版本（${code}）。`,
   revisionInOtherTimelines: ({ others, revision, timeline }) =>
     `时间线 ${others} 也有 revision ${revision}；此处为最新的时间线 ${timeline} 中的那个。可用 --timeline 指定其他时间线。`,

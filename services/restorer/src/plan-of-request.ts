@@ -5,6 +5,7 @@ import { explainByVersions } from '@etcd-ops/actions/versions';
 import { storeOf, type PlanAnswer, type RestoreRequest, type RestoreTask } from '@etcd-ops/bus';
 import { type RecordedMember, sendWarnings } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
+import { READ_FLUSH_MS } from '@etcd-ops/actions/moment';
 import { specOf } from './accept-request.ts';
 import type { IdentityLoader } from './identities-at-hand.ts';
 import { needsRecordedMembers } from './request-members.ts';
@@ -12,9 +13,6 @@ import { assertTargetsAllowed, planMoment, planTask, refuseTakenTargets } from '
 import { settleRequest, taskOfRequest } from './restore-request.ts';
 import type { RestorerSettings } from './settings.ts';
 import { assertServed } from './start-deadline.ts';
-
-/** `nats req` waits 5 s by default. */
-const PLAN_FLUSH_MS = 3_000;
 
 /** The restorer that has received a request. */
 export interface RequestHost {
@@ -71,7 +69,7 @@ export async function answerPlan(request: RestoreRequest, host: RequestHost, sig
   // The directories of another pool are on another host. Only those below the roots may be looked into.
   const isHere = task?.pool === 'any' && host.settings.restorePool === 'any';
   if (isHere && !needsRecordedMembers(request)) await refuseTakenTargets(task!);
-  await using planned = await planRequestedMoment(request, host, { signal, flushMs: PLAN_FLUSH_MS });
+  await using planned = await planRequestedMoment(request, host, { signal, flushMs: READ_FLUSH_MS });
   if (needsRecordedMembers(request)) task = await checkedTask(request, host, planned.recordedMembers ?? []);
   const taskPlan = task && (await planTask(task, planned, { isHere, isPreview: true }));
   const forecast = await forecastRestore(planned, { members: isHere ? task?.dataDirs : [], signal });

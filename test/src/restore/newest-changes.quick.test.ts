@@ -24,11 +24,14 @@ describe('changes that a daemon has captured and not stored', skipFor(missingSer
     await etcd.kill();
     const newest = await restore('newest');
     expect(JSON.parse(newest.stdout)).toMatchObject({ revision, warnings: [] });
-    expect(newest.stderr).not.toContain('may still wait');
+    expect(newest.stdout).not.toContain('may still wait');
 
     daemon.child.kill('SIGKILL');
     await daemon.result;
-    expect((await restore('alone')).stderr).toContain(`may still wait in ${repository.stateDir}`);
+    expect(JSON.parse((await restore('alone')).stdout)).toMatchObject({
+      warnings: [],
+      notes: [expect.stringContaining(`may still wait in ${repository.stateDir}`)],
+    });
   });
 
   test('are reported while the store refuses them, unless the wanted moment is stored', async () => {

@@ -16,7 +16,7 @@ import {
   type WriterEntry,
 } from '@etcd-ops/core';
 import type { InvariantId, Invariants } from '@etcd-ops/texts';
-import { alarmPins, readBackupFacts, type BackupFacts } from '../health/backups/backup-facts.ts';
+import { readBackupFacts, type BackupFacts } from '../health/backups/backup-facts.ts';
 import { compareChain } from '../health/backups/compare-chain.ts';
 import type { AgeLimits } from '../health/health-limits.ts';
 import { judgeCluster, judgeServices, liveHead } from '../health/judge-health.ts';
@@ -34,6 +34,7 @@ import { judgeChanges, judgeProtection } from './judge-versions.ts';
 import { probeProblems } from './probe-problems.ts';
 import { readStoreFacts } from './store-facts.ts';
 import { unconfigured } from '../health/invariants.ts';
+import { alarmPins } from '../health/backups/alarm-pins.ts';
 
 export interface ServicesReport {
   /** It is absent when the services have not answered, or do not manage the cluster. */

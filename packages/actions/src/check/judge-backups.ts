@@ -1,10 +1,11 @@
 import { type ErrorCode, type EtcdOpsError, renderOn, type Remedy } from '@etcd-ops/core';
 import { accidentId } from '@etcd-ops/undo/deletions';
 import { formatCount, formatSpan, formatTime, type LocalizedText } from '@etcd-ops/texts';
-import type { AlarmPin, BackupFacts } from '../health/backups/backup-facts.ts';
+import type { BackupFacts } from '../health/backups/backup-facts.ts';
 import { credibleAgeMs, judgeRepository, type RepositoryContext } from '../health/backups/judge-repository.ts';
 import { kindOf, type HealthProblem, type ProblemId } from '../health/problems/problem.ts';
 import { fail, ok, skip, warn, type CheckFinding } from './check-finding.ts';
+import type { AlarmPin } from '../health/backups/alarm-pins.ts';
 
 /** The findings about backups by their id, in the order of the report. */
 const SUBJECTS = {

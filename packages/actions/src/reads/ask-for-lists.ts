@@ -10,6 +10,7 @@ import {
   entriesOf,
   missingExplainer,
   receiveMoment,
+  receiveWarnings,
   required,
 } from './ask-restorers.ts';
 import type { RemoteReadContext } from './read-context.ts';
@@ -31,6 +32,7 @@ export async function askForHistory(
     for await (const put of moment.range()) earlier.push({ key: Buffer.from(put.key), put });
   }
   const { first, pages } = await askRestorers({ read: 'history', answer: historyAnswerSchema }, request, context);
+  receiveWarnings(first, context);
   async function* entries(): AsyncGenerator<NotedEntry, void, undefined> {
     for await (const one of joinEntries(
       entriesOf(pages, (page) => page.history),
@@ -82,6 +84,7 @@ export async function askForHistory(
 export async function askForDiff(request: DiffReadRequest, context: RemoteReadContext): Promise<DiffResult> {
   const message = { ...request, from: encodeWord(request.from), to: encodeWord(request.to) };
   const { first, pages } = await askRestorers({ read: 'diff', answer: diffAnswerSchema }, message, context);
+  receiveWarnings(first, context);
   const values = new WeakMap<KeyChange, ValuesOfChange>();
   async function* changes(): AsyncGenerator<KeyChange, void, undefined> {
     for await (const one of joinEntries(

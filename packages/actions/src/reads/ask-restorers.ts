@@ -1,5 +1,5 @@
 import { historyAnswerSchema, readPages, type MomentDescription } from '@etcd-ops/bus';
-import { EtcdOpsError, type MomentFacts } from '@etcd-ops/core';
+import { EtcdOpsError, type MomentFacts, type SentWarnings } from '@etcd-ops/core';
 import { sentWarningsIn } from '@etcd-ops/texts';
 import type { z } from 'zod';
 import { namesObjects, type KeysRequest } from '../selection/select-keys.ts';
@@ -48,11 +48,19 @@ export function required<Fact>(fact: Fact | undefined): Fact {
   throw new EtcdOpsError('BUS_MESSAGE_INVALID', { message: 'The first page of the answer lacks its facts' });
 }
 
-/** Returns the facts of a moment that a restorer has opened. Its warnings become hints. */
-export function receiveMoment(sent: MomentDescription | undefined, { onHint }: RemoteReadContext): MomentFacts {
-  const { reached, warnings, warningFacts, ...moment } = required(sent);
+/** Turns the warnings of an answer into hints. Restorers up to 0.7 send none with a diff or a history. */
+export function receiveWarnings(
+  { warnings = [], warningFacts }: Partial<SentWarnings>,
+  { onHint }: RemoteReadContext,
+): void {
   const chinese = sentWarningsIn('zh', { warnings, warningFacts });
   for (const [index, en] of warnings.entries()) onHint?.({ en, zh: chinese[index] ?? en });
+}
+
+/** Returns the facts of a moment that a restorer has opened. Its warnings become hints. */
+export function receiveMoment(sent: MomentDescription | undefined, context: RemoteReadContext): MomentFacts {
+  const { reached, warnings, warningFacts, ...moment } = required(sent);
+  receiveWarnings({ warnings, warningFacts }, context);
   return {
     ...moment,
     source: `${moment.cluster}, timeline ${moment.timeline}`,

@@ -2,18 +2,18 @@ import type { GetRequest } from '@etcd-ops/bus';
 import type {
   HistoryEntry,
   Identities,
-  Inventory,
   KeySelection,
   Moment,
-  ObjectStore,
   RestorePlan,
   StoredMoment,
+  Warning,
 } from '@etcd-ops/core';
 import type { ObjectApi } from '@etcd-ops/kubernetes/api';
 import type { EncryptionConfig } from '@etcd-ops/kubernetes/encryption';
 import type { SelectionWords } from '@etcd-ops/undo/undelete';
 import type { LocalizedText } from '@etcd-ops/texts';
 import type { Restorers } from './restorers.ts';
+import type { ListedBackups } from '../moment/listed-backups.ts';
 
 /** The fields of a request that choose a moment, which is the cluster's key space at one revision of the backups. */
 export type MomentPoint = Pick<
@@ -32,11 +32,11 @@ export type MomentPoint = Pick<
 export interface ReadPoint extends MomentPoint {
   /** The moment is the one before the newest deletion of these objects. */
   beforeDeleteObjects?: Partial<SelectionWords>;
+  /** The moment only serves to look names up. The user has not asked for it, so its warnings are not shown. */
+  isLookup?: true;
 }
 
-export interface BackupRepository {
-  store: ObjectStore;
-  inventory: Inventory;
+export interface BackupRepository extends ListedBackups {
   identities: Identities | undefined;
   /** A file or the backups of another tool, made to look like a repository: it has no ids of clusters, and it does not grow. */
   isImitated?: boolean;
@@ -68,6 +68,8 @@ interface SharedContext {
 
 export interface LocalReadContext extends SharedContext {
   backups: ReadBackups;
+  /** Gets the warnings about the ends of a diff or a history. An opened moment has its own among its facts. */
+  onWarnings?: (warnings: readonly Warning[]) => void;
   cluster?: RunningCluster | undefined;
   /** A comparison reads the running cluster through this API server instead of etcd. */
   api?: ObjectApi | undefined;

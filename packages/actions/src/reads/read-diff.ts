@@ -4,15 +4,15 @@ import {
   compareToLatest,
   EtcdOpsError,
   momentsOf,
-  planRestoreFrom,
   requirePin,
+  distinctWarnings,
   type Comparison,
   type KeyChange,
   type Moment,
   type RestorePlan,
 } from '@etcd-ops/core';
-import { warningTexts } from '@etcd-ops/texts';
 import type { MomentWord } from '@etcd-ops/texts/parse';
+import { resolveMoment } from '../moment/resolve-moment.ts';
 import { momentSource } from '../selection/key-sources.ts';
 import type { LocalReadContext, ReadBackups, ReadContext } from './read-context.ts';
 import type { DiffReadRequest } from './read-requests.ts';
@@ -83,20 +83,19 @@ async function compareInRepository(
   context: LocalReadContext,
 ): Promise<Compared> {
   const { from, to, timeline, allowOlder, values = false } = request;
-  const { signal, progress, onHint } = context;
-  const { store, inventory, identities } = await backups.repository();
+  const { signal, progress, onWarnings } = context;
+  const repository = await backups.repository();
+  const { store, inventory, identities } = repository;
   /** The running cluster needs no plan. */
   const planFor = async (word: MomentWord): Promise<RestorePlan | undefined> => {
     if (word.kind === 'live') return undefined;
     if (word.kind === 'snapshot') requirePin(inventory.retention?.pins ?? [], word.key);
     const target = timeline === undefined ? word : { timeline, ...word };
-    const plan = await planRestoreFrom(store, inventory, target, { identities, signal, allowOlder });
-    // A revision alone means the newest timeline that has it, which may surprise the user.
-    const warning = plan.warnings.find(({ id }) => id === 'revisionInOtherTimelines');
-    if (warning !== undefined) onHint?.(warningTexts(warning));
-    return plan;
+    return (await resolveMoment(repository, target, { signal, allowOlder })).plan;
   };
   const [before, after] = [await planFor(from), await planFor(to)];
+  // A diff shows neither leases nor users, which are all that a cut full lacks.
+  onWarnings?.(distinctWarnings(before?.warnings ?? [], after?.warnings ?? []).filter(({ id }) => id !== 'fullCut'));
   const opening = new Map<RestorePlan | undefined, Promise<Moment>>();
   const open = (plan: RestorePlan | undefined): Promise<Moment> => {
     if (!opening.has(plan)) {

@@ -8,11 +8,15 @@ import {
   spanOf,
   stretchAt,
   timelineLeftOut,
+  distinctWarnings,
   type HistoryEntry,
   type KeyHistoryOptions,
   type KeySelection,
+  type RestoreTarget,
+  type Warning,
 } from '@etcd-ops/core';
 import { notedHistory } from '@etcd-ops/kubernetes/objects';
+import { momentDoubts } from '../moment/moment-doubts.ts';
 import type { BackupRepository, LocalReadContext, ReadContext } from './read-context.ts';
 import type { HistoryReadRequest } from './read-requests.ts';
 import type { HistoryResult } from './read-results.ts';
@@ -48,11 +52,19 @@ async function readHere(request: HistoryReadRequest, context: LocalReadContext):
   const repository = await backups.repository();
   const history = await openHistory(repository, { timeline: request.timeline, scratchDir, signal });
   const after = await history.revisionAt(request.since);
+  const to = request.revision ?? (await history.revisionAt(request.time));
+  const doubtsAt = async (time: string | undefined, revision = history.newest): Promise<Warning[]> => {
+    const moment: RestoreTarget = time === undefined ? { kind: 'latest' } : { kind: 'time', timeMs: Date.parse(time) };
+    return await momentDoubts(repository, moment, { timeline: history.timeline, revision }, { signal });
+  };
+  const ofStart = request.since === undefined ? [] : await doubtsAt(request.since, after);
+  const ofEnd = request.revision !== undefined || request.live === true ? [] : await doubtsAt(request.time, to);
+  context.onWarnings?.(distinctWarnings(ofStart, ofEnd));
   const stored = history.read({
     ...reading,
     scratchDir,
     after,
-    to: request.revision ?? (await history.revisionAt(request.time)),
+    to,
     onBytes: (done, total) => progress?.update('history', done, total),
   });
   const { cluster } = repository.inventory;

@@ -1,5 +1,5 @@
 import { historyOfFile, type KeySelection, type Moment } from '@etcd-ops/core';
-import { deletedObjectsOf } from '../restore/settle-moment.ts';
+import { deletedObjectsOf } from '../moment/settle-moment.ts';
 import { historySource, momentSource, repositorySource, type KeySource } from '../selection/key-sources.ts';
 import { NamedKeys } from '../selection/named-keys.ts';
 import { selectKeys, type KeysRequest, type SelectContext, type SelectedKeys } from '../selection/select-keys.ts';

@@ -60,6 +60,7 @@ export function describeRestore(
 /** These accompany restores with which nothing is wrong, and programs may take any entry of `warnings` for a failure. */
 const NOTES: readonly WarningId[] = [
   'raftTermFalls',
+  'writerUnreachable',
   'encryptionKeysUnchecked',
   'encryptionKeysUnread',
   'kubernetesSearchFailed',

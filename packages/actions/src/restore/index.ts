@@ -29,7 +29,7 @@ export {
 } from './restore-changes.ts';
 export type { RestoreBackups, WantedRestore } from './restore-request.ts';
 export { restorePlanSchema, restoreResultSchema } from './restore-result.ts';
-export { deletedObjectsOf, settleMoment } from './settle-moment.ts';
+export { deletedObjectsOf } from '../moment/settle-moment.ts';
 export { snapshotDownloads } from './snapshot-downloads.ts';
 export { FILE_CLUSTER, fileAsRepository } from './snapshot-file.ts';
 export { staleWatchesWarning } from './stale-watches.ts';

@@ -8,7 +8,6 @@ import {
   laterAuthChange,
   outlastOutages,
   planRestore,
-  planRestoreFrom,
   planSafeBump,
   readClusterFacts,
   recordedCluster,
@@ -30,6 +29,8 @@ import {
   type SafeBump,
 } from '@etcd-ops/core';
 import type { BeforeDelete } from '@etcd-ops/undo/deletions';
+import { resolveMoment } from '../moment/resolve-moment.ts';
+import { isBeforeDelete, settleMoment } from '../moment/settle-moment.ts';
 import { refuseHiddenNewer } from '../versions/refuse-hidden-newer.ts';
 import { adoptRepository } from './adopted-repository.ts';
 import { originOf, readBackupWriters, type BackupOrigin } from './backup-origin.ts';
@@ -37,9 +38,7 @@ import { formerNameLines } from './former-name.ts';
 import { refuseOpenLoss } from './open-loss.ts';
 import { settleChanges, type StateChanges } from './restore-changes.ts';
 import type { RestoreBackups, RestoreContext, WantedRestore } from './restore-request.ts';
-import { isBeforeDelete, settleMoment } from './settle-moment.ts';
 import { fileAsRepository, planSnapshotFile, unpackIfPacked } from './snapshot-file.ts';
-import { dependsOnLater, explainByUnstored, unstoredWarnings } from './unstored-changes.ts';
 
 /** Options of the engine that the plan leaves open. */
 export type RunOptions = Omit<RestoreOptions, 'store' | 'plan' | 'receipt'> & Pick<RestoreAroundOptions, 'receipt'>;
@@ -119,30 +118,21 @@ type Backups<Kind> = Extract<RestoreBackups, { kind: Kind }>;
 
 async function planFromRepository(
   { to, allowOlder, safeBump }: WantedRestore,
-  { store, inventory, identities, unstored }: Backups<'repository'>,
-  { signal }: RestoreContext,
+  backups: Backups<'repository'>,
+  { signal, nowMs }: RestoreContext,
 ): Promise<RestoreSource> {
+  const { store, inventory, identities } = backups;
   if (to.kind === 'latest' && to.timeline === undefined) refuseOpenLoss(inventory);
-  const missing = unstoredWarnings(inventory, unstored);
-  const explain = (error: unknown): never => {
-    throw explainByUnstored(error, missing);
-  };
-  const { restoreTo, beforeDelete } = await settleMoment(store, inventory, to, { identities, signal }).catch(explain);
-  const found = await planRestoreFrom(store, inventory, restoreTo, { identities, signal, allowOlder }).catch(explain);
+  const writers = await readBackupWriters(store, inventory, signal);
+  const resolving = { allowOlder, writers, nowMs, signal };
+  const { restoreTo, beforeDelete, plan: found } = await resolveMoment(backups, to, resolving);
   const hidden =
     to.kind === 'latest'
       ? await refuseHiddenNewer(store, inventory, found, { only: to.timeline !== undefined, allowOlder, signal })
       : [];
-  const writers = await readBackupWriters(store, inventory, signal);
   const records = writers.map(({ record }) => record);
   const users = laterAuthChange(found.full, inventory, records);
-  const warnings = [
-    ...missing.filter(({ facts }) => dependsOnLater(to, found, facts)),
-    ...formerNameLines(inventory),
-    ...found.warnings,
-    ...hidden,
-    ...users,
-  ];
+  const warnings = [...formerNameLines(inventory), ...found.warnings, ...hidden, ...users];
   const plan = { ...found, warnings };
   const recorded =
     recordedCluster(writers.filter(({ record }) => record.timeline === plan.timeline)) ?? recordedCluster(writers);
@@ -190,10 +180,8 @@ async function planFromForeign(
   const adopted = await adoptRepository(source, repository, { scope, tempDir, onProgress, signal });
   try {
     const { store, inventory, damaged } = adopted;
-    const { restoreTo, beforeDelete } = await settleMoment(store, inventory, isBeforeDelete(to) ? to : adopted.target, {
-      signal,
-    });
-    const found = await planRestoreFrom(store, inventory, restoreTo, { signal });
+    const target = isBeforeDelete(to) ? to : adopted.target;
+    const { restoreTo, beforeDelete, plan: found } = await resolveMoment({ store, inventory }, target, { signal });
     const bypassed = damaged.map(({ key, problem }) => new Warning('damagedNotUsed', { key, problem }));
     const plan = { ...found, warnings: distinctWarnings(warned, bypassed, found.warnings) };
     return {

@@ -1,14 +1,8 @@
 import type { RestoreTask } from '@etcd-ops/bus';
-import type {
-  ForeignRepository,
-  Identities,
-  Inventory,
-  MemberSettings,
-  ObjectStore,
-  UnstoredChanges,
-} from '@etcd-ops/core';
+import type { ForeignRepository, MemberSettings, ObjectStore } from '@etcd-ops/core';
 import type { SelectionWords } from '@etcd-ops/undo/undelete';
 import type { WantedChanges } from './restore-changes.ts';
+import type { ListedBackups } from '../moment/listed-backups.ts';
 
 type Options = Pick<RestoreTask, 'target' | 'allowOlder' | 'skipHashCheck' | 'maxFetchers' | 'passwordHashes'>;
 
@@ -24,14 +18,7 @@ export type WantedRestore = { to: WantedMoment } & {
 
 /** The backups that a restore reads. */
 export type RestoreBackups =
-  | {
-      kind: 'repository';
-      store: ObjectStore;
-      inventory: Inventory;
-      identities?: Identities | undefined;
-      /** What the flush before the listing has left in NATS. */
-      unstored?: UnstoredChanges | undefined;
-    }
+  | ({ kind: 'repository' } & ListedBackups)
   /** The repository of another tool. The needed part is converted in `tempDir`. */
   | { kind: 'foreign'; store: ObjectStore; repository: ForeignRepository; tempDir?: string | undefined }
   /** A file of `etcdctl snapshot save`, or with `skipHashCheck` a copied database. */

@@ -1,5 +1,5 @@
 import type { UnstoredChanges, Warning } from '@etcd-ops/core';
-import { explainByUnstored, unstoredWarnings } from '../restore/unstored-changes.ts';
+import { explainByUnstored, unstoredWarnings } from '../moment/unstored-changes.ts';
 import type { UndeleteBackups } from './undelete-backups.ts';
 
 /** Volumes of Kubernetes may be about to be erased. A step that cannot do without newer backups waits for them itself. */

@@ -1,5 +1,5 @@
 import type { Moment } from '@etcd-ops/core';
-import type { BackupRepository, MomentPoint } from '../reads/read-context.ts';
+import type { BackupRepository, ReadPoint } from '../reads/read-context.ts';
 
 /** The backups of one cluster, as an undelete or a rollback reads them. The caller closes all that was opened when the request has ended. */
 export interface UndeleteBackups {
@@ -8,7 +8,7 @@ export interface UndeleteBackups {
   /** Asks the daemon or fleet, if one is known, to store what it has captured. */
   flush?(): Promise<unknown>;
   /** Opens a read-only view of the keys at a point in history, such as a revision or a time. */
-  open(point: MomentPoint): Promise<Moment>;
+  open(point: ReadPoint): Promise<Moment>;
   /**
    * A search sees the newest backups. A file or another tool's backups must first be presented as a repository (`isImitated`).
    * @param isForSearch false: returns undefined rather than imitate a repository, which is costly.

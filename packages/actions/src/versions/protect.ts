@@ -5,7 +5,6 @@ import {
   lockFailure,
   noBackup,
   planLocks,
-  planRestoreFrom,
   readInventory,
   readProtection,
   type Identities,
@@ -19,6 +18,7 @@ import {
 } from '@etcd-ops/core';
 import { z } from 'zod';
 import { isoOf, protectionDocument, type ProtectResult } from './protect-result.ts';
+import { resolveMoment, type GrowingBackups } from '../moment/resolve-moment.ts';
 
 const protectRequestSchema = z.object({
   cluster: z.string(),
@@ -34,6 +34,7 @@ const protectRequestSchema = z.object({
 export type ProtectRequest = z.infer<typeof protectRequestSchema>;
 
 export interface ProtectContext {
+  flush?: GrowingBackups['flush'];
   store: ObjectStore;
   /** The keys are needed only to find the revision of a time inside an encrypted delta. */
   identities?: Identities | undefined;
@@ -68,10 +69,11 @@ export async function planProtect(request: ProtectRequest, context: ProtectConte
       message: { en: `--until ${isoOf(untilMs)} has passed`, zh: `--until ${isoOf(untilMs)} 已经过去` },
     });
   }
+  const target = request.point ?? (untilMs === undefined ? undefined : { kind: 'latest' });
+  const unstored = target && (await context.flush?.(target));
   const inventory = await readInventory(store, cluster, { signal });
   if (inventory.timelines.every(({ fulls }) => fulls.length === 0)) throw noBackup(inventory);
-  const target = request.point ?? (untilMs === undefined ? undefined : { kind: 'latest' });
-  const point = target && (await planRestoreFrom(store, inventory, target, { identities, signal }));
+  const point = target && (await resolveMoment({ store, inventory, identities, unstored }, target, { signal })).plan;
   const locks = await planLocks(store, inventory, { nowMs, mode, signal, point: point && { plan: point, untilMs } });
   return { ...locks, inventory, point };
 }

@@ -5,3 +5,6 @@ export const warningsShape = {
   warnings: z.array(z.string()),
   warningFacts: z.array(z.object({ id: z.string(), facts: z.record(z.string(), z.unknown()) })).optional(),
 };
+
+/** The same fields for an answer that has them only on its first page, and only if there are warnings. */
+export const optionalWarningsShape = { ...warningsShape, warnings: warningsShape.warnings.exactOptional() };

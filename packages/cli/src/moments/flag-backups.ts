@@ -7,8 +7,7 @@ import { readLayout, type ReadLayout } from '../layouts/read-layout.ts';
 import { openRepository } from './open-repository.ts';
 import { momentOptionsAt, openSource, type SourceOptions } from './open-source.ts';
 import { identitiesOf } from '../options/packing-options.ts';
-import { ownWarnings } from '../output/own-warnings.ts';
-import { writeStderr } from '../output/say.ts';
+import { sayWarnings } from '../output/own-warnings.ts';
 import { flushCaptured } from '../store/flush-captured.ts';
 
 /**
@@ -50,7 +49,7 @@ export function backupsOfFlags(
   return flushedBackups(
     backups,
     (limit) => flushCaptured(options, { ...limit, signal }),
-    (warning) => writeStderr(`etcd-ops: ${ownWarnings([warning]).join('')}\n`),
+    (warning) => sayWarnings([warning]),
   );
 }
 

@@ -1,4 +1,4 @@
-import type { Identities, Inventory, ObjectStore } from '@etcd-ops/core';
+import type { Identities } from '@etcd-ops/core';
 import { adoptWithProgress } from '../layouts/adopted-repository.ts';
 import { readLayout, type ReadLayout } from '../layouts/read-layout.ts';
 import type { DestinationOptions } from '../options/destination-option.ts';
@@ -14,9 +14,7 @@ export interface RepositorySourceOptions
 }
 
 /** A repository with readable deltas, in any layout. */
-export interface ReadableRepository extends AsyncDisposable {
-  store: ObjectStore;
-  inventory: Inventory;
+export interface ReadableRepository extends Omit<ReadLayout, 'foreign'>, AsyncDisposable {
   /** The private age keys that decrypt the backups. */
   identities: Identities | undefined;
   /** Whether this is a temporary copy, converted from another tool's backups. Results based on it cannot be cached. */
@@ -33,13 +31,14 @@ export async function openRepository(
   signal: AbortSignal,
   layout?: ReadLayout,
 ): Promise<ReadableRepository> {
-  const { store, inventory, foreign } = layout ?? (await readLayout(options, signal));
+  const { store, inventory, foreign, unstored } = layout ?? (await readLayout(options, signal));
   const identities = await identitiesOf(options);
   if (foreign === undefined) {
     return {
       store,
       inventory,
       identities,
+      unstored,
       isTranslated: false,
       [Symbol.asyncDispose]: async () => await store.close?.(),
     };

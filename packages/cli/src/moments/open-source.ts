@@ -1,4 +1,4 @@
-import { beforeDeleteInFile, settleMoment } from '@etcd-ops/actions/restore';
+import { beforeDeleteInFile } from '@etcd-ops/actions/restore';
 import {
   openFileMoment,
   openMoment,
@@ -7,20 +7,20 @@ import {
   type StoredMoment,
 } from '@etcd-ops/core';
 import type { ReadPoint } from '@etcd-ops/actions/reads';
-import { readLayout, type ReadLayout } from '../layouts/read-layout.ts';
+import { READ_FLUSH_MS, resolveMoment } from '@etcd-ops/actions/moment';
+import { readFlushedLayout, type ReadLayout } from '../layouts/read-layout.ts';
 import type { DestinationOptions } from '../options/destination-option.ts';
 import type { CacheOptions, FileSourceOptions } from '../options/keys-options.ts';
 import type { AdoptingOptions } from '../options/layout-options.ts';
 import type { MomentOptions } from '../options/moment-options.ts';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
-import { ownWarnings } from '../output/own-warnings.ts';
+import { sayWarnings } from '../output/own-warnings.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
 import { planSource, wantedMomentOf } from '../restore/restore-source.ts';
 import { momentCacheOf } from './cache-env.ts';
 import { namesFile, openDatabaseFile } from './database-file.ts';
 import { given } from './remote-reads.ts';
-import { writeStderr } from '../output/say.ts';
 
 export interface SourceOptions
   extends
@@ -30,7 +30,8 @@ export interface SourceOptions
     IdentityOptions,
     MomentOptions,
     FileSourceOptions,
-    CacheOptions {
+    CacheOptions,
+    Pick<ReadPoint, 'isLookup'> {
   progress: ProgressMode;
 }
 
@@ -42,7 +43,7 @@ export interface SourceOptions
 export async function openSource(
   options: SourceOptions,
   signal: AbortSignal,
-  layout = (): Promise<ReadLayout> => readLayout(options, signal),
+  layout = (): Promise<ReadLayout> => layoutForRead(options, signal),
 ): Promise<StoredMoment> {
   const line = new ProgressLine(process.stderr, options.progress);
   const onProgress = (phase: string, done: number, total: number): void => line.update(phase, done, total);
@@ -55,8 +56,13 @@ export async function openSource(
   } finally {
     line.clear();
   }
-  for (const warning of ownWarnings(moment.facts.warnings)) writeStderr(`etcd-ops: ${warning}\n`);
+  if (options.isLookup !== true) sayWarnings(moment.facts.warnings);
   return moment;
+}
+
+/** Lists the backups once they have the moment that the flags name. */
+export async function layoutForRead(options: SourceOptions, signal: AbortSignal): Promise<ReadLayout> {
+  return await readFlushedLayout(options, { upTo: wantedMomentOf(options), timeoutMs: READ_FLUSH_MS, signal });
 }
 
 /** Returns the options with --revision, --time and the like replaced by those of `point`. --timeline stays unless `point` has one. */
@@ -65,7 +71,7 @@ export function momentOptionsAt(point: ReadPoint, options: SourceOptions): Sourc
   const { time, timeline = options.timeline, allowOlder = options.allowOlder } = point;
   const deletions = { beforeDelete, beforeDeletePrefix, beforeDeleteNamespace, beforeDeleteObjects };
   const moment = { revision, time: time && Date.parse(time), snapshot, timeline, allowOlder };
-  return given({ ...options, ...moment, ...deletions }) as unknown as SourceOptions;
+  return given({ ...options, ...moment, ...deletions, isLookup: point.isLookup }) as unknown as SourceOptions;
 }
 
 interface Context {
@@ -75,15 +81,16 @@ interface Context {
 }
 
 async function openRepository(
-  { store, inventory, foreign }: ReadLayout,
+  { store, inventory, foreign, unstored }: ReadLayout,
   options: SourceOptions,
   context: Context,
 ): Promise<StoredMoment> {
   const { signal } = context;
   if (foreign !== undefined) return await openForeign(options, context, `${store.description} ${foreign.layout}`);
-  const identities = await identitiesOf(options);
-  const { restoreTo } = await settleMoment(store, inventory, wantedMomentOf(options), { identities, signal });
-  return await openMoment({ ...context, store, inventory, restoreTo, identities, allowOlder: options.allowOlder });
+  const backups = { store, inventory, unstored, identities: await identitiesOf(options) };
+  const { allowOlder } = options;
+  const { restoreTo, plan } = await resolveMoment(backups, wantedMomentOf(options), { allowOlder, signal });
+  return await openMoment({ ...context, ...backups, restoreTo, plan });
 }
 
 /** Opens a moment from another tool's backups, which are converted first. The result is cached like any other moment. */

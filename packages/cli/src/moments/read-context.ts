@@ -7,15 +7,15 @@ import {
 } from '@etcd-ops/actions/reads';
 import { momentSource, type KeySource } from '@etcd-ops/actions/selection';
 import { openMoment, type Moment, type StoredMoment } from '@etcd-ops/core';
-import { readLayout } from '../layouts/read-layout.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import type { RemoteReadOptions } from '../options/nats-options.ts';
+import { sayWarnings } from '../output/own-warnings.ts';
 import { ProgressLine } from '../output/progress-line.ts';
 import { say } from '../output/say.ts';
 import { momentCacheOf } from './cache-env.ts';
 import { namesFile, openDatabaseFile, type DatabaseFileOptions } from './database-file.ts';
 import { openRepository, type RepositorySourceOptions } from './open-repository.ts';
-import { momentOptionsAt, openSource, type SourceOptions } from './open-source.ts';
+import { layoutForRead, momentOptionsAt, openSource, type SourceOptions } from './open-source.ts';
 import { connectRestorers } from './remote-reads.ts';
 
 export type ReadOptions = RepositorySourceOptions & DatabaseFileOptions & RemoteReadOptions & Partial<EtcdOptions>;
@@ -53,14 +53,15 @@ function localContext(options: ReadOptions, { opened, ...shared }: Scope): Local
     history: async (selection, after) =>
       await (await import('./live-history.ts')).readLiveHistory(options, { selection, after, signal }),
   };
-  return { ...shared, backups: backupsOfFlags(options, { opened, signal }, progress), cluster, progress, onHint: say };
+  const backups = backupsOfFlags(options, { opened, signal }, progress);
+  return { ...shared, backups, cluster, progress, onHint: say, onWarnings: sayWarnings };
 }
 
 function backupsOfFlags(options: ReadOptions, { opened, signal }: Scope, line: ProgressLine): ReadBackups {
   // `history` lacks the cache flags of `SourceOptions`. The cast is safe, because that command never opens a moment.
   const source = options as ReadOptions & SourceOptions;
   const onProgress = (phase: string, done: number, total: number): void => line.update(phase, done, total);
-  const layout = once(() => readLayout(options, signal));
+  const layout = once(() => layoutForRead(source, signal));
   const moments = new Map<string, Promise<StoredMoment>>();
   const open: ReadBackups['open'] = (point) => {
     const at = momentOptionsAt(point, source);

@@ -34,7 +34,7 @@ export async function runDiff(typed: DiffOptions, first: string | undefined, mor
   using cancel = cancelOnSignal();
   await using opened = new AsyncDisposableStack();
   const context = await openReadContext(typed, { opened, signal: cancel.signal, encryption: decryption?.config });
-  const settled = await settleWords(typed, words, keysAt({ allowOlder: true }, context));
+  const settled = await settleWords(typed, words, keysAt({ allowOlder: true, isLookup: true }, context));
   const { timeline, destination, allowOlder, values, output } = typed;
   const fields = given({ timeline, destination, allowOlder: allowOlder || undefined, values: values || undefined });
   const request = { ...requestOf(settled, { nothing: true }), ...fields, from: before, to: after };

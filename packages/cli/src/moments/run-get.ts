@@ -27,7 +27,10 @@ export async function runGet(options: GetOptions, words: readonly string[]): Pro
   const context = await openReadContext(options, { opened, signal: cancel.signal, encryption: decryption?.config });
   // The existing keys decide whether a word such as `pods` is a key or a kind. With a bare --before-delete (''), the moment depends on that
   // decision, so the newest restorable state is consulted instead.
-  const stored = keysAt(options.beforeDelete === '' ? { allowOlder: true } : momentFields(options), context);
+  const stored = keysAt(
+    options.beforeDelete === '' ? { allowOlder: true, isLookup: true } : momentFields(options),
+    context,
+  );
   const known = options.live && 'backups' in context ? momentSource(context.cluster!.moment) : stored;
   const settled = await settleWords(options, words, known);
   const request = requestOf(settled, { end: true });

@@ -7,14 +7,13 @@ import {
 import type { EtcdTarget, RestoreTarget } from '@etcd-ops/core';
 import type { BeforeDelete } from '@etcd-ops/undo/deletions';
 import { orOtherLayout } from '../layouts/other-layout.ts';
-import { readLayout } from '../layouts/read-layout.ts';
+import { readFlushedLayout } from '../layouts/read-layout.ts';
 import type { AdoptingOptions } from '../options/layout-options.ts';
 import type { ChangeOptions, MomentOptions } from '../options/moment-options.ts';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { withProgress, type ProgressMode } from '../output/progress-line.ts';
 import { wantedChangesOf } from './state-changes.ts';
-import { flushCaptured } from '../store/flush-captured.ts';
 
 export interface SourceOptions
   extends RepositoryOptions, AdoptingOptions, IdentityOptions, MomentOptions, Partial<ChangeOptions> {
@@ -88,8 +87,7 @@ export async function openBackups(
   signal: AbortSignal,
   upTo?: WantedRestore['to'],
 ): Promise<Exclude<RestoreBackups, { kind: 'file' }>> {
-  const unstored = await flushCaptured(options, { upTo, signal });
-  const { store, inventory, foreign } = await readLayout(options, signal);
+  const { store, inventory, foreign, unstored } = await readFlushedLayout(options, { upTo, signal });
   if (foreign !== undefined) return { kind: 'foreign', store, repository: foreign, tempDir: options.tempDir };
   return { kind: 'repository', store, inventory, unstored, identities: await identitiesOf(options) };
 }

@@ -1,11 +1,13 @@
 import { createPin, EtcdOpsError, readClaimant, removePin, type RestoreTarget } from '@etcd-ops/core';
-import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
+import type { IdentityOptions } from '../options/packing-options.ts';
 import { emitFacts, emitJson, emitText } from '../output/emit.ts';
 import { noteRows } from '../output/own-warnings.ts';
 import { formatBytes, formatCount, formatTime, numberOf, ownText, revisionOfTimeline } from '@etcd-ops/texts';
+import { resolveMoment } from '@etcd-ops/actions/moment';
 import { openChosenStore, type ChosenStoreOptions } from '../store/chosen-store.ts';
 import { readMomentWord } from '../store/read-moment-word.ts';
 import { wantedPin, type PinWords } from '../options/wanted-pin.ts';
+import { growingBackups } from '../store/flush-captured.ts';
 
 interface PinOptions extends ChosenStoreOptions, IdentityOptions, PinWords {
   timeline?: number;
@@ -20,9 +22,10 @@ export async function runPin(options: PinOptions, point: string): Promise<void> 
   const { clusterName: cluster, output } = options;
   const wanted = wantedPin(options);
   const { name, reason } = wanted;
-  const [store, identities] = [await openChosenStore(options), await identitiesOf(options)];
+  const store = await openChosenStore(options);
   const target = await resolvePoint(point, options);
-  const pinning = { ...wanted, cluster, target, identities };
+  const resolved = await resolveMoment(growingBackups(store, options), target);
+  const pinning = { ...wanted, cluster, target, plan: resolved.plan, inventory: resolved.backups.inventory };
   const { record, plan, warnings } = await createPin(store, pinning);
   const bytes = plan.bytesToFetch;
   if (output === 'json') {

@@ -17,6 +17,8 @@ import { identitiesOf } from '../options/packing-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
+import { sayWarnings } from '../output/own-warnings.ts';
+import { flushCaptured } from '../store/flush-captured.ts';
 import { openChosenStore } from '../store/chosen-store.ts';
 import { protectionLines } from './render-protection.ts';
 import { resolvePoint } from './run-pin.ts';
@@ -34,9 +36,11 @@ export async function runProtect(options: ProtectOptions, word: string | undefin
   const context = {
     store: await openChosenStore(options),
     identities: await identitiesOf(options),
+    flush: () => flushCaptured(options, { upTo: point, signal: cancel.signal }),
     signal: cancel.signal,
   };
   const plan = await planProtect({ cluster, point, untilMs, mode }, context);
+  sayWarnings(plan.point?.warnings ?? []);
   if (!options.plan && plan.changes.length > 0) await confirm({ what: question(plan), yes: options.yes });
   const done = await (options.plan ? previewProtect : applyProtect)(plan, context);
   if (options.output === 'json') emitJson(done.result);

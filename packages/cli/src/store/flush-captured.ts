@@ -1,6 +1,8 @@
 import type { FlushOptions } from '@etcd-ops/bus';
-import type { UnstoredChanges } from '@etcd-ops/core';
+import { readInventory, type UnstoredChanges, type ObjectStore } from '@etcd-ops/core';
+import type { GrowingBackups } from '@etcd-ops/actions/moment';
 import type { CapturedBy } from './request-flush.ts';
+import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
 
 /**
  * Asks the daemon or fleet that writes this repository to store what it has captured, and returns what is still missing. `capturedBy` is
@@ -12,4 +14,20 @@ export async function flushCaptured(
 ): Promise<UnstoredChanges | undefined> {
   // The client of NATS takes longer to load than a small restore takes.
   return capturedBy && (await (await import('./request-flush.ts')).requestFlush(capturedBy, clusterName, flush));
+}
+
+/** Returns the repository that the flags name, for `resolveMoment`. Its `store` must be in our own format. */
+export function growingBackups(
+  store: ObjectStore,
+  options: IdentityOptions & { clusterName: string },
+  signal?: AbortSignal,
+): GrowingBackups {
+  return {
+    flush: (upTo) => flushCaptured(options, { upTo, signal }),
+    list: async () => ({
+      store,
+      identities: await identitiesOf(options),
+      inventory: await readInventory(store, options.clusterName, { signal }),
+    }),
+  };
 }

@@ -52,7 +52,21 @@ export interface Target extends AsyncDisposable {
 }
 
 /** These commands have the captured changes stored before they read the backups (`flush-captured.ts`). */
-const FLUSHING_COMMANDS = new Set(['restore', 'recover', 'ensure', 'undelete', 'rollback']);
+const FLUSHING_COMMANDS = new Set([
+  'restore',
+  'recover',
+  'ensure',
+  'undelete',
+  'rollback',
+  'get',
+  'diff',
+  'history',
+  'at',
+  'usage',
+  'pin',
+  'protect',
+  'ui',
+]);
 
 const STORE_CREDENTIALS = ['storeCredentialsDir', 'storeCredentialsFile', 'storeProfile'];
 
@@ -112,7 +126,8 @@ export async function resolveTarget(command: Command, given: GivenCall, host: Ta
   const target = isTargetShown ? describeTarget(options, uses) : undefined;
   for (const line of preamble({ variables, found: hasGained ? found : {}, target }, { options, uses })) host.tell(line);
   const flushes = FLUSHING_COMMANDS.has(command.name) || (command.name === 'gc' && given.used.has('before'));
-  if (flushes && uses.repository !== undefined) {
+  // A promotion works without a repository, but reads one that is named.
+  if ((flushes && uses.repository !== undefined) || (command.name === 'mirror' && options['bucket'] !== undefined)) {
     options = { ...options, capturedBy: await findCapture({ options, cluster: found.cluster }, given, host) };
   }
   const kept = opened.move();

@@ -26,6 +26,7 @@ import { openKubeTarget } from './open-kube-target.ts';
 import { openLive, type OpenedLive } from './open-live.ts';
 import { reachFleet } from './reach-fleet.ts';
 import type { UiOptions } from './ui-flags.ts';
+import { flushCaptured } from '../store/flush-captured.ts';
 
 const HOW: LocalizedText = {
   en: 'Open this link in a browser on this machine. It works once: Enter prints another one, Ctrl+C ends.',
@@ -129,6 +130,7 @@ async function openRepositorySource(options: UiOptions, { signal, opened }: Cont
     snapshotWriter: snapshotDownloads,
     name,
     store,
+    flush: (flush) => flushCaptured(options, { ...flush, signal }),
     ...(isTranslated && { readInventory: () => Promise.resolve(inventory) }),
     identities,
     isTranslated,

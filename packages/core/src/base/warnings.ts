@@ -6,8 +6,14 @@ type DoubtFacts = { key: string; others: number; reason: string };
 /** What was captured after the newest restorable revision. `unusable` names the first object that cannot be used, with the reason. */
 type LaterFacts = { capturedTo: number; unusable: string };
 
-/** Changes that were captured, and could not be stored in time. `captured` is the last of them, if that is known. */
-export type UnstoredChanges = { reason: string; captured?: { timeline: number; revision: number } };
+/** Changes that were captured, and could not be stored in time. */
+export type UnstoredChanges = {
+  reason: string;
+  /** The last of them, if that is known. */
+  captured?: { timeline: number; revision: number };
+  /** The state directory or NATS that did not answer. It is then unknown whether any changes wait there. */
+  unreachable?: string;
+};
 
 /** The history below `revision` that a restore left out. */
 type DroppedFacts = { revision: number; rows: number; bytes: number };
@@ -79,6 +85,14 @@ const TEXTS = {
           : `ARE MISSING: timeline ${captured.timeline} was captured up to revision ${captured.revision}, but is`;
     return `THE NEWEST CHANGES ${missing} not in the store (${reason}). To get them, keep the data of NATS, repair what ${say.command('status')} reports of the uploader or the store, and repeat this.`;
   },
+  writerUnreachable: (facts: { cluster: string; place: string; reason: string; timeline: number; revision: number }) =>
+    `The newest changes of ${facts.cluster} may still wait in ${facts.place}, and are then missing here (${facts.reason}). A daemon or fleet stores them once it runs again.`,
+  timeInFuture: ({ time }: { time: string }) =>
+    `THE TIME IS IN THE FUTURE: ${time} has not come yet, so this state has the newest changes, also any that you want to undo. Check the date and the time zone.`,
+  clocksDiffer: ({ host, aheadSeconds }: { host: string; aheadSeconds: number }, say: Surface) =>
+    `THE TIME MAY BE WRONG: the clock of ${host}, which dates the changes, was ${grouped(Math.abs(aheadSeconds))} s ${aheadSeconds > 0 ? 'ahead of' : 'behind'} that of the store. If the store is right, this state is that much ${aheadSeconds > 0 ? 'earlier' : 'later'} than you asked for. Look at the changes, and give ${say.option('revision')}.`,
+  afterDeletion: ({ time, timeline, revision }: { time: string; timeline: number; revision: number }, say: Surface) =>
+    `THIS STATE IS AFTER A DELETION that raised an alarm at ${time}. The state before it is revision ${revision} of timeline ${timeline}, and ${say.command('deleted')} shows what was deleted.`,
   versionsNotSeen: ({ code }: { code: string }) =>
     `Whether newer backups were deleted is not known: the versions of the bucket could not be listed (${code}).`,
   revisionInOtherTimelines: (

@@ -137,6 +137,7 @@ export class DaemonClusters implements NearbyClusters, AsyncDisposable {
         name,
         store,
         identities,
+        flush: (options) => flushEvents(this.#options.bus, name, options),
         isTranslated: false,
         flags: ['--cluster-name', name, ...known.flags.store],
         snapshotWriter: snapshotDownloads,

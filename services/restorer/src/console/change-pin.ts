@@ -1,16 +1,19 @@
-import type { PinAnswer, PinRequest } from '@etcd-ops/bus';
+import { flushEvents, type PinAnswer, type PinRequest } from '@etcd-ops/bus';
 import {
   createPin,
   EtcdOpsError,
-  type Identities,
-  type LocalizedText,
   readRetentionRecords,
   removePin,
   sendWarnings,
+  readInventory,
+  type Identities,
+  type LocalizedText,
+  type RestoreTarget,
 } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { ValueError } from '@etcd-ops/texts';
 import { parsePinName } from '@etcd-ops/texts/parse';
+import { READ_FLUSH_MS, resolveMoment, type GrowingBackups } from '@etcd-ops/actions/moment';
 import { specOf } from '../accept-request.ts';
 
 interface PinContext {
@@ -43,15 +46,23 @@ export async function changePin(request: PinRequest, { context, identities, sign
     throw usage({ en: `${until} has passed`, zh: `${until} 已经过去` });
   }
   const onTimeline = timeline === undefined ? {} : { timeline };
+  const target: RestoreTarget =
+    revision === undefined ? { kind: 'latest', ...onTimeline } : { kind: 'revision', revision, ...onTimeline };
+  const source: GrowingBackups = {
+    flush: (upTo) => flushEvents(context.bus, cluster, { upTo, timeoutMs: READ_FLUSH_MS, signal }),
+    list: async () => ({ store, identities, inventory: await readInventory(store, cluster, { signal }) }),
+  };
+  const { plan, backups } = await resolveMoment(source, target, { nowMs, signal });
   const { record, warnings } = await createPin(store, {
     cluster,
     name: name && checkedName(name),
     reason,
     nowMs,
     ...(tag === undefined ? {} : { tag }),
-    identities,
     signal,
-    target: revision === undefined ? { kind: 'latest', ...onTimeline } : { kind: 'revision', revision, ...onTimeline },
+    target,
+    plan,
+    inventory: backups.inventory,
     untilMs: until === undefined ? undefined : Date.parse(until),
   });
   context.logger.info({ cluster, pin: record.id, revision: record.revision }, 'A restore point was pinned');

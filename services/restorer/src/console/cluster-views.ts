@@ -1,4 +1,4 @@
-import type { ViewName, ViewRequest } from '@etcd-ops/bus';
+import { flushEvents, type ViewName, type ViewRequest } from '@etcd-ops/bus';
 import { EtcdOpsError, issueText, monotonicMs, retentionPolicyOf, type MomentCacheOptions } from '@etcd-ops/core';
 import {
   activityQuerySchema,
@@ -20,7 +20,7 @@ import type { IdentityLoader } from '../identities-at-hand.ts';
 import { specOf } from '../accept-request.ts';
 
 export interface ClusterViewsOptions {
-  service: Pick<ServiceContext, 'clusters' | 'openStore' | 'secrets'>;
+  service: Pick<ServiceContext, 'bus' | 'clusters' | 'openStore' | 'secrets'>;
   cache: MomentCacheOptions;
   identitiesAtHand: IdentityLoader;
 }
@@ -62,6 +62,7 @@ export class ClusterViews implements AsyncDisposable {
         name: cluster,
         store,
         identities,
+        flush: (options) => flushEvents(service.bus, cluster, options),
         isTranslated: false,
         flags: ['--cluster-name', cluster],
         retention: {

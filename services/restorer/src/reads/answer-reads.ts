@@ -10,14 +10,16 @@ import type { DiffRequest, GetRequest, HistoryRequest, UsageRequest } from '@etc
 import {
   keyText,
   makeScratch,
+  sendWarnings,
   type ComparedSide,
   type KeyValue,
   type MomentKey,
   type UsageTotals,
+  type SentWarnings,
 } from '@etcd-ops/core';
 import type { NotedEntry } from '@etcd-ops/kubernetes/objects';
 import { parseBackupMoment, wrongRequest } from './moment-of-word.ts';
-import { openPlanned, openRepository, openRequested, type ReadContext } from './read-context.ts';
+import { openFlushed, openPlanned, openRequested, type ReadContext } from './read-context.ts';
 import type { ListedPart, ReadPart } from './read-parts.ts';
 
 /** An answer in pieces, which the caller packs into pages: `facts` are top-level fields, and each `entry` is appended to its `list`. */
@@ -49,7 +51,7 @@ export async function* answerHistory(request: HistoryRequest, context: ReadConte
   await using opened = new AsyncDisposableStack();
   const acting = await actionContext(request, context, { opened, readsHistory: true });
   const { origin, entries } = await readHistory(request, acting);
-  yield { facts: { timeline: origin.timeline } };
+  yield { facts: { timeline: origin.timeline, ...acting.warned } };
   for await (const entry of entries) yield historyPart(entry, request.values ?? false);
 }
 
@@ -59,7 +61,7 @@ export async function* answerDiff(request: DiffRequest, context: ReadContext): P
   await using opened = new AsyncDisposableStack();
   const acting = await actionContext(request, context, { opened });
   const { before, after, changes, readValues } = await readDiff({ ...request, from, to }, acting);
-  yield { facts: { from: describeSide(before), to: describeSide(after) } };
+  yield { facts: { from: describeSide(before), to: describeSide(after), ...acting.warned } };
   for await (const one of changes) {
     const { key, change, revision, timeline, storedBytes } = one;
     const entry = {
@@ -101,11 +103,16 @@ async function actionContext(
   request: Pick<GetRequest, 'cluster' | 'destination' | 'kind' | 'selector'>,
   context: ReadContext,
   { opened, readsHistory = false }: { opened: AsyncDisposableStack; readsHistory?: boolean },
-): Promise<LocalReadContext> {
-  const repository = await openRepository(request, context);
+): Promise<LocalReadContext & { warned: Partial<SentWarnings> }> {
+  const repository = await openFlushed(request, context);
   // Kinds and labels may have to be looked up in the history, too.
   const needsScratch = readsHistory || (request.kind ?? request.selector) !== undefined;
+  const warned: Partial<SentWarnings> = {};
   return {
+    warned,
+    onWarnings: (warnings) => {
+      if (warnings.length > 0) Object.assign(warned, sendWarnings(warnings));
+    },
     backups: {
       repository: async () => repository,
       open: async (point) => opened.use(await openRequested(repository, point, context)).moment,

@@ -1,16 +1,17 @@
-import { settleMoment, type WantedRestore } from '@etcd-ops/actions/restore';
-import { storeOf } from '@etcd-ops/bus';
+import type { WantedRestore } from '@etcd-ops/actions/restore';
+import { storeOf, flushEvents } from '@etcd-ops/bus';
 import {
   EtcdOpsError,
-  type MomentCacheOptions,
   openMoment,
-  planRestoreFrom,
+  distinctWarnings,
+  type MomentCacheOptions,
   type RestorePlan,
   type RestoreTarget,
 } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { followRepository, type UndeleteBackups } from '@etcd-ops/actions/undelete';
 import type { BackupRepository, ReadPoint } from '@etcd-ops/actions/reads';
+import { listBackups, READ_FLUSH_MS, resolveMoment } from '@etcd-ops/actions/moment';
 import { specOf } from '../accept-request.ts';
 import type { IdentityLoader } from '../identities-at-hand.ts';
 import { targetOfRequest } from '../restore-request.ts';
@@ -36,6 +37,21 @@ export async function openRepository(request: RequestedRepository, context: Read
   return await followRequested(request, context)(true);
 }
 
+/** As `openRepository`, once the captured changes up to the moment of the request are stored. */
+export async function openFlushed(
+  request: RequestedRepository & ReadPoint,
+  context: ReadContext,
+): Promise<BackupRepository> {
+  const { service, signal } = context;
+  const { name } = specOf(service, request.cluster);
+  const flush = { upTo: momentOf(request), timeoutMs: READ_FLUSH_MS, signal };
+  return await listBackups({
+    // A further store gets new deltas only with its next copy.
+    flush: () => (request.destination === undefined ? flushEvents(service.bus, name, flush) : undefined),
+    list: () => openRepository(request, context),
+  });
+}
+
 function followRequested(
   { cluster, destination }: RequestedRepository,
   { service, identitiesAtHand, signal }: ReadContext,
@@ -53,12 +69,13 @@ export async function openRequested(
   request: ReadPoint,
   context: ReadContext,
 ): Promise<UsedMoment> {
-  const { store, inventory, identities } = repository;
   const { signal } = context;
   const { allowOlder } = request;
-  const { restoreTo } = await settleMoment(store, inventory, momentOf(request), { identities, signal });
-  const plan = await planRestoreFrom(store, inventory, restoreTo, { identities, signal, allowOlder });
-  return await openPlanned(repository, plan, context, restoreTo);
+  const { restoreTo, plan } = await resolveMoment(repository, momentOf(request), { signal, allowOlder });
+  const shared = await openPlanned(repository, plan, context, restoreTo);
+  const { facts } = shared.moment;
+  const warnings = distinctWarnings(plan.warnings, facts.warnings);
+  return { ...shared, moment: shared.moment.at(plan.revision, { ...facts, warnings }) };
 }
 
 /** @throws EtcdOpsError USAGE when more than one moment is named. */

@@ -3,10 +3,10 @@ import {
   keyAfter,
   listingCacheOf,
   openMoment,
-  planRestoreFrom,
   readInventory,
   readProofs,
   sendWarnings,
+  requirePin,
   type HistoryEntry,
   type Identities,
   type Inventory,
@@ -14,13 +14,12 @@ import {
   type ListingAges,
   type ObjectStore,
   type Proofs,
-  requirePin,
-  type RestoreTarget,
   type StoredMoment,
+  type UnstoredChanges,
 } from '@etcd-ops/core';
+import type { FlushOptions } from '@etcd-ops/bus';
 import type { Activity, ActivityQuery, Cluster, Timeline } from '../schemas/timeline.ts';
 import type { FindMomentQuery, Moment } from '../schemas/moments.ts';
-import { findBeforeDelete } from '@etcd-ops/undo/deletions';
 import {
   type ClusterSource,
   isoTime,
@@ -32,12 +31,16 @@ import {
 import { countActivity } from './count-activity.ts';
 import { describeTimeline, type Retention } from './describe-timeline.ts';
 import { openHistory } from '../../reads/read-history.ts';
+import { READ_FLUSH_MS, resolveMoment } from '../../moment/resolve-moment.ts';
+import type { WantedMoment } from '../../restore/restore-request.ts';
 
 export interface RepositorySourceOptions {
   name: string;
   store: ObjectStore;
   /** Takes the place of the store's listing, as for a converted copy. */
   readInventory?: () => Promise<Inventory>;
+  /** Has the captured changes stored, where a daemon or fleet is known. */
+  flush?: (options: FlushOptions) => Promise<UnstoredChanges | undefined>;
   identities: Identities | undefined;
   /** True for a converted copy of another tool's backups. It is temporary, so its moments are not cached. */
   isTranslated: boolean;
@@ -101,28 +104,26 @@ export class RepositorySource implements ClusterSource {
   }
 
   async findMoment(query: FindMomentQuery): Promise<Moment> {
-    return await this.#withInventory(ASKED, (inventory) => this.#findIn(inventory, query));
+    const to = momentOfQuery(query);
+    const { flush } = this.#options;
+    // Pages often ask for a revision that they have already shown, so the kept listing is tried first.
+    if (flush === undefined || to.kind === 'revision') {
+      try {
+        return await this.#withInventory(ASKED, (inventory) => this.#findIn(inventory, to));
+      } catch (error) {
+        if (flush === undefined || !isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE')) throw error;
+      }
+    }
+    const unstored = await flush({ upTo: to, timeoutMs: READ_FLUSH_MS });
+    return await this.#withInventory({ ...ASKED, delta: 0, pin: 0 }, (inventory) =>
+      this.#findIn(inventory, to, unstored),
+    );
   }
 
-  async #findIn(
-    inventory: Inventory,
-    { revision, time, pin, beforeDelete, timeline }: FindMomentQuery,
-  ): Promise<Moment> {
+  async #findIn(inventory: Inventory, to: WantedMoment, unstored?: UnstoredChanges): Promise<Moment> {
     const { store, identities } = this.#options;
-    const only = timeline === undefined ? {} : { timeline };
-    const named =
-      pin === undefined
-        ? await findBeforeDelete(store, inventory, { prefix: beforeDelete, timeline }, { identities })
-        : requirePin(inventory.retention?.pins ?? [], pin);
-    const target: RestoreTarget =
-      named !== undefined
-        ? { kind: 'revision', revision: named.revision, timeline: named.timeline }
-        : revision !== undefined
-          ? { kind: 'revision', revision, ...only }
-          : time !== undefined
-            ? { kind: 'time', timeMs: Date.parse(time), ...only }
-            : { kind: 'latest', ...only };
-    const plan = await planRestoreFrom(store, inventory, target, { identities, allowOlder: true });
+    if (to.kind === 'snapshot') requirePin(inventory.retention?.pins ?? [], to.key);
+    const { plan } = await resolveMoment({ store, inventory, identities, unstored }, to, { allowOlder: true });
     const place = { timeline: plan.timeline, revision: plan.revision };
     return { id: momentId(place), ...place, ...isoTime(plan.latestObservedMs), ...sendWarnings(plan.warnings) };
   }
@@ -152,7 +153,7 @@ export class RepositorySource implements ClusterSource {
   async #timeOf({ revision, timeline }: StateId, inventory: Inventory): Promise<{ time?: string }> {
     const id = momentId({ revision, timeline });
     if (!this.#times.has(id)) {
-      const moment = await this.#findIn(inventory, { revision, timeline }).catch(() => undefined);
+      const moment = await this.#findIn(inventory, { kind: 'revision', revision, timeline }).catch(() => undefined);
       if (moment?.id === id && moment.time !== undefined) this.#times.set(id, { time: moment.time });
     }
     return this.#times.get(id) ?? {};
@@ -186,4 +187,12 @@ export class RepositorySource implements ClusterSource {
     const cache = listingCacheOf(this.#options.store, this.#options.name);
     return await cache.view(cache.isCheap && ages === POLLED ? ASKED : ages);
   }
+}
+
+function momentOfQuery({ revision, time, pin, beforeDelete, timeline }: FindMomentQuery): WantedMoment {
+  const only = timeline === undefined ? {} : { timeline };
+  if (pin !== undefined) return { kind: 'snapshot', key: pin };
+  if (beforeDelete !== undefined) return { kind: 'before-delete-prefix', prefix: beforeDelete, ...only };
+  if (revision !== undefined) return { kind: 'revision', revision, ...only };
+  return time === undefined ? { kind: 'latest', ...only } : { kind: 'time', timeMs: Date.parse(time), ...only };
 }

@@ -17,7 +17,6 @@ import {
   type LostState,
   type NewestOpens,
   type ObjectStore,
-  type PinRecord,
   type Proofs,
   type TimelineInventory,
 } from '@etcd-ops/core';
@@ -30,6 +29,7 @@ import {
   recordedSettings,
   type FoundRecord,
 } from './recorded-facts.ts';
+import { alarmPins, type AlarmPin } from './alarm-pins.ts';
 
 /** What the repository shows of the health of the backups. Times in milliseconds are 0 when they are unknown. */
 export interface BackupFacts {
@@ -70,14 +70,6 @@ export interface BackupFacts {
   recipients?: readonly string[] | undefined;
   /** The host whose services write here, if `cluster.json` names other recipients than their settings. */
   differingHost?: string | undefined;
-}
-
-/** The pin of a deletion's alarm. `id` and `at` are those of the deletion. */
-export interface AlarmPin {
-  id: string;
-  at: string;
-  pin: string;
-  pinnedUntil: string;
 }
 
 export interface BackupFactsOptions {
@@ -178,15 +170,6 @@ export function withStoredEnd(
   return isShort
     ? { ...facts, later: `the store lacks revision ${stored.revision} of timeline ${stored.timeline}` }
     : facts;
-}
-
-/** Returns the pins of alarms that have not expired, and whose keys are not back. */
-export function alarmPins(pins: readonly { record: PinRecord }[], nowMs: number): AlarmPin[] {
-  return pins.flatMap(({ record: { id, deletion, createdAt, until = '' } }) =>
-    deletion !== undefined && Date.parse(until) > nowMs && !pins.some(({ record }) => record.undone === deletion)
-      ? { id: deletion, at: createdAt, pin: id, pinnedUntil: until }
-      : [],
-  );
 }
 
 function keyUses({ chains, provenChains }: Proofs): { decryptedMs: number; refusedMs: number } {

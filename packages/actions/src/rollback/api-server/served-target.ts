@@ -32,7 +32,7 @@ export class ServedTarget {
   /** @throws EtcdOpsError KUBERNETES_FAILED; SelectionError */
   static async open(request: Selection, { api, backups, encryption }: Sides): Promise<ServedTarget> {
     const { registryPrefix, namespace: namespaces, release } = request;
-    const moment = await backups.open(backups.isFile === true ? {} : { allowOlder: true });
+    const moment = await backups.open(backups.isFile === true ? {} : { allowOlder: true, isLookup: true });
     // A Helm release may have parts in other namespaces.
     const served = await ServedCluster.open(api, moment, {
       registryPrefix,

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { comparedSideSchema, continuesSchema, keysShape, keyTextSchema, pageShape, valueSchema } from './read-api.ts';
 import { nameSchema, revisionSchema, timelineSchema } from '../tasks/task-base.ts';
+import { optionalWarningsShape } from '../warnings-shape.ts';
 
 /** A time, a revision, a revision with its timeline (`184467@2`), or `latest`. */
 const momentWordSchema = z.string().min(1).max(64);
@@ -22,6 +23,7 @@ export type DiffRequest = z.infer<typeof diffRequestSchema>;
 
 export const diffAnswerSchema = z.object({
   read: z.literal('diff'),
+  ...optionalWarningsShape,
   /** Only the first page describes the two sides. */
   from: comparedSideSchema.exactOptional(),
   to: comparedSideSchema.exactOptional(),

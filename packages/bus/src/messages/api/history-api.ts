@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { continuesSchema, keysShape, keyTextSchema, pageShape, valueSchema } from './read-api.ts';
 import { isoTimeSchema, nameSchema, revisionSchema, timelineSchema } from '../tasks/task-base.ts';
+import { optionalWarningsShape } from '../warnings-shape.ts';
 
 /** What a write did to a Kubernetes object. */
 export const changeNoteShape = {
@@ -32,6 +33,7 @@ export type HistoryRequest = z.infer<typeof historyRequestSchema>;
 
 export const historyAnswerSchema = z.object({
   read: z.literal('history'),
+  ...optionalWarningsShape,
   /** Only the first page has this field. */
   timeline: timelineSchema.exactOptional(),
   /** The same fields as in `etcd-ops history -o json`. */

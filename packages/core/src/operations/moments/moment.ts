@@ -79,7 +79,8 @@ export interface StoredMoment extends Moment {
   rows(range?: KeyRange): AsyncIterable<KeyRows>;
   /** Passes the space usage of each key to a function, without a promise for each key: three times as fast. */
   visitRows(range: KeyRange, visit: (rows: KeyRows) => void): Promise<void>;
-  at(revision: Revision): StoredMoment;
+  /** `own` replaces facts in the new view, so that requests which share a moment each have their warnings. */
+  at(revision: Revision, own?: Partial<MomentFacts>): StoredMoment;
 }
 
 /** Returns the next possible key, so that a range from `key` to it holds only this one. */

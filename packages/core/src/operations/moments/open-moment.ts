@@ -42,8 +42,8 @@ export interface OpenMomentOptions extends MomentSettings {
   inventory: Inventory;
   /** A revision, a time, a snapshot or the latest. */
   restoreTo: RestoreTarget;
-  /** `latest` means the newest restorable state, even if more was captured. */
-  allowOlder?: boolean | undefined;
+  /** The plan of `restoreTo`, if the caller has resolved it. Its warnings become those of the moment. */
+  plan?: RestorePlan;
   identities?: Identities | undefined;
 }
 
@@ -81,8 +81,8 @@ const PEER_URL = 'http://localhost:2380';
  * @throws EtcdOpsError as `restoreAround`, and DISK_FAILED, CONFIG_INVALID for the cache.
  */
 export async function openMoment(options: OpenMomentOptions): Promise<StoredMoment> {
-  const { store, inventory, restoreTo, identities, signal, allowOlder } = options;
-  const plan = await planRestoreFrom(store, inventory, restoreTo, { identities, signal, allowOlder });
+  const { store, inventory, restoreTo, identities, signal } = options;
+  const plan = options.plan ?? (await planRestoreFrom(store, inventory, restoreTo, { identities, signal }));
   checkPlaces([options.cache.directory], { store, plan });
   const { revision, timeline, full: base } = plan;
   const fulls = inventory.timelines.find((one) => one.timeline === timeline)?.fulls ?? [];

@@ -81,14 +81,14 @@ export class StoreMoment implements StoredMoment {
     return this.#leases.get(lease)?.ttlSeconds;
   }
 
-  at(revision: Revision): StoredMoment {
+  at(revision: Revision, own?: Partial<MomentFacts>): StoredMoment {
     const { compactRevision } = this.facts;
     const newest = this.#newest;
     if (revision < compactRevision || revision > newest) {
       throw revisionMissing(this.facts.source, { lowest: compactRevision, newest, wanted: revision });
     }
     const { observedMs: _, ...facts } = this.facts;
-    return new StoreMoment(this.#store, newest, { ...facts, revision }, this.#dropped);
+    return new StoreMoment(this.#store, newest, { ...facts, ...own, revision }, this.#dropped);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

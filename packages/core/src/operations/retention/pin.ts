@@ -25,6 +25,8 @@ export interface PinOptions {
   inventory?: Inventory | undefined;
   cluster: string;
   target: RestoreTarget;
+  /** The plan of `target` in `inventory`, if the caller has resolved it. Its warnings become those of the pin. */
+  plan?: RestorePlan;
   name?: string | undefined;
   /** Explains the pin to later readers. */
   reason: string;
@@ -60,7 +62,7 @@ export async function createPin(store: ObjectStore, options: PinOptions): Promis
   const { cluster, target, reason, untilMs, nowMs, endedBy, deletion, identities, signal } = options;
   const inventory = options.inventory ?? (await readInventory(store, cluster, { signal }));
   await requireFreeName(store, options);
-  const planned = await planRestoreFrom(store, inventory, target, { identities, signal });
+  const planned = options.plan ?? (await planRestoreFrom(store, inventory, target, { identities, signal }));
   const { timeline, revision, full } = planned;
   await using _ = await holdObjects(store, {
     cluster,

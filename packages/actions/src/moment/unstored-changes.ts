@@ -7,7 +7,7 @@ import {
   Warning,
 } from '@etcd-ops/core';
 import { warningTexts } from '@etcd-ops/texts';
-import type { WantedMoment } from './restore-request.ts';
+import type { WantedMoment } from '../restore/restore-request.ts';
 
 /**
  * Says what the listed backups lack after a flush has failed. They lack nothing if the delta has arrived since, if a full snapshot has
@@ -16,11 +16,13 @@ import type { WantedMoment } from './restore-request.ts';
 export function unstoredWarnings(
   inventory: Inventory,
   unstored: UnstoredChanges | undefined,
-): Warning<'changesNotStored'>[] {
+): Warning<'changesNotStored' | 'writerUnreachable'>[] {
   const end = unstored && restorableRanges(inventory).at(-1);
   if (unstored === undefined || end === undefined) return [];
   const { timeline, to: revision } = end;
-  const { captured } = unstored;
+  const { captured, unreachable: place, reason } = unstored;
+  if (place !== undefined)
+    return [new Warning('writerUnreachable', { cluster: inventory.cluster, place, reason, timeline, revision })];
   if (captured !== undefined && (captured.timeline - timeline || captured.revision - revision) <= 0) return [];
   return [new Warning('changesNotStored', { ...unstored, timeline, revision })];
 }

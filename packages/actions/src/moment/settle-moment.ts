@@ -8,7 +8,7 @@ import {
 import { findBeforeDelete, type BeforeDelete } from '@etcd-ops/undo/deletions';
 import type { SelectionWords } from '@etcd-ops/undo/undelete';
 import type { KeysRequest } from '../selection/select-keys.ts';
-import type { WantedMoment } from './restore-request.ts';
+import type { WantedMoment } from '../restore/restore-request.ts';
 
 /** The requested moment, once the deletion that it refers to is found. */
 export interface SettledMoment {

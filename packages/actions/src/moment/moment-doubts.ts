@@ -1,0 +1,66 @@
+import { skewAt, Warning, type Inventory, type RestorePlan, type WarningId, type WriterEntry } from '@etcd-ops/core';
+import { isInFuture } from '@etcd-ops/texts';
+import { alarmPins } from '../health/backups/alarm-pins.ts';
+import { DELETION_ALARM_MS } from '../health/health-limits.ts';
+import { readBackupWriters } from '../restore/backup-origin.ts';
+import type { WantedMoment } from '../restore/restore-request.ts';
+import type { ListedBackups } from './listed-backups.ts';
+import { dependsOnLater, unstoredWarnings } from './unstored-changes.ts';
+
+const DOUBTS: readonly WarningId[] = [
+  'changesNotStored',
+  'writerUnreachable',
+  'timeInFuture',
+  'clocksDiffer',
+  'afterDeletion',
+];
+
+export interface DoubtOptions {
+  /** The writer records, if the caller has read them. Only a time needs them. */
+  writers?: readonly WriterEntry[];
+  nowMs?: number | undefined;
+  signal?: AbortSignal | undefined;
+}
+
+type State = Pick<RestorePlan, 'timeline' | 'revision' | 'latestObservedMs'>;
+
+export function isMomentDoubt({ id }: Warning): boolean {
+  return DOUBTS.includes(id);
+}
+
+/** Returns the reasons why the state that was `found` for a moment may not be the one that the user means. */
+export async function momentDoubts(
+  { store, inventory, unstored }: ListedBackups,
+  to: WantedMoment,
+  found: State,
+  { writers, nowMs = Date.now(), signal }: DoubtOptions = {},
+): Promise<Warning[]> {
+  const doubts: Warning[] = unstoredWarnings(inventory, unstored).filter(({ facts }) =>
+    dependsOnLater(to, found, facts),
+  );
+  if (to.kind === 'time') {
+    if (isInFuture(to.timeMs, nowMs))
+      doubts.push(new Warning('timeInFuture', { time: new Date(to.timeMs).toISOString() }));
+    const skew = skewAt(writers ?? (await readBackupWriters(store, inventory, signal)), to.timeMs);
+    if (skew !== undefined) doubts.push(new Warning('clocksDiffer', skew));
+  }
+  // A revision or a name says exactly which state is meant, also after an accident.
+  if (to.kind === 'time' || to.kind === 'latest') doubts.push(...deletionWarnings(inventory, found, nowMs));
+  return doubts;
+}
+
+/**
+ * Names the first deletion before a state whose alarm is open. The age of an alarm is counted up to that state, because
+ * a cluster that stopped right after its accident may be restored days later.
+ */
+function deletionWarnings({ retention }: Inventory, found: State, nowMs: number): Warning[] {
+  const pins = retention?.pins ?? [];
+  const open = alarmPins(pins, nowMs)
+    .filter(({ at }) => (found.latestObservedMs ?? nowMs) - Date.parse(at) < DELETION_ALARM_MS)
+    .map(({ pin }) => pins.find(({ record }) => record.id === pin)!.record)
+    .filter(({ timeline, revision }) => timeline === found.timeline && revision < found.revision)
+    .toSorted((left, right) => left.revision - right.revision);
+  if (open.length === 0) return [];
+  const { createdAt: time, timeline, revision } = open[0]!;
+  return [new Warning('afterDeletion', { time, timeline, revision })];
+}

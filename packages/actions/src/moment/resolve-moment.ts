@@ -1,0 +1,53 @@
+import { planRestoreFrom, type RestorePlan, type UnstoredChanges } from '@etcd-ops/core';
+import type { WantedMoment } from '../restore/restore-request.ts';
+import type { ListedBackups } from './listed-backups.ts';
+import { momentDoubts, type DoubtOptions } from './moment-doubts.ts';
+import { settleMoment, type SettledMoment } from './settle-moment.ts';
+import { explainByUnstored, unstoredWarnings } from './unstored-changes.ts';
+
+/** Timeout of the flush before a read or a preview. It is short, because `nats req` waits 5 s by default. */
+export const READ_FLUSH_MS = 3_000;
+
+/** Backups whose newest changes may still wait in a daemon or fleet. */
+export interface GrowingBackups<Listed extends ListedBackups = ListedBackups> {
+  /** Has the changes up to a moment stored, or else all of them, and returns what is still missing. */
+  flush: (upTo: WantedMoment | undefined) => Promise<UnstoredChanges | undefined> | undefined;
+  list: () => Promise<Listed>;
+}
+
+export interface ResolvedMoment extends SettledMoment {
+  /** Its warnings begin with the doubts about the moment. */
+  plan: RestorePlan;
+  backups: ListedBackups;
+}
+
+/** Lists the backups once they have the captured changes `upTo` a moment, or once the flush has failed. */
+export async function listBackups<Listed extends ListedBackups>(
+  { flush, list }: GrowingBackups<Listed>,
+  upTo?: WantedMoment,
+): Promise<Listed & Pick<ListedBackups, 'unstored'>> {
+  const unstored = await flush(upTo);
+  return { ...(await list()), unstored };
+}
+
+/**
+ * Resolves a moment to a revision of a timeline, with the objects that restore it and all doubts about it.
+ * @throws EtcdOpsError NO_BACKUP, REVISION_NOT_RESTORABLE, TIME_NOT_RESTORABLE, NEWEST_NOT_RESTORABLE, STORE_...
+ */
+export async function resolveMoment(
+  source: GrowingBackups | ListedBackups,
+  to: WantedMoment,
+  options: DoubtOptions & { allowOlder?: boolean | undefined } = {},
+): Promise<ResolvedMoment> {
+  const backups = 'list' in source ? await listBackups(source, to) : source;
+  const { store, inventory, identities, unstored } = backups;
+  const { signal, allowOlder } = options;
+  try {
+    const settled = await settleMoment(store, inventory, to, { identities, signal });
+    const plan = await planRestoreFrom(store, inventory, settled.restoreTo, { identities, signal, allowOlder });
+    const doubts = await momentDoubts(backups, to, plan, options);
+    return { ...settled, backups, plan: { ...plan, warnings: [...doubts, ...plan.warnings] } };
+  } catch (error) {
+    throw explainByUnstored(error, unstoredWarnings(inventory, unstored));
+  }
+}
