@@ -23,7 +23,7 @@ const receiptSchema = lazily(() =>
     host: z.string().max(1_000),
     /** What was stored before this time has been copied. */
     startedAt: timeField(),
-    /** The ids of the pins that came from the source. */
+    /** Written empty: 0.7 requires the field, and removes a listed pin from the replica once the source lacks it. */
     pins: z.array(z.string().regex(/^\d{13}-[0-9a-f]{8}$/)),
     /** The replica has become a first store. */
     isPromoted: z.boolean().exactOptional(),

@@ -1,14 +1,13 @@
-// A replica is a destination that follows one source, including its pins and their removal.
+// A replica is a destination that follows one source, including its pins and their release (pin-releases.ts).
 //
-// Each complete copy leaves the same receipt in both stores, first in the source. From that follows:
-// - A source whose receipt is older than the replica's is a clone, a reverted disk or a rehearsal, and writes nothing there.
-// - A pin is removed only if both receipts list it. So pins that were made in the replica stay, and a rebuilt source removes none.
+// Each complete copy leaves the same receipt in both stores, first in the source. A source whose receipt is older than
+// the replica's is a clone, a reverted disk or a rehearsal, and writes nothing there.
 import { hostname } from 'node:os';
 import { systemClock } from '../../base/clock.ts';
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
 import { readReceipt, receiptKey, writeReceipt, type CopyReceipt } from '../../repository/copy-receipt.ts';
 import { ENDED_RECORD, endRecord } from '../../repository/end-record.ts';
-import { retentionRecordKey } from '../../repository/keys/retention-key.ts';
+import { pendingReleases, type PinRelease } from '../../repository/pin-releases.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { copyRepository, type CopyOptions, type CopyReport } from './copy-repository.ts';
 
@@ -28,25 +27,27 @@ export async function replicate(options: ReplicaOptions & Omit<CopyOptions, 'onL
   const { source, target, cluster, destination, host = hostname(), clock = systemClock, signal } = options;
   const startedAt = new Date(clock.now()).toISOString();
   await requireOwnReplica(options);
-  const pins = new Set<string>();
+  let releases: PinRelease[] = [];
   const report = await copyRepository({
     ...options,
     onListed: (sides) => {
-      for (const { record } of sides.source.inventory.retention?.pins ?? []) pins.add(record.id);
+      releases = pendingReleases(cluster, sides.source.objects.keys()).filter((one) => one.destination === destination);
     },
   });
   if (options.dryRun === true || options.pins === false || (options.scope?.kind ?? 'all') !== 'all') return report;
 
   // Another copy from the same source may have ended meanwhile.
   const { sent, received } = await requireOwnReplica(options);
-  for (const id of received?.pins.filter((one) => !pins.has(one) && sent?.pins.includes(one)) ?? []) {
-    const key = retentionRecordKey({ kind: 'pin', cluster, id });
-    // The pin may be damaged in the source, or newer than the listing.
-    if ((await holdsPin(source, key)) || !(await isPermitted(() => endRecord(target, key)))) pins.add(id);
+  for (const { pinKey, noteKey } of releases) {
+    await ifPermitted(async () => {
+      // The pins of a dispute have fixed ids, so one may have been made again since its release.
+      if ((await holdsPin(target, pinKey)) && !(await holdsPin(source, pinKey))) await endRecord(target, pinKey);
+      await source.delete([noteKey]);
+    });
   }
   const sequence = Math.max(sent?.sequence ?? 0, (received?.sequence ?? 0) + 1);
-  const receipt: CopyReceipt = { version: 1, kind: 'receipt', sequence, host, startedAt, pins: [...pins] };
-  await isPermitted(async () => {
+  const receipt: CopyReceipt = { version: 1, kind: 'receipt', sequence, host, startedAt, pins: [] };
+  await ifPermitted(async () => {
     await writeReceipt(source, receiptKey(cluster, destination), receipt, signal);
     await writeReceipt(target, receiptKey(cluster), receipt, signal);
   });
@@ -77,7 +78,10 @@ export function followsOther({ sent, received }: Receipts, host: string | undefi
 export async function requireOwnReplica(options: ReplicaOptions): Promise<Receipts> {
   const receipts = await readReceipts(options);
   if (!followsOther(receipts, options.host ?? hostname())) return receipts;
-  const { host, startedAt } = receipts.received!;
+  const { host, startedAt, isPromoted } = receipts.received!;
+  // Even a damaged receipt shows that this store has copied there, whichever of its hosts did so last.
+  const sentKey = receiptKey(options.cluster, options.destination);
+  if (receipts.sent === undefined && isPromoted !== true && (await options.source.stat(sentKey))) return receipts;
   const [place, key] = [options.target.description, receiptKey(options.cluster)];
   throw new EtcdOpsError('STORE_EXISTS', {
     message: {
@@ -98,12 +102,10 @@ async function holdsPin(store: ObjectStore, key: string): Promise<boolean> {
 }
 
 /** A store that lets nothing be replaced or deleted still takes backups. */
-async function isPermitted(change: () => Promise<void>): Promise<boolean> {
+async function ifPermitted(change: () => Promise<void>): Promise<void> {
   try {
     await change();
-    return true;
   } catch (error) {
-    if (isEtcdOpsError(error, 'STORE_DENIED') || isEtcdOpsError(error, 'STORE_REFUSED')) return false;
-    throw error;
+    if (!isEtcdOpsError(error, 'STORE_DENIED') && !isEtcdOpsError(error, 'STORE_REFUSED')) throw error;
   }
 }

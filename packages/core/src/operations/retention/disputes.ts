@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
 import { restorableRanges } from '../../repository/planning/coverage.ts';
-import { endRecord } from '../../repository/end-record.ts';
+import { releasePin } from '../../repository/pin-releases.ts';
 import type { Inventory } from '../../repository/inventory.ts';
 import { clusterPrefix, timelineRecordKey } from '../../repository/keys/object-key.ts';
 import { readInventory } from '../../repository/read-inventory.ts';
@@ -111,7 +111,7 @@ export async function openDispute(
 /** @throws EtcdOpsError STORE_... */
 export async function withdrawDispute(store: ObjectStore, cluster: string, timeline: number): Promise<void> {
   for (const side of ['host', 'rival'] as const) {
-    await endRecord(store, retentionRecordKey({ kind: 'pin', cluster, id: pinId(side, timeline) }));
+    await releasePin(store, cluster, pinId(side, timeline));
   }
 }
 

@@ -5,6 +5,7 @@ import type { Identities } from '../../formats/encryption/identities.ts';
 import { endRecord } from '../../repository/end-record.ts';
 import type { Inventory } from '../../repository/inventory.ts';
 import { manifestKey } from '../../repository/keys/object-key.ts';
+import { releasePin } from '../../repository/pin-releases.ts';
 import { readInventory } from '../../repository/read-inventory.ts';
 import { planRestore, type RestorePlan, type RestoreTarget } from '../../repository/planning/plan-restore.ts';
 import { markedKeys, readRetentionRecords } from '../../repository/read-retention-records.ts';
@@ -186,7 +187,7 @@ export async function removePin(
     });
   }
   const key = found[0]!;
-  await endRecord(store, key);
+  await releasePin(store, cluster, idOf(key));
   const record = pins.find((pin) => pin.key === key)?.record;
   return record === undefined ? { id: idOf(key) } : { id: idOf(key), record };
 }
