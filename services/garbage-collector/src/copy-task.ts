@@ -1,5 +1,5 @@
 import type { ClusterSpec, DestinationSpec, TaskContext, TaskOutcome } from '@etcd-ops/bus';
-import { copyRepository, replicate, retentionPolicyOf, type ObjectStore } from '@etcd-ops/core';
+import { copyRepository, otherObject, replicate, retentionPolicyOf, type ObjectStore } from '@etcd-ops/core';
 import type { Clock, Logger } from '@etcd-ops/service-kit';
 import type { CollectReport } from './collect.ts';
 
@@ -27,7 +27,7 @@ export async function runCopyTask(options: CopyTaskOptions): Promise<TaskOutcome
   const { spec, destination, source, target, collect, clock, logger, context } = options;
   const { name: cluster, timezone: timeZone } = spec;
   const { name, replica = false } = destination;
-  const { planned, copied, present, damaged, gone } = await (replica ? replicate : copyRepository)({
+  const { planned, copied, present, damaged, differing, gone } = await (replica ? replicate : copyRepository)({
     source,
     target,
     cluster,
@@ -42,6 +42,8 @@ export async function runCopyTask(options: CopyTaskOptions): Promise<TaskOutcome
     logger.error({ cluster, destination: name, damaged }, 'COPY: damaged objects of the source were not copied');
   }
   const { kept, changed: _, ...collected } = await collect();
+  // The rest is copied and collected by now. The failure makes `status` and the notifications report this object.
+  if (differing[0] !== undefined) throw otherObject(differing[0], target.description);
   const summary = {
     destination: name,
     planned,

@@ -1,6 +1,7 @@
 import { dirname } from 'node:path';
 import {
   encryptionDigest,
+  fleetId,
   type Bus,
   type ClusterSpec,
   type FullTask,
@@ -146,7 +147,8 @@ async function takeFull(
   const tracing = { store, cluster, logger, scratchDir: dirname(spooled.path), signal };
   const { origins, restored } = await findOrigins({ path: spooled.path, timeline }, before, tracing);
   const made = { task, spec, source, spooled, checked, stored, timeline, origins, packing, finishedMs: clock.now() };
-  const manifest = await buildManifest(made);
+  const capturedBy = isWatched && !stale ? await orCancelled(fleetId(bus), signal) : undefined;
+  const manifest = await buildManifest({ ...made, capturedBy });
   const { revision } = manifest;
   const key = fullKey({
     cluster,

@@ -26,6 +26,7 @@ interface ManifestInput {
   origins: Origin[] | undefined;
   packing: Packing;
   finishedMs: number;
+  capturedBy: string | undefined;
 }
 
 /** Builds the manifest that is stored beside a full snapshot, with its revision, source, checksums and encryption. */
@@ -40,6 +41,7 @@ export async function buildManifest({
   origins,
   packing,
   finishedMs,
+  capturedBy,
 }: ManifestInput): Promise<FullManifest> {
   const { codec, recipients } = packing;
   const { info } = checked;
@@ -68,6 +70,7 @@ export async function buildManifest({
     ...(source.keys === undefined ? {} : { keys: source.keys }),
     ...(source.leasedKeys === undefined ? {} : { leasedKeys: source.leasedKeys }),
     member: { ...storedQuota(source.member), ...(source.member.settings && { flags: source.member.settings }) },
+    ...(capturedBy === undefined ? {} : { capturedBy }),
     cause: task.cause,
     ...(task.interim === true ? { interim: true } : {}),
     taskId: task.id,

@@ -150,6 +150,7 @@ const copySchema = z.object({
   present: z.object({ objects: z.int(), bytes: z.int() }),
   damaged: z.array(z.object({ key: z.string(), reason: z.string() })),
   incomplete: z.array(z.object({ key: z.string(), missing: z.string(), bytes: z.int(), modifiedAtMs: z.number() })),
+  differing: z.array(z.string().describe('the target has other content')),
   gone: z.array(z.string().describe('removed during the copy')),
   foreign: z.int(),
   warnings: z.array(z.string()),

@@ -1,5 +1,6 @@
 import { EtcdOpsError, orError, replicate, retentionPolicyOf } from '@etcd-ops/core';
 import { failureLine } from '@etcd-ops/texts/failures';
+import { identitiesOf } from '../options/packing-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { say } from '../output/say.ts';
 import type { ChosenStoreOptions } from '../store/chosen-store.ts';
@@ -22,12 +23,27 @@ export async function copyChange(command: string, given: Options): Promise<void>
     const [source, target] = [await openGivenStore(storeSpec(options)), await openGivenStore(offsite.store)];
     const policy = retentionPolicyOf(offsite.retention);
     try {
-      return await replicate({ source, target, cluster, destination: offsite.name, policy, signal: cancel.signal });
+      return await replicate({
+        source,
+        target,
+        cluster,
+        destination: offsite.name,
+        policy,
+        identities: () => identitiesOf(given),
+        signal: cancel.signal,
+      });
     } finally {
       await Promise.all([source.close?.(), target.close?.()]);
     }
   });
-  if (!(outcome instanceof EtcdOpsError)) return;
+  if (!(outcome instanceof EtcdOpsError)) {
+    const [key] = [...outcome.damaged.map((one) => one.key), ...outcome.differing];
+    if (key === undefined || given['output'] === 'json') return;
+    return say({
+      en: `WARNING: The off-site copy skipped ${key}, which is damaged in one of the stores. The command copy lists all such objects.`,
+      zh: `警告：异地复制跳过了 ${key}，它在其中一个存储中已损坏。copy 命令会列出所有此类对象。`,
+    });
+  }
   if (given['output'] !== 'json' || !isBackup) {
     say({
       en: 'WARNING: Only the first store has this change. The daemon or the command copy sends it to the off-site store later.',

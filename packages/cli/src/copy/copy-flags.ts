@@ -5,6 +5,7 @@ import { boolean, bytes, count, text, time } from '../options/flag.ts';
 import { OLDER_WILL_DO } from '../options/moment-options.ts';
 import { outputFlags, progressFlags } from '../options/general-flags.ts';
 import { findingFlags } from '../options/nats-options.ts';
+import { identityFlags } from '../options/packing-options.ts';
 import { repositoryFlags, uploadFlags } from '../options/repository-options.ts';
 import { retentionFlags, retentionZoneFlag } from '../options/retention-options.ts';
 import { targetFlags } from '../options/target-options.ts';
@@ -53,6 +54,7 @@ export const copyFlags = {
   }),
   bandwidth: bytes({ en: 'maximum read rate in bytes per second', zh: '每秒最多读取的字节数' }),
   ...repositoryFlags,
+  ...identityFlags,
   ...asOfFlags,
   ...findingFlags,
   ...destinationFlags,

@@ -1,6 +1,7 @@
 import {
   copyRepository,
   EtcdOpsError,
+  otherObject,
   replicate,
   retentionPolicyOf,
   storePlace,
@@ -11,6 +12,7 @@ import {
   type StoreSpec,
 } from '@etcd-ops/core';
 import type { UploadOptions } from '../options/repository-options.ts';
+import { identitiesOf } from '../options/packing-options.ts';
 import { repositoryOf } from '../options/target-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
@@ -54,6 +56,7 @@ export async function runCopy(options: CopyOptions): Promise<void> {
       target,
       cluster: clusterName,
       scope: scopeOf(options),
+      identities: () => identitiesOf(options),
       parallel,
       dryRun,
       pins,
@@ -121,7 +124,8 @@ function emit(
 ): void {
   if (output === 'json') emitJson({ ...facts, dryRun, ...report });
   else emitText(render(report, facts, dryRun));
-  const { damaged, cluster } = report;
+  const { damaged, differing, cluster } = report;
+  if (differing[0] !== undefined) throw otherObject(differing[0], facts.to);
   if (damaged.length === 0) return;
   throw new EtcdOpsError('OBJECT_DAMAGED', {
     message: {
@@ -139,7 +143,7 @@ function emit(
 }
 
 function render(
-  { planned, copied, present, damaged, incomplete, gone, foreign, warnings, holdProblem }: CopyReport,
+  { planned, copied, present, damaged, differing, incomplete, gone, foreign, warnings, holdProblem }: CopyReport,
   { from, to, durationMs }: { from: string; to: string; durationMs: number },
   dryRun: boolean,
 ): string {
@@ -158,6 +162,11 @@ function render(
       .slice(0, SHOWN_MAX)
       .map(({ key, reason }) =>
         ownText({ en: `damaged, not copied: ${key}: ${reason}`, zh: `已损坏，未复制：${key}：${reason}` }),
+      ),
+    ...differing
+      .slice(0, SHOWN_MAX)
+      .map((key) =>
+        ownText({ en: `differs in the target, not copied: ${key}`, zh: `目标中的内容不同，未复制：${key}` }),
       ),
     ...incomplete.slice(0, SHOWN_MAX).map(({ key, missing }) =>
       ownText({

@@ -111,6 +111,8 @@ export const fullManifestSchema = lazily(() =>
         .exactOptional(),
       /** Taken without a quorum, from a member that could not prove that it was up to date: the cluster may have been ahead. */
       stale: z.literal(true).exactOptional(),
+      /** The id of the installation whose capture gave this full its timeline. Absent without deltas, and up to 0.7. */
+      capturedBy: textField().exactOptional(),
       /** Why it was taken: `schedule`, `start`, `gap`, `fork`, ... */
       cause: textField(),
       /** Made only to shorten restores from a long chain: the rules of retention do not count it. */

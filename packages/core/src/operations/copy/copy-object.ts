@@ -2,6 +2,11 @@ import { createHash } from 'node:crypto';
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
 import { DELTA_SHA256_BYTES } from '../../formats/delta/delta-format.ts';
 import { DOCUMENT_BYTES_MAX } from '../../base/checked-json.ts';
+import { collect } from '../../base/collect.ts';
+import { isUnavailable } from '../../base/unavailable-object.ts';
+import { bufferDeltaSource } from '../../formats/delta/delta-reader.ts';
+import { readFactsOfWhole } from '../../formats/encryption/age-source.ts';
+import { readDeltaEnd } from '../../repository/delta-source.ts';
 import { decodeFacts } from '../../repository/facts-record.ts';
 import { decodeManifest } from '../../repository/full-manifest.ts';
 import { parseObjectKey } from '../../repository/keys/object-key.ts';
@@ -25,12 +30,12 @@ export interface CopyObjectOptions {
   onBytes: (bytes: number) => void;
 }
 
-/** The source's object is damaged or was removed. The copy continues with the other objects. */
-export class SourceProblem extends Error {
-  override readonly name = 'SourceProblem';
-  readonly kind: 'damaged' | 'gone';
+/** One object cannot be copied: the target has another one (`differs`), or the source's is unusable. The copy goes on. */
+export class ObjectProblem extends Error {
+  override readonly name = 'ObjectProblem';
+  readonly kind: 'damaged' | 'gone' | 'unavailable' | 'differs';
 
-  constructor(kind: 'damaged' | 'gone', cause: EtcdOpsError) {
+  constructor(kind: ObjectProblem['kind'], cause: EtcdOpsError) {
     super(cause.message, { cause });
     this.kind = kind;
   }
@@ -39,28 +44,59 @@ export class SourceProblem extends Error {
 /**
  * Copies one object and checks as much of its bytes as can be checked in transit: an object that fails a check never becomes visible.
  * @returns false when the target already had the object.
- * @throws SourceProblem; EtcdOpsError STORE_EXISTS, STORE_..., CANCELLED.
+ * @throws ObjectProblem; EtcdOpsError STORE_EXISTS, STORE_..., CANCELLED.
  */
 export async function copyObject(item: CopyItem, options: CopyObjectOptions): Promise<boolean> {
+  const isSmall = item.bytes <= COPIED_WHOLE_BYTES_MAX && item.kind !== 'full';
+  if (item.kind === 'delta' && !isSmall) await assertDeltaEnd(item, options);
+  if (item.differs === true) {
+    // This finds out whether the damage is in the source. The size of its full was compared with the manifest.
+    if (isSmall) await readChecked(item, options);
+    throw differs(item, options.target);
+  }
   if (item.isInDoubt === true) {
     await assertTargetHasSameFull(item, options);
     options.onBytes(item.bytes);
     return false;
   }
-  const isSmall = item.bytes <= COPIED_WHOLE_BYTES_MAX && item.kind !== 'full';
   return isSmall ? await copyWhole(item, options) : await copyStream(item, options);
+}
+
+async function readChecked(item: CopyItem, options: CopyObjectOptions): Promise<Buffer> {
+  const body = Buffer.concat(await collect(checkedBytes(item, options)));
+  assertDocument(item, body);
+  if (item.kind === 'delta' && item.key.endsWith('.age'))
+    await readFactsOfWhole(bufferDeltaSource(body)).catch(blameSource);
+  return body;
+}
+
+/** Notices with one small read, and without a key, that a large delta was cut short. */
+async function assertDeltaEnd({ key, bytes }: CopyItem, { source, signal }: CopyObjectOptions): Promise<void> {
+  const encryption = key.endsWith('.age') ? 'age' : undefined;
+  await readDeltaEnd(source, { key, bytes, encryption }, signal).catch(blameSource);
+}
+
+/** Throws a failed read again, as an `ObjectProblem` if it concerns only that object. */
+function blameSource(error: unknown): never {
+  if (!isEtcdOpsError(error)) throw error;
+  if (error.code === 'STORE_NOT_FOUND') throw new ObjectProblem('gone', error);
+  if (error.code.endsWith('_DAMAGED')) throw new ObjectProblem('damaged', error);
+  throw isUnavailable(error) ? new ObjectProblem('unavailable', error) : error;
+}
+
+/** A timeline record that appears during a copy may be that of another cluster, so it ends the copy. */
+function differs({ key }: CopyItem, target: ObjectStore): Error {
+  const error = otherObject(key, target.description);
+  return parseObjectKey(key)?.kind === 'timeline' ? error : new ObjectProblem('differs', error);
 }
 
 async function copyWhole(item: CopyItem, options: CopyObjectOptions): Promise<boolean> {
   const { target, signal } = options;
-  const chunks: Buffer[] = [];
-  for await (const chunk of checkedBytes(item, options)) chunks.push(chunk);
-  const body = Buffer.concat(chunks);
-  assertDocument(item, body);
+  const body = await readChecked(item, options);
   if ((await target.put(item.key, body, { ifAbsent: true, signal })) === 'created') return true;
   if (isRewritable(item.key)) return false;
   const found = await target.get(item.key, { bytesMax: Math.max(body.length, 1), signal }).catch(ignoreSizeLimit);
-  if (found === undefined || !found.equals(body)) throw otherObject(item.key, target.description);
+  if (found === undefined || !found.equals(body)) throw differs(item, target);
   return false;
 }
 
@@ -102,8 +138,9 @@ async function* checkedBytes(item: CopyItem, options: CopyObjectOptions): AsyncG
     }
     checksum.assert();
   } catch (error) {
-    if (isEtcdOpsError(error, 'STORE_NOT_FOUND')) throw new SourceProblem('gone', error);
-    throw error;
+    // Bytes that changed in transit say nothing about the stored object.
+    if (isEtcdOpsError(error, 'OBJECT_DAMAGED')) throw error;
+    blameSource(error);
   }
 }
 
@@ -141,16 +178,16 @@ class ObjectChecksum {
     this.#tail = Buffer.from(held.subarray(over));
   }
 
-  /** @throws SourceProblem */
+  /** @throws ObjectProblem */
   assert(): void {
     const { key, bytes, kind, sha256 } = this.#item;
     // A record that was rewritten since the listing is judged by its own checksum, in `assertDocument`.
     if (this.#bytes !== bytes && !isRewritable(key)) {
-      throw damaged(key, `it has ${this.#bytes} bytes and ${bytes} were listed`);
+      throw damagedObject(key, `it has ${this.#bytes} bytes and ${bytes} were listed`);
     }
     const expected = this.#endsInHash ? this.#tail.toString('hex') : kind === 'full' ? sha256 : undefined;
     if (expected !== undefined && this.#hash.digest('hex') !== expected) {
-      throw damaged(key, `its SHA-256 is not the one that ${kind === 'full' ? 'its manifest' : 'it'} records`);
+      throw damagedObject(key, `its SHA-256 is not the one that ${kind === 'full' ? 'its manifest' : 'it'} records`);
     }
   }
 }
@@ -159,12 +196,12 @@ class ObjectChecksum {
 function assertDocument({ key, kind, sha256 }: CopyItem, body: Buffer): void {
   if (kind === 'delta' || kind === 'leases' || kind === 'host-files' || kind === 'summary') return;
   try {
-    if (body.length > DOCUMENT_BYTES_MAX) throw damaged(key, `${body.length} bytes are too many for a document`);
+    if (body.length > DOCUMENT_BYTES_MAX) throw damagedObject(key, `${body.length} bytes are too many for a document`);
     if (kind !== 'manifest') return decodeDocument(key, body);
-    if (decodeManifest(body).storedSha256 !== sha256) throw damaged(key, 'it has been replaced while it was copied');
+    if (decodeManifest(body).storedSha256 !== sha256)
+      throw damagedObject(key, 'it has been replaced while it was copied');
   } catch (error) {
-    if (isEtcdOpsError(error, 'MANIFEST_DAMAGED')) throw new SourceProblem('damaged', error);
-    throw error;
+    blameSource(error);
   }
 }
 
@@ -193,9 +230,9 @@ async function assertTargetHasSameFull(item: CopyItem, { target, signal, pace }:
     await pace(chunk.length);
     hash.update(chunk);
   }
-  if (hash.digest('hex') !== item.sha256) throw otherObject(item.key, target.description);
+  if (hash.digest('hex') !== item.sha256) throw differs(item, target);
 }
 
-function damaged(key: string, reason: string): SourceProblem {
-  return new SourceProblem('damaged', new EtcdOpsError('OBJECT_DAMAGED', { message: reason, facts: { key } }));
+export function damagedObject(key: string, reason: string): ObjectProblem {
+  return new ObjectProblem('damaged', new EtcdOpsError('OBJECT_DAMAGED', { message: reason, facts: { key } }));
 }

@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from 'node:util';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { factsOfRestorable } from '../../repository/cluster-facts.ts';
 import { rangesOf } from '../../repository/planning/coverage.ts';
@@ -7,6 +6,8 @@ import { fullId } from '../../repository/keys/host-files-key.ts';
 import type { DeltaEntry, FullEntry, Inventory } from '../../repository/inventory.ts';
 import { clusterRecordKey, manifestKey, parseObjectKey, timelineRecordKey } from '../../repository/keys/object-key.ts';
 import { contains, findRivals, lastInputs } from '../../repository/planning/overlaps.ts';
+import { pendingReleases } from '../../repository/pin-releases.ts';
+import { noBackup } from '../../repository/planning/not-restorable.ts';
 import { without } from '../../repository/planning/plan-restore.ts';
 import { summariesOfRestorable } from '../../repository/keys/summary-key.ts';
 import type { ObjectInfo } from '../../storage/common/object-store.ts';
@@ -23,6 +24,8 @@ export interface CopyItem {
   sha256?: string;
   /** The target has the data of this full without a manifest: read and compare it before use. */
   isInDoubt?: boolean;
+  /** The listings show that the target has something else under this key. Nothing is written. */
+  differs?: boolean;
 }
 
 export interface CopyPlan {
@@ -44,26 +47,33 @@ export interface CopySides {
 
 export interface CopyPlanOptions {
   scope: CopyScope;
-  /** Keys of fulls, deltas and lease objects that are not copied. */
+  /** Keys of fulls, deltas, lease objects and proofs that are not copied. */
   exclude: ReadonlySet<string>;
   /** Deltas of the source that cannot be copied; the smaller deltas that they replace are copied instead. */
   unusable?: ReadonlySet<string>;
   /** Copy pins that have not expired; only with the scope `all`. */
   pins: boolean;
   nowMs: number;
-  /** Names the target in error messages. */
-  targetName: string;
 }
 
 /**
  * Plans what to copy, in an order that keeps the target a valid repository at every moment: newest chain first; within a chain the data of
  * the full, its manifest, then its deltas; documents last. Pure.
- * @throws EtcdOpsError NO_BACKUP; STORE_EXISTS when the target has a different object under one of the keys, or another cluster's history.
+ * @throws EtcdOpsError NO_BACKUP
  */
 export function planCopy(sides: CopySides, options: CopyPlanOptions): CopyPlan {
-  assertOneOrigin(sides, options.targetName);
-  const planner = new CopyPlanner(sides, options.targetName);
+  const planner = new CopyPlanner(sides);
   const usable = without(sides.source.inventory, options.unusable ?? new Set());
+  const isEmpty = sides.target.inventory.timelines.every(({ fulls }) => fulls.length === 0);
+  // If the source's only full is damaged, its deltas still continue the chain in the target.
+  const takesDeltas = !isEmpty && options.scope.kind === 'all';
+  if (
+    !sides.source.inventory.timelines.some(
+      ({ fulls, deltas }) => fulls.length > 0 || (takesDeltas && deltas.length > 0),
+    )
+  ) {
+    throw noBackup(usable);
+  }
   const timelines = scopeOfCopy(usable, options.scope).map(({ timeline, fulls, deltas, leases }) => ({
     timeline,
     fulls: fulls.filter(({ key }) => !options.exclude.has(key)),
@@ -72,7 +82,6 @@ export function planCopy(sides: CopySides, options: CopyPlanOptions): CopyPlan {
   }));
   const documents = documentsOf(sides, timelines, options);
   // In an empty target the records of the timelines come first: of two copies that start there at the same time, only one can write them.
-  const isEmpty = sides.target.inventory.timelines.every(({ fulls }) => fulls.length === 0);
   const first = isEmpty ? documents.filter((key) => parseObjectKey(key)?.kind === 'timeline') : [];
   planner.addStage(first.map((key) => ({ kind: 'document', key })));
   for (const timeline of timelines.toReversed()) addTimeline(planner, timeline, inputsToSend(usable, sides, timeline));
@@ -81,29 +90,6 @@ export function planCopy(sides: CopySides, options: CopyPlanOptions): CopyPlan {
   const others = documents.filter((key) => !first.includes(key));
   planner.addStage(others.map((key) => ({ kind: 'document', key })));
   return { ...planner.finish(), timelines };
-}
-
-/**
- * Refuses a target that holds backups of a different cluster under the same name. Two clusters can share name and id without any of their
- * fulls or deltas colliding. Only their timeline records tell them apart, because those are written once and copied byte for byte.
- */
-function assertOneOrigin({ source, target }: CopySides, targetName: string): void {
-  for (const { timeline, record } of target.inventory.timelines) {
-    const own = source.inventory.timelines.find((one) => one.timeline === timeline)?.record;
-    if (record === undefined || own === undefined || isDeepStrictEqual(record, own)) continue;
-    const { cluster } = source.inventory;
-    throw new EtcdOpsError('STORE_EXISTS', {
-      message: {
-        en: `${targetName} has backups of another cluster under the name ${cluster}: the cluster ${record.clusterId}, since ${record.startedAt}. Those to be copied are of the cluster ${own.clusterId}, since ${own.startedAt}`,
-        zh: `${targetName} 中名为 ${cluster} 的备份属于另一个集群 ${record.clusterId}，而要复制的属于集群 ${own.clusterId}`,
-      },
-      remedy: {
-        en: 'Nothing was copied. Give each cluster a destination of its own: another bucket or folder.',
-        zh: '未复制任何内容。请为每个集群使用单独的副本位置：另一个 bucket 或目录。',
-      },
-      facts: { key: timelineRecordKey(cluster, timeline) },
-    });
-  }
 }
 
 /** Returns the last inputs of the new merged deltas of which the target has other inputs. Its retention needs them to remove those. */
@@ -155,9 +141,11 @@ function documentsOf(
   const livePins = new Set(options.pins && options.scope.kind === 'all' ? pins.map(({ key }) => key) : []);
   // A pin that was ended at the target keeps its key there until its lock is over.
   for (const { key } of target.inventory.retention?.ended ?? []) livePins.delete(key);
+  // Copying back does not undo a release that has not reached the replica yet.
+  for (const { pinKey } of pendingReleases(cluster, target.objects.keys())) livePins.delete(pinKey);
   const wanted = [...source.objects.keys()].filter((key) => {
     const parsed = parseObjectKey(key);
-    if (parsed?.kind === 'proof') return copiedFulls.has(fullId(parsed));
+    if (parsed?.kind === 'proof') return copiedFulls.has(fullId(parsed)) && !options.exclude.has(key);
     if (parsed?.kind === 'witness') return copiedTimelines.has(parsed.timeline);
     return livePins.has(key);
   });
@@ -172,13 +160,11 @@ function documentsOf(
 
 class CopyPlanner {
   readonly #sides: CopySides;
-  readonly #targetName: string;
   readonly #targetFulls: ReadonlyMap<string, FullEntry>;
   readonly #plan: Omit<CopyPlan, 'timelines'> = { stages: [], objects: 0, bytes: 0, present: { objects: 0, bytes: 0 } };
 
-  constructor(sides: CopySides, targetName: string) {
+  constructor(sides: CopySides) {
     this.#sides = sides;
-    this.#targetName = targetName;
     const fulls = sides.target.inventory.timelines.flatMap((timeline) => timeline.fulls);
     this.#targetFulls = new Map(fulls.map((full) => [full.key, full]));
   }
@@ -187,21 +173,29 @@ class CopyPlanner {
     const { source, target } = this.#sides;
     const sha256 = manifest.storedSha256;
     const record = manifestKey(key);
+    const ofManifest: CopyItem = {
+      kind: 'manifest',
+      key: record,
+      bytes: source.objects.get(record)?.bytes ?? 0,
+      sha256,
+    };
     const found = this.#targetFulls.get(key);
     const isThere = target.objects.has(key);
     if (target.objects.has(record) && !isThere) {
       // The target has lost the data. Copying the manifest first compares it with the one that is left.
-      this.#add([{ kind: 'manifest', key: record, bytes: source.objects.get(record)?.bytes ?? 0, sha256 }]);
+      this.#add([ofManifest]);
       return this.#add([{ kind: 'full', key, bytes, sha256 }]);
     }
-    if (target.objects.has(record) && found?.manifest.storedSha256 !== sha256) throw this.#conflictAt(record);
-    if (isThere && target.objects.get(key)!.bytes !== bytes) throw this.#conflictAt(key);
+    if (isThere && target.objects.get(key)!.bytes !== bytes)
+      return this.#add([{ kind: 'full', key, bytes, differs: true }]);
+    if (target.objects.has(record) && found?.manifest.storedSha256 !== sha256)
+      return this.#add([{ ...ofManifest, differs: true }]);
     if (found !== undefined) {
       this.#countPresent(bytes);
-      return this.#countPresent(source.objects.get(record)?.bytes ?? 0);
+      return this.#countPresent(ofManifest.bytes);
     }
     this.#add([{ kind: 'full', key, bytes, sha256, ...(isThere ? { isInDoubt: true } : {}) }]);
-    this.#add([{ kind: 'manifest', key: record, bytes: source.objects.get(record)?.bytes ?? 0, sha256 }]);
+    this.#add([ofManifest]);
   }
 
   addStage(items: readonly { kind: CopyKind; key: string }[]): void {
@@ -211,8 +205,8 @@ class CopyPlanner {
       const { bytes } = source.objects.get(key) ?? { bytes: 0 };
       const there = target.objects.get(key);
       if (there === undefined) missing.push({ kind, key, bytes });
-      else if (there.bytes === bytes || isRewritable(key)) this.#countPresent(bytes);
-      else throw this.#conflictAt(key);
+      else if (there.bytes === bytes || mayDiffer(key)) this.#countPresent(bytes);
+      else missing.push({ kind, key, bytes, differs: true });
     }
     this.#add(missing);
   }
@@ -232,10 +226,11 @@ class CopyPlanner {
     this.#plan.present.objects++;
     this.#plan.present.bytes += bytes;
   }
+}
 
-  #conflictAt(key: string): EtcdOpsError {
-    return otherObject(key, this.#targetName);
-  }
+/** Each store may have its own record of a timeline, which same-history.ts has judged. */
+function mayDiffer(key: string): boolean {
+  return isRewritable(key) || parseObjectKey(key)?.kind === 'timeline';
 }
 
 /** Only the cluster record is rewritten, when its configuration changes. `renewClusterRecord` follows it. */
@@ -251,8 +246,8 @@ export function otherObject(key: string, targetName: string): EtcdOpsError {
       zh: `${targetName} 中已有 ${key}，且内容与源不同`,
     },
     remedy: {
-      en: 'Nothing was overwritten. Copy into an empty folder, or find out who else writes there: one repository has one writer and one origin.',
-      zh: '未覆盖任何内容。请复制到空目录，或查明还有谁在写入：一个仓库只能有一个写入者和一个来源。',
+      en: "Nothing was overwritten. Run verify on both stores. If the target's object is damaged, delete it and copy again. If neither is, find out what else writes there.",
+      zh: '未覆盖任何内容。请对两个存储运行 verify。若目标中的对象已损坏，请删除它后重新复制；若两边都完好，请查明还有什么在写入。',
     },
     facts: { key },
   });

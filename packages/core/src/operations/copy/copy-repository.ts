@@ -1,29 +1,37 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { cancelled, systemClock, type Clock } from '../../base/clock.ts';
 import { describeError, isEtcdOpsError } from '../../base/errors.ts';
-import type { IncompleteEntry, Inventory } from '../../repository/inventory.ts';
+import { fetchAll } from '../../base/prefetch.ts';
+import type { Doubt, IncompleteEntry, Inventory } from '../../repository/inventory.ts';
 import { readInventory } from '../../repository/read-inventory.ts';
-import { parseObjectKey } from '../../repository/keys/object-key.ts';
+import { manifestKey, parseObjectKey } from '../../repository/keys/object-key.ts';
 import { fullId } from '../../repository/keys/host-files-key.ts';
 import { planRestore } from '../../repository/planning/plan-restore.ts';
 import { writePromise } from '../../repository/promise-record.ts';
-import { readProofs } from '../../repository/proofs/read-proofs.ts';
+import { readProof, readProofs } from '../../repository/proofs/read-proofs.ts';
 import { recordDamage } from '../../repository/proofs/record-damage.ts';
 import { holdObjects } from '../retention/hold.ts';
 import type { RetentionPolicy } from '../retention/policy.ts';
 import { Bandwidth } from '../../storage/remote/bandwidth.ts';
 import type { ObjectInfo, ObjectStore } from '../../storage/common/object-store.ts';
 import { beyondPolicy } from './beyond-policy.ts';
-import { COPIED_WHOLE_BYTES_MAX, copyObject, SourceProblem, type CopyObjectOptions } from './copy-object.ts';
+import {
+  COPIED_WHOLE_BYTES_MAX,
+  copyObject,
+  damagedObject,
+  ObjectProblem,
+  type CopyObjectOptions,
+} from './copy-object.ts';
 import { planCopy, type CopyItem, type CopyPlan, type CopyPlanOptions, type CopySides } from './copy-plan.ts';
 import type { CopyScope } from './copy-scope.ts';
 import { promiseOfCopy } from './promise-of-copy.ts';
 import { renewClusterRecord } from './renew-cluster-record.ts';
+import { requireSameHistory, type HistoryOptions } from './same-history.ts';
 import { Warning } from '../../base/warnings.ts';
 
 // A copy adds to one repository what another has and it lacks.
 //
-// 1. It holds the source against retention, and lists both sides once.
+// 1. It holds the source against retention, and lists both sides once. same-history.ts refuses another cluster.
 // 2. copy-scope.ts selects fulls and deltas, and beyond-policy.ts leaves out what the target's retention would remove at once.
 // 3. copy-plan.ts orders them in stages: the newest chain first, and in a chain the full, its manifest, and then its deltas.
 // 4. copy-object.ts checks each object in transit. If a merged delta proves damaged, the smaller ones that it covers are planned after all.
@@ -33,7 +41,7 @@ import { Warning } from '../../base/warnings.ts';
 // What always holds:
 // - The target is a valid repository at every moment, though it may show a gap until the copy ends.
 // - No backup is overwritten or deleted, so a copy may be interrupted, repeated, or run beside another.
-// - An object that fails a check never becomes visible, and nothing is decrypted.
+// - An object that fails a check never becomes visible, and keeps no other object from being copied.
 
 const PARALLEL_DEFAULT = 4;
 
@@ -44,10 +52,7 @@ export interface CopyProgress {
   bytesTotal: number;
 }
 
-export interface CopyOptions {
-  source: ObjectStore;
-  target: ObjectStore;
-  cluster: string;
+export interface CopyOptions extends HistoryOptions {
   scope?: CopyScope;
   /**
    * Retention policy of the target: what it would not keep there is not copied. The source may keep ten backups while the target keeps one
@@ -68,7 +73,6 @@ export interface CopyOptions {
   /** Limit on the bytes read per second. */
   bytesPerSecondMax?: number | undefined;
   clock?: Clock;
-  signal?: AbortSignal | undefined;
   onListed?: (sides: CopySides) => void;
   onProgress?: (progress: CopyProgress) => void;
 }
@@ -82,6 +86,8 @@ export interface CopyReport {
   present: { objects: number; bytes: number };
   /** Damaged objects of the source, not copied. */
   damaged: { key: string; reason: string }[];
+  /** Keys under which the target has something else, mostly because it is damaged there. */
+  differing: string[];
   /** Incomplete fulls in the source, not copied: their upload is still running or was interrupted. */
   incomplete: IncompleteEntry[];
   /** Objects that the source's retention removed during the copy, although they were held. */
@@ -98,7 +104,7 @@ export interface CopyReport {
  * Copies what the source holds of a cluster and the target lacks, so an interrupted copy can simply be started again. The target is a valid
  * repository throughout. Overwrites and deletes no backup. Copies encrypted objects as they are and needs no key.
  *
- * @throws EtcdOpsError NO_BACKUP, NEWEST_NOT_RESTORABLE; STORE_EXISTS when the target has a different object under one of the keys;
+ * @throws EtcdOpsError NO_BACKUP, NEWEST_NOT_RESTORABLE; STORE_EXISTS when the target has another history;
  * STORE_..., CANCELLED.
  */
 export async function copyRepository(options: CopyOptions): Promise<CopyReport> {
@@ -112,30 +118,32 @@ export async function copyRepository(options: CopyOptions): Promise<CopyReport> 
     target: await readSide(target, cluster, signal),
   };
   options.onListed?.(sides);
+  await requireSameHistory(sides, options);
   const warnings = warningsOfNewest(sides.source.inventory, scope);
   const planning: CopyPlanOptions = {
     scope,
     pins,
     exclude: await findExcludedKeys(sides, options, clock.now()),
     nowMs: clock.now(),
-    targetName: target.description,
   };
   const plan = planCopy(sides, planning);
-  const { damaged, incomplete, foreign } = sides.source.inventory;
+  const { damaged, incomplete, foreign, doubts = [] } = sides.source.inventory;
   const report: CopyReport = {
     cluster,
     planned: { objects: plan.objects, bytes: plan.bytes },
     copied: { objects: 0, bytes: 0 },
     present: plan.present,
     damaged: [...damaged],
+    differing: [],
     incomplete,
     gone: [],
     foreign: foreign.length,
     warnings,
     ...(hold?.problem === undefined ? {} : { holdProblem: hold.problem }),
   };
-  if (dryRun) return report;
-  await copyAroundDamage(new CopyRun(plan, report, { ...options, clock }), sides, planning);
+  if (dryRun) return { ...report, differing: plan.stages.flat().flatMap(({ key, differs }) => (differs ? key : [])) };
+  const run = new CopyRun(plan, report, { ...options, clock, doubts });
+  await copyAroundDamage(run, sides, planning);
   await recordDamage(source, sides.source.inventory, report.damaged, signal);
   const promise = promiseOfCopy(sides, plan);
   if (promise !== undefined) await writePromise(target, sides.target.inventory, promise, clock.now());
@@ -144,6 +152,7 @@ export async function copyRepository(options: CopyOptions): Promise<CopyReport> 
     if (!isEtcdOpsError(error, 'STORE_DENIED') && !isEtcdOpsError(error, 'STORE_REFUSED')) throw error;
     warnings.push(new Warning('recordNotRenewed', { problem: describeError(error) }));
   });
+  if (run.refusal !== undefined) throw run.refusal.cause;
   return report;
 }
 
@@ -170,7 +179,7 @@ function deltasOf(keys: ReadonlySet<string>): Set<string> {
 }
 
 async function findExcludedKeys(sides: CopySides, options: CopyOptions, nowMs: number): Promise<Set<string>> {
-  const chosen = new Set(await options.exclude?.(sides));
+  const chosen = new Set([...((await options.exclude?.(sides)) ?? []), ...(await findProofsOfDamage(sides, options))]);
   const { policy, source, target, cluster, signal } = options;
   if (policy === undefined) return chosen;
   const proofs = await Promise.all([source, target].map(async (store) => await readProofs(store, cluster, { signal })));
@@ -178,6 +187,16 @@ async function findExcludedKeys(sides: CopySides, options: CopyOptions, nowMs: n
     .flatMap(({ provenChains }) => provenChains)
     .toSorted((left, right) => Date.parse(right.record.provedAt) - Date.parse(left.record.provedAt));
   return new Set([...chosen, ...beyondPolicy(sides, { policy, nowMs, proven })]);
+}
+
+/** Such a proof is about the bytes in the source. In the target it would put a sound object of the same name in doubt. */
+async function findProofsOfDamage(sides: CopySides, { source, signal }: CopyOptions): Promise<string[]> {
+  const failed = [...sides.source.objects.keys()].filter((key) => {
+    const parsed = sides.target.objects.has(key) ? undefined : parseObjectKey(key);
+    return parsed?.kind === 'proof' && parsed.verdict === 'failed';
+  });
+  const records = await fetchAll(failed, (key) => readProof(source, key, [], { signal }), { signal });
+  return failed.filter((_, index) => records[index]?.damaged !== undefined);
 }
 
 async function readSide(
@@ -191,20 +210,24 @@ async function readSide(
   return { inventory, objects };
 }
 
+type RunOptions = CopyOptions & { clock: Clock; doubts: readonly Doubt[] };
+
 class CopyRun {
   #plan: CopyPlan;
   readonly #report: CopyReport;
-  readonly #options: CopyOptions;
+  readonly #options: RunOptions;
   readonly #bandwidth: Bandwidth | undefined;
   readonly #abort = new AbortController();
   readonly #signal: AbortSignal;
   readonly #tried = new Set<string>();
-  /** Keys of objects that are damaged or gone. */
+  /** Keys of objects that could not be copied. */
   readonly leftBehind = new Set<string>();
+  /** The first object that the source refused to read. It may be intact, so the copy fails once the rest is done. */
+  refusal: ObjectProblem | undefined;
   #objects = 0;
   #bytes = 0;
 
-  constructor(plan: CopyPlan, report: CopyReport, options: CopyOptions & { clock: Clock }) {
+  constructor(plan: CopyPlan, report: CopyReport, options: RunOptions) {
     this.#plan = plan;
     this.#report = report;
     this.#options = options;
@@ -270,21 +293,33 @@ class CopyRun {
       },
     };
     try {
+      // A reader with the key may have found damage that a copy cannot see in an encrypted delta.
+      const known = this.#options.doubts.find(({ key, isDamaged }) => isDamaged && key === item.key);
+      if (known !== undefined && item.kind === 'delta' && item.key.endsWith('.age'))
+        throw damagedObject(item.key, known.reason);
       const made = await copyObject(item, options);
       const counted = made ? this.#report.copied : this.#report.present;
       counted.objects++;
       counted.bytes += item.bytes;
     } catch (error) {
-      if (!(error instanceof SourceProblem)) throw error;
-      this.leftBehind.add(item.key);
-      if (error.kind === 'gone') this.#report.gone.push(item.key);
-      else this.#report.damaged.push({ key: item.key, reason: error.message });
+      if (!(error instanceof ObjectProblem)) throw error;
+      this.#leaveBehind(item.key, error);
     }
     this.#done(item.bytes - bytes);
   }
 
-  /** True for the manifest of a full that could not be copied, and for the files beside it. */
+  #leaveBehind(key: string, problem: ObjectProblem): void {
+    const { gone, differing, damaged } = this.#report;
+    this.leftBehind.add(key);
+    if (problem.kind === 'gone') gone.push(key);
+    else if (problem.kind === 'differs') differing.push(key);
+    else if (problem.kind === 'unavailable') this.refusal ??= problem;
+    else if (!damaged.some((one) => one.key === key)) damaged.push({ key, reason: problem.message });
+  }
+
+  /** True for the other parts of a full of which one could not be copied. */
   #isLeftBehind({ kind, key }: CopyItem): boolean {
+    if (kind === 'full') return this.leftBehind.has(manifestKey(key));
     if (kind !== 'manifest' && kind !== 'host-files') return false;
     const parsed = parseObjectKey(key);
     if (parsed?.kind === 'manifest') return this.leftBehind.has(parsed.fullKey);

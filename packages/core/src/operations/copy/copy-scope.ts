@@ -2,7 +2,6 @@ import { EtcdOpsError } from '../../base/errors.ts';
 import { DeltaCoverage } from '../../repository/planning/coverage.ts';
 import { reachedMsOf } from '../../repository/full-times.ts';
 import type { DeltaEntry, FullEntry, Inventory, LeaseEntry, TimelineInventory } from '../../repository/inventory.ts';
-import { noBackup } from '../../repository/planning/not-restorable.ts';
 import { findRivals, rivalsAt, supersededDeltas } from '../../repository/planning/overlaps.ts';
 import { plannedLeases } from '../../repository/planning/planned-leases.ts';
 import { planRestore } from '../../repository/planning/plan-restore.ts';
@@ -33,10 +32,9 @@ export interface CopiedTimeline {
 
 /**
  * Selects what to copy. Leaves out deltas that a merged one replaces, because that one contains their rows.
- * @throws EtcdOpsError NO_BACKUP when nothing could be restored, STORE_NOT_FOUND for an unknown snapshot.
+ * @throws EtcdOpsError STORE_NOT_FOUND for an unknown snapshot.
  */
 export function scopeOfCopy(inventory: Inventory, scope: CopyScope): CopiedTimeline[] {
-  if (inventory.timelines.every(({ fulls }) => fulls.length === 0)) throw noBackup(inventory);
   const timelines = inventory.timelines.map((timeline) => withoutSuperseded(timeline, inventory));
   switch (scope.kind) {
     case 'all':

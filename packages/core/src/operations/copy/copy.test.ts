@@ -16,6 +16,7 @@ import {
   SAMPLE_CLUSTER,
   SAMPLE_CLUSTER_ID,
 } from '../../repository/testing/repository-samples.ts';
+import { writeProof } from '../../repository/proofs/read-proofs.ts';
 import { summaryKey } from '../../repository/keys/summary-key.ts';
 import { holdObjects } from '../retention/hold.ts';
 import { createPin } from '../retention/pin.ts';
@@ -120,6 +121,18 @@ describe('a whole repository', () => {
     },
   );
 
+  test('copying back returns the shared secrets to a record that was begun anew', async () => {
+    fixture = await TwoStores.make(...HISTORY);
+    await putRecords();
+    const key = clusterRecordKey(SAMPLE_CLUSTER);
+    const record = decodeClusterRecord(await fixture.source.get(key));
+    const anew = { ...record, createdAt: new Date(minute(50)).toISOString() };
+    await fixture.source.put(key, encodeClusterRecord({ ...record, hostSecrets: 'c2VhbGVk' }));
+    await fixture.target.put(key, encodeClusterRecord(anew));
+    await copy();
+    expect(decodeClusterRecord(await fixture.target.get(key))).toEqual({ ...anew, hostSecrets: 'c2VhbGVk' });
+  });
+
   describe('a cluster record that changes after the listing', () => {
     const key = clusterRecordKey(SAMPLE_CLUSTER);
     const copyAfter = async (change: (listed: Buffer) => Promise<unknown>): Promise<CopyReport> => {
@@ -167,7 +180,7 @@ describe('a whole repository', () => {
     await expect(ofOther()).rejects.toMatchObject({ code: 'STORE_EXISTS' });
     await copy();
     const content = await contentOf(one.target);
-    await expect(ofOther({ dryRun: true })).rejects.toThrow('another cluster under the name prod');
+    await expect(ofOther({ dryRun: true })).rejects.toThrow('were begun separately');
     await expect(ofOther()).rejects.toMatchObject({ code: 'STORE_EXISTS' });
     expect(await contentOf(one.target)).toEqual(content);
   });
@@ -288,11 +301,12 @@ describe('an existing object with the same key', () => {
       'a manifest that cannot be read',
       async () => void (await fixture.target.put(manifestKey(fullEntry({ revision: 20 }).key), Buffer.from('{}'))),
     ],
-  ])('%s is never overwritten', async (_name, prepare) => {
+  ])('%s is never overwritten, and the rest is copied', async (_name, prepare) => {
     fixture = await TwoStores.make(...HISTORY);
     await prepare();
     const before = await contentOf(fixture.target);
-    await expect(copy()).rejects.toMatchObject({ code: 'STORE_EXISTS' });
+    expect(await copy()).toMatchObject({ differing: [expect.any(String)], damaged: [] });
+    expect((await revisions(fixture.target)).fulls).toEqual(expect.arrayContaining([10, 30]));
     const after = await contentOf(fixture.target);
     for (const [key, bytes] of before) expect(after.get(key)).toBe(bytes);
   });
@@ -306,7 +320,58 @@ describe('an existing object with the same key', () => {
   });
 });
 
+test.for(['source', 'target'] as const)(
+  'whichever object is cut short in the %s, new ones are copied',
+  async (side) => {
+    fixture = await TwoStores.make([{ revision: 10 }], [{ first: 11, last: 15 }]);
+    await putRecords();
+    await pin(Date.now() + 3_600_000);
+    await copy();
+    let revision = 15;
+    for (const key of (await contentOf(fixture.source)).keys()) {
+      const body = await fixture[side].get(key);
+      await fixture[side].put(key, body.subarray(0, -5));
+      revision++;
+      const added = await putDelta(fixture.source, { first: revision, last: revision });
+      const { damaged, differing } = await copy();
+      expect(await fixture.target.stat(added.key), key).toBeDefined();
+      expect(side === 'source' ? differing : damaged, key).toEqual([]);
+      expect(await fixture[side === 'source' ? 'target' : 'source'].get(key)).toEqual(body);
+      await fixture[side].put(key, body);
+    }
+    expect(revision).toBe(21);
+  },
+);
+
 describe('a damaged source', () => {
+  test('an object that cannot be read fails the copy only after the rest is copied', async () => {
+    fixture = await TwoStores.make(...HISTORY);
+    const stream = fixture.source.stream.bind(fixture.source);
+    fixture.source.stream = (key, options) => {
+      if (key === fullEntry({ revision: 30 }).key) throw new EtcdOpsError('STORE_REFUSED', { message: 'archived' });
+      return stream(key, options);
+    };
+    await expect(copy()).rejects.toMatchObject({ code: 'STORE_REFUSED' });
+    expect((await revisions(fixture.target)).fulls).toEqual([10, 20]);
+  });
+
+  test('a proof of its damage does not put the sound copy in doubt', async () => {
+    fixture = await TwoStores.make(...HISTORY);
+    await copy();
+    const full = fullEntry({ revision: 30 });
+    const about = { cluster: SAMPLE_CLUSTER, timeline: 1, full: full.key, from: 30, to: 40 };
+    const read = { provedAt: new Date(minute(50)).toISOString(), durationMs: 0, deltas: 0, rows: 0, rowBytes: 0 };
+    const found = {
+      verdict: 'failed',
+      problem: 'a flipped bit',
+      damaged: { key: full.key, bytes: full.bytes },
+    } as const;
+    await writeProof(fixture.source, { version: 1, kind: 'proof', proof: 'chain', ...about, ...read, ...found }, full);
+    await copy();
+    expect((await readInventory(fixture.source, SAMPLE_CLUSTER)).doubts).toHaveLength(1);
+    expect((await readInventory(fixture.target, SAMPLE_CLUSTER)).doubts).toBeUndefined();
+  });
+
   test('reports a damaged full and a damaged delta by name, and copies the rest', async () => {
     fixture = await TwoStores.make(...HISTORY);
     const { key } = fullEntry({ revision: 20 });
@@ -428,7 +493,7 @@ test('replaces no object that reaches the target after its listing', async () =>
     await fixture.target.put(key, other);
     return new Set();
   };
-  await expect(copy({ exclude: afterListing })).rejects.toMatchObject({ code: 'STORE_EXISTS', facts: { key } });
+  expect((await copy({ exclude: afterListing })).differing).toEqual([key]);
   expect(await fixture.target.get(key)).toEqual(other);
 });
 

@@ -1,10 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import { DOCUMENT_BYTES_MAX } from '../../base/checked-json.ts';
 import { clusterRecordKey } from '../../repository/keys/object-key.ts';
-import { decodeClusterRecord, type ClusterRecord } from '../../repository/repository-records.ts';
+import { decodeClusterRecord, encodeClusterRecord, type ClusterRecord } from '../../repository/repository-records.ts';
 import { isMissingOrDamaged } from '../../repository/unusable-record.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import type { CopySides } from './copy-plan.ts';
+
+const FIELDS_OF_INIT = ['hostSecrets', 'hostsNotify', 'filesRecipients'];
 
 /**
  * Replaces the target's `cluster.json` by a newer one, because a host that is set up on the copy takes its recipients from there. The bytes
@@ -23,7 +25,17 @@ export async function renewClusterRecord(
   // Backups are also copied back, into a repository whose own daemon knows better.
   const isOutdated =
     ours.changedMs < theirs.changedMs || writers.some(({ modifiedAtMs }) => modifiedAtMs >= ours.changedMs);
-  if (!isOutdated && !losesSecrets(theirs.record, ours.record)) await target.put(key, ours.body, signal && { signal });
+  if (!isOutdated && !losesSecrets(theirs.record, ours.record)) {
+    await target.put(key, ours.body, signal && { signal });
+  } else if (losesSecrets(ours.record, theirs.record)) {
+    // Copying back returns what only `init` writes to a record that was begun anew.
+    const ofInit = Object.entries(ours.record).filter(([field]) => FIELDS_OF_INIT.includes(field));
+    await target.put(
+      key,
+      encodeClusterRecord({ ...Object.fromEntries(ofInit), ...theirs.record }),
+      signal && { signal },
+    );
+  }
 }
 
 /** A record that was deleted and begun anew lacks the shared secrets, of which the copy may then have the only ones. */

@@ -1,6 +1,7 @@
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { receiptKey } from '../../repository/copy-receipt.ts';
 import { readInventory } from '../../repository/read-inventory.ts';
 import { retentionRecordKey } from '../../repository/keys/retention-key.ts';
 import { minute, putFull, SAMPLE_CLUSTER as cluster } from '../../repository/testing/repository-samples.ts';
@@ -53,6 +54,8 @@ test('a pin that the source has lost stays in the replica', async () => {
   await send(stores);
   await source.put(retentionRecordKey({ kind: 'pin', cluster, id }), Buffer.from('torn'));
   await send(stores);
+  await source.delete([retentionRecordKey({ kind: 'pin', cluster, id })]);
+  await send(stores);
   rmSync(join(stores.directory, 'source', cluster), { recursive: true });
   await expect(send(stores)).rejects.toMatchObject({ code: 'NO_BACKUP' });
   await copyRepository({ source: target, target: source, cluster, scope: { kind: 'newest' } });
@@ -73,7 +76,7 @@ test('a full that the replica has lost is copied again, unless the manifest ther
 
   await target.delete([key]);
   await target.put(`${key}.json`, Buffer.from('{}'));
-  await expect(send(stores)).rejects.toMatchObject({ code: 'STORE_EXISTS' });
+  await send(stores);
   expect(await target.stat(key)).toBeUndefined();
 });
 
@@ -90,4 +93,34 @@ test('a clone of the source writes nothing, while interrupted and concurrent cop
   await putFull(clone, { revision: 40 });
   await expect(send({ source: clone, target })).rejects.toMatchObject({ code: 'STORE_EXISTS' });
   expect(await contentOf(target)).toEqual(before);
+});
+
+test('a release waits for each replica, outlasts a copy back, and leaves nothing behind', async () => {
+  await using stores = await TwoStores.make(FULLS);
+  const { source, target, directory } = stores;
+  const late = new LocalStore(join(directory, 'late'));
+  const sendLate = () => replicate({ source, target: late, cluster, destination: 'late' });
+  const id = await pin(source, 10);
+  await send(stores);
+  await sendLate();
+  await removePin(source, { cluster, id });
+  await send(stores);
+  await copyRepository({ source: late, target: source, cluster });
+  expect(await Promise.all([source, target, late].map(held))).toMatchObject([
+    { pins: [], foreign: [] },
+    { pins: [] },
+    { pins: [10] },
+  ]);
+  await sendLate();
+  expect((await held(late)).pins).toEqual([]);
+  expect([...(await contentOf(source)).keys()].filter((key) => key.includes(id))).toEqual([]);
+});
+
+test('a damaged receipt does not keep another host of the same store from copying', async () => {
+  await using stores = await TwoStores.make(FULLS);
+  await send(stores);
+  await stores.source.put(receiptKey(cluster, 'far'), Buffer.from('torn'));
+  await putFull(stores.source, { revision: 40 });
+  await send(stores, 'cp2');
+  expect((await held(stores.target)).fulls).toEqual([30, 40]);
 });
