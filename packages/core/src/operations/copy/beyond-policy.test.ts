@@ -41,7 +41,7 @@ function only(inventory: Inventory, keys: ReadonlySet<string>): Inventory {
 function copied(source: Inventory, target: Inventory, policy: RetentionPolicy): { target: Inventory; count: number } {
   const sides = { source: sideOf(source), target: sideOf(target) };
   const exclude = beyondPolicy(sides, { policy, nowMs: NOW_MS, proven: [] });
-  const { stages } = planCopy(sides, { scope: { kind: 'all' }, exclude, pins: true, nowMs: NOW_MS, targetName: 't' });
+  const { stages } = planCopy(sides, { scope: { kind: 'all' }, exclude, pins: true, nowMs: NOW_MS });
   const items = stages.flat();
   return {
     target: only(source, new Set([...sides.target.objects.keys(), ...items.map(({ key }) => key)])),
