@@ -15,16 +15,22 @@ export async function fleetId(bus: Bus): Promise<string> {
   const known = KNOWN.get(bus);
   // After a disconnect, the server may have come back without its data.
   if (known?.disconnects === bus.disconnects) return await known.id;
-  const id = readFleetId(bus);
+  const id = readSpecSource(bus).then(({ fleet }) => fleet);
   KNOWN.set(bus, { disconnects: bus.disconnects, id });
   id.catch(() => KNOWN.delete(bus));
   return await id;
 }
 
-async function readFleetId(bus: Bus): Promise<string> {
+/**
+ * Returns the `fleetId`, and a number that grows with each change of a cluster's configuration. Together they tell an
+ * edit from the settings of another host, of a new NATS or of a reverted disk.
+ * @throws EtcdOpsError BUS_UNREACHABLE, BUS_FAILED
+ */
+export async function readSpecSource(bus: Bus): Promise<{ fleet: string; sequence: number }> {
   try {
-    const { created } = await (await bus.jsm()).streams.info(bucketStream(CLUSTERS_BUCKET));
-    return createHash('sha256').update(`${CLUSTERS_BUCKET} ${created}`).digest('hex').slice(0, 16);
+    const { created, state } = await (await bus.jsm()).streams.info(bucketStream(CLUSTERS_BUCKET));
+    const fleet = createHash('sha256').update(`${CLUSTERS_BUCKET} ${created}`).digest('hex').slice(0, 16);
+    return { fleet, sequence: state.last_seq };
   } catch (error) {
     throw toBusError(error, 'Reading the creation time of the bucket of clusters');
   }

@@ -94,7 +94,7 @@ export { flushEvents, type FlushOptions } from './events/flush-events.ts';
 export { streamFacts } from './events/stream-facts.ts';
 export { trimEvents } from './events/trim-events.ts';
 export { encryptionDigest } from './messages/encryption-digest.ts';
-export { fleetId } from './fleet-id.ts';
+export { fleetId, readSpecSource } from './fleet-id.ts';
 export { followStream } from './follow-stream.ts';
 export { runningServices, type RunningServices } from './running-services.ts';
 

@@ -107,7 +107,10 @@ async function readCall(command: Command, args: readonly string[], host: TargetH
     const { withoutForeignHosts } = await import('./target/saved-hosts.ts');
     completed = await withoutForeignHosts(completed, host);
   }
-  const { daemonStateDir } = completed;
+  const { daemonStateDir, configPath } = completed;
+  if (configPath !== undefined && command.name === 'snapshot') {
+    completed = { ...completed, options: { ...completed.options, configPath } };
+  }
   if (daemonStateDir !== undefined) completed = { ...completed, options: { ...completed.options, daemonStateDir } };
   const hasOffsiteFlags = [...completed.used.keys()].some((key) => key.startsWith('offsite'));
   if (command.name !== 'init' && (hasOffsiteFlags || completed.offsiteSettings !== undefined)) {

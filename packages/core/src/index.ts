@@ -332,7 +332,9 @@ export {
   encodeClusterRecord,
   encodeTimelineRecord,
   readClusterRecord,
+  standingRetentions,
   standingWeakenings,
+  type HeldRetention,
   type ClusterRecord,
   type TimelineRecord,
   type Weakening,
@@ -353,7 +355,8 @@ export {
   type WriterEntry,
 } from './repository/writers/read-writers.ts';
 export {
-  findDeadStandbys,
+  findStandbys,
+  type Standbys,
   readStandbys,
   renewStandby,
   retireStandby,

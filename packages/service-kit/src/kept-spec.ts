@@ -1,15 +1,21 @@
 import { createHash } from 'node:crypto';
 import { hostname } from 'node:os';
 import { isDeepStrictEqual } from 'node:util';
-import type { ClusterSpec, LastDone } from '@etcd-ops/bus';
+import { readSpecSource, type Bus, type ClusterSpec, type LastDone } from '@etcd-ops/bus';
 import {
   clusterRecordKey,
   decodeClusterRecord,
   encodeClusterRecord,
+  isArchived,
+  isDamagedRecord,
   isEtcdOpsError,
+  orError,
+  readClusterRecord,
+  type ClusterRecord,
   type ObjectStore,
 } from '@etcd-ops/core';
 import type { Clock } from './clock.ts';
+import { continuesRecord, findHeldRetentions, retentionInForce, type SpecArrival } from './held-retention.ts';
 import type { Logger } from './logger.ts';
 import { findWeakenings } from './weakened-settings.ts';
 
@@ -19,6 +25,8 @@ const compared = new Map<string, string>();
 
 export interface KeepSpecOptions {
   store: ObjectStore;
+  /** The NATS from which the spec comes. Without it, a shorter retention is no order. */
+  bus?: Bus;
   /** The previous task of the same kind. If it stored the same configuration, the repository is not read again. */
   lastDone?: LastDone | undefined;
   /**
@@ -31,6 +39,8 @@ export interface KeepSpecOptions {
   signal: AbortSignal;
 }
 
+type RecordOptions = Omit<SpecArrival, 'host'> & { logger?: Logger; signal: AbortSignal };
+
 /** The fingerprint of the configuration in the repository, for the summary of a task. `spec` is absent if that is unknown. */
 export interface KeptSpec {
   spec?: string;
@@ -41,13 +51,14 @@ export interface KeptSpec {
  * store if the previous task of this kind recorded the same fingerprint. Never throws, because the task itself has succeeded.
  */
 export async function keepSpec(spec: ClusterSpec, options: KeepSpecOptions): Promise<KeptSpec> {
-  const { store, lastDone, isStale = false, clock, logger, signal } = options;
+  const { store, bus, lastDone, isStale = false, clock, logger, signal } = options;
   const kept = { spec: fingerprintOf(spec) };
   const isCompared = compared.get(spec.name) === kept.spec;
   if (isCompared && lastDone?.ok === true && lastDone.summary['spec'] === kept.spec) return kept;
   compared.set(spec.name, kept.spec);
   try {
-    await recordSpec(store, spec, { atMs: clock.now(), isStale, logger, signal });
+    const source = bus && (await readSpecSource(bus));
+    await recordSpec(store, spec, { atMs: clock.now(), source, isStale, logger, signal });
     return isStale ? {} : kept;
   } catch (error) {
     // The first full or delta creates the record.
@@ -66,21 +77,62 @@ export async function keepSpec(spec: ClusterSpec, options: KeepSpecOptions): Pro
 export async function recordSpec(
   store: ObjectStore,
   spec: ClusterSpec,
-  { atMs, isStale = false, logger, signal }: { atMs: number; isStale?: boolean; logger?: Logger; signal: AbortSignal },
+  options: RecordOptions & { isStale?: boolean },
 ): Promise<void> {
+  const { isStale = false, signal } = options;
   const key = clusterRecordKey(spec.name);
   const record = decodeClusterRecord(await store.get(key, { bytesMax: RECORD_BYTES_MAX, signal }));
-  if (isDeepStrictEqual(record.spec, spec) || (isStale && record.spec !== undefined)) return;
+  if (isStale && record.spec !== undefined) return;
+  const next = withSpec(record, spec, options);
+  if (isDeepStrictEqual(next, record)) return;
+  await store.put(key, encodeClusterRecord(next), { signal }).catch((error: unknown) => {
+    if (!isDeepStrictEqual(record.spec, spec)) throw error;
+  });
+}
+
+/**
+ * Records a spec before it deletes anything, and returns the retention in force for its first store or a destination.
+ * The result does not depend on the write, which a full or locked store refuses.
+ * @throws EtcdOpsError STORE_... if a record cannot be read.
+ */
+export async function settleRetention(
+  store: ObjectStore,
+  spec: ClusterSpec,
+  options: RecordOptions & { destination?: { name: string; store: ObjectStore } | undefined; dryRun?: boolean },
+): Promise<ClusterSpec['retention']> {
+  const { destination, dryRun = false, atMs, signal } = options;
+  const read = (from: ObjectStore): Promise<ClusterRecord | undefined> =>
+    readClusterRecord(from, spec.name, { signal }).catch((error: unknown) => {
+      if (isDamagedRecord(error) || isArchived(error)) return undefined;
+      throw error;
+    });
+  const { retention } = spec.destinations?.find(({ name }) => name === destination?.name) ?? spec;
+  const [record, copied] = await Promise.all([read(store), destination && read(destination.store)]);
+  const known = record ?? copied;
+  if (known === undefined) return retention;
+  const next = withSpec(known, spec, { ...options, copied });
+  if (record !== undefined && !dryRun && !isDeepStrictEqual(next, record)) {
+    await orError(() => store.put(clusterRecordKey(spec.name), encodeClusterRecord(next), { signal }));
+  }
+  return retentionInForce(next, { retention, destination: destination?.name }, atMs);
+}
+
+function withSpec(record: ClusterRecord, spec: ClusterSpec, options: RecordOptions): ClusterRecord {
+  const { atMs, source, logger } = options;
+  const arrival = { ...options, host: hostname() };
+  const isChanged = !isDeepStrictEqual(record.spec, spec);
+  const next: ClusterRecord = { ...record, heldRetentions: findHeldRetentions(record, spec, arrival) };
+  if (next.heldRetentions?.length === 0) delete next.heldRetentions;
+  if (source !== undefined && (isChanged || !continuesRecord(record, source))) next.specSource = source;
+  if (!isChanged) return next;
   const specAt = new Date(atMs).toISOString();
-  const weakened = findWeakenings(record, spec, { atMs, host: hostname() });
+  const weakened = findWeakenings(record, spec, arrival);
   // The log comes first, because a locked store refuses the record.
   for (const { what } of weakened.filter(({ at }) => at === specAt)) {
     logger?.warn({ cluster: spec.name, what }, 'These settings protect the backups less than the recorded ones');
   }
-  const { weakened: _, ...kept } = record;
-  await store.put(key, encodeClusterRecord({ ...kept, spec, specAt, ...(weakened.length > 0 && { weakened }) }), {
-    signal,
-  });
+  delete next.weakened;
+  return { ...next, spec, specAt, ...(weakened.length > 0 && { weakened }) };
 }
 
 /** The schema gives fields a fixed order. Labels in another order only cost one comparison. */

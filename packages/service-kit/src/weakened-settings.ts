@@ -60,12 +60,20 @@ export function parseRecordedSpec(recorded: unknown): ClusterSpec | undefined {
 }
 
 function keepsLess(spec: Pick<ClusterSpec, 'retention'>, recorded: Pick<ClusterSpec, 'retention'>): boolean {
-  const [now, before] = [retentionPolicyOf(spec.retention), retentionPolicyOf(recorded.retention)];
+  return isShorter(spec.retention, recorded.retention, { windowReplacesCount: true });
+}
+
+/** Returns whether a retention may remove what an earlier one kept. A longer window may stand in for a number of fulls. */
+export function isShorter(
+  retention: ClusterSpec['retention'],
+  earlier: ClusterSpec['retention'],
+  { windowReplacesCount = false } = {},
+): boolean {
+  const [now, before] = [retentionPolicyOf(retention), retentionPolicyOf(earlier)];
   if (now.rules.some(({ kind }) => kind === 'always')) return false;
   if (now.windowMs < before.windowMs) return true;
   const lost = before.rules.filter((rule) => !now.rules.some((one) => covers(one, rule)));
-  // A number of fulls says nothing about time, so a longer window may replace it.
-  if (now.windowMs > before.windowMs) return lost.some(({ kind }) => kind !== 'last');
+  if (windowReplacesCount && now.windowMs > before.windowMs) return lost.some(({ kind }) => kind !== 'last');
   return lost.length > 0 || (before.deltaRetention === 'with-base' && now.deltaRetention !== 'with-base');
 }
 

@@ -205,6 +205,7 @@ it(
 it.for([
   { when: 'in UTC', fulls: [500] },
   { when: 'where an hour ends between the fulls', timezone: 'Asia/Kathmandu', fulls: [200, 500] },
+  { when: 'that another NATS has recorded', recorded: { keepLast: 3 }, fulls: [300, 400, 500] },
   { when: 'beside another writer', hasOtherWriter: true, fulls: [100, 200, 300, 400, 500] },
 ])('keeps the fulls $fulls $when, and an upload that may still run', skipFor(missingServers()), async (row) => {
   const { timezone = 'UTC', hasOtherWriter = false, fulls } = row;
@@ -216,6 +217,11 @@ it.for([
   await fillRepository(store, 'my.prod', 5);
   const uploading = fullKey({ cluster: 'my.prod', timeline: 1, revision: 700, createdAtMs: START, codec: 'none' });
   await store.put(uploading, Buffer.from('its manifest follows'));
+  if (row.recorded !== undefined) {
+    const spec = { ...fixture.spec, retention: row.recorded };
+    const facts = { cluster: 'my.prod', clusterId: '7', createdAt: new Date(START).toISOString(), spec };
+    await store.put(clusterRecordKey('my.prod'), encodeClusterRecord({ version: 1, kind: 'cluster', ...facts }));
+  }
   if (hasOtherWriter) await fixture.addOtherWriter();
   await collect(bus, { dryRun: false, id: 'once' });
   const { timelines, incomplete } = await readInventory(store, 'my.prod');

@@ -1,4 +1,4 @@
-import { fleetId, type ClusterSpec } from '@etcd-ops/bus';
+import { fleetId, readSpecSource, type ClusterSpec } from '@etcd-ops/bus';
 import {
   describeWriter,
   otherWriters,
@@ -13,6 +13,7 @@ import {
   joinServices,
   keepSpec,
   requireSpec,
+  settleRetention,
   type Logger,
   type Metrics,
   type Service,
@@ -56,12 +57,14 @@ function createCollectLoop(context: ServiceContext, settings: GarbageCollectorSe
     async handler({ cluster }, { signal, lastDone }) {
       const spec = requireSpec(context, cluster);
       const store = await context.openStore(spec.store);
-      const report = await collector.run(spec, store, signal);
+      const retention = await collector.settleRetention(spec, { store, signal });
+      const report = await collector.run({ ...spec, retention }, store, signal);
       observe(metrics, cluster, report);
       // A dry run writes nothing.
-      const keep = { store, lastDone, clock: context.clock, logger: context.logger, signal };
+      const keep = { store, bus: context.bus, lastDone, clock: context.clock, logger: context.logger, signal };
       const kept = report.dryRun ? {} : await keepSpec(spec, keep);
-      return { changed: report.changed, summary: { ...summaryOf(report), ...kept } };
+      const held = retention !== spec.retention && { isRetentionHeld: true };
+      return { changed: report.changed, summary: { ...summaryOf(report), ...kept, ...held } };
     },
   });
 }
@@ -85,15 +88,16 @@ function createCopyLoop(context: ServiceContext, settings: GarbageCollectorSetti
       const [source, target] = [await context.openStore(spec.store), await context.openStore(destination.store)];
       const collector = collectors.get(name) ?? new Collector(context, settings, metrics);
       collectors.set(name, collector);
-      const { retention } = destination;
-      const collect = (): Promise<CollectReport> => collector.run({ ...spec, retention }, target, taskContext.signal);
-      const { clock } = context;
+      const { bus, clock } = context;
+      const { lastDone, signal } = taskContext;
       // The destination is recorded before it is used, so that its removal is noticed even if no backup follows.
-      const keep = { store: source, lastDone: taskContext.lastDone, clock, logger, signal: taskContext.signal };
+      const keep = { store: source, bus, lastDone, clock, logger, signal };
       const kept = settings.garbageCollectorDryRun ? {} : await keepSpec(spec, keep);
+      const retention = await collector.settleRetention(spec, keep, { name, store: target });
+      const collect = (): Promise<CollectReport> => collector.run({ ...spec, retention }, target, signal);
       const { summary } = await runCopyTask({
         spec,
-        destination,
+        destination: { ...destination, retention },
         source,
         target,
         collect,
@@ -120,6 +124,18 @@ class Collector {
     this.#metrics = metrics;
     this.#logger = context.logger.child({ service: NAME });
     this.#sweep = new AbandonedSweep(this.#logger);
+  }
+
+  /** Returns the retention in force, which may be longer than that of the spec. */
+  async settleRetention(
+    spec: ClusterSpec,
+    { store, signal }: { store: ObjectStore; signal: AbortSignal },
+    destination?: { name: string; store: ObjectStore },
+  ): Promise<ClusterSpec['retention']> {
+    const { bus, clock } = this.#context;
+    const arrival = { atMs: clock.now(), source: await readSpecSource(bus), logger: this.#logger };
+    const dryRun = this.#settings.garbageCollectorDryRun;
+    return await settleRetention(store, spec, { ...arrival, destination, dryRun, signal });
   }
 
   /**

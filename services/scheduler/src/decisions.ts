@@ -164,9 +164,10 @@ export function gcPauseMs({ summary }: Pick<LastDone, 'summary'>): number {
   return run === undefined || 'full' in run.marked.byKind ? 0 : run.kept.count * GC_PAUSE_MS_PER_BACKUP;
 }
 
-/** Whether a collection found objects that it could not remove yet: just marked, in their grace period, or being read. */
+/** Whether a collection had to leave objects: just marked, in their grace period, being read, or under a held retention. */
 export function leavesWork({ summary }: Pick<LastDone, 'summary'>): boolean {
-  const { dryRun, marked, waiting, held } = summary;
+  const { dryRun, marked, waiting, held, isRetentionHeld } = summary;
+  if (isRetentionHeld === true) return true;
   const newlyMarked = typeof marked === 'object' && marked !== null && 'count' in marked ? marked.count : 0;
   return dryRun !== true && [newlyMarked, waiting, held].some((count) => typeof count === 'number' && count > 0);
 }

@@ -178,7 +178,7 @@ async function takeFull(
   // This takes no signal, because a cancellation between the two objects would leave the first behind.
   await store.put(manifestKey(key), encodeManifest(manifest));
   noteStored({ key, manifest, compared: checked.compared, loss, tookMs: monotonicMs(clock) - startedMs }, options);
-  if (options.isGuest !== true) await keepSpec(spec, { store, isStale: stale, clock, logger, signal });
+  if (options.isGuest !== true) await keepSpec(spec, { store, bus, isStale: stale, clock, logger, signal });
   const edge = proved === undefined ? undefined : await proveEdgeOfFull({ key, manifest, file: proved }, options);
   return {
     summary: {

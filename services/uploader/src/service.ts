@@ -89,7 +89,7 @@ function createDeltaService(context: ServiceContext, settings: UploaderOptions, 
       // `keepSpec` saves the cluster's settings in the repository. `allowStale` may be set for one emergency backup, so the full task
       // decides.
       const mayBeTemporary = spec.snapshots.allowStale === true;
-      const kept = mayBeTemporary ? {} : await keepSpec(spec, { store, lastDone, clock, logger, signal });
+      const kept = mayBeTemporary ? {} : await keepSpec(spec, { store, bus, lastDone, clock, logger, signal });
       const summary = { ...outcome.summary, ...kept };
       return alarms.length === 0 ? { ...outcome, summary } : { changed: true, summary: { ...summary, alarms } };
     },

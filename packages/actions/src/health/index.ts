@@ -47,6 +47,7 @@ export type { HealthFacts } from './health-facts.ts';
 export { QuotaCache } from './members/quota-cache.ts';
 export { isProtected, isWell, observedEtcd, unconfigured } from './invariants.ts';
 export { compareChain } from './backups/compare-chain.ts';
+export { sharedSettings } from './backups/shared-settings.ts';
 export { findClusterRecord, readFingerprints, recordDiffers } from './backups/recorded-facts.ts';
 export { readRemoteFacts } from './backups/remote-facts.ts';
 export { failureClassOf, OUTAGE_IDS, ruleOf } from './problems/problem-rules.ts';

@@ -37,6 +37,7 @@ export type CommandLine =
       readonly kind: 'run';
       /** Whether `init` wrote the configuration file for a workstation, which takes no backups. */
       isOfWorkstation?: boolean | undefined;
+      configPath?: string | undefined;
       daemonStateDir?: string | undefined;
       offsiteSettings?: ConfigFile['offsiteSettings'];
       readonly options: Record<string, unknown>;
@@ -100,6 +101,7 @@ export async function readCommandLine(
     warnings.push(...places.warnings);
   }
   if (problems.length > 0) throw new UsageError(problems);
+  const configPath = config && String(resolved.options['config']);
   if (readsConfigFile(command)) delete resolved.options['config'];
   return {
     kind: 'run',
@@ -110,6 +112,7 @@ export async function readCommandLine(
     used: resolved.used,
     file,
     isOfWorkstation: config?.isOfWorkstation,
+    configPath,
     daemonStateDir: config?.daemonStateDir,
     offsiteSettings: config?.offsiteSettings,
     notes: [

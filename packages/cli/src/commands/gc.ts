@@ -16,9 +16,9 @@ export const gcCommand = defineCommand({
   argument: {
     name: 'action',
     required: true,
-    choices: ['plan', 'apply'],
-    en: 'plan: only show it; apply: do it',
-    zh: 'plan：仅预览；apply：执行',
+    choices: ['plan', 'apply', 'confirm'],
+    en: 'plan: only show it; apply: do it; confirm: allow a shorter retention',
+    zh: 'plan：仅预览；apply：执行；confirm：允许更短的保留策略',
   },
   flags: gcFlags,
   help: {
@@ -58,6 +58,14 @@ export const gcCommand = defineCommand({
         ],
         instead: [{ command: 'gc plan', en: 'to see the effect first', zh: '想先查看效果' }],
       },
+      confirm: {
+        summary: { en: 'allow a shorter retention that is held back', zh: '允许被暂缓的更短保留策略生效' },
+        about: {
+          en: 'A shorter retention that comes with another host or a new NATS waits for a week. This shows both retentions, and lets the daemon apply the shorter one now.',
+          zh: '随另一台主机或新的 NATS 而来的更短保留策略会暂缓一周。本命令显示前后两种策略，并允许守护进程现在就应用较短的那个。',
+        },
+        flags: ['yes'],
+      },
     },
   },
   examples: [
@@ -81,9 +89,15 @@ export const gcCommand = defineCommand({
       en: 'with the settings file of the daemon',
       zh: '使用守护进程的配置文件',
     },
+    {
+      command: 'etcd-ops gc confirm',
+      en: 'allow the shorter retention that status reports',
+      zh: '允许 status 所报告的更短保留策略',
+    },
   ],
   exitCodes: [4, 5, 6, 9, 11, 12, 13],
   run: async (options, action) => {
+    if (action === 'confirm') return await (await import('../retention/confirm-retention.ts')).runGcConfirm(options);
     const step = action === 'apply' ? 'apply' : 'plan';
     if (options.before !== undefined) {
       return await (await import('../retention/run-gc-before.ts')).runGcBefore(options, options.before, step);

@@ -29,7 +29,13 @@ import { INSPECT_DOCUMENTS } from '../inspect/inspect-documents.ts';
 import { exportPlanSchema, exportSchema, importPlanSchema, importSchema } from '../layouts/layout-documents.ts';
 import { diffSchema, getSchema, historySchema, usageSchema } from '../moments/moment-documents.ts';
 import { listSchema } from '../restore/list-document.ts';
-import { gcAppliedSchema, gcPlanSchema, pinSchema, unpinSchema } from '../retention/retention-documents.ts';
+import {
+  gcAppliedSchema,
+  gcConfirmedSchema,
+  gcPlanSchema,
+  pinSchema,
+  unpinSchema,
+} from '../retention/retention-documents.ts';
 import { statusSchema } from '../status/status-document.ts';
 
 /** `info -o json` of a repository. */
@@ -254,7 +260,11 @@ export const JSON_DOCUMENTS: Readonly<Record<string, Readonly<Record<string, z.Z
   ensure: { [OUTPUT]: ensureResultSchema },
   export: { [OUTPUT]: exportSchema, '`--dry-run -o json`': exportPlanSchema },
   fleet: { '`fleet rebuild -o json`': rebuildSchema },
-  gc: { '`gc plan -o json`': gcPlanSchema, '`gc apply -o json`': gcAppliedSchema },
+  gc: {
+    '`gc plan -o json`': gcPlanSchema,
+    '`gc apply -o json`': gcAppliedSchema,
+    '`gc confirm -o json`': gcConfirmedSchema,
+  },
   get: { '`-w json`': getSchema },
   hash: { [OUTPUT]: hashSchema },
   history: { [OUTPUT]: historySchema },

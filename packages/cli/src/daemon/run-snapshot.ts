@@ -5,6 +5,7 @@ import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { ProgressLine } from '../output/progress-line.ts';
 import { identitiesAtStart } from './identities-at-start.ts';
 import { clusterFromOptions } from './cluster-from-options.ts';
+import { readConfigDigests } from './config-digests.ts';
 import { daemonReach } from './daemon-reach.ts';
 import { emitFull } from './emit-full.ts';
 import { notificationsFromOptions } from './notifications-from-options.ts';
@@ -39,6 +40,7 @@ import type { SnapshotOptions } from './snapshot-flags.ts';
 export async function runSnapshot(options: SnapshotOptions, withCompanion = ALONE): Promise<void> {
   const cluster = clusterFromOptions(options);
   const { output, progress, once } = options;
+  const config = once ? undefined : await readConfigDigests(options.configPath);
   const line = new ProgressLine(process.stderr, progress);
   const isInteractive = once && process.stderr.isTTY;
   const logger = createLogger({
@@ -92,7 +94,7 @@ export async function runSnapshot(options: SnapshotOptions, withCompanion = ALON
   const addMetrics = hostFiles === undefined ? undefined : alert.addTo;
   const isStandby = options.standby;
   registerDaemon(
-    { stateDir, clusters: [cluster], isStandby, nats, identityFiles: options.identityFile },
+    { stateDir, clusters: [cluster], isStandby, config, nats, identityFiles: options.identityFile },
     processEnvironment(),
   );
   await using monitor = new DaemonMonitor({

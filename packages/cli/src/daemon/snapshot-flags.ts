@@ -95,4 +95,4 @@ export const snapshotFlags = {
   ...serviceEndpointFlags,
 };
 
-export type SnapshotOptions = OptionsOf<typeof snapshotFlags> & { verbose?: boolean };
+export type SnapshotOptions = OptionsOf<typeof snapshotFlags> & { verbose?: boolean; configPath?: string };

@@ -1,6 +1,6 @@
 import { protectionSchema } from '@etcd-ops/actions/versions';
 import { z } from 'zod';
-import { listedPinSchema, rangeSchema } from '../retention/retention-documents.ts';
+import { listedPinSchema, rangeSchema, shownRetentionSchema } from '../retention/retention-documents.ts';
 
 const proof = z.object({
   proof: z.string(),
@@ -20,6 +20,8 @@ const proof = z.object({
 export const listSchema = z.object({
   cluster: z.string(),
   formerCluster: z.string().describe('original name, if the folder was copied or renamed').optional(),
+  store: z.string().describe('with --all, like retention').optional(),
+  retention: shownRetentionSchema.optional(),
   restorable: z.array(rangeSchema),
   gaps: z.array(
     z.object({ timeline: z.int(), after: z.int(), before: z.int().optional(), capturedTo: z.int().optional() }),

@@ -10,6 +10,7 @@ import {
   noBackup,
   proofsOfFulls,
   raisesOf,
+  readClusterRecord,
   readProofs,
   readProtection,
   restorableRanges,
@@ -21,6 +22,8 @@ import {
   type FullManifest,
   type Gap,
   type Inventory,
+  type LocalizedText,
+  type ObjectStore,
   type PinRecord,
   type Proofs,
   type TimelineInventory,
@@ -42,7 +45,8 @@ import { readLayout } from '../layouts/read-layout.ts';
 import type { LayoutOptions } from '../options/layout-options.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { TERMINAL } from '../output/reach-flags.ts';
-import type { ChosenStoreOptions } from '../store/chosen-store.ts';
+import { summarizePolicy, type ShownRetention } from '../retention/describe-policy.ts';
+import { chosenStoreSpec, type ChosenStoreOptions } from '../store/chosen-store.ts';
 import { describeProofs, proofLines, proofTable, tableTitle } from './describe-proofs.ts';
 import { protectionLines } from '../retention/render-protection.ts';
 import { ownWarnings } from '../output/own-warnings.ts';
@@ -70,10 +74,11 @@ export async function runList(
         ])
       : [NO_PROOFS];
   const other = beside === undefined ? undefined : describeOther(options, beside);
+  const audit = all && foreign === undefined ? await readAudit(store, options) : undefined;
   if (options.output === 'json') {
     const locks =
       protection === undefined || protection.kind === 'unlocked' ? undefined : protectionDocument(protection);
-    emitJson({ layout, ...describe(inventory, proofs), protection: locks, otherLayout: other });
+    emitJson({ layout, ...audit, ...describe(inventory, proofs), protection: locks, otherLayout: other });
   } else if (foreign !== undefined) {
     emitText([...foreignLines(foreign), renderInventory(inventory, { all })].join('\n'));
   }
@@ -82,6 +87,7 @@ export async function runList(
     const behind = other === undefined ? [] : ['', ownText(otherLayoutLine(other))];
     emitText(
       [
+        ...(audit === undefined ? [] : [ownText(describeAudit(audit))]),
         renderInventory(inventory, { all, proofs }),
         ...proofLines(inventory, proofs),
         ...protectionLines(protection!),
@@ -92,6 +98,23 @@ export async function runList(
   if (inventory.timelines.every(({ fulls }) => fulls.length === 0)) {
     throw noBackup(inventory);
   }
+}
+
+/** What --all adds for an auditor. */
+interface Audit {
+  store: string;
+  retention: ShownRetention | undefined;
+}
+
+async function readAudit(store: ObjectStore, options: ChosenStoreOptions): Promise<Audit> {
+  const { findRetention } = await import('../retention/shown-retention.ts');
+  const record = await readClusterRecord(store, options.clusterName).catch(() => undefined);
+  return { store: store.description, retention: findRetention(record, { place: await chosenStoreSpec(options) }) };
+}
+
+function describeAudit({ store, retention }: Audit): LocalizedText {
+  const { en, zh } = retention === undefined ? { en: 'unknown', zh: '未知' } : summarizePolicy(retention);
+  return { en: `Store: ${store}\nRetention: ${en}\n`, zh: `存储：${store}\n保留策略：${zh}\n` };
 }
 
 function holdsAnything({ timelines, incomplete, damaged, foreign }: Inventory): boolean {

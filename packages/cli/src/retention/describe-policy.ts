@@ -1,5 +1,25 @@
 import { describeDuration, policyNameOf, retentionPolicyOf, type PolicySettings } from '@etcd-ops/core';
-import { ownText, type LocalizedText } from '@etcd-ops/texts';
+import { formatTime, ownText, type LocalizedText } from '@etcd-ops/texts';
+
+/** `heldUntil` is when a shorter retention will replace this one. */
+export type ShownRetention = PolicySettings & { heldUntil?: string };
+
+/** Says in a few words what a retention keeps. */
+export function summarizePolicy({ heldUntil, ...settings }: ShownRetention): LocalizedText {
+  const { windowMs, deltaRetention } = retentionPolicyOf(settings);
+  const [name, window] = [policyNameOf(settings), describeDuration(windowMs)];
+  const rules = [
+    name === 'Exponential' && { en: 'fulls thinned out exponentially', zh: '按指数规则稀疏保留全量备份' },
+    ...Object.entries(describeSettings(settings)).map(([rule, value]) => describeKeepRule(rule, value)),
+    deltaRetention === 'with-base' && { en: 'their deltas', zh: '其增量备份' },
+    windowMs > 0 && { en: `every revision of ${window}`, zh: `${window} 内的每个 revision` },
+  ].filter((rule) => rule !== false);
+  const kept = name === 'KeepAlways' ? [{ en: 'all backups', zh: '全部备份' }] : rules;
+  return {
+    en: kept.map(({ en }) => en).join(', ') + (heldUntil ? ` (held until ${formatTime(heldUntil)})` : ''),
+    zh: kept.map(({ zh }) => zh).join('、') + (heldUntil ? `（保持到 ${formatTime(heldUntil)}）` : ''),
+  };
+}
 
 /** Describes a retention policy in a sentence or two. */
 export function describePolicy(settings: PolicySettings): string {

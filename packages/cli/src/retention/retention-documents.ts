@@ -45,6 +45,10 @@ const losses = {
   restorable: z.array(rangeSchema),
 };
 
+export const shownRetentionSchema = z
+  .record(z.string(), z.unknown())
+  .describe("the rules in force, as in a cluster's settings; heldUntil is when shorter ones replace them");
+
 export const listedPinSchema = z.object({
   id: z.string(),
   name: z.string().optional(),
@@ -107,6 +111,12 @@ export const gcAppliedSchema = z.object({
   swept: z.int().describe('leftovers of crashed writers'),
   graceMs: z.number(),
   ...losses,
+});
+
+/** Describes the output of `gc confirm -o json`. */
+export const gcConfirmedSchema = z.object({
+  cluster: z.string(),
+  confirmed: z.array(z.object({ destination: z.string().optional(), retention: shownRetentionSchema })),
 });
 
 /** Describes the output of `pin -o json`. */

@@ -6,6 +6,7 @@ import {
   EtcdOpsError,
   issueTexts,
   joinTexts,
+  orError,
   planCollection,
   removeObsoleteEvidence,
   retentionPolicyOf,
@@ -14,6 +15,7 @@ import { retentionSpec, type RetentionFlagOptions, retentionFlags } from '../opt
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { confirm } from '../output/confirm.ts';
 import { openChosenStore } from '../store/chosen-store.ts';
+import { confirmApplied } from './confirm-retention.ts';
 import { emitApplied, emitPlan, describeRemoval } from './report-gc.ts';
 import { retentionZone } from './retention-zone.ts';
 import type { GcOptions } from './gc-flags.ts';
@@ -51,6 +53,8 @@ export async function runGc(options: GcOptions, action: 'plan' | 'apply'): Promi
     await confirm({ what: describeRemoval(collection, retention), yes: options.yes });
   }
   const report = await applyCollection(collection, collecting);
+  // A full store refuses the record. `status` then goes on showing the held retention.
+  if (mark.length + remove.length > 0) await orError(() => confirmApplied(store, retention, options));
   emitApplied(collection, report, { settings, output: options.output });
   const refusals = [...report.refused, ...report.recordsRefused];
   // Also remove the records about removed backups, as the service does. Their deletion summaries contain the names of keys.

@@ -3,6 +3,7 @@ import { ERROR_CODES, type ErrorCode, generalRemedy } from '@etcd-ops/core';
 import { nextTicks, type NextTicks } from '@etcd-ops/service-kit/schedules';
 import type { DescribedProblem, EtcdHealth } from '@etcd-ops/actions/health';
 import type { Invariants } from '@etcd-ops/texts';
+import type { ShownRetention } from '../retention/describe-policy.ts';
 import type { RepositoryAnswer } from './repository-status.ts';
 
 /** Status of one cluster as the daemon reports it. */
@@ -17,6 +18,7 @@ export type ClusterStatus = Omit<ReportedCluster, 'failures'> & {
   /** Messages in NATS that are not in the repository yet. */
   backlog?: { messages: number };
   next?: NextTicks;
+  retention?: ShownRetention;
   /** Set only for a daemon on this host, while etcd responds. */
   etcd?: EtcdHealth;
   failures: (StandingFailure & { remedy: string })[];

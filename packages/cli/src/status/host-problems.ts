@@ -3,6 +3,7 @@ import { readFingerprints, type HealthFacts, type HealthProblem } from '@etcd-op
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { FenceFiles, readDaemonRecord, readFenceProblems, readHostFilesProblems } from '@etcd-ops/daemon';
+import { readConfigDigests } from '../daemon/config-digests.ts';
 import { specsOfStateDir } from '../store/daemon-specs.ts';
 import type { RepositoryReading } from './repository-status.ts';
 
@@ -36,4 +37,14 @@ export function findStandbyProblems({ cluster, backups }: RepositoryReading, sta
     readDaemonRecord(stateDir)?.isDeadStandby === true &&
     specsOfStateDir(stateDir).some(({ name }) => name === cluster);
   return isDown ? [{ id: 'standby-down', facts: { host: hostname() } }] : [];
+}
+
+/** Returns a problem if the configuration file of this host's daemon has changed since its start. */
+export async function findEditedFile(stateDir: string, cluster: string): Promise<HealthProblem[]> {
+  const { config, hasEnded, isDeadStandby } = readDaemonRecord(stateDir) ?? {};
+  if (config === undefined || hasEnded === true || isDeadStandby === true) return [];
+  if (!specsOfStateDir(stateDir).some(({ name }) => name === cluster)) return [];
+  const { file, digests } = (await readConfigDigests(config.file)) ?? config;
+  const settings = Object.keys({ ...config.digests, ...digests }).filter((key) => digests[key] !== config.digests[key]);
+  return settings.length === 0 ? [] : [{ id: 'restart-needed', facts: { file, settings } }];
 }

@@ -13,6 +13,7 @@ import type { ProblemGroup } from '@etcd-ops/bus';
 import { displayWidth, type Language } from '@etcd-ops/texts';
 import { invariantRows } from '../output/invariant-rows.ts';
 import { renderProblems } from '../output/render-problems.ts';
+import { summarizePolicy } from '../retention/describe-policy.ts';
 import type { ClusterStatus } from './cluster-status.ts';
 import { DetailRows, type Row } from './detail-rows.ts';
 import { clustersOf, fitsScreen, groupByCause, renderFleet, type Screen } from './render-fleet.ts';
@@ -164,7 +165,7 @@ function verdictOf(
 function summarize(cluster: ShownCluster, { nowMs, language }: RenderOptions): { restorable: Row; others: Row[] } {
   const texts = STATUS_TEXTS[language];
   const at = (time: string): string => texts.at(time, nowMs);
-  const { repository } = cluster.status;
+  const { repository, retention } = cluster.status;
   const { report } = cluster.facts;
   const reported = report?.proven?.verdict === 'failed' ? undefined : report?.proven;
   const stored = repository?.proven && { at: repository.proven.provedAt, revision: repository.proven.to };
@@ -183,6 +184,7 @@ function summarize(cluster: ShownCluster, { nowMs, language }: RenderOptions): {
       [texts.rows.proven, proven === undefined ? notProven : texts.provenTo(at(proven.at), proven.revision)],
       [texts.rows.recovery, recovery || texts.notMeasured],
       ...describeMembers(cluster.facts, texts, nowMs),
+      ...(retention === undefined ? [] : [[texts.rows.retention, summarizePolicy(retention)[language]] as Row]),
     ],
   };
 }

@@ -27,15 +27,16 @@ import { DEFAULT_CLUSTER } from '../options/repository-options.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { describeProblems } from '../output/render-problems.ts';
 import { say } from '../output/say.ts';
+import { findRetention } from '../retention/shown-retention.ts';
 import { specsOfStateDir } from '../store/daemon-specs.ts';
 import { describeStore } from '../store/places.ts';
 import { findRecovery } from '../store/recovery-note.ts';
 import { askServices, reportOf, type ServicesAnswer } from './ask-services.ts';
-import { describeCluster, withPinsLeft, type Status } from './cluster-status.ts';
+import { describeCluster, withPinsLeft, type ClusterStatus, type Status } from './cluster-status.ts';
 import { emptyNatsProblems, isNatsEmpty, rememberedClusters } from './empty-nats.ts';
 import { exposedStateNotes } from './exposed-state.ts';
 import { findRepositories, type FoundRepositories } from './find-repositories.ts';
-import { findHostProblems, findStandbyProblems } from './host-problems.ts';
+import { findEditedFile, findHostProblems, findStandbyProblems } from './host-problems.ts';
 import { isBackedUp, membersFromHere } from './members-from-here.ts';
 import { missingFilesNotes } from './missing-files.ts';
 import { renderStatus, type ShownCluster } from './render-status.ts';
@@ -180,7 +181,8 @@ async function storedCluster(reading: RepositoryReading, context: StatusContext)
     ...(await findHostProblems(own, backups, context.stateDir)),
   ];
   if (isPresent && isBackedUp(reading)) {
-    found.push(...findStandbyProblems(reading, options.stateDir ?? options.daemonStateDir ?? context.stateDir));
+    const stateDir = options.stateDir ?? options.daemonStateDir ?? context.stateDir;
+    found.push(...findStandbyProblems(reading, stateDir), ...(await findEditedFile(stateDir, name)));
   }
   const seenAt = reading.status.repository?.writer?.seenAt;
   const recovery = isPresent ? await findRecovery({ ...options, clusterName: name }, seenAt) : undefined;
@@ -205,6 +207,7 @@ async function storedCluster(reading: RepositoryReading, context: StatusContext)
     last: {},
     failures: [],
     ...reading.status,
+    ...retentionOf(reading),
     ...etcd,
     ...(destinations.length > 0 && { destinations }),
   };
@@ -243,10 +246,12 @@ async function reportedCluster(
     members,
     backups,
     compared,
+    found: await findEditedFile(context.stateDir, name),
   };
   const { problems: judged, invariants } = judgeCluster(facts, { nowMs });
   const status = {
     ...describeCluster(reported, nowMs, reading?.status ?? {}),
+    ...retentionOf(reading, spec),
     ...(given.destinations && { destinations: withReceipts(given.destinations, reading?.replicas) }),
     ...(deletions === undefined ? {} : { deletions: withPinsLeft(deletions, pins, nowMs) }),
     ...(members === undefined ? {} : { etcd: describeMembers(members) }),
@@ -254,6 +259,13 @@ async function reportedCluster(
     invariants,
   };
   return { status, facts, groups: judged.map((problem) => groupOf(problem, facts.report)) };
+}
+
+/** The spec of a running daemon comes first, because the record follows only with its next task. */
+function retentionOf(reading: RepositoryReading | undefined, spec?: ClusterSpec): Pick<ClusterStatus, 'retention'> {
+  const record = reading?.backups instanceof EtcdOpsError ? undefined : reading?.backups.record;
+  const retention = findRetention(typeof record === 'object' ? record : undefined, { spec, place: reading?.place });
+  return retention === undefined ? {} : { retention };
 }
 
 function checkDecryptionKey(

@@ -1,6 +1,7 @@
 import { describedProblemSchema, invariantsSchema, verdictResultSchema } from '@etcd-ops/actions/health';
 import { standingAlarmsSchema } from '@etcd-ops/bus';
 import { z } from 'zod';
+import { shownRetentionSchema } from '../retention/retention-documents.ts';
 
 /** Describes the output of `status -o json`. */
 export const statusSchema = z.object({
@@ -117,6 +118,7 @@ export const statusSchema = z.object({
           defrag: z.string().optional(),
         })
         .optional(),
+      retention: shownRetentionSchema.optional(),
       lag: z.object({ revisions: z.int(), seconds: z.number() }).optional(),
       backlog: z.object({ messages: z.int() }).optional(),
       next: z

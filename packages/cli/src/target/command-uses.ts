@@ -314,7 +314,7 @@ export const COMMAND_USES: Readonly<Record<string, (options: Options, words: rea
   fleet: (options) => ({ writes: when(!isOn(options, 'dryRun'), 'fleet') }),
   gc: (options, [action]) => ({
     ...MAINTAINS_BACKUPS,
-    writes: when(action === 'apply', 'repository'),
+    writes: when(action !== 'plan', 'repository'),
     idle: idleIf(isOn(options, 'before'), {
       sections: ['retention'],
       because: { en: '--before replaces the rules', zh: '--before 取代了保留规则' },

@@ -82,6 +82,7 @@ export async function withDefaultConfig(
   return {
     ...completed,
     isOfWorkstation: file.isOfWorkstation,
+    configPath: path,
     daemonStateDir: file.daemonStateDir,
     offsiteSettings: file.offsiteSettings,
   };

@@ -25,7 +25,10 @@ const SCOPES: Readonly<Record<string, readonly Scope[]>> = {
     { options: ['dryRun'], actions: ['add', 'edit', 'remove'] },
   ],
   diff: [KUBE_CONTEXT],
-  gc: [{ options: ['tempDir'], needs: ['before'] }],
+  gc: [
+    { options: ['tempDir'], needs: ['before'] },
+    { sections: ['retention'], options: ['before'], actions: ['plan', 'apply'] },
+  ],
   members: [
     { options: ['watch'], actions: ['list'] },
     { sections: ['member'], actions: ['add'] },

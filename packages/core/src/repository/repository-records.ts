@@ -27,6 +27,23 @@ export const clusterRecordSchema = lazily(() =>
     spec: z.record(z.string(), z.unknown()).exactOptional(),
     /** When `spec` was written. */
     specAt: timeField().exactOptional(),
+    /** The NATS that last supplied `spec`, and how many changes of configurations it had seen then. */
+    specSource: z.object({ fleet: z.string(), sequence: countField() }).exactOptional(),
+    /**
+     * The longer retentions that `spec` has replaced without an order, for the first store or a `destination`.
+     * Each is in force from `at` to `until`, which an order sets to `at`. It stays listed while `spec` keeps less.
+     */
+    heldRetentions: z
+      .array(
+        z.object({
+          destination: z.string().exactOptional(),
+          retention: z.record(z.string(), z.unknown()),
+          host: z.string(),
+          at: timeField(),
+          until: timeField(),
+        }),
+      )
+      .exactOptional(),
     /** When a daemon last found objects deleted or damaged. `what` is `fulls`, `chain` or `records`. */
     losses: z.array(z.object({ what: z.string(), at: timeField() })).exactOptional(),
     /** An age file in base64, with which `init` hands the key and the receivers of the daemons to further hosts. */
@@ -45,6 +62,12 @@ export const clusterRecordSchema = lazily(() =>
 );
 export type ClusterRecord = z.infer<ReturnType<typeof clusterRecordSchema>>;
 export type Weakening = NonNullable<ClusterRecord['weakened']>[number];
+export type HeldRetention = NonNullable<ClusterRecord['heldRetentions']>[number];
+
+/** Returns the longer retentions that are still in force. */
+export function standingRetentions({ heldRetentions = [] }: ClusterRecord, nowMs: number): HeldRetention[] {
+  return heldRetentions.filter(({ at, until }) => until !== at && nowMs < Date.parse(until));
+}
 
 /** Returns the weaker settings that are recent enough to be reported. */
 export function standingWeakenings({ weakened = [] }: ClusterRecord, nowMs: number): Weakening[] {

@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import { isLoopback } from '@etcd-ops/actions/health';
+import { isLoopback, sharedSettings } from '@etcd-ops/actions/health';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { readStandbys, renewStandby, retireStandby, systemClock, type ObjectStore } from '@etcd-ops/core';
 import { EtcdMember } from '@etcd-ops/etcd-client';
@@ -28,8 +28,8 @@ export async function announceStandby(
     const store = await writers.openStore();
     member = member === undefined ? await enrol(store, cluster, found, signal) : found;
     if (member === undefined) return false;
-    const ttlMs = RENEWALS.ttl * writerRenewMs;
-    await renewStandby(store, cluster.name, { version: 1, kind: 'standby', host: hostname(), member, ttlMs }, signal);
+    const facts = { host: hostname(), member, ttlMs: RENEWALS.ttl * writerRenewMs, settings: sharedSettings(cluster) };
+    await renewStandby(store, cluster.name, { version: 1, kind: 'standby', ...facts }, signal);
     return true;
   };
   while (!signal.aborted) {

@@ -14,6 +14,8 @@ export interface RegisteredDaemon {
   /** It is absent if the daemon runs a private nats-server. */
   nats?: NatsAccess | undefined;
   identityFiles?: readonly string[] | undefined;
+  /** The configuration file, with a digest of each setting that it had at the start. */
+  config?: { file: string; digests: Record<string, string> } | undefined;
 }
 
 interface Entry extends RegisteredDaemon {
@@ -60,7 +62,7 @@ export function registerDaemon(
   // A second daemon on this directory is about to be refused, and must not replace the record of the first.
   const holder = readEntry(join(stateDir, RECORD));
   if (holder === undefined || holder.pid === pid || !isRunning(holder)) {
-    write(stateDir, RECORD, { ...entry, clusters: daemon.clusters });
+    write(stateDir, RECORD, { ...entry, clusters: daemon.clusters, config: daemon.config });
   }
   const directory = registerDirectory(environment);
   if (directory === undefined) return;

@@ -29,6 +29,7 @@ const FACTS = {
   ),
   members: ['b'],
   member: 'b',
+  settings: ['retention'],
   check: 'store',
   stopped: 'etcd',
   invariant: 'chain',

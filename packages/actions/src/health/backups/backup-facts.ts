@@ -5,7 +5,7 @@ import {
   describeLater,
   gaps,
   lostStates,
-  findDeadStandbys,
+  findStandbys,
   findDispute,
   restorableRanges,
   seenMsAtOrBelow,
@@ -30,6 +30,7 @@ import {
   type FoundRecord,
 } from './recorded-facts.ts';
 import { alarmPins, type AlarmPin } from './alarm-pins.ts';
+import { findDifferingStandbys } from './shared-settings.ts';
 
 /** What the repository shows of the health of the backups. Times in milliseconds are 0 when they are unknown. */
 export interface BackupFacts {
@@ -58,6 +59,7 @@ export interface BackupFacts {
   dispute?: Dispute | undefined;
   /** The hosts whose daemons no longer renew their standby records. */
   deadStandbys?: string[];
+  differingStandbys?: { host: string; settings: string[] }[];
   /** The objects of the newest timeline that are dated in the future. */
   future: { key: string; timeMs: number }[];
   /** The number of expired objects that the store refused to delete. */
@@ -97,10 +99,10 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
   const end = ranges.at(-1);
   const later = end && capturedLater(inventory, { timeline: end.timeline, revision: end.to });
   const { proven } = proofs;
-  const [chain, found, deadStandbys] = await Promise.all([
+  const [chain, found, standbys] = await Promise.all([
     readNewestChain(store, inventory, { identities: (decryption ?? writer)?.identities, signal }),
     findClusterRecord(store, inventory.cluster, signal),
-    findDeadStandbys(store, inventory, signal),
+    findStandbys(store, inventory, signal),
   ]);
   const facts: BackupFacts = {
     chain,
@@ -121,7 +123,8 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
     failedProof: failedProof(inventory, proofs),
     lost: lostStates(inventory),
     dispute: findDispute(inventory),
-    deadStandbys,
+    deadStandbys: standbys.dead,
+    differingStandbys: findDifferingStandbys(standbys, found),
     future,
     refusedDeletions: (inventory.retention?.marks ?? []).flatMap(({ record }) => record.refused ?? []).length,
     alarmPins: alarmPins(inventory.retention?.pins ?? [], nowMs),

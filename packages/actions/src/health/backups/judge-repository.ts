@@ -1,5 +1,5 @@
 import { failureOf } from '@etcd-ops/bus';
-import { standingWeakenings, type LostState, EtcdOpsError, type Remedy } from '@etcd-ops/core';
+import { standingRetentions, standingWeakenings, type LostState, EtcdOpsError, type Remedy } from '@etcd-ops/core';
 import { formatNumberOf, isInFuture, type Invariants } from '@etcd-ops/texts';
 import type { BackupFacts } from './backup-facts.ts';
 import { DELETION_ALARM_MS, LOSS_MS, UNPROVEN_MS, type AgeLimits } from '../health-limits.ts';
@@ -37,6 +37,7 @@ export function judgeRepository(backups: BackupFacts, context: RepositoryContext
   for (const host of backups.deadStandbys ?? []) {
     problems.push({ id: 'standby-down', facts: { host, isRecorded: true } });
   }
+  for (const facts of backups.differingStandbys ?? []) problems.push({ id: 'standby-differs', facts });
   const recipients = lockedOut(backups);
   if (recipients.length > 0) problems.push({ id: 'recipients-changed', facts: { recipients } });
   // After a change of the settings, the full that mends the chain also updates the record.
@@ -87,9 +88,16 @@ function judgeRecord({ record }: BackupFacts, nowMs: number): HealthProblem[] {
   const losses = (record.losses ?? []).filter(
     ({ what, at }) => nowMs - Date.parse(at) < LOSS_MS[what === 'records' ? what : 'backups'],
   );
+  const held = standingRetentions(record, nowMs).toSorted((left, right) => left.until.localeCompare(right.until));
+  const weakened = standingWeakenings(record, nowMs).filter(({ what }) => what !== 'retention' || held.length === 0);
   return [
     ...losses.map(({ what, at }): HealthProblem => ({ id: 'backups-lost', since: at, facts: { what } })),
-    ...standingWeakenings(record, nowMs).map(({ what, at, host }): HealthProblem => ({
+    ...held.slice(0, 1).map(({ at, host, until, destination }): HealthProblem => ({
+      id: 'settings-weakened',
+      since: at,
+      facts: { what: 'retention', host, heldUntil: until, ...(destination !== undefined && { destination }) },
+    })),
+    ...weakened.map(({ what, at, host }): HealthProblem => ({
       id: 'settings-weakened',
       since: at,
       facts: { what, host },

@@ -1,4 +1,4 @@
-import { INVARIANT_TEXTS, type InvariantId, type LocalizedText } from '@etcd-ops/texts';
+import { formatTime, INVARIANT_TEXTS, type InvariantId, type LocalizedText } from '@etcd-ops/texts';
 import { problemKind, type ProblemTexts } from './problem-kind.ts';
 
 const INVARIANTS_PAGE = 'monitoring.md#what-all-is-well-means';
@@ -55,6 +55,27 @@ const WEAKENINGS: Readonly<Record<string, LocalizedText>> = {
     zh: '不再把备份复制到某个副本位置，或缩短了那里的保留时间',
   },
 };
+
+const SETTINGS_ZH: Readonly<Record<string, string>> = {
+  retention: '保留策略',
+  destinations: '副本位置',
+  encryption: '加密',
+  schedule: '备份计划',
+};
+
+function describeHeldRetention(host: string, until: string, destination: string | undefined): ProblemTexts {
+  return {
+    message: {
+      en: `The host ${host} came with a shorter retention${destination ? ` for ${destination}` : ''}. The recorded one holds until ${until}, and then older backups are removed.`,
+      zh: `主机 ${host} ${destination ? `对 ${destination} ` : ''}使用了更短的保留策略。已记录的策略保持到 ${until}，之后较早的备份将被删除。`,
+    },
+    advice: {
+      en: 'If its settings are outdated, correct them before then. If the shorter retention is meant, confirm it:',
+      zh: '若其设置已过时，请在此之前修正。若确实要缩短保留时间，请确认：',
+    },
+    command: ['gc', 'confirm'],
+  };
+}
 
 /**
  * The message and advice for problems in which the backups or notifications are not as configured. An invariant is a condition that must
@@ -135,10 +156,11 @@ export const INVARIANT_PROBLEMS = {
     }),
   }),
 
-  'settings-weakened': problemKind<{ what: string; host: string }>({
+  'settings-weakened': problemKind<{ what: string; host: string; heldUntil?: string; destination?: string }>({
     severity: 'warning',
     page: SETTINGS_PAGE,
-    describe: ({ what, host }) => {
+    describe: ({ what, host, heldUntil, destination }) => {
+      if (heldUntil !== undefined) return describeHeldRetention(host, formatTime(heldUntil), destination);
       const { en, zh } = WEAKENINGS[what] ?? {
         en: 'protects the backups less than before',
         zh: '对备份的保护比以前弱',
@@ -152,6 +174,35 @@ export const INVARIANT_PROBLEMS = {
         command: ['list'],
       };
     },
+  }),
+
+  'standby-differs': problemKind<{ host: string; settings: readonly string[] }>({
+    severity: 'warning',
+    page: SETTINGS_PAGE,
+    describe: ({ host, settings }) => ({
+      message: {
+        en: `The standby ${host} would take over with other settings: ${settings.join(', ')}.`,
+        zh: `备用主机 ${host} 接管时将使用不同的设置：${settings.map((name) => SETTINGS_ZH[name] ?? name).join('、')}。`,
+      },
+      advice: {
+        en: 'Give all hosts the same settings, restart the daemons whose files you have changed, and ask again:',
+        zh: '请让所有主机使用相同的设置，重启配置文件有改动的守护进程，然后再次查询：',
+      },
+      command: ['status'],
+    }),
+  }),
+
+  'restart-needed': problemKind<{ file: string; settings: readonly string[] }>({
+    severity: 'warning',
+    page: SETTINGS_PAGE,
+    describe: ({ file, settings }) => ({
+      message: {
+        en: `${file} was edited after the daemon started, so these changes are not in force: ${settings.join(', ')}.`,
+        zh: `${file} 在守护进程启动后被修改，以下改动尚未生效：${settings.join('、')}。`,
+      },
+      advice: { en: 'Restart the daemon of this host, and ask again:', zh: '请重启本机的守护进程，然后再次查询：' },
+      command: ['status'],
+    }),
   }),
 
   'recipients-differ': problemKind<{ host: string }>({

@@ -128,6 +128,9 @@ const RULES: Readonly<Record<ProblemId, Row>> = {
   'record-missing': { breaks: 'records', delayMs: MINUTE, causes: ['storing'] },
   'alerts-undelivered': { per: 'channel', breaks: 'alerts', delayMs: 0, isFleetWide: true },
   'settings-weakened': { per: 'what', delayMs: 0 },
+  // Hosts are edited and restarted one after another.
+  'standby-differs': { per: 'host', delayMs: 30 * MINUTE },
+  'restart-needed': { delayMs: 30 * MINUTE },
   'recipients-differ': { per: 'host', delayMs: MINUTE },
 
   'store-is-local': { delayMs: MINUTE },

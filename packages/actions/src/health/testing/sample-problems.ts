@@ -60,6 +60,8 @@ const FACTS: { [Id in ProblemId]: Extract<HealthProblem, { id: Id }>['facts'] } 
   'backups-lost': { what: 'fulls' },
   'record-missing': {},
   'alerts-undelivered': { channel: 'webhook', reason: 'The webhook answers 410' },
+  'standby-differs': { host: 'cp2', settings: ['retention'] },
+  'restart-needed': { file: '/etc/etcd-ops/config.yaml', settings: ['max-backups'] },
   'settings-weakened': { what: 'encryption', host: 'cp2' },
   'recovery-unfinished': { action: 'cluster', targetFlags: [], hostFlags: [], step: 'compare', stopped: 'nothing' },
   'recipients-differ': { host: 'cp2' },

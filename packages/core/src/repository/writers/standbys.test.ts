@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { LocalStore } from '../../index.ts';
 import { readInventory } from '../read-inventory.ts';
 import { listWriters } from './read-writers.ts';
-import { findDeadStandbys, renewStandby, retireStandby } from './standbys.ts';
+import { findStandbys, renewStandby, retireStandby } from './standbys.ts';
 import { encodeWriter, writerKey } from './writer-record.ts';
 
 const AT = '2026-11-20T06:00:00.000Z';
@@ -29,6 +29,6 @@ test.for<[string, Partial<typeof DEAD>, string[]]>([
   await store.put(writerKey(OWN), encodeWriter({ version: 1, kind: 'writer', state: 'writes', ...OWN, ...seen }));
   await utimes(store.localPath(writerKey(OWN))!, renewed, renewed);
   if (isRetired) await retireStandby(store, 'prod', 'cp2');
-  expect(await findDeadStandbys(store, await readInventory(store, 'prod'))).toEqual(dead);
+  expect(await findStandbys(store, await readInventory(store, 'prod'))).toMatchObject({ dead });
   expect(await listWriters(store, 'prod')).toHaveLength(1);
 });

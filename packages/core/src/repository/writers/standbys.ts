@@ -20,6 +20,8 @@ const standbySchema = lazily(() =>
     /** The member at the daemon's first endpoint. */
     member: idField(),
     ttlMs: countField(),
+    /** A digest for each group of settings that all hosts should share. Versions up to 0.7 write none. */
+    settings: z.record(z.string(), z.string()).exactOptional(),
   }),
 );
 export type StandbyRecord = z.infer<ReturnType<typeof standbySchema>>;
@@ -71,24 +73,38 @@ export async function readStandbys(
   return (await fetchAll(all, read, { signal })).flat();
 }
 
+export interface Standbys {
+  /** The record of the host that writes. */
+  active?: StandbyRecord | undefined;
+  waiting: StandbyRecord[];
+  /** The hosts whose records had expired when a writer last renewed its own, so only the store's clock counts. */
+  dead: string[];
+}
+
 /**
- * Returns the hosts whose records had expired when a writer last renewed its own, so only the store's clock counts. A host whose member
- * has left the cluster is not missed.
+ * Sorts the daemons with --standby by their state. A host whose member has left the cluster is not missed.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
-export async function findDeadStandbys(
+export async function findStandbys(
   store: ObjectStore,
-  { cluster, writers = [], standbys = [] }: Inventory,
+  { cluster, writers = [], standbys: listed = [] }: Inventory,
   signal?: AbortSignal,
-): Promise<string[]> {
+): Promise<Standbys> {
   const newest = writers.toSorted((left, right) => left.modifiedAtMs - right.modifiedAtMs).at(-1);
-  if (newest === undefined) return [];
-  const listed = standbys.filter(({ modifiedAtMs }) => modifiedAtMs < newest.modifiedAtMs);
-  const records = await readStandbys(store, cluster, { listed, signal });
-  const expired = records.filter(({ modifiedAtMs, ttlMs }) => modifiedAtMs + ttlMs < newest.modifiedAtMs);
-  if (expired.length === 0) return [];
-  const writer = (await readWriters(store, cluster, [newest], { signal }))[0]?.record;
-  return expired
-    .filter(({ host, member }) => host !== writer?.host && writer?.members?.some(({ id }) => id === member) !== false)
-    .map(({ host }) => host);
+  if (newest === undefined || listed.length === 0) return { waiting: [], dead: [] };
+  const [records, [writer]] = await Promise.all([
+    readStandbys(store, cluster, { listed, signal }),
+    readWriters(store, cluster, [newest], { signal }),
+  ]);
+  const { host: activeHost, members } = writer?.record ?? {};
+  const { live = [], expired = [] } = Object.groupBy(records, ({ modifiedAtMs, ttlMs }) =>
+    modifiedAtMs + ttlMs < newest.modifiedAtMs ? 'expired' : 'live',
+  );
+  return {
+    active: live.find(({ host }) => host === activeHost),
+    waiting: live.filter(({ host }) => host !== activeHost),
+    dead: expired
+      .filter(({ host, member }) => host !== activeHost && members?.some(({ id }) => id === member) !== false)
+      .map(({ host }) => host),
+  };
 }

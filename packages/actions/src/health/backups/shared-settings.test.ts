@@ -1,0 +1,31 @@
+import { clusterSpecSchema } from '@etcd-ops/bus';
+import { expect, test } from 'vitest';
+import { findDifferingStandbys, sharedSettings } from './shared-settings.ts';
+
+const SPEC = { version: 1, name: 'prod', endpoints: ['a:2379'], store: { provider: 'Local', bucket: '/first' } };
+const RECORD = { version: 1, kind: 'standby', host: 'cp2', member: 'b', ttlMs: 1 } as const;
+const withSettings = (fields: object) => ({
+  ...RECORD,
+  settings: sharedSettings(clusterSpecSchema.parse({ ...SPEC, ...fields })),
+});
+
+test.for<[object, string[]]>([
+  [{ retention: { maxBackups: 2 }, snapshots: { schedule: '@yearly' } }, ['retention', 'schedule']],
+  [{ destinations: [{ name: 'far', store: { provider: 'Local', bucket: '/far' } }] }, ['destinations']],
+  [{ endpoints: ['b:2379'], retention: { keepLast: 240, graceMs: 0 } }, []],
+  [{ encryption: { recipientsFile: '/keys' } }, []],
+])('a standby with %j differs in %j, unlike one of an earlier release', ([fields, settings]) => {
+  const standbys = { active: withSettings({}), waiting: [withSettings(fields), RECORD], dead: [] };
+  expect(findDifferingStandbys(standbys, 'missing').flatMap((one) => one.settings)).toEqual(settings);
+});
+
+test('the digests are those that released hosts write', () => {
+  expect(withSettings({ retention: { keepDaily: 7, keepLast: 2, keepWithinMs: 5 } }).settings).toMatchInlineSnapshot(`
+    {
+      "destinations": "4f53cda18c2baa0c",
+      "encryption": "4f53cda18c2baa0c",
+      "retention": "4b721068ef8799a4",
+      "schedule": "85dcc38fe2509c3b",
+    }
+  `);
+});

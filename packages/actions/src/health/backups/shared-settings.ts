@@ -1,0 +1,40 @@
+import { hash } from 'node:crypto';
+import type { ClusterSpec } from '@etcd-ops/bus';
+import { retentionPolicyOf, type Standbys } from '@etcd-ops/core';
+import { parseRecordedSpec } from '@etcd-ops/service-kit';
+import type { FoundRecord } from './recorded-facts.ts';
+
+/**
+ * Returns digests of the settings that a takeover should not change. Addresses and paths may differ between hosts.
+ * Hosts of different versions compare these digests, so a group that gets other content needs another name.
+ */
+export function sharedSettings({
+  retention,
+  destinations = [],
+  encryption,
+  snapshots,
+}: ClusterSpec): Record<string, string> {
+  const groups = {
+    retention: retentionPolicyOf(retention),
+    destinations: destinations.map((one) => [one.name, retentionPolicyOf(one.retention)]),
+    schedule: snapshots.schedule,
+    ...(encryption?.recipientsFile === undefined && { encryption: encryption?.recipients?.toSorted() ?? [] }),
+  };
+  return Object.fromEntries(
+    Object.entries(groups).map(([name, value]) => [name, hash('sha256', JSON.stringify(value)).slice(0, 16)]),
+  );
+}
+
+/** Compares the standbys with the active host. Its own record comes first, because `cluster.json` awaits the next backup. */
+export function findDifferingStandbys(
+  { active, waiting }: Standbys,
+  record: FoundRecord,
+): { host: string; settings: string[] }[] {
+  if (waiting.length === 0) return [];
+  const spec = typeof record === 'object' ? parseRecordedSpec(record.spec) : undefined;
+  const inForce = active?.settings ?? (spec === undefined ? {} : sharedSettings(spec));
+  return waiting.flatMap(({ host, settings: own = {} }) => {
+    const settings = Object.keys(inForce).filter((name) => name in own && own[name] !== inForce[name]);
+    return settings.length === 0 ? [] : { host, settings };
+  });
+}

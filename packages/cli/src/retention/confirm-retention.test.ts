@@ -1,0 +1,45 @@
+import { clusterSpecSchema } from '@etcd-ops/bus';
+import { clusterRecordKey, encodeClusterRecord } from '@etcd-ops/core';
+import { recordSpec } from '@etcd-ops/service-kit';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { forkedBackups, type ForkedBackups } from '../command-line/testing/forked-backups.ts';
+import { tryCommand, typeCommand } from '../command-line/testing/type-command.ts';
+import { gcCommand } from '../commands/gc.ts';
+import { listCommand } from '../commands/list.ts';
+import { listSchema } from '../restore/list-document.ts';
+
+let backups: ForkedBackups;
+beforeEach(async ({ signal }) => {
+  backups = await forkedBackups();
+  const { store } = backups.repository;
+  const facts = { cluster: 'test', clusterId: '1', createdAt: new Date(0).toISOString() };
+  await store.put(clusterRecordKey('test'), encodeClusterRecord({ version: 1, kind: 'cluster', ...facts }));
+  const place = {
+    endpoints: ['etcd.invalid:2379'],
+    store: { provider: 'Local', bucket: backups.scratch.file('backups') },
+  };
+  for (const [fleet, keepLast] of [
+    ['lost', 9],
+    ['rebuilt', 1],
+  ] as const) {
+    const spec = clusterSpecSchema.parse({ version: 1, name: 'test', ...place, retention: { keepLast } });
+    await recordSpec(store, spec, { atMs: Date.now(), source: { fleet, sequence: 1 }, signal });
+  }
+});
+afterEach(() => backups[Symbol.asyncDispose]());
+
+test.for([
+  ['confirm', 9],
+  ['confirm --yes', 1],
+  ['confirm --yes --destination far', 9],
+  ['plan --keep-last 1', 9],
+  ['apply --yes --keep-last 2', 9],
+  ['apply --yes --keep-last 1', 1],
+] as const)('after gc %s, list shows that %i fulls are kept', async ([line, keepLast]) => {
+  const { error } = await tryCommand(gcCommand, ...line.split(' '), ...backups.flags);
+  expect(error !== undefined).toBe(line === 'confirm');
+  const { store, retention } = listSchema.parse(JSON.parse(await typeCommand(listCommand, '--all', ...backups.flags)));
+  expect(store).toContain(backups.scratch.file('backups'));
+  expect(retention).toMatchObject({ keepLast });
+  expect('heldUntil' in retention!).toBe(keepLast === 9);
+});

@@ -1,0 +1,80 @@
+import type { ClusterSpec } from '@etcd-ops/bus';
+import { readClusterRecord, standingRetentions, type ObjectStore } from '@etcd-ops/core';
+import {
+  endHeldRetentions,
+  isSameRetention,
+  parseRecordedSpec,
+  retentionInForce,
+  storesOf,
+} from '@etcd-ops/service-kit';
+import { inEachLanguage, ownText } from '@etcd-ops/texts';
+import { confirm } from '../output/confirm.ts';
+import { emitJson, emitText } from '../output/emit.ts';
+import { openGivenStore } from '../store/open-given-store.ts';
+import { storeSpec } from '../store/store-spec.ts';
+import { summarizePolicy } from './describe-policy.ts';
+import type { GcOptions } from './gc-flags.ts';
+
+const NONE_WAITS = { en: 'No shorter retention waits for a confirmation.', zh: '没有等待确认的更短保留策略。' };
+const CONFIRMED = {
+  en: 'Confirmed. The next garbage collection removes the other backups.',
+  zh: '已确认。下一次垃圾回收将删除其余的备份。',
+};
+
+/**
+ * Runs `etcd-ops gc confirm`. It reads the rules from the record, because this machine may have others or none.
+ * @throws EtcdOpsError of the store; CANCELLED when the answer was no.
+ */
+export async function runGcConfirm(options: GcOptions): Promise<void> {
+  const { clusterName: cluster, destination: only } = options;
+  const store = await openGivenStore(storeSpec(options));
+  const waiting = (await readWaiting(store, cluster)).filter(
+    ({ destination }) => destination === (only ?? destination),
+  );
+  const changes = waiting.map(({ destination, inForce, retention }) => {
+    const [place, before, after] = [
+      destination ?? store.description,
+      summarizePolicy(inForce),
+      summarizePolicy(retention),
+    ];
+    return {
+      en: `${place}\n  kept so far: ${before.en}\n  from now on: ${after.en}`,
+      zh: `${place}\n  此前保留：${before.zh}\n  今后保留：${after.zh}`,
+    };
+  });
+  if (waiting.length > 0) {
+    const what = inEachLanguage((language) => changes.map((change) => change[language]).join('\n'));
+    await confirm({ what, yes: options.yes });
+    await endHeldRetentions(
+      store,
+      cluster,
+      waiting.map(({ held }) => held),
+    );
+  }
+  if (options.output === 'json') {
+    return emitJson({ cluster, confirmed: waiting.map(({ destination, retention }) => ({ destination, retention })) });
+  }
+  emitText([...(options.yes ? changes : []), waiting.length > 0 ? CONFIRMED : NONE_WAITS].map(ownText).join('\n'));
+}
+
+/** Takes `gc apply` with the daemon's shorter retention as its confirmation, because the daemon would take the marks back. */
+export async function confirmApplied(
+  store: ObjectStore,
+  applied: ClusterSpec['retention'],
+  options: GcOptions,
+): Promise<void> {
+  const { clusterName: cluster, destination } = options;
+  const waiting = (await readWaiting(store, cluster)).find((one) => one.destination === destination);
+  if (waiting === undefined || !isSameRetention(waiting.retention, applied)) return;
+  await endHeldRetentions(await openGivenStore(storeSpec(options)), cluster, [waiting.held]);
+}
+
+async function readWaiting(store: ObjectStore, cluster: string) {
+  const record = await readClusterRecord(store, cluster);
+  const spec = parseRecordedSpec(record?.spec);
+  if (record === undefined || spec === undefined) return [];
+  return storesOf(spec).flatMap((own) => {
+    const held = standingRetentions(record, Date.now()).find(({ destination }) => destination === own.destination);
+    return held === undefined ? [] : { ...own, held, inForce: retentionInForce(record, own, Date.now()) };
+  });
+}

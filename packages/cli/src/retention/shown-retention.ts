@@ -1,0 +1,17 @@
+import type { ClusterSpec } from '@etcd-ops/bus';
+import { standingRetentions, storePlace, type ClusterRecord, type StoreSpec } from '@etcd-ops/core';
+import { parseRecordedSpec, retentionInForce, storesOf } from '@etcd-ops/service-kit';
+import type { ShownRetention } from './describe-policy.ts';
+
+/** Returns the retention in force at a place, which counts as the first store unless it is a destination. */
+export function findRetention(
+  record: ClusterRecord | undefined,
+  { spec = parseRecordedSpec(record?.spec), place }: { spec?: ClusterSpec | undefined; place: StoreSpec | undefined },
+): ShownRetention | undefined {
+  if (spec === undefined) return undefined;
+  const stores = storesOf(spec);
+  const own = stores.find(({ store }) => place !== undefined && storePlace(store) === storePlace(place)) ?? stores[0]!;
+  if (record === undefined) return own.retention;
+  const held = standingRetentions(record, Date.now()).find(({ destination }) => destination === own.destination);
+  return { ...retentionInForce(record, own, Date.now()), ...(held && { heldUntil: held.until }) };
+}

@@ -1,0 +1,150 @@
+// A shorter retention deletes backups, so it needs an order: an edit in the NATS that supplied the recorded settings,
+// or a confirmation. Any other one may come from an outdated file, so the recorded retention is held for a week.
+import { isDeepStrictEqual } from 'node:util';
+import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
+import {
+  clusterRecordKey,
+  encodeClusterRecord,
+  policyNameOf,
+  readClusterRecord,
+  retentionPolicyOf,
+  standingRetentions,
+  storePlace,
+  type ClusterRecord,
+  type HeldRetention,
+  type ObjectStore,
+} from '@etcd-ops/core';
+import { isShorter, parseRecordedSpec } from './weakened-settings.ts';
+
+type Retention = ClusterSpec['retention'];
+type RetainedStore = Pick<ClusterSpec, 'store' | 'retention'> & { destination?: string };
+
+const HELD_MS = 7 * 86_400_000;
+const AMOUNTS = [
+  'keepLast',
+  'keepHourly',
+  'keepDaily',
+  'keepWeekly',
+  'keepMonthly',
+  'keepYearly',
+  'keepWithinMs',
+  'pointInTimeWindowMs',
+] as const;
+
+export interface SpecArrival {
+  atMs: number;
+  host: string;
+  source?: ClusterRecord['specSource'] | undefined;
+  /** The record in a destination. It knows the earlier retention there if the first store has lost its own record. */
+  copied?: ClusterRecord | undefined;
+}
+
+/** Returns whether settings come from the NATS that supplied the recorded ones, and not from an earlier state of it. */
+export function continuesRecord({ specSource }: ClusterRecord, source: SpecArrival['source']): boolean {
+  return source !== undefined && source.fleet === specSource?.fleet && source.sequence >= specSource.sequence;
+}
+
+/** Returns the `heldRetentions` of a record once `spec` replaces its settings. */
+export function findHeldRetentions(record: ClusterRecord, spec: ClusterSpec, arrival: SpecArrival): HeldRetention[] {
+  const { atMs, host, source, copied } = arrival;
+  return storesOf(spec).flatMap((own) => {
+    const { destination } = own;
+    const heldBy = (from: ClusterRecord): HeldRetention | undefined => {
+      const before = findRecorded(from, own);
+      if (before === undefined || continuesRecord(from, source)) return undefined;
+      const retention = retentionInForce(from, before, atMs);
+      if (!needsOrder(own.retention, retention)) return undefined;
+      const [at, until] = [new Date(atMs).toISOString(), new Date(atMs + HELD_MS).toISOString()];
+      return { ...(destination !== undefined && { destination }), retention, host, at, until };
+    };
+    const before = findRecorded(record, own) ?? own;
+    const earlier = record.heldRetentions?.find((one) => one.destination === before.destination);
+    if (earlier === undefined) {
+      const isBegunAnew = destination !== undefined && copied !== undefined && copied.createdAt !== record.createdAt;
+      return heldBy(record) ?? (isBegunAnew ? heldBy(copied) : undefined) ?? [];
+    }
+    const { destination: _, ...listed } = earlier;
+    const kept = { ...listed, ...(destination !== undefined && { destination }) };
+    if (isSameRetention(own.retention, before.retention)) return kept;
+    return heldBy(record) ?? (needsOrder(own.retention, parseRetention(earlier.retention)) ? ended(kept) : []);
+  });
+}
+
+/** Returns the retention that applies to the first store or a destination: its own, together with a held one. */
+export function retentionInForce(
+  record: ClusterRecord,
+  { retention, destination }: { retention: Retention; destination?: string | undefined },
+  nowMs: number,
+): Retention {
+  const held = standingRetentions(record, nowMs).find((one) => one.destination === destination);
+  return held === undefined ? retention : combine(retention, parseRetention(held.retention));
+}
+
+/**
+ * Ends these held retentions and their warnings. One that has been recorded since the caller read them stays.
+ * @throws EtcdOpsError STORE_..., MANIFEST_DAMAGED
+ */
+export async function endHeldRetentions(
+  store: ObjectStore,
+  cluster: string,
+  confirmed: readonly HeldRetention[],
+): Promise<void> {
+  const record = await readClusterRecord(store, cluster);
+  if (record?.heldRetentions === undefined) return;
+  const heldRetentions = record.heldRetentions.map((held) =>
+    confirmed.some((one) => isDeepStrictEqual(one, held)) ? ended(held) : held,
+  );
+  const kinds = new Set<string>(
+    confirmed.map(({ destination }) => (destination === undefined ? 'retention' : 'destinations')),
+  );
+  const weakened = (record.weakened ?? []).filter(({ what }) => !kinds.has(what));
+  await store.put(clusterRecordKey(cluster), encodeClusterRecord({ ...record, heldRetentions, weakened }));
+}
+
+/** Returns the first store of a cluster, and then its destinations. */
+export function storesOf({ store, retention, destinations = [] }: ClusterSpec): RetainedStore[] {
+  return [{ store, retention }, ...destinations.map((one) => ({ ...one, destination: one.name }))];
+}
+
+export function isSameRetention(left: Retention, right: Retention): boolean {
+  return isDeepStrictEqual(retentionPolicyOf(left), retentionPolicyOf(right));
+}
+
+function ended(held: HeldRetention): HeldRetention {
+  return { ...held, until: held.at };
+}
+
+/** A destination may have been renamed or become the first store, and hosts may reach one store by different addresses. */
+function findRecorded(record: ClusterRecord, { store, destination }: RetainedStore): RetainedStore | undefined {
+  const spec = parseRecordedSpec(record.spec);
+  const stores = spec === undefined ? [] : storesOf(spec);
+  return (
+    stores.find((one) => storePlace(one.store) === storePlace(store)) ??
+    stores.find((one) => one.destination === destination)
+  );
+}
+
+/** A single backup records the default number of fulls, which the window of a later daemon may replace. */
+function needsOrder(retention: Retention, earlier: Retention): boolean {
+  return isShorter(retention, earlier, { windowReplacesCount: isSameRetention(earlier, parseRetention({})) });
+}
+
+/** Rules that this version cannot read may keep anything. */
+function parseRetention(recorded: unknown): Retention {
+  const schema = clusterSpecSchema.shape.retention;
+  return schema.safeParse(recorded).data ?? schema.parse({ policy: 'KeepAlways' });
+}
+
+/** Returns a retention that keeps all that either one keeps. */
+function combine(own: Retention, held: Retention): Retention {
+  const both = [own, held];
+  const combined: Retention = { ...own, policy: 'KeepRules' };
+  for (const key of AMOUNTS) combined[key] = Math.max(own[key] ?? 0, held[key] ?? 0);
+  for (const one of both) {
+    const name = policyNameOf(one);
+    if (name === 'LimitBased') combined.keepLast = Math.max(combined.keepLast ?? 0, one.maxBackups);
+    else if (name !== 'KeepRules' && combined.policy !== 'KeepAlways') combined.policy = name;
+  }
+  if (both.some((one) => retentionPolicyOf(one).deltaRetention === 'with-base')) combined.deltaRetention = 'with-base';
+  return combined;
+}
