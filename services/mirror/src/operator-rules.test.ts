@@ -7,9 +7,10 @@ import {
   type MirrorContext,
   type MirrorOrder,
 } from '@etcd-ops/actions/mirror';
-import { systemClock, type RestoreTarget } from '@etcd-ops/core';
+import { systemClock, type UnstoredChanges } from '@etcd-ops/core';
 import { MirrorTarget, signOfLifePrefix, type Checkpoint, type Orders } from '@etcd-ops/etcd-client/mirror-records';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { resolveMoment } from '@etcd-ops/actions/moment';
 import { follow, Pair } from './testing/mirror-pair.ts';
 import { asRevisions, modelBackups, timeOf } from './testing/model-backups.ts';
 
@@ -137,23 +138,35 @@ test.for<{ end?: number; timeline?: number; facts?: Stopped; outcome: string }>(
   expect((promotedMs ?? 0) >= BEGAN_MS + WAIT_MS).toBe(outcome === 'promoted after the wait');
 });
 
-test('a promotion at a time waits until the backups reach that time', async () => {
+const HANGS = { reason: 'no answer', unreachable: 'NATS' };
+
+test.for<[string, { arriving?: number[]; head?: number; recordedHead?: number; unstored?: UnstoredChanges }, number?]>([
+  ['waits until the backups reach that time', { arriving: [4, 5, 6], head: 9 }, 5],
+  ['takes the last revision of a quiet source', { head: 3, unstored: { reason: 'not permitted' } }, 3],
+  ['takes the end of the backups if nothing shows more', { recordedHead: 3 }, 3],
+  ['needs no daemon once the backups reach that time', { arriving: [4, 5, 6], unstored: HANGS }, 5],
+  ['is refused while the event stream has more', { arriving: [4], head: 9 }],
+  ['is refused if the lost daemon had seen more', { recordedHead: 4 }],
+  ['is refused while the daemon hangs', { unstored: HANGS }],
+])('a promotion at a time %s', async ([, { arriving = [], head, recordedHead, unstored }, promoteAt]) => {
   await using backups = modelBackups();
   const { addFull, addDelta } = backups.of(asRevisions([[], [], [], [], []]));
-  await addFull(2);
-  const arriving = [3, 4, 5, 6];
-  const { context } = await stoppedMirror({ head: 9 });
-  const find = async (target: RestoreTarget) => await backups.options.repository.find(target, context);
+  const { stored } = backups;
+  await addFull(3);
+  if (recordedHead !== undefined) await stored.addWriter({ host: 'cp1', endpoints: [], headRevision: recordedHead });
+  const { context } = await stoppedMirror();
+  context.source.liveHead = async () => (head === undefined ? undefined : { timeline: 1, revision: head });
   context.source.backups = {
-    inventory: async () => (await find({ kind: 'latest' })).inventory,
-    find: async (target) => {
-      const revision = target.kind === 'latest' ? arriving.shift() : undefined;
+    inventory: () => stored.inventory(),
+    resolve: async (target) => {
+      const revision = arriving.shift();
       if (revision !== undefined) await addDelta(revision, revision);
-      return (await find(target)).plan;
+      return await resolveMoment({ store: stored.store, inventory: await stored.inventory(), unstored }, target);
     },
   };
-  const plan = await planMirrorOrder({ kind: 'promote', timeMs: timeOf(5) + 1 }, context);
-  expect(plan).toEqual({ kind: 'promote', goal: { promoteAt: 5, promoteTimeline: 1 } });
+  const planning = planMirrorOrder({ kind: 'promote', timeMs: timeOf(5) + 1 }, { ...context, waitMs: 5_000 });
+  if (promoteAt === undefined) await expect(planning).rejects.toMatchObject({ facts: { ofMirror: 'time-not-stored' } });
+  else expect(await planning).toMatchObject({ goal: { promoteAt, promoteTimeline: 1 } });
 });
 
 test('an order changes only its own part of the orders, and only --replace takes back a promoted target', async () => {

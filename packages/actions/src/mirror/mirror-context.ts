@@ -1,4 +1,4 @@
-import { EtcdOpsError, type Inventory, type RestorePlan, type RestoreTarget } from '@etcd-ops/core';
+import { EtcdOpsError, type Inventory, type RestoreTarget } from '@etcd-ops/core';
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
 import {
   MIRRORS_PREFIX,
@@ -8,6 +8,7 @@ import {
   type ReadableState,
 } from '@etcd-ops/etcd-client/mirror-records';
 import type { LocalizedText } from '@etcd-ops/texts';
+import type { ResolvedMoment } from '../moment/resolve-moment.ts';
 
 /** Orders are written while the mirror only reads them, so a conflict can come only from another operator. */
 const ORDER_TRIES_MAX = 5;
@@ -21,7 +22,8 @@ export interface SourceHead {
 
 export interface MirrorBackups {
   inventory(): Promise<Inventory>;
-  find(target: RestoreTarget): Promise<RestorePlan>;
+  /** Calls `resolveMoment` with a new flush and a new listing. */
+  resolve(target: RestoreTarget): Promise<ResolvedMoment>;
 }
 
 /** The source of a mirror, as far as the caller reaches it. */

@@ -14,5 +14,5 @@ export type MirrorOrder =
   | { kind: 'skip'; revisions: NamedRevision[] }
   /** `prefix` is one of the source, as `keyText` prints keys. */
   | { kind: 'skip-deletions'; prefix: string }
-  /** Ends at a revision, at a time, or at the newest revision. */
-  | { kind: 'promote'; at?: NamedRevision | undefined; timeMs?: number | undefined };
+  /** Ends at a revision, at a time, at a pin, or at the newest revision. */
+  | { kind: 'promote'; at?: NamedRevision | undefined; timeMs?: number | undefined; pin?: string | undefined };

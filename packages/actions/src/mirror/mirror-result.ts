@@ -22,7 +22,10 @@ const positionSchema = z.object({
 });
 export type MirrorPosition = z.infer<typeof positionSchema>;
 
+const warnings = z.array(z.string()).optional().describe('doubts about the moment that was asked for');
+
 export const mirroredSchema = z.object({
+  warnings,
   changed: z.boolean().describe('false: the target was there already'),
   ...positionSchema.shape,
 });
@@ -87,6 +90,7 @@ export const mirrorStatusSchema = z.object({
     .union([count, z.literal('latest')])
     .optional()
     .describe('of a promotion that has not arrived: a revision, or latest'),
+  warnings,
   clients: clientChangesSchema.optional().describe('what clients have to change; only of `promote`'),
   promotedAt: z.string().optional().describe('when the mirror ended'),
 });

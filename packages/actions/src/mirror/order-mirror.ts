@@ -43,7 +43,8 @@ export async function applyMirrorOrder(plan: MirrorOrderPlan, context: MirrorCon
   const { target } = mirror;
   if (plan.kind === 'promote') {
     if (!isPromoted(mirror)) await promote(plan, mirror);
-    return { status: { ...(await readMirrorStatus(context)), clients: await clientChanges(mirror) }, notes: [] };
+    const status = { ...(await readMirrorStatus(context)), clients: await clientChanges(mirror) };
+    return { status: { ...status, warnings: plan.warnings?.map(String) }, notes: [] };
   }
   if (isPromoted(mirror) && plan.kind !== 'take-back') throw mirrorIsPromoted(context.name);
   const notes: LocalizedText[] = [];

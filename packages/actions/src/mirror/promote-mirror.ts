@@ -1,8 +1,12 @@
-import { EtcdOpsError, pollUntil, systemClock } from '@etcd-ops/core';
+import { EtcdOpsError, pollUntil, systemClock, type Warning } from '@etcd-ops/core';
 import { KeyMapping, readLeaseRecords, type Orders } from '@etcd-ops/etcd-client/mirror-records';
 import { REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
+import type { ResolvedMoment } from '../moment/resolve-moment.ts';
+import { unstoredWarnings } from '../moment/unstored-changes.ts';
+import { readBackupWriters, writerOf } from '../restore/backup-origin.ts';
+import { isNewestState } from '../restore/stale-watches.ts';
 import { awaitPromotion } from './await-promotion.ts';
-import { changeOrders, hasBegun, sourceHead, storedTimelines, type LoadedMirror } from './mirror-context.ts';
+import { changeOrders, hasBegun, storedTimelines, type LoadedMirror, type MirrorBackups } from './mirror-context.ts';
 import type { MirrorOrder } from './mirror-request.ts';
 import type { ClientChanges } from './mirror-result.ts';
 
@@ -16,17 +20,24 @@ type Goal = Pick<Orders, 'promoteAt' | 'promoteTimeline'>;
 export interface PromotionPlan {
   kind: 'promote';
   goal: Goal;
+  /** The doubts about a goal that was looked up in the backups. */
+  warnings?: Warning[];
 }
 
 /** Resolves the point of the source at which a mirror stops, so that its target can be promoted to serve clients. */
 export async function planPromotion(
-  { at, timeMs }: Extract<MirrorOrder, { kind: 'promote' }>,
+  { at, timeMs, pin }: Extract<MirrorOrder, { kind: 'promote' }>,
   mirror: LoadedMirror,
 ): Promise<PromotionPlan> {
   const kind = 'promote';
   if (mirror.target.orders.promotedMs !== undefined) return { kind, goal: {} };
-  if (timeMs !== undefined) return { kind, goal: await goalAt(mirror, timeMs) };
-  if (at === undefined) return { kind, goal: { promoteAt: 'latest' } };
+  if (timeMs !== undefined) return promotionTo(await awaitTime(mirror, timeMs));
+  if (pin !== undefined) return promotionTo(await requireBackups(mirror).resolve({ kind: 'snapshot', key: pin }));
+  if (at === undefined) {
+    // A running mirror follows the event stream, and must be promoted even if the store was lost with the source.
+    const newest = mirror.source.catchUp && (await mirror.source.backups?.resolve({ kind: 'latest' }));
+    return { ...(newest && promotionTo(newest)), kind, goal: { promoteAt: 'latest' } };
+  }
   return {
     kind,
     goal: { promoteAt: at.revision, promoteTimeline: at.timeline ?? (await findTimeline(mirror, at.revision)) },
@@ -63,10 +74,25 @@ async function findTimeline(mirror: LoadedMirror, revision: number): Promise<num
   return Math.max(found?.timeline ?? 0, position.source.timeline);
 }
 
-/** Finds the last revision that is certain to be no later than a time, as soon as the backups reach that far. */
-async function goalAt(mirror: LoadedMirror, timeMs: number): Promise<Goal> {
-  const { source, waitMs, signal } = mirror;
-  const { backups } = source;
+function promotionTo({ plan: { revision, timeline, warnings } }: ResolvedMoment): PromotionPlan {
+  return { kind: 'promote', goal: { promoteAt: revision, promoteTimeline: timeline }, warnings };
+}
+
+function requireBackups({ source: { backups } }: LoadedMirror): MirrorBackups {
+  if (backups !== undefined) return backups;
+  throw new EtcdOpsError('USAGE', {
+    message: 'Only backups tell which revision belongs to a time or a name, and this mirror reads none',
+    facts: { ofMirror: 'end-without-backups' },
+    remedy: 'Name a revision: `etcd-ops mirror promote 184467`.',
+  });
+}
+
+/**
+ * Resolves a time as soon as the backups reach that far.
+ * @throws EtcdOpsError TIME_NOT_RESTORABLE if they do not in time, because a promotion cannot be repeated.
+ */
+async function awaitTime(mirror: LoadedMirror, timeMs: number): Promise<ResolvedMoment> {
+  const { waitMs, signal, onProgress } = mirror;
   if (timeMs > systemClock.now()) {
     throw new EtcdOpsError('USAGE', {
       message: `${new Date(timeMs).toISOString()} lies in the future`,
@@ -74,20 +100,37 @@ async function goalAt(mirror: LoadedMirror, timeMs: number): Promise<Goal> {
       remedy: 'Name a time that has passed, or none for the newest state.',
     });
   }
-  if (backups === undefined) {
-    throw new EtcdOpsError('USAGE', {
-      message: 'Only backups tell which revision belongs to a time, and this mirror reads none',
-      facts: { ofMirror: 'end-without-backups' },
-      remedy: 'Name a revision: `etcd-ops mirror promote 184467`.',
-    });
-  }
-  const hasAll = async (): Promise<boolean> => {
-    const newest = await backups.find({ kind: 'latest' });
-    return (newest.latestObservedMs ?? 0) >= timeMs || newest.revision >= ((await sourceHead(mirror))?.revision ?? 0);
+  const backups = requireBackups(mirror);
+  let end: string | undefined;
+  const probe = async (): Promise<ResolvedMoment | undefined> => {
+    const resolved = await backups.resolve({ kind: 'time', timeMs });
+    if (!(await mayLackChanges(resolved, mirror))) return resolved;
+    if (end === undefined) {
+      onProgress?.({ en: 'the backups end before that time; waiting for more', zh: '备份尚未到达该时间，正在等待' });
+    }
+    end = `${resolved.plan.revision}@${resolved.plan.timeline}`;
+    return undefined;
   };
-  await pollUntil(hasAll, { everyMs: STORED_POLL_MS, timeoutMs: waitMs, signal });
-  const plan = await backups.find({ kind: 'time', timeMs });
-  return { promoteAt: plan.revision, promoteTimeline: plan.timeline };
+  const reached = await pollUntil(probe, { everyMs: STORED_POLL_MS, timeoutMs: waitMs, signal });
+  if (reached !== undefined) return reached;
+  const time = new Date(timeMs).toISOString();
+  throw new EtcdOpsError('TIME_NOT_RESTORABLE', {
+    message: `The mirror is not promoted: the backups end at revision ${end}, and changes from before ${time} may be missing`,
+    facts: { ofMirror: 'time-not-stored', end, time },
+    remedy: `Repair what \`etcd-ops status\` reports, and repeat this. To do without those changes, run \`etcd-ops mirror promote ${end}\`.`,
+  });
+}
+
+/** Whether the backups end before the wanted time, although the source went on, or its daemon cannot tell. */
+async function mayLackChanges({ plan, backups }: ResolvedMoment, mirror: LoadedMirror): Promise<boolean> {
+  const { store, inventory, unstored } = backups;
+  const isAfterEnd = plan.warnings.some(({ id }) => id === 'timeAfterLastCapture' || id === 'newerTimelineTooYoung');
+  if (!isAfterEnd || !isNewestState(plan, inventory)) return false;
+  const live = await mirror.source.liveHead(mirror.target.checkpoint!);
+  if (live === undefined && unstoredWarnings(inventory, unstored).length > 0) return true;
+  const writer = writerOf(await readBackupWriters(store, inventory, mirror.signal), plan.timeline);
+  if ((writer?.record.headRevision ?? 0) > plan.revision) return true;
+  return live !== undefined && (live.timeline - plan.timeline || live.revision - plan.revision) > 0;
 }
 
 /** Returns what clients must change to move to the promoted target: endpoints, key prefix, the revision to watch from, and leases. */

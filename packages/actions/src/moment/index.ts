@@ -8,4 +8,10 @@
  *    caller that rounds in another way, as a removal does, asks for them itself.
  */
 export { isMomentDoubt, momentDoubts } from './moment-doubts.ts';
-export { listBackups, READ_FLUSH_MS, resolveMoment, type GrowingBackups } from './resolve-moment.ts';
+export {
+  listBackups,
+  READ_FLUSH_MS,
+  resolveMoment,
+  type GrowingBackups,
+  type ResolvedMoment,
+} from './resolve-moment.ts';

@@ -39,8 +39,9 @@ export async function momentDoubts(
     dependsOnLater(to, found, facts),
   );
   if (to.kind === 'time') {
-    if (isInFuture(to.timeMs, nowMs))
+    if (isInFuture(to.timeMs, nowMs)) {
       doubts.push(new Warning('timeInFuture', { time: new Date(to.timeMs).toISOString() }));
+    }
     const skew = skewAt(writers ?? (await readBackupWriters(store, inventory, signal)), to.timeMs);
     if (skew !== undefined) doubts.push(new Warning('clocksDiffer', skew));
   }

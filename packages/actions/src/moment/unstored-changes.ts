@@ -21,8 +21,9 @@ export function unstoredWarnings(
   if (unstored === undefined || end === undefined) return [];
   const { timeline, to: revision } = end;
   const { captured, unreachable: place, reason } = unstored;
-  if (place !== undefined)
+  if (place !== undefined) {
     return [new Warning('writerUnreachable', { cluster: inventory.cluster, place, reason, timeline, revision })];
+  }
   if (captured !== undefined && (captured.timeline - timeline || captured.revision - revision) <= 0) return [];
   return [new Warning('changesNotStored', { ...unstored, timeline, revision })];
 }

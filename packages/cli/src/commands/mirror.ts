@@ -20,8 +20,8 @@ export const mirrorCommand = defineCommand({
     required: false,
     choices: MIRROR_ACTIONS,
     more: 1_000,
-    en: 'run (the default); status; pause and resume; skip REVISION...; promote [REVISION]: end there, or at --time, by default at the newest one; compare: name keys that differ',
-    zh: 'run（默认）；status；pause 与 resume；skip REVISION...：跳过这些 revision；promote [REVISION]：到该处或 --time（默认最新）后结束；compare：列出不一致的 key',
+    en: 'run (the default); status; pause and resume; skip REVISION...; promote [REVISION or PIN]: end there, or at --time, by default at the newest one; compare: name keys that differ',
+    zh: 'run（默认）；status；pause 与 resume；skip REVISION...：跳过这些 revision；promote [REVISION 或固定点]：到该处或 --time（默认最新）后结束；compare：列出不一致的 key',
   },
   flags: mirrorCommandFlags,
   help: {

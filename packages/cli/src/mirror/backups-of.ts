@@ -1,8 +1,10 @@
-import { readInventory } from '@etcd-ops/core';
+import { readInventory, type RestoreTarget } from '@etcd-ops/core';
 import type { RepositorySource } from '@etcd-ops/mirror';
+import { resolveMoment, type GrowingBackups, type ResolvedMoment } from '@etcd-ops/actions/moment';
 import { momentCacheOf } from '../moments/cache-env.ts';
 import type { ReadableRepository } from '../moments/open-repository.ts';
 import type { MirrorCommandOptions } from './mirror-flags.ts';
+import { flushCaptured } from '../store/flush-captured.ts';
 
 /** Returns the options of the `RepositorySource` through which a mirror reads the backups of its source cluster. */
 export function backupsOf(
@@ -17,4 +19,18 @@ export function backupsOf(
     // A converted copy of another tool's backups never changes, so it is not listed again.
     readInventory: async () => (isTranslated ? inventory : await readInventory(store, options.clusterName, { signal })),
   };
+}
+
+/** Resolves a moment of the source. The mirror itself refuses a newest state that is older than what was captured. */
+export async function resolveInSource(
+  backups: ReturnType<typeof backupsOf>,
+  target: RestoreTarget,
+  options: MirrorCommandOptions,
+  signal: AbortSignal,
+): Promise<ResolvedMoment> {
+  const source: GrowingBackups = {
+    flush: (upTo) => flushCaptured(options, { upTo, signal }),
+    list: async () => ({ ...backups, inventory: await backups.readInventory(signal) }),
+  };
+  return await resolveMoment(source, target, { allowOlder: true, signal });
 }

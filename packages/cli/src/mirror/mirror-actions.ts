@@ -11,6 +11,7 @@ import { formatNumberOf, terminalLanguage } from '@etcd-ops/texts';
 import type { MirrorAction } from '../options/mirror-options.ts';
 import { DEFAULT_CLUSTER } from '../options/repository-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
+import { sayWarnings } from '../output/own-warnings.ts';
 import { ProgressLine } from '../output/progress-line.ts';
 import { say, writeStderr } from '../output/say.ts';
 import { describeChanges } from './client-changes.ts';
@@ -49,7 +50,9 @@ export async function runMirrorCommand(
     if (order.kind === 'skip') {
       await refuseAmbiguousRevisions(words, async () => (await readMirrorStatus(context)).revision);
     }
-    const { status, notes } = await applyMirrorOrder(await planMirrorOrder(order, context), context);
+    const plan = await planMirrorOrder(order, context);
+    if (plan.kind === 'promote') sayWarnings(plan.warnings ?? []);
+    const { status, notes } = await applyMirrorOrder(plan, context);
     emitMirror(status, output);
     if (order.kind === 'promote') await forgetMirror(options, name);
     for (const note of notes) say(note);

@@ -6,7 +6,7 @@ import { FOREGROUND_SHARE } from '@etcd-ops/etcd-client/mirror-records';
 import { ComparedCluster, LiveSource, RepositorySource } from '@etcd-ops/mirror';
 import { openRepository } from '../moments/open-repository.ts';
 import type { ProgressLine } from '../output/progress-line.ts';
-import { backupsOf } from './backups-of.ts';
+import { backupsOf, resolveInSource } from './backups-of.ts';
 import { EventSource } from './event-source.ts';
 import { mappingOf, openSource } from './open-target.ts';
 import { runMirror } from './run-mirror.ts';
@@ -58,12 +58,11 @@ function storedSource(options: MirrorCommandOptions, { opened, line, signal }: S
   const backups = once(async () => backupsOf(opened.use(await openRepository(options, signal)), options, signal));
   const onProgress = (phase: string, done: number, total: number): void => line.update(phase, done, total);
   const repository = once(async () => new RepositorySource({ ...(await backups()), onProgress }));
-  const { revision: _, time: __, ...others } = options;
+  const { revision: _, time: __, snapshot: ___, ...others } = options;
   return {
     backups: {
       inventory: async () => await (await backups()).readInventory(signal),
-      find: async (target) =>
-        (await (await repository()).find(target, { signal, allowOlder: target.kind === 'latest' })).plan,
+      resolve: async (target) => await resolveInSource(await backups(), target, options, signal),
     },
     async liveHead() {
       if (options.fromRepository) return undefined;

@@ -4,12 +4,17 @@ import { UsageError, type LocalizedText } from '@etcd-ops/texts';
 import type { MirrorAction } from '../options/mirror-options.ts';
 import type { MirrorCommandOptions } from './mirror-flags.ts';
 
-type OrderFlags = Pick<MirrorCommandOptions, 'revision' | 'time' | 'deletionsBelow' | 'repair' | 'replace'>;
+type OrderFlags = Pick<
+  MirrorCommandOptions,
+  'revision' | 'time' | 'snapshot' | 'deletionsBelow' | 'repair' | 'replace'
+>;
 
 /** A number with thousands separators, such as `184,467`, as users copy it from our tables. */
 const GROUPED = /^[1-9]\d{0,2}(?:,\d{3})+(?:@t?\d+)?$/;
 /** A revision or a range, with an optional timeline: `47`, `47-50`, `47..50` or `47@2`. */
 const REVISIONS = /^(\d{1,15})(?:(?:-|\.\.)(\d{1,15}))?(?:@t?0*([1-9]\d{0,8}))?$/;
+/** A word that begins with a letter names a pin. Any other name or id is given with --snapshot. */
+const PIN = /^(?!latest$)\p{L}/u;
 
 /**
  * Parses an action such as `mirror pause` or `mirror skip` into an order for the running mirror. Returns undefined for other actions.
@@ -18,8 +23,10 @@ const REVISIONS = /^(\d{1,15})(?:(?:-|\.\.)(\d{1,15}))?(?:@t?0*([1-9]\d{0,8}))?$
 export function readOrder(given: OrderFlags, action: MirrorAction, words: readonly string[]): MirrorOrder | undefined {
   if (action === 'skip') return readSkip(given, words);
   if (action === 'promote') {
+    const isOnlyWord = words.length === 1 && (given.revision ?? given.time ?? given.snapshot) === undefined;
+    if (isOnlyWord && PIN.test(words[0]!)) return { kind: 'promote', pin: words[0] };
     const [at, ...more] = namedRevisions(given, words.length === 1 && words[0] === 'latest' ? [] : words);
-    if (more.length === 0) return { kind: 'promote', at, timeMs: given.time };
+    if (more.length === 0) return { kind: 'promote', at, timeMs: given.time, pin: given.snapshot };
     throw usage(
       {
         en: `A mirror ends at one revision, and "${words.join(' ')}" names several`,
@@ -77,9 +84,9 @@ function readSkip(given: OrderFlags, words: readonly string[]): MirrorOrder {
 }
 
 /** The revisions behind the action, or that of --revision. */
-function namedRevisions({ revision, time }: OrderFlags, words: readonly string[]): NamedRevision[] {
+function namedRevisions({ revision, time, snapshot }: OrderFlags, words: readonly string[]): NamedRevision[] {
   if (words.length === 0) return revision === undefined ? [] : [{ revision }];
-  if (revision !== undefined || time !== undefined) {
+  if ((revision ?? time ?? snapshot) !== undefined) {
     throw usage(
       { en: 'Two moments are named', zh: '给出了两个时刻' },
       { en: `Leave out either "${words.join(' ')}" or the flag.`, zh: `请去掉 "${words.join(' ')}" 或该选项。` },

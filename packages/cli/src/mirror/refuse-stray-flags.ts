@@ -2,7 +2,10 @@ import type { MirrorAction } from '../options/mirror-options.ts';
 import { UsageError } from '@etcd-ops/texts';
 import type { MirrorCommandOptions } from './mirror-flags.ts';
 
-type Given = Pick<MirrorCommandOptions, 'revision' | 'time' | 'deletionsBelow' | 'repair' | 'fromRepository' | 'delay'>;
+type Given = Pick<
+  MirrorCommandOptions,
+  'revision' | 'time' | 'snapshot' | 'deletionsBelow' | 'repair' | 'fromRepository' | 'delay'
+>;
 
 /**
  * Refuses flags that belong to another action of `mirror`. Ignoring them would write what the operator meant to keep out, such as the
@@ -15,6 +18,7 @@ export function refuseStrayFlags(options: Given, action: MirrorAction): void {
   const flags: [name: string, isStray: boolean, use: string][] = [
     ['--revision', options.revision !== undefined && !hasMoment && action !== 'skip', '--from-repository --revision N'],
     ['--time', options.time !== undefined && !hasMoment, '--from-repository --time TIME'],
+    ['--snapshot', options.snapshot !== undefined && !hasMoment, '--from-repository --snapshot NAME'],
     ['--deletions-below', options.deletionsBelow !== undefined && action !== 'skip', 'skip --deletions-below PREFIX'],
     ['--repair', options.repair && action !== 'compare', 'compare --repair'],
   ];

@@ -1,4 +1,4 @@
-import { systemClock } from '@etcd-ops/core';
+import { systemClock, type RestoreTarget } from '@etcd-ops/core';
 import { BACKGROUND_SHARE } from '@etcd-ops/etcd-client/mirror-records';
 import {
   ComparedCluster,
@@ -13,9 +13,10 @@ import {
 import { createLogger, createMetrics, startHealthServer, type Service } from '@etcd-ops/service-kit';
 import { openRepository } from '../moments/open-repository.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
+import { sayWarnings } from '../output/own-warnings.ts';
 import { ProgressLine } from '../output/progress-line.ts';
 import { targetOf } from '../restore/restore-source.ts';
-import { backupsOf } from './backups-of.ts';
+import { backupsOf, resolveInSource } from './backups-of.ts';
 import { EventSource } from './event-source.ts';
 import { mappingOf, openSource, openTarget } from './open-target.ts';
 import { emitMirrored } from './show-mirror.ts';
@@ -115,10 +116,20 @@ export async function runMirror(options: MirrorCommandOptions, { isSilent = fals
   );
   if (isOnce) {
     const { allowOlder } = options;
-    const hasChanged = await mirror.bringTo(targetOf(options, undefined), { allowOlder });
+    const wanted = targetOf(options, undefined);
+    const { revision, timeline, warnings } = (await resolveInSource(backups!, wanted, options, signal)).plan;
+    if (!isSilent) sayWarnings(warnings);
+    // In place of the newest state, the mirror carries out its orders.
+    const goal: RestoreTarget = wanted.kind === 'latest' ? wanted : { kind: 'revision', revision, timeline };
+    const hasChanged = await mirror.bringTo(goal, { allowOlder });
     line.clear();
     if (isSilent) return;
-    return emitMirrored(mirror.checkpoint!, { hasChanged, endpoints: target.endpoints, output: options.output });
+    return emitMirrored(mirror.checkpoint!, {
+      hasChanged,
+      warnings,
+      endpoints: target.endpoints,
+      output: options.output,
+    });
   }
   const service: Service = {
     name: 'mirror',

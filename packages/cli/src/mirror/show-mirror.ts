@@ -1,5 +1,5 @@
 import { mirrorPosition, type MirrorComparison, type MirrorStatus } from '@etcd-ops/actions/mirror';
-import { systemClock } from '@etcd-ops/core';
+import { systemClock, type Warning } from '@etcd-ops/core';
 import type { Checkpoint } from '@etcd-ops/etcd-client/mirror-records';
 import {
   formatAgo,
@@ -23,10 +23,12 @@ const IN_COMPARISON_MAX = 40;
 /** Prints the result of a mirror that ran once. */
 export function emitMirrored(
   checkpoint: Checkpoint,
-  { hasChanged, endpoints, output }: { hasChanged: boolean; endpoints: readonly string[]; output: Output },
+  run: { hasChanged: boolean; warnings: readonly Warning[]; endpoints: readonly string[]; output: Output },
 ): void {
+  const { hasChanged, warnings, endpoints, output } = run;
   const position = mirrorPosition(checkpoint);
-  if (output === 'json') return emitJson({ changed: hasChanged, ...position });
+  if (output === 'json')
+    return emitJson({ changed: hasChanged, ...position, ...(warnings.length > 0 && { warnings }) });
   const { cluster, revision, observedAt } = position;
   const { mirrored } = MIRROR_TEXTS[terminalLanguage()];
   emitText(mirrored(endpoints.join(', '), hasChanged, cluster, formatPosition(revision, observedAt)));

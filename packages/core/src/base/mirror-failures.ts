@@ -12,6 +12,7 @@ export type MirrorFailure =
   | 'pattern'
   | 'end-passed'
   | 'end-in-future'
+  | 'time-not-stored'
   | 'end-without-backups'
   | 'end-not-stored'
   | 'end-not-reached'

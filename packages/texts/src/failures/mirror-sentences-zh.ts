@@ -69,9 +69,15 @@ export const MIRROR_ZH: Readonly<Record<string, FailureSentences>> = {
     why: '只能在已经过去的时刻结束镜像。',
     remedy: '请给出已经过去的时间；不给时间则为最新状态。',
   },
+  'time-not-stored': {
+    what: ({ end }) => `镜像未被提升：备份止于 revision ${end}`,
+    why: '所给时间之前的变更可能尚未保存。',
+    remedy: ({ end }) =>
+      `请排除 \`etcd-ops status\` 报告的问题后重试。若不需要这些变更，请运行 \`etcd-ops mirror promote ${end}\`。`,
+  },
   'end-without-backups': {
-    what: '此镜像不读取备份，无法按时间提升',
-    why: '只有备份记录了时间与 revision 的对应关系。',
+    what: '此镜像不读取备份，无法按时间或名称提升',
+    why: '只有备份记录了时间、名称与 revision 的对应关系。',
     remedy: '请给出 revision：`etcd-ops mirror promote 184467`。',
   },
   'end-not-stored': {

@@ -49,5 +49,5 @@ export function modelBackups() {
       },
     };
   };
-  return { options: { repository }, of, [Symbol.asyncDispose]: () => scratch.remove() };
+  return { options: { repository }, stored: backups, of, [Symbol.asyncDispose]: () => scratch.remove() };
 }
