@@ -42,7 +42,8 @@ export async function readDiff(request: DiffReadRequest, context: ReadContext): 
     const [old, fresh] = await Promise.all([moments.before.get(change.key), moments.after.get(change.key)]);
     return { before: old?.value, after: fresh?.value };
   };
-  const { before, after, changes } = compared;
+  const { before, after } = compared;
+  const changes = comparesValues(request) ? withoutEqualValues(compared.changes, readValues) : compared.changes;
   return {
     before,
     after,
@@ -51,6 +52,25 @@ export async function readDiff(request: DiffReadRequest, context: ReadContext): 
     assertComplete: served && (() => served.assertComplete()),
     readValues: request.values === true ? readValues : undefined,
   };
+}
+
+/**
+ * Deltas show which keys were written, and only the whole states show which of them have their old value again. Those
+ * are fetched for a named state and for `values`. A comparison with the running cluster goes by values anyway.
+ */
+function comparesValues({ from, to, values }: DiffReadRequest): boolean {
+  const kinds = [from.kind, to.kind];
+  return !kinds.includes('live') && (values === true || kinds.includes('snapshot'));
+}
+
+async function* withoutEqualValues(
+  changes: Comparison['changes'],
+  readValues: (change: KeyChange) => Promise<ValuesOfChange>,
+): AsyncGenerator<KeyChange, void, undefined> {
+  for await (const one of changes) {
+    const { before, after } = one.change === 'changed' ? await readValues(one) : {};
+    if (before === undefined || after === undefined || Buffer.compare(before, after) !== 0) yield one;
+  }
 }
 
 async function compareInFile(
@@ -82,7 +102,8 @@ async function compareInRepository(
   { backups, openLive }: { backups: Extract<ReadBackups, { repository: unknown }>; openLive: OpenLive },
   context: LocalReadContext,
 ): Promise<Compared> {
-  const { from, to, timeline, allowOlder, values = false } = request;
+  const { from, to, timeline, allowOlder } = request;
+  const values = comparesValues(request);
   const { signal, progress, onWarnings } = context;
   const repository = await backups.repository();
   const { store, inventory, identities } = repository;

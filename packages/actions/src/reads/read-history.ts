@@ -9,6 +9,8 @@ import {
   stretchAt,
   timelineLeftOut,
   distinctWarnings,
+  isEtcdOpsError,
+  orError,
   type HistoryEntry,
   type KeyHistoryOptions,
   type KeySelection,
@@ -16,7 +18,7 @@ import {
   type Warning,
 } from '@etcd-ops/core';
 import { notedHistory } from '@etcd-ops/kubernetes/objects';
-import { momentDoubts } from '../moment/moment-doubts.ts';
+import { resolveMoment } from '../moment/resolve-moment.ts';
 import type { BackupRepository, LocalReadContext, ReadContext } from './read-context.ts';
 import type { HistoryReadRequest } from './read-requests.ts';
 import type { HistoryResult } from './read-results.ts';
@@ -52,19 +54,12 @@ async function readHere(request: HistoryReadRequest, context: LocalReadContext):
   const repository = await backups.repository();
   const history = await openHistory(repository, { timeline: request.timeline, scratchDir, signal });
   const after = await history.revisionAt(request.since);
-  const to = request.revision ?? (await history.revisionAt(request.time));
-  const doubtsAt = async (time: string | undefined, revision = history.newest): Promise<Warning[]> => {
-    const moment: RestoreTarget = time === undefined ? { kind: 'latest' } : { kind: 'time', timeMs: Date.parse(time) };
-    return await momentDoubts(repository, moment, { timeline: history.timeline, revision }, { signal });
-  };
-  const ofStart = request.since === undefined ? [] : await doubtsAt(request.since, after);
-  const ofEnd = request.revision !== undefined || request.live === true ? [] : await doubtsAt(request.time, to);
-  context.onWarnings?.(distinctWarnings(ofStart, ofEnd));
+  context.onWarnings?.(await warningsOfEnds(request, repository, signal));
   const stored = history.read({
     ...reading,
     scratchDir,
     after,
-    to,
+    to: request.revision ?? (await history.revisionAt(request.time)),
     onBytes: (done, total) => progress?.update('history', done, total),
   });
   const { cluster } = repository.inventory;
@@ -75,6 +70,25 @@ async function readHere(request: HistoryReadRequest, context: LocalReadContext):
     earlierTimeline: request.timeline === undefined ? history.leftOut : undefined,
     explainMissing,
   };
+}
+
+/** Returns the warnings about the ends of a history. An end that cannot be restored does not keep it from being read. */
+async function warningsOfEnds(
+  { since, time, revision, timeline, live }: HistoryReadRequest,
+  repository: BackupRepository,
+  signal: AbortSignal,
+): Promise<Warning[]> {
+  const ends: RestoreTarget[] = [since, time].flatMap((one) =>
+    one === undefined ? [] : { kind: 'time', timeMs: Date.parse(one) },
+  );
+  if ((time ?? revision) === undefined && live !== true) ends.push({ kind: 'latest' });
+  const warnings: Warning[] = [];
+  for (const end of ends) {
+    const to = timeline === undefined ? end : { ...end, timeline };
+    const resolved = await orError(() => resolveMoment(repository, to, { allowOlder: true, signal }));
+    if (!isEtcdOpsError(resolved)) warnings.push(...resolved.plan.warnings);
+  }
+  return distinctWarnings(warnings);
 }
 
 /**
