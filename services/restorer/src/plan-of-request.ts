@@ -9,7 +9,7 @@ import { READ_FLUSH_MS } from '@etcd-ops/actions/moment';
 import { specOf } from './accept-request.ts';
 import type { IdentityLoader } from './identities-at-hand.ts';
 import { needsRecordedMembers } from './request-members.ts';
-import { assertTargetsAllowed, planMoment, planTask, refuseTakenTargets } from './restore-plan.ts';
+import { assertTargetsAllowed, planMoment, planTask, refuseTakenTargets, describeWatches } from './restore-plan.ts';
 import { settleRequest, taskOfRequest } from './restore-request.ts';
 import type { RestorerSettings } from './settings.ts';
 import { assertServed } from './start-deadline.ts';
@@ -87,6 +87,7 @@ export async function answerPlan(request: RestoreRequest, host: RequestHost, sig
     ...(isHere && { host: hostname() }),
     ...(task && { initialCluster: task.initialCluster }),
     ...describeChosen({ ...forecast, latestObservedMs: plan.latestObservedMs }),
+    ...describeWatches(planned),
     ...sendWarnings([...warnings, ...(taskPlan?.warnings ?? [])]),
   };
 }

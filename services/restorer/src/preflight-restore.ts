@@ -4,7 +4,7 @@ import { failureOf, versionOfRestore, type RestoreRequest, type RestoreTask } fr
 import { type ErrorCode, EtcdOpsError, isEtcdOpsError, type Warning } from '@etcd-ops/core';
 import { checkedTask, planRequestedMoment, type RequestHost } from './plan-of-request.ts';
 import { needsRecordedMembers } from './request-members.ts';
-import { assertTargetsAllowed, planTask, refuseTakenTargets } from './restore-plan.ts';
+import { assertTargetsAllowed, planTask, refuseTakenTargets, describeWatches } from './restore-plan.ts';
 
 /** Time limit for the preflight. `nats req` waits 5 s by default, and the caller must get its job id even if the store is slow. */
 const PLAN_MS_MAX = 2_000;
@@ -63,11 +63,12 @@ export async function preflightRestore(
       await checkTargets();
     }
     const own = (await planTask(task, planned, { isHere })).warnings;
-    warnings = settled([...planned.plan.warnings, ...own]);
+    const ofWatches = Object.values(describeWatches(planned));
+    warnings = [...settled([...planned.plan.warnings, ...own]), ...ofWatches];
     // Skip the warnings about the objects of Kubernetes. They may need the whole full, and the restore's result has them anyway.
     const { objects: _, ...quick } = planned;
     const forecast = await forecastRestore(quick, { members: isHere ? task.dataDirs : [], signal });
-    warnings = settled([...forecast.plan.warnings, ...own]);
+    warnings = [...settled([...forecast.plan.warnings, ...own]), ...ofWatches];
   };
   const expire = async (): Promise<never> => {
     let waitedMs = 0;

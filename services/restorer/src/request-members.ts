@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { isAbsolute, join } from 'node:path';
-import { memberList, placeFor, planMemberDirectories } from '@etcd-ops/actions/restore';
+import { placeFor, planMemberDirectories, recordedMemberOptions } from '@etcd-ops/actions/restore';
 import { fileName } from '@etcd-ops/actions/start-files';
 import type { RestoreRequest, RestoreTask } from '@etcd-ops/bus';
 import { parseInitialCluster, type RecordedMember } from '@etcd-ops/core';
@@ -67,15 +67,8 @@ function membersFromBackups(
       zh: `在 ${request.cluster} 的备份中没有找到成员：请在 initialCluster 中给出`,
     });
   }
-  const initialCluster = memberList(recorded);
-  // Records of 0.4 have no client URLs, and members may all advertise localhost.
-  const urls = recorded.flatMap(({ clientUrls }) => clientUrls);
-  const areUsable = recorded.every(({ clientUrls }) => clientUrls.length > 0) && new Set(urls).size === urls.length;
-  if (!areUsable || request.clientUrls !== undefined) return { initialCluster };
-  return {
-    initialCluster,
-    clientUrls: memberList(recorded.map(({ name, clientUrls }) => ({ name, peerUrls: clientUrls }))),
-  };
+  const known = recordedMemberOptions(recorded);
+  return request.clientUrls === undefined ? known : { initialCluster: known.initialCluster };
 }
 
 const CONFLICTS: readonly [keyof RestoreRequest, (keyof RestoreRequest)[]][] = [

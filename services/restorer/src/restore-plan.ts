@@ -2,15 +2,16 @@ import { existsSync } from 'node:fs';
 import { join, normalize } from 'node:path';
 import {
   checkRestore,
-  type FormatOptions,
-  type MemberPlan,
   otherMembersWarnings,
   planClusterRestore,
-  type PlannedRestore,
   sameRevisionWarnings,
-  type WantedRestore,
   planTerm,
   TERM_FALLS,
+  staleWatchesWarning,
+  type FormatOptions,
+  type MemberPlan,
+  type PlannedRestore,
+  type WantedRestore,
 } from '@etcd-ops/actions/restore';
 import { fileName, planRestoredStarts, refuseTakenStartFiles, renderStartFiles } from '@etcd-ops/actions/start-files';
 import { type Bus, flushEvents, type RestoreTask } from '@etcd-ops/bus';
@@ -50,6 +51,12 @@ export interface TaskPlan {
 
 /** Formats the options that a warning suggests as JSON fields, such as `"allMembers":true`, and not as flags. */
 const asFields: FormatOptions = (options) => JSON.stringify(options).slice(1, -1);
+
+/** Returns the note about watching clients. As in the JSON of the command, it is a field of its own. */
+export function describeWatches(planned: PlannedRestore): { staleWatches?: string } {
+  const warning = staleWatchesWarning(planned, asFields);
+  return warning === undefined ? {} : { staleWatches: warning.text };
+}
 
 /** Resolves the requested point in time to a revision and the backups that restore it, as `etcd-ops restore` does. */
 export async function planMoment(

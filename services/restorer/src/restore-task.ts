@@ -21,6 +21,7 @@ import {
   planTask,
   SNAPSHOT_NAME,
   startDirectoriesOf,
+  describeWatches,
   type RestoreSource,
   type TaskPlan,
 } from './restore-plan.ts';
@@ -152,6 +153,7 @@ async function restoreInto(
       dataDirs: task.dataDirs.map(({ dataDir }) => dataDir),
       leases: { ...leases, unknown: leases.unknown.map((id) => BigInt.asUintN(64, id).toString(16)) },
       ...describeChosen({ ...report, beforeDelete }),
+      ...describeWatches(planned),
       damaged: report.damaged,
       ...describeWarnings(distinctWarnings(report.warnings, taskPlan.warnings)),
       ...(startFiles.length > 0 && { startFiles, startNotes, startTexts }),

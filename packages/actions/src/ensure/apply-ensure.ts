@@ -19,6 +19,8 @@ import { applyClusterRestore } from '../restore/apply-restore.ts';
 import { describeRestore, isNote } from '../restore/describe-restore.ts';
 import { giveMembersTo, missingParents, type Owner } from '../restore/owner.ts';
 import { planClusterRestore } from '../restore/plan-restore.ts';
+import { asFlags } from '../restore/member-warnings.ts';
+import { staleWatchesWarning } from '../restore/stale-watches.ts';
 import type { EnsureResult } from './ensure-result.ts';
 import { olderStateWarnings, wantedMoment } from './one-of-several.ts';
 import { inventoryOf, type EnsureContext, type EnsureRestore, type EnsureStep } from './plan-ensure.ts';
@@ -74,7 +76,9 @@ async function restore(
     : planDirectoryRestore(salvaged.state, wanted, { inventory: inventoryOf(backups), signal, onProgress }));
   const place = { dataDirs: members.members, initialCluster: members.initialCluster, token: members.token };
   const raftTerm = place.initialCluster.length === 1 ? raisedTerm(Date.now(), oldTerm) : undefined;
-  return await applyClusterRestore(planned, { ...place, raftTerm }, { signal, onProgress });
+  const report = await applyClusterRestore(planned, { ...place, raftTerm }, { signal, onProgress });
+  const stale = wanted.to.kind === 'latest' ? undefined : staleWatchesWarning(planned, asFlags);
+  return stale === undefined ? report : { ...report, warnings: [...report.warnings, stale] };
 }
 
 /** Returns the owner of the replaced directory, so that the new one gets the same owner. Only root can change owners. */

@@ -27,6 +27,7 @@ export const ensureRequestSchema = z.object({
   allMembersLost: flag('one of several members may be restored, to `revision`'),
   allowOtherCluster: flag('the backups may be those of another cluster'),
   revision: z.int().optional(),
+  snapshot: z.string().optional().describe('a pin or a full, in place of `revision`'),
   timeline: z.int().optional(),
   changes: z.custom<WantedChanges>().default({}).describe('as in a request for a restore, which checks them'),
 });

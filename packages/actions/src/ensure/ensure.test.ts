@@ -1,8 +1,8 @@
 import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { EtcdOpsError, FIRST_WAL_NAME, isEtcdOpsError, orError } from '@etcd-ops/core';
+import { EtcdOpsError, FIRST_WAL_NAME, isEtcdOpsError, orError, skimLog } from '@etcd-ops/core';
 import { tempDir } from '@etcd-ops/test-kit';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import {
   databaseOf,
   filesOf,
@@ -166,4 +166,17 @@ test('a separate log moves aside with its data, and back with it', async () => {
     action: 'left',
     state: { facts: { revision: 5 } },
   });
+});
+
+test('members that are restored one by one begin with the same raft term, and a single one raises it', async () => {
+  await using volume = tempDir();
+  const termOf = async (folder: string, request: Partial<EnsureRequest>, nowMs: number) => {
+    using _clock = vi.spyOn(Date, 'now').mockReturnValue(nowMs);
+    await ensure('sound', { ...request, dataDir: volume.file(folder) });
+    return (await skimLog(volume.file(folder, 'member'), undefined, new AbortController().signal)).term!;
+  };
+  const all = { ...SEVERAL, allMembersLost: true, revision: 4 };
+  const first = await termOf('m1', all, Date.now());
+  expect(await termOf('m2', { ...all, name: 'm2' }, Date.now() + 86_400_000)).toBe(first);
+  expect(await termOf('alone', {}, Date.now())).toBeGreaterThan(first);
 });

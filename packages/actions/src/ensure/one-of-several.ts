@@ -8,11 +8,13 @@ export interface SeveralOptions {
   name: string;
   allMembersLost: boolean;
   revision?: number | undefined;
+  snapshot?: string | undefined;
   timeline?: number | undefined;
 }
 
 /** Returns what to restore: the newest state, or the revision that is the same for all members. */
-export function wantedMoment({ revision, timeline }: Pick<SeveralOptions, 'revision' | 'timeline'>): RestoreTarget {
+export function wantedMoment({ revision, snapshot, timeline }: SeveralOptions): RestoreTarget {
+  if (snapshot !== undefined) return { kind: 'snapshot', key: snapshot };
   const chosen = timeline === undefined ? {} : { timeline };
   return revision === undefined ? { kind: 'latest', ...chosen } : { kind: 'revision', revision, ...chosen };
 }
@@ -67,7 +69,7 @@ export async function refuseAlone(
       facts: { path },
     });
   }
-  if (options.revision !== undefined) return;
+  if ((options.revision ?? options.snapshot) !== undefined) return;
   const now =
     newest === undefined ? '' : `: --revision ${newest.revision} --timeline ${newest.timeline} is the newest now`;
   throw new EtcdOpsError('MEMBER_ALONE', {
@@ -105,8 +107,8 @@ export function olderStateWarnings(
   if (newest === undefined || newest.revision <= revision) return [];
   return [
     {
-      en: `More was captured: revision ${newest.revision} of timeline ${newest.timeline} is the newest. --revision is meant for this restore only: remove it when all members have started.`,
-      zh: `还捕获了更新的数据：最新的是时间线 ${newest.timeline} 的 revision ${newest.revision}。--revision 只用于本次恢复，请在全部成员启动后将其去掉。`,
+      en: `More was captured: revision ${newest.revision} of timeline ${newest.timeline} is the newest. --revision or --snapshot is meant for this restore only: remove it when all members have started.`,
+      zh: `还捕获了更新的数据：最新的是时间线 ${newest.timeline} 的 revision ${newest.revision}。--revision 或 --snapshot 只用于本次恢复，请在全部成员启动后将其去掉。`,
     },
   ];
 }

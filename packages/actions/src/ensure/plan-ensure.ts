@@ -21,6 +21,7 @@ import {
   type Warning,
 } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
+import { resolveMoment } from '../moment/resolve-moment.ts';
 import { DirectoryStates } from '../recover/directory-states.ts';
 import { originOf, readBackupWriters, type BackupOrigin } from '../restore/backup-origin.ts';
 import { planMemberDirectories, type MemberPlan } from '../restore/member-directories.ts';
@@ -248,7 +249,7 @@ async function planRestoring(wanted: EnsureRestore, states: DirectoryStates, sig
   const advised = loss?.before ?? newest;
   await refuseAlone({ reason: reason.en, found: state.kind }, { options: request, members, newest: advised });
   // A named revision is restored as it is named, also because several members must get the same one.
-  const wantsNewest = request.revision === undefined && request.timeline === undefined;
+  const wantsNewest = (request.revision ?? request.snapshot ?? request.timeline) === undefined;
   const isOwnLoss =
     wantsNewest && loss !== undefined && !isTakeover(loss, await readBackupWriters(backups.store, inventory, signal));
   if (isOwnLoss) refuseOpenLoss(inventory);
@@ -264,7 +265,10 @@ async function planRestoring(wanted: EnsureRestore, states: DirectoryStates, sig
   }
   if (newest === undefined) throw nothingToRestore(wanted, notes);
   // Refuses to restore less than was captured, unless the request allows it.
-  const plan = planRestore(inventory, wantedMoment(request), { allowOlder: request.allowOlder });
+  const to = wantedMoment(request);
+  const options = { allowOlder: request.allowOlder, signal };
+  const plan =
+    backups.kind === 'foreign' ? planRestore(inventory, to, options) : (await resolveMoment(backups, to, options)).plan;
   const writers = await readBackupWriters(backups.store, inventory, signal);
   if (!request.allowOtherCluster && request.timeline === undefined) refuseForeignBackups(plan, writers, members);
   return {

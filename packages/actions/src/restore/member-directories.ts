@@ -5,6 +5,7 @@ import {
   parseInitialCluster,
   type MemberSpec,
   type RestoreMember,
+  type RecordedMember,
 } from '@etcd-ops/core';
 import { fileName } from '../start-files/member-file-name.ts';
 
@@ -71,6 +72,22 @@ export function memberList(members: readonly { name: string; peerUrls: readonly 
     .flatMap(({ name, peerUrls }) => peerUrls.map((url) => `${name}=${url}`))
     .toSorted()
     .join(',');
+}
+
+/** Returns the options that restore the members which the backups record. */
+export function recordedMemberOptions(recorded: readonly RecordedMember[]): {
+  initialCluster: string;
+  clientUrls?: string;
+} {
+  const initialCluster = memberList(recorded);
+  // Records of 0.4 have no client URLs, and members may all advertise localhost.
+  const urls = recorded.flatMap(({ clientUrls }) => clientUrls);
+  const areUsable = recorded.every(({ clientUrls }) => clientUrls.length > 0) && new Set(urls).size === urls.length;
+  if (!areUsable) return { initialCluster };
+  return {
+    initialCluster,
+    clientUrls: memberList(recorded.map(({ name, clientUrls }) => ({ name, peerUrls: clientUrls }))),
+  };
 }
 
 function refuseShared(members: MemberPlan['members']): void {

@@ -1,10 +1,13 @@
 import { Warning } from '@etcd-ops/core';
+import { restoreFlagWords, shellLine } from '@etcd-ops/texts';
 import { memberList, type MemberPlan } from './member-directories.ts';
 import type { PlannedRestore } from './plan-restore.ts';
 import { pickChanges } from './restore-changes.ts';
 
 /** Writes options as the caller types them: `--revision 5`, or `"revision":5`. */
 export type FormatOptions = (options: Record<string, string | number | boolean | string[] | undefined>) => string;
+
+export const asFlags: FormatOptions = (options) => shellLine(restoreFlagWords(options));
 
 /**
  * Warns of a restore whose members are not those of the cluster. The defaults stay those of etcdctl, because a restored member that has the

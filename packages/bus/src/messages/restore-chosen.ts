@@ -39,6 +39,8 @@ export const restoreChosenShape = {
   database: databaseOutcomeSchema.exactOptional(),
   /** The revision was raised by `by`, to `revision`. */
   bumped: z.object({ by: z.number().int().min(1), revision: revisionSchema }).exactOptional(),
+  /** Says that the revision goes back for watching clients, with the option against it. */
+  staleWatches: z.string().exactOptional(),
   /** How the size of a safe bump was calculated. */
   safeBump: z
     .object({

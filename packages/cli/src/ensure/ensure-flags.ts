@@ -39,6 +39,8 @@ export const ensureFlags = {
     en: 'revision to restore if needed; the same for all members',
     zh: '需要恢复时使用的 revision：所有成员必须相同',
   }),
+  // A variable that was set for `restore` must not make an unattended start go back in time.
+  snapshot: { ...momentFlags.snapshot, conflicts: ['revision', 'timeline'], lineOnly: true },
   timeline: momentFlags.timeline,
   ...changeFlags,
   initialClusterState: choice(['new', 'existing'], {

@@ -1,9 +1,10 @@
 import { applyEnsure, planEnsure, type EnsureContext } from '@etcd-ops/actions/ensure';
-import { EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, Warning } from '@etcd-ops/core';
 import { type IdleFlags, noteIdleFlags } from '../options/idle-flags.ts';
 import { identitiesOf } from '../options/packing-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { confirm } from '../output/confirm.ts';
+import { sayWarnings } from '../output/own-warnings.ts';
 import { withProgress } from '../output/progress-line.ts';
 import { openBackups } from '../restore/restore-source.ts';
 import { wantedChangesOf } from '../restore/state-changes.ts';
@@ -50,6 +51,7 @@ export async function runEnsure(options: EnsureOptions): Promise<void> {
       en: `${dataDir}: ${en}. It is moved aside, and restored.`,
       zh: `${dataDir}：${zh}。将把它移开并恢复。`,
     };
+    if (moveAside && !options.yes) sayWarnings(plan.warnings.filter((warning) => warning instanceof Warning));
     if (moveAside) await confirm({ what, yes: options.yes });
   } else {
     noteIdleFlags(options, RESTORE_FLAGS);

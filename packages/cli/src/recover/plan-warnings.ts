@@ -1,6 +1,7 @@
 import { rebuildWarnings, type HostsResult, type RebuildPlan } from '@etcd-ops/actions/hosts';
 import type { WarningId } from '@etcd-ops/core';
 import { warningTexts, type LocalizedText } from '@etcd-ops/texts';
+import { isMomentDoubt } from '@etcd-ops/actions/moment';
 import { TERMINAL } from '../output/reach-flags.ts';
 
 /** These leave work for after the recovery, so its result repeats them. */
@@ -29,7 +30,7 @@ export function warningsAfter(plan: RebuildPlan, { otherApiServers }: HostsResul
     en: 'Restart them now, with their controllers and schedulers.',
     zh: '请立即重启它们及其控制器和调度器。',
   };
-  const lasting = rebuildWarnings(plan, true).filter(({ id }) => LASTING.includes(id));
+  const lasting = rebuildWarnings(plan, true).filter((one) => LASTING.includes(one.id) || isMomentDoubt(one));
   return [...describeApiServers(otherApiServers, restart), ...lasting.map((one) => warningTexts(one, TERMINAL))];
 }
 

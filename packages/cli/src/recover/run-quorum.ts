@@ -13,6 +13,7 @@ import { refuseExistingFiles } from '../members/member-events.ts';
 import { wantedHistoryOf } from '../options/history-options.ts';
 import { confirm } from '../output/confirm.ts';
 import { emitFacts, emitJson } from '../output/emit.ts';
+import { sayWarnings } from '../output/own-warnings.ts';
 import { withProgress } from '../output/progress-line.ts';
 import { say } from '../output/say.ts';
 import { emitFinished, emitPlan, emitReport } from '../restore/report.ts';
@@ -73,6 +74,7 @@ async function confirmAndApply(plan: QuorumPlan, context: QuorumContext, options
   const { cacert: _, cert: __, key: ___, clientUrls = plan.newMembers?.clientUrls, output, ...others } = options;
   const files = { startDataDir: '/var/lib/etcd', ...others, ...(clientUrls && { clientUrls: clientUrls.join(',') }) };
   const starts = plan.kind === 'here' ? await planMemberStarts(plan.directories, plan.restore, files, plan) : [];
+  if (plan.kind === 'here' && !options.yes) sayWarnings(plan.restore.plan.warnings);
   if ('members' in plan) {
     const names = plan.members.map(({ name }) => name);
     const what = {

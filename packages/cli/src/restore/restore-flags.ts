@@ -96,6 +96,8 @@ export const restoreFlags = {
     zh: '改为写出快照文件，格式与 `etcdctl snapshot save` 相同：供 `etcdctl snapshot restore`、k3s、RKE2、Talos 与 OpenShift 使用',
   }),
   ...memberFlags,
+  initialCluster: { ...memberFlags.initialCluster, textOption: 'givenCluster' },
+  initialClusterToken: { ...memberFlags.initialClusterToken, textOption: 'givenToken' },
   replace: boolean({
     section: 'member',
     // In variables and files, this name is the flag of `mirror`.
@@ -106,8 +108,8 @@ export const restoreFlags = {
   }),
   allMembers: boolean({
     section: 'member',
-    en: 'create the directories of all members (1 to 7): {name} in --data-dir, else <data-dir>-<name>',
-    zh: '一次生成所有成员（1 到 7 个）的目录：--data-dir 中的 {name}，否则为 <data-dir>-<name>',
+    en: 'create the directories of all members (1 to 7; by default the recorded ones): {name} in --data-dir, else <data-dir>-<name>',
+    zh: '一次生成所有成员（1 到 7 个，默认为备份中记录的成员）的目录：--data-dir 中的 {name}，否则为 <data-dir>-<name>',
   }),
   ...ownerFlags,
   ...startFlags,
@@ -126,4 +128,9 @@ export const restoreFlags = {
   ...serviceEndpointFlags,
 };
 
-export type RestoreOptions = OptionsOf<typeof restoreFlags> & { verbose?: boolean };
+export type RestoreOptions = OptionsOf<typeof restoreFlags> & {
+  verbose?: boolean;
+  /** These two are absent where their flags have the defaults. */
+  givenCluster?: string;
+  givenToken?: string;
+};

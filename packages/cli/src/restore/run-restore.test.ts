@@ -74,3 +74,16 @@ test('a plan warns of a key that does not open the backups, and needs none', asy
   expect(await plan('--identity-file', scratch.file('right'))).not.toContain('would be refused');
   expect(await plan()).not.toContain('would be refused');
 });
+
+test('--all-members takes the recorded members, unless others are named or a mirror is prepared', async () => {
+  await using backups = await forkedBackups();
+  const members = ['1', '2', '3'].map((id) => ({ id, name: `m${id}`, peerUrls: [`http://10.0.0.${id}:2380`] }));
+  await backups.repository.addWriter({ host: 'cp1', endpoints: [], timeline: 2, members });
+  const namesWith = async (...flags: string[]): Promise<string[]> => {
+    const printed = await typeCommand(restoreCommand, '--all-members', '--plan', ...flags, ...backups.flags);
+    return (JSON.parse(printed) as { members: { name: string }[] }).members.map(({ name }) => name);
+  };
+  expect(await namesWith()).toEqual(['m1', 'm2', 'm3']);
+  expect(await namesWith('--initial-cluster', 'default=http://localhost:2380')).toEqual(['default']);
+  expect(await namesWith('--for-mirror', 'standby')).toEqual(['default']);
+});

@@ -1,18 +1,20 @@
+import { randomBytes } from 'node:crypto';
 import {
   applyClusterRestore,
   applyRestoreToFile,
   checkRestore,
   forecastRestore,
-  type FormatOptions,
-  type MemberPlan,
   nextStep,
   otherMembersWarnings,
   parseOwner,
   planMemberDirectories,
-  type PlannedRestore,
   sameRevisionWarnings,
   staleWatchesWarning,
   planTerm,
+  asFlags,
+  recordedMemberOptions,
+  type MemberPlan,
+  type PlannedRestore,
 } from '@etcd-ops/actions/restore';
 import {
   isEtcdOpsError,
@@ -31,14 +33,12 @@ import { planSource } from './restore-source.ts';
 import { emitText } from '../output/emit.ts';
 import type { RestoreOptions } from './restore-flags.ts';
 
-const asFlags: FormatOptions = (options) => shellLine(restoreFlagWords(options));
-
 /**
  * Plans a restore, prints the plan, restores and reports. A signal cancels it and removes everything written.
  */
 export async function runRestore(options: RestoreOptions): Promise<void> {
   const owner = options.owner === undefined ? undefined : parseOwner(options.owner);
-  const members = planMemberDirectories(options);
+  const named = planMemberDirectories(options);
   using cancel = cancelOnSignal();
   await using source = await planSource(options, cancel.signal);
   const { signal } = cancel;
@@ -51,6 +51,8 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
     );
     return emitFile(written, { ...source, staleWatches }, output);
   }
+  const recorded = recordedDefaults(source, options);
+  const members = recorded === undefined ? named : planMemberDirectories({ ...options, ...recorded });
   const plan = withSameRevisionHint(source, members, options);
   const others = otherMembersWarnings(source, members, options, asFlags);
   // In JSON, the note about the cluster's other members goes into `origin`, because programs may take any warning for a failure.
@@ -65,7 +67,8 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
   // Start files need the YAML library, which takes longer to load than a small restore takes.
   const files =
     (options.startFiles ?? options.memberConfig) === undefined ? undefined : await import('./start-files.ts');
-  const starts = (await files?.planMemberStarts(members, restoring, options)) ?? [];
+  const starts =
+    (await files?.planMemberStarts(members, restoring, recorded ? { ...recorded, ...options } : options)) ?? [];
   if (options.plan) {
     const checked = await withKeyWarning(await withRefusal(restoring, members), options);
     const forecast = await forecastRestore(checked, {
@@ -92,6 +95,16 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
   const startFiles = (await files?.writeFiles(starts, options)) ?? [];
   emitReport(report, { ...restoring, staleWatches }, { startFiles, output, verbose: options.verbose });
   if (output === 'table') emitText(`\n${ownText(nextStep(members.members, startFiles.length > 0))}`);
+}
+
+/** Returns the members of the backups for --all-members without --initial-cluster, as a request over NATS gets them. */
+function recordedDefaults({ recordedMembers = [] }: PlannedRestore, options: RestoreOptions) {
+  // The target of a mirror runs beside the recorded members, so it must never get their addresses.
+  const isWanted = options.allMembers && (options.givenCluster ?? options.forMirror) === undefined;
+  if (!isWanted || recordedMembers.length === 0) return undefined;
+  // With the old token, the cluster would get its old id, and a member that still runs would join it.
+  const initialClusterToken = options.givenToken ?? `restored-${randomBytes(4).toString('hex')}`;
+  return { ...recordedMemberOptions(recordedMembers), initialClusterToken };
 }
 
 /** Returns the keys that a restore writes last, so that a mirror of this name can continue from the restored state. */
