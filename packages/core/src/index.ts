@@ -339,7 +339,7 @@ export {
   type TimelineRecord,
   type Weakening,
 } from './repository/repository-records.ts';
-export { CLOCK_SKEW_LIMIT_MS, skewAt, type ClockSkew } from './repository/writers/clock-skew.ts';
+export { CLOCK_SKEW_LIMIT_MS, readClockSkew, skewAt, type ClockSkew } from './repository/writers/clock-skew.ts';
 export { describeWriter, repositoryInUse } from './repository/writers/repository-in-use.ts';
 export {
   endWriter,

@@ -21,7 +21,7 @@ show moments 0 'etcd-ops usage'
 show undelete 0 'etcd-ops undelete --prefix /config/ --yes'
 put_stored /orders/1 paid
 show monitoring 0 'etcd-ops status --cluster-name prod'
-show restore 0 'etcd-ops restore --bucket /var/backups/etcd --cluster-name prod --data-dir /var/lib/etcd-restored'
+show restore 0 'etcd-ops restore --bucket /var/backups/etcd --cluster-name prod --data-dir /var/lib/etcd-restored --name m1 --initial-cluster m1=http://10.0.0.1:2380'
 rm -r /var/lib/etcd-restored
 show naming 0 "etcd-ops get /config/limits --time '1 second ago'"
 (

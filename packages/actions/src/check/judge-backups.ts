@@ -26,6 +26,7 @@ export const REPORTED_AS: Partial<Record<ProblemId, readonly [FindingId, typeof 
   'no-backup': ['backup.full', fail, 'NO_BACKUP'],
   'full-old': ['backup.full', fail, 'BACKUP_STALE'],
   'not-stored': ['backup.end', fail, 'BACKUP_STALE'],
+  'clocks-differ': ['backup.clock', warn, 'STORE_CLOCK_SKEW'],
   'future-dates': ['backup.clock', warn, 'STORE_CLOCK_SKEW'],
   damaged: ['backup.whole', fail, 'OBJECT_DAMAGED'],
   'newest-not-restorable': ['backup.whole', fail, 'NEWEST_NOT_RESTORABLE'],

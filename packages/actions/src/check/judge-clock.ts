@@ -1,14 +1,9 @@
-import type { ErrorCode } from '@etcd-ops/core';
+import { CLOCK_SKEW_LIMIT_MS, type ErrorCode } from '@etcd-ops/core';
 import { formatDuration, type LocalizedText } from '@etcd-ops/texts';
 import { fail, ok, skip, warn, type CheckFinding } from './check-finding.ts';
 
 /** Tolerated difference: servers report whole seconds, and a response takes time. */
 const UNREMARKABLE_MS = 3_000;
-/**
- * Stores refuse signed requests from a difference of 15 minutes on. Long before that, the times of restore points are wrong by the same
- * amount.
- */
-const WRONG_MS = 60_000;
 
 /** Compares the clock of another machine with ours. */
 export function judgeClock(given: {
@@ -30,5 +25,5 @@ export function judgeClock(given: {
     en: 'Synchronise both clocks (NTP): restores by time and retention depend on them.',
     zh: '请同步两边的时钟（NTP）：按时间恢复和保留策略都依赖它们。',
   };
-  return off < WRONG_MS ? warn({ id, what, why, remedy, code }) : fail({ id, what, why, remedy, code });
+  return off < CLOCK_SKEW_LIMIT_MS ? warn({ id, what, why, remedy, code }) : fail({ id, what, why, remedy, code });
 }

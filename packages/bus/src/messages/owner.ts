@@ -97,6 +97,8 @@ export const captureFactsSchema = z.object({
   written: z.array(z.number().int().min(0).nullable()).max(24).exactOptional(),
   /** The end of the last long idle period, and the revision during that period. */
   idle: z.object({ revision: revisionSchema, until: isoTimeSchema }).exactOptional(),
+  /** How far the watcher's clock is ahead of the store's, while they differ by more than a minute. */
+  clockSkew: z.object({ host: z.string(), aheadSeconds: z.number().int() }).exactOptional(),
   /** When the current series of failed sessions began. */
   failingSince: isoTimeSchema.exactOptional(),
   /** When the folder of a local repository was found to have lost all its fulls. */

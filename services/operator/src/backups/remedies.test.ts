@@ -30,6 +30,7 @@ const FACTS = {
   members: ['b'],
   member: 'b',
   settings: ['retention'],
+  aheadSeconds: -90,
   check: 'store',
   stopped: 'etcd',
   invariant: 'chain',

@@ -16,6 +16,7 @@ import {
   type RecordedCluster,
   type RecordedMember,
   type WriterFacts,
+  type ClockSkew,
 } from '@etcd-ops/core';
 import { writerFacts, type Logger, type ServiceContext } from '@etcd-ops/service-kit';
 
@@ -98,6 +99,10 @@ export class ClusterClaim {
   watchLoss(): AbortSignal {
     if (this.#lost.signal.aborted) this.#lost = new AbortController();
     return this.#lost.signal;
+  }
+
+  get clockSkew(): ClockSkew | undefined {
+    return this.#claim?.clockSkew;
   }
 
   /** Whether this fleet may write to the repository now. */

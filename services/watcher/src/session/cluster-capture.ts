@@ -104,6 +104,7 @@ export class ClusterCapture {
     const written = this.#written.at(nowMs);
     const { deltaPeriodMs } = this.#options.spec.snapshots;
     const idle = lag !== undefined && this.#watching ? this.#idleTimes.note(lag, nowMs, deltaPeriodMs) : undefined;
+    const { clockSkew } = this.#options.claim;
     return {
       at: new Date(nowMs).toISOString(),
       watching: this.#watching,
@@ -113,6 +114,7 @@ export class ClusterCapture {
       ...(this.#etcd === undefined ? {} : { etcd: this.#etcd }),
       ...(written === undefined ? {} : { written }),
       ...(idle === undefined ? {} : { idle }),
+      ...(clockSkew === undefined ? {} : { clockSkew }),
       ...(this.#failingSince === undefined ? {} : { failingSince: this.#failingSince }),
       ...(this.#repositoryGoneSince === undefined ? {} : { repositoryGoneSince: this.#repositoryGoneSince }),
       ...(this.#failure === undefined ? {} : { failure: this.#failure }),

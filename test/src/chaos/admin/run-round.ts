@@ -14,7 +14,9 @@ const WATCH_MS = STATED_LAG_MS + 60_000;
 /** The heartbeat comes every 30 s. */
 const SILENCE_MS = 90_000;
 /** After a clock was set back, this warning is true until the clock has caught up, which may take longer than a round. */
-const ONLY_FUTURE_DATES = /: 1 problem\s+WARNING .* dated in the future/;
+const FUTURE_DATES = /dated in the future/;
+/** No act corrects a clock, so a large step rightly stays a problem until the round ends. */
+const LARGE_STEP = /the clock is off by -?(?:[6-9]\d|\d{3}) s/;
 
 export interface Outcome {
   /** `protected`: the heartbeat is called at the end. `alarmed`: it has stopped, and `status` agrees. */
@@ -37,9 +39,17 @@ export async function runRound(acts: readonly ActName[], random: Random): Promis
       findings.push('status is well, but the heartbeat has stopped');
     }
     if (acts.every((name) => name in HARMLESS_ACTS)) {
-      const isAcceptable = isWell || ONLY_FUTURE_DATES.test(transcript.at(-1)!);
+      const isSkewed = transcript.some((line) => LARGE_STEP.test(line));
+      const isTrue = (line: string): boolean => FUTURE_DATES.test(line) || (isSkewed && line.includes('The clock of'));
+      const isAcceptable =
+        isWell ||
+        transcript
+          .at(-1)!
+          .match(/^(?:WARNING|CRITICAL).*/gm)
+          ?.every(isTrue) === true;
       if (!isAcceptable) findings.push('status is not well after harmless acts');
-      if (listAlerts(site).length > 0) findings.push('harmless acts have paged somebody');
+      const alerts = listAlerts(site).filter((alert) => !isSkewed || !alert.startsWith('clocks-differ'));
+      if (alerts.length > 0) findings.push('harmless acts have paged somebody');
     }
     // Another alarm may keep the heartbeat of a clone back, and then the oracle has no claim to refute.
     if (/writes nothing to the repository|written by +the host clone/.test(transcript.at(-1)!)) {

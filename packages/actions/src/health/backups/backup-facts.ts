@@ -9,6 +9,7 @@ import {
   findDispute,
   restorableRanges,
   seenMsAtOrBelow,
+  readClockSkew,
   type DamagedEntry,
   type Dispute,
   type Gap,
@@ -19,6 +20,7 @@ import {
   type ObjectStore,
   type Proofs,
   type TimelineInventory,
+  type ClockSkew,
 } from '@etcd-ops/core';
 import { readNewestChain, type NewestChain } from './newest-chain.ts';
 import { newestSeen, splitByDate } from './newest-seen.ts';
@@ -60,6 +62,7 @@ export interface BackupFacts {
   /** The hosts whose daemons no longer renew their standby records. */
   deadStandbys?: string[];
   differingStandbys?: { host: string; settings: string[] }[];
+  clockSkew?: ClockSkew | undefined;
   /** The objects of the newest timeline that are dated in the future. */
   future: { key: string; timeMs: number }[];
   /** The number of expired objects that the store refused to delete. */
@@ -99,10 +102,11 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
   const end = ranges.at(-1);
   const later = end && capturedLater(inventory, { timeline: end.timeline, revision: end.to });
   const { proven } = proofs;
-  const [chain, found, standbys] = await Promise.all([
+  const [chain, found, standbys, clockSkew] = await Promise.all([
     readNewestChain(store, inventory, { identities: (decryption ?? writer)?.identities, signal }),
     findClusterRecord(store, inventory.cluster, signal),
     findStandbys(store, inventory, signal),
+    readClockSkew(store, inventory, signal),
   ]);
   const facts: BackupFacts = {
     chain,
@@ -125,6 +129,7 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
     dispute: findDispute(inventory),
     deadStandbys: standbys.dead,
     differingStandbys: findDifferingStandbys(standbys, found),
+    clockSkew,
     future,
     refusedDeletions: (inventory.retention?.marks ?? []).flatMap(({ record }) => record.refused ?? []).length,
     alarmPins: alarmPins(inventory.retention?.pins ?? [], nowMs),

@@ -50,6 +50,7 @@ export function judgeRepository(backups: BackupFacts, context: RepositoryContext
   if (opens?.encrypted === true && opens.hasIdentity && !opens.opens) {
     problems.push({ id: 'key-wrong', facts: { reason: opens.reason } });
   }
+  if (backups.clockSkew !== undefined) problems.push({ id: 'clocks-differ', facts: backups.clockSkew });
   if (future.length > 0) problems.push({ id: 'future-dates', facts: { count: future.length, key: future[0]!.key } });
   if (refusedDeletions > 0) {
     const message = `The store refused to delete ${formatNumberOf(refusedDeletions, 'expired object')}`;

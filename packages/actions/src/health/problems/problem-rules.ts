@@ -118,6 +118,8 @@ const RULES: Readonly<Record<ProblemId, Row>> = {
   'proof-failed': { explains: 'chain', delayMs: AFTER_EVENT },
   'not-proven': { delayMs: MINUTE },
   gap: { extent: 'after', delayMs: MINUTE },
+  // NTP gets this long to correct a clock after a boot or a step.
+  'clocks-differ': { delayMs: 10 * MINUTE },
   // After NTP has corrected a fast clock, these dates pass by themselves. S3 accepts no error above 15 minutes.
   'future-dates': { delayMs: 15 * MINUTE },
   'check-warns': { delayMs: MINUTE },

@@ -1,5 +1,5 @@
 import type { Failure } from '@etcd-ops/bus';
-import type { Remedy } from '@etcd-ops/core';
+import type { Remedy, ClockSkew } from '@etcd-ops/core';
 import { formatCount, formatNumberOf, formatSpan, type LocalizedText } from '@etcd-ops/texts';
 import { describeCause, problemKind, followedBy } from './problem-kind.ts';
 
@@ -184,6 +184,25 @@ export const REPOSITORY_PROBLEMS = {
           zh: `它们已被删除或从未被捕获。从副本复制回来、超出保留期或执行 ${say.command('gc', 'apply', '--accept-losses')} 后，此警告结束；丢失的固定点需用 \`etcd-ops unpin\` 解除。查看可恢复的范围：`,
         }),
         command: ['list'],
+      };
+    },
+  }),
+
+  'clocks-differ': problemKind<ClockSkew>({
+    severity: 'warning',
+    page: 'restore.md#a-wrong-clock',
+    describe: ({ host, aheadSeconds }) => {
+      const seconds = formatCount(Math.abs(aheadSeconds));
+      return {
+        message: {
+          en: `The clock of ${host} is ${seconds} s ${aheadSeconds > 0 ? 'ahead of' : 'behind'} that of the store.`,
+          zh: `${host} 的时钟比存储${aheadSeconds > 0 ? '快' : '慢'} ${seconds} 秒。`,
+        },
+        advice: {
+          en: 'Either may be wrong, so synchronise both (NTP). Choose a state of this period by its revision, not by its time. Compare the clocks on that host:',
+          zh: '两者都可能不准，请同步两边的时钟（NTP）。这段时间内的状态请按 revision 选择，不要按时间。在该主机上比较时钟：',
+        },
+        command: ['check'],
       };
     },
   }),

@@ -18,6 +18,7 @@ export function judgeReport(report: ClusterReport, nowMs: number): HealthProblem
     ...judgeDeletions(report),
     ...judgeMirrors(report),
     ...judgeDelivery(report),
+    ...judgeClocks(report),
   ];
 }
 
@@ -186,4 +187,8 @@ function judgeMirrors({ mirrors = [] }: ClusterReport): HealthProblem[] {
 
 function judgeDelivery({ undelivered = [] }: ClusterReport): HealthProblem[] {
   return undelivered.map(({ since, ...facts }) => ({ id: 'alerts-undelivered', since, facts }));
+}
+
+function judgeClocks({ capture }: ClusterReport): HealthProblem[] {
+  return capture?.clockSkew === undefined ? [] : [{ id: 'clocks-differ', facts: capture.clockSkew }];
 }

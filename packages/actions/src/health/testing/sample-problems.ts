@@ -52,6 +52,7 @@ const FACTS: { [Id in ProblemId]: Extract<HealthProblem, { id: Id }>['facts'] } 
   'proof-failed': {},
   'not-proven': { limitMs: 3_600_000 },
   gap: { count: 1, after: 40, before: 90 },
+  'clocks-differ': { host: 'cp1', aheadSeconds: -90 },
   'future-dates': { count: 1, key: 'prod/a' },
   'check-warns': probe,
   'near-default-quota': { percent: 92 },

@@ -1,4 +1,6 @@
-import type { WriterEntry } from './read-writers.ts';
+import type { ObjectStore } from '../../storage/common/object-store.ts';
+import type { Inventory } from '../inventory.ts';
+import { readWriters, type WriterEntry } from './read-writers.ts';
 import type { WriterRecord } from './writer-record.ts';
 
 /** From this difference on, two clocks make the times of restore points unreliable. */
@@ -13,7 +15,7 @@ const STEP_MS = 5_000;
 /** How far the clock of a host is ahead of the store's. It does not say which of the two is wrong. */
 export type ClockSkew = { host: string; aheadSeconds: number };
 
-type ClockReading = { wallMs: number; monotonicMs: number };
+export type ClockReading = { wallMs: number; monotonicMs: number };
 
 /** Compares the clock of a writer with the dates that the store gives to its record. */
 export class SkewMeter {
@@ -85,4 +87,16 @@ export function skewAt(writers: readonly Pick<WriterEntry, 'record'>[], timeMs: 
     if (fromMs <= timeMs && timeMs <= toMs) return { host: record.host, aheadSeconds };
   }
   return undefined;
+}
+
+/** Reads the difference that the newest writer has recorded, unless it was corrected or that writer has stopped. */
+export async function readClockSkew(
+  store: ObjectStore,
+  { cluster, writers = [] }: Inventory,
+  signal?: AbortSignal,
+): Promise<ClockSkew | undefined> {
+  const newest = writers.toSorted((left, right) => left.modifiedAtMs - right.modifiedAtMs).slice(-1);
+  const record = (await readWriters(store, cluster, newest, { signal }))[0]?.record;
+  if (record?.state !== 'writes' || record.skew?.isOver !== false) return undefined;
+  return { host: record.host, aheadSeconds: record.skew.aheadSeconds };
 }

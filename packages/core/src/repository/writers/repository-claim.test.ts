@@ -9,6 +9,8 @@ import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { isLiveWriter, listWriters, otherWriters, readWriters } from './read-writers.ts';
 import { RepositoryClaim, type Kinship, type WriterFacts } from './repository-claim.ts';
 import { encodeWriter, writerKey, type WriterRecord } from './writer-record.ts';
+import { readInventory } from '../read-inventory.ts';
+import { readClockSkew } from './clock-skew.ts';
 
 const CLUSTER = 'prod';
 const TTL_MS = 60_000;
@@ -332,4 +334,15 @@ test('a claim ends while the machine is suspended, although the monotonic clock 
   expect(claim.isHeld).toBe(true);
   nowMs += TTL_MS;
   expect(claim.isHeld).toBe(false);
+});
+
+test('the record tells of a wrong clock at once, and keeps its period over a restart with the right one', async () => {
+  const slow = claimOf(FIRST, { clock: { ...clockWith(), now: () => Date.now() - 600_000 } });
+  await slow.take('unproven');
+  expect(slow.clockSkew?.aheadSeconds).toBeLessThan(-500);
+  expect(await readClockSkew(store, await readInventory(store, CLUSTER))).toEqual(slow.clockSkew);
+  const right = claimOf(FIRST);
+  await right.take('unproven');
+  expect((await right.own())?.skew).toMatchObject({ isOver: true });
+  expect(await readClockSkew(store, await readInventory(store, CLUSTER))).toBeUndefined();
 });

@@ -1,6 +1,8 @@
 import type { Clock } from '../../base/clock.ts';
 import { describeError, isEtcdOpsError, type EtcdOpsError } from '../../base/errors.ts';
+import { withTimeout } from '../../base/waiting.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
+import { SkewMeter, type ClockReading, type ClockSkew } from './clock-skew.ts';
 import {
   isAtSameAddress,
   isLiveWriter,
@@ -25,7 +27,7 @@ export type Kinship = 'same-cluster' | 'unproven' | 'other-history';
 /** The fields of a record that describe the writer and the cluster; the claim sets the others. */
 export type WriterFacts = Omit<
   WriterRecord,
-  'version' | 'kind' | 'state' | 'since' | 'ttlMs' | 'graceMs' | 'firstTimeline'
+  'version' | 'kind' | 'state' | 'since' | 'ttlMs' | 'graceMs' | 'firstTimeline' | 'skew'
 >;
 
 export interface RepositoryClaimOptions {
@@ -45,6 +47,8 @@ export interface RepositoryClaimOptions {
 const CLAIM_TTL_MS = 30_000;
 /** Pause before the second check of another claim: by then, a writer that checked before this one claimed has written its record. */
 const SETTLE_MS = 2_000;
+/** The comparison of clocks must hold back neither the capture nor the next renewal. */
+const STAT_TIMEOUT_MS = 3_000;
 
 /**
  * One backup daemon's (writer's) claim to a repository, which keeps two different clusters from sharing it. Each writer keeps its own
@@ -57,6 +61,7 @@ const SETTLE_MS = 2_000;
 export class RepositoryClaim {
   readonly #options: RepositoryClaimOptions;
   readonly #monotonicMs: () => number;
+  readonly #meter = new SkewMeter(() => ({ wallMs: this.#options.clock.now(), monotonicMs: this.#monotonicMs() }));
   #since = '';
   #heldUntilMs = -Infinity;
   /** How far the wall clock was ahead of the monotonic one when the record was last written or adopted. */
@@ -86,6 +91,12 @@ export class RepositoryClaim {
   /** Whether this writer waits: it was refused, and has not written since. */
   get wasRefused(): boolean {
     return this.#wasRefused;
+  }
+
+  /** Set while this host's clock is known to differ from the store's. */
+  get clockSkew(): ClockSkew | undefined {
+    const { aheadSeconds } = this.#meter;
+    return aheadSeconds === undefined ? undefined : { host: this.#options.facts().host, aheadSeconds };
   }
 
   /** Uses an existing record: a listing showed one of this writer, of this age, and no other valid one. */
@@ -129,7 +140,7 @@ export class RepositoryClaim {
       await this.#withdraw();
       throw error;
     }
-    await this.#write('writes', signal);
+    await this.#writeAndCompareClocks(signal);
   }
 
   /** @throws EtcdOpsError REPOSITORY_IN_USE when the record had expired and another writer has taken over; STORE_..., CANCELLED. */
@@ -143,7 +154,7 @@ export class RepositoryClaim {
         throw this.#inUse(rivals);
       }
     }
-    await this.#write('writes', signal);
+    await this.#writeAndCompareClocks(signal);
   }
 
   /** Allows another writer to take over: one of another cluster after `graceMs`, because this writer may only be restarting. */
@@ -196,7 +207,8 @@ export class RepositoryClaim {
     const life = state === 'claims' ? CLAIM_TTL_MS : ttlMs();
     const own = facts();
     const firstTimeline = Math.min(this.#firstTimeline, own.timeline);
-    return { version: 1, kind: 'writer', ...own, firstTimeline, state, since: this.#since, ttlMs: life };
+    const skew = this.#meter.period && { skew: this.#meter.period };
+    return { version: 1, kind: 'writer', ...own, ...skew, firstTimeline, state, since: this.#since, ttlMs: life };
   }
 
   /** Reads the record that this writer left before, once. */
@@ -206,16 +218,30 @@ export class RepositoryClaim {
       (await this.own(signal).catch((error: unknown) => {
         if (isEtcdOpsError(error, 'CANCELLED')) throw error;
       })) ?? null;
+    this.#meter.period = this.#previousRecord?.skew;
     // A claim is no proof that it wrote.
     if (this.#previousRecord === null || this.#previousRecord.state === 'claims') return;
     this.#firstTimeline = this.#previousRecord.firstTimeline ?? this.#previousRecord.timeline;
   }
 
+  /** A new verdict about the clocks is stored at once, because a restore on another host has only the record. */
+  async #writeAndCompareClocks(signal: AbortSignal | undefined): Promise<void> {
+    const { store, facts } = this.#options;
+    const began = await this.#write('writes', signal);
+    if (began === undefined || !this.#meter.isDue) return;
+    // After a failure the comparison stays due, so the next renewal repeats it.
+    const asked = store.stat(writerKey(facts())).catch(() => undefined);
+    const stored = await withTimeout(asked, STAT_TIMEOUT_MS, { signal });
+    const hasChanged = stored !== undefined && this.#meter.note(began, stored.modifiedAtMs);
+    if (hasChanged && this.isHeld) await this.#write('writes', signal);
+  }
+
+  /** Returns when the request began, if it has renewed the claim. */
   async #write(
     state: WriterRecord['state'],
     signal?: AbortSignal,
     more: Pick<WriterRecord, 'graceMs'> = {},
-  ): Promise<void> {
+  ): Promise<ClockReading | undefined> {
     const { store, onProblem } = this.#options;
     await this.#loadPreviousRecord(signal);
     const record = { ...this.#record(state), ...more };
@@ -233,15 +259,16 @@ export class RepositoryClaim {
         throw error;
       }
       onProblem?.(describeError(error));
-      return;
+      return undefined;
     }
-    if (state !== 'writes') return;
+    if (state !== 'writes') return undefined;
     this.#heldUntilMs = atMs + record.ttlMs;
     this.#wallAheadMs = wallMs - atMs;
     this.#isConfirmed = true;
     this.#firstTimeline = record.firstTimeline ?? record.timeline;
     this.#previousRecord = record;
     this.#wasRefused = false;
+    return { wallMs, monotonicMs: atMs };
   }
 
   /** Puts the record from before the claim back: it shows which timeline was this cluster's. */
