@@ -100,7 +100,12 @@ async function awaitDelta(
   return obstacle?.message ?? refusal ?? `no uploader stored them within ${timeoutMs / 1_000} s`;
 }
 
-function isStored(position: Position, stream: StreamFacts, upTo: FlushOptions['upTo']): boolean {
+/** Whether the store has all changes of the stream, or at least those `upTo` a moment. */
+export function isStored(
+  position: Pick<Position, 'sequence' | 'timeline' | 'revision'>,
+  stream: Pick<StreamFacts, 'lastSequence' | 'firstStoredAt'>,
+  upTo: FlushOptions['upTo'],
+): boolean {
   const { timeline = position.timeline, revision = Infinity, timeMs = Infinity } = upTo ?? {};
   return (
     position.sequence >= stream.lastSequence ||

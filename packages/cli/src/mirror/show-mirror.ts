@@ -27,8 +27,9 @@ export function emitMirrored(
 ): void {
   const { hasChanged, warnings, endpoints, output } = run;
   const position = mirrorPosition(checkpoint);
-  if (output === 'json')
+  if (output === 'json') {
     return emitJson({ changed: hasChanged, ...position, ...(warnings.length > 0 && { warnings }) });
+  }
   const { cluster, revision, observedAt } = position;
   const { mirrored } = MIRROR_TEXTS[terminalLanguage()];
   emitText(mirrored(endpoints.join(', '), hasChanged, cluster, formatPosition(revision, observedAt)));

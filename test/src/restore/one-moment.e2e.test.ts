@@ -1,0 +1,235 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { createPin, LocalStore, type WarningId } from '@etcd-ops/core';
+import { eventually, missingServers, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
+import { describe, expect, test } from 'vitest';
+import { FAULTS_VARIABLE } from '../chaos/world/chaos-env.ts';
+import { NO_FAULTS } from '../chaos/world/process-faults.ts';
+import { Keys, Repository, runCli, startDaemon } from '../fixture/index.ts';
+import { ENTRY_POINTS, KEY, type Asked, type Site } from './entry-points.ts';
+
+const FAULT_HOOK = join(import.meta.dirname, '..', 'chaos', 'world', 'fault-hook.ts');
+/** Deltas record times to the second, so two writes need more than that between them. */
+const APART_MS = 1_500;
+const WARNINGS: Partial<Record<WarningId, RegExp>> = {
+  changesNotStored: /THE NEWEST CHANGES/,
+  writerUnreachable: /may still wait/,
+  timeInFuture: /THE TIME IS IN THE FUTURE/,
+  clocksDiffer: /THE TIME MAY BE WRONG/,
+  afterDeletion: /THIS STATE IS AFTER A DELETION/,
+  timeAfterLastCapture: /later than the last capture/,
+  timeUncertain: /is known only to lie between/,
+};
+const RESTORES = ['restore', 'ensure', 'etcdops.plan', 'etcdops.restore'];
+
+/** Starts an etcd, and a daemon that stores changes only on request. The first full is pinned as `beginning`. */
+async function startStage(owned: AsyncDisposableStack, clockOffsetMs: number) {
+  const scratch = owned.use(tempDir());
+  const repository = new Repository(scratch.file('backups'));
+  const etcd = owned.use(await startEtcd());
+  await new Keys(etcd).put(KEY, 'first');
+  writeFileSync(scratch.file('faults'), JSON.stringify({ ...NO_FAULTS, clockOffsetMs }));
+  const env = { NODE_OPTIONS: `--import=${FAULT_HOOK}`, [FAULTS_VARIABLE]: scratch.file('faults') };
+  const serve = async (endpoint: string) => {
+    const flags = [...repository.flags, '--endpoints', endpoint, '--restore-root', scratch.path];
+    return owned.use(await startDaemon(flags, { stateDir: repository.stateDir, env }));
+  };
+  const site: Site = {
+    scratch,
+    repository,
+    etcd,
+    daemon: await serve(etcd.endpoint),
+    standby: owned.use(await startEtcd()),
+  };
+  const pin = (name: string) =>
+    createPin(new LocalStore(repository.bucket), {
+      cluster: repository.cluster,
+      target: { kind: 'latest' },
+      name,
+      reason: name,
+      nowMs: Date.now(),
+    });
+  await pin('beginning');
+  const write = async (): Promise<number> => {
+    const revision = await new Keys(site.etcd).put(KEY, String(performance.now()));
+    await site.daemon.tasks.captured(revision);
+    return revision;
+  };
+  /** Returns a time by the daemon's clock that lies after all writes so far, and before all later ones. */
+  const mark = async (): Promise<string> => {
+    const timeMs = Date.now() + APART_MS;
+    await eventually(() => Date.now() > timeMs + APART_MS);
+    return new Date(timeMs + clockOffsetMs).toISOString();
+  };
+  return {
+    site,
+    owned,
+    pin,
+    write,
+    mark,
+    store: async (): Promise<number> => {
+      const revision = await write();
+      await site.daemon.tasks.store(revision);
+      return revision;
+    },
+    restart: async (meanwhile?: () => Promise<void>): Promise<void> => {
+      site.daemon.child.kill('SIGTERM');
+      await site.daemon.result;
+      await meanwhile?.();
+      site.daemon = await serve(site.etcd.endpoint);
+    },
+  };
+}
+
+type Stage = Awaited<ReturnType<typeof startStage>>;
+/** Without a revision, the moment must be refused. */
+type Question = Asked & { revision?: number };
+
+interface Situation {
+  name: string;
+  /** A function that is returned runs before each entry point, because the one before has stored what waited. */
+  arrange: (stage: Stage) => Promise<Question | (() => Promise<Question>)>;
+  warnings?: WarningId[];
+  isPast?: true;
+  clockOffsetMs?: number;
+  /** These entry points refuse the moment, because they cannot be undone. */
+  refusedBy?: string[];
+}
+
+async function beforeBadWrite({ write, mark, store }: Stage): Promise<Question> {
+  const question = { revision: await write(), time: await mark() };
+  await store();
+  return question;
+}
+
+const SITUATIONS: Situation[] = [
+  {
+    name: 'waiting changes',
+    arrange:
+      async ({ write }) =>
+      async () => ({ revision: await write() }),
+  },
+  {
+    name: 'a time among waiting changes',
+    isPast: true,
+    arrange:
+      async ({ write, mark }) =>
+      async () => {
+        const question = { revision: await write(), time: await mark() };
+        await write();
+        return question;
+      },
+  },
+  {
+    name: 'a quiet cluster',
+    warnings: ['timeAfterLastCapture'],
+    arrange: async ({ store, mark }) => ({ revision: await store(), time: await mark() }),
+  },
+  {
+    name: 'a pin',
+    isPast: true,
+    arrange: async ({ store, pin }) => {
+      const revision = await store();
+      await pin('before-upgrade');
+      await store();
+      return { revision, snapshot: 'before-upgrade' };
+    },
+  },
+  {
+    name: 'a restart',
+    isPast: true,
+    arrange: async ({ write, mark, restart, store }) => {
+      const question = { revision: await write(), time: await mark() };
+      await restart();
+      await store();
+      return question;
+    },
+  },
+  {
+    name: 'a gap',
+    arrange: async ({ site, store, mark, restart }) => {
+      await store();
+      const keys = new Keys(site.etcd);
+      let time = '';
+      await restart(async () => {
+        await keys.put(KEY, 'lost');
+        time = await mark();
+        await keys.put(KEY, 'lost, too');
+        await keys.compact(await keys.put(KEY, 'kept'));
+      });
+      await site.repository.reaches(await keys.revision());
+      return { time };
+    },
+  },
+  {
+    name: 'two timelines',
+    isPast: true,
+    arrange: async (stage) => {
+      const { site, owned, store, restart } = stage;
+      const restored = await store();
+      for (let count = 0; count < 3; count++) await store();
+      await restart(async () => {
+        site.etcd = owned.use(await site.repository.boot(['--revision', String(restored)]));
+      });
+      await eventually(async () => (await site.repository.fulls()).some(({ timeline }) => timeline === 2));
+      return await beforeBadWrite(stage);
+    },
+  },
+  {
+    name: 'a skewed clock',
+    clockOffsetMs: -90_000,
+    warnings: ['clocksDiffer'],
+    isPast: true,
+    arrange: async (stage) => {
+      const status = () => runCli(['status', ...stage.site.repository.flags]);
+      await eventually(async () => /The clock of \S+ is \d+ s behind/.test((await status()).stdout));
+      return await beforeBadWrite(stage);
+    },
+  },
+  {
+    name: 'an open alarm',
+    warnings: ['afterDeletion'],
+    arrange: async ({ site, store, write }) => {
+      const keys = new Keys(site.etcd);
+      await keys.putAll(Array.from({ length: 100 }, (_, index) => [`/orders/${index}`, 'paid'] as const));
+      await store();
+      await keys.deletePrefix('/orders/');
+      return { revision: await write() };
+    },
+  },
+  {
+    name: 'a future time',
+    warnings: ['timeInFuture', 'timeAfterLastCapture'],
+    refusedBy: ['mirror promote'],
+    arrange: async ({ store }) => ({
+      revision: await store(),
+      time: new Date(Date.now() + 8 * 3_600_000).toISOString(),
+    }),
+  },
+];
+
+describe('every entry point gives the same revision and the same warnings', skipFor(missingServers()), () => {
+  test.for(SITUATIONS)('with $name', { timeout: 600_000 }, async (situation) => {
+    const { arrange, warnings = [], isPast = false, clockOffsetMs = 0, refusedBy = [] } = situation;
+    await using owned = new AsyncDisposableStack();
+    const stage = await startStage(owned, clockOffsetMs);
+    const arranged = await arrange(stage);
+    for (const { name, lacks = [], revision: pattern = /"revision":\s*(\d+)/, ask } of ENTRY_POINTS) {
+      const { revision, ...asked } = typeof arranged === 'function' ? await arranged() : arranged;
+      if (lacks.some((kind) => kind === (Object.keys(asked)[0] ?? 'latest'))) continue;
+      const output = await ask(stage.site, asked);
+      if (revision === undefined || refusedBy.includes(name)) {
+        expect.soft(output, name).toMatch(revision === undefined ? /was not captured/ : /USAGE/);
+        continue;
+      }
+      const seen = {
+        revision: Number(pattern.exec(output)?.[1]),
+        warnings: Object.entries(WARNINGS).flatMap(([id, text]) => (text.test(output) ? id : [])),
+        namesWatches: output.includes('miss new writes'),
+      };
+      expect
+        .soft(seen, `${name}: ${output}`)
+        .toEqual({ revision, warnings, namesWatches: isPast && RESTORES.includes(name) });
+    }
+  });
+});
