@@ -39,6 +39,18 @@ const codeOf = (promise: Promise<unknown>) =>
   );
 
 describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
+  test('a client that stalls before its sign-in is still let in', async (context) => {
+    const binary = binaryOrSkip(context, version);
+    await using dir = tempDir();
+    await using server = await startPrivateServer({ stateDir: dir.file('state'), binary });
+    const currentToken = (): string => {
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2_500);
+      return server.token;
+    };
+    await using bus = await connectBus({ url: server.url, currentToken, name: 'x', ...PATIENT });
+    expect(bus.connected).toBe(true);
+  });
+
   test('it requires the token, keeps its data, and leaves no process running', async (context) => {
     const binary = binaryOrSkip(context, version);
     await using dir = tempDir();

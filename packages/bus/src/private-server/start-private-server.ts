@@ -159,7 +159,8 @@ function config(paths: Paths, token: string): string {
     `pid_file: ${JSON.stringify(paths.pidFile)}`,
     `log_file: ${JSON.stringify(paths.log)}`,
     `logfile_size_limit: ${LOG_BYTES_MAX}`,
-    `authorization { token: ${JSON.stringify(token)} }`,
+    // By default, a client is dropped after 2 s without a sign-in, which a daemon that starts on a busy host can exceed.
+    `authorization { token: ${JSON.stringify(token)}, timeout: 60 }`,
     `jetstream { store_dir: ${JSON.stringify(paths.store)}, max_file_store: ${RESERVED_BYTES_MAX} }`,
     '',
   ].join('\n');
