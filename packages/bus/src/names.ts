@@ -187,7 +187,7 @@ export function lastDoneKey(kind: TaskKind, cluster: string, destination?: strin
 }
 
 /** Attempts are counted per task for kinds with several waiting tasks per cluster, and per destination for copies. */
-export function attemptKey(task: TaskAddress): string {
+export function attemptKey(task: Omit<TaskAddress, 'pool'>): string {
   return `attempt.${task.kind}.${clusterToken(task.cluster)}${subjectSuffix(task)}`;
 }
 

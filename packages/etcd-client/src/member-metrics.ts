@@ -31,6 +31,21 @@ export async function readPeerConnections(
   return { memberId: BigInt(`0x${id}`), connected };
 }
 
+/** Counts the calls of a method that a member is serving, for any client. Returns undefined if its metrics are not found. */
+export async function countOpenCalls(
+  method: 'Snapshot' | 'Defragment',
+  endpoint: string,
+  { tls, memberId }: { tls?: EtcdTlsAccess | undefined; memberId?: bigint },
+): Promise<number | undefined> {
+  const metrics = await readMetrics(endpoint, tls, memberId);
+  if (!SERVER_ID.test(metrics)) return undefined;
+  const counters = new RegExp(`^grpc_server_(started|handled)_total\\{.*grpc_method="${method}".*\\} (\\S+)$`, 'gm');
+  return [...metrics.matchAll(counters)].reduce(
+    (open, [, end, count]) => open + (end === 'started' ? 1 : -1) * Number(count),
+    0,
+  );
+}
+
 /** Fetches a member's metrics from its endpoint, or else from another port of this host whose metrics carry that member's id. */
 async function readMetrics(endpoint: string, tls: EtcdTlsAccess | undefined, memberId?: bigint): Promise<string> {
   const get = (url: string): Promise<string> =>

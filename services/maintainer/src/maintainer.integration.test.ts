@@ -1,3 +1,4 @@
+import { connect } from 'node:http2';
 import {
   defragAndDisarm,
   defragCluster,
@@ -16,7 +17,7 @@ import {
   lastDoneKey,
   type LastDone,
 } from '@etcd-ops/bus';
-import { EtcdCluster, openEtcd3 } from '@etcd-ops/etcd-client';
+import { countOpenCalls, EtcdCluster, openEtcd3, readMemberFreeBytes } from '@etcd-ops/etcd-client';
 import {
   createLogger,
   createMetrics,
@@ -119,6 +120,29 @@ describe.each(versions)('etcd %s', skipFor(versions.length === 0 ? 'no etcd' : u
       code: 'DEFRAG_REFUSED',
       message: expect.stringContaining('nothing was defragmented'),
     });
+  });
+
+  it("waits outside etcd while another program's snapshot stands still, and sees the disk of a local member", async () => {
+    await using etcd = await startEtcd({ version });
+    await makeHoles(etcd);
+    await using cluster = await EtcdCluster.connect({ endpoints: etcd.endpoints });
+    const endpoint = etcd.endpoints[0]!;
+    expect(await readMemberFreeBytes(endpoint, { name: etcd.members[0]!.name })).toBeGreaterThan(0);
+    // grpc-js would buffer the whole answer.
+    const session = connect(endpoint).on('error', () => undefined);
+    using _session = { [Symbol.dispose]: () => session.destroy() };
+    const call = {
+      ':method': 'POST',
+      ':path': '/etcdserverpb.Maintenance/Snapshot',
+      'content-type': 'application/grpc',
+    };
+    const unread = session.request(call).end(Buffer.alloc(5));
+    await eventually(async () => (await countOpenCalls('Snapshot', endpoint, {})) === 1);
+    const limits = { reclaimBytesMin: 0, reclaimRatioMin: 0, lagEntriesMax: 1_000 };
+    await expect(defragCluster(cluster, options({ limits, snapshotTimeoutMs: 1 }))).rejects.toThrow('still running');
+
+    unread.resume();
+    expect(await defragCluster(cluster, options({ limits }))).toMatchObject({ members: [{ outcome: 'defragmented' }] });
   });
 
   it('refuses under NOSPACE when no space can be gained, and gives the reason', async () => {

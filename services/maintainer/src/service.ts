@@ -1,5 +1,5 @@
 import { defragAndDisarm, type DefragReport } from '@etcd-ops/actions/defrag';
-import { positions } from '@etcd-ops/bus';
+import { attemptKey, attempts, hasQueuedTask, positions, type Bus } from '@etcd-ops/bus';
 import {
   createTaskService,
   joinServices,
@@ -76,6 +76,9 @@ function createDefragLoop(context: ServiceContext, settings: MaintainerSettings)
           defragTimeoutMs: spec.timeouts.defragMs,
           recoveryTimeoutMs: settings.maintainerRecoveryTimeoutMs,
           requestTimeoutMs: spec.timeouts.requestMs,
+          snapshotTimeoutMs: spec.timeouts.snapshotMs,
+          isFullRunning: () => isFullRunning(context.bus, spec.name),
+          stateDir: context.stateDir,
           clock: context.clock,
           logger: logger.child({ cluster: spec.name }),
           signal,
@@ -89,6 +92,12 @@ function createDefragLoop(context: ServiceContext, settings: MaintainerSettings)
       });
     },
   });
+}
+
+/** A full that only waits, as for its store, does not count: an outage may last for days, and etcd needs its room. */
+async function isFullRunning(bus: Bus, cluster: string): Promise<boolean> {
+  const attempt = await attempts(bus).get(attemptKey({ kind: 'full', cluster, id: '' }));
+  return attempt?.value.waitingFor === undefined && (await hasQueuedTask(bus, { kind: 'full', cluster }));
 }
 
 /** Metrics of defragmentations. */

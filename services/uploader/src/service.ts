@@ -9,6 +9,7 @@ import {
   type Service,
   type ServiceContext,
 } from '@etcd-ops/service-kit';
+import { awaitDefragmentation } from './await-defragmentation.ts';
 import type { DeletionReview, ReviewOptions } from './deletions/deletion-review.ts';
 import { extendLateCut, runDeltaTask, type DeltaTaskOptions } from './delta-task.ts';
 import { runFullTask, summaryOf } from './full-task.ts';
@@ -130,6 +131,7 @@ function createFullService(
       if (full !== undefined) return { summary: { ...summaryOf(full), ...known }, doneAtMs: full.createdAtMs };
       await followMajority(spec, context, taskContext.signal);
       return await etcd.use(spec, { signal: taskContext.signal }, async (cluster) => {
+        await awaitDefragmentation(cluster, spec, { bus, clock, signal: taskContext.signal });
         const packing = await packingOf(spec);
         const reviewed = {
           spec,

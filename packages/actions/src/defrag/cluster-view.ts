@@ -13,6 +13,8 @@ export interface MemberView {
   status: MemberStatus | undefined;
   /** Why it is not known to be healthy. */
   failure: string | undefined;
+  /** The free space of its disk. Only that of a member on this host is known. */
+  diskFreeBytes?: number | undefined;
 }
 
 /** The members and alarms of a running cluster, from which a rolling defragmentation chooses its next step. */

@@ -20,6 +20,7 @@ export async function defragAndDisarm(cluster: EtcdCluster, options: DefragOptio
     // mistake a full cluster for a healthy one.
     if (!(await disarmIfBelowQuota(cluster, { ...options, isProofNeeded: true }))) throw error;
     logger.info('Space was freed, and the NOSPACE alarm disarmed');
+    if (!error.retriable) throw error;
     return await defragCluster(cluster, options);
   }
   if (!report.noSpaceAlarmStays) return report;

@@ -1,3 +1,4 @@
+import assert from 'node:assert';
 import type { MemberStatus } from '@etcd-ops/etcd-client';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -54,6 +55,7 @@ describe('nextDefragStep', () => {
     const steps: string[] = [];
     for (;;) {
       const step = nextDefragStep(state, done, limits);
+      assert(step.kind !== 'no-room');
       if (step.kind === 'finished' || step.kind === 'refuse') {
         steps.push(step.kind);
         break;
@@ -165,6 +167,7 @@ describe('nextDefragStep', () => {
         let moves = 0;
         for (let turn = 0; turn <= shapes.length + 1; turn++) {
           const step = nextDefragStep(view(...build()), new Set(done), limits);
+          assert(step.kind !== 'no-room');
           if (step.kind === 'refuse') throw new Error(step.reasons.join());
           if (step.kind === 'finished') break;
           if (step.kind === 'move-leader') {

@@ -1,4 +1,5 @@
 import type { ClusterView, MemberView } from './cluster-view.ts';
+import { lackOfRoom, type LackOfRoom } from './disk-room.ts';
 
 export interface DefragLimits {
   /** A member is defragmented only if at least this many bytes of its file are free pages ... */
@@ -14,6 +15,7 @@ export const NOSPACE_RECLAIM_BYTES_MIN = 1024 * 1024;
 
 export type DefragStep =
   | { kind: 'finished'; left: LeftAlone[] }
+  | { kind: 'no-room'; skipped: LackOfRoom[] }
   | { kind: 'refuse'; reasons: string[]; isFull?: boolean }
   | { kind: 'defragment'; member: MemberView; reclaimBytes: number }
   | { kind: 'move-leader'; from: MemberView; to: MemberView };
@@ -33,8 +35,11 @@ export function nextDefragStep(view: ClusterView, done: ReadonlySet<bigint>, lim
 
   const isFull = hasNoSpace(view);
   const open = view.members.filter((member) => !done.has(member.id));
-  const wanted = open.filter((member) => skipReason(member, isFull, limits) === undefined);
+  const fragmented = open.filter((member) => skipReason(member, isFull, limits) === undefined);
+  const wanted = fragmented.filter((member) => lackOfRoom(member, view) === undefined);
   if (wanted.length === 0) {
+    if (fragmented.length > 0)
+      return { kind: 'no-room', skipped: fragmented.map((member) => lackOfRoom(member, view)!) };
     if (isFull && done.size === 0) return { kind: 'refuse', reasons: [noSpaceReason(view)], isFull };
     return {
       kind: 'finished',
@@ -76,7 +81,7 @@ export function healthProblems(view: ClusterView, lagEntriesMax: number): string
 }
 
 /** Free pages in the member's file. */
-export function reclaimableBytes({ status }: MemberView): number {
+export function reclaimableBytes({ status }: Partial<Pick<MemberView, 'status'>>): number {
   return status === undefined ? 0 : Math.max(0, status.dbBytes - status.dbInUseBytes);
 }
 

@@ -65,3 +65,38 @@ test('no member is begun after the window, or after a cancellation', async () =>
     49 * MIB,
   ]);
 });
+
+test.for(['a member that does not return ends the run', 'a defragmentation that fails ends the run'])(
+  'nothing is retried after %s',
+  async (name) => {
+    using etcd = new ModelEtcd(THREE);
+    SCENARIOS[name]![3]!(etcd);
+    await expect(defragment(etcd)).rejects.toMatchObject({
+      retriable: false,
+      message: expect.stringContaining('stopped at m2'),
+    });
+  },
+);
+
+test('a member that was away before anything began is worth another attempt', async () => {
+  using etcd = new ModelEtcd([loose, loose, { state: 'lost' }]);
+  await expect(defragment(etcd)).rejects.toMatchObject({ retriable: true });
+});
+
+test('a full is awaited before each member, and each wait has the whole timeout', async () => {
+  using etcd = new ModelEtcd([{}, loose, loose]);
+  let pollsLeft = 2;
+  etcd.onCall = () => void (pollsLeft = 2);
+  etcd.onSleep = () => void (--pollsLeft === 0 && etcd.calls.push('full ends'));
+  await defragment(etcd, { isFullRunning: async () => pollsLeft > 0, snapshotTimeoutMs: 3_000 });
+  expect(etcd.calls).toEqual(['full ends', 'defragment m2', 'full ends', 'defragment m3']);
+});
+
+test('a full that does not end stops the run, unless there is nothing to do', async () => {
+  using etcd = new ModelEtcd([{}]);
+  const stalled = { isFullRunning: async () => true, snapshotTimeoutMs: 10_000 };
+  expect(await outcomeOf(() => defragment(etcd, stalled))).toBe('done');
+  Object.assign(etcd.member(1), loose);
+  await expect(defragment(etcd, stalled)).rejects.toMatchObject({ code: 'DEFRAG_REFUSED', retriable: true });
+  expect(etcd.calls).toEqual([]);
+});

@@ -1,11 +1,12 @@
-import { describeError, EtcdOpsError, monotonicMs, pollUntil } from '@etcd-ops/core';
-import type { EtcdAccess, EtcdCluster } from '@etcd-ops/etcd-client';
+import { describeError, EtcdOpsError, isEtcdOpsError, monotonicMs, pollUntil } from '@etcd-ops/core';
+import { countOpenCalls, readMemberFreeBytes, type EtcdAccess, type EtcdCluster } from '@etcd-ops/etcd-client';
 import { isRetriable, type Clock, type Logger } from '@etcd-ops/service-kit';
 import { formatBytes, type LocalizedText } from '@etcd-ops/texts';
 import { MemberReader } from '../health/members/read-members.ts';
 import { observeCluster, type ClusterView, type MemberView } from './cluster-view.ts';
 import { hasNoSpace, healthProblems, nextDefragStep, shown, type DefragLimits } from './defrag-plan.ts';
-import { defragmentMember } from './defragment-member.ts';
+import { defragmentMember, memberHarmed } from './defragment-member.ts';
+import { skippedForRoom } from './disk-room.ts';
 
 export interface DefragOptions {
   limits: DefragLimits;
@@ -14,6 +15,12 @@ export interface DefragOptions {
   /** How long the whole cluster may take to recover after each step. */
   recoveryTimeoutMs: number;
   requestTimeoutMs: number;
+  /** How long to wait for the end of a full snapshot; default: 15 minutes. */
+  snapshotTimeoutMs?: number;
+  /** Whether a full snapshot is running or about to. The members show only the time in which they send one. */
+  isFullRunning?: () => Promise<boolean>;
+  /** Its disk stands for that of a member on this host whose data directory is not found. */
+  stateDir?: string;
   clock: Clock;
   logger: Logger;
   /** No member is begun later than this; undefined: no limit. */
@@ -44,25 +51,31 @@ export interface DefragReport {
 }
 
 const POLL_MS = 250;
+const SNAPSHOT_POLL_MS = 1_000;
+const SNAPSHOT_TIMEOUT_MS = 900_000;
 
 /**
  * Defragments members one at a time where it pays, and stops at the first sign of trouble.
  * @throws EtcdOpsError DEFRAG_REFUSED before or between members, naming what was done so far (with the fact `isFull` where NOSPACE
- * is raised and nothing can be freed); ETCD_* of the call that failed; CANCELLED.
+ * is raised and nothing can be freed); ETCD_* of the call that failed; CANCELLED. A lack of room, and any
+ * failure from a member's defragmentation until it is well again, are not retriable.
  */
 export async function defragCluster(cluster: EtcdCluster | EtcdAccess, options: DefragOptions): Promise<DefragReport> {
   using reader = new MemberReader(cluster, { timeoutMs: options.requestTimeoutMs, electionMs: 0, quotas: false });
-  return await new DefragRun(reader, options).toEnd();
+  return await new DefragRun(reader, 'endpoints' in cluster ? cluster : cluster.access, options).toEnd();
 }
 
 class DefragRun {
   readonly #reader: MemberReader;
+  readonly #tls: EtcdAccess['tls'];
   readonly #options: DefragOptions;
   readonly #done = new Set<bigint>();
   readonly #results: MemberResult[] = [];
   readonly #leaderMoves: { from: string; to: string }[] = [];
+  #waitingSinceMs: number | undefined;
 
-  constructor(reader: MemberReader, options: DefragOptions) {
+  constructor(reader: MemberReader, { tls }: EtcdAccess, options: DefragOptions) {
+    this.#tls = tls;
     this.#reader = reader;
     this.#options = options;
   }
@@ -74,13 +87,22 @@ class DefragRun {
       }
       const { view, problems } = await this.#checkHealth(this.#options.limits.lagEntriesMax);
       if (view === undefined) throw this.#refused(problems);
-      const step = nextDefragStep(view, this.#done, this.#options.limits);
-      if ((step.kind === 'defragment' || step.kind === 'move-leader') && this.#isOver()) {
+      const step = nextDefragStep(await this.#withDisks(view), this.#done, this.#options.limits);
+      const hasWork = step.kind !== 'refuse' && step.kind !== 'finished';
+      if (hasWork && this.#isOver()) {
         const open = view.members.filter(({ id }) => !this.#done.has(id));
         this.#results.push(...open.map((member) => leftAlone(member, 'the time window is over')));
         return this.#report(view);
       }
+      // A full also takes room on the disk, so the step is chosen again after it.
+      if (hasWork && (await this.#isSnapshotOpen(view))) {
+        await this.#waitForSnapshot();
+        continue;
+      }
+      this.#waitingSinceMs = undefined;
       switch (step.kind) {
+        case 'no-room':
+          throw skippedForRoom(step.skipped, this.#soFar());
         case 'refuse':
           throw this.#refused(step.reasons, step.isFull);
         case 'finished':
@@ -90,10 +112,42 @@ class DefragRun {
           await this.#moveLeader(step.from, step.to);
           break;
         case 'defragment':
-          await this.#defragment(step.member);
+          await this.#defragment(step.member).catch((error: unknown) => {
+            throw isEtcdOpsError(error) && error.retriable ? memberHarmed(step.member.name, error) : error;
+          });
           break;
       }
     }
+  }
+
+  async #withDisks(view: ClusterView): Promise<ClusterView> {
+    const members = view.members.map(async (member) => {
+      if (member.endpoint === undefined) return member;
+      const known = { tls: this.#tls, name: member.name, otherwise: this.#options.stateDir };
+      return { ...member, diskFreeBytes: await readMemberFreeBytes(member.endpoint, known) };
+    });
+    return { ...view, members: await Promise.all(members) };
+  }
+
+  /** Inside etcd, a defragmentation waits for each open snapshot, and the member serves nobody meanwhile. */
+  async #isSnapshotOpen({ members }: ClusterView): Promise<boolean> {
+    const counts = await Promise.all(
+      members.map(({ id, endpoint }) => countOpenCalls('Snapshot', endpoint!, { tls: this.#tls, memberId: id })),
+    );
+    // This is asked last, so that a full which is ordered later finds the defragmentation running, and waits for it.
+    return counts.some((count = 0) => count > 0) || (await this.#options.isFullRunning?.()) === true;
+  }
+
+  async #waitForSnapshot(): Promise<void> {
+    const { clock, signal, onProgress, snapshotTimeoutMs = SNAPSHOT_TIMEOUT_MS } = this.#options;
+    if (this.#waitingSinceMs === undefined) {
+      this.#waitingSinceMs = monotonicMs(clock);
+      onProgress?.({ en: 'waiting for the end of a full snapshot', zh: '正在等待全量备份结束' });
+    }
+    const waitedMs = monotonicMs(clock) - this.#waitingSinceMs;
+    if (waitedMs >= snapshotTimeoutMs) throw this.#refused(['a full snapshot is still running']);
+    // Each look costs every member its metrics, so a long wait looks less often.
+    await clock.sleep(Math.max(SNAPSHOT_POLL_MS, waitedMs / 10), signal);
   }
 
   #isOver(): boolean {

@@ -30,6 +30,23 @@ export async function defragmentMember(
         zh: `请在其数据目录所在的磁盘上腾出 ${room}，或扩容该卷。然后重启 ${name} 上的 etcd（3.4.35 与 3.5.17 之前的版本在此失败后会崩溃），再重新执行。调大 --quota-backend-bytes 则不需要第二份副本。`,
       },
       cause,
+      isFinal: true,
     });
   }
+}
+
+/** Makes a failure during a member's defragmentation final. The member may have died of it, and would die again. */
+export function memberHarmed(name: string, { code, message, facts }: EtcdOpsError): EtcdOpsError {
+  return new EtcdOpsError(code, {
+    message: {
+      en: `The defragmentation stopped at ${name}, which may have died of it, and is not retried: ${message}`,
+      zh: `碎片整理在 ${name} 处停止，该成员可能因此退出，不会重试：${message}`,
+    },
+    remedy: (say) => ({
+      en: `See with ${say.command('members')} whether ${name} runs, and read its log. The usual cause is a disk without room for a second copy of the database. Mend that before the next defragmentation is due.`,
+      zh: `请用 ${say.command('members')} 查看 ${name} 是否在运行，并阅读其日志。常见原因是磁盘放不下第二份数据库。请在下次碎片整理之前解决。`,
+    }),
+    facts: { endpoint: facts['endpoint'] },
+    isFinal: true,
+  });
 }

@@ -1,9 +1,13 @@
-import type { LocalizedText } from '@etcd-ops/texts';
+import { formatBytes, type LocalizedText } from '@etcd-ops/texts';
+import { reclaimableBytes } from '../defrag/defrag-plan.ts';
 import { QUOTA_SHARE_HIGH } from '../health/members/assess-cluster.ts';
 import type { AssessedMember, Assessment } from '../health/members/assessment.ts';
 import { accessFailureOf, requireQuorum } from '../health/members/require-facts.ts';
 import { AdvisedError } from '../health/members/way-out.ts';
 import type { SpaceResult } from './recover-result.ts';
+
+/** A file always has some free pages, and a member is not paused for fewer than these. */
+export const RECLAIM_BYTES_MIN = 1024 * 1024;
 
 export interface SpaceSteps {
   steps: SpaceResult['steps'];
@@ -13,7 +17,8 @@ export interface SpaceSteps {
 
 /**
  * Plans `etcd-ops recover space` for a cluster at or near its quota: back up, compact, defragment, disarm NOSPACE, and `prove` that a write
- * succeeds. If all databases are already well below the quota, as after an interrupted call, only the last two steps are left. Pure.
+ * succeeds. If all databases are already well below the quota, as after an interrupted call, only the last two steps are left.
+ * Without an alarm, such a cluster keeps its history, and is only defragmented. Pure.
  * @throws EtcdOpsError NOTHING_TO_DO; DEFRAG_REFUSED unless every member is known to be healthy, because a defragmentation stops one.
  */
 export function planSpace(cluster: Assessment): SpaceSteps {
@@ -23,9 +28,11 @@ export function planSpace(cluster: Assessment): SpaceSteps {
   const fullest = members.toSorted((left, right) => shareOf(right) - shareOf(left))[0]!;
   const why = describeFullest(fullest, isAlarmed);
   const isBelowThreshold = shareOf(fullest) < QUOTA_SHARE_HIGH;
+  const freeBytes = Math.max(...members.map((member) => (member.isLearner ? 0 : reclaimableBytes(member))));
+  const isDefragmented = !isBelowThreshold || (!isAlarmed && freeBytes >= RECLAIM_BYTES_MIN);
   const obstacle = advice.find(({ problem }) => !['learner', 'no-space', 'almost-full'].includes(problem));
   // A defragmentation needs all members healthy. Otherwise only an unreachable member matters, because it may run and be the full one.
-  const away = members.filter(({ state }) => (isBelowThreshold ? state === 'unreachable' : state !== 'healthy'));
+  const away = members.filter(({ state }) => (isDefragmented ? state !== 'healthy' : state === 'unreachable'));
   if (away.length > 0) {
     const words = away.map(({ word }) => word);
     const message = {
@@ -36,19 +43,31 @@ export function planSpace(cluster: Assessment): SpaceSteps {
       accessFailureOf(cluster) ?? new AdvisedError('DEFRAG_REFUSED', { message, wayOut: obstacle ?? advice[0] ?? {} })
     );
   }
-  if (isBelowThreshold && !isAlarmed) {
-    const message = { en: `There is room: ${why.en}`, zh: `空间充足：${why.zh}` };
+  if (!isDefragmented && !isAlarmed) {
+    const message = {
+      en: `There is room, and a defragmentation would free next to nothing: ${why.en}`,
+      zh: `空间充足，碎片整理也几乎无法释放空间：${why.zh}`,
+    };
     throw new AdvisedError('NOTHING_TO_DO', { message, wayOut: obstacle ?? {} });
   }
-  if (alarms.some(({ kind }) => kind === 'CORRUPT') || (!isBelowThreshold && equal.value === 'no')) {
+  if (alarms.some(({ kind }) => kind === 'CORRUPT') || (isDefragmented && equal.value === 'no')) {
     const message = {
       en: 'No space is freed while the members may hold different data',
       zh: '各成员的数据可能不一致，此时不释放空间',
     };
     throw new AdvisedError('DEFRAG_REFUSED', { message, wayOut: obstacle ?? {} });
   }
-  if (isBelowThreshold) return { steps: ['disarm', 'prove'], why, diskNeeded: [] };
+  if (!isDefragmented) return { steps: ['disarm', 'prove'], why, diskNeeded: [] };
   const diskNeeded = members.map(({ word, status }) => ({ name: word, bytes: status?.dbInUseBytes ?? 0 }));
+  if (isBelowThreshold) {
+    const gain = formatBytes(freeBytes);
+    const en = `${why.en}; a defragmentation frees up to ${gain} of each member`;
+    return {
+      steps: ['defragment', 'prove'],
+      why: { en, zh: `${why.zh}；碎片整理最多可为每个成员释放 ${gain}` },
+      diskNeeded,
+    };
+  }
   return {
     steps: ['backup', 'compact', 'defragment', ...(isAlarmed ? (['disarm'] as const) : []), 'prove'],
     why,

@@ -72,3 +72,16 @@ test('the alarm stays while one member of several is still full', async () => {
   await expect(applySpaceRecovery(plan, context)).rejects.toThrow('Live keys fill the database');
   expect(etcd.alarms).toHaveLength(1);
 });
+
+test('far below the quota, free pages are given back once, and the history stays', async () => {
+  const tight = { dbBytes: 1.5 * MIB };
+  using etcd = new ModelEtcd([tight, { dbBytes: 30 * MIB }, tight]);
+  const { context } = etcd;
+  const recover = async () => applySpaceRecovery(await planSpaceRecovery({}, context), context);
+  etcd.member(3).state = 'lost';
+  expect(await outcomeOf(recover)).toBe('DEFRAG_REFUSED');
+  etcd.member(3).state = 'runs';
+  expect(await recover()).toMatchObject({ steps: ['defragment', 'prove'], reclaimedBytes: 29 * MIB });
+  expect(await outcomeOf(recover)).toBe('NOTHING_TO_DO');
+  expect(etcd.calls).toEqual(['defragment m2', 'write']);
+});

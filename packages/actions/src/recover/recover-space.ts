@@ -9,7 +9,7 @@ import type { AssessedMember, Assessment } from '../health/members/assessment.ts
 import { requireQuorum } from '../health/members/require-facts.ts';
 import { AdvisedError } from '../health/members/way-out.ts';
 import { ClusterSession, type MemberContext } from '../members/member-context.ts';
-import { planSpace, safeRevision, type SpaceSteps } from './plan-space.ts';
+import { planSpace, RECLAIM_BYTES_MIN, safeRevision, type SpaceSteps } from './plan-space.ts';
 import { spaceRequestSchema, type SpaceRequest } from './recover-request.ts';
 import type { SpaceResult } from './recover-result.ts';
 
@@ -26,8 +26,6 @@ const REQUEST_BYTES_MAX = 1.5 * 1024 * 1024;
 /** A file that is this much larger than another member's still has history that was being compacted. */
 const UNEVEN_RATIO = 1.25;
 const ROUNDS_MAX = 3;
-/** Beside a learner, which etcd does not defragment, a member is defragmented only if that frees at least this much. */
-const RECLAIM_BYTES_MIN = 1024 * 1024;
 
 /**
  * Plans how to free space in a cluster near its quota. Changes nothing.
@@ -60,9 +58,11 @@ export async function applySpaceRecovery(plan: SpacePlan, context: MemberContext
         zh: '此后的变更尚未捕获，其历史保留在 etcd 中；若空间仍然不足，请稍后再次执行',
       });
     }
-    const { members, reclaimedBytes } = await defragmentAll(plan, session);
     result.backup = { key, revision };
     result.compactedTo = compactedTo;
+  }
+  if (plan.steps.includes('defragment')) {
+    const { members, reclaimedBytes } = await defragmentAll(plan, session);
     result.members = members.map(({ name, bytesBefore, bytesAfter }) => ({ name, bytesBefore, bytesAfter }));
     result.reclaimedBytes = reclaimedBytes;
   }
@@ -111,9 +111,11 @@ async function defragmentAll(
   return { members, reclaimedBytes };
 }
 
-async function defragment({ request, cluster }: SpacePlan, session: ClusterSession): Promise<DefragReport> {
+async function defragment({ request, cluster, steps }: SpacePlan, session: ClusterSession): Promise<DefragReport> {
   // etcd updates its size in use only with a commit (storage/backend/backend.go), and a full database has none, so that size may be outdated.
-  const reclaimBytesMin = cluster.members.some(({ isLearner }) => isLearner) ? RECLAIM_BYTES_MIN : 0;
+  // So all members follow a compaction, unless there is a learner, which etcd does not defragment.
+  const isForAll = steps.includes('compact') && !cluster.members.some(({ isLearner }) => isLearner);
+  const reclaimBytesMin = isForAll ? 0 : RECLAIM_BYTES_MIN;
   const { access, signal } = session.context;
   try {
     return await defragCluster(access, {

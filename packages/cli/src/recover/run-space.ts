@@ -10,6 +10,10 @@ const QUESTION = {
   en: 'A backup is taken; then the history before it is removed from etcd, and each member pauses to be defragmented.',
   zh: '将先做一次备份，再从 etcd 中删除此前的历史；每个成员在碎片整理期间会暂停服务。',
 };
+const DEFRAG_QUESTION = {
+  en: 'One member after the other pauses to be defragmented. Keys and history stay.',
+  zh: '各成员将依次暂停服务以整理碎片。key 与历史均保留。',
+};
 const HEADINGS = [
   { en: 'member', zh: '成员' },
   { en: 'before', zh: '之前' },
@@ -30,7 +34,8 @@ export async function runRecoverSpace(given: RecoverOptions): Promise<void> {
       );
     }
     for (const note of [plan.why, ...diskNotes(plan)]) say(note);
-    if (plan.steps.includes('backup')) await confirm({ what: QUESTION, yes: options.yes });
+    const what = plan.steps.includes('compact') ? QUESTION : DEFRAG_QUESTION;
+    if (plan.steps.includes('defragment')) await confirm({ what, yes: options.yes });
     const result = await applySpaceRecovery(plan, context);
     if (options.output === 'json') emitJson(result);
     else report(result);
@@ -42,8 +47,8 @@ function diskNotes({ diskNeeded }: Pick<SpaceResult, 'diskNeeded'>): LocalizedTe
   const sizes = diskNeeded.map(({ name, bytes }) => `${name} ${formatBytes(bytes)}`).join(', ');
   return [
     {
-      en: `a defragmentation writes a second copy of what the compaction leaves, so each member needs room on its disk, at most: ${sizes}`,
-      zh: `碎片整理会把压缩后剩余的数据再写一份，因此每个成员的磁盘都需要空间，最多为：${sizes}`,
+      en: `a defragmentation writes a second copy of the data that stays, so each member needs room on its disk, at most: ${sizes}`,
+      zh: `碎片整理会把保留的数据再写一份，因此每个成员的磁盘都需要空间，最多为：${sizes}`,
     },
   ];
 }

@@ -104,8 +104,9 @@ export const ETCD_ERROR_CODES = {
   },
   DEFRAG_REFUSED: {
     exit: 8,
-    cause: 'The cluster is not healthy enough to take a member out for defragmentation.',
-    remedy: 'Make every member healthy first; the message names the reasons.',
+    cause:
+      'A defragmentation pauses a member, so it needs a healthy cluster, room on the disk, and no running snapshot.',
+    remedy: 'Mend what the message names, and try again.',
     retriable: true,
   },
   CLUSTER_FORKED: {

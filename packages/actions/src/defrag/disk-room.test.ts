@@ -1,0 +1,38 @@
+import { expect, test } from 'vitest';
+import { ModelEtcd } from '../members/testing/model-etcd.ts';
+import { MemberReader } from '../health/members/read-members.ts';
+import { observeCluster } from './cluster-view.ts';
+import { nextDefragStep } from './defrag-plan.ts';
+import { skippedForRoom } from './disk-room.ts';
+
+const MB = 1_000_000;
+const LIMITS = { reclaimBytesMin: MB, reclaimRatioMin: 0.2, lagEntriesMax: 1_000 };
+const unknown = undefined;
+
+test.for<[string, number, (number | undefined)[], bigint[], string]>([
+  ['unknown disks stop nothing', 900, [unknown, unknown, unknown], [], 'defragment m2'],
+  ['the copy and a file of the log just fit', 900, [1_064, unknown, unknown], [], 'defragment m2'],
+  ['the one known disk stands for the others', 900, [1_063, unknown, unknown], [], 'skip m1 m2 m3'],
+  ['a small database needs little', 9, [19, unknown, unknown], [], 'defragment m2'],
+  ['a member with room goes past one without', 900, [5_000, 10, 5_000], [], 'defragment m3'],
+  ['the fullest known disk is the guess', 900, [5_000, unknown, 10], [1n], 'skip m2 m3'],
+  ['a leader without room keeps its role', 900, [10, 5_000, 5_000], [2n, 3n], 'skip m1'],
+  ['a full disk is no matter without free pages', 2_000, [10, 10, 10], [], 'finished'],
+])('%s', async ([, inUseMb, freeMb, done, expected]) => {
+  using etcd = new ModelEtcd(freeMb.map(() => ({ dbBytes: 2_000 * MB, dbInUseBytes: inUseMb * MB })));
+  using reader = new MemberReader(etcd.context.access);
+  const view = await observeCluster(reader);
+  for (const [index, free] of freeMb.entries()) view.members[index]!.diskFreeBytes = free && free * MB;
+  const step = nextDefragStep(view, new Set(done), LIMITS);
+  const names = step.kind === 'no-room' ? ['skip', ...step.skipped.map(({ name }) => name)] : [step.kind];
+  expect([...names, ...(step.kind === 'defragment' ? [step.member.name] : [])].join(' ')).toBe(expected);
+});
+
+test('the failure names the disk that was measured, and is not retried', () => {
+  const error = skippedForRoom(
+    [{ name: 'm2', measured: 'm1', neededBytes: 50 * MB, freeBytes: 12 * MB }],
+    'done so far: m3',
+  );
+  expect(error.message).toMatch(/skipped m2.*50 MB.*host of m1 has 12 MB free; done so far: m3/);
+  expect(error.retriable).toBe(false);
+});

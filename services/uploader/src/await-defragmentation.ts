@@ -1,0 +1,26 @@
+import { hasQueuedTask, type Bus, type ClusterSpec } from '@etcd-ops/bus';
+import { pollUntil } from '@etcd-ops/core';
+import { countOpenCalls, type EtcdCluster } from '@etcd-ops/etcd-client';
+import type { Clock } from '@etcd-ops/service-kit';
+
+const POLL_MS = 1_000;
+
+/**
+ * Lets a full wait while a member that it may read is defragmented, because both take room on its disk. The maintainer
+ * begins no further member while a full is queued. After the timeout, the full goes on, so that a member that hangs
+ * stops no backup.
+ */
+export async function awaitDefragmentation(
+  etcd: EtcdCluster,
+  { name, timeouts }: ClusterSpec,
+  { bus, clock, signal }: { bus: Bus; clock: Clock; signal: AbortSignal },
+): Promise<void> {
+  const isOver = async (): Promise<boolean> => {
+    if (!(await hasQueuedTask(bus, { kind: 'defrag', cluster: name }))) return true;
+    const counts = await Promise.all(
+      etcd.members().map(({ endpoint }) => countOpenCalls('Defragment', endpoint, etcd.access)),
+    );
+    return counts.every((count = 0) => count <= 0);
+  };
+  await pollUntil(isOver, { everyMs: POLL_MS, timeoutMs: timeouts.defragMs, signal, clock });
+}
