@@ -6,6 +6,7 @@ export { Random } from './base/random.ts';
 export { ByteSlice } from './base/byte-slice.ts';
 export { fileDigest } from './base/file-digest.ts';
 export { freeBuffer } from './base/free-buffer.ts';
+export { currentPace, neverPaced, paced, startWorkTimer } from './base/disk-pace.ts';
 export { SyncBehind } from './base/file-copy/sync-behind.ts';
 export { RunSummer, type RunChecksums } from './base/run-checksums.ts';
 export { newFileSink } from './base/new-file-sink.ts';
@@ -291,11 +292,12 @@ export {
   checksumFields,
   encryptionOfPacking,
   isStoredAsIs,
-  packFile,
+  putPacked,
   STORED_PLAIN,
   type PackedFile,
   type Packing,
   type PlainFile,
+  type StoredBytes,
 } from './repository/packing.ts';
 export { readBack } from './repository/read-back.ts';
 export { putDelta } from './repository/put-delta.ts';

@@ -9,7 +9,7 @@ import {
   type TaskEvent,
   type WaitReason,
 } from '@etcd-ops/bus';
-import { ERROR_CODES } from '@etcd-ops/core';
+import { ERROR_CODES, paced } from '@etcd-ops/core';
 import type { Logger } from './logger.ts';
 import type { Metrics } from './metrics.ts';
 import type { ServiceContext } from './service-context.ts';
@@ -87,6 +87,10 @@ export function createTaskService<K extends Task['kind']>(options: TaskServiceOp
         await runTasks(bus, {
           ...taskOptions,
           ...capacity,
+          handler(task, taskContext) {
+            const run = () => options.handler(task, taskContext);
+            return isPartOfRecovery(task) ? run() : paced(run);
+          },
           hasSeveral: (what) => stores.hasSeveral(what, options.kind),
           storeOf: (task) => stores.nameOf(task),
           obstacleOf: (task) => (waitsForStores ? stores.outageOf(task) : undefined) ?? options.obstacleOf?.(task),
@@ -107,6 +111,11 @@ export function createTaskService<K extends Task['kind']>(options: TaskServiceOp
       return { live: state !== 'stopped', ready: state === 'running' && connected, detail };
     },
   };
+}
+
+/** A restore begins with a flush of the waiting changes. */
+function isPartOfRecovery(task: Task): boolean {
+  return task.kind === 'restore' || task.cause === 'flush';
 }
 
 /** Turns task events into log lines and metrics. */

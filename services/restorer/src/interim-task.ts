@@ -1,4 +1,4 @@
-import { storeCompacted } from '@etcd-ops/actions/compact';
+import { storeInterim } from '@etcd-ops/actions/compact';
 import type { ClusterSpec, TaskContext, TaskOutcome } from '@etcd-ops/bus';
 import {
   describeError,
@@ -54,14 +54,13 @@ async function mergeChain(options: InterimTaskOptions): Promise<Record<string, u
   const { compactRevision = -1 } = await readClusterFacts(store, inventory, plan, { signal });
   // The result would be marked as compacted, which the cluster was not.
   if (compactRevision < 1) return { reason: 'no compaction of the cluster is recorded' };
-  const stored = await storeCompacted({
+  const stored = await storeInterim({
     store,
     inventory,
     plan,
     compactAt: Math.max(compactRevision, plan.full.manifest.compactRevision),
     identities,
     packing,
-    isInterim: true,
     scratch,
     signal,
     onProgress: (phase, bytesDone, bytesTotal) => progress({ phase, bytesDone, bytesTotal }),

@@ -61,7 +61,9 @@ export async function runVerifyTask(task: VerifyTask, options: VerifyTaskOptions
     onFinding: ({ id, kind, what, why, remedy }) => {
       // The key may be kept elsewhere on purpose. The problem `nothing-proven` says when that matters.
       const isNote = kind === 'note' || (id === 'unreadable' && identities === undefined);
-      if (isNote) logger.debug({ cluster, what, why }, 'Note about the backups');
+      if (id === 'not-rehearsed') {
+        logger.warn({ cluster, why, remedy }, 'The proof skipped its test etcd for lack of memory');
+      } else if (isNote) logger.debug({ cluster, what, why }, 'Note about the backups');
       else logger.error({ cluster, kind, what, why, remedy }, 'VERIFY: the backups have a problem');
     },
     onProof: async (record) => {

@@ -1,11 +1,11 @@
 import { dirname } from 'node:path';
 import {
   encryptionDigest,
+  failureOf,
+  failureSchema,
   fleetId,
   type Bus,
-  type ClusterSpec,
   type FullTask,
-  type TaskContext,
   type TaskOutcome,
 } from '@etcd-ops/bus';
 import {
@@ -14,18 +14,14 @@ import {
   encryptionOfPacking,
   fullKey,
   isEtcdOpsError,
-  isStoredAsIs,
   manifestKey,
   monotonicMs,
-  PackBehind,
   repositoryHead,
   type ObjectStore,
-  type Packing,
 } from '@etcd-ops/core';
-import type { EtcdCluster } from '@etcd-ops/etcd-client';
-import { keepSpec, orCancelled, type Clock, type Logger } from '@etcd-ops/service-kit';
+import { keepSpec, orCancelled, type Logger } from '@etcd-ops/service-kit';
 import { findAnchor, type HistoryAnchor } from './anchor.ts';
-import { checkFull, checkFullAgain, forked, type CheckedFull } from './check-full.ts';
+import { checkFullAgain, forked, type CheckedFull } from './check-full.ts';
 import type { DeletionReview } from './deletions/deletion-review.ts';
 import { findEmptiedStore } from './emptied-store.ts';
 import { buildManifest } from './manifest-of-full.ts';
@@ -38,28 +34,17 @@ import { guardFull, refusalOfForeignCluster } from './repository-guard.ts';
 import { recordCluster, recordTimeline } from './repository-records.ts';
 import { reportPin } from './durable-step.ts';
 import { findLoss, readFullBefore, type FoundLoss } from './lost-keys.ts';
-import { spoolFailure, spoolRefusal } from './spool-failure.ts';
 import type { SpooledSnapshot } from './spool-snapshot.ts';
-import type { Spool } from './spool.ts';
-import { takeSnapshot } from './take-snapshot.ts';
+import { spoolFull, uploadFull, type SpooledFull, type SpoolFullOptions } from './spooled-full.ts';
 
-export interface FullTaskOptions {
-  spec: ClusterSpec;
+export interface FullTaskOptions extends SpoolFullOptions {
   bus: Bus;
-  store: ObjectStore;
-  etcd: EtcdCluster;
-  packing: Packing;
-  spool: Spool;
-  spoolBytesMax: number;
   deltaObjectBytesMax: number;
-  logger: Logger;
   metrics: UploaderMetrics;
-  clock: Clock;
   /** True for a one-off backup into a repository that another host writes. This host's configuration is then not stored. */
   isGuest?: boolean | undefined;
   /** Looks for accidental deletions in the revisions that `catchUp` extracts. */
   review?: DeletionReview | undefined;
-  context: Pick<TaskContext, 'signal' | 'progress' | 'lastDone'>;
 }
 
 /**
@@ -80,6 +65,7 @@ export async function runFullTask(task: FullTask, options: FullTaskOptions): Pro
       { cluster: spec.name, key: found.key, task: task.id },
       'The full snapshot of this task is already stored',
     );
+    await options.kept.take(spec.name)?.[Symbol.asyncDispose]();
     return { summary: summaryOf(found) };
   }
   try {
@@ -105,31 +91,38 @@ interface FullHistory {
   forkedFrom?: HistoryAnchor;
 }
 
-async function takeFull(
-  task: FullTask,
-  options: FullTaskOptions,
-  { isWatched, anchor, forkedFrom }: FullHistory,
-): Promise<TaskOutcome> {
-  const { spec, bus, store, packing, spool, clock, logger } = options;
-  const cluster = spec.name;
+async function takeFull(task: FullTask, options: FullTaskOptions, history: FullHistory): Promise<TaskOutcome> {
+  const { spec, kept, clock, context } = options;
   const startedMs = monotonicMs(clock);
-  await using plain = spool.file('full.db');
-  await using packed = spool.file('full.packed');
+  await using owned = new AsyncDisposableStack();
+  let full: SpooledFull | undefined;
+  try {
+    full = owned.use(await spoolFull(task, history.anchor, options));
+    return await storeFull(task, full, options, { ...history, startedMs });
+  } catch (error) {
+    if (isEtcdOpsError(error, 'SPOOL_FULL')) await kept.trim(0);
+    // An outage of the store aborts the task, and is then the signal's reason.
+    const { code } = failureSchema.safeParse(context.signal.reason).data ?? failureOf(error);
+    if (full !== undefined && code.startsWith('STORE_')) {
+      owned.move();
+      await kept.keep(spec.name, full);
+    }
+    throw error;
+  }
+}
+
+async function storeFull(
+  task: FullTask,
+  full: SpooledFull,
+  options: FullTaskOptions,
+  { isWatched, forkedFrom, startedMs }: FullHistory & { startedMs: number },
+): Promise<TaskOutcome> {
+  const { spec, bus, store, packing, clock, logger } = options;
+  const cluster = spec.name;
   const { signal, progress } = options.context;
-  const target = { target: packed.path, packing, signal, refuse: spoolRefusal(packed.path) };
-  await using packer = isStoredAsIs(packing) ? undefined : new PackBehind(plain.path, target);
-  const onWritten = (bytes: number): void => packer?.reached(bytes);
-  const { source, spooled } = await takeSnapshot(plain.path, anchor, { ...options, onWritten });
-  progress({ phase: 'check', bytesDone: 0, bytesTotal: spooled.bytes });
-  const { clusterId, headRevision, stale } = source;
-  // Compression and encryption compare the bytes that they read themselves.
-  const file = { path: spooled.path, runs: packer === undefined ? spooled.runs : undefined };
-  const checked = await checkFull({ ...file, cluster, anchor, headRevision, clusterId, stale, signal });
-  const stored =
-    (await packer?.finish(spooled.runs).catch(async (error: unknown) => {
-      throw await spoolFailure(packed.path, error);
-    })) ?? spooled;
-  progress({ phase: 'store', bytesDone: 0, bytesTotal: stored.bytes });
+  const { anchor, source, spooled, checked } = full;
+  const { clusterId, stale } = source;
+  progress({ phase: 'store', bytesDone: 0, bytesTotal: (full.packed ?? spooled).bytes });
   // If a new timeline began meanwhile, it is unclear which one the file belongs to.
   const now = await orCancelled(findAnchor(bus, store, cluster, { isWatched }), signal);
   if (anchor !== undefined && now?.timeline !== anchor.timeline) {
@@ -146,20 +139,18 @@ async function takeFull(
   const emptied = await findEmptiedStore(store, cluster, options.context);
   const tracing = { store, cluster, logger, scratchDir: dirname(spooled.path), signal };
   const { origins, restored } = await findOrigins({ path: spooled.path, timeline }, before, tracing);
-  const made = { task, spec, source, spooled, checked, stored, timeline, origins, packing, finishedMs: clock.now() };
+  const made = { task, spec, source, spooled, checked, timeline, origins, packing, finishedMs: full.finishedMs };
   const capturedBy = isWatched && !stale ? await orCancelled(fleetId(bus), signal) : undefined;
-  const manifest = await buildManifest({ ...made, capturedBy });
-  const { revision } = manifest;
+  const { revision } = checked.info;
   const key = fullKey({
     cluster,
     timeline,
     revision,
     createdAtMs: spooled.beganMs,
-    codec: manifest.codec,
+    codec: packing.codec,
     ...encryptionOfPacking(packing),
   });
   const facts = { cluster, clusterId, atMs: spooled.beganMs };
-  const loss = findLoss(before, manifest, restored);
   await recordBeginning(store, { facts, timeline, revision, forkedFrom, isFirst: now === undefined, logger });
   // Runs before the full exists, so that a visible full implies a complete history up to it.
   const caughtUp = await catchUp(task, { spooled, checked, timeline, clusterId }, options);
@@ -171,10 +162,10 @@ async function takeFull(
       { bus, store, logger, signal },
     );
   }
-  const onProgress = (bytesDone: number): void => progress({ phase: 'store', bytesDone, bytesTotal: stored.bytes });
   // An open file stays readable after the store has removed it.
   using proved = spec.proof.edge ? BoltFile.open(spooled.path) : undefined;
-  await store.putFile(key, stored.path, { move: true, signal, onProgress });
+  const manifest = await buildManifest({ ...made, capturedBy, stored: await uploadFull(key, full, options) });
+  const loss = findLoss(before, manifest, restored);
   // This takes no signal, because a cancellation between the two objects would leave the first behind.
   await store.put(manifestKey(key), encodeManifest(manifest));
   noteStored({ key, manifest, compared: checked.compared, loss, tookMs: monotonicMs(clock) - startedMs }, options);

@@ -5,7 +5,7 @@ import {
   storedQuota,
   type FullManifest,
   type Origin,
-  type PackedFile,
+  type StoredBytes,
   type Packing,
 } from '@etcd-ops/core';
 import type { CheckedFull } from './check-full.ts';
@@ -20,7 +20,7 @@ interface ManifestInput {
   spooled: SpooledSnapshot;
   checked: CheckedFull;
   /** The file after the compression and encryption that `packing` describes. */
-  stored: PackedFile;
+  stored: StoredBytes;
   timeline: number;
   /** The backed-up states from which the cluster was restored, if known. */
   origins: Origin[] | undefined;

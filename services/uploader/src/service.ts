@@ -14,12 +14,14 @@ import type { DeletionReview, ReviewOptions } from './deletions/deletion-review.
 import { extendLateCut, runDeltaTask, type DeltaTaskOptions } from './delta-task.ts';
 import { runFullTask, summaryOf } from './full-task.ts';
 import { fullBackoffMs } from './full-pause.ts';
+import { KeptFulls } from './kept-fulls.ts';
 import { measureFull } from './measure-full.ts';
 import { createUploaderMetrics, type UploaderMetrics } from './metrics.ts';
 import { recallBackups } from './recall-backups.ts';
 import { drainRemovedClusters } from './removed-clusters.ts';
 import type { UploaderSettings } from './settings.ts';
 import { Spool } from './spool.ts';
+import type { SpooledFull } from './spooled-full.ts';
 
 export interface UploaderOptions extends UploaderSettings {
   /** Set for a one-off backup that a user has requested. It may recreate a repository that has disappeared. */
@@ -109,6 +111,7 @@ function createFullService(
   const { bus, etcd, openStore, logger, clock } = context;
   const { spoolBytesMax, deltaObjectBytesMax } = settings;
   const presence = new RepositoryPresence(bus);
+  const kept = new KeptFulls<SpooledFull>();
   return createTaskService({
     name: 'uploader-full',
     context,
@@ -151,6 +154,7 @@ function createFullService(
           review,
           etcd: cluster,
           spool,
+          kept,
           spoolBytesMax,
           deltaObjectBytesMax,
           logger,

@@ -80,7 +80,7 @@ async function copyAndHash(
     runs.update(blob);
     bytes += blob.length;
     await written;
-    syncing.reached(bytes);
+    await syncing.reached(bytes);
     onProgress(bytes);
   }
   if (held.length < TRAILER_BYTES) throw damaged(`it ended after ${bytes} bytes`);

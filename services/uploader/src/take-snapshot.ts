@@ -6,6 +6,7 @@ import type { Clock, Logger } from '@etcd-ops/service-kit';
 import type { HistoryAnchor } from './anchor.ts';
 import { forked } from './check-full.ts';
 import { countKeys, type KeyCounts } from './count-keys.ts';
+import { SnapshotLimits } from './snapshot-limits.ts';
 import { spoolSnapshot, type SpooledSnapshot } from './spool-snapshot.ts';
 
 /** Facts about the member that the snapshot comes from. */
@@ -56,11 +57,12 @@ export async function takeSnapshot(
   } else if (anchor !== undefined && headRevision < anchor.revision) {
     throw forked(spec.name, anchor, `it has only ${headRevision} revisions`);
   }
-  const limited = AbortSignal.any([signal, AbortSignal.timeout(spec.timeouts.snapshotMs)]);
+  using limits = new SnapshotLimits(spec.name, { timeoutMs: spec.timeouts.snapshotMs, dbBytes });
+  const limited = AbortSignal.any([signal, limits.signal]);
   const settings = readMemberSettings(member.endpoint, etcd.access, status);
   const counts = await countKeys(member, limited);
   try {
-    const spooled = await spoolSnapshot(member.snapshot({ signal: limited, recycle: true }), {
+    const spooled = await spoolSnapshot(limits.watch(member.snapshot({ signal: limited, recycle: true })), {
       path,
       expectedBytes: dbBytes,
       bytesMax: spoolBytesMax,
@@ -76,11 +78,7 @@ export async function takeSnapshot(
       spooled,
     };
   } catch (error) {
-    if (!limited.aborted || signal.aborted) throw error;
-    throw new EtcdOpsError('ETCD_TIMEOUT', {
-      message: `The snapshot of ${spec.name} took longer than ${spec.timeouts.snapshotMs} ms`,
-      cause: error,
-    });
+    throw limits.signal.aborted && !signal.aborted ? limits.signal.reason : error;
   }
 }
 

@@ -14,6 +14,7 @@ import {
   type HashKVResult,
   type Identities,
   type Inventory,
+  type KeepHistory,
   type ObjectStore,
   type RestoreAroundReport,
   type RestorePlan,
@@ -53,27 +54,49 @@ export async function buildCompacted(options: BuildOptions): Promise<BuiltStore>
   return await layeredIfSound((isLayered) => build(options, isLayered));
 }
 
-/** With `isLayered`, the restore does not copy a local full snapshot. The pages that its database lacks are read from `lower`. */
-async function build(options: BuildOptions, isLayered: boolean): Promise<BuiltStore> {
-  const { store, inventory, plan, compactAt, identities, scratch, signal, onProgress } = options;
-  const [dataDir, path] = [join(scratch, 'restored'), join(scratch, 'compacted.db')];
-  // An earlier attempt that met a damaged object may have left these files.
-  for (const left of [dataDir, path]) await rm(left, { recursive: true, force: true });
-  const { plan: used, lower } = await restoreAround({
+/**
+ * Builds the database of an interim full. The restore itself compacts, which spares the disk a second copy.
+ * @throws EtcdOpsError of restore; BOLT_DAMAGED.
+ */
+export async function buildInterim(options: BuildOptions): Promise<Omit<BuiltStore, 'report'>> {
+  const { signal } = options;
+  const count = options.plan.revision - options.compactAt;
+  const { path, plan } = await restoreInScratch(options, { keepHistory: { kind: 'revisions', count } });
+  using file = BoltFile.open(path);
+  await checkBoltFile(file, { signal });
+  return { path, plan, hash: await hashKV(file, { signal }) };
+}
+
+async function restoreInScratch(
+  { store, inventory, plan, identities, scratch, signal, onProgress }: BuildOptions,
+  how: { keepHistory: KeepHistory; isLayered?: boolean },
+): Promise<RestoreAroundReport & { path: string }> {
+  const dataDir = join(scratch, 'restored');
+  // An earlier attempt that met a damaged object may have left its files.
+  await rm(dataDir, { recursive: true, force: true });
+  const report = await restoreAround({
+    ...how,
     store,
     inventory,
     restoreTo: { kind: 'revision', revision: plan.revision, timeline: plan.timeline },
     dataDirs: [{ member: 'compact', dataDir }],
     initialCluster: SCRATCH_CLUSTER,
     token: 'etcd-ops-compact',
-    keepHistory: { kind: 'needed', from: compactAt },
     identities,
     isDurable: false,
-    isLayered,
     signal,
     onProgress,
   });
-  const restored = join(dataDir, 'member', 'snap', 'db');
+  return { ...report, path: join(dataDir, 'member', 'snap', 'db') };
+}
+
+/** With `isLayered`, the restore does not copy a local full snapshot. The pages that its database lacks are read from `lower`. */
+async function build(options: BuildOptions, isLayered: boolean): Promise<BuiltStore> {
+  const { compactAt, scratch, signal, onProgress } = options;
+  const path = join(scratch, 'compacted.db');
+  await rm(path, { force: true });
+  const keepHistory: KeepHistory = { kind: 'needed', from: compactAt };
+  const { path: restored, plan: used, lower } = await restoreInScratch(options, { keepHistory, isLayered });
   const report = await compactStore(restored, path, { revision: compactAt, lower, signal, onProgress });
   const { revision } = report;
   const range = { revision, compactRevision: compactAt, signal };

@@ -3,4 +3,4 @@ export { applyCutoff } from './apply-cutoff.ts';
 export { planCompaction } from './compact-plan.ts';
 export type { CompactRequest } from './compact-request.ts';
 export { compactResultSchema, type CompactResult } from './compact-result.ts';
-export { storeCompacted } from './store-compacted.ts';
+export { storeInterim } from './store-compacted.ts';

@@ -1,5 +1,5 @@
 import { carryHostFiles, EtcdOpsError, type FullManifest, type Packing, type RestorePlan } from '@etcd-ops/core';
-import { buildCompacted, type BuildOptions, type BuiltStore } from './build-compacted.ts';
+import { buildCompacted, buildInterim, type BuildOptions, type BuiltStore } from './build-compacted.ts';
 import { refuseDoubts } from './refuse-doubts.ts';
 import { storeFull } from './store-full.ts';
 
@@ -21,12 +21,25 @@ export interface CompactedFull extends Pick<BuiltStore, 'plan' | 'report'> {
  * when encrypted backups would be stored unencrypted.
  */
 export async function storeCompacted(options: StoreCompactedOptions): Promise<CompactedFull> {
+  const { built, ...stored } = await buildAndStore(options, buildCompacted);
+  return { ...stored, plan: built.plan, report: built.report };
+}
+
+/** Works like `storeCompacted` for an interim full, and writes less. */
+export async function storeInterim(options: StoreCompactedOptions): Promise<Pick<CompactedFull, 'key' | 'manifest'>> {
+  return await buildAndStore({ ...options, isInterim: true }, buildInterim);
+}
+
+async function buildAndStore<Built extends Omit<BuiltStore, 'report'>>(
+  options: StoreCompactedOptions,
+  build: (options: BuildOptions) => Promise<Built>,
+): Promise<{ key: string; manifest: FullManifest; built: Built }> {
   refuseDoubts(options.plan, options.inventory);
   refusePlainCopy(options.plan, options.packing);
-  const built = await buildCompacted(options);
+  const built = await build(options);
   const stored = await storeFull({ ...options, built });
   await carryHostFiles(options.store, built.plan.full, stored.key);
-  return { ...stored, plan: built.plan, report: built.report };
+  return { ...stored, built };
 }
 
 /** Prevents a forgotten flag from storing encrypted data a second time in clear. */

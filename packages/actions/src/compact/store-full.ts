@@ -1,15 +1,15 @@
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { appendFile, stat } from 'node:fs/promises';
-import { join } from 'node:path';
 import {
   BoltFile,
   checksumFields,
   encodeManifest,
   encryptionOfPacking,
   fullKey,
+  isStoredAsIs,
   manifestKey,
-  packFile,
+  putPacked,
   readStoreInfo,
   RunSummer,
   sealDigest,
@@ -20,6 +20,7 @@ import {
   type ObjectStore,
   type Packing,
   type PlainFile,
+  type StoredBytes,
 } from '@etcd-ops/core';
 import type { BuiltStore } from './build-compacted.ts';
 
@@ -27,10 +28,9 @@ const CHUNK_BYTES = 1024 * 1024;
 
 export interface StoreFullOptions {
   store: ObjectStore;
-  built: BuiltStore;
+  built: Omit<BuiltStore, 'report'>;
   packing: Packing;
   isInterim?: boolean;
-  scratch: string;
   signal: AbortSignal;
   onProgress: (phase: string, bytesDone: number, bytesTotal: number) => void;
 }
@@ -40,7 +40,7 @@ export interface StoreFullOptions {
  * keys.
  */
 export async function storeFull(options: StoreFullOptions): Promise<{ key: string; manifest: FullManifest }> {
-  const { store, built, packing, scratch, signal, onProgress } = options;
+  const { store, built, packing, signal, onProgress } = options;
   const { codec, recipients } = packing;
   const { plan, path } = built;
   const base = plan.full.manifest;
@@ -48,10 +48,13 @@ export async function storeFull(options: StoreFullOptions): Promise<{ key: strin
   const seenMs = isInsideDelta ? plan.latestObservedMs : seenMsOfSources(plan.full, plan.deltas);
   const beganMs = Date.now();
   const plain = await appendSnapshotHash(path, signal);
-  const stored = await packFile(plain, { target: join(scratch, 'packed'), packing, signal });
-  const facts = { cluster: plan.cluster, timeline: plan.timeline, revision: built.report.revision, codec };
+  const facts = { cluster: plan.cluster, timeline: plan.timeline, revision: built.hash.revision, codec };
   const { key, createdAtMs } = await freeKey(store, { ...facts, ...encryptionOfPacking(packing) }, beganMs);
   const info = readInfo(path);
+  const onPlainBytes = (bytes: number): void => onProgress('store', bytes, plain.bytes);
+  let stored: StoredBytes = plain;
+  if (isStoredAsIs(packing)) await store.putFile(key, path, { move: true, signal, onProgress: onPlainBytes });
+  else stored = await putPacked(store, key, plain, { packing, signal, onPlainBytes });
   const digest = info.lastRevisionDigest;
   const authSeenAt = usersOf(base).asOf;
   const manifest: FullManifest = {
@@ -79,10 +82,7 @@ export async function storeFull(options: StoreFullOptions): Promise<{ key: strin
     ...(options.isInterim === true ? { interim: true } : {}),
     proof: { kind: 'hashkv', hash: built.hash.hash, base: plan.full.key, deltas: plan.deltas.length },
   };
-  const encoded = encodeManifest(manifest);
-  const onBytes = (bytes: number): void => onProgress('store', bytes, stored.bytes);
-  await store.putFile(key, stored.path, { move: true, signal, onProgress: onBytes });
-  await store.put(manifestKey(key), encoded, { signal });
+  await store.put(manifestKey(key), encodeManifest(manifest), { signal });
   return { key, manifest };
 }
 

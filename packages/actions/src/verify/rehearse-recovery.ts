@@ -5,6 +5,7 @@ import {
   isEtcdOpsError,
   makeScratch,
   restoreAround,
+  startWorkTimer,
   systemClock,
   targetOfVersion,
   type DatabaseOutcome,
@@ -15,6 +16,7 @@ import {
 import { EtcdKeys, EtcdMember, type EtcdAccess } from '@etcd-ops/etcd-client';
 import type { Binary, GuardedProcess } from '@etcd-ops/local-servers';
 import { nearestEtcd } from './installed-etcd.ts';
+import { memoryObstacle } from './memory-obstacle.ts';
 import { runCheck, type Check } from './run-check.ts';
 import { reserveAddress, SCRATCH_MEMBER, spawnScratchEtcd } from './scratch-etcd.ts';
 
@@ -32,6 +34,8 @@ export interface RehearsalOptions {
   /** True if the backed-up cluster needs neither TLS nor a password. The test etcd then runs without a certificate, too. */
   isOpen: boolean;
   check?: Check | undefined;
+  /** The user has asked for the test etcd. A check implies that. */
+  isRequired?: boolean;
 }
 
 type Failure = NonNullable<ProofOutcome['failure']>;
@@ -41,13 +45,17 @@ type Failure = NonNullable<ProofOutcome['failure']>;
  * and the operator's check. What goes wrong after the restore is its result, not an error.
  */
 export function rehearseRecovery(options: RehearsalOptions): Rehearsal {
-  return async (restore) => await rehearse(restore, options);
+  return {
+    obstacle: ({ full }) => memoryObstacle(full.manifest),
+    isRequired: options.isRequired === true || options.check !== undefined,
+    run: (restore) => rehearse(restore, options),
+  };
 }
 
 async function rehearse(
   { plan, scratchDir, ...restore }: RehearsedRestore,
   { etcds, isOpen, check }: RehearsalOptions,
-): ReturnType<Rehearsal> {
+): ReturnType<Rehearsal['run']> {
   const { revision, timeline } = plan;
   const { signal, onProgress, inventory } = restore;
   const { path, version: etcdVersion } = nearestEtcd(etcds, plan.full.manifest.etcdVersion);
@@ -60,8 +68,9 @@ async function rehearse(
     ...one,
     fulls: one.fulls.filter((full) => full.revision <= plan.full.revision || full.revision > revision),
   }));
-  const beganMs = performance.now();
-  const elapsedMs = (): number => Math.round(performance.now() - beganMs);
+  // A real recovery fetches the full, and does not rest.
+  const workedMs = startWorkTimer();
+  const elapsedMs = (): number => workedMs() + (restore.unpacked?.key === plan.full.key ? restore.unpacked.fetchMs : 0);
   const { database } = await restoreAround({
     ...restore,
     inventory: { ...inventory, timelines },

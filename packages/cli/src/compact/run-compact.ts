@@ -1,6 +1,6 @@
 import { tmpdir } from 'node:os';
 import { applyCompaction, planCompaction, type CompactResult } from '@etcd-ops/actions/compact';
-import { completeHostFiles, readInventory, type Warning } from '@etcd-ops/core';
+import { completeHostFiles, paced, readInventory, type Warning } from '@etcd-ops/core';
 import { stateDirectory } from '@etcd-ops/daemon';
 import { formatBytes, formatDuration, renderTable, terminalLanguage } from '@etcd-ops/texts';
 import { identitiesOf, packingOf } from '../options/packing-options.ts';
@@ -34,7 +34,9 @@ export async function runCompact(options: CompactOptions): Promise<void> {
   const context = { store, inventory: all, identities, nowMs: Date.now(), signal };
   const planned = await planCompaction(options, context);
   const result = await withProgress(options.progress, (onProgress) =>
-    applyCompaction(planned, { ...context, packing, scratchRoot: scratchRoot(options), startedMs, onProgress }),
+    paced(() =>
+      applyCompaction(planned, { ...context, packing, scratchRoot: scratchRoot(options), startedMs, onProgress }),
+    ),
   );
   if (options.output === 'json') emitJson(result);
   else emitTable(result, planned.plan.warnings);

@@ -2,6 +2,7 @@ import {
   copyRepository,
   EtcdOpsError,
   otherObject,
+  paced,
   replicate,
   retentionPolicyOf,
   storePlace,
@@ -50,22 +51,24 @@ export async function runCopy(options: CopyOptions): Promise<void> {
   const line = new ProgressLine(process.stderr, options.progress);
   const startedMs = performance.now();
   try {
-    const report = await (offsite === undefined ? copyRepository : replicate)({
-      destination: OFFSITE,
-      source,
-      target,
-      cluster: clusterName,
-      scope: scopeOf(options),
-      identities: () => identitiesOf(options),
-      parallel,
-      dryRun,
-      pins,
-      policy: offsite === undefined ? await readPolicy(source, options) : retentionPolicyOf(offsite.retention),
-      signal: cancel.signal,
-      bytesPerSecondMax: bandwidth,
-      onProgress: ({ bytes, bytesTotal, objects, objectsTotal }) =>
-        line.update(`copy ${objects}/${objectsTotal}`, bytes, bytesTotal),
-    });
+    const report = await paced(async () =>
+      (offsite === undefined ? copyRepository : replicate)({
+        destination: OFFSITE,
+        source,
+        target,
+        cluster: clusterName,
+        scope: scopeOf(options),
+        identities: () => identitiesOf(options),
+        parallel,
+        dryRun,
+        pins,
+        policy: offsite === undefined ? await readPolicy(source, options) : retentionPolicyOf(offsite.retention),
+        signal: cancel.signal,
+        bytesPerSecondMax: bandwidth,
+        onProgress: ({ bytes, bytesTotal, objects, objectsTotal }) =>
+          line.update(`copy ${objects}/${objectsTotal}`, bytes, bytesTotal),
+      }),
+    );
     line.clear();
     const places = { from: source.description, to: target.description };
     emit(report, { ...places, durationMs: Math.round(performance.now() - startedMs) }, options);

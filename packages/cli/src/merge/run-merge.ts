@@ -3,12 +3,13 @@ import { resolve } from 'node:path';
 import {
   EtcdOpsError,
   holdObjects,
+  makeScratch,
   mergeDeltas,
+  paced,
   planMerges,
   readInventory,
   type MergedDelta,
   type MergeJob,
-  makeScratch,
 } from '@etcd-ops/core';
 import { formatBytes, formatCount, formatDuration, ownText, renderTable, revisionRange } from '@etcd-ops/texts';
 import { parseDuration } from '@etcd-ops/texts/parse';
@@ -61,7 +62,11 @@ export async function runMerge(options: MergeOptions): Promise<void> {
         const { mergeSummaries } = await import('@etcd-ops/undo/deletions');
         await mergeSummaries(store, summaries, { ...job, identities, recipients, signal });
       }
-      merged.push(await mergeDeltas(job, { store, scratchDir: scratch.path, identities, ...packing, signal, onBytes }));
+      merged.push(
+        await paced(() =>
+          mergeDeltas(job, { store, scratchDir: scratch.path, identities, ...packing, signal, onBytes }),
+        ),
+      );
       before += job.bytes;
     }
     line.clear();

@@ -2,6 +2,7 @@ import { readAccessWithRecord } from '@etcd-ops/actions/health';
 import type { MemberRecoveryContext, QuorumContext } from '@etcd-ops/actions/recover';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { stateDirectory } from '@etcd-ops/daemon';
+import { neverPaced } from '@etcd-ops/core';
 import { clusterToChange } from '../first-backup/cluster-to-change.ts';
 import { showEvent } from '../members/member-events.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
@@ -35,7 +36,8 @@ export async function runRecovery(given: RecoverOptions, repair: (recovery: Reco
     onProgress: (event) => showEvent(event, options),
     async takeFull(wanted) {
       const { runBackup } = await import('../first-backup/run-backup.ts');
-      return await runBackup(await target.forBackup(), wanted, { ...options, stateDir }, signal);
+      const source = await target.forBackup();
+      return await neverPaced(() => runBackup(source, wanted, { ...options, stateDir }, signal));
     },
     async openBackups() {
       const { openBackups } = await import('../restore/restore-source.ts');

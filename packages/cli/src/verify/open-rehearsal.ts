@@ -28,6 +28,7 @@ export async function openRehearsal(options: BootOptions, store: ObjectStore, li
   };
   return rehearseRecovery({
     etcds,
+    isRequired: true,
     // The record may be forged, so a user's key alone shows that the data is secret.
     isOpen:
       (options.identityFile ?? options.identityCommand) === undefined &&

@@ -5,6 +5,7 @@ import {
   EtcdOpsError,
   holdObjects,
   makeScratch,
+  paced,
   parseObjectKey,
   readRetentionRecords,
   restorableRanges,
@@ -67,21 +68,23 @@ export async function runVerify(given: VerifyOptions): Promise<void> {
   const clusterHashes = options.againstCluster ? [await hashOfCluster(options, inventory, signal)] : [];
   await using scratch = await makeScratch(resolve(options.tempDir ?? tmpdir()));
   try {
-    const report = await verifyRepository({
-      store,
-      inventory,
-      depth,
-      scope: scopeOf(options, adopted?.target),
-      clusterHashes,
-      identities,
-      rehearse,
-      quotaBackendBytes: options.quotaBackendBytes,
-      signal,
-      scratchDir: scratch.path,
-      witnessesMax: options.witnesses,
-      onProgress: (phase, done, total) => line.update(phase, done, total),
-      onProof: options.record ? (record) => recordProof(store, record, signal) : undefined,
-    });
+    const report = await paced(() =>
+      verifyRepository({
+        store,
+        inventory,
+        depth,
+        scope: scopeOf(options, adopted?.target),
+        clusterHashes,
+        identities,
+        rehearse,
+        quotaBackendBytes: options.quotaBackendBytes,
+        signal,
+        scratchDir: scratch.path,
+        witnessesMax: options.witnesses,
+        onProgress: (phase, done, total) => line.update(phase, done, total),
+        onProof: options.record ? (record) => recordProof(store, record, signal) : undefined,
+      }),
+    );
     line.clear();
     emit(withDamage(report, adopted?.damaged ?? []), options);
   } finally {

@@ -55,6 +55,7 @@ const FINDINGS_ZH: Readonly<Record<Finding['id'], string>> = {
   differs: '应当一致的内容不一致，不要只依赖这条链。见 docs/operations/retention.md 的 “A proof failed”。',
   unproven: '这条链尚未得到验证；集群的下一个全量备份或成员哈希会验证它。',
   'not-comparable': '它不能用来验证这条链，无需处理。',
+  'not-rehearsed': '内存不足，因此没有启动测试用的 etcd。请给该进程更多内存，或在其他主机上验证。',
   'default-quota': '恢复出的数据库超过 etcd 的默认配额，而备份未记录集群的配额。启动时请调大 --quota-backend-bytes。',
   quota:
     '恢复出的数据库超出配额，etcd 会拒绝写入。请调大集群的 --quota-backend-bytes 或删除键；恢复出的集群同样需要更大的配额。',

@@ -1,3 +1,4 @@
+import { currentPace, PIECE_BYTES_MIN } from './disk-pace.ts';
 import { Yielder } from './yielding.ts';
 
 export interface PhaseProgressOptions {
@@ -22,7 +23,8 @@ export class PhaseProgress {
     this.signal = options.signal;
     this.#onBytes = options.onBytes;
     this.#settle = options.settle;
-    this.#yielder = new Yielder({ signal: options.signal, bytesBetween: BYTES_BETWEEN });
+    const bytesBetween = currentPace() === undefined ? BYTES_BETWEEN : PIECE_BYTES_MIN / 4;
+    this.#yielder = new Yielder({ signal: options.signal, bytesBetween });
     this.#yielder.throwIfCancelled();
     this.#onBytes?.(0);
   }

@@ -10,8 +10,9 @@ import { Random } from '../base/random.ts';
 import { RunSummer, type RunChecksums } from '../base/run-checksums.ts';
 import { decryptStage } from '../formats/encryption/age-stream.ts';
 import { sampleIdentities, sampleRecipients } from '../formats/encryption/testing/encryption-samples.ts';
+import { LocalStore } from '../storage/local/local-store.ts';
 import { PackBehind } from './pack-behind.ts';
-import type { Packing } from './packing.ts';
+import { putPacked, type Packing } from './packing.ts';
 
 const MIB = 1024 * 1024;
 const directory = mkdtempSync(join(tmpdir(), 'etcd-ops-pack-behind-'));
@@ -90,4 +91,21 @@ test.each([true, false])('it stops when the file never becomes whole (cancelled:
   if (isCancelled) controller.abort();
   await started.packer[Symbol.asyncDispose]();
   await expect(started.packer.finish(runsOf(plain))).rejects.toMatchObject({ name: 'AbortError' });
+});
+
+test('a damaged file that is packed during its upload leaves nothing in the store', async () => {
+  const [plain, path, store] = [
+    numbered(3 * MIB),
+    join(directory, 'damaged'),
+    new LocalStore(join(directory, 'store')),
+  ];
+  writeFileSync(path, Buffer.from(plain).fill(0xff, 3 * MIB - 1));
+  const file = { path, bytes: plain.length, sha256: '', runs: runsOf(plain) };
+  const options = {
+    packing: { codec: 'zstd' },
+    signal: new AbortController().signal,
+    onPlainBytes: () => undefined,
+  } as const;
+  await expect(putPacked(store, 'full', file, options)).rejects.toMatchObject({ code: 'SPOOL_DAMAGED' });
+  expect(await store.stat('full')).toBeUndefined();
 });

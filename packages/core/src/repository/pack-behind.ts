@@ -1,8 +1,17 @@
+import { rm } from 'node:fs/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { EtcdOpsError } from '../base/errors.ts';
 import { RunSummer, type RunChecksums } from '../base/run-checksums.ts';
 import { packChunks, recycledChunks, type PackedFile, type PackOptions } from './packing.ts';
 import { asSpoolDamage } from './read-back.ts';
+
+/** The start of a file says little about the rest, and a small file costs the disk nothing. */
+const SLACK_BYTES = 4 * 1024 * 1024;
+
+interface PackBehindOptions extends PackOptions {
+  /** The packed file is given up and removed when it grows beyond this share of what was read. */
+  shareMax?: number | undefined;
+}
 
 /**
  * Compresses and encrypts a file while it is still being written. It reads from the file, so a slow codec never holds the writer back,
@@ -10,15 +19,16 @@ import { asSpoolDamage } from './read-back.ts';
  */
 export class PackBehind implements AsyncDisposable {
   readonly #path: string;
-  readonly #options: PackOptions;
+  readonly #options: PackBehindOptions;
   readonly #disposed = new AbortController();
   readonly #sums = new RunSummer();
   #writtenBytes = 0;
+  #readBytes = 0;
   #isWhole = false;
   #awaited: { bytes: number; resolve: () => void } | undefined;
-  #packing: Promise<PackedFile> | undefined;
+  #packing: Promise<PackedFile | undefined> | undefined;
 
-  constructor(path: string, options: PackOptions) {
+  constructor(path: string, options: PackBehindOptions) {
     this.#path = path;
     this.#options = { ...options, signal: AbortSignal.any([options.signal, this.#disposed.signal]) };
   }
@@ -31,15 +41,15 @@ export class PackBehind implements AsyncDisposable {
   }
 
   /**
-   * Waits for the packed file. Call it when the source file is complete.
+   * Waits for the packed file. Call it when the source file is complete. Returns undefined if it was given up.
    * @param runs The checksums of the bytes that were written.
    * @throws EtcdOpsError SPOOL_DAMAGED when other bytes were read, and the failures of `packFile`.
    */
-  async finish(runs: RunChecksums): Promise<PackedFile> {
+  async finish(runs: RunChecksums): Promise<PackedFile | undefined> {
     this.#isWhole = true;
     this.#wake();
     const packed = await this.#start();
-    if (isDeepStrictEqual(this.#sums.finish(), runs)) return packed;
+    if (packed === undefined || isDeepStrictEqual(this.#sums.finish(), runs)) return packed;
     throw asSpoolDamage(this.#path, new EtcdOpsError('OBJECT_DAMAGED', { message: 'its checksums differ' }));
   }
 
@@ -51,18 +61,35 @@ export class PackBehind implements AsyncDisposable {
     await this.#packing?.catch(() => undefined);
   }
 
-  #start(): Promise<PackedFile> {
+  #start(): Promise<PackedFile | undefined> {
     if (this.#packing === undefined) {
-      this.#packing = packChunks(this.#chunks(), { ...this.#options, hasRuns: true });
+      this.#packing = this.#pack();
       // `finish` reports the failure.
       this.#packing.catch(() => undefined);
     }
     return this.#packing;
   }
 
+  async #pack(): Promise<PackedFile | undefined> {
+    const { target, shareMax } = this.#options;
+    const tooLarge = new AbortController();
+    const onPacked = (bytes: number): void => {
+      if (shareMax !== undefined && bytes > this.#readBytes * shareMax + SLACK_BYTES) tooLarge.abort();
+    };
+    const signal = AbortSignal.any([this.#options.signal, tooLarge.signal]);
+    try {
+      return await packChunks(this.#chunks(), { ...this.#options, signal, hasRuns: true, onPacked });
+    } catch (error) {
+      if (!tooLarge.signal.aborted) throw error;
+      await rm(target, { force: true });
+      return undefined;
+    }
+  }
+
   async *#chunks(): AsyncGenerator<Buffer> {
     for await (const chunk of recycledChunks(this.#path, (bytes) => this.#untilWritten(bytes))) {
       this.#sums.update(chunk);
+      this.#readBytes += chunk.length;
       yield chunk;
     }
   }

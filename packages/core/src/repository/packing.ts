@@ -1,7 +1,10 @@
 import { createHash } from 'node:crypto';
 import { open } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { PassThrough, type Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
+import { cancelled } from '../base/clock.ts';
+import { isEtcdOpsError } from '../base/errors.ts';
 import { withinReserve, type ReserveErrorFactory } from '../base/disk-reserve.ts';
 import { crc32 } from '../base/crc32.ts';
 import { readAhead } from '../base/file-copy/copy-with-hash.ts';
@@ -11,6 +14,7 @@ import { compressStream } from '../formats/codec/codec-stream.ts';
 import type { Codec } from '../formats/codec/codec.ts';
 import { encryptStage } from '../formats/encryption/age-stream.ts';
 import type { Recipients } from '../formats/encryption/recipients.ts';
+import type { ObjectStore } from '../storage/common/object-store.ts';
 import type { FullManifest } from './full-manifest.ts';
 import type { Encryption } from './keys/object-key.ts';
 import { asSpoolDamage } from './read-back.ts';
@@ -47,6 +51,8 @@ export interface PackedFile {
   crc32?: string;
 }
 
+export type StoredBytes = Omit<PackedFile, 'path'>;
+
 export interface PackOptions {
   /** The file to create. */
   target: string;
@@ -59,6 +65,8 @@ export interface PackOptions {
 const CHUNK_BYTES = 1024 * 1024;
 /** The compressor waits for the main thread after each chunk of its output, and that thread may be busy receiving the file. */
 const PACKED_CHUNK_BYTES = 512 * 1024;
+/** Each codec and age add less than a thousandth to data that does not shrink. */
+const PACKED_GROWTH_MAX = 1.01;
 
 export function isStoredAsIs({ codec, recipients }: Packing): boolean {
   return codec === 'none' && recipients === undefined;
@@ -72,7 +80,7 @@ export function encryptionOfPacking({ recipients }: Packing): { encryption?: Enc
 /** Manifest fields for checking the full. */
 export function checksumFields(
   plain: PlainFile,
-  stored: PackedFile,
+  stored: StoredBytes,
   { recipients }: Packing,
 ): Pick<
   FullManifest,
@@ -106,28 +114,78 @@ export async function packFile(file: PlainFile, options: PackOptions): Promise<P
  */
 export async function packChunks(
   plain: AsyncIterable<Buffer>,
-  { target, packing, signal, refuse, hasRuns }: PackOptions & { hasRuns: boolean },
+  options: PackOptions & { hasRuns: boolean; onPacked?: (bytes: number) => void },
 ): Promise<PackedFile> {
-  const { codec, compressionLevel, recipients } = packing;
-  const hash = createHash('sha256');
-  const hasCrc = hasRuns && recipients === undefined;
-  const compress = compressStream(codec, compressionLevel, PACKED_CHUNK_BYTES);
+  const { target, refuse, onPacked } = options;
   const file = await open(target, 'wx', 0o600);
   // One sync of the whole file would hold up the syncs of an etcd on the same disk.
   await using syncing = new SyncBehind(file);
-  let sum = 0;
-  let bytes = 0;
-  async function* measure(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  async function* admit(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+    let bytes = 0;
     for await (const chunk of refuse === undefined ? chunks : withinReserve(chunks, dirname(target), refuse)) {
-      hash.update(chunk);
-      if (hasCrc) sum = crc32(chunk, sum);
+      await syncing.reached(bytes);
       bytes += chunk.length;
-      syncing.reached(bytes);
+      onPacked?.(bytes);
       yield chunk;
     }
   }
   // Collects small chunks while others are written, because encryption emits the tag of each chunk separately.
   const sink = file.createWriteStream({ flush: true, highWaterMark: CHUNK_BYTES });
+  const packed = await packInto(sink, plain, options, admit);
+  await syncing.finish();
+  return { path: target, ...packed };
+}
+
+/**
+ * Compresses and encrypts a file on its way into a store, which needs no room for a second file. `packing` must ask for one of the two.
+ * @throws EtcdOpsError SPOOL_DAMAGED when the file has changed since it was written, and the errors of the store.
+ */
+export async function putPacked(
+  store: ObjectStore,
+  key: string,
+  file: PlainFile,
+  options: Pick<PackOptions, 'packing' | 'signal'> & { onPlainBytes: (bytes: number) => void },
+): Promise<StoredBytes> {
+  async function* plain(): AsyncGenerator<Buffer> {
+    let bytes = 0;
+    for await (const chunk of new PlainCheck(file).while(recycledChunks(file.path))) {
+      yield chunk;
+      options.onPlainBytes((bytes += chunk.length));
+    }
+  }
+  const body = new PassThrough({ highWaterMark: CHUNK_BYTES });
+  const bytesMax = Math.ceil(file.bytes * PACKED_GROWTH_MAX) + CHUNK_BYTES;
+  const [packed, put] = await Promise.allSettled([
+    packInto(body, plain(), { ...options, hasRuns: file.runs !== undefined }),
+    store.putStream(key, body, { bytesMax, signal: options.signal }).finally(() => body.destroy()),
+  ]);
+  // Either failure causes the other, and a store may wrap an error of its source in one of its own.
+  if (packed.status === 'rejected' && isEtcdOpsError(packed.reason)) throw packed.reason;
+  if (put.status === 'rejected') throw options.signal.aborted ? cancelled(put.reason) : put.reason;
+  if (packed.status === 'rejected') throw packed.reason;
+  return packed.value;
+}
+
+async function packInto(
+  sink: Writable,
+  plain: AsyncIterable<Buffer>,
+  { packing, signal, hasRuns }: Pick<PackOptions, 'packing' | 'signal'> & { hasRuns: boolean },
+  admit = (chunks: AsyncIterable<Buffer>) => chunks,
+): Promise<StoredBytes> {
+  const { codec, compressionLevel, recipients } = packing;
+  const hash = createHash('sha256');
+  const hasCrc = hasRuns && recipients === undefined;
+  const compress = compressStream(codec, compressionLevel, PACKED_CHUNK_BYTES);
+  let sum = 0;
+  let bytes = 0;
+  async function* measure(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+    for await (const chunk of admit(chunks)) {
+      hash.update(chunk);
+      if (hasCrc) sum = crc32(chunk, sum);
+      bytes += chunk.length;
+      yield chunk;
+    }
+  }
   if (recipients === undefined) {
     await pipeline(plain, compress, measure, sink, { signal });
   } else if (codec === 'none') {
@@ -135,8 +193,7 @@ export async function packChunks(
   } else {
     await pipeline(plain, compress, encryptStage(recipients), measure, sink, { signal });
   }
-  await syncing.finish();
-  return { path: target, bytes, sha256: hash.digest('hex'), ...(hasCrc ? { crc32: crc32Hex(sum) } : {}) };
+  return { bytes, sha256: hash.digest('hex'), ...(hasCrc ? { crc32: crc32Hex(sum) } : {}) };
 }
 
 /** Copies each chunk, because encryption keeps the end of one until the next has arrived. */

@@ -118,6 +118,7 @@ export const EVENTS_ZH: Readonly<Record<string, string>> = {
   'leftovers-kept': '无法清理崩溃的写入者留下的文件',
   'copy-incomplete': '源仓库中损坏的对象未被复制',
   'identity-command-failed': '获取私钥的命令失败；备份将在没有私钥的情况下开始',
+  'proof-not-rehearsed': '内存不足，本次验证没有启动测试用的 etcd',
   'interim-failed': '无法将过长的备份链合并为中间全量备份',
   'merge-failed': '无法合并某个时间段的增量备份',
   'verify-failed': '验证发现备份存在问题',

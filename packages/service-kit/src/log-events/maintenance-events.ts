@@ -43,6 +43,11 @@ export const MAINTENANCE_EVENTS = {
     'Could not merge the deltas of a window',
     'The small deltas stay; the window is skipped for a while.',
   ],
+  'proof-not-rehearsed': [
+    'warn',
+    'The proof skipped its test etcd for lack of memory',
+    'The chains were still rebuilt and compared.',
+  ],
   'chain-proved': [
     'info',
     "Rebuilt a chain and compared it with the cluster's hashes",

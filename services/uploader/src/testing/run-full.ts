@@ -6,6 +6,7 @@ import { randomUUID } from 'node:crypto';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { runFullTask } from '../full-task.ts';
+import { KeptFulls } from '../kept-fulls.ts';
 import { createUploaderMetrics } from '../metrics.ts';
 import { Spool } from '../spool.ts';
 import { CLUSTER, logger, type UploaderFixture } from './uploader-fixture.ts';
@@ -45,6 +46,7 @@ export async function runFull(
     etcd,
     packing: await packingOf(spec),
     spool,
+    kept: new KeptFulls(),
     spoolBytesMax: 2 ** 30,
     deltaObjectBytesMax: 2 ** 25,
     logger,

@@ -1,5 +1,6 @@
 import { createHash, type Hash } from 'node:crypto';
 import { open, type FileHandle } from 'node:fs/promises';
+import { currentPace } from '../disk-pace.ts';
 import { EtcdOpsError } from '../errors.ts';
 import { writePartsFully } from '../write-fully.ts';
 import { SyncBehind } from './sync-behind.ts';
@@ -78,7 +79,8 @@ export async function* readAhead(
   try {
     for (let turn = 1; ; turn++) {
       signal?.throwIfAborted();
-      const { bytesRead, buffer } = await next;
+      const reading = next;
+      const { bytesRead, buffer } = await (currentPace()?.read(() => reading, readBytes) ?? reading);
       if (bytesRead === 0) return;
       position += bytesRead;
       next = readAt(turn);
@@ -115,10 +117,10 @@ export class WriteBehind implements AsyncDisposable {
   /** Resolves when the previous chunks are written; these must not change until the call after the next. */
   async write(...chunks: Buffer[]): Promise<void> {
     await this.#pending;
+    await this.#syncing?.reached(this.#position);
     this.#pending = writePartsFully(this.#file, chunks, this.#position);
     this.#pending.catch(() => undefined);
     for (const chunk of chunks) this.#position += chunk.length;
-    this.#syncing?.reached(this.#position);
   }
 
   /** Truncates the file at `bytes`. */

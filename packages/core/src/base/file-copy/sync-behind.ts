@@ -1,29 +1,45 @@
 import type { FileHandle } from 'node:fs/promises';
+import { currentPace, PIECE_BYTES_MIN } from '../disk-pace.ts';
 
 /** Bytes written between two syncs. Larger pieces delay the writes that follow them; smaller ones cost a commit each. */
 const SYNC_BYTES = 32 * 1024 * 1024;
+/** On a disk that is fast enough for pieces of this size, a paced job goes on writing during a sync. */
+const OVERLAP_BYTES_MIN = 4 * PIECE_BYTES_MIN;
 
-/** Syncs a file in pieces while it is written, which leaves little for the final sync. */
+/** Syncs a file in pieces while it is written, which leaves little for the final sync. It keeps its job's pace. */
 export class SyncBehind implements AsyncDisposable {
   readonly #file: FileHandle;
+  readonly #pace = currentPace();
   #syncing: Promise<unknown> | undefined;
-  #syncedFrom = 0;
+  #syncedFrom: number;
   #failure: Error | undefined;
 
-  constructor(file: FileHandle) {
+  /** `from` is the position at which the writes begin. */
+  constructor(file: FileHandle, from = 0) {
+    this.#syncedFrom = from;
     this.#file = file;
   }
 
-  /** Reports the position up to which the file is written. */
-  reached(position: number): void {
-    if (this.#syncing !== undefined || position - this.#syncedFrom < SYNC_BYTES) return;
+  /** Reports the position up to which the file is written. Only a paced job has to wait. It never rejects. */
+  async reached(position: number): Promise<void> {
+    const pace = this.#pace;
+    const bytes = position - this.#syncedFrom;
+    if (pace !== undefined) {
+      // Writes are seldom exactly a piece, and waiting for one more could double it.
+      if (bytes < pace.pieceBytes - PIECE_BYTES_MIN / 4) return;
+      await this.#syncing;
+      await pace.rest();
+    } else if (bytes < SYNC_BYTES) return;
+    if (this.#syncing !== undefined) return;
     this.#syncedFrom = position;
-    this.#syncing = this.#file.datasync().then(
+    this.#syncing = (pace?.sync(this.#file, bytes) ?? this.#file.datasync()).then(
       () => (this.#syncing = undefined),
       (error: unknown) => {
         this.#failure ??= error instanceof Error ? error : new Error(String(error));
       },
     );
+    // A sync also takes along what is written while it starts, which a slow disk has no time for.
+    if (pace !== undefined && pace.pieceBytes < OVERLAP_BYTES_MIN) await this.#syncing;
   }
 
   /** Waits for the sync in flight, after which the file may be closed. */
@@ -36,4 +52,9 @@ export class SyncBehind implements AsyncDisposable {
     await this.#syncing;
     if (this.#failure !== undefined) throw this.#failure;
   }
+}
+
+/** Whether to sync a file while it is written. A paced job syncs scratch files too, or the kernel would write them in one burst. */
+export function isSyncedBehind({ isDurable }: { isDurable?: boolean | undefined }): boolean {
+  return isDurable !== false || currentPace() !== undefined;
 }

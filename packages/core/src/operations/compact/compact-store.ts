@@ -4,7 +4,9 @@
  * Compacts a database file or snapshot at `revision` (default: its last one) and writes the result into a new file: what etcd
  * would have after a compaction at that revision and a defragmentation. Needs no etcd, and does not change the source.
  */
-import { stat } from 'node:fs/promises';
+import { open, stat } from 'node:fs/promises';
+import { SyncBehind } from '../../base/file-copy/sync-behind.ts';
+import { createWriteThrottle } from '../restore/written-rows.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import { BoltWriter } from '../../formats/bolt/bolt-writer.ts';
@@ -158,11 +160,14 @@ async function write(
 ): Promise<{ rowsKept: number; rowsDropped: number; hash: number }> {
   const { source, compactRevision, dropped, begin } = work;
   using writer = BoltWriter.create(path, { pageSize: source.pageSize, writeBehind: true });
-  const settle = async (): Promise<void> => writer.settle(1);
+  await using file = await open(path, 'r+');
+  await using syncing = new SyncBehind(file);
+  const settle = createWriteThrottle(writer, syncing);
   const edge = writer.rightEdge(ROW_BUCKET);
   const counts = await copyRows(source, edge, dropped, begin('rows', settle));
   edge.finish();
   await copyOtherBuckets(source, writer, compactRevision, begin('buckets', settle));
+  await syncing.finish();
   await writer.commitAsync({ sync: work.sync });
   return counts;
 }

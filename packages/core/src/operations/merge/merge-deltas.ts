@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { isSyncedBehind } from '../../base/file-copy/sync-behind.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { freeBuffer } from '../../base/free-buffer.ts';
 import { Yielder } from '../../base/yielding.ts';
@@ -183,7 +184,7 @@ async function writeMerged(
 ): Promise<FinishedDelta> {
   const { store, identities, signal } = options;
   const { inputs: deltas, first, last } = job;
-  await using file = await WriteBehind.create(path);
+  await using file = await WriteBehind.create(path, { syncBehind: isSyncedBehind({ isDurable: false }) });
   const parts: Buffer[] = [];
   let inFlight: Buffer[] = [];
   const writeParts = async (): Promise<void> => {

@@ -22,12 +22,12 @@ import {
  */
 export async function appendToFull(job: RowsJob): Promise<WrittenRows> {
   const { options, settings, phases, path, opened } = job;
-  const { plan, store, identities, signal, isDurable, isLayered } = options;
+  const { plan, store, identities, signal, isDurable, isLayered, unpacked } = options;
   const { full } = plan;
   const { verify, sha256, skipHashCheck } = settings;
   const { onBytes: onCopied, end: onWhole } = phases.begin('full', full.manifest.storedBytes);
   const checks = { verify, sha256, skipHashCheck };
-  const place = { path, isDurable, isLayered };
+  const place = { path, isDurable, isLayered, unpacked };
   const fetched = opened.use(
     await beginFull({ store, full, identities, signal, ...checks, ...place, onBytes: onCopied, onWhole }),
   );

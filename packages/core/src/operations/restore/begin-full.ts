@@ -29,7 +29,8 @@ export interface BegunFull extends FetchedFull, AsyncDisposable {
 export async function beginFull(options: BeginFullOptions): Promise<BegunFull> {
   const { full, signal, onWhole } = options;
   const check = createFullCheck(full, options);
-  const copiesInBackground = options.isLayered !== true && isCopiedByRuns(check, full.manifest.storedBytes);
+  const copiesInBackground =
+    options.isLayered !== true && options.unpacked === undefined && isCopiedByRuns(check, full.manifest.storedBytes);
   // A layered fetch writes only the meta pages, and returns the stored full as `lower`. `copyPages` then fills in the other pages.
   const fetched = await fetchFull(copiesInBackground ? { ...options, isLayered: true } : options);
   const { lower: pages, databaseBytes } = fetched;

@@ -1,4 +1,5 @@
 import type { FileHandle } from 'node:fs/promises';
+import { currentPace } from '../../base/disk-pace.ts';
 import { BESIDE_BYTES_MIN, copyBeside, type CopyBesideOptions } from '../../base/file-copy/copy-beside.ts';
 import { SyncBehind } from '../../base/file-copy/sync-behind.ts';
 import type { RunChecker } from '../../base/run-checksums.ts';
@@ -10,9 +11,9 @@ export interface CopyByRunsOptions extends Pick<CopyBesideOptions, 'bytes' | 'wr
   onBytes?: ((bytes: number) => void) | undefined;
 }
 
-/** Whether threads can copy and check a file of this size, and are worth starting. */
+/** Whether threads can copy and check a file of this size, and are worth starting. They cannot keep a pace. */
 export function isCopiedByRuns(check: FullCheck, bytes: number): check is FullCheck & { runs: RunChecker } {
-  return check.runs?.pieceBytes !== undefined && bytes >= BESIDE_BYTES_MIN;
+  return check.runs?.pieceBytes !== undefined && bytes >= BESIDE_BYTES_MIN && currentPace() === undefined;
 }
 
 /**
@@ -36,7 +37,7 @@ export async function copyByRuns(
     onPiece: (piece) => {
       runs.addSum(piece.crc32, piece.bytes);
       done += piece.bytes;
-      syncing?.reached(done);
+      void syncing?.reached(done);
       onBytes?.(done);
     },
   });

@@ -1,10 +1,12 @@
-import { open, stat, truncate, type FileHandle } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { open, rename, stat, truncate, type FileHandle } from 'node:fs/promises';
 import { Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { callbackify } from 'node:util';
 import { asUnopened, blaming, DamagedObjectError } from '../../base/damaged-object.ts';
 import { tryClone } from '../../base/file-copy/clone-file.ts';
 import { readAhead, WriteBehind } from '../../base/file-copy/copy-with-hash.ts';
+import { isSyncedBehind } from '../../base/file-copy/sync-behind.ts';
 import { freeBuffer, freeMemoryOf } from '../../base/free-buffer.ts';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import type { LowerFile } from '../../formats/bolt/lower-file.ts';
@@ -23,7 +25,19 @@ import { createFullCheck, databaseBytesOf, type FullCheck, type FullCheckOptions
 const UNWRITTEN_BYTES_MAX = 1024 * 1024;
 const BATCH_BYTES = 1024 * 1024;
 
+/** The database file of a full, which has passed every check of a fetch. */
+export interface UnpackedFull {
+  key: string;
+  path: string;
+  /** It is a copy in scratch space, which a restore may take for its own. Otherwise it is the stored object. */
+  isCopy: boolean;
+  /** The time that the fetch took. */
+  fetchMs: number;
+}
+
 export interface FetchFullOptions extends FullCheckOptions {
+  /** It stands in for the stored full of the same key. */
+  unpacked?: UnpackedFull | undefined;
   store: ObjectStore;
   full: FullEntry;
   /** The database file to create; it must not exist. */
@@ -60,8 +74,12 @@ export interface FetchedFull {
  * @throws DamagedObjectError naming the full; EtcdOpsError IDENTITY_MISSING.
  */
 export async function fetchFull(options: FetchFullOptions): Promise<FetchedFull> {
-  const { store, full, path, skipHashCheck } = options;
+  const { store, full, path, skipHashCheck, unpacked, isLayered = false } = options;
   return await blaming(full.key, async () => {
+    // An earlier attempt, which met a damaged delta, may have taken the file.
+    if (unpacked?.key === full.key && (isLayered || unpacked.isCopy) && existsSync(unpacked.path)) {
+      return await useUnpacked(unpacked.path, options);
+    }
     const local = isStoredPlain(full) ? store.localPath?.(full.key) : undefined;
     const check = createFullCheck(full, options);
     const { method, bytes, runs } =
@@ -71,6 +89,18 @@ export async function fetchFull(options: FetchFullOptions): Promise<FetchedFull>
     await truncate(path, databaseBytes);
     return { method, databaseBytes, ...(method === 'layered' ? { lower: { ...pagesOf(local!), runs } } : {}) };
   });
+}
+
+async function useUnpacked(unpacked: string, { full, path, isLayered }: FetchFullOptions): Promise<FetchedFull> {
+  const databaseBytes = databaseBytesOf(full, full.manifest.plainBytes, false);
+  if (isLayered !== true) {
+    await rename(unpacked, path);
+    return { method: 'streamed', databaseBytes };
+  }
+  await using source = await open(unpacked, 'r');
+  await copyMetaPages(source, path);
+  await truncate(path, databaseBytes);
+  return { method: 'layered', databaseBytes, lower: pagesOf(unpacked) };
 }
 
 /** True when the stored bytes are the snapshot itself, so a local object can be read in place. */
@@ -138,9 +168,9 @@ function pagesOf(path: string): LowerFile {
 /** Copies a file to `path`, and yields the chunks that are written or being written. */
 async function* copied(
   source: FileHandle,
-  { path, signal, isDurable = true }: FetchFullOptions,
+  { path, signal, isDurable }: FetchFullOptions,
 ): AsyncGenerator<Buffer, void, undefined> {
-  await using target = await WriteBehind.create(path, { syncBehind: isDurable });
+  await using target = await WriteBehind.create(path, { syncBehind: isSyncedBehind({ isDurable }) });
   for await (const chunk of readAhead(source, { signal })) {
     await target.write(chunk);
     yield chunk;
@@ -163,7 +193,7 @@ async function streamFull(check: FullCheck, options: FetchFullOptions): Promise<
       yield chunk;
     }
   }
-  await using target = await WriteBehind.create(options.path, { syncBehind: options.isDurable ?? true });
+  await using target = await WriteBehind.create(options.path, { syncBehind: isSyncedBehind(options) });
   const isEncrypted = manifest.encryption !== undefined;
   const opened = isEncrypted ? decryptStage(full.key, options.identities)(source()) : source();
   const sink = plainSink(target, check);

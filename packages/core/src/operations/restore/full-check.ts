@@ -8,8 +8,8 @@ import type { FullEntry } from '../../repository/inventory.ts';
 export interface FullCheckOptions {
   /** Check the bytes against the manifest. */
   verify: boolean;
-  /** Check by SHA-256 even if the manifest has faster checksums. */
-  sha256?: boolean | undefined;
+  /** Check by SHA-256 even if the manifest has faster checksums; with `also`, by both. */
+  sha256?: boolean | 'also' | undefined;
   /** Accept a file whose own trailing SHA-256 is missing or wrong. */
   skipHashCheck: boolean;
 }
@@ -34,11 +34,23 @@ export interface FullCheck {
  */
 export function createFullCheck(full: FullEntry, options: FullCheckOptions): FullCheck {
   const { plainCrc32, readBack } = full.manifest;
-  if (options.verify && options.sha256 !== true) {
+  if (options.sha256 === 'also' && plainCrc32 !== undefined) {
+    return allOf([new Sha256Check(full, options), new CrcCheck(full, new RunChecker(plainCrc32))]);
+  }
+  if (options.verify && !options.sha256) {
     if (plainCrc32 !== undefined) return new CrcCheck(full, new RunChecker(plainCrc32));
     if (readBack === true) return TAGS_CHECK;
   }
   return new Sha256Check(full, options);
+}
+
+function allOf(checks: readonly FullCheck[]): FullCheck {
+  return {
+    needsBytes: true,
+    addStored: (chunk) => checks.forEach((check) => check.addStored(chunk)),
+    addPlain: (chunk) => checks.forEach((check) => check.addPlain(chunk)),
+    finish: () => checks.forEach((check) => check.finish()),
+  };
 }
 
 /** The decryption stage has checked every chunk. */

@@ -12,7 +12,7 @@ import type { RestoredUsers } from '../../repository/auth-state.ts';
 import type { RestorePlan } from '../../repository/planning/plan-restore.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import type { WantedReceipt } from '../../formats/datadir/receipt.ts';
-import type { FetchMethod } from './fetch-full.ts';
+import type { FetchMethod, UnpackedFull } from './fetch-full.ts';
 import type { DatabaseOutcome, KeepHistory } from './history/keep-history.ts';
 import { checkPlaces } from './target-places.ts';
 import type { Warning } from '../../base/warnings.ts';
@@ -97,6 +97,8 @@ export interface RestoreOptions {
   isDurable?: boolean | undefined;
   /** For scratch work: the database may lack pages that a local full has; see `lower` of the report. Such a directory is of no use to etcd. */
   isLayered?: boolean | undefined;
+  /** A full that need not be fetched again. A copy must be on the file system of the first data directory. */
+  unpacked?: UnpackedFull | undefined;
   /** Called with the local full of a layered restore before rows are appended, if the database keeps all of its rows. */
   onLower?: ((lower: LowerFile) => void) | undefined;
   /** Its id identifies this restore for `isBeingRestored` and `finishKilledRestore`. */

@@ -1,5 +1,5 @@
 import { open } from 'node:fs/promises';
-import { SyncBehind } from '../../base/file-copy/sync-behind.ts';
+import { isSyncedBehind, SyncBehind } from '../../base/file-copy/sync-behind.ts';
 import type { BoltWriter } from '../../formats/bolt/bolt-writer.ts';
 import type { RightEdge } from '../../formats/bolt/right-edge.ts';
 import { encodeRevisionKey } from '../../formats/rows/revision.ts';
@@ -35,17 +35,18 @@ export interface WrittenRows {
   compaction?: Compaction;
 }
 
-/** Syncs the file while more is written to it; undefined if it need not be durable. */
+/** Syncs the file while more is written to it; undefined if it needs no syncs. */
 export async function syncBehind({ options, path, opened }: RowsJob): Promise<SyncBehind | undefined> {
-  if (options.isDurable === false) return undefined;
-  return opened.use(new SyncBehind(opened.use(await open(path, 'r+'))));
+  if (!isSyncedBehind(options)) return undefined;
+  const file = opened.use(await open(path, 'r+'));
+  return opened.use(new SyncBehind(file, (await file.stat()).size));
 }
 
 /** The function to await after each block of rows: it limits the amount of unwritten data. */
 export function createWriteThrottle(writer: BoltWriter, syncing: SyncBehind | undefined): () => Promise<void> {
   return async () => {
     await writer.settle(1);
-    syncing?.reached(writer.fileBytes);
+    await syncing?.reached(writer.fileBytes);
   };
 }
 

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { open, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { startWorkTimer } from '../../base/disk-pace.ts';
 import { Yielder } from '../../base/yielding.ts';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import { checkBoltFile } from '../../formats/bolt/check.ts';
@@ -13,7 +14,7 @@ import type { FullEntry } from '../../repository/inventory.ts';
 import { readAhead, SnapshotHasher } from '../../base/file-copy/copy-with-hash.ts';
 import { asUnopened, blaming, DamagedObjectError } from '../../base/damaged-object.ts';
 import { makeDirectories } from '../../base/make-directories.ts';
-import { fetchFull, isStoredPlain } from '../restore/fetch-full.ts';
+import { fetchFull, isStoredPlain, type UnpackedFull } from '../restore/fetch-full.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 
 export interface CheckFullOptions {
@@ -29,35 +30,31 @@ export interface CheckFullOptions {
 
 /**
  * Reads a full completely: its hashes, the structure of its pages, every row, and the facts in its manifest.
+ * Returns its database file, so that a proof need not fetch it again.
  * @throws DamagedObjectError naming it.
  */
-export async function checkFullObject(options: CheckFullOptions): Promise<void> {
-  const { store, full, scratchDir, identities, signal } = options;
+export async function checkFullObject(options: CheckFullOptions): Promise<UnpackedFull & AsyncDisposable> {
+  const { store, full, scratchDir, signal } = options;
   const local = isStoredPlain(full) ? store.localPath?.(full.key) : undefined;
-  if (local !== undefined) {
-    await hashLocalFull(local, options);
-    return await blaming(full.key, async () => await checkDatabase(local, full, signal));
-  }
-  const path = join(scratchDir, `full-${process.pid}-${randomUUID()}`, 'db');
-  await makeDirectories(dirname(path), 0o700);
-  try {
-    const { onBytes } = options;
-    const watched = onBytes === undefined ? {} : { onBytes };
-    await fetchFull({
-      store,
-      full,
-      path,
-      verify: true,
-      sha256: true,
-      skipHashCheck: false,
-      identities,
-      signal,
-      ...watched,
-    });
-    await blaming(full.key, async () => await checkDatabase(path, full, signal));
-  } finally {
-    await rm(dirname(path), { recursive: true, force: true });
-  }
+  const path = local ?? join(scratchDir, `full-${process.pid}-${randomUUID()}`, 'db');
+  await using cleanup = new AsyncDisposableStack();
+  const elapsedMs = startWorkTimer();
+  if (local === undefined) {
+    await makeDirectories(dirname(path), 0o700);
+    cleanup.defer(() => rm(dirname(path), { recursive: true, force: true }));
+    // A restore checks the CRCs, so a wrong one would stop it.
+    await fetchFull({ ...options, path, verify: true, sha256: 'also', skipHashCheck: false });
+  } else await hashLocalFull(local, options);
+  const fetchMs = elapsedMs();
+  await blaming(full.key, async () => await checkDatabase(path, full, signal));
+  const kept = cleanup.move();
+  return {
+    key: full.key,
+    path,
+    isCopy: local === undefined,
+    fetchMs,
+    [Symbol.asyncDispose]: () => kept.disposeAsync(),
+  };
 }
 
 async function hashLocalFull(path: string, { full, signal, onBytes }: CheckFullOptions): Promise<void> {

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { rm, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { monotonicMs } from '../../base/clock.ts';
+import { startWorkTimer } from '../../base/disk-pace.ts';
 import { describeError, EtcdOpsError } from '../../base/errors.ts';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import { checkBoltFile } from '../../formats/bolt/check.ts';
@@ -13,7 +14,7 @@ import { planRestore, type RestorePlan } from '../../repository/planning/plan-re
 import type { ProofComparison, ProofRecord } from '../../repository/proofs/proof-record.ts';
 import { DamagedObjectError } from '../../base/damaged-object.ts';
 import { makeDirectories } from '../../base/make-directories.ts';
-import { fetchFull } from '../restore/fetch-full.ts';
+import { fetchFull, type UnpackedFull } from '../restore/fetch-full.ts';
 import type { RestoreReport } from '../restore/restore-options.ts';
 import { restore } from '../restore/restore.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
@@ -32,6 +33,10 @@ export interface ProveChainOptions {
   to: number;
   /** Later fulls of the cluster: each provides its own HashKV. Those that do not apply are reported as unusable. */
   fulls?: readonly FullEntry[];
+  /** The hashes of those among `fulls` that were read before; see `comparedCompaction`. */
+  hashesOfFulls?: readonly ExpectedHash[] | undefined;
+  /** The file of `full`, if it is at hand. It stays unchanged: the chain is rebuilt in a layer above it. */
+  unpacked?: UnpackedFull | undefined;
   /** Hashes from the running cluster. */
   witnesses?: readonly ExpectedHash[];
   /** A temporary directory is created in it and removed afterwards. */
@@ -114,15 +119,17 @@ async function rebuildAndCompare(
   scratch: string,
   options: ProveChainOptions,
 ): Promise<ChainOutcome> {
-  const { store, full, to, identities, signal, onProgress } = options;
+  const { store, full, to, identities, unpacked, signal, onProgress } = options;
   // Before the chain is rebuilt, so that their files are deleted again by then.
   const { usable, unusable } = await expectedHashes(scratch, options);
   const dataDir = join(scratch, 'restored');
-  const beganMs = performance.now();
+  const elapsedMs = startWorkTimer();
   const report = await restore({
     store,
     plan,
     identities,
+    unpacked,
+    isLayered: unpacked !== undefined,
     dataDirs: [{ member: MEMBER, dataDir }],
     initialCluster: CLUSTER,
     token: 'etcd-ops-proof',
@@ -132,8 +139,8 @@ async function rebuildAndCompare(
     signal,
     onProgress: (phase, done, total) => onProgress?.(phase, done, total),
   });
-  const restoreMs = Math.round(performance.now() - beganMs);
-  using file = BoltFile.open(join(dataDir, 'member', 'snap', 'db'));
+  const restoreMs = elapsedMs() + (unpacked?.fetchMs ?? 0);
+  using file = BoltFile.open(join(dataDir, 'member', 'snap', 'db'), { lower: report.lower });
   await checkBoltFile(file, { signal });
   const comparisons = [...unusable];
   for (const [index, expected] of usable.entries()) {
@@ -159,8 +166,7 @@ async function expectedHashes(
   }
   for (const other of fulls) {
     const { revision } = other.manifest;
-    // Its file is available, so it is hashed as if it had been compacted at the start of the chain, if that is higher.
-    const compactRevision = Math.max(other.manifest.compactRevision, chain.compactRevision);
+    const compactRevision = comparedCompaction(full, other);
     const place = { with: 'full' as const, key: other.key, revision, compactRevision, hash: 0 };
     const reason = isOfCluster(other)
       ? unusableReason(place, chain)
@@ -168,7 +174,8 @@ async function expectedHashes(
     if (reason !== undefined) unusable.push(withoutHash(place, reason));
     else {
       try {
-        usable.push(await hashStoredFull(other, compactRevision, scratch, options));
+        const known = options.hashesOfFulls?.find(({ key }) => key === other.key);
+        usable.push(known ?? (await hashStoredFull(other, compactRevision, scratch, options)));
       } catch (error) {
         if (!(error instanceof DamagedObjectError) && !isUnreadableHere(error)) throw error;
         unusable.push(withoutHash(place, describeError(error)));
@@ -176,6 +183,11 @@ async function expectedHashes(
     }
   }
   return { usable, unusable };
+}
+
+/** A later full is hashed as if it had been compacted at the start of the chain, if that is higher than its own compaction. */
+export function comparedCompaction(start: FullEntry, later: FullEntry): number {
+  return Math.max(start.manifest.compactRevision, later.manifest.compactRevision);
 }
 
 function withoutHash(expected: ExpectedHash, reason: string): ProofComparison {
@@ -256,7 +268,8 @@ async function makeScratch(scratch: string, plan: RestorePlan, options: ProveCha
   try {
     await makeDirectories(scratch, 0o700);
     const { bavail, bsize } = await statfs(scratch);
-    if (bavail * bsize >= needed + SPACE_LEFT_MIN) return;
+    const takenBytes = options.unpacked?.isCopy === true ? plan.full.manifest.plainBytes : 0;
+    if (bavail * bsize + takenBytes >= needed + SPACE_LEFT_MIN) return;
   } catch (cause) {
     throw new EtcdOpsError('DISK_FAILED', { message: `The scratch directory ${scratch} cannot be used`, cause });
   }

@@ -10,7 +10,7 @@ import type { ChainTarget, VerifyScope } from './verify-scope.ts';
 /** The input of a rehearsal: a trial restore with default options, from which a real etcd is started. */
 export interface RehearsedRestore extends Pick<
   RestoreOptions,
-  'store' | 'plan' | 'identities' | 'quotaBackendBytes' | 'signal'
+  'store' | 'plan' | 'unpacked' | 'identities' | 'quotaBackendBytes' | 'signal'
 > {
   inventory: Inventory;
   /** Private; a rehearsal removes what it writes there. */
@@ -19,9 +19,13 @@ export interface RehearsedRestore extends Pick<
 }
 
 /** Restores, starts an etcd on the result and writes to it. The caller supplies it, because this package cannot run or contact etcd. */
-export type Rehearsal = (
-  restore: RehearsedRestore,
-) => Promise<{ database: DatabaseOutcome } & Pick<ProofOutcome, 'recovery' | 'failure'>>;
+export interface Rehearsal {
+  /** Returns why this host cannot afford an etcd for the plan now. */
+  obstacle(plan: RestorePlan): string | undefined;
+  /** The user has asked for it, so a verification without it is incomplete. */
+  isRequired: boolean;
+  run(restore: RehearsedRestore): Promise<{ database: DatabaseOutcome } & Pick<ProofOutcome, 'recovery' | 'failure'>>;
+}
 
 /**
  * Plans the restore of the last state that `verify` covers. Its outcome says whether the restored database is usable (`proveOutcome`).
@@ -48,10 +52,11 @@ export function planOutcome(
  */
 export async function proveOutcome(restore: RehearsedRestore, rehearse: Rehearsal | undefined): Promise<ProofOutcome> {
   const { onProgress: _, scratchDir, ...forecast } = restore;
-  const { database, ...rehearsed }: Awaited<ReturnType<Rehearsal>> =
-    rehearse === undefined
+  const notRehearsed = rehearse?.obstacle(restore.plan);
+  const { database, ...rehearsed }: Awaited<ReturnType<Rehearsal['run']>> =
+    rehearse === undefined || notRehearsed !== undefined
       ? { database: await forecastDatabase({ ...forecast, exact: { scratchDir } }) }
-      : await rehearse(restore);
+      : await rehearse.run(restore);
   const { bytes, quotaBytes, quotaSource, overQuota } = database;
   const isAssumed = quotaSource === 'default';
   const problem = `The restored database has ${bytes} bytes, so etcd would refuse writes with the quota of ${quotaBytes} bytes`;
@@ -61,6 +66,7 @@ export async function proveOutcome(restore: RehearsedRestore, rehearse: Rehearsa
     ...(quotaBytes === undefined ? {} : { quotaBytes }),
     ...(isAssumed ? { isQuotaAssumed: true } : {}),
     ...rehearsed,
+    ...(notRehearsed === undefined ? {} : { notRehearsed }),
     ...(overQuota === undefined || isAssumed ? {} : { failure: { step: 'quota', problem } }),
   };
 }
@@ -72,13 +78,16 @@ export function withOutcome(record: ProofRecord, outcome: ProofOutcome): ProofRe
   return { ...unproven, verdict: 'failed', problem: outcome.failure.problem, outcome };
 }
 
-export function outcomeFindings({
-  revision,
-  databaseBytes,
-  quotaBytes,
-  isQuotaAssumed,
-  failure,
-}: ProofOutcome): Finding[] {
+export function outcomeFindings(outcome: ProofOutcome, rehearse: Rehearsal | undefined): Finding[] {
+  const { revision, notRehearsed: why } = outcome;
+  const findings = databaseFindings(outcome);
+  if (why === undefined) return findings;
+  const kind = rehearse?.isRequired === true ? 'partial' : 'note';
+  const remedy = 'Give this process more memory, or run the proof on another host.';
+  return [...findings, { id: 'not-rehearsed', kind, what: `the restore of revision ${revision}`, why, remedy }];
+}
+
+function databaseFindings({ revision, databaseBytes, quotaBytes, isQuotaAssumed, failure }: ProofOutcome): Finding[] {
   const what = `the restore of revision ${revision}`;
   if (failure !== undefined) {
     return [{ id: failure.step, kind: 'failed', what, why: failure.problem, remedy: REMEDIES[failure.step] }];

@@ -42,6 +42,7 @@ export type FindingId =
   | 'unproven'
   | 'not-comparable'
   | 'default-quota'
+  | 'not-rehearsed'
   | 'quota'
   | 'boot'
   | 'write'

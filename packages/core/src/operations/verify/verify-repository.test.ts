@@ -1,5 +1,5 @@
 import { readdirSync } from 'node:fs';
-import { afterAll, beforeEach, describe, expect, test } from 'vitest';
+import { afterAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import { Scratch } from '../../formats/bolt/testing/scratch.ts';
 import { hashKV } from '../../formats/mvcc/hash-kv.ts';
@@ -10,9 +10,11 @@ import { STORED_PLAIN } from '../../repository/packing.ts';
 import { nameOfLeases, putLeases } from '../../repository/stored-leases.ts';
 import { sampleWitness } from '../../repository/testing/proof-samples.ts';
 import { writeWitness } from '../../repository/proofs/read-proofs.ts';
+import { restore } from '../restore/restore.ts';
 import { TestRepository } from '../restore/testing/repository-of.ts';
 import type { LocalStore } from '../../storage/local/local-store.ts';
 import { listingFindings } from './listing-findings.ts';
+import type { Rehearsal } from './prove-outcome.ts';
 import { compacted, cut, LIES, tell, type Lie } from './testing/lies.ts';
 import { verifyRepository, type VerifyOptions } from './verify-repository.ts';
 import type { VerifyReport } from './verify-report.ts';
@@ -422,3 +424,41 @@ function farAway(store: LocalStore): LocalStore {
     },
   });
 }
+
+describe('the daily proof of a remote store', () => {
+  const daily = { depth: 'prove', scope: { kind: 'newest' } } as const;
+  const rehearse: Rehearsal = {
+    obstacle: () => undefined,
+    isRequired: false,
+    async run({ store, plan, unpacked }) {
+      const initialCluster = [{ name: 'm', peerUrls: ['http://m:2380'] }];
+      const dataDirs = [{ member: 'm', dataDir: scratch.file() }];
+      return { database: (await restore({ store, plan, unpacked, dataDirs, initialCluster, token: 't' })).database };
+    },
+  };
+  beforeEach(() => void vi.spyOn(repository.store, 'localPath').mockReturnValue(undefined));
+
+  test('fetches each full once for its check, its hash, its chain and the rehearsal', async () => {
+    const stream = vi.spyOn(repository.store, 'stream');
+    const { proofs } = await verify({ ...daily, rehearse });
+    expect(proofs).toMatchObject([{ outcome: { revision: 61 } }, { verdict: 'ok', provenTo: 41 }]);
+    expect(stream.mock.calls.map(([key]) => key).filter((key) => fulls.includes(key))).toEqual(fulls.toReversed());
+  });
+
+  test('finds a wrong CRC in a manifest, at which a restore would stop', async () => {
+    const path = scratch.file();
+    writeModelStore(path, ROWS);
+    const key = await repository.addFull(path, { runBytes: 65_536, manifest: { storedCrc32: '00000001' } });
+    expect(kinds(await verify(daily))).toContain(`damaged ${key}`);
+  });
+
+  test.each([
+    [false, 'sound'],
+    [true, 'partial'],
+  ])('says that it has skipped its etcd (required: %s), and still compares', async (isRequired, verdict) => {
+    const run = () => Promise.reject(new Error('started'));
+    const report = await verify({ ...daily, rehearse: { obstacle: () => 'no memory', isRequired, run } });
+    expect(report).toMatchObject({ verdict, proofs: [{ outcome: { notRehearsed: 'no memory' } }, { verdict: 'ok' }] });
+    expect(report.findings).toContainEqual(expect.objectContaining({ id: 'not-rehearsed', why: 'no memory' }));
+  });
+});

@@ -7,25 +7,26 @@ import { restorableRanges, type RestorableRange } from '../../repository/plannin
 import { findDivergence } from '../../repository/planning/diverged-deltas.ts';
 import { recordDamage } from '../../repository/proofs/record-damage.ts';
 import { readStoredLeases } from '../../repository/stored-leases.ts';
-import type { DeltaEntry, Inventory, LeaseEntry, TimelineInventory } from '../../repository/inventory.ts';
+import type { DeltaEntry, FullEntry, Inventory, LeaseEntry, TimelineInventory } from '../../repository/inventory.ts';
 import { without, type RestorePlan } from '../../repository/planning/plan-restore.ts';
 import type { ProofRecord } from '../../repository/proofs/proof-record.ts';
 import { DamagedObjectError } from '../../base/damaged-object.ts';
 import { makeDirectories } from '../../base/make-directories.ts';
 import { DeltaMemory } from '../restore/fetch-deltas.ts';
+import type { UnpackedFull } from '../restore/fetch-full.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { ChainWitnesses } from './chain-witnesses.ts';
 import { checkDeltaObject, type DigestClaim } from './check-delta-object.ts';
 import { checkFullObject } from './check-full-object.ts';
-import type { ExpectedHash } from './hash-comparison.ts';
+import { hashOfFull, type ExpectedHash } from './hash-comparison.ts';
 import { listingFindings } from './listing-findings.ts';
-import { proveChain } from './prove-chain.ts';
+import { comparedCompaction, proveChain } from './prove-chain.ts';
 import { outcomeFindings, planOutcome, proveOutcome, withOutcome, type Rehearsal } from './prove-outcome.ts';
 import { wasRemovedMeanwhile } from './removed-meanwhile.ts';
 import { SharedRevisions, type Disagreement } from './shared-revisions.ts';
 import { withoutObjectKey, isUnreadableHere, UNREADABLE_REMEDY, unreadableFinding } from './unreadable.ts';
 import { verdictOf, type Finding, type VerifyDepth, type VerifyReport } from './verify-report.ts';
-import { leasesOf, scopeOf, type Scoped, type VerifyScope } from './verify-scope.ts';
+import { leasesOf, scopeOf, type ChainTarget, type Scoped, type VerifyScope } from './verify-scope.ts';
 
 // A verification reads the backups, and a proof compares them with the cluster. Each depth includes the ones before it:
 //
@@ -34,6 +35,8 @@ import { leasesOf, scopeOf, type Scoped, type VerifyScope } from './verify-scope
 // 3. prove-chain.ts restores a chain, and compares its HashKV with later fulls and with witnesses. That finds whatever would break a
 //    restore, and a sound chain with other data than the cluster's. prove-outcome.ts then judges the newest state by the quota, which finds
 //    a database that is exact but refuses writes.
+//
+// A proof reads a full right before it rebuilds its chain, so that one unpacked file serves all steps.
 //
 // The uploader runs prove-edge.ts at each full. It compares the full with the deltas before it, row by row, and so finds wrong deltas, a
 // full of a corrupt member, and an unnoticed fork. proof-doubts.ts in repository/ decides which side is then in doubt.
@@ -100,12 +103,16 @@ class Verification {
   readonly #findings: Finding[] = [];
   readonly #damagedKeys = new Set<string>();
   readonly #proofs: ProofRecord[] = [];
+  readonly #unreadFulls: Set<string>;
+  /** The hashes of later fulls, for each chain that is compared with them. */
+  readonly #hashesOfFulls = new Map<ChainTarget, ExpectedHash[]>();
   readonly #bytesTotal: number;
   #bytesRead = 0;
 
   constructor(options: VerifyOptions) {
     this.#options = options;
     this.#scoped = scopeOf(options.inventory, options.scope ?? { kind: 'all' });
+    this.#unreadFulls = new Set(this.#scoped.fulls.map(({ key }) => key));
     this.#leases = leasesOf(options.inventory, this.#scoped);
     const objects = [...this.#scoped.fulls, ...this.#scoped.deltas, ...this.#leases];
     this.#bytesTotal = objects.reduce((sum, { bytes }) => sum + bytes, 0);
@@ -119,7 +126,8 @@ class Verification {
     for (const finding of listingFindings({ ...inventory, doubts }, this.#scoped.timeline)) this.#addFinding(finding);
     if (depth !== 'quick') {
       await makeDirectories(scratchDir, 0o700);
-      await this.#readFulls();
+      const bases = new Set(depth === 'prove' ? this.#scoped.targets.map(({ full }) => full.key) : []);
+      await this.#readFulls(this.#scoped.fulls.filter(({ key }) => !bases.has(key)));
       await this.#readDeltas();
       await this.#readLeases();
     }
@@ -146,17 +154,33 @@ class Verification {
     };
   }
 
-  async #readFulls(): Promise<void> {
-    const { store, scratchDir, identities, signal } = this.#options;
-    for (const full of this.#scoped.fulls) {
-      const before = this.#bytesRead;
-      const onBytes = (bytes: number): void => this.#reportProgress('fulls', before + bytes);
-      await this.#checkObject(
-        full,
-        async () => await checkFullObject({ store, full, scratchDir, identities, signal, onBytes }),
-      );
-      this.#reportProgress('fulls', before + full.bytes);
+  async #readFulls(fulls: readonly FullEntry[]): Promise<void> {
+    for (const full of fulls) {
+      await using _unpacked = await this.#readFull(full);
     }
+  }
+
+  /** Checks a full of the scope, unless that was done. Returns its file if it was read now and is intact. */
+  async #readFull(full: FullEntry): Promise<(UnpackedFull & AsyncDisposable) | undefined> {
+    if (!this.#unreadFulls.delete(full.key)) return undefined;
+    const { store, depth, scratchDir, identities, signal } = this.#options;
+    const before = this.#bytesRead;
+    const onBytes = (bytes: number): void => this.#reportProgress('fulls', before + bytes);
+    let intact: (UnpackedFull & AsyncDisposable) | undefined;
+    await this.#checkObject(full, async () => {
+      await using onFailure = new AsyncDisposableStack();
+      const unpacked = onFailure.use(await checkFullObject({ store, full, scratchDir, identities, signal, onBytes }));
+      for (const target of depth === 'prove' ? this.#scoped.targets : []) {
+        if (!target.fulls.some(({ key }) => key === full.key)) continue;
+        const compactRevision = comparedCompaction(target.full, full);
+        const hash = await hashOfFull(unpacked.path, full.key, { compactRevision, signal });
+        this.#hashesOfFulls.set(target, [...(this.#hashesOfFulls.get(target) ?? []), hash]);
+      }
+      onFailure.move();
+      intact = unpacked;
+    });
+    this.#reportProgress('fulls', before + full.bytes);
+    return intact;
   }
 
   async #readDeltas(): Promise<void> {
@@ -266,12 +290,20 @@ class Verification {
       identities,
       signal,
     } = this.#options;
-    const { onProgress, onProof, witnessesMax = WITNESSES_DEFAULT } = this.#options;
+    const { onProgress, onProof, rehearse, witnessesMax = WITNESSES_DEFAULT } = this.#options;
     const witnesses = await ChainWitnesses.list(store, inventory.cluster, signal);
     const last = planOutcome(inventory, this.#options.scope ?? { kind: 'all' }, this.#scoped.targets);
     for (const target of this.#scoped.targets) {
+      await this.#readFulls(target.fulls);
+      await using unpacked = await this.#readFull(target.full);
+      const copy = unpacked?.isCopy === true ? unpacked : undefined;
+      // A plain local full is copied once, here or in the rehearsal, which checks its CRCs and times a real restore.
+      const isRehearsed =
+        target === last.target && rehearse !== undefined && rehearse.obstacle(last.plan) === undefined;
       const chain = await proveChain({
         ...target,
+        unpacked: isRehearsed ? unpacked : copy,
+        hashesOfFulls: this.#hashesOfFulls.get(target),
         store,
         scratchDir,
         scratchBytesMax,
@@ -283,7 +315,7 @@ class Verification {
       });
       for (const finding of proofFindings(chain)) this.#addFinding(finding);
       const isRebuilt = chain.verdict !== 'failed' && chain.restoreMs !== undefined;
-      const record = target === last.target && isRebuilt ? await this.#proveOutcome(chain, last.plan) : chain;
+      const record = target === last.target && isRebuilt ? await this.#proveOutcome(chain, last.plan, copy) : chain;
       this.#proofs.push(record);
       await onProof?.(record);
     }
@@ -298,13 +330,13 @@ class Verification {
     }
   }
 
-  async #proveOutcome(chain: ProofRecord, plan: RestorePlan): Promise<ProofRecord> {
+  async #proveOutcome(chain: ProofRecord, plan: RestorePlan, unpacked: UnpackedFull | undefined): Promise<ProofRecord> {
     const { store, inventory, identities, quotaBackendBytes, scratchDir, signal, onProgress, rehearse } = this.#options;
-    const restore = { store, inventory, plan, identities, quotaBackendBytes, scratchDir, signal, onProgress };
+    const restore = { store, inventory, plan, unpacked, identities, quotaBackendBytes, scratchDir, signal, onProgress };
     let record = chain;
     await this.#checkObject(plan.full, async () => {
       const outcome = await proveOutcome(restore, rehearse);
-      for (const finding of outcomeFindings(outcome)) this.#addFinding(finding);
+      for (const finding of outcomeFindings(outcome, rehearse)) this.#addFinding(finding);
       record = withOutcome(chain, outcome);
     });
     return record;

@@ -75,6 +75,8 @@ const outcomeField = lazily(() =>
         isChecked: z.literal(true).exactOptional(),
       })
       .exactOptional(),
+    /** Why no etcd was started, although one is installed. */
+    notRehearsed: reasonField().exactOptional(),
     failure: z.object({ step: z.enum(['quota', 'boot', 'write', 'check']), problem: reasonField() }).exactOptional(),
   }),
 );

@@ -1,5 +1,6 @@
 import { constants } from 'node:fs';
 import { copyFile, lstat, open, type FileHandle } from 'node:fs/promises';
+import { currentPace, TRANSFER_BYTES_MIN } from '../../base/disk-pace.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { systemErrorCode, throwIfAborted } from '../common/local-errors.ts';
 import { withStreamParts } from '../common/part-reader.ts';
@@ -59,7 +60,7 @@ export async function writeStream(
     const bytes = await withStreamParts(source, options, async (parts) => {
       const buffer = Buffer.allocUnsafe(COPY_CHUNK_BYTES);
       for (let part = await parts.next(buffer, options.signal); part !== undefined;) {
-        await target.appendFile(part.body);
+        await append(target, part.body);
         options.onProgress?.(parts.bytes);
         part = await parts.next(buffer, options.signal);
       }
@@ -69,6 +70,19 @@ export async function writeStream(
     return bytes;
   } finally {
     await target.close();
+  }
+}
+
+/** Appends to a file that is synced at its end. A paced job syncs each piece at once, unless it is small. */
+export async function append(file: FileHandle, bytes: Uint8Array): Promise<void> {
+  const pace = currentPace();
+  if (pace === undefined || bytes.length < TRANSFER_BYTES_MIN) return await file.appendFile(bytes);
+  for (let done = 0; done < bytes.length;) {
+    const piece = bytes.subarray(done, done + pace.pieceBytes);
+    await file.appendFile(piece);
+    await pace.rest();
+    await pace.sync(file, piece.length);
+    done += piece.length;
   }
 }
 
@@ -90,7 +104,7 @@ async function copyBytes(from: string, target: FileHandle, options: WriteOptions
       throwIfAborted(options.signal, 'Copying', from);
       const { bytesRead } = await source.read(chunk, 0, chunk.length, copied);
       if (bytesRead === 0) return;
-      await target.appendFile(chunk.subarray(0, bytesRead));
+      await append(target, chunk.subarray(0, bytesRead));
       copied += bytesRead;
       options.onProgress?.(copied);
     }

@@ -6,7 +6,7 @@ import { syncDirectory } from '../../base/atomic-file.ts';
 import { describeRoom, requireRoom, withinReserve, type ReserveErrorFactory } from '../../base/disk-reserve.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { assertKey, assertPrefix } from '../common/key-rules.ts';
-import { copyIntoFile, syncFile, writeStream } from './local-copy.ts';
+import { append, copyIntoFile, syncFile, writeStream } from './local-copy.ts';
 import { storeError, isNotThere, throwIfAborted } from '../common/local-errors.ts';
 import {
   linkIfAbsent,
@@ -81,7 +81,7 @@ export class LocalStore implements ObjectStore {
         await this.#requireRoom(key, temporary, body.length);
         const file = await open(temporary, 'wx', FILE_MODE);
         try {
-          await file.writeFile(body, { signal: options.signal });
+          await append(file, body);
           await file.sync();
         } finally {
           await file.close();

@@ -37,6 +37,7 @@ export type HistoryOptions = Pick<
   | 'quotaBackendBytes'
   | 'bumpRevision'
   | 'isLayered'
+  | 'unpacked'
   | 'signal'
 >;
 

@@ -34,7 +34,7 @@ export interface OpenedChain extends Chain, AsyncDisposable {
 
 /**
  * Opens the full and the deltas of a restore plan for reading. A local full without compression or encryption is read in place. Any other
- * full is unpacked into `spoolDir`, because bbolt needs random access. That copy is never synced.
+ * full is unpacked into `spoolDir`, because bbolt needs random access. Only a paced job syncs that copy.
  * @throws as `fetchFull`.
  */
 export async function openChain(options: OpenChainOptions): Promise<OpenedChain> {
@@ -43,7 +43,7 @@ export async function openChain(options: OpenChainOptions): Promise<OpenedChain>
   const { verify, sha256, skipHashCheck, fetchersMax } = settings;
   const path = join(spoolDir, 'full.db');
   const checks = { verify, sha256, skipHashCheck };
-  const place = { path, isDurable: false, isLayered: true };
+  const place = { path, isDurable: false, isLayered: true, unpacked: options.unpacked };
   const fetched = await fetchFull({
     store,
     full,

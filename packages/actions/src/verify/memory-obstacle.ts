@@ -1,0 +1,29 @@
+import { freemem, totalmem } from 'node:os';
+import type { FullManifest } from '@etcd-ops/core';
+
+const MB = 1_000_000;
+const EMPTY_ETCD_BYTES = 64 * MB;
+/** An estimate of what etcd's index takes for one key with its revisions. */
+const INDEX_BYTES_PER_KEY = 300;
+
+/** `process.availableMemory` is of no use here: in a container it counts the page cache, which a proof has just filled, as used. */
+function readMemory(): { hostBytes: number; containerBytes: number } {
+  const limit = process.constrainedMemory() || Infinity;
+  // Other systems report only unused memory, which their caches keep near zero.
+  return {
+    hostBytes: process.platform === 'linux' ? freemem() : totalmem(),
+    containerBytes: limit - process.memoryUsage.rss(),
+  };
+}
+
+/** Returns why the memory is too short for a test etcd, which maps and reads its whole database when it starts. */
+export function memoryObstacle(
+  { plainBytes, keys = 0 }: Pick<FullManifest, 'plainBytes' | 'keys'>,
+  { hostBytes, containerBytes } = readMemory(),
+): string | undefined {
+  const needed = EMPTY_ETCD_BYTES + plainBytes + keys * INDEX_BYTES_PER_KEY;
+  // Linux counts the mapped database of the host's own member as available, but that member needs it.
+  const spare = Math.max(0, Math.min(hostBytes - plainBytes, containerBytes));
+  if (needed <= spare) return undefined;
+  return `no test etcd was started, because it needs about ${Math.ceil(needed / MB)} MB of memory and ${Math.floor(spare / MB)} MB can be spared`;
+}

@@ -1,0 +1,66 @@
+import type { FileHandle } from 'node:fs/promises';
+import { expect, test } from 'vitest';
+import { currentPace, DiskPace, neverPaced, paced } from './disk-pace.ts';
+import { SyncBehind } from './file-copy/sync-behind.ts';
+
+const MIB = 1024 * 1024;
+
+/** A disk of this many MB/s, with a clock that only its transfers and the rests advance. */
+function simulate(megabytes: number) {
+  let [nowMs, dirty] = [0, 0];
+  const syncsMs: number[] = [];
+  const pace = new DiskPace({ now: () => nowMs, sleep: async (ms) => void (nowMs += ms) });
+  const transfer = async (bytes: number): Promise<void> => void (nowMs += bytes / (megabytes * 1_000));
+  const datasync = async (): Promise<void> => {
+    syncsMs.push(dirty / (megabytes * 1_000));
+    nowMs += syncsMs.at(-1)!;
+    dirty = 0;
+  };
+  const write = async (): Promise<void> => {
+    await using syncing = new SyncBehind({ datasync } as FileHandle);
+    for (let position = MIB; position <= 128 * MIB; position += MIB) {
+      dirty += MIB;
+      await syncing.reached(position);
+    }
+  };
+  return { pace, write, transfer, syncsMs, restedShare: () => pace.restedMs / nowMs };
+}
+
+test.each([30, 125])('a disk of %i MB/s gets short pieces, and is left alone half of the time', async (rate) => {
+  const { pace, write, syncsMs, restedShare } = simulate(rate);
+  await paced(write, pace);
+  expect(Math.max(...syncsMs)).toBeLessThan(40);
+  expect(restedShare()).toBeGreaterThan(0.45);
+  expect(restedShare()).toBeLessThan(0.65);
+});
+
+test.each([
+  ['a fast disk', 1_000, false],
+  ['a hurried job', 30, true],
+])('%s has large pieces and no rests', async (_, rate, isHurried) => {
+  const { pace, write, syncsMs } = simulate(rate);
+  pace.isHurried = () => isHurried;
+  await paced(write, pace);
+  expect(pace.restedMs).toBe(0);
+  expect(syncsMs.length).toBeLessThan(20);
+});
+
+test('slow reads earn rests, and those from the cache do not', async () => {
+  const { pace, transfer } = simulate(30);
+  await pace.read(() => transfer(0), MIB);
+  expect(pace.restedMs).toBe(0);
+  await pace.read(() => transfer(MIB), MIB);
+  expect(pace.restedMs).toBeGreaterThan(35);
+});
+
+test('a job that a recovery starts is not paced', () => {
+  expect(paced(currentPace)).toBeDefined();
+  expect(neverPaced(() => paced(currentPace))).toBeUndefined();
+});
+
+test('a failed sync of a piece fails the file', async () => {
+  const syncing = paced(() => new SyncBehind({ datasync: () => Promise.reject(new Error('EIO')) } as FileHandle));
+  await syncing.reached(MIB);
+  await syncing.reached(2 * MIB);
+  await expect(syncing.finish()).rejects.toThrow('EIO');
+});

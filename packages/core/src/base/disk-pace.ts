@@ -1,0 +1,112 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { monotonicMs, systemClock, type Clock } from './clock.ts';
+
+// etcd syncs its log before it answers a write, and that sync waits behind all that the disk was given before. So
+// background work gives the disk one short piece at a time, and rests in proportion to the time that the piece took.
+// The pace belongs to the job and not to a file or store, because proofs and recoveries run the same code.
+
+const MIB = 1024 * 1024;
+/** The time that one piece should keep the disk busy: a quarter of etcd's heartbeat interval. */
+const PIECE_MS = 25;
+/** Writers hand over this much at a time. */
+export const PIECE_BYTES_MIN = MIB;
+/** A cloud volume slows down at once when its burst ends. At 30 MB/s this is still well below an election timeout. */
+const PIECE_BYTES_MAX = 8 * MIB;
+/** With this rest for each busy millisecond, a job takes 40 % of a slow disk's time. */
+const REST_RATIO = 1.5;
+/** The time that a disk of 400 MB/s would need earns no rest, so faster disks work at their full speed. */
+const FAST_BYTES_PER_MS = 400_000;
+/** Rests take no signal, so this is also the longest delay of a cancellation. */
+const REST_MS_MAX = 500;
+/** The time of a smaller transfer is latency, and says nothing about the load on the disk. */
+export const TRANSFER_BYTES_MIN = 128 * 1024;
+
+/** The pace at which one job uses local disks. */
+export class DiskPace {
+  /** While this returns true, the job takes the largest pieces and does not rest. */
+  isHurried = (): boolean => false;
+  readonly #clock: Clock;
+  #pieceBytes = PIECE_BYTES_MIN;
+  #turn: Promise<unknown> = Promise.resolve();
+  #restsUntilMs = 0;
+  #restedUntilMs = 0;
+  #restedMs = 0;
+
+  constructor(clock: Clock = systemClock) {
+    this.#clock = clock;
+  }
+
+  /** How much may be written between two syncs. */
+  get pieceBytes(): number {
+    return this.isHurried() ? PIECE_BYTES_MAX : this.#pieceBytes;
+  }
+
+  get restedMs(): number {
+    return this.#restedMs;
+  }
+
+  /** Syncs a file that has `bytes` of new data, and derives the next piece and the next rest from the time. */
+  async sync(file: { datasync(): Promise<void> }, bytes: number): Promise<void> {
+    const { ms } = await this.#transfer(() => file.datasync(), bytes);
+    const fitting = Math.floor((bytes * PIECE_MS) / Math.max(ms, 1));
+    this.#pieceBytes = Math.max(PIECE_BYTES_MIN, Math.min(fitting, 2 * this.#pieceBytes, PIECE_BYTES_MAX));
+  }
+
+  /** Reads, and takes the rest that this has earned. A read from the page cache earns none. */
+  async read<Result>(read: () => Promise<Result>, bytes: number): Promise<Result> {
+    if (bytes < TRANSFER_BYTES_MIN) return await read();
+    const { result } = await this.#transfer(read, bytes);
+    await this.rest();
+    return result;
+  }
+
+  /** Waits for what is left of the rests. Time that the job has spent on other work counts towards them. */
+  async rest(): Promise<void> {
+    const [nowMs, untilMs] = [monotonicMs(this.#clock), this.#restsUntilMs];
+    if (untilMs - nowMs < 1 || this.isHurried()) return;
+    // Several files of a job may wait for the same rest.
+    this.#restedMs += untilMs - Math.max(nowMs, this.#restedUntilMs);
+    this.#restedUntilMs = untilMs;
+    await this.#clock.sleep(untilMs - nowMs);
+  }
+
+  /** The files of a job take turns, so that their pieces do not add up in the disk's queue. */
+  #transfer<Result>(start: () => Promise<Result>, bytes: number): Promise<{ result: Result; ms: number }> {
+    const transfer = this.#turn.then(async () => {
+      const beganMs = monotonicMs(this.#clock);
+      const result = await start();
+      const endedMs = monotonicMs(this.#clock);
+      const earnedMs = REST_RATIO * Math.max(0, endedMs - beganMs - bytes / FAST_BYTES_PER_MS);
+      const owedMs = Math.max(0, this.#restsUntilMs - beganMs);
+      this.#restsUntilMs = endedMs + Math.min(owedMs + earnedMs, REST_MS_MAX);
+      return { result, ms: endedMs - beganMs };
+    });
+    this.#turn = transfer.catch(() => undefined);
+    return transfer;
+  }
+}
+
+const paces = new AsyncLocalStorage<DiskPace | 'never'>();
+
+/** Runs a job whose large reads and writes leave the disk to an etcd most of the time. */
+export function paced<Result>(job: () => Result, pace = new DiskPace()): Result {
+  return paces.getStore() === 'never' ? job() : paces.run(pace, job);
+}
+
+/** Runs a part of a recovery: no job that it starts in this process is paced. */
+export function neverPaced<Result>(work: () => Result): Result {
+  return paces.run('never', work);
+}
+
+export function currentPace(): DiskPace | undefined {
+  const pace = paces.getStore();
+  return pace === 'never' ? undefined : pace;
+}
+
+/** Starts a stopwatch that leaves out the rests of the current job, and so shows about the time of unpaced work. */
+export function startWorkTimer(): () => number {
+  const pace = currentPace();
+  const read = (): number => monotonicMs() - (pace?.restedMs ?? 0);
+  const beganMs = read();
+  return () => Math.max(0, Math.round(read() - beganMs));
+}

@@ -1,0 +1,19 @@
+import { monotonicMs } from '@etcd-ops/core';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { KeptFulls } from './kept-fulls.ts';
+
+test('three fulls are kept for half an hour, and one that is in use again is left alone', async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const kept = new KeptFulls();
+  const removed: string[] = [];
+  for (const name of ['a', 'b', 'c', 'd']) {
+    await kept.keep(name, { spooledAtMs: monotonicMs(), [Symbol.asyncDispose]: async () => void removed.push(name) });
+  }
+  await vi.advanceTimersByTimeAsync(29 * 60_000);
+  expect(removed).toEqual(['a']);
+  await kept.keep('b', kept.take('b')!);
+  kept.take('c');
+  await vi.advanceTimersByTimeAsync(2 * 60_000);
+  expect(removed.toSorted()).toEqual(['a', 'b', 'd']);
+});
