@@ -278,13 +278,19 @@ export {
 } from './repository/cluster-facts.ts';
 export { encodeFacts, FACT_SAMPLES_MAX, type FactSample, type FactsRecord } from './repository/facts-record.ts';
 export {
+  configuredReserve,
   describeRoom,
-  guardReserve,
+  isCriticallyFull,
+  makeRoom,
   readDiskRoom,
   requireRoom,
+  roomOf,
   withinReserve,
+  type DiskRoom,
   type ReserveErrorFactory,
 } from './base/disk-reserve.ts';
+export { allocatedBytes, registerCache } from './base/cache-folders.ts';
+export { guardReserve, requireScratchRoom, usingReserve } from './base/scratch-reserve.ts';
 export { decodeWitness, type WitnessRecord } from './repository/proofs/witness-record.ts';
 export { openStoredDelta, readDeltaEnd, type OpenDeltaOptions } from './repository/delta-source.ts';
 export { canOpenNewest, requireIdentity, type NewestOpens } from './repository/can-open-newest.ts';
@@ -359,6 +365,7 @@ export {
 export {
   findStandbys,
   type Standbys,
+  probeWriting,
   readStandbys,
   renewStandby,
   retireStandby,

@@ -10,7 +10,15 @@ import {
   type TaskContext,
   type TaskOutcome,
 } from '@etcd-ops/bus';
-import { EtcdOpsError, guardReserve, makeScratch, type ObjectStore, type Rehearsal } from '@etcd-ops/core';
+import {
+  EtcdOpsError,
+  guardReserve,
+  makeScratch,
+  registerCache,
+  usingReserve,
+  type ObjectStore,
+  type Rehearsal,
+} from '@etcd-ops/core';
 import {
   createTaskService,
   estimateByLastFull,
@@ -190,9 +198,11 @@ function openReads(context: ServiceContext, settings: RestorerSettings): ReadSes
 
 function viewsOptions(context: ServiceContext, settings: RestorerSettings): ClusterViewsOptions {
   const { readCacheBytesMax: bytesMax, scratchDir } = settings;
+  const directory = join(scratchDir ?? context.spoolDir, 'restorer-reads');
+  registerCache(directory);
   return {
     service: context,
-    cache: { directory: join(scratchDir ?? context.spoolDir, 'restorer-reads'), bytesMax, ageMsMax: READ_CACHE_AGE_MS },
+    cache: { directory, bytesMax, ageMsMax: READ_CACHE_AGE_MS },
     identitiesAtHand: createIdentityLoader(context, settings),
   };
 }
@@ -224,11 +234,8 @@ function createRestoreLoop(context: ServiceContext, settings: RestorerSettings, 
         return { store, bus: context.bus, identities: await createIdentityLoader(context, settings)(task.cluster) };
       };
       try {
-        return await runRestoreTask(withOwnRoot(task, settings.restoreRoots), {
-          roots: settings.restoreRoots,
-          openSource,
-          context: taskContext,
-        });
+        const options = { roots: settings.restoreRoots, openSource, context: taskContext };
+        return await usingReserve(() => runRestoreTask(withOwnRoot(task, settings.restoreRoots), options));
       } catch (error) {
         const { signal } = taskContext;
         throw store === undefined ? error : await explainByVersions(error, { store, cluster: task.cluster, signal });

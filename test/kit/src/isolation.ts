@@ -12,6 +12,8 @@ export const GUARD_NODE_FLAGS: readonly string[] = [
 /** The variables of each process of the test runner. */
 export const ISOLATION_VARIABLES = {
   ETCD_OPS_SYSTEM_ROOT: '/nonexistent',
+  // No refusal and no warning may depend on how full this machine's disk is.
+  ETCD_OPS_DISK_RESERVE_BYTES: '0',
   // Daemons cannot register there, so a command of one test does not find the cluster of another.
   XDG_STATE_HOME: '/dev/null',
   // A test that forgets its credentials must not ask the metadata address of a cloud.

@@ -2,8 +2,11 @@ import type { EtcdAccess } from '@etcd-ops/etcd-client';
 import { freePorts, spawnGuarded, type GuardedProcess } from '@etcd-ops/local-servers';
 import { processEnvironment } from '@etcd-ops/service-kit';
 import { makeThrowawayCertificate, writeCertificate } from './throwaway-certificate.ts';
+import { requireScratchRoom } from '@etcd-ops/core';
 
 export const SCRATCH_MEMBER = 'rehearsal';
+/** etcd allocates two WAL files of 64 MB when it starts. */
+const WAL_BYTES = 128_000_000;
 
 /** The address and credentials of a temporary local etcd that runs on restored data, for example to rehearse a recovery. */
 export interface ScratchAddress {
@@ -34,6 +37,7 @@ export async function spawnScratchEtcd(
   { access: { endpoints, tls }, peerUrl }: ScratchAddress,
   { dataDir, quotaBytes }: { dataDir: string; quotaBytes: number },
 ): Promise<GuardedProcess> {
+  requireScratchRoom(dataDir, WAL_BYTES);
   const secured = (side: string): string[] =>
     tls === undefined
       ? []

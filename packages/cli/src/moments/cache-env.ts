@@ -10,13 +10,13 @@ import type { CacheOptions } from '../options/keys-options.ts';
  */
 export function momentCacheOf({ cacheDir, cacheSize, cacheAge }: CacheOptions): MomentCacheOptions {
   return {
-    directory: cacheDir === undefined ? defaultDirectory() : resolve(cacheDir),
+    directory: cacheDir === undefined ? defaultCacheDirectory() : resolve(cacheDir),
     bytesMax: cacheSize,
     ageMsMax: cacheAge,
   };
 }
 
-function defaultDirectory(): string {
+export function defaultCacheDirectory(): string {
   const named = process.env['XDG_CACHE_HOME'] ?? '';
   if (named.startsWith('/')) return join(named, 'etcd-ops');
   const home = homedir();

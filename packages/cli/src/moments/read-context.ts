@@ -54,7 +54,7 @@ function localContext(options: ReadOptions, { opened, ...shared }: Scope): Local
       await (await import('./live-history.ts')).readLiveHistory(options, { selection, after, signal }),
   };
   const backups = backupsOfFlags(options, { opened, signal }, progress);
-  return { ...shared, backups, cluster, progress, onHint: say, onWarnings: sayWarnings };
+  return { ...shared, backups, cluster, progress, scratchDir: options.tempDir, onHint: say, onWarnings: sayWarnings };
 }
 
 function backupsOfFlags(options: ReadOptions, { opened, signal }: Scope, line: ProgressLine): ReadBackups {

@@ -1,4 +1,6 @@
+import type { StatsFs } from 'node:fs';
 import { statfs } from 'node:fs/promises';
+import { evictCaches } from './cache-folders.ts';
 import { EtcdOpsError } from './errors.ts';
 
 const MIB = 1024 * 1024;
@@ -8,10 +10,13 @@ const MIB = 1024 * 1024;
  */
 const RESERVE_SHARE = 0.1;
 const RESERVE_BYTES_MAX = 2_048 * MIB;
+/** etcd allocates its WAL in files of 64 MB, so a small disk keeps room for two of them, up to this share. */
+const SMALL_DISK = { bytes: 128 * MIB, shareMax: 0.25 };
+/** Our writes end at the reserve. With only this much of it left, something else is filling the disk. */
+const CRITICAL = { share: 0.75, bytesMax: 512 * MIB };
 const RESERVE_VARIABLE = 'ETCD_OPS_DISK_RESERVE_BYTES';
 /** A stream checks the free space again after this many bytes, because other processes write to the disk, too. */
 const POLL_BYTES = 16 * MIB;
-const POLL_MS = 100;
 
 export interface DiskRoom {
   freeBytes: number;
@@ -27,11 +32,26 @@ export type ReserveErrorFactory = (room: DiskRoom) => EtcdOpsError;
  * @throws EtcdOpsError CONFIG_INVALID; errors of `statfs`.
  */
 export async function readDiskRoom(directory: string): Promise<DiskRoom> {
-  const { bavail, blocks, bsize } = await statfs(directory);
+  return roomOf(await statfs(directory));
+}
+
+export function roomOf({ bavail, blocks, bsize }: StatsFs): DiskRoom {
   // Some network and FUSE file systems report no size at all.
   if (blocks === 0) return { freeBytes: Infinity, reserveBytes: 0 };
-  const usual = Math.min(Math.floor(blocks * bsize * RESERVE_SHARE), RESERVE_BYTES_MAX);
+  const least = Math.min(SMALL_DISK.bytes, blocks * bsize * SMALL_DISK.shareMax);
+  const usual = Math.floor(Math.min(Math.max(least, blocks * bsize * RESERVE_SHARE), RESERVE_BYTES_MAX));
   return { freeBytes: bavail * bsize, reserveBytes: configuredReserve() ?? usual };
+}
+
+/** Returns whether so little of the reserve is left that an etcd on this disk may soon fail. */
+export function isCriticallyFull({ freeBytes, reserveBytes }: DiskRoom): boolean {
+  return freeBytes <= Math.min(reserveBytes * CRITICAL.share, CRITICAL.bytesMax);
+}
+
+/** Reads the free space, after caches have given way to a write of `bytes` that would take from the reserve. */
+export async function makeRoom(directory: string, bytes: number): Promise<DiskRoom> {
+  const room = await readDiskRoom(directory);
+  return evictCaches(directory, bytes + room.reserveBytes - room.freeBytes) ? await readDiskRoom(directory) : room;
 }
 
 /** Describes a disk for a message: `12 free bytes and a reserve of 10 (...)`. */
@@ -41,7 +61,7 @@ export function describeRoom({ freeBytes, reserveBytes }: DiskRoom): string {
 
 /** Throws the error from `refuse` unless `bytes` fit without using the reserve. Returns how many more bytes would fit. */
 export async function requireRoom(directory: string, bytes: number, refuse: ReserveErrorFactory): Promise<number> {
-  const room = await readDiskRoom(directory);
+  const room = await makeRoom(directory, bytes);
   const leftBytes = room.freeBytes - room.reserveBytes - bytes;
   if (leftBytes < 0) throw refuse(room);
   return leftBytes;
@@ -61,39 +81,8 @@ export async function* withinReserve<Chunk extends Uint8Array>(
   }
 }
 
-/**
- * Runs work that fills a scratch directory by an amount that is not known before, and aborts it when it reaches the reserve.
- * @throws EtcdOpsError DISK_FAILED
- */
-export async function guardReserve<Result>(
-  directory: string,
-  signal: AbortSignal,
-  work: (signal: AbortSignal) => Promise<Result>,
-): Promise<Result> {
-  const refuse: ReserveErrorFactory = (room) =>
-    new EtcdOpsError('DISK_FAILED', {
-      message: `The disk of the scratch directory ${directory} is too full: it has ${describeRoom(room)}`,
-      remedy: {
-        en: 'Free space there, or set ETCD_OPS_SCRATCH_DIR to a larger disk.',
-        zh: '请腾出空间，或把 ETCD_OPS_SCRATCH_DIR 设到更大的磁盘上。',
-      },
-      facts: { path: directory },
-    });
-  await requireRoom(directory, 0, refuse);
-  const full = new AbortController();
-  const poll = (): void => void requireRoom(directory, 0, refuse).catch((error: unknown) => full.abort(error));
-  const timer = setInterval(poll, POLL_MS);
-  try {
-    return await work(AbortSignal.any([signal, full.signal]));
-  } catch (error) {
-    throw full.signal.aborted && !signal.aborted ? full.signal.reason : error;
-  } finally {
-    clearInterval(timer);
-  }
-}
-
 /** Reads the disk reserve from the environment. It belongs to the host, so all stores and spools of the process share it. */
-function configuredReserve(): number | undefined {
+export function configuredReserve(): number | undefined {
   // oxlint-disable-next-line node/no-process-env -- stores are opened from specs, which travel between hosts
   const text = process.env[RESERVE_VARIABLE]?.trim() ?? '';
   if (text === '') return undefined;

@@ -18,6 +18,7 @@ import type { ObjectStore } from '../storage/common/object-store.ts';
 import type { FullManifest } from './full-manifest.ts';
 import type { Encryption } from './keys/object-key.ts';
 import { asSpoolDamage } from './read-back.ts';
+import { requireScratchRoom } from '../base/scratch-reserve.ts';
 
 /** Compression and encryption of stored snapshots. */
 export interface Packing {
@@ -124,6 +125,7 @@ export async function packChunks(
     let bytes = 0;
     for await (const chunk of refuse === undefined ? chunks : withinReserve(chunks, dirname(target), refuse)) {
       await syncing.reached(bytes);
+      requireScratchRoom(target, chunk.length);
       bytes += chunk.length;
       onPacked?.(bytes);
       yield chunk;

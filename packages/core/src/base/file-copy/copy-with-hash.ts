@@ -4,6 +4,7 @@ import { currentPace } from '../disk-pace.ts';
 import { EtcdOpsError } from '../errors.ts';
 import { writePartsFully } from '../write-fully.ts';
 import { SyncBehind } from './sync-behind.ts';
+import { requireScratchRoom } from '../scratch-reserve.ts';
 
 const READ_BYTES_DEFAULT = 512 * 1024;
 /** One buffer being read, one being hashed and written, one waiting for its write, one spare. */
@@ -96,18 +97,20 @@ export async function* readAhead(
  * data is also synced in the meantime, which leaves little for a final sync.
  */
 export class WriteBehind implements AsyncDisposable {
+  readonly #path: string;
   readonly #file: FileHandle;
   readonly #syncing: SyncBehind | undefined;
   #pending: Promise<unknown> = Promise.resolve();
   #position = 0;
 
-  private constructor(file: FileHandle, syncBehind: boolean) {
+  private constructor(path: string, file: FileHandle, syncBehind: boolean) {
+    this.#path = path;
     this.#file = file;
     this.#syncing = syncBehind ? new SyncBehind(file) : undefined;
   }
 
   static async create(path: string, options: { syncBehind?: boolean } = {}): Promise<WriteBehind> {
-    return new WriteBehind(await open(path, 'wx', 0o600), options.syncBehind ?? false);
+    return new WriteBehind(path, await open(path, 'wx', 0o600), options.syncBehind ?? false);
   }
 
   get bytes(): number {
@@ -118,6 +121,7 @@ export class WriteBehind implements AsyncDisposable {
   async write(...chunks: Buffer[]): Promise<void> {
     await this.#pending;
     await this.#syncing?.reached(this.#position);
+    for (const chunk of chunks) requireScratchRoom(this.#path, chunk.length);
     this.#pending = writePartsFully(this.#file, chunks, this.#position);
     this.#pending.catch(() => undefined);
     for (const chunk of chunks) this.#position += chunk.length;

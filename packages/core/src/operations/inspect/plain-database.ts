@@ -10,6 +10,7 @@ import { decryptStage } from '../../formats/encryption/age-stream.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
 import { unpackSnapshot } from '../layouts/packed-snapshot.ts';
 import type { RecognisedFile } from './recognise-file.ts';
+import { scratchRoomStage } from '../../base/scratch-reserve.ts';
 
 export interface PlainDatabaseOptions extends Omit<RecognisedFile, 'kind'> {
   identities?: Identities | undefined;
@@ -52,20 +53,22 @@ async function unpack(path: string, plain: string, options: PlainDatabaseOptions
   const plainBytesMax = options.plainBytes ?? PLAIN_BYTES_MAX;
   try {
     const decompress = decompressStream(codec, { plainBytesMax });
+    const withinRoom = scratchRoomStage(plain);
     const sink = await newFileSink(plain, { highWaterMark: CHUNK_BYTES });
-    if (archive !== undefined) return await pipeline(unpackSnapshot(path), sink, { signal });
+    if (archive !== undefined) return await pipeline(unpackSnapshot(path), withinRoom, sink, { signal });
     const inside = (content: AsyncIterable<Buffer>): AsyncIterable<Buffer> => unpackSnapshot(path, content);
     const source = createReadStream(path, { highWaterMark: CHUNK_BYTES });
     let done = 0;
     source.on('data', (chunk) => onProgress?.('unpack', (done += chunk.length), bytes));
-    if (encryption === undefined) await pipeline(source, decompress, inside, sink, { signal });
-    else await pipeline(source, decryptStage(path, identities), decompress, inside, sink, { signal });
+    if (encryption === undefined) await pipeline(source, decompress, inside, withinRoom, sink, { signal });
+    else await pipeline(source, decryptStage(path, identities), decompress, inside, withinRoom, sink, { signal });
   } catch (error) {
     if (signal?.aborted === true) {
       throw new EtcdOpsError('CANCELLED', { message: 'The operation was cancelled', cause: error });
     }
     if (isEtcdOpsError(error) && (error.code === 'IDENTITY_MISSING' || error.facts['path'] === path)) throw error;
     if (isEtcdOpsError(error)) {
+      if ('reserveBytes' in error.facts) throw error;
       throw EtcdOpsError.relayed(error.code, { message: `${path}: ${error.message}`, cause: error.cause });
     }
     throw new EtcdOpsError('DISK_FAILED', { message: `${path} could not be unpacked`, cause: error });

@@ -1,5 +1,6 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { EtcdOpsError } from '../../base/errors.ts';
+import { requireScratchRoom } from '../../base/scratch-reserve.ts';
 
 const BUFFER_BYTES = 1024 * 1024;
 /** Up to this length, a loop is faster than a call that copies. */
@@ -52,6 +53,7 @@ export class AppendFile implements Disposable {
   }
 
   flush(): void {
+    requireScratchRoom(this.path, this.#used);
     this.#write(this.buffer.subarray(0, this.#used), null);
     this.#used = 0;
   }

@@ -1,12 +1,14 @@
 import { createHash } from 'node:crypto';
 import { chmodSync, readdirSync, readFileSync, statfsSync, statSync, utimesSync } from 'node:fs';
 import { rename, rm, writeFile } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { makeDirectoriesSync } from '../../base/make-directories.ts';
 import type { RunChecksums } from '../../base/run-checksums.ts';
 import type { LowerFile } from '../../formats/bolt/lower-file.ts';
 import { makeScratch, type ScratchDirectory } from '../../base/scratch-directory.ts';
+import { allocatedBytes, CACHE_ENTRY, registerCache } from '../../base/cache-folders.ts';
+import { makeRoom, readDiskRoom } from '../../base/disk-reserve.ts';
 
 export interface MomentCacheOptions {
   /** Directory for opened moments, readable only by its owner. */
@@ -45,11 +47,7 @@ export interface CacheEntry extends CachedFacts {
   path: string;
 }
 
-const FOLDER = 'etcd-ops-moments';
 const FACTS = 'moment.json';
-const ENTRY = /^m-[0-9a-f]{32}$/;
-/** Unit of `blocks`. Source: stat(3type). */
-const BLOCK_BYTES = 512;
 /** Linux magic numbers of file systems in memory. Source: statfs(2). */
 const IN_MEMORY: readonly number[] = [0x0102_1994, 0x8584_58f6];
 
@@ -61,7 +59,7 @@ export class MomentCache {
   /** @throws EtcdOpsError DISK_FAILED when the directory cannot be created, CONFIG_INVALID when it belongs to another user. */
   constructor(options: MomentCacheOptions) {
     this.#options = options;
-    this.directory = join(resolve(options.directory), FOLDER);
+    this.directory = registerCache(options.directory);
     makePrivate(this.directory);
   }
 
@@ -90,7 +88,7 @@ export class MomentCache {
   async keep(folder: string, facts: CachedFacts): Promise<void> {
     const { bytesMax } = this.#options;
     // Some file systems count no blocks before they have written them.
-    if (bytesMax === 0 || bytesOf(folder) > bytesMax) return;
+    if (bytesMax === 0 || allocatedBytes(folder) > bytesMax) return;
     await writeFile(join(folder, FACTS), JSON.stringify(facts), { mode: 0o600 });
     const name = createHash('sha256').update(JSON.stringify(facts)).digest('hex').slice(0, 32);
     const path = join(this.directory, `m-${name}`);
@@ -103,6 +101,8 @@ export class MomentCache {
       throw new EtcdOpsError('DISK_FAILED', { message: `Cannot move ${folder} to ${path}`, facts: { path }, cause });
     }
     await this.tidy(path);
+    // A cache outlasts its command, and cannot give way then. So it leaves a second reserve for etcd and the daemon.
+    await makeRoom(this.directory, (await readDiskRoom(this.directory)).reserveBytes);
   }
 
   /** Removes moments that are too old or exceed the size limit. A process that has a file open can still read it. */
@@ -110,7 +110,7 @@ export class MomentCache {
     const { bytesMax, ageMsMax } = this.#options;
     let bytes = 0;
     for (const { entry, usedMs } of this.#entries().toReversed()) {
-      bytes += bytesOf(entry.path);
+      bytes += allocatedBytes(entry.path);
       const isTooMuch = bytes > bytesMax || usedMs < Date.now() - ageMsMax;
       if (isTooMuch && entry.path !== kept) await rm(entry.path, { recursive: true, force: true });
     }
@@ -131,7 +131,7 @@ export class MomentCache {
   /** Entries by last use. Unreadable ones are ignored. */
   #entries(): { entry: CacheEntry; usedMs: number }[] {
     const found = readdirSync(this.directory).flatMap((name) => {
-      if (!ENTRY.test(name)) return [];
+      if (!CACHE_ENTRY.test(name)) return [];
       const path = join(this.directory, name);
       try {
         const facts = join(path, FACTS);
@@ -170,14 +170,5 @@ function makePrivate(path: string): void {
       facts: { path },
       cause,
     });
-  }
-}
-
-function bytesOf(folder: string): number {
-  try {
-    // A database that lacks pages has holes.
-    return readdirSync(folder).reduce((sum, name) => sum + statSync(join(folder, name)).blocks * BLOCK_BYTES, 0);
-  } catch {
-    return 0;
   }
 }

@@ -10,6 +10,7 @@ import type { FullEntry } from '../../repository/inventory.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { asDamageOf } from '../../base/damaged-object.ts';
 import { fetchFull, isStoredPlain } from './fetch-full.ts';
+import { makeDirectories } from '../../base/make-directories.ts';
 
 interface FullOptions {
   scratchDir?: string | undefined;
@@ -50,6 +51,7 @@ export async function fileOfFull(
 ): Promise<{ path: string } & AsyncDisposable> {
   const local = isStoredPlain(full) ? store.localPath?.(full.key) : undefined;
   if (local !== undefined) return { path: local, [Symbol.asyncDispose]: async () => undefined };
+  await makeDirectories(scratchDir, 0o700);
   const directory = await mkdtemp(join(scratchDir, 'etcd-ops-full-'));
   const remove = async (): Promise<void> => await rm(directory, { recursive: true, force: true });
   const path = join(directory, 'db');

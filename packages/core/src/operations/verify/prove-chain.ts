@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { rm, statfs } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { monotonicMs } from '../../base/clock.ts';
 import { startWorkTimer } from '../../base/disk-pace.ts';
@@ -21,6 +21,7 @@ import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { compareHash, hashOfFull, unusableReason, type ExpectedHash } from './hash-comparison.ts';
 import { wasRemovedMeanwhile } from './removed-meanwhile.ts';
 import { isUnreadableHere } from './unreadable.ts';
+import { makeRoom } from '../../base/disk-reserve.ts';
 
 export interface ProveChainOptions {
   store: ObjectStore;
@@ -267,9 +268,9 @@ async function makeScratch(scratch: string, plan: RestorePlan, options: ProveCha
   }
   try {
     await makeDirectories(scratch, 0o700);
-    const { bavail, bsize } = await statfs(scratch);
     const takenBytes = options.unpacked?.isCopy === true ? plan.full.manifest.plainBytes : 0;
-    if (bavail * bsize + takenBytes >= needed + SPACE_LEFT_MIN) return;
+    const { freeBytes } = await makeRoom(scratch, needed - takenBytes);
+    if (freeBytes + takenBytes >= needed + SPACE_LEFT_MIN) return;
   } catch (cause) {
     throw new EtcdOpsError('DISK_FAILED', { message: `The scratch directory ${scratch} cannot be used`, cause });
   }
@@ -280,8 +281,8 @@ async function makeScratch(scratch: string, plan: RestorePlan, options: ProveCha
       zh: `${scratchDir} 没有验证所需的 ${needed} 字节可用空间`,
     },
     remedy: {
-      en: 'Make room, or name another folder: TMPDIR does that for a command, and ETCD_OPS_SCRATCH_DIR for a daemon.',
-      zh: '请腾出空间，或指定其他目录：命令用 TMPDIR，守护进程用 ETCD_OPS_SCRATCH_DIR。',
+      en: 'Make room, or name another folder: --temp-dir or TMPDIR does that for a command, and ETCD_OPS_SCRATCH_DIR for a daemon.',
+      zh: '请腾出空间，或指定其他目录：命令用 --temp-dir 或 TMPDIR，守护进程用 ETCD_OPS_SCRATCH_DIR。',
     },
   });
 }

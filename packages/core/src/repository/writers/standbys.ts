@@ -6,7 +6,7 @@ import { lazily } from '../../base/lazily.ts';
 import { fetchAll } from '../../base/prefetch.ts';
 import { collect } from '../../base/collect.ts';
 import type { ObjectInfo, ObjectStore } from '../../storage/common/object-store.ts';
-import { endRecord } from '../end-record.ts';
+import { ENDED_RECORD, endRecord } from '../end-record.ts';
 import type { Inventory } from '../inventory.ts';
 import { isNoRecord, readWriters } from './read-writers.ts';
 import { STANDBY_ID_PREFIX, writerKey, writerPrefix } from './writer-record.ts';
@@ -51,6 +51,16 @@ export async function renewStandby(
 
 export async function retireStandby(store: ObjectStore, cluster: string, host: string): Promise<void> {
   await endRecord(store, standbyKey(cluster, host));
+}
+
+/**
+ * Tests that this host could store a writer record. Readers skip the object, so it does no harm if it cannot be deleted.
+ * @throws EtcdOpsError STORE_..., CANCELLED.
+ */
+export async function probeWriting(store: ObjectStore, cluster: string, signal: AbortSignal): Promise<void> {
+  const key = standbyKey(cluster, '');
+  await store.put(key, ENDED_RECORD, { signal });
+  await store.delete([key]).catch(() => undefined);
 }
 
 /** Skips the records that are removed or damaged. */

@@ -4,8 +4,9 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { systemClock } from '../../base/clock.ts';
-import { guardReserve, readDiskRoom } from '../../base/disk-reserve.ts';
+import { readDiskRoom } from '../../base/disk-reserve.ts';
 import { openStore } from '../open-store.ts';
+import { guardReserve } from '../../base/scratch-reserve.ts';
 
 const BODY = Buffer.from('rows');
 let directory: string;

@@ -1,0 +1,46 @@
+import { readdirSync, rmSync, statSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+
+export const CACHE_FOLDER = 'etcd-ops-moments';
+export const CACHE_ENTRY = /^m-[0-9a-f]{32}$/;
+/** Unit of `blocks`. Source: stat(3type). */
+const BLOCK_BYTES = 512;
+
+const folders = new Set<string>();
+
+/** Lets the cache in `directory` give way to all other writes of this process. Returns the folder of its entries. */
+export function registerCache(directory: string): string {
+  const folder = join(resolve(directory), CACHE_FOLDER);
+  folders.add(folder);
+  return folder;
+}
+
+/** Removes about `bytes` of cache entries from the disk of `path`, the oldest first. Returns whether any is gone. */
+export function evictCaches(path: string, bytes: number): boolean {
+  let freedBytes = 0;
+  for (const folder of bytes > 0 ? folders : []) {
+    try {
+      if (statSync(folder).dev !== statSync(path).dev) continue;
+      const entries = readdirSync(folder).flatMap((name) => (CACHE_ENTRY.test(name) ? join(folder, name) : []));
+      for (const entry of entries.toSorted((left, right) => statSync(left).mtimeMs - statSync(right).mtimeMs)) {
+        if (freedBytes >= bytes) break;
+        freedBytes += allocatedBytes(entry);
+        rmSync(entry, { recursive: true, force: true });
+      }
+    } catch {
+      // The cache was never made, or another process is emptying it.
+    }
+  }
+  return freedBytes > 0;
+}
+
+/** Returns the disk space of all files below a folder, without their holes. It is 0 if the folder cannot be read. */
+export function allocatedBytes(folder: string): number {
+  try {
+    return readdirSync(folder, { recursive: true, encoding: 'utf8' })
+      .map((name) => statSync(join(folder, name), { throwIfNoEntry: false })?.blocks ?? 0)
+      .reduce((sum, blocks) => sum + blocks * BLOCK_BYTES, 0);
+  } catch {
+    return 0;
+  }
+}
