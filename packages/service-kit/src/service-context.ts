@@ -25,6 +25,8 @@ export interface ServiceContext extends AsyncDisposable {
   /** Counts the successes of this process on a store of `openStore`. The spec is no key, because its Secrets are resolved first. */
   readonly successesOf: (store: ObjectStore) => number;
   readonly breakers: StoreBreakers;
+  /** Throws if the event stream may not grow by `bytes`. It is set where NATS keeps its files on this host's disk. */
+  readonly requireStreamRoom?: (cluster: string, bytes: number) => Promise<void>;
   /** The Secrets of Kubernetes that specs refer to. `etcd` and `openStore` read theirs by themselves. */
   readonly secrets: SecretFiles;
   /** Data that must survive the process. */

@@ -34,6 +34,7 @@ import { createFinalDelta } from './final-delta.ts';
 import { createLastWrites } from './last-writes.ts';
 import { createPrivateServerGuard } from './private-server-guard.ts';
 import { isInStore } from './state-directory.ts';
+import { StreamGuard } from './stream-guard.ts';
 
 const DRAIN_TIMEOUT_MS = 30_000;
 const REVIEW_TIMEOUT_MS = 30_000;
@@ -153,7 +154,9 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
   // On an existing server, several processes share the writer's id by design.
   const fenced = server === undefined ? context : withFences(context, { ...fencing, writer: await fleetId(bus) });
   const finalDelta = createFinalDelta({ bus, clusters: () => (isOutdated ? [] : known()), logger });
-  const services = await createServices(fenced, finalDelta, options);
+  const guard = server === undefined || isSingleBackup ? undefined : new StreamGuard(context);
+  const guarded = guard === undefined ? fenced : { ...fenced, requireStreamRoom: guard.requireRoom.bind(guard) };
+  const services = await createServices(guarded, finalDelta, options);
   let hasLostServer = false;
   if (server !== undefined && !isSingleBackup) {
     const onLost = (): void => void (hasLostServer = true);
@@ -172,12 +175,14 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
   });
   // Awaited by `stop` or by the caller; until then a rejection must not count as unhandled.
   ended.catch(() => {});
+  const guarding = guard?.run(stopping.signal);
   const resources = starting.move();
   let stopped: Promise<void> | undefined;
   const end = async (): Promise<void> => {
     stopping.abort();
     await ended.catch(() => {});
     await resources.disposeAsync();
+    await guarding;
   };
   const stop = (): Promise<void> => (stopped ??= end());
   const natsUrl = typeof nats.url === 'string' ? nats.url : nats.url.join(',');

@@ -31,6 +31,7 @@ export const EVENTS_ZH: Readonly<Record<string, string>> = {
   'state-outdated': '状态目录比仓库旧；守护进程将从备份重新开始',
   'standby-blind': '正在待命，但目前无法接管',
   'stepping-down': '另一个守护进程也在备份该集群；本进程停止备份并转为待命',
+  'waiting-changes-dropped': '磁盘即将写满，已丢弃等待写入存储的变更',
   'daemon-restarted': '守护进程失去了它的 NATS 服务器，正在重启',
   'last-delta-failed': '无法生成最后的增量备份；其变更仍保留在事件流中',
   'delta-before-full-failed': '无法在全量备份之前生成增量备份',

@@ -167,6 +167,11 @@ export const PROCESS_EVENTS = {
     'The daemon lost its NATS server and is restarting',
     'The server ended or took no writes, or its state directory was removed. Capture resumes.',
   ],
+  'waiting-changes-dropped': [
+    'error',
+    'The disk is almost full; dropped the changes that waited for the store',
+    'etcd needs the room. They are captured again when the store works, unless etcd has compacted them.',
+  ],
   'draining-last-delta': ['info', 'Draining; storing the last delta'],
   'last-writes-unknown': ['debug', 'Could not confirm that the newest writes were captured'],
   'last-delta-stored': ['info', 'The last delta is stored'],

@@ -50,6 +50,8 @@ export interface PublisherOptions {
    * @throws when this writer must not publish.
    */
   admit?: () => Promise<void>;
+  /** Called before each frame. It throws when the disk has no room for it, which ends the watch. */
+  requireRoom?: (bytes: number) => Promise<void> | undefined;
   /** Called with the number of published lease records and their stream sequence. */
   onLeases?: (records: number, sequence: number) => void;
   /** Ends the wait for a full stream, and for answers. */
@@ -156,13 +158,14 @@ export class FramePublisher {
   }
 
   async #publish(frame: Frame, leases: LeaseRecord[]): Promise<void> {
-    const { writer, telemetry, trigger, signal, admit } = this.#options;
+    const { writer, telemetry, trigger, signal, admit, requireRoom } = this.#options;
     if (!this.#isAdmitted) await admit?.();
     this.#isAdmitted = true;
     const { timeline, clusterId } = this.#point;
     const { first, last, rowBlock, observedMs, digest, digestRows } = frame;
     const rowBytes = rowBlock.length;
     const leasesAskedTo = this.#options.leases.askedTo(last);
+    if (requireRoom !== undefined) await requireRoom(rowBytes);
     const learned = { leases, leasesAskedTo, observedMs, digest, digestRows };
     const stored = writer.publish(
       { kind: 'rows', timeline, clusterId, first, last, rowBlock, ...learned },

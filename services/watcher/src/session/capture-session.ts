@@ -202,6 +202,7 @@ async function capture(
         if (open.isWithoutStore !== true) await tools.claim.admit(tools.signal);
         memory.awaitsAdmission = false;
       },
+      requireRoom: (bytes) => context.requireStreamRoom?.(spec.name, bytes),
       onLeases: (records, sequence) => memory.ttls.published(records, sequence),
       onRows: (bytes) => facts.published(bytes),
       signal: flush,

@@ -259,6 +259,9 @@ export class ClusterCapture {
         .catch(explainNewClusterId);
       this.#watched = { endpoint: member.endpoint, leave };
       await member.requireWholeKeySpace({ signal });
+      // The writer record must show that etcd answers, also while the capture waits for room.
+      claim.noteSeen(head.revision);
+      await context.requireStreamRoom?.(spec.name, 0);
       using _head = this.#followHead(member);
       const end = await runCaptureSession({
         spec,
