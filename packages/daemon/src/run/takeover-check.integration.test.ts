@@ -1,16 +1,17 @@
+import { utimes } from 'node:fs/promises';
 import { clusterSpecSchema } from '@etcd-ops/bus';
-import { encodeWriter, LocalStore, systemClock, writerKey } from '@etcd-ops/core';
+import { encodeWriter, EtcdOpsError, LocalStore, systemClock, writerKey } from '@etcd-ops/core';
 import { ManualClock } from '@etcd-ops/core/testing';
 import { EtcdMember } from '@etcd-ops/etcd-client';
 import { missingServers, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { FenceFiles } from '../fence/fence-files.ts';
 import { ORIGIN_BOOT_MS } from '../fence/possible-origin.ts';
 import { TakeoverCheck } from './takeover-check.ts';
 import { WriterPoll } from './writer-poll.ts';
 
 test(
-  'a new standby of a lone etcd lets the host that wrote last boot first',
+  'a new standby of a lone etcd lets the host that wrote last boot first, and waits for a store that takes writes',
   skipFor(missingServers()),
   async ({ signal }) => {
     await using dir = tempDir();
@@ -41,6 +42,19 @@ test(
     });
     await expect(check.findActiveHost()).rejects.toThrow('may be a clone of elsewhere');
     clock.skip(ORIGIN_BOOT_MS);
+    expect(await check.findActiveHost()).toBeUndefined();
+
+    await store.put(
+      writerKey(origin),
+      encodeWriter({ version: 1, kind: 'writer', state: 'writes', clusterId, ...origin, ...times }),
+    );
+    await utimes(dir.file(writerKey(origin)), 0, 0);
+    const put = vi.spyOn(store, 'put').mockRejectedValue(new EtcdOpsError('STORE_DENIED', { message: 'It is full' }));
+    await expect(check.findActiveHost()).rejects.toThrow('It is full');
+    put.mockRestore();
+    // The record has expired, but its daemon has had no chance to renew it.
+    expect(await check.findActiveHost()).toBe('elsewhere');
+    clock.skip(times.ttlMs / 2);
     expect(await check.findActiveHost()).toBeUndefined();
   },
 );

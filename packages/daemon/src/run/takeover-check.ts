@@ -1,7 +1,16 @@
 import { hostname } from 'node:os';
 import { readAccessWithRecord, findReachableEndpoints } from '@etcd-ops/actions/health';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { EtcdOpsError, monotonicMs, orError, repositoryInUse, type Clock, type WriterRecord } from '@etcd-ops/core';
+import {
+  EtcdOpsError,
+  isEtcdOpsError,
+  monotonicMs,
+  orError,
+  probeWriting,
+  repositoryInUse,
+  type Clock,
+  type WriterRecord,
+} from '@etcd-ops/core';
 import { EtcdCluster, type EtcdMember } from '@etcd-ops/etcd-client';
 import { etcdAccess } from '@etcd-ops/service-kit';
 import { DivergenceCheck } from '../fence/divergence-check.ts';
@@ -35,6 +44,7 @@ export class TakeoverCheck {
   #isInDoubt = false;
   /** Until this time, it does not take over from a host of which it may be a clone. */
   #yieldsUntilMs: number;
+  #storeFailedMs = -Infinity;
 
   constructor(options: TakeoverOptions) {
     this.#options = options;
@@ -46,6 +56,16 @@ export class TakeoverCheck {
    * @throws EtcdOpsError ETCD_...: this one could not back it up; STORE_...; REPOSITORY_IN_USE: the backups are those of another cluster.
    */
   async findActiveHost(): Promise<string | undefined> {
+    try {
+      return await this.#findActiveHost();
+    } catch (error) {
+      if (isEtcdOpsError(error) && error.code.startsWith('STORE_'))
+        this.#storeFailedMs = monotonicMs(this.#options.clock);
+      throw error;
+    }
+  }
+
+  async #findActiveHost(): Promise<string | undefined> {
     const { cluster, writers, fenceFiles, own, signal } = this.#options;
     const isFenced = (await fenceFiles.readRefusal()) !== undefined;
     // The fence was lifted, so the earlier evidence no longer counts.
@@ -71,7 +91,23 @@ export class TakeoverCheck {
       throw repositoryInUse(await writers.openStore(), facts, [active]);
     }
     if (active === undefined && last?.record.clusterId === clusterId) await this.#yieldToOrigin(last.record);
+    const wroteLast = entries.some((one) => one.writer === own && one.modifiedAtMs >= (last?.modifiedAtMs ?? 0));
+    if (active === undefined && last !== undefined && !wroteLast) return await this.#yieldToSilenced(last.record);
+    writers.refusal = undefined;
     return active?.record.host;
+  }
+
+  /**
+   * A record also expires when the store takes no writes. Its daemon then still runs and holds the waiting changes, and
+   * a second one would only fill another disk. Returns its host until it has had the time for a renewal.
+   */
+  async #yieldToSilenced({ host, state, ttlMs }: WriterRecord): Promise<string | undefined> {
+    const { cluster, writers, clock, signal } = this.#options;
+    if (state === 'ended' && host === hostname()) return undefined;
+    const probed = await orError(async () => await probeWriting(await writers.openStore(), cluster.name, signal));
+    writers.refusal = isEtcdOpsError(probed) ? probed : undefined;
+    if (writers.refusal !== undefined) throw writers.refusal;
+    return state === 'writes' && monotonicMs(clock) - this.#storeFailedMs < ttlMs / 2 ? host : undefined;
   }
 
   /** A clone and its origin often boot together, and then no rows tell which of them has the real cluster. */

@@ -7,6 +7,7 @@ import {
   readWriters,
   renewalDueMs,
   type Clock,
+  type EtcdOpsError,
   type ObjectStore,
   type WriterEntry,
 } from '@etcd-ops/core';
@@ -26,6 +27,8 @@ const SKEW_MS_MAX = 900_000;
  */
 export class WriterPoll {
   readonly openStore: () => Promise<ObjectStore>;
+  /** Why the store refused the write with which this standby last tried to take over. */
+  refusal: EtcdOpsError | undefined;
   readonly #cluster: string;
   readonly #clock: Clock;
   #entries: WriterEntry[] = [];
