@@ -1,5 +1,5 @@
 import type { LoggedAlert } from '@etcd-ops/bus';
-import { alertKey, inhibitingKeys, pendingMs, OUTAGE_IDS } from './causes.ts';
+import { alertKey, hasWorsened, inhibitingKeys, pendingMs, OUTAGE_IDS } from './causes.ts';
 import { FlapDetector } from './flapping.ts';
 import { exceeds, alertScope, problemScope, type Scope } from './impact.ts';
 import type { Finding, Observation } from './observation.ts';
@@ -57,7 +57,9 @@ export class AlertTracker {
       // A pending outage is dropped at once, as it may have been an election. Other alerts survive short gaps, as in a crash loop.
       if (!present.has(key) && (OUTAGE_IDS.includes(problem.id) || nowMs - lastMs >= CLEAR_MS)) this.#seen.delete(key);
     }
-    const absent = open.filter((alert) => !present.has(alert.key) && observation.wouldShow(alert));
+    const absent = open.filter(
+      (alert) => !present.has(alert.key) && observation.wouldShow(alert) && !hasWorsened(alert, observation.findings),
+    );
     this.#absentSinceMs = new Map(absent.map(({ key }) => [key, this.#absentSinceMs.get(key) ?? nowMs]));
     const isInhibited = (one: Finding): boolean =>
       inhibitingKeys(one).some((key) => present.has(key) || firing.has(key));

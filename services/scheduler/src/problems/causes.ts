@@ -1,7 +1,36 @@
 import { failureClassOf, OUTAGE_IDS, ruleOf, type HealthProblem } from '@etcd-ops/actions/health';
+import type { LoggedAlert } from '@etcd-ops/bus';
 import type { Finding } from './observation.ts';
 
 export { OUTAGE_IDS };
+
+/** The groups of alerts whose problem takes the place of a milder one. The milder alert has not ended then. */
+const WORSE_FORMS: Readonly<Record<string, readonly string[]>> = {
+  'near-default-quota': ['almost-full', 'refuses-writes'],
+  'almost-full': ['refuses-writes'],
+  'member-behind': ['member-down'],
+  'member-address': ['member-down'],
+  'member-joining': ['member-returned', 'corrupt'],
+  'member-removed': ['member-returned'],
+  'not-captured': ['no-answer'],
+  'first-backup': ['storing', 'no-backup'],
+  'newest-not-restorable': ['no-backup'],
+  damaged: ['no-backup'],
+  gap: ['no-backup'],
+  'proof-failed': ['no-backup'],
+  'not-proven': ['proof-failed', 'nothing-proven', 'no-backup'],
+  'copy-late': ['task-fails/copy'],
+  'retention-stands': ['task-fails/gc'],
+} satisfies Partial<Record<HealthProblem['id'], readonly string[]>>;
+
+/** Returns whether the problem of an alert may be absent only because it has become one of these findings. */
+export function hasWorsened(
+  { cluster, id }: Pick<LoggedAlert, 'cluster' | 'id'>,
+  findings: readonly Finding[],
+): boolean {
+  const keys = findings.filter((one) => one.cluster === cluster).map(alertKey);
+  return (WORSE_FORMS[id] ?? []).some((group) => keys.some((key) => key.startsWith(causeKey(cluster, group))));
+}
 
 export function isOutage(problem: HealthProblem): boolean {
   return failureClassOf(problem) === 'outage';

@@ -169,7 +169,7 @@ function knownSources(
   const isCaptured = report.schedules.deltaPeriodMs > 0;
   const etcd = members === undefined ? currentEtcd(report.capture, nowMs) : describeEtcd(members);
   // These hide the other problems of the members, and the failures that follow from them.
-  const hasOutage = has('etcd-unreachable', 'no-quorum', 'quorum-unknown', 'split');
+  const hasOutage = has('etcd-unreachable', 'no-quorum', 'quorum-unknown', 'split', 'majority-elsewhere');
   return {
     members: !hasOutage && (etcd !== undefined || !isCaptured),
     tasks: !hasOutage && !has('first-backup') && (!isCaptured || report.capture?.watching === true),
