@@ -43,6 +43,7 @@ import { rehearseSsh } from './init/rehearse-ssh.ts';
 import { renderOutcome, renderPlan, renderWarning } from './init/render-init.ts';
 import { SettingsDraft } from './init/settings-draft.ts';
 import { readSettings } from './init/settings-file.ts';
+import { warnOfSmallDisk } from './init/choose-state-dir.ts';
 
 /** Runs `etcd-ops init`. If a command fails on the new settings, its exit code is returned. */
 export async function runInit(given: InitOptions): Promise<number | void> {
@@ -79,6 +80,7 @@ async function planAndApply(given: InitOptions): Promise<number | void> {
   };
   const plan = await planInit(context, service);
   try {
+    await warnOfSmallDisk(plan, context);
     const result = resultOf(plan, context);
     const language = terminalLanguage();
     const show = (text: string): void => (given.output === 'json' ? undefined : emitText(text));

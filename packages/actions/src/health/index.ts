@@ -54,6 +54,8 @@ export { failureClassOf, OUTAGE_IDS, ruleOf } from './problems/problem-rules.ts'
 export { databaseBytes, isAlmostFull, withProblemTimes } from './members/judge-members.ts';
 export { currentEtcd, failedTaskProblem, restorableMs, restorableState } from './report/judge-report.ts';
 export { describeCause, type ClusterState } from './problems/problem-kind.ts';
+export { judgeDisk, readHostDisk, type HostDisk } from './host-disk.ts';
+export { DISK_PROBLEMS } from './problems/disk-problems.ts';
 export { ETCD_PROBLEMS } from './problems/etcd-problems.ts';
 export { kindOf, PROBLEM_IDS, type HealthProblem } from './problems/problem.ts';
 export { SERVICE_PROBLEMS } from './problems/service-problems.ts';

@@ -23,6 +23,7 @@ export interface RunningEtcd {
   clusterId: bigint;
   members: string[];
   revision: number;
+  databaseBytes?: number | undefined;
   hasKubernetesKeys?: boolean;
 }
 
@@ -97,6 +98,7 @@ async function readEtcd({ draft, signal }: InitContext): Promise<RunningEtcd> {
   return {
     clusterId: etcd.clusterId,
     revision: head.revision,
+    databaseBytes: (await member.status({ signal }).catch(() => undefined))?.dbBytes,
     hasKubernetesKeys: await member.hasKey(Buffer.from(KUBERNETES_KEY), { signal }),
     members: (await etcd.memberList({ signal })).map(({ name }) => name),
   };

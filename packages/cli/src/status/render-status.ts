@@ -58,10 +58,11 @@ export function renderStatus(
   const only = clusters.length === 1 ? clusters[0] : clusters.find(({ status }) => status.cluster === options.named);
   const troubled = clusters.filter((cluster) => cluster !== only && cluster.status.problems.length > 0);
   if (only !== undefined) {
-    // An etcd outage comes first, because the other problems cannot be fixed before it.
-    const isEtcdDown = ({ id }: DescribedProblem): number => Number(id === 'etcd-unreachable' || id === 'no-quorum');
+    // An etcd outage comes first, because the other problems cannot be fixed before it, except for a full disk.
+    const comesFirst = ({ id }: DescribedProblem): number =>
+      Number(['disk-full', 'etcd-unreachable', 'no-quorum'].includes(id));
     const problems = bySeverity(
-      [...ofServices, ...only.status.problems].toSorted((a, b) => isEtcdDown(b) - isEtcdDown(a)),
+      [...ofServices, ...only.status.problems].toSorted((a, b) => comesFirst(b) - comesFirst(a)),
     );
     const others = clusters.length === 1 ? [] : [texts.notShown(troubled.length, clusters.length - 1)];
     return [renderCluster(only, problems, options), ...others, ...hint].join('\n\n');

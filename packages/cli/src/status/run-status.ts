@@ -10,17 +10,22 @@
 import {
   askMembers,
   compareChain,
+  databaseBytes,
+  describeEtcd,
   describeMembers,
   groupOf,
   judgeCluster,
+  judgeDisk,
   judgeServices,
+  readHostDisk,
   readHostRecovery,
   withStoredEnd,
   type HealthFacts,
   type HealthProblem,
+  type HostDisk,
 } from '@etcd-ops/actions/health';
 import { readConnectionFile, type ClusterSpec, type StatusAnswer } from '@etcd-ops/bus';
-import { EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, isCriticallyFull } from '@etcd-ops/core';
 import { natsAccess, readDaemonRecord, readHostFilesFailures, requestOptions, stateDirectory } from '@etcd-ops/daemon';
 import { terminalLanguage, type Language } from '@etcd-ops/texts';
 import { DEFAULT_CLUSTER } from '../options/repository-options.ts';
@@ -55,6 +60,8 @@ interface StatusContext extends FoundRepositories {
   isEmpty: boolean;
   /** The clusters of this host's daemon. */
   specs: readonly ClusterSpec[];
+  /** The disk of that daemon. */
+  disk: HostDisk | undefined;
 }
 
 /**
@@ -78,7 +85,9 @@ export async function runStatus(options: StatusOptions): Promise<void> {
     findRepositories(options, { specs: [...specs, ...remembered], reported }),
     askMembers(answer?.specs ?? []),
   ]);
-  const context: StatusContext = { ...found, options, language, stateDir, isFleet, isEmpty, specs };
+  const hasDaemon = !isFleet && (answer !== undefined || specs.length > 0);
+  const disk = hasDaemon ? await readHostDisk(stateDir, readDaemonRecord(stateDir)?.reserveBytes) : undefined;
+  const context: StatusContext = { ...found, options, language, stateDir, isFleet, isEmpty, specs, disk };
   if (found.others !== undefined) say(found.others);
   // A repository without backups is shown only if no daemon answered and there is no other cluster to suggest.
   const showsEmptyRepositories =
@@ -133,11 +142,14 @@ async function judgeAbsence({
   readings,
   stateDir,
   isFleet,
+  disk,
 }: StatusContext): Promise<{ problems: HealthProblem[]; isFailure: boolean }> {
   // A question about the past of a bucket is answered without a daemon, which is usually stopped by then.
   if (options.storeAsOf !== undefined && readings.some(hasBackups)) return { problems: [], isFailure: false };
   // The record of a daemon that hangs stays valid for some minutes.
   const hangs = isFleet || (await readConnectionFile(stateDir)) !== undefined;
+  // The clusters name a full disk as the cause, and their daemon needs no start.
+  if (hangs && disk !== undefined && isCriticallyFull(disk)) return { problems: [], isFailure: true };
   if (hangs || !readings.some(isBackedUp)) return { problems: judgeServices(undefined), isFailure: true };
   return { problems: [], isFailure: readDaemonRecord(stateDir)?.hasEnded === true || !readings.every(isBackedUp) };
 }
@@ -178,6 +190,7 @@ async function storedCluster(reading: RepositoryReading, context: StatusContext)
   const found = [
     ...(reading.remote?.found ?? []),
     ...(reading.replicas?.problems ?? []),
+    ...judgeDisk(own && context.disk, databaseBytes(members && describeEtcd(members))),
     ...(await findHostProblems(own, backups, context.stateDir)),
   ];
   if (isPresent && isBackedUp(reading)) {
@@ -246,7 +259,10 @@ async function reportedCluster(
     members,
     backups,
     compared,
-    found: await findEditedFile(context.stateDir, name),
+    found: [
+      ...(await findEditedFile(context.stateDir, name)),
+      ...judgeDisk(context.disk, databaseBytes(members ? describeEtcd(members) : given.owner?.capture?.etcd)),
+    ],
   };
   const { problems: judged, invariants } = judgeCluster(facts, { nowMs });
   const status = {

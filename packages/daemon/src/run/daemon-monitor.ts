@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { QuotaCache, type Assessment } from '@etcd-ops/actions/health';
+import { databaseBytes, judgeHealth, QuotaCache, type Assessment } from '@etcd-ops/actions/health';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { isEtcdOpsError, monotonicMs, openStore, systemClock, type ObjectStore } from '@etcd-ops/core';
+import { isEtcdOpsError, monotonicMs, openStore, systemClock, withTimeout, type ObjectStore } from '@etcd-ops/core';
 import {
   NotificationLog,
   observeServices,
@@ -24,6 +24,7 @@ import { readStandbyFacts, StandbyHealth } from './standby-health.ts';
 import { assess, StandbyObserver } from './standby-observer.ts';
 import type { Daemon, DaemonOptions } from './start-daemon.ts';
 import { WriterPoll } from './writer-poll.ts';
+import { DiskObserver } from './disk-observer.ts';
 
 export interface DaemonMonitorOptions extends Pick<DaemonOptions, 'stateDir' | 'notifications' | 'logger' | 'nats'> {
   /** The only cluster of `snapshot`, whose repository other daemons may share. */
@@ -35,6 +36,8 @@ export interface DaemonMonitorOptions extends Pick<DaemonOptions, 'stateDir' | '
 
 /** Timeout for the final alert that a failed daemon sends before it exits. */
 const LAST_MESSAGE_MS = 20_000;
+/** NATS may hang on a full disk, so an observation waits only this long for it there. */
+const FULL_DISK_WAIT_MS = 3_000;
 /** The members of clusters without deltas are asked this often, and less often where that would exceed two clusters a second. */
 const MEMBER_POLL_MS = { min: 10_000, each: 500 };
 
@@ -47,6 +50,7 @@ export class DaemonMonitor implements AsyncDisposable {
   readonly shared: { writers: WriterPoll; fenceFiles: FenceFiles } | undefined;
   readonly #options: DaemonMonitorOptions;
   readonly #ofHost: HostProblems | undefined;
+  readonly #disk: DiskObserver;
   readonly #monitor: ProblemMonitor;
   readonly #standby: StandbyObserver | undefined;
   readonly #stop = new AbortController();
@@ -69,19 +73,26 @@ export class DaemonMonitor implements AsyncDisposable {
       this.#ofHost = new HostProblems({ cluster, stateDir, ...this.shared, clock: systemClock });
       this.#standby = isStandby ? new StandbyObserver(cluster, writers, systemClock) : undefined;
     }
+    this.#disk = new DiskObserver(stateDir, cluster);
+    const notificationLog = new NotificationLog({
+      shared: isShared ? this.#ofHost?.unlessReporting(repositoryLog(cluster, store)) : undefined,
+      file: join(stateDir, 'notices.json'),
+    });
+    const sendsAsStandby = (): boolean =>
+      this.#standby?.isActiveSender === true ||
+      this.#ofHost?.isReporting === true ||
+      this.#disk.problem !== undefined ||
+      notificationLog.hasAlertOfHost;
     this.#monitor = new ProblemMonitor({
       settings,
-      observe: (confirm) =>
-        this.#ofHost?.addTo(() => this.#observe(confirm), { isStandby: this.#daemon === undefined && isStandby }) ??
-        this.#observe(confirm),
+      observe: async (confirm) => {
+        const role = { isStandby: this.#daemon === undefined && isStandby };
+        const observed = await (this.#ofHost?.addTo(() => this.#observe(confirm), role) ?? this.#observe(confirm));
+        return await this.#disk.addTo(observed, this.#stop.signal);
+      },
       // Identifies the current role as the sender of alerts: the running daemon, or 'standby'. Undefined while this host is no sender.
-      term: () =>
-        this.#daemon ??
-        (this.#standby?.isActiveSender === true || this.#ofHost?.isReporting === true ? 'standby' : undefined),
-      notificationLog: new NotificationLog({
-        shared: isShared ? this.#ofHost?.unlessReporting(repositoryLog(cluster, store)) : undefined,
-        file: join(stateDir, 'notices.json'),
-      }),
+      term: () => this.#daemon ?? (sendsAsStandby() ? 'standby' : undefined),
+      notificationLog,
       reach,
       logger,
       clock: systemClock,
@@ -130,7 +141,8 @@ export class DaemonMonitor implements AsyncDisposable {
     await this.#running;
     await this.#chores;
     if (this.#failure !== undefined && this.#running !== undefined) {
-      await this.#monitor.sendLast(noDaemonObservation(this.#failure), AbortSignal.timeout(LAST_MESSAGE_MS));
+      const signal = AbortSignal.timeout(LAST_MESSAGE_MS);
+      await this.#monitor.sendLast(await this.#disk.addTo(noDaemonObservation(this.#failure), signal), signal);
     }
     await this.#store?.then((store) => store.close?.()).catch(() => undefined);
   }
@@ -147,18 +159,33 @@ export class DaemonMonitor implements AsyncDisposable {
     if (daemon === undefined) return (await this.#standby?.observe()) ?? partialObservation([]);
     const { cluster, stateDir } = this.#options;
     const ofHost = cluster === undefined ? [] : await readHostFilesFailures(stateDir);
-    return await observeServices(daemon.bus, {
+    const isDiskFull = this.#disk.problem === 'disk-full';
+    const observing = observeServices(daemon.bus, {
       nowMs: Date.now(),
       isAlone: true,
       confirm,
       factsOf: async (line) => {
         const report = line.cluster === cluster?.name ? { ...line, failures: [...ofHost, ...line.failures] } : line;
         const spec = daemon.specOf(line.cluster);
-        // Without deltas, no watcher asks the members.
-        if (spec?.snapshots.deltaPeriodMs !== 0) return { report };
-        return { report, members: this.#membersOf(spec) };
+        this.#disk.noteDatabase(line.cluster, databaseBytes(line.capture?.etcd) ?? line.last['full']?.plainBytes);
+        // Without deltas, no watcher asks the members. While NATS takes no writes, its answers do not arrive.
+        const isUnwatched = spec?.snapshots.deltaPeriodMs === 0 || line.watcher === undefined || isDiskFull;
+        if (spec !== undefined && isUnwatched) return { report, members: this.#membersOf(spec) };
+        this.#asked.delete(line.cluster);
+        return { report };
       },
     });
+    const observed = await (isDiskFull ? withTimeout(observing, FULL_DISK_WAIT_MS) : observing);
+    if (observed !== undefined && observed.clusters > 0) return observed;
+    // NATS does not answer, which must not hide an outage of etcd.
+    const ofEtcd = daemon.specs().flatMap((spec) =>
+      judgeHealth({ members: this.#membersOf(spec) }, { nowMs: Date.now() }).map((problem) => ({
+        cluster: spec.name,
+        problem,
+      })),
+    );
+    const others = observed ?? partialObservation([]);
+    return { ...others, findings: [...others.findings, ...ofEtcd] };
   }
 
   /** Returns the last answers of the members, and asks again when that is due. */

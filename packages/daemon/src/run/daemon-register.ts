@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'no
 import { hostname } from 'node:os';
 import { isAbsolute, join, resolve } from 'node:path';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { makeDirectoriesSync, placeOfPids, processStart } from '@etcd-ops/core';
+import { configuredReserve, makeDirectoriesSync, placeOfPids, processStart } from '@etcd-ops/core';
 import type { NatsAccess } from './start-daemon.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -16,6 +16,8 @@ export interface RegisteredDaemon {
   identityFiles?: readonly string[] | undefined;
   /** The configuration file, with a digest of each setting that it had at the start. */
   config?: { file: string; digests: Record<string, string> } | undefined;
+  /** The daemon's ETCD_OPS_DISK_RESERVE_BYTES, which the shell of a command may lack. */
+  reserveBytes?: number | undefined;
 }
 
 interface Entry extends RegisteredDaemon {
@@ -55,6 +57,7 @@ export function registerDaemon(
     // An address with a password is left out.
     nats: [daemon.nats?.url ?? []].flat().some((url) => url.includes('@')) ? undefined : daemon.nats,
     identityFiles: daemon.identityFiles?.map((file) => resolve(file)),
+    reserveBytes: attempt(configuredReserve),
     started: processStart(pid),
     place: placeOfPids(),
     standbyOn: daemon.isStandby === true ? hostname() : undefined,

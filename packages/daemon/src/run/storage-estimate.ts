@@ -42,7 +42,7 @@ export function estimateStorage(sizes: readonly (number | undefined)[]): { willS
   return { willStore: `at least ${formatBytes(fullsBytes)}`, fullsBytes };
 }
 
-async function readDatabaseBytes(spec: ClusterSpec, signal: AbortSignal): Promise<number | undefined> {
+export async function readDatabaseBytes(spec: ClusterSpec, signal: AbortSignal): Promise<number | undefined> {
   try {
     const access = { ...etcdAccess(spec), connectTimeoutMs: TIMEOUT_MS, requestTimeoutMs: TIMEOUT_MS };
     await using cluster = await EtcdCluster.connect(access, { signal, othersMsMax: 0 });

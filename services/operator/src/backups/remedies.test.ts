@@ -18,7 +18,7 @@ const TEXT = { en: 'text', zh: 'text' };
 /** These serve every kind of problem. */
 const FACTS = {
   ...Object.fromEntries(
-    'voters answering keys keysBefore count revision limitMs after bytes quotaBytes'
+    'voters answering keys keysBefore count revision limitMs after bytes quotaBytes freeBytes neededBytes'
       .split(' ')
       .map((name) => [name, 3]),
   ),

@@ -266,3 +266,33 @@ test('two hosts without power make one critical message within a minute, althoug
   await world.show([await world.start('a')], 60, [failing('not-stored', 'delta', 'ETCD_NO_LEADER'), unknown]);
   expect(world.received.webhook).toMatchObject([{ problem: { id: 'quorum-unknown', severity: 'critical' } }]);
 });
+
+const sample = (id: HealthProblem['id']): HealthProblem => sampleProblems().find((one) => one.id === id)!;
+
+test.for([
+  ['almost-full', 'refuses-writes', false],
+  ['near-default-quota', 'refuses-writes', false],
+  ['member-behind', 'member-down', false],
+  ['copy-late', 'task-fails', false],
+  ['not-proven', 'proof-failed', false],
+  ['disk-low', 'disk-full', false],
+  ['almost-full', 'member-down', true],
+  ['retention-stands', 'task-fails', true],
+] as const)('when %s is followed by %s, its all-clear is sent: %s', async ([first, second, isEnded]) => {
+  await using world = startWorld();
+  const daemons = [await world.start('a')];
+  await world.show(daemons, 200, [sample(first)]);
+  await world.show(daemons, 200, [sample(second)]);
+  expect(world.sent()).toEqual([`${first} open`, ...(isEnded ? [`${first} ended`] : []), `${second} open`]);
+  await world.show(daemons, 60, []);
+  expect(world.sent()).toContain(`${first === 'disk-low' ? second : first} ended`);
+});
+
+test('only its own host ends the alert of a disk, also after a restart', async () => {
+  await using world = startWorld();
+  await world.show([await world.start('a')], 200, [sample('disk-low')]);
+  await world.show([await world.start('b')], 200, []);
+  expect(world.sent()).toEqual(['disk-low open']);
+  await world.show([await world.start('a')], 60, []);
+  expect(world.sent()).toEqual(['disk-low open', 'disk-low ended']);
+});

@@ -1,4 +1,5 @@
 import { readFile, rename, writeFile } from 'node:fs/promises';
+import { DISK_PROBLEMS } from '@etcd-ops/actions/health';
 import { noticeSchema, type LoggedAlert } from '@etcd-ops/bus';
 import { z } from 'zod';
 
@@ -38,6 +39,10 @@ export class NotificationLog {
     return this.#unshared.size === 0;
   }
 
+  get hasAlertOfHost(): boolean {
+    return [...this.#alerts.values()].some(isOfHost);
+  }
+
   async load(): Promise<void> {
     if (this.#file === undefined) return;
     try {
@@ -65,7 +70,7 @@ export class NotificationLog {
     const next = changed(this.#alerts, changes);
     if (isReached && changes.size + this.#unshared.size > 0) {
       try {
-        if ((await this.#shared?.write([...next.values()])) === false) return false;
+        if ((await this.#shared?.write([...next.values()].filter((alert) => !isOfHost(alert)))) === false) return false;
       } catch {
         isReached = false;
       }
@@ -81,7 +86,7 @@ export class NotificationLog {
       const found = await this.#shared?.read();
       const own: Changes = new Map([...this.#unshared].map((key) => [key, this.#alerts.get(key)]));
       if (found === undefined) for (const key of this.#alerts.keys()) this.#unshared.add(key);
-      else this.#alerts = changed(byKey(found), own);
+      else this.#alerts = changed(byKey([...found, ...[...this.#alerts.values()].filter(isOfHost)]), own);
       return true;
     } catch {
       return false;
@@ -101,6 +106,11 @@ export class NotificationLog {
       // A full or lost disk must not keep its own problem from being sent.
     }
   }
+}
+
+/** The alert of a disk is not shared, because another host cannot see its problem, and would resolve it. */
+function isOfHost({ id }: LoggedAlert): boolean {
+  return id in DISK_PROBLEMS;
 }
 
 function byKey(alerts: readonly LoggedAlert[]): Map<string, LoggedAlert> {

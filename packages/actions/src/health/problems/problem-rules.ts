@@ -135,6 +135,9 @@ const RULES: Readonly<Record<ProblemId, Row>> = {
   'restart-needed': { delayMs: 30 * MINUTE },
   'recipients-differ': { per: 'host', delayMs: MINUTE },
 
+  'disk-full': { group: 'disk', per: 'host', delayMs: 10_000 },
+  'disk-low': { group: 'disk', per: 'host', delayMs: MINUTE },
+
   'store-is-local': { delayMs: MINUTE },
   'certificate-expires': { delayMs: MINUTE },
   'copy-late': { per: 'destination', delayMs: MINUTE },

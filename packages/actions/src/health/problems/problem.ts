@@ -1,4 +1,5 @@
 import { DATA_PROBLEMS } from './data-problems.ts';
+import { DISK_PROBLEMS } from './disk-problems.ts';
 import { ETCD_PROBLEMS } from './etcd-problems.ts';
 import { INVARIANT_PROBLEMS } from './invariant-problems.ts';
 import { SEVERITIES, type ProblemKind } from './problem-kind.ts';
@@ -9,12 +10,15 @@ import { UPKEEP_PROBLEMS } from './upkeep-problems.ts';
 
 /** Among problems of one severity, the earlier kind is the more urgent one. */
 const KINDS = {
+  // A full disk comes first, because it may be why etcd is down.
+  'disk-full': DISK_PROBLEMS['disk-full'],
   ...ETCD_PROBLEMS,
   ...RECOVERY_PROBLEMS,
   ...DATA_PROBLEMS,
   ...SERVICE_PROBLEMS,
   ...REPOSITORY_PROBLEMS,
   ...INVARIANT_PROBLEMS,
+  'disk-low': DISK_PROBLEMS['disk-low'],
   ...UPKEEP_PROBLEMS,
 };
 

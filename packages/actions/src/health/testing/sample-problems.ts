@@ -66,6 +66,8 @@ const FACTS: { [Id in ProblemId]: Extract<HealthProblem, { id: Id }>['facts'] } 
   'settings-weakened': { what: 'encryption', host: 'cp2' },
   'recovery-unfinished': { action: 'cluster', targetFlags: [], hostFlags: [], step: 'compare', stopped: 'nothing' },
   'recipients-differ': { host: 'cp2' },
+  'disk-full': { host: 'cp1', path: '/var/lib/etcd-ops', freeBytes: 4_096 },
+  'disk-low': { host: 'cp1', path: '/var/lib/etcd-ops', freeBytes: 2.5e9, neededBytes: 3.3e9 },
   'store-is-local': { folder: '/srv/etcd-backups', mistakenFor: 's3://etcd-backups' },
   'certificate-expires': { kind: 'server', endpoint: '10.0.0.1:2379', endsAt: '2027-01-12T08:00:00.000Z' },
   'copy-late': { destination: 'far' },

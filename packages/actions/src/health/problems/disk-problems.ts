@@ -1,0 +1,56 @@
+import { formatBytes } from '@etcd-ops/texts';
+import { problemKind } from './problem-kind.ts';
+
+const PAGE = 'retention.md#room-on-the-disk';
+
+interface DiskFacts {
+  host: string;
+  path: string;
+  freeBytes: number;
+}
+
+/** The problems of the disk that holds a daemon's state directory. Only its own host can see them. */
+export const DISK_PROBLEMS = {
+  'disk-full': problemKind<DiskFacts>({
+    severity: 'critical',
+    page: PAGE,
+    describe: ({ host, path, freeBytes }) => ({
+      message: {
+        en: `The disk of ${path} on ${host} is full, with ${formatBytes(freeBytes)} free.`,
+        zh: `主机 ${host} 上 ${path} 所在的磁盘已满，仅剩 ${formatBytes(freeBytes)}。`,
+      },
+      advice: {
+        en: 'Free space there first, because neither backups nor an etcd can work on a full disk. If etcd has stopped, start it again before you try a recovery. Then ask again:',
+        zh: '请先腾出空间，因为备份和 etcd 都无法在写满的磁盘上工作。若 etcd 已停止，请先重新启动它，再考虑恢复。然后重新查询：',
+      },
+      command: ['status'],
+    }),
+  }),
+
+  /** `evictionPercent` is set if a kubelet wants more free space than the reserve. */
+  'disk-low': problemKind<DiskFacts & { neededBytes: number; evictionPercent?: number }>({
+    severity: 'warning',
+    page: PAGE,
+    describe: ({ host, path, freeBytes, neededBytes, evictionPercent }) => {
+      const [free, needed] = [formatBytes(freeBytes), formatBytes(neededBytes)];
+      const kept =
+        evictionPercent === undefined
+          ? { en: 'the reserve for etcd', zh: '为 etcd 预留的空间' }
+          : {
+              en: `the ${evictionPercent} % below which a kubelet evicts pods`,
+              zh: ` ${evictionPercent}% 的空间（低于此值时 kubelet 会驱逐 Pod）`,
+            };
+      return {
+        message: {
+          en: `The disk of ${path} on ${host} has ${free} free, but backups and their proofs need ${needed}, including ${kept.en}.`,
+          zh: `主机 ${host} 上 ${path} 所在的磁盘剩余 ${free}，而备份及其验证需要 ${needed}，其中包括${kept.zh}。`,
+        },
+        advice: {
+          en: 'Free space there, or give the daemon a --state-dir on another disk. Then ask again:',
+          zh: '请腾出空间，或用 --state-dir 为守护进程指定其他磁盘上的目录。然后重新查询：',
+        },
+        command: ['status'],
+      };
+    },
+  }),
+};
