@@ -10,9 +10,9 @@ const SIZE = 'size=4g';
 const FILLER = Buffer.alloc(8 * 1024 * 1024);
 
 /** Makes a folder a file system of its own. The process must have its own mount namespace, which `bin/chaos` gives it. */
-export async function mountDisk(path: string): Promise<AsyncDisposable> {
+export async function mountDisk(path: string, size = SIZE): Promise<AsyncDisposable> {
   await mkdir(path, { recursive: true });
-  await run('mount', ['-t', 'tmpfs', '-o', `${SIZE},mode=700`, 'none', path]);
+  await run('mount', ['-t', 'tmpfs', '-o', `${size},mode=700`, 'none', path]);
   return { [Symbol.asyncDispose]: async () => void (await run('umount', ['--lazy', path])) };
 }
 

@@ -3,6 +3,7 @@ import { parseArgs } from 'node:util';
 import { Random } from '@etcd-ops/core';
 import { chaosSeed } from '../../chaos/world/chaos-env.ts';
 import { startDaemon } from '../../fixture/index.ts';
+import { runBucketOutage } from './bucket-outage.ts';
 import { DAYS, judgeRound } from './days.ts';
 import { startDebianSite } from './debian-site.ts';
 import { runFirstDay } from './first-day.ts';
@@ -26,6 +27,11 @@ const random = new Random(seed);
 if (values.days === 'first-day') {
   await runFirstDay(values.layouts?.split(','), values.verbose);
   console.log('the printed commands were enough');
+  process.exit(0);
+}
+if (values.days === 'bucket-outage') {
+  await runBucketOutage(values.verbose);
+  console.log('etcd took every write, and the backups went on');
   process.exit(0);
 }
 if (values.days === 'total-loss') {

@@ -1,0 +1,35 @@
+/**
+ * The drill of small shared disks: `bin/chaos small-disks --rounds 6 --seed 7`. `--round 2 --rounds 1` repeats a round.
+ *
+ * Its invariant is that etcd lives and takes writes whenever it would without us. etcd, the daemon and the temporary
+ * files of commands share a disk, which always has room for etcd alone. The store fails under load until the capture
+ * has paused. In an odd round, another program then takes all that etcd does not need. Commands read the past
+ * meanwhile, and each must work or name the flag for another disk.
+ *
+ * When the store and the room are back, a restore must have the keys of etcd, and `status` must report the gap.
+ */
+import { parseArgs } from 'node:util';
+import { Random } from '@etcd-ops/core';
+import { oldestAndNewestNats } from '@etcd-ops/test-kit';
+import { chaosSeed } from '../world/chaos-env.ts';
+import { runRound, type Round } from './run-round.ts';
+
+const { values } = parseArgs({
+  options: {
+    rounds: { type: 'string', default: '6' },
+    round: { type: 'string', default: '1' },
+    seed: { type: 'string' },
+  },
+});
+const seed = values.seed === undefined ? chaosSeed() % 100_000 : Number(values.seed);
+for (let number = Number(values.round); number < Number(values.round) + Number(values.rounds); number++) {
+  const random = new Random(seed * 10_000 + number);
+  const round: Round = {
+    diskMib: random.integer(480, 700),
+    store: random.pick(['is away', 'refuses writes'] as const),
+    hasNeighbour: number % 2 === 1,
+    natsVersion: random.pick(oldestAndNewestNats()),
+  };
+  console.log(`seed ${seed}, round ${number}: ${JSON.stringify(round)}`);
+  console.log(`    ${await runRound(round)}`);
+}

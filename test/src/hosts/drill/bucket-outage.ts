@@ -1,0 +1,58 @@
+import assert from 'node:assert/strict';
+import { setTimeout as delay } from 'node:timers/promises';
+import { openStore } from '@etcd-ops/core';
+import { eventually } from '@etcd-ops/test-kit';
+import { after, churn, refuseWrites, SHORT_WAL_FLAGS } from '../../chaos/small-disks/churn.ts';
+import { untilRestorable } from '../../fixture/index.ts';
+import { startSshCluster } from '../../real-node/ssh-cluster.ts';
+import type { SshHost } from '../../real-node/ssh-host.ts';
+import { PROGRAM_FOLDER, startSurvivors } from './total-loss-site.ts';
+
+/** It is twice the life of a writer record, so each standby finds that record expired. */
+const OUTAGE_SECONDS = 360;
+const PATIENCE = { timeoutMs: 300_000, intervalMs: 3_000 };
+const SHARE_ONE_DISK = `systemctl stop etcd; mount --mkdir -t tmpfs -o size=700m none /disk
+  cp -a /var/lib/etcd /disk; mkdir /disk/etcd-ops
+  for name in etcd etcd-ops; do mount --mkdir --bind /disk/$name /var/lib/$name; done; systemctl start etcd`;
+
+/** Sets up three hosts with small disks, lets their bucket refuse writes under load, and then takes a deletion back. */
+export async function runBucketOutage(isVerbose: boolean): Promise<void> {
+  await using survivors = await startSurvivors(isVerbose);
+  const { s3, flags, onHost } = survivors;
+  const cluster = await startSshCluster((host) => {
+    host.shared.add(PROGRAM_FOLDER);
+    return [...SHORT_WAL_FLAGS, '--heartbeat-interval=500', '--election-timeout=5000'].join(' ');
+  });
+  const { hosts } = cluster;
+  const [active, keys] = [hosts[0]!, cluster.keys[0]!];
+  for (const host of hosts) await host.run(SHARE_ONE_DISK);
+  await cluster.serving();
+  await keys.put('kept', 'from before');
+  for (const host of hosts) await survivors.setUp(host, `etcd-ops init ${flags.join(' ')} --cluster-name prod`);
+
+  refuseWrites(s3);
+  const isOver = after(OUTAGE_SECONDS);
+  let bytes = await churn(keys, async () => /full up to the reserve|dropped the changes/.test(await journalOf(active)));
+  bytes += await churn(keys, after(30));
+  while (!isOver()) await Promise.all([keys.put('kept', 'from the outage'), delay(200)]);
+  console.log(`  etcd took ${bytes / 1e6} MB`);
+  for (const host of hosts) await onHost(host, 'du -sm /disk/*; etcd-ops status || :');
+
+  s3.server.faults.clear();
+  const [store, revision] = [await openStore(s3.spec), await keys.put('kept', 'from afterwards')];
+  await eventually(() => untilRestorable(store, 'prod', revision), PATIENCE);
+  for (const host of hosts.slice(1)) assert.doesNotMatch(await journalOf(host), /taking over/);
+  assert.match(await active.run('etcd-ops status -o json'), /"gap"/);
+
+  const wanted = await keys.values();
+  await keys.deletePrefix('churn/');
+  const run = await survivors.newWorkstation();
+  await run(['recover', 'cluster', '--revision', String(revision), '--ssh', active.destination, '--yes']);
+  await cluster.serving();
+  for (const member of cluster.keys) assert.deepEqual(await member.values(), wanted);
+  for (const host of hosts) await host.cutPower();
+}
+
+function journalOf(host: SshHost): Promise<string> {
+  return host.run('journalctl --unit etcd-ops-snapshot --output cat');
+}
