@@ -69,8 +69,9 @@ export class StandbyObserver {
     const nowMs = monotonicMs(this.#clock);
     problems.push(...judgeHealth({ members: await this.#etcd.assess(this.#spec) }, { nowMs: this.#clock.now() }));
     const { refusal } = this.#writers;
-    if (refusal !== undefined)
+    if (refusal !== undefined) {
       problems.push({ id: 'not-stored', facts: { failure: { of: 'delta', ...failureOf(refusal) } } });
+    }
     const findings = problems.map((problem) => ({ cluster: this.#spec.name, problem, isOfStandby: true }));
     const isExplained = problems.some(({ id }) =>
       ['store-unreadable', 'not-stored', 'etcd-unreachable', 'no-quorum', 'quorum-unknown'].includes(id),

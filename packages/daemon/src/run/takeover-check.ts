@@ -59,8 +59,9 @@ export class TakeoverCheck {
     try {
       return await this.#findActiveHost();
     } catch (error) {
-      if (isEtcdOpsError(error) && error.code.startsWith('STORE_'))
+      if (isEtcdOpsError(error) && error.code.startsWith('STORE_')) {
         this.#storeFailedMs = monotonicMs(this.#options.clock);
+      }
       throw error;
     }
   }

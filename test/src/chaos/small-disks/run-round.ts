@@ -70,8 +70,9 @@ export async function runRound(round: Round): Promise<string> {
     let bytes = await churn(keys, () => /full up to the reserve|waiting-changes-dropped/.test(daemon.errors()));
     let leftMib = round.hasNeighbour ? round.diskMib - ETCD_MIB : 0;
     bytes += await churn(keys, () => {
-      if ((leftMib -= NEIGHBOUR_STEP_MIB) >= 0)
+      if ((leftMib -= NEIGHBOUR_STEP_MIB) >= 0) {
         appendFileSync(join(disk, 'other'), Buffer.alloc(NEIGHBOUR_STEP_MIB * MIB));
+      }
       return leftMib < 0;
     });
     const [moreBytes, refused] = await Promise.all([churn(keys, after(30)), readPast(flags, env)]);
@@ -81,7 +82,8 @@ export async function runRound(round: Round): Promise<string> {
     proxy.faults.refuse = false;
     s3.server.faults.clear();
     const [store, revision] = [await openStore(s3.spec), await keys.put('round', 'last')];
-    await eventually(() => untilRestorable(store, 'prod', revision), PATIENCE).finally(() => store.close?.());
+    await eventually(() => untilRestorable(store, 'prod', revision), PATIENCE);
+    await store.close?.();
     await using restored = await bootRestored(flags);
     assert.deepEqual(await new Keys(restored).list(), await keys.list());
     assert.match((await runCli(['status', ...flags, '--state-dir', stateDir, '-o', 'json'], { env })).stdout, /"gap"/);
