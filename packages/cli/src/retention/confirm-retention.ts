@@ -38,8 +38,8 @@ export async function runGcConfirm(options: GcOptions): Promise<void> {
       summarizePolicy(retention),
     ];
     return {
-      en: `${place}\n  kept so far: ${before.en}\n  from now on: ${after.en}`,
-      zh: `${place}\n  此前保留：${before.zh}\n  今后保留：${after.zh}`,
+      en: `${place} has kept ${before.en}.\nFrom now on it keeps only ${after.en}.`,
+      zh: `${place} 此前保留：${before.zh}。\n今后只保留：${after.zh}。`,
     };
   });
   if (waiting.length > 0) {

@@ -11,7 +11,7 @@ export function summarizePolicy({ heldUntil, ...settings }: ShownRetention): Loc
   const rules = [
     name === 'Exponential' && { en: 'fulls thinned out exponentially', zh: '按指数规则稀疏保留全量备份' },
     ...Object.entries(describeSettings(settings)).map(([rule, value]) => describeKeepRule(rule, value)),
-    deltaRetention === 'with-base' && { en: 'their deltas', zh: '其增量备份' },
+    deltaRetention === 'with-base' && { en: 'every revision since', zh: '此后的每个 revision' },
     windowMs > 0 && { en: `every revision of ${window}`, zh: `${window} 内的每个 revision` },
   ].filter((rule) => rule !== false);
   const kept = name === 'KeepAlways' ? [{ en: 'all backups', zh: '全部备份' }] : rules;
