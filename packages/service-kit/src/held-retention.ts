@@ -46,28 +46,31 @@ export function continuesRecord({ specSource }: ClusterRecord, source: SpecArriv
 
 /** Returns the `heldRetentions` of a record once `spec` replaces its settings. */
 export function findHeldRetentions(record: ClusterRecord, spec: ClusterSpec, arrival: SpecArrival): HeldRetention[] {
-  const { atMs, host, source, copied } = arrival;
+  const { copied } = arrival;
+  const isBegunAnew = copied !== undefined && copied.createdAt !== record.createdAt;
   return storesOf(spec).flatMap((own) => {
     const { destination } = own;
-    const heldBy = (from: ClusterRecord): HeldRetention | undefined => {
-      const before = findRecorded(from, own);
-      if (before === undefined || continuesRecord(from, source)) return undefined;
-      const retention = retentionInForce(from, before, atMs);
-      if (!needsOrder(own.retention, retention)) return undefined;
-      const [at, until] = [new Date(atMs).toISOString(), new Date(atMs + HELD_MS).toISOString()];
-      return { ...(destination !== undefined && { destination }), retention, host, at, until };
-    };
-    const before = findRecorded(record, own) ?? own;
-    const earlier = record.heldRetentions?.find((one) => one.destination === before.destination);
-    if (earlier === undefined) {
-      const isBegunAnew = destination !== undefined && copied !== undefined && copied.createdAt !== record.createdAt;
-      return heldBy(record) ?? (isBegunAnew ? heldBy(copied) : undefined) ?? [];
-    }
-    const { destination: _, ...listed } = earlier;
-    const kept = { ...listed, ...(destination !== undefined && { destination }) };
-    if (isSameRetention(own.retention, before.retention)) return kept;
-    return heldBy(record) ?? (needsOrder(own.retention, parseRetention(earlier.retention)) ? ended(kept) : []);
+    const held = findHeld(record, own, arrival);
+    if (destination === undefined) return held ?? [];
+    const found = held ?? (isBegunAnew ? findHeld(copied, own, arrival) : undefined);
+    return found === undefined ? [] : { ...found, destination };
   });
+}
+
+function findHeld(
+  record: ClusterRecord,
+  own: RetainedStore,
+  { atMs, host, source }: SpecArrival,
+): Omit<HeldRetention, 'destination'> | undefined {
+  const before = findRecorded(record, own) ?? own;
+  const listed = record.heldRetentions?.find(({ destination }) => destination === before.destination);
+  const earlier = listed && { retention: listed.retention, host: listed.host, at: listed.at, until: listed.until };
+  if (isSameRetention(own.retention, before.retention)) return earlier;
+  const retention = retentionInForce(record, before, atMs);
+  if (!continuesRecord(record, source) && needsOrder(own.retention, retention)) {
+    return { retention, host, at: new Date(atMs).toISOString(), until: new Date(atMs + HELD_MS).toISOString() };
+  }
+  return earlier && needsOrder(own.retention, parseRetention(earlier.retention)) ? ended(earlier) : undefined;
 }
 
 /** Returns the retention that applies to the first store or a destination: its own, together with a held one. */
