@@ -424,7 +424,6 @@ export {
   type CutoffCollection,
 } from './operations/retention/plan-cutoff.ts';
 export { proofsOfFulls, verdictOfFull, type ListedProof } from './repository/proofs/proofs-of-fulls.ts';
-export { resolveCutoff } from './operations/retention/resolve-cutoff.ts';
 export { findDivergence } from './repository/planning/diverged-deltas.ts';
 export { findOverlaps } from './repository/planning/overlaps.ts';
 export { planRetention } from './operations/retention/plan-retention.ts';

@@ -47,7 +47,7 @@ describe('retention', skipFor(missingServers()), () => {
     expect(await new Keys(restored).values()).toEqual({ version: 'old' });
   });
 
-  test('gc --before a time between two single backups also removes what was deleted unobserved', async () => {
+  test('gc --before a time between two single backups keeps the earlier one, and names the later revision', async () => {
     await using scratch = tempDir();
     await using etcd = await startEtcd();
     const [keys, repository] = [new Keys(etcd), new Repository(scratch.file('backups'))];
@@ -56,6 +56,8 @@ describe('retention', skipFor(missingServers()), () => {
     const revision = await keys.delete('secret');
     const time = new Date().toISOString();
     await repository.json(['backup', '--endpoints', etcd.endpoint]);
-    expect(await repository.json(['gc', 'plan', '--before', time])).toMatchObject({ before: { revision } });
+    const plan = await repository.json(['gc', 'plan', '--before', time]);
+    expect(plan).toMatchObject({ before: { revision: revision - 1, uncertainTo: revision } });
+    expect(JSON.stringify(plan)).toContain(`gc apply --before ${revision}@1`);
   });
 });

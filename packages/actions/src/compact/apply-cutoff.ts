@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import {
   applyCollection,
+  carryHostFiles,
   EtcdOpsError,
   findDivergence,
   findOverlaps,
@@ -47,6 +48,7 @@ export async function applyCutoff(
     await planRestoreFrom(store, inventory, { kind: 'latest' }, { identities, signal });
     await requireAgreement(cutoff, inventory, context);
     if (rebuild.length + trim.length === 0) {
+      await keepHostFiles(collection, context);
       const report = await applyCollection(collection, { ...context, graceMs: 0 });
       // Proofs and witnesses hold no keys or values, so the next collection may remove those that are refused now.
       await orError(
@@ -54,7 +56,10 @@ export async function applyCutoff(
       );
       return { collection, report };
     }
-    for (const one of rebuild) await rebuildFull(one, inventory, context);
+    for (const one of rebuild) {
+      const isOfCutoff = one.source.timeline === cutoff.timeline && one.revision === cutoff.revision;
+      await rebuildFull(one, inventory, { ...context, reachedByMs: isOfCutoff ? cutoff.reachedByMs : undefined });
+    }
     for (const delta of trim) {
       const { timeline, last, bytes } = delta;
       const job = {
@@ -77,6 +82,21 @@ export async function applyCutoff(
     },
     remedy: { en: 'Compact etcd, and run this command again.', zh: '请先压缩 etcd，再重新执行本命令。' },
   });
+}
+
+/** Copies each host's newest files from a full that goes to the next that stays, because the host may be down. */
+async function keepHostFiles({ inventory, plan }: CutoffCollection, { store }: CutoffContext): Promise<void> {
+  const fulls = inventory.timelines.flatMap((timeline) => timeline.fulls);
+  const removed = new Set(plan.remove.flatMap(({ keys }) => keys));
+  const staying = fulls.filter(({ key }) => !removed.has(key));
+  const newest = new Map(
+    fulls.flatMap((full) => (full.hostFiles ?? []).map((files) => [files.host, { full, files }] as const)),
+  );
+  for (const { full, files } of newest.values()) {
+    if (!removed.has(full.key)) continue;
+    const heir = staying.find((one) => fulls.indexOf(one) > fulls.indexOf(full)) ?? staying.at(-1)!;
+    await carryHostFiles(store, { ...full, hostFiles: [files] }, heir.key);
+  }
 }
 
 async function requireAgreement(
@@ -103,7 +123,7 @@ async function requireAgreement(
 async function rebuildFull(
   { source, revision, compactAt }: CutoffCollection['rebuild'][number],
   whole: Inventory,
-  context: CutoffContext,
+  context: CutoffContext & Pick<Cutoff, 'reachedByMs'>,
 ): Promise<void> {
   const { store, identities, recipients, signal } = context;
   const { timeline, manifest } = source;

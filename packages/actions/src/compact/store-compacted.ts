@@ -7,6 +7,8 @@ export interface StoreCompactedOptions extends BuildOptions {
   packing: Packing;
   /** The full only shortens a chain: see `interim` in the manifest. */
   isInterim?: boolean;
+  /** A time at which the cluster had this state, if that may be earlier than the sources show. */
+  reachedByMs?: number | undefined;
 }
 
 export interface CompactedFull extends Pick<BuiltStore, 'plan' | 'report'> {

@@ -31,6 +31,7 @@ export interface StoreFullOptions {
   built: Omit<BuiltStore, 'report'>;
   packing: Packing;
   isInterim?: boolean;
+  reachedByMs?: number | undefined;
   signal: AbortSignal;
   onProgress: (phase: string, bytesDone: number, bytesTotal: number) => void;
 }
@@ -45,7 +46,9 @@ export async function storeFull(options: StoreFullOptions): Promise<{ key: strin
   const { plan, path } = built;
   const base = plan.full.manifest;
   const isInsideDelta = plan.revision < (plan.deltas.at(-1)?.last ?? 0);
-  const seenMs = isInsideDelta ? plan.latestObservedMs : seenMsOfSources(plan.full, plan.deltas);
+  const sourcesMs = isInsideDelta ? plan.latestObservedMs : seenMsOfSources(plan.full, plan.deltas);
+  const { reachedByMs } = options;
+  const seenMs = reachedByMs === undefined ? sourcesMs : Math.min(sourcesMs ?? Infinity, reachedByMs);
   const beganMs = Date.now();
   const plain = await appendSnapshotHash(path, signal);
   const facts = { cluster: plan.cluster, timeline: plan.timeline, revision: built.hash.revision, codec };
@@ -78,6 +81,7 @@ export async function storeFull(options: StoreFullOptions): Promise<{ key: strin
     ...(base.stale === true && plan.deltas.length === 0 ? { stale: true } : {}),
     ...(base.origins === undefined ? {} : { origins: base.origins }),
     ...(base.member === undefined ? {} : { member: base.member }),
+    ...(base.capturedBy === undefined ? {} : { capturedBy: base.capturedBy }),
     cause: 'compact',
     ...(options.isInterim === true ? { interim: true } : {}),
     proof: { kind: 'hashkv', hash: built.hash.hash, base: plan.full.key, deltas: plan.deltas.length },

@@ -10,7 +10,6 @@ import {
   isOfCluster,
   orError,
   parseObjectKey,
-  planCutoff,
   precedes,
   type Cutoff,
   type CutoffCollection,
@@ -22,6 +21,7 @@ import { TERMINAL } from '../output/reach-flags.ts';
 import type { ChosenStoreOptions } from '../store/chosen-store.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
 import { storeSpec } from '../store/store-spec.ts';
+import { fixedMoment, planElsewhere, type Removal } from './cutoff-elsewhere.ts';
 import { describeReason } from './gc-texts.ts';
 import { countObjects } from './report-gc.ts';
 import { stateDirectory } from '@etcd-ops/daemon';
@@ -34,17 +34,16 @@ export interface Holder {
   text: LocalizedText;
 }
 
-interface Looking {
+interface Looking extends Removal {
   store: ObjectStore;
-  cluster: string;
-  cutoff: Cutoff;
   options: ChosenStoreOptions & { offsite?: DestinationSpec; stateDir?: string };
   spec: ClusterSpec | undefined;
   isFlushed: boolean;
   /** The removals of the plan are still to come. */
   isPreview: boolean;
-  now: () => number;
-  signal: AbortSignal;
+  includesOffsite: boolean;
+  /** The flags that limit the removal to one store. */
+  scope: readonly string[];
 }
 
 const { command } = TERMINAL;
@@ -57,6 +56,7 @@ export async function findHolders(collection: CutoffCollection, looking: Looking
     ...inDisplacedStores(collection),
     ...(await inVersions(collection, looking)),
     ...(await inOtherStores(looking)),
+    ...inPause(looking),
     ...outsideBackups(collection, looking),
   ];
 }
@@ -125,7 +125,7 @@ function inDisplacedStores({ inventory: { displaced = [] } }: CutoffCollection):
 /** In a bucket with versions, a deletion only hides an object. etcd-ops never deletes a version, so that its keys cannot destroy backups. */
 async function inVersions(
   { inventory, plan }: CutoffCollection,
-  { store, cluster, cutoff, isPreview, signal }: Looking,
+  { store, cluster, cutoff, isPreview, signal }: Omit<Looking, 'cutoff'> & { cutoff: Cutoff },
 ): Promise<Holder[]> {
   const { versions } = store;
   const versioning = versions && (await store.bucketFacts?.({ signal }))?.versioning;
@@ -177,12 +177,12 @@ async function inOtherStores(looking: Looking): Promise<Holder[]> {
   if (offsite !== undefined) copies.set(offsite.name, offsite.store);
   const holders: Holder[] = [];
   for (const [name, place] of destination === undefined ? copies : ([[undefined, storeSpec(options)]] as const)) {
+    const isPlanned = looking.isPreview && looking.includesOffsite && name === offsite?.name;
     const holds =
-      place && (await orError(async () => await holdsOlder({ ...looking, store: await openGivenStore(place) })));
+      place && (await orError(async () => await holdsOlder(await openGivenStore(place), looking, isPlanned)));
     if (holds === false) continue;
     const there = name === undefined ? [] : ['--destination', name];
-    const moment = `${cutoff.revision}@${cutoff.timeline}`;
-    const again = command('gc', 'apply', '--before', moment, ...there);
+    const again = command('gc', 'apply', '--before', fixedMoment(cutoff), ...there);
     holders.push(
       backup('destination', {
         en: `${name === undefined ? 'The first store' : `The destination ${name}`} ${holds === true ? 'has older backups' : 'was not read'}. Run ${again}.`,
@@ -193,14 +193,27 @@ async function inOtherStores(looking: Looking): Promise<Holder[]> {
   return holders;
 }
 
-/** Returns undefined for an empty place, which may be a disk that is not mounted on this host. */
-async function holdsOlder(looking: Looking): Promise<boolean | undefined> {
-  const found = await planCutoff(looking.cutoff, looking);
-  if (found.inventory.timelines.length === 0) return undefined;
+/** Returns undefined where that is unknown. If the removal `isPlanned` there, only what it has to leave counts. */
+async function holdsOlder(store: ObjectStore, looking: Looking, isPlanned: boolean): Promise<boolean | undefined> {
+  const found = await planElsewhere(store, looking);
+  if (found === undefined) return undefined;
+  const { plan, cutoff } = found;
   return (
-    [...found.plan.remove, ...found.plan.keep].some(({ code }) => code !== 'later') ||
-    (await inVersions(found, looking)).length > 0
+    [...(isPlanned ? [] : plan.remove), ...plan.keep].some(({ code }) => code !== 'later') ||
+    (await inVersions(found, { ...looking, store, cutoff })).length > 0
   );
+}
+
+/** Only the user can know whether such changes precede the time, so they are no reason to fail. */
+function inPause({ cutoff: { revision, timeline, uncertainTo }, scope }: Looking): Holder[] {
+  if (uncertainTo === undefined) return [];
+  const later = command('gc', 'apply', '--before', `${uncertainTo}@${timeline}`, ...scope);
+  return [
+    other('pause', {
+      en: `The changes up to revision ${uncertainTo} were captured after a pause, and may be older than that time. So older data may remain. To give up revision ${revision} as well, run ${later}.`,
+      zh: `直到 revision ${uncertainTo} 的变更是在一次中断之后捕获的，可能早于该时间，因此可能仍留有更早的数据。若要连 revision ${revision} 一并放弃，请执行 ${later}。`,
+    }),
+  ];
 }
 
 function outsideBackups({ inventory, plan }: CutoffCollection, { cutoff, options }: Looking): Holder[] {
@@ -222,8 +235,8 @@ function outsideBackups({ inventory, plan }: CutoffCollection, { cutoff, options
       }),
     hosts !== '' &&
       other('host-files', {
-        en: `The files of ${hosts}. They go with an older full, and stay unchanged beside a rewritten one.`,
-        zh: `${hosts} 的主机文件：随更早的全量备份一起删除，在重写的全量备份旁则原样保留。`,
+        en: `The files of ${hosts}. The newest of each host stay unchanged, and so do those beside a rewritten full.`,
+        zh: `${hosts} 的主机文件：每台主机最新的一份，以及重写的全量备份旁的文件，都原样保留。`,
       }),
     inventory.foreign.length > 0 &&
       other('foreign', {

@@ -14,6 +14,10 @@ export const gcFlags = {
     en: 'instead of rules, remove all data from before this time, revision, named backup or latest, at once',
     zh: '不按规则，立即删除该时间、revision、已命名的备份或 latest 之前的全部数据',
   }),
+  keepOffsite: boolean({
+    en: 'with --before: leave the off-site copy as it is',
+    zh: '与 --before 同用：不改动异地副本',
+  }),
   tempDir: directory({
     en: 'with --before: scratch space of twice the size of the database',
     zh: '与 --before 同用：临时目录，需要两倍数据库大小的空间',

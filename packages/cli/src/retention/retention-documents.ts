@@ -26,7 +26,7 @@ const holder = z.object({
   kind: z
     .string()
     .describe(
-      'pin, locked, unreadable, left, unstored, displaced, versions, destination, etcd, free-pages, host-files, foreign, state or hosts',
+      'pin, locked, unreadable, left, unstored, displaced, versions, destination, pause, etcd, free-pages, host-files, foreign, state or hosts',
     ),
   isBackup: z.boolean().describe('true: apply ends with exit code 9'),
   message: z.string(),
@@ -38,6 +38,9 @@ const losses = {
       revision: z.int(),
       rewritten: z.object({ fulls: z.int(), deltas: z.int() }),
       heldBy: z.array(holder),
+      uncertainTo: z.int().describe('the later revisions up to this one may be as old as the time').optional(),
+      includesOffsite: z.boolean().describe('true: the removal also applies to the off-site copy'),
+      warnings: z.array(z.string()).describe('those of a restore to the moment'),
     })
     .describe('with --before: the oldest state that stays, and what may still hold older data')
     .optional(),

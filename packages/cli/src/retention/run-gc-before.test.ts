@@ -1,5 +1,7 @@
 import { cp } from 'node:fs/promises';
+import { clusterSpecSchema } from '@etcd-ops/bus';
 import { clusterRecordKey, encodeClusterRecord, gaps, holdObjects, planCutoff, summaryKey } from '@etcd-ops/core';
+import { TestRepository } from '@etcd-ops/core/testing';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { forkedBackups, keysIn, restorableIn, type ForkedBackups } from '../command-line/testing/forked-backups.ts';
 import { tryCommand, typeCommand } from '../command-line/testing/type-command.ts';
@@ -135,4 +137,38 @@ test('a locked full stays until its lock ends', async () => {
     return [...plan.keep, ...plan.remove].find(({ keys }) => keys.includes(locked))!.code;
   };
   expect([await codeAt(1_000), await codeAt(3_000)]).toEqual(['locked', 'before']);
+});
+
+/** Runs `gc apply --before` with the off-site copy that the settings of `init` would add. */
+function applyWithOffsite(...words: string[]): ReturnType<typeof tryCommand> {
+  const store = { provider: 'Local', bucket: backups.scratch.file('copy') };
+  const [offsite] = clusterSpecSchema.shape.destinations.parse([{ name: 'offsite-copy', store, replica: true }]);
+  const run: typeof gcCommand.run = (options, ...rest) => gcCommand.run({ ...options, offsite }, ...rest);
+  return tryCommand({ ...gcCommand, run }, 'apply', '--before', ...words, ...backups.flags);
+}
+
+/** Returns a copy that lacks the newest delta. */
+async function laggingCopy(): Promise<TestRepository> {
+  await cp(backups.scratch.file('backups'), backups.scratch.file('copy'), { recursive: true });
+  const copy = new TestRepository(backups.scratch.file('copy'));
+  await copy.store.delete([(await copy.inventory()).timelines[1]!.deltas[1]!.key]);
+  return copy;
+}
+
+test('one call also cuts an off-site copy that lags, unless it is told to keep it', async () => {
+  const copy = await laggingCopy();
+  expect((await applyWithOffsite('latest', '--yes', '--keep-offsite')).error).toMatchObject({
+    remedy: expect.stringContaining('--before 26@2 --keep-offsite'),
+  });
+  expect((await applyWithOffsite('latest')).error?.message).toMatch(/Confirmation needed.*off-site copy loses/s);
+  expect(await restorableIn(copy)).toBe('2-32@1 22-24@2');
+  expect((await applyWithOffsite('latest', '--yes')).error).toBeUndefined();
+  expect(await restorableIn(copy)).toBe('26-26@2');
+});
+
+test('the off-site copy keeps the states after a time that the first store no longer has', async () => {
+  const copy = await laggingCopy();
+  await apply('22@2');
+  expect((await applyWithOffsite('2026-01-01T17:00:00Z', '--yes')).error).toBeUndefined();
+  expect(await restorableIn(copy)).toBe('17-32@1 22-26@2');
 });

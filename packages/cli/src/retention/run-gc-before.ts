@@ -1,17 +1,22 @@
 import { tmpdir } from 'node:os';
-import { applyCutoff } from '@etcd-ops/actions/compact';
+import { applyCutoff, resolveCutoff } from '@etcd-ops/actions/compact';
+import { listBackups } from '@etcd-ops/actions/moment';
+import type { DestinationSpec } from '@etcd-ops/bus';
 import {
   EtcdOpsError,
   openLosses,
+  orError,
   planCutoff,
   readInventory,
   readRecipients,
-  resolveCutoff,
+  replicate,
   restorableRanges,
   retentionPolicyOf,
   type Cutoff,
   type CutoffCollection,
   type Inventory,
+  type ObjectStore,
+  type Recipients,
   type RestoreTarget,
 } from '@etcd-ops/core';
 import { localDaemon } from '@etcd-ops/daemon';
@@ -25,20 +30,24 @@ import {
   type LocalizedText,
 } from '@etcd-ops/texts';
 import { chooseEncryption, type EncryptionOptions } from '../store/choose-encryption.ts';
-import { identitiesOf } from '../options/packing-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { confirm } from '../output/confirm.ts';
+import { sayWarnings } from '../output/own-warnings.ts';
 import { withProgress } from '../output/progress-line.ts';
 import { openChosenStore } from '../store/chosen-store.ts';
-import { flushCaptured } from '../store/flush-captured.ts';
+import { growingBackups } from '../store/flush-captured.ts';
+import { openGivenStore } from '../store/open-given-store.ts';
 import type { CapturedBy } from '../store/request-flush.ts';
+import { fixedMoment, planElsewhere, resolveElsewhere, type Removal } from './cutoff-elsewhere.ts';
 import { findHolders, holderLines, type Holder } from './data-holders.ts';
-import { describeRemoval, emitApplied, emitPlan } from './report-gc.ts';
+import { countObjects, describeRemoval, emitApplied, emitPlan } from './report-gc.ts';
 import { ORPHAN_GRACE_MS } from './run-gc.ts';
 import { resolvePoint } from './run-pin.ts';
 import type { GcOptions } from './gc-flags.ts';
 
-type BeforeOptions = GcOptions & EncryptionOptions & { capturedBy?: CapturedBy };
+type BeforeOptions = GcOptions & EncryptionOptions & { capturedBy?: CapturedBy; offsite?: DestinationSpec };
+type Removing = Removal & { store: ObjectStore; options: BeforeOptions; recipients: Recipients | undefined };
+type Offsite = { spec: DestinationSpec; store: ObjectStore; planned: CutoffCollection };
 
 const SETTINGS = { policy: 'KeepAlways', maxBackups: 1, graceMs: 0 } as const;
 
@@ -49,21 +58,23 @@ const SETTINGS = { policy: 'KeepAlways', maxBackups: 1, graceMs: 0 } as const;
 export async function runGcBefore(options: BeforeOptions, moment: string, action: 'plan' | 'apply'): Promise<void> {
   using cancel = cancelOnSignal();
   const { signal } = cancel;
-  const { clusterName: cluster, output, tempDir: scratchRoot = tmpdir() } = options;
+  const { clusterName: cluster, output, destination, keepOffsite } = options;
   const target = await resolvePoint(moment, options);
-  const [store, identities] = [await openChosenStore(options), await identitiesOf(options)];
-  // Older changes that still wait in NATS would be stored after the removal.
-  const isFlushed = (await flushCaptured(options, { signal })) === undefined;
-  const inventory = await readInventory(store, cluster, { signal });
-  const cutoff = await resolveCutoff(store, inventory, target, { identities, signal });
+  const store = await openChosenStore(options);
+  // All is flushed, because older changes that still wait in NATS would be stored after the removal.
+  const backups = await listBackups(growingBackups(store, options, signal));
+  const { inventory, identities } = backups;
+  const isFlushed = backups.unstored === undefined;
+  const cutoff = await resolveCutoff(backups, target, signal);
   requireReached(inventory, target, isFlushed && (await isCapturing(options)));
   refuseDuringLoss(inventory);
-  const context = { store, cluster, identities, signal, now: Date.now };
-  const planned = await planCutoff(cutoff, context);
   const spec = (await readStoredSpec(store, cluster))?.spec;
-  const looking = { ...context, cutoff, options, spec, isFlushed };
-  const rewritten = { fulls: planned.rebuild.length, deltas: planned.trim.length };
-  const heading = describeCutoff(cutoff, planned);
+  const context = { store, cluster, cutoff, identities, signal, now: Date.now, options, spec };
+  const planned = await planCutoff(cutoff, context);
+  const scope = destination === undefined ? (keepOffsite ? ['--keep-offsite'] : []) : ['--destination', destination];
+  const offsite = scope.length === 0 ? await planOffsite(context) : undefined;
+  const looking = { ...context, isFlushed, scope, includesOffsite: offsite !== undefined };
+  const heading = describeCutoff(cutoff, planned, offsite?.planned);
   const reportOf = (holders: readonly Holder[]) => ({
     settings: SETTINGS,
     output,
@@ -73,44 +84,93 @@ export async function runGcBefore(options: BeforeOptions, moment: string, action
       document: {
         timeline: cutoff.timeline,
         revision: cutoff.revision,
-        rewritten,
+        rewritten: { fulls: planned.rebuild.length, deltas: planned.trim.length },
         heldBy: holders.map(({ text, ...holder }) => ({ ...holder, message: text.en })),
+        uncertainTo: cutoff.uncertainTo,
+        includesOffsite: looking.includesOffsite,
+        warnings: cutoff.warnings,
       },
     },
   });
+  if (output !== 'json') sayWarnings(cutoff.warnings);
   if (action === 'plan') {
     return emitPlan(planned, reportOf(await findHolders(planned, { ...looking, isPreview: true })));
   }
 
-  const isRewriting = rewritten.fulls + rewritten.deltas > 0;
+  const plans = offsite === undefined ? [planned] : [planned, offsite.planned];
+  const isRewriting = plans.some(({ rebuild, trim }) => rebuild.length + trim.length > 0);
   const encryption = isRewriting ? await chooseEncryption(store, spec, options) : undefined;
-  const recipients = encryption && (await readRecipients(encryption));
-  if (isRewriting || planned.plan.remove.length > 0) {
+  const removing = { ...context, recipients: encryption && (await readRecipients(encryption)) };
+  if (isRewriting || plans.some(({ plan }) => plan.remove.length > 0)) {
     const removal = describeRemoval(planned, SETTINGS);
     await confirm({
-      what: inEachLanguage((language) => `${heading[language]} ${removal[language]}`),
+      what: inEachLanguage((language) => `${removal[language]} ${heading[language]}`.trim()),
       yes: options.yes,
     });
   }
-  const collecting = { ...context, policy: retentionPolicyOf(SETTINGS), orphanGraceMs: ORPHAN_GRACE_MS };
-  const { collection, report } = await withProgress(options.progress, (onProgress) =>
-    applyCutoff(cutoff, { ...collecting, recipients, scratchRoot, onProgress }),
-  );
+  const { collection, report } = await remove(cutoff, removing);
+  const failure = offsite && (await orError(() => removeOffsite(offsite, removing)));
   const holders = await findHolders(await planCutoff(cutoff, context), { ...looking, isPreview: false });
   emitApplied(collection, report, reportOf(holders));
-  if (holders.some(({ isBackup }) => isBackup)) {
+  if (failure !== undefined || holders.some(({ isBackup }) => isBackup)) {
+    const again = ['--before', fixedMoment(cutoff), ...scope];
     throw new EtcdOpsError('REMOVAL_INCOMPLETE', {
       message: `Not all backups of ${cluster} from before the moment are known to be gone`,
+      cause: failure,
+      remedy: (say) => ({
+        en: `Resolve what the report names, and run ${say.command('gc', 'apply', ...again)}.`,
+        zh: `请处理报告中列出的各项，再执行 ${say.command('gc', 'apply', ...again)}。`,
+      }),
     });
   }
 }
 
-function describeCutoff({ revision, timeline }: Cutoff, { rebuild, trim }: CutoffCollection): LocalizedText {
+/** A copy that cannot be read now is left out, and reported afterwards. */
+async function planOffsite(context: Removal & { options: BeforeOptions }): Promise<Offsite | undefined> {
+  const { offsite: spec } = context.options;
+  if (spec === undefined) return undefined;
+  const found = await orError(async () => {
+    const store = await openGivenStore(spec.store);
+    const planned = await planElsewhere(store, context);
+    return planned && { spec, store, planned };
+  });
+  return found instanceof EtcdOpsError ? undefined : found;
+}
+
+/** The copy comes first: it brings the state that stays, and refuses a store that follows another source. */
+async function removeOffsite({ spec, store }: Offsite, removing: Removing): Promise<void> {
+  const { store: source, cluster, signal } = removing;
+  const policy = retentionPolicyOf(spec.retention);
+  await replicate({
+    source,
+    target: store,
+    cluster,
+    destination: spec.name,
+    policy,
+    identities: async () => removing.identities,
+    signal,
+  });
+  refuseDuringLoss(await readInventory(store, cluster, { signal }));
+  await remove(await resolveElsewhere(store, removing), { ...removing, store });
+}
+
+function remove(cutoff: Cutoff, { options, ...context }: Removing): ReturnType<typeof applyCutoff> {
+  const { progress, tempDir: scratchRoot = tmpdir() } = options;
+  const collecting = { ...context, policy: retentionPolicyOf(SETTINGS), orphanGraceMs: ORPHAN_GRACE_MS, scratchRoot };
+  return withProgress(progress, (onProgress) => applyCutoff(cutoff, { ...collecting, onProgress }));
+}
+
+function describeCutoff(
+  { revision, timeline }: Cutoff,
+  { rebuild, trim }: CutoffCollection,
+  offsite: CutoffCollection | undefined,
+): LocalizedText {
+  const copied = offsite !== undefined && offsite.plan.remove.length > 0 && countObjects(offsite.plan.remove);
   const [state, count] = [revisionOfTimeline(revision, timeline), fullsAndDeltas(rebuild.length, trim.length)];
   const isRewriting = rebuild.length + trim.length > 0;
   return {
-    en: `The moment is revision ${state.en}. It stays, with all values that it has.${isRewriting ? ` Written again without older data: ${count.en}.` : ''}`,
-    zh: `该时刻为 revision ${state.zh}，其状态及其中的所有值都会保留。${isRewriting ? `去除更早的数据后重写：${count.zh}。` : ''}`,
+    en: `The moment is revision ${state.en}. It stays, with all values that it has.${isRewriting ? ` Written again without older data: ${count.en}.` : ''}${copied ? `\nThe off-site copy loses its older backups, too: ${copied.en}.` : ''}`,
+    zh: `该时刻为 revision ${state.zh}，其状态及其中的所有值都会保留。${isRewriting ? `去除更早的数据后重写：${count.zh}。` : ''}${copied ? `\n异地副本中更早的备份也一并删除：${copied.zh}。` : ''}`,
   };
 }
 

@@ -2,6 +2,7 @@ import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
 import { decryptBuffer, encryptBuffer } from '../../formats/encryption/age-buffer.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
 import type { Recipients } from '../../formats/encryption/recipients.ts';
+import { reachedMsOf } from '../../repository/full-times.ts';
 import { hostFilesKey } from '../../repository/keys/host-files-key.ts';
 import type { FullEntry, HostFilesEntry, Inventory } from '../../repository/inventory.ts';
 import { newestFullOf } from '../../repository/newest-full.ts';
@@ -107,11 +108,12 @@ export function chooseHostFiles(
   changedByMs = target.kind === 'time' ? target.timeMs : Infinity,
 ): HostFilesEntry {
   if (inventory.timelines.every(({ fulls }) => fulls.length === 0)) throw noBackup(inventory);
-  const isWanted = ({ key, timeline, revision, createdAtMs }: FullEntry): boolean => {
+  const isWanted = (full: FullEntry): boolean => {
+    const { key, timeline, revision } = full;
     if (target.kind === 'snapshot') return key === target.key || key.endsWith(`/${target.key}`);
     if (target.timeline !== undefined && timeline !== target.timeline) return false;
     if (target.kind === 'revision') return revision <= target.revision;
-    return target.kind === 'latest' || createdAtMs <= target.timeMs;
+    return target.kind === 'latest' || reachedMsOf(full) <= target.timeMs;
   };
   const found = inventory.timelines
     .flatMap(({ fulls }) => fulls)

@@ -4,6 +4,7 @@
 // that straddle it. Those are first written again without it (`rebuild` and `trim`), and then removed like the others.
 import { lowestRevision, rangesOf } from '../../repository/planning/coverage.ts';
 import { authDiffers } from '../../repository/auth-state.ts';
+import { reachedMsOf } from '../../repository/full-times.ts';
 import type { DeltaEntry, FullEntry, Inventory, TimelineInventory } from '../../repository/inventory.ts';
 import { parseObjectKey } from '../../repository/keys/object-key.ts';
 import { forkOriginOf } from '../../repository/origins.ts';
@@ -29,6 +30,8 @@ export interface Cutoff {
   revision: number;
   /** If it was named by a time, an older full of this very state is replaced too, because it may be encrypted to a stolen key. */
   timeMs?: number | undefined;
+  /** A restore to this time gives the state. Its full must show that, because the delta that did so is removed. */
+  reachedByMs?: number | undefined;
 }
 
 /** It MUST NOT be applied while `rebuild` or `trim` has entries, because it counts on their results. */
@@ -122,8 +125,9 @@ function floorOf(found: TimelineInventory, { timeline, revision }: Cutoff): numb
 /** A snapshot of etcd includes its free pages, so even a compacted one of the cutoff itself has the values that were just deleted. */
 function oldFulls(found: TimelineInventory, cutoff: Cutoff): FullEntry[] {
   const floor = floorOf(found, cutoff);
-  const isRebuilt = ({ manifest, createdAtMs }: FullEntry): boolean =>
-    manifest.cause === 'compact' && createdAtMs >= (cutoff.timeMs ?? 0);
+  const { timeMs = 0, reachedByMs = Infinity } = cutoff;
+  const isRebuilt = (full: FullEntry): boolean =>
+    full.manifest.cause === 'compact' && full.createdAtMs >= timeMs && reachedMsOf(full) <= reachedByMs;
   return found.fulls.filter((full) => lowestRevision(full) < floor || (!precedes(cutoff, full) && !isRebuilt(full)));
 }
 
@@ -193,7 +197,9 @@ function planRewrites(inventory: Inventory, cutoff: Cutoff, old: ReadonlySet<str
   const base = canRestore(own, revision)
     ? planRestore(inventory, { kind: 'revision', revision, timeline }).full
     : undefined;
-  if (base !== undefined && base.revision < revision) rebuild.unshift({ source: base, revision, compactAt: revision });
+  // A later full can give the revision, but does not know its time.
+  const needsOwn = base && (cutoff.reachedByMs === undefined ? base.revision < revision : base.revision !== revision);
+  if (needsOwn) rebuild.unshift({ source: base, revision, compactAt: revision });
   const endOf = ({ last, lastObservedMs }: DeltaEntry): string => `${last} ${lastObservedMs}`;
   const trimmed = new Set(
     own.deltas.filter(({ key, first }) => first === revision + 1 && !unusable.has(key)).map(endOf),

@@ -1,0 +1,98 @@
+import {
+  EtcdOpsError,
+  isEtcdOpsError,
+  openStoredDelta,
+  reachedMsOf,
+  restorableRanges,
+  type Cutoff,
+  type Inventory,
+  type RestoreTarget,
+  type Warning,
+} from '@etcd-ops/core';
+import type { ListedBackups } from '../moment/listed-backups.ts';
+import { resolveMoment } from '../moment/resolve-moment.ts';
+
+/** The revisions that a new watcher receives within this time of its first one count as caught up. */
+const CATCH_UP_MS = 30_000;
+
+export interface ResolvedCutoff extends Cutoff {
+  /** The later revisions up to this one may be as old as the time, too. */
+  uncertainTo?: number;
+  warnings: readonly Warning[];
+}
+
+/**
+ * Finds the oldest state that a removal keeps, which is the one that a restore gives for the same moment. Unlike
+ * there, the moment may lie in a gap or before all backups.
+ * @throws EtcdOpsError as `resolveMoment` for a moment after the backups; USAGE for a revision of several timelines.
+ */
+export async function resolveCutoff(
+  backups: ListedBackups,
+  target: RestoreTarget,
+  signal?: AbortSignal,
+): Promise<ResolvedCutoff> {
+  const fallback = findFallback(backups.inventory, target);
+  try {
+    const { timeline, revision, warnings } = (await resolveMoment(backups, target, { signal })).plan;
+    const state = { timeline, revision, warnings };
+    if (target.kind !== 'time') return state;
+    const untimed = warnings.find((one): one is Warning<'timeUncertain'> => one.id === 'timeUncertain');
+    const last = untimed?.facts.last ?? (await endOfCatchUp(backups, state, signal));
+    const { timeMs } = target;
+    return { ...state, timeMs, reachedByMs: timeMs, ...(last > revision && { uncertainTo: last }) };
+  } catch (error) {
+    const isMissing = isEtcdOpsError(error, 'TIME_NOT_RESTORABLE') || isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE');
+    if (!isMissing || fallback === undefined) throw error;
+    return { ...fallback, warnings: [] };
+  }
+}
+
+/** Returns the cutoff for a moment that cannot be restored, if backups follow it. */
+function findFallback(inventory: Inventory, target: RestoreTarget): Cutoff | undefined {
+  if (target.kind === 'time') {
+    const { timeMs } = target;
+    const next = inventory.timelines.flatMap(({ fulls }) => fulls).find((full) => reachedMsOf(full) > timeMs);
+    return next && { timeline: next.timeline, revision: next.revision, timeMs };
+  }
+  if (target.kind !== 'revision') return undefined;
+  const { revision } = target;
+  const reaching = restorableRanges(inventory).filter(
+    ({ timeline, to }) => to >= revision && timeline === (target.timeline ?? timeline),
+  );
+  const choices = [...new Set(reaching.map(({ timeline }) => `${revision}@${timeline}`))];
+  if (choices.length <= 1) return reaching[0] && { timeline: reaching[0].timeline, revision };
+  throw new EtcdOpsError('USAGE', {
+    message: {
+      en: `Several timelines have reached revision ${revision}`,
+      zh: `有多条时间线到达过 revision ${revision}`,
+    },
+    remedy: { en: `Write ${choices.join(' or ')}.`, zh: `请写 ${choices.join(' 或 ')}。` },
+  });
+}
+
+/**
+ * Changes that were made while no watcher ran bear the time at which the next one caught up, so they may be older than they seem. Returns the
+ * last of them if such a pause, which begins a new epoch, follows `revision`. A merged delta does not show the pauses inside it.
+ */
+async function endOfCatchUp(
+  { store, inventory, identities }: ListedBackups,
+  { timeline, revision }: Cutoff,
+  signal: AbortSignal | undefined,
+): Promise<number> {
+  const { fulls, deltas } = inventory.timelines.find((one) => one.timeline === timeline)!;
+  const options = { identities, signal };
+  const [own, next] = [
+    deltas.findLast(({ last }) => last === revision),
+    deltas.find(({ first }) => first === revision + 1),
+  ];
+  // An earlier removal has taken the delta whose epoch could be compared.
+  const isCutThere =
+    own === undefined && fulls.some((full) => full.revision === revision && full.manifest.cause === 'compact');
+  if (next === undefined || isCutThere) return revision;
+  const later = await openStoredDelta(store, next, options);
+  if (own !== undefined && (await openStoredDelta(store, own, options)).facts.epoch === later.facts.epoch) {
+    return revision;
+  }
+  const times = await later.times();
+  return times.findLast(({ observedMs }) => observedMs <= times[0]!.observedMs + CATCH_UP_MS)?.revision ?? next.last;
+}

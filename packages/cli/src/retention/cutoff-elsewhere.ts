@@ -1,0 +1,52 @@
+// A removal before a moment also concerns the other stores of a cluster. Each resolves a time by itself, because a copy
+// may have states after that time which the first store has dropped or lost.
+import { resolveCutoff, type ResolvedCutoff } from '@etcd-ops/actions/compact';
+import {
+  isEtcdOpsError,
+  orError,
+  planCutoff,
+  readInventory,
+  type Cutoff,
+  type CutoffCollection,
+  type Identities,
+  type ObjectStore,
+  type RestoreTarget,
+} from '@etcd-ops/core';
+
+export interface Removal {
+  cluster: string;
+  /** The moment in the store that the command names. */
+  cutoff: ResolvedCutoff;
+  identities: Identities | undefined;
+  now: () => number;
+  signal: AbortSignal;
+}
+
+/** Returns the value of --before that means the same in every store, and in a later call. */
+export function fixedMoment({ timeMs, revision, timeline }: Cutoff): string {
+  return timeMs === undefined ? `${revision}@${timeline}` : new Date(timeMs).toISOString();
+}
+
+/** @throws EtcdOpsError as `resolveCutoff`, also if the store has not reached the revision. */
+export async function resolveElsewhere(
+  store: ObjectStore,
+  { cluster, cutoff, identities, signal }: Removal,
+): Promise<Cutoff> {
+  const { timeMs, revision, timeline } = cutoff;
+  const target: RestoreTarget =
+    timeMs === undefined ? { kind: 'revision', revision, timeline } : { kind: 'time', timeMs };
+  const inventory = await readInventory(store, cluster, { signal });
+  return await resolveCutoff({ store, inventory, identities }, target, signal);
+}
+
+/** Returns undefined for an empty place, which may be a disk that is not mounted on this host. */
+export async function planElsewhere(
+  store: ObjectStore,
+  removal: Removal,
+): Promise<(CutoffCollection & { cutoff: Cutoff }) | undefined> {
+  const own =
+    removal.cutoff.timeMs === undefined ? removal.cutoff : await orError(() => resolveElsewhere(store, removal));
+  const cutoff = isEtcdOpsError(own) ? removal.cutoff : own;
+  const collection = await planCutoff(cutoff, { ...removal, store });
+  return collection.inventory.timelines.length === 0 ? undefined : { ...collection, cutoff };
+}
