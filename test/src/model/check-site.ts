@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { judgeRepository, readBackupFacts, type BackupFacts } from '@etcd-ops/actions/health';
-import { readInventory, readProofs, verifyRepository } from '@etcd-ops/core';
+import { findHostFiles, readInventory, readProofs, verifyRepository } from '@etcd-ops/core';
 import { restores, type Repository } from './restored-rows.ts';
 import type { Point, Site } from './site.ts';
 import type { World } from './world.ts';
@@ -35,6 +35,17 @@ export async function checkSite(world: World, site: Site): Promise<void> {
   const missing = [...site.promised].filter((point) => !site.restorable.has(point) && !site.isSpoiled(point));
   const broken = missing.find((point) => !site.lost.has(point));
   assert(broken === undefined, `a promise is broken without a fault: ${JSON.stringify(broken)}`);
+  for (const id of site.pins.keys()) {
+    assert(
+      repository.inventory.retention?.pins.some(({ record }) => record.id === id),
+      'a pin is gone without its release',
+    );
+  }
+  for (const [host, { text }] of site.hostFiles) {
+    const { key } = await findHostFiles(site.store, repository.inventory, { host, target: { kind: 'latest' } });
+    // The texts end with their time. Later files may have arrived from a store that no longer promised them.
+    assert(site.store.objects.get(key)!.body.toString() >= text, `the newest files of ${host} are gone`);
+  }
   if (site.fulls().length === 0) return;
 
   const problems = judgeRepository(await readHealth(repository), { nowMs: Date.now() });

@@ -17,7 +17,11 @@ const policy: fc.Arbitrary<Policy> = fc.constantFrom(
 );
 const collecting = fc.oneof(cut, cut, fc.constantFrom({ at: 'copy' }, { graceMs: HOUR_MS }, { isFull: true }));
 
-const WEIGHTED_STEPS: [weight: number, name: Step[0], ...given: fc.Arbitrary<unknown>[]][] = [
+const where = fc.constantFrom('main', 'copy');
+
+type WeightedSteps = [weight: number, name: Step[0], ...given: fc.Arbitrary<unknown>[]][];
+
+const BY_HAND: WeightedSteps = [
   [24, 'capture', length],
   [9, 'full'],
   [9, 'wait', fc.constantFrom(1, 25, 25, 200)],
@@ -37,9 +41,31 @@ const WEIGHTED_STEPS: [weight: number, name: Step[0], ...given: fc.Arbitrary<unk
   [1, 'damage', fc.constantFrom('truncate', 'flip'), index],
 ];
 
+/** The life of an installation whose daemons apply their own settings, with faults in either store. */
+export const BY_DAEMONS: WeightedSteps = [
+  [16, 'capture', length, fc.constantFrom(0, 0, 0, 2)],
+  [10, 'full'],
+  [6, 'wait', fc.constantFrom(1, 25, 25, 200)],
+  [8, 'collect'],
+  [12, 'replicate'],
+  [4, 'takeOver', where, policy],
+  [2, 'edit', where, policy],
+  [1, 'confirm'],
+  [4, 'restart'],
+  [4, 'hostFiles', fc.constantFrom('cp1', 'cp2')],
+  [4, 'removeBefore', index, fc.record({ at: where, byTime: fc.boolean() })],
+  [4, 'pin', index],
+  [1, 'unpin', index],
+  [2, 'losePins', where],
+  [1, 'empty', where],
+  [1, 'outage', where, fc.constantFrom(1, 9)],
+  [1, 'remove', fc.constantFrom('full', 'delta'), index, where],
+  [2, 'damage', fc.constantFrom('truncate', 'flip'), index, where],
+];
+
 /** Checks random sequences of steps. Encryption takes most of the time of a run that has it. */
-export async function simulateAtRandom(numRuns: number, { rotatesKeys = false } = {}): Promise<void> {
-  const steps = WEIGHTED_STEPS.concat(rotatesKeys ? [[3, 'rotateKey']] : []).map(([weight, name, ...given]) => ({
+export async function simulateAtRandom(numRuns: number, { rotatesKeys = false, mix = BY_HAND } = {}): Promise<void> {
+  const steps = mix.concat(rotatesKeys ? [[3, 'rotateKey']] : []).map(([weight, name, ...given]) => ({
     weight,
     arbitrary: fc.tuple(fc.constant(name), ...given) as fc.Arbitrary<Step>,
   }));
@@ -56,16 +82,22 @@ export async function simulateAtRandom(numRuns: number, { rotatesKeys = false } 
   await fc.assert(property, { numRuns, unbiased: true });
 }
 
-/** Writes steadily, and expects that no kind of object is more numerous in the second half of the time than in the first. */
+/** Writes steadily, and applies the same rules to both stores by hand. */
 export async function simulateDays(days: number, rules: Policy, provesOn: (day: number) => boolean): Promise<void> {
+  await expectLevelling(days, (day) => {
+    const steps: Step[] = [['merge', {}], ['capture', 1], ['copy', 'all'], ['capture', 2], ['full']];
+    if (provesOn(day)) steps.push(['prove']);
+    return [...steps, ['gc', rules, { graceMs: HOUR_MS }], ['gc', rules, { at: 'copy' }]];
+  });
+}
+
+/** Expects that no kind of object is more numerous in the second half of the time than in the first. */
+export async function expectLevelling(days: number, stepsOn: (day: number) => Step[]): Promise<void> {
   using world = new World();
   await world.start();
   const peaks = [new Map<string, number>(), new Map<string, number>()] as const;
   for (let day = 0; day < days; day++) {
-    const steps: Step[] = [['merge', {}], ['capture', 1], ['copy', 'all'], ['capture', 2], ['full']];
-    if (provesOn(day)) steps.push(['prove']);
-    steps.push(['gc', rules, { graceMs: HOUR_MS }], ['gc', rules, { at: 'copy' }]);
-    for (const step of steps) await take(world, step);
+    for (const step of stepsOn(day)) await take(world, step);
     if (day % 60 === 59 || day === days - 1) {
       for (const site of Object.values(world.sites)) await checkSite(world, site);
     }

@@ -10,6 +10,8 @@ export interface Point {
   timeMs: number;
 }
 
+export type SiteName = 'main' | 'copy';
+
 export interface Policy {
   keepLast: number;
   keepDaily?: number;
@@ -27,6 +29,10 @@ export class Site {
   /** The points that a finished collection has seen up to its newest full, so that their loss cannot go unnoticed. */
   recorded = new Set<Point>();
   readonly pins = new Map<string, Point>();
+  /** The newest files of each host, and when the full beside them was made. */
+  readonly hostFiles = new Map<string, { text: string; fullMs: number }>();
+  /** When all before a moment was last removed. */
+  cutAtMs = 0;
   /** The timelines with a fault that no listing shows, and the first revision that it touches. */
   readonly spoiledFrom = new Map<number, number>();
   /** A fault or an unfinished operation justifies a complaint. */
@@ -58,19 +64,30 @@ export class Site {
     return this.store.keys(/\/full\/.*json$/).map((key) => this.fullAt(key));
   }
 
-  /** Gives up the promises that the policy does not make. */
-  applyPolicy({ keepLast, keepDaily, pointInTimeWindowMs: windowMs }: Policy): void {
+  /** Gives up the promises that none of the policies makes. */
+  applyPolicy(...policies: Policy[]): void {
+    const tests = policies.map((policy) => this.#keptBy(policy));
+    this.promised = new Set([...this.promised].filter((point) => tests.some((isKept) => isKept(point))));
+  }
+
+  /** Deletes all objects, and with them all that users may expect. */
+  empty(): void {
+    for (const known of [this.store.objects, this.promised, this.recorded, this.pins, this.hostFiles]) known.clear();
+    this.lostFulls.length = 0;
+    this.mayComplain = true;
+  }
+
+  #keptBy({ keepLast, keepDaily, pointInTimeWindowMs: windowMs }: Policy): (point: Point) => boolean {
     const fulls = [...this.fulls(), ...this.lostFulls].sort(compare);
     const days = new Map(fulls.map((full) => [Math.floor(full.timeMs / DAY_MS), full]));
     const kept = [...fulls.slice(-keepLast), ...(keepDaily === undefined ? [] : [...days.values()].slice(-keepDaily))];
     const withDeltas = windowMs === undefined ? kept : fulls.slice(-1);
     const pinned = new Set(this.pins.values());
-    const isKept = (point: Point): boolean =>
+    return (point) =>
       pinned.has(point) ||
       point.timeMs > Date.now() - (windowMs ?? 0) ||
       kept.some((full) => compare(full, point) === 0) ||
       withDeltas.some(({ timeline, revision }) => timeline === point.timeline && revision <= point.revision);
-    this.promised = new Set([...this.promised].filter(isKept));
   }
 }
 

@@ -1,23 +1,28 @@
 import assert from 'node:assert/strict';
-import { applyCompaction, applyCutoff, planCompaction } from '@etcd-ops/actions/compact';
+import { applyCompaction, applyCutoff, planCompaction, resolveCutoff } from '@etcd-ops/actions/compact';
 import * as core from '@etcd-ops/core';
+import { attempt, pick } from './attempt.ts';
 import { checkSite, openRepository, readHealth, restorablePoints } from './check-site.ts';
+import { DAEMON_STEPS } from './daemon-steps.ts';
+import { FAULT_STEPS } from './fault-steps.ts';
 import { FaultyStore } from './faulty-store.ts';
 import { restores } from './restored-rows.ts';
-import { compare, DAY_MS, HOUR_MS, type Policy, type Site } from './site.ts';
+import { compare, DAY_MS, HOUR_MS, type Point, type Policy, type SiteName } from './site.ts';
 import type { World } from './world.ts';
 import { CLUSTER } from './writer.ts';
 
 /** `cutAfter` is the number of requests after which the store stops answering. */
 type Interruptible = { cutAfter?: number };
-type Collecting = Interruptible & { at?: 'main' | 'copy'; graceMs?: number; isFull?: boolean; acceptsLosses?: boolean };
+type Collecting = Interruptible & { at?: SiteName; graceMs?: number; isFull?: boolean; acceptsLosses?: boolean };
 
 const cluster = CLUSTER;
 
 /** The operations and the faults. An `index` chooses among what exists at that moment, and wraps around. */
 const STEPS = {
+  ...DAEMON_STEPS,
+  ...FAULT_STEPS,
   wait: (world: World, hours: number) => world.wait(hours * HOUR_MS),
-  capture: (world: World, revisions: number) => world.capture(revisions),
+  capture: (world: World, revisions: number, fullAfter?: number) => world.capture(revisions, fullAfter),
   full: (world: World) => world.full(),
   rotateKey: (world: World) => world.rotateKey(),
 
@@ -77,11 +82,25 @@ const STEPS = {
     }
   },
 
-  async removeBefore(world: World, index: number, { at = 'main', cutAfter }: Collecting = {}) {
+  async removeBefore(
+    world: World,
+    index: number,
+    { at = 'main', cutAfter, byTime }: Collecting & { byTime?: boolean } = {},
+  ) {
     const { scratchDir: scratchRoot, identities, recipients } = world;
     const site = world.sites[at];
-    const point = pick(site.fulfilled, index);
+    const named = pick(site.fulfilled, index);
+    if (named === undefined) return;
+    const time = { kind: 'time', timeMs: named.timeMs + 1_000 } as const;
+    const point = byTime ? await restoredAt(world, at, time) : named;
     if (point === undefined) return;
+    const cutoff = byTime
+      ? await core.orError(
+          async () => await resolveCutoff({ ...(await openRepository(world, site)), identities }, time),
+        )
+      : point;
+    if (core.isEtcdOpsError(cutoff)) return assert(site.mayComplain, cutoff);
+    site.cutAtMs = Date.now();
     const pinned = new Set(site.pins.values());
     site.promised = new Set([...site.promised].filter((one) => compare(one, point) >= 0 || pinned.has(one)));
     const rules = { policy: core.retentionPolicyOf({ maxBackups: 1 }), orphanGraceMs: DAY_MS, now: Date.now };
@@ -93,8 +112,11 @@ const STEPS = {
       onProgress: () => undefined,
     };
     const isDone = await attempt(site, cutAfter, () =>
-      applyCutoff(point, { ...rules, ...writing, store: site.store, cluster }),
+      applyCutoff(cutoff, { ...rules, ...writing, store: site.store, cluster }),
     );
+    if (byTime && !site.isSpoiled(point)) {
+      assert.equal(await restoredAt(world, at, time), point, 'the time gives another state');
+    }
     // An interrupted reader may have left a hold.
     const isHeld = site.store.keys(/\/hold\//).length > 0 || [...pinned].some((one) => compare(one, point) < 0);
     if (!isDone || isHeld) return;
@@ -154,9 +176,11 @@ const STEPS = {
     main.pins.set(pin.record.id, point);
   },
 
-  async unpin({ sites: { main } }: World, index: number) {
+  async unpin({ sites: { main }, released }: World, index: number) {
     const id = pick([...main.pins.keys()], index);
-    if (id !== undefined) main.pins.delete((await core.removePin(main.store, { cluster, id })).id);
+    if (id === undefined) return;
+    main.pins.delete((await core.removePin(main.store, { cluster, id })).id);
+    released.add(id);
   },
 
   async prove(world: World) {
@@ -180,46 +204,6 @@ const STEPS = {
     assert(isRestored || report.verdict !== 'sound', 'a proof passes although a restore refuses');
     assert(isRestored || !chain.isSound, 'a broken chain counts as sound, so the daemon would not repair it');
   },
-
-  renewDates({ sites: { main } }: World) {
-    for (const object of main.store.objects.values()) object.modifiedAtMs = Date.now();
-  },
-
-  /** A clone of the host, made `back` revisions ago, stores deltas of these lengths. */
-  async clone(world: World, back: number, lengths: number[]) {
-    const { writer, sites } = world;
-    const revision = Math.max(writer.head - back, sites.main.fulls().at(-1)?.revision ?? Infinity);
-    if (world.fault !== undefined || revision >= writer.head) return;
-    world.fault = 'clone';
-    const clone = writer.branch('clone', writer.timeline, revision);
-    world.writers.push(clone);
-    for (const length of lengths) await clone.storeDelta(sites.main.store, length, world.recipients);
-    sites.main.spoil(writer.timeline, revision + 1);
-  },
-
-  async remove(world: World, kind: 'full' | 'delta', index: number) {
-    const { main } = world.sites;
-    const key = pick(main.store.keys(kind === 'full' ? /\/full\/.*json$/ : /\/delta\//), index);
-    if (key === undefined || world.fault === 'clone') return;
-    world.fault = 'damage';
-    if (kind === 'full') main.lostFulls.push(main.fullAt(key));
-    await main.store.delete([key, key.replace(/\.json$/, '')]);
-    const left = await restorablePoints(await openRepository(world, main));
-    main.lost = new Set(world.points.filter((point) => !left.has(point)));
-    main.mayComplain = true;
-  },
-
-  damage(world: World, how: 'truncate' | 'flip', index: number) {
-    const { main } = world.sites;
-    const key = pick(main.store.keys(/\/delta\//), index);
-    if (key === undefined || world.fault === 'clone') return;
-    world.fault = 'damage';
-    const object = main.store.objects.get(key)!;
-    const at = key.endsWith('.age') ? object.body.length - 50 : 190;
-    object.body = how === 'flip' ? Buffer.from(object.body).fill(0xa5, at, at + 8) : object.body.subarray(0, -100);
-    const [, timeline, first] = /t(\d+)\/delta\/(\d+)/.exec(key)!;
-    main.spoil(Number(timeline), Number(first));
-  },
 };
 
 export type Step = {
@@ -239,21 +223,16 @@ export async function takeAndCheck(world: World, ...steps: Step[]): Promise<void
     await take(world, step);
     await checkSite(world, world.sites.main);
     // No other step changes the copy.
-    if (['copy', 'gc', 'removeBefore'].includes(step[0])) await checkSite(world, world.sites.copy);
+    if (/copy|replicate|outage/.test(JSON.stringify(step))) await checkSite(world, world.sites.copy);
   }
 }
 
-/** Returns whether an operation has finished. Only a fault may stop it. */
-async function attempt(site: Site, cutAfter: number | undefined, work: () => Promise<unknown>): Promise<boolean> {
-  site.store.requestsLeft = cutAfter ?? Infinity;
-  const outcome = await core.orError(work);
-  const isCut = site.store.requestsLeft < 0;
-  site.store.requestsLeft = Infinity;
-  if (!core.isEtcdOpsError(outcome)) return !isCut;
-  if (isCut || site.mayComplain || outcome.code === 'NOTHING_TO_DO') return false;
-  throw outcome;
-}
-
-function pick<Item>(items: readonly Item[], index: number): Item | undefined {
-  return items.at(index % items.length);
+/** Returns the state that a restore gives for a target, unless it refuses. */
+async function restoredAt(world: World, at: SiteName, target: core.RestoreTarget): Promise<Point | undefined> {
+  const { store, inventory } = await openRepository(world, world.sites[at]);
+  const plan = await core.orError(() =>
+    core.planRestoreFrom(store, inventory, target, { identities: world.identities }),
+  );
+  if (core.isEtcdOpsError(plan)) return undefined;
+  return world.points.find(({ timeline, revision }) => timeline === plan.timeline && revision === plan.revision);
 }

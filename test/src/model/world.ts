@@ -3,6 +3,7 @@ import * as core from '@etcd-ops/core';
 import { Scratch } from '@etcd-ops/core/testing';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
 import { vi } from 'vitest';
+import { Daemon } from './daemon.ts';
 import { Site, type Point } from './site.ts';
 import { CLUSTER, Writer } from './writer.ts';
 
@@ -13,6 +14,9 @@ export class World implements Disposable {
   readonly scratch = new Scratch();
   readonly scratchDir = this.scratch.file();
   readonly sites = { main: new Site(), copy: new Site() };
+  readonly daemon = new Daemon(this.sites);
+  /** The pins that were released, and may still be in the copy. */
+  readonly released = new Set<string>();
   writer = new Writer('first', 1);
   readonly writers = [this.writer];
   readonly points: Point[] = [];
@@ -29,7 +33,7 @@ export class World implements Disposable {
   }
 
   async start(): Promise<void> {
-    await this.#recordSettings({});
+    await this.daemon.beginRecord();
     await this.beginTimeline(this.writer);
   }
 
@@ -40,7 +44,13 @@ export class World implements Disposable {
   async beginTimeline(writer: Writer): Promise<void> {
     this.writer = writer;
     writer.write(2);
-    const { timeline, head: revision } = writer;
+    await this.recordTimeline();
+    this.points.push({ timeline: writer.timeline, revision: writer.head, timeMs: Date.now() });
+    await this.full();
+  }
+
+  async recordTimeline(): Promise<void> {
+    const { timeline, head: revision } = this.writer;
     const record = core.encodeTimelineRecord({
       version: 1,
       kind: 'timeline',
@@ -51,14 +61,17 @@ export class World implements Disposable {
       startedAt: new Date().toISOString(),
     });
     await this.sites.main.store.put(core.timelineRecordKey(CLUSTER, timeline), record);
-    this.points.push({ timeline, revision, timeMs: Date.now() });
-    await this.full();
   }
 
-  async capture(revisions: number): Promise<void> {
+  /** With `fullAfter`, a full is taken after that many further revisions, so that the delta reaches across it. */
+  async capture(revisions: number, fullAfter = 0): Promise<void> {
     const { store, promised, lost } = this.sites.main;
     const { timeline, head } = this.writer;
-    await this.writer.storeDelta(store, revisions, this.recipients);
+    if (fullAfter > 0) {
+      this.writer.write(fullAfter);
+      await this.writer.storeFull(store, this.scratch.file(), this.recipients);
+    }
+    await this.writer.storeDelta(store, revisions, this.recipients, head);
     for (let revision = head + 1; revision <= this.writer.head; revision++) {
       const point = { timeline, revision, timeMs: Date.now() };
       if (lost.has(this.points.at(-1)!)) lost.add(point);
@@ -81,14 +94,8 @@ export class World implements Disposable {
     const recipients = [await identityToRecipient(identity)];
     this.identities = await core.Identities.fromFiles(this.#keyFiles);
     this.recipients = await core.checkRecipients(recipients);
-    await this.#recordSettings({ encryption: { recipients } });
+    await this.daemon.encryptTo(recipients);
     await this.full();
-  }
-
-  async #recordSettings(spec: Record<string, unknown>): Promise<void> {
-    const record = { version: 1, kind: 'cluster', cluster: CLUSTER, clusterId: '1', createdAt: START } as const;
-    const body = core.encodeClusterRecord({ ...record, spec, specAt: new Date().toISOString() });
-    await this.sites.main.store.put(core.clusterRecordKey(CLUSTER), body);
   }
 
   [Symbol.dispose](): void {

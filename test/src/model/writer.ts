@@ -12,6 +12,8 @@ export class Writer {
   readonly #name: string;
   readonly #history: Operation[][];
   rows: ModelRow[];
+  /** Each start of a daemon begins another epoch of the capture. */
+  epoch = 1;
 
   constructor(name: string, timeline: number, history: Operation[][] = []) {
     this.#name = name;
@@ -42,12 +44,23 @@ export class Writer {
     return [...newest.values()].filter(({ tombstone }) => !tombstone).sort((left, right) => left.main - right.main);
   }
 
-  async storeDelta(store: core.ObjectStore, revisions: number, recipients?: core.Recipients): Promise<void> {
-    const { timeline, head } = this;
+  /** Writes further revisions, and stores all that follow `head`. */
+  async storeDelta(
+    store: core.ObjectStore,
+    revisions: number,
+    recipients?: core.Recipients,
+    head = this.head,
+  ): Promise<void> {
+    const { timeline } = this;
     this.write(revisions);
     const block = new core.RowBlockBuilder();
     for (const row of this.rows) if (row.main > head) block.append(row.main, row.sub, row.tombstone, row.value);
-    const encoder = new core.DeltaEncoder({ clusterId: 1n, timeline, epoch: '1'.repeat(32), codec: 'none' });
+    const encoder = new core.DeltaEncoder({
+      clusterId: 1n,
+      timeline,
+      epoch: String(this.epoch).padStart(32, '0'),
+      codec: 'none',
+    });
     encoder.addRows(core.RowBlock.parse(block.take()));
     encoder.addTime(this.head, Date.now());
     const name = { cluster: CLUSTER, timeline, first: head + 1, last: this.head, lastObservedMs: Date.now() };
@@ -77,6 +90,7 @@ export class Writer {
       lastRevisionRows,
       ...(recipients && { encryption: { format: 'age', recipients: [...recipients.fingerprints] } }),
       cause: 'schedule',
+      capturedBy: '1'.repeat(16),
       clusterId: '1',
       memberId: '1',
       etcdVersion: '3.5.16',

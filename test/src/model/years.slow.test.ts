@@ -1,5 +1,5 @@
 import { test } from 'vitest';
-import { simulateAtRandom, simulateDays } from './simulate.ts';
+import { BY_DAEMONS, simulateAtRandom, simulateDays } from './simulate.ts';
 import { DAY_MS } from './site.ts';
 
 test('the operations agree in many random sequences', () => simulateAtRandom(150));
@@ -10,3 +10,5 @@ test('a year with a window, daily fulls and weekly proofs levels off', () =>
   simulateDays(365, { keepLast: 1, keepDaily: 30, pointInTimeWindowMs: 7 * DAY_MS }, (day) => day % 7 === 0));
 
 test('a year after the only proof levels off', () => simulateDays(365, { keepLast: 3 }, (day) => day === 0));
+
+test('daemons remove nothing wanted in many random sequences', () => simulateAtRandom(150, { mix: BY_DAEMONS }));

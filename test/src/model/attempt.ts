@@ -1,0 +1,22 @@
+import * as core from '@etcd-ops/core';
+import type { Site } from './site.ts';
+
+/** Returns whether an operation has finished. Only a fault may stop it. */
+export async function attempt(
+  site: Site,
+  cutAfter: number | undefined,
+  work: () => Promise<unknown>,
+): Promise<boolean> {
+  site.store.requestsLeft = cutAfter ?? Infinity;
+  const outcome = await core.orError(work);
+  const isCut = site.store.requestsLeft < 0;
+  site.store.requestsLeft = Infinity;
+  if (!core.isEtcdOpsError(outcome)) return !isCut;
+  if (isCut || site.mayComplain || outcome.code === 'NOTHING_TO_DO') return false;
+  throw outcome;
+}
+
+/** Chooses among what exists at that moment, and wraps around. */
+export function pick<Item>(items: readonly Item[], index: number): Item | undefined {
+  return items.at(index % items.length);
+}

@@ -1,0 +1,80 @@
+import { isDeepStrictEqual } from 'node:util';
+import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
+import * as core from '@etcd-ops/core';
+import { endHeldRetentions, recordSpec, settleRetention } from '@etcd-ops/service-kit';
+import { DAY_MS, type Policy, type Site, type SiteName } from './site.ts';
+import { CLUSTER } from './writer.ts';
+
+export const OFFSITE = 'offsite-copy';
+const { signal } = new AbortController();
+
+/** The active host with its settings, and the retentions that its users may count on by the manual. */
+export class Daemon {
+  readonly #sites: Record<SiteName, Site>;
+  #source = { fleet: 'first', sequence: 1 };
+  #rules: Record<SiteName, Policy> = { main: { keepLast: 5 }, copy: { keepLast: 9 } };
+  #replaced: { at: SiteName; rules: Policy; untilMs: number }[] = [];
+  #encryption = {};
+
+  constructor(sites: Record<SiteName, Site>) {
+    this.#sites = sites;
+  }
+
+  /** Writes the record of an empty first store, which knows no earlier settings. */
+  async beginRecord(): Promise<void> {
+    const facts = { cluster: CLUSTER, clusterId: '1', createdAt: new Date().toISOString() };
+    const body = core.encodeClusterRecord({ version: 1, kind: 'cluster', ...facts });
+    await this.#sites.main.store.put(core.clusterRecordKey(CLUSTER), body);
+    this.#replaced = this.#replaced.filter(({ at }) => at === 'copy');
+    await this.#record();
+  }
+
+  async encryptTo(recipients: string[]): Promise<void> {
+    this.#encryption = { encryption: { recipients } };
+    await this.#record();
+  }
+
+  async edit(at: SiteName, rules: Policy): Promise<void> {
+    if (!isDeepStrictEqual(rules, this.#rules[at])) this.#replaced = this.#replaced.filter((one) => one.at !== at);
+    this.#rules[at] = rules;
+    this.#source.sequence++;
+    await this.#record();
+  }
+
+  async takeOver(at: SiteName, rules: Policy): Promise<void> {
+    this.#replaced.push({ at, rules: this.#rules[at], untilMs: Date.now() + 7 * DAY_MS });
+    this.#rules[at] = rules;
+    this.#source = { fleet: `host of ${Date.now()}`, sequence: 1 };
+    await this.#record();
+  }
+
+  async confirm(): Promise<void> {
+    const { store } = this.#sites.main;
+    this.#replaced = [];
+    await endHeldRetentions(store, CLUSTER, (await core.readClusterRecord(store, CLUSTER))?.heldRetentions ?? []);
+  }
+
+  wanted(at: SiteName): Policy[] {
+    const held = this.#replaced.filter((one) => one.at === at && Date.now() < one.untilMs);
+    return [this.#rules[at], ...held.map(({ rules }) => rules)];
+  }
+
+  /** Returns the policy that the product applies. */
+  async policyInForce(at: SiteName): Promise<core.RetentionPolicy> {
+    const { main, copy } = this.#sites;
+    const destination = at === 'copy' ? { name: OFFSITE, store: copy.store } : undefined;
+    const options = { atMs: Date.now(), source: this.#source, destination, signal };
+    return core.retentionPolicyOf(await settleRetention(main.store, this.#spec(), options));
+  }
+
+  async #record(): Promise<void> {
+    await recordSpec(this.#sites.main.store, this.#spec(), { atMs: Date.now(), source: this.#source, signal });
+  }
+
+  #spec(): ClusterSpec {
+    const kept = (at: SiteName) => ({ store: { provider: 'Local', bucket: `/${at}` }, retention: this.#rules[at] });
+    const destinations = [{ name: OFFSITE, replica: true, ...kept('copy') }];
+    const cluster = { version: 1, name: CLUSTER, endpoints: ['etcd.invalid:2379'] };
+    return clusterSpecSchema.parse({ ...cluster, ...kept('main'), ...this.#encryption, destinations });
+  }
+}
