@@ -1,8 +1,11 @@
 import { hash } from 'node:crypto';
 import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { readConfigFile } from '../command-line/config-file.ts';
-import { flagName } from '../options/define-command.ts';
+import { TEXT_REMEDY } from '@etcd-ops/core';
+import { flagsOf, settingsByName } from '../options/flag-index.ts';
+import { snapshotFlags } from './snapshot-flags.ts';
+
+const FILE_BYTES_MAX = 1024 * 1024;
 
 /**
  * Returns a digest of each setting that a file has for the daemon, so that comments and other commands do not count.
@@ -12,13 +15,26 @@ export async function readConfigDigests(
   path: string | undefined,
 ): Promise<{ file: string; digests: Record<string, string> } | undefined> {
   if (path === undefined || path.startsWith('/dev/')) return undefined;
-  const { snapshotCommand } = await import('../commands/snapshot.ts');
-  try {
-    if (!(await stat(path)).isFile()) return undefined;
-    const { values } = await readConfigFile(path, snapshotCommand);
-    const digests = values.map(({ key, texts }) => [flagName(key), hash('sha256', JSON.stringify(texts))] as const);
-    return { file: resolve(path), digests: Object.fromEntries(digests) };
-  } catch {
-    return undefined;
-  }
+  const settings = await readSettings(path).catch(() => undefined);
+  if (settings === undefined) return undefined;
+  const names = settingsByName(flagsOf({ flags: snapshotFlags }));
+  const digests = Object.entries(settings)
+    .filter(([name]) => names.has(name))
+    .map(([name, value]) => [name, hash('sha256', String(value))] as const);
+  return { file: resolve(path), digests: Object.fromEntries(digests) };
+}
+
+async function readSettings(path: string): Promise<Record<string, unknown> | undefined> {
+  if (!(await stat(path)).isFile()) return undefined;
+  const { readSettingsText, readYaml } = await import('@etcd-ops/service-kit/settings-files');
+  const text = await readSettingsText(path, {
+    code: 'USAGE',
+    bytesMax: FILE_BYTES_MAX,
+    mayBeEmpty: true,
+    remedy: TEXT_REMEDY,
+  });
+  const { snapshot, ...top } = (readYaml(text, { uniqueKeys: false }).document.toJS() ?? {}) as Record<string, unknown>;
+  // A section may have the name of a flag, as `ui` does.
+  const shared = Object.entries(top).filter(([, value]) => typeof value !== 'object' || Array.isArray(value));
+  return { ...Object.fromEntries(shared), ...(typeof snapshot === 'object' && snapshot) };
 }
