@@ -13,6 +13,7 @@ import { plainDeltaSource } from '../../repository/delta-source.ts';
 import type { DeltaEntry } from '../../repository/inventory.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { readAhead, WriteBehind } from '../../base/file-copy/copy-with-hash.ts';
+import { isSyncedBehind } from '../../base/file-copy/sync-behind.ts';
 import { asUnopened, blaming, DamagedObjectError } from '../../base/damaged-object.ts';
 
 const MEMORY_BYTES_MAX = 16 * 1024 * 1024;
@@ -24,6 +25,8 @@ const HASH_READ_BYTES = 256 * 1024;
 const SCRATCH_BYTES = 2 * 1024 * 1024;
 /** Size of the reads of rows from a store. */
 const RANGE_BYTES = 3 * 1024 * 1024;
+/** The copy of a delta up to this size is removed before the kernel writes it to the disk, so it needs no pace. */
+const SHORT_LIVED_BYTES_MAX = 8 * 1024 * 1024;
 
 /**
  * `small`: deltas of at most 256 KiB, where the hash costs less than opening the object. The hash also detects damage in the 32 bytes that
@@ -173,7 +176,8 @@ async function spoolObject(
   path: string,
   { identities, signal }: { identities: Identities | undefined; signal: AbortSignal },
 ): Promise<void> {
-  await using spool = await WriteBehind.create(path);
+  const syncBehind = entry.bytes > SHORT_LIVED_BYTES_MAX && isSyncedBehind({ isDurable: false });
+  await using spool = await WriteBehind.create(path, { syncBehind });
   const stored = ofSize(store.stream(entry.key, { signal, objectBytes: entry.bytes }), entry);
   const plain = entry.encryption === undefined ? stored : decryptStage(entry.key, identities)(stored);
   for await (const chunk of plain) await spool.write(chunk);
