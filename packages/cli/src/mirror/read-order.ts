@@ -1,7 +1,7 @@
 import type { MirrorOrder, NamedRevision } from '@etcd-ops/actions/mirror';
 import { SKIPS_MAX } from '@etcd-ops/etcd-client/mirror-records';
 import { UsageError, type LocalizedText } from '@etcd-ops/texts';
-import type { MirrorAction } from '../options/mirror-options.ts';
+import { PIN_WORD, type MirrorAction } from '../options/mirror-options.ts';
 import type { MirrorCommandOptions } from './mirror-flags.ts';
 
 type OrderFlags = Pick<
@@ -13,8 +13,6 @@ type OrderFlags = Pick<
 const GROUPED = /^[1-9]\d{0,2}(?:,\d{3})+(?:@t?\d+)?$/;
 /** A revision or a range, with an optional timeline: `47`, `47-50`, `47..50` or `47@2`. */
 const REVISIONS = /^(\d{1,15})(?:(?:-|\.\.)(\d{1,15}))?(?:@t?0*([1-9]\d{0,8}))?$/;
-/** A word that begins with a letter names a pin. Any other name or id is given with --snapshot. */
-const PIN = /^(?!latest$)\p{L}/u;
 
 /**
  * Parses an action such as `mirror pause` or `mirror skip` into an order for the running mirror. Returns undefined for other actions.
@@ -24,7 +22,7 @@ export function readOrder(given: OrderFlags, action: MirrorAction, words: readon
   if (action === 'skip') return readSkip(given, words);
   if (action === 'promote') {
     const isOnlyWord = words.length === 1 && (given.revision ?? given.time ?? given.snapshot) === undefined;
-    if (isOnlyWord && PIN.test(words[0]!)) return { kind: 'promote', pin: words[0] };
+    if (isOnlyWord && PIN_WORD.test(words[0]!)) return { kind: 'promote', pin: words[0] };
     const [at, ...more] = namedRevisions(given, words.length === 1 && words[0] === 'latest' ? [] : words);
     if (more.length === 0) return { kind: 'promote', at, timeMs: given.time, pin: given.snapshot };
     throw usage(

@@ -115,3 +115,6 @@ export const mirrorFlags = {
 
 export type TargetEtcdOptions = OptionsOf<typeof targetEtcdFlags>;
 export type MirrorFlags = OptionsOf<typeof mirrorFlags>;
+
+/** After `promote`, a word that begins with a letter names a pin. Any other name or id is given with --snapshot. */
+export const PIN_WORD = /^(?!latest$)\p{L}/u;

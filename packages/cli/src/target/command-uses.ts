@@ -2,6 +2,7 @@ import type { IdleFlags } from '../options/idle-flags.ts';
 import { namesMomentOfFile } from '../options/keys-options.ts';
 import type { SectionName } from '../options/sections.ts';
 import type { Options } from '../store/places.ts';
+import { PIN_WORD } from '../options/mirror-options.ts';
 
 export type { Options };
 
@@ -257,12 +258,13 @@ function check(options: Options): Uses {
   };
 }
 
-function mirror(options: Options, [action = 'run']: readonly string[]): Uses {
+function mirror(options: Options, [action = 'run', end = '']: readonly string[]): Uses {
   const isFromCluster = isOn(options, 'fromCluster');
   const isWriting = action !== 'status' && (action !== 'compare' || isOn(options, 'repair'));
+  const asksBackups = action === 'promote' && (isOn(options, 'time', 'snapshot') || PIN_WORD.test(end));
   return {
-    // The orders to a running mirror go to its target, and need no source.
-    repository: when(!isFromCluster && ['run', 'compare'].includes(action), 'finds'),
+    // Other orders to a running mirror go to its target, and need no source.
+    repository: when(!isFromCluster && (asksBackups || ['run', 'compare'].includes(action)), 'finds'),
     etcd: when(isFromCluster, 'of-backups'),
     writes: when(isWriting, { options: ['toEndpoints'] }),
     logs: action === 'run',

@@ -93,6 +93,8 @@ const READ_BACKUPS = [
     'protect',
     'recover space',
     'mirror --to-endpoints b:1',
+    'mirror promote --time 1h --to-endpoints b:1',
+    'mirror promote before-upgrade --to-endpoints b:1',
   ],
 ];
 

@@ -127,7 +127,7 @@ export async function resolveTarget(command: Command, given: GivenCall, host: Ta
   for (const line of preamble({ variables, found: hasGained ? found : {}, target }, { options, uses })) host.tell(line);
   const flushes = FLUSHING_COMMANDS.has(command.name) || (command.name === 'gc' && given.used.has('before'));
   // A promotion works without a repository, but reads one that is named.
-  if ((flushes && uses.repository !== undefined) || (command.name === 'mirror' && options['bucket'] !== undefined)) {
+  if ((flushes && uses.repository !== undefined) || command.name === 'mirror') {
     options = { ...options, capturedBy: await findCapture({ options, cluster: found.cluster }, given, host) };
   }
   const kept = opened.move();
