@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createPin, LocalStore, type WarningId } from '@etcd-ops/core';
-import { eventually, missingServers, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
+import { eventually, missingServers, NIGHTLY_ONLY, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import { FAULTS_VARIABLE } from '../chaos/world/chaos-env.ts';
 import { NO_FAULTS } from '../chaos/world/process-faults.ts';
@@ -20,6 +20,8 @@ const WARNINGS: Partial<Record<WarningId, RegExp>> = {
   timeAfterLastCapture: /later than the last capture/,
   timeUncertain: /is known only to lie between/,
 };
+/** Each situation starts a dozen commands, so most are left to the nightly run. */
+const IN_EVERY_RUN = ['waiting changes', 'a skewed clock'];
 const RESTORES = ['restore', 'ensure', 'etcdops.plan', 'etcdops.restore'];
 
 /** Starts an etcd, and a daemon that stores changes only on request. The first full is pinned as `beginning`. */
@@ -209,7 +211,8 @@ const SITUATIONS: Situation[] = [
 ];
 
 describe('every entry point gives the same revision and the same warnings', skipFor(missingServers()), () => {
-  test.for(SITUATIONS)('with $name', { timeout: 600_000 }, async (situation) => {
+  test.for(SITUATIONS)('with $name', { timeout: 600_000 }, async (situation, context) => {
+    if (NIGHTLY_ONLY !== undefined && !IN_EVERY_RUN.includes(situation.name)) context.skip(NIGHTLY_ONLY);
     const { arrange, warnings = [], isPast = false, clockOffsetMs = 0, refusedBy = [] } = situation;
     await using owned = new AsyncDisposableStack();
     const stage = await startStage(owned, clockOffsetMs);

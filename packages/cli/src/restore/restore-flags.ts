@@ -108,8 +108,8 @@ export const restoreFlags = {
   }),
   allMembers: boolean({
     section: 'member',
-    en: 'create the directories of all members (1 to 7; by default the recorded ones): {name} in --data-dir, else <data-dir>-<name>',
-    zh: '一次生成所有成员（1 到 7 个，默认为备份中记录的成员）的目录：--data-dir 中的 {name}，否则为 <data-dir>-<name>',
+    en: 'create the directories of all members (1 to 7): {name} in --data-dir, else <data-dir>-<name>',
+    zh: '一次生成所有成员（1 到 7 个）的目录：--data-dir 中的 {name}，否则为 <data-dir>-<name>',
   }),
   ...ownerFlags,
   ...startFlags,
