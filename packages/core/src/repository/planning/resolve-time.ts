@@ -25,7 +25,7 @@ import {
 } from './time-points.ts';
 import { requireAvailable } from './unavailable-fulls.ts';
 
-export interface ResolveTimeOptions extends PlanOptions {
+interface ResolveTimeOptions extends PlanOptions {
   timeline?: number | undefined;
   /** Keys to decrypt deltas: without them, times are only as precise as the object names. */
   identities?: Identities | undefined;
