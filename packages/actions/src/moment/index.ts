@@ -4,10 +4,9 @@
  * 1. `listBackups` has the waiting changes stored, and then lists the repository.
  * 2. `resolveMoment` chooses the timeline and the revision. It does the first step itself, unless several moments of
  *    one request share a listing.
- * 3. `momentDoubts` finds the reasons why that state may not be the intended one. They are warnings of the plan. A
- *    caller that rounds in another way, as a removal does, asks for them itself.
+ * 3. `momentDoubts` finds the reasons why that state may not be the intended one. They are warnings of the plan.
  */
-export { isMomentDoubt, momentDoubts } from './moment-doubts.ts';
+export { isMomentDoubt } from './moment-doubts.ts';
 export {
   listBackups,
   READ_FLUSH_MS,
