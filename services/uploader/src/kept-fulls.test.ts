@@ -17,3 +17,12 @@ test('three fulls are kept for half an hour, and one that is in use again is lef
   await vi.advanceTimersByTimeAsync(2 * 60_000);
   expect(removed.toSorted()).toEqual(['a', 'b', 'd']);
 });
+
+test.for([true, false])('a kept full gives way only if room is short: %s', async (isShort) => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const kept = new KeptFulls(async () => isShort);
+  await kept.keep('a', { spooledAtMs: monotonicMs(), [Symbol.asyncDispose]: async () => undefined });
+  await vi.advanceTimersByTimeAsync(1_000);
+  expect(kept.take('a') === undefined).toBe(isShort);
+});

@@ -111,7 +111,7 @@ function createFullService(
   const { bus, etcd, openStore, logger, clock } = context;
   const { spoolBytesMax, deltaObjectBytesMax } = settings;
   const presence = new RepositoryPresence(bus);
-  const kept = new KeptFulls<SpooledFull>();
+  const kept = new KeptFulls<SpooledFull>(() => spool.isNearReserve());
   return createTaskService({
     name: 'uploader-full',
     context,

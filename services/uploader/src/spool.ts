@@ -1,8 +1,11 @@
-import { EtcdOpsError, makeDirectories } from '@etcd-ops/core';
+import { EtcdOpsError, makeDirectories, readDiskRoom } from '@etcd-ops/core';
 import { randomUUID } from 'node:crypto';
 import { mkdir, readdir, rm, stat, statfs, utimes } from 'node:fs/promises';
 import { join } from 'node:path';
 import { directoryName, isAbandoned, thisOwner, TOUCH_EVERY_MS, type SpoolOwner } from './spool-owner.ts';
+
+/** Waiting changes stop just above the reserve, so room is short a little earlier. */
+const NEAR_RESERVE_BYTES = 32 * 1024 * 1024;
 
 /** The directory for snapshots on their way from etcd to the store. It belongs to this process and is removed with it. */
 export class Spool implements AsyncDisposable {
@@ -40,6 +43,11 @@ export class Spool implements AsyncDisposable {
   /** Returns a path for one file that is removed with its scope. */
   file(name: string): SpoolFile {
     return new SpoolFile(join(this.directory, `${randomUUID()}-${name}`));
+  }
+
+  async isNearReserve(): Promise<boolean> {
+    const { freeBytes, reserveBytes } = await readDiskRoom(this.directory);
+    return freeBytes < reserveBytes + NEAR_RESERVE_BYTES;
   }
 
   /** Returns the bytes now in the directory, and the free space of its file system. */
