@@ -1,5 +1,6 @@
 import { isCommand, loadCommand } from './commands/load-command.ts';
 import { languageOf, localize, shortened, visible, type LocalizedText } from '@etcd-ops/texts';
+import { keysFromFile } from './options/saved-options.ts';
 import { setCurrentCall } from './options/current-call.ts';
 import type { Command } from './options/define-command.ts';
 import { respell } from './options/etcdctl-spelling.ts';
@@ -115,6 +116,9 @@ async function readCall(command: Command, args: readonly string[], host: TargetH
     completed = { ...completed, options: { ...completed.options, configPath } };
   }
   if (daemonStateDir !== undefined) completed = { ...completed, options: { ...completed.options, daemonStateDir } };
+  if (completed.isOfInit === true) {
+    completed = { ...completed, options: { ...completed.options, savedByInit: keysFromFile(completed.used) } };
+  }
   const hasOffsiteFlags = [...completed.used.keys()].some((key) => key.startsWith('offsite'));
   if (command.name !== 'init' && (hasOffsiteFlags || completed.offsiteSettings !== undefined)) {
     completed = await (await import('./target/with-offsite.ts')).withOffsite(command, completed);

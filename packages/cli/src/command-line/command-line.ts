@@ -36,6 +36,7 @@ export type CommandLine =
   | {
       readonly kind: 'run';
       /** Whether `init` wrote the configuration file for a workstation, which takes no backups. */
+      isOfInit?: boolean | undefined;
       isOfWorkstation?: boolean | undefined;
       configPath?: string | undefined;
       daemonStateDir?: string | undefined;
@@ -111,6 +112,7 @@ export async function readCommandLine(
     given: read.given,
     used: resolved.used,
     file,
+    isOfInit: config?.isOfInit,
     isOfWorkstation: config?.isOfWorkstation,
     configPath,
     daemonStateDir: config?.daemonStateDir,

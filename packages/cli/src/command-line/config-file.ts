@@ -19,6 +19,7 @@ export interface ConfigFile {
   readonly values: readonly FileValue[];
   readonly problems: readonly UsageProblem[];
   readonly warning?: LocalizedText;
+  readonly isOfInit?: boolean;
   /** Whether `init` wrote the file for a machine that takes no backups. */
   readonly isOfWorkstation?: boolean;
   /** The state directory of `snapshot`, for the other commands. */
@@ -58,7 +59,9 @@ export async function readConfigFile(path: string, command: Command): Promise<Co
   const name = basename(path);
   const file = withEtcdConfigRefused(name, text, () => parseConfigFile(text, { name, command, commands: COMMANDS }));
   if (file.problems.length > 0) refuseEtcdConfig(name, text);
-  return INIT_FILE_MARKER.test(text) && !BACKUP_HOST_MARKER.test(text) ? { ...file, isOfWorkstation: true } : file;
+  return INIT_FILE_MARKER.test(text)
+    ? { ...file, isOfInit: true, isOfWorkstation: !BACKUP_HOST_MARKER.test(text) }
+    : file;
 }
 
 export async function readConfigText(path: string): Promise<string> {

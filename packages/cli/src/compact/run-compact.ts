@@ -4,6 +4,7 @@ import { completeHostFiles, paced, readInventory, type Warning } from '@etcd-ops
 import { stateDirectory } from '@etcd-ops/daemon';
 import { formatBytes, formatDuration, renderTable, terminalLanguage } from '@etcd-ops/texts';
 import { identitiesOf, packingOf } from '../options/packing-options.ts';
+import { requireCurrentHostKeys } from '../store/outdated-keys.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ownWarnings } from '../output/own-warnings.ts';
@@ -29,6 +30,7 @@ export async function runCompact(options: CompactOptions): Promise<void> {
   const all = (await completeHostFiles(store, found))
     ? await readInventory(store, options.clusterName, { signal })
     : found;
+  await requireCurrentHostKeys(options);
   const packing = await packingOf(options);
   const identities = await identitiesOf(options);
   const context = { store, inventory: all, identities, nowMs: Date.now(), signal };

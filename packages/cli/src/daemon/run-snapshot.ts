@@ -3,6 +3,7 @@ import { createLogger, processEnvironment, type Metrics } from '@etcd-ops/servic
 import { readUrlWarnings } from '@etcd-ops/scheduler';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { ProgressLine } from '../output/progress-line.ts';
+import { requireCurrentHostKeys } from '../store/outdated-keys.ts';
 import { identitiesAtStart } from './identities-at-start.ts';
 import { clusterFromOptions } from './cluster-from-options.ts';
 import { readConfigDigests } from './config-digests.ts';
@@ -65,6 +66,8 @@ export async function runSnapshot(options: SnapshotOptions, withCompanion = ALON
   const http = parseAddress(options.http);
   const nats = natsAccess(options);
   if (once) {
+    // A backup without a quorum is an emergency.
+    if (cluster.snapshots.allowStale !== true) await requireCurrentHostKeys(options);
     using cancel = cancelOnSignal();
     const full = await runOnceFromMajority({ stateDir, cluster, nats, logger, progress: line, signal: cancel.signal });
     const audience = { output, progress: line };

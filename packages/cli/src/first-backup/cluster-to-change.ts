@@ -24,7 +24,7 @@ type ClusterOptions = EtcdOptions & RepositoryOptions & AsOfOptions & NatsOption
 export interface ClusterToChange<Options> extends AsyncDisposable {
   /** Its recipients are unchecked, so a backup MUST take `forBackup` instead. */
   readonly cluster: ClusterSpec;
-  forBackup(): Promise<ClusterSpec>;
+  forBackup(urgency?: Pick<EncryptionOptions, 'isEmergency'>): Promise<ClusterSpec>;
   /** False when neither a fleet nor the repository has its settings. */
   readonly isConfigured: boolean;
   /** The given options; with --nats, those for the repository come from the fleet. */
@@ -67,10 +67,10 @@ export async function clusterToChange<Options extends ClusterOptions>(
       defragMs: Math.max(options.etcdDefragTimeout, stored?.timeouts.defragMs ?? 0),
     },
   });
-  const forBackup = async (): Promise<ClusterSpec> => {
+  const forBackup: ClusterToChange<Options>['forBackup'] = async (urgency) => {
     const encryption =
       managed === undefined
-        ? await withStore(place, options, (store) => chooseEncryption(store, stored, options))
+        ? await withStore(place, options, (store) => chooseEncryption(store, stored, { ...options, ...urgency }))
         : await encryptionOfFleet(managed, options);
     return { ...cluster, ...(encryption && { encryption }) };
   };

@@ -164,9 +164,16 @@ export async function applyInit(plan: InitPlan, context: InitContext): Promise<v
 
 /** Hosts that are set up together each take a backup, and the repository admits one of them at a time. */
 async function backUpWithRetries(plan: InitPlan, context: InitContext): Promise<void> {
+  // They are named, because the store still shows the recipients that this run replaces.
+  const recipients =
+    plan.draft.values.get('encryptionRecipients')?.flatMap((one) => ['--encryption-recipients', one]) ?? [];
   for (let tries = 1; ; tries++) {
     try {
-      return await runOwnCommand(['snapshot', '--once', '--log-level', 'error', '--progress', 'none'], plan, context);
+      return await runOwnCommand(
+        ['snapshot', '--once', ...recipients, '--log-level', 'error', '--progress', 'none'],
+        plan,
+        context,
+      );
     } catch (error) {
       const isInUse = error instanceof CommandFailure && /REPOSITORY_IN_USE|BACKUP_RUNNING/.test(error.message);
       if (!isInUse || tries === BACKUP_TRIES.count) throw error;

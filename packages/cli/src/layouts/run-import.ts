@@ -16,6 +16,7 @@ import {
   makeScratch,
 } from '@etcd-ops/core';
 import { packingOf } from '../options/packing-options.ts';
+import { requireCurrentHostKeys } from '../store/outdated-keys.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ProgressLine } from '../output/progress-line.ts';
@@ -37,6 +38,7 @@ export async function runImport(options: ImportOptions): Promise<void> {
   using cancel = cancelOnSignal();
   const { signal } = cancel;
   const clusterId = clusterIdOf(options);
+  await requireCurrentHostKeys(options);
   const packing = await packingOf(options);
   const job = await prepareJob(options, signal);
   const store = await openGivenStore(storeSpec(options));

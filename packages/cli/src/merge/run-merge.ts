@@ -14,6 +14,7 @@ import {
 import { formatBytes, formatCount, formatDuration, ownText, renderTable, revisionRange } from '@etcd-ops/texts';
 import { parseDuration } from '@etcd-ops/texts/parse';
 import { identitiesOf, packingOf } from '../options/packing-options.ts';
+import { requireCurrentHostKeys } from '../store/outdated-keys.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ProgressLine } from '../output/progress-line.ts';
@@ -46,6 +47,7 @@ export async function runMerge(options: MergeOptions): Promise<void> {
   }
   if (options.dryRun) return emit(jobs, [], options);
   const identities = await identitiesOf(options);
+  await requireCurrentHostKeys(options);
   const { recipients, codec, compressionLevel } = await packingOf(options);
   // Without the flag, merged deltas keep the compression of their sources.
   const packing = { recipients, ...(options.enableCompression ? { codec, compressionLevel } : {}) };

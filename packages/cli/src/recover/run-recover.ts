@@ -36,7 +36,7 @@ export async function runRecovery(given: RecoverOptions, repair: (recovery: Reco
     onProgress: (event) => showEvent(event, options),
     async takeFull(wanted) {
       const { runBackup } = await import('../first-backup/run-backup.ts');
-      const source = await target.forBackup();
+      const source = await target.forBackup({ isEmergency: true });
       return await neverPaced(() => runBackup(source, wanted, { ...options, stateDir }, signal));
     },
     async openBackups() {

@@ -1,24 +1,19 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError, readRecipients, type ObjectStore } from '@etcd-ops/core';
 import { isInStore, stateDirectory } from '@etcd-ops/daemon';
-import {
-  identitiesOf,
-  recipientsSpecOf,
-  type IdentityOptions,
-  type RecipientOptions,
-} from '../options/packing-options.ts';
-import type { RepositoryOptions } from '../options/repository-options.ts';
+import { identitiesOf, recipientsSpecOf } from '../options/packing-options.ts';
 import { say } from '../output/say.ts';
 import { confirmRecipients, ignoredRecipients, recipientsInUse, unconfirmedRecipients } from './confirm-recipients.ts';
 import { specsOfStateDir } from './daemon-specs.ts';
+import { requireCurrentKeys, type KeyOptions } from './outdated-keys.ts';
 import { storeSpec } from './store-spec.ts';
 
-export type EncryptionOptions = RepositoryOptions & IdentityOptions & RecipientOptions & { stateDir?: string };
+export type EncryptionOptions = KeyOptions & { stateDir?: string };
 
 /**
  * Returns the encryption of a backup that a command adds to those of a daemon. The first of these decides: the command's own recipients,
  * those of this host's daemon, those that the user's key confirms, and the record.
- * @throws EtcdOpsError of the store and the keys; CONFIG_INVALID if the record contradicts the backups.
+ * @throws EtcdOpsError of the store and the keys; CONFIG_INVALID if the record contradicts the backups, or the keys are outdated.
  */
 export async function chooseEncryption(
   store: ObjectStore,
@@ -31,6 +26,7 @@ export async function chooseEncryption(
   const local = recipientsSpecOf(options) ?? specs.find(({ name }) => name === cluster)?.encryption;
   const ofLocal = local && (await readRecipients(local).catch(() => undefined));
   if (ofLocal !== undefined || recipientsSpecOf(options) !== undefined) {
+    if (ofLocal !== undefined) await requireCurrentKeys(store, ofLocal.texts, options);
     for (const warning of ignoredRecipients(listed, ofLocal?.texts ?? listed)) say(warning);
     return local;
   }
@@ -44,6 +40,7 @@ export async function chooseEncryption(
       : (await confirmRecipients(store, { cluster, recorded, key })).recipients;
   if (recipients === undefined) return undefined;
   if (recipients.length === 0) throw unknownRecipients(cluster);
+  await requireCurrentKeys(store, recipients, options);
   if (key === undefined) say(unconfirmedRecipients(recipients));
   for (const warning of ignoredRecipients(recorded, recipients)) say(warning);
   return { recipients };

@@ -61,7 +61,7 @@ export async function withDefaultConfig(
   const saved = ((await readCommandLine(snapshotCommand, [], {}, file.values)) as Line).options;
   const endpoints = (options['endpoints'] as string[] | undefined) ?? etcdctlEndpoints(host.environment);
   const isOtherEtcd = uses.etcd !== undefined && endpoints !== undefined && !ownsEndpoints({ etcd: saved }, endpoints);
-  if (namesOtherBackups(line, saved)) return line;
+  if (namesOtherBackups(line, saved) && !copiesIntoSaved(line, saved)) return line;
   if (!used.has('clusterName')) {
     // Only a command that compares etcd with its backups notices when the endpoints belong to another cluster.
     const isCompared = uses.repository === 'finds' && uses.etcd === 'of-backups';
@@ -81,6 +81,7 @@ export async function withDefaultConfig(
   const completed = (await readCommandLine(command, args, host.environment, values)) as Line;
   return {
     ...completed,
+    isOfInit: file.isOfInit,
     isOfWorkstation: file.isOfWorkstation,
     configPath: path,
     daemonStateDir: file.daemonStateDir,
@@ -96,6 +97,20 @@ export function namesOtherBackups({ options, used }: Line, saved: Options): bool
     ['clusterName', 'storageProvider', 'storeEndpoint', 'storeFolder'].some(differs) ||
     (used.has('bucket') && !isSameStore(saved, { storageProvider, bucket, storeFolder }))
   );
+}
+
+/** After a move, `copy --bucket OLD --to-bucket NEW` names the saved store as its target, and no server of its own. */
+function copiesIntoSaved({ options, used }: Line, saved: Options): boolean {
+  const { toStorageProvider: storageProvider, toBucket: bucket, toStoreFolder: storeFolder } = options;
+  if (
+    bucket === undefined ||
+    storageProvider === undefined ||
+    [...used.keys()].some((key) => /^(?:store|toStore)/.test(key))
+  ) {
+    return false;
+  }
+  const isOwnCluster = !used.has('clusterName') || options['clusterName'] === saved['clusterName'];
+  return isOwnCluster && isSameStore(saved, { storageProvider, bucket, storeFolder });
 }
 
 /** Returns whether a given flag conflicts with a setting of the default file. The flag wins, because the user did not ask for that file. */
