@@ -195,7 +195,7 @@ export const ERROR_CODES = {
     exit: 9,
     cause: 'The folder of a local store has lost all its backups, as when its disk is no longer mounted.',
     remedy:
-      'Mount the disk again; new changes wait until then. If the backups are lost for good, begin anew with `etcd-ops snapshot --once` and the flags of the daemon.',
+      'Mount the disk again; new changes wait until then. If the backups are lost for good, begin anew with `etcd-ops snapshot --once` and the flags of the daemon. If there is an off-site copy, first copy it back: docs/operations/copies.md#when-the-first-store-is-lost.',
     retriable: true,
   },
 

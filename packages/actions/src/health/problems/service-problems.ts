@@ -70,12 +70,6 @@ const NO_DAEMON: ProblemTexts = {
   command: ['check'],
 };
 
-/** A destination refuses the backups of a repository that was begun anew. */
-const COPY_BACK: LocalizedText = {
-  en: 'Mount the disk again; new changes wait until then. If it is lost, copy the backups back: docs/operations/copies.md#when-the-first-store-is-lost.',
-  zh: '请重新挂载磁盘，新的变更会等到那时再保存。若磁盘已丢失，请把备份复制回来：docs/zh/operations/copies.md#when-the-first-store-is-lost。',
-};
-
 /** Describes a problem whose cause a service has reported. `subject` is a clause without a full stop. */
 function withCause(subject: LocalizedText, failure: Failure): ProblemTexts {
   const { cause, remedy } = describeCause(failure);
@@ -207,7 +201,7 @@ export const SERVICE_PROBLEMS = {
         destination === undefined
           ? { en: 'nothing', zh: '无法' }
           : { en: `only the destination ${destination}`, zh: `只能从副本位置 ${destination} ` };
-      const remedy = destination === undefined ? generalTexts('REPOSITORY_GONE').remedy : COPY_BACK;
+      const { remedy } = generalTexts('REPOSITORY_GONE');
       return {
         message: {
           en: `The backups are gone from their folder, so ${left.en} can be restored and nothing new is stored.`,
