@@ -27,6 +27,7 @@ import { checkedRetention } from '../retention/run-gc.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
 import { OFFSITE } from '../options/offsite-options.ts';
 import type { CopyOptions } from './copy-flags.ts';
+import { reachTarget } from './reach-target.ts';
 
 /** Maximum number of objects that the report lists for each kind of problem. */
 const SHOWN_MAX = 20;
@@ -96,7 +97,8 @@ async function resolveStoreSpecs(options: CopyOptions): Promise<{ source: StoreS
   const read = hasOwnSse ? withSse : withoutSse;
   const uploads = { minChunkSize, maxParallelChunkUploads, ...(!hasOwnSse && { storeSse, storeSseKmsKeyId }) };
   const to = { ...(uploads as Partial<UploadOptions>), ...repositoryOf(options, { clusterName, bucket: toBucket }) };
-  const specs = { source: await chosenStoreSpec(read), target: storeSpec(to, 'to-') };
+  const source = await chosenStoreSpec(read);
+  const specs = { source, target: await reachTarget(to, options, source) };
   // With --store-as-of, a versioned bucket may be copied onto itself. That brings back the objects that were deleted since that time.
   if (options.storeAsOf === undefined && storePlace(specs.source) === storePlace(specs.target)) {
     throw new EtcdOpsError('USAGE', {

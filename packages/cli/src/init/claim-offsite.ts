@@ -13,6 +13,7 @@ import {
 } from '@etcd-ops/core';
 import { isSamePlace } from '@etcd-ops/daemon/stored-specs';
 import { formatTime } from '@etcd-ops/texts';
+import { identitiesOf } from '../options/packing-options.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
 import { hasBackup } from './first-backup.ts';
 import type { InitContext } from './init-context.ts';
@@ -34,7 +35,7 @@ interface OffsitePlan extends ChosenCluster, ReachedStore {
  */
 export async function planTakeover(
   context: InitContext,
-  { store: source, storeSpec, stored, name: cluster, offsite }: OffsitePlan,
+  { store: source, storeSpec, stored, name: cluster, offsite, isMove }: OffsitePlan & { isMove: boolean },
 ): Promise<Map<string, CopyReceipt>> {
   const { given, draft, signal } = context;
   const receipts = new Map<string, CopyReceipt>();
@@ -56,13 +57,15 @@ export async function planTakeover(
   const target = await openGivenStore(offsite.store);
   try {
     if (!(await hasBackup(target, cluster, signal))) return receipts;
-    if (!(await hasBackup(source, cluster, signal))) throw hasOtherBackups(target, cluster);
-    // The plan of a copy refuses the backups of another cluster.
-    await copyRepository({ source, target, cluster, signal, dryRun: true });
     const found = await readReceipts({ source, target, cluster, signal, destination: offsite.name });
+    if (await hasBackup(source, cluster, signal)) {
+      // The plan of a copy refuses the backups of another cluster.
+      const identities = async () => await identitiesOf(await draft.options());
+      await copyRepository({ source, target, cluster, signal, identities, dryRun: true });
+    } else if (!isMove || followsOther(found, ownHost)) throw hasOtherBackups(target, cluster);
     if (!followsOther(found, ownHost)) {
       // A duplicate of the first store has the current receipt until production copies again.
-      const isMoved = stored?.spec !== undefined && !isSamePlace(stored.spec.store, storeSpec);
+      const isMoved = stored?.spec === undefined ? isMove : !isSamePlace(stored.spec.store, storeSpec);
       const isReplacement = given.overwrite && storeSpec.provider === 'Local' && !draft.earlier.has('standby');
       if ((isMoved || isReplacement) && given.offsiteBucket === undefined) {
         throw mayBeRehearsal(draft.get('offsiteBucket')!);

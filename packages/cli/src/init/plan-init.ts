@@ -22,6 +22,7 @@ import type { HostSecrets } from '../store/host-secrets.ts';
 import { chooseStateDir } from './choose-state-dir.ts';
 import { chooseOffsite } from './choose-offsite.ts';
 import { planTakeover } from './claim-offsite.ts';
+import { planMove } from './plan-move.ts';
 import { missingAnswer } from './questions.ts';
 
 export interface InitPlan extends ChosenCluster, ReachedStore {
@@ -77,7 +78,8 @@ export async function planInit(context: InitContext, installed: PackagedService 
   // A workstation only reads backups, so it needs no daemon settings.
   if (chosen.etcd === undefined) return { ...plan, earlierStateDir: await chooseStateDir(context, plan) };
 
-  plan.takeover = await planTakeover(context, plan);
+  const isMove = await planMove(context, chosen, installed !== undefined);
+  plan.takeover = await planTakeover(context, { ...plan, isMove });
   plan.isLockedOut = chosen.stored !== undefined && (await warnIfLockedOut(context, reached.store, chosen.name));
   refuseEphemeralPaths(context, {
     newRecoveryKey: plan.recoveryKey?.text === undefined ? undefined : plan.recoveryKey.path,

@@ -12,7 +12,7 @@ import {
 } from '../options/offsite-options.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { invalidValueProblem } from '../options/resolve-options.ts';
-import { storeSpec } from './store-spec.ts';
+import { CONNECTION_KEY, storeSpec } from './store-spec.ts';
 
 /**
  * Converts the --offsite flags into a destination.
@@ -42,7 +42,7 @@ export function offsiteSpec(options: OffsiteOptions & RepositoryOptions): Destin
     bucket: place.bucket,
   }).filter(([, value]) => value !== undefined);
   const inherited = Object.entries(sharesConnection(options, place) ? options : {}).filter(([key]) =>
-    /^store(?!Folder|Sse)/.test(key),
+    CONNECTION_KEY.test(key),
   );
   const store = storeSpec(Object.fromEntries([...inherited, ...own]) as RepositoryOptions, 'offsite-');
   const retention = { keepWithinMs: keepMs, pointInTimeWindowMs: keepMs };

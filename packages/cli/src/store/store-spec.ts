@@ -11,6 +11,9 @@ import type { RepositoryOptions, UploadOptions } from '../options/repository-opt
  */
 type StoreOptions = RepositoryOptions & Partial<UploadOptions> & { storeMistakenFor?: string; configuredSse?: object };
 
+/** Matches the options that say how a server is reached, and so apply to all its buckets. */
+export const CONNECTION_KEY = /^store(?!Folder|Sse)/;
+
 /** Flag for each field of the spec, to name it in errors. */
 const FLAG_OF_FIELD: Readonly<Record<string, keyof StoreOptions>> = {
   bucket: 'bucket',

@@ -31,7 +31,7 @@ import { etcdctlEndpoints, ownsEndpoints, type KnownCluster } from './known-clus
 import { flagsOutOfScope } from './flag-scopes.ts';
 import { openIdleNotes } from './idle-notes.ts';
 import type { Host } from './list-known.ts';
-import { hasStoreKeys, offerStoreVariables } from './store-env.ts';
+import { hasStoreKeys, offerStoreVariables } from '../store/store-env.ts';
 import { systemPath } from './service-folders.ts';
 
 export interface GivenCall {

@@ -3,7 +3,7 @@ import { readRecordedCluster } from '@etcd-ops/core';
 import type { Options } from './command-uses.ts';
 import type { KnownCluster } from './known-cluster.ts';
 import { readRecordedEtcd, sharesAddress, type RecordedEtcd } from '../store/recorded-etcd.ts';
-import { offerStoreVariables } from './store-env.ts';
+import { offerStoreVariables } from '../store/store-env.ts';
 import { fromStore, type StoreHost } from '../store/stored-clusters.ts';
 
 type Repository = Pick<KnownCluster, 'name' | 'store' | 'variables'> & Partial<Pick<KnownCluster, 'etcd'>>;

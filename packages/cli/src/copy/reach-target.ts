@@ -1,0 +1,92 @@
+import {
+  clusterPrefix,
+  collect,
+  EtcdOpsError,
+  orError,
+  storePlace,
+  type StoreSpec,
+  type Surface,
+} from '@etcd-ops/core';
+import { inEachLanguage, type LocalizedText } from '@etcd-ops/texts';
+import { failureLine, failureTexts } from '@etcd-ops/texts/failures';
+import type { RepositoryOptions } from '../options/repository-options.ts';
+import type { SavedOptions } from '../options/saved-options.ts';
+import { say } from '../output/say.ts';
+import { openGivenStore } from '../store/open-given-store.ts';
+import { CONNECTION_KEY, storeSpec } from '../store/store-spec.ts';
+import { hasStoreKeys } from '../store/store-env.ts';
+
+/**
+ * Returns the store of --to-bucket. It is reached with the connection that `init` saved if the bucket is on that server.
+ * Otherwise its own flags and the provider's defaults apply, as for a copy from a private server into a cloud.
+ * @throws EtcdOpsError of that store, with a remedy that names the flags of the target.
+ */
+export async function reachTarget(
+  to: RepositoryOptions,
+  first: RepositoryOptions & SavedOptions,
+  source: StoreSpec,
+): Promise<StoreSpec> {
+  const inherited = withSavedConnection(to, first);
+  const saved = inherited && storeSpec(inherited, 'to-');
+  if (saved !== undefined && (storePlace(saved) !== storePlace(source) || to.storeEndpoint !== undefined)) {
+    const failure = await probe(saved, to.clusterName);
+    if (failure === undefined) return saved;
+    if (failure.code !== 'STORE_NO_BUCKET' && failure.code !== 'STORE_DENIED') throw ofTarget(failure);
+    if (failure.code === 'STORE_NO_BUCKET' && to.storeEndpoint !== undefined) throw ofTarget(failure);
+    const { en, zh } = failureLine(failure);
+    say({
+      en: `The saved settings do not reach the target, so the provider's defaults are tried: ${en}`,
+      zh: `已保存的设置无法访问目标，因此改用提供商的默认设置：${zh}`,
+    });
+  }
+  const own = storeSpec(to, 'to-');
+  const failure = own.provider === 'Local' ? undefined : await probe(own, to.clusterName);
+  if (failure !== undefined) throw ofTarget(failure);
+  return own;
+}
+
+/** Returns undefined if the target has a server or credentials of its own. */
+export function withSavedConnection(
+  to: RepositoryOptions,
+  first: RepositoryOptions & SavedOptions,
+): RepositoryOptions | undefined {
+  const saved: Partial<RepositoryOptions> = Object.fromEntries(
+    Object.entries(first).filter(([key]) => CONNECTION_KEY.test(key) && first.savedByInit?.includes(key)),
+  );
+  const isSameServer = (['storeEndpoint', 'storeAccount', 'storeRegion'] as const).every(
+    (key) => (to[key] ?? first[key])?.replace(/\/$/, '') === saved[key]?.replace(/\/$/, ''),
+  );
+  // The keys in the variables are meant for a target whose address is complete without the saved settings.
+  const usesVariables = (to.storeEndpoint !== undefined || saved.storeEndpoint === undefined) && hasStoreKeys();
+  const hasCredentials =
+    usesVariables || (to.storeCredentialsDir ?? to.storeCredentialsFile ?? to.storeProfile) !== undefined;
+  if (to.storageProvider === 'Local' || !isSameServer || hasCredentials || Object.keys(saved).length === 0) {
+    return undefined;
+  }
+  // The source may be the folder that the saved bucket has replaced.
+  const isFromFolder = first.storageProvider === 'Local' && first.savedByInit?.includes('bucket') === false;
+  const isSameProvider = to.storageProvider === first.storageProvider || isFromFolder;
+  const given = Object.entries(to).filter(([, value]) => value !== 'auto' && value !== false);
+  return isSameProvider ? { ...to, ...saved, ...Object.fromEntries(given) } : undefined;
+}
+
+async function probe(spec: StoreSpec, cluster: string): Promise<EtcdOpsError | undefined> {
+  return await orError(async () => {
+    const store = await openGivenStore(spec);
+    try {
+      await collect(store.list(`${clusterPrefix(cluster)}receipt/`));
+      return undefined;
+    } finally {
+      await store.close?.();
+    }
+  });
+}
+
+function ofTarget(error: EtcdOpsError): EtcdOpsError {
+  const { code, message, facts, cause, retriable } = error;
+  const remedy = (surface: Surface): LocalizedText => {
+    const given = failureTexts(error, surface).remedy;
+    return inEachLanguage((language) => given[language].replaceAll(/--(?=store-|bucket)/g, '--to-'));
+  };
+  return EtcdOpsError.relayed(code, { message, remedy, facts, cause, isFinal: !retriable });
+}

@@ -1,0 +1,66 @@
+import { readConnectionFile } from '@etcd-ops/bus';
+import { EtcdOpsError } from '@etcd-ops/core';
+import { stateDirectory } from '@etcd-ops/daemon';
+import { shellLine } from '@etcd-ops/texts';
+import { flagName } from '../options/define-command.ts';
+import { bucketUrl } from '../store/bucket-url.ts';
+import { CONNECTION_KEY } from '../store/store-spec.ts';
+import { SERVICE_FOLDERS } from '../target/service-folders.ts';
+import type { ChosenCluster } from './choose-cluster.ts';
+import type { InitContext } from './init-context.ts';
+import { parseSettings, type Settings, type SettingsDraft } from './settings-draft.ts';
+
+const PLACE_KEYS = ['bucket', 'storageProvider', 'storeFolder', 'clusterName'];
+
+/**
+ * Plans for a host whose backups get another store, and returns whether they do. The earlier backups stay where they
+ * are, so it names the command that copies them.
+ * @throws EtcdOpsError USAGE while a daemon runs that `init` does not restart.
+ */
+export async function planMove(
+  { given, draft, warnings }: InitContext,
+  { name, stored }: ChosenCluster,
+  hasService: boolean,
+): Promise<boolean> {
+  if (!draft.earlier.has('standby') || !draft.earlier.has('bucket')) return false;
+  const former = await parseSettings(new Map([...draft.earlier].filter(([key]) => PLACE_KEYS.includes(key))));
+  const [from, to] = [bucketUrl(former), bucketUrl(await draft.options())];
+  const isOtherServer = stored === undefined && draft.earlier.get('storeEndpoint')?.[0] !== draft.get('storeEndpoint');
+  if (former.clusterName !== name || (from === to && !isOtherServer)) return false;
+
+  const stateDir = draft.get('stateDir') ?? stateDirectory(former, SERVICE_FOLDERS.state);
+  // The default depends on the bucket. In an empty one, only the daemon's state knows which timeline goes on.
+  if (hasService && stored === undefined && former.storageProvider !== 'Local') draft.setDefault('stateDir', stateDir);
+  const running = given.plan || (hasService && given.startService) ? undefined : await readConnectionFile(stateDir);
+  if (running !== undefined) {
+    throw new EtcdOpsError('USAGE', {
+      message: {
+        en: `A daemon (process ${running.daemonPid}) still backs up to ${from}`,
+        zh: `守护进程（进程 ${running.daemonPid}）仍在向 ${from} 备份`,
+      },
+      remedy: {
+        en: 'Nothing was changed. Stop the daemon, run this command again, and then start the daemon.',
+        zh: '未做任何更改。请停止守护进程，再次运行本命令，然后启动守护进程。',
+      },
+    });
+  }
+  const copy = shellLine(['etcd-ops', 'copy', '--bucket', from, '--to-bucket', to, ...reachingFlags(draft)]);
+  warnings.push({
+    en: `The earlier backups stay in ${from}. After this set-up, copy those that ${to} lacks: \`${copy}\``,
+    zh: `较早的备份仍在 ${from} 中。设置完成后，请复制 ${to} 缺少的部分：\`${copy}\``,
+  });
+  return true;
+}
+
+/** Names the file of settings if its connection reaches both stores, and otherwise each server. */
+function reachingFlags({ earlier, values, path }: SettingsDraft): string[] {
+  const ofSource = flagsOf(earlier, CONNECTION_KEY);
+  if (String(ofSource) === String(flagsOf(values, CONNECTION_KEY))) return ['--config', path];
+  return [...flagsOf(values, /^(?:clusterName|identityFile)$/), ...ofSource, ...flagsOf(values, CONNECTION_KEY, 'to-')];
+}
+
+function flagsOf(settings: Settings, keys: RegExp, prefix = ''): string[] {
+  return [...settings].flatMap(([key, texts]) =>
+    keys.test(key) ? texts.map((text) => `--${prefix}${flagName(key)}=${text}`) : [],
+  );
+}
