@@ -89,7 +89,7 @@ describe.each(etcdVersions())('TLS of etcd %s', (version) => {
     await expect(EtcdCluster.connect({ endpoints: [plain] })).rejects.toThrow(says('ETCD_TLS', 'use https://'));
 
     await expect(connect({ caFile: dir.file('none') })).rejects.toThrow(
-      says('ETCD_TLS', `${dir.file('none')} cannot be read`),
+      says('ETCD_TLS', `${dir.file('none')} cannot be read: it does not exist`),
     );
     await expect(connect({ caFile, certFile, keyFile: foreign.keyFile })).rejects.toThrow(
       says('ETCD_TLS', `The TLS key ${foreign.keyFile} does not belong to the certificate ${certFile}`),

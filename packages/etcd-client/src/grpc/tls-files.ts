@@ -1,11 +1,24 @@
 import { createHash } from 'node:crypto';
-import { readFileSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { createSecureContext, type SecureContext } from 'node:tls';
-import { EtcdOpsError, isEtcdOpsError, NotTextError, readPem, UnusablePemError, type PemUse } from '@etcd-ops/core';
+import {
+  EtcdOpsError,
+  isEtcdOpsError,
+  NotTextError,
+  readPem,
+  UnusablePemError,
+  type LocalizedText,
+  type PemUse,
+} from '@etcd-ops/core';
 import type { EtcdTlsAccess } from '../access.ts';
 
 /** Minimum interval between two checks of the files; they are checked when calls are made. */
 const CHECK_PERIOD_MS = 2_000;
+const READ_FAILURES: Readonly<Record<string, LocalizedText>> = {
+  EACCES: { en: 'permission denied', zh: '没有权限' },
+  ENOENT: { en: 'it does not exist', zh: '文件不存在' },
+  EISDIR: { en: 'it is a directory', zh: '它是一个目录' },
+};
 
 /** Contents of the TLS files at one moment. */
 export interface TlsMaterial {
@@ -83,7 +96,8 @@ export class TlsFiles {
     const { caFile, certFile, keyFile } = this.#tls;
     const facts = [caFile, certFile, keyFile].map((path) => {
       if (path === undefined) return '';
-      const stat = statSync(path, { throwIfNoEntry: false });
+      // `statSync` alone throws for a folder that may not be entered, which `load` reports better.
+      const stat = existsSync(path) ? statSync(path, { throwIfNoEntry: false }) : undefined;
       return stat === undefined ? 'none' : `${stat.ino} ${stat.size} ${stat.mtimeMs} ${stat.ctimeMs}`;
     });
     return facts.join('|');
@@ -131,8 +145,17 @@ function readFile(path: string | undefined, use: PemUse): string | undefined {
   try {
     bytes = readFileSync(path);
   } catch (error) {
+    const { code = '' } = error as NodeJS.ErrnoException;
+    const reason = READ_FAILURES[code] ?? { en: code, zh: code };
     throw new EtcdOpsError('ETCD_TLS', {
-      message: `The TLS file ${path} cannot be read`,
+      message: {
+        en: `The TLS file ${path} cannot be read: ${reason.en}`,
+        zh: `无法读取 TLS 文件 ${path}：${reason.zh}`,
+      },
+      remedy: {
+        en: `Check the path, and that the user ${process.getuid?.()} may read the file and enter its folders.`,
+        zh: `请检查路径，并确认用户 ${process.getuid?.()} 可以读取该文件并进入其所在目录。`,
+      },
       facts: { path },
       cause: error,
     });
