@@ -30,7 +30,7 @@ import { findByEtcd, findCluster, isLeftToFleet, needsEndpoints, type Call, type
 import { etcdctlEndpoints, ownsEndpoints, type KnownCluster } from './known-cluster.ts';
 import { flagsOutOfScope } from './flag-scopes.ts';
 import { openIdleNotes } from './idle-notes.ts';
-import type { Host } from './list-known.ts';
+import { askFleet, type Host } from './list-known.ts';
 import { hasStoreKeys, offerStoreVariables } from '../store/store-env.ts';
 import { systemPath } from './service-folders.ts';
 
@@ -123,7 +123,7 @@ export async function resolveTarget(command: Command, given: GivenCall, host: Ta
   }
   const hasGained = ['bucket', 'clusterName', 'endpoints'].some((key) => options[key] !== given.options[key]);
   const isTargetShown = !isForPrograms(options) && (uses.logs !== true || host.isTerminal);
-  const target = isTargetShown ? describeTarget(options, uses) : undefined;
+  const target = isTargetShown ? await nameTarget(options, uses) : undefined;
   for (const line of preamble({ variables, found: hasGained ? found : {}, target }, { options, uses })) host.tell(line);
   const flushes = FLUSHING_COMMANDS.has(command.name) || (command.name === 'gc' && given.used.has('before'));
   // A promotion works without a repository, but reads one that is named.
@@ -132,6 +132,14 @@ export async function resolveTarget(command: Command, given: GivenCall, host: Ta
   }
   const kept = opened.move();
   return { options, idleFlags, [Symbol.asyncDispose]: () => kept.disposeAsync() };
+}
+
+/** Only a fleet knows where it stores a cluster, so it is asked. If it cannot tell, the command reports why. */
+async function nameTarget(options: Options, uses: Uses): Promise<LocalizedText | undefined> {
+  if (uses.writes !== 'repository' || !isLeftToFleet({ options, uses })) return describeTarget(options, uses);
+  const clusters = await askFleet({ options }).catch(() => []);
+  const known = clusters.find(({ name }) => name === options['clusterName']);
+  return known && describeTarget({ ...known.store, clusterName: known.name }, uses);
 }
 
 /** Takes the endpoints from the repository's record if nothing listens on etcd's default port on this machine. */
