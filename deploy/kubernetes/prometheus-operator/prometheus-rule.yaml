@@ -355,6 +355,15 @@ spec:
             summary: '{{ $labels.instance }} has no connection to NATS'
             description: The account {{ $labels.account }} has been unreachable for five minutes.
             runbook_url: docs/operations/failures.md#exit-codes-and-failures
+        - alert: EtcdOpsNatsDegraded
+          expr: max(etcdops_problem{id="nats-degraded"}) > 0
+          for: 3m
+          labels:
+            severity: warning
+          annotations:
+            summary: A NATS node is down or stays behind
+            description: The loss of another may stop all backups. `etcd-ops status` names the node.
+            runbook_url: docs/operations/fleet.md#three-nats-nodes
         - alert: EtcdOpsVersionBehind
           expr: |
             max by (instance) (etcdops_clusters_unreadable) > 0

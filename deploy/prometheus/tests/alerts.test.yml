@@ -630,3 +630,18 @@ tests:
         exp_samples:
           - labels: 'ALERTS{alertname="EtcdOpsCertificateEnds",alertstate="firing",cluster="prod",certificate="server",endpoint="https://a:2379",severity="critical"}'
             value: 1
+  # Three nodes are restarted in turn, and then one stays down.
+  - interval: 1m
+    input_series:
+      - {
+          series: 'etcdops_problem{id="nats-degraded",severity="warning"}',
+          values: '1 1 stale 1 1 stale 1 1 stale 1x9',
+        }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertname="EtcdOpsNatsDegraded",alertstate="firing"}', eval_time: 7m, exp_samples: [] }
+      - {
+          expr: 'ALERTS{alertname="EtcdOpsNatsDegraded",alertstate="firing"}',
+          eval_time: 13m,
+          exp_samples:
+            [{ labels: 'ALERTS{alertname="EtcdOpsNatsDegraded",alertstate="firing",severity="warning"}', value: 1 }],
+        }

@@ -96,6 +96,7 @@ export { trimEvents } from './events/trim-events.ts';
 export { encryptionDigest } from './messages/encryption-digest.ts';
 export { fleetId, readSpecSource } from './fleet-id.ts';
 export { followStream } from './follow-stream.ts';
+export { NodeWatch } from './node-watch.ts';
 export { runningServices, type RunningServices } from './running-services.ts';
 
 export {

@@ -2,6 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { endsWithin, Random } from '@etcd-ops/core';
 import { checkWorld } from './checks/check-world.ts';
 import { TickCheck } from './checks/history-check.ts';
+import { checkNodes } from './checks/nats-check.ts';
 import { ProcessCheck } from './checks/process-check.ts';
 import { StreamAudit } from './checks/stream-audit.ts';
 import { happen, type FaultMaker, type PlannedFault } from './faults/fault.ts';
@@ -149,6 +150,7 @@ class Storm {
       }),
     );
     this.#checkedRevision = plan.revision;
+    await step('The check of the NATS nodes', checkNodes(this.#world));
     await step('The check of the ticks', this.ticks.check());
     await step('The check of the processes', this.processes.check());
     this.#audit.trust();

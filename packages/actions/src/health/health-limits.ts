@@ -27,6 +27,8 @@ export const UNCOPIED_MS = 5 * MINUTE_MS;
 export const UNCOLLECTED_MS = 15 * MINUTE_MS;
 /** How long a reader of old backups may delay their deletion: `ms`, or only `withFullsMs` once `fulls` expired snapshots are waiting. */
 export const BLOCKED = { fulls: 3, withFullsMs: MINUTE_MS, ms: 6 * 60 * MINUTE_MS };
+/** A NATS node may lag this long. Alerts wait as long for one that is down, so a rolling restart leaves gaps in the metric. */
+export const NATS_NODE_MS = MINUTE_MS;
 /** The alert rule `EtcdOpsCertificateExpires` has the same limit. */
 export const CERTIFICATE_MS = 30 * DAY_MS;
 

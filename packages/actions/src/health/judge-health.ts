@@ -1,11 +1,11 @@
-import { failureOf, type ClusterReport } from '@etcd-ops/bus';
+import { failureOf, type ClusterReport, type FleetAnswer } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import type { Invariants } from '@etcd-ops/texts';
 import { SERVICES } from '@etcd-ops/texts/parse';
 import type { Assessment } from './members/assessment.ts';
 import { describeEtcd } from './members/describe-etcd.ts';
 import type { HealthFacts } from './health-facts.ts';
-import type { AgeLimits } from './health-limits.ts';
+import { NATS_NODE_MS, type AgeLimits } from './health-limits.ts';
 import { isReadingSuperseded, judgeInvariants, unexplained } from './invariants.ts';
 import { judgeMembers } from './members/judge-members.ts';
 import { currentEtcd, hasFullSinceReading, judgeReport } from './report/judge-report.ts';
@@ -60,6 +60,13 @@ export function judgeServices(services: Readonly<Record<string, boolean>> | unde
     .map((service): HealthProblem => ({ id: 'service-missing', facts: { service } }));
   const unknown = SERVICES.filter((service) => services[service] === undefined);
   return unknown.length === 0 ? problems : [...problems, { id: 'services-unknown', facts: { services: unknown } }];
+}
+
+/** Returns the problems of a fleet's NATS nodes. A person who asks learns at once of a node that is down. */
+export function judgeNodes(nodes: FleetAnswer['degradedNodes'] = [], { isAlert = false } = {}): HealthProblem[] {
+  return nodes
+    .filter(({ isDown, forMs }) => forMs >= NATS_NODE_MS || (isDown && !isAlert))
+    .map(({ node, isDown }) => ({ id: 'nats-degraded', facts: { node, isDown } }));
 }
 
 /** Returns the newest revision and the id of a cluster that has served a consistent read. */

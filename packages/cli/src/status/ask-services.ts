@@ -22,6 +22,7 @@ export interface ServicesAnswer {
   specs: ClusterSpec[];
   /** The restorer services' reports by cluster name, with what they have read in the stores. Undefined if they gave none. */
   lines?: Map<string, ClusterReport> | undefined;
+  degradedNodes?: FleetAnswer['degradedNodes'];
 }
 
 export interface ServicesPlace {
@@ -49,7 +50,7 @@ export async function askServices(place: ServicesPlace): Promise<ServicesAnswer 
       : callApi(bus, 'status', { cluster }, { answer: statusAnswerSchema }));
     // The clusters of a fleet may be unreachable from here, and there may be a thousand of them.
     const specs = nats === undefined ? await readSpecs(bus, status) : [];
-    return { status, specs, lines: await fetchReports(bus, place, status).catch(() => undefined) };
+    return { status, specs, ...(await fetchReports(bus, place, status).catch(() => undefined)) };
   } catch (error) {
     if (error instanceof EtcdOpsError) return error;
     throw error;
@@ -97,7 +98,7 @@ async function fetchReports(
   bus: Bus,
   { cluster, named = cluster }: ServicesPlace,
   { clusters }: StatusAnswer,
-): Promise<ServicesAnswer['lines']> {
+): Promise<Pick<ServicesAnswer, 'lines' | 'degradedNodes'>> {
   const lines = new Map<string, ClusterReport>();
   let page: FleetAnswer | undefined;
   const confirm = clusters.find((one) => one.cluster === named)?.cluster ?? true;
@@ -106,5 +107,5 @@ async function fetchReports(
     for (const restorerReport of page.clusters) lines.set(restorerReport.cluster, restorerReport);
     if (cluster !== undefined && lines.has(cluster)) break;
   } while (page.next !== undefined);
-  return lines;
+  return { lines, degradedNodes: page.degradedNodes };
 }

@@ -16,6 +16,7 @@ import {
   groupOf,
   judgeCluster,
   judgeDisk,
+  judgeNodes,
   judgeServices,
   readHostDisk,
   readHostRecovery,
@@ -104,7 +105,7 @@ export async function runStatus(options: StatusOptions): Promise<void> {
   const status: Status = {
     daemon: { running: answer !== undefined, ...(isFleet ? {} : { stateDir }) },
     ...(services === undefined ? {} : { services }),
-    problems: describeProblems(problems, undefined, language),
+    problems: describeProblems([...problems, ...judgeNodes(answer?.degradedNodes)], undefined, language),
     clusters: clusters.map((cluster) => cluster.status),
   };
   // Programs rely on finding all clusters in the document, also when one is named.

@@ -24,16 +24,16 @@ export function describeDetails(
   report: ClusterReport,
   {
     atMs,
-    services,
     running,
     wording,
+    ...fleet
   }: Omit<FleetReports, 'clusters'> & { running: readonly Progress[]; wording: Wording },
 ): ClusterDetails {
   const etcd = report.capture?.etcd;
   return {
     asOf: new Date(atMs).toISOString(),
     cluster: describeReport(report, atMs, wording),
-    ...describeServices(services, wording),
+    ...describeServices(fleet, wording),
     ...(report.repository?.lacksKey && { lacksKey: true }),
     ...(etcd === undefined ? {} : { seenAt: etcd.at }),
     ...(etcd !== undefined && currentEtcd(report.capture, atMs) === undefined ? { isSilent: true } : {}),

@@ -10,6 +10,7 @@ import {
   isProtected,
   judgeCluster,
   unconfigured,
+  judgeNodes,
   judgeServices,
   newestProof,
   restorableMs,
@@ -66,7 +67,7 @@ const STATE_ORDER = Object.keys(CLUSTER_STATES);
 const CLUSTERS_IN_TURN = 100;
 
 /** Converts the reports of all clusters into the console's list, with the worst state first. */
-export async function describeFleet({ atMs, clusters, services }: FleetReports, wording: Wording): Promise<Fleet> {
+export async function describeFleet({ atMs, clusters, ...fleet }: FleetReports, wording: Wording): Promise<Fleet> {
   const described: FleetCluster[] = [];
   for (const report of clusters) {
     described.push(withDeletion(describeReport(report, atMs, wording), report));
@@ -74,17 +75,17 @@ export async function describeFleet({ atMs, clusters, services }: FleetReports, 
   }
   return {
     asOf: new Date(atMs).toISOString(),
-    ...describeServices(services, wording),
+    ...describeServices(fleet, wording),
     clusters: described.toSorted(worstFirst),
   };
 }
 
 /** Returns the problems of the fleet's own services. Restorers up to 0.4 do not say which services run. */
 export function describeServices(
-  services: FleetReports['services'],
+  { services, degradedNodes }: Omit<FleetReports, 'atMs' | 'clusters'>,
   { language, flags }: Wording,
 ): Pick<Fleet, 'problems'> {
-  const problems = services === undefined ? [] : judgeServices(services);
+  const problems = [...(services === undefined ? [] : judgeServices(services)), ...judgeNodes(degradedNodes)];
   if (problems.length === 0) return {};
   return { problems: problems.map((problem) => describeProblem(problem, { language, flags: fleetReach(flags) })) };
 }

@@ -17,6 +17,7 @@ export interface FleetReports {
   atMs: number;
   clusters: readonly ClusterReport[];
   services?: FleetAnswer['services'];
+  degradedNodes?: FleetAnswer['degradedNodes'];
 }
 
 interface Listing {
@@ -68,6 +69,6 @@ export class FleetLines {
       clusters.push(...page.clusters);
       atMs = Math.min(atMs, Date.parse(page.at));
     } while (page.next !== undefined);
-    return { atMs, clusters, ...(page.services && { services: page.services }) };
+    return { atMs, clusters, degradedNodes: page.degradedNodes, ...(page.services && { services: page.services }) };
   }
 }

@@ -29,6 +29,7 @@ const FACTS = {
   ),
   members: ['b'],
   member: 'b',
+  node: 'n3',
   settings: ['retention'],
   aheadSeconds: -90,
   check: 'store',

@@ -5,6 +5,7 @@ import {
   fleetAnswerSchema,
   fleetRequestSchema,
   liveRequestSchema,
+  NodeWatch,
   pinAnswerSchema,
   pinRequestSchema,
   settingsAnswerSchema,
@@ -18,7 +19,7 @@ import {
   type ClusterSpec,
   type SettingsAnswer,
 } from '@etcd-ops/bus';
-import { listingCacheOf, readRetentionRecords } from '@etcd-ops/core';
+import { listingCacheOf, readRetentionRecords, repeatEvery } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { specOf } from '../accept-request.ts';
 import type { ReadPart } from '../reads/read-parts.ts';
@@ -59,6 +60,7 @@ function flatten(value: object, prefix = ''): [string, string][] {
 
 const compress = promisify(gzip);
 const PINS_TIMEOUT_MS = 10_000;
+const NODES_PAUSE_MS = 5_000;
 
 interface ConsoleContext {
   context: ServiceContext;
@@ -78,13 +80,19 @@ export function createConsoleApi({ context, identitiesAtHand, restoreRoots, stop
   const repositories = new RepositoryReadings(() => new RepositoryReader(context, identitiesAtHand, stop), stop);
   const fleet = new FleetReader(context, () => context.clusters.all(), alarms, repositories);
   void fleet.reconcile(stop);
+  const nodes = new NodeWatch();
+  const names = (): string[] => context.clusters.all().map(({ name }) => name);
+  void repeatEvery(() => nodes.look(context, names()), { everyMs: NODES_PAUSE_MS, atOnce: true, signal: stop });
   return [
     apiEndpoint({
       name: 'fleet',
       description: 'One line for each cluster',
       request: fleetRequestSchema,
       answer: fleetAnswerSchema,
-      handler: async ({ after, confirm }) => await fleet.page(after, confirm),
+      handler: async ({ after, confirm }) => ({
+        ...(await fleet.page(after, confirm)),
+        ...(nodes.degraded && { degradedNodes: nodes.degraded }),
+      }),
     }),
     apiEndpoint({
       name: 'settings',

@@ -5,6 +5,7 @@ import {
   groupOf,
   isProtected,
   judgeCluster,
+  judgeNodes,
   judgeServices,
   ruleOf,
   SERVICE_PROBLEMS,
@@ -21,6 +22,7 @@ import {
   runningServices,
   type Bus,
   type ClusterReport,
+  type FleetAnswer,
   type LoggedAlert,
   type ProblemGroup,
   type RunningServices,
@@ -76,12 +78,14 @@ export async function observeServices(bus: Bus, options: ObserveOptions): Promis
   let services: RunningServices | undefined;
   const reports: ClusterReport[] = [];
   let isConfirmed = true;
+  let nodes: FleetAnswer['degradedNodes'];
   try {
     for (let after: string | undefined, isFirst = true; isFirst || after !== undefined; isFirst = false) {
       const page = await askFleetPage(bus, { after, confirm });
       isConfirmed &&= page.confirmed !== false;
       reports.push(...page.clusters);
       services ??= page.services;
+      nodes ??= page.degradedNodes;
       after = page.next;
     }
   } catch (error) {
@@ -96,7 +100,18 @@ export async function observeServices(bus: Bus, options: ObserveOptions): Promis
   // A restorer's reply lists the running services only if it has cached them for a recent request.
   if (!isAlone) services ??= await runningServices(bus).catch(() => ({}));
   const judged = judgeClusters(await Promise.all(reports.map(factsOf)), isAlone ? undefined : services, nowMs);
-  return { ...judged, isCurrent: judged.isCurrent && isConfirmed };
+  return withNodes({ ...judged, isCurrent: judged.isCurrent && isConfirmed }, nodes);
+}
+
+/** Adds the NATS nodes. A restorer that has just started counts their time anew, which must not resolve an alert. */
+export function withNodes(observation: Observation, nodes: FleetAnswer['degradedNodes']): Observation {
+  const problems = judgeNodes(nodes, { isAlert: true });
+  return {
+    ...observation,
+    findings: [...observation.findings, ...problems.map((problem) => ({ problem }))],
+    wouldShow: (alert) =>
+      alert.id === 'nats-degraded' ? problems.length === nodes?.length : observation.wouldShow(alert),
+  };
 }
 
 /** Returns an incomplete observation, which can fire alerts but resolves none. */

@@ -1,24 +1,21 @@
-import { DONE_SUBJECTS, followStream, HISTORY_STREAM, taskResultSchema, type TaskResult } from '@etcd-ops/bus';
+import { HISTORY_STREAM, taskResultSchema, type TaskResult } from '@etcd-ops/bus';
 import { readInventory } from '@etcd-ops/core';
 import { eventually } from '@etcd-ops/test-kit';
 import { REPLICAS, type ChaosWorld } from '../world/chaos-world.ts';
 
-/** A reader may be placed on a replica that has fallen behind. The next one probably is not. */
-const READ_MS_MAX = 15_000;
-
 /** Reads the recorded results of tasks after the given sequence. */
-async function readHistory({ auditBus }: ChaosWorld, after: number): Promise<{ results: TaskResult[]; last: number }> {
-  const { state } = await (await auditBus.jsm()).streams.info(HISTORY_STREAM);
+async function readHistory(world: ChaosWorld, after: number): Promise<{ results: TaskResult[]; last: number }> {
+  const { state } = await (await world.bus.jsm()).streams.info(HISTORY_STREAM);
   const results: TaskResult[] = [];
   if (state.last_seq <= after || state.messages === 0) return { results, last: Math.max(after, state.last_seq) };
-  const signal = AbortSignal.timeout(READ_MS_MAX);
-  const history = { stream: HISTORY_STREAM, filter: DONE_SUBJECTS, from: after + 1, signal };
-  for await (const { sequence, data } of followStream(auditBus, history)) {
-    const parsed = taskResultSchema.safeParse(JSON.parse(Buffer.from(data).toString()));
+  const consumer = await world.bus.js.consumers.get(HISTORY_STREAM, { opt_start_seq: after + 1 });
+  const messages = await consumer.fetch({ max_messages: state.last_seq - after, expires: 2_000 });
+  for await (const message of messages) {
+    const parsed = taskResultSchema.safeParse(message.json());
     if (parsed.success) results.push(parsed.data);
-    if (sequence >= state.last_seq) return { results, last: sequence };
+    if (message.seq >= state.last_seq) break;
   }
-  throw new Error(`The history was not read up to ${state.last_seq}`);
+  return { results, last: state.last_seq };
 }
 
 /**

@@ -1,4 +1,5 @@
 import type { InvariantId } from '@etcd-ops/texts';
+import { NATS_NODE_MS } from '../health-limits.ts';
 import type { HealthProblem, ProblemId } from './problem.ts';
 
 /**
@@ -17,7 +18,7 @@ export interface ProblemRule {
   /** Problems of one group share an alert. By default, each kind is a group. */
   group?: string;
   /** Works like a label of the alert: with `service`, each missing service gets its own alert. */
-  per?: 'id' | 'service' | 'task' | 'mirror' | 'destination' | 'invariant' | 'channel' | 'what' | 'host';
+  per?: 'id' | 'service' | 'task' | 'mirror' | 'destination' | 'invariant' | 'channel' | 'what' | 'host' | 'node';
   /** A firing alert is sent again when this fact gets a new value, as when a second member goes down. */
   extent?: 'members' | 'after' | 'since';
   /** The groups that cause it, and inhibit its alert. One that begins with a slash is of the whole daemon or fleet. */
@@ -74,6 +75,7 @@ const RULES: Readonly<Record<ProblemId, Row>> = {
   'standby-down': { per: 'host', delayMs: 2 * REBOOT, causes: ['member-down'] },
   'repository-disputed': { obscures: ['history'], delayMs: ELECTION },
   'nats-empty': { delayMs: MINUTE },
+  'nats-degraded': { per: 'node', delayMs: REBOOT - NATS_NODE_MS },
   'service-missing': { per: 'service', delayMs: MINUTE },
   'services-unknown': { delayMs: REBOOT },
   'repository-gone': { breaks: 'chain', obscures: ['keys', 'records'], delayMs: ELECTION, group: 'storing' },

@@ -176,6 +176,22 @@ export const SERVICE_PROBLEMS = {
     },
   }),
 
+  'nats-degraded': problemKind<{ node: string; isDown: boolean }>({
+    severity: 'warning',
+    page: 'fleet.md#three-nats-nodes',
+    describe: ({ node, isDown }) => ({
+      message: {
+        en: `The NATS node ${node} ${isDown ? 'is down' : 'stays behind'}, so the loss of another may stop all backups.`,
+        zh: `NATS 节点 ${node} ${isDown ? '已宕机' : '持续落后'}，再损失一个节点就可能使所有备份停止。`,
+      },
+      advice: {
+        en: 'Read the log of its nats-server, and restart it. Stop no other node until this warning has ended:',
+        zh: '请查看该节点 nats-server 的日志并重启它。此警告消失之前，不要停止其他节点：',
+      },
+      command: ['status'],
+    }),
+  }),
+
   'services-unknown': problemKind<{ services: string[] }>({
     severity: 'warning',
     page: STILL_PAGE,

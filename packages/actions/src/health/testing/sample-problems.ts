@@ -32,6 +32,7 @@ const FACTS: { [Id in ProblemId]: Extract<HealthProblem, { id: Id }>['facts'] } 
   'repository-disputed': { host: 'cp1', rival: 'staging', timeline: 2, isSettled: false },
   'nats-empty': { storeFlags: ['--bucket', '/var/backups/fleet'] },
   'service-missing': { service: 'uploader' },
+  'nats-degraded': { node: 'n3', isDown: true },
   'services-unknown': { services: ['maintainer'] },
   'repository-gone': {},
   'not-captured': { failure },

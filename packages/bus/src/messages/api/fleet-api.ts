@@ -149,6 +149,10 @@ export const clusterReportSchema = z.object({
 });
 export type ClusterReport = z.infer<typeof clusterReportSchema>;
 
+/** A NATS node that has not held a current copy of some stream for the last `forMs`. */
+const natsNodeSchema = z.object({ node: z.string(), isDown: z.boolean(), forMs: z.number().min(0) });
+export type DegradedNode = z.infer<typeof natsNodeSchema>;
+
 export const fleetAnswerSchema = z.object({
   at: isoTimeSchema,
   /** Number of clusters on all pages. */
@@ -156,6 +160,8 @@ export const fleetAnswerSchema = z.object({
   clusters: z.array(clusterReportSchema),
   /** As in `etcdops.status`, but up to half a minute old. */
   services: z.record(z.string(), z.boolean()).exactOptional(),
+  /** The NATS nodes that are down or behind. It is absent while that is unknown, and from restorers up to 0.7. */
+  degradedNodes: z.array(natsNodeSchema).exactOptional(),
   /** For a request with `confirm`, it says whether the stores answered in time. */
   confirmed: z.boolean().exactOptional(),
   /** Name to ask for the next page with; absent on the last one. */

@@ -1,0 +1,90 @@
+import { fetchAll, monotonicMs } from '@etcd-ops/core';
+import { millis, type StreamInfo } from 'nats';
+import type { Bus } from './connection.ts';
+import type { DegradedNode } from './messages/api/fleet-api.ts';
+import {
+  bucketStream,
+  CLUSTERS_BUCKET,
+  eventsStream,
+  HISTORY_STREAM,
+  JOBS_BUCKET,
+  OWNERS_BUCKET,
+  STATE_BUCKET,
+  TASKS_STREAM,
+} from './names.ts';
+import { BUS_READS } from './retry-read.ts';
+
+const OF_BOTH_ACCOUNTS = [TASKS_STREAM, HISTORY_STREAM, bucketStream(STATE_BUCKET)];
+const CORE_STREAMS = [...OF_BOTH_ACCOUNTS, bucketStream(CLUSTERS_BUCKET), bucketStream(OWNERS_BUCKET)];
+const OPS_STREAMS = [...OF_BOTH_ACCOUNTS, bucketStream(JOBS_BUCKET)];
+/** A look reads about this many healthy streams, so those of a large fleet take turns. */
+const STREAMS_IN_TURN = 50;
+/** A follower answers its leader every second, but NATS may need minutes to call a killed node offline. */
+const SILENT_MS = 10_000;
+
+/** What the leader of a stream last said about its replicas. */
+export interface StreamReading {
+  lastSequence: number;
+  degraded: { node: string; isDown: boolean; sinceMs: number }[];
+}
+
+/** Finds the NATS nodes that are down or behind. It asks the leaders of our streams, which needs no system account. */
+export class NodeWatch {
+  #readings = new Map<string, StreamReading>();
+  #looks = 0;
+  #isKnown = false;
+
+  /** Is undefined while no stream answers. */
+  get degraded(): DegradedNode[] | undefined {
+    if (!this.#isKnown) return undefined;
+    const replicas = [...this.#readings.values()].flatMap(({ degraded }) => degraded);
+    return [...Map.groupBy(replicas, ({ node }) => node)].map(([node, own]) => ({
+      node,
+      isDown: own.some(({ isDown }) => isDown),
+      forMs: Math.round(monotonicMs() - Math.min(...own.map(({ sinceMs }) => sinceMs))),
+    }));
+  }
+
+  /** Reads the streams again, and never rejects. A stream without a leader keeps its last reading. */
+  async look({ bus, ops }: { bus: Bus; ops: Bus }, clusters: readonly string[]): Promise<void> {
+    const streams = [
+      ...[...CORE_STREAMS, ...clusters.map(eventsStream)].map((name) => ({ account: bus, name, key: name })),
+      ...OPS_STREAMS.map((name) => ({ account: ops, name, key: `ops.${name}` })),
+    ].filter(({ account }) => account.isClustered);
+    const turns = Math.ceil(streams.length / STREAMS_IN_TURN);
+    const turn = this.#looks++ % turns;
+    const readings = new Map<string, StreamReading>();
+    let isKnown = bus.connected && streams.length === 0;
+    const read = async ([index, { account, name, key }]: [number, (typeof streams)[number]]): Promise<void> => {
+      const before = this.#readings.get(key);
+      if (before !== undefined) readings.set(key, before);
+      if (before?.degraded.length === 0 && index % turns !== turn) return;
+      const info = await account
+        .jsm()
+        .then((jsm) => jsm.streams.info(name))
+        .catch(() => undefined);
+      if (!info?.cluster?.leader) return;
+      isKnown = true;
+      readings.set(key, readReplicas(info, before, monotonicMs()));
+    };
+    await fetchAll([...streams.entries()], read, BUS_READS);
+    this.#readings = readings;
+    this.#isKnown = isKnown;
+  }
+}
+
+export function readReplicas(
+  { cluster, state }: StreamInfo,
+  before: StreamReading | undefined,
+  nowMs: number,
+): StreamReading {
+  const written = state.last_seq - (before?.lastSequence ?? state.last_seq);
+  const degraded = (cluster?.replicas ?? []).flatMap(({ name: node, current, offline, active, lag }) => {
+    // A leader that has never heard of a follower gives 0 for `active`.
+    const isDown = offline || millis(active) > SILENT_MS || (!current && active === 0);
+    // Under load a healthy follower is seldom current, but it lacks only what was written since the last look.
+    if (!isDown && (current || (lag > 0 && lag < written))) return [];
+    return [{ node, isDown, sinceMs: before?.degraded.find((one) => one.node === node)?.sinceMs ?? nowMs }];
+  });
+  return { lastSequence: state.last_seq, degraded };
+}
