@@ -270,6 +270,7 @@ export type { TaskContext, TaskOutcome } from './tasks/task-handler.ts';
 
 export { awaitJob, OUTAGE_MS_MAX } from './services/await-job.ts';
 export { askFleetStatus } from './services/ask-status.ts';
+export { refuseUnanswered } from './services/refuse-unanswered.ts';
 export { callApi, isNotServed } from './services/call-api.ts';
 export { apiEndpoint, serveApi, type ApiEndpoint, type ServeApiOptions } from './services/serve-api.ts';
 

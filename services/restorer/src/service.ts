@@ -49,6 +49,7 @@ import { findUnreportedRestore, runRestoreTask } from './restore-task.ts';
 import type { RestorerSettings } from './settings.ts';
 import { assertStillExpected } from './start-deadline.ts';
 import { sweepPartialRestores } from './sweep-restores.ts';
+import { explainSwitchedOff } from './switched-off.ts';
 import { runVerifyTask } from './verify-task.ts';
 import { verifyReplicas } from './verify-replicas.ts';
 
@@ -145,6 +146,7 @@ export function createRestorerService(context: ServiceContext, settings: Restore
         onError,
       });
       await using _live = await serveLive(reads, { context, settings, onError });
+      using _refusals = explainSwitchedOff(context, settings);
       using _sweeping = sweepPartialRestores(context, settings);
       await loops.run(signal);
     },
@@ -234,7 +236,11 @@ function createRestoreLoop(context: ServiceContext, settings: RestorerSettings, 
         return { store, bus: context.bus, identities: await createIdentityLoader(context, settings)(task.cluster) };
       };
       try {
-        const options = { roots: settings.restoreRoots, openSource, context: taskContext };
+        const options = {
+          roots: settings.restoreRoots,
+          openSource,
+          context: taskContext,
+        };
         return await usingReserve(() => runRestoreTask(withOwnRoot(task, settings.restoreRoots), options));
       } catch (error) {
         const { signal } = taskContext;

@@ -67,6 +67,7 @@ async function callOnce<Answer>(
 /** Whether no service answers requests to this endpoint, as opposed to one that does not answer in time. */
 export function isNotServed(error: unknown): boolean {
   if (!isEtcdOpsError(error, 'BUS_UNREACHABLE')) return false;
+  if (error.facts['switchedOff'] !== undefined) return true;
   return error.cause instanceof NatsError && error.cause.code === ErrorCode.NoResponders;
 }
 
