@@ -234,6 +234,7 @@ export {
   type SnapshotRequest,
 } from './messages/api/snapshot-api.ts';
 export {
+  oldRestoresSchema,
   statusAnswerSchema,
   statusRequestSchema,
   standingFailureSchema,

@@ -17,11 +17,12 @@ import {
   type ApiEndpoint,
   type ListAnswer,
 } from '@etcd-ops/bus';
-import { readInventory, describeFulls, restorableRanges, type Inventory } from '@etcd-ops/core';
+import { readInventory, describeFulls, restorableRanges, withTimeout, type Inventory } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { acceptSnapshot, acceptVerify, specOf } from './accept-request.ts';
 import { acceptRestore, restoreTimeoutMs } from './accept-restore.ts';
 import type { IdentityLoader } from './identities-at-hand.ts';
+import { listOldRestores } from './old-restores.ts';
 import { answerPlan } from './plan-of-request.ts';
 import type { ProgressMemory } from './progress-memory.ts';
 import { isAccepted, readJob } from './read-job.ts';
@@ -64,7 +65,7 @@ export function createApi(
   return [...taskEndpoints(context, settings, parts), ...readEndpoints(context, settings, parts)];
 }
 
-type ApiSettings = Pick<RestorerSettings, 'restoreRoots' | 'restorePool'>;
+type ApiSettings = Pick<RestorerSettings, 'restoreRoots' | 'restorePool' | 'restoreShell'>;
 
 interface ApiParts {
   memory: ProgressMemory;
@@ -75,6 +76,8 @@ interface ApiParts {
 const RESTORE_REQUESTS_MAX = 128;
 /** A plan for the moment before a deletion searches deltas and fulls for it. */
 const PLAN_TIMEOUT_MS = 60_000;
+/** A slow disk must not hold up the status. */
+const OLD_RESTORES_TIMEOUT_MS = 2_000;
 
 function taskEndpoints(context: ServiceContext, settings: ApiSettings, parts: ApiParts): ApiEndpoint[] {
   return [
@@ -116,6 +119,7 @@ function readEndpoints(
   { memory, identitiesAtHand }: ApiParts,
 ): ApiEndpoint[] {
   const { bus, ops, clusters, openStore } = context;
+  let listing: ReturnType<typeof listOldRestores> | undefined;
   return [
     apiEndpoint({
       name: 'job',
@@ -147,8 +151,13 @@ function readEndpoints(
       description: 'How far clusters are captured and durable',
       request: statusRequestSchema,
       answer: statusAnswerSchema,
-      handler: async ({ cluster, ...page }) =>
-        await answerStatus({ bus, ops }, cluster === undefined ? clusters.all() : [specOf(context, cluster)], page),
+      handler: async ({ cluster, ...page }) => {
+        const specs = cluster === undefined ? clusters.all() : [specOf(context, cluster)];
+        const status = await answerStatus({ bus, ops }, specs, page);
+        if ((cluster ?? page.after) !== undefined) return status;
+        listing ??= listOldRestores(settings, Date.now()).finally(() => (listing = undefined));
+        return { ...status, ...(await withTimeout(listing, OLD_RESTORES_TIMEOUT_MS)) };
+      },
     }),
   ];
 }

@@ -13,6 +13,7 @@ import {
   distinctWarnings,
 } from '@etcd-ops/core';
 import { z } from 'zod';
+import { HOST_DATA_DIR, hostSteps } from './host-steps.ts';
 import { withPinnedTargets, type Target } from './pinned-targets.ts';
 import { errorOfFailure } from './request-errors.ts';
 import {
@@ -31,6 +32,10 @@ const startTextsSchema = z.array(z.record(z.string().regex(/^etcd[\w.-]+$/), z.s
 
 export interface RestoreTaskOptions {
   roots: readonly string[];
+  /** What leads a user's command to the files of this restorer. */
+  shell?: string | undefined;
+  /** Without it, or with 0, the restore never expires. */
+  expiryMs?: number;
   /** Opened only when a restore is necessary. */
   openSource: () => Promise<RestoreSource>;
   context: Pick<TaskContext, 'signal' | 'progress'>;
@@ -41,17 +46,15 @@ export interface RestoreTaskOptions {
  * checked request, and a symlink may have changed since. A receipt with the task's id and result is written with the data, so that a
  * redelivered task can report that result.
  */
-export async function runRestoreTask(
-  task: RestoreTask,
-  { roots, openSource, context }: RestoreTaskOptions,
-): Promise<TaskOutcome> {
+export async function runRestoreTask(task: RestoreTask, options: RestoreTaskOptions): Promise<TaskOutcome> {
+  const { roots, openSource } = options;
   if (task.refusal !== undefined) throw errorOfFailure(task.refusal);
   await assertTargetsAllowed(task, roots);
   return await withPinnedTargets(
     task.dataDirs,
     roots,
     async (dataDirs) =>
-      await finishRestore(task, await restoreInto(dataDirs, task, await openSource(), context), roots),
+      await finishRestore(task, await restoreInto(dataDirs, task, await openSource(), options), roots),
   );
 }
 
@@ -94,7 +97,7 @@ async function finishRestore(
   return { summary };
 }
 
-function describeNext(task: RestoreTask, { members, hasOtherMembers }: TaskPlan): string {
+function describeNext(task: RestoreTask, { members, hasOtherMembers }: TaskPlan, hasSteps: boolean): string {
   const { cluster, dataDirs, startFiles, startDataDir } = task;
   if (task.snapshotFile === true) {
     return `Next: give ${SNAPSHOT_NAME} to \`etcdutl snapshot restore\` on each host, or to the restore procedure of your distribution.`;
@@ -113,6 +116,11 @@ function describeNext(task: RestoreTask, { members, hasOtherMembers }: TaskPlan)
       `The start files expect the data at ${place}. A host that keeps its settings needs only the folder member.`,
     );
   }
+  steps.push(
+    hasSteps
+      ? `Where the systemd unit etcd has its data in ${startDataDir ?? HOST_DATA_DIR}, the commands in steps do all this, and give the files to its user. Run them in order, and stop if one fails.`
+      : 'The files must belong to the user of etcd: with User=etcd, run chown -R etcd: on the data directory.',
+  );
   return steps.join(' ');
 }
 
@@ -125,7 +133,7 @@ async function restoreInto(
   dataDirs: Target[],
   task: RestoreTask,
   source: RestoreSource,
-  { signal, progress }: RestoreTaskOptions['context'],
+  { context: { signal, progress }, shell, expiryMs = 0 }: RestoreTaskOptions,
 ): Promise<Record<string, unknown>> {
   progress({ phase: 'plan', bytesDone: 0 });
   await using planned = await planMoment(task, source, { signal });
@@ -138,7 +146,10 @@ async function restoreInto(
   }));
   const { beforeDelete, changes, plan } = planned;
   const missing = plan.warnings.find(({ id }) => id === 'changesNotStored');
+  const steps = hostSteps(task, taskPlan, shell);
+  let expiresAt: string | undefined;
   const summaryOf = (report: Omit<RestoreAroundReport, 'phaseMs'>): Record<string, unknown> => {
+    if (expiryMs > 0) expiresAt ??= new Date(Date.now() + expiryMs).toISOString();
     const leases = writtenLeases(report.leases, changes.leases);
     return {
       ...(missing && { missing: missing.text }),
@@ -157,7 +168,9 @@ async function restoreInto(
       damaged: report.damaged,
       ...describeWarnings(distinctWarnings(report.warnings, taskPlan.warnings)),
       ...(startFiles.length > 0 && { startFiles, startNotes, startTexts }),
-      next: `${describeNext(task, taskPlan)} The restored files are on ${hostname()}.`,
+      next: `${describeNext(task, taskPlan, steps !== undefined)} The restored files are on ${hostname()}.`,
+      ...(steps && { steps }),
+      ...(expiresAt !== undefined && { expiresAt }),
     };
   };
   const members = {

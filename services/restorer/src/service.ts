@@ -38,6 +38,7 @@ import { FailedMerges } from './failed-merges.ts';
 import { createIdentityLoader } from './identities-at-hand.ts';
 import { runInterimTask } from './interim-task.ts';
 import { runMergeTask } from './merge-task.ts';
+import { expireRestores } from './old-restores.ts';
 import { ProgressMemory } from './progress-memory.ts';
 import { createProofMetrics, type ProofMetrics } from './proof-metrics.ts';
 import { ReadSessions } from './reads/read-sessions.ts';
@@ -147,6 +148,7 @@ export function createRestorerService(context: ServiceContext, settings: Restore
       });
       await using _live = await serveLive(reads, { context, settings, onError });
       using _refusals = explainSwitchedOff(context, settings);
+      using _expiring = expireRestores(context, settings);
       using _sweeping = sweepPartialRestores(context, settings);
       await loops.run(signal);
     },
@@ -238,6 +240,8 @@ function createRestoreLoop(context: ServiceContext, settings: RestorerSettings, 
       try {
         const options = {
           roots: settings.restoreRoots,
+          shell: settings.restoreShell,
+          expiryMs: settings.restoreExpiryHours * 3_600_000,
           openSource,
           context: taskContext,
         };

@@ -10,6 +10,21 @@ export const restorerSettings = z.object({
   restoreRoots: listSetting().describe(
     'Restores requested over NATS write only below these directories; without any, they are refused.',
   ),
+  restoreExpiryHours: z.coerce
+    .number()
+    .min(0)
+    .max(100_000)
+    .default(0)
+    .describe(
+      'Restores that are made with this setting are removed after this time, unless an etcd has used them; 0 removes none.',
+    ),
+  restoreShell: z
+    .string()
+    .max(400)
+    .optional()
+    .describe(
+      'Printed before the advised commands that need the restored files, such as `docker compose exec -T restorer`.',
+    ),
   identityFile: listSetting().describe(
     'Key files for encrypted backups, read anew for each task. Without them, encrypted backups are listed but not opened.',
   ),
@@ -48,7 +63,7 @@ export const restorerSettings = z.object({
     .max(4_096)
     .optional()
     .describe(
-      'Credentials with which `undelete` and `rollback` over NATS and the console read and change running clusters; without it, such requests are not served. docs/operations/undelete.md says who can use them.',
+      'Credentials with which `undelete` and `rollback` over NATS and the console read and change running clusters; without it, such requests are refused. docs/operations/undelete.md says who can use them.',
     ),
   proofEtcd: z
     .string()

@@ -18,7 +18,7 @@ const IDLE_PAUSE_MS = 15_000;
 const BUSY_PAUSE_MS = 2_000;
 const QUEUED_MAX = 64;
 /** The end of the name that `request-members.ts` gives the folder of a request without `dataDir`. */
-const DEFAULT_FOLDER = /-[0-9a-f]{8}$/;
+export const DEFAULT_FOLDER = /-[0-9a-f]{8}$/;
 
 /**
  * Removes the partial restores of killed workers once their jobs have ended. No attempt follows that would do it if the job is cancelled,

@@ -8,6 +8,10 @@ export function settingsNotes(start: MemberStart, say = PLAIN_SURFACE): Localize
   const { learned, file, differing, leftOut, unknown } = sources;
   const listed = (names: readonly string[], describe: (list: string) => LocalizedText): LocalizedText[] =>
     names.length === 0 ? [] : [describe(names.join(', '))];
+  const remedy =
+    say === PLAIN_SURFACE
+      ? "--member-config takes them from a member's configuration."
+      : 'Add yours to the start files.';
   return [
     ...assumptionNotes(start, say),
     ...listed(
@@ -27,7 +31,7 @@ export function settingsNotes(start: MemberStart, say = PLAIN_SURFACE): Localize
       zh: `未沿用：${list}。请按该成员及其 etcd 版本的需要自行补上。`,
     })),
     ...listed(unknown, (list) => ({
-      en: `Not known, so etcd's defaults apply: ${list}. --member-config takes them from a member's configuration.`,
+      en: `Not known, so etcd's defaults apply: ${list}. ${remedy}`,
       zh: `无法得知以下设置，将使用 etcd 的默认值：${list}。可用 --member-config 从成员的配置文件中读取。`,
     })),
   ];

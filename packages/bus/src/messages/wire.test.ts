@@ -84,7 +84,7 @@ const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   'settings-request': { schema: settingsRequestSchema, hash: 'ad17a222ba96a20b' },
   'snapshot-answer': { schema: snapshotAnswerSchema, hash: '87d23fd2dad9d89b' },
   'snapshot-request': { schema: snapshotRequestSchema, hash: '356ca568ed9a92c6' },
-  'status-answer': { schema: statusAnswerSchema, hash: '3bfa910299c8b00d' },
+  'status-answer': { schema: statusAnswerSchema, hash: '3312e907831d3203' },
   'status-request': { schema: statusRequestSchema, hash: '480674214a9b5d6c' },
   task: { schema: taskSchema, hash: 'dc5151a3b8aef4d0' },
   'task-result': { schema: taskResultSchema, hash: '1f0d2b0bea4afc82' },

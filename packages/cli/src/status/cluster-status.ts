@@ -24,7 +24,7 @@ export type ClusterStatus = Omit<ReportedCluster, 'failures'> & {
   failures: (StandingFailure & { remedy: string })[];
 } & RepositoryAnswer;
 
-export interface Status {
+export interface Status extends Pick<StatusAnswer, 'oldRestores'> {
   daemon: { running: boolean; stateDir?: string };
   /** Running services by name. */
   services?: RunningServices;

@@ -45,6 +45,7 @@ import { findRepositories, type FoundRepositories } from './find-repositories.ts
 import { findEditedFile, findHostProblems, findStandbyProblems } from './host-problems.ts';
 import { isBackedUp, membersFromHere } from './members-from-here.ts';
 import { missingFilesNotes } from './missing-files.ts';
+import { renderOldRestores } from './render-old-restores.ts';
 import { renderStatus, type ShownCluster } from './render-status.ts';
 import { hasBackups, type RepositoryReading } from './repository-status.ts';
 import { withReceipts } from './replica-status.ts';
@@ -106,6 +107,7 @@ export async function runStatus(options: StatusOptions): Promise<void> {
     daemon: { running: answer !== undefined, ...(isFleet ? {} : { stateDir }) },
     ...(services === undefined ? {} : { services }),
     problems: describeProblems([...problems, ...judgeNodes(answer?.degradedNodes)], undefined, language),
+    ...(answer?.status.oldRestores && { oldRestores: answer.status.oldRestores }),
     clusters: clusters.map((cluster) => cluster.status),
   };
   // Programs rely on finding all clusters in the document, also when one is named.
@@ -116,6 +118,7 @@ export async function runStatus(options: StatusOptions): Promise<void> {
     const { rows, columns } = process.stdout;
     const screen = rows > 0 && columns > 0 ? { rows, columns } : undefined;
     emitText(renderStatus(status.problems, clusters, { nowMs: Date.now(), language, verbose, named, screen }));
+    if (status.oldRestores) emitText(`\n${renderOldRestores(status.oldRestores, { language, verbose })}`);
     for (const note of isFleet ? [] : missingFilesNotes(found.readings, specs)) {
       say(note);
     }

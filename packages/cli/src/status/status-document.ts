@@ -1,5 +1,5 @@
 import { describedProblemSchema, invariantsSchema, verdictResultSchema } from '@etcd-ops/actions/health';
-import { standingAlarmsSchema } from '@etcd-ops/bus';
+import { oldRestoresSchema, standingAlarmsSchema } from '@etcd-ops/bus';
 import { z } from 'zod';
 import { shownRetentionSchema } from '../retention/retention-documents.ts';
 
@@ -13,6 +13,7 @@ export const statusSchema = z.object({
   }),
   services: z.record(z.string(), z.unknown()).optional(),
   problems: z.array(describedProblemSchema).describe('of the daemon or fleet as a whole'),
+  oldRestores: oldRestoresSchema.describe('restores that are older than a day').optional(),
   clusters: z.array(
     z.object({
       cluster: z.string(),

@@ -11,6 +11,7 @@ export const EVENTS_ZH: Readonly<Record<string, string>> = {
   'flag-ignored': '有一个参数不起作用',
   'recipients-differ': '存储中的记录所列的接收者与本机设置不同',
   'state-in-store': '状态目录在加密备份旁存有明文：请重新运行 init，或指定 --state-dir',
+  'expired-restore-left': '无法删除已过期的恢复结果',
   'partial-restore-left': '无法删除未完成的恢复目录',
   'health-address-not-recorded': '无法记录健康检查的地址',
   'health-request-failed': '无法响应健康检查请求',

@@ -89,6 +89,8 @@ export const MAINTENANCE_EVENTS = {
     'Could not remove a partial restore',
     'It is tried again. If it keeps failing, remove the directory in `path`.',
   ],
+  'expired-restore-removed': ['info', 'Removed an expired restore'],
+  'expired-restore-left': ['warn', 'Could not remove an expired restore', 'Remove the directory in `path` yourself.'],
   'pin-created': ['info', 'A restore point was pinned'],
   'pin-released': ['info', 'A pin was released'],
   undeleted: ['info', 'Deleted keys were written back'],

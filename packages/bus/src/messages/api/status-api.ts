@@ -42,7 +42,22 @@ export const schedulesSchema = z.object({
 /** The newest state in the repository. Every change before `at` is in it. */
 export const durableStateSchema = z.object({ timeline: timelineSchema, revision: revisionSchema, at: isoTimeSchema });
 
+export const oldRestoresSchema = z.object({
+  host: z.string().describe('of the restorer that has answered'),
+  count: z.int(),
+  bytes: z.int(),
+  largest: z.array(
+    z.object({
+      path: z.string(),
+      bytes: z.int(),
+      command: z.string().exactOptional().describe('removes it; absent if an etcd has used it'),
+    }),
+  ),
+});
+
 export const statusAnswerSchema = z.object({
+  /** The restores that have been on the disk for over a day. Only the first page for all clusters has them. */
+  oldRestores: oldRestoresSchema.exactOptional(),
   /** Whether each service runs, by name. Services whose state could not be determined are absent. */
   services: z.record(z.string(), z.boolean()).exactOptional(),
   clusters: z.array(

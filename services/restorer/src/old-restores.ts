@@ -1,0 +1,77 @@
+import { lstat, readdir, rm, rmdir, unlink } from 'node:fs/promises';
+import { hostname } from 'node:os';
+import { dirname, join } from 'node:path';
+import type { StatusAnswer } from '@etcd-ops/bus';
+import { repeatEvery } from '@etcd-ops/core';
+import type { ServiceContext } from '@etcd-ops/service-kit';
+import { shellLine } from '@etcd-ops/texts';
+import { findRestores, type FoundRestore } from './find-restores.ts';
+import { withPinnedTargets } from './pinned-targets.ts';
+import type { RestorerSettings } from './settings.ts';
+import { DEFAULT_FOLDER } from './sweep-restores.ts';
+
+const OLD_MS = 24 * 3_600_000;
+const LISTED_MAX = 100;
+const EXPIRY_PAUSE_MS = 60_000;
+
+/** Lists the restores that are older than a day, for `status`. */
+export async function listOldRestores(
+  { restoreRoots, restoreShell = '' }: Pick<RestorerSettings, 'restoreRoots' | 'restoreShell'>,
+  nowMs: number,
+): Promise<Pick<StatusAnswer, 'oldRestores'>> {
+  const old: FoundRestore[] = [];
+  for await (const found of findRestores(restoreRoots)) {
+    if (nowMs - found.restoredAt.getTime() > OLD_MS) old.push(found);
+  }
+  if (old.length === 0) return {};
+  const largest = old
+    .toSorted((left, right) => right.bytes - left.bytes)
+    .slice(0, LISTED_MAX)
+    .map(({ path, bytes, parts, isUsed }) =>
+      isUsed ? { path, bytes } : { path, bytes, command: `${restoreShell} rm -r ${shellLine(parts)}`.trim() },
+    );
+  const bytes = old.reduce((sum, one) => sum + one.bytes, 0);
+  return { oldRestores: { host: hostname(), count: old.length, bytes, largest } };
+}
+
+/** Keeps removing the restores whose receipts name an expiry that has passed. Without the setting, those stay too. */
+export function expireRestores({ logger, clock }: ServiceContext, settings: RestorerSettings): Disposable {
+  const stop = new AbortController();
+  if (settings.restoreExpiryHours > 0) {
+    const expire = () => removeExpired(settings.restoreRoots, new Date(clock.now()), logger);
+    void repeatEvery(expire, { everyMs: EXPIRY_PAUSE_MS, atOnce: true, signal: stop.signal });
+  }
+  return { [Symbol.dispose]: () => stop.abort() };
+}
+
+export async function removeExpired(
+  roots: readonly string[],
+  now: Date,
+  logger: ServiceContext['logger'],
+): Promise<void> {
+  for await (const found of findRestores(roots)) {
+    if (found.expiresAt === undefined || found.expiresAt > now) continue;
+    try {
+      await remove(found, roots);
+      logger.info({ path: found.path }, 'Removed an expired restore');
+    } catch (error) {
+      logger.warn({ path: found.path, error }, 'Could not remove an expired restore');
+    }
+  }
+}
+
+async function remove({ path, parts }: FoundRestore, roots: readonly string[]): Promise<void> {
+  for (const part of parts) {
+    if (!(await lstat(part)).isDirectory()) {
+      await unlink(part);
+      continue;
+    }
+    await withPinnedTargets([{ member: '', dataDir: part }], roots, async ([pinned]) => {
+      for (const name of await readdir(pinned!.dataDir)) await rm(join(pinned!.dataDir, name), { recursive: true });
+    });
+    await rmdir(part);
+  }
+  const parent = dirname(path);
+  if (!DEFAULT_FOLDER.test(parent) || roots.includes(parent)) return;
+  for (const folder of [join(parent, 'start'), parent]) await rmdir(folder).catch(() => undefined);
+}
