@@ -118,7 +118,7 @@ function describeNext(task: RestoreTask, { members, hasOtherMembers }: TaskPlan,
   }
   steps.push(
     hasSteps
-      ? `Where the systemd unit etcd has its data in ${startDataDir ?? HOST_DATA_DIR}, the commands in steps do all this, and give the files to its user. Run them in order, and stop if one fails.`
+      ? `Where the systemd unit etcd has its data in ${startDataDir ?? HOST_DATA_DIR}, the commands in steps copy the data, give it to the user of etcd, and restart the members. Run them in order, and stop if one fails.`
       : 'The files must belong to the user of etcd: with User=etcd, run chown -R etcd: on the data directory.',
   );
   return steps.join(' ');
