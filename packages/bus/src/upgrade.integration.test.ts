@@ -114,7 +114,7 @@ describe.each(oldestAndNewestNats())('an upgrade on nats-server %s', (version) =
     expect((await jsm.streams.getMessage(TASKS_STREAM, { last_by_subj: later })).subject).toBe(later);
     expect((await jsm.streams.info(DEAD_STREAM)).state.messages).toBe(0);
     // A worker that can read the task has all attempts left, however often it was handed back before.
-    const key = attemptKey({ id: 't2', kind: 'gc', pool: 'any', cluster: 'b' });
+    const key = attemptKey({ id: 't2', kind: 'gc', cluster: 'b' });
     const counted = await eventually(async () => (await attempts(bus).get(key)) ?? false);
     expect(counted.value).toMatchObject({ taskId: 't2', attempts: 0, released: 1 });
   });

@@ -179,7 +179,7 @@ export function captureFailure(owner: Owner | undefined): StandingFailure[] {
 async function readAttempts(bus: Bus, cluster: string): Promise<StandingFailure[]> {
   const found = await Promise.all(
     COUNTED_KINDS.map(async (kind) => {
-      const key = attemptKey({ kind, cluster, id: '', pool: '' });
+      const key = attemptKey({ kind, cluster, id: '' });
       const attempt = await readable(attempts(bus).get(key));
       return attempt === undefined ? [] : standingAttempt(kind, attempt.value);
     }),

@@ -95,7 +95,7 @@ async function awaitDelta(
     }
     if (!isQueued) await systemClock.sleep(REQUEST_PAUSE_MS, signal);
   }
-  const attempt = (await attempts(bus).get(attemptKey({ ...task, pool: 'any' })))?.value;
+  const attempt = (await attempts(bus).get(attemptKey(task)))?.value;
   const obstacle = attempt?.failure ?? attempt?.waitingFor;
   return obstacle?.message ?? refusal ?? `no uploader stored them within ${timeoutMs / 1_000} s`;
 }

@@ -230,7 +230,7 @@ function fullDone(
   const newest = async (): Promise<LastDone | undefined> =>
     (await lastDone(bus).get(lastDoneKey('full', cluster.name)))?.value;
   const readOutage = async () => {
-    const key = attemptKey({ kind: 'full', cluster: cluster.name, id: '', pool: '' });
+    const key = attemptKey({ kind: 'full', cluster: cluster.name, id: '' });
     const attempt = (await unlessBusy(bus, attempts(bus).get(key)))?.value;
     return attempt?.waitingFor?.reason === 'store' ? attempt.failure : undefined;
   };
