@@ -1,6 +1,5 @@
-import { utimes } from 'node:fs/promises';
 import { clusterSpecSchema } from '@etcd-ops/bus';
-import { encodeWriter, EtcdOpsError, LocalStore, systemClock, writerKey } from '@etcd-ops/core';
+import { encodeWriter, EtcdOpsError, LocalStore, writerKey } from '@etcd-ops/core';
 import { ManualClock } from '@etcd-ops/core/testing';
 import { EtcdMember } from '@etcd-ops/etcd-client';
 import { missingServers, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
@@ -34,7 +33,7 @@ test(
     );
     const check = new TakeoverCheck({
       cluster,
-      writers: new WriterPoll('prod', () => Promise.resolve(store), systemClock),
+      writers: new WriterPoll('prod', () => Promise.resolve(store), clock),
       fenceFiles: new FenceFiles(dir.path, cluster),
       own: '',
       clock,
@@ -48,7 +47,8 @@ test(
       writerKey(origin),
       encodeWriter({ version: 1, kind: 'writer', state: 'writes', clusterId, ...origin, ...times }),
     );
-    await utimes(dir.file(writerKey(origin)), 0, 0);
+    expect(await check.findActiveHost()).toBe('elsewhere');
+    clock.skip(2 * times.ttlMs);
     const put = vi.spyOn(store, 'put').mockRejectedValue(new EtcdOpsError('STORE_DENIED', { message: 'It is full' }));
     await expect(check.findActiveHost()).rejects.toThrow('It is full');
     put.mockRestore();
