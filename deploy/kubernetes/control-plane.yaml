@@ -108,7 +108,7 @@ spec:
         - { name: certificate, hostPath: { path: /etc/kubernetes/pki/etcd/healthcheck-client.crt, type: File } }
         - { name: key, hostPath: { path: /etc/kubernetes/pki/etcd/healthcheck-client.key, type: File } }
         - { name: store, secret: { secretName: etcd-ops-store } }
-        # Changes that are not stored yet, and room for one full snapshot.
+        # Changes that are not stored yet, and room for twice the database.
         - { name: state, hostPath: { path: /var/lib/etcd-ops, type: DirectoryOrCreate } }
         - { name: tmp, emptyDir: { sizeLimit: 256Mi } }
         # - { name: kubernetes, hostPath: { path: /etc/kubernetes, type: Directory } }
