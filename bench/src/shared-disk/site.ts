@@ -99,7 +99,8 @@ export async function startSite(stack: AsyncDisposableStack, { checkout, databas
     async startDaemon(): Promise<void> {
       const schedules = ['--defrag-schedule', 'never', '--proof-schedule', 'never', '--merge-deltas=false'];
       const settings = ['--preset', 'recommended', ...schedules];
-      daemon = await spawnGuarded(program, ['snapshot', ...source, ...store, ...settings], { env });
+      // The units of systemd give it this priority.
+      daemon = await spawnGuarded('nice', ['-n5', program, 'snapshot', ...source, ...store, ...settings], { env });
       await until(() => hasLogged('A full snapshot was stored'), { ...WAITING, message });
     },
 
