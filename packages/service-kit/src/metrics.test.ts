@@ -128,3 +128,12 @@ describe('Metrics', () => {
     expect(() => histogram.observe({ result: 'perhaps' }, 1)).toThrow(/not one of its values/);
   });
 });
+
+it('a process is sampled only from its first scrape on, which has all its CPU time', async () => {
+  const metrics = createMetrics('test');
+  expect(metrics.registry.getSingleMetric('nodejs_eventloop_lag_seconds')).toBeUndefined();
+  const seconds = process.cpuUsage().user / 1e6;
+  const text = await metrics.text();
+  expect(text).toContain('nodejs_eventloop_lag_p99_seconds');
+  expect(Number(/^process_cpu_user_seconds_total (.*)$/m.exec(text)![1])).toBeGreaterThanOrEqual(seconds);
+});

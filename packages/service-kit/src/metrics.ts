@@ -1,5 +1,6 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import { collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
+import { collectDefaultMetrics, Gauge, Histogram, Registry, type Counter as PromCounter } from 'prom-client';
 import { Series } from './series.ts';
 import { etcdOpsVersion } from './version.ts';
 
@@ -224,7 +225,6 @@ export const BUILD_INFO: MetricDescription = {
 /** One registry for the process, with the build's facts and the process's own metrics (CPU, memory, event loop). */
 export function createMetrics(name: string): Metrics {
   const registry = new Registry();
-  collectDefaultMetrics({ register: registry });
   const buildInfo = new Gauge({
     name: BUILD_INFO.name,
     help: BUILD_INFO.help,
@@ -232,7 +232,24 @@ export function createMetrics(name: string): Metrics {
     registers: [registry],
   });
   buildInfo.set({ name, version: etcdOpsVersion(), node: process.versions.node }, 1);
-  return new Metrics(registry);
+  const metrics = new Metrics(registry);
+  let started: Promise<void> | undefined;
+  metrics.onScrape(() => (started ??= startProcessMetrics(registry)));
+  return metrics;
+}
+
+/** The lag of the event loop is sampled every 10 ms, and has no mean before the second sample. */
+const FIRST_SAMPLES_MS = 30;
+
+/** That sampling is most of the CPU time of an idle service, so it waits for the first scrape. */
+async function startProcessMetrics(registry: Registry): Promise<void> {
+  const { user, system } = process.cpuUsage();
+  collectDefaultMetrics({ register: registry });
+  // These counters begin at their registration.
+  for (const [name, micros] of Object.entries({ cpu: user + system, cpu_user: user, cpu_system: system })) {
+    (registry.getSingleMetric(`process_${name}_seconds_total`) as PromCounter).inc(micros / 1e6);
+  }
+  await delay(FIRST_SAMPLES_MS);
 }
 
 function hasCluster(labels: Labels): boolean {
