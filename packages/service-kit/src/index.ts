@@ -35,7 +35,7 @@ export { etcdAccess } from './etcd-connections.ts';
 export { cancelled, systemClock, type Clock } from './clock.ts';
 export { endHeldRetentions, isSameRetention, retentionInForce, storesOf } from './held-retention.ts';
 export { keepSpec, recordSpec, settleRetention } from './kept-spec.ts';
-export { parseRecordedSpec } from './weakened-settings.ts';
+export { isShorter, parseRecordedSpec } from './weakened-settings.ts';
 export { RepositoryPresence } from './repository-presence.ts';
 export { Pace } from './pace.ts';
 export { isRetriable, retry, retryDelayMs } from './retry.ts';

@@ -163,6 +163,6 @@ function isIntact({ invariants }: RepositoryReading): boolean {
   return invariants !== undefined && !Object.values(invariants).includes('no');
 }
 
-function settingsOf({ store }: ClusterSpec, recipients: readonly string[] | undefined): string {
-  return JSON.stringify([store, recipients]);
+function settingsOf({ store, retention }: ClusterSpec, recipients: readonly string[] | undefined): string {
+  return JSON.stringify([store, retention, recipients]);
 }
