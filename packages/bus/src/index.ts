@@ -94,6 +94,8 @@ export { flushEvents, type FlushOptions } from './events/flush-events.ts';
 export { streamFacts } from './events/stream-facts.ts';
 export { trimEvents } from './events/trim-events.ts';
 export { encryptionDigest } from './messages/encryption-digest.ts';
+export { readLastApply, recordApply } from './last-apply.ts';
+export type { LastApply } from './messages/last-apply.ts';
 export { fleetId, readSpecSource } from './fleet-id.ts';
 export { followStream } from './follow-stream.ts';
 export { NodeWatch } from './node-watch.ts';

@@ -28,7 +28,12 @@ export { HostFilesBackup, type StoredHostFiles } from './run/host-files.ts';
 export { runWhenElected } from './run/stand-by.ts';
 export { announceDefaultStorage } from './run/storage-estimate.ts';
 export { fleetFileSchema } from './fleet/fleet-schema.ts';
-export { applyFleet, type ApplyFleetOptions, type ExplainedPlan } from './fleet/apply/apply-fleet.ts';
+export {
+  applyFleet,
+  recordApplyFailure,
+  type ApplyFleetOptions,
+  type ExplainedPlan,
+} from './fleet/apply/apply-fleet.ts';
 export { type PlanEntry } from './fleet/apply/explain-plan.ts';
 export { NatsCapacityError } from './fleet/apply/refusals.ts';
 export {

@@ -13,7 +13,7 @@ export interface WriterOfCluster {
   seenAtMs: number;
   cluster: Pick<
     WriterFacts,
-    'clusterId' | 'timeline' | 'members' | 'formerMembers' | 'auth' | 'headRevision' | 'silentMs'
+    'clusterId' | 'timeline' | 'members' | 'formerMembers' | 'auth' | 'headRevision' | 'silentMs' | 'isRemoved'
   >;
 }
 

@@ -42,7 +42,7 @@ export {
   problemInOneLine,
   type DescribedProblem,
 } from './describe-problem.ts';
-export { judgeCluster, judgeHealth, judgeNodes, judgeServices, liveHead } from './judge-health.ts';
+export { judgeApply, judgeCluster, judgeHealth, judgeNodes, judgeServices, liveHead } from './judge-health.ts';
 export type { HealthFacts } from './health-facts.ts';
 export { QuotaCache } from './members/quota-cache.ts';
 export { isProtected, isWell, observedEtcd, unconfigured } from './invariants.ts';

@@ -69,6 +69,13 @@ export function judgeNodes(nodes: FleetAnswer['degradedNodes'] = [], { isAlert =
     .map(({ node, isDown }) => ({ id: 'nats-degraded', facts: { node, isDown } }));
 }
 
+/** Returns what the last `apply` of a fleet has left undone. */
+export function judgeApply(lastApply: FleetAnswer['lastApply']): HealthProblem[] {
+  const { at, failure, forgotten = [] } = lastApply ?? {};
+  const problems = forgotten.map((name): HealthProblem => ({ id: 'cluster-forgotten', facts: { name } }));
+  return failure === undefined ? problems : [...problems, { id: 'apply-failed', since: at, facts: failure }];
+}
+
 /** Returns the newest revision and the id of a cluster that has served a consistent read. */
 export function liveHead({ facts }: Assessment): LiveHead | undefined {
   const heads = [...facts.endpoints, ...facts.members].flatMap(({ readRevision }) => readRevision ?? []);

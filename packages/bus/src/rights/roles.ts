@@ -159,7 +159,7 @@ export const ROLES: readonly Role[] = [
     name: 'operator',
     account: 'CORE',
     does: 'creates the streams, registers clusters, reads everything',
-    publish: [...MANAGES_STREAMS, '$JS.FC.>', writesBucket(CLUSTERS_BUCKET)],
+    publish: [...MANAGES_STREAMS, '$JS.FC.>', writesBucket(CLUSTERS_BUCKET), writesBucket(STATE_BUCKET, 'apply')],
     subscribe: ['_INBOX.>', inboxOf('operator'), PROGRESS, ...RESULTS],
   },
   {

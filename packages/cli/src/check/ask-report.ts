@@ -1,5 +1,5 @@
 import type { ServicesReport } from '@etcd-ops/actions/check';
-import { judgeNodes, judgeServices } from '@etcd-ops/actions/health';
+import { judgeApply, judgeNodes, judgeServices } from '@etcd-ops/actions/health';
 import { readConnectionFile } from '@etcd-ops/bus';
 import { EtcdOpsError, orError } from '@etcd-ops/core';
 import { natsAccess, readHostFilesFailures, requestOptions, type NatsOptions, type OpsOptions } from '@etcd-ops/daemon';
@@ -31,6 +31,10 @@ export async function askReport(
   const failures = [...(await readHostFilesFailures(stateDir)), ...(status?.failures ?? [])];
   return {
     report: status && reportOf({ ...status, failures }, answer, pins),
-    problems: [...judgeServices(answer.status.services ?? {}), ...judgeNodes(answer.degradedNodes)],
+    problems: [
+      ...judgeServices(answer.status.services ?? {}),
+      ...judgeApply(answer.lastApply),
+      ...judgeNodes(answer.degradedNodes),
+    ],
   };
 }

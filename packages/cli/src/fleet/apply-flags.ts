@@ -34,6 +34,10 @@ export const applyFlags = {
     en: 'only check the file and the files it names on this host',
     zh: '只读取并检查配置文件，以及其中引用的本机文件',
   }),
+  unattended: boolean({
+    en: 'also report a failure in `status` and notifications of the fleet at --nats, and refuse a file with CHANGE-ME',
+    zh: '失败时也在 --nats 所指服务的 `status` 和通知中报告，并拒绝含 CHANGE-ME 的文件',
+  }),
   wait: duration({
     default: '0s',
     en: 'while NATS does not answer, try again for this long',

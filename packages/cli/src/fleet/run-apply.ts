@@ -1,7 +1,15 @@
 import { withoutCredentials } from '@etcd-ops/bus';
-import { describeStoreSpec, isRetriable, retry, type EtcdOpsError } from '@etcd-ops/core';
+import {
+  describeError,
+  describeStoreSpec,
+  isEtcdOpsError,
+  isRetriable,
+  orError,
+  retry,
+  type EtcdOpsError,
+} from '@etcd-ops/core';
 import { numberOf, ownText, shellLine, UsageError, type LocalizedText } from '@etcd-ops/texts';
-import { describeFailure } from '@etcd-ops/texts/failures';
+import { describeFailure, failureLine } from '@etcd-ops/texts/failures';
 import { emitJson, emitText } from '../output/emit.ts';
 import { say } from '../output/say.ts';
 import { fleetWarnings, reportCheck } from '../up/check-fleet.ts';
@@ -11,6 +19,7 @@ import {
   natsOptionsOf,
   NatsCapacityError,
   readFleetFile,
+  recordApplyFailure,
   type ClusterChanges,
   type ExplainedPlan,
   type Fleet,
@@ -22,6 +31,9 @@ import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
 import { renderPlan } from './render-plan.ts';
 import type { ApplyOptions } from './apply-flags.ts';
+
+/** A notification must stay short. */
+const MISTAKES_MAX = 3;
 
 const CHECK_OR_PLAN = {
   message: {
@@ -39,8 +51,28 @@ const NOTIFICATIONS_UNUSED = {
 /** Prints how a file differs from the running fleet, and applies it. */
 export async function runApply(options: ApplyOptions): Promise<void> {
   if (options.check && options.plan) throw new UsageError([CHECK_OR_PLAN]);
+  try {
+    await applyFile(options);
+  } catch (error) {
+    if (options.unattended && !options.check && !options.plan) {
+      // An unreachable NATS takes no record, which must not hide the first failure.
+      await orError(() => recordApplyFailure(options, { file: options.config, message: describeMistakes(error) }));
+    }
+    throw error;
+  }
+}
+
+function describeMistakes(error: unknown): LocalizedText {
+  if (isEtcdOpsError(error)) return failureLine(error);
+  if (!(error instanceof UsageError)) return { en: describeError(error), zh: describeError(error) };
+  const texts = error.problems.slice(0, MISTAKES_MAX).map(({ message }) => message);
+  return { en: texts.map(({ en }) => en).join('; '), zh: texts.map(({ zh }) => zh).join('；') };
+}
+
+async function applyFile(options: ApplyOptions): Promise<void> {
+  const { config, prune, preset, unattended } = options;
   // An empty list only creates the streams. With --prune it would end all backups, which is more likely a mistake.
-  const fleet = await readFleetFile(options.config, { mayBeEmpty: !options.prune, preset: options.preset });
+  const fleet = await readFleetFile(config, { mayBeEmpty: !prune, preset, refusesPlaceholder: unattended });
   if (options.check) return await reportCheck(fleet, options.output);
   const warnings = new Set<string>();
   const warn = (warning: LocalizedText): void => {

@@ -23,6 +23,7 @@ export interface ServicesAnswer {
   /** The restorer services' reports by cluster name, with what they have read in the stores. Undefined if they gave none. */
   lines?: Map<string, ClusterReport> | undefined;
   degradedNodes?: FleetAnswer['degradedNodes'];
+  lastApply?: FleetAnswer['lastApply'];
 }
 
 export interface ServicesPlace {
@@ -98,7 +99,7 @@ async function fetchReports(
   bus: Bus,
   { cluster, named = cluster }: ServicesPlace,
   { clusters }: StatusAnswer,
-): Promise<Pick<ServicesAnswer, 'lines' | 'degradedNodes'>> {
+): Promise<Pick<ServicesAnswer, 'lines' | 'degradedNodes' | 'lastApply'>> {
   const lines = new Map<string, ClusterReport>();
   let page: FleetAnswer | undefined;
   const confirm = clusters.find((one) => one.cluster === named)?.cluster ?? true;
@@ -107,5 +108,5 @@ async function fetchReports(
     for (const restorerReport of page.clusters) lines.set(restorerReport.cluster, restorerReport);
     if (cluster !== undefined && lines.has(cluster)) break;
   } while (page.next !== undefined);
-  return { lines, degradedNodes: page.degradedNodes };
+  return { lines, degradedNodes: page.degradedNodes, lastApply: page.lastApply };
 }

@@ -16,6 +16,7 @@ import {
   groupOf,
   judgeCluster,
   judgeDisk,
+  judgeApply,
   judgeNodes,
   judgeServices,
   readHostDisk,
@@ -106,7 +107,11 @@ export async function runStatus(options: StatusOptions): Promise<void> {
   const status: Status = {
     daemon: { running: answer !== undefined, ...(isFleet ? {} : { stateDir }) },
     ...(services === undefined ? {} : { services }),
-    problems: describeProblems([...problems, ...judgeNodes(answer?.degradedNodes)], undefined, language),
+    problems: describeProblems(
+      [...problems, ...judgeApply(answer?.lastApply), ...judgeNodes(answer?.degradedNodes)],
+      undefined,
+      language,
+    ),
     ...(answer?.status.oldRestores && { oldRestores: answer.status.oldRestores }),
     clusters: clusters.map((cluster) => cluster.status),
   };

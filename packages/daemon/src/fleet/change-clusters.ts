@@ -8,7 +8,7 @@ import {
   type Bus,
   type ClusterSpec,
 } from '@etcd-ops/bus';
-import { describeStoreSpec, EtcdOpsError, readRecipients } from '@etcd-ops/core';
+import { describeStoreSpec, EtcdOpsError, readRecipients, storePlace } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { explainEdit } from './apply/field-consequences.ts';
 import { StoreInspector } from './apply/inspect-stores.ts';
@@ -166,15 +166,28 @@ export async function removeCluster(
   name: string,
   options: ChangeOptions & { confirm: (backups: string) => Promise<void> },
 ): Promise<ClusterChange> {
-  const { spec, revision } = await readFleetSpec(bus, name);
+  const forgotten = await findUnregistered(bus, name);
+  const { spec, revision } = forgotten ? { spec: forgotten, revision: undefined } : await readFleetSpec(bus, name);
   if (options.revision !== undefined && options.revision !== revision) throw changedMeanwhile(name, revision);
   const backups = describeRepository(spec);
-  const change = { cluster: name, action: 'removed' as const, backups, warnings: fileWarning(spec) };
+  const change = { cluster: name, action: 'removed' as const, backups, warnings: forgotten ? [] : fileWarning(spec) };
   if (options.dryRun) return change;
   await options.confirm(backups);
   if (!(await clusterSpecs(bus).delete(clusterKey(name), revision))) throw changedMeanwhile(name);
   await releaseRemovedStreams(bus);
   return change;
+}
+
+/** Finds a cluster that only a store of the fleet knows. Its removal ends the problem `cluster-forgotten`. */
+async function findUnregistered(bus: Bus, name: string): Promise<ClusterSpec | undefined> {
+  const [specs, key] = [clusterSpecs(bus), clusterKey(name)];
+  if ((await specs.get(key)) !== undefined || (await specs.wasDeleted(key))) return undefined;
+  const inspector = new StoreInspector();
+  for (const [first] of Map.groupBy(await specs.all(), ({ value }) => storePlace(value.store)).values()) {
+    const spec = { ...first!.value, name };
+    if ((await inspector.readBackups(spec)) !== undefined) return spec;
+  }
+  return undefined;
 }
 
 function fileWarning({ name, managedBy }: ClusterSpec): LocalizedText[] {

@@ -20,6 +20,10 @@ const SECOND_DOCUMENT = {
     zh: '请把所有集群写在同一个 `clusters:` 下，或每个文档单独存为一个文件。',
   },
 };
+const PLACEHOLDER = {
+  problem: { en: 'CHANGE-ME is left from the template', zh: '模板中的 CHANGE-ME 尚未替换' },
+  remedy: { en: 'Replace CHANGE-ME with your own value.', zh: '请把 CHANGE-ME 替换为实际的值。' },
+};
 const FILE_BYTES_MAX = 16 * 1024 * 1024;
 const CORRECT = {
   en: 'Correct the value; docs/operations/fleet.md shows a whole file.',
@@ -44,8 +48,9 @@ type Path = readonly PropertyKey[];
  */
 export async function readFleetFile(
   path: string,
-  { mayBeEmpty = false, preset }: { mayBeEmpty?: boolean; preset?: PresetName | undefined } = {},
+  options: { mayBeEmpty?: boolean; preset?: PresetName | undefined; refusesPlaceholder?: boolean } = {},
 ): Promise<Fleet> {
+  const { mayBeEmpty = false, preset, refusesPlaceholder = false } = options;
   const text = await readSettingsText(path, {
     code: 'CONFIG_INVALID',
     bytesMax: FILE_BYTES_MAX,
@@ -53,6 +58,8 @@ export async function readFleetFile(
     remedy: { en: 'Name the file of the clusters with --config.', zh: '请用 --config 指定集群配置文件。' },
   });
   const name = basename(path);
+  const line = refusesPlaceholder ? text.split('\n').findIndex((one) => /^[^#]*CHANGE-ME/.test(one)) + 1 : 0;
+  if (line > 0) throw wrongFile(name, [{ line, ...PLACEHOLDER }]);
   const place = { name, directory: dirname(resolve(path)), preset };
   return withEtcdConfigRefused(name, text, () => readerOf(text, place).read({ mayBeEmpty }));
 }

@@ -10,6 +10,7 @@ import {
   isProtected,
   judgeCluster,
   unconfigured,
+  judgeApply,
   judgeNodes,
   judgeServices,
   newestProof,
@@ -82,10 +83,14 @@ export async function describeFleet({ atMs, clusters, ...fleet }: FleetReports, 
 
 /** Returns the problems of the fleet's own services. Restorers up to 0.4 do not say which services run. */
 export function describeServices(
-  { services, degradedNodes }: Omit<FleetReports, 'atMs' | 'clusters'>,
+  { services, degradedNodes, lastApply }: Omit<FleetReports, 'atMs' | 'clusters'>,
   { language, flags }: Wording,
 ): Pick<Fleet, 'problems'> {
-  const problems = [...(services === undefined ? [] : judgeServices(services)), ...judgeNodes(degradedNodes)];
+  const problems = [
+    ...(services === undefined ? [] : judgeServices(services)),
+    ...judgeApply(lastApply),
+    ...judgeNodes(degradedNodes),
+  ];
   if (problems.length === 0) return {};
   return { problems: problems.map((problem) => describeProblem(problem, { language, flags: fleetReach(flags) })) };
 }

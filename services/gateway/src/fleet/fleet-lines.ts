@@ -18,6 +18,7 @@ export interface FleetReports {
   clusters: readonly ClusterReport[];
   services?: FleetAnswer['services'];
   degradedNodes?: FleetAnswer['degradedNodes'];
+  lastApply?: FleetAnswer['lastApply'];
 }
 
 interface Listing {
@@ -69,6 +70,12 @@ export class FleetLines {
       clusters.push(...page.clusters);
       atMs = Math.min(atMs, Date.parse(page.at));
     } while (page.next !== undefined);
-    return { atMs, clusters, degradedNodes: page.degradedNodes, ...(page.services && { services: page.services }) };
+    return {
+      atMs,
+      clusters,
+      degradedNodes: page.degradedNodes,
+      lastApply: page.lastApply,
+      ...(page.services && { services: page.services }),
+    };
   }
 }

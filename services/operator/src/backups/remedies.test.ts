@@ -30,6 +30,7 @@ const FACTS = {
   members: ['b'],
   member: 'b',
   node: 'n3',
+  name: 'billing',
   settings: ['retention'],
   aheadSeconds: -90,
   check: 'store',

@@ -29,6 +29,7 @@ import { changePin } from './change-pin.ts';
 import type { ClusterViews } from './cluster-views.ts';
 import { isChange, type LiveClusters } from './live-clusters.ts';
 import { memberPools } from './member-pools.ts';
+import { ApplyReview } from './apply-review.ts';
 import { OpenAlarms } from './open-alarms.ts';
 import { FleetReader } from './read-fleet.ts';
 import { RepositoryReader } from './read-repository.ts';
@@ -80,6 +81,7 @@ export function createConsoleApi({ context, identitiesAtHand, restoreRoots, stop
   const repositories = new RepositoryReadings(() => new RepositoryReader(context, identitiesAtHand, stop), stop);
   const fleet = new FleetReader(context, () => context.clusters.all(), alarms, repositories);
   void fleet.reconcile(stop);
+  const applied = new ApplyReview(context, stop);
   const nodes = new NodeWatch();
   const names = (): string[] => context.clusters.all().map(({ name }) => name);
   void repeatEvery(() => nodes.look(context, names()), { everyMs: NODES_PAUSE_MS, atOnce: true, signal: stop });
@@ -91,6 +93,7 @@ export function createConsoleApi({ context, identitiesAtHand, restoreRoots, stop
       answer: fleetAnswerSchema,
       handler: async ({ after, confirm }) => ({
         ...(await fleet.page(after, confirm)),
+        ...(await applied.read()),
         ...(nodes.degraded && { degradedNodes: nodes.degraded }),
       }),
     }),

@@ -4,6 +4,7 @@ import {
   ETCD_PROBLEMS,
   groupOf,
   isProtected,
+  judgeApply,
   judgeCluster,
   judgeNodes,
   judgeServices,
@@ -78,6 +79,7 @@ export async function observeServices(bus: Bus, options: ObserveOptions): Promis
   let services: RunningServices | undefined;
   const reports: ClusterReport[] = [];
   let isConfirmed = true;
+  let lastApply: FleetAnswer['lastApply'];
   let nodes: FleetAnswer['degradedNodes'];
   try {
     for (let after: string | undefined, isFirst = true; isFirst || after !== undefined; isFirst = false) {
@@ -86,6 +88,7 @@ export async function observeServices(bus: Bus, options: ObserveOptions): Promis
       reports.push(...page.clusters);
       services ??= page.services;
       nodes ??= page.degradedNodes;
+      lastApply ??= page.lastApply;
       after = page.next;
     }
   } catch (error) {
@@ -100,7 +103,20 @@ export async function observeServices(bus: Bus, options: ObserveOptions): Promis
   // A restorer's reply lists the running services only if it has cached them for a recent request.
   if (!isAlone) services ??= await runningServices(bus).catch(() => ({}));
   const judged = judgeClusters(await Promise.all(reports.map(factsOf)), isAlone ? undefined : services, nowMs);
-  return withNodes({ ...judged, isCurrent: judged.isCurrent && isConfirmed }, nodes);
+  return withNodes({ ...withApply(judged, lastApply), isCurrent: judged.isCurrent && isConfirmed }, nodes);
+}
+
+/** A restorer of 0.7, or one that has not searched the stores yet, resolves none of these alerts. */
+function withApply(observation: Observation, lastApply: FleetAnswer['lastApply']): Observation {
+  const isKnown: Record<string, boolean> = {
+    'apply-failed': lastApply !== undefined,
+    'cluster-forgotten': lastApply?.forgotten !== undefined,
+  };
+  return {
+    ...observation,
+    findings: [...observation.findings, ...judgeApply(lastApply).map((problem) => ({ problem }))],
+    wouldShow: (alert) => isKnown[alert.id] ?? observation.wouldShow(alert),
+  };
 }
 
 /** Adds the NATS nodes. A restorer that has just started counts their time anew, which must not resolve an alert. */

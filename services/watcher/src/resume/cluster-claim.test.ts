@@ -12,7 +12,7 @@ const RENEW_MS = 60_000;
 /** As far as the id of a fleet needs it. */
 const BUS = {
   disconnects: 0,
-  jsm: async () => ({ streams: { info: async () => ({ created: '2026-01-01T00:00:00Z' }) } }),
+  jsm: async () => ({ streams: { info: async () => ({ created: '2026-01-01T00:00:00Z', state: { last_seq: 1 } }) } }),
 } as unknown as Bus;
 const SEEN = { clusterId: 0xabcn, headRevision: 7, members: async () => undefined };
 

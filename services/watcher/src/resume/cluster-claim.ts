@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { findMajorityElsewhere, tryReadRecordedCluster } from '@etcd-ops/actions/health';
-import { fleetId, type ClusterSpec } from '@etcd-ops/bus';
+import { clusterKey, clusterSpecs, fleetId, type ClusterSpec } from '@etcd-ops/bus';
 import {
   authDiffers,
   describeError,
@@ -90,6 +90,7 @@ export class ClusterClaim {
   #listed: { clusterId: bigint; members: ReturnType<ObservedCluster['members']>; isNewHistory: boolean } | undefined;
   #hasEntered = false;
   #hasSteppedDown = false;
+  #isRemoved = false;
 
   constructor(options: ClusterClaimOptions) {
     this.#options = options;
@@ -244,10 +245,17 @@ export class ClusterClaim {
     const { bus } = this.#options.context;
     // NATS came back without its data: this fleet has another id now, and would wait for its own old record.
     const hasNewFleetId = !isLast && (await fleetId(bus).catch(() => this.#writer)) !== this.#writer;
-    if (!isLast && !hasNewFleetId) return;
+    if (!isLast && !hasNewFleetId) return await this.#recordRemoval().catch(() => undefined);
     const graceMs = hasNewFleetId ? 0 : Math.min(2 * this.#options.renewMs(), RESTART_MS_MAX);
     const signal = AbortSignal.timeout(END_TIMEOUT_MS);
     await this.#serialize(() => claim.end({ graceMs, signal })).catch(() => undefined);
+  }
+
+  /** Only NATS knows that a cluster was removed on purpose, and it may be lost. The claim stays for the last delta. */
+  async #recordRemoval(): Promise<void> {
+    const { context, spec } = this.#options;
+    this.#isRemoved = context.bus.connected && (await clusterSpecs(context.bus).wasDeleted(clusterKey(spec.name)));
+    if (this.#isRemoved) await this.#renew(AbortSignal.timeout(END_TIMEOUT_MS));
   }
 
   /** Takes the claim. `kinship` says whether this etcd is proven to be the one in the backups, has another history, or neither is known. */
@@ -354,6 +362,7 @@ export class ClusterClaim {
           seenAtMs: this.#seenAtMs,
           cluster: {
             ...this.#clusterFacts(),
+            ...(this.#isRemoved && { isRemoved: true }),
             ...(this.#seenHead && {
               headRevision: this.#seenHead.revision,
               silentMs: Math.max(0, Math.round(monotonicMs(context.clock) - this.#seenHead.monotonicMs)),

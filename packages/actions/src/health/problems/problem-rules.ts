@@ -18,7 +18,18 @@ export interface ProblemRule {
   /** Problems of one group share an alert. By default, each kind is a group. */
   group?: string;
   /** Works like a label of the alert: with `service`, each missing service gets its own alert. */
-  per?: 'id' | 'service' | 'task' | 'mirror' | 'destination' | 'invariant' | 'channel' | 'what' | 'host' | 'node';
+  per?:
+    | 'id'
+    | 'service'
+    | 'task'
+    | 'mirror'
+    | 'destination'
+    | 'invariant'
+    | 'channel'
+    | 'what'
+    | 'host'
+    | 'node'
+    | 'name';
   /** A firing alert is sent again when this fact gets a new value, as when a second member goes down. */
   extent?: 'members' | 'after' | 'since';
   /** The groups that cause it, and inhibit its alert. One that begins with a slash is of the whole daemon or fleet. */
@@ -125,6 +136,9 @@ const RULES: Readonly<Record<ProblemId, Row>> = {
   // After NTP has corrected a fast clock, these dates pass by themselves. S3 accepts no error above 15 minutes.
   'future-dates': { delayMs: 15 * MINUTE },
   'check-warns': { delayMs: MINUTE },
+
+  'cluster-forgotten': { per: 'name', delayMs: MINUTE },
+  'apply-failed': { extent: 'since', delayMs: 0 },
 
   'invariant-broken': { per: 'invariant', delayMs: MINUTE, causes: [...UNCAPTURED, 'storing'] },
   'recipients-changed': { breaks: 'keys', delayMs: 4 * MINUTE, causes: [...OUTAGE_IDS, 'storing', NO_UPLOADER] },

@@ -1,3 +1,4 @@
+import { APPLY_PROBLEMS } from './apply-problems.ts';
 import { DATA_PROBLEMS } from './data-problems.ts';
 import { DISK_PROBLEMS } from './disk-problems.ts';
 import { ETCD_PROBLEMS } from './etcd-problems.ts';
@@ -17,6 +18,7 @@ const KINDS = {
   ...DATA_PROBLEMS,
   ...SERVICE_PROBLEMS,
   ...REPOSITORY_PROBLEMS,
+  ...APPLY_PROBLEMS,
   ...INVARIANT_PROBLEMS,
   'disk-low': DISK_PROBLEMS['disk-low'],
   ...UPKEEP_PROBLEMS,

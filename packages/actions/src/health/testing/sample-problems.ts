@@ -63,6 +63,11 @@ const FACTS: { [Id in ProblemId]: Extract<HealthProblem, { id: Id }>['facts'] } 
   'record-missing': {},
   'alerts-undelivered': { channel: 'webhook', reason: 'The webhook answers 410' },
   'standby-differs': { host: 'cp2', settings: ['retention'] },
+  'cluster-forgotten': { name: 'billing' },
+  'apply-failed': {
+    file: '/fleet/clusters.yaml',
+    message: { en: 'the cluster prod: endpoints is missing', zh: '集群 prod：缺少 endpoints' },
+  },
   'restart-needed': { file: '/etc/etcd-ops/config.yaml', settings: ['max-backups'] },
   'settings-weakened': { what: 'encryption', host: 'cp2' },
   'recovery-unfinished': { action: 'cluster', targetFlags: [], hostFlags: [], step: 'compare', stopped: 'nothing' },

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { deletionAlarmSchema } from '../deletion-alarm.ts';
 import { failureSchema } from '../failure.ts';
 import { mirrorReportSchema } from '../mirror-report.ts';
+import { lastApplySchema } from '../last-apply.ts';
 import { deliverySchema } from '../notice.ts';
 import { captureFactsSchema } from '../owner.ts';
 import { durableStateSchema, schedulesSchema, standingFailureSchema } from './status-api.ts';
@@ -164,6 +165,8 @@ export const fleetAnswerSchema = z.object({
   degradedNodes: z.array(natsNodeSchema).exactOptional(),
   /** For a request with `confirm`, it says whether the stores answered in time. */
   confirmed: z.boolean().exactOptional(),
+  /** `forgotten` has the clusters that the fleet had before it was rebuilt, and is absent while that is unknown. */
+  lastApply: lastApplySchema.extend({ forgotten: z.array(z.string()).exactOptional() }).exactOptional(),
   /** Name to ask for the next page with; absent on the last one. */
   next: nameSchema.exactOptional(),
 });

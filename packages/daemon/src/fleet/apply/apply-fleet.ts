@@ -2,9 +2,14 @@ import {
   connectBus,
   ensureConsoleTopology,
   ensureTopology,
+  fleetId,
   inboxPrefix,
+  isNotPermitted,
+  isStreamMissing,
+  recordApply,
   type Bus,
   type ClusterSpec,
+  type LastApply,
 } from '@etcd-ops/bus';
 import { checkRecipients, EtcdOpsError } from '@etcd-ops/core';
 import { backupOfCluster } from '@etcd-ops/service-kit';
@@ -89,7 +94,22 @@ export async function applyFleet(
     await ensureTopology(core, { part: ops === undefined ? 'all' : 'core' });
     if (options.console) await ensureConsoleTopology(ops ?? core);
   };
-  return await reconcileFleet({ core, ops }, desired, { review, onReserved });
+  const changes = await reconcileFleet({ core, ops }, desired, { review, onReserved });
+  await recordApply(core).catch((error: unknown) => {
+    // The rights of 0.7 do not allow this record.
+    if (!isNotPermitted(error)) throw error;
+  });
+  return changes;
+}
+
+/** Makes a failure a problem of the fleet until an `apply` succeeds. The file may be unreadable, so flags name NATS. */
+export async function recordApplyFailure(options: ApplyFleetOptions, failure: LastApply['failure']): Promise<void> {
+  const empty: Fleet = { settings: { version: 1 }, clusters: [], unsized: [] };
+  await using core = await connect(options, empty, 'operator');
+  // Without streams, the services would never become ready, and could not report the failure.
+  const isNew = await fleetId(core).then(() => false, isStreamMissing);
+  if (isNew) await applyFleet({ ...options, prune: false }, empty, () => undefined);
+  await recordApply(core, failure);
 }
 
 async function connect(options: NatsOptions, fleet: Fleet, role: string): Promise<Bus> {

@@ -1,0 +1,33 @@
+import type { LocalizedText } from '@etcd-ops/texts';
+import { problemKind } from './problem-kind.ts';
+
+export const APPLY_PROBLEMS = {
+  'cluster-forgotten': problemKind<{ name: string }>({
+    severity: 'critical',
+    page: 'compose-fleet.md#the-machine-is-lost',
+    describe: ({ name }) => ({
+      message: {
+        en: `The cluster ${name} is no longer backed up: the fleet had it before it was rebuilt, and its file lacks it.`,
+        zh: `集群 ${name} 已不再备份：这套服务重建之前还在备份它，而现在的配置文件中没有它。`,
+      },
+      advice: {
+        en: 'Add it to the file, and apply that. Only if it needs no more backups, confirm its removal:',
+        zh: '请把它加入配置文件并应用。仅当它不再需要备份时，才确认移除：',
+      },
+      command: ['cluster', 'remove', '--cluster-name', name],
+    }),
+  }),
+
+  'apply-failed': problemKind<{ file: string; message: LocalizedText }>({
+    severity: 'warning',
+    page: 'compose-fleet.md#change-something',
+    describe: ({ file, message }) => ({
+      message: { en: `${file} was not applied: ${message.en}.`, zh: `${file} 未能应用：${message.zh}。` },
+      advice: {
+        en: 'Only the clusters that were registered before are backed up. Correct the mistake and apply the file again, as with `docker compose up --wait`. Then ask again:',
+        zh: '目前只备份此前已登记的集群。请更正错误并重新应用该文件（如执行 `docker compose up --wait`），然后再次查询：',
+      },
+      command: ['status'],
+    }),
+  }),
+};

@@ -1,0 +1,58 @@
+import { BUS_READS, clusterKey, clusterSpecs, readLastApply, type FleetAnswer } from '@etcd-ops/bus';
+import { fetchAll, monotonicMs, responseTimeout, storePlace, withTimeout } from '@etcd-ops/core';
+import type { ServiceContext } from '@etcd-ops/service-kit';
+import { readable } from '../readable.ts';
+import { findForgotten } from './forgotten-clusters.ts';
+
+/** The records of a lost machine look alive for a minute, so the first searches follow each other closely. */
+const PAUSE_MS = { min: 15_000, max: 3_600_000 };
+const SEARCH_TIMEOUT_MS = 60_000;
+/** The result from a slower store goes into the next report. */
+const WAIT_MS = 500;
+
+/** Reports what the last `apply` has left undone, because `docker compose up` does not show its output. */
+export class ApplyReview {
+  readonly #context: ServiceContext;
+  readonly #stop: AbortSignal;
+  /** The forgotten clusters of each store. A store that fails keeps its last result. */
+  readonly #forgotten = new Map<string, string[]>();
+  #schedule = { appliedAt: '', beganMs: 0, dueMs: 0 };
+
+  constructor(context: ServiceContext, stop: AbortSignal) {
+    this.#context = context;
+    this.#stop = stop;
+  }
+
+  async read(): Promise<Pick<FleetAnswer, 'lastApply'>> {
+    const { bus, clusters } = this.#context;
+    const last = await readable(readLastApply(bus));
+    if (last === undefined) return {};
+    if (this.#isDue(last.at)) await withTimeout(this.#search(), WAIT_MS, { ref: false });
+    if (this.#forgotten.size === 0) return { lastApply: last };
+    const found = [...this.#forgotten.values()].flat().filter((name) => clusters.get(name) === undefined);
+    const removed = await fetchAll(found, (name) => clusterSpecs(bus).wasDeleted(clusterKey(name)), BUS_READS);
+    return { lastApply: { ...last, forgotten: found.filter((_, index) => !removed[index]) } };
+  }
+
+  /** Returns whether to search now, and then plans the next search. The pause grows with the time since `apply`. */
+  #isDue(appliedAt: string): boolean {
+    const nowMs = monotonicMs();
+    if (appliedAt !== this.#schedule.appliedAt) this.#schedule = { appliedAt, beganMs: nowMs, dueMs: nowMs };
+    if (nowMs < this.#schedule.dueMs) return false;
+    this.#schedule.dueMs = nowMs + Math.min(PAUSE_MS.min + (nowMs - this.#schedule.beganMs) / 4, PAUSE_MS.max);
+    return true;
+  }
+
+  /** Never rejects. The readings of the repositories report a store that fails. */
+  async #search(): Promise<void> {
+    const { clusters, openStore, clock } = this.#context;
+    const options = { nowMs: clock.now(), signal: AbortSignal.any([this.#stop, responseTimeout(SEARCH_TIMEOUT_MS)]) };
+    const stores = [...Map.groupBy(clusters.all(), ({ store }) => storePlace(store))];
+    await Promise.allSettled(
+      stores.map(async ([place, specs]) => {
+        const own = specs.map(({ name }) => name);
+        this.#forgotten.set(place, await findForgotten(await openStore(specs[0]!.store), own, options));
+      }),
+    );
+  }
+}

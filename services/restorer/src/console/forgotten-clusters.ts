@@ -1,0 +1,46 @@
+import {
+  decodeClusterName,
+  fetchAll,
+  isEtcdOpsError,
+  listFolders,
+  listWriters,
+  readWriters,
+  renewalDueMs,
+  type ObjectStore,
+  type WriterEntry,
+} from '@etcd-ops/core';
+
+const READS = { readsAhead: 8 };
+
+/**
+ * Returns the clusters in a store that a lost fleet backed up until its end, and that its successor lacks.
+ * The last writer of such a cluster also wrote one of `own`, and stopped renewing both records at about the same time.
+ * That leaves out the clusters of other fleets, and those that were removed earlier.
+ */
+export async function findForgotten(
+  store: ObjectStore,
+  own: readonly string[],
+  { nowMs, signal }: { nowMs: number; signal?: AbortSignal },
+): Promise<string[]> {
+  const lastWriter = async (cluster: string): Promise<WriterEntry[]> => {
+    try {
+      const listed = await listWriters(store, cluster, { signal });
+      const newest = listed.toSorted((left, right) => right.modifiedAtMs - left.modifiedAtMs).slice(0, 1);
+      return await readWriters(store, cluster, newest, { signal });
+    } catch (error) {
+      // The folder belongs to another team.
+      if (isEtcdOpsError(error, 'STORE_DENIED')) return [];
+      throw error;
+    }
+  };
+  const names = (await listFolders(store, '', signal && { signal })).flatMap((one) => decodeClusterName(one) ?? []);
+  const others = names.filter((name) => !own.includes(name));
+  const stopped = (await fetchAll(others, lastWriter, READS))
+    .flat()
+    .filter((last) => last.record.isRemoved !== true && (last.record.state === 'ended' || nowMs > renewalDueMs(last)));
+  if (stopped.length === 0) return [];
+  const ofOwn = (await fetchAll(own, (name) => listWriters(store, name, { signal }), READS)).flat();
+  const stoppedTogether = ({ writer, modifiedAtMs, record }: WriterEntry): boolean =>
+    ofOwn.some((one) => one.writer === writer && Math.abs(one.modifiedAtMs - modifiedAtMs) <= record.ttlMs);
+  return stopped.filter(stoppedTogether).map(({ record }) => record.cluster);
+}
