@@ -21,7 +21,13 @@ x-etcd-ops: &etcd-ops
   user: '1000:1000'
   tmpfs: ['/tmp:size=64m,mode=1777']
 
+# The zone is for times that people type and read. Schedules follow `timezone` in clusters.yaml.
+x-locale: &locale
+  TZ: ${TZ:-UTC}
+  LANG: ${LC_ALL:-${LC_MESSAGES:-${LANG:-}}}
+
 x-environment: &environment
+  <<: *locale
   ETCD_OPS_NATS_URL: &nats-url nats://${FLEET_NATS_SERVER:-nats:4222}
   ETCD_OPS_NATS_CA_FILE: &nats-ca ${FLEET_NATS_TLS:+/public/nats-ca.crt}
   ETCD_OPS_LOG_LEVEL: ${ETCD_OPS_LOG_LEVEL:-info}
@@ -51,9 +57,20 @@ x-service: &service
   restart: unless-stopped
   stop_grace_period: 40s
   mem_limit: ${SERVICE_MEMORY:-400m}
-  depends_on: { apply: { condition: service_completed_successfully } }
+  # If `apply` fails, the services start with the configuration that NATS has, and `up --wait` fails afterwards.
+  depends_on: { apply: { condition: service_completed_successfully, required: false } }
   # A cluster that is down is a problem in `status`, and no reason for `up` to fail.
-  healthcheck: { test: [CMD, etcd-ops-ready, '?exclude=clusters'] }
+  healthcheck:
+    test:
+      - CMD
+      - sh
+      - -c
+      # Each check costs the engine more than a second of the idle fleet, so one that follows a success waits first.
+      # A longer interval would delay `up --wait`, and `start_interval` needs Docker 25.
+      - &paced 'if rm /dev/shm/ok 2>/dev/null; then sleep 60; fi; timeout 3 "$$0" "$$@" || exit 1; : >/dev/shm/ok'
+      - etcd-ops-ready
+      - '?exclude=clusters'
+    timeout: 70s
 
 services:
   setup:
@@ -61,7 +78,11 @@ services:
     profiles: [tools]
     entrypoint: [sh, /app/compose/setup.sh]
     working_dir: /project
-    environment: { NATS_PORT: '${ETCD_OPS_NATS_PORT:-4222}', NATS_SERVER: '${FLEET_NATS_SERVER:-}' }
+    environment:
+      <<: *locale
+      TZ: ${TZ:-}
+      NATS_PORT: ${ETCD_OPS_NATS_PORT:-4222}
+      NATS_SERVER: ${FLEET_NATS_SERVER:-}
     volumes:
       - ${ETCD_OPS_DEPLOY_DIR:-.}:/project
       - user-scheduler:/users/scheduler:ro
@@ -77,6 +98,7 @@ services:
     <<: *as-root
     entrypoint: [sh, /app/compose/prepare.sh]
     environment: &notifications
+      <<: *locale
       ETCD_OPS_SCHEDULER_NOTIFICATIONS: ${ETCD_OPS_SCHEDULER_NOTIFICATIONS:-}
     volumes: ['${ETCD_OPS_FLEET_DIR:-./fleet}:/fleet']
 
@@ -124,22 +146,25 @@ services:
     mem_limit: 512m
     healthcheck:
       # The wget of BusyBox ignores no_proxy, so -Y turns the proxy off.
-      test: [CMD, wget, -Y, 'off', -q, --spider, 'http://127.0.0.1:8222/healthz?js-enabled-only=true']
+      test: [CMD, sh, -c, *paced, wget, -Y, 'off', -q, --spider, 'http://127.0.0.1:8222/healthz?js-enabled-only=true']
       interval: 2s
-      timeout: 3s
+      timeout: 70s
       retries: 30
       start_period: 5m
 
   # Makes the streams and registers the clusters, then ends.
   apply:
     <<: *etcd-ops
-    command: [apply, --config=/fleet/clusters.yaml, --prune, --console, --wait=10m]
+    entrypoint: [sh, /app/compose/start-apply.sh, --config=/fleet/clusters.yaml --prune --console]
+    command: [apply, --config=/fleet/clusters.yaml, --prune, --console, --wait=10m, --unattended]
     environment: &operator
       <<: *with-bucket
       ETCD_OPS_NATS_NKEY_FILE: /users/operator/user.nk
       ETCD_OPS_NATS_OPS_NKEY_FILE: /users/operator-ops/user.nk
     healthcheck: { disable: true }
-    depends_on: { nats: { condition: service_healthy }, prepare: { condition: service_completed_successfully } }
+    depends_on:
+      nats: { condition: service_healthy }
+      prepare: { condition: service_completed_successfully, required: false }
     volumes:
       - *fleet
       - *public
@@ -168,8 +193,7 @@ services:
     command: [service, uploader]
     deploy: { replicas: '${UPLOADER_REPLICAS:-1}' }
     environment: { <<: *with-bucket, ETCD_OPS_NATS_NKEY_FILE: /users/uploader/user.nk }
-    # The spool is of each container alone.
-    volumes: ['user-uploader:/users/uploader:ro', 'backups:/backups', *fleet, *public, /spool]
+    volumes: ['user-uploader:/users/uploader:ro', 'backups:/backups', *fleet, *public, 'uploader-spool:/spool']
 
   garbage-collector:
     <<: *service
@@ -198,6 +222,8 @@ services:
       ETCD_OPS_NATS_NKEY_FILE: /users/restorer/user.nk
       ETCD_OPS_NATS_OPS_NKEY_FILE: /users/restorer-ops/user.nk
       ETCD_OPS_RESTORE_ROOTS: /restored
+      ETCD_OPS_RESTORE_EXPIRY_HOURS: ${ETCD_OPS_RESTORE_EXPIRY_HOURS:-0}
+      ETCD_OPS_RESTORE_SHELL: docker compose exec -T restorer
       # Unset by default: then nothing writes to the clusters.
       ETCD_OPS_UNDELETE_AUTH_DIR: ${ETCD_OPS_CONSOLE_WRITES:+/keys/writers}
     volumes:
@@ -208,7 +234,7 @@ services:
       - restored:/restored
       - *fleet
       - *public
-      - /spool
+      - restorer-spool:/spool
 
   # The console. Behind another name than localhost it needs TLS (docs/operations/console.md).
   gateway:
@@ -233,6 +259,7 @@ services:
     profiles: [tools]
     entrypoint: [sh, /app/compose/start-cli.sh]
     command: [help]
+    working_dir: /restored
     # Only with `-u root` do these apply: to read your keys, to become the services' user, and to pass signals on to the command.
     cap_add: [CHOWN, DAC_OVERRIDE, SETGID, SETUID, KILL]
     tmpfs: ['/tmp:size=64m,mode=1777', '/home/node/.ssh:size=16m,mode=700,uid=1000,gid=1000']
@@ -252,6 +279,7 @@ services:
       - restored:/restored
       - *fleet
       - *public
+      # The cache holds decrypted data, so `run --rm` removes this volume with the container.
       - /spool
 
   # The official tools, as who asks for restores and facts: docker compose run --rm nats-box nats micro ls
@@ -271,9 +299,9 @@ services:
     stop_grace_period: 30s
     mem_limit: 512m
     healthcheck:
-      test: [CMD, wget, -Y, 'off', -q, --spider, 'http://127.0.0.1:9090/-/ready']
+      test: [CMD, sh, -c, *paced, wget, -Y, 'off', -q, --spider, 'http://127.0.0.1:9090/-/ready']
       interval: 2s
-      timeout: 3s
+      timeout: 70s
       retries: 30
       start_period: 5m
 
@@ -293,9 +321,9 @@ services:
       - grafana:/var/lib/grafana
     mem_limit: 512m
     healthcheck:
-      test: [CMD, wget, -Y, 'off', -q, --spider, 'http://127.0.0.1:3000/api/health']
+      test: [CMD, sh, -c, *paced, wget, -Y, 'off', -q, --spider, 'http://127.0.0.1:3000/api/health']
       interval: 2s
-      timeout: 3s
+      timeout: 70s
       retries: 30
       start_period: 5m
 
@@ -319,5 +347,7 @@ volumes:
   user-gateway-writer:
   backups:
   restored:
+  uploader-spool:
+  restorer-spool:
   prometheus:
   grafana:

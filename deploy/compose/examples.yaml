@@ -101,6 +101,7 @@ services:
 
   # Without --prune, the clusters that you have added stay.
   apply:
+    entrypoint: [sh, /app/compose/start-apply.sh, --config=/config/clusters.yaml --console]
     command: [apply, --config=/config/clusters.yaml, --console, --wait=10m]
     volumes: [&config './deploy/compose:/config:ro', &s3-keys 's3-keys:/s3:ro']
 

@@ -2,6 +2,7 @@
 # docs/operations/fleet.md has the other settings. Notifications and the keys of the bucket are in .env.
 preset: recommended # a full snapshot each day, and every moment of a week
 defaults:
+  # timezone: Asia/Shanghai # for schedules, which otherwise follow UTC
   store:
     bucket: s3://CHANGE-ME
     region: us-east-1

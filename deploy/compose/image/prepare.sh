@@ -4,11 +4,12 @@ set -eu
 . /app/compose/say.sh
 file=/fleet/clusters.yaml
 
+# A copied key is usually readable by its owner alone. The services also start after a refusal below.
+chgrp -hR node /fleet
+chmod -R g+rX /fleet
+
 [ -f $file ] || refuse 'fleet/clusters.yaml is missing. Run: docker compose run --rm setup' \
   '缺少 fleet/clusters.yaml。请执行：docker compose run --rm setup'
-if grep -q '^[^#]*CHANGE-ME' $file; then
-  refuse 'Replace CHANGE-ME in fleet/clusters.yaml.' '请替换 fleet/clusters.yaml 中的 CHANGE-ME。'
-fi
 case $ETCD_OPS_SCHEDULER_NOTIFICATIONS in
   *CHANGE-ME*) refuse 'Replace CHANGE-ME in .env, or delete that receiver.' '请替换 .env 中的 CHANGE-ME，或删除该接收方。' ;;
   '')
@@ -18,7 +19,4 @@ case $ETCD_OPS_SCHEDULER_NOTIFICATIONS in
     fi
     ;;
 esac
-
-# A copied key is usually readable by its owner alone.
-chgrp -hR node /fleet
-chmod -R g+rX /fleet
+require_zone

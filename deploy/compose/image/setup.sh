@@ -8,7 +8,7 @@ umask 077
 owner=$(stat -c %u .)
 
 write_templates() {
-  [ -e .env ] || install -m 600 /app/compose/template.env .env
+  [ -e .env ] || sed "s|^TZ=.*|TZ='${TZ:-}'|" /app/compose/template.env >.env
   [ -e fleet/clusters.yaml ] || install -m 600 /app/compose/clusters.yaml fleet/
   [ -e public/console.yaml ] || install -m 600 /app/compose/console.yaml public/
 }
@@ -75,6 +75,9 @@ elif [ $# != 0 ]; then
 elif [ -z "$NATS_SERVER" ]; then
   write_templates
   write_key
+  grep -q '^TZ=.*[A-Za-z]' .env ||
+    say 'Set your time zone in .env, such as TZ=Asia/Shanghai. Without one, the times that you type are read as UTC.' \
+      '请在 .env 中设置时区，如 TZ=Asia/Shanghai。否则您输入的时间将按 UTC 解读。'
   say 'Your settings are in .env and fleet/clusters.yaml. Start with: docker compose up --wait' \
     '设置位于 .env 和 fleet/clusters.yaml。启动命令：docker compose up --wait'
 fi

@@ -6,6 +6,7 @@ set -eu
 PATH=/fleet/bin:$PATH:/opt/etcd
 folder=/home/node/.ssh
 . /app/compose/say.sh
+require_zone
 
 if [ ! -e /ssh ] && [ ! -e /ssh-agent ]; then
   mounts='-u root -v ~/.ssh:/ssh:ro -v "$SSH_AUTH_SOCK":/ssh-agent'

@@ -32,7 +32,9 @@ test('the archive of a release sets up a fleet that restores the last write', { 
 
   await run('setup');
   const key = readFileSync(folder.file('keys/key.txt'), 'utf8');
-  await expect(run('prepare')).rejects.toThrow('Replace CHANGE-ME');
+  await expect(run('prepare')).rejects.toThrow('Replace CHANGE-ME in .env');
+  await expect(project.run(['up', '--wait'], UP_MS)).rejects.toThrow("didn't complete successfully");
+  expect(await project.run(['logs', 'apply'])).toMatch(/line \d+: CHANGE-ME/);
   writeFileSync(folder.file('fleet/clusters.yaml'), CLUSTERS);
   const settings = readFileSync(folder.file('.env'), 'utf8');
   writeFileSync(folder.file('.env'), settings.replaceAll('"url":"https://CHANGE-ME"', '"urlFile":"/fleet/absent"'));
@@ -57,7 +59,7 @@ test('the archive of a release sets up a fleet that restores the last write', { 
     expect(await status()).toMatch(/not delivered.*\/fleet\/absent/);
     await docker(['exec', name, 'etcdctl', 'put', '/last', 'write']);
     await docker(['stop', name]);
-    await run('cli', 'restore', '--cluster-name', 'prod', '--data-dir', '/restored/prod');
+    await run('cli', 'restore', '--cluster-name', 'prod', '--data-dir', 'prod');
     expect(await run('cli', 'get', '/last', '--data-dir', '/restored/prod')).toContain('write');
   });
 });
