@@ -11,6 +11,7 @@ export const NIGHTLY_FILES: Readonly<Record<string, string>> = {
   'chaos/outages.chaos': 'backup/healing.e2e',
   'chaos/ownership.chaos': 'chaos/storm.chaos',
   'cli/demo.e2e': 'console/demo-command.e2e',
+  'compose/administration.e2e': 'fleet/apply-problems.e2e',
   'compose/production.e2e': 'compose/compose.e2e',
   'console/demo-ui.e2e': 'console/demo-command.e2e',
   'console/dex.e2e': 'console/sign-in.e2e',

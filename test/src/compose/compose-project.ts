@@ -6,7 +6,7 @@ import { findNatsCli, runNats } from '../fleet/nats-cli.ts';
 import { docker } from './docker.ts';
 
 export const IMAGE = 'etcd-ops:test';
-const S3_IMAGE = 'etcd-ops-s3:test';
+export const S3_IMAGE = 'etcd-ops-s3:test';
 const BUILD_TIMEOUT_MS = 180_000;
 const LOG_CHARACTERS_MAX = 40_000;
 const PROFILES = ['observe', 's3', 'console'].flatMap((name) => ['--profile', name]);
@@ -69,12 +69,17 @@ export async function buildS3Image(): Promise<string | undefined> {
   return exitCode === 0 ? undefined : stderr.slice(-4_000);
 }
 
-export function composeProject(name: string, file = 'docker-compose.yml'): ComposeProject {
+export function composeProject(
+  name: string,
+  files: string | readonly string[] = 'docker-compose.yml',
+  variables = environment(),
+): ComposeProject {
+  const project = ['compose', '-p', name, ...[files].flat().flatMap((file) => ['-f', file])];
   const scratch = tempDir('etcd-ops-compose-');
   const compose = async (args: readonly string[], timeoutMs = 60_000): Promise<string> => {
-    const output = await docker(['compose', '-p', name, '-f', file, ...args], {
+    const output = await docker([...project, ...args], {
       timeoutMs,
-      environment: environment(),
+      environment: variables,
     });
     if (output.exitCode !== 0) {
       throw new Error(`docker compose ${args.join(' ')}: exit code ${output.exitCode}, ${output.stderr.slice(-4_000)}`);
@@ -126,9 +131,9 @@ export function composeProject(name: string, file = 'docker-compose.yml'): Compo
       }
     },
     async [Symbol.asyncDispose]() {
-      await docker(['compose', '-p', name, '-f', file, ...PROFILES, 'down', '-v', '--timeout', '5'], {
+      await docker([...project, ...PROFILES, 'down', '-v', '--timeout', '5'], {
         timeoutMs: 90_000,
-        environment: environment(),
+        environment: variables,
       });
       await scratch.remove();
     },
@@ -138,7 +143,7 @@ export function composeProject(name: string, file = 'docker-compose.yml'): Compo
 const SEED_PATH = '/users/operator-ops/user.nk';
 
 /** An empty port means any free one. */
-function environment(): Record<string, string> {
+function environment(): NodeJS.ProcessEnv {
   return {
     ETCD_OPS_IMAGE: IMAGE,
     ETCD_OPS_S3_IMAGE: S3_IMAGE,

@@ -15,7 +15,7 @@ export interface Output {
 /** Runs docker; never throws. */
 export function docker(
   args: readonly string[],
-  options: { timeoutMs?: number; environment?: Readonly<Record<string, string>> } = {},
+  options: { timeoutMs?: number; environment?: NodeJS.ProcessEnv } = {},
 ): Promise<Output> {
   const { timeoutMs = 60_000, environment = {} } = options;
   const env = { ...process.env, ...environment };
