@@ -1,3 +1,4 @@
+import { UNSTORED_MS, type HealthProblem } from '@etcd-ops/actions/health';
 import type { LoggedAlert } from '@etcd-ops/bus';
 import { alertKey, hasWorsened, inhibitingKeys, pendingMs, OUTAGE_IDS } from './causes.ts';
 import { FlapDetector } from './flapping.ts';
@@ -10,6 +11,7 @@ const CLEAR_MS = 15_000;
 const REDUCED_MS = 300_000;
 /** Smaller differences between the wall clock and the monotonic one come from reading them in turn. */
 const CLOCK_STEP_MS_MIN = 1_000;
+const CLOCK_STEPS_KEPT = 8;
 
 /** A pending or firing alert, with the times at which its problem was first and last observed. */
 export interface ActiveAlert extends Finding {
@@ -31,12 +33,15 @@ export class AlertTracker {
   #absentSinceMs = new Map<string, number>();
   #lastMs = 0;
   #wallAheadMs: number | undefined;
+  /** The last steps of the clock. A time below `toMs` was read before its step. */
+  #steps: { stepMs: number; toMs: number }[] = [];
 
   /** The times here are also sent, so they are wall time. They move with a step of that clock, which thus neither fires nor delays an alert. */
   followClock(wallAheadMs: number): void {
     const stepMs = Math.round(wallAheadMs - (this.#wallAheadMs ?? wallAheadMs));
     this.#wallAheadMs = wallAheadMs;
     if (Math.abs(stepMs) < CLOCK_STEP_MS_MIN) return;
+    this.#steps = [...this.#steps, { stepMs, toMs: this.#lastMs + stepMs }].slice(-CLOCK_STEPS_KEPT);
     for (const active of this.#seen.values()) {
       active.firstMs += stepMs;
       active.lastMs += stepMs;
@@ -62,10 +67,21 @@ export class AlertTracker {
     );
     this.#absentSinceMs = new Map(absent.map(({ key }) => [key, this.#absentSinceMs.get(key) ?? nowMs]));
     const isInhibited = (one: Finding): boolean =>
-      inhibitingKeys(one).some((key) => present.has(key) || firing.has(key));
+      this.#isLateByStep(one.problem) || inhibitingKeys(one).some((key) => present.has(key) || firing.has(key));
     // The pending time of an inhibited alert begins when its cause is resolved.
     for (const active of this.#seen.values()) if (isInhibited(active)) active.firstMs = nowMs;
     this.#noteFlapping(this.present().filter((one) => !isInhibited(one)));
+  }
+
+  /** A daemon stores nothing while it waits for its predecessor, and a step of the clock makes that pause look long. */
+  #isLateByStep(problem: HealthProblem): boolean {
+    if (problem.id !== 'not-stored' || problem.facts.failure !== undefined) return false;
+    const storedMs = Date.parse(problem.since ?? '');
+    const movedMs = this.#steps.reduce(
+      (ms, { stepMs, toMs }) => (ms < toMs ? Math.min(ms + stepMs, toMs) : ms),
+      storedMs,
+    );
+    return movedMs > storedMs && this.#lastMs - movedMs <= UNSTORED_MS;
   }
 
   #notePresent(key: string, findings: readonly Finding[]): void {
