@@ -1,3 +1,4 @@
+import { hostname } from 'node:os';
 import {
   EtcdOpsError,
   isLiveWriter,
@@ -6,11 +7,14 @@ import {
   pollUntil,
   readWriters,
   renewalDueMs,
+  systemClock,
+  type Clock,
   type ObjectStore,
+  type WriterEntry,
   type WriterRecord,
 } from '@etcd-ops/core';
 import { isLoopback } from '@etcd-ops/actions/health';
-import { compareStoredEnd, isPossibleOrigin } from '@etcd-ops/daemon';
+import { compareStoredEnd, isPossibleOriginal, ORIGINAL_BOOT_MS } from '@etcd-ops/daemon';
 import { clusterFromOptions } from '../daemon/cluster-from-options.ts';
 import { tell } from '../output/say.ts';
 import type { InitContext } from './init-context.ts';
@@ -18,6 +22,8 @@ import type { InitContext } from './init-context.ts';
 const POLL_MS = 2_000;
 /** A busy host renews its record late, and must not be taken for a lost one. */
 const LATE_RENEWAL = 1.5;
+/** The successor of a daemon gets a minute to start, and may then wait before it writes anything. */
+const SUCCESSOR_MS = 60_000 + ORIGINAL_BOOT_MS;
 
 /**
  * Tells a rehearsal from a recovery: in a rehearsal, the daemon of the original etcd goes on reporting answers from it.
@@ -27,35 +33,58 @@ export async function refuseRehearsal(
   { draft, given, signal }: InitContext,
   store: ObjectStore,
   { name, clusterId }: { name: string; clusterId: bigint },
+  clock: Clock = systemClock,
 ): Promise<void> {
   const writers = await readWriters(store, name, await listWriters(store, name, { signal }), { signal });
   const hasOtherEtcd = async (record: WriterRecord): Promise<boolean> => {
     const spec = clusterFromOptions({ ...(await draft.options()), clusterName: name });
-    const isElsewhere = isPossibleOrigin(record) && spec.endpoints.every(isLoopback) && !isOnThisMachine(record);
+    const isElsewhere = isPossibleOriginal(record) && spec.endpoints.every(isLoopback) && !isOnThisMachine(record);
     if (isElsewhere || record.clusterId !== clusterId.toString(16)) return true;
     const end = await compareStoredEnd(store, spec, { signal }).catch(() => undefined);
     return end?.rows === 'other' && record.timeline === end.timeline;
   };
-  for (const entry of writers.filter((one) => one.record.state === 'writes' && isLiveWriter(one, Date.now()))) {
+  const newestMs = Math.max(...writers.map(({ modifiedAtMs }) => modifiedAtMs));
+  const running = writers.filter((one) => one.record.state === 'writes' && isLiveWriter(one, clock.now()));
+  for (const entry of writers) {
     const { record } = entry;
-    if (!(await hasOtherEtcd(record))) continue;
+    const isRunning = running.includes(entry);
+    const ageMs = Math.max(0, clock.now() - entry.modifiedAtMs);
+    const timeoutMs = longestSilenceMs(record, { isRunning, isNewest: entry.modifiedAtMs === newestMs }) - ageMs;
+    if ((!isRunning && timeoutMs <= 0) || !(await hasOtherEtcd(record))) continue;
     if (given.output !== 'json') {
+      const seconds = Math.max(1, Math.ceil(timeoutMs / 1_000));
       tell({
-        en: `Waiting to see whether the cluster of ${record.host} still runs ...`,
-        zh: `正在确认 ${record.host} 的集群是否仍在运行……`,
+        en: `Waiting to see whether the cluster of ${record.host} still runs (up to ${seconds} s) ...`,
+        zh: `正在确认 ${record.host} 的集群是否仍在运行（最多 ${seconds} 秒）……`,
       });
     }
-    const ageMs = Math.max(0, Date.now() - entry.modifiedAtMs);
-    const renewed = await pollUntil(
-      async () =>
-        (await readWriters(store, name, [entry], { signal })).find(
-          (one) => one.record.seenAt !== record.seenAt && Date.parse(one.record.seenAt) !== 0,
-        ),
-      { everyMs: POLL_MS, timeoutMs: renewalDueMs({ record, modifiedAtMs: 0 }) * LATE_RENEWAL - ageMs, signal },
-    );
+    // A standby, or a daemon that has lost its state directory, continues under another id.
+    const findRenewal = async (): Promise<WriterEntry | undefined> => {
+      const listed = (await listWriters(store, name, { signal })).filter(
+        ({ key, modifiedAtMs }) =>
+          key === entry.key || (modifiedAtMs > newestMs && !running.some((one) => one.key === key)),
+      );
+      return (await readWriters(store, name, listed, { signal })).find(
+        ({ record: { state, seenAt } }) => state !== 'claims' && seenAt !== record.seenAt && Date.parse(seenAt) !== 0,
+      );
+    };
+    const renewed = (await pollUntil(findRenewal, { everyMs: POLL_MS, timeoutMs, clock, signal }))?.record;
     // A daemon that has survived the recovery reports the new etcd by now.
-    if (renewed?.record.state === 'writes' && (await hasOtherEtcd(renewed.record))) throw stillRuns(name, record.host);
+    if (renewed?.state === 'writes' && (await hasOtherEtcd(renewed))) throw stillRuns(name, renewed.host);
   }
+}
+
+/** Returns how old a record may become before its daemon, or the successor of that, shows that its cluster runs. */
+function longestSilenceMs(
+  record: WriterRecord,
+  { isRunning, isNewest }: Record<'isRunning' | 'isNewest', boolean>,
+): number {
+  const dueMs = renewalDueMs({ record, modifiedAtMs: 0 });
+  const lateMs = isRunning ? dueMs * LATE_RENEWAL : 0;
+  // An older record has its successor already, and that of this host's stopped daemon is being set up now.
+  if (!isNewest || (!isRunning && record.host === hostname())) return lateMs;
+  if (record.state !== 'ended') return Math.max(lateMs, dueMs + SUCCESSOR_MS);
+  return isPossibleOriginal(record) ? SUCCESSOR_MS : 0;
 }
 
 /** Containers with different names may share their loopback. Their places begin with the same id of the boot. */

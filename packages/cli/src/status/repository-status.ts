@@ -24,11 +24,13 @@ import {
   type BackupFacts,
   type HealthFacts,
 } from '@etcd-ops/actions/health';
+import { readFastClockMs, stateDirectory } from '@etcd-ops/daemon';
 import { parseRecordedSpec } from '@etcd-ops/service-kit';
 import type { ChosenStoreOptions } from '../store/chosen-store.ts';
 import { storeSpec } from '../store/store-spec.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
 import { readReplicas, type ReplicaStatus } from './replica-status.ts';
+import type { StatusOptions } from './status-flags.ts';
 
 /** The newest stored object of its kind. */
 export interface NewestObject {
@@ -95,7 +97,7 @@ export function hasBackups({ status }: RepositoryReading): boolean {
 
 /** Reads the status of a repository. An unreadable store is reported in the result, because the daemon's status is still useful. */
 export async function readRepository(
-  options: ChosenStoreOptions,
+  options: ChosenStoreOptions & Pick<StatusOptions, 'stateDir' | 'daemonStateDir'>,
   /** Takes the place of the store that the options name. */
   spec?: StoreSpec,
 ): Promise<RepositoryReading> {
@@ -109,7 +111,10 @@ export async function readRepository(
   if (read instanceof EtcdOpsError) {
     return { cluster, status: { repositoryError: { code: read.code, message: describeError(read) } }, backups: read };
   }
-  const { place, store, inventory, proofs, writers } = read;
+  const { place, store, inventory, proofs } = read;
+  // The store dates the records, so by a fast clock that of a running daemon would seem expired.
+  const aheadMs = await readFastClockMs(options.stateDir ?? options.daemonStateDir ?? stateDirectory(options));
+  const writers = read.writers.map((entry) => ({ ...entry, modifiedAtMs: entry.modifiedAtMs + aheadMs }));
   const running = writers.filter((entry) => entry.record.state === 'writes' && isLiveWriter(entry, Date.now()));
   const repository = {
     store: store.description,

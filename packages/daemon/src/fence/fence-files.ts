@@ -14,7 +14,7 @@ const writerStateSchema = z.object({
   outlived: z.string().optional(),
   /** The event stream is older than the repository, and is removed at the next start. */
   isOutdated: z.boolean().optional(),
-  /** What the last record of an active writer on this directory said. On a clone, `host` is the name of its origin. */
+  /** What the last record of an active writer on this directory said. On a clone, `host` is the name of its original. */
   wrote: z.object({ host: z.string(), timeline: z.number(), revision: z.number() }).optional(),
 });
 export type WriterState = z.infer<typeof writerStateSchema>;

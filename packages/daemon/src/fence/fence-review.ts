@@ -3,6 +3,7 @@ import { isLoopback } from '@etcd-ops/actions/health';
 import {
   closeTimeline,
   isLiveWriter,
+  lazily,
   listWriters,
   openDispute,
   readClaimant,
@@ -13,7 +14,7 @@ import {
   type WriterRecord,
 } from '@etcd-ops/core';
 import type { FenceFiles, Fencing, WriterState } from './fence-files.ts';
-import { ORIGIN_BOOT_MS } from './possible-origin.ts';
+import { ORIGINAL_BOOT_MS } from './possible-original.ts';
 import type { StoredEnd } from './stored-end.ts';
 
 interface Review {
@@ -25,59 +26,126 @@ interface Review {
   nowMs: number;
 }
 
-/** An etcd on loopback was copied with its host, so a proven clone allows for a slow reboot of its origin. */
+/** An etcd on loopback was copied with its host, so a proven clone allows for a slow reboot of its original. */
 const SLOW_REBOOT_MS = 900_000;
 
-/** Lifts a fence whose evidence no longer holds. A host that was displaced disputes the repository instead. */
+/**
+ * - `free`: the host has no fence, and may write. `WriterFence` and `TakeoverCheck` decide when it becomes `fenced`.
+ * - `fenced`: it writes no backups. The daemon that writes instead is its rival.
+ * - `disputing`: its rival has displaced it. It backs up to a folder of its own until a person chooses one of them.
+ */
+type FenceState = 'free' | 'fenced' | 'disputing';
+
+type Situation = Review & { fencing: Fencing; readRival: () => Promise<WriterEntry | undefined> };
+
+interface Transition {
+  from: FenceState;
+  when: (situation: Situation) => boolean | Promise<boolean>;
+  /** It runs before the state changes, so the next review repeats it after a failure. `false` keeps the state. */
+  first?: (situation: Situation) => Promise<boolean | void>;
+  to: FenceState;
+  reason?: Fencing['reason'];
+}
+
+/** The first row that applies is taken. Without one, the state stays. */
+const TRANSITIONS: readonly Transition[] = [
+  { from: 'fenced', when: isEtcdReplaced, to: 'free' },
+  { from: 'fenced', when: hasEvidenceLapsed, to: 'free' },
+  { from: 'fenced', when: hasLostEarlierDispute, first: forgetOwnWrites, to: 'fenced' },
+  { from: 'fenced', when: isDisplaced, first: joinDispute, to: 'disputing' },
+  { from: 'disputing', when: isEtcdReplaced, to: 'free' },
+  { from: 'disputing', when: isDisputeObsolete, first: withdraw, to: 'fenced' },
+  { from: 'disputing', when: isRivalChosen, first: forgetOwnWrites, to: 'fenced', reason: 'diverged' },
+  { from: 'disputing', when: isChosenAndAlone, first: prepareToResume, to: 'free' },
+];
+
+/** Moves a host that has a fence by at most one of the `TRANSITIONS`. */
 export async function reviewFence(fencing: Fencing, review: Review): Promise<void> {
-  const { store, cluster, files, end, nowMs } = review;
-  const { disputes, ...undisputed } = fencing;
-  // This host's etcd was restored or replaced.
-  if (end !== undefined && end.clusterId !== (fencing.clusterId ?? end.clusterId)) return await files.release();
-  if (end !== undefined && disputes !== undefined && (end.rows === 'same' || end.timeline !== disputes)) {
-    await withdrawDispute(store, cluster, disputes);
-    return await files.fence(undisputed);
+  const { files, end } = review;
+  const state = fencing.disputes === undefined ? 'fenced' : 'disputing';
+  const situation = { ...review, fencing, readRival: lazily(() => readNewestWriter(review)) };
+  for (const { from, when, first, to, reason = fencing.reason } of TRANSITIONS) {
+    if (from !== state || !(await when(situation))) continue;
+    if ((await first?.(situation)) === false || to === state) return;
+    if (to === 'free') return await files.release();
+    return await files.fence({ ...fencing, reason, disputes: to === 'disputing' ? end!.timeline : undefined });
   }
-  const listed = (await listWriters(store, cluster)).toSorted((left, right) => left.modifiedAtMs - right.modifiedAtMs);
-  const [rival] = await readWriters(store, cluster, listed.slice(-1));
-  if (end?.rows === 'other' || disputes !== undefined) return await dispute(fencing, rival, review);
-  if (end !== undefined && (await readClaimant(store, cluster, end.timeline))?.isChosen === true) return;
-  const silenceMs = rival?.record.endpoints.some(isLoopback) === true ? SLOW_REBOOT_MS : ORIGIN_BOOT_MS;
-  const hasLapsed =
-    fencing.reason === 'cloned' ? nowMs - (rival?.modifiedAtMs ?? 0) >= silenceMs : end?.rows === 'same';
-  if (hasLapsed || fencing.isProven !== true) await files.release();
 }
 
 /**
  * Returns whether this host was the writer before its rival. A clone has the same memory of that, but under another name, or else it finds
- * its origin going on with the same id and timeline.
+ * its original going on with the same id and timeline.
  */
 export function wasDisplaced(state: WriterState | undefined, { host, writer, timeline }: WriterRecord): boolean {
   if (state?.wrote?.host !== hostname()) return false;
   return host !== hostname() || writer !== state.writer || timeline > state.wrote.timeline;
 }
 
-/** Opens the dispute about a timeline that this host's etcd does not continue, and follows its outcome. */
-async function dispute(fencing: Fencing, rival: WriterEntry | undefined, review: Review): Promise<void> {
-  const { store, cluster, files, end, nowMs } = review;
-  const timeline = fencing.disputes ?? end!.timeline;
-  const [state, claimant] = [await files.readState(), await readClaimant(store, cluster, timeline)];
-  if (fencing.disputes === undefined) {
-    if (state?.wrote === undefined || rival === undefined || !wasDisplaced(state, rival.record)) return;
-    const { wrote } = state;
-    const hasLost =
-      wrote.timeline < timeline && (await readClaimant(store, cluster, wrote.timeline))?.isChosen === true;
-    if (hasLost) return await files.updateState({ wrote: undefined });
-    const parties = { host: wrote.host, rival: rival.record.host, timeline };
-    const isParty =
-      claimant === undefined ? await openDispute(store, cluster, parties, wrote) : claimant.host === wrote.host;
-    if (isParty) await files.fence({ ...fencing, disputes: timeline });
-  } else if (claimant === undefined) {
-    await files.updateState({ wrote: undefined });
-    await files.fence({ ...fencing, reason: 'diverged', disputes: undefined });
-  } else if (claimant.isChosen && (rival === undefined || !isLiveWriter(rival, nowMs))) {
-    if (end?.rows === 'unknown') await closeTimeline(store, cluster, end);
-    await files.updateState({ isOutdated: true });
-    await files.release();
-  }
+async function readNewestWriter({ store, cluster }: Review): Promise<WriterEntry | undefined> {
+  const listed = (await listWriters(store, cluster)).toSorted((left, right) => left.modifiedAtMs - right.modifiedAtMs);
+  return (await readWriters(store, cluster, listed.slice(-1)))[0];
+}
+
+function isEtcdReplaced({ end, fencing: { clusterId } }: Situation): boolean {
+  return end !== undefined && clusterId !== undefined && end.clusterId !== clusterId;
+}
+
+/** No fence lapses while this etcd contradicts the backups, or after a person has chosen against their timeline. */
+async function hasEvidenceLapsed({ store, cluster, end, fencing, nowMs, readRival }: Situation): Promise<boolean> {
+  if (end?.rows === 'other') return false;
+  const rival = await readRival();
+  if (end !== undefined && (await readClaimant(store, cluster, end.timeline))?.isChosen === true) return false;
+  if (fencing.isProven !== true) return true;
+  if (fencing.reason === 'diverged') return end?.rows === 'same';
+  const silenceMs = rival?.record.endpoints.some(isLoopback) === true ? SLOW_REBOOT_MS : ORIGINAL_BOOT_MS;
+  return nowMs - (rival?.modifiedAtMs ?? 0) >= silenceMs;
+}
+
+async function isDisplaced({ end, files, readRival }: Situation): Promise<boolean> {
+  const rival = await readRival();
+  return end?.rows === 'other' && rival !== undefined && wasDisplaced(await files.readState(), rival.record);
+}
+
+/** The loser of a dispute looks displaced too, and must not open the next one. */
+async function hasLostEarlierDispute(situation: Situation): Promise<boolean> {
+  const { store, cluster, files, end } = situation;
+  const wrote = (await files.readState())?.wrote;
+  if (wrote === undefined || !(await isDisplaced(situation)) || wrote.timeline >= end!.timeline) return false;
+  return (await readClaimant(store, cluster, wrote.timeline))?.isChosen === true;
+}
+
+function isDisputeObsolete({ end, fencing }: Situation): boolean {
+  return end !== undefined && (end.rows === 'same' || end.timeline !== fencing.disputes);
+}
+
+async function isRivalChosen({ store, cluster, fencing }: Situation): Promise<boolean> {
+  return (await readClaimant(store, cluster, fencing.disputes!)) === undefined;
+}
+
+async function isChosenAndAlone({ store, cluster, fencing, nowMs, readRival }: Situation): Promise<boolean> {
+  const rival = await readRival();
+  if (rival !== undefined && isLiveWriter(rival, nowMs)) return false;
+  return (await readClaimant(store, cluster, fencing.disputes!))?.isChosen === true;
+}
+
+/** Returns false if a third host disputes the timeline, or if the repository has nothing left of this one. */
+async function joinDispute({ store, cluster, files, end, readRival }: Situation): Promise<boolean> {
+  const wrote = (await files.readState())?.wrote;
+  if (wrote === undefined) return false;
+  const parties = { host: wrote.host, rival: (await readRival())!.record.host, timeline: end!.timeline };
+  const claimant = await readClaimant(store, cluster, parties.timeline);
+  return claimant === undefined ? await openDispute(store, cluster, parties, wrote) : claimant.host === wrote.host;
+}
+
+async function forgetOwnWrites({ files }: Situation): Promise<void> {
+  await files.updateState({ wrote: undefined });
+}
+
+async function withdraw({ store, cluster, fencing }: Situation): Promise<void> {
+  await withdrawDispute(store, cluster, fencing.disputes!);
+}
+
+async function prepareToResume({ store, cluster, files, end }: Situation): Promise<void> {
+  if (end?.rows === 'unknown') await closeTimeline(store, cluster, end);
+  await files.updateState({ isOutdated: true });
 }

@@ -17,7 +17,7 @@ const IN_USE = { code: 'REPOSITORY_IN_USE' };
 async function createSite() {
   const dir = tempDir();
   onTestFinished(async () => await dir[Symbol.asyncDispose]());
-  await mkdir(dir.file('origin'));
+  await mkdir(dir.file('original'));
   const store = new LocalStore(dir.file('store'));
   let nowMs = Date.parse(AT);
   let boots = 0;
@@ -77,7 +77,7 @@ async function createSite() {
     store,
     boot,
     pass: (ms: number) => void (nowMs += ms),
-    copyDisk: () => cp(dir.file('origin'), dir.file('copy'), { recursive: true }),
+    copyDisk: () => cp(dir.file('original'), dir.file('copy'), { recursive: true }),
   };
 }
 
@@ -86,22 +86,22 @@ test.for([
   ['writes', 60_000],
 ] as const)('a host whose record says "%s" writes again after %i ms', async ([state, waitedMs]) => {
   const { boot } = await createSite();
-  await boot('origin').renew({ state });
-  const again = boot('origin');
+  await boot('original').renew({ state });
+  const again = boot('original');
   await again.write();
   expect(again.seen).toEqual({ waitedMs, isOutdated: false });
 });
 
-test('a clone with the same name writes and deletes nothing, also after its origin has stopped, until the fence is lifted', async () => {
+test('a clone with the same name writes and deletes nothing, also after its original has stopped, until the fence is lifted', async () => {
   const { store, boot, copyDisk } = await createSite();
-  const origin = boot('origin');
-  await origin.renew();
+  const original = boot('original');
+  await original.renew();
   await copyDisk();
-  const clone = boot('copy', { duringWait: origin.renew });
+  const clone = boot('copy', { duringWait: original.renew });
   await expect(clone.write()).rejects.toMatchObject(IN_USE);
-  await origin.write();
-  await expect(clone.view.delete(['prod/of-origin'])).rejects.toMatchObject(IN_USE);
-  await origin.renew({ state: 'ended', host: 'elsewhere' });
+  await original.write();
+  await expect(clone.view.delete(['prod/of-original'])).rejects.toMatchObject(IN_USE);
+  await original.renew({ state: 'ended', host: 'elsewhere' });
   await expect(boot('copy').write()).rejects.toMatchObject(IN_USE);
   expect(await store.stat('prod/of-copy')).toBeUndefined();
 
@@ -117,10 +117,10 @@ test.for([
   'an older copy under a new name that backs up %s waits %i ms, and is not fenced',
   async ([endpoint, waitedMs]) => {
     const { boot, copyDisk } = await createSite();
-    const origin = boot('origin');
-    await origin.renew({ host: 'elsewhere' });
+    const original = boot('original');
+    await original.renew({ host: 'elsewhere' });
     await copyDisk();
-    await origin.renew({ host: 'elsewhere', state: 'ended', endpoints: [endpoint] });
+    await original.renew({ host: 'elsewhere', state: 'ended', endpoints: [endpoint] });
     const copy = boot('copy');
     await expect(copy.write()).rejects.toThrow('older than the repository');
     expect(copy.seen.waitedMs).toBe(waitedMs);
@@ -129,9 +129,9 @@ test.for([
 
 test('a single backup on the directory of a running daemon does not fence it', async () => {
   const { boot } = await createSite();
-  const daemon = boot('origin');
+  const daemon = boot('original');
   await daemon.renew();
-  await expect(boot('origin', { isOnce: true, duringWait: daemon.renew }).write()).rejects.toMatchObject(IN_USE);
+  await expect(boot('original', { isOnce: true, duringWait: daemon.renew }).write()).rejects.toMatchObject(IN_USE);
   expect(await daemon.write()).toBe('created');
 });
 
@@ -147,7 +147,7 @@ test.for([
   'a fence (%s, proven: %s) with %s rows is lifted at once and later: %j',
   async ([reason, isProven, rows, expected]) => {
     const { boot, pass } = await createSite();
-    const host = boot('origin', { rows });
+    const host = boot('original', { rows });
     await host.renew();
     await host.files.fence({ reason, host: 'elsewhere', at: AT, isProven });
     const writes = () =>
@@ -161,9 +161,9 @@ test.for([
   },
 );
 
-test('a clone that boots before its stopped origin waits for it, and is fenced', async () => {
+test('a clone that boots before its stopped original waits for it, and is fenced', async () => {
   const { store, boot, copyDisk } = await createSite();
-  const stopped = boot('origin', { place: 'origin' });
+  const stopped = boot('original', { place: 'original' });
   await stopped.renew({ host: 'elsewhere', state: 'ended', endpoints: ['https://127.0.0.1:2379'] });
   await copyDisk();
   await expect(boot('copy', { duringWait: stopped.renew }).write()).rejects.toMatchObject(IN_USE);
@@ -175,15 +175,15 @@ test.for([
   ['etcd:2379', 0],
 ] as const)('a renamed host that backs up %s writes again after %i ms', async ([endpoint, waitedMs]) => {
   const { boot } = await createSite();
-  await boot('origin').renew({ host: 'former', state: 'ended', endpoints: [endpoint] });
-  const renamed = boot('origin');
+  await boot('original').renew({ host: 'former', state: 'ended', endpoints: [endpoint] });
+  const renamed = boot('original');
   await renamed.write();
   expect(renamed.seen).toEqual({ waitedMs, isOutdated: false });
 });
 
 test('of two copies of a running process, the one that renews first goes on', async () => {
   const { boot, copyDisk } = await createSite();
-  const first = boot('origin', { place: 'one boot' });
+  const first = boot('original', { place: 'one boot' });
   await first.renew();
   await copyDisk();
   const second = boot('copy', { place: 'one boot', duringWait: first.renew });
@@ -194,10 +194,10 @@ test('of two copies of a running process, the one that renews first goes on', as
 
 test('a reverted host restarts before it writes, and waits only once', async () => {
   const { boot, copyDisk } = await createSite();
-  const origin = boot('origin');
-  await origin.renew();
+  const original = boot('original');
+  await original.renew();
   await copyDisk();
-  await origin.renew();
+  await original.renew();
   const reverted = boot('copy');
   await expect(reverted.write()).rejects.toMatchObject({ code: 'CANCELLED', facts: { stopping: 'process' } });
   expect(reverted.seen.isOutdated).toBe(true);

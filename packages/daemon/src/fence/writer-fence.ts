@@ -1,12 +1,12 @@
 /**
  * Keeps a cloned or reverted host from writing into a repository.
  *
- * A clone has every id of its origin, but it cannot have what the origin writes later. So each renewal of the writer record gets a count,
+ * A clone has every id of its original, but it cannot have what the original writes later. So each renewal of the writer record gets a count,
  * which is first saved in the state directory, and a random number. Before a write, the daemon reads its record:
  *
  * 1. A record that this process wrote admits the write.
  * 2. Any other record that is alive is watched until its renewal is overdue. If it changes, this daemon is *fenced* until `reviewFence` ends that.
- *    A host under a new name also watches a record that has ended, because its origin may have been shut down for the copy.
+ *    A host under a new name also watches a record that has ended, because its original may have been shut down for the copy.
  * 3. A count above the saved one shows an *outdated* state directory. Its events are dropped, and capture resumes from the repository.
  *
  * Writers with different ids are kept apart by `RepositoryClaim`, and standbys by `DivergenceCheck`.
@@ -29,7 +29,7 @@ import {
   type WriterRecord,
 } from '@etcd-ops/core';
 import type { FenceFiles, Fencing } from './fence-files.ts';
-import { isPossibleOrigin, ORIGIN_BOOT_MS } from './possible-origin.ts';
+import { isPossibleOriginal, ORIGINAL_BOOT_MS } from './possible-original.ts';
 import type { StoredEnd } from './stored-end.ts';
 
 export interface WriterFenceOptions {
@@ -138,9 +138,9 @@ export class WriterFence {
     const isNewcomer = this.#written.length === 0;
     const hasRestartedServices =
       isNewcomer && !isOutdated && process !== undefined && isDeepStrictEqual(record.process, process);
-    // `snapshot --once` has no `onOutdated`. It is interactive, so it does not wait for a possible origin to boot.
+    // `snapshot --once` has no `onOutdated`. It is interactive, so it does not wait for a possible original to boot.
     const mayBeClone =
-      isNewcomer && onOutdated !== undefined && saved?.wrote?.host !== hostname() && isPossibleOrigin(record);
+      isNewcomer && onOutdated !== undefined && saved?.wrote?.host !== hostname() && isPossibleOriginal(record);
     if (!hasRestartedServices && saved?.outlived !== signOf(record) && (await this.#isInUse(record, mayBeClone))) {
       throw await this.#fence('cloned', record.host);
     }
@@ -161,7 +161,7 @@ export class WriterFence {
     const entry = { ...info, modifiedAtMs: Math.min(info.modifiedAtMs, nowMs), writer, record };
     const renewalMs = isLiveWriter(entry, nowMs) ? renewalDueMs(entry) - nowMs : 0;
     const limitMs = record.host === hostname() ? SAME_HOST_WAIT_MS_MAX : Infinity;
-    const timeoutMs = Math.max(Math.min(renewalMs, limitMs), mayBeClone ? ORIGIN_BOOT_MS : 0);
+    const timeoutMs = Math.max(Math.min(renewalMs, limitMs), mayBeClone ? ORIGINAL_BOOT_MS : 0);
     if (timeoutMs <= 0) return false;
     onWaiting(record.host);
     const ends = new Set<number>();

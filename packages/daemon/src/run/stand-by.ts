@@ -4,6 +4,7 @@ import { fleetId, removePrivateStore, type ClusterSpec } from '@etcd-ops/bus';
 import { describeError, makeDirectories, systemClock } from '@etcd-ops/core';
 import { createMetrics, startHealthServer, type Logger, type ServiceHealth } from '@etcd-ops/service-kit';
 import type { FenceFiles } from '../fence/fence-files.ts';
+import { noteFastClock } from './fast-clock.ts';
 import type { Daemon, DaemonOptions } from './start-daemon.ts';
 import { TakeoverCheck } from './takeover-check.ts';
 import type { WriterPoll } from './writer-poll.ts';
@@ -72,6 +73,7 @@ async function pollUntilFree(options: StandbyOptions, signal: AbortSignal): Prom
   for (;;) {
     try {
       const host = await takeover.findActiveHost();
+      await noteFastClock(options.stateDir, options.writers.clockAheadMs);
       freePolls = host === undefined ? freePolls + 1 : 0;
       // The second check comes after a random pause, so that of several daemons started together one is first.
       if (freePolls > 1) {

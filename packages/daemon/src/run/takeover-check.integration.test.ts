@@ -5,7 +5,7 @@ import { EtcdMember } from '@etcd-ops/etcd-client';
 import { missingServers, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test, vi } from 'vitest';
 import { FenceFiles } from '../fence/fence-files.ts';
-import { ORIGIN_BOOT_MS } from '../fence/possible-origin.ts';
+import { ORIGINAL_BOOT_MS } from '../fence/possible-original.ts';
 import { TakeoverCheck } from './takeover-check.ts';
 import { WriterPoll } from './writer-poll.ts';
 
@@ -24,12 +24,12 @@ test(
       endpoints,
       store: { provider: 'Local', bucket: dir.path },
     });
-    const origin = { cluster: 'prod', writer: '1'.repeat(16), host: 'elsewhere', endpoints, timeline: 1 };
+    const original = { cluster: 'prod', writer: '1'.repeat(16), host: 'elsewhere', endpoints, timeline: 1 };
     const clusterId = (await member.linearizableRead()).clusterId.toString(16);
     const times = { since: at, seenAt: at, ttlMs: 180_000 };
     await store.put(
-      writerKey(origin),
-      encodeWriter({ version: 1, kind: 'writer', state: 'ended', clusterId, ...origin, ...times }),
+      writerKey(original),
+      encodeWriter({ version: 1, kind: 'writer', state: 'ended', clusterId, ...original, ...times }),
     );
     const check = new TakeoverCheck({
       cluster,
@@ -40,12 +40,12 @@ test(
       signal,
     });
     await expect(check.findActiveHost()).rejects.toThrow('may be a clone of elsewhere');
-    clock.skip(ORIGIN_BOOT_MS);
+    clock.skip(ORIGINAL_BOOT_MS);
     expect(await check.findActiveHost()).toBeUndefined();
 
     await store.put(
-      writerKey(origin),
-      encodeWriter({ version: 1, kind: 'writer', state: 'writes', clusterId, ...origin, ...times }),
+      writerKey(original),
+      encodeWriter({ version: 1, kind: 'writer', state: 'writes', clusterId, ...original, ...times }),
     );
     expect(await check.findActiveHost()).toBe('elsewhere');
     clock.skip(2 * times.ttlMs);

@@ -16,7 +16,7 @@ import { etcdAccess } from '@etcd-ops/service-kit';
 import { DivergenceCheck } from '../fence/divergence-check.ts';
 import type { FenceFiles } from '../fence/fence-files.ts';
 import { wasDisplaced } from '../fence/fence-review.ts';
-import { isPossibleOrigin, ORIGIN_BOOT_MS } from '../fence/possible-origin.ts';
+import { isPossibleOriginal, ORIGINAL_BOOT_MS } from '../fence/possible-original.ts';
 import { compareStoredEnd } from '../fence/stored-end.ts';
 import { POLL_TIMEOUT_MS_MAX } from './check-etcd.ts';
 import type { WriterPoll } from './writer-poll.ts';
@@ -33,7 +33,7 @@ export interface TakeoverOptions {
 
 /**
  * Decides at each poll whether a standby daemon may take over the backups. It may if no other daemon's writer record is live and this host
- * is not fenced. A host is fenced (barred from writing) when its etcd has diverged from the backed-up one, as on a cloned VM. The "origin"
+ * is not fenced. A host is fenced (barred from writing) when its etcd has diverged from the backed-up one, as on a cloned VM. The "original"
  * is the host of which this one may be a clone.
  */
 export class TakeoverCheck {
@@ -48,7 +48,7 @@ export class TakeoverCheck {
 
   constructor(options: TakeoverOptions) {
     this.#options = options;
-    this.#yieldsUntilMs = monotonicMs(options.clock) + ORIGIN_BOOT_MS;
+    this.#yieldsUntilMs = monotonicMs(options.clock) + ORIGINAL_BOOT_MS;
   }
 
   /**
@@ -91,7 +91,7 @@ export class TakeoverCheck {
       const facts = { cluster: cluster.name, host: hostname(), clusterId, endpoints: cluster.endpoints };
       throw repositoryInUse(await writers.openStore(), facts, [active]);
     }
-    if (active === undefined && last?.record.clusterId === clusterId) await this.#yieldToOrigin(last.record);
+    if (active === undefined && last?.record.clusterId === clusterId) await this.#yieldToOriginal(last.record);
     const wroteLast = entries.some((one) => one.writer === own && one.modifiedAtMs >= (last?.modifiedAtMs ?? 0));
     if (active === undefined && last !== undefined && !wroteLast) return await this.#yieldToSilenced(last.record);
     writers.refusal = undefined;
@@ -111,14 +111,14 @@ export class TakeoverCheck {
     return state === 'writes' && monotonicMs(clock) - this.#storeFailedMs < ttlMs / 2 ? host : undefined;
   }
 
-  /** A clone and its origin often boot together, and then no rows tell which of them has the real cluster. */
-  async #yieldToOrigin(record: WriterRecord): Promise<void> {
+  /** A clone and its original often boot together, and then no rows tell which of them has the real cluster. */
+  async #yieldToOriginal(record: WriterRecord): Promise<void> {
     const { fenceFiles, clock } = this.#options;
-    if (monotonicMs(clock) >= this.#yieldsUntilMs || !isPossibleOrigin(record)) return;
+    if (monotonicMs(clock) >= this.#yieldsUntilMs || !isPossibleOriginal(record)) return;
     const state = await fenceFiles.readState();
     // A host with a state of its own has written here before, and `WriterFence` guards a copied one.
     if (state !== undefined && (this.#options.own !== '' || state.wrote?.host === hostname())) return;
-    const [{ host, cluster }, seconds] = [record, ORIGIN_BOOT_MS / 1_000];
+    const [{ host, cluster }, seconds] = [record, ORIGINAL_BOOT_MS / 1_000];
     throw new EtcdOpsError('REPOSITORY_IN_USE', {
       message: {
         en: `This host may be a clone of ${host}, which wrote to the repository ${cluster} last`,
@@ -164,7 +164,7 @@ export class TakeoverCheck {
     }
     if (end?.rows !== 'other' || fencing?.clusterId !== undefined) return;
     // A lone etcd on the loopback of another host is not this one. Until its renewals prove that, a restore would take it without asking.
-    const isElsewhere = isActive && record.timeline === end.timeline && isPossibleOrigin(record);
+    const isElsewhere = isActive && record.timeline === end.timeline && isPossibleOriginal(record);
     if (history === 'other' || (isElsewhere && wasDisplaced(await files.readState(), record))) {
       const [at, { clusterId }] = [new Date().toISOString(), end];
       await files.fence({ at, ...fencing, reason: 'diverged', host: record.host, isProven: true, clusterId });

@@ -36,6 +36,7 @@ export class WriterPoll {
   #listedMs = -Infinity;
   /** The difference between the store's clock and the monotonic one. */
   #storeAheadMs: number;
+  #hasSeenRenewal = false;
 
   constructor(cluster: string, openStore: () => Promise<ObjectStore>, clock: Clock) {
     this.#cluster = cluster;
@@ -46,6 +47,11 @@ export class WriterPoll {
 
   get storeNowMs(): number {
     return monotonicMs(this.#clock) + this.#storeAheadMs;
+  }
+
+  /** How far this host's clock is ahead of the store's. It is 0 until a renewal has shown the store's time. */
+  get clockAheadMs(): number {
+    return this.#hasSeenRenewal ? this.#clock.now() - this.storeNowMs : 0;
   }
 
   /** Returns the writer that has been at work for longest. */
@@ -113,6 +119,7 @@ export class WriterPoll {
   #note({ key, record, modifiedAtMs }: WriterEntry, beforeMs: number): void {
     const known = this.#entries.find((one) => one.key === key)?.record;
     if (known !== undefined && !isDeepStrictEqual(known, record)) {
+      this.#hasSeenRenewal = true;
       this.#storeAheadMs = Math.min(this.#storeAheadMs, modifiedAtMs + ROUNDING_MS - beforeMs);
     }
     this.#storeAheadMs = Math.max(this.#storeAheadMs, modifiedAtMs - monotonicMs(this.#clock));
