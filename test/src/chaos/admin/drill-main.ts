@@ -14,6 +14,7 @@
  */
 import { parseArgs } from 'node:util';
 import { Random } from '@etcd-ops/core';
+import { Tally } from '../tally.ts';
 import { chaosSeed } from '../world/chaos-env.ts';
 import { ACT_NAMES, type ActName } from './acts.ts';
 import { EARLIER_RELEASE, HARMLESS_ACTS } from './harmless-acts.ts';
@@ -33,7 +34,7 @@ const { values } = parseArgs({
 const seed = values.seed === undefined ? chaosSeed() % 100_000 : Number(values.seed);
 const chosen = values.acts?.map((list) => list.split(',').map(parseAct));
 const indexes = Array.from({ length: chosen?.length ?? Number(values.rounds) }).keys();
-const ends = { protected: 0, alarmed: 0, failed: 0 };
+const tally = new Tally('admin');
 
 function parseAct(text: string): ActName {
   const name = ACT_NAMES.find((one) => one === text);
@@ -55,8 +56,8 @@ async function work(): Promise<void> {
     const random = new Random(seed * 10_000 + number);
     const acts = chosen?.[index] ?? drawActs(number, random);
     const { end, summary, findings, transcript } = await runRound(acts, random);
-    ends[end]++;
     const details = [
+      tally.count(acts.join(), findings),
       summary,
       ...findings.map((one) => `FOUND ${one}`),
       ...(values.verbose || end === 'failed' ? transcript : []),
@@ -71,5 +72,4 @@ if (values.harmless && EARLIER_RELEASE === undefined) {
   process.stdout.write('No upgrades are drawn, because ETCD_OPS_TEST_EARLIER_RELEASE names no program.\n');
 }
 await Promise.all(Array.from({ length: Number(values.parallel) }, work));
-process.stdout.write(`seed ${seed}: ${JSON.stringify(ends)}\n`);
-process.exitCode = ends.failed === 0 && ends.protected + ends.alarmed > 0 ? 0 : 1;
+tally.report(seed);

@@ -2,10 +2,10 @@ import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Random } from '@etcd-ops/core';
-import { eventually, startEtcd } from '@etcd-ops/test-kit';
+import { startEtcd } from '@etcd-ops/test-kit';
 import { UserShell, type CliResult } from '../../fixture/index.ts';
 import { PATIENT_COMMAND } from '../oracle/new-machine.ts';
-import type { Host } from './host.ts';
+import { UNDER_NAME, type Host } from './host.ts';
 import type { Site } from './site.ts';
 
 /** The `etcd-ops` of an earlier release. Without it, no upgrade is drawn. */
@@ -14,8 +14,6 @@ export const EARLIER_RELEASE = process.env['ETCD_OPS_TEST_EARLIER_RELEASE'];
 const SKEW_SECONDS_MAX = 600;
 /** A daemon has started and stored deltas, or stands by, after this time. */
 const RUN_MS = 40_000;
-/** A renamed host waits two minutes before it writes. */
-const FIRST_DELTA_MS_MAX = 240_000;
 
 /** After any sequence of these, the backups must go on without a person, and nobody may be paged. */
 export const HARMLESS_ACTS = {
@@ -35,15 +33,7 @@ export const HARMLESS_ACTS = {
   upgrade,
 } satisfies Record<string, (site: Site, random: Random) => Promise<string | void>>;
 
-async function awaitDelta({ bucket }: Site['s3']): Promise<void> {
-  const earlier = new Set(bucket.keys());
-  const hasNew = () => bucket.keys().some((key) => key.includes('/delta/') && !earlier.has(key));
-  await eventually(hasNew, { timeoutMs: FIRST_DELTA_MS_MAX, intervalMs: 1_000 });
-}
-
-async function skew({ host, oracle, s3 }: Pick<Site, 'host' | 'oracle' | 's3'>, seconds: number): Promise<string> {
-  // While a daemon waits for its predecessor, a step of its clock cannot be told from minutes without a backup.
-  await awaitDelta(s3);
+async function skew({ host, oracle }: Pick<Site, 'host' | 'oracle'>, seconds: number): Promise<string> {
   oracle.noteClock(seconds * 1_000);
   await host.setClock(seconds * 1_000);
   return `the clock is off by ${seconds} s`;
@@ -57,11 +47,11 @@ async function recreate(host: Host, random: Random, { hasVolume }: { hasVolume: 
 }
 
 /** Stops the daemon for long enough that a standby with a wrong clock takes over. */
-async function failOver({ host, peers, owned, scratch, oracle, s3 }: Site, random: Random): Promise<string> {
+async function failOver({ host, peers, owned, scratch, oracle }: Site, random: Random): Promise<string> {
   const name = `peer-${peers.length + 1}`;
   const peer = owned.use(await host.addPeer(name, scratch.file(name)));
   peers.push(peer);
-  const note = await skew({ host: peer, oracle, s3 }, random.integer(-SKEW_SECONDS_MAX, SKEW_SECONDS_MAX));
+  const note = await skew({ host: peer, oracle }, random.integer(-SKEW_SECONDS_MAX, SKEW_SECONDS_MAX));
   peer.startDaemon();
   await delay(RUN_MS);
   await host.stopDaemon(random.pick(['SIGTERM', 'SIGKILL'] as const));
@@ -86,8 +76,6 @@ async function rehearse({ host, scratch, s3, safe }: Site): Promise<void> {
   const [dataDir, keyFile] = [scratch.file('rehearsed'), scratch.file('from-the-safe.txt')];
   await rm(dataDir, { recursive: true, force: true });
   await writeFile(keyFile, safe.recoveryKey, { mode: 0o600 });
-  // A daemon that still waits for its predecessor writes nothing, so `init` could not know that production runs.
-  await awaitDelta(s3);
   requireSuccess(await host.run(['restore', '--data-dir', dataDir, '--initial-cluster-token', 'spare']));
   await using etcd = await startEtcd({ dataDir, name: 'default' });
   const { stderr } = await new UserShell(scratch.file('spare'), s3.variables).run(
@@ -96,7 +84,7 @@ async function rehearse({ host, scratch, s3, safe }: Site): Promise<void> {
       ...['--bucket', 's3://backups', '--store-endpoint', s3.spec.endpoint, '--identity-file', keyFile],
       ...['--config', scratch.file('spare', 'config.yaml')],
     ],
-    PATIENT_COMMAND,
+    { ...PATIENT_COMMAND, through: [...UNDER_NAME, 'spare'] },
   );
   if (!stderr.includes('this etcd is a copy')) throw new Error(`init has not refused a rehearsal:\n${stderr}`);
 }

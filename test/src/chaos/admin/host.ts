@@ -14,7 +14,7 @@ const WRITE_PERIOD_MS = 2_000;
 const RESTART_MS = 15_000;
 /** The oracle reads the last writes within this time. */
 const SETTLE_MS = 2_000;
-const UNDER_NAME = ['unshare', '--map-root-user', '--uts', 'sh', '-c', 'hostname "$0" && exec "$@"'];
+export const UNDER_NAME = ['unshare', '--map-root-user', '--uts', 'sh', '-c', 'hostname "$0" && exec "$@"'];
 const FAULT_HOOK = new URL('../world/fault-hook.ts', import.meta.url).href;
 
 interface HostOptions {

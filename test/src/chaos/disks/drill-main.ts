@@ -1,5 +1,6 @@
 import { parseArgs } from 'node:util';
 import { etcdVersions } from '@etcd-ops/test-kit';
+import { Tally } from '../tally.ts';
 import { chaosSeed } from '../world/chaos-env.ts';
 import { describeRound, drawRound } from './draw-round.ts';
 import { runRound } from './run-round.ts';
@@ -19,12 +20,14 @@ const seed = values.seed === undefined ? chaosSeed() % 100_000 : Number(values.s
 const versions = values.etcd === undefined ? etcdVersions({ withBuilt: true }) : [values.etcd];
 const numbers = Array.from({ length: Number(values.rounds) }, (_, index) => Number(values.round) + index).values();
 const ends = { all: 0, some: 0, nothing: 0, failed: 0 };
+const tally = new Tally('disks');
 
 async function work(): Promise<void> {
   for (const number of numbers) {
     const round = drawRound(seed * 10_000 + number, versions);
     const { end, findings, transcript } = await runRound(round);
     ends[end]++;
+    tally.count(describeRound(round), end === 'failed' && findings.length === 0 ? [end] : findings);
     const details = [
       ...findings.map((one) => `FOUND ${one}`),
       ...(values.verbose || end === 'failed' ? transcript : []),
@@ -37,4 +40,4 @@ async function work(): Promise<void> {
 process.stdout.write(`seed ${seed}, etcd ${versions.join(', ')}\n`);
 await Promise.all(Array.from({ length: Number(values.parallel) }, work));
 process.stdout.write(`seed ${seed}: ${JSON.stringify(ends)}\n`);
-process.exitCode = ends.failed === 0 ? 0 : 1;
+tally.report(seed);

@@ -1,5 +1,6 @@
 import { parseArgs } from 'node:util';
 import { etcdVersions } from '@etcd-ops/test-kit';
+import { Tally } from '../tally.ts';
 import { chaosSeed } from '../world/chaos-env.ts';
 import { describeRound, drawLostQuorum, drawMistake, drawRound } from './draw-round.ts';
 import { FirstData } from './first-data.ts';
@@ -23,6 +24,7 @@ const versions = values.etcd === undefined ? etcdVersions({ withBuilt: true }) :
 const numbers = Array.from({ length: Number(values.rounds) }, (_, index) => Number(values.round) + index).values();
 const draw = values['lost-quorum'] ? drawLostQuorum : values['by-hand'] ? drawMistake : drawRound;
 const ends = { healthy: 0, person: 0, failed: 0 };
+const tally = new Tally('clusters');
 
 await using data = new FirstData();
 
@@ -32,6 +34,7 @@ async function work(): Promise<void> {
     const begunMs = performance.now();
     const { end, findings, steps, transcript } = await runRound(round, data);
     ends[end]++;
+    tally.count(describeRound(round), end === 'failed' && findings.length === 0 ? [end] : findings);
     const seconds = Math.round((performance.now() - begunMs) / 1_000);
     const details = [
       ...findings.map((finding) => `FOUND ${finding}`),
@@ -46,4 +49,4 @@ async function work(): Promise<void> {
 process.stdout.write(`seed ${seed}, etcd ${versions.join(', ')}\n`);
 await Promise.all(Array.from({ length: Number(values.parallel) }, work));
 process.stdout.write(`seed ${seed}: ${JSON.stringify(ends)}\n`);
-process.exitCode = ends.failed === 0 ? 0 : 1;
+tally.report(seed);

@@ -199,6 +199,7 @@ export class Site implements AsyncDisposable {
     await patiently(async () => {
       const memberID = (await ask(directUrl, 'maintenance/status')).header.member_id;
       await ask(directUrl, 'maintenance/alarm', { action: 'ACTIVATE', alarm: 'CORRUPT', memberID });
+      return true;
     });
   }
 
@@ -228,6 +229,6 @@ export class Site implements AsyncDisposable {
   }
 }
 
-async function patiently(condition: () => Promise<unknown>, intervalMs = 200): Promise<void> {
+async function patiently(condition: () => Promise<boolean>, intervalMs = 200): Promise<void> {
   await eventually(condition, { timeoutMs: START_MS_MAX, intervalMs });
 }

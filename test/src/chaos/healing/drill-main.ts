@@ -23,6 +23,7 @@
  */
 import { parseArgs } from 'node:util';
 import { oldestAndNewestNats } from '@etcd-ops/test-kit';
+import { Tally } from '../tally.ts';
 import { chaosSeed } from '../world/chaos-env.ts';
 import { describeRound, drawRound, LAYOUTS } from './draw-round.ts';
 import { runRound } from './run-round.ts';
@@ -46,7 +47,7 @@ const layout = LAYOUTS.find((one) => one === values.layout);
 if (layout !== values.layout) throw new Error(`--layout takes ${LAYOUTS.join(', ')}`);
 const clusters = Number(values.clusters);
 if (!(clusters >= 1)) throw new Error('--clusters takes a number from 1');
-const ends = { healed: 0, person: 0, failed: 0 };
+const tally = new Tally('healing');
 
 async function play(number: number): Promise<string[]> {
   const round = drawRound(seed, number, {
@@ -58,16 +59,16 @@ async function play(number: number): Promise<string[]> {
   const name = `round ${number}: ${describeRound(round)}`;
   try {
     const { end, seconds, findings, restarted, waits = '', claims, log } = await runRound(round);
-    ends[end]++;
     return [
       `${name} -> ${[...restarted.map((one) => `${one} exited`), end].join(' -> ')} after ${seconds} s`,
+      tally.count(name, findings),
       ...(waits === '' ? [] : [`untouched: ${waits}`]),
       ...(claims === undefined ? [] : [claims]),
       ...findings.map((finding) => `FOUND ${finding}`),
       ...(values.verbose || end === 'failed' ? log.trim().split('\n') : []),
     ];
   } catch (error) {
-    ends.failed++;
+    tally.count(name, [String(error)]);
     return [`${name} -> broke off: ${error instanceof Error ? error.stack : String(error)}`];
   }
 }
@@ -78,5 +79,4 @@ async function work(): Promise<void> {
 
 process.stdout.write(`seed ${seed}${values.mounts ? '' : '; no full disks, because those need the right to mount'}\n`);
 await Promise.all(Array.from({ length: Number(values.parallel) }, work));
-process.stdout.write(`seed ${seed}: ${JSON.stringify(ends)}\n`);
-process.exitCode = ends.failed === 0 ? 0 : 1;
+tally.report(seed);

@@ -20,8 +20,8 @@ import type { Site, SiteCluster } from './site.ts';
 const BUDGET_MS = { delta: 20_000, full: 10_000, restore: 10_000 };
 /** When one of three nodes leaves or returns, NATS elects leaders, and clients reconnect. That time counts for no budget. */
 const ELECTION_MS = 20_000;
-/** A node that hangs is noticed only by its pings, and loses requests for this long (docs/operations/fleet.md). */
-const HANG_MS = 40_000;
+/** A node that hangs loses requests for `forMs`, and a task among them begins `lateMs` late (docs/operations/fleet.md). */
+const HANG = { forMs: 40_000, lateMs: 30_000 };
 const GIVE_UP_MS = 60_000;
 const POLL_MS = 1_000;
 /** Fulls are rare, because a full would also store the change that waits for a delta. */
@@ -97,35 +97,35 @@ async function beginJob(bus: Bus, work: Work, { name: cluster }: SiteCluster, { 
   });
 }
 
-async function until<T>(holds: () => Promise<T>): Promise<Exclude<T, false>> {
-  return await eventually(holds, { timeoutMs: GIVE_UP_MS, intervalMs: POLL_MS });
+async function until<T>(holds: Parameters<typeof eventually<T>>[0]): Promise<Exclude<T, false>> {
+  return await eventually<T>(holds, { timeoutMs: GIVE_UP_MS, intervalMs: POLL_MS });
 }
 
 function withoutElections({ faults }: Round, fromMs: number, toMs: number): number {
   const windows = faults
     .filter((fault) => isAmong(fault, NATS_FAULTS))
-    .flatMap(({ kind, fromSeconds, toSeconds }) => [
-      { atMs: fromSeconds * 1_000, forMs: kind === 'NATS frozen' ? HANG_MS : ELECTION_MS },
-      { atMs: toSeconds * 1_000, forMs: ELECTION_MS },
-    ])
-    .toSorted((left, right) => left.atMs - right.atMs);
+    .flatMap(({ fromSeconds, toSeconds }) => [fromSeconds * 1_000, toSeconds * 1_000])
+    .toSorted((left, right) => left - right);
   let countedMs = 0;
   let reachedMs = fromMs;
   // Windows may overlap, and a moment is excused only once.
-  for (const { atMs, forMs } of windows) {
+  for (const atMs of windows) {
     countedMs += Math.max(0, Math.min(atMs, toMs) - reachedMs);
-    reachedMs = Math.max(reachedMs, atMs + forMs);
+    reachedMs = Math.max(reachedMs, atMs + ELECTION_MS);
   }
   return countedMs + Math.max(0, toMs - reachedMs);
 }
 
-export function judgeSamples(samples: readonly Sample[]): string[] {
+export function judgeSamples(samples: readonly Sample[], { faults }: Round): string[] {
+  const freezes = faults.filter(({ kind }) => kind === 'NATS frozen').map(({ fromSeconds }) => fromSeconds * 1_000);
   return samples
     .filter(({ work, ms, error }) => error !== undefined || ms > BUDGET_MS[work])
-    .map(
-      ({ cluster, work, fromSeconds, ms, error = 'over its budget' }) =>
-        `the ${work} of ${cluster} at ${fromSeconds} s waited ${ms} ms: ${error}`,
-    );
+    .map(({ cluster, work, fromSeconds, ms, error = 'over its budget' }) => {
+      const fromMs = fromSeconds * 1_000;
+      const meetsHang = freezes.some((atMs) => atMs - BUDGET_MS[work] <= fromMs && fromMs <= atMs + HANG.forMs);
+      const note = meetsHang && ms <= BUDGET_MS[work] + HANG.lateMs ? ', by one redelivery after a node froze' : '';
+      return `the ${work} of ${cluster} at ${fromSeconds} s waited ${ms} ms: ${error}${note}`;
+    });
 }
 
 /** Returns the longest wait of each kind of work. */

@@ -95,7 +95,7 @@ async function playRound(round: Round, site: Site): Promise<Omit<Outcome, 'log'>
   }
   healed.abort();
   const samples = await sampling;
-  const findings = [...healing.findings, ...judgeSamples(samples), ...judgeAlerts(round, site)];
+  const findings = [...healing.findings, ...judgeSamples(samples, round), ...judgeAlerts(round, site)];
   if (healing.findings.length === 0) {
     for (const cluster of [clusters[0]!, clusters.at(-1)!]) findings.push(...(await compareRestore(cluster, due)));
   }

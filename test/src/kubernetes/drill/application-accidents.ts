@@ -29,14 +29,7 @@ export interface Scene {
 
 /** Each lets an accident happen, and returns the one command with which the administrator undoes it. */
 export const APPLICATION_ACCIDENTS = {
-  /** Flux prunes the part of the application that has no disk. It comes first, because only its alarm is subject to the hourly limit. */
-  async kustomization(scene) {
-    const { name } = scene.app;
-    await makeResource(scene, KUSTOMIZATION);
-    await remove(scene, '--namespace', name, `kustomizations.kustomize.toolkit.fluxcd.io/${name}`);
-    await remove(scene, '--namespace', name, 'deployment/worker', 'configmap/worker');
-    return await followAlarm(scene, { takesDisk: false });
-  },
+  kustomization: pruneKustomization,
 
   /** The database is still stopping when the alarm arrives. */
   async namespace(scene) {
@@ -98,6 +91,9 @@ export const APPLICATION_ACCIDENTS = {
     await remove(scene, '--namespace', scene.app.name, 'all', '--all');
     return await followAlarm(scene);
   },
+
+  /** By now, the earlier accidents have used up the alarms of the hour. */
+  'late-kustomization': pruneKustomization,
 
   /** The claim and its volume are deleted while the database runs. They must stay when their pod and the controllers have restarted. */
   async pending(scene) {
@@ -194,6 +190,15 @@ export const APPLICATION_ACCIDENTS = {
 } satisfies Record<string, (scene: Scene) => Promise<CliResult>>;
 
 export type ApplicationAccident = keyof typeof APPLICATION_ACCIDENTS;
+
+/** Flux prunes the part of the application that has no disk. */
+async function pruneKustomization(scene: Scene): Promise<CliResult> {
+  const { name } = scene.app;
+  await makeResource(scene, KUSTOMIZATION);
+  await remove(scene, '--namespace', name, `kustomizations.kustomize.toolkit.fluxcd.io/${name}`);
+  await remove(scene, '--namespace', name, 'deployment/worker', 'configmap/worker');
+  return await followAlarm(scene, { takesDisk: false });
+}
 
 async function remove({ cluster }: Scene, ...args: string[]): Promise<void> {
   await cluster.run('kubectl', 'delete', '--wait=false', ...args);

@@ -1,5 +1,6 @@
 import { inspect, parseArgs } from 'node:util';
 import { Random } from '@etcd-ops/core';
+import { Tally } from '../../chaos/tally.ts';
 import { chaosSeed } from '../../chaos/world/chaos-env.ts';
 import { ACCIDENTS, type AccidentName } from './accidents.ts';
 import { APPLICATION_ACCIDENTS, type ApplicationAccident } from './application-accidents.ts';
@@ -59,21 +60,26 @@ function applicationRounds(random: Random): ApplicationRound[] {
   return names.map((application) => ({ seed: random.integer(1, 999_999), application }));
 }
 
-let [done, failed] = [0, 0];
+const tally = new Tally('kubernetes');
+let done = 0;
 const isOver = (): boolean => done >= rounds;
 
-/** Ends at the first fault, because what that left behind would spoil the next rounds. */
+/** Ends at the first unexpected fault, because what that left behind would spoil the next rounds. */
 async function play<One extends object>(
   planned: readonly One[],
-  run: (round: One) => Promise<{ faults: string[] }>,
+  run: (round: One) => Promise<{ faults: string[]; output?: string }>,
 ): Promise<void> {
   for (const round of planned.slice(0, rounds - done)) {
-    const { faults, ...facts } = await run(round).catch((error: unknown) => ({ faults: [inspect(error)] }));
-    process.stdout.write(`  round ${++done}: ${JSON.stringify({ ...round, ...facts })}\n`);
-    if (faults.length === 0) continue;
-    process.stdout.write(faults.map((fault) => `  FAULT ${fault}\n`).join(''));
-    failed++;
-    return;
+    const {
+      faults,
+      output = '',
+      ...facts
+    } = await run(round).catch((error: unknown) => ({ faults: [inspect(error)], output: '' }));
+    const description = JSON.stringify({ ...round, ...facts });
+    const verdict = tally.count(description, faults);
+    process.stdout.write(`  round ${++done}: ${description} -> ${verdict}\n`);
+    if (faults.length > 0) process.stdout.write(`${faults.map((fault) => `  FAULT ${fault}\n`).join('')}${output}\n`);
+    if (verdict === 'failed') return;
   }
 }
 
@@ -119,5 +125,4 @@ if (missing !== undefined) throw new Error(missing);
 for (let index = Number(values.world); !isOver(); index++) {
   await (values['real-node'] ? playRealNode : playWorld)(index);
 }
-process.stdout.write(`${done - failed} of ${done} rounds of seed ${seed} held\n`);
-process.exitCode = failed === 0 ? 0 : 1;
+tally.report(seed);

@@ -21,8 +21,8 @@ test(
     const options = { encrypted: ['secrets'], cbor: true, registryPrefix: '/registry' };
     await using world = await DrillWorld.start(options, new Random(seed));
     for (const round of ROUNDS) {
-      const { faults, removed } = await runRound(world, round);
-      expect(faults, JSON.stringify(round)).toEqual([]);
+      const { faults, removed, output } = await runRound(world, round);
+      expect(faults, `${JSON.stringify(round)} ${output}`).toEqual([]);
       expect(removed).toBeGreaterThan(0);
     }
   },

@@ -36,7 +36,10 @@ export interface RoundReport {
   /** Objects that the accident removed. */
   removed: number;
   exitCode: number | null;
+  /** The report says that it could not read the record of a Helm release. */
+  isReleaseUnknown: boolean;
   faults: string[];
+  output: string;
 }
 
 /** Returns why the drill cannot run. */
@@ -60,7 +63,6 @@ export async function runRound(world: DrillWorld, round: Round): Promise<RoundRe
   await shop.fill();
   await accident.prepare?.({ world, shop, random });
   const before = new Map(await world.settle());
-  const timeBefore = new Date().toISOString();
 
   const flags = await accident.happen({ world, shop, before, random });
   await world.settle();
@@ -69,11 +71,7 @@ export async function runRound(world: DrillWorld, round: Round): Promise<RoundRe
   const keyFlags = await rotate(world, round);
   const damaged = await listCluster(world.kubernetes);
 
-  let result = await undo(world, accident, [...flags, ...keyFlags]);
-  // Encryption hides where an uninstall with a hook began, and the report then asks for a time.
-  if (round.accident === 'hook' && result.stdout.includes('release-unknown')) {
-    result = await undo(world, accident, [...flags, ...keyFlags, '--time', timeBefore]);
-  }
+  const result = await undo(world, accident, [...flags, ...keyFlags]);
   const excuses = [...(accident.excuses ?? []), ...(lacksKeys(world, round) ? KEY_EXCUSES : [])];
   // Dependents of an owner that was made anew stay out, or vanish again if they are encrypted.
   if (round.accident === 'recreated') excuses.push('no-owner', ...(lacksKeys(world, round) ? ['vanished'] : []));
@@ -85,12 +83,15 @@ export async function runRound(world: DrillWorld, round: Round): Promise<RoundRe
     return faults.length === 0;
   };
   await eventually(isClean, { timeoutMs: VERDICT_MS }).catch((error: unknown) => {
-    faults.push(
-      String(error),
-      `undelete ${flags.join(' ')} said:\n${result.stdout.replaceAll(/\s+/g, ' ')}\n${result.stderr}`,
-    );
+    if (faults.length === 0) faults.push(String(error));
   });
-  return { removed: [...before.keys()].filter((path) => !damaged.has(path)).length, exitCode: result.exitCode, faults };
+  return {
+    removed: [...before.keys()].filter((path) => !damaged.has(path)).length,
+    exitCode: result.exitCode,
+    isReleaseUnknown: result.stdout.includes('release-unknown'),
+    faults,
+    output: `undelete ${flags.join(' ')} said:\n${result.stdout.replaceAll(/\s+/g, ' ')}\n${result.stderr}`,
+  };
 }
 
 /** @returns the flags that give undelete its keys. */

@@ -1,0 +1,45 @@
+interface ExpectedFailure {
+  drill: string;
+  /** Matches the description of a round, with the evidence that its drill adds. */
+  round: RegExp;
+  /** A round with any other finding has failed. */
+  finding: RegExp;
+  /** Why the gap stays. */
+  reason: string;
+}
+
+/** The known gaps of the product. No drill is steered around them: it plays their rounds, and counts those apart. */
+export const EXPECTED_FAILURES: Readonly<Record<string, ExpectedFailure>> = {
+  'uninstall-behind-hook': {
+    drill: 'kubernetes',
+    round: /"accident":"hook".*"exitCode":8,"isReleaseUnknown":true/,
+    finding: /^\S+\/(?:news|clusterroles\/shop-\d+|sh\.helm\.release\.\S+) is (?:not named|left out)/,
+    reason:
+      'A hook splits an uninstall into two deletions, and only the record of Helm joins them. If that is encrypted, ' +
+      'undelete ends with 8 and asks for a key or a time. A guess could bring back what was deleted on purpose.',
+  },
+  'alarm-beyond-hourly-limit': {
+    drill: 'kubernetes',
+    round: /"application":"late-kustomization"/,
+    finding: /^Error: no alarm was raised/,
+    reason:
+      'Beyond the hourly limit, a deletion of this kind gets neither an alarm nor a pin. The limit keeps a busy ' +
+      'cluster from flooding the receivers, and the objects stay restorable for as long as retention keeps them.',
+  },
+  'task-lost-by-hanging-node': {
+    drill: 'healing',
+    round: /NATS frozen/,
+    finding: /: over its budget, by one redelivery after a node froze$/,
+    reason:
+      'NATS delivers a task that went to a hanging node again only after the 30 seconds of its acknowledgement ' +
+      'timeout. A shorter timeout would take tasks away from workers that are only busy.',
+  },
+  'rehearsal-during-repeated-waits': {
+    drill: 'admin',
+    round: /recreate-[a-z-]+,(?:recreate-[a-z-]+|reboot|kill-daemon|pause-daemon|upgrade),rehearse/,
+    finding: /^the round broke off: Error: init has not refused a rehearsal/,
+    reason:
+      'A renamed host may be a clone, so it writes nothing while it waits, and each restart begins that wait anew. ' +
+      'init allows for one wait, because every further one would delay the backups after a real recovery.',
+  },
+};
