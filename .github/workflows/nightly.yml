@@ -39,6 +39,8 @@ jobs:
           - tools/mutate/mutate.sh --every 3 rights replay
           - tools/mutate/mutate.sh --every 3 hosts undo
           - tools/mutate/mutate.sh --every 3 members directories
+          - tools/mutate/mutate.sh --every 3 deleting encrypting ranges
+          - tools/mutate/mutate.sh fencing flushing reserve defragmenting
     runs-on: ubuntu-24.04
     # The tests take their older servers, Chromium and Prometheus from Debian's packages.
     container:

@@ -29,6 +29,75 @@ export const AREAS: Readonly<Record<string, Area>> = {
       'packages/core/src/operations/{copy,merge,retention}/*.test.ts',
     ],
   },
+  deleting: {
+    files: [
+      ...inFolder(
+        'packages/core/src',
+        'operations/retention/plan-cutoff operations/copy/replicate repository/pin-releases',
+      ),
+      ...inFolder('packages/core/src/repository/listing-cache', 'listing-cache compare-listings follow-inventory'),
+      ...inFolder('packages/actions/src/compact', 'apply-cutoff resolve-cutoff'),
+      ...inFolder('packages/cli/src/retention', 'run-gc-before cutoff-elsewhere confirm-retention'),
+      'packages/service-kit/src/held-retention.ts',
+    ],
+    tests: [
+      'packages/core/src/{operations/copy,repository,repository/listing-cache}/*.test.ts',
+      'packages/actions/src/compact/*.test.ts',
+      'packages/cli/src/retention/*.test.ts',
+      'packages/service-kit/src/held-retention.test.ts',
+      'test/src/model/model.test.ts',
+    ],
+  },
+  fencing: {
+    files: [
+      ...inFolder(
+        'packages/daemon/src/fence',
+        'writer-fence fence-review fenced-store divergence-check possible-original',
+      ),
+      ...inFolder('packages/daemon/src/run', 'takeover-check writer-poll'),
+      ...inFolder('packages/core/src', 'operations/retention/disputes repository/writers/repository-claim'),
+      'packages/cli/src/init/refuse-rehearsal.ts',
+    ],
+    tests: [
+      'packages/daemon/src/{fence,run}/*.test.ts',
+      'packages/core/src/operations/retention/disputes.test.ts',
+      'packages/core/src/repository/writers/*.test.ts',
+      'packages/cli/src/init/refuse-rehearsal.test.ts',
+    ],
+  },
+  flushing: {
+    files: [
+      'packages/bus/src/events/flush-events.ts',
+      'services/uploader/src/durable-step.ts',
+      ...inFolder('packages/cli/src/store', 'flush-captured request-flush'),
+    ],
+    tests: ['packages/bus/src/events/*.test.ts', 'services/uploader/src/*.test.ts', 'packages/cli/src/store/*.test.ts'],
+  },
+  ranges: {
+    files: inFolder('packages/core/src/storage/remote', 'remote-read read-pieces'),
+    tests: ['packages/core/src/storage/remote/*.test.ts'],
+  },
+  encrypting: {
+    files: [
+      ...inFolder('packages/cli/src/init', 'choose-keys choose-recipients key-file rotate-keys shared-secrets'),
+      ...inFolder('packages/cli/src/store', 'host-secrets confirm-recipients choose-encryption outdated-keys'),
+    ],
+    tests: ['packages/cli/src/{init,store}/*.test.ts'],
+  },
+  reserve: {
+    files: [
+      ...inFolder('packages/core/src/base', 'disk-reserve scratch-reserve cache-folders'),
+      'packages/actions/src/health/host-disk.ts',
+    ],
+    tests: ['packages/core/src/**/*-reserve.test.ts', 'packages/actions/src/health/host-disk.test.ts'],
+  },
+  defragmenting: {
+    files: [
+      ...inFolder('packages/actions/src/defrag', 'defrag-plan disk-room defragment-member defrag-and-disarm'),
+      'services/maintainer/src/defrag-window.ts',
+    ],
+    tests: ['packages/actions/src/defrag/*.test.ts', 'services/maintainer/src/defrag-window.test.ts'],
+  },
   operator: {
     files: [
       ...inFolder(

@@ -14,3 +14,13 @@ test.each([
   expect(isStored(POSITION, STREAM, upTo)).toBe(expected);
   expect(isStored({ ...POSITION, sequence: 9 }, STREAM, upTo)).toBe(true);
 });
+
+test.each([
+  [{ revision: 10 }, true],
+  [{ revision: 11 }, false],
+  [{ timeline: 1, revision: 99 }, true],
+  [{ timeline: 3, revision: 1 }, false],
+  [{}, false],
+])('a store that ends at revision 10 of timeline 2 has %j: %s', (upTo, expected) => {
+  expect(isStored({ ...POSITION, timeline: 2 }, STREAM, { kind: 'revision', ...upTo })).toBe(expected);
+});

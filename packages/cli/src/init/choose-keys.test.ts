@@ -6,11 +6,16 @@ import {
   encodeClusterRecord,
   encryptBuffer,
   Identities,
+  isEtcdOpsError,
   LocalStore,
+  orError,
   type ClusterRecord,
 } from '@etcd-ops/core';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, onTestFinished, test } from 'vitest';
+import { forkedBackups } from '../command-line/testing/forked-backups.ts';
+import { typeCommand } from '../command-line/testing/type-command.ts';
+import { compactCommand } from '../commands/compact.ts';
 import type { InitOptions } from '../options/init-options.ts';
 import { confirmRecipients, recipientsFingerprint } from '../store/confirm-recipients.ts';
 import { endorse, openHostSecrets, withMacs } from '../store/host-secrets.ts';
@@ -188,4 +193,49 @@ test('a host without a key takes what the fingerprint or a flag confirms', async
   expect(recipientsOf(await join('second', given, real, silent))).toEqual(real);
   const named = await join('third', { encryptionRecipients: [RECOVERY] }, [...real, INTRUDER], silent);
   expect(recipientsOf(named)).toEqual([RECOVERY]);
+});
+
+test.for([
+  ['the recovery key', recovery, 'joined'],
+  ['another key', intruder, 'IDENTITY_MISSING'],
+  ['no key', undefined, 'IDENTITY_MISSING'],
+] as const)('before the first backup, a further host is tried with %s', async ([, key, expected]) => {
+  const { store, plan, join, withKey, fileOf, real } = await setUp();
+  await join('second', withKey, real);
+  const chosen = {
+    ...HOST,
+    lacksBackup: true,
+    stored: { spec: { encryption: { recipients: real } } },
+  } as ChosenCluster;
+  const given = key === undefined ? {} : { identityFile: [fileOf(key)] };
+  const outcome = await orError(() => plan('third', given, (context) => obtainKey(context, store, chosen)));
+  expect(isEtcdOpsError(outcome) ? outcome.code : 'joined').toBe(expected);
+});
+
+test.for([
+  [{ encryption: { recipientsFile: '/etc/recipients' } }, 'read their recipients from /etc/recipients'],
+  [undefined, 'does not say to which keys'],
+] as const)('a host does not guess the recipients of the recorded settings %j', async ([spec, message]) => {
+  const { store, plan, withKey } = await setUp();
+  const chosen = { ...HOST, stored: { spec } } as ChosenCluster;
+  await expect(plan('second', withKey, (context) => obtainKey(context, store, chosen))).rejects.toThrow(message);
+});
+
+test('a key must open the newest backup, and the recovery key stays on a host only if no other does', async () => {
+  const { plan, withKey, fileOf } = await setUp();
+  await using backups = await forkedBackups();
+  await typeCommand(compactCommand, '--encryption-recipients', RECOVERY, ...backups.flags);
+  const chosen = {
+    ...HOST,
+    name: 'test',
+    stored: { spec: { encryption: { recipients: [RECOVERY] } } },
+  } as ChosenCluster;
+  const obtain = (context: InitContext) => obtainKey(context, backups.repository.store, chosen);
+  await expect(plan('first', {}, obtain)).rejects.toThrow('does not open the newest');
+  await expect(plan('second', { identityFile: [fileOf(intruder)] }, obtain)).rejects.toThrow(
+    'does not open the newest',
+  );
+  const host = await plan('second', withKey, obtain);
+  expect((await keyOf(host)).recipients).toContain(RECOVERY);
+  expect(JSON.stringify(host.warnings)).toContain('keeps the key that you gave');
 });

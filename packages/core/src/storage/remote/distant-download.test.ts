@@ -9,6 +9,7 @@ import { replaced } from './http-download.ts';
 import { remoteStoreOf } from './open-remote.ts';
 import { PIECE_BYTES } from './read-pieces.ts';
 import type { RemoteBucket } from './remote-bucket.ts';
+import { readRange } from './remote-read.ts';
 
 const CHUNK_BYTES = 1_000_000;
 const FULL = randomBytes(18 * PIECE_BYTES + 5);
@@ -60,7 +61,7 @@ function distantStore(spec: Partial<S3StoreSpec> = {}) {
   const store = remoteStoreOf(bucket, { provider: 'S3', bucket: 'far', ...spec }, { clock, firstAnswerMs: 2_000 });
   const isWhole = async (): Promise<boolean> =>
     (await collect(store.stream('full')).then((chunks) => Buffer.concat(chunks))).equals(FULL);
-  return { store, link, seen, isWhole, readByte: () => store.get('full', { length: 1 }) };
+  return { bucket, store, link, seen, isWhole, readByte: () => store.get('full', { length: 1 }) };
 }
 
 describe('a large object', () => {
@@ -80,6 +81,13 @@ describe('a large object', () => {
     const { link, isWhole } = distantStore();
     link.onChunk = () => (link.etag = '"2"');
     await expect(isWhole()).rejects.toThrow('was replaced');
+  });
+
+  test('is read from the chosen version in every piece', async () => {
+    const { bucket } = distantStore();
+    const read = vi.spyOn(bucket, 'read');
+    await collect(readRange(bucket, 'full', { versionId: 'old', connectionsMax: 2, length: 3 * PIECE_BYTES }));
+    expect(read.mock.calls.map(([, , options]) => options?.versionId)).toEqual(['old', 'old', 'old', 'old']);
   });
 
   test('shares its buffers with other downloads, and returns them when its reader stops', async () => {
