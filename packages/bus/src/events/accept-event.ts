@@ -15,7 +15,7 @@ export interface Expectation {
 export type SkipReason =
   /** Only known rows: a writer repeated what an earlier one had stored. Harmless. */
   | 'overlap'
-  /** The rows begin behind a hole. A fenced writer never leaves one: raise an alarm. */
+  /** The rows begin behind a hole. An `EventWriter` never leaves one: raise an alarm. */
   | 'beyond'
   | 'foreign-cluster'
   | 'foreign-timeline'

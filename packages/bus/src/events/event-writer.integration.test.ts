@@ -101,7 +101,7 @@ describe.each(NATS_VERSIONS)('nats-server %s', (version) => {
     expect(checkContiguous((await readAll(bus)).events).last).toBe(5);
   });
 
-  test('the reason for the fence: with several messages in flight, later ones are stored behind a foreign message', async (context) => {
+  test('the reason for the sequence check: with several messages in flight, later ones are stored behind a foreign message', async (context) => {
     const { bus } = await setUp(context);
     const { writer } = await EventWriter.open(bus, CLUSTER);
     await writer.publish(startEvent(0));

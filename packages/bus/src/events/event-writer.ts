@@ -38,7 +38,7 @@ export interface PublishOptions {
 }
 
 /**
- * THE FENCE. The only way to write to a cluster's event stream; it keeps the messages of two writers from mixing.
+ * The only way to write to a cluster's event stream. Its sequence check keeps the messages of two writers from mixing.
  *
  * Claim: however many writers run at the same time, the messages that readers accept form one contiguous history, and every message whose
  * `publish` resolved is part of it.
@@ -130,7 +130,7 @@ export class EventWriter {
    * BUS_FAILED: the server refused it. CANCELLED: the signal was aborted.
    */
   async publish(message: EventMessage, options: PublishOptions = {}): Promise<{ sequence: number }> {
-    if (this.#publishing) throw new Error('EventWriter: one message at a time is what makes it a fence');
+    if (this.#publishing) throw new Error('EventWriter: the sequence check needs one message at a time');
     const payload = encodePayload(message);
     const parts = Math.max(1, Math.ceil(payload.length / this.#partBytesMax));
     if (parts > EVENT_PARTS_MAX) throw new Error(`EventWriter: a message of ${payload.length} bytes`);

@@ -39,7 +39,7 @@ interface SeenStream {
 }
 
 /**
- * Reads the headers of a whole stream like a reader that starts at the known position. A fenced writer leaves no hole, but a damaged block,
+ * Reads the headers of a whole stream like a reader that starts at the known position. An `EventWriter` leaves no hole, but a damaged block,
  * an overwritten lost tail or a manual purge does. Rows behind a hole never count, and the writer would not notice, because it reads only
  * the end of the stream.
  *

@@ -11,8 +11,20 @@ import { wantedFulls } from './wanted-fulls.ts';
 import { windowNeeds } from './window.ts';
 
 /**
- * Returns what a repository promises after a collection: all that is left, and the lost revisions that the policy would still keep. The
- * rules are applied as if the lost fulls were there, so a loss ends when its backups would have expired. Pure.
+ * Returns what a repository promises after a collection: all that is `left`, and the lost revisions that the policy
+ * would still keep. The rules are applied as if the lost fulls were there, so a loss ends when its backups would have
+ * expired. It reads and changes nothing.
+ *
+ * For example, a repository had fulls at the revisions 10, 20, 30 and 40 and all deltas between them, so it promised
+ * 10-40. Somebody then deleted the full at 10 and the deltas up to 20. Now `left` is 20-40, and `lost` is 10-19.
+ *
+ * | policy          | `keptFulls`    | `policySpans` | promise | gap   |
+ * |-----------------|----------------|---------------|---------|-------|
+ * | keep the last 4 | 10, 20, 30, 40 | from 10 on    | 10-40   | 10-19 |
+ * | keep the last 3 | 20, 30, 40     | from 20 on    | 20-40   | none  |
+ *
+ * With four, the loss is reported until a fifth full would have replaced the one at 10, or a person accepts the loss.
+ * With three, retention would have deleted those backups anyway.
  */
 export function nextPromise(
   inventory: Inventory,
@@ -31,8 +43,8 @@ export function nextPromise(
   );
   const isRecent = (full: (typeof fulls)[number]): boolean =>
     full === fulls.at(-1) || (windowMs > 0 && full.reachedMs > startMs);
-  const kept = fulls.filter((full, index) => wanted.has(String(index)) || isRecent(full));
-  const due = kept.map((full) => ({
+  const keptFulls = fulls.filter((full, index) => wanted.has(String(index)) || isRecent(full));
+  const policySpans = keptFulls.map((full) => ({
     timeline: full.timeline,
     from: full.revision,
     to: deltaRetention === 'with-base' || isRecent(full) ? Infinity : full.revision,
@@ -40,15 +52,16 @@ export function nextPromise(
   if (windowMs > 0 && lost.length > 0) {
     const chainsOf = new Map(inventory.timelines.map((one) => [one.timeline, chains(one)]));
     const needs = windowNeeds(inventory, chainsOf, { startMs, windowMs, keptFulls: new Set() });
-    for (const [timeline, { from }] of needs) due.push({ timeline, from, to: Infinity });
+    for (const [timeline, { from }] of needs) policySpans.push({ timeline, from, to: Infinity });
     // A timeline that has lost all its fulls has no needs. It reaches into the window if the next one began there.
     for (const { timeline, record } of inventory.timelines) {
       const isInside = Date.parse(record?.startedAt ?? '') > startMs && !chainsOf.get(timeline - 1)?.length;
-      if (isInside) due.push({ timeline: timeline - 1, from: 1, to: Infinity });
+      if (isInside) policySpans.push({ timeline: timeline - 1, from: 1, to: Infinity });
     }
   }
+  // A full that cannot be read now is neither left nor lost, so what was promised of it stays promised.
   const unknown = intersect(unknownSpans(inventory), inventory.promise?.record?.spans ?? []);
-  return promiseOf(inventory, [...left, ...unknown, ...intersect(lost, due)], kept);
+  return promiseOf(inventory, [...left, ...unknown, ...intersect(lost, policySpans)], keptFulls);
 }
 
 /** Returns the fulls that the rules count and the recorded ones that are lost, in the order of an inventory. */
