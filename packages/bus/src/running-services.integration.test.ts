@@ -37,8 +37,8 @@ describe.each(NATS_VERSIONS)('nats-server %s', (version) => {
     }).next();
     await owners(watcher).put(watcherKey('w'), { version: 1, watcher: 'w', since: new Date().toISOString() });
     const seen = { ...none, scheduler: true, watcher: true, uploader: true };
-    await eventually(async () => (await runningServices(restorer))['uploader']);
-    await eventually(async () => (await runningServices(restorer))['scheduler']);
+    await eventually(async () => (await runningServices(restorer))['uploader'] === true);
+    await eventually(async () => (await runningServices(restorer))['scheduler'] === true);
     expect(await runningServices(restorer)).toMatchObject(seen);
 
     stop.abort();
@@ -120,10 +120,12 @@ test('the scheduler is found after the death of the NATS node on which it read t
   const follow = eventually(() =>
     followStream(bus, { stream: HISTORY_STREAM, filter: DONE_SUBJECTS, signal: stop.signal }).next(),
   );
-  await eventually(async () => (await runningServices(bus))['scheduler']);
+  await eventually(async () => (await runningServices(bus))['scheduler'] === true);
   stop.abort();
   await follow;
   // The consumer of the dead node might be that of a scheduler.
-  const services = await eventually(() => runningServices(bus));
-  expect([services['scheduler'], services['uploader']]).toEqual([undefined, false]);
+  await eventually(async () => {
+    const services = await runningServices(bus);
+    expect([services['scheduler'], services['uploader']]).toEqual([undefined, false]);
+  });
 });

@@ -16,11 +16,17 @@ export interface EventuallyOptions {
 }
 
 /**
+ * `undefined` counts as success, so that a callback may consist of assertions. One that returns a value or `undefined`
+ * would thus succeed when it finds nothing, and is refused.
+ */
+type Decided<T> = [T] extends [void] ? unknown : undefined extends T ? 'return false instead of undefined' : unknown;
+
+/**
  * Calls `fn` until it neither throws nor returns `false`, and returns its result. After the timeout it throws with the last failure as
  * cause.
  */
 export async function eventually<T>(
-  fn: () => T | Promise<T>,
+  fn: (() => T | Promise<T>) & NoInfer<Decided<T>>,
   options: EventuallyOptions = {},
 ): Promise<Exclude<T, false>> {
   const { timeoutMs = 60_000, intervalMs } = options;

@@ -36,8 +36,12 @@ test('a store is opened once, and its requests are counted by operation', async 
 
 test('a store that could not be opened is tried again', async () => {
   const stores = new StoreConnections({ metrics: createMetrics('test'), clock: systemClock });
-  const spec = { provider: 'Swift', bucket: 'b' } as unknown as Parameters<StoreConnections['open']>[0];
-  for (let attempt = 0; attempt < 2; attempt++) {
-    await expect(stores.open(spec)).rejects.toThrow('not supported');
-  }
+  // Stores are remembered by the JSON of their specs, so these two are one store that fails only at first.
+  const spec = { provider: 'Local', bucket: root } as const;
+  const failing = { provider: 'Swift', toJSON: () => spec } as unknown as typeof spec;
+  await expect(stores.open(failing)).rejects.toThrow('not supported');
+  const store = await stores.open(spec);
+  expect(await store.put('a', Buffer.alloc(1))).toBe('created');
+  expect(await stores.open(failing)).toBe(store);
+  await stores.close();
 });

@@ -60,7 +60,7 @@ it('a second request to catch up from the same revision is answered with the ful
     await eventually(async () => (await dispatchTask(fixture.bus, task)) !== 'busy');
     return await eventually(async () => {
       const done = (await lastDone(fixture.bus).get(lastDoneKey('full', CLUSTER)))?.value;
-      return done?.taskId === task.id && done.summary['revision'];
+      return done?.taskId === task.id && Number(done.summary['revision']);
     });
   };
   expect([await catchUp(2), await catchUp(2), await catchUp(3)]).toEqual([3, 3, 5]);

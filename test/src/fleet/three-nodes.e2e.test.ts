@@ -99,7 +99,7 @@ test('three nodes with two accounts: nodes are killed under load, and everything
     return services.use(startService(name, environment));
   });
   const logs = (): string => running.map((one) => `== ${one.name}\n${one.errors().slice(-3_000)}`).join('\n');
-  const until = (probe: () => unknown): Promise<unknown> =>
+  const until = (probe: () => boolean | Promise<boolean>): Promise<unknown> =>
     eventually(probe, WAIT).catch((error: unknown) => Promise.reject(new Error(logs(), { cause: error })));
 
   const load = startLoad(etcd.endpoints);

@@ -152,7 +152,7 @@ export async function startKubernetes({
   };
 }
 
-async function untilAnswered(server: GuardedProcess, ask: () => Promise<unknown>): Promise<void> {
+async function untilAnswered(server: GuardedProcess, ask: () => Promise<boolean | object>): Promise<void> {
   await eventually(async () => !server.running || (await ask()), { timeoutMs: START_TIMEOUT_MS, intervalMs: 200 });
   if (!server.running) throw new Error(server.log());
 }

@@ -58,7 +58,7 @@ describe('a control plane of kubeadm', { ...skipFor(MISSING), timeout: NODE_TIME
     await step('mv /etc/kubernetes/stopped/etcd.yaml');
     await shell(`until ${commandOf(RUNBOOK, 'crictl exec')}; do sleep 2; done`);
     await step('mv /etc/kubernetes/stopped/kube-apiserver.yaml');
-    await eventually(() => node.get('/api/v1/namespaces/default/pods/survivor'), WAIT);
+    await eventually(async () => void (await node.get('/api/v1/namespaces/default/pods/survivor')), WAIT);
     await step('mv /etc/kubernetes/stopped/*.yaml');
   }
 
@@ -124,7 +124,7 @@ describe('a control plane of kubeadm', { ...skipFor(MISSING), timeout: NODE_TIME
     await shell(`rm -rf /etc/kubernetes\n${commandOf(RUNBOOK, 'while crictl')}`);
     await shell(`${commandOf('distributions', 'etcd-ops restore --files-to /')} ${BUCKET}`);
     expect(await shell(fingerprint)).toBe(files);
-    await eventually(() => node.get('/api/v1/namespaces/default/pods/survivor'), WAIT);
+    await eventually(async () => void (await node.get('/api/v1/namespaces/default/pods/survivor')), WAIT);
     await expectRecovered('after-the-files');
   });
 });

@@ -143,7 +143,9 @@ export class SshHost {
     };
     const init = await spawnGuarded('sh', ['-ec', BOOT, INIT], { env });
     this.#init = init;
-    await eventually(async () => !init.running || (await connects(this.address, 22)));
+    await eventually(async () => {
+      if (init.running) await connects(this.address, 22);
+    });
     if (!init.running) throw new Error(`${this.name} does not boot: ${init.log()}`);
   }
 

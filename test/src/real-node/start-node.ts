@@ -73,7 +73,7 @@ export async function startRealNode(): Promise<RealNode> {
     await host.serve(`kube-proxy --config ${OWN_FOLDER}/kube-proxy.yaml`);
     await host.serve(`kubectl proxy --unix-socket ${API_SOCKET}`);
     await apply(...clusterObjects());
-    await eventually(() => get('/version'));
+    await eventually(async () => void (await get('/version')));
     started.use(enforcePolicies(host, get));
     // The node is not ready without this file, so CoreDNS starts only now, with the configuration from above.
     host.write(`${OWN_FOLDER}/cni/pods.conflist`, JSON.stringify(POD_NETWORK_SETTINGS));

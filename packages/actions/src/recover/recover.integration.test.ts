@@ -113,10 +113,10 @@ describe('without any command or service', skipped, () => {
         await planMemberChange({ change: { kind: 'move-leader', member: 'm1' }, hash: 'never' }, context),
         context,
       );
-      const sound = await eventually(() =>
-        chooseBackupMembers({ endpoints: [first.endpoint] }, { hash: 'always', signal }),
+      const sound = await eventually(
+        async () => (await chooseBackupMembers({ endpoints: [first.endpoint] }, { hash: 'always', signal })) ?? false,
       );
-      expect(sound?.endpoints).toEqual(etcd.endpoints.slice(1));
+      expect(sound.endpoints).toEqual(etcd.endpoints.slice(1));
       const result = await applyMemberRecovery(await planMemberRecovery({ members: ['m1'] }, context), context);
       expect(result.steps).toEqual(['backup', 'remove', 'add', 'start', 'promote']);
       expect(context.wantedFulls).toEqual([{ endpoints: etcd.endpoints.slice(1) }]);

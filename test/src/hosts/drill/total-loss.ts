@@ -123,7 +123,7 @@ async function loseAddresses(lost: SshHost[], survivors: Survivors) {
   const output = await run(recover);
   assert.doesNotMatch(output, /left out|first backup/);
   for (const member of keys) {
-    assert.equal(await eventually(() => member.get('k')), 'only in the backups');
+    assert.equal(await eventually(async () => (await member.get('k')) ?? 'missing'), 'only in the backups');
   }
   return { hosts, output };
 }
