@@ -1,4 +1,4 @@
-import { createPin, restorableRanges } from '@etcd-ops/core';
+import { createPin, restorableRanges, retentionPolicyOf } from '@etcd-ops/core';
 import { rowsOfHistory, TestRepository, writeModelStore } from '@etcd-ops/core/testing';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, onTestFinished, test, vi } from 'vitest';
@@ -22,7 +22,16 @@ async function createSite() {
   };
   await addFull(4);
   for (const rows of [rowsOf(3, 6), rowsOf(7, 12)]) await repository.addDelta(rows, { lastObservedMs: createdAtMs });
-  const context = { store, cluster: 'test', now: Date.now, recipients: undefined, scratchRoot: scratch.path };
+  const context = {
+    store,
+    cluster: 'test',
+    now: Date.now,
+    policy: retentionPolicyOf({ maxBackups: 1 }),
+    orphanGraceMs: 0,
+    identities: undefined,
+    recipients: undefined,
+    scratchRoot: scratch.path,
+  };
   return {
     repository,
     addFull,

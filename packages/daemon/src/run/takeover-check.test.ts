@@ -25,8 +25,9 @@ test.for([
     if (event === 'election') raftTerm++;
     if (event === 'lifted') await fenceFiles.release();
     const seenAt = new Date(index + 1).toISOString();
-    if (event !== 'silent')
+    if (event !== 'silent') {
       await repository.addWriter({ host: 'active', endpoints: [], timeline: 2, seenAt, silentMs: 0 });
+    }
     const head = { clusterId: 1n, revision: 1, raftTerm };
     const etcd = {
       clusterId: 1n,
