@@ -80,7 +80,7 @@ describe('the status of a fleet', skipFor(missingServers()), () => {
     await eventually(() => askFleetPage(next, PAGE));
     expect(await status()).toContain('line 3: CHANGE-ME');
     expect(await apply(['prod'])).toBe(0);
-    const forgotten = async () => (await askFleetPage(next, PAGE)).lastApply?.forgotten;
+    const forgotten = async () => (await askFleetPage(next, PAGE)).lastApply?.forgotten ?? false;
     expect(await eventually(forgotten)).toEqual(['billing']);
     expect(await status()).toContain('billing is no longer backed up');
     await runCliOk(['cluster', 'remove', '--cluster-name', 'billing', '--nats', url, '--yes']);
