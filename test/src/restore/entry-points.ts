@@ -80,6 +80,7 @@ export const ENTRY_POINTS: readonly EntryPoint[] = [
   { name: 'diff', revision: LATER_SIDE, ask: command((asked) => ['diff', '2@1', wordOf(asked)]) },
   { name: 'history', revision: LAST_ENTRY, ask: command((asked) => ['history', KEY, ...flagsOf(asked)]) },
   { name: 'pin', ask: command((asked) => ['pin', wordOf(asked), '--reason', 'a test']) },
+  { name: 'gc', ask: command((asked) => ['gc', 'plan', '--before', wordOf(asked)]) },
   ...['undelete', 'rollback'].map((name): EntryPoint => ({
     name,
     lacks: ['latest'],

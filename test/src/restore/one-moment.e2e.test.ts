@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { createPin, LocalStore, type WarningId } from '@etcd-ops/core';
+import { createPin, LocalStore, readClockSkew, readInventory, type WarningId } from '@etcd-ops/core';
 import { eventually, missingServers, NIGHTLY_ONLY, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import { FAULTS_VARIABLE } from '../chaos/world/chaos-env.ts';
@@ -183,8 +183,10 @@ const SITUATIONS: Situation[] = [
     warnings: ['clocksDiffer'],
     isPast: true,
     arrange: async (stage) => {
-      const status = () => runCli(['status', ...stage.site.repository.flags]);
-      await eventually(async () => /The clock of \S+ is \d+ s behind/.test((await status()).stdout));
+      const { bucket, cluster, flags } = stage.site.repository;
+      const store = new LocalStore(bucket);
+      await eventually(async () => (await readClockSkew(store, await readInventory(store, cluster))) !== undefined);
+      expect((await runCli(['status', ...flags])).stdout).toMatch(/The clock of \S+ is \d+ s behind/);
       return await beforeBadWrite(stage);
     },
   },
@@ -202,7 +204,7 @@ const SITUATIONS: Situation[] = [
   {
     name: 'a future time',
     warnings: ['timeInFuture', 'timeAfterLastCapture'],
-    refusedBy: ['mirror promote'],
+    refusedBy: ['mirror promote', 'gc'],
     arrange: async ({ store }) => ({
       revision: await store(),
       time: new Date(Date.now() + 8 * 3_600_000).toISOString(),
@@ -221,6 +223,11 @@ describe('every entry point gives the same revision and the same warnings', skip
       const { revision, ...asked } = typeof arranged === 'function' ? await arranged() : arranged;
       if (lacks.some((kind) => kind === (Object.keys(asked)[0] ?? 'latest'))) continue;
       const output = await ask(stage.site, asked);
+      if (revision === undefined && name === 'gc') {
+        // A removal needs no state of its time, and keeps all from the next full on.
+        expect.soft(Number(pattern.exec(output)?.[1]), output).toBe(await new Keys(stage.site.etcd).revision());
+        continue;
+      }
       if (revision === undefined || refusedBy.includes(name)) {
         expect.soft(output, name).toMatch(revision === undefined ? /was not captured/ : /USAGE/);
         continue;

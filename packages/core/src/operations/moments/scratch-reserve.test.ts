@@ -34,7 +34,7 @@ const WRITERS: Record<string, (path: string) => Promise<unknown>> = {
     packChunks(Readable.from([Buffer.from('rows')]), {
       target,
       packing: { codec: 'gzip' },
-      signal: undefined,
+      signal: new AbortController().signal,
       hasRuns: false,
     }),
 };
