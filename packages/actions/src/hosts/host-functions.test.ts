@@ -72,6 +72,19 @@ describe('the steps of a host', skipFor(missingHostPrograms()), () => {
     expect(inUse()).toEqual(OLD);
   });
 
+  test.each([true, false])('a swap asks for the labels of its folders only under SELinux: %s', async (hasSelinux) => {
+    await using scratch = tempDir();
+    const { host, run, files } = prepared(scratch.path);
+    if (hasSelinux) host.write('sys/fs/selinux/enforce', '1');
+    const calls = host.write('calls', '');
+    // It refuses, as on NFS, which must not stop a recovery.
+    await run(`chcon() { echo "$*" >>"$root/calls"; return 1; }; ${SWAP}`);
+    expect(readFileSync(calls, 'utf8').replaceAll(scratch.file(DISK), '')).toBe(
+      hasSelinux ? '-R --reference=/data/ /data/t/member\n-R --reference=/log/ /data/t/member/wal\n' : '',
+    );
+    expect(files()).toEqual(SWAPPED);
+  });
+
   test('the old data stays in place if the new data is missing', async () => {
     await using scratch = tempDir();
     const { run, inUse } = prepared(scratch.path);

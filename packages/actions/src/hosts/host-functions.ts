@@ -66,13 +66,20 @@ set_aside() {
   if [ -e "$data/member" ]; then mv -T "$data/member" "$data/member.$1"; fi
 }
 has_data() { grep -qsF "\"$1\"" "$data/member/${RECEIPT_NAME}"; }
+# label_like FOLDER PATH: a moved file keeps its SELinux label, so it is given that of the folder, as etcd's own files are.
+# Some file systems, such as NFS, have one label for all files, and refuse this.
+label_like() { [ ! -e "$root/sys/fs/selinux/enforce" ] || chcon -R --reference="$1/" "$2" || :; }
 # swap FOLDER TOKEN
 swap() {
   if ! has_data "$2"; then
     [ -d "$1/member" ] || fail "the new data is missing: $1"
     chown -R "$owner" "$1"; chown "$owner" "$data/"
+    label_like "$data" "$1/member"
     set_aside "lost-$2"
-    if [ -n "$log" ] && [ -d "$1/member/wal" ]; then move_log "$1/member/wal" "$log"; sync "$log"/*.wal; rmdir "$1/member/wal"; fi
+    if [ -n "$log" ] && [ -d "$1/member/wal" ]; then
+      label_like "$log" "$1/member/wal"
+      move_log "$1/member/wal" "$log"; sync "$log"/*.wal; rmdir "$1/member/wal"
+    fi
     mv -T "$1/member" "$data/member"
   fi
   sync "$data"; rmdir "$1" 2>/dev/null || :

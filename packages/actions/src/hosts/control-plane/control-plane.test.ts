@@ -129,6 +129,8 @@ describe('on a host', skipFor(missingHostPrograms()), () => {
       root.path,
     );
     const change = (script: string, values = {}) => runScript(shell, HOST_FUNCTIONS + script, { values });
+    shell.write('sys/fs/selinux/enforce', '1');
+    shell.write('bin/restorecon', '#!/bin/sh\necho "$1" >>"$0.calls"; exit 1');
     await writeFiles({ change }, files, 'one');
     await writeFiles({ change }, files, 'one');
 
@@ -139,6 +141,7 @@ describe('on a host', skipFor(missingHostPrograms()), () => {
       'stored',
     ]);
     expect([keptFilesFolder('one') + CA, '/other'].map(read)).toEqual(['of the image', 'untouched']);
+    expect(read('/bin/restorecon.calls').split('\n')).toContain(root.path + CA);
     expect(statSync(root.path + CA).mode & 0o777).toBe(0o600);
     expect(readdirSync(root.path + MANIFESTS)).toEqual([]);
     expect(existsSync(`${root.path}${MANIFESTS}.stopped-by-etcd-ops/etcd.yaml`)).toBe(true);

@@ -44,7 +44,10 @@ write_file() {
   esac
   set_rights "$next"
   [ $state = new ] || keep "$1"
-  mv -T "$next" "$file"; sync "$folder"
+  mv -T "$next" "$file"
+  # SELinux has labelled it under its temporary name.
+  [ ! -e "$root/sys/fs/selinux/enforce" ] || restorecon "$file" || :
+  sync "$folder"
 }
 park_file() {
   compare_file "$1"
