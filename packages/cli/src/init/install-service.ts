@@ -78,6 +78,14 @@ function findUnits(config: string): string | LocalizedText {
     : { en: `its user could not run ${unrunnable}`, zh: `其用户无法运行 ${unrunnable}` };
 }
 
+/**
+ * Under SELinux, a service leaves the domain of systemd, where Node cannot work, only through a file that is labelled as
+ * a program. npm's folders are labelled as libraries, and a moved archive keeps any label, so env starts the launcher.
+ */
+export function unitToInstall(packaged: string): string {
+  return HEADING + packaged.replace(/^ExecStart=(?=etcd-ops )/m, 'SyslogIdentifier=etcd-ops\nExecStart=/usr/bin/env ');
+}
+
 /** Creates the user and the units as the Debian package does, and returns the ids of that user. */
 export async function installService(unitSource: string): Promise<Pick<PackagedService, 'uid' | 'gid'>> {
   if (spawnSync('id', [USER]).status !== 0) {
@@ -88,7 +96,10 @@ export async function installService(unitSource: string): Promise<Pick<PackagedS
   for (const name of readdirSync(unitSource)
     .filter((one) => UNIT_NAMES.test(one))
     .toSorted()) {
-    await writeFileAtomic(join(UNIT_FOLDER, name), Buffer.from(HEADING + readFileSync(join(unitSource, name), 'utf8')));
+    await writeFileAtomic(
+      join(UNIT_FOLDER, name),
+      Buffer.from(unitToInstall(readFileSync(join(unitSource, name), 'utf8'))),
+    );
     await chmod(join(UNIT_FOLDER, name), 0o644);
   }
   runProgram('systemctl', 'daemon-reload');
