@@ -49,8 +49,8 @@ function missing(message: string): EtcdOpsError {
     message,
     facts: { program: 'nats-server' },
     remedy: {
-      en: 'Install nats-server 2.9 or newer (Debian: apt install nats-server), name it in ETCD_OPS_NATS_SERVER, or use a running one with --nats.',
-      zh: '请安装 nats-server 2.9 或更新版本（Debian：apt install nats-server），用 ETCD_OPS_NATS_SERVER 指定其路径，或用 --nats 连接已有的服务器。',
+      en: 'Install nats-server 2.9 or newer (since Debian 12: apt install nats-server), name it in ETCD_OPS_NATS_SERVER, or use a running one with --nats.',
+      zh: '请安装 nats-server 2.9 或更新版本（Debian 12 起：apt install nats-server），用 ETCD_OPS_NATS_SERVER 指定其路径，或用 --nats 连接已有的服务器。',
     },
   });
 }

@@ -15,6 +15,7 @@ import type { InitContext } from './init-context.ts';
 import { planService } from './install-service.ts';
 import { SERVICE_HTTP, type PackagedService } from './packaged-service.ts';
 import { adoptSse, reachStore, type ReachedStore } from './reach-store.ts';
+import { requireNatsServer } from './require-nats-server.ts';
 import { rotateKeys } from './rotate-keys.ts';
 import { HIDDEN, planCopies, type FileCopy } from './service-files.ts';
 import type { SettingsDraft } from './settings-draft.ts';
@@ -53,6 +54,7 @@ export async function planInit(context: InitContext, installed: PackagedService 
   takeGivenSettings(context);
   const reached = await reachStore(context);
   const chosen = await chooseCluster(context, reached);
+  if (chosen.etcd !== undefined) await requireNatsServer(context, installed !== undefined);
   draft.set('clusterName', chosen.name);
   await adoptSse(context, reached, chosen.stored?.spec?.store);
   if (chosen.etcd !== undefined) leaveFormerCluster(context, chosen);

@@ -1,0 +1,42 @@
+import { findNatsServer } from '@etcd-ops/bus';
+import { EtcdOpsError } from '@etcd-ops/core';
+import { askVersion } from '@etcd-ops/local-servers';
+import type { InitContext } from './init-context.ts';
+
+/** The launcher of the systemd service fetches into this folder, because the unit sets XDG_CACHE_HOME. */
+const SERVICE_TOOLS = '/var/cache/etcd-ops';
+
+/**
+ * Makes sure that a host can start its private nats-server, before any key or setting is written. With --plan it only
+ * warns, because the launcher fetches nothing for a plan.
+ * @throws EtcdOpsError BINARY_MISSING
+ */
+export async function requireNatsServer(context: InitContext, hasService: boolean): Promise<void> {
+  const { given, draft, environment, warnings } = context;
+  if (draft.has('nats')) return;
+  const find = (more = {}) => findNatsServer({ ...environment, ...more }).catch(() => undefined);
+  const path = await find();
+  if (path !== undefined && askVersion('nats-server', path) !== undefined) return;
+  // The service's user can change its own copy, so root must not run that one.
+  if (path === undefined && hasService && (await find({ ETCD_OPS_TOOLS_DIR: SERVICE_TOOLS })) !== undefined) return;
+  const named = path ?? environment['ETCD_OPS_NATS_SERVER'];
+  const message = {
+    en: `Backups need nats-server, and ${named ? `${named} does not run` : 'this host has none'}`,
+    zh: `备份需要 nats-server，但${named ? ` ${named} 无法运行` : '本机没有'}`,
+  };
+  if (given.plan) {
+    warnings.push({
+      en: `${message.en}. init tries to fetch a missing one, and stops without one that runs.`,
+      zh: `${message.zh}。缺少时 init 会尝试获取；没有可运行的则会停止。`,
+    });
+    return;
+  }
+  throw new EtcdOpsError('BINARY_MISSING', {
+    message,
+    facts: { program: 'nats-server' },
+    remedy: {
+      en: 'Put nats-server 2.9 or newer into /usr/local/bin, or install the Debian package, the RPM or the archive of etcd-ops, which bring it. Nothing was changed.',
+      zh: '请把 nats-server 2.9 或更新版本放到 /usr/local/bin，或安装自带它的 etcd-ops Debian 软件包、RPM 或压缩包。未改动任何内容。',
+    },
+  });
+}
