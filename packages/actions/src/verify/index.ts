@@ -4,3 +4,4 @@ export { pointedAtEtcd } from './etcd-variables.ts';
 export { findEtcds } from './installed-etcd.ts';
 export { rehearseRecovery } from './rehearse-recovery.ts';
 export { makeThrowawayCertificate, writeCertificate } from './throwaway-certificate.ts';
+export { waysToEtcd } from './ways-to-etcd.ts';

@@ -1,5 +1,5 @@
 import type { ReadContext } from '@etcd-ops/actions/reads';
-import { bootRestore, findEtcds } from '@etcd-ops/actions/verify';
+import { bootRestore, findEtcds, waysToEtcd } from '@etcd-ops/actions/verify';
 import { EtcdOpsError, type MomentFacts } from '@etcd-ops/core';
 import { UsageError } from '@etcd-ops/texts';
 import { momentOptionsAt } from '../moments/open-source.ts';
@@ -37,11 +37,12 @@ export async function bootMoment(
   }
   const etcds = findEtcds(options.etcdBinary);
   if (etcds.length === 0) {
+    const { en, zh } = waysToEtcd();
     throw new EtcdOpsError('BINARY_MISSING', {
       message: { en: 'etcdctl needs an etcd, and there is none on PATH', zh: 'etcdctl 需要 etcd，但 PATH 中没有' },
       remedy: {
-        en: 'Install etcd, or name it with --etcd-binary. etcd-ops get reads keys without one.',
-        zh: '请安装 etcd，或用 --etcd-binary 指定。etcd-ops get 无需 etcd 即可读取 key。',
+        en: `${en} etcd-ops get reads keys without one.`,
+        zh: `${zh}etcd-ops get 无需 etcd 即可读取 key。`,
       },
     });
   }

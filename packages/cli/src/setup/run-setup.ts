@@ -34,8 +34,8 @@ function etcd(): { version: string; path: string } {
     message: 'There is no etcd on PATH',
     facts: { program: 'etcd' },
     remedy: {
-      en: 'Install etcd 3.4 or newer (Debian: apt install etcd-server). Only `etcd-ops demo` needs it.',
-      zh: '请安装 etcd 3.4 或更新版本（Debian：apt install etcd-server）。只有 `etcd-ops demo` 需要它。',
+      en: 'Install etcd 3.4 or newer (Debian: apt install etcd-server). Backups and restores do not need it.',
+      zh: '请安装 etcd 3.4 或更新版本（Debian：apt install etcd-server）。备份和恢复不需要它。',
     },
   });
 }

@@ -1,4 +1,4 @@
-import { findEtcds, rehearseRecovery } from '@etcd-ops/actions/verify';
+import { findEtcds, rehearseRecovery, waysToEtcd } from '@etcd-ops/actions/verify';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError, type ObjectStore, type Rehearsal } from '@etcd-ops/core';
 import { readStoredSpec } from '@etcd-ops/daemon/stored-specs';
@@ -18,7 +18,7 @@ export async function openRehearsal(options: BootOptions, store: ObjectStore, li
   if (etcds.length === 0) {
     throw new EtcdOpsError('BINARY_MISSING', {
       message: { en: '--boot starts an etcd, and there is none on PATH', zh: '--boot 需要启动 etcd，但 PATH 中没有' },
-      remedy: { en: 'Install etcd, or name it with --etcd-binary.', zh: '请安装 etcd，或用 --etcd-binary 指定。' },
+      remedy: waysToEtcd(),
     });
   }
   const stored = await readStoredSpec(store, options.clusterName);
