@@ -62,6 +62,7 @@ set -- remove
 %dir /etc/etcd-ops
 /usr/bin/etcd-ops
 /usr/lib/etcd-ops
+/usr/libexec/etcd-ops
 /usr/lib/systemd/system/*
 /usr/share/etcd-ops
 /usr/share/bash-completion/completions/*

@@ -5,8 +5,16 @@
 tools=${XDG_CACHE_HOME:-${HOME:-/nonexistent}/.cache}/etcd-ops
 log=$tools/fetch.log
 
-# The RPM and the archive bring their nats-server.
-[ ! -d "$root/libexec" ] || export PATH="$root/libexec:$PATH"
+# The packages for Linux bring their nats-server. A newer one of the system comes first: it may have written the changes
+# that wait in the state directory, and NATS does not promise that an older server reads the files of a newer one.
+if [ -d "$root/libexec" ]; then
+  system_path=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin
+  if other=$(PATH=$system_path && command -v nats-server) && is_newer_nats "$other" "$root/libexec/nats-server"; then
+    export PATH="$system_path:$root/libexec"
+  else
+    export PATH="$root/libexec:$PATH"
+  fi
+fi
 
 if [ -x "$root/bin/node" ]; then
   node_dir=$root/bin

@@ -23,6 +23,12 @@ has_server() {
   done
 }
 
+# is_newer_nats <program> <program>: true if both tell their version, and that of the first is higher.
+is_newer_nats() {
+  ! { "$1" --version && "$2" --version; } 2>/dev/null </dev/null |
+    sed -n 's/^nats-server: v\([0-9.]*\).*/\1/p' | sort -c -t . -k 1,1n -k 2,2n -k 3,3n 2>/dev/null
+}
+
 host_release() {
   # shellcheck source=/dev/null
   (. /etc/os-release 2>/dev/null && echo "${ID:-} ${VERSION_CODENAME:-host}") || echo 'unknown host'
@@ -169,7 +175,7 @@ name_lacking() {
     [ -z "$lacking" ] || are=are
     case $wanted in
       etcd) package='etcd 3.4 or newer (Debian: etcd-server)' ;;
-      *) package='nats-server 2.9 or newer (Debian: nats-server)' ;;
+      *) package='nats-server 2.9 or newer (since Debian 12: nats-server)' ;;
     esac
     lacking="${lacking:+$lacking and }$wanted" install="${install:+$install and }$package"
   done

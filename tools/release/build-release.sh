@@ -29,7 +29,7 @@ mkdir "$release"
 cd "$root"
 pnpm pack --pack-destination "$release" >&2
 for architecture in $architectures; do
-  tools/release/pack-linux.sh 'deb rpm tar' "$architecture" "$compression" >&2
+  PACKED_NATS='' tools/release/pack-linux.sh 'deb rpm tar' "$architecture" "$compression" >&2
 done
 mv dist/etcd-ops[-_]* "$release"
 # The workflow pushes the image under this name.

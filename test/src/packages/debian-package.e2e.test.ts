@@ -1,6 +1,6 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { readFileSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { findBinary, missingServers, NIGHTLY_ONLY, skipFor, tempDir } from '@etcd-ops/test-kit';
 import { beforeAll, expect, test } from 'vitest';
@@ -9,31 +9,36 @@ const ROOT = join(import.meta.dirname, '..', '..', '..');
 const LIFE = join(import.meta.dirname, 'package-life.sh');
 const UNSHARE = ['--mount', '--net', '--pid', '--fork', '--kill-child'];
 
-const missingDpkg = spawnSync('dpkg-deb', ['--version']).status === 0 ? undefined : 'no dpkg-deb here';
+const CONTEXTS = process.env['FILE_CONTEXTS'] ?? '/etc/selinux/targeted/contexts/files/file_contexts';
+
+const missingTools = spawnSync('dpkg-deb', ['--version']).status === 0 ? missingServers() : 'no dpkg-deb here';
 let path = '';
 
-/** Packs the program that the checkout has; without compression, which takes most of the time. */
-function build(env: Readonly<Record<string, string>> = {}): string {
+/** Packs the checkout's program with the nats-server of the tests, uncompressed. A build and xz would take minutes. */
+async function build(env: Readonly<Record<string, string>> = {}): Promise<string> {
+  await using nats = tempDir();
+  cpSync(findBinary('nats-server')!, nats.file('bin', 'nats-server'), { dereference: true });
+  writeFileSync(nats.file('LICENSE'), '');
   const architecture = process.arch === 'x64' ? 'amd64' : 'arm64';
-  const options = { encoding: 'utf8', env: { ...process.env, ...env } } as const;
+  const options = { encoding: 'utf8', env: { ...process.env, PACKED_NATS: nats.path, ...env } } as const;
   return execFileSync(join(ROOT, 'bin', 'build-deb'), [architecture, 'none'], options).trim();
 }
 
-beforeAll(() => {
-  if (missingDpkg === undefined) path = build();
+beforeAll(async () => {
+  if (missingTools === undefined) path = await build();
 });
 
 test(
   'the same commit gives the same bytes, whatever the time zone, language and umask',
   skipFor(NIGHTLY_ONLY),
-  (context) => {
-    if (missingDpkg !== undefined) return context.skip(missingDpkg);
+  async (context) => {
+    if (missingTools !== undefined) return context.skip(missingTools);
     const digest = (): string => createHash('sha256').update(readFileSync(path)).digest('hex');
     const first = digest();
     rmSync(path);
     const before = process.umask(0o077);
     try {
-      expect(build({ TZ: 'Asia/Shanghai', LC_ALL: 'C.UTF-8' })).toBe(path);
+      expect(await build({ TZ: 'Asia/Shanghai', LC_ALL: 'C.UTF-8' })).toBe(path);
     } finally {
       process.umask(before);
     }
@@ -42,10 +47,10 @@ test(
 );
 
 test('it is installed, backs up the etcd of the host, is upgraded and purged, and backups stay', async (context) => {
-  const missing = missingDpkg ?? missingServers() ?? missingSystem();
+  const missing = missingTools ?? missingSystem();
   if (missing !== undefined) return context.skip(missing);
   await using scratch = tempDir();
-  const servers = [dirname(findBinary('etcd')!), findBinary('nats-server')!];
+  const servers = [dirname(findBinary('etcd')!), findBinary('nats-server', '2.9') ?? findBinary('nats-server')!];
   const life = spawnSync('unshare', [...UNSHARE, 'sh', LIFE, scratch.path, path, ...servers], { encoding: 'utf8' });
   expect(life.status, life.stderr).toBe(0);
   const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { version: string };
@@ -55,15 +60,35 @@ test('it is installed, backs up the etcd of the host, is upgraded and purged, an
     'user: etcd-ops',
     'manual: /usr/share/man/man1/etcd-ops-snapshot.1.gz',
     'units: ',
+    'deltas before the upgrade: 0',
     'upgrade: stop etcd-ops-snapshot.service;--no-block start etcd-ops-snapshot.service;',
     'settings: ETCD_OPS_DELTA_SNAPSHOT_PERIOD=1s',
+    'nats-server: /usr/libexec/etcd-ops/libexec/nats-server',
+    '/usr/bin/etcd-ops: /usr/libexec/etcd-ops/bin/etcd-ops',
+    '/usr/lib/etcd-ops/bin/etcd-ops: /usr/libexec/etcd-ops/bin/etcd-ops',
+    '/usr/lib/etcd-ops/bin/node: /usr/libexec/etcd-ops/bin/node',
+    '/usr/lib/etcd-ops/libexec/nats-server: /usr/libexec/etcd-ops/libexec/nats-server',
     'listed without flags: yes',
     'undeleted without flags: value',
+    'waited: only-in-nats',
     'restored: first second ',
+    'booted as advised: until the first write',
     'purged: backups are as before',
     'left: /etc/etcd-ops/identity.txt ',
     '',
   ]);
+});
+
+test("Red Hat's SELinux policy labels the packed programs as programs", (context) => {
+  if (missingTools !== undefined) return context.skip(missingTools);
+  context.skip(
+    !existsSync(CONTEXTS) || spawnSync('matchpathcon').error !== undefined,
+    "it needs matchpathcon, and the file_contexts of Red Hat's policy, which FILE_CONTEXTS may name",
+  );
+  const listing = execFileSync('dpkg-deb', ['--contents', path], { encoding: 'utf8' });
+  const programs = [...listing.matchAll(/^-rwx.* \.(\S+\/(?:etcd-ops|node|nats-server))$/gm)].map(([, file]) => file!);
+  const labels = execFileSync('matchpathcon', ['-Nn', '-m', 'file', '-f', CONTEXTS, ...programs], { encoding: 'utf8' });
+  expect(labels.match(/\w+_t\b/g)).toEqual(['bin_t', 'bin_t', 'bin_t']);
 });
 
 /** The test changes a copy of this system, which only root can mount. */

@@ -98,3 +98,17 @@ test('another Node 24 is fetched where npm does not have ours, and that of PATH 
   expect(realpathSync(stdout)).toBe(process.execPath);
   expect(stderr).toMatch(/so Node 24\S+ was fetched/);
 });
+
+test.each([
+  ['echo nats-server: v2.9.10', 'libexec'],
+  ['echo nats-server: v2.15.3', 'libexec'],
+  ['exit 1', 'libexec'],
+  ['echo nats-server: v2.15.10', 'bin'],
+  ['echo nats-server: v3.0.0-RC.1', 'bin'],
+])("a package takes the system's nats-server only if that is newer: %s", async (system, folder) => {
+  await using scratch = tempDir();
+  writeProgram(scratch.file('libexec', 'nats-server'), 'echo nats-server: v2.15.3');
+  writeProgram(scratch.file('bin', 'nats-server'), system);
+  const { stdout } = await launch(scratch, '. "$root/tools/launch/installed.sh"; command -v nats-server');
+  expect(stdout).toBe(`${scratch.file(folder, 'nats-server')}\n`);
+});

@@ -185,10 +185,10 @@ test('a missing nats-server is named, with the package that has it', (context) =
   }
   const { status, stderr } = call(['snapshot', '--bucket', 'none']);
   expect(status).toBe(69);
-  expect(stderr.split('\n').at(-2)).toMatch(/^etcd-ops: nats-server is not on PATH.*\(Debian: nats-server\)/);
+  expect(stderr.split('\n').at(-2)).toMatch(/^etcd-ops: nats-server is not on PATH.*\(since Debian 12: nats-server\)/);
   const unwritable = call(['setup'], { env: { XDG_CACHE_HOME: '/proc/none' } });
   expect(unwritable.status).toBe(69);
-  expect(unwritable.stderr).toMatch(/^etcd-ops: [^\n]*nats-server[^\n]*\(Debian: nats-server\)[^\n]*\n$/);
+  expect(unwritable.stderr).toMatch(/^etcd-ops: [^\n]*nats-server[^\n]*\(since Debian 12: nats-server\)[^\n]*\n$/);
 });
 
 test(

@@ -1,6 +1,7 @@
 #!/bin/sh
 # The life of the Debian package on this machine's system, of which a copy is changed: installed, started, upgraded, purged. Prints one fact a line.
-# Usage: unshare --mount --net --pid --fork --kill-child package-life.sh EMPTY_DIRECTORY PACKAGE FOLDER_OF_ETCD NATS_SERVER
+# Usage: unshare --mount --net --pid --fork --kill-child package-life.sh EMPTY_DIRECTORY PACKAGE FOLDER_OF_ETCD NATS_SERVER [EARLIER_PACKAGE]
+# NATS_SERVER becomes that of the system, and runs until the upgrade.
 set -eu
 
 if [ "${1:-}" != inside ]; then
@@ -13,6 +14,7 @@ if [ "${1:-}" != inside ]; then
   ip link set lo up
   # What is not on the file system of / is missing in the copy.
   cp "$2" tmp/etcd-ops.deb
+  cp "${5:-$2}" tmp/earlier.deb
   cp "$3/etcd" "$3/etcdctl" usr/bin
   cp "$4" usr/bin/nats-server
   cp "$0" tmp/package-life.sh
@@ -55,9 +57,11 @@ stop() {
   wait "$service" || true
 }
 
+nats_process() { echo "/proc/$(find /var/lib/etcd-ops -name nats.pid -exec cat {} +)"; }
+
 count_backups() { etcd-ops list --bucket /var/lib/etcd-ops/backups -o json 2>/dev/null | grep -o '"key":' | wc -l; }
 
-dpkg --install /tmp/etcd-ops.deb >&2
+dpkg --install /tmp/earlier.deb >&2
 echo "version: $(etcd-ops version)"
 echo "new: $(grep '^ETCD_OPS_' /etc/etcd-ops/snapshot.env)"
 echo "user: $(id -un etcd-ops)"
@@ -66,8 +70,18 @@ echo "units: $(systemd-analyze verify --man=no $units/etcd-ops-snapshot.service 
 
 etcd --data-dir /tmp/etcd >/dev/null 2>&1 &
 until etcdctl endpoint health >/dev/null 2>&1; do sleep 0.2; done
+printf '%s\n' ETCD_OPS_NATS_SERVER=/usr/bin/nats-server ETCD_OPS_DELTA_SNAPSHOT_PERIOD=1h >>/etc/etcd-ops/snapshot.env
 start first
-stop
+
+# This change is only in NATS during the upgrade: the daemon gets no time to store it, and etcd forgets it.
+etcdctl put waiting only-in-nats >&2
+until grep -rqs --include='*.blk' only-in-nats /var/lib/etcd-ops; do sleep 0.2; done
+nats=$(nats_process)
+kill -KILL "$service"
+while [ -e "$nats/exe" ]; do sleep 0.2; done
+etcdctl put waiting later >&2
+etcdctl compact 4 >&2
+echo "deltas before the upgrade: $(find /var/lib/etcd-ops/backups/* -path '*/delta/*' -type f | wc -l)"
 
 # The same files as a later version.
 dpkg-deb -R /tmp/etcd-ops.deb /tmp/later
@@ -79,6 +93,12 @@ dpkg --install /tmp/later.deb >&2
 echo "upgrade: $(grep -E 'stop|start' /tmp/systemctl.log | tr '\n' ';')"
 echo "settings: $(cat /etc/etcd-ops/snapshot.env)"
 start second
+until etcd-ops get second 2>/dev/null | grep -q value; do sleep 0.5; done
+echo "nats-server: $(readlink "$(nats_process)/exe")"
+for path in bin/etcd-ops lib/etcd-ops/bin/etcd-ops lib/etcd-ops/bin/node lib/etcd-ops/libexec/nats-server; do
+  "/usr/$path" --version >&2
+  echo "/usr/$path: $(realpath "/usr/$path")"
+done
 
 # As with sudo: the commands find the backups and the etcd of the service by themselves.
 echo "listed without flags: $(etcd-ops list -o json | grep -q '"key":' && echo yes)"
@@ -87,13 +107,20 @@ ETCDCTL_API=3 etcdctl del first >&2
 until [ "$(count_backups)" -gt "$stored" ]; do sleep 0.5; done
 etcd-ops undelete first --yes >&2
 echo "undeleted without flags: $(ETCDCTL_API=3 etcdctl get first --print-value-only)"
+echo "waited: $(etcd-ops get waiting --revision 3 | grep -o only-in-nats)"
 stop
 etcd-ops restore --bucket /var/lib/etcd-ops/backups --data-dir /tmp/restored >&2
 echo "restored: $(grep -a -o -E 'first|second' /tmp/restored/member/snap/db | sort -u | tr '\n' ' ')"
+
+# As with kubeadm, the only etcd program is that of the running member.
+rm -f /usr/bin/etcd /usr/local/bin/etcd
+advised=$(etcd-ops verify --boot 2>&1 | grep -o '/proc/[0-9]*/exe')
+etcd-ops verify --boot --etcd-binary "$advised" >/tmp/boot.log
+echo "booted as advised: $(grep -o 'until the first write' /tmp/boot.log)"
 
 echo key >/etc/etcd-ops/identity.txt
 before=$(cd /var/lib/etcd-ops && find . -type f -exec sha256sum {} + | sort | sha256sum)
 dpkg --purge etcd-ops >&2
 [ "$before" = "$(cd /var/lib/etcd-ops && find . -type f -exec sha256sum {} + | sort | sha256sum)" ] && echo 'purged: backups are as before'
 # shellcheck disable=SC2012 # names of our own
-echo "left: $(ls -d /usr/bin/etcd-ops /usr/lib/etcd-ops /var/cache/etcd-ops /etc/etcd-ops/* 2>/dev/null | tr '\n' ' ')"
+echo "left: $(ls -d /usr/bin/etcd-ops /usr/lib/etcd-ops /usr/libexec/etcd-ops /var/cache/etcd-ops /etc/etcd-ops/* 2>/dev/null | tr '\n' ' ')"
