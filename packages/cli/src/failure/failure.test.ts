@@ -81,7 +81,16 @@ const CHINESE: FailureAudience = { language: 'zh', format: 'text' };
 /** Three consecutive English words indicate an untranslated sentence. */
 const ENGLISH = /\b[a-z]+ [a-z]+ [a-z]+\b/;
 
-test.each(Object.keys(ERROR_CODES) as ErrorCode[])(
+const SELF_EXPLAINING: ErrorCode[] = ['USAGE', 'CONFIG_INVALID', 'NOTHING_TO_DO'];
+
+test.each(SELF_EXPLAINING)('%s has a line for its cause only if it has one of its own', (code) => {
+  const plain = EtcdOpsError.relayed(code, { message: 'a' });
+  expect(told(plain).lines[1]).toMatch(/^ {2}do: /);
+  expect(told(plain, CHINESE).lines[1]).toMatch(/^ {2}处理：.*\p{Script=Han}/u);
+  expect(told(EtcdOpsError.relayed(code, { message: 'a', cause: new Error('b') })).lines[1]).toBe('  why: b');
+});
+
+test.each((Object.keys(ERROR_CODES) as ErrorCode[]).filter((code) => !SELF_EXPLAINING.includes(code)))(
   '%s is described in Chinese, followed by the original message',
   (code) => {
     const { exitCode, lines } = told(EtcdOpsError.relayed(code, { message: 'The original message' }), CHINESE);
@@ -118,7 +127,6 @@ test("usage mistakes are reported in the user's language", () => {
   const problem = { message: { en: 'a', zh: '甲' }, remedy: { en: 'Do b.', zh: '请做乙。' } };
   expect(told(new UsageError([problem]), CHINESE).lines).toEqual([
     'etcd-ops: 甲',
-    '  原因：命令行或配置有误。',
     '  处理：请做乙。',
     '  (USAGE，退出码 2)',
   ]);

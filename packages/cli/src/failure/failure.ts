@@ -55,9 +55,15 @@ export function reportFailure(
     output.write(report(texts.step(message), [...cause, texts.remedy(remedy), texts.waits(error.exitCode)]));
     return error.exitCode;
   }
-  const lines = [texts.why(why), texts.remedy(remedy), ...texts.original(originalText(error))];
+  const isEmpty = why === generalTexts(error.code).why[language] && explainsItself(error);
+  const lines = [...(isEmpty ? [] : [texts.why(why)]), texts.remedy(remedy), ...texts.original(originalText(error))];
   output.write(report(message, [...lines, texts.end(error.code, error.exitCode)]));
   return error.exitCode;
+}
+
+/** The general cause of these failures adds nothing. After a search without a deletion, it would suggest lost backups. */
+function explainsItself({ code, facts }: EtcdOpsError): boolean {
+  return ['USAGE', 'CONFIG_INVALID', 'NOTHING_TO_DO'].includes(code) || facts['deletions'] === 0;
 }
 
 function withKnownCause(thrown: unknown): unknown {
@@ -111,7 +117,7 @@ function usageText(problems: readonly UsageProblem[], language: Language): strin
   const end = texts.end('USAGE', ERROR_CODES.USAGE.exit);
   const [only] = all;
   if (all.length === 1 && only !== undefined) {
-    return report(only.message, [texts.why(generalTexts('USAGE').why[language]), texts.remedy(only.remedy), end]);
+    return report(only.message, [texts.remedy(only.remedy), end]);
   }
   const lines = all.flatMap(({ message, remedy }) => [`- ${message}`, `  ${texts.remedyInList(remedy)}`]);
   return report(texts.mistakes(all.length), [...lines, end]);
