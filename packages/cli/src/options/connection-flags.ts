@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { asOfFlags } from './as-of-option.ts';
+import { currentCall, type Call } from './current-call.ts';
 import type { Flags } from './define-command.ts';
 import { destinationFlags } from './destination-option.ts';
 import { etcdFlags } from './etcd-options.ts';
@@ -10,6 +11,7 @@ import { liveWriteFlags } from './live-write-options.ts';
 import { natsFlags, natsOpsFlags } from './nats-options.ts';
 import { identityFlags } from './packing-options.ts';
 import { repositoryFlags } from './repository-options.ts';
+import type { SavedOptions } from './saved-options.ts';
 import { writerFlags } from './writer-options.ts';
 
 const { endpoints, cacert, cert, key, insecureSkipTlsVerify, etcdUsername, etcdPasswordFile } = etcdFlags;
@@ -45,7 +47,7 @@ export function connectionFlags(group: keyof typeof GROUPS, options: object): st
 }
 
 /** Returns the flags with which an undelete or rollback reaches the same backups and cluster. Its request names the destination. */
-export function undoFlags(options: object): string[] {
+export function undoFlags(options: object, call = currentCall()): string[] {
   const { destination: _, ...given } = options as Options;
   if (given['nats'] !== undefined) {
     return ['--cluster-name', String(given['clusterName']), ...connectionFlags('fleet', given)];
@@ -53,7 +55,8 @@ export function undoFlags(options: object): string[] {
   const { encryptionConfig, writeUsername, writePasswordFile } = liveWriteFlags;
   // With --user, the password file is a temporary one.
   const writer = given['etcdUsername'] === given['writeUsername'] ? {} : { writeUsername, writePasswordFile };
-  return flagWords(given, {
+  return flagWords(withoutSaved(given, call), {
+    config: ANY_VALUE,
     ...GROUPS.backups,
     ...ETCD,
     encryptionConfig,
@@ -61,6 +64,21 @@ export function undoFlags(options: object): string[] {
     kubeconfig: ANY_VALUE,
     context: ANY_VALUE,
   });
+}
+
+/**
+ * Leaves out what the printed command will read from the file of `init` again. The cluster's name stays, so that the
+ * file of another cluster is not applied. A program may run the command elsewhere, so JSON keeps every setting.
+ */
+function withoutSaved(options: Options & SavedOptions, { used, configPath }: Call): Options {
+  const { savedByInit: saved, output } = options;
+  if (saved === undefined || output === 'json') return options;
+  const ofBucketUrl = saved.includes('bucket')
+    ? ['storageProvider', 'storeFolder'].filter((name) => !used?.has(name))
+    : [];
+  const omitted = new Set([...saved, ...ofBucketUrl]);
+  const kept = Object.entries(options).filter(([name]) => name === 'clusterName' || !omitted.has(name));
+  return { ...Object.fromEntries(kept), config: used?.has('config') ? configPath : undefined };
 }
 
 export function withAbsolutePaths(options: object, flags: Flags = GROUPS.fleet): Options {

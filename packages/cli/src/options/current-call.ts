@@ -6,6 +6,9 @@ export interface Call {
   readonly argument: string | undefined;
   readonly given: readonly GivenValue[];
   readonly options: Readonly<Record<string, unknown>>;
+  /** The options that a flag, a variable or the file sets. */
+  readonly used?: ReadonlyMap<string, unknown>;
+  readonly configPath?: string | undefined;
 }
 
 let current: Call = { command: '', argument: undefined, given: [], options: {} };
