@@ -70,8 +70,8 @@ export function checkRollbackRequest(request: RollbackRequest): void {
     throw new SelectionError(
       { en: 'A rollback needs exactly one moment to go back to', zh: '回滚需要指定且只能指定一个时刻' },
       (say) => ({
-        en: `Name it with ${say.option('time')} or ${say.option('revision')}; \`etcd-ops history\` lists the changes. --last-change undoes the newest change of one key.`,
-        zh: '请用 --time 或 --revision 指定；`etcd-ops history` 会列出各次变更。--last-change 撤销单个 key 的最近一次变更。',
+        en: `Name it with ${say.option('time')} or ${say.option('revision')}; \`etcd-ops history\` lists the changes. --last-change undoes the newest change of one key. The name of a backup follows ${say.option('snapshot')}, beside the keys to roll back.`,
+        zh: '请用 --time 或 --revision 指定；`etcd-ops history` 会列出各次变更。--last-change 撤销单个 key 的最近一次变更。备份的名称应写在 --snapshot 之后，并另外给出要回滚的 key。',
       }),
     );
   }

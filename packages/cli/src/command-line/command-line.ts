@@ -3,6 +3,7 @@ import type { Command } from '../options/define-command.ts';
 import { flagsOf, type NamedFlag, readsConfigFile } from '../options/flag-index.ts';
 import { type GivenValue, type HelpDetail, readArguments } from '../options/read-arguments.ts';
 import { type OptionSources, resolveOptions, type ResolvedOptions, variablesOf } from '../options/resolve-options.ts';
+import { suggestCall } from '../options/near-misses.ts';
 import { understoodTime } from '../options/understood-time.ts';
 import type { ConfigFile } from './config-file.ts';
 import { replacedValueNotes } from '../options/repeated-values.ts';
@@ -133,8 +134,8 @@ function variablesForFlags(environment: Environment): string[] {
 
 function readPositional(command: Command, positional: readonly string[], problems: UsageProblem[]): string | undefined {
   const { argument } = command;
-  const [first, ...more] = argument === undefined ? [undefined, ...positional] : positional;
-  const strays = more.slice(argument?.more ?? 0);
+  const first = argument && positional[0];
+  const strays = argument === undefined ? positional : positional.slice(1 + (argument.more ?? 0));
   if (command.runsProgram === true && strays.length > 0) {
     problems.push({
       message: { en: `"${strays[0]}" stands alone on the command line`, zh: `命令行上有多余的 "${strays[0]}"` },
@@ -148,10 +149,10 @@ function readPositional(command: Command, positional: readonly string[], problem
   for (const stray of strays) {
     problems.push({
       message: { en: `"${stray}" stands alone on the command line`, zh: `命令行上有多余的 "${stray}"` },
-      remedy: {
-        en: `Values follow their flag: --flag ${stray} or --flag=${stray}.`,
-        zh: `值应跟在参数之后：--flag ${stray} 或 --flag=${stray}。`,
-      },
+      remedy: withSuggestion(strays.length === 1 ? suggestCall(command.name, stray) : undefined, {
+        en: `Values follow their flag; \`etcd-ops ${command.name} -h\` shows examples.`,
+        zh: `值应跟在参数之后；示例见 \`etcd-ops ${command.name} -h\`。`,
+      }),
     });
   }
   if (argument === undefined) return undefined;
@@ -159,7 +160,10 @@ function readPositional(command: Command, positional: readonly string[], problem
   const remedy =
     choices === undefined
       ? { en: `Name ${en}.`, zh: `请给出：${zh}。` }
-      : { en: `Name ${en}: ${choices.join(', ')}.`, zh: `请给出 ${choices.join('、')} 之一（${zh}）。` };
+      : {
+          en: `Name one of these: ${choices.join(', ')}. \`etcd-ops ${command.name} -h\` explains them.`,
+          zh: `请给出 ${choices.join('、')} 之一。说明见 \`etcd-ops ${command.name} -h\`。`,
+        };
   if (first === undefined && argument.required) {
     problems.push({
       message: {
@@ -170,9 +174,13 @@ function readPositional(command: Command, positional: readonly string[], problem
     });
   } else if (first !== undefined && argument.choices?.includes(first) === false) {
     const message = { en: `There is no ${argument.name} "${first}"`, zh: `没有 ${argument.name} "${first}"` };
-    problems.push({ message, remedy });
+    problems.push({ message, remedy: withSuggestion(suggestCall(command.name, first), remedy) });
   }
   return first;
+}
+
+function withSuggestion(suggestion: LocalizedText | undefined, remedy: LocalizedText): LocalizedText {
+  return suggestion === undefined ? remedy : { en: `${suggestion.en} ${remedy.en}`, zh: suggestion.zh + remedy.zh };
 }
 
 /** Prepends "a" or "an" by the first letter, which is correct for the names of all arguments. */

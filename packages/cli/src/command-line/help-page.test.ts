@@ -35,6 +35,12 @@ test.each([
     lacks: 'quorum',
   },
   { lines: ['recover -h', 'recover nonsense -h', 'recover constructor -h'], has: 'Actions', lacks: '--stopped' },
+  {
+    lines: ['changes', 'pause', 'move', 'upgrade', 'uninstall'].map((word) => `help ${word}`),
+    has: 'docs/operations/changes.md',
+    lacks: 'Usage',
+  },
+  { lines: ['help prune', 'gc plan -h'], has: 'Usage: etcd-ops gc plan', lacks: 'Actions' },
   { lines: ['help storage', 'help storage, etcd, time'], has: '--store-endpoint', lacks: '--endpoints' },
 ])('$lines print the same page', async ({ lines, has, lacks }) => {
   const [first, ...others] = await Promise.all(lines.map(type));
@@ -53,6 +59,34 @@ test.each([
   const { exitCode, stderr } = await type(line);
   expect(exitCode).toBe(2);
   expect(stderr).toContain(says);
+});
+
+test.each([
+  ['pause', 'help changes'],
+  ['service stop', 'help changes'],
+  ['prune', 'gc plan'],
+  ['rotate', 'init --rotate-key FILE'],
+  ['backup list', 'list'],
+  ['list backups', 'list'],
+  ['backup nightly', 'backup --name nightly'],
+  ['backup a.db', 'restore --to-file a.db'],
+  ['backup -o a.db', 'restore --to-file FILE'],
+  ['snapshot save a.db', 'restore --to-file a.db'],
+  ['restore pre-upgrade', 'restore --snapshot pre-upgrade'],
+  ['restore 42', 'restore --revision 42'],
+  ['restore 10m', 'restore --time 10m'],
+  ['restore /tmp/a.db', 'restore --from-file /tmp/a.db'],
+  ['restore latest', 'restore'],
+  ['mirror http://b:2379', 'mirror --to-endpoints http://b:2379'],
+  ['copy s3://new', 'copy --to-bucket s3://new'],
+  ['status prod', 'status --cluster-name prod'],
+])('the near miss "%s" names the valid call "%s"', async (line, meant) => {
+  expect(await type(line)).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringContaining(`\`etcd-ops ${meant}\``) as string,
+  });
+  const [name = '', ...args] = meant.split(' ');
+  if (name !== 'help') await readCommandLine(await loadCommand(name), args, {});
 });
 
 test('no topic has the name of a command', () => {

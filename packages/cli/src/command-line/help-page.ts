@@ -4,6 +4,7 @@ import { FIRST_PAGE, renderAllCommands, renderFirstPage } from '../help/program-
 import { type HelpOptions, renderFullHelp } from '../help/render-help.ts';
 import { renderShortHelp } from '../help/short-help.ts';
 import { isTopic, TOPIC_NAMES } from '../help/topic-list.ts';
+import { commandForWord } from '../options/near-misses.ts';
 import { version } from '../version.ts';
 
 const WIDTH_MIN = 50;
@@ -36,6 +37,8 @@ export async function helpPage(words: readonly string[], options: HelpOptions): 
     return renderAllCommands((await import('../commands/command-list.ts')).COMMANDS, options);
   }
   if (isTopic(name)) return (await import('../help/topics.ts')).renderTopic(name, options);
+  const meant = commandForWord(name);
+  if (meant !== undefined) return await helpPage(meant.replace(/^help /, '').split(' '), options);
   const command = await loadCommand(name, ['all', ...TOPIC_NAMES]);
   return isAllAsked ? renderFullHelp(command, options) : renderShortHelp(command, action, options);
 }

@@ -51,8 +51,8 @@ export const clusterCommand = defineCommand({
       remove: {
         summary: { en: 'stop backing it up', zh: '停止备份' },
         about: {
-          en: 'Stops the backups of a cluster. The existing ones stay.',
-          zh: '停止备份某个集群，已有备份保留。',
+          en: 'Stops the backups of a cluster. The existing ones stay. For a pause, see `etcd-ops help changes`.',
+          zh: '停止备份某个集群，已有备份保留。如需暂停，见 `etcd-ops help changes`。',
         },
         flags: ['clusterName', 'dryRun', 'yes'],
       },

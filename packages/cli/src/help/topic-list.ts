@@ -18,6 +18,10 @@ export const TOPIC_SUMMARIES = {
   },
   nats: { en: 'how to reach the services of a fleet', zh: '如何连接多集群部署的服务' },
   settings: { en: 'flags as variables, or in a file', zh: '用环境变量或文件给出参数' },
+  changes: {
+    en: 'how to change a setting, pause, move, upgrade or uninstall',
+    zh: '如何修改设置、暂停、迁移、升级或卸载',
+  },
   'exit-codes': { en: 'what each exit code means', zh: '各退出码的含义' },
 } as const satisfies Record<string, LocalizedText>;
 

@@ -90,8 +90,8 @@ const TOPICS: Readonly<Record<TopicName, Topic>> = {
   },
   retention: {
     text: {
-      en: '--preset recommended suits most clusters: it stands for --schedule @daily --enable-compression --compression-policy zstd --point-in-time-window 7d --max-backups 7. Without it, 240 uncompressed fulls are kept. A full is a complete snapshot, and deltas hold every change between two fulls. A moment can be restored while a full before it and the deltas up to it are kept. `etcd-ops gc plan` shows what a set of rules would remove.',
-      zh: '--preset recommended 适合大多数集群，相当于 --schedule @daily --enable-compression --compression-policy zstd --point-in-time-window 7d --max-backups 7。不使用它时会保留 240 个未压缩的全量备份。全量备份是完整的快照，增量备份保存两次全量之间的每一次变更。只要某个时刻之前的全量备份及其后的增量都还在，就能恢复到该时刻。`etcd-ops gc plan` 可显示一组规则将删除什么。',
+      en: '--preset recommended suits most clusters: it stands for --schedule @daily --enable-compression --compression-policy zstd --point-in-time-window 7d --max-backups 7. Without it, 240 uncompressed fulls are kept. A full is a complete snapshot, and deltas hold every change between two fulls. A moment can be restored while a full before it and the deltas up to it are kept. `etcd-ops gc plan` shows what a set of rules would remove, and `etcd-ops help changes` how to change them.',
+      zh: '--preset recommended 适合大多数集群，相当于 --schedule @daily --enable-compression --compression-policy zstd --point-in-time-window 7d --max-backups 7。不使用它时会保留 240 个未压缩的全量备份。全量备份是完整的快照，增量备份保存两次全量之间的每一次变更。只要某个时刻之前的全量备份及其后的增量都还在，就能恢复到该时刻。`etcd-ops gc plan` 可显示一组规则将删除什么；修改方法见 `etcd-ops help changes`。',
     },
     flags: { ...retentionFlags, schedule: scheduleFlags.schedule, ...lockFlags },
   },
@@ -117,7 +117,10 @@ const TOPICS: Readonly<Record<TopicName, Topic>> = {
     flags: { ...natsFlags, ...natsOpsFlags },
   },
   settings: {
-    text: TEXTS.precedence,
+    text: {
+      en: `${TEXTS.precedence.en} To change a setting of a daemon, see \`etcd-ops help changes\`.`,
+      zh: `${TEXTS.precedence.zh}修改守护进程的设置见 \`etcd-ops help changes\`。`,
+    },
     forms: [
       { command: '--max-backups 48', en: 'the flag', zh: '命令行参数' },
       { command: 'ETCD_OPS_MAX_BACKUPS=48', en: 'its variable', zh: '对应的环境变量' },
@@ -128,6 +131,39 @@ const TOPICS: Readonly<Record<TopicName, Topic>> = {
       },
     ],
     flags: { config: configFlag },
+  },
+  changes: {
+    text: {
+      en: 'These steps are for the service of `init`. Do them as root on every host, because a standby takes over from a stopped daemon. docs/operations/changes.md has the details, also for fleets.',
+      zh: '以下步骤适用于 `init` 配置的服务。请以 root 身份在每台主机上执行，因为备用守护进程会接管已停止的那个。详细步骤及多集群部署的做法见 docs/zh/operations/changes.md。',
+    },
+    forms: [
+      {
+        command: 'change',
+        en: 'Edit /etc/etcd-ops/config.yaml, and run `systemctl restart etcd-ops-snapshot`. Without root, the file is ~/.config/etcd-ops/config.yaml.',
+        zh: '修改设置：编辑 /etc/etcd-ops/config.yaml，然后运行 `systemctl restart etcd-ops-snapshot`。非 root 用户的文件是 ~/.config/etcd-ops/config.yaml。',
+      },
+      {
+        command: 'pause',
+        en: 'Run `systemctl stop etcd-ops-snapshot`, or end a daemon that you started by hand. It catches up when you start it again.',
+        zh: '暂停：运行 `systemctl stop etcd-ops-snapshot`，或结束手动启动的守护进程。再次启动后它会补上进度。',
+      },
+      {
+        command: 'move',
+        en: 'Stop the daemon, and run `etcd-ops init --bucket s3://new --overwrite`. It prints the command that copies the earlier backups.',
+        zh: '迁移：停止守护进程，运行 `etcd-ops init --bucket s3://new --overwrite`。它会给出复制较早备份的命令。',
+      },
+      {
+        command: 'upgrade',
+        en: 'Install the new package, which restarts the service. Before you upgrade etcd itself, run `etcd-ops backup --name before-upgrade`.',
+        zh: '升级：安装新的软件包，服务随之重启。升级 etcd 本身之前，请运行 `etcd-ops backup --name before-upgrade`。',
+      },
+      {
+        command: 'uninstall',
+        en: 'Run `systemctl disable --now etcd-ops-snapshot`. Then remove the package, or /etc/systemd/system/etcd-ops-* and the user etcd-ops. The backups stay, so keep the recovery key.',
+        zh: '卸载：运行 `systemctl disable --now etcd-ops-snapshot`，然后删除软件包，或删除 /etc/systemd/system/etcd-ops-* 与用户 etcd-ops。备份仍会保留，请保管好恢复密钥。',
+      },
+    ],
   },
   'exit-codes': {
     text: {

@@ -1,6 +1,7 @@
 import { readKeys, type KeysResult } from '@etcd-ops/actions/reads';
 import { momentSource, namesObjects, type KeysRequest } from '@etcd-ops/actions/selection';
 import type { KeyValue } from '@etcd-ops/core';
+import { commandForWord } from '../options/near-misses.ts';
 import { ByteOutput } from '../output/byte-output.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { say } from '../output/say.ts';
@@ -55,6 +56,11 @@ export async function runGet(options: GetOptions, words: readonly string[]): Pro
   // A count is how a script asks quickly whether a key exists, so the history is not searched for a hint there.
   if (printed !== undefined) await found.explainMissing({ isEmpty: printed === 0 });
   if (printed === 0 && request.prefix === undefined) sayNone(request, found.moment.facts.revision);
+  const [word = ''] = words;
+  if (printed === 0 && /^(?:backups|snapshots|pins|clusters|members|status|health)$/.test(word)) {
+    const meant = `etcd-ops ${commandForWord(word) ?? word}`;
+    say({ en: `get reads keys. Did you mean \`${meant}\`?`, zh: `get 读取的是 key。是否想写 \`${meant}\`？` });
+  }
 }
 
 type PairFormat = Exclude<GetOptions['output'], 'wide'>;

@@ -1,4 +1,4 @@
-import { type LocalizedText, UsageError } from '@etcd-ops/texts';
+import { type LocalizedText, shellLine, UsageError } from '@etcd-ops/texts';
 import { beforeDashes, HELP_FLAGS } from './read-arguments.ts';
 
 export interface Respelt {
@@ -25,6 +25,7 @@ const EQUIVALENT_COMMANDS: Readonly<Record<string, string>> = {
   member: 'members',
   migrate: 'v2 migrate',
   'move-leader': 'members move-leader',
+  set: 'help changes',
 };
 
 /**
@@ -74,6 +75,7 @@ function respellSnapshot(args: readonly string[], at: number): Respelt {
   const isFile = file !== undefined && !file.startsWith('-');
   const rest = [...before, ...(isFile ? behind : args.slice(at + 2))];
   if (verb === 'save') {
+    const saved = shellLine([isFile ? file : 'snapshot.db']);
     throw new UsageError([
       {
         message: {
@@ -81,8 +83,8 @@ function respellSnapshot(args: readonly string[], at: number): Respelt {
           zh: 'etcd-ops 把备份保存在仓库中，而不是单个文件',
         },
         remedy: {
-          en: 'Write etcd-ops snapshot --once --bucket <folder> with the same flags: the full in it is the file that etcdctl would save.',
-          zh: '请写 etcd-ops snapshot --once --bucket <目录>，其余参数不变：其中的全量备份与 etcdctl 保存的文件相同。',
+          en: `\`etcd-ops restore --to-file ${saved}\` writes such a file from the backups. If there are none yet, first run etcd-ops snapshot --once --bucket <folder> with the same flags.`,
+          zh: `\`etcd-ops restore --to-file ${saved}\` 可从备份写出这样的文件。若还没有备份，请先运行 etcd-ops snapshot --once --bucket <目录>，其余参数不变。`,
         },
       },
     ]);

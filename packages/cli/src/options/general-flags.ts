@@ -1,3 +1,4 @@
+import { ValueError } from '@etcd-ops/texts';
 import { boolean, choice, file } from './flag.ts';
 
 const formats = choice(['table', 'json'], {
@@ -11,9 +12,17 @@ const formats = choice(['table', 'json'], {
 });
 
 /** The output format of commands that print data. etcdctl's `simple` and kubectl's `wide` are tables, too. */
-export const outputFlags = {
-  output: { ...formats, parse: (given: string) => formats.parse(/^(?:simple|wide)$/i.test(given) ? 'table' : given) },
-};
+export const outputFlags = { output: { ...formats, parse: parseFormat } };
+
+function parseFormat(given: string): ReturnType<typeof formats.parse> {
+  if (/^[^=]*[./]/.test(given)) {
+    throw new ValueError({
+      en: 'It names a format, table or json, and no file. `etcd-ops restore --to-file FILE` writes a backup as a snapshot file.',
+      zh: '它指定的是格式（table 或 json），而不是文件。`etcd-ops restore --to-file FILE` 可把备份写成快照文件。',
+    });
+  }
+  return formats.parse(/^(?:simple|wide)$/i.test(given) ? 'table' : given);
+}
 
 export const verboseFlags = {
   verbose: boolean({ section: 'general', en: 'also print the details', zh: '同时输出详细信息' }),

@@ -2,6 +2,7 @@ import { nearestName } from '@etcd-ops/core';
 import { type LocalizedText, UsageError, type UsageProblem } from '@etcd-ops/texts';
 import type { Command } from './define-command.ts';
 import { flagsByName, flagsOf, type NamedFlag, spellings } from './flag-index.ts';
+import { commandForWord } from './near-misses.ts';
 import { variablesOf } from './resolve-options.ts';
 
 /** Returns the error for an unknown command, which suggests the most similar one. */
@@ -17,7 +18,8 @@ export function unknownCommand(name: string, names: readonly string[]): UsageErr
       },
     ]);
   }
-  const nearest = nearestName(name, names);
+  const meant = commandForWord(name);
+  const nearest = meant === undefined ? nearestName(name, names) : `\`etcd-ops ${meant}\``;
   const suggestion = nearest === undefined ? NO_SUGGESTION : didYouMean(nearest);
   return new UsageError([
     {

@@ -7,10 +7,19 @@ export function noDeletion(words: Partial<SelectionWords>, lineage: Lineage): Et
   const isByKey = words.prefix !== undefined || (words.keys?.length ?? 0) > 0;
   // Released exit codes: objects without a deletion are a matter of usage, unless they are of one kind.
   const code = isByKey || words.kinds?.length === 1 ? 'REVISION_NOT_RESTORABLE' : 'USAGE';
+  const key = words.keys?.length === 1 ? words.keys[0] : undefined;
+  const overwritten = (say: Surface): LocalizedText => {
+    const command = key === undefined ? '`etcd-ops rollback`' : say.command('rollback', key, '--last-change');
+    return {
+      en: `If a value was overwritten, ${command} brings the earlier one back.`,
+      zh: `若是值被覆盖，${command} 可找回之前的值。`,
+    };
+  };
   const remedy = (say: Surface): string[] => [
     ...(older === undefined
       ? []
       : [`If it was deleted before the cluster was restored, add ${say.option('timeline', older)}.`]),
+    overwritten(say).en,
     isByKey
       ? 'Check the spelling: keys are compared byte by byte (one that is no text is given as `etcdctl get --hex` prints it).'
       : 'Check the spelling.',
@@ -25,7 +34,7 @@ export function noDeletion(words: Partial<SelectionWords>, lineage: Lineage): Et
     },
     remedy: (say) => ({
       en: remedy(say).join(' '),
-      zh: `${older === undefined ? '' : `若删除发生在集群恢复之前，请加上 --timeline ${older}。`}请检查拼写。若要回到更早的状态，请用 --time 或 --revision 指定；${say.command('list')} 可显示备份的范围。`,
+      zh: `${older === undefined ? '' : `若删除发生在集群恢复之前，请加上 --timeline ${older}。`}${overwritten(say).zh}请检查拼写。若要回到更早的状态，请用 --time 或 --revision 指定；${say.command('list')} 可显示备份的范围。`,
     }),
   });
 }

@@ -148,8 +148,8 @@ function describePin({ pin, pinnedUntil, command }: DeletionFacts): Remedy {
   }
   const until = formatTime(pinnedUntil ?? '');
   return (say) => ({
-    en: `The state before is pinned until ${until}; if the deletion was meant, ${say.command('unpin', pin)} ends this alarm. `,
-    zh: `删除前的状态已固定至 ${until}；若属有意删除，${say.command('unpin', pin)} 可结束此告警。`,
+    en: `The state before is pinned until ${until}, so that the undelete below can bring it back. Only if the deletion was meant, ${say.command('unpin', pin)} releases that state and ends this alarm. `,
+    zh: `删除前的状态已固定至 ${until}，可用下面的 undelete 找回。仅当确属有意删除时，才用 ${say.command('unpin', pin)} 释放该状态并结束此告警。`,
   });
 }
 

@@ -1,0 +1,80 @@
+import { type LocalizedText, shellLine } from '@etcd-ops/texts';
+
+/** Words that people try for a task, by the command that does it. */
+const TASK_WORDS: Readonly<Record<string, string>> = {
+  'help changes':
+    'change changes edit set reconfigure reload restart pause resume suspend stop disable maintenance move relocate upgrade update uninstall remove',
+  'help settings': 'config configuration configure settings',
+  'help retention': 'retention schedule keep',
+  'help encryption': 'encrypt decrypt encryption',
+  'help notifications': 'alert alerts webhook notifications',
+  'help storage': 'bucket store storage',
+  init: 'install start enable',
+  'init --rotate-key FILE': 'rotate rotate-key rotate-keys rekey',
+  backup: 'save create take',
+  list: 'ls show backups snapshots pins',
+  status: 'health state',
+  check: 'doctor diagnose',
+  verify: 'test validate prove',
+  'gc plan': 'prune purge clean cleanup forget expire delete rm',
+  rollback: 'undo revert',
+  recover: 'repair fix',
+  'recover space': 'defragment shrink',
+  'restore --to-file FILE': 'download dump',
+  'cluster list': 'clusters',
+  copy: 'cp sync replicate',
+  diff: 'compare',
+  usage: 'du size',
+  ui: 'console web dashboard',
+};
+
+/** Returns the command for a word that names a task, such as `gc plan` for `prune`. */
+export function commandForWord(word: string): string | undefined {
+  return Object.keys(TASK_WORDS).find((command) => TASK_WORDS[command]!.split(' ').includes(word.toLowerCase()));
+}
+
+const SNAPSHOT_FILE = /\.(?:db|snap|snapshot|gz|zst|zip|tar)$/;
+const ADDRESS = /^https?:\/\/|^[\w.-]+:\d{4,5}(?:,|$)/;
+const TIME = /^\d+[smhdw]|\d:\d\d|^\d{4}-\d\d|\bago$|^yesterday/;
+const PLACE = /\//;
+const NAME = /^\p{L}/u;
+
+/** The first row that has the command, and matches a word without a flag, gives what belongs before that word. */
+const MISSING_FLAGS: readonly (readonly [commands: string, word: RegExp, meant: string])[] = [
+  ['mirror', ADDRESS, '--to-endpoints'],
+  ['backup snapshot init check status members', ADDRESS, '--endpoints'],
+  ['backup snapshot export', SNAPSHOT_FILE, 'restore --to-file'],
+  ['verify check', SNAPSHOT_FILE, 'inspect'],
+  ['restore', SNAPSHOT_FILE, '--from-file'],
+  ['restore', /^\w+:\/\//, '--bucket'],
+  ['restore', /^\d+(?:@\d+)?$/, '--revision'],
+  ['restore', TIME, '--time'],
+  ['restore', PLACE, '--data-dir'],
+  ['restore', NAME, '--snapshot'],
+  ['copy', PLACE, '--to-bucket'],
+  ['up snapshot', /\.ya?ml$/, '--config'],
+  ['backup snapshot init check status list verify ui', PLACE, '--bucket'],
+  ['backup', NAME, '--name'],
+  ['check status list verify', NAME, '--cluster-name'],
+];
+
+/** Suggests the call that was meant by a word that the command does not take. */
+export function suggestCall(command: string, word: string): LocalizedText | undefined {
+  const call = meantCall(command, word);
+  return call === undefined
+    ? undefined
+    : { en: `Did you mean \`etcd-ops ${call}\`?`, zh: `是否想写 \`etcd-ops ${call}\`？` };
+}
+
+function meantCall(command: string, word: string): string | undefined {
+  if (/^(?:now|latest|backups?)$/.test(word) && /^(?:backup|restore|verify|check)$/.test(command)) return command;
+  // Other tools put a verb behind these nouns, as in `backup list` and `service stop`.
+  if (/^(?:backup|snapshot|service|list)$/.test(command)) {
+    const task = /^(?:list|status|restore|verify|members|deleted)$/.test(word) ? word : commandForWord(word);
+    if (task !== undefined) return task;
+  }
+  const row = MISSING_FLAGS.find(([commands, form]) => commands.split(' ').includes(command) && form.test(word));
+  if (row === undefined) return undefined;
+  const [, , meant] = row;
+  return `${meant.startsWith('--') ? `${command} ` : ''}${meant} ${shellLine([word])}`;
+}
