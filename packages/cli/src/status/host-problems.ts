@@ -29,6 +29,20 @@ export async function findHostProblems(
   return lacksRecipient ? [{ id: 'recipients-differ', facts: { host: hostname() } }, ...ofFiles] : ofFiles;
 }
 
+/**
+ * Returns a problem if this host's daemon, which answers without the cluster, was started with it. Its record in the
+ * repository stays valid for some minutes, so only that of another host shows that the backups go on.
+ */
+export async function findRemovedCluster(
+  { cluster, status }: Pick<RepositoryReading, 'cluster' | 'status'>,
+  stateDir: string,
+): Promise<HealthProblem[]> {
+  const spec = specsOfStateDir(stateDir).find(({ name }) => name === cluster);
+  if (spec === undefined || (status.repository?.writer?.host ?? hostname()) !== hostname()) return [];
+  const fenced = await readFenceProblems(new FenceFiles(stateDir, spec));
+  return fenced.length > 0 ? [] : [{ id: 'no-daemon', facts: { isRemoved: true } }];
+}
+
 /** Returns a problem if the standby of this host has ended, while another host backs the cluster up. */
 export function findStandbyProblems({ cluster, backups }: RepositoryReading, stateDir: string): HealthProblem[] {
   // The repository shows it too, some minutes later.

@@ -29,7 +29,7 @@ import {
 import { readConnectionFile, type ClusterSpec, type StatusAnswer } from '@etcd-ops/bus';
 import { EtcdOpsError, isCriticallyFull } from '@etcd-ops/core';
 import { natsAccess, readDaemonRecord, readHostFilesFailures, requestOptions, stateDirectory } from '@etcd-ops/daemon';
-import { terminalLanguage, type Language } from '@etcd-ops/texts';
+import { shellLine, terminalLanguage, type Language } from '@etcd-ops/texts';
 import { DEFAULT_CLUSTER } from '../options/repository-options.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { describeProblems } from '../output/render-problems.ts';
@@ -43,7 +43,7 @@ import { describeCluster, withPinsLeft, type ClusterStatus, type Status } from '
 import { emptyNatsProblems, isNatsEmpty, rememberedClusters } from './empty-nats.ts';
 import { exposedStateNotes } from './exposed-state.ts';
 import { findRepositories, type FoundRepositories } from './find-repositories.ts';
-import { findEditedFile, findHostProblems, findStandbyProblems } from './host-problems.ts';
+import { findEditedFile, findHostProblems, findRemovedCluster, findStandbyProblems } from './host-problems.ts';
 import { isBackedUp, membersFromHere } from './members-from-here.ts';
 import { missingFilesNotes } from './missing-files.ts';
 import { renderOldRestores } from './render-old-restores.ts';
@@ -59,6 +59,7 @@ interface StatusContext extends FoundRepositories {
   language: Language;
   stateDir: string;
   isFleet: boolean;
+  isDaemonAnswering: boolean;
   /** The fleet's NATS has lost its data, so its reports say nothing. */
   isEmpty: boolean;
   /** The clusters of this host's daemon. */
@@ -90,7 +91,18 @@ export async function runStatus(options: StatusOptions): Promise<void> {
   ]);
   const hasDaemon = !isFleet && (answer !== undefined || specs.length > 0);
   const disk = hasDaemon ? await readHostDisk(stateDir, readDaemonRecord(stateDir)?.reserveBytes) : undefined;
-  const context: StatusContext = { ...found, options, language, stateDir, isFleet, isEmpty, specs, disk };
+  const isDaemonAnswering = !isFleet && answer !== undefined;
+  const context: StatusContext = {
+    ...found,
+    options,
+    isDaemonAnswering,
+    language,
+    stateDir,
+    isFleet,
+    isEmpty,
+    specs,
+    disk,
+  };
   if (found.others !== undefined) say(found.others);
   // A repository without backups is shown only if no daemon answered and there is no other cluster to suggest.
   const showsEmptyRepositories =
@@ -138,6 +150,11 @@ export async function runStatus(options: StatusOptions): Promise<void> {
   if (asked instanceof EtcdOpsError && absence?.isFailure === true) {
     const daemon = isFleet ? undefined : await readConnectionFile(stateDir);
     if (daemon !== undefined) throw notAnswering(stateDir, asked);
+    // Only the failure for a state directory without a daemon has a path.
+    if (!isFleet && asked.facts['path'] !== undefined && stored.some(hasBackups)) {
+      const ofHost = options.stateDir ?? options.daemonStateDir;
+      if (ofHost !== undefined || stored.length === 1) throw stoppedDaemon(status.clusters, ofHost);
+    }
     // The default state directory means something only for the cluster of that name.
     const isMeant = options.stateDir !== undefined || stored.some(({ cluster }) => cluster === options.clusterName);
     if (isFleet || isMeant) throw asked;
@@ -170,6 +187,23 @@ function notAnswering(stateDir: string, cause: EtcdOpsError): EtcdOpsError {
     remedy: {
       en: 'Ask again. If it still does not answer, read its log and restart it.',
       zh: '请重新查询。若仍无响应，请查看其日志并重启它。',
+    },
+  });
+}
+
+/** These are the last lines on the screen, so they repeat the command for the most urgent problem. */
+function stoppedDaemon(clusters: readonly ClusterStatus[], stateDir: string | undefined): EtcdOpsError {
+  const names = clusters.map(({ cluster }) => cluster).join(', ');
+  const urgent = clusters.flatMap(({ problems }) => problems).find(({ severity }) => severity === 'critical');
+  const first = urgent && `\`${shellLine(urgent.command)}\``;
+  const place = stateDir === undefined ? '' : ` (${stateDir})`;
+  return new EtcdOpsError('BUS_UNREACHABLE', {
+    message: { en: `No daemon runs for ${names} on this host${place}`, zh: `本机没有守护进程在备份 ${names}${place}` },
+    cause: new Error('It has stopped, or was never started here. A restore does not need it.'),
+    facts: { whyZh: '它已停止，或从未在本机启动。恢复并不需要它。' },
+    remedy: {
+      en: `${first ? `Begin with the critical problem above: ${first}. ` : ''}To continue the backups, start \`etcd-ops snapshot\` or its service. If it runs, name it with --state-dir.`,
+      zh: `${first ? `请先处理上面的严重问题：${first}。` : ''}要继续备份，请启动 \`etcd-ops snapshot\` 或其服务；若它已在运行，请用 --state-dir 指定。`,
     },
   });
 }
@@ -212,7 +246,8 @@ async function storedCluster(reading: RepositoryReading, context: StatusContext)
   const { invariants, problems: ofCluster } = judgeCluster(facts, { nowMs: Date.now() });
   // A missing daemon is this cluster's problem only if others are backed up. Otherwise it is reported once, for all of them.
   const lacksDaemon = isPresent && !isBackedUp(reading) && readings.some(isBackedUp);
-  const judged = [...(lacksDaemon ? judgeServices(undefined) : []), ...ofCluster];
+  const removed = isPresent && context.isDaemonAnswering ? await findRemovedCluster(reading, context.stateDir) : [];
+  const judged = [...(lacksDaemon && removed.length === 0 ? judgeServices(undefined) : removed), ...ofCluster];
   const isPlaceholderName = name === DEFAULT_CLUSTER && own === undefined && !hasBackups(reading);
   const problems = describeProblems(
     judged,

@@ -58,6 +58,17 @@ const SERVICES_SILENT = {
   en: 'The services do not answer, so new changes may not be backed up',
   zh: '服务没有响应，新的变更可能没有备份',
 };
+const REMOVED: ProblemTexts = {
+  message: {
+    en: 'The cluster was removed from the daemon of this host, so new changes are not backed up.',
+    zh: '该集群已从本机的守护进程中移除，新的变更不会被备份。',
+  },
+  advice: {
+    en: 'To continue the backups, restart the daemon with this cluster in its settings, and ask again:',
+    zh: '要继续备份，请确认设置中有该集群并重启守护进程，然后再次查询：',
+  },
+  command: ['status'],
+};
 const NO_DAEMON: ProblemTexts = {
   message: {
     en: 'No daemon answers here, so new changes may not be backed up.',
@@ -89,10 +100,13 @@ function describeFailedTask({ failure }: { failure: FailedTask }): ProblemTexts 
 
 /** The problems of the daemon, or of the services of a fleet. */
 export const SERVICE_PROBLEMS = {
-  'no-daemon': problemKind<{ failure?: Failure }>({
+  'no-daemon': problemKind<{ failure?: Failure; isRemoved?: boolean }>({
     severity: 'critical',
     page: STILL_PAGE,
-    describe: ({ failure }) => (failure === undefined ? NO_DAEMON : withCause(SERVICES_SILENT, failure)),
+    describe: ({ failure, isRemoved = false }) => {
+      if (isRemoved) return REMOVED;
+      return failure === undefined ? NO_DAEMON : withCause(SERVICES_SILENT, failure);
+    },
   }),
 
   /** `isRecorded`: the repository shows it, and not only the host itself. */
