@@ -3,7 +3,6 @@ export { sharedEndpoints } from './fleet/cluster-warnings.ts';
 export { clusterFileWarnings, settingsFileWarnings } from './fleet/file-warnings.ts';
 export { parseClusters, readFleetFile, type Fleet, parseFleet } from './fleet/fleet-file.ts';
 export { backupFirst, takeFullHere, type BackupFirstOptions } from './once/backup-first.ts';
-export { takeFull } from './once/take-full.ts';
 export { runOnceFromMajority } from './once/once-from-majority.ts';
 export { connectRequests, connectTo } from './run/connect-requests.ts';
 export { type ClusterChanges } from './fleet/apply/reconcile-fleet.ts';

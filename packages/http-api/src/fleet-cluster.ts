@@ -88,6 +88,7 @@ export const newPinSchema = z.strictObject({
   timeline: z.int().min(1),
   reason: z.string().min(1).max(1_000),
 });
+export const namedBackupSchema = z.strictObject({ name: z.string().min(1).max(200) });
 export const pinPathSchema = clusterPathSchema.extend({ pin: z.string().min(1).max(200) });
 export const pinAnsweredSchema = z.object({ id: z.string(), ...warningsShape });
 

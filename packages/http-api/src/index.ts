@@ -18,6 +18,7 @@ export {
   clusterSettingsSchema,
   type ClusterSettings,
   type ClusterTask,
+  namedBackupSchema,
   newPinSchema,
   pinAnsweredSchema,
   pinPathSchema,

@@ -135,6 +135,30 @@ describe('the console beside a daemon', skipFor(reason), () => {
     await page.unrouteAll({ behavior: 'ignoreErrors' });
   });
 
+  test('states the retention, takes a backup under a name, and offers that name for a restore', async () => {
+    const page = await open({ viewport: { width: 1440, height: 900 } });
+    await page.getByRole('link', { name: 'shop', exact: true }).click(WAIT_PAGE);
+    await page.getByText(/^Retention keeps .*fulls/).waitFor(WAIT_PAGE);
+    const backUp = async (name: string, answer: string): Promise<void> => {
+      await page.getByLabel('Name of the backup').fill(name);
+      await page.getByRole('button', { name: 'Back up now' }).click();
+      await page.getByText(answer).waitFor(WAIT_PAGE);
+    };
+    await backUp('two words', 'A name begins with a letter');
+    await backUp('pre-upgrade', 'Stored and pinned as pre-upgrade');
+    await page.getByRole('region', { name: 'Pins and retention' }).getByText('pre-upgrade').waitFor(WAIT_PAGE);
+    await backUp('pre-upgrade', 'A pin has this name already.');
+
+    await page.getByRole('link', { name: 'Restore', exact: true }).first().click();
+    await page.getByRole('radio', { name: /^pre-upgrade/ }).click(WAIT_PAGE);
+    await page.getByRole('radio', { name: /^pre-upgrade/, checked: true }).waitFor(WAIT_PAGE);
+    // The directory of m1 may hold an earlier restore.
+    await page.getByLabel('Members, as for --initial-cluster of etcd').fill('named=http://10.0.0.3:2380');
+    await page.locator('.command', { hasText: '--revision 4' }).waitFor(WAIT_PAGE);
+    expect(page.url()).toContain('at=4%401');
+    await page.close();
+  });
+
   test('with --allow-writes, brings keys back with their leases into the cluster that the daemon backs up', async () => {
     const lease = /lease (\w+) granted/.exec(await etcd.etcdctl('lease', 'grant', '7000'))![1]!;
     await etcd.etcdctl('put', 'jobs/leased', 'runs', '--lease', lease);

@@ -1,4 +1,5 @@
-import { callApi, pinAnswerSchema, type ClusterSpec } from '@etcd-ops/bus';
+import { pinFull, takeFull } from '@etcd-ops/actions/backup';
+import type { ClusterSpec } from '@etcd-ops/bus';
 import { createPin, EtcdOpsError, isOtherCluster, requireFreeName, type ObjectStore } from '@etcd-ops/core';
 import {
   connectRequests,
@@ -6,7 +7,6 @@ import {
   finishStateMove,
   HostFilesBackup,
   stateDirectory,
-  takeFull,
   takeFullHere,
 } from '@etcd-ops/daemon';
 import { createLogger } from '@etcd-ops/service-kit';
@@ -109,11 +109,10 @@ async function askFleet(
   await using bus = await connectRequests(options);
   result.summary = await takeFull(bus, cluster, waiting);
   if (pin === undefined) return;
-  const { revision, timeline } = result.summary;
   const { name, reason, untilMs } = pin;
   const until = untilMs === undefined ? undefined : new Date(untilMs).toISOString();
-  const request = { cluster: cluster.name, revision, timeline, name, reason, until };
-  result.pin = { id: (await callApi(bus, 'pin', request, { answer: pinAnswerSchema })).id, name, until };
+  const { id } = await pinFull(bus, result.summary, { cluster: cluster.name, name, reason, until });
+  result.pin = { id, name, until };
 }
 
 /** The backups were found without the user's help, and a full of another etcd would become their newest state. */

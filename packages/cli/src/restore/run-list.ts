@@ -45,7 +45,7 @@ import { readLayout } from '../layouts/read-layout.ts';
 import type { LayoutOptions } from '../options/layout-options.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { TERMINAL } from '../output/reach-flags.ts';
-import { summarizePolicy, type ShownRetention } from '../retention/describe-policy.ts';
+import { summarizePolicy, type ShownRetention } from '@etcd-ops/texts/retention';
 import { chosenStoreSpec, type ChosenStoreOptions } from '../store/chosen-store.ts';
 import { describeProofs, proofLines, proofTable, tableTitle } from './describe-proofs.ts';
 import { protectionLines } from '../retention/render-protection.ts';
@@ -107,7 +107,7 @@ interface Audit {
 }
 
 async function readAudit(store: ObjectStore, options: ChosenStoreOptions): Promise<Audit> {
-  const { findRetention } = await import('../retention/shown-retention.ts');
+  const { findRetention } = await import('@etcd-ops/actions/retention');
   const record = await readClusterRecord(store, options.clusterName).catch(() => undefined);
   return { store: store.description, retention: findRetention(record, { place: await chosenStoreSpec(options) }) };
 }

@@ -12,7 +12,7 @@ import { confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
 import { storeSpec } from '../store/store-spec.ts';
-import { summarizePolicy } from './describe-policy.ts';
+import { summarizePolicy } from '@etcd-ops/texts/retention';
 import type { GcOptions } from './gc-flags.ts';
 
 const NONE_WAITS = { en: 'No shorter retention waits for a confirmation.', zh: '没有等待确认的更短保留策略。' };

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { readCommandLine } from '../command-line/command-line.ts';
 import { gcCommand } from '../commands/gc.ts';
 import type { RetentionFlagOptions } from '../options/retention-options.ts';
-import { describePolicy } from './describe-policy.ts';
+import { describePolicy } from '@etcd-ops/texts/retention';
 import { checkedRetention } from './run-gc.ts';
 
 async function read(line: string) {

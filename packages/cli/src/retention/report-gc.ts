@@ -21,7 +21,7 @@ import {
   formatTime,
   renderTable,
 } from '@etcd-ops/texts';
-import { describePolicy, describeSettings } from './describe-policy.ts';
+import { describePolicy, describeSettings } from '@etcd-ops/texts/retention';
 import { countOfKind, describeReason } from './gc-texts.ts';
 
 interface GcContext {

@@ -3,7 +3,7 @@ import { ERROR_CODES, type ErrorCode, generalRemedy } from '@etcd-ops/core';
 import { nextTicks, type NextTicks } from '@etcd-ops/service-kit/schedules';
 import type { DescribedProblem, EtcdHealth } from '@etcd-ops/actions/health';
 import type { Invariants } from '@etcd-ops/texts';
-import type { ShownRetention } from '../retention/describe-policy.ts';
+import type { ShownRetention } from '@etcd-ops/texts/retention';
 import type { RepositoryAnswer } from './repository-status.ts';
 
 /** Status of one cluster as the daemon reports it. */

@@ -13,7 +13,7 @@ import type { ProblemGroup } from '@etcd-ops/bus';
 import { displayWidth, type Language } from '@etcd-ops/texts';
 import { invariantRows } from '../output/invariant-rows.ts';
 import { renderProblems } from '../output/render-problems.ts';
-import { summarizePolicy } from '../retention/describe-policy.ts';
+import { summarizePolicy } from '@etcd-ops/texts/retention';
 import type { ClusterStatus } from './cluster-status.ts';
 import { DetailRows, type Row } from './detail-rows.ts';
 import { clustersOf, fitsScreen, groupByCause, renderFleet, type Screen } from './render-fleet.ts';

@@ -34,7 +34,7 @@ import { DEFAULT_CLUSTER } from '../options/repository-options.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { describeProblems } from '../output/render-problems.ts';
 import { say } from '../output/say.ts';
-import { findRetention } from '../retention/shown-retention.ts';
+import { findRetention } from '@etcd-ops/actions/retention';
 import { specsOfStateDir } from '../store/daemon-specs.ts';
 import { describeStore } from '../store/places.ts';
 import { findRecovery } from '../store/recovery-note.ts';

@@ -1,13 +1,6 @@
+import { asFailure } from '@etcd-ops/actions/backup';
 import { OUTAGE_MS_MAX, type ClusterSpec, type Failure, type LastDone } from '@etcd-ops/bus';
-import {
-  ERROR_CODES,
-  EtcdOpsError,
-  monotonicMs,
-  systemClock,
-  type Clock,
-  type ErrorCode,
-  type Remedy,
-} from '@etcd-ops/core';
+import { EtcdOpsError, monotonicMs, systemClock, type Clock, type Remedy } from '@etcd-ops/core';
 
 const POLL_MS = 50;
 /** While a full is taken, pauses grow with the time it has taken so far: each check costs CPU time here and in NATS. */
@@ -95,16 +88,4 @@ export async function awaitFull(
 /** With `allowStale`, the user accepts a snapshot of any revision. */
 function reaches({ summary }: LastDone, head: number | undefined, { snapshots }: ClusterSpec): boolean {
   return head === undefined || snapshots.allowStale === true || Number(summary['revision']) >= head;
-}
-
-/** Returns the failure that the worker recorded, with the worker's error code. */
-export function asFailure(cluster: string, recorded: unknown): EtcdOpsError {
-  const failure = (recorded ?? {}) as { code?: string; message?: string };
-  const code: ErrorCode =
-    failure.code !== undefined && Object.hasOwn(ERROR_CODES, failure.code)
-      ? (failure.code as ErrorCode)
-      : 'ETCD_FAILED';
-  return EtcdOpsError.relayed(code, {
-    message: `No full snapshot of ${cluster} was stored: ${failure.message ?? 'no reason is recorded'}`,
-  });
 }

@@ -10,7 +10,7 @@ import { runOnceFrom } from './once-from-majority.ts';
 import { runAsGuest, runOnce, type OnceOptions } from './run-once.ts';
 import type { FullProgress } from './follow-progress.ts';
 import { connectRequests, connectTo } from '../run/connect-requests.ts';
-import { storedByServices, takeFull } from './take-full.ts';
+import { storedByServices, takeFull } from '@etcd-ops/actions/backup';
 
 export interface BackupFirstOptions extends NatsOptions, OpsOptions {
   stateDir: string;

@@ -11,6 +11,7 @@ import {
 import {
   clusterDetailsSchema,
   clusterSettingsSchema,
+  namedBackupSchema,
   newPinSchema,
   pinAnsweredSchema,
   pinPathSchema,
@@ -21,6 +22,7 @@ import {
   taskStartSchema,
   taskStateSchema,
 } from '@etcd-ops/http-api';
+import { pinFull, takeFull } from '@etcd-ops/actions/backup';
 import type { Reads } from '@etcd-ops/actions/browse';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
 import { afterRestore } from '../fleet/after-restore.ts';
@@ -34,6 +36,8 @@ import { hostRestoreRoutes } from './host-restore-routes.ts';
 
 /** A plan for the moment before a deletion may take a minute. */
 const PLAN_TIMEOUT_MS = 60_000;
+/** A named backup waits this long for an earlier full to end. */
+const EARLIER_FULL = { snapshotMs: 15 * 60_000 };
 
 /** Routes of one cluster of a fleet: its state, and tasks for its services. */
 export function clusterRoutes(
@@ -109,6 +113,26 @@ export function clusterRoutes(
 
 function pinRoutes({ bus }: Pick<FleetRoutesOptions, 'bus'>): FastifyPluginAsyncZod {
   return async (app) => {
+    // A backup gets its name also if the browser leaves, so only the end of the server cancels the wait.
+    const closing = new AbortController();
+    app.addHook('preClose', async () => closing.abort());
+    app.post(
+      '/backups',
+      {
+        config: { needs: 'operate' },
+        schema: {
+          ...clusterAnswer('Takes a full backup, waits for it, and pins it under a name', pinAnsweredSchema),
+          body: namedBackupSchema,
+        },
+      },
+      async (request) => {
+        const { cluster } = request.params;
+        const { name } = request.body;
+        request.auditFacts = { name };
+        const full = await takeFull(bus, { name: cluster, timeouts: EARLIER_FULL }, { signal: closing.signal });
+        return await pinFull(bus, full, { cluster, name, reason: name });
+      },
+    );
     app.post(
       '/pins',
       {

@@ -37,6 +37,7 @@ const DECIDED: Readonly<Record<string, Right | 'nothing'>> = {
   'GET /clusters/{cluster}/activity': 'see',
   'GET /clusters/{cluster}/tasks/{task}': 'see',
   'POST /clusters/{cluster}/tasks': 'operate',
+  'POST /clusters/{cluster}/backups': 'operate',
   'POST /clusters/{cluster}/pins': 'operate',
   'DELETE /clusters/{cluster}/pins/{pin}': 'operate',
   'POST /clusters/{cluster}/restore-plan': 'operate',

@@ -1,5 +1,14 @@
 import { flushEvents, type ViewName, type ViewRequest } from '@etcd-ops/bus';
-import { EtcdOpsError, issueText, monotonicMs, retentionPolicyOf, type MomentCacheOptions } from '@etcd-ops/core';
+import {
+  EtcdOpsError,
+  issueText,
+  monotonicMs,
+  readClusterRecord,
+  retentionPolicyOf,
+  type MomentCacheOptions,
+} from '@etcd-ops/core';
+import { findRetention } from '@etcd-ops/actions/retention';
+import { summarizePolicy } from '@etcd-ops/texts/retention';
 import {
   activityQuerySchema,
   deletedQuerySchema,
@@ -27,6 +36,7 @@ export interface ClusterViewsOptions {
 
 /** How long an opened repository is reused. Its location and its decryption keys may change while this process runs. */
 const SOURCE_TTL_MS = 60_000;
+const RECORD_TIMEOUT_MS = 5_000;
 /** The retention options require this value, but it has no effect here: the console shows the fate of full snapshots only. */
 const ORPHAN_GRACE_MS = 3_600_000;
 
@@ -57,6 +67,10 @@ export class ClusterViews implements AsyncDisposable {
     const nowMs = monotonicMs();
     if (nowMs - (this.#sourcesAtMs.get(cluster) ?? 0) < SOURCE_TTL_MS) return;
     const [store, identities] = await Promise.all([service.openStore(spec.store), identitiesAtHand(spec.name)]);
+    // The record may hold a longer retention than the spec. While it cannot be read, the one in force is unknown.
+    const inForce = await readClusterRecord(store, cluster, { signal: AbortSignal.timeout(RECORD_TIMEOUT_MS) })
+      .then((record) => findRetention(record, { spec, place: spec.store }))
+      .catch(() => undefined);
     this.#reads.add(
       new RepositorySource({
         name: cluster,
@@ -66,7 +80,8 @@ export class ClusterViews implements AsyncDisposable {
         isTranslated: false,
         flags: ['--cluster-name', cluster],
         retention: {
-          policy: retentionPolicyOf({ ...spec.retention, timeZone: spec.timezone }),
+          policy: retentionPolicyOf({ ...(inForce ?? spec.retention), timeZone: spec.timezone }),
+          summary: inForce && summarizePolicy(inForce),
           orphanGraceMs: ORPHAN_GRACE_MS,
         },
       }),

@@ -74,6 +74,10 @@ export const timelineSchema = z.object({
         .describe('The deletion whose alarm made the pin, and when it began'),
     }),
   ),
+  retention: z
+    .object({ en: z.string(), zh: z.string() })
+    .exactOptional()
+    .describe('What the retention in force keeps; absent: unknown'),
   restoreMs: z.number().exactOptional().describe('Duration of the last test restore'),
   recoveryMs: z
     .number()

@@ -18,6 +18,7 @@ import { isoTime } from './cluster-source.ts';
 export interface Retention {
   policy: RetentionPolicy;
   orphanGraceMs: number;
+  summary?: Timeline['retention'];
 }
 
 /**
@@ -94,6 +95,7 @@ export function describeTimeline(inventory: Inventory, proofs: Proofs, retention
             },
           }),
     })),
+    ...(retention?.summary && { retention: retention.summary }),
     ...(proofs.restoreMs === undefined ? {} : { restoreMs: proofs.restoreMs }),
     ...(proofs.recovery === undefined ? {} : { recoveryMs: proofs.recovery.recoveryMs }),
     ...(lastProven === undefined ? {} : { provedAt: lastProven.record.provedAt }),

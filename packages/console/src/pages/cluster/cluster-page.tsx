@@ -7,6 +7,7 @@ import { useFleetTexts } from '../fleet/use-fleet-texts.ts';
 import { criticalFirst, oncePerCause } from '../problems/causes.ts';
 import { Problems } from '../problems/problems.tsx';
 import { TimelinePage } from '../timeline/timeline-page.tsx';
+import { BackUp } from './back-up.tsx';
 import { ClusterFacts, useClusterState } from './cluster-facts.tsx';
 
 /** The start page of a cluster in a fleet: its problems, its backup timeline and its state. */
@@ -48,6 +49,7 @@ export function ClusterPage(props: {
       restorableTo={data?.cluster.restorableTo}
       isDown={data !== undefined && isDown(data.cluster)}
       alarms={alarms}
+      action={<BackUp key={place.cluster} cluster={place.cluster} pins={timeline?.pins ?? []} />}
       lead={problems.length === 0 ? undefined : <Problems problems={problems} leads buttonsOf={buttonsOf} />}
     >
       {timeline !== undefined && <ClusterFacts cluster={place.cluster} timeline={timeline} moment={moment} />}

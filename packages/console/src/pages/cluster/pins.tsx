@@ -16,6 +16,7 @@ export function Pins(props: { cluster: string; timeline: Timeline; moment: Momen
   const { cluster, timeline, moment } = props;
   const texts = useClusterTexts();
   const common = useTexts();
+  const { language } = usePreferences();
   const nameOf = useMomentName();
   const queries = useQueryClient();
   const { isLimited, note, noteId } = useRoleLimit('operate', cluster);
@@ -42,6 +43,7 @@ export function Pins(props: { cluster: string; timeline: Timeline; moment: Momen
   return (
     <section aria-labelledby="pins">
       <h2 id="pins">{texts.pins}</h2>
+      {timeline.retention && <p>{texts.keeps(timeline.retention[language])}</p>}
       <RetentionNotice timeline={timeline} />
       {timeline.pins.length === 0 && <p className="soft">{texts.noPins}</p>}
       <ul className="task-list">

@@ -12,7 +12,7 @@ import { tasksByCause, type ListedTask } from '../problems/causes.ts';
 import { useTimeLeft } from './use-time-left.ts';
 import { useClusterTexts } from './cluster-texts.ts';
 
-/** Lists a cluster's tasks, with buttons that start a verification or a full snapshot. */
+/** Lists a cluster's tasks, with a button that starts a verification. */
 export function Tasks(props: { cluster: string; tasks: readonly ClusterTask[]; onStart: () => void }): ReactNode {
   const { cluster, tasks, onStart } = props;
   const texts = useClusterTexts();
@@ -28,18 +28,15 @@ export function Tasks(props: { cluster: string; tasks: readonly ClusterTask[]; o
         <span aria-live="polite" className="quiet small">
           {start.isSuccess && texts.asked}
         </span>
-        {(['verify', 'full'] as const).map((kind) => (
-          <button
-            key={kind}
-            type="button"
-            className="button"
-            disabled={isLimited || start.isPending}
-            aria-describedby={noteId}
-            onClick={() => start.mutate(kind)}
-          >
-            {kind === 'verify' ? texts.prove : texts.backUp}
-          </button>
-        ))}
+        <button
+          type="button"
+          className="button"
+          disabled={isLimited || start.isPending}
+          aria-describedby={noteId}
+          onClick={() => start.mutate('verify')}
+        >
+          {texts.prove}
+        </button>
       </div>
       {note}
       {start.error !== null && <Failure error={start.error} />}

@@ -1,6 +1,7 @@
 import type { Moment } from '@etcd-ops/http-api';
 import type { ReactNode } from 'react';
-import { hrefOf, type ClusterPlace } from '../base/place.ts';
+import { adjust, hrefOf, type ClusterPlace } from '../base/place.ts';
+import { useTimeline } from '../base/queries.ts';
 import { useMomentName } from '../parts/when-strip.tsx';
 import { useRestoreTexts } from './restore-texts.ts';
 
@@ -33,7 +34,7 @@ export function Choice(props: {
   );
 }
 
-/** The newest moment, or the chosen one. */
+/** Offers the newest moment, the chosen one, and those that have a name. */
 export function WhichMoment(props: {
   place: ClusterPlace;
   moment: Moment | undefined;
@@ -46,12 +47,18 @@ export function WhichMoment(props: {
   const { cluster, at } = place;
   const texts = useRestoreTexts();
   const nameOf = useMomentName();
+  const pins = useTimeline(cluster).data?.pins.filter(({ name }) => name !== undefined) ?? [];
+  const named = Map.groupBy(pins.toReversed(), ({ revision, timeline }) => `${revision}@${timeline}`);
+  const choose = (id: string): void => {
+    setIsNewest(false);
+    adjust({ ...place, at: id });
+  };
   return (
     <Question title={texts.which}>
       <Choice name="moment" isChosen={isNewest} onChoose={() => setIsNewest(true)} title={newest}>
         {texts.newestWhy}
       </Choice>
-      {moment !== undefined && (
+      {moment !== undefined && !named.has(moment.id) && (
         <Choice
           name="moment"
           isChosen={!isNewest}
@@ -59,6 +66,17 @@ export function WhichMoment(props: {
           title={texts.chosen(nameOf(moment))}
         />
       )}
+      {[...named].map(([id, same]) => (
+        <Choice
+          key={id}
+          name="moment"
+          isChosen={!isNewest && at === id}
+          onChoose={() => choose(id)}
+          title={same.map(({ name }) => name).join(', ')}
+        >
+          {nameOf(same[0]!)}
+        </Choice>
+      ))}
       <p className="choice-more">
         <a href={hrefOf({ page: 'timeline', cluster, at })}>{texts.another}</a>
       </p>

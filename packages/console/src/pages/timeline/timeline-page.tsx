@@ -28,6 +28,8 @@ interface TimelineProps {
   /** The problems, which take the headline and the main button. */
   lead: ReactNode;
   notice?: ReactNode;
+  /** It is shown below the headline. */
+  action?: ReactNode;
   children?: ReactNode;
 }
 
@@ -35,13 +37,14 @@ const NO_BURSTS: Activity['bursts'] = [];
 
 /** Shows what can be restored, and lets the reader choose a moment. */
 export function TimelinePage(props: TimelineProps): ReactNode {
-  const { timeline, lead, notice, children } = props;
+  const { timeline, lead, notice, action, children } = props;
   const texts = useTexts();
   return (
     <main className="page">
       {lead ?? (timeline === undefined && <h1>{texts.timeline}</h1>)}
       {notice}
       {timeline === undefined ? <Waiting>{texts.loading}</Waiting> : <Headline {...props} timeline={timeline} />}
+      {timeline !== undefined && action}
       {timeline?.newest !== undefined && <TimelineBrowser {...props} timeline={timeline} />}
       {timeline !== undefined && <BackupList timeline={timeline} />}
       {timeline !== undefined && children}

@@ -1,5 +1,7 @@
 import { describeDuration, policyNameOf, retentionPolicyOf, type PolicySettings } from '@etcd-ops/core';
-import { formatTime, ownText, type LocalizedText } from '@etcd-ops/texts';
+import { formatTime } from '../times.ts';
+import type { LocalizedText } from '../language.ts';
+import { ownText } from '../language-env.ts';
 
 /** `heldUntil` is when a shorter retention will replace this one. */
 export type ShownRetention = PolicySettings & { heldUntil?: string };

@@ -3,15 +3,20 @@ import {
   callApi,
   OUTAGE_MS_MAX,
   WAIT_RECORD_MS,
+  pinAnswerSchema,
   snapshotAnswerSchema,
   statusAnswerSchema,
   type Bus,
   type ClusterSpec,
   type LastDone,
+  type PinAnswer,
 } from '@etcd-ops/bus';
-import { EtcdOpsError, isEtcdOpsError, pause } from '@etcd-ops/core';
-import { asFailure } from './await-full.ts';
-import type { FullProgress } from './follow-progress.ts';
+import { ERROR_CODES, EtcdOpsError, isEtcdOpsError, pause, type ErrorCode } from '@etcd-ops/core';
+
+interface Waiting {
+  progress?: { update(phase: string, bytesDone: number, bytesTotal: number): void };
+  signal: AbortSignal;
+}
 
 const PAUSE_MS = 500;
 /** How long to wait for the changes up to the full. What is missing then stays in etcd. */
@@ -23,8 +28,8 @@ const STORED_MS_MAX = 30_000;
  */
 export async function takeFull(
   bus: Bus,
-  { name: cluster, timeouts }: ClusterSpec,
-  { progress, signal }: { progress: FullProgress; signal: AbortSignal },
+  { name: cluster, timeouts }: { name: string; timeouts: { snapshotMs: number } },
+  { progress, signal }: Waiting,
 ): Promise<LastDone['summary']> {
   const startedMs = performance.now();
   for (;;) {
@@ -32,7 +37,7 @@ export async function takeFull(
     if (outcome === 'accepted') {
       return await awaitJob(bus, id, {
         signal,
-        onProgress: ({ phase, bytesDone, bytesTotal = 0 }) => progress.update(phase, bytesDone, bytesTotal),
+        onProgress: ({ phase, bytesDone, bytesTotal = 0 }) => progress?.update(phase, bytesDone, bytesTotal),
       });
     }
     const waitedMs = performance.now() - startedMs;
@@ -51,6 +56,15 @@ export async function takeFull(
     }
     await pause(PAUSE_MS, signal);
   }
+}
+
+/** Lets the services pin the full that `takeFull` has returned. */
+export async function pinFull(
+  bus: Bus,
+  { revision, timeline }: LastDone['summary'],
+  pin: { cluster: string; name: string | undefined; reason: string; until?: string | undefined },
+): Promise<PinAnswer> {
+  return await callApi(bus, 'pin', { ...pin, revision, timeline }, { answer: pinAnswerSchema });
 }
 
 /**
@@ -88,4 +102,16 @@ async function requireStore(bus: Bus, cluster: string): Promise<void> {
 
 async function request(bus: Bus, cluster: string, kind: 'full' | 'delta') {
   return await callApi(bus, 'snapshot', { cluster, kind }, { answer: snapshotAnswerSchema });
+}
+
+/** Returns the failure that the worker recorded, with the worker's error code. */
+export function asFailure(cluster: string, recorded: unknown): EtcdOpsError {
+  const failure = (recorded ?? {}) as { code?: string; message?: string };
+  const code: ErrorCode =
+    failure.code !== undefined && Object.hasOwn(ERROR_CODES, failure.code)
+      ? (failure.code as ErrorCode)
+      : 'ETCD_FAILED';
+  return EtcdOpsError.relayed(code, {
+    message: `No full snapshot of ${cluster} was stored: ${failure.message ?? 'no reason is recorded'}`,
+  });
 }

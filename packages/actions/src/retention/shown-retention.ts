@@ -1,7 +1,7 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { standingRetentions, storePlace, type ClusterRecord, type StoreSpec } from '@etcd-ops/core';
 import { parseRecordedSpec, retentionInForce, storesOf } from '@etcd-ops/service-kit';
-import type { ShownRetention } from './describe-policy.ts';
+import type { ShownRetention } from '@etcd-ops/texts/retention';
 
 /** Returns the retention in force at a place, which counts as the first store unless it is a destination. */
 export function findRetention(

@@ -1,0 +1,1 @@
+export { asFailure, pinFull, storedByServices, takeFull } from './take-full.ts';

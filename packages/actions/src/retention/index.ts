@@ -1,0 +1,1 @@
+export { findRetention } from './shown-retention.ts';

@@ -1,0 +1,71 @@
+import type { Timeline } from '@etcd-ops/http-api';
+import { ValueError, type LocalizedText } from '@etcd-ops/texts';
+import { parsePinName } from '@etcd-ops/texts/parse';
+import { useMutation, useQueryClient } from '@tanstack/react-query';
+import { useState, type FormEvent, type ReactNode } from 'react';
+import { useRoleLimit } from '../access/use-role-limit.tsx';
+import { ask, clusterPath } from '../base/api.ts';
+import { usePreferences } from '../base/preferences.ts';
+import { Failure } from '../parts/failure.tsx';
+import { useClusterTexts } from './cluster-texts.ts';
+
+/** Takes a full backup. With a name, it is pinned, as by `etcd-ops backup --name`. */
+export function BackUp({ cluster, pins }: { cluster: string; pins: Timeline['pins'] }): ReactNode {
+  const texts = useClusterTexts();
+  const { language } = usePreferences();
+  const queries = useQueryClient();
+  const { isLimited, note, noteId } = useRoleLimit('operate', cluster);
+  const [typed, setTyped] = useState('');
+  const [mistake, setMistake] = useState<string>();
+  const backup = useMutation({
+    mutationFn: async (name: string) =>
+      await (name === ''
+        ? ask(clusterPath(cluster, 'tasks'), {}, { kind: 'full' })
+        : ask(clusterPath(cluster, 'backups'), {}, { name })),
+    onSuccess: () => {
+      setTyped('');
+      for (const query of ['state', 'timeline']) void queries.invalidateQueries({ queryKey: [query, cluster] });
+    },
+  });
+  const submit = (event: FormEvent): void => {
+    event.preventDefault();
+    const name = typed.trim();
+    // The services would refuse the name only after the backup.
+    const found = pins.some((pin) => pin.name === name) ? texts.nameTaken : findMistake(name)?.[language];
+    setMistake(found);
+    if (found === undefined) backup.mutate(name);
+  };
+  const outcome = backup.isSuccess && (backup.variables === '' ? texts.asked : texts.backedUp(backup.variables));
+  return (
+    <div className="back-up">
+      <form className="pin-form" onSubmit={submit}>
+        <input
+          aria-label={texts.backupName}
+          aria-invalid={mistake !== undefined}
+          placeholder={texts.backupName}
+          value={typed}
+          disabled={isLimited}
+          onChange={({ target }) => setTyped(target.value)}
+        />
+        <button type="submit" className="button" disabled={isLimited || backup.isPending} aria-describedby={noteId}>
+          {texts.backUp}
+        </button>
+      </form>
+      <p aria-live="polite" className="soft small">
+        {mistake ?? (backup.isPending ? texts.backingUp : outcome)}
+      </p>
+      {note}
+      {backup.error !== null && <Failure error={backup.error} />}
+    </div>
+  );
+}
+
+function findMistake(name: string): LocalizedText | undefined {
+  try {
+    if (name !== '') parsePinName(name);
+    return undefined;
+  } catch (error) {
+    if (error instanceof ValueError) return error.said;
+    throw error;
+  }
+}

@@ -1,0 +1,1 @@
+export { describePolicy, describeSettings, summarizePolicy, type ShownRetention } from './describe-policy.ts';
