@@ -59,9 +59,9 @@ interface StatusContext extends FoundRepositories {
   language: Language;
   stateDir: string;
   isFleet: boolean;
-  isDaemonAnswering: boolean;
   /** The fleet's NATS has lost its data, so its reports say nothing. */
   isEmpty: boolean;
+  hasAnswer: boolean;
   /** The clusters of this host's daemon. */
   specs: readonly ClusterSpec[];
   /** The disk of that daemon. */
@@ -91,11 +91,11 @@ export async function runStatus(options: StatusOptions): Promise<void> {
   ]);
   const hasDaemon = !isFleet && (answer !== undefined || specs.length > 0);
   const disk = hasDaemon ? await readHostDisk(stateDir, readDaemonRecord(stateDir)?.reserveBytes) : undefined;
-  const isDaemonAnswering = !isFleet && answer !== undefined;
   const context: StatusContext = {
     ...found,
+    hasAnswer: answer !== undefined,
     options,
-    isDaemonAnswering,
+
     language,
     stateDir,
     isFleet,
@@ -246,7 +246,7 @@ async function storedCluster(reading: RepositoryReading, context: StatusContext)
   const { invariants, problems: ofCluster } = judgeCluster(facts, { nowMs: Date.now() });
   // A missing daemon is this cluster's problem only if others are backed up. Otherwise it is reported once, for all of them.
   const lacksDaemon = isPresent && !isBackedUp(reading) && readings.some(isBackedUp);
-  const removed = isPresent && context.isDaemonAnswering ? await findRemovedCluster(reading, context.stateDir) : [];
+  const removed = isPresent && !context.isFleet ? await askWhetherRemoved(reading, context) : [];
   const judged = [...(lacksDaemon && removed.length === 0 ? judgeServices(undefined) : removed), ...ofCluster];
   const isPlaceholderName = name === DEFAULT_CLUSTER && own === undefined && !hasBackups(reading);
   const problems = describeProblems(
@@ -270,6 +270,17 @@ async function storedCluster(reading: RepositoryReading, context: StatusContext)
   };
   const groups = judged.map((problem) => groupOf(problem));
   return { status, facts, groups, title: isPlaceholderName ? describeStore({ ...options }) : undefined };
+}
+
+/** A daemon that has lost the cluster is not found by its name, so the one in the file of `init` is asked, too. */
+async function askWhetherRemoved(reading: RepositoryReading, context: StatusContext): Promise<HealthProblem[]> {
+  if (context.hasAnswer) return await findRemovedCluster(reading, context.stateDir);
+  const stateDir = context.options.daemonStateDir;
+  if (stateDir === undefined || stateDir === context.stateDir) return [];
+  const asked = await askServices({ nats: undefined, stateDir });
+  if (asked instanceof EtcdOpsError || asked.status.clusters.some(({ cluster }) => cluster === reading.cluster))
+    return [];
+  return await findRemovedCluster(reading, stateDir);
 }
 
 /** Builds the status of a cluster that the daemon or fleet has reported, and adds what its repository shows. */
