@@ -95,7 +95,6 @@ export async function runStatus(options: StatusOptions): Promise<void> {
     ...found,
     hasAnswer: answer !== undefined,
     options,
-
     language,
     stateDir,
     isFleet,
@@ -278,8 +277,8 @@ async function askWhetherRemoved(reading: RepositoryReading, context: StatusCont
   const stateDir = context.options.daemonStateDir;
   if (stateDir === undefined || stateDir === context.stateDir) return [];
   const asked = await askServices({ nats: undefined, stateDir });
-  if (asked instanceof EtcdOpsError || asked.status.clusters.some(({ cluster }) => cluster === reading.cluster))
-    return [];
+  if (asked instanceof EtcdOpsError) return [];
+  if (asked.status.clusters.some(({ cluster }) => cluster === reading.cluster)) return [];
   return await findRemovedCluster(reading, stateDir);
 }
 
