@@ -153,7 +153,11 @@ export async function listCluster(
     displaced: new Set(),
   };
   const isIgnored = onListed === undefined ? isWitnessOrFacts : undefined;
-  for await (const found of store.list(clusterPrefix(cluster), { isIgnored, ...(signal && { signal }) })) {
+  for await (const found of store.list(clusterPrefix(cluster), {
+    isIgnored,
+    readsAll: true,
+    ...(signal && { signal }),
+  })) {
     onListed?.(found);
     const parsed = parseObjectKey(found.key);
     if (parsed === undefined) addUnparsed(listing, found.key);

@@ -83,9 +83,10 @@ test.for<[BehaviourName, string, (sound: RemoteBucket) => Partial<RemoteBucket>]
   ['deletion', 'refuses to delete', () => ({ deleteBatch: failing('STORE_DENIED') })],
   [
     'order',
-    'lists in another order',
+    'lists nothing after a given key',
     (sound) => ({
-      listPage: async (prefix, options) => ({ objects: (await sound.listPage(prefix, options)).objects.toReversed() }),
+      listPage: async (prefix, options) =>
+        options.after === undefined ? await sound.listPage(prefix, options) : { objects: [] },
     }),
   ],
   [

@@ -159,7 +159,7 @@ export class ListingCache {
   async #listWhole(signal: AbortSignal | undefined): Promise<void> {
     const beganMs = performance.now();
     const options = { isIgnored: (key: string) => !this.#isCached(folderOf(key)), ...(signal && { signal }) };
-    const objects = await collect(this.#store.list(clusterPrefix(this.#cluster), options));
+    const objects = await collect(this.#store.list(clusterPrefix(this.#cluster), { ...options, readsAll: true }));
     const byFolder = Map.groupBy(objects, ({ key }) => folderOf(key));
     this.#timeline = 0;
     for (const folder of new Set([...this.#folders.keys(), ...byFolder.keys()])) {

@@ -4,7 +4,7 @@ import { describeError, isEtcdOpsError } from '../../base/errors.ts';
 import type { BucketFacts, LockExtension, ObjectLock, VersionChoice } from '../common/object-store.ts';
 import { deleteEach, deletionsAtOnce } from '../remote/delete-each.ts';
 import { headerOf, type HttpAnswer } from '../remote/http-connection.ts';
-import { downloadOf, emptyRead, isEmptyRange, notFound, replaced } from '../remote/http-download.ts';
+import { downloadOf, emptyRead, isEmptyRange, notFound } from '../remote/http-download.ts';
 import type {
   BucketLimits,
   DeleteFailure,
@@ -83,12 +83,8 @@ export class AzureBucket implements RemoteBucket {
   }
 
   /** The service has no range that counts from the end, so that takes a second request, for the size. */
-  async read(
-    key: string,
-    range: RemoteRange,
-    options: RequestOptions & VersionChoice & { etag?: string },
-  ): Promise<RemoteRead> {
-    const { signal, etag } = options;
+  async read(key: string, range: RemoteRange, options: RequestOptions & VersionChoice): Promise<RemoteRead> {
+    const { signal } = options;
     if ('last' in range || isEmptyRange(range)) {
       const object = await this.#existing(key, options);
       if (!('last' in range) || range.last === 0 || object.bytes === 0) return emptyRead(object, range);
@@ -96,15 +92,14 @@ export class AzureBucket implements RemoteBucket {
       return await this.read(key, { from: Math.max(0, object.bytes - range.last) }, options);
     }
     const count = range.to === undefined ? undefined : range.to - range.from;
-    const conditions = etag === undefined ? {} : { ifMatch: etag };
-    const found = await this.#connection.call<RemoteRead | 'outside' | 'replaced'>(
-      (container) => blobOf(container, key, options).download(range.from, count, { conditions }),
+    const found = await this.#connection.call<RemoteRead | 'outside'>(
+      (container) => blobOf(container, key, options).download(range.from, count),
       {
         action: `Reading ${key}`,
         signal,
         statuses: [200, 206],
         isDownload: true,
-        refusals: { InvalidRange: 'outside', ConditionNotMet: 'replaced' },
+        refusals: { InvalidRange: 'outside' },
         read: (answer) => {
           const value = answer.status === 200 ? answer.headers['content-md5']?.toString() : undefined;
           const checksum = value === undefined ? undefined : { name: 'MD5', value, running: createHash('md5') };
@@ -112,7 +107,6 @@ export class AzureBucket implements RemoteBucket {
         },
       },
     );
-    if (found === 'replaced') throw replaced(key, this.description);
     return found === 'outside' ? emptyRead(await this.#existing(key, options), range) : found;
   }
 

@@ -1,5 +1,7 @@
 import { EtcdOpsError } from '../../base/errors.ts';
 
+/** This sorts after every letter of a key, so a folder's name with it sorts after all keys in the folder. */
+export const END_OF_FOLDER = '~';
 /** Maximum lengths of a key and of one of its parts that every store and file system accepts. */
 export const KEY_BYTES_MAX = 900;
 const KEY_PART_BYTES_MAX = 240;

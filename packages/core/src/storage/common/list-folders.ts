@@ -1,3 +1,4 @@
+import { END_OF_FOLDER } from './key-rules.ts';
 import type { ObjectStore } from './object-store.ts';
 
 /**
@@ -10,13 +11,23 @@ export async function listFolders(
   prefix: string,
   options: { signal?: AbortSignal } = {},
 ): Promise<string[]> {
-  if (store.folders !== undefined) return await store.folders(prefix, options);
+  return await (store.folders?.(prefix, options) ?? skipThroughFolders(store, prefix, options));
+}
+
+/** Finds each folder by the first key after the one before. */
+export async function skipThroughFolders(
+  store: ObjectStore,
+  prefix: string,
+  options: { signal?: AbortSignal } = {},
+): Promise<string[]> {
   const folders: string[] = [];
   for (let key = await firstKey(store, prefix, options); key !== undefined;) {
     const end = key.indexOf('/', prefix.length);
     if (end !== -1) folders.push(key.slice(prefix.length, end));
-    // '0' follows '/' in byte order, so this sorts after every key of the folder.
-    key = await firstKey(store, prefix, { ...options, after: end === -1 ? key : `${key.slice(0, end)}0` });
+    key = await firstKey(store, prefix, {
+      ...options,
+      after: end === -1 ? key : key.slice(0, end + 1) + END_OF_FOLDER,
+    });
   }
   return folders;
 }

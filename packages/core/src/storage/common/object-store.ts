@@ -24,6 +24,10 @@ export interface ListOptions {
   after?: string;
   /** Marks objects that the caller does not need. A store MAY leave them out, and with each the rest of its folder. */
   isIgnored?: ((key: string) => boolean) | undefined;
+  /** The caller keeps the whole list, so a store MAY fetch all pages first. No order of theirs can then fail the call. */
+  readsAll?: boolean;
+  /** Asks for short pages, so that a probe can try paging with few objects. A store MAY ignore it. */
+  pageKeysMax?: number;
   signal?: AbortSignal;
 }
 
@@ -92,6 +96,8 @@ export interface LifecycleRule {
   storageClass?: string;
   /** Days after which a version that was deleted or replaced is removed for good, unless it is locked. */
   expireVersionsAfterDays?: number;
+  /** Whether every older version goes in the end. It is set only where the days above do not tell that. */
+  expiresAllVersions?: boolean;
   /** Days after which unfinished multipart uploads are removed. This rule is useful. */
   abortUploadsAfterDays?: number;
 }

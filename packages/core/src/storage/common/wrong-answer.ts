@@ -26,7 +26,7 @@ export interface WireAnswer {
 export interface DefinedAnswer {
   status: readonly number[];
   headers?: readonly string[];
-  body: 'none' | 'object' | { element: string };
+  body: 'none' | 'object' | { element: string; alias?: string };
 }
 
 /** @throws WrongAnswer unless a successful answer matches the definition. `body` may be empty if it is an object. */
@@ -38,7 +38,7 @@ export function assertDefined(answer: WireAnswer, defined: DefinedAnswer): void 
     if (isWebPage(answer)) throw new WrongAnswer(describeAnswer(answer));
   } else if (defined.body === 'none') {
     if (body.length > 0) throw new WrongAnswer(`${describeAnswer(answer)} instead of an empty answer`);
-  } else if (rootElement(body) !== defined.body.element) {
+  } else if (![defined.body.element, defined.body.alias].includes(rootElement(body) ?? '')) {
     throw new WrongAnswer(`${describeAnswer(answer)} instead of ${defined.body.element}`);
   }
   const missing = defined.headers?.find((name) => (headers[name] ?? '') === '');

@@ -12,7 +12,6 @@ import {
   isEmptyRange,
   notFound,
   rangeHeader,
-  replaced,
   type StoredChecksum,
 } from '../remote/http-download.ts';
 import type {
@@ -120,12 +119,8 @@ export class GcsBucket implements RemoteBucket {
     throw this.#connection.http.failure(`Writing ${key}`, { ...outcome, status: 412 });
   }
 
-  async read(
-    key: string,
-    range: RemoteRange,
-    options: RequestOptions & VersionChoice & { etag?: string },
-  ): Promise<RemoteRead> {
-    const { signal, etag, versionId } = options;
+  async read(key: string, range: RemoteRange, options: RequestOptions & VersionChoice): Promise<RemoteRead> {
+    const { signal, versionId } = options;
     const isWhole = 'from' in range && range.from === 0 && range.to === undefined;
     const download = async (): Promise<RemoteRead | number> =>
       await this.#connection.call(
@@ -147,10 +142,7 @@ export class GcsBucket implements RemoteBucket {
         },
       );
     const found = isEmptyRange(range) ? 416 : await download();
-    const read = typeof found === 'number' ? await this.#withoutContent(key, range, options) : found;
-    if (etag === undefined || read.object.etag === etag) return read;
-    read.discard();
-    throw replaced(key, this.description);
+    return typeof found === 'number' ? await this.#withoutContent(key, range, options) : found;
   }
 
   async stat(key: string, options: RequestOptions & VersionChoice): Promise<RemoteObject | undefined> {

@@ -73,11 +73,7 @@ export class OssBucket implements RemoteBucket {
     return 'created';
   }
 
-  async read(
-    key: string,
-    range: RemoteRange,
-    options: RequestOptions & VersionChoice & { etag?: string },
-  ): Promise<RemoteRead> {
+  async read(key: string, range: RemoteRange, options: RequestOptions & VersionChoice): Promise<RemoteRead> {
     return await ossRead(this.#calls, { key, range, ...options, stat: async () => await this.stat(key, options) });
   }
 

@@ -9,7 +9,6 @@ import { changedOnItsWay } from '../common/store-failures.ts';
 interface ReadRequest extends RequestOptions, VersionChoice {
   key: string;
   range: RemoteRange;
-  etag?: string;
   stat: () => Promise<RemoteObject | undefined>;
 }
 
@@ -20,12 +19,9 @@ type Body = AsyncIterable<Buffer> & { destroy(): void };
  * the standard behaviour. Where even that is ignored, the surplus is cut off here.
  */
 export async function ossRead(calls: OssCalls, wanted: ReadRequest): Promise<RemoteRead> {
-  const { key, range, etag, signal } = wanted;
+  const { key, range, signal } = wanted;
   const asked = rangeHeader(range);
-  const headers = {
-    ...(asked === undefined ? {} : { Range: asked, 'x-oss-range-behavior': 'standard' }),
-    ...(etag === undefined ? {} : { 'If-Match': etag }),
-  };
+  const headers = asked === undefined ? {} : { Range: asked, 'x-oss-range-behavior': 'standard' };
   const found = await calls.run(
     { operation: 'GetObject', action: 'Reading', key, signal, expected: ['InvalidRange'] },
     async (sdk) => await sdk.getStream(key, { headers, subres: ossVersion(wanted) }),

@@ -5,7 +5,6 @@ import { collect } from '../../base/collect.ts';
 import { outlastOutages } from '../common/outage-wait.ts';
 import { storeFailure } from '../common/store-failures.ts';
 import type { S3StoreSpec } from '../common/store-spec.ts';
-import { replaced } from './http-download.ts';
 import { remoteStoreOf } from './open-remote.ts';
 import { PIECE_BYTES } from './read-pieces.ts';
 import type { RemoteBucket } from './remote-bucket.ts';
@@ -48,12 +47,11 @@ function distantStore(spec: Partial<S3StoreSpec> = {}) {
     description: 'far',
     limits: { deleteKeysMax: 1 },
     deleteBatch: async () => reach(),
-    async read(key: string, { from, to = FULL.length }: { from: number; to?: number }, { etag = link.etag }) {
+    async read(key: string, { from, to = FULL.length }: { from: number; to?: number }) {
       seen.requests++;
       reach();
-      if (etag !== link.etag) throw replaced(key, 'far');
       seen.openMax = Math.max(seen.openMax, ++seen.open);
-      const object = { key, bytes: FULL.length, modifiedAtMs: 0, etag };
+      const object = { key, bytes: FULL.length, modifiedAtMs: 0, etag: link.etag };
       return { object, start: from, end: to, body: body(from, to), discard: () => seen.open-- };
     },
   } as unknown as RemoteBucket;

@@ -49,16 +49,6 @@ export function contentRange(header: string | undefined, length = 0): { start: n
   return { start: Number(first), end: Number(last) + 1, bytes: Number(bytes) };
 }
 
-export function replaced(key: string, store: string): EtcdOpsError {
-  return new EtcdOpsError('STORE_REFUSED', {
-    message: `The object ${key} at ${store} was replaced while it was read`,
-    remedy: {
-      en: 'Read it again; only etcd-ops should write to a repository.',
-      zh: '请重新读取；仓库只应由 etcd-ops 写入。',
-    },
-  });
-}
-
 export function notFound(key: string, store: string): EtcdOpsError {
   return new EtcdOpsError('STORE_NOT_FOUND', { message: `Reading ${key} failed at ${store}: it does not exist` });
 }

@@ -23,7 +23,8 @@ import { PART_BYTES_MIN, PARTS_IN_FLIGHT_MAX_DEFAULT, type RemoteStoreSpec } fro
 // What always holds:
 // - Requests are retried in one layer only. The retries of the SDKs are off.
 // - An object becomes visible only when all its bytes have arrived.
-// - A server that ignores "only if absent" is detected (conditional-puts.ts), and one that lists out of byte order is refused.
+// - A server that ignores "only if absent" is detected (conditional-puts.ts), and so is one that lists out of byte order
+//   (sorted-listings.ts).
 
 interface BucketLoadLimits extends Pick<OpenStoreOptions, 'onRequest'> {
   requestsInFlightMax: number;

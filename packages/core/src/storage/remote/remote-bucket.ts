@@ -79,6 +79,13 @@ export interface RequestOptions {
   signal?: AbortSignal | undefined;
 }
 
+export interface PageOptions extends RequestOptions {
+  after?: string | undefined;
+  next?: string | undefined;
+  /** An adapter may ignore it. */
+  pageKeysMax?: number | undefined;
+}
+
 /**
  * A bucket of an object storage service. Each adapter implements it with single requests, and decorators add retries and limits.
  * `RemoteStore` turns it into an ObjectStore.
@@ -104,24 +111,16 @@ export interface RemoteBucket {
     options: RequestOptions & { ifAbsent?: boolean },
   ): Promise<'created' | 'exists' | 'unsupported'>;
   /**
-   * Reads a range. A range beyond the end is clipped. It is empty if it begins at or after the end, or if the object is empty. With `etag`,
-   * throws STORE_FAILED when the object has been replaced.
+   * Reads a range. A range beyond the end is clipped. It is empty if it begins at or after the end, or if the object is empty.
    * @throws EtcdOpsError STORE_NOT_FOUND
    */
-  read(
-    key: string,
-    range: RemoteRange,
-    options: RequestOptions & VersionChoice & { etag?: string },
-  ): Promise<RemoteRead>;
+  read(key: string, range: RemoteRange, options: RequestOptions & VersionChoice): Promise<RemoteRead>;
   stat(key: string, options: RequestOptions & VersionChoice): Promise<RemoteObject | undefined>;
   /**
-   * Lists one page in ascending byte order, of keys greater than `after`. `next` is set when there are further pages, and requests the
-   * following one.
+   * Lists one page of keys greater than `after`, in the server's order. `next` is set when there are further pages,
+   * and requests the following one.
    */
-  listPage(
-    prefix: string,
-    options: RequestOptions & { after?: string | undefined; next?: string | undefined },
-  ): Promise<{ objects: ObjectInfo[]; next?: string | undefined }>;
+  listPage(prefix: string, options: PageOptions): Promise<{ objects: ObjectInfo[]; next?: string | undefined }>;
   /** Present where `listPage` may not keep the byte order between folders. Lists one page of the folders directly below `prefix`, each ending in `/`. */
   listFoldersPage?(
     prefix: string,

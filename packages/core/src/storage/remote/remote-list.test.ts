@@ -1,9 +1,13 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { collect } from '../../base/collect.ts';
+import { listFolders } from '../common/list-folders.ts';
+import type { ListOptions } from '../common/object-store.ts';
 import { listingCuts } from './listing-cuts.ts';
 import type { RemoteBucket } from './remote-bucket.ts';
 import { listKeys } from './remote-list.ts';
+import { RemoteStore } from './remote-store.ts';
+import { SortedListings } from './sorted-listings.ts';
 
 interface Pages {
   pageKeys: number;
@@ -37,7 +41,7 @@ function bucketOf(names: readonly string[], { pageKeys, deaf = false, before }: 
 
 const ANYWHERE = { after: undefined, signal: undefined };
 const listed = async (bucket: RemoteBucket, prefix = '', after?: string): Promise<string[]> =>
-  (await collect(listKeys(bucket, prefix, { after, signal: undefined }))).map(({ key }) => key);
+  (await collect(new SortedListings(bucket).list(prefix, { after, signal: undefined }))).map(({ key }) => key);
 const numbered = (folder: string, numbers: readonly number[]): string[] =>
   numbers.map((number) => `${folder}/${String(number).padStart(8, '0')}-x`);
 const counted = (count: number): number[] => Array.from({ length: count }, (_, index) => index * 7 + 1);
@@ -58,7 +62,8 @@ test('returns all keys completely, in order and once', async () => {
       async (keys, pageKeys, deaf, after) => {
         const { bucket, sorted, seen } = bucketOf(keys, { pageKeys, deaf });
         expect(await listed(bucket)).toEqual(sorted);
-        expect(seen.inWorkMax).toBeLessThanOrEqual(8);
+        // The stretches on a deaf server are aborted, which this bucket does not notice.
+        expect(seen.inWorkMax).toBeLessThanOrEqual(deaf ? 9 : 8);
         const below = sorted.filter((key) => key.startsWith('a/') && key > (after ?? ''));
         expect(await listed(bucket, 'a/', after ?? undefined)).toEqual(below);
       },
@@ -127,12 +132,50 @@ test('a failing page far ahead fails the list', async () => {
   await expect(listed(bucket)).rejects.toThrow('no such page');
 });
 
-test('names that are not in order are refused', async () => {
-  const bucket = {
-    description: 'a directory bucket',
-    listPage: async () => ({ objects: ['b', 'a'].map((key) => ({ key, bytes: 1, modifiedAtMs: 0 })) }),
-  } as unknown as RemoteBucket;
-  await expect(listed(bucket)).rejects.toMatchObject({ code: 'STORE_REFUSED' });
+const storeOf = (bucket: RemoteBucket): RemoteStore =>
+  new RemoteStore(bucket, { prefix: '', partBytes: 1, partsInFlightMax: 1 });
+const keysOf = async (store: RemoteStore, options?: ListOptions): Promise<string[]> =>
+  (await collect(store.list('', options))).map(({ key }) => key);
+
+/** Lists the names in the given order. Like rclone, it begins after a key only if that key exists. */
+function unsortedStore(names: readonly string[], pageKeys: number): RemoteStore {
+  const listPage: RemoteBucket['listPage'] = async (prefix, { after = '', next = after }) => {
+    const left = names.slice(names.indexOf(next) + 1).filter((key) => key.startsWith(prefix));
+    const objects = left.slice(0, pageKeys).map((key) => ({ key, bytes: 1, modifiedAtMs: 0 }));
+    return { objects, next: left.length > pageKeys ? objects.at(-1)!.key : undefined };
+  };
+  return storeOf({ listPage } as RemoteBucket);
+}
+
+test('a server may list in any order, with pages of any size', async () => {
+  const names = ['a/1.db', 'a/1.db.json', 'a-b/1', 'b/c', ...numbered('a/delta', counted(12))];
+  await fc.assert(
+    fc.asyncProperty(fc.shuffledSubarray(names), fc.integer({ min: 1, max: 20 }), async (order, pageKeys) => {
+      expect(await keysOf(unsortedStore(order, pageKeys), { readsAll: true })).toEqual(order.toSorted());
+    }),
+  );
+});
+
+test('a server that has shown another order is not asked to begin after a key', async () => {
+  const store = unsortedStore(['c', 'a', 'b'], 10);
+  await keysOf(store);
+  expect(await keysOf(store, { after: 'a' })).toEqual(['b', 'c']);
+});
+
+test('another order on a later page fails only a reader that has passed a key, and only once', async () => {
+  expect(await keysOf(unsortedStore(['a', 'b', 'd', 'c'], 2))).toEqual(['a', 'b', 'c', 'd']);
+  const store = unsortedStore(['a', 'c', 'b', 'd'], 2);
+  await expect(keysOf(store)).rejects.toMatchObject({ code: 'STORE_FAILED', retriable: true });
+  expect(await keysOf(store)).toEqual(['a', 'b', 'c', 'd']);
+});
+
+test('a folder is found that the server lists too late', async () => {
+  const store = unsortedStore(['prod/a', 'prod/b', 'prod-eu/a', 'stage/a'], 2);
+  expect((await listFolders(store, '')).toSorted()).toEqual(['prod', 'prod-eu', 'stage']);
+});
+
+test('a server that repeats its page is refused', async () => {
+  await expect(keysOf(unsortedStore(['a', 'a', 'b'], 1))).rejects.toThrow('repeats a page');
 });
 
 test('cuts extrapolate from one run of keys, within the requested range', () => {

@@ -1,5 +1,4 @@
-import { EtcdOpsError } from '../../base/errors.ts';
-import { isKey } from '../common/key-rules.ts';
+import { END_OF_FOLDER, isKey } from '../common/key-rules.ts';
 import { listingCuts } from './listing-cuts.ts';
 import type { ListOptions, ObjectInfo } from '../common/object-store.ts';
 import type { RemoteBucket } from './remote-bucket.ts';
@@ -11,12 +10,13 @@ const PAGES_AHEAD_MAX = 4;
 const PAGES_UNREAD_MAX = 64;
 /** A list that ends with its second page is not cut, because a guess would cost as many requests as it saves. */
 const PAGES_BEFORE_CUTS = 2;
-/** This sorts after every letter of a key, so a folder's name with it sorts after all keys in the folder. */
-const END_OF_FOLDER = '~';
 
 type Page = Awaited<ReturnType<RemoteBucket['listPage']>>;
 
-interface ListKeysOptions extends Pick<ListOptions, 'isIgnored'> {
+/** The server does not list in byte order, or does not begin after the key that it was given. */
+export class OutOfOrder extends Error {}
+
+export interface ListKeysOptions extends Omit<ListOptions, 'after' | 'signal'> {
   after: string | undefined;
   signal: AbortSignal | undefined;
 }
@@ -39,7 +39,7 @@ interface Stretch extends KeyRange {
  * Lists all objects below a prefix in order. Each page takes one round trip, and a large repository has hundreds of pages. The keys after
  * the first pages are therefore cut into stretches that are listed in parallel. Names that are no valid keys belong to foreign objects and
  * are skipped.
- * @throws EtcdOpsError STORE_REFUSED when the server does not list in byte order, on which plans rely.
+ * @throws OutOfOrder
  */
 export async function* listKeys(
   bucket: RemoteBucket,
@@ -57,6 +57,7 @@ export async function* listKeys(
 class Listing {
   readonly #bucket: RemoteBucket;
   readonly #isIgnored: ListOptions['isIgnored'];
+  readonly #pageKeysMax: number | undefined;
   readonly #stopped = new AbortController();
   readonly #signal: AbortSignal;
   /** In key order; the first one is being read. */
@@ -64,14 +65,13 @@ class Listing {
   #pagesSeen = 0;
   /** Many readers need only the first keys, so no second page is requested while the first one is being read. */
   #isOnFirstPage = false;
-  /** An old server begins each stretch with the first key, so further stretches would only repeat pages. */
-  #ignoresAfter = false;
   #failure: { error: unknown } | undefined;
   #changed = Promise.withResolvers<void>();
 
-  constructor(bucket: RemoteBucket, { isIgnored, signal }: ListKeysOptions) {
+  constructor(bucket: RemoteBucket, { isIgnored, pageKeysMax, signal }: ListKeysOptions) {
     this.#bucket = bucket;
     this.#isIgnored = isIgnored;
+    this.#pageKeysMax = pageKeysMax;
     this.#signal = signal === undefined ? this.#stopped.signal : AbortSignal.any([signal, this.#stopped.signal]);
   }
 
@@ -121,11 +121,11 @@ class Listing {
       if (this.#stopped.signal.aborted) return;
       // Stretches finished in the meantime may have made room for new ones.
       if (this.#split(stretch, page)) return;
-      page = await this.#bucket.listPage(stretch.prefix, { signal: this.#signal, next, after: stretch.after });
+      const { prefix, after } = stretch;
+      page = await this.#bucket.listPage(prefix, { signal: this.#signal, next, after, pageKeysMax: this.#pageKeysMax });
       this.#pagesSeen++;
-      if (page.objects.some(({ key }) => key < (stretch.after ?? ''))) this.#ignoresAfter = true;
       for (const { key } of page.objects) {
-        if (key <= last) throw outOfOrder(this.#bucket, key, last);
+        if (key <= last || key < (after ?? '')) throw new OutOfOrder();
         last = key;
       }
       next = page.next;
@@ -145,7 +145,7 @@ class Listing {
 
   /** Hands the keys after a page to further stretches, if there is capacity for them, and returns whether it did. */
   #split(stretch: Stretch, { objects }: Page): boolean {
-    const ranges = this.#ignoresAfter ? undefined : this.#rangesAfter(stretch, objects);
+    const ranges = this.#rangesAfter(stretch, objects);
     if (ranges === undefined) return false;
     stretch.done = true;
     const index = this.#stretches.indexOf(stretch);
@@ -177,14 +177,4 @@ class Listing {
 
 function isWithin({ after, until }: Stretch, key: string): boolean {
   return (after === undefined || key > after) && (until === undefined || key <= until);
-}
-
-function outOfOrder(bucket: RemoteBucket, key: string, last: string): EtcdOpsError {
-  return new EtcdOpsError('STORE_REFUSED', {
-    message: `${bucket.description} lists ${JSON.stringify(key)} after ${JSON.stringify(last)}, not in the order of bytes`,
-    remedy: {
-      en: 'Use a bucket that lists in order (on S3 no directory bucket; on Azure no hierarchical namespace), or name the folder of one cluster.',
-      zh: '请使用按顺序列出对象的 bucket（S3 上不是目录 bucket，Azure 上没有分层命名空间），或指定单个集群的目录。',
-    },
-  });
 }

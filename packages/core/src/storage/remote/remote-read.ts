@@ -25,17 +25,12 @@ interface RangeOptions extends ReadOptions, VersionChoice {
 export async function* readRange(bucket: RemoteBucket, key: string, options: RangeOptions): AsyncGenerator<Buffer> {
   const { signal, versionId, connectionsMax = 1, mayReuseChunks = false } = options;
   const wanted = await fetchRange(bucket, key, options);
-  let read = await bucket.read(key, wanted, {
-    signal,
-    versionId,
-    ...(options.etag !== undefined && { etag: options.etag }),
-  });
+  let read = await openRange(bucket, key, wanted, options);
   const { etag } = read.object;
   const { end } = read;
   let position = read.start;
-  assertRange(bucket, key, wanted, read);
   refuseLarge(key, read, options.bytesMax);
-  // A weak ETag never satisfies If-Match (RFC 9110, section 13.1.1).
+  // A weak ETag does not promise equal bytes (RFC 9110, section 8.8.1).
   const maySplit = connectionsMax > 1 && etag !== '' && !etag.startsWith('W/');
   let behindMs = 0;
   const shouldSplit = (): boolean => maySplit && behindMs > SLOW.behindMs && end - position > 2 * PIECE_BYTES;
@@ -70,10 +65,30 @@ export async function* readRange(bucket: RemoteBucket, key: string, options: Ran
     }
     fruitless = position > from ? 0 : fruitless + 1;
     if (fruitless >= FRUITLESS_MAX) throw brokenOff(bucket, key, { position, end, failure });
-    const rest = { from: position, to: end };
-    read = await bucket.read(key, rest, { signal, etag, versionId });
-    assertRange(bucket, key, rest, read);
+    read = await openRange(bucket, key, { from: position, to: end }, { ...options, etag });
   }
+}
+
+/** The ETag of the answer is compared here, because some servers ignore If-Match, and others refuse their own ETag. */
+async function openRange(
+  bucket: RemoteBucket,
+  key: string,
+  range: RemoteRange,
+  { signal, versionId, etag }: RangeOptions,
+): Promise<RemoteRead> {
+  const read = await bucket.read(key, range, { signal, versionId });
+  if (etag !== undefined && read.object.etag !== etag) {
+    read.discard();
+    throw new EtcdOpsError('STORE_REFUSED', {
+      message: `The object ${key} at ${bucket.description} was replaced while it was read`,
+      remedy: {
+        en: 'Read it again; only etcd-ops should write to a repository.',
+        zh: '请重新读取；仓库只应由 etcd-ops 写入。',
+      },
+    });
+  }
+  assertRange(bucket, key, range, read);
+  return read;
 }
 
 /** A clock that stands while this thread computes, because the time in which it decrypts says nothing about a connection. */

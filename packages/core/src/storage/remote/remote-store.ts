@@ -1,6 +1,7 @@
 import { open, rm, type FileHandle } from 'node:fs/promises';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { assertKey, assertPrefix, isKey } from '../common/key-rules.ts';
+import { skipThroughFolders } from '../common/list-folders.ts';
 import { storeError, throwIfAborted } from '../common/local-errors.ts';
 import { ConditionalPuts } from './conditional-puts.ts';
 import { partBytesFor, uploadInParts } from './multipart-upload.ts';
@@ -21,11 +22,11 @@ import type {
 } from '../common/object-store.ts';
 import { fileParts, withStreamParts, type PartReader } from '../common/part-reader.ts';
 import type { DeleteFailure, RemoteBucket } from './remote-bucket.ts';
-import { listKeys } from './remote-list.ts';
 import { readRange } from './remote-read.ts';
 import { uploadResumably, type ResumableUpload } from './resumable-upload.ts';
 import { sweepUploads } from './remote-sweep.ts';
 import { remoteVersions } from './remote-versions.ts';
+import { SortedListings } from './sorted-listings.ts';
 
 const GET_BYTES_MAX_DEFAULT = 64 * 1024 * 1024;
 const MEBIBYTE = 1024 * 1024;
@@ -49,18 +50,20 @@ export class RemoteStore implements ObjectStore {
   readonly #bucket: RemoteBucket;
   readonly #options: RemoteStoreOptions;
   readonly #conditionalPuts: ConditionalPuts;
+  readonly #listings: SortedListings;
 
   constructor(bucket: RemoteBucket, options: RemoteStoreOptions) {
     assertPrefix(options.prefix);
     this.#bucket = bucket;
     this.#options = options;
     this.#conditionalPuts = new ConditionalPuts(bucket);
+    this.#listings = new SortedListings(bucket);
     this.versions =
       bucket.listVersionsPage === undefined
         ? undefined
         : remoteVersions(bucket, options.prefix, options.connectionsMax);
-    this.folders =
-      bucket.listFoldersPage === undefined ? undefined : async (prefix, call) => await this.#folders(prefix, call);
+    this.folders = (prefix, call) =>
+      bucket.listFoldersPage === undefined ? this.#foldersOfKeys(prefix, call) : this.#folders(prefix, call);
   }
 
   get description(): string {
@@ -133,7 +136,8 @@ export class RemoteStore implements ObjectStore {
     const { prefix: above } = this.#options;
     const after = options.after === undefined ? undefined : above + options.after;
     const isIgnored = (key: string): boolean => options.isIgnored?.(key.slice(above.length)) === true;
-    for await (const object of listKeys(this.#bucket, above + prefix, { after, isIgnored, signal: options.signal })) {
+    const listing = this.#listings.list(above + prefix, { ...options, after, isIgnored, signal: options.signal });
+    for await (const object of listing) {
       yield { ...object, key: object.key.slice(above.length) };
     }
   }
@@ -173,6 +177,17 @@ export class RemoteStore implements ObjectStore {
   close(): Promise<void> {
     this.#bucket.close();
     return Promise.resolve();
+  }
+
+  async #foldersOfKeys(prefix: string, options?: { signal?: AbortSignal }): Promise<string[]> {
+    const names = new Set(this.#listings.trustsOrder ? await skipThroughFolders(this, prefix, options) : []);
+    // The skipping itself may have shown that the server lists `prod/` before `prod-eu/`.
+    if (this.#listings.trustsOrder) return [...names];
+    for await (const { key } of this.list(prefix, options)) {
+      const end = key.indexOf('/', prefix.length);
+      if (end !== -1) names.add(key.slice(prefix.length, end));
+    }
+    return [...names];
   }
 
   async #folders(prefix: string, options?: { signal?: AbortSignal }): Promise<string[]> {

@@ -18,6 +18,7 @@ import type { VersionPage, VersionPlace } from '../common/version-page.ts';
 import type {
   BucketLimits,
   DeleteFailure,
+  PageOptions,
   PartReceipt,
   RemoteBucket,
   RemoteObject,
@@ -28,7 +29,7 @@ import type {
 } from '../remote/remote-bucket.ts';
 import { readBucketFacts } from './s3-bucket-facts.ts';
 import { checksumsOf, lockOf, objectOf, uploadsOf } from './s3-answers.ts';
-import { contentRange, rangeHeader, replaced } from '../remote/http-download.ts';
+import { contentRange, rangeHeader } from '../remote/http-download.ts';
 import { encryptionOf } from './s3-client.ts';
 import { S3Connection } from './s3-connection.ts';
 import { deleteMany, deleteOne } from './s3-deletions.ts';
@@ -101,27 +102,19 @@ export class S3Bucket implements RemoteBucket {
     });
   }
 
-  async read(
-    key: string,
-    range: RemoteRange,
-    options: RequestOptions & VersionChoice & { etag?: string },
-  ): Promise<RemoteRead> {
+  async read(key: string, range: RemoteRange, options: RequestOptions & VersionChoice): Promise<RemoteRead> {
     if ('to' in range && range.to !== undefined && range.to <= range.from) return await this.#readNothing(key, options);
-    const command = new GetObjectCommand({
-      ...this.#at(key, options),
-      Range: rangeHeader(range),
-      ...(options.etag === undefined ? {} : { IfMatch: options.etag }),
-    });
+    const command = new GetObjectCommand({ ...this.#at(key, options), Range: rangeHeader(range) });
     const answer = await this.#connection.run(`Reading ${key}`, options, async (send) => {
       try {
         return await send((client, request) => client.send(command, request));
       } catch (error) {
-        const { status } = readS3Failure(error);
-        if (status === 416) return undefined;
-        if (status === 412) throw replaced(key, this.description);
+        if (readS3Failure(error).status === 416) return undefined;
         throw error;
       }
     });
+    // rclone 1.73 refuses to give more last bytes than the object has, where RFC 9110 asks for the whole object.
+    if (answer === undefined && 'last' in range) return await this.read(key, { from: 0 }, options);
     if (answer === undefined) return await this.#readNothing(key, options);
     const body = answer.Body as unknown as Readable;
     const stop = (): void => void body.destroy();
@@ -136,13 +129,11 @@ export class S3Bucket implements RemoteBucket {
     return found === undefined ? undefined : objectOf(key, found, found.ContentLength ?? 0);
   }
 
-  async listPage(
-    prefix: string,
-    options: RequestOptions & { after?: string | undefined; next?: string | undefined },
-  ): Promise<{ objects: ObjectInfo[]; next?: string | undefined }> {
+  async listPage(prefix: string, options: PageOptions): Promise<{ objects: ObjectInfo[]; next?: string | undefined }> {
     const command = new ListObjectsV2Command({
       Bucket: this.#spec.bucket,
       Prefix: prefix,
+      MaxKeys: options.pageKeysMax,
       ...(options.next === undefined ? {} : { ContinuationToken: options.next }),
       ...(options.after === undefined || options.next !== undefined ? {} : { StartAfter: options.after }),
     });

@@ -25,7 +25,11 @@ const DEFINED: Readonly<Record<string, DefinedAnswer>> = {
   PutObjectRetentionCommand: { status: [200, 204], body: 'none' },
   DeleteObjectCommand: { status: [204], body: 'none' },
   DeleteObjectsCommand: document('DeleteResult'),
-  CreateMultipartUploadCommand: document('InitiateMultipartUploadResult'),
+  // `rclone serve s3` 1.73 answers with the shorter name.
+  CreateMultipartUploadCommand: {
+    status: [200],
+    body: { element: 'InitiateMultipartUploadResult', alias: 'InitiateMultipartUpload' },
+  },
   UploadPartCommand: { status: [200], headers: ['etag'], body: 'none' },
   CompleteMultipartUploadCommand: document('CompleteMultipartUploadResult'),
   AbortMultipartUploadCommand: { status: [204], body: 'none' },

@@ -97,7 +97,7 @@ describe('reading resumes where it broke off', () => {
     expect((await store.get('a')).equals(LARGE.subarray(0, 4 * MEBIBYTE))).toBe(true);
     expect(service.server.count('GetObject')).toBe(7);
     const [first, second] = service.server.seen.filter(({ operation }) => operation === 'GetObject');
-    expect(second!.headers['if-match']).toBe(service.server.bucket(BUCKET).object('a')!.etag);
+    expect(second!.headers['if-match']).toBeUndefined();
     expect(first!.headers['range']).toBe('bytes=0-');
     expect(Number(/^bytes=(\d+)-/.exec(second!.headers['range']!)![1])).toBeGreaterThan(0);
   });

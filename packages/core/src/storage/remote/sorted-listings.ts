@@ -1,0 +1,67 @@
+import { collect } from '../../base/collect.ts';
+import { EtcdOpsError } from '../../base/errors.ts';
+import { isKey } from '../common/key-rules.ts';
+import type { ObjectInfo } from '../common/object-store.ts';
+import type { RemoteBucket } from './remote-bucket.ts';
+import { listKeys, OutOfOrder, type ListKeysOptions } from './remote-list.ts';
+
+/**
+ * Lists in byte order, whatever the order of the server. SeaweedFS 4.18 with versioning lists `a.json` before `a`, and
+ * rclone 1.73 lists by time. On such a server, a listing that begins at a key, skips or ends early may miss objects.
+ * So after the first sign of another order, every listing reads all pages of its folder, and sorts them.
+ */
+export class SortedListings {
+  readonly #bucket: RemoteBucket;
+  #trustsOrder = true;
+
+  constructor(bucket: RemoteBucket) {
+    this.#bucket = bucket;
+  }
+
+  get trustsOrder(): boolean {
+    return this.#trustsOrder;
+  }
+
+  /** @throws EtcdOpsError STORE_FAILED when a later page has a key that the reader has passed. The next call succeeds. */
+  async *list(prefix: string, options: ListKeysOptions): AsyncGenerator<ObjectInfo> {
+    const given = { last: '', count: 0 };
+    const isNeeded = ({ key }: ObjectInfo): boolean => options.isIgnored?.(key) !== true;
+    if (this.#trustsOrder) {
+      try {
+        const listing = listKeys(this.#bucket, prefix, options);
+        for await (const object of options.readsAll === true ? await collect(listing) : listing) {
+          given.last = object.key;
+          if (isNeeded(object)) given.count++;
+          yield object;
+        }
+        return;
+      } catch (error) {
+        if (!(error instanceof OutOfOrder)) throw error;
+        this.#trustsOrder = false;
+      }
+    }
+    const sorted = await this.#readAndSort(prefix, options);
+    if (sorted.filter((object) => object.key <= given.last && isNeeded(object)).length > given.count) {
+      const message = `Listing ${prefix} failed at ${this.#bucket.description}: a later page had earlier keys`;
+      throw new EtcdOpsError('STORE_FAILED', { message });
+    }
+    yield* sorted.filter(({ key }) => key > given.last);
+  }
+
+  async #readAndSort(prefix: string, { after = '', pageKeysMax, signal }: ListKeysOptions): Promise<ObjectInfo[]> {
+    const found = new Map<string, ObjectInfo>();
+    const tokens = new Set<string | undefined>();
+    let next: string | undefined;
+    do {
+      if (tokens.has(next)) {
+        const message = `Listing ${prefix} failed at ${this.#bucket.description}: the list repeats a page`;
+        throw new EtcdOpsError('STORE_REFUSED', { message });
+      }
+      tokens.add(next);
+      const page = await this.#bucket.listPage(prefix, { next, pageKeysMax, signal });
+      for (const object of page.objects) if (object.key > after && isKey(object.key)) found.set(object.key, object);
+      ({ next } = page);
+    } while (next !== undefined);
+    return [...found.values()].sort((left, right) => (left.key < right.key ? -1 : 1));
+  }
+}
