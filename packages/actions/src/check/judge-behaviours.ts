@@ -25,6 +25,11 @@ const OTHER_STORE = {
   zh: '请检查凭证的权限，以及本机与存储之间的代理或网关。若原因不在于此，请改用其他存储。',
 };
 
+export const WITHOUT_CONDITIONS = {
+  en: 'Standbys are safe, because their election does not need it. Run init on one host at a time, and start no second daemon without --standby.',
+  zh: '待命守护进程是安全的，因为选举不依赖条件写入。请逐台主机运行 init，并且不要启动不带 --standby 的第二个守护进程。',
+};
+
 const BEHAVIOURS: Record<BehaviourName, BehaviourTexts> = {
   read: {
     what: { en: 'reads of ranges', zh: '按范围读取' },
@@ -44,10 +49,7 @@ const BEHAVIOURS: Record<BehaviourName, BehaviourTexts> = {
   conditional: {
     what: { en: 'conditional writes', zh: '条件写入' },
     breaks: { en: 'two writers at once can replace what the other has stored', zh: '两个并发的写入者可能互相覆盖' },
-    advice: {
-      en: 'Let only one etcd-ops write to this repository at a time.',
-      zh: '请保证同一时间只有一个 etcd-ops 写入该仓库。',
-    },
+    advice: WITHOUT_CONDITIONS,
   },
   listing: {
     what: { en: 'listing of new objects', zh: '列出新对象' },

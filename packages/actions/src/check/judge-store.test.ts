@@ -33,6 +33,9 @@ const SOUND: StoreFacts = {
 const rule = (facts: object): Partial<StoreFacts> => ({
   bucket: bucket({ lifecycle: [{ id: 'tidy', prefix: '', ...facts }] }),
 });
+const versioned = (facts: object): Partial<StoreFacts> => ({
+  bucket: bucket({ versioning: 'on', lifecycle: [{ id: 'tidy', prefix: '', expireVersionsAfterDays: 30, ...facts }] }),
+});
 
 test('a working store passes every check', () => {
   const findings = judgeStore(SOUND);
@@ -64,7 +67,12 @@ const CASES: [string, Partial<StoreFacts>, string, CheckLevel, RegExp][] = [
   ['hardly any space', { freeBytes: 5e8 }, 'store.space', 'fail', /free/],
   ['little space', { freeBytes: 2e9 }, 'store.space', 'warn', /free/],
   ['nothing to measure space by', { newestFullBytes: undefined }, 'store.space', 'ok', /no full/],
-  ['versioning', { bucket: bucket({ versioning: 'on' }) }, 'store.versioning', 'ok', /cost money/],
+  ['versions without a rule', { bucket: bucket({ versioning: 'on' }) }, 'store.versioning', 'warn', /for ever/],
+  ['versions that expire', versioned({ prefix: 'etcd/' }), 'store.versioning', 'ok', /cost money/],
+  ['versions that expire elsewhere', versioned({ prefix: 'logs/' }), 'store.versioning', 'warn', /for ever/],
+  ['versions of a part expire', versioned({ prefix: 'etcd/prod/writer/' }), 'store.versioning', 'warn', /for ever/],
+  ['the newest versions stay', versioned({ expiresAllVersions: false }), 'store.versioning', 'warn', /for ever/],
+  ['versions with unknown rules', { bucket: { versioning: 'on', unreadable: [] } }, 'store.versioning', 'ok', /until/],
   [
     'a lock',
     { bucket: bucket({ objectLock: { enabled: true, defaultMode: 'compliance', defaultDays: 30 } }) },

@@ -1,7 +1,7 @@
 import type { BucketFacts, EtcdOpsError, LifecycleRule, Remedy } from '@etcd-ops/core';
 import { formatBytes, type LocalizedText } from '@etcd-ops/texts';
 import { fail, findingOfFailure, ok, skip, warn, type CheckFinding } from './check-finding.ts';
-import { judgeBehaviours, type BehaviourFacts } from './judge-behaviours.ts';
+import { judgeBehaviours, WITHOUT_CONDITIONS, type BehaviourFacts } from './judge-behaviours.ts';
 import { judgeClock } from './judge-clock.ts';
 
 /** Results of the steps with a probe object; an error takes the place of a failed step, and the steps after it are left out. */
@@ -160,10 +160,7 @@ function judgeConditional(conditional: boolean | EtcdOpsError): CheckFinding {
       en: 'the store ignores it: etcd-ops can only check before each put whether the object exists',
       zh: '存储忽略了该条件：etcd-ops 只能在每次写入前检查对象是否存在',
     },
-    remedy: {
-      en: 'Let only one etcd-ops write to this repository at a time, or use a store that supports it.',
-      zh: '请保证同一时间只有一个 etcd-ops 写入该仓库，或改用支持条件写入的存储。',
-    },
+    remedy: WITHOUT_CONDITIONS,
     code: 'STORE_UNSAFE',
   });
 }
@@ -231,7 +228,7 @@ function judgeBucket(bucket: BucketFacts | EtcdOpsError, prefix: string): CheckF
   }
   const { versioning, objectLock, lifecycle, unreadable } = bucket;
   return [
-    ...(versioning === undefined ? [] : [judgeVersioning(versioning)]),
+    ...(versioning === undefined ? [] : [judgeVersioning(versioning, lifecycle, prefix)]),
     ...(objectLock === undefined ? [] : [judgeLock(objectLock)]),
     ...(lifecycle === undefined ? [] : judgeLifecycle(lifecycle, prefix)),
     ...unreadable.map((why) =>
@@ -244,7 +241,29 @@ function judgeBucket(bucket: BucketFacts | EtcdOpsError, prefix: string): CheckF
   ];
 }
 
-function judgeVersioning(versioning: NonNullable<BucketFacts['versioning']>): CheckFinding {
+function judgeVersioning(
+  versioning: NonNullable<BucketFacts['versioning']>,
+  rules: BucketFacts['lifecycle'],
+  prefix: string,
+): CheckFinding {
+  const about = { id: 'store.versioning', what: { en: 'versioning', zh: '版本控制' } };
+  const freesSpace = (rule: LifecycleRule): boolean =>
+    prefix.startsWith(rule.prefix) && (rule.expiresAllVersions ?? rule.expireVersionsAfterDays !== undefined);
+  // Rules that cannot be read have a finding of their own.
+  if (versioning === 'on' && rules?.some(freesSpace) === false) {
+    return warn({
+      ...about,
+      why: {
+        en: 'on, and no lifecycle rule removes all older versions, so retention frees no space and the bucket grows for ever',
+        zh: '已开启，但没有生命周期规则会移除全部旧版本，因此保留策略无法释放空间，存储桶会一直增长',
+      },
+      remedy: {
+        en: 'Add a rule that removes older versions, for example after 30 days: deploy/buckets/README.md.',
+        zh: '请添加一条移除旧版本的规则，例如 30 天后移除，见 deploy/buckets/README.zh.md。',
+      },
+      code: 'STORE_UNSAFE',
+    });
+  }
   const why = {
     on: {
       en: 'on: deleted and replaced objects remain as older versions, and cost money, until a lifecycle rule removes them',
@@ -253,7 +272,7 @@ function judgeVersioning(versioning: NonNullable<BucketFacts['versioning']>): Ch
     off: { en: 'off', zh: '未开启' },
     suspended: { en: 'suspended: existing older versions remain', zh: '已暂停：已有的旧版本仍保留' },
   }[versioning];
-  return ok({ id: 'store.versioning', what: { en: 'versioning', zh: '版本控制' }, why });
+  return ok({ ...about, why });
 }
 
 function judgeLock({

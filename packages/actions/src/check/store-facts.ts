@@ -6,6 +6,7 @@ import {
   orError,
   probeStore,
   readDiskRoom,
+  type ObjectInfo,
   type ObjectStore,
   type StoreSpec,
 } from '@etcd-ops/core';
@@ -36,7 +37,8 @@ export async function readStoreFacts(
   const old = await orError(async () => await listOldProbes(store, cluster, signal));
   if (!Array.isArray(old)) return { ...facts, list: old };
   const hasLockedProbe = probe && (await removeOldProbes(store, old)) && options.fullProbe !== true;
-  const key = probePrefix(cluster) + randomBytes(8).toString('hex');
+  // In a bucket, the probe has its own folder, which is cheap to list. On a disk, that folder would stay behind.
+  const key = probePrefix(cluster) + randomBytes(8).toString('hex') + (spec.provider === 'Local' ? '' : '/object');
   const probed = probe && !hasLockedProbe ? await tryObject(store, key) : undefined;
   return {
     ...facts,
@@ -60,8 +62,8 @@ function keyPrefix(spec: StoreSpec): string {
 }
 
 /**
- * Writes, reads, lists and removes a small random object in the folder of the cluster, under a key that readers of a repository ignore. It
- * is removed in every case.
+ * Writes, reads, lists and removes two small objects below the folder of the cluster, under keys that readers of a
+ * repository ignore. They are removed in every case.
  */
 async function tryObject(store: ObjectStore, key: string): Promise<ProbeFacts> {
   const body = randomBytes(64);
@@ -77,22 +79,30 @@ async function tryObject(store: ObjectStore, key: string): Promise<ProbeFacts> {
     return { key, write };
   }
   const probe: ProbeFacts = { key, write };
+  // One name begins with the other, like those of a full and its manifest.
+  const neighbour = `${key}-2`;
+  const written = [key];
   try {
-    probe.read = await orError(async () => ((await store.get(key)).equals(body) ? 'same' : 'other'));
-    probe.list = await orError(async () => {
-      for await (const found of store.list(key.slice(0, key.lastIndexOf('/') + 1))) {
-        if (found.key !== key) continue;
-        const aheadMs = clockSkewMs(found.modifiedAtMs, startedMs, endedMs);
-        probe.clockAheadMs = aheadMs;
-        return true;
-      }
-      return false;
-    });
+    probe.read = await orError(async () => ((await readsBack(store, key, body)) ? 'same' : 'other'));
     probe.conditional = await orError(async () => {
       const outcome = await store.put(key, randomBytes(64), { ifAbsent: true });
-      return outcome === 'exists' && (await store.get(key)).equals(body) && (await honoursConditions(store, key));
+      // An adapter may look for the object first, so only a new key shows whether the store honours the condition.
+      await store.put(neighbour, body, { ifAbsent: true });
+      written.push(neighbour);
+      return outcome === 'exists' && (await store.get(key)).equals(body) && store.capabilities.conditionalPut;
+    });
+    probe.list = await orError(async () => {
+      // A long list is read page by page, and in stretches that begin between two keys.
+      const found = [
+        ...(await findListed(store, written, { pageKeysMax: 1 })),
+        ...(await findListed(store, written, { after: key.slice(0, -1) })),
+      ];
+      if (found[0] !== undefined) probe.clockAheadMs = clockSkewMs(found[0].modifiedAtMs, startedMs, endedMs);
+      return found.every((object) => object?.bytes === body.length);
     });
   } finally {
+    // A refused deletion is ignored here, because that of the first object reports it.
+    await store.delete([neighbour]).catch(() => undefined);
     probe.remove = await orError(async () => {
       await store.delete([key]);
       return true as const;
@@ -102,19 +112,33 @@ async function tryObject(store: ObjectStore, key: string): Promise<ProbeFacts> {
   return probe;
 }
 
-/**
- * Tests whether the store supports conditional puts. For a store without conditional puts, the adapter checks for the object first
- * and gives the same answer for an existing key. Only the put of a new key shows whether the store honours the condition.
- */
-async function honoursConditions(store: ObjectStore, key: string): Promise<boolean> {
-  const other = `${key}-2`;
-  try {
-    await store.put(other, Buffer.from('probe'), { ifAbsent: true });
-    return store.capabilities.conditionalPut;
-  } finally {
-    // A refused deletion is ignored here, because the deletion of the first probe object reports it.
-    await store.delete([other]).catch(() => undefined);
+/** Reads an object in each way that a restore does: whole, a piece, the rest after a break, its end, and its size. */
+async function readsBack(store: ObjectStore, key: string, body: Buffer): Promise<boolean> {
+  const ranges = [
+    { offset: 0 },
+    { offset: 10, length: 20 },
+    { offset: 30 },
+    { offset: -8 },
+    { offset: -2 * body.length },
+  ];
+  for (const range of ranges) {
+    if (!(await store.get(key, range)).equals(body.subarray(range.offset).subarray(0, range.length))) return false;
   }
+  return (await store.stat(key))?.bytes === body.length;
+}
+
+/** Returns what a listing of their folder shows for each of these ascending keys. */
+async function findListed(
+  store: ObjectStore,
+  keys: string[],
+  options: Parameters<ObjectStore['list']>[1],
+): Promise<(ObjectInfo | undefined)[]> {
+  const listed = new Map<string, ObjectInfo>();
+  for await (const object of store.list(`${dirname(keys[0]!)}/`, { ...options, readsAll: true })) {
+    if (object.key > keys.at(-1)!) break;
+    listed.set(object.key, object);
+  }
+  return keys.map((key) => listed.get(key));
 }
 
 /** Estimates how far the store's clock is ahead, from an object's modification time. Stores report whole seconds. */

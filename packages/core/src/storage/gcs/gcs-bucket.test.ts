@@ -85,6 +85,7 @@ test('the settings of a bucket show its policy, and the rules that can meet back
       { id: '1', prefix: '', expireVersionsAfterDays: 30 },
       { id: '2', prefix: 'a/', expireAfterDays: 90 },
       { id: '2', prefix: 'b/', expireAfterDays: 90 },
+      { id: '3', prefix: '', expiresAllVersions: true },
     ],
   });
 });

@@ -147,6 +147,9 @@ function rulesOf({ action, condition = {} }: GcsRule, index: number): LifecycleR
   if (action.type === 'Delete' && typeof noncurrentDays === 'number') {
     return withEffect({ expireVersionsAfterDays: noncurrentDays });
   }
+  if (action.type === 'Delete' && isLive === false && numNewerVersions === 0) {
+    return withEffect({ expiresAllVersions: true });
+  }
   if (isLive === false || numNewerVersions > 0 || NOT_FOR_BACKUPS.some((name) => name in condition)) return [];
   const days = age ?? (createdBefore === undefined ? 0 : undefined);
   const effect = {

@@ -103,6 +103,8 @@ function ruleOf(rule: S3LifecycleRule): LifecycleRule {
     moveByDate: dayOf(transition?.Date),
     storageClass: transition?.storageClass,
     expireVersionsAfterDays: rule.NoncurrentVersionExpiration?.NoncurrentDays,
+    // A deleted backup has only one version, which a rule that spares the newest ones never removes.
+    expiresAllVersions: (rule.NoncurrentVersionExpiration?.NewerNoncurrentVersions ?? 0) > 0 ? false : undefined,
     abortUploadsAfterDays: rule.AbortIncompleteMultipartUpload?.DaysAfterInitiation,
   });
 }
