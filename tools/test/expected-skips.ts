@@ -8,6 +8,7 @@ const EXPECTED_IN_RELEASE: readonly RegExp[] = [
   /containerd|^a real node needs |^no Docker engine/,
   // These cases do not exist for that version, file or user.
   /^no etcdutl 3\.4 |restores without --bump-revision|^2\.9 with replicas|has schemas of its own|^this is root/,
+  /^this store has no conditional writes/,
 ];
 
 /** Returns whether a test that is skipped for this reason fails the run. */

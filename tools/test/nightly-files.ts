@@ -35,6 +35,7 @@ export const NIGHTLY_FILES: Readonly<Record<string, string>> = {
   'restore/after-restore.e2e': 'recover/recover.e2e',
   'restore/busy-cluster.e2e': 'releases/releases.e2e',
   'restore/patroni.e2e': 'restore/all-members.e2e',
+  'storage/hosted-stores.e2e': 'storage/locked-bucket.e2e',
   'storage/wrong-answers.e2e': 'failures/store-failures.e2e',
   'undelete/several-deletions.e2e': 'undelete/deleted.e2e',
   'undelete/undelete.chaos': 'undelete/undelete.e2e',

@@ -48,3 +48,4 @@ export { findBuiltFile } from './start-emulator.ts';
 export { withoutRoot } from './without-root.ts';
 export { distinctEtcdVersions, etcdReleases, etcdVersions, NIGHTLY_ONLY } from './server-versions.ts';
 export { COMMAND_VARIABLES } from './isolation.ts';
+export { missingHostedStore, startHostedStore } from './hosted-stores/start-hosted-store.ts';

@@ -9,11 +9,17 @@ import { STORE_BEHAVIOURS, type BehaviourName } from '../probe/store-behaviours.
 import { testLargeObjects, testSweeping } from './object-store-conformance-large.ts';
 import type { ObjectInfo, ObjectStore } from '../common/object-store.ts';
 
+/** Where a real server is known to differ from the contract. */
+interface Deviations {
+  /** It answers HEAD for a folder as for an empty object. No key of a repository is also a folder. */
+  statsFolders?: boolean;
+}
+
 /**
  * Contract tests for every adapter, called by its own test. Tests import this file directly, because it is not in the package's index.
  * `open` returns a store with an empty space (a new directory, bucket or prefix).
  */
-export function describeObjectStore(name: string, open: () => Promise<ObjectStore>): void {
+export function describeObjectStore(name: string, open: () => Promise<ObjectStore>, deviations: Deviations = {}): void {
   describe(`${name}: object store contract`, () => {
     let store: ObjectStore;
     let scratch: string;
@@ -23,7 +29,7 @@ export function describeObjectStore(name: string, open: () => Promise<ObjectStor
     });
     afterAll(async () => await rm(scratch, { recursive: true, force: true }));
     testBehaviours(() => store);
-    testReading(() => store);
+    testReading(() => store, deviations);
     testWriting(
       () => store,
       () => scratch,
@@ -59,7 +65,7 @@ function testBehaviours(store: () => ObjectStore): void {
   });
 }
 
-function testReading(store: () => ObjectStore): void {
+function testReading(store: () => ObjectStore, { statsFolders }: Deviations): void {
   test('an object can be read whole, by range and as a stream', async () => {
     const body = randomBytes(3_000_000);
     expect(await store().put('read/whole.bin', body)).toBe('created');
@@ -88,13 +94,20 @@ function testReading(store: () => ObjectStore): void {
 
   test('a missing object gives STORE_NOT_FOUND, undefined for stat, and no error for delete', async () => {
     await store().put('read/there', Buffer.from('x'));
-    for (const key of ['read/nothing', 'nowhere/at/all', 'read/there/below', 'read']) {
+    for (const key of ['read/nothing', 'nowhere/at/all', 'read/there/below']) {
       await expect(store().get(key)).rejects.toMatchObject({ code: 'STORE_NOT_FOUND' });
       await expect(collect(store().stream(key))).rejects.toMatchObject({ code: 'STORE_NOT_FOUND' });
       expect(await store().stat(key)).toBeUndefined();
     }
     await store().delete(['read/nothing', 'nowhere/at/all', 'read/there/below']);
     await store().delete([]);
+  });
+
+  test('the name of a folder cannot be read as an object', async () => {
+    await store().put('read/there', Buffer.from('x'));
+    await expect(store().get('read')).rejects.toMatchObject({ code: 'STORE_NOT_FOUND' });
+    await expect(collect(store().stream('read'))).rejects.toMatchObject({ code: 'STORE_NOT_FOUND' });
+    expect((await store().stat('read'))?.bytes).toBe(statsFolders === true ? 0 : undefined);
   });
 
   test('get refuses an object above its size limit, unless the range is small', async () => {

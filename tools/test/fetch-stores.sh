@@ -1,0 +1,24 @@
+# shellcheck shell=sh
+# Brings the S3 servers that people host themselves, for the nightly tests. Sourced after tools/test/fetch-kubernetes.sh by bin/test.
+# Where one cannot be had, its tests are skipped with a reason. docs/TESTED.md names the versions.
+
+ensure_test_stores() {
+  ensure_from_conda seaweedfs 4.18 seaweedfs weed
+  ensure_from_conda garage 2.2.0 garage garage
+  # Debian builds rclone without `serve s3`.
+  ensure_from_conda rclone 1.73.3 rclone rclone
+  ensure_from_conda mc "$conda_mc_version" minio-client mc
+  ensure_test_ceph
+}
+
+ensure_test_ceph() {
+  if [ -d "$tools/deb/ceph" ] || ! can_unpack_debian; then return 0; fi
+  lock
+  if [ ! -d "$tools/deb/ceph" ]; then
+    say 'fetching Ceph for the tests (one time) ...'
+    host_suite=$(host_release)
+    (with_libraries=1 fetch_packages "${host_suite#* }" ceph ceph-mon ceph-osd radosgw) ||
+      say "Ceph could not be fetched, tests that need it are skipped: $(cause)"
+  fi
+  unlock
+}
