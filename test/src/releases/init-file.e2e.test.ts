@@ -1,4 +1,5 @@
-import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   canOpenNewest,
@@ -9,16 +10,27 @@ import {
   readClusterRecord,
   readInventory,
 } from '@etcd-ops/core';
-import { missingServers, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
+import { missingServers, skipFor, startEtcd, tempDir, type TempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { Keys, runCliOk } from '../fixture/index.ts';
 
 /** `init --yes --role host` of each release wrote its files into `/var/tmp/init-<release>`, for an etcd at this endpoint. */
 const RECORDED_ENDPOINT = 'http://127.0.0.1:23795';
 
+function placeFiles(release: string, scratch: TempDir, endpoint: string): { config: string; text: string } {
+  cpSync(join(import.meta.dirname, 'fixtures', `init-${release}`), scratch.path, { recursive: true });
+  const config = scratch.file('config.yaml');
+  const text = readFileSync(config, 'utf8')
+    .replaceAll(`/var/tmp/init-${release}`, scratch.path)
+    .replace(RECORDED_ENDPOINT, endpoint);
+  writeFileSync(config, text);
+  return { config, text };
+}
+
 test.for([
   { release: '0.5', storesFiles: false },
   { release: '0.6', storesFiles: true },
+  { release: '0.7', storesFiles: true },
 ])(
   'the file of init $release still works, stores files of the host only on request, and survives a rotation',
   skipFor(missingServers()),
@@ -26,12 +38,7 @@ test.for([
     await using scratch = tempDir();
     await using etcd = await startEtcd();
     await new Keys(etcd).put('/registry/namespaces/kube-system', 'a');
-    cpSync(join(import.meta.dirname, 'fixtures', `init-${release}`), scratch.path, { recursive: true });
-    const config = scratch.file('config.yaml');
-    const text = readFileSync(config, 'utf8')
-      .replaceAll(`/var/tmp/init-${release}`, scratch.path)
-      .replace(RECORDED_ENDPOINT, etcd.endpoint);
-    writeFileSync(config, text);
+    const { config, text } = placeFiles(release, scratch, etcd.endpoint);
     mkdirSync(scratch.file('etc/kubernetes/manifests'), { recursive: true });
     writeFileSync(
       scratch.file('etc/kubernetes/manifests/api.yaml'),
@@ -62,7 +69,9 @@ test.for([
     expect((await init()).stdout).toMatch(
       storesFiles ? /manifests\/api\.yaml[^]*EQUAL/ : /--control-plane-files[^]*EQUAL/,
     );
-    expect(readFileSync(config, 'utf8').replace(/^ +state-dir: .*\n/m, '')).toBe(text);
+    // A file without a state directory gains one.
+    const after = readFileSync(config, 'utf8');
+    expect(text.includes('state-dir') ? after : after.replace(/^ +state-dir: .*\n/m, '')).toBe(text);
     expect((await newestFiles()) !== undefined).toBe(storesFiles);
 
     if (!storesFiles) await init('--control-plane-files');
@@ -81,3 +90,20 @@ test.for([
     expect(ofHost.recipients).toContain(oldDaemon.recipients[0]);
   },
 );
+
+test('both stores of init 0.7 open with the recovery key, and the copy keeps a pin that the first store loses', async () => {
+  await using scratch = tempDir();
+  const { config } = placeFiles('0.7', scratch, 'http://etcd.invalid:2379');
+  execFileSync('tar', ['--no-same-owner', '-xzf', scratch.file('stores.tar.gz'), '-C', scratch.path]);
+  const colorIn = async (folder: string, ...moment: string[]): Promise<string> => {
+    const place = ['--bucket', scratch.file(folder), '--cluster-name', 'etcd'];
+    const key = ['--identity-file', scratch.file('etcd-recovery-key.txt')];
+    return (await runCliOk(['get', 'color', ...place, ...key, ...moment])).stdout;
+  };
+  expect(await colorIn('backups', '--snapshot', 'before-upgrade')).toMatch(/^red$/m);
+
+  rmSync(scratch.file('backups', 'etcd', 'pin'), { recursive: true });
+  await runCliOk(['copy', '--config', config]);
+  expect(await colorIn('offsite', '--snapshot', 'before-upgrade')).toMatch(/^red$/m);
+  expect(await colorIn('offsite')).toMatch(/^blue$/m);
+});
