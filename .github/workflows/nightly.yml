@@ -25,11 +25,13 @@ jobs:
           - bin/nightly undelete
           - bin/nightly kubernetes
           - bin/nightly healing
+          - bin/nightly small-disks
           - bin/nightly problems
           - bin/nightly admin
           - bin/nightly harmless
           - bin/nightly hosts
           - bin/nightly first-day
+          - bin/nightly no-bucket
           - bin/nightly new-hosts
           - bin/nightly blank-hosts
           - bin/nightly packages
@@ -63,6 +65,6 @@ jobs:
           echo /opt/tools/bin >>"$GITHUB_PATH"
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - name: Mount the cgroups of version 1 that systemd uses in the hosts of the drill
-        if: startsWith(matrix.command, 'bin/nightly') && (endsWith(matrix.command, 'hosts') || endsWith(matrix.command, 'first-day') || endsWith(matrix.command, 'packages'))
+        if: startsWith(matrix.command, 'bin/nightly') && (endsWith(matrix.command, 'hosts') || endsWith(matrix.command, 'first-day') || endsWith(matrix.command, 'no-bucket') || endsWith(matrix.command, 'packages'))
         run: mount --mkdir -t cgroup -o none,name=systemd cgroup /sys/fs/cgroup/systemd
       - run: ${{ matrix.command }}
