@@ -14,7 +14,7 @@ const FILE_BYTES_MAX = 1024 * 1024;
 export async function readConfigDigests(
   path: string | undefined,
 ): Promise<{ file: string; digests: Record<string, string> } | undefined> {
-  if (path === undefined || path.startsWith('/dev/')) return undefined;
+  if (path === undefined || /^\/dev\/(?:stdin$|fd\/)/.test(path)) return undefined;
   const settings = await readSettings(path).catch(() => undefined);
   if (settings === undefined) return undefined;
   const names = settingsByName(flagsOf({ flags: snapshotFlags }));
