@@ -11,7 +11,7 @@ const RIVAL = '1'.repeat(16);
 
 /** As far as the id of a fleet needs it. */
 function busOf(created: string): Bus {
-  const jsm = async () => ({ streams: { info: async () => ({ created }) } });
+  const jsm = async () => ({ streams: { info: async () => ({ created, state: { last_seq: 1 } }) } });
   return { disconnects: 0, jsm } as unknown as Bus;
 }
 

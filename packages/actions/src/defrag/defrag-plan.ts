@@ -38,8 +38,9 @@ export function nextDefragStep(view: ClusterView, done: ReadonlySet<bigint>, lim
   const fragmented = open.filter((member) => skipReason(member, isFull, limits) === undefined);
   const wanted = fragmented.filter((member) => lackOfRoom(member, view) === undefined);
   if (wanted.length === 0) {
-    if (fragmented.length > 0)
+    if (fragmented.length > 0) {
       return { kind: 'no-room', skipped: fragmented.map((member) => lackOfRoom(member, view)!) };
+    }
     if (isFull && done.size === 0) return { kind: 'refuse', reasons: [noSpaceReason(view)], isFull };
     return {
       kind: 'finished',

@@ -50,7 +50,7 @@ test('a name means the pinned revision of its own timeline, until it is released
   await pin('25@1 --name Before-3.6');
   const restore = (name: string) => typeCommand(restoreCommand, '--plan', '--snapshot', name, ...backups.flags);
   const get = (...moment: string[]) => typeCommand(getCommand, '--prefix', '', ...moment, ...backups.flags);
-  const diff = (from: string) => typeCommand(diffCommand, from, '30@1', ...backups.flags);
+  const diff = (from: string) => typeCommand(diffCommand, from, '30@1', '--values', ...backups.flags);
   expect(JSON.parse(await restore('before-3.6'))).toMatchObject({ revision: 25, timeline: 1 });
   expect(await get('--snapshot', 'before-3.6')).toBe(await get('--revision', '25@1'));
   expect(await diff('before-3.6')).toBe(await diff('25@1'));

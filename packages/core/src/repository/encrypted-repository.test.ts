@@ -149,8 +149,8 @@ test('verifies unreadable objects as far as possible, and each finding names its
   const [recipient] = (await sampleRecipients(0)).fingerprints;
   const why = expect.stringMatching(`it is encrypted to ${recipient}, and no identity was given$`) as string;
   expect(findings).toMatchObject([
-    { kind: 'partial', what: full, why },
     { kind: 'partial', what: name, why },
+    { kind: 'partial', what: full, why },
     { kind: 'partial', what: `the chain ${full} to 20`, why },
   ]);
 });

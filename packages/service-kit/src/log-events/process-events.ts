@@ -171,6 +171,7 @@ export const PROCESS_EVENTS = {
     'error',
     'The disk is almost full; dropped the changes that waited for the store',
     'etcd needs the room. They are captured again when the store works, unless etcd has compacted them.',
+    'room-on-the-disk',
   ],
   'draining-last-delta': ['info', 'Draining; storing the last delta'],
   'last-writes-unknown': ['debug', 'Could not confirm that the newest writes were captured'],

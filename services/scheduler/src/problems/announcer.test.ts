@@ -85,7 +85,9 @@ function startWorld() {
 test.each(sampleProblems())('$id is sent once at its begin and once at its end', async (problem) => {
   await using world = startWorld();
   const daemons = [await world.start('a')];
-  await world.show(daemons, 1_000, [problem]);
+  // An edit of all hosts gets half an hour.
+  const isEdit = ['standby-differs', 'restart-needed'].includes(problem.id);
+  await world.show(daemons, isEdit ? 1_900 : 1_000, [problem]);
   await world.show(daemons, 60, []);
   expect(world.sent()).toEqual([`${problem.id} open`, `${problem.id} ended`]);
   const [begin, end] = notificationSchema.shape.happenings.parse(world.received.webhook);

@@ -65,8 +65,9 @@ export async function copyObject(item: CopyItem, options: CopyObjectOptions): Pr
 async function readChecked(item: CopyItem, options: CopyObjectOptions): Promise<Buffer> {
   const body = Buffer.concat(await collect(checkedBytes(item, options)));
   assertDocument(item, body);
-  if (item.kind === 'delta' && item.key.endsWith('.age'))
+  if (item.kind === 'delta' && item.key.endsWith('.age')) {
     await readFactsOfWhole(bufferDeltaSource(body)).catch(blameSource);
+  }
   return body;
 }
 
@@ -198,8 +199,9 @@ function assertDocument({ key, kind, sha256 }: CopyItem, body: Buffer): void {
   try {
     if (body.length > DOCUMENT_BYTES_MAX) throw damagedObject(key, `${body.length} bytes are too many for a document`);
     if (kind !== 'manifest') return decodeDocument(key, body);
-    if (decodeManifest(body).storedSha256 !== sha256)
+    if (decodeManifest(body).storedSha256 !== sha256) {
       throw damagedObject(key, 'it has been replaced while it was copied');
+    }
   } catch (error) {
     blameSource(error);
   }

@@ -186,10 +186,12 @@ class CopyPlanner {
       this.#add([ofManifest]);
       return this.#add([{ kind: 'full', key, bytes, sha256 }]);
     }
-    if (isThere && target.objects.get(key)!.bytes !== bytes)
+    if (isThere && target.objects.get(key)!.bytes !== bytes) {
       return this.#add([{ kind: 'full', key, bytes, differs: true }]);
-    if (target.objects.has(record) && found?.manifest.storedSha256 !== sha256)
+    }
+    if (target.objects.has(record) && found?.manifest.storedSha256 !== sha256) {
       return this.#add([{ ...ofManifest, differs: true }]);
+    }
     if (found !== undefined) {
       this.#countPresent(bytes);
       return this.#countPresent(ofManifest.bytes);

@@ -295,8 +295,9 @@ class CopyRun {
     try {
       // A reader with the key may have found damage that a copy cannot see in an encrypted delta.
       const known = this.#options.doubts.find(({ key, isDamaged }) => isDamaged && key === item.key);
-      if (known !== undefined && item.kind === 'delta' && item.key.endsWith('.age'))
+      if (known !== undefined && item.kind === 'delta' && item.key.endsWith('.age')) {
         throw damagedObject(item.key, known.reason);
+      }
       const made = await copyObject(item, options);
       const counted = made ? this.#report.copied : this.#report.present;
       counted.objects++;
