@@ -17,7 +17,7 @@ const NEEDS = {
   browser: /\bopenBrowser\b/,
   kubernetes: /findBinary\(\s*'(?:kube-apiserver|helm)'/,
   minio: /\bstartMinio\b/,
-  stores: /\bstartHostedStore\b/,
+  stores: /(?<!function )\bstartHostedStore\(/,
   kubelet: /(?<!function )\bstartRealNode\b/,
   azurite: /\bstartAzurite\b/,
   node: /\bfindNewestNode\b/,
