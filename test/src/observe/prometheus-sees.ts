@@ -6,7 +6,7 @@ import { queriesOfAlerts, queriesOfDashboards, selectorsOf, variablesOfDashboard
 const WAIT = { timeoutMs: 60_000, intervalMs: 500 };
 
 /** Series that do not exist in a new, healthy fleet. */
-const NEVER_HAPPENED = /^etcdops_(?:defrag_duration_seconds_|host_files_|last_deletion_alarm_|problem$)/;
+const NEVER_HAPPENED = /^etcdops_(?:defrag_duration_seconds_|host_files_|last_deletion_alarm_|problem\b)/;
 /** Series that need several members, or TLS, which the etcd of these fleets has not. */
 const NOT_OF_A_LONE_MEMBER = /\betcdops_cluster_(?:members_differ|certificate_expiry_days)/;
 
