@@ -68,6 +68,7 @@ describe('unknownVariables', () => {
       ETCD_OPS_ZZZZZZZZ: '1',
       PATH: '/bin',
       ETCD_OPS_TOOLS_DIR: '/t',
+      ETCD_OPS_DISK_RESERVE_BYTES: '0',
       ETCD_OPS_UPLOADER_X: '1',
       ETCD_OPS_SCHEDULER_ZONE: '1',
     };
