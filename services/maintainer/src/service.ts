@@ -94,10 +94,13 @@ function createDefragLoop(context: ServiceContext, settings: MaintainerSettings)
   });
 }
 
-/** A full that only waits, as for its store, does not count: an outage may last for days, and etcd needs its room. */
+/** A full that waits or has failed does not count: an outage may last for days, and the full may lack the very room. */
 async function isFullRunning(bus: Bus, cluster: string): Promise<boolean> {
   const attempt = await attempts(bus).get(attemptKey({ kind: 'full', cluster, id: '' }));
-  return attempt?.value.waitingFor === undefined && (await hasQueuedTask(bus, { kind: 'full', cluster }));
+  return (
+    (attempt?.value.waitingFor ?? attempt?.value.failure) === undefined &&
+    (await hasQueuedTask(bus, { kind: 'full', cluster }))
+  );
 }
 
 /** Metrics of defragmentations. */

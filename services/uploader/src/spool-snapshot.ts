@@ -44,12 +44,12 @@ export interface SpoolOptions {
 export async function spoolSnapshot(blobs: AsyncIterable<Buffer>, options: SpoolOptions): Promise<SpooledSnapshot> {
   const { path, expectedBytes, bytesMax } = options;
   if (expectedBytes > bytesMax) throw tooLarge(path, expectedBytes, bytesMax);
-  await requireRoom(dirname(path), expectedBytes, spoolRefusal(path, expectedBytes));
+  await requireRoom(dirname(path), expectedBytes, spoolRefusal(path, expectedBytes), 'snapshot');
   const file = await open(path, 'wx', 0o600).catch(async (cause: unknown) => {
     throw await spoolFailure(path, cause);
   });
   try {
-    return await copyAndHash(withinReserve(blobs, dirname(path), spoolRefusal(path)), file, options);
+    return await copyAndHash(withinReserve(blobs, dirname(path), spoolRefusal(path), 'snapshot'), file, options);
   } finally {
     await file.close();
   }

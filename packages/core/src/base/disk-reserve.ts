@@ -10,8 +10,12 @@ const MIB = 1024 * 1024;
  */
 const RESERVE_SHARE = 0.1;
 const RESERVE_BYTES_MAX = 2_048 * MIB;
-/** etcd allocates its WAL in files of 64 MB, so a small disk keeps room for two of them, up to this share. */
-const SMALL_DISK = { bytes: 128 * MIB, shareMax: 0.25 };
+/**
+ * etcd allocates its WAL in files of 64 MB, so a small disk keeps room for two of them, up to a share of its size. A
+ * snapshot may take the room of one, because there is no backup without it, and it is soon gone.
+ */
+const SMALL_DISK = { usual: { bytes: 128 * MIB, shareMax: 0.25 }, snapshot: { bytes: 64 * MIB, shareMax: 0.125 } };
+type DiskUse = keyof typeof SMALL_DISK;
 /** Our writes end at the reserve. With only this much of it left, something else is filling the disk. */
 const CRITICAL = { share: 0.75, bytesMax: 512 * MIB };
 const RESERVE_VARIABLE = 'ETCD_OPS_DISK_RESERVE_BYTES';
@@ -31,14 +35,14 @@ export type ReserveErrorFactory = (room: DiskRoom) => EtcdOpsError;
  * Reads the free space of the disk that holds `directory`.
  * @throws EtcdOpsError CONFIG_INVALID; errors of `statfs`.
  */
-export async function readDiskRoom(directory: string): Promise<DiskRoom> {
-  return roomOf(await statfs(directory));
+export async function readDiskRoom(directory: string, use?: DiskUse): Promise<DiskRoom> {
+  return roomOf(await statfs(directory), use);
 }
 
-export function roomOf({ bavail, blocks, bsize }: StatsFs): DiskRoom {
+export function roomOf({ bavail, blocks, bsize }: StatsFs, use: DiskUse = 'usual'): DiskRoom {
   // Some network and FUSE file systems report no size at all.
   if (blocks === 0) return { freeBytes: Infinity, reserveBytes: 0 };
-  const least = Math.min(SMALL_DISK.bytes, blocks * bsize * SMALL_DISK.shareMax);
+  const least = Math.min(SMALL_DISK[use].bytes, blocks * bsize * SMALL_DISK[use].shareMax);
   const usual = Math.floor(Math.min(Math.max(least, blocks * bsize * RESERVE_SHARE), RESERVE_BYTES_MAX));
   return { freeBytes: bavail * bsize, reserveBytes: configuredReserve() ?? usual };
 }
@@ -49,9 +53,9 @@ export function isCriticallyFull({ freeBytes, reserveBytes }: DiskRoom): boolean
 }
 
 /** Reads the free space, after caches have given way to a write of `bytes` that would take from the reserve. */
-export async function makeRoom(directory: string, bytes: number): Promise<DiskRoom> {
-  const room = await readDiskRoom(directory);
-  return evictCaches(directory, bytes + room.reserveBytes - room.freeBytes) ? await readDiskRoom(directory) : room;
+export async function makeRoom(directory: string, bytes: number, use?: DiskUse): Promise<DiskRoom> {
+  const room = await readDiskRoom(directory, use);
+  return evictCaches(directory, bytes + room.reserveBytes - room.freeBytes) ? await readDiskRoom(directory, use) : room;
 }
 
 /** Describes a disk for a message: `12 free bytes and a reserve of 10 (...)`. */
@@ -60,8 +64,13 @@ export function describeRoom({ freeBytes, reserveBytes }: DiskRoom): string {
 }
 
 /** Throws the error from `refuse` unless `bytes` fit without using the reserve. Returns how many more bytes would fit. */
-export async function requireRoom(directory: string, bytes: number, refuse: ReserveErrorFactory): Promise<number> {
-  const room = await makeRoom(directory, bytes);
+export async function requireRoom(
+  directory: string,
+  bytes: number,
+  refuse: ReserveErrorFactory,
+  use?: DiskUse,
+): Promise<number> {
+  const room = await makeRoom(directory, bytes, use);
   const leftBytes = room.freeBytes - room.reserveBytes - bytes;
   if (leftBytes < 0) throw refuse(room);
   return leftBytes;
@@ -72,11 +81,12 @@ export async function* withinReserve<Chunk extends Uint8Array>(
   chunks: AsyncIterable<Chunk>,
   directory: string,
   refuse: ReserveErrorFactory,
+  use?: DiskUse,
 ): AsyncGenerator<Chunk> {
   let allowedBytes = 0;
   for await (const chunk of chunks) {
     allowedBytes -= chunk.length;
-    if (allowedBytes < 0) allowedBytes = Math.min(await requireRoom(directory, chunk.length, refuse), POLL_BYTES);
+    if (allowedBytes < 0) allowedBytes = Math.min(await requireRoom(directory, chunk.length, refuse, use), POLL_BYTES);
     yield chunk;
   }
 }

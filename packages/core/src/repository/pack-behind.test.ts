@@ -1,11 +1,12 @@
-import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { setImmediate as turn } from 'node:timers/promises';
 import { zstdDecompressSync } from 'node:zlib';
 import { Readable } from 'node:stream';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
+import { EtcdOpsError } from '../base/errors.ts';
 import { Random } from '../base/random.ts';
 import { RunSummer, type RunChecksums } from '../base/run-checksums.ts';
 import { decryptStage } from '../formats/encryption/age-stream.ts';
@@ -108,4 +109,19 @@ test('a damaged file that is packed during its upload leaves nothing in the stor
   } as const;
   await expect(putPacked(store, 'full', file, options)).rejects.toMatchObject({ code: 'SPOOL_DAMAGED' });
   expect(await store.stat('full')).toBeUndefined();
+});
+
+test('a packed copy that would take from the reserve is given up, unless it is needed', async () => {
+  vi.stubEnv('ETCD_OPS_DISK_RESERVE_BYTES', '9'.repeat(15));
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const plain = numbered(77);
+  const path = join(directory, 'without-room');
+  const target = `${path}.packed`;
+  writeFileSync(path, plain);
+  const refuse = () => new EtcdOpsError('SPOOL_FULL', { message: 'full' });
+  const options = { target, packing: { codec: 'zstd' }, signal: new AbortController().signal, refuse } as const;
+  await using optional = new PackBehind(path, { ...options, shareMax: 0.25 });
+  expect([await optional.finish(runsOf(plain)), existsSync(target)]).toEqual([undefined, false]);
+  await using needed = new PackBehind(path, options);
+  await expect(needed.finish(runsOf(plain))).rejects.toMatchObject({ code: 'SPOOL_FULL' });
 });

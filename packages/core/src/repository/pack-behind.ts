@@ -1,6 +1,6 @@
 import { rm } from 'node:fs/promises';
 import { isDeepStrictEqual } from 'node:util';
-import { EtcdOpsError } from '../base/errors.ts';
+import { EtcdOpsError, isEtcdOpsError } from '../base/errors.ts';
 import { RunSummer, type RunChecksums } from '../base/run-checksums.ts';
 import { packChunks, recycledChunks, type PackedFile, type PackOptions } from './packing.ts';
 import { asSpoolDamage } from './read-back.ts';
@@ -9,7 +9,7 @@ import { asSpoolDamage } from './read-back.ts';
 const SLACK_BYTES = 4 * 1024 * 1024;
 
 interface PackBehindOptions extends PackOptions {
-  /** The packed file is given up and removed when it grows beyond this share of what was read. */
+  /** The packed file is given up and removed when it grows beyond this share of what was read, or into the reserve. */
   shareMax?: number | undefined;
 }
 
@@ -80,7 +80,8 @@ export class PackBehind implements AsyncDisposable {
     try {
       return await packChunks(this.#chunks(), { ...this.#options, signal, hasRuns: true, onPacked });
     } catch (error) {
-      if (!tooLarge.signal.aborted) throw error;
+      const lacksRoom = shareMax !== undefined && isEtcdOpsError(error, 'SPOOL_FULL');
+      if (!tooLarge.signal.aborted && !lacksRoom) throw error;
       await rm(target, { force: true });
       return undefined;
     }
