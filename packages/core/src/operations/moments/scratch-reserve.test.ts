@@ -84,6 +84,7 @@ test.for([
 });
 
 test('a snapshot has a smaller reserve only on a small disk', () => {
+  vi.stubEnv('ETCD_OPS_DISK_RESERVE_BYTES', '');
   const reserves = [200, 600, 10_000].map((blocks) => roomOf({ blocks, bavail: 0, bsize: MIB } as StatsFs, 'snapshot'));
   expect(reserves.map(({ reserveBytes }) => reserveBytes / MIB)).toEqual([25, 64, 1_000]);
 });
