@@ -6,7 +6,7 @@ export { Random } from './base/random.ts';
 export { ByteSlice } from './base/byte-slice.ts';
 export { fileDigest } from './base/file-digest.ts';
 export { freeBuffer } from './base/free-buffer.ts';
-export { currentPace, neverPaced, paced, startWorkTimer } from './base/disk-pace.ts';
+export { currentPace, isNeverPaced, neverPaced, paced, startWorkTimer } from './base/disk-pace.ts';
 export { SyncBehind } from './base/file-copy/sync-behind.ts';
 export { RunSummer, type RunChecksums } from './base/run-checksums.ts';
 export { newFileSink } from './base/new-file-sink.ts';

@@ -2,15 +2,29 @@ import type { FileHandle } from 'node:fs/promises';
 import { expect, test } from 'vitest';
 import { currentPace, DiskPace, neverPaced, paced } from './disk-pace.ts';
 import { SyncBehind } from './file-copy/sync-behind.ts';
+import { readFully } from './read-fully.ts';
 
 const MIB = 1024 * 1024;
 
 /** A disk of this many MB/s, with a clock that only its transfers and the rests advance. */
 function simulate(megabytes: number) {
-  let [nowMs, dirty] = [0, 0];
+  let [nowMs, dirty, blocksRead] = [0, 0, 0];
   const syncsMs: number[] = [];
-  const pace = new DiskPace({ now: () => nowMs, sleep: async (ms) => void (nowMs += ms) });
-  const transfer = async (bytes: number): Promise<void> => void (nowMs += bytes / (megabytes * 1_000));
+  const pace = new DiskPace({ now: () => nowMs, sleep: async (ms) => void (nowMs += ms) }, () => blocksRead);
+  /** Reads 16 MiB, and returns the sizes of the single reads. */
+  const read = async (from: 'disk' | 'cache'): Promise<number[]> => {
+    const sizes: number[] = [];
+    const readOnce = async (_: Buffer, __: number, bytesRead: number) => {
+      sizes.push(bytesRead);
+      if (from === 'disk') {
+        nowMs += bytesRead / (megabytes * 1_000);
+        blocksRead += bytesRead / 512;
+      }
+      return { bytesRead };
+    };
+    await paced(() => readFully({ read: readOnce } as FileHandle, Buffer.alloc(16 * MIB), 0), pace);
+    return sizes;
+  };
   const datasync = async (): Promise<void> => {
     syncsMs.push(dirty / (megabytes * 1_000));
     nowMs += syncsMs.at(-1)!;
@@ -23,7 +37,7 @@ function simulate(megabytes: number) {
       await syncing.reached(position);
     }
   };
-  return { pace, write, transfer, syncsMs, restedShare: () => pace.restedMs / nowMs };
+  return { pace, write, read, syncsMs, restedShare: () => pace.restedMs / nowMs };
 }
 
 test.each([30, 125])('a disk of %i MB/s gets short pieces, and is left alone half of the time', async (rate) => {
@@ -45,12 +59,17 @@ test.each([
   expect(syncsMs.length).toBeLessThan(20);
 });
 
-test('slow reads earn rests, and those from the cache do not', async () => {
-  const { pace, transfer } = simulate(30);
-  await pace.read(() => transfer(0), MIB);
+test('reads from the disk are small and earn rests', async () => {
+  const { read, restedShare } = simulate(30);
+  expect(Math.max(...(await read('disk')))).toBe(MIB / 8);
+  expect(restedShare()).toBeGreaterThan(0.45);
+});
+
+test('reads from the page cache soon become large, until one reaches the disk', async () => {
+  const { pace, read } = simulate(30);
+  expect((await read('cache')).slice(-12)).toEqual(Array.from({ length: 12 }, () => MIB));
   expect(pace.restedMs).toBe(0);
-  await pace.read(() => transfer(MIB), MIB);
-  expect(pace.restedMs).toBeGreaterThan(35);
+  expect((await read('disk')).filter((size) => size === MIB)).toHaveLength(1);
 });
 
 test('a job that a recovery starts is not paced', () => {

@@ -20,25 +20,42 @@ const FAST_BYTES_PER_MS = 400_000;
 const REST_MS_MAX = 500;
 /** The time of a smaller transfer is latency, and says nothing about the load on the disk. */
 export const TRANSFER_BYTES_MIN = 128 * 1024;
+/** After this much has come from the page cache without a break, a job takes its files to be there. */
+const CACHED_BYTES_MIN = 4 * MIB;
+
+/** A read from the page cache leaves this count alone, and the kernel's read-ahead raises it (getrusage(2), `ru_inblock`). */
+const countBlocksRead = (): number => process.resourceUsage().fsRead;
 
 /** The pace at which one job uses local disks. */
 export class DiskPace {
   /** While this returns true, the job takes the largest pieces and does not rest. */
   isHurried = (): boolean => false;
   readonly #clock: Clock;
+  readonly #blocksRead: () => number;
   #pieceBytes = PIECE_BYTES_MIN;
+  #cachedBytes = 0;
   #turn: Promise<unknown> = Promise.resolve();
   #restsUntilMs = 0;
   #restedUntilMs = 0;
   #restedMs = 0;
 
-  constructor(clock: Clock = systemClock) {
+  constructor(clock: Clock = systemClock, blocksRead = countBlocksRead) {
     this.#clock = clock;
+    this.#blocksRead = blocksRead;
   }
 
   /** How much may be written between two syncs. */
   get pieceBytes(): number {
     return this.isHurried() ? PIECE_BYTES_MAX : this.#pieceBytes;
+  }
+
+  /** How much may be read at once. Linux follows a large read from the disk with a read-ahead of megabytes. */
+  get readBytes(): number {
+    return this.#isReadingDisk ? TRANSFER_BYTES_MIN : PIECE_BYTES_MIN;
+  }
+
+  get #isReadingDisk(): boolean {
+    return this.#cachedBytes < CACHED_BYTES_MIN && !this.isHurried();
   }
 
   get restedMs(): number {
@@ -52,11 +69,13 @@ export class DiskPace {
     this.#pieceBytes = Math.max(PIECE_BYTES_MIN, Math.min(fitting, 2 * this.#pieceBytes, PIECE_BYTES_MAX));
   }
 
-  /** Reads, and takes the rest that this has earned. A read from the page cache earns none. */
+  /** Reads, and takes the rest that this has earned. Reads from the page cache neither wait for their turn nor rest. */
   async read<Result>(read: () => Promise<Result>, bytes: number): Promise<Result> {
     if (bytes < TRANSFER_BYTES_MIN) return await read();
-    const { result } = await this.#transfer(read, bytes);
-    await this.rest();
+    const blocksBefore = this.#blocksRead();
+    const result = this.#isReadingDisk ? (await this.#transfer(read, bytes)).result : await read();
+    this.#cachedBytes = this.#blocksRead() > blocksBefore ? 0 : this.#cachedBytes + bytes;
+    if (this.#isReadingDisk) await this.rest();
     return result;
   }
 
@@ -96,6 +115,11 @@ export function paced<Result>(job: () => Result, pace = new DiskPace()): Result 
 /** Runs a part of a recovery: no job that it starts in this process is paced. */
 export function neverPaced<Result>(work: () => Result): Result {
   return paces.run('never', work);
+}
+
+/** Whether this code runs for a recovery, which then asks other processes for unpaced work, too. */
+export function isNeverPaced(): boolean {
+  return paces.getStore() === 'never';
 }
 
 export function currentPace(): DiskPace | undefined {

@@ -19,6 +19,7 @@ import type { FullManifest } from './full-manifest.ts';
 import type { Encryption } from './keys/object-key.ts';
 import { asSpoolDamage } from './read-back.ts';
 import { requireScratchRoom } from '../base/scratch-reserve.ts';
+import { readFully } from '../base/read-fully.ts';
 
 /** Compression and encryption of stored snapshots. */
 export interface Packing {
@@ -255,7 +256,7 @@ export async function* recycledChunks(
   let position = 0;
   const read = async (buffer: Buffer): Promise<number> => {
     await untilWritten?.(position + CHUNK_BYTES);
-    return (await file.read(buffer, 0, CHUNK_BYTES, position)).bytesRead;
+    return await readFully(file, buffer, position);
   };
   let coming = read(chunk);
   try {

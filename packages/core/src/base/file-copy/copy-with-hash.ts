@@ -1,7 +1,7 @@
 import { createHash, type Hash } from 'node:crypto';
 import { open, type FileHandle } from 'node:fs/promises';
-import { currentPace } from '../disk-pace.ts';
 import { EtcdOpsError } from '../errors.ts';
+import { readFully } from '../read-fully.ts';
 import { writePartsFully } from '../write-fully.ts';
 import { SyncBehind } from './sync-behind.ts';
 import { requireScratchRoom } from '../scratch-reserve.ts';
@@ -70,8 +70,9 @@ export async function* readAhead(
   const { signal, readBytes = READ_BYTES_DEFAULT } = options;
   const buffers = Array.from({ length: READ_BUFFERS }, () => Buffer.allocUnsafeSlow(readBytes));
   let position = 0;
-  const readAt = (turn: number): Promise<{ bytesRead: number; buffer: Buffer }> => {
-    const reading = file.read(buffers[turn % READ_BUFFERS]!, 0, readBytes, position);
+  const readAt = (turn: number): Promise<Buffer> => {
+    const buffer = buffers[turn % READ_BUFFERS]!;
+    const reading = readFully(file, buffer, position).then((bytes) => buffer.subarray(0, bytes));
     // Avoids an unhandled rejection: the error is thrown at the await, but may occur earlier.
     reading.catch(() => undefined);
     return reading;
@@ -80,12 +81,11 @@ export async function* readAhead(
   try {
     for (let turn = 1; ; turn++) {
       signal?.throwIfAborted();
-      const reading = next;
-      const { bytesRead, buffer } = await (currentPace()?.read(() => reading, readBytes) ?? reading);
-      if (bytesRead === 0) return;
-      position += bytesRead;
+      const chunk = await next;
+      if (chunk.length === 0) return;
+      position += chunk.length;
       next = readAt(turn);
-      yield buffer.subarray(0, bytesRead);
+      yield chunk;
     }
   } finally {
     await next.catch(() => undefined);

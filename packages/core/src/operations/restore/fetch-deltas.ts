@@ -15,6 +15,7 @@ import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { readAhead, WriteBehind } from '../../base/file-copy/copy-with-hash.ts';
 import { isSyncedBehind } from '../../base/file-copy/sync-behind.ts';
 import { asUnopened, blaming, DamagedObjectError } from '../../base/damaged-object.ts';
+import { readFully } from '../../base/read-fully.ts';
 
 const MEMORY_BYTES_MAX = 16 * 1024 * 1024;
 /** The default number of large deltas, or of ranges of one, that are fetched ahead. */
@@ -262,13 +263,7 @@ function fileDeltaSource(file: FileHandle, bytes: number, memory: DeltaMemory): 
     opened: () => (opened = true),
     async read(offset, length) {
       const buffer = opened ? memory.scratch(length) : Buffer.allocUnsafeSlow(length);
-      let done = 0;
-      while (done < length) {
-        const { bytesRead } = await file.read(buffer, done, length - done, offset + done);
-        if (bytesRead === 0) break;
-        done += bytesRead;
-      }
-      return buffer.subarray(0, done);
+      return buffer.subarray(0, await readFully(file, buffer.subarray(0, length), offset));
     },
   };
 }

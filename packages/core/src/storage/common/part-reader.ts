@@ -4,6 +4,7 @@ import { EtcdOpsError } from '../../base/errors.ts';
 import { throwIfAborted } from './local-errors.ts';
 import type { StreamWriteOptions } from './object-store.ts';
 import { Semaphore } from './semaphore.ts';
+import { readFully } from '../../base/read-fully.ts';
 
 export interface Part {
   /** Number of the part, from 1. */
@@ -68,14 +69,9 @@ export class PartReader {
 export function fileParts(file: FileHandle, path: string, bytes: number): PartReader {
   let position = 0;
   return new PartReader(async (buffer, signal) => {
-    let filled = 0;
-    for (; filled < buffer.length;) {
-      throwIfAborted(signal, 'Reading', path);
-      const { bytesRead } = await file.read(buffer, filled, buffer.length - filled, position);
-      if (bytesRead === 0) break;
-      filled += bytesRead;
-      position += bytesRead;
-    }
+    throwIfAborted(signal, 'Reading', path);
+    const filled = await readFully(file, buffer, position);
+    position += filled;
     if (position > bytes || (filled < buffer.length && position !== bytes)) {
       throw new EtcdOpsError('STORE_FAILED', { message: `The file ${path} changed while it was read` });
     }

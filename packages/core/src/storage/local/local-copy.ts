@@ -2,6 +2,7 @@ import { constants } from 'node:fs';
 import { copyFile, lstat, open, type FileHandle } from 'node:fs/promises';
 import { currentPace, TRANSFER_BYTES_MIN } from '../../base/disk-pace.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
+import { readFully } from '../../base/read-fully.ts';
 import { systemErrorCode, throwIfAborted } from '../common/local-errors.ts';
 import { withStreamParts } from '../common/part-reader.ts';
 import type { StreamWriteOptions, WriteOptions } from '../common/object-store.ts';
@@ -102,7 +103,7 @@ async function copyBytes(from: string, target: FileHandle, options: WriteOptions
     const chunk = Buffer.allocUnsafe(COPY_CHUNK_BYTES);
     for (let copied = 0; ;) {
       throwIfAborted(options.signal, 'Copying', from);
-      const { bytesRead } = await source.read(chunk, 0, chunk.length, copied);
+      const bytesRead = await readFully(source, chunk, copied);
       if (bytesRead === 0) return;
       await append(target, chunk.subarray(0, bytesRead));
       copied += bytesRead;

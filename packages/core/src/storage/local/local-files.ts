@@ -1,9 +1,9 @@
 import { constants } from 'node:fs';
 import { link, open, rename, unlink, type FileHandle } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
-import { currentPace, PIECE_BYTES_MIN } from '../../base/disk-pace.ts';
 import { syncDirectory } from '../../base/atomic-file.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
+import { readFully } from '../../base/read-fully.ts';
 import { isNotThere, systemErrorCode } from '../common/local-errors.ts';
 
 /** An object opened for reading. */
@@ -42,16 +42,9 @@ async function openNoFollow(path: string, key: string): Promise<FileHandle> {
   }
 }
 
-export async function readFully(file: FileHandle, target: Buffer, position: number, key: string): Promise<void> {
-  const pace = currentPace();
-  for (let read = 0; read < target.length;) {
-    const length = Math.min(target.length - read, pace === undefined ? Infinity : PIECE_BYTES_MIN);
-    const readPiece = () => file.read(target, read, length, position + read);
-    const { bytesRead } = await (pace?.read(readPiece, length) ?? readPiece());
-    if (bytesRead === 0) {
-      throw new EtcdOpsError('STORE_FAILED', { message: `The object ${key} became shorter while it was read` });
-    }
-    read += bytesRead;
+export async function readObject(file: FileHandle, target: Buffer, position: number, key: string): Promise<void> {
+  if ((await readFully(file, target, position)) < target.length) {
+    throw new EtcdOpsError('STORE_FAILED', { message: `The object ${key} became shorter while it was read` });
   }
 }
 

@@ -12,7 +12,7 @@ import {
   linkIfAbsent,
   notFound,
   openObject,
-  readFully,
+  readObject,
   renameOnDevice,
   replaceFile,
   unlinkIfThere,
@@ -133,7 +133,7 @@ export class LocalStore implements ObjectStore {
         });
       }
       const bytes = Buffer.allocUnsafe(end - start);
-      await readFully(object.file, bytes, start, key);
+      await readObject(object.file, bytes, start, key);
       return bytes;
     });
   }
@@ -144,7 +144,7 @@ export class LocalStore implements ObjectStore {
       const { start, end } = rangeOf(object.bytes, options);
       for (let offset = start; offset < end;) {
         const chunk = Buffer.allocUnsafe(Math.min(STREAM_CHUNK_BYTES, end - offset));
-        await this.#run('Reading', key, options.signal, async () => await readFully(object.file, chunk, offset, key));
+        await this.#run('Reading', key, options.signal, async () => await readObject(object.file, chunk, offset, key));
         offset += chunk.length;
         yield chunk;
       }

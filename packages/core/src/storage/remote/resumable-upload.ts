@@ -6,6 +6,7 @@ import { throwIfAborted } from '../common/local-errors.ts';
 import type { WriteOptions } from '../common/object-store.ts';
 import type { PartReader } from '../common/part-reader.ts';
 import type { RemoteBucket, UploadPiece, UploadTotal } from './remote-bucket.ts';
+import { readFully } from '../../base/read-fully.ts';
 
 const ABORT_TIMEOUT_MS = 30_000;
 const FILE_READ_BYTES = 1024 * 1024;
@@ -151,7 +152,7 @@ async function* chunksOf(
   const buffer = Buffer.allocUnsafeSlow(FILE_READ_BYTES);
   for (let position = 0; position < bytesMax;) {
     throwIfAborted(signal, 'Reading', 'the file');
-    const { bytesRead } = await file.read(buffer, 0, Math.min(buffer.length, bytesMax - position), position);
+    const bytesRead = await readFully(file, buffer.subarray(0, bytesMax - position), position);
     if (bytesRead === 0) return;
     yield buffer.subarray(0, bytesRead);
     position += bytesRead;

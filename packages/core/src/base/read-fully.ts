@@ -1,0 +1,16 @@
+import type { FileHandle } from 'node:fs/promises';
+import { currentPace } from './disk-pace.ts';
+
+/** Fills `target` from `position` on, at the pace of the current job. Returns fewer bytes only at the end of the file. */
+export async function readFully(file: FileHandle, target: Buffer, position: number): Promise<number> {
+  const pace = currentPace();
+  let done = 0;
+  while (done < target.length) {
+    const length = Math.min(target.length - done, pace?.readBytes ?? Infinity);
+    const read = () => file.read(target, done, length, position + done);
+    const { bytesRead } = await (pace?.read(read, length) ?? read());
+    if (bytesRead === 0) break;
+    done += bytesRead;
+  }
+  return done;
+}
