@@ -155,6 +155,24 @@ describe.each(versions.length === 0 ? ['none'] : versions)('catching up on etcd 
     expect(events.filter((event) => event.kind === 'start').at(-1)!.contiguous).toBe(true);
   });
 
+  it.for([
+    { valueBytes: 50_000, way: 'snapshot' },
+    { valueBytes: 100, way: 'plain' },
+  ])('judges a backlog by its own revisions: values of $valueBytes bytes get the way $way', async (backlog, ctx) => {
+    need(ctx);
+    await using etcd = await startEtcd({ version });
+    await using fixture = await WatcherFixture.open(etcd);
+    await captured(fixture, etcd);
+    await using _uploader = await fixture.spawnUploader();
+    await firstFullIsStored(fixture);
+    await burst(etcd, 150, { valueBytes: backlog.valueBytes, writers: 4 });
+    await put(etcd, 30, 'after');
+    await using watcher = await fixture.startWatcher({ plainBytesMax: 1, segmentsBytesMax: 4e6, catchUpPollMs: 50 });
+    await watcher.watching();
+    expect(await watcher.metric('watcher_catch_ups_total', { way: backlog.way })).toBe(1);
+    expect((await fixture.starts()).some(({ cause }) => cause === 'caught-up')).toBe(backlog.way === 'snapshot');
+  });
+
   it('reuses the full that a previous watcher had requested, and requests no second one', async (ctx) => {
     need(ctx);
     await using etcd = await startEtcd({ version });

@@ -3,6 +3,7 @@ import { catchUpByFull } from './catch-up-full.ts';
 import { chooseCatchUpStrategy, type CatchUpStrategy } from './catch-up-way.ts';
 import { BEFORE_WATCH, type ForkEvidence, type RaftProgress } from './continuation.ts';
 import type { ResumePoint } from './resume-point.ts';
+import { sampleBacklog } from './sample-backlog.ts';
 import type { NewHistory, OpenWatch, SessionTools, Tools } from './session-tools.ts';
 import { settleAnchor } from './settle-anchor.ts';
 
@@ -89,7 +90,7 @@ async function watchFrom(
 async function chooseWayFrom(
   { revision }: ResumePoint,
   { headRevision, dbBytes, behindBefore }: ObservedHead & { behindBefore: number | undefined },
-  { member, memory, settings }: Tools<'member' | 'memory' | 'settings'>,
+  { member, memory, settings, signal }: Tools<'member' | 'memory' | 'settings' | 'signal'>,
 ): Promise<CatchUpStrategy> {
   const facts = {
     revisionsBehind: headRevision - revision,
@@ -98,7 +99,15 @@ async function chooseWayFrom(
     isCompacted: false,
     revisionsBehindBefore: behindBefore,
   };
-  const way = chooseCatchUpStrategy(facts, settings);
+  let way = chooseCatchUpStrategy(facts, settings);
+  // No backlog is larger than the database.
+  if (way.way !== 'snapshot' && (dbBytes ?? Infinity) > settings.plainBytesMax) {
+    for await (const sampled of sampleBacklog(member, { after: revision, headRevision, signal })) {
+      facts.revisionBytes = Math.max(sampled, facts.revisionBytes ?? settings.revisionBytesGuess);
+      way = chooseCatchUpStrategy(facts, settings);
+      if (way.way === 'snapshot') break;
+    }
+  }
   if (way.way === 'plain') return way;
   return chooseCatchUpStrategy({ ...facts, isCompacted: (await member.readAt(revision)) === 'compacted' }, settings);
 }
