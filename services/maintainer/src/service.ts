@@ -1,5 +1,5 @@
 import { defragAndDisarm, type DefragReport } from '@etcd-ops/actions/defrag';
-import { attemptKey, attempts, hasQueuedTask, positions, type Bus } from '@etcd-ops/bus';
+import { positions } from '@etcd-ops/bus';
 import {
   createTaskService,
   joinServices,
@@ -10,6 +10,7 @@ import {
 } from '@etcd-ops/service-kit';
 import { compactHistory } from './compact-history.ts';
 import { ATTEMPTS_MAX, attemptsWithin, FIRST_PAUSE_MS, pauseAfter, windowEndOf } from './defrag-window.ts';
+import { isFullRunning } from './running-full.ts';
 import { createWitnessMetrics, runWitnessTask } from './witness-task.ts';
 import { maintainerSettings, type MaintainerSettings } from './settings.ts';
 
@@ -92,15 +93,6 @@ function createDefragLoop(context: ServiceContext, settings: MaintainerSettings)
       });
     },
   });
-}
-
-/** A full that waits or has failed does not count: an outage may last for days, and the full may lack the very room. */
-async function isFullRunning(bus: Bus, cluster: string): Promise<boolean> {
-  const attempt = await attempts(bus).get(attemptKey({ kind: 'full', cluster, id: '' }));
-  return (
-    (attempt?.value.waitingFor ?? attempt?.value.failure) === undefined &&
-    (await hasQueuedTask(bus, { kind: 'full', cluster }))
-  );
 }
 
 /** Metrics of defragmentations. */
