@@ -115,7 +115,7 @@ export function createTaskService<K extends Task['kind']>(options: TaskServiceOp
 
 /** A restore begins with a flush of the waiting changes. */
 function isPartOfRecovery(task: Task): boolean {
-  return task.kind === 'restore' || task.cause === 'flush';
+  return task.kind === 'restore' || task.cause === 'flush' || (task.kind === 'full' && task.urgent === true);
 }
 
 /** Turns task events into log lines and metrics. */

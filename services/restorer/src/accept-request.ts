@@ -23,7 +23,7 @@ const ELECTION_RETRY = { deadlineMs: 6_000, delayMsMax: 500 };
 
 /** Handles `etcdops.snapshot`: queues a full, or a delta of all events captured so far. */
 export async function acceptSnapshot(
-  { cluster, kind, id }: SnapshotRequest,
+  { cluster, kind, urgent, id }: SnapshotRequest,
   context: ServiceContext,
   signal: AbortSignal,
 ): Promise<SnapshotAnswer> {
@@ -32,7 +32,7 @@ export async function acceptSnapshot(
   const base = taskBase(spec, context, id);
   let task: TaskInput;
   if (kind === 'full') {
-    task = { ...base, kind, cause: 'request' };
+    task = { ...base, kind, cause: 'request', ...(urgent && { urgent }) };
   } else {
     const { lastSequence } = await streamFacts(bus, spec.name);
     if (lastSequence < 1) {

@@ -1,1 +1,1 @@
-export { asFailure, pinFull, storedByServices, takeFull } from './take-full.ts';
+export { asFailure, pinFull, requestFull, storedByServices, takeFull } from './take-full.ts';

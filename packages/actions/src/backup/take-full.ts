@@ -10,8 +10,10 @@ import {
   type ClusterSpec,
   type LastDone,
   type PinAnswer,
+  type SnapshotAnswer,
+  type SnapshotRequest,
 } from '@etcd-ops/bus';
-import { ERROR_CODES, EtcdOpsError, isEtcdOpsError, pause, type ErrorCode } from '@etcd-ops/core';
+import { ERROR_CODES, EtcdOpsError, isEtcdOpsError, isNeverPaced, pause, type ErrorCode } from '@etcd-ops/core';
 
 interface Waiting {
   progress?: { update(phase: string, bytesDone: number, bytesTotal: number): void };
@@ -33,7 +35,7 @@ export async function takeFull(
 ): Promise<LastDone['summary']> {
   const startedMs = performance.now();
   for (;;) {
-    const { id, outcome } = await request(bus, cluster, 'full');
+    const { id, outcome } = await requestFull(bus, cluster);
     if (outcome === 'accepted') {
       return await awaitJob(bus, id, {
         signal,
@@ -83,7 +85,7 @@ export async function storedByServices(
     const { clusters } = await callApi(bus, 'status', { cluster }, { answer: statusAnswerSchema });
     const stored = clusters[0]?.position?.revision ?? 0;
     if (stored >= revision || performance.now() > deadline) return stored;
-    await request(bus, cluster, 'delta').catch((error: unknown) => {
+    await request(bus, { cluster, kind: 'delta' }).catch((error: unknown) => {
       // Without any event, there is nothing to store yet.
       if (!isEtcdOpsError(error, 'NOTHING_TO_DO')) throw error;
     });
@@ -100,8 +102,18 @@ async function requireStore(bus: Bus, cluster: string): Promise<void> {
   if (outage !== undefined) throw asFailure(cluster, outage);
 }
 
-async function request(bus: Bus, cluster: string, kind: 'full' | 'delta') {
-  return await callApi(bus, 'snapshot', { cluster, kind }, { answer: snapshotAnswerSchema });
+/** Orders a full from the services. That of a recovery is urgent, which services up to 0.7 refuse as an unknown field. */
+export async function requestFull(bus: Bus, cluster: string): Promise<SnapshotAnswer> {
+  try {
+    if (isNeverPaced()) return await request(bus, { cluster, kind: 'full', urgent: true });
+  } catch (error) {
+    if (!isEtcdOpsError(error, 'USAGE')) throw error;
+  }
+  return await request(bus, { cluster, kind: 'full' });
+}
+
+async function request(bus: Bus, body: SnapshotRequest): Promise<SnapshotAnswer> {
+  return await callApi(bus, 'snapshot', body, { answer: snapshotAnswerSchema });
 }
 
 /** Returns the failure that the worker recorded, with the worker's error code. */

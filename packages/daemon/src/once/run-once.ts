@@ -2,10 +2,10 @@ import { randomUUID } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { requestFull } from '@etcd-ops/actions/backup';
 import {
   attemptKey,
   attempts,
-  callApi,
   clusterKey,
   clusterSpecs,
   connectBus,
@@ -15,7 +15,6 @@ import {
   lastDone,
   lastDoneKey,
   readConnectionFile,
-  snapshotAnswerSchema,
   type Bus,
   type ClusterSpec,
   type ConnectionFile,
@@ -130,9 +129,8 @@ async function askDaemon(running: ConnectionFile, head: number | undefined, opti
     await assertSameCluster(bus, cluster, options.signal);
     using _ = followProgress(bus, cluster.name, options.progress);
     return await fullDone(bus, head, options, async () => {
-      const request = { cluster: cluster.name, kind: 'full' };
       try {
-        return (await callApi(bus, 'snapshot', request, { answer: snapshotAnswerSchema })).outcome;
+        return (await requestFull(bus, cluster.name)).outcome;
       } catch (error) {
         const isStarting = performance.now() - startedMs < START_GRACE_MS;
         if (isEtcdOpsError(error, 'BUS_UNREACHABLE') && isStarting) return 'not served yet';

@@ -5,6 +5,8 @@ import { nameSchema } from '../tasks/task-base.ts';
 export const snapshotRequestSchema = z.strictObject({
   cluster: nameSchema,
   kind: z.enum(['full', 'delta']).default('full'),
+  /** A recovery waits for the full, so it is not paced. */
+  urgent: z.literal(true).exactOptional(),
   /** Chosen by a client that may repeat the request, so that it is done once; default: a new one. */
   id: z.uuid().exactOptional(),
 });

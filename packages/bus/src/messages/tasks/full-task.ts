@@ -13,5 +13,7 @@ export const fullTaskSchema = z.object({
   after: revisionSchema.exactOptional(),
   /** The full only shortens a long chain, and its manifest says so. */
   interim: z.literal(true).exactOptional(),
+  /** A recovery waits for the full, so it is not paced. */
+  urgent: z.literal(true).exactOptional(),
 });
 export type FullTask = z.infer<typeof fullTaskSchema>;

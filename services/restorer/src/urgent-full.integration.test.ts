@@ -1,0 +1,35 @@
+import { requestFull } from '@etcd-ops/actions/backup';
+import { apiEndpoint, serveApi, snapshotAnswerSchema, snapshotRequestSchema } from '@etcd-ops/bus';
+import { currentPace, neverPaced } from '@etcd-ops/core';
+import { createTaskService } from '@etcd-ops/service-kit';
+import { ServiceFixture } from '@etcd-ops/service-kit/testing';
+import { missingServers, skipFor } from '@etcd-ops/test-kit';
+import { expect, test } from 'vitest';
+import { acceptSnapshot } from './accept-request.ts';
+
+const REQUEST_OF_0_7 = snapshotRequestSchema.omit({ urgent: true });
+
+test.for([
+  { full: 'an ordinary full is paced', isRecovery: false, request: snapshotRequestSchema, isPaced: true },
+  { full: 'that of a recovery is not', isRecovery: true, request: snapshotRequestSchema, isPaced: false },
+  { full: 'services of 0.7 still take that one', isRecovery: true, request: REQUEST_OF_0_7, isPaced: true },
+])('$full', skipFor(missingServers()), async ({ isRecovery, request, isPaced }) => {
+  await using fixture = await ServiceFixture.start({ spec: { name: 'prod', endpoints: ['127.0.0.1:1'] } });
+  const context = await fixture.createContext('restorer');
+  const endpoint = apiEndpoint({
+    name: 'snapshot',
+    request,
+    answer: snapshotAnswerSchema,
+    handler: (asked, { signal }) => acceptSnapshot(asked, context, signal),
+  });
+  await using _api = await serveApi(fixture.bus, { version: '0.0.0', endpoints: [endpoint] });
+  const seen = Promise.withResolvers<boolean>();
+  const handler = async () => {
+    seen.resolve(currentPace() !== undefined);
+    return {};
+  };
+  await using _uploader = await fixture.run(createTaskService({ name: 'uploader', context, kind: 'full', handler }));
+  const ask = () => requestFull(fixture.bus, 'prod');
+  expect(await (isRecovery ? neverPaced(ask) : ask())).toMatchObject({ outcome: 'accepted' });
+  expect(await seen.promise).toBe(isPaced);
+});
