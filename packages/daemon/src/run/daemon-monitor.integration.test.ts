@@ -1,8 +1,8 @@
 import { readFile, writeFile } from 'node:fs/promises';
-import { clusterSpecSchema, notificationSchema } from '@etcd-ops/bus';
+import { clusterKey, clusterSpecs, clusterSpecSchema, notificationSchema } from '@etcd-ops/bus';
 import { notificationsSchema } from '@etcd-ops/scheduler';
-import { createLogger } from '@etcd-ops/service-kit';
-import { missingServers, skipFor, tempDir } from '@etcd-ops/test-kit';
+import { createLogger, createMetrics } from '@etcd-ops/service-kit';
+import { eventually, missingServers, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { DaemonMonitor } from './daemon-monitor.ts';
 
@@ -34,3 +34,21 @@ test(
     ]);
   },
 );
+
+test('a daemon whose only cluster was removed reports that', skipFor(missingServers()), async () => {
+  await using scratch = tempDir();
+  await using etcd = await startEtcd();
+  const store = { provider: 'Local', bucket: scratch.file('store') };
+  const cluster = clusterSpecSchema.parse({ version: 1, name: 'prod', endpoints: etcd.endpoints, store });
+  const options = { stateDir: scratch.file('state'), logger: createLogger({ level: 'silent', name: 'test' }) };
+  await using monitor = new DaemonMonitor({ ...options, cluster, reach: {} });
+  const metrics = createMetrics('test');
+  monitor.addTo(metrics);
+  const http = { host: '127.0.0.1', port: 0 };
+  await using daemon = await monitor.startDaemon({ ...options, clusters: [cluster], restoreRoots: [], http });
+  const patience = { timeoutMs: 90_000, intervalMs: 500 };
+  await eventually(async () => expect(await metrics.text()).toContain('etcdops_invariant{cluster="prod"'), patience);
+  expect(await metrics.text()).not.toContain('id="no-daemon"');
+  await clusterSpecs(daemon.bus).delete(clusterKey('prod'));
+  await eventually(async () => expect(await metrics.text()).toContain('id="no-daemon"'), patience);
+});

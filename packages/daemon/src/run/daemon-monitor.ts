@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { databaseBytes, judgeHealth, QuotaCache, type Assessment } from '@etcd-ops/actions/health';
-import type { ClusterSpec } from '@etcd-ops/bus';
+import { clusterKey, clusterSpecs, type ClusterSpec } from '@etcd-ops/bus';
 import { isEtcdOpsError, monotonicMs, openStore, systemClock, withTimeout, type ObjectStore } from '@etcd-ops/core';
 import {
   NotificationLog,
@@ -177,6 +177,9 @@ export class DaemonMonitor implements AsyncDisposable {
     });
     const observed = await (isDiskFull ? withTimeout(observing, FULL_DISK_WAIT_MS) : observing);
     if (observed !== undefined && observed.clusters > 0) return observed;
+    if (observed !== undefined && (await this.#hasLostItsCluster(daemon))) {
+      return { ...observed, findings: [{ problem: { id: 'no-daemon', facts: { isRemoved: true } } }] };
+    }
     // NATS does not answer, which must not hide an outage of etcd.
     const ofEtcd = daemon.specs().flatMap((spec) =>
       judgeHealth({ members: this.#membersOf(spec) }, { nowMs: Date.now() }).map((problem) => ({
@@ -186,6 +189,15 @@ export class DaemonMonitor implements AsyncDisposable {
     );
     const others = observed ?? partialObservation([]);
     return { ...others, findings: [...others.findings, ...ofEtcd] };
+  }
+
+  /** `cluster remove` leaves the daemon of one cluster running, with nothing to back up and nothing to report. */
+  async #hasLostItsCluster(daemon: Daemon): Promise<boolean> {
+    const { cluster } = this.#options;
+    if (cluster === undefined || daemon.specOf(cluster.name) !== undefined) return false;
+    return await clusterSpecs(daemon.bus)
+      .wasDeleted(clusterKey(cluster.name))
+      .catch(() => false);
   }
 
   /** Returns the last answers of the members, and asks again when that is due. */
