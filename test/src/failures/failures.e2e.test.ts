@@ -490,6 +490,16 @@ describe('without any server', () => {
     expectFailure(result, { code: 'BUS_UNREACHABLE', exitCode: 10, says: /No daemon runs/, remedy: /--state-dir/ });
     await scratch.remove();
   });
+
+  test('status beside a standby that cannot take over does not ask for its start', async () => {
+    await using scratch = tempDir();
+    const [bucket, stateDir] = [scratch.file('bucket'), scratch.file('state')];
+    // The process of this test stands in for the standby.
+    registerDaemon({ stateDir, clusters: [], isStandby: true }, {});
+    const result = await runCli(['status', '--bucket', bucket, '--cluster-name', 'prod', '--state-dir', stateDir]);
+    expectFailure(result, { code: 'BUS_UNREACHABLE', exitCode: 10, says: /has not taken over/, remedy: /check/ });
+    expect(result.stdout).toContain('The daemon of this host stands by');
+  });
 });
 
 function copyOf(original: string, bucket: string): RepositoryFiles {

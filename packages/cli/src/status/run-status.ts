@@ -149,6 +149,7 @@ export async function runStatus(options: StatusOptions): Promise<void> {
   if (asked instanceof EtcdOpsError && absence?.isFailure === true) {
     const daemon = isFleet ? undefined : await readConnectionFile(stateDir);
     if (daemon !== undefined) throw notAnswering(stateDir, asked);
+    if (!isFleet && !stored.some(isBackedUp) && isStandingBy(options, stateDir)) throw notTakenOver();
     // Only the failure for a state directory without a daemon has a path.
     if (!isFleet && asked.facts['path'] !== undefined && stored.some(hasBackups)) {
       const ofHost = options.stateDir ?? options.daemonStateDir;
@@ -175,8 +176,27 @@ async function judgeAbsence({
   const hangs = isFleet || (await readConnectionFile(stateDir)) !== undefined;
   // The clusters name a full disk as the cause, and their daemon needs no start.
   if (hangs && disk !== undefined && isCriticallyFull(disk)) return { problems: [], isFailure: true };
+  if (!hangs && !readings.some(isBackedUp) && isStandingBy(options, stateDir)) {
+    return { problems: [{ id: 'no-daemon', facts: { isStandingBy: true } }], isFailure: true };
+  }
   if (hangs || !readings.some(isBackedUp)) return { problems: judgeServices(undefined), isFailure: true };
   return { problems: [], isFailure: readDaemonRecord(stateDir)?.hasEnded === true || !readings.every(isBackedUp) };
+}
+
+function isStandingBy(options: StatusOptions, stateDir: string): boolean {
+  return readDaemonRecord(options.stateDir ?? options.daemonStateDir ?? stateDir)?.isLiveStandby === true;
+}
+
+function notTakenOver(): EtcdOpsError {
+  return new EtcdOpsError('BUS_UNREACHABLE', {
+    message: { en: 'The standby of this host has not taken over', zh: '本机的待命守护进程尚未接管' },
+    cause: new Error('It waits until the store takes writes and etcd answers.'),
+    facts: { whyZh: '它在等待存储可以写入且 etcd 有响应。' },
+    remedy: (say) => ({
+      en: `Test both with ${say.command('check')}. The log of the daemon names what it waits for.`,
+      zh: `请用 ${say.command('check')} 检查两者。守护进程的日志会说明它在等待什么。`,
+    }),
+  });
 }
 
 function notAnswering(stateDir: string, cause: EtcdOpsError): EtcdOpsError {

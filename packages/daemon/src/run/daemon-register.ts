@@ -37,6 +37,8 @@ export interface DaemonRecord extends RegisteredDaemon {
   hasEnded: boolean;
   /** A standby of this host has ended, or has not started since the last boot. */
   isDeadStandby: boolean;
+  /** A standby of this host runs. It answers no requests until it takes over. */
+  isLiveStandby: boolean;
 }
 
 const RECORD = 'daemon.json';
@@ -95,7 +97,8 @@ export function readDaemonRecord(stateDir: string): DaemonRecord | undefined {
   // A place begins with the id of the boot.
   const isDeadStandby =
     entry.standbyOn === hostname() && (hasEnded || !placeOfPids().startsWith(entry.place.split(' ')[0]!));
-  return { ...entry, clusters: entry.clusters, hasEnded, isDeadStandby };
+  const isLiveStandby = entry.standbyOn !== undefined && isRunning(entry);
+  return { ...entry, clusters: entry.clusters, hasEnded, isDeadStandby, isLiveStandby };
 }
 
 /** Returns the folder in which daemons register, following the XDG Base Directory Specification. A missing home is not created. */

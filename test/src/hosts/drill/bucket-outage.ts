@@ -14,6 +14,9 @@ const PATIENCE = { timeoutMs: 300_000, intervalMs: 3_000 };
 const SHARE_ONE_DISK = `systemctl stop etcd; mount --mkdir -t tmpfs -o size=700m none /disk
   cp -a /var/lib/etcd /disk; mkdir /disk/etcd-ops
   for name in etcd etcd-ops; do mount --mkdir --bind /disk/$name /var/lib/$name; done; systemctl start etcd`;
+/** Prints the daemon's nice value, which is field 19 in proc_pid_stat(5), and its adjustment for the OOM killer. */
+const READ_PRIORITIES = `cd /proc/$(systemctl show --property MainPID --value etcd-ops-snapshot)
+  cut -d ' ' -f 19 stat; cat oom_score_adj`;
 
 /** Sets up three hosts with small disks, lets their bucket refuse writes under load, and then takes a deletion back. */
 export async function runBucketOutage(isVerbose: boolean): Promise<void> {
@@ -29,6 +32,7 @@ export async function runBucketOutage(isVerbose: boolean): Promise<void> {
   await cluster.serving();
   await keys.put('kept', 'from before');
   for (const host of hosts) await survivors.setUp(host, `etcd-ops init ${flags.join(' ')} --cluster-name prod`);
+  assert.deepEqual((await active.run(READ_PRIORITIES)).trim().split(/\s+/), ['5', '500']);
 
   refuseWrites(s3);
   const isOver = after(OUTAGE_SECONDS);
@@ -36,7 +40,10 @@ export async function runBucketOutage(isVerbose: boolean): Promise<void> {
   bytes += await churn(keys, after(30));
   while (!isOver()) await Promise.all([keys.put('kept', 'from the outage'), delay(200)]);
   console.log(`  etcd took ${bytes / 1e6} MB`);
-  for (const host of hosts) await onHost(host, 'du -sm /disk/*; etcd-ops status || :');
+  for (const host of hosts) {
+    // Each daemon still runs, so none may be called stopped.
+    assert.doesNotMatch(await onHost(host, 'du -sm /disk/*; etcd-ops status || :'), /No daemon (?:answers|runs)/);
+  }
 
   s3.server.faults.clear();
   const [store, revision] = [await openStore(s3.spec), await keys.put('kept', 'from afterwards')];

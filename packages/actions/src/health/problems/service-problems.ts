@@ -69,6 +69,17 @@ const REMOVED: ProblemTexts = {
   },
   command: ['status'],
 };
+const STANDING_BY: ProblemTexts = {
+  message: {
+    en: 'The daemon of this host stands by, and no other has renewed its record, so new changes may not be backed up.',
+    zh: '本机的守护进程处于待命状态，且没有其他守护进程续期其记录，新的变更可能没有备份。',
+  },
+  advice: {
+    en: `It takes over by itself, but only while the store takes writes and etcd answers. ${CHECK.en}`,
+    zh: `它会自行接管，前提是存储可以写入且 etcd 有响应。${CHECK.zh}`,
+  },
+  command: ['check'],
+};
 const NO_DAEMON: ProblemTexts = {
   message: {
     en: 'No daemon answers here, so new changes may not be backed up.',
@@ -100,11 +111,12 @@ function describeFailedTask({ failure }: { failure: FailedTask }): ProblemTexts 
 
 /** The problems of the daemon, or of the services of a fleet. */
 export const SERVICE_PROBLEMS = {
-  'no-daemon': problemKind<{ failure?: Failure; isRemoved?: boolean }>({
+  'no-daemon': problemKind<{ failure?: Failure; isRemoved?: boolean; isStandingBy?: boolean }>({
     severity: 'critical',
     page: STILL_PAGE,
-    describe: ({ failure, isRemoved = false }) => {
+    describe: ({ failure, isRemoved = false, isStandingBy = false }) => {
       if (isRemoved) return REMOVED;
+      if (isStandingBy) return STANDING_BY;
       return failure === undefined ? NO_DAEMON : withCause(SERVICES_SILENT, failure);
     },
   }),
