@@ -109,5 +109,5 @@ async function sizeOf({ client }: Site): Promise<number> {
 }
 
 function printRow([name, ...cells]: (string | number)[]): void {
-  console.log(String(name).padEnd(10) + cells.map((cell) => String(cell).padStart(10)).join(''));
+  console.log(String(name).padEnd(14) + cells.map((cell) => String(cell).padStart(10)).join(''));
 }

@@ -9,8 +9,6 @@ import { run } from './slow-disk.ts';
 const MIB = 1024 * 1024;
 /** Within this time the daemon has stored the latest changes, and has seen a compaction. */
 const STORED_MS = 25_000;
-/** The watcher catches up from a full when it is more than 64 MiB behind. */
-const BACKLOG_BYTES = 120e6;
 
 export interface Round {
   site: Site;
@@ -77,15 +75,22 @@ export const JOBS: Record<string, Job> = {
       assert('base' in summary, JSON.stringify(summary));
     },
   },
-  'catch-up': {
+  // The watcher catches up from a full when it is more than 64 MiB behind.
+  'catch-up': catchUp(60e6),
+  'long-catch-up': catchUp(160e6),
+};
+
+/** A daemon starts after etcd has written this many bytes of pages. */
+function catchUp(bytes: number): Job {
+  return {
     async prepare({ site, databaseBytes }) {
       await site.compact();
       await site.stopDaemon();
-      await site.write(BACKLOG_BYTES / databaseBytes);
+      await site.write(bytes / databaseBytes);
     },
-    run: ({ site }) => site.startDaemon(),
-  },
-};
+    run: ({ site }) => site.catchUp(),
+  };
+}
 
 /** Changes a share of the database, with compactions that keep its file from growing much. */
 async function churn(site: Site, share: number): Promise<void> {

@@ -3,7 +3,7 @@ import { randomBytes, randomUUID } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { connectBus, dispatchTask, findResult, type TaskInput } from '@etcd-ops/bus';
+import { connectBus, dispatchTask, findResult, positionKey, positions, type TaskInput } from '@etcd-ops/bus';
 import { Identities, pollUntil } from '@etcd-ops/core';
 import { openEtcd3 } from '@etcd-ops/etcd-client';
 import {
@@ -83,6 +83,14 @@ export async function startSite(stack: AsyncDisposableStack, { checkout, databas
     return daemon.log().includes(text);
   };
 
+  /** Starts the daemon with the compression and encryption of `init`. */
+  const spawnDaemon = async (): Promise<void> => {
+    const schedules = ['--defrag-schedule', 'never', '--proof-schedule', 'never', '--merge-deltas=false'];
+    const settings = ['--preset', 'recommended', ...schedules];
+    // The units of systemd give it this priority.
+    daemon = await spawnGuarded('nice', ['-n5', program, 'snapshot', ...source, ...store, ...settings], { env });
+  };
+
   return {
     disk,
     etcd,
@@ -95,13 +103,21 @@ export async function startSite(stack: AsyncDisposableStack, { checkout, databas
     command: (...words: string[]) => promisify(execFile)(program, words, { env }),
     stopDaemon: () => daemon?.stop(60_000),
 
-    /** Starts the daemon with the compression and encryption of `init`, and waits for its first full. */
+    /** Starts the daemon, and waits for its first full. */
     async startDaemon(): Promise<void> {
-      const schedules = ['--defrag-schedule', 'never', '--proof-schedule', 'never', '--merge-deltas=false'];
-      const settings = ['--preset', 'recommended', ...schedules];
-      // The units of systemd give it this priority.
-      daemon = await spawnGuarded('nice', ['-n5', program, 'snapshot', ...source, ...store, ...settings], { env });
+      await spawnDaemon();
       await until(() => hasLogged('A full snapshot was stored'), { ...WAITING, message });
+    },
+
+    /** Starts the daemon again, and waits until the bucket has all that was written meanwhile. */
+    async catchUp(): Promise<void> {
+      const revision = Number((await client.maintenance.status()).header.revision);
+      await spawnDaemon();
+      await until(() => hasLogged('Capture resumed'), { ...WAITING, message });
+      await using bus = await connect();
+      const isStored = async (): Promise<boolean> =>
+        ((await positions(bus).get(positionKey(NAME)))?.value.revision ?? 0) >= revision;
+      await until(isStored, { ...WAITING, message });
     },
 
     /** Has the daemon run a task, and returns its summary. */
