@@ -2,10 +2,11 @@
  * Measures the cost of a full snapshot from etcd to the store, for whole processes in one run:
  *
  *     node bench/src/store-bench.ts [--runs 5] [--shape 1gb] [--jobs disk,codecs,s3] [--endpoint URL] [--scratch DIR] [--out FILE]
- *         [--also-without-sha]
+ *         [--released DIR] [--also-without-sha]
  *
  * `disk` compares the product, and its stream alone, with `etcdctl snapshot save`; `codecs` the product with compression; `s3` compares it
  * with saving and uploading one after the other. Contestants of a job take turns.
+ * `--released` adds the checkout of an earlier release to `disk` and `s3`.
  * `--also-without-sha` repeats the jobs with the CPU's SHA instructions hidden. An etcd is started on generated data, unless `--endpoint` names one.
  * Needs GNU time, etcdctl 3.5 and, for `s3`, versitygw.
  */
@@ -41,6 +42,7 @@ const { values } = parseArgs({
     endpoint: { type: 'string' },
     scratch: { type: 'string', default: tmpdir() },
     out: { type: 'string' },
+    released: { type: 'string' },
     'also-without-sha': { type: 'boolean', default: false },
   },
 });
@@ -93,6 +95,7 @@ function diskJob(endpoint: string, kind: CpuKind): Job {
         commands: [[process.execPath, ...SERVICE_NODE_FLAGS, streamScript, endpoint, saved]],
       },
       { name: 'snapshot --once', commands: [once(endpoint, ['--bucket', bucket])] },
+      ...releasedOnce(endpoint, ['--bucket', bucket]),
       { name: 'etcdctl snapshot save', commands: [save(endpoint)] },
     ],
   };
@@ -120,6 +123,7 @@ async function runS3(endpoint: string, kind: CpuKind): Promise<void> {
     },
     contestants: [
       { name: 'snapshot --once, zstd', commands: [once(endpoint, [...store, ...target, ...codec('zstd')])] },
+      ...releasedOnce(endpoint, [...store, ...target, ...codec('zstd')]),
       {
         name: 'save, zstd -1, SDK',
         commands: [
@@ -132,9 +136,14 @@ async function runS3(endpoint: string, kind: CpuKind): Promise<void> {
   });
 }
 
-function once(endpoint: string, options: readonly string[]): string[] {
-  const command = [join(root, 'bin', 'etcd-ops'), 'snapshot', '--once', '--endpoints', endpoint];
+function once(endpoint: string, options: readonly string[], checkout = root): string[] {
+  const command = [join(checkout, 'bin', 'etcd-ops'), 'snapshot', '--once', '--endpoints', endpoint];
   return [...command, '--cluster-name', BUCKET, ...options];
+}
+
+function releasedOnce(endpoint: string, options: readonly string[]): Contestant[] {
+  const { released } = values;
+  return released === undefined ? [] : [{ name: 'released', commands: [once(endpoint, options, released)] }];
 }
 
 function codec(name: string): string[] {
