@@ -4,7 +4,7 @@ import { isUnavailable } from '../base/unavailable-object.ts';
 import type { ObjectStore } from '../storage/common/object-store.ts';
 import { rangesOf } from './planning/coverage.ts';
 import { decodeFacts, parseFactsKey, type FactsEntry, type FactsRecord } from './facts-record.ts';
-import { isOfCluster } from './full-origin.ts';
+import { isOfCluster } from './full-of-cluster.ts';
 import type { FullEntry, Inventory, TimelineInventory } from './inventory.ts';
 import { digits, REVISION_DIGITS } from './keys/key-digits.ts';
 import { timelinePrefix } from './keys/object-key.ts';

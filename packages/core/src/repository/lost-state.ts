@@ -1,6 +1,6 @@
 import { restorableRanges } from './planning/coverage.ts';
 import type { FullManifest, Origin } from './full-manifest.ts';
-import { isOfCluster } from './full-origin.ts';
+import { isOfCluster } from './full-of-cluster.ts';
 import type { FullEntry, Inventory, TimelineInventory } from './inventory.ts';
 import { newestFullOf } from './newest-full.ts';
 import { endOf } from './planning/lineage.ts';

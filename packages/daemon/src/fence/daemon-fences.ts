@@ -16,7 +16,7 @@ type FenceOptions = Pick<WriterFenceOptions, 'writer' | 'onOutdated' | 'signal'>
 export function withFences(context: ServiceContext, options: FenceOptions): ServiceContext {
   const { clusters, stateDir, clock, logger } = context;
   const views = new WeakMap<ObjectStore, ObjectStore>();
-  const originals = new WeakMap<ObjectStore, ObjectStore>();
+  const unwrapped = new WeakMap<ObjectStore, ObjectStore>();
   const createView = (store: ObjectStore, place: string): ObjectStore => {
     const fences = new Map<string, WriterFence>();
     const view = fencedStore(store, (key) => {
@@ -40,7 +40,7 @@ export function withFences(context: ServiceContext, options: FenceOptions): Serv
       return fence;
     });
     views.set(store, view);
-    originals.set(view, store);
+    unwrapped.set(view, store);
     return view;
   };
   return {
@@ -49,7 +49,7 @@ export function withFences(context: ServiceContext, options: FenceOptions): Serv
       const store = await context.openStore(spec);
       return views.get(store) ?? createView(store, storePlace(spec));
     },
-    successesOf: (store) => context.successesOf(originals.get(store) ?? store),
+    successesOf: (store) => context.successesOf(unwrapped.get(store) ?? store),
   };
 }
 

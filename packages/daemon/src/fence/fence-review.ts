@@ -30,7 +30,7 @@ interface Review {
 const SLOW_REBOOT_MS = 900_000;
 
 /**
- * - `free`: the host has no fence, and may write. `WriterFence` and `TakeoverCheck` decide when it becomes `fenced`.
+ * - `free`: the host has no fence, and may write.
  * - `fenced`: it writes no backups. The daemon that writes instead is its rival.
  * - `disputing`: its rival has displaced it. It backs up to a folder of its own until a person chooses one of them.
  */
@@ -47,7 +47,19 @@ interface Transition {
   reason?: Fencing['reason'];
 }
 
-/** The first row that applies is taken. Without one, the state stays. */
+/**
+ * A review takes the first row that applies. Without one, the state stays.
+ *
+ * These transitions happen outside of a review, because a single reading cannot decide them:
+ *
+ * | from     | when                                                          | to       | made by         |
+ * |----------|---------------------------------------------------------------|----------|-----------------|
+ * | `free`   | another process renews this daemon's writer record            | `fenced` | `WriterFence`   |
+ * | `free`   | a person has chosen the host that disputes this one's history | `fenced` | `WriterFence`   |
+ * | `free`   | a standby finds that the writer backs up another history      | `fenced` | `TakeoverCheck` |
+ * | `fenced` | a standby finds that the writer backs up this very etcd       | `free`   | `TakeoverCheck` |
+ * | any      | the file of the fence is removed                              | `free`   | a person        |
+ */
 const TRANSITIONS: readonly Transition[] = [
   { from: 'fenced', when: isEtcdReplaced, to: 'free' },
   { from: 'fenced', when: hasEvidenceLapsed, to: 'free' },
@@ -73,8 +85,8 @@ export async function reviewFence(fencing: Fencing, review: Review): Promise<voi
 }
 
 /**
- * Returns whether this host was the writer before its rival. A clone has the same memory of that, but under another name, or else it finds
- * its original going on with the same id and timeline.
+ * Returns whether this host was the writer before its rival. A clone's copied state directory says so, too. But the
+ * clone either has another host name than that state, or finds its original writing with the same id and timeline.
  */
 export function wasDisplaced(state: WriterState | undefined, { host, writer, timeline }: WriterRecord): boolean {
   if (state?.wrote?.host !== hostname()) return false;
@@ -90,7 +102,10 @@ function isEtcdReplaced({ end, fencing: { clusterId } }: Situation): boolean {
   return end !== undefined && clusterId !== undefined && end.clusterId !== clusterId;
 }
 
-/** No fence lapses while this etcd contradicts the backups, or after a person has chosen against their timeline. */
+/**
+ * No fence lapses while this etcd contradicts the backups, or after a person has chosen against their timeline.
+ * Otherwise an unproven fence lapses at once, `diverged` when the rows agree, and `cloned` when the rival is silent.
+ */
 async function hasEvidenceLapsed({ store, cluster, end, fencing, nowMs, readRival }: Situation): Promise<boolean> {
   if (end?.rows === 'other') return false;
   const rival = await readRival();
@@ -118,6 +133,7 @@ function isDisputeObsolete({ end, fencing }: Situation): boolean {
   return end !== undefined && (end.rows === 'same' || end.timeline !== fencing.disputes);
 }
 
+/** A person chooses the rival by removing this host's pin, so the dispute then has no claimant. */
 async function isRivalChosen({ store, cluster, fencing }: Situation): Promise<boolean> {
   return (await readClaimant(store, cluster, fencing.disputes!)) === undefined;
 }

@@ -5,8 +5,8 @@ import type { WriterFence } from './writer-fence.ts';
 
 /**
  * Wraps a store so that each write and deletion first waits for `WriterFence.admit`, which rejects on a cloned or reverted host. `fenceOf`
- * returns the fence of the repository that holds a key, if any. The daemon's own writer record (`fence.key`) is also stamped with a counter
- * and a nonce, by which the fence recognises it later.
+ * returns the `WriterFence` of the repository that holds a key, if any. The daemon's own writer record (`fence.key`) is also stamped with a
+ * counter and a nonce, by which the daemon recognises it later.
  */
 export function fencedStore(store: ObjectStore, fenceOf: (key: string) => WriterFence | undefined): ObjectStore {
   const admit = async (key: string, signal?: AbortSignal): Promise<void> => {

@@ -1,5 +1,6 @@
 /**
- * Keeps a cloned or reverted host from writing into a repository.
+ * Keeps a cloned or reverted host from writing into a repository. A *fence* is a ban on this daemon's writes, which is
+ * saved in its state directory. `WriterFence` sets and enforces it, and fence-review.ts has its states.
  *
  * A clone has every id of its original, but it cannot have what the original writes later. So each renewal of the writer record gets a count,
  * which is first saved in the state directory, and a random number. Before a write, the daemon reads its record:
@@ -60,7 +61,7 @@ const OWN_RECORDS_MAX = 64;
 export class WriterFence {
   readonly key: string;
   readonly #options: WriterFenceOptions;
-  /** The signs of the writer records that this process wrote most recently. */
+  /** The signs (see `signOf`) of the writer records that this process wrote most recently. */
   #written: string[] = [];
   /** The sign of the stored record that passed the last check. */
   #accepted: string | undefined;

@@ -150,9 +150,9 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
     isOutdated = true;
     stopping.abort();
   };
-  const fencing = { signal: stopping.signal, onOutdated: isSingleBackup ? undefined : onOutdated };
+  const fenceOptions = { signal: stopping.signal, onOutdated: isSingleBackup ? undefined : onOutdated };
   // On an existing server, several processes share the writer's id by design.
-  const fenced = server === undefined ? context : withFences(context, { ...fencing, writer: await fleetId(bus) });
+  const fenced = server === undefined ? context : withFences(context, { ...fenceOptions, writer: await fleetId(bus) });
   const finalDelta = createFinalDelta({ bus, clusters: () => (isOutdated ? [] : known()), logger });
   const guard = server === undefined || isSingleBackup ? undefined : new StreamGuard(context);
   const guarded = guard === undefined ? fenced : { ...fenced, requireStreamRoom: guard.requireRoom.bind(guard) };

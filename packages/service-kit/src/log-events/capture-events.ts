@@ -95,7 +95,7 @@ export const CAPTURE_EVENTS = {
   'owner-not-renewed': [
     'warn',
     'Could not renew the ownership; capture continues',
-    'If another watcher takes over, the fence accepts only one.',
+    'If another watcher takes over, the sequence check accepts only one.',
   ],
   'owners-unseen': ['debug', 'Could not create the owner key'],
   'watchers-reopened': ['debug', 'Reopening the watch on the other watchers'],

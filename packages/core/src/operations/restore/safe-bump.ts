@@ -1,5 +1,5 @@
 import type { Revision } from '../../formats/rows/revision.ts';
-import { isOfCluster } from '../../repository/full-origin.ts';
+import { isOfCluster } from '../../repository/full-of-cluster.ts';
 import { reachedMsOf, seenMsOf } from '../../repository/full-times.ts';
 import type { FullEntry, Inventory, TimelineInventory } from '../../repository/inventory.ts';
 import { parseObjectKey } from '../../repository/keys/object-key.ts';

@@ -11,12 +11,14 @@ import { wantedFulls } from './wanted-fulls.ts';
 import { windowNeeds } from './window.ts';
 
 /**
- * Returns what a repository promises after a collection: all that is `left`, and the lost revisions that the policy
+ * Returns the promise after a collection: the revisions that should be restorable. One that is promised and cannot be
+ * restored is a gap. Promised are the revisions that the collection has `left`, and the `lost` ones that the policy
  * would still keep. The rules are applied as if the lost fulls were there, so a loss ends when its backups would have
  * expired. It reads and changes nothing.
  *
  * For example, a repository had fulls at the revisions 10, 20, 30 and 40 and all deltas between them, so it promised
- * 10-40. Somebody then deleted the full at 10 and the deltas up to 20. Now `left` is 20-40, and `lost` is 10-19.
+ * 10-40. Then the full at 10 and the deltas up to 20 were deleted by mistake. Now `left` is 20-40, and `lost` is 10-19.
+ * The fulls hold no earlier revisions, and both policies keep deltas with their full and have no time window.
  *
  * | policy          | `keptFulls`    | `policySpans` | promise | gap   |
  * |-----------------|----------------|---------------|---------|-------|
@@ -49,6 +51,7 @@ export function nextPromise(
     from: full.revision,
     to: deltaRetention === 'with-base' || isRecent(full) ? Infinity : full.revision,
   }));
+  // The window also needs revisions from before its start, back to the full from which its first moment is restored.
   if (windowMs > 0 && lost.length > 0) {
     const chainsOf = new Map(inventory.timelines.map((one) => [one.timeline, chains(one)]));
     const needs = windowNeeds(inventory, chainsOf, { startMs, windowMs, keptFulls: new Set() });
@@ -73,7 +76,5 @@ function countedFulls({ timelines, promise }: Inventory, lost: readonly Span[]):
   const missing = (promise?.record?.fulls ?? []).filter(({ timeline, revision }) =>
     lost.some((span) => span.timeline === timeline && span.from <= revision && revision <= span.to),
   );
-  return [...present, ...missing].sort(
-    (left, right) => left.timeline - right.timeline || left.revision - right.revision,
-  );
+  return [...present, ...missing].sort((one, other) => one.timeline - other.timeline || one.revision - other.revision);
 }

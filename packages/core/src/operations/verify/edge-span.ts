@@ -1,6 +1,6 @@
 import { DeltaCoverage } from '../../repository/planning/coverage.ts';
 import type { FullManifest } from '../../repository/full-manifest.ts';
-import { isOfCluster } from '../../repository/full-origin.ts';
+import { isOfCluster } from '../../repository/full-of-cluster.ts';
 import type { DeltaEntry } from '../../repository/inventory.ts';
 
 /** Revisions `from` to `to`, both inclusive, that the deltas of a timeline cover without a gap. */

@@ -8,7 +8,7 @@ import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import { checkBoltFile } from '../../formats/bolt/check.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
 import { targetOfVersion } from '../../formats/datadir/store-buckets.ts';
-import { isOfCluster } from '../../repository/full-origin.ts';
+import { isOfCluster } from '../../repository/full-of-cluster.ts';
 import type { FullEntry, TimelineInventory } from '../../repository/inventory.ts';
 import { planRestore, type RestorePlan } from '../../repository/planning/plan-restore.ts';
 import type { ProofComparison, ProofRecord } from '../../repository/proofs/proof-record.ts';

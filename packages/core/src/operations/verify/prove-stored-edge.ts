@@ -1,6 +1,6 @@
 import type { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
-import { isOfCluster } from '../../repository/full-origin.ts';
+import { isOfCluster } from '../../repository/full-of-cluster.ts';
 import type { DeltaEntry, FullEntry } from '../../repository/inventory.ts';
 import { parseObjectKey, timelinePrefix } from '../../repository/keys/object-key.ts';
 import { settledTo } from '../../repository/proofs/proof-doubts.ts';

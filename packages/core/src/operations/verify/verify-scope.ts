@@ -2,7 +2,7 @@ import { EtcdOpsError } from '../../base/errors.ts';
 import { chains, DeltaCoverage, rangesOf } from '../../repository/planning/coverage.ts';
 import { chooseDeltas } from '../../repository/planning/choose-deltas.ts';
 import type { DeltaEntry, FullEntry, Inventory, TimelineInventory } from '../../repository/inventory.ts';
-import { isOfCluster } from '../../repository/full-origin.ts';
+import { isOfCluster } from '../../repository/full-of-cluster.ts';
 import { noBackup } from '../../repository/planning/not-restorable.ts';
 import { findOverlaps } from '../../repository/planning/overlaps.ts';
 import { planRestore } from '../../repository/planning/plan-restore.ts';

@@ -4,7 +4,7 @@ import { capturedLater, laterWarning, newestNotRestorable } from './captured-lat
 import { chains, rangesOf } from './coverage.ts';
 import { chooseDeltas } from './choose-deltas.ts';
 import { pinNames, resolvePin } from '../find-pin.ts';
-import { isOfCluster } from '../full-origin.ts';
+import { isOfCluster } from '../full-of-cluster.ts';
 import { reachedMsOf } from '../full-times.ts';
 import type { DeltaEntry, FullEntry, Inventory, LeaseEntry, TimelineInventory } from '../inventory.ts';
 import { lineageOf, stretchAt } from './lineage.ts';

@@ -13,7 +13,7 @@ import {
   type WitnessEntry,
 } from '../keys/evidence-key.ts';
 import { decodeManifest, type FullManifest } from '../full-manifest.ts';
-import { isOfCluster } from '../full-origin.ts';
+import { isOfCluster } from '../full-of-cluster.ts';
 import type { DeltaEntry, Doubt } from '../inventory.ts';
 import { manifestKey, parseObjectKey } from '../keys/object-key.ts';
 import { damageOf, doubtsOf } from './proof-doubts.ts';
