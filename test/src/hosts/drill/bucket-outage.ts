@@ -14,6 +14,9 @@ const PATIENCE = { timeoutMs: 300_000, intervalMs: 3_000 };
 const SHARE_ONE_DISK = `systemctl stop etcd; mount --mkdir -t tmpfs -o size=700m none /disk
   cp -a /var/lib/etcd /disk; mkdir /disk/etcd-ops
   for name in etcd etcd-ops; do mount --mkdir --bind /disk/$name /var/lib/$name; done; systemctl start etcd`;
+/** The hosts clear `OOMScoreAdjust` in all units. A drop-in of the same name takes that back for the daemon. */
+const KEEP_PRIORITIES = `mkdir /etc/systemd/system/etcd-ops-snapshot.service.d
+  printf '[Unit]\\nDefaultDependencies=no\\n' >/etc/systemd/system/etcd-ops-snapshot.service.d/host.conf`;
 /** Prints the daemon's nice value, which is field 19 in proc_pid_stat(5), and its adjustment for the OOM killer. */
 const READ_PRIORITIES = `cd /proc/$(systemctl show --property MainPID --value etcd-ops-snapshot)
   cut -d ' ' -f 19 stat; cat oom_score_adj`;
@@ -28,7 +31,7 @@ export async function runBucketOutage(isVerbose: boolean): Promise<void> {
   });
   const { hosts } = cluster;
   const [active, keys] = [hosts[0]!, cluster.keys[0]!];
-  for (const host of hosts) await host.run(SHARE_ONE_DISK);
+  for (const host of hosts) await host.run(`${SHARE_ONE_DISK}\n${KEEP_PRIORITIES}`);
   await cluster.serving();
   await keys.put('kept', 'from before');
   for (const host of hosts) await survivors.setUp(host, `etcd-ops init ${flags.join(' ')} --cluster-name prod`);
