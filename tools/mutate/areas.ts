@@ -33,18 +33,20 @@ export const AREAS: Readonly<Record<string, Area>> = {
     files: [
       ...inFolder(
         'packages/core/src',
-        'operations/retention/plan-cutoff operations/copy/replicate repository/pin-releases',
+        'operations/retention/plan-cutoff operations/copy/replicate operations/copy/same-history repository/pin-releases',
       ),
       ...inFolder('packages/core/src/repository/listing-cache', 'listing-cache compare-listings follow-inventory'),
       ...inFolder('packages/actions/src/compact', 'apply-cutoff resolve-cutoff'),
       ...inFolder('packages/cli/src/retention', 'run-gc-before cutoff-elsewhere confirm-retention'),
-      'packages/service-kit/src/held-retention.ts',
+      ...inFolder('packages/service-kit/src', 'held-retention kept-spec weakened-settings'),
     ],
     tests: [
       'packages/core/src/{operations/copy,repository,repository/listing-cache}/*.test.ts',
       'packages/actions/src/compact/*.test.ts',
       'packages/cli/src/retention/*.test.ts',
-      'packages/service-kit/src/held-retention.test.ts',
+      'packages/service-kit/src/{held-retention,kept-spec,weakened-settings}.test.ts',
+      'packages/core/src/operations/retention/plan-cutoff.test.ts',
+      'services/restorer/src/store-cost.test.ts',
       'test/src/model/model.test.ts',
     ],
   },
@@ -52,7 +54,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
     files: [
       ...inFolder(
         'packages/daemon/src/fence',
-        'writer-fence fence-review fenced-store divergence-check possible-original',
+        'writer-fence fence-review fenced-store divergence-check possible-original fence-files stored-end',
       ),
       ...inFolder('packages/daemon/src/run', 'takeover-check writer-poll'),
       ...inFolder('packages/core/src', 'operations/retention/disputes repository/writers/repository-claim'),
@@ -69,9 +71,15 @@ export const AREAS: Readonly<Record<string, Area>> = {
     files: [
       'packages/bus/src/events/flush-events.ts',
       'services/uploader/src/durable-step.ts',
-      ...inFolder('packages/cli/src/store', 'flush-captured request-flush'),
+      ...inFolder('packages/cli/src', 'store/flush-captured store/request-flush target/find-capture'),
+      ...inFolder('packages/actions/src', 'moment/resolve-moment moment/unstored-changes undelete/flushed-backups'),
     ],
-    tests: ['packages/bus/src/events/*.test.ts', 'services/uploader/src/*.test.ts', 'packages/cli/src/store/*.test.ts'],
+    tests: [
+      'packages/bus/src/events/*.test.ts',
+      'services/uploader/src/*.test.ts',
+      'packages/cli/src/{store,target}/*.test.ts',
+      'packages/actions/src/moment/*.test.ts',
+    ],
   },
   ranges: {
     files: inFolder('packages/core/src/storage/remote', 'remote-read read-pieces'),

@@ -1,7 +1,16 @@
 import { clusterSpecSchema } from '@etcd-ops/bus';
-import { clusterRecordKey, encodeClusterRecord, EtcdOpsError, LocalStore, retentionPolicyOf } from '@etcd-ops/core';
+import {
+  clusterRecordKey,
+  encodeClusterRecord,
+  EtcdOpsError,
+  LocalStore,
+  readClusterRecord,
+  retentionPolicyOf,
+  standingRetentions,
+} from '@etcd-ops/core';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test, vi } from 'vitest';
+import { endHeldRetentions } from './held-retention.ts';
 import { recordSpec, settleRetention } from './kept-spec.ts';
 
 const DAY_MS = 86_400_000;
@@ -143,6 +152,7 @@ test.for<[object, object, object]>([
   ],
   [{}, { maxBackups: 7, pointInTimeWindowMs: 5 }, { rules: [{ count: 7 }], deltaRetention: 'newest-chain' }],
   [{ keepMonthly: 6 }, { keepDaily: 7 }, { rules: [{ period: 'day' }, { period: 'month' }] }],
+  [{ keepLast: 9 }, { maxBackups: 2 }, { rules: [{ count: 9 }] }],
   [{ policy: 'KeepAlways' }, { policy: 'Exponential' }, { rules: [{ kind: 'always' }] }],
 ])(
   '%j and then %j of another host give %j, also in a store that refuses the record',
@@ -166,4 +176,32 @@ test('a destination keeps its retention for one week after the first store and i
   const keptOn = async (day: number) =>
     (await settleRetention(first, keeping(2), { ...arrival('b', { day }), destination })).keepLast;
   expect([await keptOn(0), await keptOn(6), await keptOn(7), await keptOn(8)]).toEqual([9, 9, 2, 2]);
+});
+
+test('each store holds its own retention, and a confirmation ends only the one that was shown', async () => {
+  await using dir = tempDir();
+  const store = await begin(dir.path);
+  const keeping = (first: number, far: number, name = 'far') =>
+    specOf({
+      retention: { keepLast: first },
+      destinations: [{ name, store: { ...STORE, bucket: '/far' }, retention: { keepLast: far } }],
+    });
+  const readHeld = async () => standingRetentions((await readClusterRecord(store, 'prod'))!, 0);
+  await recordSpec(store, keeping(9, 30), arrival('a'));
+  await recordSpec(store, keeping(2, 3, 'renamed'), arrival('b'));
+  const [ofFirst, ofFar] = await readHeld();
+  expect(ofFirst).toMatchObject({ retention: { keepLast: 9 } });
+  expect(ofFar).toMatchObject({ retention: { keepLast: 30 }, destination: 'renamed' });
+  await endHeldRetentions(store, 'prod', [{ ...ofFirst!, host: 'earlier' }, ofFar!]);
+  expect(await readHeld()).toEqual([ofFirst]);
+});
+
+test('a destination that becomes the first store keeps its own longer retention', async () => {
+  await using dir = tempDir();
+  const store = await begin(dir.path);
+  const far = { ...STORE, bucket: '/far' };
+  const destinations = [{ name: 'far', store: far, retention: { keepLast: 30 } }];
+  await recordSpec(store, specOf({ retention: { keepLast: 2 }, destinations }), arrival('a'));
+  const promoted = specOf({ store: far, retention: { keepLast: 2 } });
+  expect((await settleRetention(store, promoted, arrival('b'))).keepLast).toBe(30);
 });

@@ -80,3 +80,20 @@ test('nothing is removed if the store returns the new full with other bytes', as
   await expect(cut()).rejects.toThrow('other bytes than were written');
   expect((await repository.inventory()).timelines).toEqual(timelines);
 });
+
+test('nothing is removed if the newest state cannot be restored', async () => {
+  const { repository, cut } = await createSite();
+  await repository.addDelta([{ ...ROWS.at(-1)!, main: 20 }]);
+  const { timelines } = await repository.inventory();
+  await expect(cut()).rejects.toMatchObject({ code: 'NEWEST_NOT_RESTORABLE' });
+  expect((await repository.inventory()).timelines).toEqual(timelines);
+});
+
+test('nothing is removed if two deltas differ at the cutoff', async () => {
+  const { repository, cut } = await createSite();
+  const other = rowsOfHistory(Array.from({ length: 8 }, () => [{ key: 'other' }]));
+  await repository.addDelta(other.filter(({ main }) => main >= 8));
+  const { timelines } = await repository.inventory();
+  await expect(cut()).rejects.toThrow('differ');
+  expect((await repository.inventory()).timelines).toEqual(timelines);
+});

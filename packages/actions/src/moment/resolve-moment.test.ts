@@ -1,10 +1,13 @@
-import { createPin, readInventory, recordUndone } from '@etcd-ops/core';
+import { setImmediate } from 'node:timers/promises';
+import { createPin, readInventory, recordUndone, type UnstoredChanges } from '@etcd-ops/core';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import type { WantedMoment } from '../restore/restore-request.ts';
 import { sampleBackups } from '../restore/testing/sample-backups.ts';
+import { flushedBackups } from '../undelete/flushed-backups.ts';
 import { isMomentDoubt } from './moment-doubts.ts';
 import { resolveMoment } from './resolve-moment.ts';
+import { dependsOnLater } from './unstored-changes.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -35,4 +38,72 @@ test('a future time and an open alarm are doubts, unlike the present, a named re
   expect(await doubtsOf({ kind: 'revision', revision: 5 })).toEqual([]);
   await recordUndone(store, { cluster, deletions: ['4@1'] });
   expect(await doubtsOf(latest)).toEqual([]);
+});
+
+test('the backups are listed after the flush, and what it has left is a doubt about their newest state', async () => {
+  await using scratch = tempDir();
+  const backups = await sampleBackups(scratch.file('backups'));
+  const doubtsOf = async (unstored: UnstoredChanges | undefined, to: WantedMoment = { kind: 'latest' }) => {
+    const flushed: unknown[] = [];
+    const { plan } = await resolveMoment(
+      {
+        flush: async (upTo) => {
+          await setImmediate();
+          flushed.push(upTo);
+          return unstored;
+        },
+        list: async () => {
+          expect(flushed).toEqual([to]);
+          return backups;
+        },
+      },
+      to,
+    );
+    return plan.warnings.filter(isMomentDoubt).map(({ id }) => id);
+  };
+  const reason = 'the store is full';
+  const upTo = (timeline: number, revision: number) => ({ reason, captured: { timeline, revision } });
+  expect(await doubtsOf(undefined)).toEqual([]);
+  expect(await doubtsOf(upTo(1, 5))).toEqual([]);
+  for (const unstored of [{ reason }, upTo(1, 6), upTo(2, 1)]) {
+    expect(await doubtsOf(unstored)).toEqual(['changesNotStored']);
+  }
+  expect(await doubtsOf({ reason, unreachable: 'NATS' })).toEqual(['writerUnreachable']);
+  expect(await doubtsOf({ reason }, { kind: 'revision', revision: 5 })).toEqual([]);
+  await expect(doubtsOf({ reason }, { kind: 'revision', revision: 6 })).rejects.toMatchObject({
+    code: 'REVISION_NOT_RESTORABLE',
+    remedy: expect.stringContaining(reason),
+  });
+});
+
+test.for([
+  ['time', 2, 9, true],
+  ['time', 2, 8, false],
+  ['time', 1, 9, false],
+  ['before-delete', 1, 3, true],
+  ['snapshot', 2, 9, false],
+] as const)('a %s found at timeline %i, revision %i, may change after 9@2: %s', ([kind, timeline, revision, may]) => {
+  expect(dependsOnLater({ kind } as WantedMoment, { timeline, revision }, { timeline: 2, revision: 9 })).toBe(may);
+});
+
+test.for(['open', 'repository'] as const)('an undelete that begins with %s flushes first, and once', async (first) => {
+  await using scratch = tempDir();
+  const repository = await sampleBackups(scratch.file('backups'));
+  const steps: string[] = [];
+  const backups = flushedBackups(
+    { open: async () => steps.push('open') as never, repository: async () => repository as never },
+    async () => {
+      await setImmediate();
+      steps.push('flush');
+      return { reason: 'the store is full' };
+    },
+    ({ id }) => void steps.push(id),
+  );
+  if (first === 'repository') {
+    await backups.repository(true);
+    expect(steps).toEqual(['flush', 'changesNotStored']);
+  }
+  await backups.open({ kind: 'latest' } as never);
+  await backups.repository(true);
+  expect(steps).toEqual(['flush', 'changesNotStored', 'open']);
 });

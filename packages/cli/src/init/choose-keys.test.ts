@@ -239,3 +239,20 @@ test('a key must open the newest backup, and the recovery key stays on a host on
   expect((await keyOf(host)).recipients).toContain(RECOVERY);
   expect(JSON.stringify(host.warnings)).toContain('keeps the key that you gave');
 });
+
+test('a rotation takes one unused key, may be repeated, and needs a host with recipients', async () => {
+  const { plan, fileOf, store, real } = await setUp();
+  const rotate = (rotateKey: string, host = 'first', chosen = HOST) =>
+    plan(host, { rotateKey }, (context) => rotateKeys(context, store, chosen));
+  const next = await Identities.generate();
+  const path = fileOf(next);
+  writeFileSync(`${path}.both`, `${next.keyFileText()}\n${intruder.keyFileText()}`);
+  await expect(rotate(`${path}.both`)).rejects.toThrow('exactly one key');
+  await expect(rotate(fileOf(recovery))).rejects.toThrow('not in use yet');
+  await expect(rotate(path, 'new')).rejects.toThrow('needs a host');
+  await expect(rotate(path, 'first', { name: 'prod' })).rejects.toThrow('needs a host');
+  const rotated = recipientsOf(await rotate(path));
+  expect(rotated).toEqual([expect.any(String), ...next.recipients]);
+  expect(rotated.filter((one) => real.includes(one))).toEqual([]);
+  expect(recipientsOf(await rotate(path))).toEqual(rotated);
+});

@@ -1,9 +1,24 @@
-import { cp } from 'node:fs/promises';
+import { cp, writeFile } from 'node:fs/promises';
 import { clusterSpecSchema } from '@etcd-ops/bus';
-import { clusterRecordKey, encodeClusterRecord, gaps, holdObjects, planCutoff, summaryKey } from '@etcd-ops/core';
-import { TestRepository } from '@etcd-ops/core/testing';
+import {
+  clusterRecordKey,
+  encodeClusterRecord,
+  gaps,
+  holdObjects,
+  Identities,
+  keepLastState,
+  planCutoff,
+  summaryKey,
+} from '@etcd-ops/core';
+import { rowsOfHistory, TestRepository, writeModelStore } from '@etcd-ops/core/testing';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { forkedBackups, keysIn, restorableIn, type ForkedBackups } from '../command-line/testing/forked-backups.ts';
+import {
+  forkedBackups,
+  keysIn,
+  restorableIn,
+  VALUE,
+  type ForkedBackups,
+} from '../command-line/testing/forked-backups.ts';
 import { tryCommand, typeCommand } from '../command-line/testing/type-command.ts';
 import { gcCommand } from '../commands/gc.ts';
 import { pinCommand } from '../commands/pin.ts';
@@ -171,4 +186,25 @@ test('the off-site copy keeps the states after a time that the first store no lo
   await apply('22@2');
   expect((await applyWithOffsite('2026-01-01T17:00:00Z', '--yes')).error).toBeUndefined();
   expect(await restorableIn(copy)).toBe('17-32@1 22-26@2');
+});
+
+test('what is written again is encrypted to the recipients', async () => {
+  const { repository, scratch } = backups;
+  const key = await Identities.generate();
+  await writeFile(scratch.file('key'), key.keyFileText(), { mode: 0o600 });
+  const before = await keysIn(repository);
+  await apply('23@2', '--identity-file', scratch.file('key'));
+  const written = (await keysIn(repository)).filter((one) => /\/(?:full|delta)\//.test(one) && !before.includes(one));
+  expect(written.filter((one) => one.endsWith('.age'))).toHaveLength(2);
+  for (const one of written) expect((await repository.store.get(one)).includes(VALUE)).toBe(false);
+});
+
+test('nothing is removed after etcd has come back empty', async () => {
+  const { repository, scratch } = backups;
+  writeModelStore(scratch.file('empty'), rowsOfHistory([[{ key: 'z' }]]));
+  await repository.addFull(scratch.file('empty'), { timeline: 3, manifest: { raftIndex: 5 } });
+  await keepLastState(repository.store, { cluster: 'test', timeline: 3, beganMs: Date.now() });
+  const untouched = await keysIn(repository);
+  expect((await gc('apply', 'latest')).error?.message).toContain('etcd has lost the data');
+  expect(await keysIn(repository)).toEqual(untouched);
 });

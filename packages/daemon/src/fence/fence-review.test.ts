@@ -1,10 +1,11 @@
 import { hostname } from 'node:os';
-import { disputePin, openDispute, readClaimant, type WriterRecord } from '@etcd-ops/core';
+import { decodeWriter, disputePin, openDispute, readClaimant, systemClock, type WriterRecord } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
 import type { Fencing } from './fence-files.ts';
 import { reviewFence } from './fence-review.ts';
 import type { StoredEnd } from './stored-end.ts';
 import { storedSite } from './testing/stored-site.ts';
+import { WriterFence } from './writer-fence.ts';
 
 interface Scene {
   fencing?: Partial<Fencing>;
@@ -88,4 +89,35 @@ test.for<[string, string, Scene]>([
     (await repository.inventory()).timelines.length > 2 && 'forked',
   ];
   expect(found.filter(Boolean).join(', ')).toBe(expected);
+});
+
+test.for([
+  ['that a person has chosen against', true, {}, 'ended'],
+  ['in an open dispute', false, {}, 'writes'],
+  ['that differs from the rejected one', true, { rows: 'other' }, 'writes'],
+  ['after the rejected one', true, { timeline: 3 }, 'writes'],
+] as const)('the writer of a history %s', async ([, isChosen, changes, expected], { signal }) => {
+  await using site = await storedSite();
+  const { repository, files } = site;
+  const { store } = repository;
+  await repository.addWriter({ ...TWIN, endpoints: [], timeline: 2 });
+  await openDispute(store, 'test', { host: 'first', rival: 'rival', timeline: 2 }, { timeline: 1, revision: 2 });
+  const { retention } = await repository.inventory();
+  const ofRival = retention!.pins.map(({ key }) => key).filter((key) => key.includes(disputePin('rival', 2)));
+  if (isChosen) await store.delete(ofRival);
+  const fence = new WriterFence({
+    store,
+    files,
+    signal,
+    cluster: 'test',
+    writer: TWIN.writer,
+    process: undefined,
+    clock: systemClock,
+    compare: async () => ({ timeline: 2, revision: 2, rows: 'same', clusterId: '1', ...changes }),
+    onWaiting: () => undefined,
+    onFenced: () => undefined,
+    onOutdated: () => undefined,
+  });
+  expect(decodeWriter(await fence.stamp(await store.get(fence.key))).state).toBe(expected);
+  expect((await files.readFencing())?.reason).toBe(expected === 'ended' ? 'diverged' : undefined);
 });

@@ -1,11 +1,13 @@
 import { cp, mkdir, rm, utimes } from 'node:fs/promises';
 import { hostname } from 'node:os';
+import { Readable } from 'node:stream';
 import { encodeWriter, LocalStore, type WriterRecord } from '@etcd-ops/core';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, onTestFinished, test } from 'vitest';
 import { FenceFiles } from './fence-files.ts';
 import { reviewFence } from './fence-review.ts';
 import { fencedStore } from './fenced-store.ts';
+import { isPossibleOriginal } from './possible-original.ts';
 import type { StoredEnd } from './stored-end.ts';
 import { WriterFence } from './writer-fence.ts';
 
@@ -71,7 +73,7 @@ async function createSite() {
       await utimes(store.localPath(fence.key)!, new Date(nowMs), new Date(nowMs));
       nowMs += 5_000;
     };
-    return { seen, files, view, renew, review, write: () => view.put(`prod/of-${disk}`, Buffer.from('rows')) };
+    return { seen, end, files, view, renew, review, write: () => view.put(`prod/of-${disk}`, Buffer.from('rows')) };
   };
   return {
     store,
@@ -99,6 +101,10 @@ test('a clone with the same name writes and deletes nothing, also after its orig
   await copyDisk();
   const clone = boot('copy', { duringWait: original.renew });
   await expect(clone.write()).rejects.toMatchObject(IN_USE);
+  await expect(clone.view.putFile('prod/of-copy', clone.files.fencePath)).rejects.toMatchObject(IN_USE);
+  await expect(clone.view.putStream('prod/of-copy', Readable.from([Buffer.from('rows')]))).rejects.toMatchObject(
+    IN_USE,
+  );
   await original.write();
   await expect(clone.view.delete(['prod/of-original'])).rejects.toMatchObject(IN_USE);
   await original.renew({ state: 'ended', host: 'elsewhere' });
@@ -204,4 +210,42 @@ test('a reverted host restarts before it writes, and waits only once', async () 
   const restarted = boot('copy');
   await restarted.write();
   expect(restarted.seen).toEqual({ waitedMs: 0, isOutdated: false });
+});
+
+test.for([
+  ['other', 1, 'REPOSITORY_IN_USE'],
+  ['other', 0, 'created'],
+  ['same', 1, 'created'],
+] as const)(
+  'a renamed host that sees %s rows grow by %i while the record stands still ends with %s',
+  async ([rows, growth, expected]) => {
+    const { boot, copyDisk } = await createSite();
+    await boot('original').renew({ host: 'elsewhere', endpoints: ['localhost:2379'] });
+    await copyDisk();
+    const copy = boot('copy', { rows, duringWait: async (): Promise<void> => void (copy.end.revision += growth) });
+    expect(await copy.write().catch((error: unknown) => (error as { code: string }).code)).toBe(expected);
+  },
+);
+
+test.for([3_600_000, -3_600_000])(
+  'a host whose clock has jumped by %i ms checks again before it writes',
+  async (ms) => {
+    const { boot, pass } = await createSite();
+    const host = boot('original');
+    await host.write();
+    await host.files.fence({ reason: 'cloned', host: 'elsewhere', at: AT });
+    pass(ms);
+    await expect(host.write()).rejects.toMatchObject(IN_USE);
+  },
+);
+
+test.for([
+  ['one member', true, { members: [{}] }],
+  ['two members', false, { members: [{}, {}] }],
+  ['the name of this host', false, { host: hostname() }],
+  ['a distant etcd', false, { endpoints: ['etcd:2379'] }],
+  ['a distant and a local address', true, { endpoints: ['etcd:2379', 'localhost:2379'] }],
+] as const)('a writer with %s may be the original of this host: %s', ([, expected, fields]) => {
+  const record = { host: 'elsewhere', endpoints: ['localhost:2379'], ...fields } as unknown as WriterRecord;
+  expect(isPossibleOriginal(record)).toBe(expected);
 });

@@ -1,7 +1,7 @@
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { receiptKey } from '../../repository/copy-receipt.ts';
+import { receiptKey, type CopyReceipt } from '../../repository/copy-receipt.ts';
 import { readInventory } from '../../repository/read-inventory.ts';
 import { retentionRecordKey } from '../../repository/keys/retention-key.ts';
 import { minute, putFull, SAMPLE_CLUSTER as cluster } from '../../repository/testing/repository-samples.ts';
@@ -10,7 +10,7 @@ import { LocalStore } from '../../storage/local/local-store.ts';
 import { createPin, removePin } from '../retention/pin.ts';
 import { retentionPolicyOf } from '../retention/policy.ts';
 import { copyRepository } from './copy-repository.ts';
-import { replicate } from './replicate.ts';
+import { followsOther, replicate } from './replicate.ts';
 import { contentOf, failingAfter, TwoStores } from './testing/two-stores.ts';
 
 const FULLS = [{ revision: 10 }, { revision: 20 }, { revision: 30 }];
@@ -123,4 +123,42 @@ test('a damaged receipt does not keep another host of the same store from copyin
   await putFull(stores.source, { revision: 40 });
   await send(stores, 'cp2');
   expect((await held(stores.target)).fulls).toEqual([30, 40]);
+});
+
+test.for([{ dryRun: true }, { pins: false }, { scope: { kind: 'newest' } }] as const)(
+  'a copy with %j releases no pin, and leaves the release to the next whole one',
+  async (part) => {
+    await using stores = await TwoStores.make(FULLS);
+    const { source, target } = stores;
+    const id = await pin(source, 10);
+    await send(stores);
+    await removePin(source, { cluster, id });
+    await replicate({ source, target, cluster, destination: 'far', host: 'cp1', ...part });
+    expect((await held(target)).pins).toEqual([10]);
+    await send(stores);
+    expect((await held(target)).pins).toEqual([]);
+  },
+);
+
+test('a pin that was made again after its release stays in the replica', async () => {
+  await using stores = await TwoStores.make(FULLS);
+  const { source, target } = stores;
+  const id = await pin(source, 10);
+  const key = retentionRecordKey({ kind: 'pin', cluster, id });
+  const body = await source.get(key);
+  await send(stores);
+  await removePin(source, { cluster, id });
+  await source.put(key, body);
+  await send(stores);
+  expect((await held(target)).pins).toEqual([10]);
+});
+
+test.for<[Partial<CopyReceipt> | undefined, Partial<CopyReceipt>, boolean]>([
+  [{ sequence: 4 }, { sequence: 5 }, true],
+  [{ sequence: 5 }, { sequence: 5, host: 'cp2' }, false],
+  [undefined, { host: 'cp1' }, false],
+  [undefined, { host: 'cp2' }, true],
+  [undefined, { host: 'cp1', isPromoted: true }, true],
+])('for cp1, which has sent %j, a replica that has received %j follows another: %s', ([sent, received, expected]) => {
+  expect(followsOther({ sent: sent as CopyReceipt, received: received as CopyReceipt }, 'cp1')).toBe(expected);
 });

@@ -1,0 +1,81 @@
+import { writeFileSync } from 'node:fs';
+import type { ClusterSpec } from '@etcd-ops/bus';
+import { Identities, LocalStore, orError } from '@etcd-ops/core';
+import { rowsOfHistory, TestRepository, writeModelStore } from '@etcd-ops/core/testing';
+import { tempDir } from '@etcd-ops/test-kit';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { typeCommand } from '../command-line/testing/type-command.ts';
+import { compactCommand } from '../commands/compact.ts';
+import { chooseEncryption } from './choose-encryption.ts';
+import { optionsOfStore } from './options-of-store.ts';
+import { requireCurrentHostKeys } from './outdated-keys.ts';
+
+const KEYS = { a: await Identities.generate(), b: await Identities.generate(), x: await Identities.generate() };
+const recipientsOf = (letters: string): string[] =>
+  Object.entries(KEYS).flatMap(([letter, key]) => (letters.includes(letter) ? key.recipients : []));
+const scratch = tempDir();
+
+beforeAll(async () => {
+  const repository = new TestRepository(scratch.file('ab'));
+  const rows = rowsOfHistory([[{ key: 'a' }], [{ key: 'b' }]]);
+  writeModelStore(scratch.file('full'), rows.slice(0, 1));
+  await repository.addFull(scratch.file('full'), { createdAtMs: 1_000 });
+  await repository.addDelta(rows.slice(1), { lastObservedMs: 2_000 });
+  const flags = ['--bucket', scratch.file('ab'), '--cluster-name', 'test', '-o', 'json'];
+  await typeCommand(compactCommand, '--encryption-recipients', recipientsOf('ab').join(), ...flags);
+});
+afterAll(() => scratch.remove());
+
+/** Each letter is one of the `KEYS`. */
+interface Scene {
+  /** The recipients in the recorded settings, and in the file that those name. */
+  recorded?: string;
+  inFile?: string;
+  /** The recipients of the newest full. */
+  inUse?: 'ab';
+  named?: string;
+  /** The named recipients come from the file of `init`. */
+  isSaved?: true;
+  key?: keyof typeof KEYS;
+}
+
+function write(name: string, text: string): string {
+  writeFileSync(scratch.file(name), text, { mode: 0o600 });
+  return scratch.file(name);
+}
+
+test.for<[Scene, string]>([
+  [{}, 'plain'],
+  [{ recorded: 'ab' }, 'ab'],
+  [{ recorded: 'a', inFile: 'b' }, 'ab'],
+  [{ recorded: 'abx', inUse: 'ab' }, 'ab'],
+  [{ recorded: 'x', inUse: 'ab' }, 'does not say to which keys'],
+  [{ inUse: 'ab' }, 'does not say to which keys'],
+  [{ recorded: '' }, 'does not say to which keys'],
+  [{ key: 'a' }, 'a'],
+  [{ key: 'a', recorded: 'ab', inUse: 'ab' }, 'a'],
+  [{ key: 'a', recorded: 'x' }, 'a'],
+  [{ named: 'x', key: 'a', recorded: 'ab', inUse: 'ab' }, 'x'],
+  [{ named: 'ab', isSaved: true, inUse: 'ab' }, 'ab'],
+  [{ named: 'x', isSaved: true, inUse: 'ab' }, 'are outdated'],
+])('with %j, a further backup is: %s', async ([{ recorded, inFile, inUse, named, isSaved, key }, expected]) => {
+  using _ = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  const bucket = scratch.file(inUse ?? 'empty');
+  const recipientsFile = inFile && write('recipients', recipientsOf(inFile).join('\n'));
+  const encryption = recorded === undefined ? undefined : { recipients: recipientsOf(recorded), recipientsFile };
+  const options = {
+    ...optionsOfStore({ provider: 'Local', bucket }),
+    clusterName: 'test',
+    stateDir: scratch.file('state'),
+    savedByInit: isSaved ? ['encryptionRecipients'] : [],
+    ...(named && { encryptionRecipients: recipientsOf(named) }),
+    ...(key && { identityFile: [write('key', KEYS[key].keyFileText())] }),
+  };
+  const chosen = await orError(() => chooseEncryption(new LocalStore(bucket), { encryption } as ClusterSpec, options));
+  const accepted = expected === 'plain' ? undefined : { recipients: recipientsOf(expected) };
+  expect(chosen instanceof Error ? chosen.message : chosen).toEqual(
+    expected.includes(' ') ? expect.stringContaining(expected) : accepted,
+  );
+  const ofHost: unknown = await orError(() => requireCurrentHostKeys(options));
+  expect(ofHost instanceof Error).toBe(expected === 'are outdated');
+});
