@@ -55,6 +55,9 @@ test.each([
   { line: 'help restor', says: 'Did you mean restore?' },
   { line: 'make-mirror', says: 'Type etcd-ops mirror' },
   { line: 'migrate', says: 'Type etcd-ops v2 migrate' },
+  { line: 'rotate-key', says: '`age-keygen -o FILE`' },
+  { line: 'get a --at 10m', says: 'Did you mean --time / --snapshot?' },
+  { line: 'mirror --to http://b:2379', says: 'Did you mean --to-endpoints?' },
 ])('$line is refused with: $says', async ({ line, says }) => {
   const { exitCode, stderr } = await type(line);
   expect(exitCode).toBe(2);
@@ -64,7 +67,11 @@ test.each([
 test.each([
   ['pause', 'help changes'],
   ['service stop', 'help changes'],
+  ['config set schedule', 'help changes'],
+  ['init --schedule @hourly', 'help changes'],
   ['prune', 'gc plan'],
+  ['purge /secret', 'gc apply --before latest'],
+  ['delete nightly', 'unpin NAME'],
   ['rotate', 'init --rotate-key FILE'],
   ['backup list', 'list'],
   ['list backups', 'list'],

@@ -3,8 +3,8 @@ import { type LocalizedText, shellLine } from '@etcd-ops/texts';
 /** Words that people try for a task, by the command that does it. */
 const TASK_WORDS: Readonly<Record<string, string>> = {
   'help changes':
-    'change changes edit set reconfigure reload restart pause resume suspend stop disable maintenance move relocate upgrade update uninstall remove',
-  'help settings': 'config configuration configure settings',
+    'change changes edit set config configure reconfigure reload restart pause resume suspend stop disable maintenance move relocate upgrade update uninstall remove',
+  'help settings': 'configuration settings',
   'help retention': 'retention schedule keep',
   'help encryption': 'encrypt decrypt encryption',
   'help notifications': 'alert alerts webhook notifications',
@@ -16,7 +16,7 @@ const TASK_WORDS: Readonly<Record<string, string>> = {
   status: 'health state',
   check: 'doctor diagnose',
   verify: 'test validate prove',
-  'gc plan': 'prune purge clean cleanup forget expire delete rm',
+  'gc plan': 'prune purge clean cleanup forget expire delete rm erase',
   rollback: 'undo revert',
   recover: 'repair fix',
   'recover space': 'defragment shrink',
@@ -27,6 +27,24 @@ const TASK_WORDS: Readonly<Record<string, string>> = {
   usage: 'du size',
   ui: 'console web dashboard',
 };
+
+/** The further steps of tasks that the suggested command does not finish alone. */
+export const TASK_STEPS: Readonly<Record<string, LocalizedText>> = {
+  'init --rotate-key FILE': {
+    en: 'First make the new key with `age-keygen -o FILE`. ',
+    zh: '请先用 `age-keygen -o FILE` 生成新密钥。',
+  },
+  'gc plan': {
+    en: '`etcd-ops unpin NAME` leaves a named backup to the retention. To erase a value, delete it in etcd, unpin the backups that hold it, and run `etcd-ops backup` and `etcd-ops gc apply --before latest`. ',
+    zh: '`etcd-ops unpin NAME` 把命名备份交由保留策略处理。要彻底清除某个值，请在 etcd 中删除它，对含有它的备份执行 unpin，再运行 `etcd-ops backup` 和 `etcd-ops gc apply --before latest`。',
+  },
+};
+
+/** Flags of other tools, and ours for the same purpose. */
+export const FLAG_WORDS: readonly (readonly [word: RegExp, meant: readonly string[]])[] = [
+  [/^--(?:at|as-of|when|date)$/, ['--time', '--snapshot']],
+  [/^--(?:to|target|dest)$/, ['--to-endpoints', '--to-bucket', '--to-file']],
+];
 
 /** Returns the command for a word that names a task, such as `gc plan` for `prune`. */
 export function commandForWord(word: string): string | undefined {

@@ -2,7 +2,7 @@ import { nearestName } from '@etcd-ops/core';
 import { type LocalizedText, UsageError, type UsageProblem } from '@etcd-ops/texts';
 import type { Command } from './define-command.ts';
 import { flagsByName, flagsOf, type NamedFlag, spellings } from './flag-index.ts';
-import { commandForWord } from './near-misses.ts';
+import { commandForWord, FLAG_WORDS, TASK_STEPS } from './near-misses.ts';
 import { variablesOf } from './resolve-options.ts';
 
 /** Returns the error for an unknown command, which suggests the most similar one. */
@@ -21,12 +21,13 @@ export function unknownCommand(name: string, names: readonly string[]): UsageErr
   const meant = commandForWord(name);
   const nearest = meant === undefined ? nearestName(name, names) : `\`etcd-ops ${meant}\``;
   const suggestion = nearest === undefined ? NO_SUGGESTION : didYouMean(nearest);
+  const steps = TASK_STEPS[meant ?? ''] ?? NO_SUGGESTION;
   return new UsageError([
     {
       message: { en: `There is no command ${name}`, zh: `没有子命令 ${name}` },
       remedy: {
-        en: `${suggestion.en}\`etcd-ops help all\` lists all commands.`,
-        zh: `${suggestion.zh}\`etcd-ops help all\` 列出全部子命令。`,
+        en: `${suggestion.en}${steps.en}\`etcd-ops help all\` lists all commands.`,
+        zh: `${suggestion.zh}${steps.zh}\`etcd-ops help all\` 列出全部子命令。`,
       },
     },
   ]);
@@ -37,10 +38,12 @@ export function unknownFlag(spelling: string, command: Command, commands: readon
     ...spellings(named),
     ...(named.flag.kind === 'boolean' ? [`--no-${named.name}`] : []),
   ]);
+  const meant = FLAG_WORDS.find(([word]) => word.test(spelling))?.[1].filter((flag) => known.includes(flag));
   // Other tools use one dash, camel case or underscores.
-  const nearest = nearestName(`--${kebab(spelling.replace(/^-+/, ''))}`, known);
+  const nearest = meant?.join(' / ') || nearestName(`--${kebab(spelling.replace(/^-+/, ''))}`, known);
   const owners = commands.filter((other) => flagsByName(flagsOf(other)).has(spelling.replace(/^-+/, '')));
-  const suggestion = nearest !== undefined ? didYouMean(nearest) : belongsTo(owners);
+  const isSetting = command.name === 'init' && owners.some(({ name }) => name === 'snapshot');
+  const suggestion = nearest !== undefined ? didYouMean(nearest) : isSetting ? IN_FILE : belongsTo(owners);
   return {
     message: {
       en: `There is no flag ${spelling} on etcd-ops ${command.name}`,
@@ -54,6 +57,11 @@ export function unknownFlag(spelling: string, command: Command, commands: readon
 }
 
 const NO_SUGGESTION: LocalizedText = { en: '', zh: '' };
+
+const IN_FILE: LocalizedText = {
+  en: "It is a flag of the daemon. After init, write it into the daemon's config.yaml without the dashes, as `etcd-ops help changes` shows. ",
+  zh: '它是守护进程的参数。请在 init 之后去掉前面的横线，把它写入守护进程的 config.yaml，见 `etcd-ops help changes`。',
+};
 
 export function didYouMean(nearest: string): LocalizedText {
   return { en: `Did you mean ${nearest}? `, zh: `是否想写 ${nearest}？` };
