@@ -51,7 +51,7 @@ test('a machine that missed a rotation stores nothing until it is updated', skip
   for (const value of ['leaked', 'replaced']) await keys.put('password', value);
   await init(host, '--role', 'host', ...where);
   await init(desk, '--role', 'workstation', ...where, '--identity-file', join(host.home, 'prod-recovery-key.txt'));
-  await init(host, '--rotate-key', newKeyFile);
+  expect(await init(host, '--rotate-key', newKeyFile)).toContain('until you restart it');
 
   const refused = { exitCode: 2, stderr: expect.stringContaining('etcd-ops init --identity-file') };
   expect(await desk.run(['backup', '--name', 'audit'])).toMatchObject(refused);

@@ -39,8 +39,8 @@ export async function planMove(
         zh: `守护进程（进程 ${running.daemonPid}）仍在向 ${from} 备份`,
       },
       remedy: {
-        en: 'Nothing was changed. Stop the daemon, run this command again, and then start the daemon.',
-        zh: '未做任何更改。请停止守护进程，再次运行本命令，然后启动守护进程。',
+        en: 'Nothing was changed. Stop the daemon, run this command again with --overwrite, and then start the daemon.',
+        zh: '未做任何更改。请停止守护进程，加上 --overwrite 再次运行本命令，然后启动守护进程。',
       },
     });
   }

@@ -48,12 +48,13 @@ const EN = {
   proven: (name: string) => `A backup of ${name} was restored, and is EQUAL to etcd.`,
   connected: (name: string) => `This machine is set up for the backups of ${name}.`,
   noDaemon: 'No daemon was started. For continuous backups, run:',
+  restart: 'A daemon that already runs keeps its earlier settings until you restart it. If none runs, start one:',
   orInstall: 'On a host with systemd, `sudo etcd-ops init --install-service` installs it as a service.',
   installs: 'is installed first, with the user etcd-ops',
   safe: 'Keep these in a safe place outside the cluster. They are all that a restore needs:',
   safeForEtcd: 'Keep these in a safe place outside the cluster. A restore of etcd needs them:',
   rotated:
-    'This host now encrypts to the new keys. Run the same command on every other host, and then remove the key file from them.',
+    'The settings of this host now name the new keys. Run the same command on every other host, and then remove the key file from them.',
   moveKey: (path: string) => `the recovery key ${path}; then remove it from this host`,
   ownKey: 'your recovery key',
   credentials: 'the credentials of the store',
@@ -100,11 +101,12 @@ const TEXTS: Record<Language, typeof EN> = {
     proven: (name) => `已恢复 ${name} 的一份备份，与 etcd 完全一致（EQUAL）。`,
     connected: (name) => `本机已完成 ${name} 备份的设置。`,
     noDaemon: '尚未启动守护进程。如需持续备份，请运行：',
+    restart: '已在运行的守护进程在重启之前仍使用原先的设置。若没有守护进程在运行，请启动：',
     orInstall: '在使用 systemd 的主机上，可用 `sudo etcd-ops init --install-service` 将其安装为服务。',
     installs: '会先安装该服务及用户 etcd-ops',
     safe: '请把以下内容妥善保管在集群之外。有了它们就能恢复：',
     safeForEtcd: '请把以下内容妥善保管在集群之外。恢复 etcd 需要它们：',
-    rotated: '本机现已改用新密钥加密。请在其他每台主机上运行同一命令，然后从这些主机上删除密钥文件。',
+    rotated: '本机的设置现已改用新密钥。请在其他每台主机上运行同一命令，然后从这些主机上删除密钥文件。',
     moveKey: (path) => `恢复密钥 ${path}；随后请将它从本机删除`,
     ownKey: '你的恢复密钥',
     credentials: '存储的凭证',
@@ -221,7 +223,7 @@ export function renderOutcome(
     lacksFiles && texts.kubernetes,
     plan.isRotation && texts.rotated,
     result.steps.includes('backup')
-      ? `${texts.noDaemon}\n    ${start}`
+      ? `${draft.earlier.has('standby') ? texts.restart : texts.noDaemon}\n    ${start}`
       : `${texts.next} ${line('etcd-ops', 'status', ...config)}`,
     result.role === 'host' && service === undefined && config.length === 0 && texts.orInstall,
   ]
