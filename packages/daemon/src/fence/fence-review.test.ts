@@ -40,6 +40,8 @@ test.for<[string, string, Scene]>([
   ['its own interrupted dispute', 'disputing 2, claimed', { dispute: {} }],
   ['the dispute of a third host', 'cloned, claimed', { dispute: { host: 'x' } }],
   ['an earlier defeat', 'cloned, forgot', { dispute: { host: 'x', timeline: 1, isChosen: true } }],
+  ['an earlier defeat without proof', 'cloned', { end: { rows: 'unknown' }, dispute: { timeline: 1, isChosen: true } }],
+  ['a choice on its own timeline', 'disputing 1', { end: { timeline: 1 }, dispute: { timeline: 1, isChosen: true } }],
   ['an open dispute with a dead rival', 'disputing 2, claimed', { ...DISPUTING, rival: { state: 'ended' } }],
   ['a dispute with a replaced etcd', 'free, claimed', { ...DISPUTING, end: { clusterId: '9' } }],
   ['a dispute about equal rows', 'cloned', { ...DISPUTING, end: { rows: 'same' } }],

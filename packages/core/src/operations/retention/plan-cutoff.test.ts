@@ -28,6 +28,8 @@ interface Scene {
   own?: Partial<SampleFull>;
   later?: SampleFull;
   cutoff?: Partial<Cutoff>;
+  /** The delta 16-20 is missing. */
+  hasGap?: true;
   pin?: { revision: number; untilMs?: number };
 }
 
@@ -44,15 +46,18 @@ test.for<[string, Scene, string]>([
   ['a new cluster with low revisions', { later: { timeline: 2, revision: 5, compact: 5 } }, '10 11-15 16-20'],
   ['an earlier pin', { pin: { revision: 12 } }, '16-20, spares 12'],
   ['an earlier pin that has expired', { pin: { revision: 12, untilMs: minute(50) } }, '10 11-15 16-20'],
+  ['a pin of the oldest state', { pin: { revision: 10 } }, '11-15 16-20, spares 10'],
+  ['a pin of the last state before a gap', { hasGap: true, pin: { revision: 15 } }, ', spares 15'],
+  ['a revision in a gap', { hasGap: true, cutoff: { revision: 18 } }, '10 11-15'],
   ['a later pin', { pin: { revision: 22 } }, '10 11-15 16-20'],
   ['the middle of a delta', { cutoff: { revision: 22 } }, '10 11-15 16-20 20 21-25, rebuilds 22, trims 21'],
-])('a cutoff with %s', async ([, { own, later, cutoff, pin }, expected]) => {
+])('a cutoff with %s', async ([, { own, later, cutoff, hasGap, pin }, expected]) => {
   await using dir = tempDir();
   const store = new LocalStore(dir.path);
   for (const full of [{ revision: 10 }, { revision: 20, ...REBUILT, ...own }, later]) {
     if (full !== undefined) await putFull(store, full);
   }
-  for (const first of [11, 16, 21, 26]) await putDelta(store, { first, last: first + 4 });
+  for (const first of hasGap ? [11, 21, 26] : [11, 16, 21, 26]) await putDelta(store, { first, last: first + 4 });
   if (pin !== undefined) {
     const { revision, ...expiry } = pin;
     const target = { kind: 'revision', revision } as const;
