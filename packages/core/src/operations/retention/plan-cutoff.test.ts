@@ -54,7 +54,7 @@ test.for<[string, Scene, string]>([
 ])('a cutoff with %s', async ([, { own, later, cutoff, hasGap, pin }, expected]) => {
   await using dir = tempDir();
   const store = new LocalStore(dir.path);
-  for (const full of [{ revision: 10 }, { revision: 20, ...REBUILT, ...own }, later]) {
+  for (const full of [{ revision: 10, compact: 10 }, { revision: 20, ...REBUILT, ...own }, later]) {
     if (full !== undefined) await putFull(store, full);
   }
   for (const first of hasGap ? [11, 21, 26] : [11, 16, 21, 26]) await putDelta(store, { first, last: first + 4 });
