@@ -28,7 +28,9 @@ test.for([
     seen.resolve(currentPace() !== undefined);
     return {};
   };
-  await using _uploader = await fixture.run(createTaskService({ name: 'uploader', context, kind: 'full', handler }));
+  await using _uploader = await fixture.run(
+    createTaskService({ name: 'uploader', context, kind: 'full', concurrencyMax: 1, handler }),
+  );
   const ask = () => requestFull(fixture.bus, 'prod');
   expect(await (isRecovery ? neverPaced(ask) : ask())).toMatchObject({ outcome: 'accepted' });
   expect(await seen.promise).toBe(isPaced);

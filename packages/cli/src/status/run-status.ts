@@ -192,9 +192,9 @@ function notTakenOver(): EtcdOpsError {
     message: { en: 'The standby of this host has not taken over', zh: '本机的待命守护进程尚未接管' },
     cause: new Error('It waits until the store takes writes and etcd answers.'),
     facts: { whyZh: '它在等待存储可以写入且 etcd 有响应。' },
-    remedy: (say) => ({
-      en: `Test both with ${say.command('check')}. The log of the daemon names what it waits for.`,
-      zh: `请用 ${say.command('check')} 检查两者。守护进程的日志会说明它在等待什么。`,
+    remedy: (surface) => ({
+      en: `Test both with ${surface.command('check')}. The log of the daemon names what it waits for.`,
+      zh: `请用 ${surface.command('check')} 检查两者。守护进程的日志会说明它在等待什么。`,
     }),
   });
 }

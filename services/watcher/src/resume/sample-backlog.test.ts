@@ -8,9 +8,9 @@ const HEAD = 5_000;
 /** Samples a history in which each revision has two rows, and `bytesOf` gives their sum by its distance from the head. */
 async function sample(after: number, bytesOf: (distance: number) => number | 'compacted'): Promise<number[]> {
   const watch = ({ startRevision, sink, signal }: WatchOptions): Watch => {
-    for (let main = startRevision; main <= HEAD && signal?.aborted !== true; main++) {
+    for (let main = startRevision; main <= HEAD; main++) {
       const bytes = bytesOf(HEAD - main);
-      if (bytes === 'compacted') break;
+      if (bytes === 'compacted' || signal?.aborted === true) break;
       const row = ByteSlice.of(Buffer.alloc(bytes / 2));
       sink.row(main, false, row, 0n);
       sink.row(main, false, row, 0n);
@@ -18,7 +18,9 @@ async function sample(after: number, bytesOf: (distance: number) => number | 'co
     return { closed: Promise.resolve({ kind: 'aborted' }) } as Watch;
   };
   const signal = new AbortController().signal;
-  return await Array.fromAsync(sampleBacklog({ watch }, { after, headRevision: HEAD, signal }));
+  const means: number[] = [];
+  for await (const mean of sampleBacklog({ watch }, { after, headRevision: HEAD, signal })) means.push(mean);
+  return means;
 }
 
 test('a burst is seen behind the small writes that followed it', async () => {
