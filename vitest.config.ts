@@ -17,11 +17,11 @@ const tests = (suffix: string): string[] => [
 
 const nightlyFiles = Object.keys(NIGHTLY_FILES).map(testPath);
 const projects = [
-  ...TEST_KINDS.map(({ name, suffix, tier }) => {
+  ...TEST_KINDS.map(({ name, suffix, isLight }) => {
     const narrower = TEST_KINDS.filter((other) => other.name !== name && other.suffix.endsWith(suffix));
     return {
       name,
-      tier,
+      tier: isLight === true ? ('quick' as const) : ('slow' as const),
       include: tests(suffix),
       exclude: [...narrower.map((other) => `**/*${other.suffix}`), ...nightlyFiles],
     };

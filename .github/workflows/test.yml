@@ -25,6 +25,7 @@ jobs:
         env:
           # On Linux, no quick test may be skipped without a listed reason. macOS lacks /proc and flock, which some need.
           ETCD_OPS_TEST_RELEASE: ${{ runner.os == 'Linux' && '1' || '' }}
+      - run: bin/test --project path
 
   check:
     runs-on: ubuntu-24.04

@@ -46,7 +46,6 @@ export const AREAS: Readonly<Record<string, Area>> = {
       'packages/cli/src/retention/*.test.ts',
       'packages/service-kit/src/{held-retention,kept-spec,weakened-settings}.test.ts',
       'packages/core/src/operations/retention/plan-cutoff.test.ts',
-      'services/restorer/src/store-cost.test.ts',
       'test/src/model/model.test.ts',
     ],
   },

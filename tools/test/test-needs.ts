@@ -28,14 +28,15 @@ export type Need = keyof typeof NEEDS | 'server';
 
 /** Tests with real servers start them through many helpers, so they always need them. The quick tier needs no other program. */
 export function needsOf(tests: readonly string[]): Need[] {
-  const slow = tests.filter((test) => kindOfTest(test).tier === 'slow');
+  const slow = tests.filter((test) => kindOfTest(test).isLight !== true);
   const texts = new Map<string, string>();
   for (const test of slow) collect(test, texts);
   const hasRealParts = slow.some((test) => kindOfTest(test).name !== 'slow');
   const needed = (Object.keys(NEEDS) as (keyof typeof NEEDS)[]).filter(
     (need) => (need === 'servers' && hasRealParts) || [...texts.values()].some((text) => NEEDS[need].test(text)),
   );
-  return tests.some(isQuickWithServers) ? ['server', ...needed] : needed;
+  const hasOneServer = tests.some((test) => isQuickWithServers(test) || kindOfTest(test).name === 'path');
+  return hasOneServer ? ['server', ...needed] : needed;
 }
 
 function collect(path: string, texts: Map<string, string>): void {

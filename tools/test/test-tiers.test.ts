@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { vitestArguments } from './test-tiers.ts';
 
 const QUICK = ['--project=quick'];
-const SLOW = ['--project=slow', '--project=integration', '--project=e2e', '--project=chaos'];
+const SLOW = ['--project=path', '--project=slow', '--project=integration', '--project=e2e', '--project=chaos'];
 const NIGHTLY = '--project=nightly';
 
 test.each([
@@ -12,6 +12,7 @@ test.each([
     ['--quick', 'mirror'],
     [...QUICK, 'mirror'],
   ],
+  [['--oldest'], [...QUICK, '--project=path']],
   [['--slow'], SLOW],
   [
     ['--slow', '--nightly'],

@@ -4,10 +4,13 @@ export interface TestKind {
   readonly name: string;
   readonly suffix: string;
   readonly tier: 'quick' | 'slow';
+  /** It needs only what the quick tier has, and so runs with the settings and the versions of that tier. */
+  readonly isLight?: true;
 }
 
 export const TEST_KINDS: readonly TestKind[] = [
-  { name: 'quick', suffix: '.test.ts', tier: 'quick' },
+  { name: 'quick', suffix: '.test.ts', tier: 'quick', isLight: true },
+  { name: 'path', suffix: '.path.test.ts', tier: 'slow', isLight: true },
   { name: 'slow', suffix: '.slow.test.ts', tier: 'slow' },
   { name: 'integration', suffix: '.integration.test.ts', tier: 'slow' },
   { name: 'e2e', suffix: '.e2e.test.ts', tier: 'slow' },
@@ -37,8 +40,9 @@ export function vitestArguments(given: readonly string[]): string[] {
   const hasFilter = passed.some((word) => !word.startsWith('-') || /^(?:-t|--testNamePattern)=/.test(word));
   const tier = given.includes('--slow') ? 'slow' : 'quick';
   const isAll = given.includes('--all') || (hasFilter && !given.includes(`--${tier}`));
-  const kinds = TEST_KINDS.filter((kind) => isAll || kind.tier === tier);
-  const hasSlow = kinds.some((kind) => kind.tier === 'slow');
+  const isOfVersions = given.includes('--oldest') || given.includes('--newest');
+  const kinds = TEST_KINDS.filter((kind) => isAll || kind.tier === tier || (isOfVersions && kind.isLight === true));
+  const hasSlow = isAll || tier === 'slow';
   const nightly = hasSlow && (hasFilter || given.includes('--nightly')) ? ['--project=nightly'] : [];
   return [...kinds.map(({ name }) => `--project=${name}`), ...nightly, ...passed];
 }

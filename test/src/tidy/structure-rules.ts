@@ -148,11 +148,11 @@ export const relativeImportsStayInside: Rule = (files) =>
 /** A test that no project of vitest.config.ts includes would never run, without any warning. */
 export const testsAreFound: Rule = (files) =>
   files
-    .filter(({ path }) => /\.(?:test|spec|quick|slow|integration|e2e|chaos)\.[cm]?[jt]sx?$/.test(path))
+    .filter(({ path }) => /\.(?:test|spec|quick|path|slow|integration|e2e|chaos)\.[cm]?[jt]sx?$/.test(path))
     .filter(({ path }) => !/^(?:(?:(?:packages|services|test)\/[^/]+|test|bench)\/src|tools)\/.+\.test\.ts$/.test(path))
     .map(
       ({ path }) =>
-        `${path} is never run: tests are src/**/name[.quick|.slow|.integration|.e2e|.chaos].test.ts of a package`,
+        `${path} is never run: tests are src/**/name[.quick|.path|.slow|.integration|.e2e|.chaos].test.ts of a package`,
     );
 
 const TERMINAL_OR_HTTP =

@@ -1,6 +1,6 @@
 import type { Command, NamedFlag } from '@etcd-ops/cli';
 
-/** Returns the line of a command as `released-flags.test.ts` of the command line reads it. */
+/** Returns the line of a command as `released-flags.slow.test.ts` of the command line reads it. */
 export function flagLine(
   { name, argument }: Command,
   flags: readonly NamedFlag[],
