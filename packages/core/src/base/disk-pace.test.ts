@@ -56,7 +56,13 @@ test.each([
   pace.isHurried = () => isHurried;
   await paced(write, pace);
   expect(pace.restedMs).toBe(0);
-  expect(syncsMs.length).toBeLessThan(20);
+  expect(syncsMs.length).toBeLessThan(25);
+});
+
+test('a few syncs that find nothing to write do not lead to a long one', async () => {
+  const { pace } = simulate(30);
+  for (let count = 0; count < 3; count++) await pace.sync({ datasync: async () => undefined }, pace.pieceBytes);
+  expect(pace.pieceBytes).toBeLessThan(2 * MIB);
 });
 
 test('reads from the disk are small and earn rests', async () => {

@@ -12,6 +12,8 @@ const PIECE_MS = 25;
 export const PIECE_BYTES_MIN = MIB;
 /** A cloud volume slows down at once when its burst ends. At 30 MB/s this is still well below an election timeout. */
 const PIECE_BYTES_MAX = 8 * MIB;
+/** A sync also seems fast when the kernel has just written its data by itself, so pieces grow slowly. */
+const PIECE_GROWTH_MAX = 1.25;
 /** With this rest for each busy millisecond, a job takes 40 % of a slow disk's time. */
 const REST_RATIO = 1.5;
 /** The time that a disk of 400 MB/s would need earns no rest, so faster disks work at their full speed. */
@@ -65,8 +67,8 @@ export class DiskPace {
   /** Syncs a file that has `bytes` of new data, and derives the next piece and the next rest from the time. */
   async sync(file: { datasync(): Promise<void> }, bytes: number): Promise<void> {
     const { ms } = await this.#transfer(() => file.datasync(), bytes);
-    const fitting = Math.floor((bytes * PIECE_MS) / Math.max(ms, 1));
-    this.#pieceBytes = Math.max(PIECE_BYTES_MIN, Math.min(fitting, 2 * this.#pieceBytes, PIECE_BYTES_MAX));
+    const fitting = Math.min((bytes * PIECE_MS) / Math.max(ms, 1), PIECE_GROWTH_MAX * this.#pieceBytes);
+    this.#pieceBytes = Math.max(PIECE_BYTES_MIN, Math.min(Math.floor(fitting), PIECE_BYTES_MAX));
   }
 
   /** Reads, and takes the rest that this has earned. Reads from the page cache neither wait for their turn nor rest. */
