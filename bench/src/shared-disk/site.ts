@@ -40,7 +40,7 @@ export type Site = Awaited<ReturnType<typeof startSite>>;
 export async function startSite(stack: AsyncDisposableStack, { checkout, databaseBytes, randomShare }: SiteOptions) {
   const scratch = tempDir('etcd-ops-bench-');
   stack.defer(() => scratch.remove());
-  const disk = stack.use(await mountSlowDisk(scratch.path, 4 * databaseBytes + 1e9));
+  const disk = stack.use(await mountSlowDisk(scratch.path, 6 * databaseBytes + 1e9));
   const members = await planMembers(3, scratch.path);
   members[0]!.dataDir = join(disk.path, 'etcd');
   const extraFlags = [`--quota-backend-bytes=${8 * 2 ** 30}`];
