@@ -2,11 +2,12 @@
  * Measures what etcd's clients feel while the daemon works on the leader's disk:
  *
  *     TMPDIR=/dev/shm unshare -m node bench/src/shared-disk-bench.ts [--megabytes 500,2000] [--rates 125,30]
- *       [--jobs full,proof] [--random-share 0.25] [--checkout DIR] > bench/results/shared-disk-<date>.txt
+ *       [--jobs full,proof] [--random-share 0.25] [--checkout DIR] [--followers DIR] > bench/results/shared-disk-<date>.txt
  *
  * A client begins 25 writes a second, whether or not the earlier ones have ended. `written` and `space` are multiples
  * of the database, and `written` leaves out what the client's writes cost an idle disk. `--checkout` measures another
  * version. Needs Linux, root, FUSE, etcd 3.5, MinIO, and in TMPDIR twelve times the size of the database.
+ * `--followers` takes the data of the other two members to a quiet disk, which leaves memory for a large proof's etcd.
  */
 import { rm } from 'node:fs/promises';
 import { cpus, loadavg } from 'node:os';
@@ -23,6 +24,7 @@ const { values } = parseArgs({
     rates: { type: 'string', default: '125,30' },
     jobs: { type: 'string', default: Object.keys(JOBS).join() },
     'random-share': { type: 'string', default: '0.25' },
+    followers: { type: 'string' },
     checkout: { type: 'string', default: join(import.meta.dirname, '..', '..') },
   },
 });
@@ -37,7 +39,8 @@ printRow(COLUMNS);
 for (const megabytes of values.megabytes.split(',').map(Number)) {
   await using stack = new AsyncDisposableStack();
   const randomShare = Number(values['random-share']);
-  const site = await startSite(stack, { checkout: values.checkout, databaseBytes: megabytes * 1e6, randomShare });
+  const { checkout, followers } = values;
+  const site = await startSite(stack, { checkout, followers, databaseBytes: megabytes * 1e6, randomShare });
   await site.write(1);
   await site.compact();
   await site.startDaemon();

@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { randomBytes, randomUUID } from 'node:crypto';
-import { readFile, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { connectBus, dispatchTask, findResult, positionKey, positions, type TaskInput } from '@etcd-ops/bus';
@@ -29,6 +29,8 @@ const WAITING = { timeoutMs: 3_600_000, pollMs: 200 };
 export interface SiteOptions {
   /** The checkout whose program is measured. */
   checkout: string;
+  /** Where the other two members keep their data; default: the temporary folder. */
+  followers: string | undefined;
   databaseBytes: number;
   /** The share of each value that does not compress. */
   randomShare: number;
@@ -37,11 +39,14 @@ export interface SiteOptions {
 export type Site = Awaited<ReturnType<typeof startSite>>;
 
 /** Starts three members and a bucket. The first member and the daemon share the slow disk. */
-export async function startSite(stack: AsyncDisposableStack, { checkout, databaseBytes, randomShare }: SiteOptions) {
+export async function startSite(stack: AsyncDisposableStack, options: SiteOptions) {
+  const { checkout, databaseBytes, randomShare } = options;
   const scratch = tempDir('etcd-ops-bench-');
   stack.defer(() => scratch.remove());
   const disk = stack.use(await mountSlowDisk(scratch.path, 6 * databaseBytes + 1e9));
-  const members = await planMembers(3, scratch.path);
+  const followers = await mkdtemp(join(options.followers ?? scratch.path, 'etcd-ops-followers-'));
+  stack.defer(() => rm(followers, { recursive: true }));
+  const members = await planMembers(3, followers);
   members[0]!.dataDir = join(disk.path, 'etcd');
   const extraFlags = [`--quota-backend-bytes=${8 * 2 ** 30}`];
   const etcd = stack.use(await startEtcd({ version: ETCD_VERSION, members, fsync: true, extraFlags }));
