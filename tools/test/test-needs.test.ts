@@ -16,5 +16,5 @@ it('fetches servers for each test with real servers', () => {
 });
 
 it('fetches one version of the servers, and nothing else, for the quick tier', () => {
-  expect(needsOf(['test/src/backup/backup.quick.test.ts', 'tools/test/test-needs.test.ts'])).toEqual(['server']);
+  expect(needsOf(['test/src/restore/restore.quick.test.ts', 'tools/test/test-needs.test.ts'])).toEqual(['server']);
 });
