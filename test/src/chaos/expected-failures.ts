@@ -34,6 +34,14 @@ export const EXPECTED_FAILURES: Readonly<Record<string, ExpectedFailure>> = {
       'NATS delivers a task that went to a hanging node again only after the 30 seconds of its acknowledgement ' +
       'timeout. A shorter timeout would take tasks away from workers that are only busy.',
   },
+  'page-during-repeated-waits': {
+    drill: 'admin',
+    round: /recreate-[a-z-]+,(?:.+,)?(?:recreate-[a-z-]+|reboot|kill-daemon|upgrade|fail-over)/,
+    finding: /^harmless acts have paged somebody: not-stored open, not-stored ended$/,
+    reason:
+      'A renamed host may be a clone, so it waits two minutes before it writes. Each restart begins that wait anew, ' +
+      'and a standby has its own. The alert is true then: no change has reached the store for over three minutes.',
+  },
   'rehearsal-during-repeated-waits': {
     drill: 'admin',
     round: /recreate-[a-z-]+,(?:recreate-[a-z-]+|reboot|kill-daemon|pause-daemon|upgrade),rehearse/,

@@ -92,3 +92,44 @@ test('of two daemons one backs the cluster up, and the other takes over when it 
   await atWork.get(waiting)!.stop();
   await Promise.all(ends);
 });
+
+test.for([
+  { daemon: 'without a record looks for a rival in every poll', isActive: false },
+  { daemon: 'that backs up lists the writers less often', isActive: true },
+])('a daemon $daemon', async ({ isActive }, context) => {
+  const reason = missingServers();
+  if (reason !== undefined) return context.skip(reason);
+  await using scratch = tempDir();
+  await using etcd = await startEtcd();
+  const store = { provider: 'Local', bucket: scratch.file('store') };
+  const cluster = clusterSpecSchema.parse({ version: 1, name: 'prod', endpoints: [etcd.endpoint], store });
+  const stateDir = scratch.file('state');
+  const http = { host: '127.0.0.1', port: 0 };
+  const logger = createLogger({ level: 'silent', name: 'test' });
+  const writers = new WriterPoll(cluster.name, () => openStore(cluster.store), systemClock);
+  const fenceFiles = new FenceFiles(stateDir, cluster);
+  let skipped = 0;
+  await runWhenElected({
+    cluster,
+    stateDir,
+    writers,
+    fenceFiles,
+    http,
+    logger,
+    cancelOnSignal: () => ({ signal: context.signal, [Symbol.dispose]: () => undefined }),
+    pollPeriodMs: POLL_PERIOD_MS,
+    // A daemon without a cluster writes no record, like one that waits for its predecessor.
+    start: () => startDaemon({ stateDir, clusters: isActive ? [cluster] : [], restoreRoots: [], logger, http }),
+    run: async (daemon) => {
+      // Each poll reads the fence, and then lists the writers unless it skips that.
+      const [polls, listings] = [vi.spyOn(fenceFiles, 'readRefusal'), vi.spyOn(writers, 'list')];
+      await eventually(() => {
+        skipped =
+          polls.mock.settledResults.filter(({ type }) => type === 'fulfilled').length - listings.mock.calls.length;
+        return isActive ? skipped > 0 : polls.mock.calls.length > 15;
+      }, WAIT).finally(() => daemon.stop());
+      return true;
+    },
+  });
+  expect(skipped > 0).toBe(isActive);
+});

@@ -27,7 +27,7 @@ export interface StandbyOptions {
 }
 
 const POLL_PERIOD_MS = 10_000;
-/** After this many polls, the writers are listed only in every sixth poll, because conflicts mostly arise when daemons start together. */
+/** After this many polls as the active daemon, the writers are listed only in every sixth poll, because conflicts mostly arise when daemons start together. */
 const POLLS_PER_LISTING = 6;
 /** The file with the writer id of the daemon that ran here last. Its record is still valid after a crash, but is no reason to wait. */
 const OWN_WRITER = 'writer-id';
@@ -126,7 +126,10 @@ function watchActiveRole(daemon: Daemon, options: StandbyOptions): Disposable & 
     polledAtMs = Date.now();
     if (++polls > POLLS_PER_LISTING && polls % POLLS_PER_LISTING !== 0) return undefined;
     const first = writers.active(await writers.list());
-    return first?.writer === own ? undefined : first?.record.host;
+    if (first?.writer === own) return undefined;
+    // A daemon that still waits for its predecessor has no record, so a standby may take over at any time.
+    polls = 0;
+    return first?.record.host;
   };
   const poll = async (): Promise<void> => {
     const writer = await fleetId(daemon.bus);

@@ -49,7 +49,7 @@ export async function runRound(acts: readonly ActName[], random: Random): Promis
           ?.every(isTrue) === true;
       if (!isAcceptable) findings.push('status is not well after harmless acts');
       const alerts = listAlerts(site).filter((alert) => !isSkewed || !alert.startsWith('clocks-differ'));
-      if (alerts.length > 0) findings.push('harmless acts have paged somebody');
+      if (alerts.length > 0) findings.push(`harmless acts have paged somebody: ${alerts.join(', ')}`);
     }
     // Another alarm may keep the heartbeat of a clone back, and then the oracle has no claim to refute.
     if (/writes nothing to the repository|written by +the host clone/.test(transcript.at(-1)!)) {
