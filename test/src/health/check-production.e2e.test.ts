@@ -1,6 +1,7 @@
 import { readdirSync } from 'node:fs';
 import type { DescribedProblem } from '@etcd-ops/actions/health';
 import { listProofs } from '@etcd-ops/core';
+import { registerDaemon } from '@etcd-ops/daemon';
 import { undescribedPaths } from '@etcd-ops/docs';
 import { eventually, skipFor } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
@@ -88,6 +89,12 @@ describe('`check` and the console, where the daemons have no private key', skipF
     for (const host of production.hosts.toReversed()) await host.daemon.stop();
     expect(await check('workstation')).toMatchObject({ ids: ['no-daemon', 'nothing-proven'], exitCode: 0 });
     expect((await check('workstation', '--fail-on-critical')).exitCode).toBe(8);
+    const stateDir = production.scratch.file('standby-state');
+    const readMessage = async () => (await check('workstation', '--state-dir', stateDir)).problems[0]!.message;
+    expect(await readMessage()).toContain('No daemon answers');
+    // The process of this test stands in for a standby that cannot take over.
+    registerDaemon({ stateDir, clusters: [], isStandby: true }, {});
+    expect(await readMessage()).toContain('stands by');
 
     await production.hosts[0].restartDaemon(['--identity-file', production.identityFile]);
     await production.shell('active').run(['status']);

@@ -65,6 +65,8 @@ export interface CheckRequest {
   askReport: (pins: readonly string[] | undefined) => Promise<ServicesReport | undefined>;
   /** Returns the problems of this host, where no services report. */
   findHostProblems?: (backups: BackupFacts | EtcdOpsError) => Promise<HealthProblem[]>;
+  /** Returns why the daemon of this host runs without backing up, if it does. */
+  findIdleDaemon?: () => HealthProblem[] | undefined;
   signal: AbortSignal;
   /** The results of the caller's own checks. */
   moreFindings?: readonly CheckFinding[] | undefined;
@@ -126,7 +128,8 @@ export async function checkCluster(request: CheckRequest): Promise<CheckResult> 
   };
   const { problems, invariants } = judgeCluster(facts, { nowMs: Date.now(), limits });
   const isUnattended = needsStoredReport && stored.isUnattended === true;
-  const ofServices = services?.problems.length ? services.problems : isUnattended ? judgeServices(undefined) : [];
+  const ofAbsence = isUnattended ? (request.findIdleDaemon?.() ?? judgeServices(undefined)) : [];
+  const ofServices = services?.problems.length ? services.problems : ofAbsence;
   return {
     findings,
     problems: mostUrgentFirst([...problems, ...ofServices, ...probeProblems(findings, problems)]),

@@ -53,11 +53,17 @@ export function judgeHealth(facts: HealthFacts, options: JudgeOptions): HealthPr
 }
 
 /** Returns the problems of a daemon or fleet as a whole. `services` is undefined when none has answered. */
-export function judgeServices(services: Readonly<Record<string, boolean>> | undefined): HealthProblem[] {
+export function judgeServices(
+  services: Readonly<Record<string, boolean>> | undefined,
+  { isFleet = true } = {},
+): HealthProblem[] {
   if (services === undefined) return [{ id: 'no-daemon', facts: {} }];
   const problems = Object.keys(services)
     .filter((service) => !services[service])
-    .map((service): HealthProblem => ({ id: 'service-missing', facts: { service } }));
+    .map((service): HealthProblem => ({
+      id: 'service-missing',
+      facts: { service, ...(!isFleet && { isOfDaemon: true }) },
+    }));
   const unknown = SERVICES.filter((service) => services[service] === undefined);
   return unknown.length === 0 ? problems : [...problems, { id: 'services-unknown', facts: { services: unknown } }];
 }

@@ -32,7 +32,7 @@ export async function askReport(
   return {
     report: status && reportOf({ ...status, failures }, answer, pins),
     problems: [
-      ...judgeServices(answer.status.services ?? {}),
+      ...judgeServices(answer.status.services ?? {}, { isFleet: options.nats !== undefined }),
       ...judgeApply(answer.lastApply),
       ...judgeNodes(answer.degradedNodes),
     ],

@@ -20,7 +20,7 @@ import { emitJson, emitText } from '../output/emit.ts';
 import { invariantRows } from '../output/invariant-rows.ts';
 import { TERMINAL } from '../output/reach-flags.ts';
 import { describeProblems, renderProblems } from '../output/render-problems.ts';
-import { findHostProblems } from '../status/host-problems.ts';
+import { findHostProblems, findWaitingStandby } from '../status/host-problems.ts';
 import { specsOfStateDir } from '../store/daemon-specs.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
 import { storeSpec } from '../store/store-spec.ts';
@@ -73,6 +73,7 @@ async function check(options: CheckOptions, signal: AbortSignal): Promise<CheckR
   const store = await openGivenStore(spec, options);
   // With --store-as-of the bucket is read-only, and later changes to it are expected.
   const isPresent = options.storeAsOf === undefined;
+  const stateDir = options.stateDir ?? stateDirectory(options);
   try {
     return await checkCluster({
       cluster: options.clusterName,
@@ -87,16 +88,12 @@ async function check(options: CheckOptions, signal: AbortSignal): Promise<CheckR
       changes: options.versions && isPresent ? { sinceMs: options.changesSince } : undefined,
       deletions: options.deletions,
       limits: { maxAgeMs: options.maxAge, maxDeltaAgeMs: options.maxDeltaAge, maxProofAgeMs: options.maxProofAge },
-      askReport: async (pins) => (isPresent ? await askReport(options, pins) : undefined),
+      askReport: async (pins) => (isPresent ? await askReport({ ...options, stateDir }, pins) : undefined),
       findHostProblems: async (backups) => {
-        const stateDir = options.stateDir ?? stateDirectory(options);
-        const specs = specsOfStateDir(stateDir);
-        return await findHostProblems(
-          specs.find(({ name }) => name === options.clusterName),
-          backups,
-          stateDir,
-        );
+        const spec = specsOfStateDir(stateDir).find(({ name }) => name === options.clusterName);
+        return await findHostProblems(spec, backups, stateDir);
       },
+      findIdleDaemon: () => findWaitingStandby(stateDir),
       signal,
     });
   } finally {
@@ -106,12 +103,11 @@ async function check(options: CheckOptions, signal: AbortSignal): Promise<CheckR
 
 /** The client of NATS is loaded only where a daemon or fleet may answer. */
 async function askReport(
-  options: CheckOptions,
+  options: CheckOptions & { stateDir: string },
   pins: readonly string[] | undefined,
 ): Promise<ServicesReport | undefined> {
-  const stateDir = options.stateDir ?? stateDirectory(options);
-  if (options.nats === undefined && !existsSync(join(stateDir, 'nats.json'))) return undefined;
-  return await (await import('./ask-report.ts')).askReport({ ...options, stateDir }, pins);
+  if (options.nats === undefined && !existsSync(join(options.stateDir, 'nats.json'))) return undefined;
+  return await (await import('./ask-report.ts')).askReport(options, pins);
 }
 
 function etcdSpec(options: CheckOptions): ClusterSpec {
@@ -153,7 +149,12 @@ function renderCheck(cluster: string, result: CheckResult, language: Language): 
 function describeAll(cluster: string, { problems, lacksKey }: CheckResult, language: Language): DescribedProblem[] {
   // The command that starts a service takes no name of a cluster.
   return problems.flatMap((problem) =>
-    describeProblems([problem], problem.id === 'service-missing' ? undefined : cluster, language, { lacksKey }),
+    describeProblems(
+      [problem],
+      problem.id === 'service-missing' && !problem.facts.isOfDaemon ? undefined : cluster,
+      language,
+      { lacksKey },
+    ),
   );
 }
 

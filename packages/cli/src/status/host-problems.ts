@@ -40,7 +40,13 @@ export async function findRemovedCluster(
   const spec = specsOfStateDir(stateDir).find(({ name }) => name === cluster);
   if (spec === undefined || (status.repository?.writer?.host ?? hostname()) !== hostname()) return [];
   const fenced = await readFenceProblems(new FenceFiles(stateDir, spec));
-  return fenced.length > 0 ? [] : [{ id: 'no-daemon', facts: { isRemoved: true } }];
+  return fenced.length > 0 ? [] : [{ id: 'no-daemon', facts: { state: 'removed' } }];
+}
+
+/** Returns the problem of a cluster that nobody backs up, if the daemon of this host runs as its standby. */
+export function findWaitingStandby(stateDir: string): HealthProblem[] | undefined {
+  if (readDaemonRecord(stateDir)?.isLiveStandby !== true) return undefined;
+  return [{ id: 'no-daemon', facts: { state: 'standing-by' } }];
 }
 
 /** Returns a problem if the standby of this host has ended, while another host backs the cluster up. */

@@ -104,6 +104,13 @@ const PROBLEMS: HealthProblem[] = [
   { id: 'member-down', facts: { voters: 3, answering: 2, members: ['m3'], cutOff: [] } },
 ];
 
+test('nobody is told to start a service that a daemon starts itself', () => {
+  const missing = judgeServices({ ...ALL_RUN, scheduler: false }, { isFleet: false });
+  expect(describeProblems(missing, undefined, 'en')).toMatchObject([
+    { id: 'service-missing', command: ['etcd-ops', 'status'] },
+  ]);
+});
+
 test('problems come first, each with its age, its command and its page', () => {
   const problems = describeProblems(PROBLEMS, 'prod', 'en');
   const text = render([shown({ problems, repository: WELL })], { services: { ...ALL_RUN, uploader: false } });

@@ -43,7 +43,13 @@ import { describeCluster, withPinsLeft, type ClusterStatus, type Status } from '
 import { emptyNatsProblems, isNatsEmpty, rememberedClusters } from './empty-nats.ts';
 import { exposedStateNotes } from './exposed-state.ts';
 import { findRepositories, type FoundRepositories } from './find-repositories.ts';
-import { findEditedFile, findHostProblems, findRemovedCluster, findStandbyProblems } from './host-problems.ts';
+import {
+  findEditedFile,
+  findHostProblems,
+  findRemovedCluster,
+  findStandbyProblems,
+  findWaitingStandby,
+} from './host-problems.ts';
 import { isBackedUp, membersFromHere } from './members-from-here.ts';
 import { missingFilesNotes } from './missing-files.ts';
 import { renderOldRestores } from './render-old-restores.ts';
@@ -114,7 +120,9 @@ export async function runStatus(options: StatusOptions): Promise<void> {
     ...stored.map((one) => storedCluster(one, context)),
   ]);
   const absence = answer === undefined ? await judgeAbsence(context) : undefined;
-  const problems = isEmpty ? emptyNatsProblems(remembered) : (absence?.problems ?? judgeServices(services ?? {}));
+  const problems = isEmpty
+    ? emptyNatsProblems(remembered)
+    : (absence?.problems ?? judgeServices(services ?? {}, { isFleet }));
   const status: Status = {
     daemon: { running: answer !== undefined, ...(isFleet ? {} : { stateDir }) },
     ...(services === undefined ? {} : { services }),
@@ -149,7 +157,7 @@ export async function runStatus(options: StatusOptions): Promise<void> {
   if (asked instanceof EtcdOpsError && absence?.isFailure === true) {
     const daemon = isFleet ? undefined : await readConnectionFile(stateDir);
     if (daemon !== undefined) throw notAnswering(stateDir, asked);
-    if (!isFleet && !stored.some(isBackedUp) && isStandingBy(options, stateDir)) throw notTakenOver();
+    if (absence.isStandingBy) throw notTakenOver();
     // Only the failure for a state directory without a daemon has a path.
     if (!isFleet && asked.facts['path'] !== undefined && stored.some(hasBackups)) {
       const ofHost = options.stateDir ?? options.daemonStateDir;
@@ -169,22 +177,19 @@ async function judgeAbsence({
   stateDir,
   isFleet,
   disk,
-}: StatusContext): Promise<{ problems: HealthProblem[]; isFailure: boolean }> {
+}: StatusContext): Promise<{ problems: HealthProblem[]; isFailure: boolean; isStandingBy?: true }> {
   // A question about the past of a bucket is answered without a daemon, which is usually stopped by then.
   if (options.storeAsOf !== undefined && readings.some(hasBackups)) return { problems: [], isFailure: false };
   // The record of a daemon that hangs stays valid for some minutes.
   const hangs = isFleet || (await readConnectionFile(stateDir)) !== undefined;
   // The clusters name a full disk as the cause, and their daemon needs no start.
   if (hangs && disk !== undefined && isCriticallyFull(disk)) return { problems: [], isFailure: true };
-  if (!hangs && !readings.some(isBackedUp) && isStandingBy(options, stateDir)) {
-    return { problems: [{ id: 'no-daemon', facts: { isStandingBy: true } }], isFailure: true };
+  if (!hangs && !readings.some(isBackedUp)) {
+    const waiting = findWaitingStandby(options.stateDir ?? options.daemonStateDir ?? stateDir);
+    if (waiting !== undefined) return { problems: waiting, isFailure: true, isStandingBy: true };
   }
   if (hangs || !readings.some(isBackedUp)) return { problems: judgeServices(undefined), isFailure: true };
   return { problems: [], isFailure: readDaemonRecord(stateDir)?.hasEnded === true || !readings.every(isBackedUp) };
-}
-
-function isStandingBy(options: StatusOptions, stateDir: string): boolean {
-  return readDaemonRecord(options.stateDir ?? options.daemonStateDir ?? stateDir)?.isLiveStandby === true;
 }
 
 function notTakenOver(): EtcdOpsError {

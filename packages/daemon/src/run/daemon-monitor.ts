@@ -178,7 +178,7 @@ export class DaemonMonitor implements AsyncDisposable {
     const observed = await (isDiskFull ? withTimeout(observing, FULL_DISK_WAIT_MS) : observing);
     if (observed !== undefined && observed.clusters > 0) return observed;
     if (observed !== undefined && (await this.#hasLostItsCluster(daemon))) {
-      return { ...observed, findings: [{ problem: { id: 'no-daemon', facts: { isRemoved: true } } }] };
+      return { ...observed, findings: [{ problem: { id: 'no-daemon', facts: { state: 'removed' } } }] };
     }
     // NATS does not answer, which must not hide an outage of etcd.
     const ofEtcd = daemon.specs().flatMap((spec) =>

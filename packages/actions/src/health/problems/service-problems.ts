@@ -80,6 +80,15 @@ const STANDING_BY: ProblemTexts = {
   },
   command: ['check'],
 };
+/** The states in which the daemon of this host runs, and yet backs nothing up. */
+const IDLE_DAEMON = { removed: REMOVED, 'standing-by': STANDING_BY };
+const STARTS_ITSELF: Omit<ProblemTexts, 'message'> = {
+  advice: {
+    en: 'The daemon starts its services itself, so it may be starting or stopping. If this stays, read its log and restart it. Ask again:',
+    zh: '守护进程会自行启动各项服务，因此它可能正在启动或停止。若问题持续，请查看其日志并重启它。再次查询：',
+  },
+  command: ['status'],
+};
 const NO_DAEMON: ProblemTexts = {
   message: {
     en: 'No daemon answers here, so new changes may not be backed up.',
@@ -111,12 +120,11 @@ function describeFailedTask({ failure }: { failure: FailedTask }): ProblemTexts 
 
 /** The problems of the daemon, or of the services of a fleet. */
 export const SERVICE_PROBLEMS = {
-  'no-daemon': problemKind<{ failure?: Failure; isRemoved?: boolean; isStandingBy?: boolean }>({
+  'no-daemon': problemKind<{ failure?: Failure; state?: keyof typeof IDLE_DAEMON }>({
     severity: 'critical',
     page: STILL_PAGE,
-    describe: ({ failure, isRemoved = false, isStandingBy = false }) => {
-      if (isRemoved) return REMOVED;
-      if (isStandingBy) return STANDING_BY;
+    describe: ({ failure, state }) => {
+      if (state !== undefined) return IDLE_DAEMON[state];
       return failure === undefined ? NO_DAEMON : withCause(SERVICES_SILENT, failure);
     },
   }),
@@ -189,15 +197,16 @@ export const SERVICE_PROBLEMS = {
     },
   }),
 
-  'service-missing': problemKind<{ service: string }>({
+  'service-missing': problemKind<{ service: string; isOfDaemon?: true }>({
     severity: 'critical',
     page: STILL_PAGE,
-    describe: ({ service }) => {
+    describe: ({ service, isOfDaemon }) => {
       const { en, zh } = WORK_OF[service] ?? { en: 'its work is not done', zh: '其工作无人执行' };
       return {
         message: { en: `No ${service} runs, so ${en}.`, zh: `没有运行中的 ${service}，因此${zh}。` },
-        advice: { en: 'Start one:', zh: '请启动一个：' },
-        command: ['service', service],
+        ...(isOfDaemon
+          ? STARTS_ITSELF
+          : { advice: { en: 'Start one:', zh: '请启动一个：' }, command: ['service', service] }),
       };
     },
   }),
