@@ -275,6 +275,54 @@ describe.each(['/registry', '/k8s-prod', '/kubernetes.io'])('objects below %s', 
   });
 });
 
+describe('an encrypted definition', () => {
+  const crd = '/k8s/prod/apiextensions.k8s.io/customresourcedefinitions/ovens.example.com';
+  const [oven, owned] = ['/k8s/prod/example.com/ovens/shop/one', '/k8s/prod/secrets/shop/owned'];
+  const sealed = (key: string, bytes = 100): Operation => ({
+    key,
+    value: Buffer.from('k8s:enc:aescbc:v1:key1:'.padEnd(bytes, 'x')),
+  });
+  const sizes = (...all: number[]): Event[] => all.map((bytes) => sealed(crd, bytes));
+  // The last two writes are an edit with the sizes of a deletion.
+  const installed: Event[] = [
+    object('/k8s/prod/namespaces/default', {}, 'Namespace'),
+    ...sizes(680, 1_000, 1_000),
+    [sealed(oven), sealed(owned)],
+    'full',
+    'pause',
+  ];
+  const named = { kinds: ['crd'], names: ['ovens.example.com'] };
+  const emptied = [del(oven), del(owned)];
+
+  test.each<[string, Event[]]>([
+    ['at once', [...sizes(1_320, 1_336), ...emptied]],
+    ['with its first encrypted write', [...sizes(1_500, 1_456), ...emptied]],
+    ['after failed attempts', [...sizes(1_320, 1_336, 1_640, 1_336), ...emptied, 'pause', ...sizes(1_640)]],
+    ['across full snapshots', [...sizes(1_320, 1_336), ...emptied, 'full', ...sizes(1_400), 'full', ...sizes(1_336)]],
+  ])('that goes %s is deleted from its mark on, with its resources', async (_name, going) => {
+    const find = await recorded([...installed, mark('accident'), ...going, del(crd)]);
+    expect(Object.values(await find(named))).toMatchObject([
+      { at: 'accident', dependents: [{ key: oven }], hiddenDependents: [{ key: owned }] },
+    ]);
+  });
+
+  test('is the cause of the removal of a named resource', async () => {
+    const find = await recorded([...installed, mark('accident'), ...sizes(1_320, 1_336), ...emptied, del(crd)]);
+    expect(Object.values(await find({ keys: [oven] }))).toMatchObject([{ at: 'accident', firstKey: crd }]);
+  });
+
+  test('without resources is deleted from its mark on', async () => {
+    const find = await recorded([...installed, del(oven), mark('accident'), ...sizes(1_320, 1_336), del(crd)]);
+    expect(Object.values(await find(named))).toMatchObject([{ at: 'accident', dependents: [] }]);
+  });
+
+  test('that is removed directly in etcd keeps its last version', async () => {
+    const halfAnHour = Array.from({ length: 180 }, (): Event => 'pause');
+    const find = await recorded([...installed, put('a'), ...halfAnHour, put('a'), mark('accident'), del(crd)]);
+    expect(Object.values(await find(named))).toMatchObject([{ at: 'accident' }]);
+  });
+});
+
 test('refuses to choose among several Kubernetes clusters in one etcd', async () => {
   const find = await recorded(
     ['/a', '/b'].map((root) => object(`${root}/namespaces/default`, {}, 'Namespace')),

@@ -9,6 +9,7 @@ import {
   type DeletionBatch,
   type TimeOf,
 } from './group-removals.ts';
+import { HiddenDefinitions } from './hidden-definitions.ts';
 import { hiddenDependents } from './hidden-dependents.ts';
 import { readRemovals } from './read-removals.ts';
 import { isReleaseRecord, RemovalCauses } from './removal-causes.ts';
@@ -58,13 +59,24 @@ export async function findDeletions(
   };
   let found = new Map<string, TargetSearch>();
   let wasComplete = false;
+  const definitions = new HiddenDefinitions();
+  let unmarked: string[] = [];
   for (const segment of [...(later === undefined ? [] : [later]), ...history.segments()]) {
-    const causes = new Set([...found.values()].flatMap(({ openCause }) => openCause ?? []));
-    const read = await readRemovals(segment, scope, { causes, ...observe?.(segment) });
+    const causes = new Set([...found.values()].flatMap(({ openCause }) => openCause ?? []).concat(unmarked));
+    const observers = observe?.(segment);
+    const onLife: VisitRow = (row) => {
+      definitions.note(row);
+      observers?.onLife?.(row);
+    };
+    const read = await readRemovals(segment, scope, { causes, ...observers, onLife });
     for (const removal of read) mergeRemoval(removals, removal);
-    if (read.length > 0) found = await groupByTarget([...removals.values()], grouping);
+    if (read.length > 0 || unmarked.length > 0) {
+      unmarked = await definitions.reveal(removals.values(), grouping.timeOf);
+      found = await groupByTarget([...removals.values()], grouping);
+    }
     const all = [...found.values()];
     const isComplete =
+      unmarked.length === 0 &&
       found.size >= scope.targetCount &&
       all.every(({ isRoutine, newest }) => !isRoutine && newest.revision >= segment.after);
     for (const one of all) if (one.newest.revision >= segment.after) one.openCause = undefined;

@@ -41,6 +41,7 @@ export {
   scopeOfDeletion,
   type AccidentParts,
 } from './group-accidents.ts';
+export { DEFINITION_ANSWER_BYTES, DEFINITION_MARK_BYTES } from './hidden-definitions.ts';
 export { hiddenDependents } from './hidden-dependents.ts';
 export { beforeHiddenUninstalls } from './hidden-uninstalls.ts';
 export { createdAmong, hashOfKey } from './key-creations.ts';

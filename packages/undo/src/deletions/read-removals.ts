@@ -46,10 +46,12 @@ export async function readRemovals(
   const selected = new Set<string>();
   const others = new Map<string, ObjectLocation>();
   const isInRegistry = (key: string): boolean => registryPrefixes.some((prefix) => key.startsWith(`${prefix}/`));
+  const isMarked = (row: HistoryRow): boolean => hasDeletionTimestamp(decrypted(row, scope).put().value);
   await segment.changes(range, (row) => {
     onChange?.(row);
     const { key, revision, isTombstone } = row;
-    if (!isTombstone && !(isInRegistry(key) && hasDeletionTimestamp(decrypted(row, scope).put().value))) return;
+    // Encryption may hide the mark of a cause, so each of its writes counts.
+    if (!isTombstone && !(isInRegistry(key) && (causes.has(key) || isMarked(row)))) return;
     if (targetOf(key) === undefined) {
       const location = locateIn(key, registryPrefixes);
       if (location !== undefined && !isTransient(location)) others.set(key, location);

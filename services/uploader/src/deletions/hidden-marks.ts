@@ -1,5 +1,12 @@
 import type { DeletionWatch } from '@etcd-ops/bus';
-import { createdAmong, hashOfKey, type ChangeSummary, type KeyEvent } from '@etcd-ops/undo/deletions';
+import {
+  createdAmong,
+  DEFINITION_ANSWER_BYTES,
+  DEFINITION_MARK_BYTES,
+  hashOfKey,
+  type ChangeSummary,
+  type KeyEvent,
+} from '@etcd-ops/undo/deletions';
 import { namespaceOfStandardObject } from './standard-objects.ts';
 
 /**
@@ -17,13 +24,6 @@ export const CONTROLLER_WAITS_MS = 4_000;
  * k8s.io/apiextensions-apiserver, pkg/controller/finalizer/crd_finalizer.go.
  */
 const FINALIZER_MS = 1_000;
-/**
- * The mark of a definition adds a time, a finalizer and the condition InstanceDeletionPending, about 320 bytes. The answer replaces that
- * condition by one that is 44 bytes shorter, and may add 62 to managedFields. The ranges allow for blocks of AES. Source:
- * pkg/registry/customresourcedefinition/etcd.go.
- */
-const DEFINITION_MARK_BYTES = { min: 288, max: 352 };
-const DEFINITION_ANSWER_BYTES = { min: -48, max: 32 };
 const DEFINITION = /^(.*)\/apiextensions\.k8s\.io\/customresourcedefinitions\/([^./]+)\.([^/]+)$/s;
 /** How long a write stays a suspect. The controller may have other namespaces to empty first. */
 const SUSPECT_MS = 120_000;
@@ -100,7 +100,8 @@ export function findHiddenMarks(
 
   const noteRemoval = ({ key, revision }: KeyEvent, atMs: number): void => {
     const own = recent(key, atMs);
-    if (own?.isLikely === true && DEFINITION.test(key)) confirmMark(own);
+    // A definition without resources shows its mark only by its sizes.
+    if ((own?.isLikely === true || own?.sizesOf === 'answer') && DEFINITION.test(key)) confirmMark(own);
     marked.delete(key);
     suspects.delete(key);
     for (const [folder, definition] of folders) {

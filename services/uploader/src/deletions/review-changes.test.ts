@@ -332,6 +332,18 @@ describe('an encrypted namespace', () => {
     expect(cluster.accidents).toHaveLength(1);
   });
 
+  test('or definition without resources is pinned from before its mark', async () => {
+    const definition = '/registry/apiextensions.k8s.io/customresourcedefinitions/widgets.example.com';
+    const cluster = new SimulatedCluster();
+    cluster.write(hidden(definition, 1_000));
+    await cluster.pass(15_000);
+    const { revision } = cluster;
+    for (const bytes of [1_319, 1_337]) cluster.write(hidden(definition, bytes));
+    cluster.delete(definition);
+    await cluster.pass(10_000);
+    expect(cluster.accidents).toMatchObject([{ what: 'definition', revision }]);
+  });
+
   test('raises nothing when it is edited, or when its default account is replaced', async () => {
     const cluster = new SimulatedCluster();
     cluster.write(hidden(namespace), hidden(account));

@@ -1,0 +1,59 @@
+import type { Revision } from '@etcd-ops/core';
+import { DEFINITIONS_PATH } from '@etcd-ops/kubernetes/objects';
+import type { HistoryRow, Removal } from './deletion-types.ts';
+import type { TimeOf } from './group-removals.ts';
+
+/**
+ * The mark of a definition adds a time, a finalizer and the condition InstanceDeletionPending, about 320 bytes. The answer replaces that
+ * condition by one that is 44 bytes shorter, and may add 62 to managedFields. The ranges allow for blocks of AES. Source:
+ * k8s.io/apiextensions-apiserver, pkg/registry/customresourcedefinition/etcd.go.
+ */
+export const DEFINITION_MARK_BYTES = { min: 288, max: 352 };
+export const DEFINITION_ANSWER_BYTES = { min: -48, max: 32 };
+/** While resources hold a deletion up, the API server tries again and writes the status, at most 1,000 seconds apart. */
+const PAUSE_MS_MAX = 20 * 60_000;
+const FOLDER = `/${DEFINITIONS_PATH}/`;
+
+/**
+ * Infers which write has set the deletionTimestamp (the mark) of an encrypted CRD. Every later version would delete itself and its
+ * resources again if it were restored. A CRD that was removed directly in etcd has no mark, and keeps its last version.
+ */
+export class HiddenDefinitions {
+  /** By key and revision: the sizes of the values, from all segments that were read. */
+  readonly #sizes = new Map<string, Map<Revision, number>>();
+
+  note({ key, revision, isTombstone, put }: HistoryRow): void {
+    if (isTombstone || !key.includes(FOLDER)) return;
+    this.#sizes.set(key, (this.#sizes.get(key) ?? new Map<Revision, number>()).set(revision, put().value.length));
+  }
+
+  /** Lets the removals of encrypted CRDs begin at their marks. Returns the keys of those whose marks may be in an older segment. */
+  async reveal(removals: Iterable<Removal>, timeOf: TimeOf): Promise<string[]> {
+    const open: string[] = [];
+    for (const removal of removals) {
+      const { key, object, began, ended } = removal;
+      if (object?.location.kind !== 'CustomResourceDefinition' || object.uid !== undefined || began !== ended) continue;
+      const mark = await this.#findMark(removal, timeOf);
+      if (mark === 'older') open.push(key);
+      else if (mark !== undefined) [removal.began, removal.written] = [mark, 0];
+    }
+    return open;
+  }
+
+  async #findMark({ key, created, began }: Removal, timeOf: TimeOf): Promise<Revision | 'older' | undefined> {
+    const writes = [...(this.#sizes.get(key) ?? [])]
+      .filter(([revision]) => created <= revision && revision < began)
+      .toSorted(([left], [right]) => right - left);
+    let later = { revision: began, bytes: NaN };
+    for (const [index, [revision, bytes]] of writes.entries()) {
+      const pauseMs = ((await timeOf(later.revision))?.earliestMs ?? 0) - ((await timeOf(revision))?.ms ?? Infinity);
+      if (pauseMs > PAUSE_MS_MAX || revision === created) return undefined;
+      const [growth, answer] = [bytes - (writes[index + 1]?.[1] ?? NaN), later.bytes - bytes];
+      const isAnswered = answer >= DEFINITION_ANSWER_BYTES.min && answer <= DEFINITION_ANSWER_BYTES.max;
+      // A mark adds more if it is the first write since encryption was turned on, so it has no upper limit here.
+      if (isAnswered && growth >= DEFINITION_MARK_BYTES.min) return revision;
+      later = { revision, bytes };
+    }
+    return 'older';
+  }
+}
