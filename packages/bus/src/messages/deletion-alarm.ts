@@ -125,6 +125,8 @@ export const deletionWatchSchema = z.object({
     .exactOptional(),
   /** Until then, controllers may still be removing the dependents of a deleted object. */
   cascadeUntilMs: z.number(),
+  /** Some revisions of the last hour with their times, oldest first. They tell which encrypted objects are young. */
+  milestones: z.array(z.object({ revision: revisionSchema, atMs: z.number() })).exactOptional(),
   /** The namespaces and CRDs that are terminating. */
   terminating: z.array(z.object({ key: z.string(), revision: revisionSchema })),
   /**

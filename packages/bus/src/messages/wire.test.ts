@@ -50,7 +50,7 @@ const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   'dead-letter': { schema: deadLetterSchema, hash: 'f007a9057e9c003a' },
   'deleted-answer': { schema: deletedAnswerSchema, hash: '87aead1e574e0267' },
   'deleted-request': { schema: deletedRequestSchema, hash: 'f1dd422753b95fb8' },
-  'deletion-watch': { schema: deletionWatchSchema, hash: 'a9b672677c18ed3f' },
+  'deletion-watch': { schema: deletionWatchSchema, hash: '10f177dfcdc4b367' },
   'diff-answer': { schema: diffAnswerSchema, hash: '09f1a79585915a74' },
   'diff-request': { schema: diffRequestSchema, hash: 'c6094bf1206ae68b' },
   'ended-session': { schema: endedSessionSchema, hash: '1894f2ead0066080' },

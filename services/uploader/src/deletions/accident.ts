@@ -44,6 +44,8 @@ export interface VitalLoss {
   registry: string;
   /** The revision at which its deletion began. */
   began: number;
+  /** The revision that created it, or 0 if that is unknown. */
+  created: number;
   hasOwner: boolean;
   /** False if the object's value could not be read, as with encryption at rest. */
   isReadable: boolean;

@@ -34,6 +34,8 @@ export interface AccidentContext {
   times: ChangeSummary['times'];
   /** When the last revision of the delta was seen. */
   observedMs: number;
+  /** Objects that were created after this revision are young. Encryption hides their creationTimestamp. */
+  youngAfter: number;
   /** The key prefixes of the kinds whose sampled objects all had an owner. */
   ownedKinds: ReadonlySet<string>;
   /** Keys of encrypted namespaces and definitions whose deletion was recognised only now. */
@@ -104,20 +106,20 @@ class AccidentFinder {
       ({ removal: { key, object, began } }) =>
         isContainer(object?.location) && (began > this.#judgedRevision || this.#context.revealed.has(key)),
     );
-    const { cluster, observedMs } = this.#context;
+    const { cluster, observedMs, youngAfter } = this.#context;
     const ignored = this.#ignored;
     // The pods of a claim may have gone with the part of this deletion that an earlier delta has.
     const earlier = this.#earlier.get(deletion.area);
     const continues = earlier !== undefined && (deletion.time?.ms ?? observedMs) - earlier.lastMs <= DELETION_GAP_MS;
     const since = continues ? earlier.revision : deletion.revision;
     const fresh = removedObjects(own.filter(({ removal }) => removal.began > this.#judgedRevision));
-    const search = { cluster, ignored, since, atMs: observedMs };
+    const search = { cluster, ignored, since, atMs: observedMs, youngAfter };
     const vital = await findVitalLosses(fresh, search);
     const accident =
       (await this.#checkBulkLoss(deletion, { own, lost, container })) ?? this.#vitalAccident(deletion, vital);
     const applications = accident === undefined ? await findApplications(fresh, search) : [];
     const found = accident ?? this.#vitalAccident(deletion, applications);
-    return found && (await weighAccident(found, { removals: own, vital, applications }, cluster));
+    return found && (await weighAccident(found, { removals: own, vital, applications }, search));
   }
 
   async #checkBulkLoss(

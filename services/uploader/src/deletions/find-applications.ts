@@ -1,4 +1,4 @@
-import type { ObjectLocation } from '@etcd-ops/kubernetes/objects';
+import { isCustom, type ObjectLocation } from '@etcd-ops/kubernetes/objects';
 import { WORKLOADS } from '@etcd-ops/undo/undelete';
 import type { VitalLoss } from './accident.ts';
 import { DISKS_MAX } from './alarm-disks.ts';
@@ -21,6 +21,7 @@ interface Search {
   /** The last revision before the deletion, which may have begun in an earlier delta. */
   since: number;
   atMs: number;
+  youngAfter: number;
 }
 
 /**
@@ -29,10 +30,7 @@ interface Search {
  */
 export async function findApplications(objects: readonly VitalLoss[], search: Search): Promise<VitalLoss[]> {
   const candidates = objects
-    .filter(
-      ({ location, hasOwner, isReadable }) =>
-        isReadable && !hasOwner && (isGitOps(location) || isWorkloadOrService(location)),
-    )
+    .filter(({ location, hasOwner }) => !hasOwner && (isGitOps(location) || isWorkloadOrService(location)))
     .slice(0, DISKS_MAX);
   const { cluster, atMs } = search;
   const keys = candidates.map(({ key }) => key);
@@ -42,9 +40,15 @@ export async function findApplications(objects: readonly VitalLoss[], search: Se
     keys,
     candidates.map(({ began }) => began - 1),
   );
-  const gone = candidates.flatMap((one, index) =>
-    isLiveObject(before[index]) && !isLiveObject(now[index]) ? { ...one, isYoung: isYoung(before[index], atMs) } : [],
-  );
+  const gone: VitalLoss[] = [];
+  for (const [index, one] of candidates.entries()) {
+    const [was, is] = [before[index], now[index]];
+    if (one.isReadable) {
+      if (isLiveObject(was) && !isLiveObject(is)) gone.push({ ...one, isYoung: isYoung(was, atMs) });
+    } else if (was === 'unknown' && is === undefined && !(await mayHaveOwner(one, objects, cluster))) {
+      gone.push({ ...one, isYoung: one.created > search.youngAfter });
+    }
+  }
   const lost = gone.filter(({ location }) => isGitOps(location));
   const byNamespace = Map.groupBy(
     gone.filter(({ location }) => isWorkloadOrService(location)),
@@ -54,6 +58,21 @@ export async function findApplications(objects: readonly VitalLoss[], search: Se
     if (await checkApplicationLost(own, search)) lost.push(...own);
   }
   return lost;
+}
+
+/**
+ * Guesses whether an owner has removed an encrypted object. That may be an older custom resource that went before it, or an ApplicationSet,
+ * which stays while it removes its Applications. The other GitOps resources prune without being owners.
+ */
+async function mayHaveOwner(
+  { registry, location: { plural, namespace }, began, created }: VitalLoss,
+  removed: readonly VitalLoss[],
+  cluster: ClusterReads,
+): Promise<boolean> {
+  const earlier = removed.filter((one) => one.began < began && one.created < created);
+  if (earlier.some(({ location }) => isCustom(location) && !isGitOps(location))) return true;
+  const sets = `${registry}/argoproj.io/applicationsets/${namespace}/`;
+  return plural === 'applications' && (await cluster.count(sets, began - 1)) !== 0;
 }
 
 function isGitOps({ plural, group }: ObjectLocation): boolean {

@@ -34,12 +34,13 @@ interface Search {
 
 /** Returns the removed objects, any of which may be vital. */
 export function removedObjects(removals: readonly SummaryRemoval[]): VitalLoss[] {
-  return removals.flatMap(({ removal: { key, object, began }, registry }) =>
+  return removals.flatMap(({ removal: { key, object, began, created }, registry }) =>
     object === undefined || registry === undefined
       ? []
       : {
           key,
           began,
+          created,
           registry,
           location: object.location,
           hasOwner: object.ownerUids.length > 0,

@@ -4,7 +4,7 @@ import type { ClusterReads, KeyAtRevision } from './cluster-reads.ts';
 /** etcd takes 128 operations in a transaction by default, but a value may have a megabyte. */
 const BATCH = 32;
 /** An object younger than this may be a temporary one of a CI pipeline. */
-const YOUNG_MS = 3_600_000;
+export const YOUNG_MS = 3_600_000;
 
 /** A Kubernetes object as read from etcd. It is `unknown` if it is encrypted or the read failed, and undefined if it does not exist. */
 export type ObservedObject = JsonObject | 'unknown' | undefined;

@@ -21,6 +21,7 @@ import { findScalings } from './find-scalings.ts';
 import { findHiddenMarks } from './hidden-marks.ts';
 import { IgnoredNames } from './ignored-names.ts';
 import { noteEnds } from './join-accidents.ts';
+import { YOUNG_MS } from './read-objects.ts';
 
 /** Deltas without deletions share a summary, which is stored at one of these limits. Until then, readers read the deltas. */
 const PENDING_DELTAS_MAX = 30;
@@ -29,6 +30,7 @@ const PENDING_CREATIONS_MAX = 512;
 /** The garbage collector of Kubernetes acts within seconds, and a Pod takes 30 s to stop. */
 const CASCADE_MS = 60_000;
 const TERMINATING_MAX = 100;
+const MILESTONE_GAP_MS = 5 * 60_000;
 /** Maximum number of events that the scanner keeps of one delta. Each takes about 1 kB until the review has ended. */
 export const EVENTS_MAX = 20_000;
 
@@ -103,9 +105,13 @@ export async function reviewChanges(
   const removals = removalsOf([{ ...changes, events: [...marks, ...events] }], registries);
   const deletions = await listDeletions(removals, { timeline, times });
   const revealed = new Set(hidden.marks.map(({ key }) => key));
-  const { omitted } = changes;
+  const milestones = (before.milestones ?? []).filter(({ atMs }) => observedMs - atMs < YOUNG_MS);
+  if (observedMs - (milestones.at(-1)?.atMs ?? 0) >= MILESTONE_GAP_MS) {
+    milestones.push({ revision: changes.last, atMs: observedMs });
+  }
+  const known = { times, observedMs, ownedKinds, revealed, omitted: changes.omitted };
   const { accidents, open, tallies } = settings.enabled
-    ? await findAccidents(deletions, before, { ...context, times, observedMs, ownedKinds, revealed, omitted })
+    ? await findAccidents(deletions, before, { ...context, ...known, youngAfter: milestones[0]?.revision ?? Infinity })
     : { accidents: [], open: [], tallies: [] };
   const isNewObject = ({ root }: SummaryRemoval): boolean => root.object !== undefined && root.began >= changes.first;
   const hasCascade = deletions.some(({ isRoutine, removals: own }) => !isRoutine && own.some(isNewObject));
@@ -126,6 +132,7 @@ export async function reviewChanges(
     registries: registries.learned,
     ...(pending && { pending }),
     cascadeUntilMs,
+    milestones,
     terminating: events.length === 0 ? before.terminating : terminating.slice(-TERMINATING_MAX),
     ...(hidden.suspects.length > 0 && { suspects: hidden.suspects }),
     open,

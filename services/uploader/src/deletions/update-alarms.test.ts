@@ -143,6 +143,76 @@ test('an application that is replaced at once raises no alarm', async () => {
   expect(scene.cluster.watch!.alarms).toEqual([]);
 });
 
+const [APPLICATION, PREVIEW] = ['argoproj.io/applications/argocd/shop', 'argoproj.io/applications/previews/shop'];
+const [OPERATED, ENDPOINT] = ['example.com/shops/shop/main', 'cilium.io/ciliumendpoints/shop/web-a'];
+
+test.each<[string, string[], boolean]>([
+  ['a Kustomization', [KUSTOMIZATION], true],
+  ['an Application', [APPLICATION], true],
+  ['a workload with its Service', [WEB, SERVICE], true],
+  ['the last workloads of a namespace', [WEB, WORKER], true],
+  ['workloads after a resource that is too young to own them', [ENDPOINT, WEB, WORKER], true],
+  ['workloads before an older resource', [WEB, WORKER, OPERATED], true],
+  ['workloads after a resource that may own them', [OPERATED, WEB, WORKER, SERVICE], false],
+  ['an Application beside an ApplicationSet', [PREVIEW], false],
+  ['one workload of two', [WORKER], false],
+  ['a Service', [SERVICE], false],
+])('with encryption, the removal of %s may take an application', async (_name, removed, isAlarm) => {
+  const scene = new Scene();
+  scene.hide('argoproj.io/applicationsets/previews/all', APPLICATION, PREVIEW, KUSTOMIZATION);
+  scene.hide(OPERATED, WEB, WORKER, SERVICE, ENDPOINT);
+  await scene.alarms();
+  scene.remove(...removed);
+  expect(await scene.alarms()).toHaveLength(Number(isAlarm));
+  scene.hide(...removed);
+  expect(await scene.alarms()).toEqual([]);
+});
+
+test.each(['is replaced at once', 'goes while etcd does not answer'])(
+  'an encrypted application that %s raises no alarm',
+  async (how) => {
+    const scene = new Scene();
+    scene.hide(KUSTOMIZATION, WEB, SERVICE);
+    await scene.alarms();
+    scene.remove(KUSTOMIZATION, WEB, SERVICE);
+    if (how === 'is replaced at once') scene.hide(KUSTOMIZATION, WEB, SERVICE);
+    else scene.cluster.isReachable = false;
+    await scene.alarms();
+    expect(scene.cluster.watch!.alarms).toEqual([]);
+  },
+);
+
+test.each([
+  { ageMinutes: 30, alarms: [{ name: 'team-1', series: { count: 3, ignore: 'team-*' } }] },
+  { ageMinutes: 70, alarms: [{ name: 'team-1' }, { name: 'team-2' }, { name: 'team-3' }] },
+])('encrypted namespaces share an alarm only while they are young ($ageMinutes min)', async (given) => {
+  const scene = new Scene();
+  const namespaces = [1, 2, 3].map((number) => `namespaces/team-${number}`);
+  await scene.alarms();
+  scene.hide(...namespaces);
+  for (let minute = 0; minute < given.ageMinutes; minute += 10) {
+    scene.put('minions/a');
+    await scene.alarms(600_000);
+  }
+  for (const path of namespaces) {
+    scene.remove(path);
+    await scene.alarms();
+  }
+  expect(await scene.alarms()).toMatchObject(given.alarms);
+});
+
+test('young encrypted workloads of a namespace share an alarm from the third on', async () => {
+  const scene = new Scene();
+  await scene.alarms();
+  for (let run = 0; run < 5; run++) {
+    scene.hide(`deployments/tests/run-${run}`);
+    await scene.alarms();
+    scene.remove(`deployments/tests/run-${run}`);
+    await scene.alarms();
+  }
+  expect(await scene.alarms()).toMatchObject([{}, { series: { count: 4, ignore: 'tests' } }]);
+});
+
 const SCRATCH = ['persistentvolumeclaims/shop/db-0-scratch', 'persistentvolumes/scratch'];
 
 test.each<[string, string[], object[]]>([

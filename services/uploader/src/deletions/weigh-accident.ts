@@ -5,7 +5,7 @@ import { WEIGHT, type Accident, type VitalLoss } from './accident.ts';
 import { DISKS_MAX, readDisks, joinDisks, UNKNOWN_VOLUME } from './alarm-disks.ts';
 import type { ClusterReads } from './cluster-reads.ts';
 import { patternOfName } from './ignored-names.ts';
-import { isYoung, readObjects } from './read-objects.ts';
+import { isYoung, objectOf, readObjects } from './read-objects.ts';
 
 const NODES_MAX = 20;
 const SETTINGS_MAX = 50;
@@ -27,7 +27,7 @@ interface Lost {
 export async function weighAccident(
   accident: Accident,
   { removals, vital, applications }: Lost,
-  cluster: ClusterReads,
+  { cluster, youngAfter }: { cluster: ClusterReads; youngAfter: number },
 ): Promise<Accident> {
   const registry = removals.find(({ removal }) => removal.object !== undefined)?.registry;
   if (registry === undefined) return accident;
@@ -49,13 +49,12 @@ export async function weighAccident(
 
   const [namespaceName, ...others] = new Set(locations.map(namespaceOf));
   const isOneNamespace = namespaceName !== undefined && others.length === 0;
-  const [namespace] = await readObjects(
-    cluster,
-    isOneNamespace ? [`${registry}/namespaces/${namespaceName}`] : [],
-    revision,
-  );
+  const key = `${registry}/namespaces/${namespaceName}`;
+  const [stored] = (isOneNamespace ? await cluster.read([{ key, revision }]) : undefined) ?? [];
+  const namespace = objectOf(stored);
+  const isRecent = namespace === 'unknown' ? stored!.createRevision > youngAfter : isYoung(namespace, atMs);
   const { pattern, isGenerated } = patternOfName(namespaceName ?? '');
-  const isShortLived = isYoung(namespace, atMs) && (isGenerated || what === 'namespace');
+  const isShortLived = isRecent && (isGenerated || what === 'namespace');
 
   let weight: number = WEIGHT.usual;
   if (takesDisks || vital.length > 0) weight = WEIGHT.heavy;
