@@ -1,7 +1,7 @@
-import { constants } from 'node:fs';
-import { copyFile, lstat, open, type FileHandle } from 'node:fs/promises';
+import { lstat, open, type FileHandle } from 'node:fs/promises';
 import { currentPace, TRANSFER_BYTES_MIN } from '../../base/disk-pace.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
+import { tryClone } from '../../base/file-copy/clone-file.ts';
 import { readFully } from '../../base/read-fully.ts';
 import { systemErrorCode, throwIfAborted } from '../common/local-errors.ts';
 import { withStreamParts } from '../common/part-reader.ts';
@@ -34,7 +34,7 @@ export async function syncFile(path: string, mode: number | undefined): Promise<
 
 /** Copies a file and syncs the copy. File systems with shared blocks (btrfs, xfs) clone it almost instantly. */
 export async function copyIntoFile(from: string, to: string, mode: number, options: WriteOptions): Promise<void> {
-  const cloned = await clone(from, to);
+  const cloned = await tryClone(from, to);
   const target = await open(to, cloned ? 'r+' : 'wx', mode);
   try {
     if (cloned) await target.chmod(mode);
@@ -84,16 +84,6 @@ export async function append(file: FileHandle, bytes: Uint8Array): Promise<void>
     await pace.rest();
     await pace.sync(file, piece.length);
     done += piece.length;
-  }
-}
-
-async function clone(from: string, to: string): Promise<boolean> {
-  try {
-    await copyFile(from, to, constants.COPYFILE_EXCL | constants.COPYFILE_FICLONE_FORCE);
-    return true;
-  } catch {
-    // Whatever the reason (other device, unsupported), a plain copy succeeds or gives a better error.
-    return false;
   }
 }
 
