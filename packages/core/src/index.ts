@@ -4,6 +4,7 @@ export { firstIndex } from './base/first-index.ts';
 export { PackBehind } from './repository/pack-behind.ts';
 export { Random } from './base/random.ts';
 export { ByteSlice } from './base/byte-slice.ts';
+export { readFileAhead } from './base/file-copy/copy-with-hash.ts';
 export { fileDigest } from './base/file-digest.ts';
 export { freeBuffer } from './base/free-buffer.ts';
 export { currentPace, isNeverPaced, neverPaced, paced, startWorkTimer } from './base/disk-pace.ts';

@@ -1,5 +1,4 @@
 import { createHash } from 'node:crypto';
-import { createReadStream } from 'node:fs';
 import { appendFile, stat } from 'node:fs/promises';
 import {
   BoltFile,
@@ -10,6 +9,7 @@ import {
   isStoredAsIs,
   manifestKey,
   putPacked,
+  readFileAhead,
   readStoreInfo,
   RunSummer,
   sealDigest,
@@ -23,8 +23,6 @@ import {
   type StoredBytes,
 } from '@etcd-ops/core';
 import type { BuiltStore } from './build-compacted.ts';
-
-const CHUNK_BYTES = 1024 * 1024;
 
 export interface StoreFullOptions {
   store: ObjectStore;
@@ -98,8 +96,7 @@ function readInfo(path: string): ReturnType<typeof readStoreInfo> {
 async function appendSnapshotHash(path: string, signal: AbortSignal): Promise<PlainFile> {
   const whole = createHash('sha256');
   const runs = new RunSummer();
-  const source: AsyncIterable<Buffer> = createReadStream(path, { highWaterMark: CHUNK_BYTES, signal });
-  for await (const chunk of source) {
+  for await (const chunk of readFileAhead(path, { signal })) {
     whole.update(chunk);
     runs.update(chunk);
   }

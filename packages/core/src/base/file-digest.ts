@@ -1,12 +1,10 @@
 import { createHash } from 'node:crypto';
-import { createReadStream } from 'node:fs';
-
-const PART_BYTES = 1 << 20;
+import { readFileAhead } from './file-copy/copy-with-hash.ts';
 
 /** Returns the SHA-256 of a whole file in hex, as `sha256sum` prints it. */
 export async function fileDigest(path: string, onBytes?: (read: number) => void): Promise<string> {
   const hash = createHash('sha256');
-  for await (const part of createReadStream(path, { highWaterMark: PART_BYTES }) as AsyncIterable<Buffer>) {
+  for await (const part of readFileAhead(path)) {
     hash.update(part);
     onBytes?.(part.length);
   }

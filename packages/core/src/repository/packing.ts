@@ -7,7 +7,7 @@ import { cancelled } from '../base/clock.ts';
 import { isEtcdOpsError } from '../base/errors.ts';
 import { withinReserve, type ReserveErrorFactory } from '../base/disk-reserve.ts';
 import { crc32 } from '../base/crc32.ts';
-import { readAhead } from '../base/file-copy/copy-with-hash.ts';
+import { readFileAhead } from '../base/file-copy/copy-with-hash.ts';
 import { SyncBehind } from '../base/file-copy/sync-behind.ts';
 import { crc32Hex, RunChecker, type RunChecksums } from '../base/run-checksums.ts';
 import { compressStream } from '../formats/codec/codec-stream.ts';
@@ -19,7 +19,6 @@ import type { FullManifest } from './full-manifest.ts';
 import type { Encryption } from './keys/object-key.ts';
 import { asSpoolDamage } from './read-back.ts';
 import { requireScratchRoom } from '../base/scratch-reserve.ts';
-import { readFully } from '../base/read-fully.ts';
 
 /** Compression and encryption of stored snapshots. */
 export interface Packing {
@@ -216,12 +215,7 @@ class PlainCheck {
 
   async readAll(signal: AbortSignal): Promise<void> {
     if (this.#runs === undefined) return;
-    const file = await open(this.#path, 'r');
-    try {
-      for await (const _ of this.while(readAhead(file, { signal }))) continue;
-    } finally {
-      await file.close();
-    }
+    for await (const _ of this.while(readFileAhead(this.#path, { signal }))) continue;
   }
 
   async *while(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
@@ -245,33 +239,7 @@ class PlainCheck {
  * Reads a file in chunks that are valid until the next one is requested, and reads ahead by one chunk. A compressor has
  * consumed a chunk by then, because a single chunk exceeds its high-water mark; other readers copy what they keep. Allocating new buffers
  * would cost as much as the compression.
- * @param untilWritten For a file that still grows: resolves when it has this many bytes, or is whole.
  */
-export async function* recycledChunks(
-  path: string,
-  untilWritten?: (bytes: number) => Promise<void>,
-): AsyncGenerator<Buffer> {
-  const file = await open(path, 'r');
-  let [chunk, other] = [Buffer.allocUnsafeSlow(CHUNK_BYTES), Buffer.allocUnsafeSlow(CHUNK_BYTES)];
-  let position = 0;
-  const read = async (buffer: Buffer): Promise<number> => {
-    await untilWritten?.(position + CHUNK_BYTES);
-    return await readFully(file, buffer, position);
-  };
-  let coming = read(chunk);
-  try {
-    for (;;) {
-      const bytesRead = await coming;
-      if (bytesRead === 0) return;
-      position += bytesRead;
-      coming = read(other);
-      // Its failure is reported when it is awaited.
-      coming.catch(() => undefined);
-      yield chunk.subarray(0, bytesRead);
-      [chunk, other] = [other, chunk];
-    }
-  } finally {
-    await coming.catch(() => undefined);
-    await file.close();
-  }
+export function recycledChunks(path: string, untilWritten?: (bytes: number) => Promise<void>): AsyncGenerator<Buffer> {
+  return readFileAhead(path, { readBytes: CHUNK_BYTES, bufferCount: 2, untilWritten });
 }

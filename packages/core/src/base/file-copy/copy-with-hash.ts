@@ -62,17 +62,29 @@ export class SnapshotHasher {
   }
 }
 
-/** Reads a file with one read in flight ahead. A chunk is valid until the third chunk after it is requested. */
+export interface ReadAheadOptions {
+  signal?: AbortSignal | undefined;
+  readBytes?: number;
+  /** With two buffers, a chunk is valid only until the next one is requested. */
+  bufferCount?: number;
+  /** For a file that still grows: resolves when it has this many bytes, or is whole. */
+  untilWritten?: ((bytes: number) => Promise<void>) | undefined;
+}
+
+/** Reads a file with one read in flight ahead. By default, a chunk is valid until the third chunk after it is requested. */
 export async function* readAhead(
   file: FileHandle,
-  options: { signal?: AbortSignal | undefined; readBytes?: number } = {},
+  options: ReadAheadOptions = {},
 ): AsyncGenerator<Buffer, void, undefined> {
-  const { signal, readBytes = READ_BYTES_DEFAULT } = options;
-  const buffers = Array.from({ length: READ_BUFFERS }, () => Buffer.allocUnsafeSlow(readBytes));
+  const { signal, readBytes = READ_BYTES_DEFAULT, bufferCount = READ_BUFFERS, untilWritten } = options;
+  const buffers = Array.from({ length: bufferCount }, () => Buffer.allocUnsafeSlow(readBytes));
   let position = 0;
+  const read = async (buffer: Buffer): Promise<Buffer> => {
+    if (untilWritten !== undefined) await untilWritten(position + readBytes);
+    return buffer.subarray(0, await readFully(file, buffer, position));
+  };
   const readAt = (turn: number): Promise<Buffer> => {
-    const buffer = buffers[turn % READ_BUFFERS]!;
-    const reading = readFully(file, buffer, position).then((bytes) => buffer.subarray(0, bytes));
+    const reading = read(buffers[turn % bufferCount]!);
     // Avoids an unhandled rejection: the error is thrown at the await, but may occur earlier.
     reading.catch(() => undefined);
     return reading;
@@ -90,6 +102,15 @@ export async function* readAhead(
   } finally {
     await next.catch(() => undefined);
   }
+}
+
+/** Like `readAhead`, for a file that is open only while it is read. */
+export async function* readFileAhead(
+  path: string,
+  options?: ReadAheadOptions,
+): AsyncGenerator<Buffer, void, undefined> {
+  await using file = await open(path, 'r');
+  yield* readAhead(file, options);
 }
 
 /**

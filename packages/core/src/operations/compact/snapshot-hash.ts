@@ -47,14 +47,10 @@ export async function appendSnapshotHash(path: string, progress: PhaseProgress):
 }
 
 async function readTrailer(source: BoltFile): Promise<Buffer> {
-  const file = await open(source.path, 'r');
-  try {
-    const trailer = Buffer.alloc(SNAPSHOT_TRAILER_BYTES);
-    await file.read(trailer, 0, trailer.length, source.fileBytes);
-    return trailer;
-  } finally {
-    await file.close();
-  }
+  await using file = await open(source.path, 'r');
+  const trailer = Buffer.alloc(SNAPSHOT_TRAILER_BYTES);
+  await file.read(trailer, 0, trailer.length, source.fileBytes);
+  return trailer;
 }
 
 async function sha256Of(file: FileHandle, bytes: number, progress: PhaseProgress): Promise<Hash> {

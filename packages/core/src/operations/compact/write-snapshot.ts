@@ -45,13 +45,9 @@ export async function writeSnapshot<Report>(
 }
 
 async function readEnd(path: string): Promise<Omit<WrittenSnapshot, 'path'>> {
-  const file = await open(path, 'r');
-  try {
-    const { size } = await file.stat();
-    const end = Buffer.alloc(SNAPSHOT_TRAILER_BYTES);
-    await file.read(end, 0, end.length, size - end.length);
-    return { bytes: size, sha256: end.toString('hex') };
-  } finally {
-    await file.close();
-  }
+  await using file = await open(path, 'r');
+  const { size } = await file.stat();
+  const end = Buffer.alloc(SNAPSHOT_TRAILER_BYTES);
+  await file.read(end, 0, end.length, size - end.length);
+  return { bytes: size, sha256: end.toString('hex') };
 }

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { open, rm } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isSyncedBehind } from '../../base/file-copy/sync-behind.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
@@ -19,7 +19,7 @@ import { encodeLeaseRecords, type LeaseRecord } from '../../formats/mvcc/lease-r
 import { readStoredLeases } from '../../repository/stored-leases.ts';
 import type { DeltaEntry, LeaseEntry } from '../../repository/inventory.ts';
 import { deltaKey } from '../../repository/keys/object-key.ts';
-import { readAhead, WriteBehind } from '../../base/file-copy/copy-with-hash.ts';
+import { readFileAhead, WriteBehind } from '../../base/file-copy/copy-with-hash.ts';
 import { blaming, DamagedObjectError } from '../../base/damaged-object.ts';
 import { makeDirectories } from '../../base/make-directories.ts';
 import { fetchDeltas } from '../restore/fetch-deltas.ts';
@@ -141,16 +141,7 @@ async function encryptMerged(
   ]);
   const { clusterId, timeline, firstRevision, lastRevision, bytes: plainBytes } = facts;
   const place = { clusterId: clusterId.toString(16), timeline, firstRevision, lastRevision };
-  return encryptStage(recipients, { ...place, plainBytes, content, lastRevisionDigest })(chunksOf(path));
-}
-
-async function* chunksOf(path: string): AsyncGenerator<Buffer> {
-  const file = await open(path, 'r');
-  try {
-    yield* readAhead(file);
-  } finally {
-    await file.close();
-  }
+  return encryptStage(recipients, { ...place, plainBytes, content, lastRevisionDigest })(readFileAhead(path));
 }
 
 async function entryOf(

@@ -131,11 +131,11 @@ async function copyLocalFull(local: string, check: FullCheck, options: FetchFull
   if (cloned && !check.needsBytes) return { method: 'cloned', bytes: size };
   // Checks the bytes of the new file: a clone is read back, a copy is checked while it is written.
   await using source = cloned
-    ? await openForReading(path)
-    : await openForReading(local).catch((error: unknown) => missing(options, error));
+    ? await open(path, 'r')
+    : await open(local, 'r').catch((error: unknown) => missing(options, error));
   const isLayered = !cloned && options.isLayered === true;
   if (isLayered) {
-    await copyMetaPages(source.file, path);
+    await copyMetaPages(source, path);
     const runs = runsOf(options);
     if (runs !== undefined) return { method: 'layered', bytes: size, runs };
   }
@@ -143,10 +143,10 @@ async function copyLocalFull(local: string, check: FullCheck, options: FetchFull
   const needsNoCopy = cloned || isLayered;
   if (!needsNoCopy) requireScratchRoom(path, size);
   if (!needsNoCopy && isCopiedByRuns(check, size)) {
-    await using target = await openFile(path, 'wx', 0o600);
-    bytes = await copyByRuns(source.file, target.file, check.runs, { ...options, bytes: size });
+    await using target = await open(path, 'wx', 0o600);
+    bytes = await copyByRuns(source, target, check.runs, { ...options, bytes: size });
   } else {
-    for await (const chunk of needsNoCopy ? readAhead(source.file, { signal }) : copied(source.file, options)) {
+    for await (const chunk of needsNoCopy ? readAhead(source, { signal }) : copied(source, options)) {
       if (check.needsBytes) check.addPlain(chunk);
       bytes += chunk.length;
       onBytes?.(bytes);
@@ -158,8 +158,8 @@ async function copyLocalFull(local: string, check: FullCheck, options: FetchFull
 
 async function copyMetaPages(source: FileHandle, path: string): Promise<void> {
   const { buffer, bytesRead } = await source.read(Buffer.alloc(2 * PAGE_SIZE_MAX), 0, 2 * PAGE_SIZE_MAX, 0);
-  await using target = await openFile(path, 'wx', 0o600);
-  await writeFully(target.file, buffer.subarray(0, bytesRead), 0);
+  await using target = await open(path, 'wx', 0o600);
+  await writeFully(target, buffer.subarray(0, bytesRead), 0);
 }
 
 function pagesOf(path: string): LowerFile {
@@ -254,18 +254,6 @@ function plainSink(target: WriteBehind, check: FullCheck): Writable {
     highWaterMark: UNWRITTEN_BYTES_MAX,
     write: (chunk: Buffer, _encoding, done) => callbackify(write)(chunk, done),
   });
-}
-
-function openForReading(path: string): Promise<{ file: FileHandle } & AsyncDisposable> {
-  return openFile(path, 'r');
-}
-
-async function openFile(
-  path: string,
-  ...how: [flags: string, mode?: number]
-): Promise<{ file: FileHandle } & AsyncDisposable> {
-  const file = await open(path, ...how);
-  return { file, [Symbol.asyncDispose]: () => file.close() };
 }
 
 function missing({ full }: FetchFullOptions, cause: unknown): never {

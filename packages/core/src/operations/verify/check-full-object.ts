@@ -59,21 +59,17 @@ export async function checkFullObject(options: CheckFullOptions): Promise<Unpack
 
 async function hashLocalFull(path: string, { full, signal, onBytes }: CheckFullOptions): Promise<void> {
   const { storedBytes, storedSha256 } = full.manifest;
-  const file = await open(path, 'r').catch((cause: unknown) => {
+  await using file = await open(path, 'r').catch((cause: unknown) => {
     throw asUnopened(full.key, cause);
   });
   const hasher = new SnapshotHasher(storedBytes);
   let bytes = 0;
-  try {
-    await blaming(full.key, async () => {
-      for await (const chunk of readAhead(file, { signal })) {
-        hasher.update(chunk);
-        onBytes?.((bytes += chunk.length));
-      }
-    });
-  } finally {
-    await file.close();
-  }
+  await blaming(full.key, async () => {
+    for await (const chunk of readAhead(file, { signal })) {
+      hasher.update(chunk);
+      onBytes?.((bytes += chunk.length));
+    }
+  });
   const found = hasher.finish();
   if (found.bytes !== storedBytes) {
     throw damaged(full, `it has ${found.bytes} bytes, its manifest says ${storedBytes}`);

@@ -88,18 +88,14 @@ export async function append(file: FileHandle, bytes: Uint8Array): Promise<void>
 }
 
 async function copyBytes(from: string, target: FileHandle, options: WriteOptions): Promise<void> {
-  const source = await open(from, 'r');
-  try {
-    const chunk = Buffer.allocUnsafe(COPY_CHUNK_BYTES);
-    for (let copied = 0; ;) {
-      throwIfAborted(options.signal, 'Copying', from);
-      const bytesRead = await readFully(source, chunk, copied);
-      if (bytesRead === 0) return;
-      await append(target, chunk.subarray(0, bytesRead));
-      copied += bytesRead;
-      options.onProgress?.(copied);
-    }
-  } finally {
-    await source.close();
+  await using source = await open(from, 'r');
+  const chunk = Buffer.allocUnsafe(COPY_CHUNK_BYTES);
+  for (let copied = 0; ;) {
+    throwIfAborted(options.signal, 'Copying', from);
+    const bytesRead = await readFully(source, chunk, copied);
+    if (bytesRead === 0) return;
+    await append(target, chunk.subarray(0, bytesRead));
+    copied += bytesRead;
+    options.onProgress?.(copied);
   }
 }
