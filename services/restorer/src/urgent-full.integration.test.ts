@@ -1,4 +1,4 @@
-import { requestFull } from '@etcd-ops/actions/backup';
+import { askForFull } from '@etcd-ops/actions/backup';
 import { apiEndpoint, serveApi, snapshotAnswerSchema, snapshotRequestSchema } from '@etcd-ops/bus';
 import { currentPace, neverPaced } from '@etcd-ops/core';
 import { createTaskService } from '@etcd-ops/service-kit';
@@ -31,7 +31,7 @@ test.for([
   await using _uploader = await fixture.run(
     createTaskService({ name: 'uploader', context, kind: 'full', concurrencyMax: 1, handler }),
   );
-  const ask = () => requestFull(fixture.bus, 'prod');
+  const ask = () => askForFull(fixture.bus, 'prod');
   expect(await (isRecovery ? neverPaced(ask) : ask())).toMatchObject({ outcome: 'accepted' });
   expect(await seen.promise).toBe(isPaced);
 });

@@ -1,1 +1,1 @@
-export { asFailure, pinFull, requestFull, storedByServices, takeFull } from './take-full.ts';
+export { asFailure, askForFull, pinFull, storedByServices, takeFull } from './take-full.ts';

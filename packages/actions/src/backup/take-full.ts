@@ -35,7 +35,7 @@ export async function takeFull(
 ): Promise<LastDone['summary']> {
   const startedMs = performance.now();
   for (;;) {
-    const { id, outcome } = await requestFull(bus, cluster);
+    const { id, outcome } = await askForFull(bus, cluster);
     if (outcome === 'accepted') {
       return await awaitJob(bus, id, {
         signal,
@@ -103,7 +103,7 @@ async function requireStore(bus: Bus, cluster: string): Promise<void> {
 }
 
 /** Orders a full from the services. That of a recovery is urgent, which services up to 0.7 refuse as an unknown field. */
-export async function requestFull(bus: Bus, cluster: string): Promise<SnapshotAnswer> {
+export async function askForFull(bus: Bus, cluster: string): Promise<SnapshotAnswer> {
   try {
     if (isNeverPaced()) return await request(bus, { cluster, kind: 'full', urgent: true });
   } catch (error) {

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { requestFull } from '@etcd-ops/actions/backup';
+import { askForFull } from '@etcd-ops/actions/backup';
 import {
   attemptKey,
   attempts,
@@ -130,7 +130,7 @@ async function askDaemon(running: ConnectionFile, head: number | undefined, opti
     using _ = followProgress(bus, cluster.name, options.progress);
     return await fullDone(bus, head, options, async () => {
       try {
-        return (await requestFull(bus, cluster.name)).outcome;
+        return (await askForFull(bus, cluster.name)).outcome;
       } catch (error) {
         const isStarting = performance.now() - startedMs < START_GRACE_MS;
         if (isEtcdOpsError(error, 'BUS_UNREACHABLE') && isStarting) return 'not served yet';
