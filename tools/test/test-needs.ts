@@ -35,7 +35,7 @@ export function needsOf(tests: readonly string[]): Need[] {
   const needed = (Object.keys(NEEDS) as (keyof typeof NEEDS)[]).filter(
     (need) => (need === 'servers' && hasRealParts) || [...texts.values()].some((text) => NEEDS[need].test(text)),
   );
-  const hasOneServer = tests.some((test) => isQuickWithServers(test) || kindOfTest(test).name === 'path');
+  const hasOneServer = tests.some(isQuickWithServers);
   return hasOneServer ? ['server', ...needed] : needed;
 }
 

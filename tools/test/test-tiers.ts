@@ -19,9 +19,12 @@ export const TEST_KINDS: readonly TestKind[] = [
 
 const OWN_FLAGS = new Set(['--quick', '--slow', '--all', '--nightly', '--oldest', '--newest']);
 
-/** Quick tests with servers share the project of the unit tests, because each project starts workers that load all modules again. */
+/**
+ * Quick tests with servers share the project of the unit tests, because each project starts workers that load all modules again. The
+ * `.path` tests count, too, because they have the same servers.
+ */
 export function isQuickWithServers(path: string): boolean {
-  return path.endsWith('.quick.test.ts');
+  return path.endsWith('.quick.test.ts') || path.endsWith('.path.test.ts');
 }
 
 /** The suffix of unit tests ends all other suffixes, too, so the longest one decides. */
