@@ -6,6 +6,7 @@ export { Random } from './base/random.ts';
 export { ByteSlice } from './base/byte-slice.ts';
 export { readFileAhead } from './base/file-copy/copy-with-hash.ts';
 export { fileDigest } from './base/file-digest.ts';
+export { tryParseJson, tryReadJson } from './base/lenient-json.ts';
 export { freeBuffer } from './base/free-buffer.ts';
 export { currentPace, isNeverPaced, neverPaced, paced, startWorkTimer } from './base/disk-pace.ts';
 export { SyncBehind } from './base/file-copy/sync-behind.ts';

@@ -1,4 +1,4 @@
-import { isEtcdOpsError } from '@etcd-ops/core';
+import { isEtcdOpsError, tryParseJson } from '@etcd-ops/core';
 import type { Language } from '@etcd-ops/texts';
 import { failureLine, failureTexts } from '@etcd-ops/texts/failures';
 import {
@@ -98,12 +98,7 @@ function errorForPeople(error: unknown, language: Language): unknown {
 
 /** Turns a JSON log line into `06:00:01.123 INFO  scheduler Dispatched a task cluster=prod kind=full`, or into a sentence. */
 function prettyLine(line: string, forPeople: Language | undefined): string {
-  let record: unknown;
-  try {
-    record = JSON.parse(line);
-  } catch {
-    return line;
-  }
+  const record = tryParseJson(line);
   if (typeof record !== 'object' || record === null) return line;
   if (forPeople !== undefined) return formatForTerminal({ ...record }, forPeople);
   const fields = new Map(Object.entries(record));

@@ -1,4 +1,5 @@
 import { PROGRESS_SUBJECTS, progressSchema, type Bus, type Progress } from '@etcd-ops/bus';
+import { tryParseJson } from '@etcd-ops/core';
 
 const TASKS_MAX = 1_000;
 
@@ -27,20 +28,12 @@ export class ProgressMemory implements Disposable {
   }
 
   #note(text: string): void {
-    const progress = parsed(text);
+    const progress = progressSchema.safeParse(tryParseJson(text)).data;
     if (progress === undefined) return;
     this.#last.delete(progress.taskId);
     this.#last.set(progress.taskId, progress);
     if (this.#last.size <= TASKS_MAX) return;
     const [oldest] = this.#last.keys();
     if (oldest !== undefined) this.#last.delete(oldest);
-  }
-}
-
-function parsed(text: string): Progress | undefined {
-  try {
-    return progressSchema.safeParse(JSON.parse(text)).data;
-  } catch {
-    return undefined;
   }
 }

@@ -6,6 +6,7 @@ import {
   type Bus,
   type TaskResult,
 } from '@etcd-ops/bus';
+import { tryParseJson } from '@etcd-ops/core';
 
 export interface HistoryHooks {
   /** The history is read from its beginning again: discard what was derived from it. */
@@ -20,16 +21,8 @@ export interface HistoryHooks {
 export async function followHistory(bus: Bus, hooks: HistoryHooks, signal: AbortSignal): Promise<void> {
   hooks.onRestart();
   for await (const message of followStream(bus, { stream: HISTORY_STREAM, filter: DONE_SUBJECTS, signal })) {
-    const result = taskResultSchema.safeParse(parsed(Buffer.from(message.data).toString('utf8')));
+    const result = taskResultSchema.safeParse(tryParseJson(Buffer.from(message.data).toString('utf8')));
     if (result.success) hooks.onResult(result.data, message.pending === 0);
     if (signal.aborted) return;
-  }
-}
-
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
   }
 }

@@ -1,3 +1,4 @@
+import { tryParseJson } from '@etcd-ops/core';
 import { diffArrays } from 'diff';
 
 /** The comparison takes time in the square of the changed lines; values with more are shown whole. */
@@ -20,11 +21,7 @@ export function linesOfText(text: string): string[] {
 /** Only inserts line breaks between values: numbers beyond 2^53 and duplicate names stay unchanged. */
 function indentJson(text: string): string | undefined {
   if (!/^\s*[[{]/.test(text) || text.trimEnd().includes('\n')) return undefined;
-  try {
-    JSON.parse(text);
-  } catch {
-    return undefined;
-  }
+  if (tryParseJson(text) === undefined) return undefined;
   let depth = 0;
   const lineBreak = (): string => `\n${'  '.repeat(depth)}`;
   return text.trim().replaceAll(/"(?:[^"\\]|\\.)*"|[[{]\s*[\]}]|[[{\]},:]|\s+/g, (part) => {

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
-import { readFile, rm } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { computeMembership, makeDirectories, parseInitialCluster, writeFileAtomic } from '@etcd-ops/core';
+import { computeMembership, makeDirectories, parseInitialCluster, tryReadJson, writeFileAtomic } from '@etcd-ops/core';
 import { z } from 'zod';
 import { placeFor } from '../restore/member-directories.ts';
 import { pathForMember } from './host-commands.ts';
@@ -41,11 +41,7 @@ const FILE_NAME = 'recover-quorum.json';
 
 /** Returns undefined when no recovery was begun, or its record cannot be read: a new one then takes a new token. */
 export async function readRecord(stateDir: string): Promise<QuorumRecord | undefined> {
-  try {
-    return recordSchema.parse(JSON.parse(await readFile(join(stateDir, FILE_NAME), 'utf8')));
-  } catch {
-    return undefined;
-  }
+  return recordSchema.safeParse(await tryReadJson(join(stateDir, FILE_NAME))).data;
 }
 
 export async function writeRecord(stateDir: string, record: QuorumRecord): Promise<void> {

@@ -1,4 +1,4 @@
-import { describeError, EtcdOpsError, makeDirectories, pollUntil } from '@etcd-ops/core';
+import { describeError, EtcdOpsError, makeDirectories, pollUntil, tryReadJson } from '@etcd-ops/core';
 import { randomBytes } from 'node:crypto';
 import { chmod, mkdir, open, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
@@ -214,12 +214,8 @@ async function readPorts(run: string): Promise<{ url: string; pid: number } | un
   for (const name of await readdir(run)) {
     const pid = Number(/_(\d+)\.ports$/.exec(name)?.[1]);
     if (!Number.isSafeInteger(pid)) continue;
-    try {
-      const ports = portsSchema.parse(JSON.parse(await readFile(join(run, name), 'utf8')));
-      return { url: ports.nats[0]!, pid };
-    } catch {
-      return undefined;
-    }
+    const ports = portsSchema.safeParse(await tryReadJson(join(run, name))).data;
+    return ports && { url: ports.nats[0]!, pid };
   }
   return undefined;
 }

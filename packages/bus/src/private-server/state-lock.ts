@@ -1,8 +1,8 @@
-import { EtcdOpsError, UNKNOWN_START } from '@etcd-ops/core';
+import { EtcdOpsError, tryReadJson, UNKNOWN_START } from '@etcd-ops/core';
 import { spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { closeSync, openSync } from 'node:fs';
-import { link, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { link, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { processStart } from './process-facts.ts';
@@ -111,12 +111,8 @@ async function createExclusively(stateDir: string, number: number, content: stri
 }
 
 async function readHolder(path: string): Promise<z.infer<typeof holderSchema> | undefined> {
-  try {
-    return holderSchema.parse(JSON.parse(await readFile(path, 'utf8')));
-  } catch {
-    // Removed in the meantime, or truncated by a crash of the machine: in both cases its holder is gone.
-    return undefined;
-  }
+  // The file may be removed in the meantime, or truncated by a crash of the machine: in both cases its holder is gone.
+  return holderSchema.safeParse(await tryReadJson(path)).data;
 }
 
 function lockPath(stateDir: string, number: number): string {

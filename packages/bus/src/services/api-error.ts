@@ -1,4 +1,4 @@
-import { ERROR_CODES, type ErrorCode, EtcdOpsError, type FailureFacts, isEtcdOpsError } from '@etcd-ops/core';
+import { ERROR_CODES, tryParseJson, type ErrorCode, EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { z } from 'zod';
 import { failureSchema } from '../messages/failure.ts';
 
@@ -42,18 +42,9 @@ export function errorOf(body: ApiErrorBody, factsHeader = ''): EtcdOpsError {
   if (!isErrorCode(code)) return new EtcdOpsError('BUS_FAILED', { message: `${code}: ${message}` });
   return EtcdOpsError.relayed(code, {
     message,
-    facts: factsIn(factsHeader),
+    facts: failureSchema.shape.facts.safeParse(tryParseJson(factsHeader)).data ?? {},
     ...(remedy === undefined ? {} : { remedy }),
   });
-}
-
-/** Older services send no facts, and the English text is complete without them. */
-function factsIn(header: string): FailureFacts {
-  try {
-    return failureSchema.shape.facts.parse(JSON.parse(header)) ?? {};
-  } catch {
-    return {};
-  }
 }
 
 function isErrorCode(code: string): code is ErrorCode {

@@ -1,4 +1,4 @@
-import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, isEtcdOpsError, tryParseJson } from '@etcd-ops/core';
 import { z } from 'zod';
 import { readTolerantly } from '../messages/read-tolerantly.ts';
 import { taskSchema, taskVersionMax, type Task, type TaskOf } from '../messages/tasks/task.ts';
@@ -32,11 +32,7 @@ const addressSchema = z.object({
 
 /** Reads the fields that every task version has; undefined when they cannot be read either. */
 export function addressOfTask(text: string): TaskAddress | undefined {
-  try {
-    return addressSchema.safeParse(JSON.parse(text)).data;
-  } catch {
-    return undefined;
-  }
+  return addressSchema.safeParse(tryParseJson(text)).data;
 }
 
 function isOfKind<K extends Task['kind']>(task: Task, kind: K): task is TaskOf<K> {

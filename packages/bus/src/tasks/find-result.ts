@@ -1,3 +1,4 @@
+import { tryParseJson } from '@etcd-ops/core';
 import { DeliverPolicy } from 'nats';
 import { toBusError } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
@@ -31,7 +32,7 @@ export async function findResult(
       const options = { stream: HISTORY_STREAM, consumer: name, batch: BATCH, expiresMs: 0, ...signal };
       const { messages, end } = await pull(bus, options);
       for (const message of messages) {
-        const result = parsed(message.string());
+        const result = taskResultSchema.safeParse(tryParseJson(message.string())).data;
         if (result?.taskId === task.id) return result;
       }
       seen += messages.length;
@@ -42,13 +43,5 @@ export async function findResult(
     throw toBusError(error, what);
   } finally {
     deleteReadingConsumer(bus, HISTORY_STREAM, name);
-  }
-}
-
-function parsed(text: string): TaskResult | undefined {
-  try {
-    return taskResultSchema.safeParse(JSON.parse(text)).data;
-  } catch {
-    return undefined;
   }
 }

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, tryParseJson } from '@etcd-ops/core';
 import { useProxyOfEnvironment } from '@etcd-ops/kubernetes/api';
 import { UsageError } from '@etcd-ops/texts';
 import {
@@ -123,9 +123,5 @@ function failed(place: string, error: unknown): EtcdOpsError {
 }
 
 function reasonOf(body: unknown): string | undefined {
-  try {
-    return (JSON.parse(String(body)) as { message?: string }).message;
-  } catch {
-    return undefined;
-  }
+  return (tryParseJson(String(body)) as { message?: string } | null | undefined)?.message;
 }

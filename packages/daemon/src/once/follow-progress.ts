@@ -1,4 +1,5 @@
 import { progressSchema, progressSubject, type Bus } from '@etcd-ops/bus';
+import { tryParseJson } from '@etcd-ops/core';
 
 export interface FullProgress {
   update(phase: string, bytesDone: number, bytesTotal: number): void;
@@ -15,7 +16,7 @@ export function followProgress(bus: Bus, cluster: string, receiver: FullProgress
   const subscription = bus.nc.subscribe(subject, {
     callback: (error, message) => {
       if (error !== null) return;
-      const progress = parsed(message.string());
+      const progress = progressSchema.safeParse(tryParseJson(message.string())).data;
       if (progress !== undefined) receiver.update(progress.phase, progress.bytesDone, progress.bytesTotal ?? 0);
     },
   });
@@ -25,12 +26,4 @@ export function followProgress(bus: Bus, cluster: string, receiver: FullProgress
       receiver.clear();
     },
   };
-}
-
-function parsed(text: string) {
-  try {
-    return progressSchema.safeParse(JSON.parse(text)).data;
-  } catch {
-    return undefined;
-  }
 }

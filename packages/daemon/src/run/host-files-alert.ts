@@ -1,6 +1,6 @@
-import { readFile, rm, writeFile } from 'node:fs/promises';
+import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { makeDirectories } from '@etcd-ops/core';
+import { makeDirectories, tryReadJson } from '@etcd-ops/core';
 import { failureOf, standingFailureSchema, type StandingFailure } from '@etcd-ops/bus';
 import type { Metrics } from '@etcd-ops/service-kit';
 
@@ -55,9 +55,6 @@ export class HostFilesAlert {
 
 /** Returns the standing failure of the daemon of a state directory, if it has one. */
 export async function readHostFilesFailures(stateDir: string): Promise<StandingFailure[]> {
-  try {
-    return [standingFailureSchema.parse(JSON.parse(await readFile(join(stateDir, FAILURE_FILE), 'utf8')))];
-  } catch {
-    return [];
-  }
+  const failure = standingFailureSchema.safeParse(await tryReadJson(join(stateDir, FAILURE_FILE))).data;
+  return failure === undefined ? [] : [failure];
 }

@@ -1,9 +1,16 @@
 import { createHash } from 'node:crypto';
-import { readFile, stat } from 'node:fs/promises';
+import { stat } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { dirname } from 'node:path';
 import { failureOf, failureSchema } from '@etcd-ops/bus';
-import { EtcdOpsError, sealHostFiles, writeFileAtomic, type HostFile, type Recipients } from '@etcd-ops/core';
+import {
+  EtcdOpsError,
+  sealHostFiles,
+  tryReadJson,
+  writeFileAtomic,
+  type HostFile,
+  type Recipients,
+} from '@etcd-ops/core';
 import { z } from 'zod';
 
 /** etcd-ops-host-files.timer runs every five minutes. */
@@ -93,9 +100,5 @@ export async function readSealedFiles(path: string, nowMs = Date.now()): Promise
 
 /** A missing or damaged file counts as empty, because the next renewal replaces it. */
 async function readHandover(path: string): Promise<z.infer<typeof handoverSchema>> {
-  try {
-    return handoverSchema.parse(JSON.parse(await readFile(path, 'utf8')));
-  } catch {
-    return {};
-  }
+  return handoverSchema.safeParse(await tryReadJson(path)).data ?? {};
 }

@@ -1,4 +1,4 @@
-import { EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, tryParseJson } from '@etcd-ops/core';
 import { z } from 'zod';
 import { MIRRORS_PREFIX } from './key-mapping.ts';
 
@@ -128,12 +128,7 @@ export function decodeOrders(key: Buffer, value: Buffer): Orders {
 }
 
 function decode<Schema extends z.ZodType>(schema: Schema, key: Buffer, value: Buffer): z.output<Schema> {
-  let document: unknown;
-  try {
-    document = JSON.parse(value.toString());
-  } catch {
-    document = undefined;
-  }
+  const document = tryParseJson(value.toString());
   const result = schema.safeParse(document);
   if (result.success) return result.data;
   throw new EtcdOpsError('CONFIG_INVALID', {

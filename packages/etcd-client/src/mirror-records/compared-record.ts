@@ -1,3 +1,4 @@
+import { tryParseJson } from '@etcd-ops/core';
 import { z } from 'zod';
 import type { EtcdKeys } from '../etcd-keys.ts';
 import { MIRRORS_PREFIX } from './key-mapping.ts';
@@ -29,11 +30,7 @@ function comparedKey(name: string): Buffer {
 export async function readCompared(keys: EtcdKeys, name: string): Promise<Compared | undefined> {
   const [found] = await keys.read([comparedKey(name)]);
   if (found === undefined) return undefined;
-  try {
-    return comparedSchema.safeParse(JSON.parse(found.value.toString())).data;
-  } catch {
-    return undefined;
-  }
+  return comparedSchema.safeParse(tryParseJson(found.value.toString())).data;
 }
 
 export async function writeCompared(keys: EtcdKeys, name: string, compared: Compared): Promise<void> {

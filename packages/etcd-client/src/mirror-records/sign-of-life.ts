@@ -1,3 +1,4 @@
+import { tryParseJson } from '@etcd-ops/core';
 import { z } from 'zod';
 import type { EtcdKeys } from '../etcd-keys.ts';
 import { MIRRORS_PREFIX } from './key-mapping.ts';
@@ -30,9 +31,5 @@ export async function readSignsOfLife(keys: EtcdKeys, name: string): Promise<Sig
 
 /** Decodes a heartbeat. One that this version cannot read still shows that its process runs. */
 function decode(value: Buffer): SignOfLife {
-  try {
-    return signSchema.parse(JSON.parse(value.toString()));
-  } catch {
-    return { version: 1, isStalled: false };
-  }
+  return signSchema.safeParse(tryParseJson(value.toString())).data ?? { version: 1, isStalled: false };
 }

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { isatty } from 'node:tty';
-import { EtcdOpsError, readBounded, type LocalizedText } from '@etcd-ops/core';
+import { EtcdOpsError, readBounded, tryParseJson, type LocalizedText } from '@etcd-ops/core';
 import { z } from 'zod';
 import type { ExecConfig, KubeContext } from './kubeconfig.ts';
 
@@ -72,7 +72,7 @@ export class ExecPlugin {
     }
     const spec = { interactive, cluster: provideClusterInfo ? await clusterInfo(this.#cluster) : undefined };
     const output = await this.#output(JSON.stringify({ kind: 'ExecCredential', apiVersion, spec }), interactive);
-    const status = statusIn(output);
+    const status = outputSchema.safeParse(tryParseJson(output)).data?.status;
     if (status?.token || (status?.clientCertificateData && status.clientKeyData)) return status;
     throw this.#failure({
       en: 'printed no ExecCredential with a token, or with a certificate and its key',
@@ -131,13 +131,4 @@ async function clusterInfo(cluster: KubeContext['cluster']): Promise<object> {
     'proxy-url': cluster['proxy-url'],
     config: cluster.extensions.find(({ name }) => name === EXTENSION)?.extension ?? null,
   };
-}
-
-/** Parses the credential in a plugin's output. The parser's error is dropped, because it would quote the token. */
-function statusIn(output: string): PluginCredential | undefined {
-  try {
-    return outputSchema.parse(JSON.parse(output)).status;
-  } catch {
-    return undefined;
-  }
 }

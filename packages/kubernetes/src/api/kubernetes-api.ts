@@ -3,7 +3,7 @@ import { Agent, request, type RequestOptions } from 'node:https';
 import { isIP } from 'node:net';
 import { checkServerIdentity } from 'node:tls';
 import { text } from 'node:stream/consumers';
-import { EtcdOpsError, systemClock } from '@etcd-ops/core';
+import { EtcdOpsError, systemClock, tryParseJson } from '@etcd-ops/core';
 import type { KubeConfig, KubernetesListObject, KubernetesObject, ListWatch } from '@kubernetes/client-node';
 import type * as clientLibrary from './client-library.ts';
 import type { PluginOptions } from './exec-plugin.ts';
@@ -173,7 +173,7 @@ export class KubernetesApi implements Disposable {
       answer = await this.#ask({ method, path, type, content });
     }
     if (answer.status === 401) this.#session?.user.refused();
-    const parsed = parse(answer.text);
+    const parsed = tryParseJson(answer.text) as { message?: string } | undefined;
     if (answer.status < 300 && parsed !== undefined) return parsed as T;
     throw new KubernetesError(answer.status, parsed?.message ?? `The API server answered with status ${answer.status}`);
   }
@@ -236,15 +236,6 @@ function exchange(url: string, options: RequestOptions, content: string): Promis
     sent.setHeader('content-length', Buffer.byteLength(content));
     sent.on('error', reject).end(content);
   });
-}
-
-/** The parser's error is dropped, because it would quote the text, which may be that of a Secret. */
-function parse(json: string): { message?: string } | undefined {
-  try {
-    return JSON.parse(json) as { message?: string };
-  } catch {
-    return undefined;
-  }
 }
 
 function unlessMissing(error: unknown): undefined {

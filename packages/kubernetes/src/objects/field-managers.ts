@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { tryParseJson } from '@etcd-ops/core';
 import { fieldAt, textIn } from './object-facts.ts';
 import type { JsonObject, JsonValue } from './stored-object.ts';
 
@@ -73,12 +74,8 @@ function memberOf(value: JsonValue | undefined, name: string): JsonValue | undef
   const text = name.slice(2);
   if (name.startsWith('f:')) return isObject(value) && Object.hasOwn(value, text) ? value[text] : undefined;
   if (!Array.isArray(value)) return undefined;
-  let wanted: JsonValue;
-  try {
-    wanted = JSON.parse(text) as JsonValue;
-  } catch {
-    return undefined;
-  }
+  const wanted = tryParseJson(text) as JsonValue | undefined;
+  if (wanted === undefined) return undefined;
   const fields = name.startsWith('k:') && isObject(wanted) ? Object.entries(wanted) : undefined;
   return value.find((item) =>
     fields === undefined

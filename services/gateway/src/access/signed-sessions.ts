@@ -1,5 +1,6 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
+import { tryParseJson } from '@etcd-ops/core';
 import { z } from 'zod';
 import type { EndedSessions } from './ended-sessions.ts';
 import { areGranted, highestRole, type Grant, type Labels } from './grants.ts';
@@ -143,10 +144,6 @@ function encode(claims: Claims): string {
 }
 
 function decode(content: string): Claims | undefined {
-  try {
-    return claimsSchema.parse(JSON.parse(Buffer.from(content, 'base64url').toString()));
-  } catch {
-    // Another version has written this cookie.
-    return undefined;
-  }
+  // Another version may have written this cookie.
+  return claimsSchema.safeParse(tryParseJson(Buffer.from(content, 'base64url').toString())).data;
 }

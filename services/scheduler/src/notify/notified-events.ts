@@ -10,6 +10,7 @@ import {
   type TaskResult,
 } from '@etcd-ops/bus';
 import { describeProblem, failedTaskProblem, type HealthProblem } from '@etcd-ops/actions/health';
+import { tryParseJson } from '@etcd-ops/core';
 import { formatTime, type LocalizedText } from '@etcd-ops/texts';
 import {
   alarmsOf,
@@ -28,7 +29,7 @@ export type LocalizedEvent = Omit<NotifiedEvent, 'text' | 'problem'> & { text: L
 
 /** Returns the notification events for a task result. Their ids depend only on the result, so a redelivery gives the same ones. */
 export function eventsOfResult(text: string): LocalizedEvent[] {
-  const result = taskResultSchema.safeParse(parse(text)).data;
+  const result = taskResultSchema.safeParse(tryParseJson(text)).data;
   return result === undefined || isCancelledJob(result) ? [] : describeResult(result);
 }
 
@@ -65,7 +66,7 @@ export function eventsOfDead(
   text: string,
   { subject, sequence }: { subject: string; sequence: number },
 ): LocalizedEvent[] {
-  const letter = deadLetterSchema.safeParse(parse(text)).data;
+  const letter = deadLetterSchema.safeParse(tryParseJson(text)).data;
   if (letter === undefined || taskSchema.safeParse(letter.task).success) return [];
   const cluster = clusterOfTask(subject);
   const event: LocalizedEvent = {
@@ -172,12 +173,4 @@ export function renderEvent({ text, problem, ...event }: LocalizedEvent, wording
 /** Returns whether a user requested the task. Its failure leaves no lasting problem, so it is sent as an event and never resolved. */
 export function isUserRequest({ taskKind = '' }: Pick<NotifiedEvent, 'taskKind'>): boolean {
   return ['restore', 'undelete', 'rollback'].includes(taskKind);
-}
-
-function parse(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }

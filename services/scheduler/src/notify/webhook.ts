@@ -7,6 +7,7 @@ import {
   proxiedFetch,
   readBounded,
   readValue,
+  tryParseJson,
   type LocalizedText,
 } from '@etcd-ops/core';
 import type { Clock, Logger } from '@etcd-ops/service-kit';
@@ -156,11 +157,7 @@ function requireAccepted(answer: string, { title, codeFields, rateCodes, causes 
 }
 
 function fieldsOf(answer: string): Record<string, number | string | undefined> {
-  try {
-    return { ...(JSON.parse(answer) as object) };
-  } catch {
-    return {};
-  }
+  return { ...(tryParseJson(answer) as object | undefined) };
 }
 
 interface ReadWebhook {

@@ -1,5 +1,5 @@
 import { noticesSchema, type ClusterSpec, type LoggedAlert } from '@etcd-ops/bus';
-import { noticesKey, noticesNumber, noticesPrefix, type ObjectStore } from '@etcd-ops/core';
+import { noticesKey, noticesNumber, noticesPrefix, tryParseJson, type ObjectStore } from '@etcd-ops/core';
 import type { SharedLog } from './notification-log.ts';
 
 /** A store that hangs delays a message by no more than this. */
@@ -22,11 +22,7 @@ export function repositoryLog(spec: ClusterSpec, openStore: () => Promise<Object
       keys = listed.filter((key) => noticesNumber(key) !== undefined);
       if (keys.length === 0) return undefined;
       const bytes = await store.get(keys.at(-1)!, { signal, bytesMax: BYTES_MAX });
-      try {
-        return noticesSchema.parse(JSON.parse(bytes.toString())).notices;
-      } catch {
-        return undefined;
-      }
+      return noticesSchema.safeParse(tryParseJson(bytes.toString())).data?.notices;
     },
     async write(alerts) {
       if (alerts.some(({ id, endedAt }) => id === 'repository-gone' && endedAt === undefined)) {

@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { tryParseJson } from '@etcd-ops/core';
 import { z } from 'zod';
 import type { HostShell } from '../host-shell.ts';
 import type { HostService } from './host-service.ts';
@@ -59,7 +60,8 @@ export async function inspectContainers(shell: HostShell, signal?: AbortSignal):
     if (parts('own').get('cgroup')?.includes(id) === true) {
       continue;
     }
-    const [name = id.slice(0, 12), network, mounts] = parseInspected(parts('container').get(id)) ?? [];
+    const inspected = inspectedSchema.safeParse(tryParseJson(parts('container').get(id) ?? '')).data;
+    const [name = id.slice(0, 12), network, mounts] = inspected ?? [];
     const etcd = await readEtcd(shell, { ...service, onHost: throughMounts(mounts ?? []) }, signal);
     const inside = etcd && (await findClientAccess(shell, etcd, signal));
     const listening = etcd?.flags.get('listen-client-urls');
@@ -76,14 +78,6 @@ export async function inspectContainers(shell: HostShell, signal?: AbortSignal):
     });
   }
   return containers.toSorted((left, right) => left.name.localeCompare(right.name));
-}
-
-function parseInspected(text = ''): Inspected | undefined {
-  try {
-    return inspectedSchema.parse(JSON.parse(text));
-  } catch {
-    return undefined;
-  }
 }
 
 function throughMounts(mounts: NonNullable<Inspected[2]>): HostService['onHost'] {

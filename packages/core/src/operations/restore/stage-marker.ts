@@ -1,10 +1,11 @@
 import { randomUUID } from 'node:crypto';
-import { open, readFile, rm, rmdir, writeFile } from 'node:fs/promises';
+import { open, rm, rmdir, writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { writeFileAtomic } from '../../base/atomic-file.ts';
 import { keepTouched } from '../../base/keep-touched.ts';
+import { tryReadJson } from '../../base/lenient-json.ts';
 import { placeOfPids, processStart } from '../../base/process-start.ts';
 
 /** A restore builds its result in a working directory (`work` below). This file in it names the process that owns the directory. */
@@ -35,12 +36,8 @@ export interface StageMarker {
 
 /** Reads as much of the marker as is readable. */
 export async function readMarker(work: string): Promise<Partial<StageMarker>> {
-  try {
-    const value: unknown = JSON.parse(await readFile(join(work, MARKER), 'utf8'));
-    return typeof value === 'object' && value !== null ? value : {};
-  } catch {
-    return {};
-  }
+  const value = await tryReadJson(join(work, MARKER));
+  return typeof value === 'object' && value !== null ? value : {};
 }
 
 /**

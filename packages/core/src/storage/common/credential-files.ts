@@ -1,6 +1,7 @@
 import { readdir, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
+import { tryParseJson } from '../../base/lenient-json.ts';
 import type { LocalizedText } from '../../base/localized-text.ts';
 import { decodeLines, NotTextError, readBounded, TEXT_REMEDY } from '../../base/text-file.ts';
 import { credentialValue, withoutBase64 } from './credential-value.ts';
@@ -161,12 +162,8 @@ async function readText(path: string): Promise<string> {
  * file.
  */
 function parseJson(path: string, text: string, remedy: LocalizedText): CredentialValues {
-  let parsed: unknown;
-  try {
-    parsed = JSON.parse(text);
-  } catch {
-    throw notJson(path, 'not JSON', remedy);
-  }
+  const parsed = tryParseJson(text);
+  if (parsed === undefined) throw notJson(path, 'not JSON', remedy);
   if (typeof parsed !== 'object' || parsed === null) throw notJson(path, 'no JSON object', remedy);
   const values: Record<string, string> = {};
   for (const [name, value] of Object.entries(parsed)) {

@@ -1,3 +1,4 @@
+import { tryParseJson } from '../../base/lenient-json.ts';
 import { definedOnly } from '../common/lifecycle-rules.ts';
 import { wholeSeconds } from '../common/list-page.ts';
 import type { BucketFacts, LifecycleRule, ObjectLock } from '../common/object-store.ts';
@@ -49,11 +50,7 @@ interface GcsRule {
 export const LISTED_FIELDS = 'kind,nextPageToken,items(name,size,generation,timeCreated,timeDeleted,md5Hash)';
 
 export function jsonOf({ body }: WireAnswer): Record<string, unknown> | undefined {
-  try {
-    return (JSON.parse(new TextDecoder().decode(body)) as Record<string, unknown> | null) ?? undefined;
-  } catch {
-    return undefined;
-  }
+  return (tryParseJson(new TextDecoder().decode(body)) as Record<string, unknown> | null) ?? undefined;
 }
 
 interface Resources {

@@ -2,6 +2,7 @@ import { createPrivateKey } from 'node:crypto';
 import { readdir, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { EtcdOpsError } from '../../base/errors.ts';
+import { tryParseJson } from '../../base/lenient-json.ts';
 import { readCredentialFile } from '../common/credential-files.ts';
 import { credentialValue } from '../common/credential-value.ts';
 import type { Environment } from '../common/proxy-environment.ts';
@@ -131,12 +132,8 @@ function parseCredential(path: string, text: string): GoogleCredential {
 }
 
 function parseObject(text: string): Record<string, unknown> | undefined {
-  try {
-    const parsed: unknown = JSON.parse(text);
-    return typeof parsed === 'object' && parsed !== null ? (parsed as Record<string, unknown>) : undefined;
-  } catch {
-    return undefined;
-  }
+  const parsed = tryParseJson(text);
+  return typeof parsed === 'object' && parsed !== null ? (parsed as Record<string, unknown>) : undefined;
 }
 
 function unusable(message: string): EtcdOpsError {

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { EtcdOpsError } from '../../base/errors.ts';
+import { tryParseJson } from '../../base/lenient-json.ts';
 import { decodeLines, NotTextError, readBounded } from '../../base/text-file.ts';
 import { CredentialFiles, type CredentialPlace } from '../common/credential-files.ts';
 import { systemErrorCode } from '../common/local-errors.ts';
@@ -104,12 +105,8 @@ async function readText(path: string, name: string): Promise<string | undefined>
 
 /** The parser's message is dropped, because it would quote the text. */
 function parseJson<T>(text: string, schema: z.ZodType<T>, name: string): T {
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch {
-    throw unusable(name, 'it is not JSON');
-  }
+  const value = tryParseJson(text);
+  if (value === undefined) throw unusable(name, 'it is not JSON');
   const parsed = schema.safeParse(value);
   if (parsed.success) return parsed.data;
   throw unusable(name, `missing or invalid: ${parsed.error.issues.map(({ path }) => path.join('.')).join(', ')}`);

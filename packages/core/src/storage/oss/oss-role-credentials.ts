@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { EtcdOpsError } from '../../base/errors.ts';
+import { tryParseJson } from '../../base/lenient-json.ts';
 import { decodeLines, readBounded } from '../../base/text-file.ts';
 import { proxiedFetch } from '../common/proxied-fetch.ts';
 import type { OssCredentials, OssCredentialSource } from './oss-credentials.ts';
@@ -173,11 +174,7 @@ function parse<T>(text: string, schema: z.ZodType<T>, name: string): T {
 }
 
 function refusalCode(text: string): string {
-  try {
-    return refusalSchema.parse(JSON.parse(text)).Code;
-  } catch {
-    return 'an answer that is not understood';
-  }
+  return refusalSchema.safeParse(tryParseJson(text)).data?.Code ?? 'an answer that is not understood';
 }
 
 function unusable(name: string, reason: string, cause?: unknown): EtcdOpsError {
