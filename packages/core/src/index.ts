@@ -157,6 +157,7 @@ export { readProtection, type ProtectedRange, type Protection } from './operatio
 export { findHiddenNewer, type HiddenNewer } from './operations/versions/find-hidden-newer.ts';
 export { readVersionsView, type VersionsView } from './operations/versions/read-versions-view.ts';
 export { isKeyPart } from './storage/common/key-rules.ts';
+export type { OpenedStore } from './storage/common/opened-store.ts';
 export { checkCredentials, openStore } from './storage/open-store.ts';
 export {
   KEY_NAMES,

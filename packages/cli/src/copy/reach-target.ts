@@ -72,13 +72,9 @@ export function withSavedConnection(
 
 async function probe(spec: StoreSpec, cluster: string): Promise<EtcdOpsError | undefined> {
   return await orError(async () => {
-    const store = await openGivenStore(spec);
-    try {
-      await collect(store.list(`${clusterPrefix(cluster)}receipt/`));
-      return undefined;
-    } finally {
-      await store.close?.();
-    }
+    await using store = await openGivenStore(spec);
+    await collect(store.list(`${clusterPrefix(cluster)}receipt/`));
+    return undefined;
   });
 }
 

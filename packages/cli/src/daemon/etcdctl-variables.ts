@@ -53,18 +53,14 @@ export async function withEtcdctlVariables<Options extends ConnectionOptions & C
   // The store is not read if the variables name only the default endpoint, because a daemon must start while its store is unreachable.
   if (isDefault(found)) return { ...options, ...found };
   // With --destination, --store-as-of is meant for that store, and this one may keep no versions.
-  const store = await openGivenStore(storeSpec(options), options.destination === undefined ? options : {});
-  try {
-    const { used, reason } = await selectCompatibleValues(store, options, found);
-    const taken = namesOf(Object.keys(used));
-    const left = namesOf(Object.keys(found).filter((key) => !(key in used)));
-    if (taken !== '') tellUsed(usedSentence(taken, environment));
-    const unused = { en: `Not used: ${left}; ${reason.en}`, zh: `未使用 ${left}：${reason.zh}` };
-    if (left !== '') tell(unused[languageOf(environment)]);
-    return { ...options, ...used };
-  } finally {
-    await store.close?.();
-  }
+  await using store = await openGivenStore(storeSpec(options), options.destination === undefined ? options : {});
+  const { used, reason } = await selectCompatibleValues(store, options, found);
+  const taken = namesOf(Object.keys(used));
+  const left = namesOf(Object.keys(found).filter((key) => !(key in used)));
+  if (taken !== '') tellUsed(usedSentence(taken, environment));
+  const unused = { en: `Not used: ${left}; ${reason.en}`, zh: `未使用 ${left}：${reason.zh}` };
+  if (left !== '') tell(unused[languageOf(environment)]);
+  return { ...options, ...used };
 }
 
 /**

@@ -17,13 +17,9 @@ export async function withBucket(error: unknown, options: Options): Promise<unkn
   try {
     // The command has closed its store by now, so this opens another one. Only failures pay for that.
     const { openChosenStore } = await import('../store/chosen-store.ts');
-    const store = await openChosenStore(options as ChosenStoreOptions);
-    try {
-      if (readsVersions) explained = await explainByVersions(error, { store, cluster });
-      return mayBeMisnamed(explained, options) ? await withStoredClusterNames(explained, store, options) : explained;
-    } finally {
-      await store.close?.();
-    }
+    await using store = await openChosenStore(options as ChosenStoreOptions);
+    if (readsVersions) explained = await explainByVersions(error, { store, cluster });
+    return mayBeMisnamed(explained, options) ? await withStoredClusterNames(explained, store, options) : explained;
   } catch {
     // The first failure is the one to report.
     return explained;

@@ -113,12 +113,8 @@ async function withStore<Result>(
   options: AsOfOptions,
   read: (store: ObjectStore) => Promise<Result>,
 ): Promise<Result> {
-  const store = await openGivenStore(place, options);
-  try {
-    return await read(store);
-  } finally {
-    await store.close?.();
-  }
+  await using store = await openGivenStore(place, options);
+  return await read(store);
 }
 
 /**

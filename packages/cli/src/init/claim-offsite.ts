@@ -54,29 +54,25 @@ export async function planTakeover(
     receipts.set(receiptKey(cluster), { ...asCopy, sequence: asCopy.sequence + 1, host: hostname(), isPromoted: true });
   }
   if (offsite === undefined) return receipts;
-  const target = await openGivenStore(offsite.store);
-  try {
-    if (!(await hasBackup(target, cluster, signal))) return receipts;
-    const found = await readReceipts({ source, target, cluster, signal, destination: offsite.name });
-    if (await hasBackup(source, cluster, signal)) {
-      // The plan of a copy refuses the backups of another cluster.
-      const identities = async () => await identitiesOf(await draft.options());
-      await copyRepository({ source, target, cluster, signal, identities, dryRun: true });
-    } else if (!isMove || followsOther(found, ownHost)) throw hasOtherBackups(target, cluster);
-    if (!followsOther(found, ownHost)) {
-      // A duplicate of the first store has the current receipt until production copies again.
-      const isMoved = stored?.spec === undefined ? isMove : !isSamePlace(stored.spec.store, storeSpec);
-      const isReplacement = given.overwrite && storeSpec.provider === 'Local' && !draft.earlier.has('standby');
-      if ((isMoved || isReplacement) && given.offsiteBucket === undefined) {
-        throw mayBeRehearsal(draft.get('offsiteBucket')!);
-      }
-      return receipts;
+  await using target = await openGivenStore(offsite.store);
+  if (!(await hasBackup(target, cluster, signal))) return receipts;
+  const found = await readReceipts({ source, target, cluster, signal, destination: offsite.name });
+  if (await hasBackup(source, cluster, signal)) {
+    // The plan of a copy refuses the backups of another cluster.
+    const identities = async () => await identitiesOf(await draft.options());
+    await copyRepository({ source, target, cluster, signal, identities, dryRun: true });
+  } else if (!isMove || followsOther(found, ownHost)) throw hasOtherBackups(target, cluster);
+  if (!followsOther(found, ownHost)) {
+    // A duplicate of the first store has the current receipt until production copies again.
+    const isMoved = stored?.spec === undefined ? isMove : !isSamePlace(stored.spec.store, storeSpec);
+    const isReplacement = given.overwrite && storeSpec.provider === 'Local' && !draft.earlier.has('standby');
+    if ((isMoved || isReplacement) && given.offsiteBucket === undefined) {
+      throw mayBeRehearsal(draft.get('offsiteBucket')!);
     }
-    requireAbandoned(context, target, { cluster, receipt: found.received!, isOwn: false });
-    return receipts.set(receiptKey(cluster, offsite.name), { ...found.received!, pins: [] });
-  } finally {
-    await target.close?.();
+    return receipts;
   }
+  requireAbandoned(context, target, { cluster, receipt: found.received!, isOwn: false });
+  return receipts.set(receiptKey(cluster, offsite.name), { ...found.received!, pins: [] });
 }
 
 /** Tests a remote off-site store. A folder is created later, for the user of the service. */
@@ -85,13 +81,9 @@ export async function probeOffsite(
   { warnings, signal }: InitContext,
 ): Promise<void> {
   if (offsite === undefined || offsite.store.provider === 'Local') return;
-  const store = await openGivenStore(offsite.store);
-  try {
-    const found = await requireWritableStore(store, { cluster, spec: offsite.store, signal });
-    warnings.push(...found.map(({ en, zh }) => ({ en: `Off site: ${en}`, zh: `异地存储：${zh}` })));
-  } finally {
-    await store.close?.();
-  }
+  await using store = await openGivenStore(offsite.store);
+  const found = await requireWritableStore(store, { cluster, spec: offsite.store, signal });
+  warnings.push(...found.map(({ en, zh }) => ({ en: `Off site: ${en}`, zh: `异地存储：${zh}` })));
 }
 
 function requireAbandoned(

@@ -4,7 +4,7 @@ import {
   EtcdOpsError,
   isEtcdOpsError,
   type LocalizedText,
-  type ObjectStore,
+  type OpenedStore,
   type StoreSpec,
 } from '@etcd-ops/core';
 import type { AsOfOptions } from '../options/as-of-option.ts';
@@ -23,7 +23,7 @@ const NAME_DIRECTLY_REMEDY = {
 export type ChosenStoreOptions = RepositoryOptions & DestinationOptions & AsOfOptions & { offsite?: DestinationSpec };
 
 /** Opens the store of `chosenStoreSpec`. */
-export async function openChosenStore(options: ChosenStoreOptions): Promise<ObjectStore> {
+export async function openChosenStore(options: ChosenStoreOptions): Promise<OpenedStore> {
   return await openGivenStore(await chosenStoreSpec(options), options);
 }
 

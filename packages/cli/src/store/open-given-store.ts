@@ -1,4 +1,4 @@
-import { EtcdOpsError, openStore, storeAsOf, type ObjectStore, type StoreSpec } from '@etcd-ops/core';
+import { EtcdOpsError, openStore, storeAsOf, type OpenedStore, type StoreSpec } from '@etcd-ops/core';
 import type { AsOfOptions } from '../options/as-of-option.ts';
 import type { ProgressMode } from '../output/progress-line.ts';
 import { StoreProgress } from './store-progress.ts';
@@ -16,7 +16,7 @@ const CLOCK_SKEW_MS = 15 * 60_000;
 export async function openGivenStore(
   spec: StoreSpec,
   { storeAsOf: asOfMs, progress, output }: AsOfOptions & { progress?: ProgressMode; output?: string } = {},
-): Promise<ObjectStore> {
+): Promise<OpenedStore> {
   if (asOfMs !== undefined && asOfMs - Date.now() > CLOCK_SKEW_MS) throw inFuture(new Date(asOfMs).toISOString());
   // A script may read both streams as JSON, and could not silence a command that lacks --progress.
   const isUnwanted = progress === undefined || (progress === 'auto' && output === 'json');

@@ -55,26 +55,18 @@ export async function withPinnedRevision<Options extends MomentWordOptions & { s
 /** Returns no pins if there is no repository to read. */
 export async function readPins(options: MomentWordOptions): Promise<{ record: PinRecord }[]> {
   if ((options.nats ?? options.fromFile ?? options.dataDir) !== undefined) return [];
-  const store = await openChosenStore(options);
-  try {
-    return (await readRetentionRecords(store, options.clusterName, { kinds: ['pin'] })).pins;
-  } finally {
-    await store.close?.();
-  }
+  await using store = await openChosenStore(options);
+  return (await readRetentionRecords(store, options.clusterName, { kinds: ['pin'] })).pins;
 }
 
 /** Returns the highest stored revision. Without a repository to read, it returns Infinity, so that any number is taken as a revision. */
 async function newestRevision(options: MomentWordOptions): Promise<number> {
   if ((options.nats ?? options.fromFile ?? options.dataDir) !== undefined) return Infinity;
-  const store = await openChosenStore(options);
-  try {
-    const { timelines } = await readInventory(store, options.clusterName);
-    const revisions = timelines.flatMap(({ fulls, deltas }) => [
-      ...fulls.map(({ revision }) => revision),
-      ...deltas.map(({ last }) => last),
-    ]);
-    return revisions.length === 0 ? Infinity : revisions.reduce((most, revision) => Math.max(most, revision));
-  } finally {
-    await store.close?.();
-  }
+  await using store = await openChosenStore(options);
+  const { timelines } = await readInventory(store, options.clusterName);
+  const revisions = timelines.flatMap(({ fulls, deltas }) => [
+    ...fulls.map(({ revision }) => revision),
+    ...deltas.map(({ last }) => last),
+  ]);
+  return revisions.length === 0 ? Infinity : revisions.reduce((most, revision) => Math.max(most, revision));
 }

@@ -42,17 +42,13 @@ async function inspectRepository(
   place: RepositoryOptions,
 ): Promise<{ isEncrypted: boolean; isRecorded: boolean; lastHost: string | undefined }> {
   const { clusterName: cluster } = place;
-  const store = await openStore(storeSpec(place));
-  try {
-    await refuseReplica(store, cluster);
-    const { timelines, writers = [] } = await readInventory(store, cluster);
-    // The newest full may be plain text by this very mistake.
-    const hasEncrypted = timelines.some(({ fulls }) => fulls.some(({ manifest }) => manifest.encryption !== undefined));
-    const isRecorded = (await readStoredSpec(store, cluster))?.spec?.encryption !== undefined;
-    const newest = writers.toSorted((left, right) => left.modifiedAtMs - right.modifiedAtMs).slice(-1);
-    const [last] = await readWriters(store, cluster, newest);
-    return { isEncrypted: hasEncrypted || isRecorded, isRecorded, lastHost: last?.record.host };
-  } finally {
-    await store.close?.();
-  }
+  await using store = await openStore(storeSpec(place));
+  await refuseReplica(store, cluster);
+  const { timelines, writers = [] } = await readInventory(store, cluster);
+  // The newest full may be plain text by this very mistake.
+  const hasEncrypted = timelines.some(({ fulls }) => fulls.some(({ manifest }) => manifest.encryption !== undefined));
+  const isRecorded = (await readStoredSpec(store, cluster))?.spec?.encryption !== undefined;
+  const newest = writers.toSorted((left, right) => left.modifiedAtMs - right.modifiedAtMs).slice(-1);
+  const [last] = await readWriters(store, cluster, newest);
+  return { isEncrypted: hasEncrypted || isRecorded, isRecorded, lastHost: last?.record.host };
 }

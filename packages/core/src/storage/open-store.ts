@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { closedOnDispose, type OpenedStore } from './common/opened-store.ts';
 import { STORE_PROVIDERS, type RemoteProviderName } from './providers/providers.ts';
 import { EtcdOpsError } from '../base/errors.ts';
 import { meteredStore } from './metered-store.ts';
@@ -20,9 +21,9 @@ const ADAPTERS: { [Name in RemoteProviderName]: () => Promise<Adapter<SpecOf<Nam
  * each store only once per process, because its limits apply per instance.
  * @throws EtcdOpsError CONFIG_INVALID for a provider that this version does not support.
  */
-export async function openStore(spec: StoreSpec, options: OpenStoreOptions = {}): Promise<ObjectStore> {
+export async function openStore(spec: StoreSpec, options: OpenStoreOptions = {}): Promise<OpenedStore> {
   const store = await openPlain(spec, options);
-  return options.meter === undefined ? store : meteredStore(store, options.meter);
+  return closedOnDispose(options.meter === undefined ? store : meteredStore(store, options.meter));
 }
 
 /**

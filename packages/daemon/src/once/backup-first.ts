@@ -77,12 +77,8 @@ export async function takeFullHere(once: OnceOptions, healthyEndpoints?: readonl
 }
 
 async function isWrittenByOther({ cluster: { name: cluster, store: place }, signal }: OnceOptions): Promise<boolean> {
-  const store = await openStore(place);
-  try {
-    return (await otherWriters(store, { cluster, writer: '', nowMs: Date.now(), signal })).length > 0;
-  } finally {
-    await store.close?.();
-  }
+  await using store = await openStore(place);
+  return (await otherWriters(store, { cluster, writer: '', nowMs: Date.now(), signal })).length > 0;
 }
 
 /**
@@ -120,11 +116,7 @@ async function capturedHere(
 
 async function capturedInStore({ store: place, name, snapshots }: ClusterSpec): Promise<number | undefined> {
   if (snapshots.deltaPeriodMs === 0) return undefined;
-  const store = await openStore(place);
-  try {
-    const { timelines } = await readInventory(store, name);
-    return timelines.at(-1)?.deltas.at(-1)?.last;
-  } finally {
-    await store.close?.();
-  }
+  await using store = await openStore(place);
+  const { timelines } = await readInventory(store, name);
+  return timelines.at(-1)?.deltas.at(-1)?.last;
 }

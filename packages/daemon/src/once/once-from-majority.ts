@@ -39,10 +39,6 @@ export async function runOnceFrom(endpoints: readonly string[], options: OnceOpt
  * does no lasting harm, since the next full snapshot stores them, too.
  */
 async function recordAllEndpoints(cluster: ClusterSpec, signal: AbortSignal): Promise<void> {
-  const store = await openStore(cluster.store);
-  try {
-    await recordSpec(store, cluster, { atMs: Date.now(), signal });
-  } finally {
-    await store.close?.();
-  }
+  await using store = await openStore(cluster.store);
+  await recordSpec(store, cluster, { atMs: Date.now(), signal });
 }

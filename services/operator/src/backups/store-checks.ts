@@ -61,13 +61,11 @@ async function check(resource: EtcdStore, { settings, context, signal }: Operato
       });
     }
     const spec = await withLocalCredentials(declared, context.secrets, { isFresh: true });
-    const store = await openStore(spec.provider === 'Local' ? spec : { ...spec, retryDeadlineMs: TIMEOUT_MS / 2 });
-    try {
-      const limited = AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)]);
-      for await (const _ of store.list(PROBED_FOLDER, { signal: limited })) break;
-    } finally {
-      await store.close?.();
-    }
+    await using store = await openStore(
+      spec.provider === 'Local' ? spec : { ...spec, retryDeadlineMs: TIMEOUT_MS / 2 },
+    );
+    const limited = AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)]);
+    for await (const _ of store.list(PROBED_FOLDER, { signal: limited })) break;
     return { status: 'True', reason: 'Reachable', message: 'The bucket can be listed.' };
   } catch (error) {
     signal.throwIfAborted();

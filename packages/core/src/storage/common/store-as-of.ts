@@ -13,6 +13,7 @@ import type {
   VersionChoice,
 } from './object-store.ts';
 import { versionAt, type ObjectVersion } from './object-versions.ts';
+import { closedOnDispose, type OpenedStore } from './opened-store.ts';
 
 const GET_BYTES_MAX_DEFAULT = 64 * 1024 * 1024;
 
@@ -21,7 +22,7 @@ const GET_BYTES_MAX_DEFAULT = 64 * 1024 * 1024;
  * extended. Closing the view closes the store.
  * @throws EtcdOpsError CONFIG_INVALID when the store keeps no versions: its present would pass for its past.
  */
-export async function storeAsOf(store: ObjectStore, timeMs: number): Promise<ObjectStore> {
+export async function storeAsOf(store: ObjectStore, timeMs: number): Promise<OpenedStore> {
   const { versions } = store;
   const versioning = versions === undefined ? 'off' : (await store.bucketFacts?.())?.versioning;
   if (
@@ -29,7 +30,7 @@ export async function storeAsOf(store: ObjectStore, timeMs: number): Promise<Obj
     versioning !== 'off' &&
     (versioning !== undefined || (await showsVersioning(versions)))
   ) {
-    return new PastStore(store, versions, timeMs);
+    return closedOnDispose(new PastStore(store, versions, timeMs));
   }
   throw new EtcdOpsError('CONFIG_INVALID', {
     message: {
