@@ -1,14 +1,11 @@
-import { asOfFlags } from '../options/as-of-option.ts';
+import { backupReadFlags } from '../options/backup-read-options.ts';
 import { defineCommand } from '../options/define-command.ts';
-import { destinationFlags } from '../options/destination-option.ts';
 import { text } from '../options/flag.ts';
 import { progressFlags } from '../options/general-flags.ts';
-import { cacheFlags, fileSourceFlags, repositoryFlagsBesideKeys } from '../options/keys-options.ts';
+import { cacheFlags, fileSourceFlags } from '../options/keys-options.ts';
 import { encryptionAtRestFlags, kubernetesFlags } from '../options/kubernetes-options.ts';
-import { adoptingFlags } from '../options/layout-options.ts';
 import { momentFlags } from '../options/moment-options.ts';
-import { findingDaemonFlags, remoteReadFlags } from '../options/nats-options.ts';
-import { identityFlags } from '../options/packing-options.ts';
+import { remoteReadFlags } from '../options/nats-options.ts';
 
 export const atFlags = {
   ...momentFlags,
@@ -26,12 +23,7 @@ export const atFlags = {
   ...fileSourceFlags,
   ...remoteReadFlags,
   ...cacheFlags,
-  ...identityFlags,
-  ...repositoryFlagsBesideKeys,
-  ...asOfFlags,
-  ...findingDaemonFlags,
-  ...destinationFlags,
-  ...adoptingFlags,
+  ...backupReadFlags,
   ...progressFlags,
 };
 

@@ -1,13 +1,10 @@
-import { asOfFlags } from '../options/as-of-option.ts';
+import { backupReadFlags } from '../options/backup-read-options.ts';
 import type { OptionsOf } from '../options/define-command.ts';
-import { destinationFlags } from '../options/destination-option.ts';
 import { boolean, count, time } from '../options/flag.ts';
 import { outputFlags, progressFlags } from '../options/general-flags.ts';
-import { keysFlags, repositoryFlagsBesideKeys } from '../options/keys-options.ts';
+import { keysFlags } from '../options/keys-options.ts';
 import { encryptionAtRestFlags, kubernetesFlags } from '../options/kubernetes-options.ts';
-import { adoptingFlags } from '../options/layout-options.ts';
-import { findingDaemonFlags, remoteReadFlags } from '../options/nats-options.ts';
-import { identityFlags } from '../options/packing-options.ts';
+import { remoteReadFlags } from '../options/nats-options.ts';
 
 export const deletedFlags = {
   showAll: boolean({ en: 'list every part of an accident', zh: '列出事故的每一个组成部分' }),
@@ -34,12 +31,7 @@ export const deletedFlags = {
     zh: '显示该时间线的历史',
   }),
   ...remoteReadFlags,
-  ...identityFlags,
-  ...repositoryFlagsBesideKeys,
-  ...asOfFlags,
-  ...findingDaemonFlags,
-  ...destinationFlags,
-  ...adoptingFlags,
+  ...backupReadFlags,
   ...outputFlags,
   ...progressFlags,
 };

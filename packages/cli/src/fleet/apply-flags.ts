@@ -1,16 +1,12 @@
 import type { OptionsOf } from '../options/define-command.ts';
-import { boolean, count, duration, file } from '../options/flag.ts';
+import { boolean, count, duration } from '../options/flag.ts';
 import { outputFlags } from '../options/general-flags.ts';
 import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
 import { presetFlags } from '../options/preset-option.ts';
+import { upFlags } from '../up/up-flags.ts';
 
 export const applyFlags = {
-  config: file({
-    default: 'etcd-ops.yaml',
-    en: 'file of clusters; see docs/operations/fleet.md',
-    zh: '集群配置文件；完整示例见 docs/zh/operations/fleet.md',
-    notInFile: true,
-  }),
+  config: upFlags.config,
   replicas: count({
     defaultText: { en: 'as the fleet has; 1 in a new one', zh: '保持现有数量；新建时为 1' },
     en: 'copies of each stream: 3 with three NATS nodes',

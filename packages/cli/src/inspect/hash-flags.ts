@@ -1,7 +1,8 @@
 import type { OptionsOf } from '../options/define-command.ts';
-import { count, directory, revision } from '../options/flag.ts';
+import { count, revision } from '../options/flag.ts';
 import { outputFlags, progressFlags } from '../options/general-flags.ts';
 import { identityFlags } from '../options/packing-options.ts';
+import { inspectFlags } from './inspect-flags.ts';
 
 export const hashFlags = {
   revision: revision({
@@ -15,11 +16,7 @@ export const hashFlags = {
     en: 'hash as if compacted at this revision',
     zh: '视为在该 revision 压缩过',
   }),
-  tempDir: directory({
-    defaultText: { en: "the system's", zh: '系统临时目录' },
-    en: 'where to decompress a full',
-    zh: '临时解压压缩备份的目录',
-  }),
+  tempDir: inspectFlags.tempDir,
   ...identityFlags,
   ...outputFlags,
   ...progressFlags,

@@ -1,15 +1,12 @@
-import { asOfFlags } from '../options/as-of-option.ts';
+import { backupReadFlags } from '../options/backup-read-options.ts';
 import type { OptionsOf } from '../options/define-command.ts';
-import { destinationFlags } from '../options/destination-option.ts';
 import { boolean, count } from '../options/flag.ts';
 import { outputFlags, progressFlags } from '../options/general-flags.ts';
-import { cacheFlags, fileSourceFlags, keysFlags, repositoryFlagsBesideKeys } from '../options/keys-options.ts';
+import { cacheFlags, fileSourceFlags, keysFlags } from '../options/keys-options.ts';
 import { kubeconfigFlags } from '../options/kubeconfig-options.ts';
 import { encryptionAtRestFlags, kubernetesFlags } from '../options/kubernetes-options.ts';
-import { adoptingFlags } from '../options/layout-options.ts';
 import { liveReadFlags } from '../options/live-options.ts';
-import { findingDaemonFlags, remoteReadFlags } from '../options/nats-options.ts';
-import { identityFlags } from '../options/packing-options.ts';
+import { remoteReadFlags } from '../options/nats-options.ts';
 
 export const diffFlags = {
   ...keysFlags,
@@ -35,12 +32,7 @@ export const diffFlags = {
     zh: '通过该 kubeconfig 的 API server 而非 etcd 读取 `live`',
   }),
   ...liveReadFlags,
-  ...identityFlags,
-  ...repositoryFlagsBesideKeys,
-  ...asOfFlags,
-  ...findingDaemonFlags,
-  ...destinationFlags,
-  ...adoptingFlags,
+  ...backupReadFlags,
   ...outputFlags,
   ...progressFlags,
 };

@@ -1,21 +1,11 @@
-import { asOfFlags } from '../options/as-of-option.ts';
+import { backupReadFlags } from '../options/backup-read-options.ts';
 import type { OptionsOf } from '../options/define-command.ts';
-import { destinationFlags } from '../options/destination-option.ts';
 import { boolean, choice, count, unneeded } from '../options/flag.ts';
 import { progressFlags } from '../options/general-flags.ts';
-import {
-  cacheFlags,
-  fileSourceFlags,
-  keysFlags,
-  pairOutputFlags,
-  readMomentFlags,
-  repositoryFlagsBesideKeys,
-} from '../options/keys-options.ts';
+import { cacheFlags, fileSourceFlags, keysFlags, pairOutputFlags, readMomentFlags } from '../options/keys-options.ts';
 import { encryptionAtRestFlags, kubernetesFlags } from '../options/kubernetes-options.ts';
-import { adoptingFlags } from '../options/layout-options.ts';
 import { liveFlag } from '../options/live-options.ts';
-import { findingDaemonFlags, remoteReadFlags } from '../options/nats-options.ts';
-import { identityFlags } from '../options/packing-options.ts';
+import { remoteReadFlags } from '../options/nats-options.ts';
 
 export const getFlags = {
   ...keysFlags,
@@ -63,12 +53,7 @@ export const getFlags = {
   ...fileSourceFlags,
   ...remoteReadFlags,
   ...cacheFlags,
-  ...identityFlags,
-  ...repositoryFlagsBesideKeys,
-  ...asOfFlags,
-  ...findingDaemonFlags,
-  ...destinationFlags,
-  ...adoptingFlags,
+  ...backupReadFlags,
   ...pairOutputFlags,
   ...progressFlags,
 };

@@ -1,14 +1,11 @@
-import { asOfFlags } from '../options/as-of-option.ts';
+import { backupReadFlags } from '../options/backup-read-options.ts';
 import type { OptionsOf } from '../options/define-command.ts';
-import { destinationFlags } from '../options/destination-option.ts';
 import { boolean, count, time, revision } from '../options/flag.ts';
 import { outputFlags, progressFlags } from '../options/general-flags.ts';
-import { fileSourceFlags, keysFlags, repositoryFlagsBesideKeys } from '../options/keys-options.ts';
+import { fileSourceFlags, keysFlags } from '../options/keys-options.ts';
 import { encryptionAtRestFlags, kubernetesFlags } from '../options/kubernetes-options.ts';
-import { adoptingFlags } from '../options/layout-options.ts';
 import { liveFlag } from '../options/live-options.ts';
-import { findingDaemonFlags, remoteReadFlags } from '../options/nats-options.ts';
-import { identityFlags } from '../options/packing-options.ts';
+import { remoteReadFlags } from '../options/nats-options.ts';
 import { upToPinFlags } from '../options/pin-options.ts';
 
 export const historyFlags = {
@@ -48,12 +45,7 @@ export const historyFlags = {
   }),
   ...fileSourceFlags,
   ...remoteReadFlags,
-  ...identityFlags,
-  ...repositoryFlagsBesideKeys,
-  ...asOfFlags,
-  ...findingDaemonFlags,
-  ...destinationFlags,
-  ...adoptingFlags,
+  ...backupReadFlags,
   ...outputFlags,
   ...progressFlags,
 };

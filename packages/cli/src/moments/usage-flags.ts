@@ -1,19 +1,10 @@
-import { asOfFlags } from '../options/as-of-option.ts';
+import { backupReadFlags } from '../options/backup-read-options.ts';
 import type { OptionsOf } from '../options/define-command.ts';
-import { destinationFlags } from '../options/destination-option.ts';
 import { count, text } from '../options/flag.ts';
 import { outputFlags, progressFlags } from '../options/general-flags.ts';
-import {
-  cacheFlags,
-  fileSourceFlags,
-  keysFlags,
-  readMomentFlags,
-  repositoryFlagsBesideKeys,
-} from '../options/keys-options.ts';
+import { cacheFlags, fileSourceFlags, keysFlags, readMomentFlags } from '../options/keys-options.ts';
 import { kubernetesFlags } from '../options/kubernetes-options.ts';
-import { adoptingFlags } from '../options/layout-options.ts';
-import { findingDaemonFlags, remoteReadFlags } from '../options/nats-options.ts';
-import { identityFlags } from '../options/packing-options.ts';
+import { remoteReadFlags } from '../options/nats-options.ts';
 
 export const usageFlags = {
   ...keysFlags,
@@ -33,12 +24,7 @@ export const usageFlags = {
   ...fileSourceFlags,
   ...remoteReadFlags,
   ...cacheFlags,
-  ...identityFlags,
-  ...repositoryFlagsBesideKeys,
-  ...asOfFlags,
-  ...findingDaemonFlags,
-  ...destinationFlags,
-  ...adoptingFlags,
+  ...backupReadFlags,
   ...outputFlags,
   ...progressFlags,
 };

@@ -1,13 +1,10 @@
-import { asOfFlags } from './as-of-option.ts';
-import { destinationFlags } from './destination-option.ts';
+import { backupReadFlags } from './backup-read-options.ts';
 import { etcdFlags } from './etcd-options.ts';
 import { boolean, duration, list } from './flag.ts';
 import { progressFlags, yesFlags } from './general-flags.ts';
-import { cacheFlags, fileSourceFlags, keysFlags, readMomentFlags, repositoryFlagsBesideKeys } from './keys-options.ts';
+import { cacheFlags, fileSourceFlags, keysFlags, readMomentFlags } from './keys-options.ts';
 import { encryptionAtRestFlags, kubernetesFlags } from './kubernetes-options.ts';
-import { adoptingFlags } from './layout-options.ts';
-import { findingDaemonFlags, remoteReadFlags } from './nats-options.ts';
-import { identityFlags } from './packing-options.ts';
+import { remoteReadFlags } from './nats-options.ts';
 import { writerFlags } from './writer-options.ts';
 
 const {
@@ -65,12 +62,7 @@ export const liveWriteFlags = {
     zh: '由该 NATS 上的 restorer 制定计划并写入，如 nats://host:4222；需要 operator-ops 权限，且 restorer 上配有 etcd 凭证',
   },
   ...cacheFlags,
-  ...identityFlags,
-  ...repositoryFlagsBesideKeys,
-  ...asOfFlags,
-  ...findingDaemonFlags,
-  ...destinationFlags,
-  ...adoptingFlags,
+  ...backupReadFlags,
   ...readerFlags,
   ...writerFlags,
   ...progressFlags,

@@ -3,6 +3,14 @@ import { oldRestoresSchema, standingAlarmsSchema } from '@etcd-ops/bus';
 import { z } from 'zod';
 import { shownRetentionSchema } from '../retention/retention-documents.ts';
 
+const newestObjectSchema = z.object({
+  key: z.string(),
+  timeline: z.int(),
+  revision: z.int(),
+  bytes: z.int(),
+  time: z.string().optional(),
+});
+
 /** Describes the output of `status -o json`. */
 export const statusSchema = z.object({
   daemon: z.object({
@@ -171,24 +179,8 @@ export const statusSchema = z.object({
           fulls: z.int(),
           deltas: z.int(),
           bytes: z.int(),
-          newestFull: z
-            .object({
-              key: z.string(),
-              timeline: z.int(),
-              revision: z.int(),
-              bytes: z.int(),
-              time: z.string().optional(),
-            })
-            .optional(),
-          newestDelta: z
-            .object({
-              key: z.string(),
-              timeline: z.int(),
-              revision: z.int(),
-              bytes: z.int(),
-              time: z.string().optional(),
-            })
-            .optional(),
+          newestFull: newestObjectSchema.optional(),
+          newestDelta: newestObjectSchema.optional(),
           gaps: z.int(),
           incomplete: z.int(),
           damaged: z.int(),
