@@ -51,7 +51,13 @@ export {
   type Revision,
 } from './formats/rows/revision.ts';
 export { rowsAbove } from './formats/mvcc/rows-above.ts';
-export { digestOfRevision, readStoreInfo, ROW_BUCKET, type StoreInfo } from './formats/mvcc/store-info.ts';
+export {
+  digestOfRevision,
+  readStoreInfo,
+  readStoreInfoAt,
+  ROW_BUCKET,
+  type StoreInfo,
+} from './formats/mvcc/store-info.ts';
 export { RevisionDigest, RowBlock, RowBlockBuilder } from './formats/rows/row-block.ts';
 export { decodeLeaseRecords, encodeLeaseRecords, type LeaseRecord } from './formats/mvcc/lease-record.ts';
 export type { BucketFacts, LifecycleRule, ObjectInfo, ObjectStore } from './storage/common/object-store.ts';
@@ -454,7 +460,7 @@ export {
 export { type ForeignLayout } from './operations/layouts/snapshot-name.ts';
 export { packingOfFile, unpackSnapshot } from './operations/layouts/packed-snapshot.ts';
 export { plainDatabase, type PlainDatabase } from './operations/inspect/plain-database.ts';
-export { asHex, asText, keyBytes, keyText } from './base/key-text.ts';
+export { asBase64, asHex, asText, keyBytes, keyText, latin1 } from './base/key-text.ts';
 export { type KeyChange } from './operations/moments/changes.ts';
 export { keyMatcher } from './operations/moments/key-matcher.ts';
 export {

@@ -1,4 +1,4 @@
-import { monotonicMs, scanKeyValue, type Clock } from '@etcd-ops/core';
+import { latin1, monotonicMs, scanKeyValue, type Clock } from '@etcd-ops/core';
 import type { EtcdKeys, Watch } from '@etcd-ops/etcd-client';
 import { watchedRange, type KeyMapping } from '@etcd-ops/etcd-client/mirror-records';
 
@@ -69,7 +69,7 @@ export class ForeignWrites implements Disposable {
     this.#unclaimed.delete(revision);
     if (revision >= this.#next) this.#own.add(revision);
     if (repeated.length === 0) return;
-    this.#repeated.set(revision, new Set(repeated.map(latin1Key)));
+    this.#repeated.set(revision, new Set(repeated.map(latin1)));
     for (const [found, { key }] of this.#unclaimed) if (this.#isRepeated(found, key)) this.#unclaimed.delete(found);
   }
 
@@ -163,7 +163,7 @@ export class ForeignWrites implements Disposable {
   }
 
   #isRepeated(revision: number, key: Uint8Array): boolean {
-    return [...this.#repeated].some(([last, keys]) => revision <= last && keys.has(latin1Key(key)));
+    return [...this.#repeated].some(([last, keys]) => revision <= last && keys.has(latin1(key)));
   }
 
   #passed(revision: number): void {
@@ -172,8 +172,4 @@ export class ForeignWrites implements Disposable {
     for (const last of this.#repeated.keys()) if (last <= revision) this.#repeated.delete(last);
     this.#onMoved?.();
   }
-}
-
-function latin1Key(key: Uint8Array): string {
-  return Buffer.from(key).toString('latin1');
 }

@@ -1,7 +1,6 @@
 import { createHash } from 'node:crypto';
 import { appendFile, stat } from 'node:fs/promises';
 import {
-  BoltFile,
   checksumFields,
   encodeManifest,
   encryptionOfPacking,
@@ -10,7 +9,7 @@ import {
   manifestKey,
   putPacked,
   readFileAhead,
-  readStoreInfo,
+  readStoreInfoAt,
   RunSummer,
   sealDigest,
   seenMsOfSources,
@@ -51,7 +50,7 @@ export async function storeFull(options: StoreFullOptions): Promise<{ key: strin
   const plain = await appendSnapshotHash(path, signal);
   const facts = { cluster: plan.cluster, timeline: plan.timeline, revision: built.hash.revision, codec };
   const { key, createdAtMs } = await freeKey(store, { ...facts, ...encryptionOfPacking(packing) }, beganMs);
-  const info = readInfo(path);
+  const info = readStoreInfoAt(path);
   const onPlainBytes = (bytes: number): void => onProgress('store', bytes, plain.bytes);
   let stored: StoredBytes = plain;
   if (isStoredAsIs(packing)) await store.putFile(key, path, { move: true, signal, onProgress: onPlainBytes });
@@ -86,11 +85,6 @@ export async function storeFull(options: StoreFullOptions): Promise<{ key: strin
   };
   await store.put(manifestKey(key), encodeManifest(manifest), { signal });
   return { key, manifest };
-}
-
-function readInfo(path: string): ReturnType<typeof readStoreInfo> {
-  using file = BoltFile.open(path);
-  return readStoreInfo(file);
 }
 
 async function appendSnapshotHash(path: string, signal: AbortSignal): Promise<PlainFile> {

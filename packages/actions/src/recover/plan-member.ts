@@ -1,4 +1,4 @@
-import { EtcdOpsError, type RecordedMember } from '@etcd-ops/core';
+import { EtcdOpsError, joinTexts, type RecordedMember } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { GIVE_ENDPOINTS, manual } from '../health/members/advice.ts';
 import { MEMBER_PROBLEMS, type AssessedMember, type Assessment } from '../health/members/assessment.ts';
@@ -128,12 +128,8 @@ export function planMembers(cluster: Assessment, wanted: Wanted): MemberSteps {
     rejoins,
     alsoRemoved: others.map((member) => ({ ...addressOf(cluster, member), steps: ALL_STEPS, why: lost(member.word) })),
     steps: MEMBER_STEPS.filter((step) => needed.has(step)),
-    why: joined(reasons),
+    why: joinTexts(reasons),
   };
-}
-
-function joined(reasons: readonly LocalizedText[]): LocalizedText {
-  return { en: reasons.map(({ en }) => en).join('; '), zh: reasons.map(({ zh }) => zh).join('；') };
 }
 
 function lost(name: string): LocalizedText {
@@ -271,7 +267,7 @@ function othersToRemove(cluster: Assessment, removed: readonly AssessedMember[],
 /** Plans for members that are all healthy already, so that only a CORRUPT alarm can be left to disarm. */
 function planAlarm(cluster: Assessment, rejoins: Rejoin[], isCorrupt: boolean): MemberSteps {
   const { equal, votes } = cluster;
-  const { en, zh } = joined(rejoins.map(({ why }) => why));
+  const { en, zh } = joinTexts(rejoins.map(({ why }) => why));
   const next = wayOutOf(cluster, ...MEMBER_PROBLEMS);
   if (!isCorrupt) {
     const message = { en: `Nothing to recover: ${en}`, zh: `无需修复：${zh}` };

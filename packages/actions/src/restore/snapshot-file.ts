@@ -1,7 +1,7 @@
 import { createReadStream, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import {
-  BoltFile,
+  readStoreInfoAt,
   type DeltaEntry,
   type Inventory,
   EtcdOpsError,
@@ -12,7 +12,6 @@ import {
   packingOfFile,
   plainDatabase,
   type PlainDatabase,
-  readStoreInfo,
   recogniseFile,
   type RestorePlan,
   storedQuota,
@@ -70,7 +69,7 @@ export async function planSnapshotFile(
       },
     });
   }
-  const info = readInfo(path);
+  const info = readStoreInfoAt(path);
   // A snapshot needs no log: etcd commits its database before it sends one.
   const log =
     bytes % 512 === TRAILER_BYTES ? undefined : await readLogBeside(path, options.signal, options.etcdVersion);
@@ -158,11 +157,6 @@ function sizeOf(path: string): number {
       zh: '请指定 `etcdctl snapshot save` 生成的文件。',
     },
   });
-}
-
-function readInfo(path: string): StoreInfo {
-  using file = BoltFile.open(path);
-  return readStoreInfo(file);
 }
 
 /** Builds the manifest of the file. Its SHA-256 is unknown, so `verify` must be off; etcd's own hash at the end is checked. */

@@ -30,7 +30,8 @@ import {
   walSegmentOf,
   Warning,
 } from '@etcd-ops/core';
-import { iso, type InspectContext, type Inspection } from './inspection.ts';
+import { iso } from '../store/object-facts.ts';
+import type { InspectContext, Inspection } from './inspection.ts';
 import { snapFacts, snapWarnings, storeFacts, storeWarnings, walFacts, walWarnings } from './store-facts.ts';
 
 const DOCUMENT_BYTES_MAX = 1024 * 1024;

@@ -21,7 +21,3 @@ export interface InspectContext {
 export function hex(id: bigint): string {
   return BigInt.asUintN(64, id).toString(16);
 }
-
-export function iso(timeMs: number): string | undefined {
-  return timeMs === 0 ? undefined : new Date(timeMs).toISOString();
-}

@@ -15,7 +15,7 @@ import {
   makeScratch,
 } from '@etcd-ops/core';
 import type { AdoptingOptions } from '../options/layout-options.ts';
-import { deltaFacts, fullFacts, type Facts } from '../store/object-facts.ts';
+import { deltaFacts, fullFacts, totalBytes, type Facts } from '../store/object-facts.ts';
 
 /**
  * Returns the facts of `etcd-ops info` for another tool's backups. A repository is summarized from its object names, and a single object is
@@ -53,9 +53,9 @@ function repositoryFacts(store: ObjectStore, { layout, objects, inventory }: For
     store: store.description,
     timelines: inventory.timelines.length,
     fulls: fulls.length,
-    fullBytes: sum(fulls),
+    fullBytes: totalBytes(fulls),
     deltas: deltas.length,
-    deltaBytes: sum(deltas),
+    deltaBytes: totalBytes(deltas),
     headRevision: last.to,
     newestTime: new Date(
       objects.reduce((max, { createdSeconds }) => Math.max(max, createdSeconds * 1000), 0),
@@ -116,8 +116,4 @@ async function objectFacts(store: ObjectStore, object: ForeignObject, tempDir: s
     lastObserved: facts['lastObserved'],
     storedBytes: object.bytes,
   };
-}
-
-function sum(objects: readonly { bytes: number }[]): number {
-  return objects.reduce((total, { bytes }) => total + bytes, 0);
 }

@@ -1,5 +1,5 @@
 import type { DiffResult, ValuesOfChange } from '@etcd-ops/actions/reads';
-import { keyText, type ComparedSide, type KeyChange } from '@etcd-ops/core';
+import { asBase64, keyText, type ComparedSide, type KeyChange } from '@etcd-ops/core';
 import { ByteOutput } from '../output/byte-output.ts';
 import { formatCount, formatNumberOf, formatReached, ownText, terminalLanguage, type Language } from '@etcd-ops/texts';
 import type { DecryptedValues } from './decrypted-values.ts';
@@ -78,18 +78,14 @@ function changeDocument(
 ): string {
   const at = revision === undefined ? '' : `,"revision":${revision}`;
   const only = timeline === undefined ? '' : `,"timeline":${timeline}`;
-  const before = values?.before === undefined ? '' : `,"before":"${base64(values.before)}"`;
-  const after = values?.after === undefined ? '' : `,"after":"${base64(values.after)}"`;
+  const before = values?.before === undefined ? '' : `,"before":"${asBase64(values.before)}"`;
+  const after = values?.after === undefined ? '' : `,"after":"${asBase64(values.after)}"`;
   return `{"key":${quoted(keyText(key))},"change":"${change}"${at}${only},"bytes":${storedBytes}${before}${after}}`;
 }
 
 /** Quotes a key for JSON. Only quotes and backslashes need escaping, because the text of a key has no control characters. */
 function quoted(text: string): string {
   return /["\\]/.test(text) ? JSON.stringify(text) : `"${text}"`;
-}
-
-function base64(value: Uint8Array): string {
-  return Buffer.from(value.buffer, value.byteOffset, value.length).toString('base64');
 }
 
 function documentStart(before: ComparedSide, after: ComparedSide): string {

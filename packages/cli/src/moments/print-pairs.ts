@@ -1,4 +1,4 @@
-import { asHex, keyText, type KeyValue, type MomentFacts } from '@etcd-ops/core';
+import { asBase64, asHex, keyText, type KeyValue, type MomentFacts } from '@etcd-ops/core';
 import { forTerminal, quoted } from './shown-bytes.ts';
 
 export interface PrintOptions {
@@ -52,8 +52,8 @@ function jsonPrinter({ keysOnly }: PrintOptions): PairPrinter {
       return `{"header":${JSON.stringify({ revision, cluster, timeline, reached })}`;
     },
     pair: ({ key, createRevision, modRevision, version, value, lease }, isFirst) => [
-      `${isFirst ? ',"kvs":[' : ','}{"key":"${base64(key)}","create_revision":${createRevision},"mod_revision":${modRevision},"version":${version}`,
-      keysOnly || value.length === 0 ? '' : `,"value":"${base64(value)}"`,
+      `${isFirst ? ',"kvs":[' : ','}{"key":"${asBase64(key)}","create_revision":${createRevision},"mod_revision":${modRevision},"version":${version}`,
+      keysOnly || value.length === 0 ? '' : `,"value":"${asBase64(value)}"`,
       lease === 0n ? '}' : `,"lease":${lease}}`,
     ],
     end: ({ count, printed }) => {
@@ -74,8 +74,4 @@ function fieldsPrinter({ keysOnly, hex }: PrintOptions): PairPrinter {
     ],
     end: ({ count, printed }) => `"More" : ${printed > 0 && printed < count}\n"Count" : ${count}\n`,
   };
-}
-
-function base64(bytes: Uint8Array): string {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('base64');
 }

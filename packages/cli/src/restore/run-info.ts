@@ -14,7 +14,7 @@ import type { AdoptingOptions } from '../options/layout-options.ts';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { emitFacts, emitJson } from '../output/emit.ts';
-import { deltaFacts, fullFacts, iso, type Facts } from '../store/object-facts.ts';
+import { deltaFacts, fullFacts, iso, totalBytes, type Facts } from '../store/object-facts.ts';
 import { factLabel, factValue, kindLabel } from '../inspect/fact-labels.ts';
 
 export interface InfoOptions extends RepositoryOptions, AdoptingOptions, IdentityOptions {
@@ -59,9 +59,9 @@ async function repositoryFacts(store: ObjectStore, inventory: Inventory): Promis
     etcdVersion: newest.manifest.etcdVersion,
     timelines: inventory.timelines.length,
     fulls: fulls.length,
-    fullBytes: sum(fulls),
+    fullBytes: totalBytes(fulls),
     deltas: deltas.length,
-    deltaBytes: sum(deltas),
+    deltaBytes: totalBytes(deltas),
     headRevision: head?.revision,
     newestTime: iso(last?.toTimeMs),
     newestFull: newest.key,
@@ -121,8 +121,4 @@ function rowsOf(facts: Facts): string[][] {
   return Object.entries(facts)
     .filter(([name, value]) => name !== 'kind' && value !== undefined && value !== null)
     .map(([name, value]) => [factLabel(name), factValue(name, value)]);
-}
-
-function sum(entries: readonly { bytes: number }[]): number {
-  return entries.reduce((total, { bytes }) => total + bytes, 0);
 }

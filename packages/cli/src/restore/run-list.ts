@@ -47,6 +47,7 @@ import { emitJson, emitText } from '../output/emit.ts';
 import { TERMINAL } from '../output/reach-flags.ts';
 import { summarizePolicy, type ShownRetention } from '@etcd-ops/texts/retention';
 import { chosenStoreSpec, type ChosenStoreOptions } from '../store/chosen-store.ts';
+import { iso, totalBytes } from '../store/object-facts.ts';
 import { describeProofs, proofLines, proofTable, tableTitle } from './describe-proofs.ts';
 import { protectionLines } from '../retention/render-protection.ts';
 import { ownWarnings } from '../output/own-warnings.ts';
@@ -201,7 +202,7 @@ export function renderInventory(
     }),
   );
   const deltas = inventory.timelines.flatMap((timeline) => timeline.deltas);
-  const deltaBytes = deltas.reduce((sum, { bytes }) => sum + bytes, 0);
+  const deltaBytes = totalBytes(deltas);
   const fullBytes = inventory.timelines
     .flatMap((timeline) => timeline.fulls)
     .reduce((sum, { bytes }) => sum + bytes, 0);
@@ -376,13 +377,9 @@ function deltasAfter({ fulls, deltas }: TimelineInventory, full: FullEntry): { c
   const next = fulls.find(({ revision }) => revision > full.revision)?.revision ?? Infinity;
   const isLast = fulls.findLast(({ revision }) => revision === full.revision) === full;
   const own = isLast ? deltas.filter(({ last }) => last > full.revision && last <= next) : [];
-  return { count: own.length, bytes: own.reduce((sum, { bytes }) => sum + bytes, 0) };
+  return { count: own.length, bytes: totalBytes(own) };
 }
 
 function shownTime(timeMs: number | undefined): string {
   return timeMs === undefined || timeMs === 0 ? '' : formatReached(timeMs);
-}
-
-function iso(timeMs: number | undefined): string | undefined {
-  return timeMs === undefined || timeMs === 0 ? undefined : new Date(timeMs).toISOString();
 }

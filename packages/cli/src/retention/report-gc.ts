@@ -22,6 +22,7 @@ import {
   renderTable,
 } from '@etcd-ops/texts';
 import { describePolicy, describeSettings } from '@etcd-ops/texts/retention';
+import { totalBytes } from '../store/object-facts.ts';
 import { countOfKind, describeReason } from './gc-texts.ts';
 
 interface GcContext {
@@ -272,7 +273,7 @@ function keptTable(kept: readonly RetentionDecision[]): string[] {
     ...shown.map((decision) => [decisionLabel(decision), formatBytes(decision.bytes), describeReason(decision)]),
     ...[...others.values()].map((group) => [
       ownText(countOfKind(group.length, group[0]!.kind)),
-      formatBytes(sum(group)),
+      formatBytes(totalBytes(group)),
       describeReason(group[0]!),
     ]),
   ];
@@ -366,7 +367,7 @@ function describeRange({ fromTimeMs, toTimeMs, ...range }: RestorableRange): Rec
 
 function totalOf(decisions: readonly RetentionDecision[]): { things: number; objects: number; bytes: number } {
   const objects = decisions.reduce((count, { keys }) => count + keys.length, 0);
-  return { things: decisions.length, objects, bytes: sum(decisions) };
+  return { things: decisions.length, objects, bytes: totalBytes(decisions) };
 }
 
 /** Returns a text such as `3 fulls and 12 deltas (1.2 GB)`. */
@@ -375,18 +376,14 @@ export function countObjects(decisions: readonly RetentionDecision[]): Localized
   const counts = [...kinds].map(([kind, group]) => countOfKind(group.length, kind));
   if (counts.length === 0) return { en: 'nothing', zh: '无' };
   return {
-    en: `${new Intl.ListFormat('en-GB').format(counts.map(({ en }) => en))} (${formatBytes(sum(decisions))})`,
-    zh: `${counts.map(({ zh }) => zh).join('、')}（${formatBytes(sum(decisions))}）`,
+    en: `${new Intl.ListFormat('en-GB').format(counts.map(({ en }) => en))} (${formatBytes(totalBytes(decisions))})`,
+    zh: `${counts.map(({ zh }) => zh).join('、')}（${formatBytes(totalBytes(decisions))}）`,
   };
 }
 
 /** Returns a text such as `1 full (2 MB) is`, `3 deltas (1 MB) are` or `nothing is`. */
 function withVerb(decisions: readonly RetentionDecision[], singular: string, plural: string): string {
   return `${countObjects(decisions).en} ${decisions.length > 1 ? plural : singular}`;
-}
-
-function sum(decisions: readonly RetentionDecision[]): number {
-  return decisions.reduce((total, { bytes }) => total + bytes, 0);
 }
 
 function iso(timeMs: number): string {

@@ -58,3 +58,7 @@ export async function deltaFacts(
 export function iso(timeMs: number | undefined): string | undefined {
   return timeMs === undefined || timeMs === 0 ? undefined : new Date(timeMs).toISOString();
 }
+
+export function totalBytes(objects: readonly { bytes: number }[]): number {
+  return objects.reduce((total, { bytes }) => total + bytes, 0);
+}

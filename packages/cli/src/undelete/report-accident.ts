@@ -26,7 +26,7 @@ const ZH: typeof EN = {
 
 const TEXTS: Record<Language, typeof EN> = { en: EN, zh: ZH };
 
-interface Style {
+export interface Style {
   language: Language;
   showAll: boolean;
   fullNameOf: (key: string) => string;

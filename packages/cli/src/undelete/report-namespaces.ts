@@ -1,5 +1,6 @@
 import type { UndeleteResult } from '@etcd-ops/actions/undelete';
 import { formatCount, formatNumberOf, oneLine, type Language } from '@etcd-ops/texts';
+import type { Style } from './report-accident.ts';
 
 const HOLDERS_MAX = 3;
 
@@ -24,12 +25,6 @@ const ZH: typeof EN = {
 const TEXTS: Record<Language, typeof EN> = { en: EN, zh: ZH };
 
 type Waiting = Pick<UndeleteResult, 'terminating' | 'skipsTerminating' | 'heldNamespaces' | 'leftOut'>;
-
-interface Style {
-  language: Language;
-  showAll: boolean;
-  fullNameOf: (key: string) => string;
-}
 
 /** Names the namespaces that are still being deleted, and says what that means for a plan. */
 export function namespaceLines(result: Waiting, style: Style): string[] {

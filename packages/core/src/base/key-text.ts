@@ -16,7 +16,8 @@ function isPlain(bytes: Uint8Array): boolean {
   return true;
 }
 
-function latin1(bytes: Uint8Array): string {
+/** Returns one character for each byte, so that bytes can be the key of a map. */
+export function latin1(bytes: Uint8Array): string {
   const buffer = Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
   return buffer.toString('latin1');
 }
@@ -31,6 +32,10 @@ export function asText(bytes: Uint8Array): string | undefined {
     return undefined;
   }
   return UNSAFE_IN_TEXT.test(text) ? undefined : text;
+}
+
+export function asBase64(bytes: Uint8Array): string {
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('base64');
 }
 
 /** Formats bytes like `etcdctl get --hex`. */

@@ -18,7 +18,7 @@ export function processStart(pid: number): string | undefined {
     const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
     return ENDED.includes(fields[0]!) ? undefined : fields[19];
   } catch {
-    return hasProc() || !exists(pid) ? undefined : UNKNOWN_START;
+    return hasProc() || !processExists(pid) ? undefined : UNKNOWN_START;
   }
 }
 
@@ -26,7 +26,7 @@ function hasProc(): boolean {
   return existsSync('/proc/self');
 }
 
-function exists(pid: number): boolean {
+export function processExists(pid: number): boolean {
   try {
     return pid > 0 && process.kill(pid, 0);
   } catch (error) {

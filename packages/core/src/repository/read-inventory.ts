@@ -360,7 +360,7 @@ class InventoryBuilder {
   }
 }
 
-function compareKeys(left: { key: string }, right: { key: string }): number {
+export function compareKeys(left: { key: string }, right: { key: string }): number {
   return left.key < right.key ? -1 : left.key > right.key ? 1 : 0;
 }
 

@@ -1,4 +1,4 @@
-import { ProtoScanner } from '@etcd-ops/core';
+import { asBase64, ProtoScanner } from '@etcd-ops/core';
 import { messageOfKind, messageType, type FieldType } from './field-types.ts';
 import { decodeSpecialType } from './special-types.ts';
 import type { JsonObject, JsonValue } from './stored-object.ts';
@@ -103,7 +103,7 @@ function readValue(scanner: ProtoScanner, type: string, place: Place): JsonValue
 
 function readBytes(bytes: Uint8Array, type: string, place: Place): JsonValue {
   if (type === 's') return textOf(bytes);
-  if (type === 'B') return base64Of(bytes);
+  if (type === 'B') return asBase64(bytes);
   const special = decodeSpecialType(type, bytes);
   return special === undefined ? decodeMessage(bytes, type, place) : special;
 }
@@ -147,15 +147,11 @@ function keepUnknown(
 function readUnknown(scanner: ProtoScanner): JsonValue {
   const wireType = scanner.tag % 8;
   if (wireType === VARINT) return readNumber(scanner, 'i');
-  if (wireType === LENGTH_DELIMITED) return base64Of(scanner.takeBytes());
+  if (wireType === LENGTH_DELIMITED) return asBase64(scanner.takeBytes());
   scanner.skip();
   return null;
 }
 
 function textOf(bytes: Uint8Array): string {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString();
-}
-
-function base64Of(bytes: Uint8Array): string {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('base64');
 }

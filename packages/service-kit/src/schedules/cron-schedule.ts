@@ -90,7 +90,7 @@ function createMatcher(expression: string, timezone: string, shown: string): (da
       en: `${field}: ${message}`,
       zh: FIELDS_ZH[field] === undefined ? '应为五个或六个 cron 字段' : `“${FIELDS_ZH[field]}”字段无效`,
     }));
-    throw invalid(shown, joinTexts(reasons));
+    throw invalidSchedule(shown, joinTexts(reasons));
   }
   try {
     const task = createTask(expression, () => undefined, { timezone });
@@ -99,7 +99,7 @@ function createMatcher(expression: string, timezone: string, shown: string): (da
     return matcher;
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
-    throw invalid(shown, { en: reason, zh: `无法在时区 ${timezone} 中使用` });
+    throw invalidSchedule(shown, { en: reason, zh: `无法在时区 ${timezone} 中使用` });
   }
 }
 
@@ -124,7 +124,7 @@ function variants(expression: string): string[] {
   return [fields.with(dayOfWeek, '*').join(' '), fields.with(dayOfMonth, '*').join(' ')];
 }
 
-function invalid(expression: string, reason: LocalizedText): EtcdOpsError {
+export function invalidSchedule(expression: string, reason: LocalizedText): EtcdOpsError {
   return new EtcdOpsError('CONFIG_INVALID', {
     message: {
       en: `${JSON.stringify(expression)} is not a schedule: ${reason.en}`,

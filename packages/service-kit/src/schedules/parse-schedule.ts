@@ -1,6 +1,6 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { EtcdOpsError, isEtcdOpsError, type LocalizedText } from '@etcd-ops/core';
-import { cronSchedule } from './cron-schedule.ts';
+import { isEtcdOpsError, type LocalizedText } from '@etcd-ops/core';
+import { cronSchedule, invalidSchedule } from './cron-schedule.ts';
 import { periodSchedule, type Schedule } from './schedule.ts';
 import { ValueError } from '@etcd-ops/texts';
 import { parseDuration } from '@etcd-ops/texts/parse';
@@ -44,13 +44,13 @@ export function parseSchedule(text: string, timezone = 'UTC'): Schedule {
 
 function readSchedule(text: string, timezone: string): Schedule {
   const [, zone = timezone, rest = ''] = /^(?:(?:CRON_)?TZ=(\S*)\s+)?(.*)$/s.exec(text.trim()) ?? [];
-  if (!isTimezone(zone)) throw invalid(text, { en: `there is no time zone ${zone}`, zh: `没有时区 ${zone}` });
+  if (!isTimezone(zone)) throw invalidSchedule(text, { en: `there is no time zone ${zone}`, zh: `没有时区 ${zone}` });
   if (!rest.startsWith('@')) return cronSchedule(rest, zone);
   const every = /^@every\s+(\S+)$/.exec(rest)?.[1];
   if (every !== undefined) return periodSchedule(parsePeriod(every, text));
   const expression = NAMED[rest];
   if (expression === undefined) {
-    throw invalid(text, {
+    throw invalidSchedule(text, {
       en: `it is one of ${Object.keys(NAMED).join(', ')}, @every <duration>`,
       zh: `只能是 ${Object.keys(NAMED).join('、')} 或 @every <时长>`,
     });
@@ -114,7 +114,7 @@ function isTimezone(name: string): boolean {
 function parsePeriod(written: string, text: string): number {
   const periodMs = durationOrZero(written);
   if (!Number.isInteger(periodMs) || periodMs < PERIOD_MS_MIN || periodMs > PERIOD_MS_MAX) {
-    throw invalid(text, {
+    throw invalidSchedule(text, {
       en: '@every needs a duration from 1s to a year, as 30s, 20m or 1h30m',
       zh: '@every 需要 1s 到一年之间的时长，如 30s、20m 或 1h30m',
     });
@@ -129,13 +129,4 @@ function durationOrZero(written: string): number {
     if (error instanceof ValueError) return 0;
     throw error;
   }
-}
-
-function invalid(text: string, reason: LocalizedText): EtcdOpsError {
-  return new EtcdOpsError('CONFIG_INVALID', {
-    message: {
-      en: `${JSON.stringify(text)} is not a schedule: ${reason.en}`,
-      zh: `${JSON.stringify(text)} 不是有效的计划：${reason.zh}`,
-    },
-  });
 }

@@ -1,4 +1,4 @@
-import { EtcdOpsError } from '@etcd-ops/core';
+import { asBase64, EtcdOpsError } from '@etcd-ops/core';
 
 /** A piece of an answer: fields that appear once, or an entry of one of its lists. */
 export type ReadPart = { facts: Record<string, unknown> } | ListedPart;
@@ -28,7 +28,7 @@ function* entriesOf({ entry, bytes = {} }: ListedPart, sizeMax: number): Generat
   const room = sizeMax - fixed - 64;
   const size = fields.reduce((sum, [, value]) => sum + Math.ceil(value.length / BASE64_GROUP) * 4, 0);
   if (size <= room) {
-    yield { ...entry, ...Object.fromEntries(fields.map(([name, value]) => [name, base64(value)])) };
+    yield { ...entry, ...Object.fromEntries(fields.map(([name, value]) => [name, asBase64(value)])) };
     return;
   }
   const step = Math.floor(room / 4) * BASE64_GROUP;
@@ -40,7 +40,7 @@ function* entriesOf({ entry, bytes = {} }: ListedPart, sizeMax: number): Generat
   }
   const chunks = fields.flatMap(([name, value]) =>
     Array.from({ length: Math.max(1, Math.ceil(value.length / step)) }, (_, index) => ({
-      [name]: base64(value.subarray(index * step, (index + 1) * step)),
+      [name]: asBase64(value.subarray(index * step, (index + 1) * step)),
     })),
   );
   for (const [index, chunk] of chunks.entries()) {
@@ -77,8 +77,4 @@ export async function* pagesOf(
     }
   }
   yield page;
-}
-
-function base64(bytes: Uint8Array): string {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('base64');
 }

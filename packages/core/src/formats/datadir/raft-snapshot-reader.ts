@@ -88,7 +88,7 @@ function child(value: unknown, ...path: string[]): unknown {
   return current;
 }
 
-function asObject(value: unknown): Record<string, unknown> {
+export function asObject(value: unknown): Record<string, unknown> {
   if (typeof value !== 'object' || value === null) throw new ProtoError('the v2 store has an unknown structure');
   return value as Record<string, unknown>;
 }

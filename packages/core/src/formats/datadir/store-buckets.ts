@@ -1,3 +1,4 @@
+import { latin1 } from '../../base/key-text.ts';
 import { memberIdHex, memberJson, type Membership } from './membership.ts';
 import { RESTORED_TERM } from './raft-files.ts';
 
@@ -65,9 +66,9 @@ function metaEntries(before: readonly BucketEntry[], membership: Membership, tar
   // etcd.
   const dropped = minorOf(target) >= 6 ? DECIDED_META_KEYS : [...DECIDED_META_KEYS, 'storageVersion'];
   const kept = before
-    .filter(({ key }) => !dropped.includes(latin1Key(key)))
+    .filter(({ key }) => !dropped.includes(latin1(key)))
     // 3.6 refuses to boot from a 3.7 file, although only this number differs.
-    .map((row) => (latin1Key(row.key) === 'storageVersion' ? notAbove(target, row) : row));
+    .map((row) => (latin1(row.key) === 'storageVersion' ? notAbove(target, row) : row));
   const entries = [...kept, entry('consistent_index', uint64(membership.members.length))];
   if (target !== '3.4') {
     const voters = membership.members.map(({ id }) => id.toString()).join(',');
@@ -79,7 +80,7 @@ function metaEntries(before: readonly BucketEntry[], membership: Membership, tar
 
 /** The cluster version is lowered to the target's, because etcd refuses to boot with a higher one as a downgrade. */
 function clusterEntries(before: readonly BucketEntry[], target: EtcdTarget): BucketEntry[] {
-  return before.map((row) => (latin1Key(row.key) === 'clusterVersion' ? notAbove(target, row) : row));
+  return before.map((row) => (latin1(row.key) === 'clusterVersion' ? notAbove(target, row) : row));
 }
 
 /**
@@ -96,10 +97,6 @@ function minorOf(target: EtcdTarget): number {
   return Number(target.slice('3.'.length));
 }
 
-function latin1Key(key: Uint8Array): string {
-  return Buffer.from(key).toString('latin1');
-}
-
 function entry(key: string, value: Buffer): BucketEntry {
   return { key: Buffer.from(key, 'latin1'), value };
 }
@@ -108,7 +105,7 @@ function sorted(entries: BucketEntry[]): BucketEntry[] {
   return entries.sort((left, right) => Buffer.compare(left.key, right.key));
 }
 
-function uint64(value: number): Buffer {
+export function uint64(value: number): Buffer {
   const bytes = Buffer.alloc(8);
   bytes.writeBigUInt64BE(BigInt(value));
   return bytes;

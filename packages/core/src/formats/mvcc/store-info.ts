@@ -1,4 +1,4 @@
-import type { BoltFile } from '../bolt/bolt-file.ts';
+import { BoltFile } from '../bolt/bolt-file.ts';
 import type { Bucket } from '../bolt/bucket.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { ProtoScanner } from './key-value.ts';
@@ -42,6 +42,12 @@ export interface StoreInfo extends StoreRevisions {
   authRevision: bigint;
   authEnabled: boolean;
   alarms: StoredAlarm[];
+}
+
+/** Like `readStoreInfo`, for a file that is not open. */
+export function readStoreInfoAt(path: string): StoreInfo {
+  using file = BoltFile.open(path);
+  return readStoreInfo(file);
 }
 
 /** @throws EtcdOpsError MVCC_DAMAGED when the file is sound bbolt but no etcd store, BOLT_DAMAGED when it is damaged. */

@@ -2,6 +2,7 @@ import { link, lstat, readdir, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { renameDurably, syncDirectory } from '../../base/atomic-file.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
+import { processExists } from '../../base/process-start.ts';
 
 /** Errors of file systems without hard links. */
 const NO_LINKS: readonly unknown[] = ['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EMLINK'];
@@ -58,16 +59,7 @@ async function removeStale(path: string): Promise<void> {
   for (const name of await readdir(dirname(path))) {
     if (!name.startsWith(prefix)) continue;
     const owner = /^(\d{1,10})-\d+\.part$/.exec(name.slice(prefix.length))?.[1];
-    if (owner !== undefined && !isAlive(Number(owner))) await rm(join(dirname(path), name), { force: true });
-  }
-}
-
-function isAlive(pid: number): boolean {
-  try {
-    process.kill(pid, 0);
-    return true;
-  } catch (error) {
-    return !(error instanceof Error && 'code' in error && error.code === 'ESRCH');
+    if (owner !== undefined && !processExists(Number(owner))) await rm(join(dirname(path), name), { force: true });
   }
 }
 

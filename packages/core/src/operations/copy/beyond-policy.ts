@@ -1,4 +1,5 @@
 import type { Inventory, TimelineInventory } from '../../repository/inventory.ts';
+import { compareKeys } from '../../repository/read-inventory.ts';
 import { planRetention } from '../retention/plan-retention.ts';
 import type { RetentionPolicy } from '../retention/policy.ts';
 import type { ProvenState } from '../retention/retention-options.ts';
@@ -49,10 +50,10 @@ export function mergeTimelines(
       timeline,
       ...(record === undefined ? {} : { record }),
       fulls: unique(sides.flatMap(({ fulls }) => fulls)).toSorted(
-        (one, two) => one.revision - two.revision || one.createdAtMs - two.createdAtMs || byKey(one, two),
+        (one, two) => one.revision - two.revision || one.createdAtMs - two.createdAtMs || compareKeys(one, two),
       ),
       deltas: unique(sides.flatMap(({ deltas }) => deltas)).toSorted(
-        (one, two) => one.first - two.first || one.last - two.last || byKey(one, two),
+        (one, two) => one.first - two.first || one.last - two.last || compareKeys(one, two),
       ),
     };
   });
@@ -60,8 +61,4 @@ export function mergeTimelines(
 
 function unique<T extends { key: string }>(entries: readonly T[]): T[] {
   return [...new Map(entries.map((entry) => [entry.key, entry])).values()];
-}
-
-function byKey(one: { key: string }, two: { key: string }): number {
-  return one.key < two.key ? -1 : one.key > two.key ? 1 : 0;
 }

@@ -21,10 +21,9 @@ import { join } from 'node:path';
 import { describeError, isEtcdOpsError } from '../../base/errors.ts';
 import { cloneOrCopy } from '../../base/file-copy/clone-file.ts';
 import { PhaseProgress } from '../../base/phase-progress.ts';
-import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import { salvageWal, type SalvagedWal } from '../../formats/datadir/salvage-wal.ts';
 import { findWalSegments } from '../../formats/datadir/wal-segments.ts';
-import { readStoreInfo, type StoreInfo } from '../../formats/mvcc/store-info.ts';
+import { readStoreInfoAt, type StoreInfo } from '../../formats/mvcc/store-info.ts';
 import { appendSnapshotHash } from '../compact/snapshot-hash.ts';
 import type { Revision } from '../../formats/rows/revision.ts';
 import { countDoubts, type Doubts } from '../replay/doubts.ts';
@@ -141,7 +140,7 @@ async function chooseOwnState(
   }
   if (replay.end.index !== database.end.index) return { state };
   if (replay.info.revision !== database.info.revision) {
-    return { state, disagreement: { about: 'keys', revision: readInfo(base.path).revision + 1, trusted } };
+    return { state, disagreement: { about: 'keys', revision: readStoreInfoAt(base.path).revision + 1, trusted } };
   }
   const about = findOtherDifference({ database: database.path, replay: replay.path });
   return about === undefined ? { state } : { state: database, disagreement: { about, trusted: 'database' } };
@@ -169,7 +168,7 @@ class BaseSearch {
     for (const [position, path] of paths.entries()) {
       if ((this.best?.end.index ?? -1) >= this.#knownIndex) return;
       const isIntact = await this.#passes(async () => {
-        this.claimedIndex = Math.max(this.claimedIndex, Number(readInfo(path).consistentIndex));
+        this.claimedIndex = Math.max(this.claimedIndex, Number(readStoreInfoAt(path).consistentIndex));
         await this.#offer(path, { kind: 'database', name: path });
       }, this.problems);
       if (isIntact) continue;
@@ -189,7 +188,7 @@ class BaseSearch {
     for await (const { key, path } of fulls(this.#log.clusterId)) {
       let base: Base | undefined;
       await this.#passes(async () => {
-        this.#fullIndex ??= Number(readInfo(path).consistentIndex);
+        this.#fullIndex ??= Number(readStoreInfoAt(path).consistentIndex);
         base = await openBase(path, this.#log, { isBackup: true, signal });
       }, []);
       if (base === undefined || base.end.index <= reachedIndex) continue;
@@ -209,7 +208,7 @@ class BaseSearch {
     const { entries, doubts } = continued;
     const { index, term } = entries.at(-1)!;
     const source = { kind: 'deltas', name: String(stored.revision) } as const;
-    return { path, info: readInfo(path), source, appliedEntries: entries.length, end: { index, term }, doubts };
+    return { path, info: readStoreInfoAt(path), source, appliedEntries: entries.length, end: { index, term }, doubts };
   }
 
   async #offer(path: string, source: SalvagedState['source']): Promise<void> {
@@ -255,10 +254,5 @@ async function applyEntries(base: SourcedBase, signal: AbortSignal | undefined):
   const { path, entries, source, end } = base;
   const doubts = await replayInto(path, entries, { signal });
   const position = { index: end.index, term: end.term };
-  return { path, info: readInfo(path), source, appliedEntries: entries.length, end: position, doubts };
-}
-
-function readInfo(path: string): StoreInfo {
-  using file = BoltFile.open(path);
-  return readStoreInfo(file);
+  return { path, info: readStoreInfoAt(path), source, appliedEntries: entries.length, end: position, doubts };
 }

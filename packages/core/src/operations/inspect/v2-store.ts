@@ -1,4 +1,5 @@
 import { ProtoError, readProto } from '../../formats/datadir/proto-reader.ts';
+import { asObject } from '../../formats/datadir/raft-snapshot-reader.ts';
 
 /** Keys that users of etcd's old API stored; etcd's own bookkeeping (`/0`) does not count. */
 export interface V2Keys {
@@ -23,9 +24,9 @@ interface V2Node {
 export function v2KeysOf(json: Buffer): V2Keys {
   const found: V2Keys = { keys: 0, examples: [] };
   if (json.length === 0) return found;
-  const root = childrenOf(asNode(asNode(JSON.parse(json.toString('utf8')))['Root']));
+  const root = childrenOf(asObject(asObject(JSON.parse(json.toString('utf8')))['Root']));
   const open: { path: string; node: Record<string, unknown> }[] = [];
-  if (root !== undefined && Object.hasOwn(root, USER_ROOT)) open.push({ path: '', node: asNode(root[USER_ROOT]) });
+  if (root !== undefined && Object.hasOwn(root, USER_ROOT)) open.push({ path: '', node: asObject(root[USER_ROOT]) });
   for (let next = open.pop(); next !== undefined; next = open.pop()) {
     const children = childrenOf(next.node);
     if (children === undefined) {
@@ -34,7 +35,7 @@ export function v2KeysOf(json: Buffer): V2Keys {
       continue;
     }
     for (const [name, node] of Object.entries(children).toReversed()) {
-      open.push({ path: `${next.path}/${name}`, node: asNode(node) });
+      open.push({ path: `${next.path}/${name}`, node: asObject(node) });
     }
   }
   return found;
@@ -74,10 +75,5 @@ function fieldsOf(data: Buffer): ReturnType<typeof readProto> | undefined {
 
 function childrenOf(node: V2Node): Record<string, unknown> | undefined {
   const children = node.Children;
-  return children === null || children === undefined ? undefined : asNode(children);
-}
-
-function asNode(value: unknown): Record<string, unknown> {
-  if (typeof value !== 'object' || value === null) throw new ProtoError('the v2 store has an unknown structure');
-  return value as Record<string, unknown>;
+  return children === null || children === undefined ? undefined : asObject(children);
 }

@@ -1,4 +1,5 @@
 import { firstIndex } from '../../base/first-index.ts';
+import { latin1 } from '../../base/key-text.ts';
 import { scanKeyValue, type KeyValue } from '../../formats/mvcc/key-value.ts';
 import { REVISION_KEY_BYTES, TOMBSTONE_KEY_BYTES } from '../../formats/rows/revision.ts';
 import type { RowBlock } from '../../formats/rows/row-block.ts';
@@ -59,7 +60,7 @@ export class LaterRows {
   }
 
   get(key: Uint8Array): LaterKey | undefined {
-    return this.#byName.get(latin1Key(key));
+    return this.#byName.get(latin1(key));
   }
 
   /** The keys of a range, in its direction. */
@@ -81,7 +82,7 @@ export class LaterRows {
       const found = scanKeyValue(stored);
       const put: KeyValue | undefined = tombstone ? undefined : found;
       const key = Buffer.from(found.key.buffer, found.key.byteOffset, found.key.length);
-      const name = latin1Key(key);
+      const name = latin1(key);
       let known = this.#byName.get(name);
       if (known === undefined) this.#byName.set(name, (known = { key, rows: [] }));
       const sizes = { rowBytes: keyBytes + stored.length, storedBytes: tombstone ? 0 : stored.length };
@@ -94,10 +95,6 @@ export class LaterRows {
       this.#bytes += stored.length + ROW_OVERHEAD_BYTES;
     }
   }
-}
-
-function latin1Key(key: Uint8Array): string {
-  return Buffer.from(key.buffer, key.byteOffset, key.length).toString('latin1');
 }
 
 function lowerBound(sorted: readonly LaterKey[], wanted: Uint8Array): number {

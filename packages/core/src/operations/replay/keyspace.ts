@@ -1,4 +1,5 @@
 import { firstIndex } from '../../base/first-index.ts';
+import { latin1 } from '../../base/key-text.ts';
 import { Yielder } from '../../base/yielding.ts';
 import type { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import type { LeafView } from '../../formats/bolt/page.ts';
@@ -132,10 +133,6 @@ function takeRow(leaf: LeafView, entry: number, live: Map<string, LiveKey>): voi
 
 function keyOf(value: Uint8Array): string {
   return latin1(scanKeyValue(value).key);
-}
-
-function latin1(bytes: Uint8Array): string {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
 }
 
 function byBytes(left: string, right: string): number {

@@ -2,7 +2,7 @@ import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import { BoltWriter } from '../../formats/bolt/bolt-writer.ts';
 import { ProtoWriter } from '../../formats/datadir/proto-writer.ts';
 import { EntryReader, type LogEntry } from '../../formats/datadir/salvage-wal.ts';
-import type { BucketEntry } from '../../formats/datadir/store-buckets.ts';
+import { uint64, type BucketEntry } from '../../formats/datadir/store-buckets.ts';
 import { encodeKeyValue } from '../../formats/mvcc/encode-key-value.ts';
 import { encodeLeaseRow, LEASE_BUCKET } from '../../formats/mvcc/leases.ts';
 import { ROW_BUCKET } from '../../formats/mvcc/store-info.ts';
@@ -128,10 +128,4 @@ function updateBucket(
 
 function byKey(left: BucketEntry, right: BucketEntry): number {
   return Buffer.compare(left.key, right.key);
-}
-
-function uint64(value: number): Buffer {
-  const bytes = Buffer.alloc(8);
-  bytes.writeBigUInt64BE(BigInt(value));
-  return bytes;
 }

@@ -2,7 +2,7 @@
 //
 // Older data also lies in objects that later states need: the full that leads to the cutoff, the history inside later fulls, and deltas
 // that straddle it. Those are first written again without it (`rebuild` and `trim`), and then removed like the others.
-import { lowestRevision, rangesOf } from '../../repository/planning/coverage.ts';
+import { canRestore, lowestRevision } from '../../repository/planning/coverage.ts';
 import { authDiffers } from '../../repository/auth-state.ts';
 import { reachedMsOf } from '../../repository/full-times.ts';
 import type { DeltaEntry, FullEntry, Inventory, TimelineInventory } from '../../repository/inventory.ts';
@@ -147,10 +147,6 @@ function pinnedKeys(inventory: Inventory, pin: PinRecord, cutoff: Cutoff): strin
     ...rivalsAt(findRivals(found.deltas), full.revision),
     ...(found.leases ?? []).filter(({ revision }) => revision >= full.revision && revision <= pin.revision),
   ].map(({ key }) => key);
-}
-
-function canRestore(timeline: TimelineInventory, revision: number): boolean {
-  return rangesOf(timeline).some(({ from, to }) => from <= revision && revision <= to);
 }
 
 /** Decides by the listing, so that damaged and incomplete backups go too. The order is that of `removeObjects`. */

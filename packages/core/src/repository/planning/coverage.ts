@@ -149,3 +149,7 @@ function withTimes(ranges: readonly RestorableRange[], timeline: TimelineInvento
     };
   });
 }
+
+export function canRestore(timeline: TimelineInventory, revision: number): boolean {
+  return rangesOf(timeline).some(({ from, to }) => from <= revision && revision <= to);
+}

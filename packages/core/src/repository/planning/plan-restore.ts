@@ -1,7 +1,7 @@
 import { EtcdOpsError } from '../../base/errors.ts';
 import { authDiffers } from '../auth-state.ts';
 import { capturedLater, laterWarning, newestNotRestorable } from './captured-later.ts';
-import { chains, rangesOf } from './coverage.ts';
+import { canRestore, chains, rangesOf } from './coverage.ts';
 import { chooseDeltas } from './choose-deltas.ts';
 import { pinNames, resolvePin } from '../find-pin.ts';
 import { isOfCluster } from '../full-of-cluster.ts';
@@ -137,7 +137,7 @@ function planOf(
     }
     case 'revision': {
       const { revision } = target;
-      const isInherited = target.timeline !== undefined && !hasRevision(timelines[0]!, revision);
+      const isInherited = target.timeline !== undefined && !canRestore(timelines[0]!, revision);
       const source = isInherited ? stretchAt(lineageOf(usable, target.timeline), revision).timeline : undefined;
       return planRevision(usable, source === undefined ? timelines : [source], revision);
     }
@@ -174,12 +174,8 @@ export function timelinesFor(inventory: Inventory, timeline: number | undefined)
   return found.toReversed();
 }
 
-function hasRevision(timeline: TimelineInventory, revision: number): boolean {
-  return rangesOf(timeline).some(({ from, to }) => from <= revision && revision <= to);
-}
-
 function planRevision(inventory: Inventory, timelines: readonly TimelineInventory[], revision: number): RestorePlan {
-  const able = timelines.filter((timeline) => hasRevision(timeline, revision));
+  const able = timelines.filter((timeline) => canRestore(timeline, revision));
   if (able.length === 0) throw revisionNotRestorable(timelines, revision, inventory.timelines);
   const others = able.slice(1).map(({ timeline }) => timeline);
   const warning = new Warning('revisionInOtherTimelines', {
