@@ -44,7 +44,7 @@ export { createTaskMetrics, createTaskService } from './task-service.ts';
 export { orCancelled } from './or-cancelled.ts';
 export { estimateByLastFull } from './task-size.ts';
 export { whenAborted } from './when-aborted.ts';
-export { joinServices } from './join-services.ts';
+export { joinServices, runTogether } from './join-services.ts';
 export { ownProcess, writerFacts } from './writer-facts.ts';
 export { packingOf } from './packing-of.ts';
 export { readSecret, type Secret } from './secrets/secret-files.ts';

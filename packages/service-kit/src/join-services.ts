@@ -4,21 +4,7 @@ import type { Service } from './service.ts';
 export function joinServices(name: string, loops: readonly Service[]): Service {
   return {
     name,
-    async run(stop) {
-      const failed = new AbortController();
-      const signal = AbortSignal.any([stop, failed.signal]);
-      const results = await Promise.allSettled(
-        loops.map(async (loop) => {
-          try {
-            await loop.run(signal);
-          } catch (error) {
-            failed.abort(error);
-            throw error;
-          }
-        }),
-      );
-      for (const result of results) if (result.status === 'rejected') throw result.reason;
-    },
+    run: (stop) => runTogether(loops, stop),
     health() {
       const healths = loops.map((loop) => loop.health());
       return {
@@ -28,4 +14,21 @@ export function joinServices(name: string, loops: readonly Service[]): Service {
       };
     },
   };
+}
+
+/** Runs loops until all have ended; a failure of one ends the others. */
+export async function runTogether(loops: readonly Pick<Service, 'run'>[], stop: AbortSignal): Promise<void> {
+  const failed = new AbortController();
+  const signal = AbortSignal.any([stop, failed.signal]);
+  const results = await Promise.allSettled(
+    loops.map(async (loop) => {
+      try {
+        await loop.run(signal);
+      } catch (error) {
+        failed.abort(error);
+        throw error;
+      }
+    }),
+  );
+  for (const result of results) if (result.status === 'rejected') throw result.reason;
 }

@@ -6,6 +6,7 @@ import {
   RepositoryPresence,
   packingOf,
   requireSpec,
+  runTogether,
   type Service,
   type ServiceContext,
 } from '@etcd-ops/service-kit';
@@ -168,21 +169,6 @@ function createFullService(
       });
     },
   });
-}
-
-/** Runs loops until all have ended; a failure of one ends the others. */
-async function runTogether(loops: readonly Pick<Service, 'run'>[], stop: AbortSignal): Promise<void> {
-  const failed = new AbortController();
-  const signal = AbortSignal.any([stop, failed.signal]);
-  const results = await Promise.allSettled(
-    loops.map((loop) =>
-      loop.run(signal).catch((error: unknown) => {
-        failed.abort(error);
-        throw error;
-      }),
-    ),
-  );
-  for (const result of results) if (result.status === 'rejected') throw result.reason;
 }
 
 /** The review needs the tables of Kubernetes, so it is loaded with the first task and does not delay the start. */
