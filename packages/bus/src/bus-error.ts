@@ -11,7 +11,6 @@ export const API_ERROR = {
   messageNotFound: 10037,
   insufficientStorage: 10047,
   invalidStream: 10052,
-  messageTooBig: 10054,
   streamNameInUse: 10058,
   streamNotFound: 10059,
   wrongLastSequence: 10071,

@@ -63,7 +63,6 @@ export { askFleetPage } from './services/ask-fleet-page.ts';
 export { readActions } from './read-actions.ts';
 export { connectToDaemon } from './private-server/connect-to-daemon.ts';
 export { recordAction } from './record-action.ts';
-export { type ConsoleAction } from './messages/console-action.ts';
 export { type ConsoleUser } from './messages/console-user.ts';
 export {
   ensureConsoleTopology,
@@ -121,7 +120,6 @@ export {
   type FleetAnswer,
   type ClusterReport,
   type StoreLocation,
-  type FleetRequest,
 } from './messages/api/fleet-api.ts';
 export { pinAnswerSchema, pinRequestSchema, type PinAnswer, type PinRequest } from './messages/api/pin-api.ts';
 export {
@@ -131,29 +129,17 @@ export {
   type LiveOutcome,
   type LiveRequest,
 } from './messages/api/live-api.ts';
-export {
-  viewAnswerSchema,
-  viewRequestSchema,
-  type ViewAnswer,
-  type ViewName,
-  type ViewRequest,
-} from './messages/api/view-api.ts';
-export {
-  settingsAnswerSchema,
-  settingsRequestSchema,
-  type SettingsAnswer,
-  type SettingsRequest,
-} from './messages/api/settings-api.ts';
+export { viewAnswerSchema, viewRequestSchema, type ViewName, type ViewRequest } from './messages/api/view-api.ts';
+export { settingsAnswerSchema, settingsRequestSchema, type SettingsAnswer } from './messages/api/settings-api.ts';
 export { failureSchema, type Failure } from './messages/failure.ts';
 export { failureOf } from './tasks/failure-of.ts';
 export { type FullTask } from './messages/tasks/full-task.ts';
 export { diffAnswerSchema, diffRequestSchema, type DiffAnswer, type DiffRequest } from './messages/api/diff-api.ts';
-export { getAnswerSchema, getRequestSchema, type GetAnswer, type GetRequest } from './messages/api/get-api.ts';
+export { getAnswerSchema, getRequestSchema, type GetRequest } from './messages/api/get-api.ts';
 export {
   changeNoteShape,
   historyAnswerSchema,
   historyRequestSchema,
-  type HistoryAnswer,
   type HistoryRequest,
 } from './messages/api/history-api.ts';
 export { readMomentShape, type MomentDescription } from './messages/api/read-api.ts';
@@ -178,12 +164,7 @@ export {
   type DeletionWatch,
   type StandingAlarms,
 } from './messages/deletion-alarm.ts';
-export {
-  usageAnswerSchema,
-  usageRequestSchema,
-  type UsageAnswer,
-  type UsageRequest,
-} from './messages/api/usage-api.ts';
+export { usageAnswerSchema, usageRequestSchema, type UsageRequest } from './messages/api/usage-api.ts';
 export { joinEntries, readPages, type PageOptions } from './services/read-pages.ts';
 export { jobAnswerSchema, jobRequestSchema, type JobAnswer } from './messages/api/job-api.ts';
 export { type Job } from './messages/tasks/job.ts';
@@ -210,7 +191,6 @@ export {
   undoSelectionShape,
   type UndeleteRequest,
   type UndeleteRequestOptions,
-  type UndoRequestOptions,
 } from './messages/api/undelete-api.ts';
 export { recordChange } from './tasks/record-change.ts';
 export { type MirrorReport } from './messages/mirror-report.ts';
@@ -261,7 +241,7 @@ export { lastResult } from './tasks/last-result.ts';
 export { queueDepths } from './tasks/queue-depths.ts';
 export { ensureReader, readBatch } from './tasks/durable-reader.ts';
 export { hasQueuedTask, queuedTask, readQueuedRestores } from './tasks/queued-task.ts';
-export { hostRestoreRequest, poolsWithoutRestorer, type HostRestore } from './tasks/host-restore.ts';
+export { hostRestoreRequest, poolsWithoutRestorer } from './tasks/host-restore.ts';
 export { isPoolServed } from './tasks/served-pools.ts';
 export { WAIT_REASONS, type WaitReason } from './messages/tasks/waiting-for.ts';
 export { WAIT_RECORD_MS } from './tasks/await-slot.ts';

@@ -44,11 +44,8 @@ export interface TopologyOptions {
   part?: TopologyPart;
   /** Replicas of each stream: 1 for a single server, 3 for a cluster. Absent: a stream keeps its own, and a new one gets those of the work queue. */
   replicas?: number | undefined;
-  /** Size limits of the fixed streams in bytes. The server reserves this space, so they are small. */
+  /** Size limit of the work queue in bytes. The server reserves the space of all fixed streams, so they are small. */
   tasksBytesMax?: number;
-  deadBytesMax?: number;
-  historyBytesMax?: number;
-  bucketBytesMax?: number;
 }
 
 const MIB = 1024 * 1024;
@@ -94,13 +91,13 @@ function queueConfigs(options: TopologyOptions): Config[] {
       duplicate_window: nanos(DUPLICATE_WINDOW_MS),
     },
     {
-      ...stream(DEAD_STREAM, [DEAD_SUBJECTS], replicas, options.deadBytesMax ?? 32 * MIB),
+      ...stream(DEAD_STREAM, [DEAD_SUBJECTS], replicas, 32 * MIB),
       discard: DiscardPolicy.Old,
       max_msgs_per_subject: 100,
       max_age: nanos(90 * DAY_MS),
     },
     {
-      ...stream(HISTORY_STREAM, [DONE_SUBJECTS], replicas, options.historyBytesMax ?? 64 * MIB),
+      ...stream(HISTORY_STREAM, [DONE_SUBJECTS], replicas, 64 * MIB),
       discard: DiscardPolicy.Old,
       max_age: nanos(90 * DAY_MS),
     },
@@ -130,7 +127,7 @@ function consoleConfigs(replicas?: number): Config[] {
 /** Restores are requested, queued and recorded in `ops`. That account needs the task states, but no clusters. */
 function bucketConfigs(options: TopologyOptions): Config[] {
   const { replicas } = options;
-  const bytesMax = options.bucketBytesMax ?? 32 * MIB;
+  const bytesMax = 32 * MIB;
   const clusters = bucket(CLUSTERS_BUCKET, replicas, bytesMax, 5);
   const owners = {
     ...bucket(OWNERS_BUCKET, replicas, bytesMax, 1),

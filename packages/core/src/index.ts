@@ -11,7 +11,6 @@ export { freeBuffer } from './base/free-buffer.ts';
 export { currentPace, isNeverPaced, neverPaced, paced, startWorkTimer } from './base/disk-pace.ts';
 export { SyncBehind } from './base/file-copy/sync-behind.ts';
 export { RunSummer, type RunChecksums } from './base/run-checksums.ts';
-export { newFileSink } from './base/new-file-sink.ts';
 export { writeFully } from './base/write-fully.ts';
 export {
   describeError,
@@ -86,7 +85,7 @@ export { FIRST_WAL_NAME } from './formats/datadir/wal-format.ts';
 export { type Codec } from './formats/codec/codec.ts';
 export { compressBlock } from './formats/codec/compress-block.ts';
 export { LEVEL_DEFAULT, LEVEL_MAX } from './formats/codec/compression-level.ts';
-export { compressStream, decompressStream } from './formats/codec/codec-stream.ts';
+export { compressStream } from './formats/codec/codec-stream.ts';
 export { decodeDelta } from './formats/delta/decode-delta.ts';
 export { DeltaEncoder, type FinishedDelta } from './formats/delta/delta-encoder.ts';
 export { DeltaReader } from './formats/delta/delta-reader.ts';
@@ -127,15 +126,7 @@ export { type V2Key } from './operations/v2-store/v2-tree.ts';
 export { LocalStore } from './storage/local/local-store.ts';
 export { cancelled, monotonicMs, pause, systemClock, type Clock } from './base/clock.ts';
 export { endsWithin, pollUntil, readUntil, repeatEvery, withTimeout } from './base/waiting.ts';
-export {
-  isRetriable,
-  retry,
-  RETRY_DELAY_MS,
-  RETRY_DELAY_MS_MAX,
-  retryDelayMs,
-  type RetryFailure,
-  type RetryOptions,
-} from './base/retry.ts';
+export { isRetriable, retry, retryDelayMs, type RetryFailure } from './base/retry.ts';
 export { responseTimeout, ResponseTimer, sleepForResponse } from './base/response-timer.ts';
 export {
   STORE_OPERATIONS,
@@ -185,7 +176,6 @@ export { exitProcess } from './base/exit-process.ts';
 export { makeDirectories, makeDirectoriesSync } from './base/make-directories.ts';
 export { machineId, placeOfPids, processStart, UNKNOWN_START } from './base/process-start.ts';
 export { nearestName } from './base/nearest-name.ts';
-export { scanWal } from './formats/datadir/scan-wal.ts';
 export { displacedFolder } from './repository/keys/displaced-key.ts';
 export { explainFullDisk, isDiskFull, makeScratch, type ScratchDirectory } from './base/scratch-directory.ts';
 export { isArchived } from './base/unavailable-object.ts';
@@ -200,7 +190,6 @@ export {
   LEASE_MODES,
   settleOptions as checkRestoreOptions,
   type BuiltReport,
-  type LeaseMode,
   type RestoreMember,
   type RestoreOptions,
   type RestoredStore,
@@ -433,7 +422,7 @@ export {
   type Cutoff,
   type CutoffCollection,
 } from './operations/retention/plan-cutoff.ts';
-export { proofsOfFulls, verdictOfFull, type ListedProof } from './repository/proofs/proofs-of-fulls.ts';
+export { proofsOfFulls, verdictOfFull } from './repository/proofs/proofs-of-fulls.ts';
 export { findDivergence } from './repository/planning/diverged-deltas.ts';
 export { findOverlaps } from './repository/planning/overlaps.ts';
 export { planRetention } from './operations/retention/plan-retention.ts';
@@ -441,7 +430,7 @@ export type { RetentionDecision } from './operations/retention/retention-decisio
 export { adoptForRestore, type Adopted, type AdoptScope } from './operations/layouts/adopt-for-restore.ts';
 export { adoptDelta, type AdoptTarget, type ImportSource } from './operations/layouts/adopt-delta.ts';
 export { adoptFull, targetOfStore } from './operations/layouts/adopt-full.ts';
-export { exportChain, planExport, type ExportCodec, type ExportLink } from './operations/layouts/export-chain.ts';
+export { exportChain, planExport, type ExportLink } from './operations/layouts/export-chain.ts';
 export {
   mayHaveForeign,
   readForeignRepository,
@@ -510,7 +499,6 @@ export {
   completeHostFiles,
   fetchHostFiles,
   sealHostFiles,
-  storeHostFiles,
 } from './operations/host-files/store-host-files.ts';
 export { writeHostFiles } from './operations/host-files/write-host-files.ts';
 export type { HostFilesEntry } from './repository/inventory.ts';

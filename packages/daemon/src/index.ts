@@ -27,12 +27,7 @@ export { HostFilesBackup, type StoredHostFiles } from './run/host-files.ts';
 export { runWhenElected } from './run/stand-by.ts';
 export { announceDefaultStorage } from './run/storage-estimate.ts';
 export { fleetFileSchema } from './fleet/fleet-schema.ts';
-export {
-  applyFleet,
-  recordApplyFailure,
-  type ApplyFleetOptions,
-  type ExplainedPlan,
-} from './fleet/apply/apply-fleet.ts';
+export { applyFleet, recordApplyFailure, type ExplainedPlan } from './fleet/apply/apply-fleet.ts';
 export { type PlanEntry } from './fleet/apply/explain-plan.ts';
 export { NatsCapacityError } from './fleet/apply/refusals.ts';
 export {
@@ -43,7 +38,7 @@ export {
   type ClusterChange,
 } from './fleet/change-clusters.ts';
 export { defaultStateDir, natsOfFile } from './fleet/places-of-file.ts';
-export { planFleetRebuild, type RebuildOptions, type RebuildStep } from './fleet/plan-rebuild.ts';
+export { planFleetRebuild, type RebuildStep } from './fleet/plan-rebuild.ts';
 export { followFile } from './run/follow-file.ts';
 export { parseAddress } from './run/http-address.ts';
 export { ALONE, runUntilSignal, type Beside } from './run/run-until-signal.ts';

@@ -29,7 +29,7 @@ const GRADUATED = [
 ];
 
 /** Flags of etcd that members of a cluster normally share. None holds a path, an address or a secret. */
-export const TUNING_FLAGS: ReadonlySet<string> = new Set([
+const TUNING_FLAGS: ReadonlySet<string> = new Set([
   'quota-backend-bytes',
   'auto-compaction-mode',
   'auto-compaction-retention',

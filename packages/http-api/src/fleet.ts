@@ -27,7 +27,7 @@ export const CLUSTER_STATES = {
 export type ClusterState = keyof typeof CLUSTER_STATES;
 export type Urgency = (typeof CLUSTER_STATES)[ClusterState];
 
-export const clusterStateSchema = z.enum(Object.keys(CLUSTER_STATES) as [ClusterState, ...ClusterState[]]);
+const clusterStateSchema = z.enum(Object.keys(CLUSTER_STATES) as [ClusterState, ...ClusterState[]]);
 
 /** Why something failed, in the reader's language. */
 export const describedFailureSchema = z.object({

@@ -35,11 +35,8 @@ export {
 } from './fleet-cluster.ts';
 export {
   CLUSTER_STATES,
-  clusterStateSchema,
   type ClusterState,
-  describedFailureSchema,
   type DescribedFailure,
-  fleetClusterSchema,
   type ClusterProblem,
   type FleetCluster,
   fleetSchema,
@@ -74,13 +71,7 @@ export {
   type RollbackPlanRequest,
   type RollbackSummary,
 } from './rollback.ts';
-export {
-  undeleteOrderSchema,
-  type UndeleteOrder,
-  undeleteLineSchema,
-  type UndeleteDone,
-  type UndeleteLine,
-} from './undelete.ts';
+export { undeleteOrderSchema, type UndeleteOrder, type UndeleteDone, type UndeleteLine } from './undelete.ts';
 
 // The actions define what is shown of backups and of a running cluster. The pages take those types from here.
 export {

@@ -18,7 +18,7 @@ export type UndeleteOrder = z.infer<typeof undeleteOrderSchema>;
  * One line of the streamed response of an undelete or rollback. The last line is `done` or `failed`. A "moment" is the backed-up state at
  * one revision.
  */
-export const undeleteLineSchema = z.discriminatedUnion('state', [
+const undeleteLineSchema = z.discriminatedUnion('state', [
   z.object({ state: z.literal('opening').describe('The moment is being opened again') }),
   z.object({ state: z.literal('writing'), written: z.int(), keys: z.int() }),
   z.object({

@@ -51,16 +51,13 @@ const MEMORY: Partial<Record<TaskKind, { share: number; min: number; max: number
 };
 
 /** Returns how many tasks of a kind one instance runs. A configured limit counts all tasks, whatever their size. */
-export function capacityOf(
-  kind: TaskKind,
-  configured: number | undefined,
-  memoryLimit = process.constrainedMemory(),
-): Capacity {
+export function capacityOf(kind: TaskKind, configured: number | undefined): Capacity {
   const usual = DEFAULTS[kind];
   if (configured !== undefined) {
     return { concurrencyMax: configured, reserved: 1, intake: { ...usual.intake, tasks: configured } };
   }
   const need = MEMORY[kind];
+  const memoryLimit = process.constrainedMemory();
   // Without a limit, Node reports 0 or the largest value of a cgroup.
   if (need === undefined || memoryLimit === 0 || memoryLimit > Number.MAX_SAFE_INTEGER) return usual;
   const needOf = (bytes: number): number => Math.min(need.min * MIB + 2 * bytes, need.max * MIB);

@@ -3,7 +3,7 @@ export { createGateway, type Gateway, type GatewayOptions } from './http/gateway
 export { listenFor, listenLocally } from './http/listen.ts';
 export { type Audit, type AuditLine } from './http/audit.ts';
 export { type SignInOptions } from './http/sign-in-access.ts';
-export { accessConfigSchema, readAccessConfig, type AccessConfig } from './access/access-config.ts';
+export { accessConfigSchema, readAccessConfig } from './access/access-config.ts';
 export { BusEndedSessions } from './access/bus-ended-sessions.ts';
 export { BusUsers } from './access/bus-users.ts';
 export { FileUsers } from './access/file-users.ts';
@@ -17,5 +17,4 @@ export { FleetLines } from './fleet/fleet-lines.ts';
 export { type FleetConnection } from './http/fleet-routes.ts';
 export { gatewaySettings, type GatewaySettings } from './settings.ts';
 export { RemoteReads } from './remote-reads.ts';
-export { type DescribeFailure } from './http/problems.ts';
 export type { KubeTarget } from './undo/kube-target.ts';

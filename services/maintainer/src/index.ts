@@ -1,3 +1,3 @@
 export { createWitnessMetrics } from './witness-task.ts';
 export { createDefragMetrics, createMaintainerService } from './service.ts';
-export { maintainerSettings, type MaintainerSettings } from './settings.ts';
+export { maintainerSettings } from './settings.ts';

@@ -14,12 +14,11 @@
 // - No other key is written. range-guard.ts looks for writes of other clients before each transaction.
 //
 // To spare the clusters, a copy reads for half of the time, and writes so while others do. The daily comparison reads for a tenth.
-export { ComparedCluster, type ComparedSource, type ComparedState } from './comparison/compared-source.ts';
+export { ComparedCluster } from './comparison/compared-source.ts';
 export { ScheduledComparison, type ScheduledComparisonOptions } from './comparison/scheduled-comparison.ts';
 export { Heartbeat } from './heartbeat.ts';
 export { LiveSource } from './live-source.ts';
 export { createMirrorMetrics, type MirrorMetrics } from './metrics.ts';
 export { Mirror } from './mirror.ts';
-export { type MirrorOptions } from './mirror-options.ts';
 export { RepositorySource } from './repository-source.ts';
 export { keysForMirror } from './restored-target.ts';

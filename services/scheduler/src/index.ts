@@ -19,7 +19,7 @@
  *   if it is there (`recall-backups.ts` of the uploader).
  */
 export { createSchedulerService } from './service.ts';
-export { schedulerSettings, type SchedulerSettings } from './settings.ts';
+export { schedulerSettings } from './settings.ts';
 export { eventsWanted, hasReceiver, notificationsSchema, type Notifications } from './notify/notification-settings.ts';
 export { isPagerDuty } from './notify/pagerduty-events.ts';
 export { isMicrosoftWorkflow } from './notify/teams-card.ts';

@@ -9,9 +9,8 @@
  *
  * In comments, L is the last captured revision, and C is the compact revision of a member. A watch starts at L, its *anchor*.
  */
-export { type LeaseLimits } from './leases/lease-limits.ts';
 export { LeaseTracker } from './leases/lease-tracker.ts';
 export type { LeaseSource } from './leases/lease-source.ts';
-export { watcherSettings, type WatcherSettings } from './settings.ts';
+export { watcherSettings } from './settings.ts';
 export { createCaptureMetrics } from './metrics.ts';
 export { createWatcherService } from './service.ts';

@@ -1,4 +1,4 @@
-import { checkRecipients, readInventory, storeHostFiles, type Inventory } from '@etcd-ops/core';
+import { checkRecipients, hostFilesKey, readInventory, sealHostFiles, type Inventory } from '@etcd-ops/core';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { compactSample, filesOf, RECIPIENT, sampleBackups } from '../restore/testing/sample-backups.ts';
@@ -31,11 +31,8 @@ test('a new full is encrypted on request, and gets the files of the hosts', asyn
   const backups = await sampleBackups(scratch.file('backups'));
   const { store } = backups;
   const recipients = await checkRecipients([RECIPIENT]);
-  await storeHostFiles(
-    store,
-    { ...backups.inventory.timelines[0]!.fulls[0]!, cluster: 'test' },
-    { host: 'cp1', files: [], recipients },
-  );
+  const full = backups.inventory.timelines[0]!.fulls[0]!;
+  await store.put(hostFilesKey({ ...full, cluster: 'test', host: 'cp1' }), await sealHostFiles([], recipients));
   const { key } = await compactSample(
     { ...backups, inventory: await readInventory(store, 'test') },
     {},

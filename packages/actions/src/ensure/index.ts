@@ -1,4 +1,3 @@
 export { applyEnsure, ensureResult, type Ensured } from './apply-ensure.ts';
-export type { EnsureRequest } from './ensure-request.ts';
 export { ensureResultSchema } from './ensure-result.ts';
 export { planEnsure, type EnsureContext } from './plan-ensure.ts';

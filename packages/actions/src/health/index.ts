@@ -72,7 +72,6 @@ export {
 export { partitionedError, findMajorityElsewhere } from './members/entry-points.ts';
 export { MemberReader, readMembers, type HashMode } from './members/read-members.ts';
 export { hasVote, votesNeeded } from './members/votes.ts';
-export { AdvisedError } from './members/way-out.ts';
 export { readBackupFacts, withStoredEnd, type BackupFacts } from './backups/backup-facts.ts';
 export {
   readRepositoryProblems,

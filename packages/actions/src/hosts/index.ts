@@ -24,7 +24,7 @@ export { applyRebuild } from './apply-rebuild.ts';
 export { findControlPlaneFiles } from './control-plane/find-files.ts';
 export { keptFilesFolder } from './control-plane/write-files.ts';
 export { isRecent, parseRecord, readRecoveredIds, type HostRecord } from './host-record.ts';
-export { localShell, type HostShell } from './host-shell.ts';
+export { localShell } from './host-shell.ts';
 export { STEPS, type HostAction } from './host-steps.ts';
 export { hostsResultSchema, type HostsContext, type HostsResult } from './hosts-request.ts';
 export { type EtcdContainer, inspectContainers } from './inspect/inspect-containers.ts';

@@ -21,7 +21,6 @@ const WRAPPER = [
 ].join('\n');
 
 export interface GuardedChild {
-  readonly wrapperPid: number;
   readonly exited: Promise<void>;
   readonly running: boolean;
   /** The last 4 KiB of the server's stderr. */
@@ -61,7 +60,6 @@ export async function startGuarded(binary: string, configPath: string): Promise<
   // The server must not keep our process alive.
   unreference(child);
   return {
-    wrapperPid: child.pid!,
     exited,
     get running() {
       return running;

@@ -34,8 +34,8 @@ export interface RetryFailure {
   elapsedMs: number;
 }
 
-export const RETRY_DELAY_MS = 100;
-export const RETRY_DELAY_MS_MAX = 10_000;
+const RETRY_DELAY_MS = 100;
+const RETRY_DELAY_MS_MAX = 10_000;
 
 /**
  * Retries a call. This is the only retry layer: wrap a call once, where its deadline is known, and never again further out.

@@ -50,4 +50,3 @@ export const getAnswerSchema = z.object({
   count: z.number().int().min(0).exactOptional(),
   ...pageShape,
 });
-export type GetAnswer = z.infer<typeof getAnswerSchema>;

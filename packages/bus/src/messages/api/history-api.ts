@@ -58,4 +58,3 @@ export const historyAnswerSchema = z.object({
   ),
   ...pageShape,
 });
-export type HistoryAnswer = z.infer<typeof historyAnswerSchema>;

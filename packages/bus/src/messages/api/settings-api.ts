@@ -3,7 +3,6 @@ import { nameSchema } from '../tasks/task-base.ts';
 
 /** `etcdops.settings`: returns the settings of a cluster, and which of them are defaults. */
 export const settingsRequestSchema = z.strictObject({ cluster: nameSchema });
-export type SettingsRequest = z.infer<typeof settingsRequestSchema>;
 
 export const settingsAnswerSchema = z.object({
   cluster: nameSchema,

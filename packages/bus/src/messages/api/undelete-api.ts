@@ -44,7 +44,6 @@ export const undoOptionsShape = {
     .describe('The TTL of a lease whose own TTL is in no backup.'),
   allowOtherCluster: z.boolean().exactOptional().describe('Writes although the backups are of another cluster.'),
 };
-export type UndoRequestOptions = z.infer<z.ZodObject<typeof undoOptionsShape>>;
 
 /** The options of an undelete, named like its flags. The command, NATS, HTTP and the operator's tasks all take them from here. */
 export const undeleteOptionsShape = {

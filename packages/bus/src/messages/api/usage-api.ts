@@ -38,4 +38,3 @@ export const usageAnswerSchema = z.object({
   busiest: z.array(z.object({ key: keyTextSchema, revisions: sizeSchema, bytes: sizeSchema })),
   ...pageShape,
 });
-export type UsageAnswer = z.infer<typeof usageAnswerSchema>;

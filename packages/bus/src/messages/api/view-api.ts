@@ -38,4 +38,3 @@ export const viewAnswerSchema = z.object({
   parts: z.array(z.object({ json: valueSchema, continues: continuesSchema })),
   ...pageShape,
 });
-export type ViewAnswer = z.infer<typeof viewAnswerSchema>;

@@ -252,14 +252,13 @@ describe('commit', () => {
     for (const name of old.bucketNames()) expect(entriesOf(edited.bucket(name)!)).toEqual(entriesOf(old.bucket(name)!));
   });
 
-  test('replaces, adds and deletes buckets: inline when small, a tree when large', async () => {
+  test('replaces and adds buckets: inline when small, a tree when large', async () => {
     const numbered = (count: number, bytes: number): Entry[] =>
       Array.from({ length: count }, (_, index) => ({
         key: Buffer.from(String(index).padStart(6, '0')),
         value: Buffer.alloc(bytes, index),
       }));
     const path = editedGolden((writer) => {
-      writer.deleteBucket('members_removed');
       writer.replaceBucket('members', numbered(3, 20));
       writer.replaceBucket('lease', numbered(2000, 30));
       writer.replaceBucket('alarm', []);
@@ -268,7 +267,6 @@ describe('commit', () => {
     });
     using file = BoltFile.open(path);
     await checkBoltFile(file);
-    expect(file.bucket('members_removed')).toBeUndefined();
     expect(file.bucket('members')!.rootPage).toBe(0);
     expect(describeEntries(entriesOf(file.bucket('members')!))).toEqual(describeEntries(numbered(3, 20)));
     expect(file.bucket('lease')!.rootPage).toBeGreaterThan(0);

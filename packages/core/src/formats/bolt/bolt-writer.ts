@@ -164,10 +164,6 @@ export class BoltWriter implements Disposable {
     this.#root.set(rootKey(name), encodeBucketHeader(builder.finish(), sequence));
   }
 
-  deleteBucket(name: string): void {
-    this.#root.delete(rootKey(name));
-  }
-
   /**
    * Makes all changes the file's content: root leaf, length, both meta pages. Both, because a snapshot's metas do not follow bbolt's
    * parity, and an old one left behind could win. With `sync` (the default) everything is on disk afterwards, data first.

@@ -6,6 +6,7 @@ import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { Identities } from '../../formats/encryption/identities.ts';
 import { checkRecipients, type Recipients } from '../../formats/encryption/recipients.ts';
 import type { FullEntry } from '../../repository/inventory.ts';
+import { hostFilesKey } from '../../repository/keys/host-files-key.ts';
 import { parseObjectKey } from '../../repository/keys/object-key.ts';
 import { readInventory } from '../../repository/read-inventory.ts';
 import { putFull, SAMPLE_CLUSTER } from '../../repository/testing/repository-samples.ts';
@@ -16,7 +17,7 @@ import { planCollection } from '../retention/collect.ts';
 import { retentionPolicyOf } from '../retention/policy.ts';
 import { FullFollower } from './follow-fulls.ts';
 import type { HostFile } from './host-file.ts';
-import { carryHostFiles, chooseHostFiles, fetchHostFiles, storeHostFiles } from './store-host-files.ts';
+import { carryHostFiles, chooseHostFiles, fetchHostFiles, sealHostFiles } from './store-host-files.ts';
 
 let home = '';
 let stores = 0;
@@ -47,7 +48,7 @@ async function fulls(of = store): Promise<FullEntry[]> {
 async function put(full: FullEntry, host: string, content = 'secret'): Promise<void> {
   const file = { path: Buffer.from('etc/x'), type: 'file', mode: 0o600, uid: 0, gid: 0, mtime: 1 } as const;
   const files: HostFile[] = [{ ...file, content: Buffer.from(content) }];
-  await storeHostFiles(store, { cluster: SAMPLE_CLUSTER, ...full }, { host, files, recipients });
+  await store.put(hostFilesKey({ cluster: SAMPLE_CLUSTER, ...full, host }), await sealHostFiles(files, recipients));
 }
 
 /** `revision host` of each set. */

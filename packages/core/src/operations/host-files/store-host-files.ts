@@ -7,7 +7,7 @@ import { hostFilesKey } from '../../repository/keys/host-files-key.ts';
 import type { FullEntry, HostFilesEntry, Inventory } from '../../repository/inventory.ts';
 import { newestFullOf } from '../../repository/newest-full.ts';
 import { noBackup } from '../../repository/planning/not-restorable.ts';
-import { parseObjectKey, type FullKeyFacts } from '../../repository/keys/object-key.ts';
+import { parseObjectKey } from '../../repository/keys/object-key.ts';
 import type { RestoreTarget } from '../../repository/planning/plan-restore.ts';
 import { planRestoreFrom } from '../../repository/planning/resolve-time.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
@@ -21,18 +21,6 @@ const STORED_BYTES_MAX = 2 * HOST_FILES_BYTES_MAX;
 /** Packs and encrypts the files of a host, and returns the bytes to store. */
 export async function sealHostFiles(files: readonly HostFile[], recipients: Recipients): Promise<Buffer> {
   return await encryptBuffer(await packHostFiles(files), recipients);
-}
-
-/** Stores the files of a host beside a full. Keeps a set that exists already. */
-export async function storeHostFiles(
-  store: ObjectStore,
-  full: Pick<FullKeyFacts, 'cluster' | 'timeline' | 'revision' | 'createdAtMs'>,
-  { host, files, recipients }: { host: string; files: readonly HostFile[]; recipients: Recipients },
-): Promise<{ key: string; bytes: number }> {
-  const key = hostFilesKey({ ...full, host });
-  const body = await sealHostFiles(files, recipients);
-  await store.put(key, body, { ifAbsent: true });
-  return { key, bytes: body.length };
 }
 
 /**

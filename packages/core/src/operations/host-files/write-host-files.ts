@@ -29,8 +29,6 @@ export interface WriteHostFilesOptions {
   directory: string;
   /** Replace existing files of other content. Folders are never replaced. */
   overwrite?: boolean;
-  /** Default: whether this process is root, because others cannot give files away. */
-  keepOwners?: boolean;
 }
 
 export interface WrittenHostFiles {
@@ -48,7 +46,9 @@ export async function writeHostFiles(
   files: readonly HostFile[],
   options: WriteHostFilesOptions,
 ): Promise<WrittenHostFiles> {
-  const { overwrite = false, keepOwners = process.geteuid?.() === 0 } = options;
+  const { overwrite = false } = options;
+  // Only root can give files away.
+  const keepOwners = process.geteuid?.() === 0;
   const directory = resolve(options.directory);
   try {
     await makeDirectories(directory, 0o700);

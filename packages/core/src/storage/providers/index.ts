@@ -1,4 +1,3 @@
-export type { ProviderFlag, RemoteProvider } from './remote-provider.ts';
 export {
   providerOf,
   REMOTE_PROVIDER_NAMES,
