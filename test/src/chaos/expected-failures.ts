@@ -18,6 +18,22 @@ export const EXPECTED_FAILURES: Readonly<Record<string, ExpectedFailure>> = {
       'A hook splits an uninstall into two deletions, and only the record of Helm joins them. If that is encrypted, ' +
       'undelete ends with 8 and asks for a key or a time. A guess could bring back what was deleted on purpose.',
   },
+  'dependent-of-hidden-owner': {
+    drill: 'kubernetes',
+    round: /"accident":"definition".*"keys":"none".*"exitCode":8.*"isOwnerUnknown":true/,
+    finding: /\/widgets\/owned-\d+ is left out without need: vanished$/,
+    reason:
+      'Without keys, undelete leaves out what only may have been a dependent of a resource. Another resource that ' +
+      'belongs to such an object vanishes again. The report names both, and a guess could undo a wanted deletion.',
+  },
+  'second-alarm-for-hidden-claim': {
+    drill: 'kubernetes',
+    round: /"hasPlainVolumes":false/,
+    finding: /^one accident raised 2 alarms: \[\{[^}]*"unreadClaims":1/,
+    reason:
+      'An encrypted claim shows its deletion only when its last pod has stopped, so it gets an alarm of its own. ' +
+      'The first alarm could not name the claim, so without the second nobody would learn that a disk may be lost.',
+  },
   'alarm-beyond-hourly-limit': {
     drill: 'kubernetes',
     round: /"application":"late-kustomization"/,

@@ -20,14 +20,11 @@ export interface ApplicationRound {
 const QUIET_MS = 12_000;
 const SETTLING_MS = 5_000;
 
-/**
- * Installs an application, lets an accident strike it, and runs the one command that undoes it. The judge asks what its owner asks.
- * @returns what is wrong.
- */
+/** Installs an application, lets an accident strike it, and runs the one command that undoes it. The judge asks what its owner asks. */
 export async function runApplicationRound(
   cluster: ApplicationCluster,
   { seed, application: accident }: ApplicationRound,
-): Promise<string[]> {
+): Promise<{ faults: string[]; output: string; hasPlainVolumes: boolean }> {
   const { call, scratch } = cluster;
   const name = `app-${seed}`;
   const app = new Application(name, scratch.file(name));
@@ -72,7 +69,7 @@ export async function runApplicationRound(
     if (pods.length > 1) faults.push(`the Job ${work} ran ${pods.length} times`);
   }
   // The application stays, because its removal would use up the alarms of the hour.
-  return faults.length === 0 ? [] : [...faults, `${stdout}\n${stderr}`];
+  return { faults, output: `${stdout}\n${stderr}`, hasPlainVolumes: cluster.hasPlainVolumes };
 }
 
 /** Does what a pipeline does, and waits until the application runs. */

@@ -107,7 +107,7 @@ async function playWorld(index: number): Promise<void> {
     process.stdout.write(`seed ${seed}, world ${index}: ${JSON.stringify(options)}\n`);
     await using world = await DrillWorld.start(options, random);
     await play<(typeof series)[number]>(series, async (round) => {
-      if ('application' in round) return { faults: await runApplicationRound(clusterOfWorld(world), round) };
+      if ('application' in round) return await runApplicationRound(clusterOfWorld(world), round);
       return 'scope' in round ? { faults: await runRollbackRound(world, round) } : await runRound(world, round);
     });
   }
@@ -117,7 +117,7 @@ async function playRealNode(index: number): Promise<void> {
   process.stdout.write(`seed ${seed}, world ${index}: the real node\n`);
   await using cluster = await clusterOfRealNode();
   const planned = applicationRounds(new Random(seed * 1_000 + index));
-  await play(planned, async (round) => ({ faults: await runApplicationRound(cluster, round) }));
+  await play(planned, (round) => runApplicationRound(cluster, round));
 }
 
 const missing = values['real-node'] ? undefined : missingForDrill();

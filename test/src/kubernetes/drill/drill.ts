@@ -38,6 +38,8 @@ export interface RoundReport {
   exitCode: number | null;
   /** The report says that it could not read the record of a Helm release. */
   isReleaseUnknown: boolean;
+  /** The report leaves an object out because encryption hides whether it was a dependent. */
+  isOwnerUnknown: boolean;
   faults: string[];
   output: string;
 }
@@ -89,6 +91,7 @@ export async function runRound(world: DrillWorld, round: Round): Promise<RoundRe
     removed: [...before.keys()].filter((path) => !damaged.has(path)).length,
     exitCode: result.exitCode,
     isReleaseUnknown: result.stdout.includes('release-unknown'),
+    isOwnerUnknown: result.stdout.includes('owner-unknown'),
     faults,
     output: `undelete ${flags.join(' ')} said:\n${result.stdout.replaceAll(/\s+/g, ' ')}\n${result.stderr}`,
   };
