@@ -201,6 +201,22 @@ test.each([
   expect(await scene.alarms()).toMatchObject(given.alarms);
 });
 
+test('each encrypted namespace with a claim gets its own alarm, however young it is', async () => {
+  const scene = new Scene();
+  const names = ['team-1', 'team-2', 'team-3'];
+  const pathsOf = (name: string): string[] => [`persistentvolumeclaims/${name}/data`, `namespaces/${name}`];
+  await scene.alarms();
+  for (const name of names) {
+    scene.hide(...pathsOf(name).toReversed());
+    await scene.alarms();
+    scene.remove(...pathsOf(name));
+    await scene.alarms();
+  }
+  const alarms = await scene.alarms();
+  expect(alarms).toHaveLength(names.length);
+  expect(alarms.filter(({ series }) => series !== undefined)).toEqual([]);
+});
+
 test('young encrypted workloads of a namespace share an alarm from the third on', async () => {
   const scene = new Scene();
   await scene.alarms();

@@ -52,7 +52,9 @@ export async function weighAccident(
   const key = `${registry}/namespaces/${namespaceName}`;
   const [stored] = (isOneNamespace ? await cluster.read([{ key, revision }]) : undefined) ?? [];
   const namespace = objectOf(stored);
-  const isRecent = namespace === 'unknown' ? stored!.createRevision > youngAfter : isYoung(namespace, atMs);
+  // The alarm of an encrypted claim stays open after most ways back, and a series of such alarms would swallow the next loss of a disk.
+  const isRecent =
+    namespace === 'unknown' ? !takesDisks && stored!.createRevision > youngAfter : isYoung(namespace, atMs);
   const { pattern, isGenerated } = patternOfName(namespaceName ?? '');
   const isShortLived = isRecent && (isGenerated || what === 'namespace');
 
