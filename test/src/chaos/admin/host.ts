@@ -3,6 +3,7 @@ import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { findNatsServer } from '@etcd-ops/bus';
 import { startEtcd, type TestEtcd } from '@etcd-ops/test-kit';
 import { Keys, UserShell, type CliResult, type RunningCli } from '../../fixture/index.ts';
 import { PATIENT_COMMAND } from '../oracle/new-machine.ts';
@@ -16,6 +17,7 @@ const RESTART_MS = 15_000;
 const SETTLE_MS = 2_000;
 export const UNDER_NAME = ['unshare', '--map-root-user', '--uts', 'sh', '-c', 'hostname "$0" && exec "$@"'];
 const FAULT_HOOK = new URL('../world/fault-hook.ts', import.meta.url).href;
+const NATS_SERVER = await findNatsServer();
 
 interface HostOptions {
   name: string;
@@ -85,8 +87,8 @@ export class Host implements AsyncDisposable {
     const flags = ['--http', '127.0.0.1:0', '--delta-snapshot-period', `${DELTA_PERIOD_MS}ms`];
     const { container, executable } = this;
     const { through = container === undefined ? [] : [...UNDER_NAME, container] } = this.#options;
-    // Another release keeps its own tools.
-    const env = executable === undefined ? {} : { ETCD_OPS_TOOLS_DIR: '' };
+    // Another release keeps its own tools, except for nats-server: as the changelog says, an older one must not get a newer one's files.
+    const env = executable === undefined ? {} : { ETCD_OPS_TOOLS_DIR: '', ETCD_OPS_NATS_SERVER: NATS_SERVER };
     const words = ['snapshot', '--config', this.configFile, ...flags];
     this.#runs.push(this.#shell().start(words, { through, executable, env }));
     this.#isEnabled = true;
