@@ -21,10 +21,11 @@ export const EXPECTED_FAILURES: Readonly<Record<string, ExpectedFailure>> = {
   'dependent-of-hidden-owner': {
     drill: 'kubernetes',
     round: /"accident":"definition".*"keys":"none".*"exitCode":8.*"isOwnerUnknown":true/,
-    finding: /\/widgets\/owned-\d+ is left out without need: vanished$/,
+    finding: /\/widgets\/owned-\d+ is (?:left out without need: vanished|not named, and it is missing)$/,
     reason:
       'Without keys, undelete leaves out what only may have been a dependent of a resource. Another resource that ' +
-      'belongs to such an object vanishes again. The report names both, and a guess could undo a wanted deletion.',
+      'belongs to such an object vanishes again, sometimes only after undelete has read it back. The command ' +
+      'warns of that and ends with 8. A guess could undo a deletion that was wanted.',
   },
   'second-alarm-for-hidden-claim': {
     drill: 'kubernetes',

@@ -72,7 +72,7 @@ const EN = {
     outside: 'Undelete those of a Helm release by --kind and --object-name.',
     'encryption-key': '--encryption-config FILE checks the keys, and encrypts with the current one.',
     'owner-unknown':
-      '--encryption-config FILE shows the owners of encrypted objects; or name them with --kind and --object-name.',
+      '--encryption-config FILE shows the owners of encrypted objects; or name them with --kind and --object-name. While they are missing, Kubernetes deletes restored objects that belong to them.',
     uninstalled: '--overwrite gives the record of a Helm release its old state.',
     'release-unknown':
       '--encryption-config FILE shows the state of a Helm release; or name a --time before `helm uninstall`.',
@@ -211,7 +211,8 @@ const ZH: typeof EN = {
     'no-definition': '请先找回其定义：--kind crd --object-name NAME。',
     outside: 'Helm release 的这些对象可用 --kind 和 --object-name 找回。',
     'encryption-key': '--encryption-config FILE 可校验密钥，并用当前密钥重新加密。',
-    'owner-unknown': '--encryption-config FILE 可读出加密对象的属主；也可用 --kind 和 --object-name 指定它们。',
+    'owner-unknown':
+      '--encryption-config FILE 可读出加密对象的属主；也可用 --kind 和 --object-name 指定它们。只要它们仍然缺失，Kubernetes 就会删除以它们为属主的已恢复对象。',
     uninstalled: '--overwrite 可让 Helm release 的记录恢复原状态。',
     'release-unknown':
       '--encryption-config FILE 可读出 Helm release 的状态；也可用 --time 指定 `helm uninstall` 之前的时刻。',
