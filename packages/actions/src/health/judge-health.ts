@@ -55,14 +55,14 @@ export function judgeHealth(facts: HealthFacts, options: JudgeOptions): HealthPr
 /** Returns the problems of a daemon or fleet as a whole. `services` is undefined when none has answered. */
 export function judgeServices(
   services: Readonly<Record<string, boolean>> | undefined,
-  { isFleet = true } = {},
+  { isFleet }: { isFleet?: boolean } = {},
 ): HealthProblem[] {
-  if (services === undefined) return [{ id: 'no-daemon', facts: {} }];
+  if (services === undefined) return [{ id: 'no-daemon', facts: isFleet === true ? { state: 'fleet-silent' } : {} }];
   const problems = Object.keys(services)
     .filter((service) => !services[service])
     .map((service): HealthProblem => ({
       id: 'service-missing',
-      facts: { service, ...(!isFleet && { isOfDaemon: true }) },
+      facts: { service, ...(isFleet === false && { isOfDaemon: true }) },
     }));
   const unknown = SERVICES.filter((service) => services[service] === undefined);
   return unknown.length === 0 ? problems : [...problems, { id: 'services-unknown', facts: { services: unknown } }];

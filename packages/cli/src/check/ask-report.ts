@@ -20,19 +20,20 @@ export async function askReport(
   pins: readonly string[] | undefined,
 ): Promise<ServicesReport | undefined> {
   const { clusterName: cluster, stateDir } = options;
+  const isFleet = options.nats !== undefined;
   const answer = await orError(
     async () => await askServices({ nats: natsAccess(requestOptions(options)), stateDir, cluster }),
   );
   if (answer instanceof EtcdOpsError) {
-    const isExpected = options.nats !== undefined || (await readConnectionFile(stateDir)) !== undefined;
-    return isExpected && answer.code !== 'USAGE' ? { problems: judgeServices(undefined) } : undefined;
+    const isExpected = isFleet || (await readConnectionFile(stateDir)) !== undefined;
+    return isExpected && answer.code !== 'USAGE' ? { problems: judgeServices(undefined, { isFleet }) } : undefined;
   }
   const [status] = answer.status.clusters;
   const failures = [...(await readHostFilesFailures(stateDir)), ...(status?.failures ?? [])];
   return {
     report: status && reportOf({ ...status, failures }, answer, pins),
     problems: [
-      ...judgeServices(answer.status.services ?? {}, { isFleet: options.nats !== undefined }),
+      ...judgeServices(answer.status.services ?? {}, { isFleet }),
       ...judgeApply(answer.lastApply),
       ...judgeNodes(answer.degradedNodes),
     ],

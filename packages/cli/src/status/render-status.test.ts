@@ -111,6 +111,14 @@ test('nobody is told to start a service that a daemon starts itself', () => {
   ]);
 });
 
+test.each([
+  { isFleet: true, advice: /^If the disk of a fleet's NATS was full, make room and restart nats-server/ },
+  { isFleet: false, advice: /^Start `etcd-ops snapshot`/ },
+])('without an answer, the advice fits what was asked (a fleet: $isFleet)', ({ isFleet, advice }) => {
+  const [problem] = describeProblems(judgeServices(undefined, { isFleet }), undefined, 'en');
+  expect(problem).toMatchObject({ id: 'no-daemon', advice: expect.stringMatching(advice) });
+});
+
 test('problems come first, each with its age, its command and its page', () => {
   const problems = describeProblems(PROBLEMS, 'prod', 'en');
   const text = render([shown({ problems, repository: WELL })], { services: { ...ALL_RUN, uploader: false } });

@@ -188,7 +188,7 @@ async function judgeAbsence({
     const waiting = findWaitingStandby(options.stateDir ?? options.daemonStateDir ?? stateDir);
     if (waiting !== undefined) return { problems: waiting, isFailure: true, isStandingBy: true };
   }
-  if (hangs || !readings.some(isBackedUp)) return { problems: judgeServices(undefined), isFailure: true };
+  if (hangs || !readings.some(isBackedUp)) return { problems: judgeServices(undefined, { isFleet }), isFailure: true };
   return { problems: [], isFailure: readDaemonRecord(stateDir)?.hasEnded === true || !readings.every(isBackedUp) };
 }
 

@@ -80,8 +80,16 @@ const STANDING_BY: ProblemTexts = {
   },
   command: ['check'],
 };
-/** The states in which the daemon of this host runs, and yet backs nothing up. */
-const IDLE_DAEMON = { removed: REMOVED, 'standing-by': STANDING_BY };
+const FLEET_SILENT: ProblemTexts = {
+  message: { en: `${SERVICES_SILENT.en}.`, zh: `${SERVICES_SILENT.zh}。` },
+  advice: withNatsDiskAdvice({
+    en: `Otherwise make sure that NATS and a restorer run. ${CHECK.en}`,
+    zh: `否则请确认 NATS 与 restorer 正在运行。${CHECK.zh}`,
+  }),
+  command: ['check'],
+};
+/** The states in which the start of a daemon would not help. */
+const SILENCES = { removed: REMOVED, 'standing-by': STANDING_BY, 'fleet-silent': FLEET_SILENT };
 const STARTS_ITSELF: Omit<ProblemTexts, 'message'> = {
   advice: {
     en: 'The daemon starts its services itself, so it may be starting or stopping. If this stays, read its log and restart it. Ask again:',
@@ -120,11 +128,11 @@ function describeFailedTask({ failure }: { failure: FailedTask }): ProblemTexts 
 
 /** The problems of the daemon, or of the services of a fleet. */
 export const SERVICE_PROBLEMS = {
-  'no-daemon': problemKind<{ failure?: Failure; state?: keyof typeof IDLE_DAEMON }>({
+  'no-daemon': problemKind<{ failure?: Failure; state?: keyof typeof SILENCES }>({
     severity: 'critical',
     page: STILL_PAGE,
     describe: ({ failure, state }) => {
-      if (state !== undefined) return IDLE_DAEMON[state];
+      if (state !== undefined) return SILENCES[state];
       return failure === undefined ? NO_DAEMON : withCause(SERVICES_SILENT, failure);
     },
   }),
