@@ -1,4 +1,4 @@
-import type { DeletionAlarm } from '@etcd-ops/bus';
+import type { DeletionAlarm, StandingAlarms } from '@etcd-ops/bus';
 import type { ApplicationCluster } from './application-cluster.ts';
 
 const PIPELINE_RUNS = 3;
@@ -9,6 +9,14 @@ export async function revisionNow({ call }: Pick<ApplicationCluster, 'call'>): P
   return Number((await call('GET', '/api/v1/namespaces?limit=1')).metadata['resourceVersion']);
 }
 
+/** Returns the alarms that `status` shows, and the number of deletions beyond the hourly limit. */
+export async function readDeletions(cluster: ApplicationCluster): Promise<StandingAlarms> {
+  const { stdout, stderr } = await cluster.etcdOps('status', '-o', 'json');
+  if (stdout === '') throw new Error(stderr);
+  const { clusters } = JSON.parse(stdout) as { clusters: [{ deletions?: StandingAlarms }] };
+  return clusters[0].deletions ?? { alarms: [] };
+}
+
 /** Returns the alarms of deletions from a revision on, newest first, as soon as they are as expected or the time is up. */
 export async function readAlarms(
   cluster: ApplicationCluster,
@@ -17,10 +25,7 @@ export async function readAlarms(
 ): Promise<DeletionAlarm[]> {
   for (const endsMs = Date.now() + LATE_MS; ;) {
     await cluster.tasks.store(await revisionNow(cluster));
-    const { stdout, stderr } = await cluster.etcdOps('status', '-o', 'json');
-    if (stdout === '') throw new Error(stderr);
-    const { clusters } = JSON.parse(stdout) as { clusters: [{ deletions?: { alarms: DeletionAlarm[] } }] };
-    const alarms = (clusters[0].deletions?.alarms ?? []).filter(({ revision }) => revision >= from);
+    const alarms = (await readDeletions(cluster)).alarms.filter(({ revision }) => revision >= from);
     if (isExpected(alarms) || Date.now() >= endsMs) return alarms;
   }
 }

@@ -4,7 +4,7 @@ import { eventually } from '@etcd-ops/test-kit';
 import type { CliResult } from '../../fixture/index.ts';
 import { runCli } from '../../fixture/run-cli.ts';
 import type { KubernetesObject } from '../start-kubernetes.ts';
-import { faultsOfAlarms, readAlarms, revisionNow } from './alarm-judge.ts';
+import { faultsOfAlarms, readAlarms, readDeletions, revisionNow } from './alarm-judge.ts';
 import { CLAIM_NAME, type Application } from './application.ts';
 import type { ApplicationCluster } from './application-cluster.ts';
 import { PATIENCE } from './cluster-state.ts';
@@ -234,7 +234,11 @@ async function followAlarm({ cluster, volume, moment, faults }: Scene, { takesDi
   const [alarm] = await readAlarms(cluster, Number(moment), (raised) =>
     namesVolume ? raised[0]?.volumes !== undefined : raised.length > 0,
   );
-  if (alarm === undefined) throw new Error('no alarm was raised');
+  if (alarm === undefined) {
+    const { unreported = 0 } = await readDeletions(cluster);
+    const claims = cluster.hasPlainVolumes ? 'plain' : 'encrypted';
+    throw new Error(`no alarm was raised (${claims} claims, ${unreported} deletions beyond the hourly limit)`);
+  }
   if (namesVolume && alarm.volumes?.some(({ name }) => name === volume) !== true) {
     faults.push(`the alarm does not name the volume: ${JSON.stringify(alarm)}`);
   }
