@@ -90,8 +90,8 @@ async function check(options: CheckOptions, signal: AbortSignal): Promise<CheckR
       limits: { maxAgeMs: options.maxAge, maxDeltaAgeMs: options.maxDeltaAge, maxProofAgeMs: options.maxProofAge },
       askReport: async (pins) => (isPresent ? await askReport({ ...options, stateDir }, pins) : undefined),
       findHostProblems: async (backups) => {
-        const spec = specsOfStateDir(stateDir).find(({ name }) => name === options.clusterName);
-        return await findHostProblems(spec, backups, stateDir);
+        const ofHost = specsOfStateDir(stateDir).find(({ name }) => name === options.clusterName);
+        return await findHostProblems(ofHost, backups, stateDir);
       },
       findIdleDaemon: () => findWaitingStandby(stateDir),
       signal,

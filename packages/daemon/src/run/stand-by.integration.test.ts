@@ -121,13 +121,14 @@ test.for([
     // A daemon without a cluster writes no record, like one that waits for its predecessor.
     start: () => startDaemon({ stateDir, clusters: isActive ? [cluster] : [], restoreRoots: [], logger, http }),
     run: async (daemon) => {
+      await using _running = { [Symbol.asyncDispose]: () => daemon.stop() };
       // Each poll reads the fence, and then lists the writers unless it skips that.
       const [polls, listings] = [vi.spyOn(fenceFiles, 'readRefusal'), vi.spyOn(writers, 'list')];
       await eventually(() => {
         skipped =
           polls.mock.settledResults.filter(({ type }) => type === 'fulfilled').length - listings.mock.calls.length;
         return isActive ? skipped > 0 : polls.mock.calls.length > 15;
-      }, WAIT).finally(() => daemon.stop());
+      }, WAIT);
       return true;
     },
   });
