@@ -43,6 +43,14 @@ export const EXPECTED_FAILURES: Readonly<Record<string, ExpectedFailure>> = {
       'Beyond the hourly limit, a deletion of this kind gets neither an alarm nor a pin. The limit keeps a busy ' +
       'cluster from flooding the receivers, and the objects stay restorable for as long as retention keeps them.',
   },
+  'hidden-claim-beyond-hourly-limit': {
+    drill: 'kubernetes',
+    round: /"application":"all"/,
+    finding: /^Error: no alarm was raised \(encrypted claims, [1-9]/,
+    reason:
+      'Encryption hides that a claim goes with its workload, so in a young namespace with a generated name the hourly ' +
+      'limit applies. Without it, each run of a pipeline would page. The removal of the claim itself has no limit.',
+  },
   'task-lost-by-hanging-node': {
     drill: 'healing',
     round: /NATS frozen/,

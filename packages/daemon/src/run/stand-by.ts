@@ -27,7 +27,10 @@ export interface StandbyOptions {
 }
 
 const POLL_PERIOD_MS = 10_000;
-/** After this many polls as the active daemon, the writers are listed only in every sixth poll, because conflicts mostly arise when daemons start together. */
+/**
+ * After this many polls as the active daemon, the writers are listed only in every sixth poll, because conflicts mostly arise when daemons
+ * start together.
+ */
 const POLLS_PER_LISTING = 6;
 /** The file with the writer id of the daemon that ran here last. Its record is still valid after a crash, but is no reason to wait. */
 const OWN_WRITER = 'writer-id';
