@@ -20,7 +20,8 @@ const BEGAN_MS = Date.UTC(2026, 1);
 // The actions wait on the system's clock.
 beforeEach(() => {
   let nowMs = BEGAN_MS;
-  vi.spyOn(systemClock, 'now').mockImplementation(() => nowMs);
+  // The pauses of a copy follow its real duration, and Date.now() has only whole milliseconds.
+  vi.spyOn(systemClock, 'now').mockImplementation(() => Math.floor(nowMs));
   vi.spyOn(systemClock, 'monotonic').mockImplementation(() => nowMs);
   vi.spyOn(systemClock, 'sleep').mockImplementation(async (ms) => void (nowMs += ms));
 });
