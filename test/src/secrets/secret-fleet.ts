@@ -219,13 +219,12 @@ export class SecretFleet implements AsyncDisposable {
     return (JSON.parse(answer) as { header: { revision: number } }).header.revision;
   }
 
-  /** Returns the revision up to which fulls and deltas are stored. */
+  /** Returns the revision up to which backups are stored. A full counts only with its manifest, and deltas only with a full. */
   storedTo(): number {
-    const ends = this.store
-      .bucket(BUCKET)
-      .keys()
-      .map((key) => Number(/\/(?:full\/|delta\/\d+-)(\d+)/.exec(key)?.[1] ?? 0));
-    return Math.max(0, ...ends);
+    const keys = this.store.bucket(BUCKET).keys();
+    const revisionsOf = (pattern: RegExp): number[] => keys.flatMap((key) => pattern.exec(key)?.[1] ?? []).map(Number);
+    const fulls = revisionsOf(/\/full\/(\d+)-\d+\.db\.age\.json$/);
+    return fulls.length === 0 ? 0 : Math.max(...fulls, ...revisionsOf(/\/delta\/\d+-(\d+)/));
   }
 
   /** The store accepts only a new key from now on; the returned function writes it to its file. */

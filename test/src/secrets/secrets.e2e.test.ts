@@ -1,4 +1,4 @@
-import { callApi, jobAnswerSchema, restoreAnswerSchema } from '@etcd-ops/bus';
+import { callApi, jobAnswerSchema, restoreAnswerSchema, type JobAnswer } from '@etcd-ops/bus';
 import { eventually, missingServers, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { findSecrets } from './find-secrets.ts';
@@ -51,17 +51,18 @@ test.for(['password', 'nkey'] as const)(
     await isStored('with new users of NATS');
 
     await using operator = await fleet.connect('operator-ops');
-    const restore = async (): Promise<string> => {
+    const restore = async (): Promise<JobAnswer> => {
       const request = { cluster: 'prod', dataDir: scratch.file('restored', 'm1') };
       const { id } = await callApi(operator, 'restore', request, { answer: restoreAnswerSchema });
       return await eventually(async () => {
-        const { state } = await callApi(operator, 'job', { id }, { answer: jobAnswerSchema });
-        return ['done', 'failed'].includes(state) && state;
+        const job = await callApi(operator, 'job', { id }, { answer: jobAnswerSchema });
+        return ['done', 'failed'].includes(job.state) && job;
       }, WAIT);
     };
-    expect(await restore()).toBe('done');
+    const first = await restore();
+    expect(first.state, first.failure?.message).toBe('done');
     // A second restore to the same place fails. It triggers a notification, and the webhook does not answer.
-    expect(await restore()).toBe('failed');
+    expect(await restore()).toMatchObject({ state: 'failed', failure: { code: 'TARGET_OCCUPIED' } });
     await isTold('"event":"notify-retried"');
 
     const seen = await seenOf(fleet);
