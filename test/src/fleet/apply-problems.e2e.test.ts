@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { askFleetPage, connectBus } from '@etcd-ops/bus';
-import { listWriters, LocalStore, readWriters } from '@etcd-ops/core';
+import { listWriters, LocalStore, readWriters, renewalDueMs } from '@etcd-ops/core';
 import {
   eventually,
   missingServers,
@@ -73,6 +73,9 @@ describe('the status of a fleet', skipFor(missingServers()), () => {
     });
 
     await Promise.all(services.map((service) => service.stop()));
+    // A stopping watcher has 3 s to end its record. One that it leaves open counts as alive until its renewal is due.
+    const [last] = await readWriters(store, 'billing', await listWriters(store, 'billing'));
+    await eventually(() => last!.record.state === 'ended' || Date.now() > renewalDueMs(last!), { timeoutMs: 120_000 });
     url = rebuilt.url;
     expect(await apply(['CHANGE-ME'], '--unattended')).toBe(2);
     start('restorer');
