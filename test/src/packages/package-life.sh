@@ -70,7 +70,8 @@ echo "units: $(systemd-analyze verify --man=no $units/etcd-ops-snapshot.service 
 
 etcd --data-dir /tmp/etcd >/dev/null 2>&1 &
 until etcdctl endpoint health >/dev/null 2>&1; do sleep 0.2; done
-printf '%s\n' ETCD_OPS_NATS_SERVER=/usr/bin/nats-server ETCD_OPS_DELTA_SNAPSHOT_PERIOD=1h >>/etc/etcd-ops/snapshot.env
+# Periods are counted from 1970, so one of an hour would store the waiting change at each full hour.
+printf '%s\n' ETCD_OPS_NATS_SERVER=/usr/bin/nats-server ETCD_OPS_DELTA_SNAPSHOT_PERIOD=480h >>/etc/etcd-ops/snapshot.env
 start first
 
 # This change is only in NATS during the upgrade: the daemon gets no time to store it, and etcd forgets it.
