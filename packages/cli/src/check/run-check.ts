@@ -70,35 +70,31 @@ async function check(options: CheckOptions, signal: AbortSignal): Promise<CheckR
   // A workstation reaches etcd only through the hosts.
   const etcd = options.etcd && (!isRehearsed || options.endpoints !== undefined) ? etcdSpec(options) : undefined;
   const identities = await identitiesOf(options);
-  const store = await openGivenStore(spec, options);
+  await using store = await openGivenStore(spec, options);
   // With --store-as-of the bucket is read-only, and later changes to it are expected.
   const isPresent = options.storeAsOf === undefined;
   const stateDir = options.stateDir ?? stateDirectory(options);
-  try {
-    return await checkCluster({
-      cluster: options.clusterName,
-      etcd,
-      lacksEndpoints: options.etcd && etcd === undefined,
-      store,
-      storeSpec: spec,
-      identities,
-      moreFindings: ofRecovery,
-      probe: options.probe && isPresent,
-      fullProbe: options.fullProbe,
-      changes: options.versions && isPresent ? { sinceMs: options.changesSince } : undefined,
-      deletions: options.deletions,
-      limits: { maxAgeMs: options.maxAge, maxDeltaAgeMs: options.maxDeltaAge, maxProofAgeMs: options.maxProofAge },
-      askReport: async (pins) => (isPresent ? await askReport({ ...options, stateDir }, pins) : undefined),
-      findHostProblems: async (backups) => {
-        const ofHost = specsOfStateDir(stateDir).find(({ name }) => name === options.clusterName);
-        return await findHostProblems(ofHost, backups, stateDir);
-      },
-      findIdleDaemon: () => findWaitingStandby(stateDir),
-      signal,
-    });
-  } finally {
-    await store.close?.();
-  }
+  return await checkCluster({
+    cluster: options.clusterName,
+    etcd,
+    lacksEndpoints: options.etcd && etcd === undefined,
+    store,
+    storeSpec: spec,
+    identities,
+    moreFindings: ofRecovery,
+    probe: options.probe && isPresent,
+    fullProbe: options.fullProbe,
+    changes: options.versions && isPresent ? { sinceMs: options.changesSince } : undefined,
+    deletions: options.deletions,
+    limits: { maxAgeMs: options.maxAge, maxDeltaAgeMs: options.maxDeltaAge, maxProofAgeMs: options.maxProofAge },
+    askReport: async (pins) => (isPresent ? await askReport({ ...options, stateDir }, pins) : undefined),
+    findHostProblems: async (backups) => {
+      const ofHost = specsOfStateDir(stateDir).find(({ name }) => name === options.clusterName);
+      return await findHostProblems(ofHost, backups, stateDir);
+    },
+    findIdleDaemon: () => findWaitingStandby(stateDir),
+    signal,
+  });
 }
 
 /** The client of NATS is loaded only where a daemon or fleet may answer. */

@@ -20,21 +20,18 @@ export async function copyChange(command: string, given: Options): Promise<void>
   if (offsite === undefined || destination !== undefined || !(isBackup || ['pin', 'unpin'].includes(command))) return;
   using cancel = cancelOnSignal();
   const outcome = await orError(async () => {
-    const [source, target] = [await openGivenStore(storeSpec(options)), await openGivenStore(offsite.store)];
+    await using source = await openGivenStore(storeSpec(options));
+    await using target = await openGivenStore(offsite.store);
     const policy = retentionPolicyOf(offsite.retention);
-    try {
-      return await replicate({
-        source,
-        target,
-        cluster,
-        destination: offsite.name,
-        policy,
-        identities: () => identitiesOf(given),
-        signal: cancel.signal,
-      });
-    } finally {
-      await Promise.all([source.close?.(), target.close?.()]);
-    }
+    return await replicate({
+      source,
+      target,
+      cluster,
+      destination: offsite.name,
+      policy,
+      identities: () => identitiesOf(given),
+      signal: cancel.signal,
+    });
   });
   if (!(outcome instanceof EtcdOpsError)) {
     const [key] = [...outcome.damaged.map((one) => one.key), ...outcome.differing];

@@ -48,35 +48,31 @@ export async function runCopy(options: CopyOptions): Promise<void> {
   const specs =
     offsite === undefined ? await resolveStoreSpecs(options) : { source: storeSpec(options), target: offsite.store };
   using cancel = cancelOnSignal();
-  const [source, target] = [await openGivenStore(specs.source, options), await openGivenStore(specs.target)];
-  const line = new ProgressLine(process.stderr, options.progress);
+  await using source = await openGivenStore(specs.source, options);
+  await using target = await openGivenStore(specs.target);
+  using line = new ProgressLine(process.stderr, options.progress);
   const startedMs = performance.now();
-  try {
-    const report = await paced(async () =>
-      (offsite === undefined ? copyRepository : replicate)({
-        destination: OFFSITE,
-        source,
-        target,
-        cluster: clusterName,
-        scope: scopeOf(options),
-        identities: () => identitiesOf(options),
-        parallel,
-        dryRun,
-        pins,
-        policy: offsite === undefined ? await readPolicy(source, options) : retentionPolicyOf(offsite.retention),
-        signal: cancel.signal,
-        bytesPerSecondMax: bandwidth,
-        onProgress: ({ bytes, bytesTotal, objects, objectsTotal }) =>
-          line.update(`copy ${objects}/${objectsTotal}`, bytes, bytesTotal),
-      }),
-    );
-    line.clear();
-    const places = { from: source.description, to: target.description };
-    emit(report, { ...places, durationMs: Math.round(performance.now() - startedMs) }, options);
-  } finally {
-    line.clear();
-    await Promise.all([source.close?.(), target.close?.()]);
-  }
+  const report = await paced(async () =>
+    (offsite === undefined ? copyRepository : replicate)({
+      destination: OFFSITE,
+      source,
+      target,
+      cluster: clusterName,
+      scope: scopeOf(options),
+      identities: () => identitiesOf(options),
+      parallel,
+      dryRun,
+      pins,
+      policy: offsite === undefined ? await readPolicy(source, options) : retentionPolicyOf(offsite.retention),
+      signal: cancel.signal,
+      bytesPerSecondMax: bandwidth,
+      onProgress: ({ bytes, bytesTotal, objects, objectsTotal }) =>
+        line.update(`copy ${objects}/${objectsTotal}`, bytes, bytesTotal),
+    }),
+  );
+  line.clear();
+  const places = { from: source.description, to: target.description };
+  emit(report, { ...places, durationMs: Math.round(performance.now() - startedMs) }, options);
 }
 
 async function resolveStoreSpecs(options: CopyOptions): Promise<{ source: StoreSpec; target: StoreSpec }> {

@@ -26,15 +26,13 @@ import type { HashOptions } from './hash-flags.ts';
 export async function runHash(options: HashOptions, file: string): Promise<void> {
   using cancel = cancelOnSignal();
   const path = await findDatabase(resolve(file), cancel.signal);
-  const line = new ProgressLine(process.stderr, options.progress);
+  using line = new ProgressLine(process.stderr, options.progress);
   try {
     const result = await hashOf(path, options, cancel.signal, line);
     line.clear();
     emit(path, result, options.output);
   } catch (error) {
     throw asDiskFailure(error, path);
-  } finally {
-    line.clear();
   }
 }
 

@@ -30,9 +30,6 @@ async function inspectWithProgress(path: string, options: InspectOptions): Promi
   const { walDir, tempDir, progress } = options;
   const identities = await identitiesOf(options);
   using cancel = cancelOnSignal();
-  const line = new ProgressLine(process.stderr, progress);
-  const onProgress = (phase: string, done: number, total: number): void => line.update(phase, done, total);
-  const context = { signal: cancel.signal, onProgress, tempDir, identities };
   const isDirectory = statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
   if (!isDirectory && walDir !== undefined) {
     throw new EtcdOpsError('USAGE', {
@@ -40,11 +37,12 @@ async function inspectWithProgress(path: string, options: InspectOptions): Promi
       remedy: { en: 'Omit it for a file.', zh: '检查文件时请去掉该参数。' },
     });
   }
+  using line = new ProgressLine(process.stderr, progress);
+  const onProgress = (phase: string, done: number, total: number): void => line.update(phase, done, total);
+  const context = { signal: cancel.signal, onProgress, tempDir, identities };
   try {
     return isDirectory ? await inspectDirectory(path, { ...context, walDir }) : await inspectFile(path, context);
   } catch (error) {
     throw asDiskFailure(error, path);
-  } finally {
-    line.clear();
   }
 }

@@ -57,34 +57,30 @@ export async function runExport(options: ExportOptions): Promise<void> {
   }
   if (options.dryRun) return emitPlan(work, options);
   const identities = await identitiesOf(options);
-  const line = new ProgressLine(process.stderr, options.progress);
+  using line = new ProgressLine(process.stderr, options.progress);
   const end = work.at(-1)!.to;
-  try {
-    const report = await exportChain(work, {
-      source,
-      timeline,
-      target,
-      folder,
-      layout,
-      identities,
-      signal,
-      codec: options.codec,
-      deltaBytesMax: options.deltaBytes,
-      onRevision: (revision) => line.update('export', revision, end),
-    });
-    line.clear();
-    if (options.output === 'json') return emitJson({ dryRun: false, layout, revision: end, ...report });
-    const { fulls, deltas, bytes } = report;
-    const written = fullsAndDeltas(fulls, deltas);
-    emitText(
-      ownText({
-        en: `Wrote ${written.en}, ${formatBytes(bytes)}, up to revision ${formatCount(end)} into ${folder}/ in ${target.description}`,
-        zh: `已向 ${target.description} 的 ${folder}/ 写入 ${written.zh}，共 ${formatBytes(bytes)}，直到 revision ${formatCount(end)}`,
-      }),
-    );
-  } finally {
-    line.clear();
-  }
+  const report = await exportChain(work, {
+    source,
+    timeline,
+    target,
+    folder,
+    layout,
+    identities,
+    signal,
+    codec: options.codec,
+    deltaBytesMax: options.deltaBytes,
+    onRevision: (revision) => line.update('export', revision, end),
+  });
+  line.clear();
+  if (options.output === 'json') return emitJson({ dryRun: false, layout, revision: end, ...report });
+  const { fulls, deltas, bytes } = report;
+  const written = fullsAndDeltas(fulls, deltas);
+  emitText(
+    ownText({
+      en: `Wrote ${written.en}, ${formatBytes(bytes)}, up to revision ${formatCount(end)} into ${folder}/ in ${target.description}`,
+      zh: `已向 ${target.description} 的 ${folder}/ 写入 ${written.zh}，共 ${formatBytes(bytes)}，直到 revision ${formatCount(end)}`,
+    }),
+  );
 }
 
 async function openTarget(options: ExportOptions): Promise<ObjectStore> {

@@ -57,15 +57,11 @@ export async function runImport(options: ImportOptions): Promise<void> {
     });
   }
   if (options.dryRun) return emitPlan(plan, options);
-  const line = new ProgressLine(process.stderr, options.progress);
-  try {
-    const onStep = (done: number, total: number): void => line.update('import', done, total);
-    const report = await importSnapshots(job, plan, target, { nowMs: Date.now(), onStep });
-    line.clear();
-    emitReport(report, options, store);
-  } finally {
-    line.clear();
-  }
+  using line = new ProgressLine(process.stderr, options.progress);
+  const onStep = (done: number, total: number): void => line.update('import', done, total);
+  const report = await importSnapshots(job, plan, target, { nowMs: Date.now(), onStep });
+  line.clear();
+  emitReport(report, options, store);
 }
 
 async function prepareJob(options: ImportOptions, signal: AbortSignal): Promise<ImportJob> {

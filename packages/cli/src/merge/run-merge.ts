@@ -52,30 +52,24 @@ export async function runMerge(options: MergeOptions): Promise<void> {
   // Without the flag, merged deltas keep the compression of their sources.
   const packing = { recipients, ...(options.enableCompression ? { codec, compressionLevel } : {}) };
   await using scratch = await makeScratch(resolve(options.tempDir ?? tmpdir()));
-  const line = new ProgressLine(process.stderr, options.progress);
+  using line = new ProgressLine(process.stderr, options.progress);
   const total = jobs.reduce((sum, { bytes }) => sum + bytes, 0);
   const merged: MergedDelta[] = [];
   let before = 0;
-  try {
-    for (const job of jobs) {
-      const onBytes = (done: number): void => line.update('merge', before + done, total);
-      // Summaries index the deletions in the deltas, so they are merged along with them.
-      if (summaries !== undefined) {
-        const { mergeSummaries } = await import('@etcd-ops/undo/deletions');
-        await mergeSummaries(store, summaries, { ...job, identities, recipients, signal });
-      }
-      merged.push(
-        await paced(() =>
-          mergeDeltas(job, { store, scratchDir: scratch.path, identities, ...packing, signal, onBytes }),
-        ),
-      );
-      before += job.bytes;
+  for (const job of jobs) {
+    const onBytes = (done: number): void => line.update('merge', before + done, total);
+    // Summaries index the deletions in the deltas, so they are merged along with them.
+    if (summaries !== undefined) {
+      const { mergeSummaries } = await import('@etcd-ops/undo/deletions');
+      await mergeSummaries(store, summaries, { ...job, identities, recipients, signal });
     }
-    line.clear();
-    emit(jobs, merged, options);
-  } finally {
-    line.clear();
+    merged.push(
+      await paced(() => mergeDeltas(job, { store, scratchDir: scratch.path, identities, ...packing, signal, onBytes })),
+    );
+    before += job.bytes;
   }
+  line.clear();
+  emit(jobs, merged, options);
 }
 
 function windowsOf({ windows }: MergeOptions): number[] {

@@ -16,7 +16,7 @@ import type { MomentOptions } from '../options/moment-options.ts';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { sayWarnings } from '../output/own-warnings.ts';
-import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
+import { withProgress, type ProgressMode } from '../output/progress-line.ts';
 import { planSource, wantedMomentOf } from '../restore/restore-source.ts';
 import { momentCacheOf } from './cache-env.ts';
 import { namesFile, openDatabaseFile } from './database-file.ts';
@@ -45,17 +45,12 @@ export async function openSource(
   signal: AbortSignal,
   layout = (): Promise<ReadLayout> => layoutForRead(options, signal),
 ): Promise<StoredMoment> {
-  const line = new ProgressLine(process.stderr, options.progress);
-  const onProgress = (phase: string, done: number, total: number): void => line.update(phase, done, total);
-  const context = { cache: momentCacheOf(options), signal, onProgress };
-  let moment: StoredMoment;
-  try {
-    moment = namesFile(options)
+  const moment = await withProgress(options.progress, async (onProgress) => {
+    const context = { cache: momentCacheOf(options), signal, onProgress };
+    return namesFile(options)
       ? await openFile(options, context)
       : await openRepository(await layout(), options, context);
-  } finally {
-    line.clear();
-  }
+  });
   if (options.isLookup !== true) sayWarnings(moment.facts.warnings);
   return moment;
 }

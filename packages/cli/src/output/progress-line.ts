@@ -25,7 +25,7 @@ const OUTAGE_TEXT = {
 const latest = new WeakMap<ProgressOutput, { line: ProgressLine; atMs: number }>();
 
 /** Shows phase, bytes, rate and remaining time. */
-export class ProgressLine {
+export class ProgressLine implements Disposable {
   readonly #output: ProgressOutput;
   readonly #style: 'line' | 'plain' | 'json' | 'none';
   readonly #now: () => number;
@@ -93,6 +93,10 @@ export class ProgressLine {
   clear(): void {
     if (this.#style === 'line') this.#output.write(CLEAR_LINE);
   }
+
+  [Symbol.dispose](): void {
+    this.clear();
+  }
 }
 
 const PERIODS_MS = { line: REDRAW_PERIOD_MS, plain: PLAIN_PERIOD_MS, json: JSON_PERIOD_MS } as const;
@@ -146,10 +150,6 @@ export async function withProgress<Result>(
   mode: ProgressMode | undefined,
   work: (onProgress: (phase: string, done: number, total: number) => void, line: ProgressLine) => Promise<Result>,
 ): Promise<Result> {
-  const line = new ProgressLine(process.stderr, mode);
-  try {
-    return await work((phase, done, total) => line.update(phase, done, total), line);
-  } finally {
-    line.clear();
-  }
+  using line = new ProgressLine(process.stderr, mode);
+  return await work((phase, done, total) => line.update(phase, done, total), line);
 }

@@ -49,48 +49,44 @@ export async function chosenStoreSpec(options: ChosenStoreOptions): Promise<Stor
   ]);
   // --store-as-of also applies to that configuration, which may have been deleted or forged since. If the primary store keeps no object
   // versions, its current state is read.
-  const store = await openGivenStore(first, options).catch(async (error: unknown) => {
+  await using store = await openGivenStore(first, options).catch(async (error: unknown) => {
     if (!isEtcdOpsError(error, 'CONFIG_INVALID')) throw error;
     return await openGivenStore(first);
   });
-  try {
-    const stored = await readStoredSpec(store, cluster).catch((error: unknown) => {
-      throw withDestinationRemedy(error, name);
-    });
-    if (disputed !== undefined && stored?.spec?.destinations?.some((one) => one.name === name) !== true) {
-      return displacedStore(first, cluster, Number(disputed));
-    }
-    if (stored?.spec === undefined) {
-      const { problem = `it holds no repository of ${cluster}` } = stored ?? {};
-      throw new EtcdOpsError('CONFIG_INVALID', {
-        message: {
-          en: `${store.description} has no record of the destination ${name}: ${problem}`,
-          zh: `${store.description} 中没有副本位置 ${name} 的记录：${stored === undefined ? `其中没有 ${cluster} 的仓库` : '无法读取其中记录的配置'}`,
-        },
-        remedy: NAME_DIRECTLY_REMEDY,
-      });
-    }
-    // A fleet may have an ordinary destination of this name.
-    if (name === OFFSITE && !stored.spec.destinations?.some((one) => one.name === name && one.replica !== true)) {
-      throw notInSettings(name, NAME_DIRECTLY_REMEDY);
-    }
-    const remedy = {
-      en: 'Give one of these. Changes since the newest full, delta or garbage collection are not recorded there yet.',
-      zh: '请指定其中之一。最近一次全量备份、增量或垃圾回收之后的更改尚未记录在那里。',
-    };
-    const chosen = storeOf(stored.spec, name, remedy);
-    const { file, directory } = (chosen.provider === 'Local' ? undefined : chosen.credentials) ?? {};
-    // Credentials can name further files and servers, so whoever writes the record must not also supply them.
-    const planted = [file, directory].find((path) => path !== undefined && isInStore(path, first));
-    if (planted === undefined) return chosen;
-    const message = {
-      en: `The record of the destination ${name} names credentials inside the store: ${planted}`,
-      zh: `副本位置 ${name} 的记录指向存储内部的凭证：${planted}`,
-    };
-    throw new EtcdOpsError('CONFIG_INVALID', { message, remedy: NAME_DIRECTLY_REMEDY });
-  } finally {
-    await store.close?.();
+  const stored = await readStoredSpec(store, cluster).catch((error: unknown) => {
+    throw withDestinationRemedy(error, name);
+  });
+  if (disputed !== undefined && stored?.spec?.destinations?.some((one) => one.name === name) !== true) {
+    return displacedStore(first, cluster, Number(disputed));
   }
+  if (stored?.spec === undefined) {
+    const { problem = `it holds no repository of ${cluster}` } = stored ?? {};
+    throw new EtcdOpsError('CONFIG_INVALID', {
+      message: {
+        en: `${store.description} has no record of the destination ${name}: ${problem}`,
+        zh: `${store.description} 中没有副本位置 ${name} 的记录：${stored === undefined ? `其中没有 ${cluster} 的仓库` : '无法读取其中记录的配置'}`,
+      },
+      remedy: NAME_DIRECTLY_REMEDY,
+    });
+  }
+  // A fleet may have an ordinary destination of this name.
+  if (name === OFFSITE && !stored.spec.destinations?.some((one) => one.name === name && one.replica !== true)) {
+    throw notInSettings(name, NAME_DIRECTLY_REMEDY);
+  }
+  const remedy = {
+    en: 'Give one of these. Changes since the newest full, delta or garbage collection are not recorded there yet.',
+    zh: '请指定其中之一。最近一次全量备份、增量或垃圾回收之后的更改尚未记录在那里。',
+  };
+  const chosen = storeOf(stored.spec, name, remedy);
+  const { file, directory } = (chosen.provider === 'Local' ? undefined : chosen.credentials) ?? {};
+  // Credentials can name further files and servers, so whoever writes the record must not also supply them.
+  const planted = [file, directory].find((path) => path !== undefined && isInStore(path, first));
+  if (planted === undefined) return chosen;
+  const message = {
+    en: `The record of the destination ${name} names credentials inside the store: ${planted}`,
+    zh: `副本位置 ${name} 的记录指向存储内部的凭证：${planted}`,
+  };
+  throw new EtcdOpsError('CONFIG_INVALID', { message, remedy: NAME_DIRECTLY_REMEDY });
 }
 
 function notInSettings(name: string, remedy: LocalizedText): EtcdOpsError {

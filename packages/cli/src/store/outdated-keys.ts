@@ -106,8 +106,7 @@ export async function requireCurrentKeys(
 /** Does that for a command that encrypts to the recipients in a host's file. It reports a failing store itself. */
 export async function requireCurrentHostKeys(options: KeyOptions): Promise<void> {
   if (options.savedByInit?.includes('encryptionRecipients') !== true) return;
-  const store = await openGivenStore(storeSpec(options));
+  await using store = await openGivenStore(storeSpec(options));
   const failure = await orError(() => requireCurrentKeys(store, options.encryptionRecipients ?? [], options));
-  await store.close?.();
   if (isEtcdOpsError(failure, 'CONFIG_INVALID')) throw failure;
 }

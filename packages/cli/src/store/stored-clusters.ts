@@ -16,7 +16,7 @@ export interface StoredCluster {
 
 export interface StoreHost {
   /** Overrides how the store is opened. */
-  openStore?: (options: Options) => Promise<ObjectStore>;
+  openStore?: (options: Options) => Promise<ObjectStore & AsyncDisposable>;
 }
 
 /** Each folder costs a request. In a bucket with more, every folder is taken for a cluster. */
@@ -32,17 +32,13 @@ export async function fromStore<Result>(
   read: (store: ObjectStore) => Promise<Result>,
 ): Promise<Result | undefined> {
   const result = await orError(async () => {
-    const store = await openStore(options);
-    try {
-      return await read(store);
-    } finally {
-      await store.close?.();
-    }
+    await using store = await openStore(options);
+    return await read(store);
   });
   return isEtcdOpsError(result) ? undefined : result;
 }
 
-async function openNamedStore(options: Options): Promise<ObjectStore> {
+async function openNamedStore(options: Options): Promise<ObjectStore & AsyncDisposable> {
   // With --destination, --store-as-of is meant for that store.
   return await openGivenStore(
     storeSpec(options as RepositoryOptions),
