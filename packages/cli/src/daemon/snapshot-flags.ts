@@ -8,7 +8,7 @@ import { withFilesFlags } from '../options/host-files-options.ts';
 import { identityFlags, packingFlags } from '../options/packing-options.ts';
 import { rehearsalFlags } from '../options/rehearsal-options.ts';
 import { restoreRootFlags } from '../options/restore-root-options.ts';
-import { metricsFlags } from '../options/metrics-options.ts';
+import { httpFlags, metricsFlags } from '../options/metrics-options.ts';
 import { natsFlags } from '../options/nats-options.ts';
 import { repositoryFlags, uploadFlags } from '../options/repository-options.ts';
 import { lockFlags, retentionFlags } from '../options/retention-options.ts';
@@ -71,14 +71,7 @@ export const snapshotFlags = {
   }),
   ...backupSettingFlags,
   ...notifyFlags,
-  http: text({
-    section: 'daemon',
-    form: 'ascii',
-    value: 'host:port',
-    default: '127.0.0.1:0',
-    en: 'address for /livez, /readyz and /metrics',
-    zh: '/livez、/readyz 和 /metrics 的监听地址',
-  }),
+  ...httpFlags,
   ...consoleFlags,
   ui: { ...consoleFlags.ui, conflicts: ['once'] },
   ...metricsFlags,

@@ -3,7 +3,7 @@ import type { OptionsOf } from '../options/define-command.ts';
 import { boolean, clusterName, count, directory, duration, file, text, texts } from '../options/flag.ts';
 import { etcdFlags } from '../options/etcd-options.ts';
 import { outputFlags, yesFlags } from '../options/general-flags.ts';
-import { natsFlags } from '../options/nats-options.ts';
+import { runningNatsFlags } from '../options/nats-options.ts';
 import { packingFlags } from '../options/packing-options.ts';
 import { repositoryFlags, uploadFlags } from '../options/repository-options.ts';
 import { lockFlags, retentionFlags } from '../options/retention-options.ts';
@@ -95,11 +95,7 @@ export const clusterFlags = {
       zh: '<bucket>/.etcd-ops/up，否则为 `snapshot` 的',
     },
   }),
-  ...natsFlags,
-  nats: {
-    ...natsFlags.nats,
-    defaultText: { en: 'the private server of --state-dir', zh: '--state-dir 的内置 NATS' },
-  },
+  ...runningNatsFlags,
   ...yesFlags,
   ...outputFlags,
 };

@@ -2,7 +2,7 @@ import { asOfFlags } from '../options/as-of-option.ts';
 import type { OptionsOf } from '../options/define-command.ts';
 import { boolean, count, directory } from '../options/flag.ts';
 import { outputFlags, yesFlags } from '../options/general-flags.ts';
-import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
+import { natsOpsFlags, runningNatsFlags } from '../options/nats-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
 import { packingFlags } from '../options/packing-options.ts';
 
@@ -40,11 +40,7 @@ export const fleetFlags = {
     zh: '守护进程的状态目录',
     defaultText: { en: '<bucket>/.etcd-ops/up', zh: '<bucket>/.etcd-ops/up' },
   }),
-  ...natsFlags,
-  nats: {
-    ...natsFlags.nats,
-    defaultText: { en: 'the private server of --state-dir', zh: '--state-dir 的内置 NATS' },
-  },
+  ...runningNatsFlags,
   ...natsOpsFlags,
   ...yesFlags,
   ...outputFlags,

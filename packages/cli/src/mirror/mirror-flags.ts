@@ -8,7 +8,8 @@ import { adoptingFlags } from '../options/layout-options.ts';
 import { liveFlags } from '../options/live-options.ts';
 import { mirrorFlags, targetEtcdFlags } from '../options/mirror-options.ts';
 import { OLDER_WILL_DO } from '../options/moment-options.ts';
-import { natsFlags } from '../options/nats-options.ts';
+import { httpFlags } from '../options/metrics-options.ts';
+import { runningNatsFlags } from '../options/nats-options.ts';
 import { identityFlags } from '../options/packing-options.ts';
 
 export const mirrorCommandFlags = {
@@ -74,20 +75,9 @@ export const mirrorCommandFlags = {
     en: 'state directory of the daemon that backs up the source',
     zh: '备份源集群的守护进程的状态目录',
   }),
-  ...natsFlags,
-  nats: {
-    ...natsFlags.nats,
-    conflicts: ['from-repository'],
-    defaultText: { en: 'the private server of --state-dir', zh: '--state-dir 的内置 NATS' },
-  },
-  http: text({
-    section: 'daemon',
-    form: 'ascii',
-    value: 'host:port',
-    default: '127.0.0.1:0',
-    en: 'address for /livez, /readyz and /metrics',
-    zh: '/livez、/readyz 和 /metrics 的监听地址',
-  }),
+  ...runningNatsFlags,
+  nats: { ...runningNatsFlags.nats, conflicts: ['from-repository'] },
+  ...httpFlags,
   logLevel: choice(LOG_LEVELS, {
     section: 'general',
     defaultText: { en: 'info; for a single run on a terminal, warn', zh: 'info；在终端上单次运行时为 warn' },

@@ -1,4 +1,16 @@
-import { choice } from './flag.ts';
+import { choice, text } from './flag.ts';
+
+/** The address on which a daemon or mirror serves its health and metrics. */
+export const httpFlags = {
+  http: text({
+    section: 'daemon',
+    form: 'ascii',
+    value: 'host:port',
+    default: '127.0.0.1:0',
+    en: 'address for /livez, /readyz and /metrics',
+    zh: '/livez、/readyz 和 /metrics 的监听地址',
+  }),
+};
 
 /** Flags of every command that serves Prometheus metrics. */
 export const metricsFlags = {

@@ -49,6 +49,12 @@ export const natsFlags = {
   }),
 };
 
+/** Flags of commands that ask a running daemon or fleet, and start no NATS of their own. */
+export const runningNatsFlags = {
+  ...natsFlags,
+  nats: { ...natsFlags.nats, defaultText: { en: 'the private server of --state-dir', zh: '--state-dir 的内置 NATS' } },
+};
+
 /** Credentials for operators' requests, for a NATS with a separate OPS account. */
 export const natsOpsFlags = {
   natsOpsUser: text({ section: 'ops', en: 'user of NATS in the account OPS', zh: 'OPS 账户中的 NATS 用户名' }),

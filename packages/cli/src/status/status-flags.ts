@@ -4,7 +4,7 @@ import type { OptionsOf } from '../options/define-command.ts';
 import { etcdFlags } from '../options/etcd-options.ts';
 import { directory } from '../options/flag.ts';
 import { outputFlags, verboseFlags } from '../options/general-flags.ts';
-import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
+import { natsOpsFlags, runningNatsFlags } from '../options/nats-options.ts';
 import { identityFlags } from '../options/packing-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
 
@@ -26,11 +26,7 @@ export const statusFlags = {
   cert,
   key,
   ...identityFlags,
-  ...natsFlags,
-  nats: {
-    ...natsFlags.nats,
-    defaultText: { en: 'the private server of --state-dir', zh: '--state-dir 的内置 NATS' },
-  },
+  ...runningNatsFlags,
   ...natsOpsFlags,
   ...verboseFlags,
   ...outputFlags,

@@ -2,9 +2,10 @@ import { asOfFlags } from '../options/as-of-option.ts';
 import { writeClustersFlag } from '../options/console-options.ts';
 import type { OptionsOf } from '../options/define-command.ts';
 import { destinationFlags } from '../options/destination-option.ts';
-import { boolean, count, directory, file, text } from '../options/flag.ts';
+import { boolean, count, directory, file } from '../options/flag.ts';
 import { progressFlags } from '../options/general-flags.ts';
 import { cacheFlags, fileSourceFlags } from '../options/keys-options.ts';
+import { kubeconfigFlags } from '../options/kubeconfig-options.ts';
 import { adoptingFlags } from '../options/layout-options.ts';
 import { liveFlags } from '../options/live-options.ts';
 import { remoteReadFlags } from '../options/nats-options.ts';
@@ -34,17 +35,10 @@ export const uiFlags = {
     zh: '允许页面以 --etcd-username 的权限修改运行中的集群；指定 --nats 而无 --endpoints 时由 restorer 写入',
   }),
   ...writeClustersFlag,
-  kubeconfig: file({
-    lineOnly: true,
+  ...kubeconfigFlags({
     conflicts: ['nats'],
     en: 'let the undelete page also restore through the API server of this kubeconfig; it writes with --allow-writes',
     zh: '让找回页面也能通过该 kubeconfig 的 API server 恢复；指定 --allow-writes 时才会写入',
-  }),
-  context: text({
-    value: 'name',
-    lineOnly: true,
-    en: 'context of --kubeconfig; default: its current one',
-    zh: '--kubeconfig 中的 context；默认为当前 context',
   }),
   ...fileSourceFlags,
   ...cacheFlags,
