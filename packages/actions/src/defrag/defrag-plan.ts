@@ -60,7 +60,7 @@ export function healthProblems(view: ClusterView, lagEntriesMax: number): string
   const problems = view.difference === undefined ? [] : [`the members hold different data (${view.difference})`];
   for (const { memberId, kind } of view.alarms) {
     if (kind !== 'NOSPACE' && kind !== 'NONE') {
-      problems.push(`member ${shownId(memberId)} has raised the alarm ${kind}`);
+      problems.push(`member ${memberId.toString(16)} has raised the alarm ${kind}`);
     }
   }
   const leaders = new Set(view.members.flatMap(({ status }) => (status === undefined ? [] : [status.leaderId])));
@@ -92,13 +92,9 @@ export function hasNoSpace(view: ClusterView): boolean {
 
 /** Returns a member's name and endpoint for messages. */
 export function shown({ id, name, endpoint }: MemberView): string {
-  return [name === '' ? `member ${shownId(id)}` : name, ...(endpoint === undefined ? [] : [`at ${endpoint}`])].join(
+  return [name === '' ? `member ${id.toString(16)}` : name, ...(endpoint === undefined ? [] : [`at ${endpoint}`])].join(
     ' ',
   );
-}
-
-function shownId(id: bigint): string {
-  return id.toString(16);
 }
 
 /** Why a member is skipped; undefined when defragmentation would free enough. */

@@ -1,7 +1,7 @@
-import { accessSync, constants } from 'node:fs';
 import { dirname } from 'node:path';
 import type { RestorePlan, Salvage } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
+import { isWritable } from '../start-files/require-creatable.ts';
 import {
   isNewerThanBackups,
   type DirectoryState,
@@ -52,10 +52,5 @@ export async function salvageMember(
  * init container is often too small for a database.
  */
 export function scratchBeside(dataDir: string): string | undefined {
-  try {
-    accessSync(dirname(dataDir), constants.W_OK);
-    return dirname(dataDir);
-  } catch {
-    return undefined;
-  }
+  return isWritable(dirname(dataDir)) ? dirname(dataDir) : undefined;
 }

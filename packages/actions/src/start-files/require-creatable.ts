@@ -19,7 +19,7 @@ export function requireCreatable(directory: string, flag: string): void {
   });
 }
 
-function isWritable(path: string): boolean {
+export function isWritable(path: string): boolean {
   try {
     accessSync(path, constants.W_OK);
     return true;

@@ -2,6 +2,7 @@ import type { HistoryResult } from '@etcd-ops/actions/reads';
 import { EtcdOpsError, keyText, type HistoryEntry, type KeyValue } from '@etcd-ops/core';
 import type { NotedEntry } from '@etcd-ops/kubernetes/objects';
 import { changeLine, formatBytes, formatCount, formatTime, ownText, terminalLanguage } from '@etcd-ops/texts';
+import { hex } from '../inspect/inspection.ts';
 import { ByteOutput } from '../output/byte-output.ts';
 import type { DecryptedValues } from './decrypted-values.ts';
 import type { HistoryFolder } from './fold-history.ts';
@@ -96,7 +97,7 @@ function entryLine({ revision, key, put, storedBytes, reachedMs, isTimeClose }: 
   const time =
     reachedMs === undefined ? '' : `${isTimeClose ? ' ' : '<'}${formatTime(new Date(reachedMs).toISOString())}`;
   const size = put === undefined ? '' : formatBytes(storedBytes);
-  const lease = put === undefined || put.lease === 0n ? '' : leaseText(put.lease);
+  const lease = put === undefined || put.lease === 0n ? '' : hex(put.lease);
   const change = put === undefined ? 'delete' : put.version === 1 ? 'create' : 'put';
   return `${formatCount(revision).padStart(13)} ${time.padEnd(22)} ${change.padEnd(6)}  ${size.padStart(9)}  ${lease.padEnd(16)}  ${keyText(key)}\n`;
 }
@@ -118,12 +119,8 @@ function entryDocument(
     key: keyText(key),
     change: put === undefined ? 'delete' : 'put',
     ...(put === undefined ? {} : { bytes: storedBytes, version: put.version, createRevision: put.createRevision }),
-    ...(put === undefined || put.lease === 0n ? {} : { lease: leaseText(put.lease) }),
+    ...(put === undefined || put.lease === 0n ? {} : { lease: hex(put.lease) }),
     ...note,
     ...(put === undefined || !withValue ? {} : { value: Buffer.from(put.value).toString('base64') }),
   });
-}
-
-function leaseText(lease: bigint): string {
-  return BigInt.asUintN(64, lease).toString(16);
 }

@@ -203,9 +203,7 @@ export function renderInventory(
   );
   const deltas = inventory.timelines.flatMap((timeline) => timeline.deltas);
   const deltaBytes = totalBytes(deltas);
-  const fullBytes = inventory.timelines
-    .flatMap((timeline) => timeline.fulls)
-    .reduce((sum, { bytes }) => sum + bytes, 0);
+  const fullBytes = totalBytes(inventory.timelines.flatMap((timeline) => timeline.fulls));
   const [stored, size] = [fullsAndDeltas(fulls.length, deltas.length), formatBytes(fullBytes + deltaBytes)];
   const shown = all ? fulls : fulls.slice(-SHOWN_MAX);
   return [

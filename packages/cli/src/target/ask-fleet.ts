@@ -1,4 +1,4 @@
-import { accessSync, constants, existsSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { askFleetStatus, type ClusterSpec } from '@etcd-ops/bus';
 import { isEtcdOpsError, orError } from '@etcd-ops/core';
 import {
@@ -13,6 +13,7 @@ import {
 import { connectReader, type RemoteOptions } from '../moments/remote-reads.ts';
 import { specsOfStateDir, withoutMissingFiles } from '../store/daemon-specs.ts';
 import { knownBySpec, type KnownCluster } from './known-cluster.ts';
+import { isReadable } from './service-folders.ts';
 
 /** Where to find the NATS of a fleet or daemon. */
 export interface FleetPlace {
@@ -55,13 +56,7 @@ export async function clustersOfFleet({ options, stateDir, ...given }: FleetPlac
 
 /** Returns the identity file of the cluster's restorers if this process can read it. */
 function readableKeyOf({ identityFile }: ClusterSpec): string[] | undefined {
-  if (identityFile === undefined) return undefined;
-  try {
-    accessSync(identityFile, constants.R_OK);
-    return [identityFile];
-  } catch {
-    return undefined;
-  }
+  return identityFile !== undefined && isReadable(identityFile) ? [identityFile] : undefined;
 }
 
 /** Returns only the names of a fleet's clusters. Unlike their configuration, these are available to users of the NATS account OPS. */

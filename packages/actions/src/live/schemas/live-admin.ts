@@ -1,10 +1,6 @@
 import { z } from 'zod';
 import { keySchema, revisionSchema, timeSchema } from '../../browse/schemas/common.ts';
-
-const leaseIdSchema = z
-  .string()
-  .regex(/^[0-9a-f]{1,16}$/)
-  .describe('In hexadecimal digits');
+import { leaseIdSchema } from './live.ts';
 
 export const liveLeasesSchema = z.object({
   asOf: timeSchema,

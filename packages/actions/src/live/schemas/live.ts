@@ -59,7 +59,7 @@ const contentSchema = z.union([
   z.strictObject({ base64: z.base64() }),
   z.strictObject({ revision: revisionSchema.min(1).describe('The value that the key had then, while etcd has it') }),
 ]);
-const leaseSchema = z
+export const leaseIdSchema = z
   .string()
   .regex(/^[0-9a-f]{1,16}$/)
   .describe('In hexadecimal digits');
@@ -68,7 +68,7 @@ export const liveChangeSchema = z.strictObject({
   key: keySchema,
   expect: revisionSchema.describe('The revision of its value; 0: it does not exist'),
   put: contentSchema.exactOptional().describe('The new value; absent: the key is deleted'),
-  lease: leaseSchema.exactOptional().describe('Absent: it keeps its lease, and a new key has none'),
+  lease: leaseIdSchema.exactOptional().describe('Absent: it keeps its lease, and a new key has none'),
 });
 export type LiveChange = z.infer<typeof liveChangeSchema>;
 

@@ -1,4 +1,4 @@
-import { EtcdOpsError, keyText, prefixRange, type KeyRange, type KeyValue, type Moment } from '@etcd-ops/core';
+import { collect, EtcdOpsError, keyText, prefixRange, type KeyRange, type KeyValue, type Moment } from '@etcd-ops/core';
 import { isKubernetesError, type ObjectApi } from '@etcd-ops/kubernetes/api';
 import {
   isCustom,
@@ -164,9 +164,7 @@ export class ServedCluster {
   }
 
   async below(prefix: Buffer, revision = 0): Promise<ServedPair[]> {
-    const pairs: ServedPair[] = [];
-    for await (const pair of this.range(prefixRange(prefix), revision)) pairs.push(pair);
-    return pairs;
+    return await collect(this.range(prefixRange(prefix), revision));
   }
 
   async getAll(keys: readonly Buffer[], revision = 0): Promise<ServedPair[]> {
