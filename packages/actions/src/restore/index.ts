@@ -16,7 +16,7 @@ export { swapMember } from './in-place/swap-member.ts';
 export { type MemberPlan, placeFor, planMemberDirectories, recordedMemberOptions } from './member-directories.ts';
 export { asFlags, type FormatOptions, otherMembersWarnings, sameRevisionWarnings } from './member-warnings.ts';
 export { nextStep } from './next-step.ts';
-export { parseOwner, type Owner } from './owner.ts';
+export { parseOwner } from './owner.ts';
 export { comparePasswords, hashPasswords } from './passwords.ts';
 export { beforeDeleteInFile, planClusterRestore, type PlannedRestore } from './plan-restore.ts';
 export {

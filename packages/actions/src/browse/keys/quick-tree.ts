@@ -11,7 +11,6 @@ export type ReadPage = (then: Moment, now: Moment | undefined) => Promise<TreePa
 interface QuickTreeOptions {
   /** Returns the first key after the folder of a key; undefined for a key that is shown itself. */
   endOfFolder: (key: Buffer) => Uint8Array | undefined;
-  readsMax?: number;
 }
 
 /**
@@ -21,18 +20,18 @@ interface QuickTreeOptions {
 export async function quickTree(
   [then, now]: readonly [Moment, Moment | undefined],
   read: ReadPage,
-  { endOfFolder, readsMax = READS_MAX }: QuickTreeOptions,
+  { endOfFolder }: QuickTreeOptions,
 ): Promise<TreePage> {
   const readBy = async (scan: Scan): Promise<TreePage> => await read(scanned(then, scan), now && scanned(now, scan));
   let reads = 0;
-  // The first pass counts every key, and gives up after `readsMax` reads.
+  // The first pass counts every key, and gives up after `READS_MAX` reads.
   const counted = await readBy(async function* (entries, range) {
     for await (const entry of entries(range)) {
-      if (++reads > readsMax) return;
+      if (++reads > READS_MAX) return;
       yield entry;
     }
   });
-  if (reads <= readsMax) return counted;
+  if (reads <= READS_MAX) return counted;
   // The second pass reads the first key of each folder, and then seeks past that folder.
   const page = await readBy(async function* (entries, range) {
     let rest: KeyRange | undefined = range;

@@ -59,9 +59,9 @@ export async function surveyCluster(
 }
 
 /** Returns endpoints for a plain client: the given ones, unless only other members lead to the recorded cluster. */
-export async function findReachableEndpoints(access: EtcdAccess, signal?: AbortSignal): Promise<string[]> {
+export async function findReachableEndpoints(access: EtcdAccess): Promise<string[]> {
   if (access.recorded === undefined) return access.endpoints;
-  const cluster = await orError(async () => await surveyCluster(access, signal));
+  const cluster = await orError(async () => await surveyCluster(access));
   return (isEtcdOpsError(cluster) ? undefined : chooseFallback(cluster, access)) ?? access.endpoints;
 }
 
