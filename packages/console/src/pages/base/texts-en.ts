@@ -1,5 +1,5 @@
-const count = (value: number, one: string, many = `${one}s`): string =>
-  `${value.toLocaleString('en')} ${value === 1 ? one : many}`;
+export const count = (value: number, one: string): string =>
+  `${value.toLocaleString('en')} ${one}${value === 1 ? '' : 's'}`;
 const are = (value: number): string => (value === 1 ? 'is' : 'are');
 
 /** Texts of the pages; `texts-zh.ts` has the Chinese ones. */

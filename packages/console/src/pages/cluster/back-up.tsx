@@ -2,11 +2,12 @@ import type { Timeline } from '@etcd-ops/http-api';
 import { ValueError, type LocalizedText } from '@etcd-ops/texts';
 import { parsePinName } from '@etcd-ops/texts/parse';
 import { useMutation, useQueryClient } from '@tanstack/react-query';
-import { useState, type FormEvent, type ReactNode } from 'react';
+import { useState, type ReactNode } from 'react';
 import { useRoleLimit } from '../access/use-role-limit.tsx';
 import { ask, clusterPath } from '../base/api.ts';
 import { usePreferences } from '../base/preferences.ts';
 import { Failure } from '../parts/failure.tsx';
+import { Form } from '../parts/form.tsx';
 import { useClusterTexts } from './cluster-texts.ts';
 
 /** Takes a full backup. With a name, it is pinned, as by `etcd-ops backup --name`. */
@@ -27,8 +28,7 @@ export function BackUp({ cluster, pins }: { cluster: string; pins: Timeline['pin
       for (const query of ['state', 'timeline']) void queries.invalidateQueries({ queryKey: [query, cluster] });
     },
   });
-  const submit = (event: FormEvent): void => {
-    event.preventDefault();
+  const submit = (): void => {
     const name = typed.trim();
     // The services would refuse the name only after the backup.
     const found = pins.some((pin) => pin.name === name) ? texts.nameTaken : findMistake(name)?.[language];
@@ -38,7 +38,7 @@ export function BackUp({ cluster, pins }: { cluster: string; pins: Timeline['pin
   const outcome = backup.isSuccess && (backup.variables === '' ? texts.asked : texts.backedUp(backup.variables));
   return (
     <div className="back-up">
-      <form className="pin-form" onSubmit={submit}>
+      <Form className="pin-form" onSubmit={submit}>
         <input
           aria-label={texts.backupName}
           aria-invalid={mistake !== undefined}
@@ -50,7 +50,7 @@ export function BackUp({ cluster, pins }: { cluster: string; pins: Timeline['pin
         <button type="submit" className="button" disabled={isLimited || backup.isPending} aria-describedby={noteId}>
           {texts.backUp}
         </button>
-      </form>
+      </Form>
       <p aria-live="polite" className="soft small">
         {mistake ?? (backup.isPending ? texts.backingUp : outcome)}
       </p>

@@ -8,6 +8,7 @@ import { withLastAnswers } from '../live/last-answers.ts';
 import { useLive } from '../live/use-live.ts';
 import { useMembers } from '../live/use-members.ts';
 import { Icon } from '../parts/icon.tsx';
+import { TableHead } from '../parts/table-head.tsx';
 import { useClusterTexts } from './cluster-texts.ts';
 
 /**
@@ -71,16 +72,7 @@ export function MemberTable(props: Pick<ClusterDetails, 'members'> & { silentSin
   return (
     <div className="wide-table" tabIndex={0} role="group" aria-label={texts.members}>
       <table className="facts-table members">
-        <thead>
-          <tr>
-            <th scope="col">{texts.member}</th>
-            <th scope="col">{texts.state}</th>
-            <th scope="col">{texts.size}</th>
-            <th scope="col">{texts.raftLag}</th>
-            <th scope="col">{texts.latency}</th>
-            <th scope="col">{texts.version}</th>
-          </tr>
-        </thead>
+        <TableHead columns={[texts.member, texts.state, texts.size, texts.raftLag, texts.latency, texts.version]} />
         <tbody>
           {members.map(
             ({

@@ -4,6 +4,7 @@ import { usePreferences, useTexts } from '../base/preferences.ts';
 import { age } from '../base/times.ts';
 import { useClock } from '../base/use-clock.ts';
 import { Icon } from '../parts/icon.tsx';
+import { TableHead } from '../parts/table-head.tsx';
 import { useClusterTexts } from './cluster-texts.ts';
 
 /** The etcds that follow this cluster, and how far behind they are. */
@@ -15,14 +16,7 @@ export function Mirrors({ mirrors }: { mirrors: readonly ClusterMirror[] }): Rea
       <h2 id="mirrors">{texts.mirrors}</h2>
       <div className="wide-table" tabIndex={0} role="group" aria-label={texts.mirrors}>
         <table className="facts-table">
-          <thead>
-            <tr>
-              <th scope="col">{texts.target}</th>
-              <th scope="col">{texts.state}</th>
-              <th scope="col">{texts.behind}</th>
-              <th scope="col">{texts.comparison}</th>
-            </tr>
-          </thead>
+          <TableHead columns={[texts.target, texts.state, texts.behind, texts.comparison]} />
           <tbody>
             {mirrors.map((mirror) => (
               <Mirror key={mirror.name} mirror={mirror} />

@@ -1,11 +1,12 @@
 import type { Moment, Timeline } from '@etcd-ops/http-api';
 import { useMutation, useQueryClient } from '@tanstack/react-query';
-import { useState, type FormEvent, type ReactNode } from 'react';
+import { useState, type ReactNode } from 'react';
 import { useRoleLimit } from '../access/use-role-limit.tsx';
 import { ask, clusterPath } from '../base/api.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { shortTime } from '../base/times.ts';
 import { Failure } from '../parts/failure.tsx';
+import { Form } from '../parts/form.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { useMomentName } from '../parts/when-strip.tsx';
 import { pinWords } from '../timeline/overview.tsx';
@@ -31,8 +32,7 @@ export function Pins(props: { cluster: string; timeline: Timeline; moment: Momen
       await queries.invalidateQueries({ queryKey: ['timeline', cluster] });
     },
   });
-  const pin = (event: FormEvent): void => {
-    event.preventDefault();
+  const pin = (): void => {
     if (moment === undefined) return;
     const { revision, timeline: of } = moment;
     change.mutate({
@@ -67,7 +67,7 @@ export function Pins(props: { cluster: string; timeline: Timeline; moment: Momen
       {moment === undefined ? (
         timeline.newest !== undefined && <p className="soft">{texts.chooseToPin}</p>
       ) : (
-        <form className="pin-form" onSubmit={pin}>
+        <Form className="pin-form" onSubmit={pin}>
           <input
             aria-label={texts.pinName}
             placeholder={texts.pinName}
@@ -85,7 +85,7 @@ export function Pins(props: { cluster: string; timeline: Timeline; moment: Momen
           <button type="submit" className="button" disabled={isLimited || change.isPending} aria-describedby={noteId}>
             {texts.pin(nameOf(moment))}
           </button>
-        </form>
+        </Form>
       )}
       {note}
       {change.error !== null && <Failure error={change.error} />}

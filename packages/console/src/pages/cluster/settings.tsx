@@ -4,6 +4,7 @@ import { useState, type ReactNode } from 'react';
 import { ask, clusterPath } from '../base/api.ts';
 import { useTexts } from '../base/preferences.ts';
 import { Failure, Waiting } from '../parts/failure.tsx';
+import { TableHead } from '../parts/table-head.tsx';
 import { useClusterTexts } from './cluster-texts.ts';
 
 export function useSettings(cluster: string, enabled = true): UseQueryResult<ClusterSettings> {
@@ -38,13 +39,7 @@ export function Settings({ cluster }: { cluster: string }): ReactNode {
               {texts.showDefaults}
             </label>
             <table className="facts-table settings-table">
-              <thead>
-                <tr>
-                  <th scope="col">{texts.name}</th>
-                  <th scope="col">{texts.value}</th>
-                  <th scope="col">{texts.origin}</th>
-                </tr>
-              </thead>
+              <TableHead columns={[texts.name, texts.value, texts.origin]} />
               <tbody>
                 {shown.map(({ name, value, isDefault }) => (
                   <tr key={name}>

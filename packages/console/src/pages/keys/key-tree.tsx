@@ -3,6 +3,7 @@ import { useTree } from '@headless-tree/react';
 import { useVirtualizer } from '@tanstack/react-virtual';
 import { useContext, useEffect, useRef, useState, type KeyboardEvent, type ReactNode, type RefObject } from 'react';
 import { usePreferences, useTexts } from '../base/preferences.ts';
+import { useIsMounted } from '../base/use-is-mounted.ts';
 import { Failure, Waiting } from '../parts/failure.tsx';
 import { Icon } from '../parts/icon.tsx';
 import type { Browsing } from './browsing.ts';
@@ -166,15 +167,6 @@ function useRows(
   });
   if (error === undefined) opened.current = tree.getState().expandedItems;
   return { tree, error, isLoaded };
-}
-
-function useIsMounted(): RefObject<boolean> {
-  const isMounted = useRef(true);
-  useEffect(() => {
-    isMounted.current = true;
-    return () => void (isMounted.current = false);
-  }, []);
-  return isMounted;
 }
 
 /** Replaces the data of rows, and adds the folders that only counting has found. */

@@ -1,6 +1,7 @@
 import { Suspense, useState, type ReactNode } from 'react';
 import { forgetUnsaved, useUnsaved } from '../base/unsaved.ts';
 import { Waiting } from '../parts/failure.tsx';
+import { Form } from '../parts/form.tsx';
 import { Editor } from './edit-pane.tsx';
 import { Field } from './field.tsx';
 import { LeaseFields, useNewLease } from './lease-fields.tsx';
@@ -46,12 +47,7 @@ export function CreatePane(props: {
   return (
     <section className="value-pane edit" aria-labelledby="create-title">
       <h1 id="create-title">{texts.creating}</h1>
-      <form
-        onSubmit={(event) => {
-          event.preventDefault();
-          void save();
-        }}
-      >
+      <Form onSubmit={() => void save()}>
         <Field label={texts.keyName} value={key} focuses onChange={setKey} />
         <LeaseFields lease={lease} />
         <p className="field">{texts.value}</p>
@@ -81,7 +77,7 @@ export function CreatePane(props: {
             {texts.cancel}
           </button>
         </div>
-      </form>
+      </Form>
     </section>
   );
 }

@@ -4,6 +4,7 @@ import { useState, type ReactNode } from 'react';
 import { ask } from '../base/api.ts';
 import { readableKey } from '../keys/readable.ts';
 import { Failure, Waiting } from '../parts/failure.tsx';
+import { Form } from '../parts/form.tsx';
 import { Prose } from '../parts/prose.tsx';
 import { Warning } from './edit-pane.tsx';
 import { Field } from './field.tsx';
@@ -54,9 +55,8 @@ export function DeletePrefix({ cluster, prefix, hasBackups, writes, onEnd }: Del
       {error !== null && <Failure error={error} onRetry={() => void refetch()} />}
       {data === undefined && error === null && <Waiting>{texts.loading}</Waiting>}
       {data !== undefined && (
-        <form
-          onSubmit={(event) => {
-            event.preventDefault();
+        <Form
+          onSubmit={() => {
             if (typed === String(data.keys) && !isBusy) void remove(data);
           }}
         >
@@ -88,7 +88,7 @@ export function DeletePrefix({ cluster, prefix, hasBackups, writes, onEnd }: Del
               {texts.cancel}
             </button>
           </div>
-        </form>
+        </Form>
       )}
     </dialog>
   );

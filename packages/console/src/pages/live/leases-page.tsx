@@ -8,6 +8,8 @@ import { age, zonedTime } from '../base/times.ts';
 import { useRepeated } from '../base/use-repeated.ts';
 import { readableKey } from '../keys/readable.ts';
 import { Failure, PendingPage } from '../parts/failure.tsx';
+import { Form } from '../parts/form.tsx';
+import { TableHead } from '../parts/table-head.tsx';
 import { Field } from './field.tsx';
 import { NoWrites } from './no-writes.tsx';
 import { useAdminTexts } from './admin-texts.ts';
@@ -79,10 +81,9 @@ function GrantForm({ canWrite, onGrant }: { canWrite: boolean; onGrant: (ttl: nu
   const [seconds, setSeconds] = useState('3600');
   const ttl = /^\d{1,9}$/.test(seconds) ? Number(seconds) : 0;
   return (
-    <form
+    <Form
       className="inline-form"
-      onSubmit={(event) => {
-        event.preventDefault();
+      onSubmit={() => {
         if (ttl > 0) onGrant(ttl);
       }}
     >
@@ -95,7 +96,7 @@ function GrantForm({ canWrite, onGrant }: { canWrite: boolean; onGrant: (ttl: nu
       <button type="submit" className="button" disabled={!canWrite || ttl === 0}>
         {texts.grant}
       </button>
-    </form>
+    </Form>
   );
 }
 
@@ -115,14 +116,7 @@ function LeaseTable({ cluster, canWrite, leases, onRenew, onRevoke }: TableProps
   return (
     <div className="table-scroll" role="region" aria-label={texts.lease} tabIndex={0}>
       <table className="facts-table stacked">
-        <thead>
-          <tr>
-            <th scope="col">{texts.lease}</th>
-            <th scope="col">{texts.endsIn}</th>
-            <th scope="col">{texts.itsKeys}</th>
-            <td />
-          </tr>
-        </thead>
+        <TableHead columns={[texts.lease, texts.endsIn, texts.itsKeys]} hasActions />
         <tbody>
           {leases.map((lease) => (
             <tr key={lease.id}>

@@ -1,7 +1,5 @@
 import { textsHook } from '../base/preferences.ts';
-
-const count = (value: number, one: string, many = `${one}s`): string =>
-  `${value.toLocaleString('en')} ${value === 1 ? one : many}`;
+import { count } from '../base/texts-en.ts';
 
 /** Texts of the pages for running clusters. */
 const EN = {

@@ -1,6 +1,8 @@
 import type { LivePermission, LiveUsers } from '@etcd-ops/http-api';
 import { useState, type ReactNode } from 'react';
 import { readableKey } from '../keys/readable.ts';
+import { Form } from '../parts/form.tsx';
+import { TableHead } from '../parts/table-head.tsx';
 import type { ActProps } from './act-props.ts';
 import { Field } from './field.tsx';
 import { useAdminTexts, type AdminTexts } from './admin-texts.ts';
@@ -18,13 +20,7 @@ export function RoleTable({ roles, isDisabled, act }: ActProps & { roles: readon
       {roles.length > 0 && (
         <div className="table-scroll" role="group" aria-labelledby="roles-title" tabIndex={0}>
           <table className="facts-table">
-            <thead>
-              <tr>
-                <th scope="col">{texts.name}</th>
-                <th scope="col">{texts.permissions}</th>
-                <td />
-              </tr>
-            </thead>
+            <TableHead columns={[texts.name, texts.permissions]} hasActions />
             <tbody>
               {roles.map((role) => (
                 <RoleRow key={role.name} role={role} isDisabled={isDisabled} act={act} />
@@ -33,10 +29,9 @@ export function RoleTable({ roles, isDisabled, act }: ActProps & { roles: readon
           </table>
         </div>
       )}
-      <form
+      <Form
         className="inline-form"
-        onSubmit={(event) => {
-          event.preventDefault();
+        onSubmit={() => {
           act({ action: 'add-role', role: name });
           setName('');
         }}
@@ -45,7 +40,7 @@ export function RoleTable({ roles, isDisabled, act }: ActProps & { roles: readon
         <button type="submit" className="button" disabled={isDisabled || name === ''}>
           {texts.newRole}
         </button>
-      </form>
+      </Form>
       {roles.length > 0 && <Permit isDisabled={isDisabled} act={act} roles={roles.map((role) => role.name)} />}
     </section>
   );
@@ -103,10 +98,9 @@ function Permit({ roles, isDisabled, act }: ActProps & { roles: readonly string[
   const [key, setKey] = useState('');
   const role = roles.includes(chosen) ? chosen : roles[0]!;
   return (
-    <form
+    <Form
       className="inline-form"
-      onSubmit={(event) => {
-        event.preventDefault();
+      onSubmit={() => {
         act({ action: 'permit', role, access, kind, key });
         setKey('');
       }}
@@ -128,7 +122,7 @@ function Permit({ roles, isDisabled, act }: ActProps & { roles: readonly string[
       <button type="submit" className="button" disabled={isDisabled || (kind === 'key' && key === '')}>
         {texts.permit}
       </button>
-    </form>
+    </Form>
   );
 }
 

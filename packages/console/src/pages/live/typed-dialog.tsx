@@ -1,4 +1,5 @@
 import { useState, type ReactNode } from 'react';
+import { Form } from '../parts/form.tsx';
 import { Field } from './field.tsx';
 import { useAdminTexts } from './admin-texts.ts';
 import { useModal } from './use-modal.ts';
@@ -19,9 +20,8 @@ export function TypedDialog(props: {
   return (
     <dialog {...dialog} aria-labelledby="typed-title">
       <h2 id="typed-title">{props.title}</h2>
-      <form
-        onSubmit={(event) => {
-          event.preventDefault();
+      <Form
+        onSubmit={() => {
           if (typed !== props.wanted) return;
           props.onConfirm();
           close();
@@ -37,7 +37,7 @@ export function TypedDialog(props: {
             {texts.cancel}
           </button>
         </div>
-      </form>
+      </Form>
     </dialog>
   );
 }

@@ -5,7 +5,9 @@ import { ask } from '../base/api.ts';
 import type { ClusterPlace } from '../base/place.ts';
 import { Asked } from '../cluster/health.tsx';
 import { Failure, PendingPage } from '../parts/failure.tsx';
+import { Form } from '../parts/form.tsx';
 import { Prose } from '../parts/prose.tsx';
+import { TableHead } from '../parts/table-head.tsx';
 import type { ActProps } from './act-props.ts';
 import { Field } from './field.tsx';
 import { NoWrites } from './no-writes.tsx';
@@ -75,13 +77,7 @@ function UserTable({ data, isDisabled, act }: ActProps & { data: LiveUsers }): R
       {data.users.length > 0 && (
         <div className="table-scroll" role="group" aria-labelledby="users-title" tabIndex={0}>
           <table className="facts-table">
-            <thead>
-              <tr>
-                <th scope="col">{texts.name}</th>
-                <th scope="col">{texts.roles}</th>
-                <td />
-              </tr>
-            </thead>
+            <TableHead columns={[texts.name, texts.roles]} hasActions />
             <tbody>
               {data.users.map((user) => (
                 <UserRow
@@ -145,10 +141,9 @@ function GiveRole({ user, roles, isDisabled, act }: ActProps & { user: string; r
   const [chosen, setChosen] = useState('');
   const role = roles.includes(chosen) ? chosen : '';
   return (
-    <form
+    <Form
       className="give-role"
-      onSubmit={(event) => {
-        event.preventDefault();
+      onSubmit={() => {
         if (role !== '') act({ action: 'give-role', user, role });
       }}
     >
@@ -168,7 +163,7 @@ function GiveRole({ user, roles, isDisabled, act }: ActProps & { user: string; r
           {texts.add}
         </button>
       )}
-    </form>
+    </Form>
   );
 }
 
@@ -182,13 +177,7 @@ function NewUser({ isDisabled, act }: ActProps): ReactNode {
     setPassword('');
   };
   return (
-    <form
-      className="inline-form"
-      onSubmit={(event) => {
-        event.preventDefault();
-        send('add-user');
-      }}
-    >
+    <Form className="inline-form" onSubmit={() => send('add-user')}>
       <Field label={texts.name} value={user} onChange={setUser} />
       <Field label={texts.password} type="password" value={password} hint={texts.passwordHint} onChange={setPassword} />
       <button type="submit" className="button" disabled={isDisabled || user === ''}>
@@ -202,6 +191,6 @@ function NewUser({ isDisabled, act }: ActProps): ReactNode {
       >
         {texts.setPassword}
       </button>
-    </form>
+    </Form>
   );
 }

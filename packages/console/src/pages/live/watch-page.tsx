@@ -6,6 +6,8 @@ import { usePreferences, useTexts } from '../base/preferences.ts';
 import { shortTime } from '../base/times.ts';
 import { readable, readableKey } from '../keys/readable.ts';
 import { Failure, Waiting } from '../parts/failure.tsx';
+import { Form } from '../parts/form.tsx';
+import { TableHead } from '../parts/table-head.tsx';
 import { Warning } from './edit-pane.tsx';
 import { Field } from './field.tsx';
 import { useAdminTexts } from './admin-texts.ts';
@@ -21,18 +23,12 @@ export function WatchPage({ place }: { place: ClusterPlace }): ReactNode {
   return (
     <main className="page">
       <h1>{texts.watchTitle}</h1>
-      <form
-        className="inline-form"
-        onSubmit={(event) => {
-          event.preventDefault();
-          go({ ...place, prefix: typed === '' ? undefined : typed });
-        }}
-      >
+      <Form className="inline-form" onSubmit={() => go({ ...place, prefix: typed === '' ? undefined : typed })}>
         <Field label={texts.watchPrefix} value={typed} hint={texts.watchAllKeys} onChange={setTyped} />
         <button type="submit" className="button">
           {watch}
         </button>
-      </form>
+      </Form>
       <Log key={prefix} cluster={cluster} prefix={prefix} />
     </main>
   );
@@ -122,15 +118,7 @@ function ChangeTable({ cluster, changes }: { cluster: string; changes: readonly 
   return (
     <div className="table-scroll" role="region" aria-label={texts.watchTitle} tabIndex={0}>
       <table className="facts-table stacked">
-        <thead>
-          <tr>
-            <th scope="col">{texts.seenAt}</th>
-            <th scope="col">{texts.revision}</th>
-            <th scope="col">{texts.whatHappened}</th>
-            <th scope="col">{texts.key}</th>
-            <th scope="col">{texts.value}</th>
-          </tr>
-        </thead>
+        <TableHead columns={[texts.seenAt, texts.revision, texts.whatHappened, texts.key, texts.value]} />
         <tbody>
           {changes.map(({ id, seenMs, revision, action, key, text }) => (
             <tr key={id}>

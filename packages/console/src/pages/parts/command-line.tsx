@@ -17,3 +17,15 @@ export function CommandLine({ command, isMain = false }: { command: string; isMa
     </div>
   );
 }
+
+/** A command of several lines, with its Copy button below it. */
+export function CommandBlock({ command }: { command: string }): ReactNode {
+  return (
+    <>
+      <pre className="command" tabIndex={0}>
+        {command}
+      </pre>
+      <CopyButton text={command} />
+    </>
+  );
+}

@@ -5,6 +5,7 @@ import { parseMoment, type MomentWords } from '../base/moment-words.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import type { Texts } from '../base/texts-en.ts';
 import { typedTime, zonedTime } from '../base/times.ts';
+import { Form } from './form.tsx';
 import { Prose } from './prose.tsx';
 import type { FoundMoment } from './use-found-moment.ts';
 
@@ -20,10 +21,9 @@ export function OtherMoment(props: { label: string; shown: Moment | undefined; f
   const isWrong = typed.trim() !== '' && typed !== text && words === undefined;
   const { error } = found;
   return (
-    <form
+    <Form
       className="other-moment"
-      onSubmit={(event) => {
-        event.preventDefault();
+      onSubmit={() => {
         if (words !== undefined) found.find(queryOf(words));
       }}
     >
@@ -43,7 +43,7 @@ export function OtherMoment(props: { label: string; shown: Moment | undefined; f
       {typed !== text && words?.kind === 'time' && (
         <p className="quiet small">{`${texts.understood.time} ${zonedTime(words.timeMs, language)} ↵`}</p>
       )}
-    </form>
+    </Form>
   );
 }
 

@@ -1,7 +1,8 @@
 import type { FindMomentQuery, Moment } from '@etcd-ops/http-api';
 import { useMutation, useQueryClient } from '@tanstack/react-query';
-import { useEffect, useRef } from 'react';
+import { useRef } from 'react';
 import { ask, clusterPath } from '../base/api.ts';
+import { useIsMounted } from '../base/use-is-mounted.ts';
 
 export interface FoundMoment {
   find: (query: FindMomentQuery) => void;
@@ -22,13 +23,7 @@ export function useFoundMoment(cluster: string, onFound: (moment: Moment) => voi
   latest.current = onFound;
   /** Number of the latest request, and of the latest one whose answer was used. */
   const count = useRef({ asked: 0, used: 0 });
-  const isHere = useRef(false);
-  useEffect(() => {
-    isHere.current = true;
-    return () => {
-      isHere.current = false;
-    };
-  }, []);
+  const isHere = useIsMounted();
   const { mutate, reset, error, variables } = useMutation({
     mutationFn: async ({ query }: { query: FindMomentQuery; number: number }) =>
       await ask<Moment>(clusterPath(cluster, 'moments'), query),

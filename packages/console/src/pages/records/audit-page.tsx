@@ -6,6 +6,7 @@ import { usePreferences, useTexts } from '../base/preferences.ts';
 import { shortTime } from '../base/times.ts';
 import { readable, readableKey } from '../keys/readable.ts';
 import { Failure, PendingPage } from '../parts/failure.tsx';
+import { TableHead } from '../parts/table-head.tsx';
 import { useRecordTexts } from './record-texts.ts';
 
 /** The audit trail, newest first. */
@@ -33,15 +34,7 @@ export function AuditPage(): ReactNode {
       ) : (
         <div className="table-scroll" role="region" aria-label={common.audit} tabIndex={0}>
           <table className="facts-table stacked audit">
-            <thead>
-              <tr>
-                {texts.columns.map((name) => (
-                  <th key={name} scope="col">
-                    {name}
-                  </th>
-                ))}
-              </tr>
-            </thead>
+            <TableHead columns={texts.columns} />
             <tbody>
               {actions.map((action) => (
                 <Row key={action.sequence} line={action} />

@@ -6,13 +6,14 @@ import type {
   UndeleteDone,
 } from '@etcd-ops/http-api';
 import { shellCommand } from '@etcd-ops/texts';
-import { useState, type FormEvent, type ReactNode } from 'react';
+import { useState, type ReactNode } from 'react';
 import { ApiProblem } from '../base/api.ts';
 import { hrefOf, type ClusterPlace } from '../base/place.ts';
 import { readableKey } from '../keys/readable.ts';
 import { Field } from '../live/field.tsx';
-import { CopyButton } from '../parts/copy-button.tsx';
+import { CommandBlock } from '../parts/command-line.tsx';
 import { Failure } from '../parts/failure.tsx';
+import { Form } from '../parts/form.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { KeyList, useWriting } from '../undelete/undelete-form.tsx';
 import { mustWait, PlanNeeds } from '../undelete/plan-needs.tsx';
@@ -55,12 +56,11 @@ export function RollbackForm({ place, plan, request, isOld, onKeep, onCompare }:
   const isConfirmed = (typed === cluster || total === 0) && confirm.every((one) => ticked.includes(tickOf(one)));
   const hasWork = total > 0 || plan.continues || plan.volumes !== undefined;
   const canWrite = isConfirmed && !isBusy && !isOld && !mustWait(plan) && hasWork;
-  const submit = (event: FormEvent): void => {
-    event.preventDefault();
+  const submit = (): void => {
     if (canWrite) void write({ ...request, plan: plan.plan, allowDelete: confirm.map(({ kind }) => kind) });
   };
   return (
-    <form className="undelete-form" onSubmit={submit}>
+    <Form className="undelete-form" onSubmit={submit}>
       {confirm.map((one) => (
         <div key={one.kind}>
           <label className="overwrite">
@@ -111,7 +111,7 @@ export function RollbackForm({ place, plan, request, isOld, onKeep, onCompare }:
         </button>
       )}
       {!isBusy && <p className="soft small">{texts.how}</p>}
-    </form>
+    </Form>
   );
 }
 
@@ -143,10 +143,7 @@ function Done({
             {texts.undo}
           </a>
           <h3>{texts.undoCommand}</h3>
-          <pre className="command" tabIndex={0}>
-            {shellCommand(undo.command)}
-          </pre>
-          <CopyButton text={shellCommand(undo.command)} />
+          <CommandBlock command={shellCommand(undo.command)} />
         </>
       )}
       <button type="button" className="button" onClick={onCompare}>

@@ -11,18 +11,18 @@ import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 import { useRoleLimit } from '../access/use-role-limit.tsx';
 import { ask, momentPath } from '../base/api.ts';
-import { hrefOf, type ClusterPlace } from '../base/place.ts';
+import type { ClusterPlace } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { useNow } from '../base/queries.ts';
 import { useSettled } from '../base/use-settled.ts';
 import { readableKey } from '../keys/readable.ts';
 import { Field } from '../live/field.tsx';
 import { useLive } from '../live/use-live.ts';
-import { CopyButton } from '../parts/copy-button.tsx';
+import { CommandBlock } from '../parts/command-line.tsx';
 import { Failure, NothingRestorable, Waiting } from '../parts/failure.tsx';
 import { useMomentName } from '../parts/when-strip.tsx';
 import { PlanVolumes } from '../undelete/plan-volumes.tsx';
-import { Hindrance, LeftOut, nameOfSelection, selectionOf } from '../undelete/undelete-page.tsx';
+import { Hindrance, LeftOut, nameOfSelection, NothingSelected, selectionOf } from '../undelete/undelete-page.tsx';
 import { useUndeleteTexts } from '../undelete/undelete-texts.ts';
 import { RollbackForm } from './rollback-form.tsx';
 import { useRollbackTexts } from './rollback-texts.ts';
@@ -41,20 +41,12 @@ interface RollbackProps {
  * of one key. A URL that selects nothing never means all keys.
  */
 export function RollbackPage(props: RollbackProps): ReactNode {
-  const texts = useTexts();
   const { place } = props;
   const select = place.select === undefined ? undefined : selectionOf(place.select);
   if (select !== undefined && (place.at !== undefined || 'key' in select)) {
     return <RollbackPlan key={`${place.at} ${place.select}`} {...props} select={select} />;
   }
-  return (
-    <main className="page">
-      <h1>{texts.chooseKey}</h1>
-      <a className="button" href={hrefOf({ ...place, page: 'keys', select: undefined })}>
-        {texts.backToKeys}
-      </a>
-    </main>
-  );
+  return <NothingSelected place={place} />;
 }
 
 function RollbackPlan({ place, timeline, moment, select }: RollbackProps & { select: Selection }): ReactNode {
@@ -92,7 +84,6 @@ function RollbackPlan({ place, timeline, moment, select }: RollbackProps & { sel
   });
   // A rollback first pins the current state in the backups, so that it can be undone. If that is impossible, only the command is offered.
   const canApplyHere = live?.state === 'live' && live.canWrite && !isLimited && plan?.unpinnable === false;
-  const command = plan && shellCommand(plan.command);
   return (
     <main className="undelete rollback">
       <section aria-labelledby="rollback-title">
@@ -153,10 +144,7 @@ function RollbackPlan({ place, timeline, moment, select }: RollbackProps & { sel
             note
           )}
           {canApplyHere && <h3>{undeleteTexts.sameCommand}</h3>}
-          <pre className="command" tabIndex={0}>
-            {command}
-          </pre>
-          <CopyButton text={command!} />
+          <CommandBlock command={shellCommand(plan.command)} />
           {!canApplyHere && !isLimited && live?.hindrance !== undefined && <Hindrance {...live.hindrance} />}
         </aside>
       )}

@@ -3,6 +3,7 @@ import { formatBytes, formatNumberOf, formatTime, PROOF_WORDS } from '@etcd-ops/
 import { useState, type ReactNode } from 'react';
 import { textsHook, usePreferences, useTexts } from '../base/preferences.ts';
 import { Icon } from '../parts/icon.tsx';
+import { TableHead } from '../parts/table-head.tsx';
 import { pinWords } from './overview.tsx';
 
 const EN = {
@@ -37,15 +38,7 @@ export function BackupList({ timeline: { fulls, pins, asOf } }: { timeline: Time
         <>
           <p className="soft">{texts.about(fulls.length, formatTime(asOf))}</p>
           <table className="facts-table stacked">
-            <thead>
-              <tr>
-                {texts.columns.map((name) => (
-                  <th key={name} scope="col">
-                    {name}
-                  </th>
-                ))}
-              </tr>
-            </thead>
+            <TableHead columns={texts.columns} />
             <tbody>
               {fulls.toReversed().map((full) => (
                 <Row key={full.key ?? `${full.revision} ${full.time}`} full={full} pins={pins} />

@@ -1,5 +1,5 @@
 import type { Activity, Moment, Timeline } from '@etcd-ops/http-api';
-import { useEffect, useState, type FormEvent, type ReactNode } from 'react';
+import { useEffect, useState, type ReactNode } from 'react';
 import { parseMoment, type MomentWords } from '../base/moment-words.ts';
 import { hrefOf, type ClusterPlace } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
@@ -7,6 +7,7 @@ import { useClusters } from '../base/queries.ts';
 import type { Texts } from '../base/texts-en.ts';
 import { age, zonedTime } from '../base/times.ts';
 import { useClock } from '../base/use-clock.ts';
+import { Form } from '../parts/form.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { refusalOf, typedMoment } from '../parts/other-moment.tsx';
 import { Prose } from '../parts/prose.tsx';
@@ -149,8 +150,7 @@ function MomentField(props: { moment: Moment | undefined; choice: Choice; hasTim
   // `15m ago` counts from the clock, not from the newest backup, which may be hours old in an idle cluster.
   const { words, cause } = parseMoment(typed, { nowMs: Date.now(), language, revision: moment?.revision });
   const isWrong = typed.trim() !== '' && typed !== shown && words === undefined;
-  const submit = (event: FormEvent): void => {
-    event.preventDefault();
+  const submit = (): void => {
     if (words === undefined) return;
     setAsked(typed);
     choice.byWords(words);
@@ -159,7 +159,7 @@ function MomentField(props: { moment: Moment | undefined; choice: Choice; hasTim
   const isEdited = typed !== shown && (error === null || typed !== asked);
   const isRefused = error !== null && !isEdited;
   return (
-    <form className="moment-field" onSubmit={submit}>
+    <Form className="moment-field" onSubmit={submit}>
       <label htmlFor="moment">{texts.chosenMoment}</label>
       <div>
         <button type="button" className="button bare" aria-label={texts.changeBack} onClick={() => choice.step(-1)}>
@@ -184,7 +184,7 @@ function MomentField(props: { moment: Moment | undefined; choice: Choice; hasTim
         {isEdited && words !== undefined && `${describeTypedMoment(words, texts, language)} ↵`}
         {!isEdited && error === null && (hasTimes ? texts.momentHint : texts.revisionHint)}
       </p>
-    </form>
+    </Form>
   );
 }
 

@@ -3,7 +3,7 @@ import { shellLine } from '@etcd-ops/texts';
 import type { ReactNode } from 'react';
 import type { ClusterPlace } from '../base/place.ts';
 import { readable } from '../keys/readable.ts';
-import { CopyButton } from '../parts/copy-button.tsx';
+import { CommandBlock } from '../parts/command-line.tsx';
 import { Failure } from '../parts/failure.tsx';
 import { Prose } from '../parts/prose.tsx';
 import { useWriting } from './undelete-form.tsx';
@@ -50,24 +50,14 @@ export function PlanVolumes({ place, plan, route, request }: PlanVolumesProps): 
           )}
           {error !== undefined && <Failure error={error} />}
           <p>{texts.how}</p>
-          <pre className="command" tabIndex={0}>
-            {command}
-          </pre>
-          <CopyButton text={command} />
+          <CommandBlock command={command} />
         </div>
       )}
       {kept.length > 0 && <p role="status">{texts.kept(namesOfVolumes(kept))}</p>}
       {manualSteps.map(({ text, commands }) => (
         <div key={text.en} className="plan-warning plan-volumes">
           <p>{readable(texts.pick(text))}</p>
-          {commands.length > 0 && (
-            <>
-              <pre className="command" tabIndex={0}>
-                {commands.map(shellLine).join('\n')}
-              </pre>
-              <CopyButton text={commands.map(shellLine).join('\n')} />
-            </>
-          )}
+          {commands.length > 0 && <CommandBlock command={commands.map(shellLine).join('\n')} />}
         </div>
       ))}
       {pendingDeletions !== undefined && (

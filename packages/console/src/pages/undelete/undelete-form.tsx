@@ -1,6 +1,6 @@
 import type { UndeleteDone, UndeleteSummary, UndeleteLine, UndeleteOrder } from '@etcd-ops/http-api';
 import { useQueryClient } from '@tanstack/react-query';
-import { useState, type FormEvent, type ReactNode } from 'react';
+import { useState, type ReactNode } from 'react';
 import { ApiProblem, askLines, momentPath } from '../base/api.ts';
 import { hrefOf, type ClusterPlace } from '../base/place.ts';
 import { useTexts } from '../base/preferences.ts';
@@ -8,6 +8,7 @@ import { readableKey } from '../keys/readable.ts';
 import { Field } from '../live/field.tsx';
 import { refreshLive } from '../live/use-live.ts';
 import { Failure } from '../parts/failure.tsx';
+import { Form } from '../parts/form.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { mustWait, PlanNeeds } from './plan-needs.tsx';
 import { useUndeleteTexts } from './undelete-texts.ts';
@@ -89,14 +90,13 @@ export function UndeleteForm({ place, plan, request, isOld, onCompare }: Undelet
   if (writeState?.state === 'done') return <Done place={place} writeState={writeState} onCompare={compare} />;
   const isConfirmed = (overwritten === 0 || typed === cluster) && (otherCluster === undefined || allowOtherCluster);
   const hasWork = returns + overwritten > 0 || plan.volumes !== undefined;
-  const submit = (event: FormEvent): void => {
-    event.preventDefault();
+  const submit = (): void => {
     if (isConfirmed && !isBusy && !isOld) {
       void write({ ...request, plan: plan.plan!, ...(allowOtherCluster && { allowOtherCluster }) });
     }
   };
   return (
-    <form className="undelete-form" onSubmit={submit}>
+    <Form className="undelete-form" onSubmit={submit}>
       {plan.guessedTtl !== undefined && (
         <p className="plan-warning">{texts.guessedTtl(plan.guessedTtl.keys, plan.guessedTtl.seconds)}</p>
       )}
@@ -148,7 +148,7 @@ export function UndeleteForm({ place, plan, request, isOld, onCompare }: Undelet
       {!isBusy && (
         <p className="soft small">{request.kubeTarget === undefined ? `${texts.how} ${texts.undo}` : texts.how}</p>
       )}
-    </form>
+    </Form>
   );
 }
 

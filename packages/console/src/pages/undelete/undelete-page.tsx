@@ -11,7 +11,7 @@ import { useDeleted, accidentOrDeletion, wordsOf } from '../deleted/use-deleted.
 import { useLive } from '../live/use-live.ts';
 import type { Texts } from '../base/texts-en.ts';
 import { readableKey } from '../keys/readable.ts';
-import { CopyButton } from '../parts/copy-button.tsx';
+import { CommandBlock } from '../parts/command-line.tsx';
 import { Failure, Waiting } from '../parts/failure.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { Prose } from '../parts/prose.tsx';
@@ -32,12 +32,16 @@ interface UndeleteProps {
 
 /** The undelete page. It shows no plan if the selection in the URL is truncated or invalid. */
 export function UndeletePage(props: UndeleteProps): ReactNode {
-  const texts = useTexts();
   const { place } = props;
   const select = selectionOf(place.select);
   if (select !== undefined && place.at !== undefined) {
     return <UndeletePlan key={place.select} {...props} whole={select} />;
   }
+  return <NothingSelected place={place} />;
+}
+
+export function NothingSelected({ place }: { place: ClusterPlace }): ReactNode {
+  const texts = useTexts();
   return (
     <main className="page">
       <h1>{texts.chooseKey}</h1>
@@ -302,7 +306,6 @@ interface ApplySectionProps {
 function ApplySection({ plan, overwrite, setOverwrite, isHere, hindrance, children }: ApplySectionProps): ReactNode {
   const texts = useTexts();
   const undeleteTexts = useUndeleteTexts();
-  const command = shellCommand(plan.command);
   const different = plan.changed + plan.overwritten;
   return (
     <aside aria-labelledby="deed-title">
@@ -318,10 +321,7 @@ function ApplySection({ plan, overwrite, setOverwrite, isHere, hindrance, childr
       )}
       {children}
       {isHere && <h3>{undeleteTexts.sameCommand}</h3>}
-      <pre className="command" tabIndex={0}>
-        {command}
-      </pre>
-      <CopyButton text={command} />
+      <CommandBlock command={shellCommand(plan.command)} />
       <p className="soft small">
         {plan.commandUses === 'nats'
           ? undeleteTexts.commandOverNats

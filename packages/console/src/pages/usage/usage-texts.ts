@@ -1,6 +1,5 @@
 import { textsHook } from '../base/preferences.ts';
-
-const count = (value: number, one: string): string => `${value.toLocaleString('en')} ${value === 1 ? one : `${one}s`}`;
+import { count } from '../base/texts-en.ts';
 
 const EN = {
   title: (bytes: string, keys: number, isEstimated: boolean) =>
