@@ -93,24 +93,20 @@ export async function proveFork(scene: {
 }
 
 async function writeBeyond(stage: Stage, dataDir: string, captured: number): Promise<number> {
-  const running = await stage.startElsewhere(dataDir);
-  try {
-    let revision = 0;
-    while (revision < captured + REVISIONS_BEYOND) {
-      const answers = await Promise.all(
-        Array.from({ length: 20 }, (_, index) =>
-          running.client.kv.put({
-            key: Buffer.from(`/another-history/${index}`),
-            value: Buffer.from(String(revision)),
-          }),
-        ),
-      );
-      revision = Math.max(revision, ...answers.map((answer) => Number(answer.header.revision)));
-    }
-    return revision;
-  } finally {
-    await running.close();
+  await using running = await stage.startElsewhere(dataDir);
+  let revision = 0;
+  while (revision < captured + REVISIONS_BEYOND) {
+    const answers = await Promise.all(
+      Array.from({ length: 20 }, (_, index) =>
+        running.client.kv.put({
+          key: Buffer.from(`/another-history/${index}`),
+          value: Buffer.from(String(revision)),
+        }),
+      ),
+    );
+    revision = Math.max(revision, ...answers.map((answer) => Number(answer.header.revision)));
   }
+  return revision;
 }
 
 /** Waits until the watch resumes, in either timeline, and until a second timeline has a full. */

@@ -11,6 +11,7 @@ export interface LoadTotals {
   revision: number;
 }
 
+const CLIENTS = 6;
 const PODS = 3_000;
 const SECRETS = 400;
 const VALUE_BYTES_MAX = 1_000_000;
@@ -57,10 +58,9 @@ export class Load {
     await this.#put('/registry/configmaps/large', this.#random.bytes(VALUE_BYTES_MAX));
   }
 
-  /** Sends `requests` requests from `workers` concurrent clients, or as many as fit before the signal aborts. */
+  /** Sends `requests` requests from concurrent clients, or as many as fit before the signal aborts. */
   async run(options: {
     requests: number;
-    workers?: number;
     /** Default true. */
     newLeases?: boolean;
     signal?: AbortSignal;
@@ -73,7 +73,7 @@ export class Load {
         await this.#step(newLeases);
       }
     };
-    await Promise.all(Array.from({ length: options.workers ?? 6 }, work));
+    await Promise.all(Array.from({ length: CLIENTS }, work));
   }
 
   /** Deletes everything below MISTAKE_PREFIX; returns the revision of the deletion and the number of deleted keys. */

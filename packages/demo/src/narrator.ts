@@ -1,10 +1,11 @@
 import { formatDuration, type LocalizedText, ownText } from '@etcd-ops/texts';
 
-/** Prints the steps of the demo: one line per step, with its duration; on a terminal the running step shows its progress. */
+const CLEAR_LINE = '\r\u001B[K';
+
+/** Prints the steps of the demo: one line per step, with its duration; on a terminal the running step is shown, too. */
 export class Narrator {
   readonly #output: NodeJS.WriteStream;
   readonly #startedAtMs = performance.now();
-  #step: { title: string; startedAtMs: number } | undefined;
 
   constructor(output: NodeJS.WriteStream) {
     this.#output = output;
@@ -22,17 +23,17 @@ export class Narrator {
   /** Runs one step and prints it with its duration; the result of `conclude` ends the line. */
   async step<T>(
     title: LocalizedText,
-    act: (progress: (words: string) => void) => Promise<T>,
+    act: () => Promise<T>,
     conclude?: (result: T) => LocalizedText | string,
   ): Promise<T> {
-    this.#step = { title: ownText(title), startedAtMs: performance.now() };
-    this.#draft('');
+    const step = { title: ownText(title), startedAtMs: performance.now() };
+    if (this.#output.isTTY) this.#output.write(`${CLEAR_LINE}  … ${step.title}`);
     try {
-      const result = await act((words) => this.#draft(words));
-      this.#finish('✓', ownText(conclude?.(result) ?? ''));
+      const result = await act();
+      this.#finish(step, '✓', ownText(conclude?.(result) ?? ''));
       return result;
     } catch (error) {
-      this.#finish('✗', '');
+      this.#finish(step, '✗', '');
       throw error;
     }
   }
@@ -41,16 +42,8 @@ export class Narrator {
     this.#output.write(`${ownText(text)}\n`);
   }
 
-  /** Redraws the running step on a terminal; elsewhere only its end is printed. */
-  #draft(words: string): void {
-    if (!this.#output.isTTY || this.#step === undefined) return;
-    this.#output.write(`\r\u001B[K  … ${this.#step.title}${words === '' ? '' : `  ${words}`}`);
-  }
-
-  #finish(mark: string, words: string): void {
-    const step = this.#step!;
-    this.#step = undefined;
-    const clear = this.#output.isTTY ? '\r\u001B[K' : '';
+  #finish(step: { title: string; startedAtMs: number }, mark: string, words: string): void {
+    const clear = this.#output.isTTY ? CLEAR_LINE : '';
     const took = formatDuration(performance.now() - step.startedAtMs);
     this.#output.write(
       `${clear}  ${mark} ${step.title}${words === '' ? '' : `${ownText({ en: ': ', zh: '：' })}${words}`} (${took})\n`,

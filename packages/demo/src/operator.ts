@@ -71,7 +71,6 @@ export class Operator {
     dataDir: string;
     initialCluster: string;
     token: string;
-    timeline?: number;
   }): Promise<TaskResult> {
     return await this.#follow('restore', async () => {
       return (

@@ -48,13 +48,9 @@ export async function restoreAndCompare(scene: {
       zh: '用它启动真实的 etcd，比较状态，并写入一个 key',
     },
     async () => {
-      const running = await stage.startElsewhere(dataDir);
-      try {
-        const asked = await askTheSame(running, live);
-        return { ...asked, refusal: await tryWrite(running) };
-      } finally {
-        await running.close();
-      }
+      await using running = await stage.startElsewhere(dataDir);
+      const asked = await askTheSame(running, live);
+      return { ...asked, refusal: await tryWrite(running) };
     },
   );
   const { endedLeases } = comparison;

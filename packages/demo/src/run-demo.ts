@@ -36,7 +36,6 @@ const STREAMING_MS = 3_500;
 interface RecordedStates {
   beforeMistake: LiveState;
   newest: LiveState;
-  deleted: number;
 }
 
 /**
@@ -257,7 +256,7 @@ async function makeTheMistake(narrator: Narrator, live: RunningEtcd, load: Load)
       zh: `${formatCount(state.keys.size)} 个 key，HashKV ${state.hash}`,
     }),
   );
-  return { beforeMistake, newest, deleted: mistake.deleted };
+  return { beforeMistake, newest };
 }
 
 async function loseTheCluster(

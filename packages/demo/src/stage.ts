@@ -22,11 +22,10 @@ export const DEMO_TOKEN = 'etcd-ops-demo';
 const DELTA_PERIOD_MS = 1_500;
 
 /** A running etcd, with the two clients that the demo uses. */
-export interface RunningEtcd {
+export interface RunningEtcd extends AsyncDisposable {
   etcd: LocalEtcd;
   client: Etcd3;
   member: EtcdMember;
-  close(): Promise<void>;
 }
 
 function asMissing(cause: unknown): never {
@@ -151,6 +150,6 @@ export class Stage implements AsyncDisposable {
       await cluster[Symbol.asyncDispose]();
       await etcd.stop();
     };
-    return { etcd, client, member: cluster.members()[0]!, close };
+    return { etcd, client, member: cluster.members()[0]!, [Symbol.asyncDispose]: close };
   }
 }
