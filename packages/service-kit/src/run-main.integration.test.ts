@@ -21,7 +21,7 @@ const TOKEN = 'a-token-that-must-not-be-logged';
 const WAIT_MS = 60_000;
 
 function startProcess(dir: TempDir, environment: Record<string, string>) {
-  const child = spawn(process.execPath, [join(import.meta.dirname, 'fixtures', 'test-main.ts')], {
+  const child = spawn(process.execPath, [join(import.meta.dirname, 'testing', 'test-main.ts')], {
     env: {
       PATH: process.env['PATH'],
       NODE_COMPILE_CACHE: process.env['NODE_COMPILE_CACHE'],
