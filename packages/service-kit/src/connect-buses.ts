@@ -64,18 +64,15 @@ export interface NatsUser {
 export type ConnectAs = (user: NatsUser) => Promise<Bus>;
 
 function opsOf(settings: BaseSettings): Omit<NatsUser, 'name'> | undefined {
-  const { natsOpsUrl, natsOpsTokenFile, natsOpsUser, natsOpsPasswordFile, natsOpsCredsFile, natsOpsNkeyFile } =
-    settings;
-  const own = [natsOpsUrl, natsOpsTokenFile, natsOpsUser, natsOpsPasswordFile, natsOpsCredsFile, natsOpsNkeyFile];
-  if (own.every((value) => value === undefined)) return undefined;
-  return {
-    url: natsOpsUrl,
-    tokenFile: natsOpsTokenFile,
-    user: natsOpsUser,
-    passwordFile: natsOpsPasswordFile,
-    credsFile: natsOpsCredsFile,
-    nkeyFile: natsOpsNkeyFile,
+  const user = {
+    url: settings.natsOpsUrl,
+    tokenFile: settings.natsOpsTokenFile,
+    user: settings.natsOpsUser,
+    passwordFile: settings.natsOpsPasswordFile,
+    credsFile: settings.natsOpsCredsFile,
+    nkeyFile: settings.natsOpsNkeyFile,
   };
+  return Object.values(user).every((value) => value === undefined) ? undefined : user;
 }
 
 /** Connects to NATS as one user, and retries while NATS is down. */

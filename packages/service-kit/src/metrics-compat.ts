@@ -112,7 +112,7 @@ class CompatPage {
 
   /** Reports for each kind of snapshot whether etcd has revisions that it lacks. A full also covers the deltas before it. */
   #required(): Sample[] {
-    return this.#clusters().flatMap((cluster) => {
+    return this.#source.clusters.flatMap((cluster) => {
       const one = (ourMetric: string, labels: LabelMap = {}): number =>
         this.#find(ourMetric, { cluster, ...labels })[0]?.value ?? 0;
       const head = one('watcher_head_revision');
@@ -129,7 +129,7 @@ class CompatPage {
 
   #counters(): void {
     const { gc, failure } = this.#names;
-    const collected = this.#clusters().flatMap((cluster) => {
+    const collected = this.#source.clusters.flatMap((cluster) => {
       const sum = (ourMetric: string, labels: LabelMap): number =>
         this.#find(ourMetric, { cluster, ...labels }).reduce((all, { value }) => all + value, 0);
       return [
@@ -177,16 +177,12 @@ class CompatPage {
   }
 
   #zeroPerCluster(labels: LabelMap): Sample[] {
-    return this.#clusters().map((cluster) => this.#sample(cluster, labels, 0));
-  }
-
-  #clusters(): readonly string[] {
-    return this.#source.clusters;
+    return this.#source.clusters.map((cluster) => this.#sample(cluster, labels, 0));
   }
 
   /** Builds a sample. It has the label `cluster` only if there are several clusters and it is not their total. */
   #sample(cluster: string | undefined, labels: LabelMap, value: number): Sample {
-    const isNamed = cluster !== undefined && this.#clusters().length > 1;
+    const isNamed = cluster !== undefined && this.#source.clusters.length > 1;
     return { suffix: '', labels: { ...labels, ...(isNamed ? { cluster } : {}) }, value };
   }
 
