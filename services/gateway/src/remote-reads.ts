@@ -194,19 +194,16 @@ export class RemoteReads implements Reads {
   /** A restorer forgets an answer with its last page. If that page is lost on the way, the read begins again, once. */
   async #askAt(endpoint: string, request: ViewRequest): Promise<Buffer> {
     let hasBegun = false;
-    const onBegin = (): void => void (hasBegun = true);
+    const read = (): Promise<Buffer> =>
+      requestPacked(this.#options.bus, { endpoint, request }, (reader) => {
+        hasBegun = true;
+        if (reader !== undefined) this.#readers.set(request.cluster, reader);
+      });
     try {
-      return await this.#read(endpoint, request, onBegin);
+      return await read();
     } catch (error) {
       if (!hasBegun || !isEtcdOpsError(error, 'USAGE')) throw error;
-      return await this.#read(endpoint, request, () => undefined);
+      return await read();
     }
-  }
-
-  async #read(endpoint: string, request: ViewRequest, onBegin: () => void): Promise<Buffer> {
-    return await requestPacked(this.#options.bus, { endpoint, request }, (reader) => {
-      onBegin();
-      if (reader !== undefined) this.#readers.set(request.cluster, reader);
-    });
   }
 }

@@ -9,10 +9,10 @@ import {
   type RestoreTask,
 } from '@etcd-ops/bus';
 import { isEtcdOpsError, monotonicMs, type Clock } from '@etcd-ops/core';
+import type { ProgressMemory } from '@etcd-ops/service-kit/progress';
 import { queue } from './accept-request.ts';
 import type { RequestHost } from './plan-of-request.ts';
 import { MEMBERS_MS_MAX, preflightRestore } from './preflight-restore.ts';
-import type { ProgressMemory } from './progress-memory.ts';
 import { isPending, readJob } from './read-job.ts';
 import { digestOfRequest, findFirstJob } from './repeated-restore.ts';
 import { errorOfFailure, REQUEST_SURFACE } from './request-errors.ts';

@@ -19,12 +19,12 @@ import {
 } from '@etcd-ops/bus';
 import { readInventory, describeFulls, restorableRanges, withTimeout, type Inventory } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
+import type { ProgressMemory } from '@etcd-ops/service-kit/progress';
 import { acceptSnapshot, acceptVerify, specOf } from './accept-request.ts';
 import { acceptRestore, restoreTimeoutMs } from './accept-restore.ts';
 import type { IdentityLoader } from './identities-at-hand.ts';
 import { listOldRestores } from './old-restores.ts';
 import { answerPlan } from './plan-of-request.ts';
-import type { ProgressMemory } from './progress-memory.ts';
 import { isAccepted, readJob } from './read-job.ts';
 import { answerStatus } from './read-status.ts';
 import type { RestorerSettings } from './settings.ts';

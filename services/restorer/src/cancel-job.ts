@@ -9,7 +9,7 @@ import {
 } from '@etcd-ops/bus';
 import { monotonicMs, readUntil } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
-import type { ProgressMemory } from './progress-memory.ts';
+import type { ProgressMemory } from '@etcd-ops/service-kit/progress';
 import { isPending, readJob } from './read-job.ts';
 
 type Context = Pick<ServiceContext, 'bus' | 'ops' | 'clock' | 'logger'>;

@@ -21,7 +21,7 @@ import {
 } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
-import type { ProgressMemory } from './progress-memory.ts';
+import type { ProgressMemory } from '@etcd-ops/service-kit/progress';
 import { checkExpiry } from './start-deadline.ts';
 
 /**

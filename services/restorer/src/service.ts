@@ -29,6 +29,7 @@ import {
   type Service,
   type ServiceContext,
 } from '@etcd-ops/service-kit';
+import { ProgressMemory } from '@etcd-ops/service-kit/progress';
 import { createApi } from './api.ts';
 import { createCancelApi } from './cancel-job.ts';
 import { ClusterViews, type ClusterViewsOptions } from './console/cluster-views.ts';
@@ -39,7 +40,6 @@ import { createIdentityLoader } from './identities-at-hand.ts';
 import { runInterimTask } from './interim-task.ts';
 import { runMergeTask } from './merge-task.ts';
 import { expireRestores } from './old-restores.ts';
-import { ProgressMemory } from './progress-memory.ts';
 import { createProofMetrics, type ProofMetrics } from './proof-metrics.ts';
 import { ReadSessions } from './reads/read-sessions.ts';
 import { createDeletedApi, createReadsApi, createRollbackApi, createUndeleteApi } from './reads/reads-api.ts';
@@ -92,48 +92,37 @@ export function createRestorerService(context: ServiceContext, settings: Restore
   return {
     name: 'restorer',
     async run(signal) {
-      const onError = (endpoint: string, error: unknown): void =>
-        context.logger.warn({ endpoint, error }, 'A request failed');
       using memory = new ProgressMemory(context.ops);
       await using reads = openReads(context, settings);
-      await using _api = await serveApi(context.ops, {
-        version: etcdOpsVersion(),
+      await using _api = await serve(context, {
         description: 'Restores, snapshots and facts of the managed clusters',
         endpoints: createApi(context, settings, memory, createIdentityLoader(context, settings)),
-        onError,
       });
       // Subjects added in later versions get NATS services of their own. Older permissions refuse them, which ends the whole service.
-      await using _cancel = await serveApi(context.ops, {
+      await using _cancel = await serve(context, {
         name: 'etcdops-cancel',
-        version: etcdOpsVersion(),
         description: 'Cancels jobs',
         endpoints: [createCancelApi(context, memory)],
-        onError,
       });
       await using _reads =
         reads === undefined
           ? undefined
-          : await serveApi(context.ops, {
+          : await serve(context, {
               name: 'etcdops-reads',
-              version: etcdOpsVersion(),
               description: 'Keys and values of backups, page by page',
               endpoints: readsApi(reads, context, settings),
-              onError,
             });
       await using _deleted =
         reads === undefined
           ? undefined
-          : await serveApi(context.ops, {
+          : await serve(context, {
               name: 'etcdops-deleted',
-              version: etcdOpsVersion(),
               description: 'What was deleted in the managed clusters',
               endpoints: [createDeletedApi(reads)],
-              onError,
             });
       await using views = reads === undefined ? undefined : new ClusterViews(viewsOptions(context, settings));
-      await using _console = await serveApi(context.ops, {
+      await using _console = await serve(context, {
         name: 'etcdops-console',
-        version: etcdOpsVersion(),
         description: 'What the console shows of the managed clusters',
         endpoints: [
           ...createConsoleApi({
@@ -144,9 +133,8 @@ export function createRestorerService(context: ServiceContext, settings: Restore
           }),
           ...(reads === undefined || views === undefined ? [] : createViewsApi(reads, views)),
         ],
-        onError,
       });
-      await using _live = await serveLive(reads, { context, settings, onError });
+      await using _live = await serveLive(reads, context, settings);
       using _refusals = explainSwitchedOff(context, settings);
       using _expiring = expireRestores(context, settings);
       using _sweeping = sweepPartialRestores(context, settings);
@@ -156,26 +144,28 @@ export function createRestorerService(context: ServiceContext, settings: Restore
   };
 }
 
-interface LiveOptions extends Pick<ServeApiOptions, 'onError'> {
-  context: ServiceContext;
-  settings: RestorerSettings;
+function serve({ ops, logger }: ServiceContext, api: Omit<ServeApiOptions, 'version' | 'onError'>) {
+  return serveApi(ops, {
+    ...api,
+    version: etcdOpsVersion(),
+    onError: (endpoint, error) => logger.warn({ endpoint, error }, 'A request failed'),
+  });
 }
 
 /** Serves the console's requests to running clusters, if there are credentials. It is a separate NATS service, as explained in `run`. */
 async function serveLive(
   reads: ReadSessions | undefined,
-  { context, settings: { undeleteAuthDir: credentials }, ...options }: LiveOptions,
+  context: ServiceContext,
+  { undeleteAuthDir: credentials }: RestorerSettings,
 ): Promise<AsyncDisposable | undefined> {
   if (reads === undefined || credentials === undefined) return undefined;
   await using opened = new AsyncDisposableStack();
   const clusters = opened.use(new LiveClusters({ service: context, credentials, open: openLivePages }));
   opened.use(
-    await serveApi(context.ops, {
+    await serve(context, {
       name: 'etcdops-live',
-      version: etcdOpsVersion(),
       description: 'What the console shows and changes in running clusters',
       endpoints: [createLiveApi(reads, clusters)],
-      ...options,
     }),
   );
   return opened.move();

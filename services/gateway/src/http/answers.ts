@@ -1,4 +1,4 @@
-import { clusterPathSchema, problemSchema } from '@etcd-ops/http-api';
+import { clusterPathSchema, momentPathSchema, problemSchema } from '@etcd-ops/http-api';
 import type { z } from 'zod';
 
 /** Builds the schema of a route: its OpenAPI summary, its 200 response and its error response. */
@@ -11,4 +11,10 @@ export const answer = <Schema extends z.ZodType>(summary: string, schema: Schema
 export const clusterAnswer = <Schema extends z.ZodType>(summary: string, schema: Schema) => ({
   ...answer(summary, schema),
   params: clusterPathSchema,
+});
+
+/** Builds the schema of a route that has `:cluster` and `:moment` in its path. */
+export const momentAnswer = <Schema extends z.ZodType>(summary: string, schema: Schema) => ({
+  ...answer(summary, schema),
+  params: momentPathSchema,
 });

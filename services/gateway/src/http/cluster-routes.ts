@@ -24,13 +24,13 @@ import {
 } from '@etcd-ops/http-api';
 import { pinFull, takeFull } from '@etcd-ops/actions/backup';
 import type { Reads } from '@etcd-ops/actions/browse';
+import type { ProgressMemory } from '@etcd-ops/service-kit/progress';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
 import { afterRestore } from '../fleet/after-restore.ts';
 import { clusterAnswer } from './answers.ts';
 import { describeDetails, requireReport } from '../fleet/describe-cluster.ts';
 import { describeStanding } from '../fleet/describe-fleet.ts';
 import { describeRestore, restoreRequest } from '../fleet/order-restore.ts';
-import type { RunningTasks } from '../fleet/running-tasks.ts';
 import { commandReach, describeFor, wordingFor, type FleetRoutesOptions } from './fleet-routes.ts';
 import { hostRestoreRoutes } from './host-restore-routes.ts';
 
@@ -41,9 +41,9 @@ const EARLIER_FULL = { snapshotMs: 15 * 60_000 };
 
 /** Routes of one cluster of a fleet: its state, and tasks for its services. */
 export function clusterRoutes(
-  options: FleetRoutesOptions & { reads: Reads; running: RunningTasks },
+  options: FleetRoutesOptions & { reads: Reads; progress: ProgressMemory },
 ): FastifyPluginAsyncZod {
-  const { bus, lines, running, describeFailure } = options;
+  const { bus, lines, progress, describeFailure } = options;
   return async (app) => {
     app.get(
       '/state',
@@ -51,7 +51,7 @@ export function clusterRoutes(
       async ({ params, headers }) => {
         const read = await lines.read();
         const wording = wordingFor(headers, options);
-        const facts = { ...read, running: running.of(params.cluster), wording };
+        const facts = { ...read, running: progress.runningIn(params.cluster), wording };
         return describeDetails(requireReport(read, params.cluster), facts);
       },
     );
@@ -88,8 +88,8 @@ export function clusterRoutes(
         const job = await callApi(bus, 'job', { id: params.task }, { answer: jobAnswerSchema });
         // The right was checked for the cluster of the address.
         if (job.cluster !== params.cluster) return { state: 'unknown' as const };
-        const { state, progress, failure, kind, acceptedAt, waitingFor } = job;
-        const { phase, bytesDone, bytesTotal } = progress ?? {};
+        const { state, failure, kind, acceptedAt, waitingFor } = job;
+        const { phase, bytesDone, bytesTotal } = job.progress ?? {};
         const file = taskStateSchema.shape.file.safeParse(job.summary?.['file']).data;
         const standing = failure === undefined ? undefined : { ...failure, of: kind, at: job.finishedAt ?? acceptedAt };
         return {

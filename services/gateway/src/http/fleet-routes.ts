@@ -1,5 +1,5 @@
 import type { Bus } from '@etcd-ops/bus';
-import { fleetSchema, problemSchema, type Fleet } from '@etcd-ops/http-api';
+import { fleetSchema, type Fleet } from '@etcd-ops/http-api';
 import type { FastifyRequest } from 'fastify';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
 import type { Describe, Wording } from '../fleet/describe-fleet.ts';
@@ -9,6 +9,7 @@ import type { NearbyClusters } from '../fleet/nearby-clusters.ts';
 import type { CommandReach } from '../fleet/order-restore.ts';
 import { FleetResponseCache } from '../fleet/written-fleet.ts';
 import { acceptsGzip } from './accepts-gzip.ts';
+import { answer } from './answers.ts';
 import { languageOf, type DescribeFailure } from './problems.ts';
 import type { RefusalCode } from './refusal.ts';
 
@@ -49,13 +50,7 @@ export function fleetRoutes(options: FleetRoutesOptions): FastifyPluginAsyncZod 
   return async (app) => {
     app.get(
       '/fleet',
-      {
-        config: { needs: 'see' },
-        schema: {
-          summary: 'The state of every cluster, the worst first',
-          response: { 200: fleetSchema, default: problemSchema },
-        },
-      },
+      { config: { needs: 'see' }, schema: answer('The state of every cluster, the worst first', fleetSchema) },
       async (request, reply) => {
         const { headers, session } = request;
         const isCompressed = acceptsGzip(request);

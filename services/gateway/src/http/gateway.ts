@@ -1,13 +1,13 @@
 import { randomBytes } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import type { Server } from 'node:https';
+import { ProgressMemory } from '@etcd-ops/service-kit/progress';
 import fastify, { type FastifyInstance, type FastifyRequest } from 'fastify';
 import { serializerCompiler, validatorCompiler } from 'fastify-type-provider-zod';
 import type { Reads } from '@etcd-ops/actions/browse';
 import { ClusterLabels } from '../fleet/cluster-labels.ts';
 import { RemoteLive } from '../fleet/remote-live.ts';
 import type { LiveCluster } from '@etcd-ops/actions/live';
-import { RunningTasks } from '../fleet/running-tasks.ts';
 import { auditRoutes, RecentActions, storedActions } from './audit-routes.ts';
 import { recordActions, type Audit } from './audit.ts';
 import { basePathOf, withoutBase } from './base-path.ts';
@@ -130,7 +130,7 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
   });
   await app.register(rollbackRoutes(live, seal), { prefix: '/api/v1/clusters/:cluster/moments/:moment' });
   if (fleet !== undefined) {
-    const ofFleet = { ...fleet, reads, describeFailure, running: opened.use(new RunningTasks(fleet.bus)) };
+    const ofFleet = { ...fleet, reads, describeFailure, progress: opened.use(new ProgressMemory(fleet.bus)) };
     await app.register(taskRoutes(ofFleet), { prefix: '/api/v1' });
     await app.register(fleetRoutes(ofFleet), { prefix: '/api/v1' });
     await app.register(clusterRoutes(ofFleet), { prefix: '/api/v1/clusters/:cluster' });

@@ -23,13 +23,12 @@ import {
   type TreePage,
   type Value,
 } from '@etcd-ops/actions/browse/schemas';
-import { clusterPathSchema, momentPathSchema } from '@etcd-ops/http-api';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
 import { z } from 'zod';
 import { isSecretKey, type Reads, withoutContent } from '@etcd-ops/actions/browse';
 import type { Session } from '../access/session.ts';
 import { acceptsGzip } from './accepts-gzip.ts';
-import { answer } from './answers.ts';
+import { answer, clusterAnswer, momentAnswer } from './answers.ts';
 import { HttpProblem } from './refusal.ts';
 
 /** @throws HttpProblem SECRET_HIDDEN for a Secret without the right to its value. */
@@ -64,21 +63,16 @@ export function routes(reads: Reads): FastifyPluginAsyncZod {
         clusters: (await reads.clusters()).filter(({ name }) => session.can('see', name)),
       }),
     );
-    const ofCluster = { params: clusterPathSchema };
     app.get(
       '/clusters/:cluster/timeline',
-      { config: { needs: 'see' }, schema: { ...answer('What can be restored', timelineSchema), ...ofCluster } },
+      { config: { needs: 'see' }, schema: clusterAnswer('What can be restored', timelineSchema) },
       async ({ params }) => await reads.timeline(params.cluster),
     );
     app.get(
       '/clusters/:cluster/activity',
       {
         config: { needs: 'see' },
-        schema: {
-          ...answer('Writes and deletes by time', activitySchema),
-          ...ofCluster,
-          querystring: activityQuerySchema,
-        },
+        schema: { ...clusterAnswer('Writes and deletes by time', activitySchema), querystring: activityQuerySchema },
       },
       async ({ params, query }) => await reads.activity(params.cluster, query),
     );
@@ -86,7 +80,7 @@ export function routes(reads: Reads): FastifyPluginAsyncZod {
       '/clusters/:cluster/moments',
       {
         config: { needs: 'see' },
-        schema: { ...answer('Finds one moment', momentSchema), ...ofCluster, querystring: findMomentQuerySchema },
+        schema: { ...clusterAnswer('Finds one moment', momentSchema), querystring: findMomentQuerySchema },
       },
       async ({ params, query }) => await reads.findMoment(params.cluster, query),
     );
@@ -94,7 +88,7 @@ export function routes(reads: Reads): FastifyPluginAsyncZod {
       '/clusters/:cluster/history',
       {
         config: { needs: 'read' },
-        schema: { ...answer('The versions of a key', historySchema), ...ofCluster, querystring: historyQuerySchema },
+        schema: { ...clusterAnswer('The versions of a key', historySchema), querystring: historyQuerySchema },
       },
       async ({ params, query, session }) => {
         const hasSecretName = isSecretKey(keyBytes(query.key));
@@ -114,12 +108,11 @@ export function routes(reads: Reads): FastifyPluginAsyncZod {
 /** Routes that browse a moment: the keys of a cluster at one revision of its backups. */
 function momentRoutes(reads: Reads): FastifyPluginAsyncZod {
   return async (app) => {
-    const ofMoment = { params: momentPathSchema };
     app.get(
       '/',
       {
         config: { needs: 'see' },
-        schema: { ...answer('Opens the moment, and tells how far that is', openingSchema), ...ofMoment },
+        schema: momentAnswer('Opens the moment, and tells how far that is', openingSchema),
       },
       async ({ params }) => await reads.open(params),
     );
@@ -127,11 +120,7 @@ function momentRoutes(reads: Reads): FastifyPluginAsyncZod {
       '/tree',
       {
         config: { needs: 'see' },
-        schema: {
-          ...answer('One level of the tree of keys', treePageSchema),
-          ...ofMoment,
-          querystring: treeQuerySchema,
-        },
+        schema: { ...momentAnswer('One level of the tree of keys', treePageSchema), querystring: treeQuerySchema },
       },
       async (request, reply) => {
         const { params, query } = request;
@@ -146,11 +135,7 @@ function momentRoutes(reads: Reads): FastifyPluginAsyncZod {
       '/keys',
       {
         config: { needs: 'see' },
-        schema: {
-          ...answer('Keys that contain a text', searchPageSchema),
-          ...ofMoment,
-          querystring: searchQuerySchema,
-        },
+        schema: { ...momentAnswer('Keys that contain a text', searchPageSchema), querystring: searchQuerySchema },
       },
       async ({ params, query }) => await reads.search(params, query),
     );
@@ -158,7 +143,7 @@ function momentRoutes(reads: Reads): FastifyPluginAsyncZod {
       '/value',
       {
         config: { needs: 'read' },
-        schema: { ...answer('The value of a key', valueSchema), ...ofMoment, querystring: valueQuerySchema },
+        schema: { ...momentAnswer('The value of a key', valueSchema), querystring: valueQuerySchema },
       },
       async ({ params, query, session }) => {
         const hasSecretName = isSecretKey(keyBytes(query.key));
@@ -183,8 +168,7 @@ function fullScanRoutes(reads: Reads): FastifyPluginAsyncZod {
       {
         config: { needs: 'read' },
         schema: {
-          ...answer('Keys whose value contains a text; of Secrets only with the right to them', searchPageSchema),
-          params: momentPathSchema,
+          ...momentAnswer('Keys whose value contains a text; of Secrets only with the right to them', searchPageSchema),
           body: searchQuerySchema,
         },
       },
@@ -196,8 +180,7 @@ function fullScanRoutes(reads: Reads): FastifyPluginAsyncZod {
       {
         config: { needs: 'see' },
         schema: {
-          ...answer('What takes the space, and what grew since an earlier moment', usageSchema),
-          params: momentPathSchema,
+          ...momentAnswer('What takes the space, and what grew since an earlier moment', usageSchema),
           querystring: usageQuerySchema,
         },
       },
@@ -213,11 +196,7 @@ function deletedRoutes(reads: Reads): FastifyPluginAsyncZod {
       '/clusters/:cluster/deleted',
       {
         config: { needs: 'see' },
-        schema: {
-          ...answer('What was deleted, newest first', deletedSchema),
-          params: clusterPathSchema,
-          querystring: deletedQuerySchema,
-        },
+        schema: { ...clusterAnswer('What was deleted, newest first', deletedSchema), querystring: deletedQuerySchema },
       },
       async ({ params, query }) => await reads.deleted(params.cluster, query),
     );

@@ -1,7 +1,7 @@
 import { fleetTasksSchema, type FleetTasks } from '@etcd-ops/http-api';
+import type { ProgressMemory } from '@etcd-ops/service-kit/progress';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
 import { listTasks } from '../fleet/describe-cluster.ts';
-import type { RunningTasks } from '../fleet/running-tasks.ts';
 import { answer } from './answers.ts';
 import { describeFor, type FleetRoutesOptions } from './fleet-routes.ts';
 
@@ -11,9 +11,9 @@ const ORDER = ['running', 'failed', 'done'];
 /** Serves `GET /tasks`: the running and last finished tasks of all clusters that the user may see. */
 export function taskRoutes({
   lines,
-  running,
+  progress,
   describeFailure,
-}: FleetRoutesOptions & { running: RunningTasks }): FastifyPluginAsyncZod {
+}: FleetRoutesOptions & { progress: ProgressMemory }): FastifyPluginAsyncZod {
   return async (app) => {
     app.get(
       '/tasks',
@@ -24,7 +24,7 @@ export function taskRoutes({
         const tasks = clusters
           .filter(({ cluster }) => session.can('see', cluster))
           .flatMap((report) =>
-            listTasks(report, running.of(report.cluster), describe).map((task) => ({
+            listTasks(report, progress.runningIn(report.cluster), describe).map((task) => ({
               ...task,
               cluster: report.cluster,
             })),

@@ -26,7 +26,7 @@ import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
 import { kubeTargetName, type KubeTarget } from '../undo/kube-target.ts';
 import type { PlanSeal } from '../undo/plan-seal.ts';
 import { progressLines, summarizeOutcome } from '../undo/summarize-outcome.ts';
-import { answer } from './answers.ts';
+import { momentAnswer } from './answers.ts';
 import { liveIn, type LiveClusters } from './live-routes.ts';
 import { answerWithProgress, PROGRESS } from './progress-lines.ts';
 import { HttpProblem, refuseFor } from './refusal.ts';
@@ -51,8 +51,7 @@ export function undeleteRoutes(services: UndeleteServices): FastifyPluginAsyncZo
       {
         config: { needs: 'see' },
         schema: {
-          ...answer('What undelete would write; writes nothing', undeleteSummarySchema),
-          params: momentPathSchema,
+          ...momentAnswer('What undelete would write; writes nothing', undeleteSummarySchema),
           body: planRequestSchema,
         },
       },

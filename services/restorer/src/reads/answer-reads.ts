@@ -18,7 +18,8 @@ import {
   type SentWarnings,
 } from '@etcd-ops/core';
 import type { NotedEntry } from '@etcd-ops/kubernetes/objects';
-import { parseBackupMoment, wrongRequest } from './moment-of-word.ts';
+import { usage } from '../request-errors.ts';
+import { parseBackupMoment } from './moment-of-word.ts';
 import { openFlushed, openPlanned, openRequested, type ReadContext } from './read-context.ts';
 import type { ListedPart, ReadPart } from './read-parts.ts';
 
@@ -43,7 +44,7 @@ export async function* answerGet(request: GetRequest, context: ReadContext): Par
 /** Answers `etcdops.history`. */
 export async function* answerHistory(request: HistoryRequest, context: ReadContext): Parts {
   if (request.time !== undefined && request.revision !== undefined) {
-    throw wrongRequest({
+    throw usage({
       en: 'Name a time or a revision to end with, not both',
       zh: '结束位置只能是时间或 revision 之一',
     });

@@ -1,6 +1,6 @@
 import type { BackupWord } from '@etcd-ops/actions/reads';
-import { EtcdOpsError, type LocalizedText } from '@etcd-ops/core';
 import { parseMomentWord, TimeError, type MomentWord } from '@etcd-ops/texts/parse';
+import { usage } from '../request-errors.ts';
 
 /**
  * Parses a point in the backups as a user types it for `etcd-ops diff`: `latest`, a time, a revision, or `184467@2` for a revision of
@@ -29,18 +29,8 @@ function invalidMomentError(
     zh: '请写时间、revision、某条时间线的 revision（184467@2）、固定点或 latest',
   },
 ): Error {
-  return wrongRequest({
+  return usage({
     en: `${JSON.stringify(typed)} is no moment: ${why.en}`,
     zh: `${JSON.stringify(typed)} 不是时刻：${why.zh}`,
-  });
-}
-
-export function wrongRequest(message: LocalizedText): EtcdOpsError {
-  return new EtcdOpsError('USAGE', {
-    message,
-    remedy: {
-      en: 'docs/internals/MESSAGES.md lists the fields of each request.',
-      zh: 'docs/internals/MESSAGES.md 列出了各请求的字段。',
-    },
   });
 }

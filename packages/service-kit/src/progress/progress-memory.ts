@@ -1,32 +1,31 @@
 import { PROGRESS_SUBJECTS, progressSchema, type Bus, type Progress } from '@etcd-ops/bus';
-import { monotonicMs } from '@etcd-ops/core';
+import { monotonicMs, tryParseJson } from '@etcd-ops/core';
 
 /** Workers report at least every few seconds; a silent task has ended or is waiting. */
 const SILENT_MS = 15_000;
 const TASKS_MAX = 1_000;
 
-/** The latest progress of each running task, as workers report it. */
-export class RunningTasks implements Disposable {
+/** Latest progress per task. Progress messages are not persisted, so the restorer and the gateway answer status requests from here. */
+export class ProgressMemory implements Disposable {
   readonly #last = new Map<string, { progress: Progress; atMs: number }>();
   readonly #stop: () => void;
 
   constructor(bus: Bus) {
     const subscription = bus.nc.subscribe(PROGRESS_SUBJECTS, {
       callback: (error, message) => {
-        if (error !== null) return;
-        try {
-          this.#note(progressSchema.parse(message.json()));
-        } catch {
-          // From a later version; the task is shown without progress.
-        }
+        if (error === null) this.#note(message.string());
       },
     });
-    // A refusal shows in the connection's status; tasks are then shown without progress.
+    // A refusal shows in the connection's status; task states are reported without progress.
     subscription.closed.catch(() => {});
     this.#stop = () => subscription.unsubscribe();
   }
 
-  of(cluster: string): Progress[] {
+  of(taskId: string): Progress | undefined {
+    return this.#last.get(taskId)?.progress;
+  }
+
+  runningIn(cluster: string): Progress[] {
     return [...this.#last.values()]
       .filter(({ progress, atMs }) => progress.cluster === cluster && monotonicMs() - atMs < SILENT_MS)
       .map(({ progress }) => progress);
@@ -36,10 +35,14 @@ export class RunningTasks implements Disposable {
     this.#stop();
   }
 
-  #note(progress: Progress): void {
+  #note(text: string): void {
+    const progress = progressSchema.safeParse(tryParseJson(text)).data;
+    // A message of a later version is ignored, and its task is shown without progress.
+    if (progress === undefined) return;
     this.#last.delete(progress.taskId);
     this.#last.set(progress.taskId, { progress, atMs: monotonicMs() });
+    if (this.#last.size <= TASKS_MAX) return;
     const [oldest] = this.#last.keys();
-    if (this.#last.size > TASKS_MAX) this.#last.delete(oldest!);
+    if (oldest !== undefined) this.#last.delete(oldest);
   }
 }

@@ -1,0 +1,1 @@
+export { ProgressMemory } from './progress-memory.ts';
