@@ -25,6 +25,11 @@ export interface DocumentKind<T> {
   damage: SpecificCode;
 }
 
+/** Describes a kind of record in a repository. All of them are still in their first version. */
+export function recordKind<T>(name: string, schema: () => z.ZodType<T>): DocumentKind<T> {
+  return { name, version: 1, schema, damage: 'MANIFEST_DAMAGED' };
+}
+
 /**
  * Encodes a document as JSON with two spaces, a `checksum` as the last field and a final newline. The checksum is the SHA-256 (hex) of the
  * canonical JSON of all other fields: keys in ascending order, no white space. It therefore also covers fields that a reader does not know.

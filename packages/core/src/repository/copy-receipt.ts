@@ -4,7 +4,7 @@ import {
   DOCUMENT_BYTES_MAX,
   encodeDocument,
   LaterFormatError,
-  type DocumentKind,
+  recordKind,
 } from '../base/checked-json.ts';
 import { countField, timeField } from '../base/document-fields.ts';
 import { isEtcdOpsError } from '../base/errors.ts';
@@ -31,12 +31,7 @@ const receiptSchema = lazily(() =>
 );
 export type CopyReceipt = z.infer<ReturnType<typeof receiptSchema>>;
 
-const RECEIPT: DocumentKind<CopyReceipt> = {
-  name: 'receipt',
-  version: 1,
-  schema: receiptSchema,
-  damage: 'MANIFEST_DAMAGED',
-};
+const RECEIPT = recordKind('receipt', receiptSchema);
 
 /** Returns the key of the source's receipt for a destination, or without a destination that of the replica's own. */
 export function receiptKey(cluster: string, destination?: string): string {

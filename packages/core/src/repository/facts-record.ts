@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { decodeDocument, encodeDocument, type DocumentKind } from '../base/checked-json.ts';
+import { decodeDocument, encodeDocument, recordKind } from '../base/checked-json.ts';
 import { countField, idField, revisionField, timeField, timelineField } from '../base/document-fields.ts';
 import { lazily } from '../base/lazily.ts';
 import { decodeClusterName, encodeClusterName } from './keys/cluster-name.ts';
@@ -41,12 +41,7 @@ export const factsRecordSchema = lazily(() =>
 export type FactsRecord = z.infer<ReturnType<typeof factsRecordSchema>>;
 export type FactSample = FactsRecord['samples'][number];
 
-const KIND: DocumentKind<FactsRecord> = {
-  name: 'record of facts',
-  version: 1,
-  schema: factsRecordSchema,
-  damage: 'MANIFEST_DAMAGED',
-};
+const KIND = recordKind('record of facts', factsRecordSchema);
 
 /** Returns the key and the bytes of a record. The same record gives the same object. */
 export function encodeFacts(record: FactsRecord): { key: string; body: Buffer } {

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { CODECS } from '../formats/codec/codec.ts';
 import { FINGERPRINT, RECIPIENTS_MAX } from '../formats/encryption/recipients.ts';
 import { SEALED_DIGEST } from '../formats/encryption/sealed-digest.ts';
-import { decodeDocument, encodeDocument, type DocumentKind } from '../base/checked-json.ts';
+import { decodeDocument, encodeDocument, recordKind } from '../base/checked-json.ts';
 import {
   countField,
   idField,
@@ -141,12 +141,7 @@ export const fullManifestSchema = lazily(() =>
 
 export type FullManifest = z.infer<ReturnType<typeof fullManifestSchema>>;
 
-const KIND: DocumentKind<FullManifest> = {
-  name: 'manifest',
-  version: 1,
-  schema: fullManifestSchema,
-  damage: 'MANIFEST_DAMAGED',
-};
+const KIND = recordKind('manifest', fullManifestSchema);
 
 /** Encodes a manifest deterministically. Throws (a programming error) when a field is missing, invalid or unknown. */
 export function encodeManifest(manifest: FullManifest): Buffer {

@@ -7,7 +7,7 @@ import {
   DOCUMENT_BYTES_MAX,
   encodeDocument,
   LaterFormatError,
-  type DocumentKind,
+  recordKind,
 } from '../base/checked-json.ts';
 import { countField, revisionField, timelineField } from '../base/document-fields.ts';
 import { orError } from '../base/errors.ts';
@@ -40,12 +40,7 @@ export interface StoredPromise {
   isOfLaterFormat?: boolean;
 }
 
-const KIND: DocumentKind<PromiseRecord> = {
-  name: 'promise',
-  version: 1,
-  schema: promiseRecordSchema,
-  damage: 'MANIFEST_DAMAGED',
-};
+const KIND = recordKind('promise', promiseRecordSchema);
 
 export async function listPromises(
   store: ObjectStore,

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { decodeDocument, DOCUMENT_BYTES_MAX, encodeDocument, type DocumentKind } from '../base/checked-json.ts';
+import { decodeDocument, DOCUMENT_BYTES_MAX, encodeDocument, recordKind } from '../base/checked-json.ts';
 import { countField, idField, timeField, timelineField } from '../base/document-fields.ts';
 import { isEtcdOpsError } from '../base/errors.ts';
 import { lazily } from '../base/lazily.ts';
@@ -94,18 +94,8 @@ export const timelineRecordSchema = lazily(() =>
 );
 export type TimelineRecord = z.infer<ReturnType<typeof timelineRecordSchema>>;
 
-const CLUSTER_KIND: DocumentKind<ClusterRecord> = {
-  name: 'cluster.json',
-  version: 1,
-  schema: clusterRecordSchema,
-  damage: 'MANIFEST_DAMAGED',
-};
-const TIMELINE_KIND: DocumentKind<TimelineRecord> = {
-  name: 'timeline.json',
-  version: 1,
-  schema: timelineRecordSchema,
-  damage: 'MANIFEST_DAMAGED',
-};
+const CLUSTER_KIND = recordKind('cluster.json', clusterRecordSchema);
+const TIMELINE_KIND = recordKind('timeline.json', timelineRecordSchema);
 
 export function encodeClusterRecord(record: ClusterRecord): Buffer {
   return encodeDocument(CLUSTER_KIND, record);

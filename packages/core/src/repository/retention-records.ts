@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { decodeDocument, encodeDocument, type DocumentKind } from '../base/checked-json.ts';
+import { decodeDocument, encodeDocument, recordKind } from '../base/checked-json.ts';
 import { countField, revisionField, timeField, timelineField } from '../base/document-fields.ts';
 import { lazily } from '../base/lazily.ts';
 
@@ -81,12 +81,9 @@ export const markRecordSchema = lazily(() =>
 );
 export type MarkRecord = z.infer<ReturnType<typeof markRecordSchema>>;
 
-function kindOf<T>(name: string, schema: () => z.ZodType<T>): DocumentKind<T> {
-  return { name, version: 1, schema, damage: 'MANIFEST_DAMAGED' };
-}
-const PIN = kindOf('pin', pinRecordSchema);
-const HOLD = kindOf('hold', holdRecordSchema);
-const MARK = kindOf('mark', markRecordSchema);
+const PIN = recordKind('pin', pinRecordSchema);
+const HOLD = recordKind('hold', holdRecordSchema);
+const MARK = recordKind('mark', markRecordSchema);
 
 export function encodePin(record: PinRecord): Buffer {
   return encodeDocument(PIN, record);

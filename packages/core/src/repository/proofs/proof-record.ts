@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { decodeDocument, encodeDocument, type DocumentKind } from '../../base/checked-json.ts';
+import { decodeDocument, encodeDocument, recordKind } from '../../base/checked-json.ts';
 import {
   countField,
   revisionField,
@@ -129,12 +129,7 @@ export const proofRecordSchema = lazily(() =>
 );
 export type ProofRecord = z.infer<ReturnType<typeof proofRecordSchema>>;
 
-const KIND: DocumentKind<ProofRecord> = {
-  name: 'proof record',
-  version: 1,
-  schema: proofRecordSchema,
-  damage: 'MANIFEST_DAMAGED',
-};
+const KIND = recordKind('proof record', proofRecordSchema);
 
 /** Encodes a proof deterministically. Throws (a programming error) when a field is missing, invalid or unknown. */
 export function encodeProofRecord(record: ProofRecord): Buffer {

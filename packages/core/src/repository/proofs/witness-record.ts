@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { decodeDocument, encodeDocument, type DocumentKind } from '../../base/checked-json.ts';
+import { decodeDocument, encodeDocument, recordKind } from '../../base/checked-json.ts';
 import { countField, idField, revisionField, textField, timeField, timelineField } from '../../base/document-fields.ts';
 import { lazily } from '../../base/lazily.ts';
 
@@ -30,12 +30,7 @@ export const witnessRecordSchema = lazily(() =>
 );
 export type WitnessRecord = z.infer<ReturnType<typeof witnessRecordSchema>>;
 
-const KIND: DocumentKind<WitnessRecord> = {
-  name: 'witness',
-  version: 1,
-  schema: witnessRecordSchema,
-  damage: 'MANIFEST_DAMAGED',
-};
+const KIND = recordKind('witness', witnessRecordSchema);
 
 /** Encodes a witness deterministically. Throws (a programming error) when a field is missing, invalid or unknown. */
 export function encodeWitness(witness: WitnessRecord): Buffer {

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
-import { decodeDocument, DOCUMENT_BYTES_MAX, encodeDocument, type DocumentKind } from '../../base/checked-json.ts';
+import { decodeDocument, DOCUMENT_BYTES_MAX, encodeDocument, recordKind } from '../../base/checked-json.ts';
 import { countField, idField, textField } from '../../base/document-fields.ts';
 import { lazily } from '../../base/lazily.ts';
 import { fetchAll } from '../../base/prefetch.ts';
@@ -26,12 +26,7 @@ const standbySchema = lazily(() =>
 );
 export type StandbyRecord = z.infer<ReturnType<typeof standbySchema>>;
 
-const KIND: DocumentKind<StandbyRecord> = {
-  name: 'standby record',
-  version: 1,
-  schema: standbySchema,
-  damage: 'MANIFEST_DAMAGED',
-};
+const KIND = recordKind('standby record', standbySchema);
 
 function standbyKey(cluster: string, host: string): string {
   return writerKey({

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { decodeDocument, encodeDocument, type DocumentKind } from '../../base/checked-json.ts';
+import { decodeDocument, encodeDocument, recordKind } from '../../base/checked-json.ts';
 import { decodeClusterName, encodeClusterName } from '../keys/cluster-name.ts';
 import { countField, idField, textField, timeField, timelineField } from '../../base/document-fields.ts';
 import { lazily } from '../../base/lazily.ts';
@@ -80,12 +80,7 @@ export const writerRecordSchema = lazily(() =>
 );
 export type WriterRecord = z.infer<ReturnType<typeof writerRecordSchema>>;
 
-const KIND: DocumentKind<WriterRecord> = {
-  name: 'writer record',
-  version: 1,
-  schema: writerRecordSchema,
-  damage: 'MANIFEST_DAMAGED',
-};
+const KIND = recordKind('writer record', writerRecordSchema);
 
 export function encodeWriter(record: WriterRecord): Buffer {
   return encodeDocument(KIND, record);
