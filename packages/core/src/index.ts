@@ -3,7 +3,7 @@ export { parseEnvironmentFile } from './base/environment-file.ts';
 export { firstIndex } from './base/first-index.ts';
 export { PackBehind } from './repository/pack-behind.ts';
 export { Random } from './base/random.ts';
-export { ByteSlice } from './base/byte-slice.ts';
+export { asBuffer, ByteSlice } from './base/byte-slice.ts';
 export { readFileAhead } from './base/file-copy/copy-with-hash.ts';
 export { fileDigest } from './base/file-digest.ts';
 export { tryParseJson, tryReadJson } from './base/lenient-json.ts';
@@ -368,7 +368,6 @@ export {
   readStandbys,
   renewStandby,
   retireStandby,
-  type StandbyRecord,
 } from './repository/writers/standbys.ts';
 export { decodeWriter, encodeWriter, writerKey, type WriterRecord } from './repository/writers/writer-record.ts';
 export {

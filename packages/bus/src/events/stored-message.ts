@@ -1,4 +1,5 @@
 import type { Msg, MsgHdrs, SeqMsgRequest, StoredMsg } from 'nats';
+import { asBuffer } from '@etcd-ops/core';
 import { API_ERROR, isApiError, toBusError } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
 import { eventsStream, eventsSubject } from '../names.ts';
@@ -59,8 +60,4 @@ async function get(cluster: string, ask: () => Promise<StoredMsg>): Promise<Stor
     if (isApiError(error, API_ERROR.messageNotFound)) return undefined;
     throw toBusError(error, `Reading the event stream of ${cluster}`);
   }
-}
-
-export function asBuffer(bytes: Uint8Array): Buffer {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }

@@ -1,11 +1,12 @@
 import { DeliverPolicy, type Msg } from 'nats';
+import { asBuffer } from '@etcd-ops/core';
 import { cancelled, toBusError } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
 import { eventsStream, eventsSubject } from '../names.ts';
 import { pull } from '../pull-request.ts';
 import { createReadingConsumer, deleteReadingConsumer } from '../reading-consumer.ts';
 import type { Skipped } from './part-joiner.ts';
-import { asBuffer, firstSequenceFrom, messageAtLeader, messageAtReplica, type StoredEvent } from './stored-message.ts';
+import { firstSequenceFrom, messageAtLeader, messageAtReplica, type StoredEvent } from './stored-message.ts';
 import { streamFacts, type StreamFacts } from './stream-facts.ts';
 
 /** Up to this many messages, single requests are faster than creating a consumer. */

@@ -1,6 +1,6 @@
 import { describeError, EtcdOpsError, makeDirectories, pollUntil, tryReadJson } from '@etcd-ops/core';
 import { randomBytes } from 'node:crypto';
-import { chmod, mkdir, open, readdir, readFile, rename, rm } from 'node:fs/promises';
+import { chmod, mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { z } from 'zod';
@@ -223,12 +223,7 @@ async function readPorts(run: string): Promise<{ url: string; pid: number } | un
 async function writePrivately(path: string, text: string): Promise<void> {
   const temporary = `${path}.part`;
   await rm(temporary, { force: true });
-  const file = await open(temporary, 'wx', 0o600);
-  try {
-    await file.writeFile(text);
-  } finally {
-    await file.close();
-  }
+  await writeFile(temporary, text, { flag: 'wx', mode: 0o600 });
   await rename(temporary, path);
 }
 

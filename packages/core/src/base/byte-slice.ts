@@ -8,7 +8,7 @@ export class ByteSlice {
   end = 0;
 
   static of(bytes: Uint8Array): ByteSlice {
-    return new ByteSlice().move(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length), 0, bytes.length);
+    return new ByteSlice().move(asBuffer(bytes), 0, bytes.length);
   }
 
   get length(): number {
@@ -30,4 +30,9 @@ export class ByteSlice {
   view(): Buffer {
     return this.bytes.subarray(this.start, this.end);
   }
+}
+
+/** Returns the same bytes as a Buffer, without a copy. */
+export function asBuffer(bytes: Uint8Array): Buffer {
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 }

@@ -1,4 +1,5 @@
 import {
+  firstIndex,
   isEtcdOpsError,
   openStoredDelta,
   reachedMsOf,
@@ -34,13 +35,8 @@ async function unlessDamaged<Item>(read: () => Promise<readonly Item[]>): Promis
 
 /** Returns when a revision was observed. `times` are those of its delta, preceded by the last known time before that delta. */
 export function timeAmong(times: readonly ObservedTime[], revision: Revision): RevisionTime | undefined {
-  let [low, high] = [1, times.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (times[middle]!.revision < revision) low = middle + 1;
-    else high = middle;
-  }
-  const [before, seen] = [times[low - 1], times[low]];
+  const index = firstIndex(times.length, (at) => at > 0 && times[at]!.revision >= revision);
+  const [before, seen] = [times[index - 1], times[index]];
   if (before === undefined || seen === undefined) return undefined;
   // Many revisions that arrive together after a pause may be a catch-up, and thus much older. A few may be the start of a fast loop.
   const count = seen.revision - before.revision;

@@ -1,4 +1,4 @@
-import { EtcdOpsError, type KeyRange, type KeyValue, type Moment } from '@etcd-ops/core';
+import { asBuffer, EtcdOpsError, type KeyRange, type KeyValue, type Moment } from '@etcd-ops/core';
 import type { EncryptionConfig } from '@etcd-ops/kubernetes/encryption';
 import { isBeingDeleted, isUninstalling } from '@etcd-ops/kubernetes/objects';
 import { relatedKeys } from './collect-related.ts';
@@ -46,7 +46,7 @@ export async function collectKeys(
   let bytes = 0;
   const read = ({ key, value, modRevision, createRevision, lease }: KeyValue): DecodedKey =>
     decodeKey(
-      { key: bufferOf(key), value: bufferOf(value), modRevision, createRevision, lease },
+      { key: asBuffer(key), value: asBuffer(value), modRevision, createRevision, lease },
       registryPrefixes,
       encryption,
     );
@@ -68,10 +68,6 @@ export async function collectKeys(
     if (!saved.has(nameOfKey(found.key))) await add(found, role);
   }
   return [...saved.values()];
-}
-
-function bufferOf(bytes: Uint8Array): Buffer {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 }
 
 /**

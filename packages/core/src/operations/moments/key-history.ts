@@ -1,4 +1,5 @@
 import { asDamageOf } from '../../base/damaged-object.ts';
+import { firstIndex } from '../../base/first-index.ts';
 import { Yielder } from '../../base/yielding.ts';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import type { ObservedTime } from '../../formats/delta/delta-format.ts';
@@ -141,14 +142,7 @@ interface TimeOfRevision {
 
 /** Times ascend with revisions: the first one at or after the revision is the closest certain one. */
 function timeIn(times: readonly ObservedTime[], wanted: Revision): TimeOfRevision {
-  let low = 0;
-  let high = times.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (times[middle]!.revision < wanted) low = middle + 1;
-    else high = middle;
-  }
-  const reachedMs = times[low]?.observedMs;
+  const reachedMs = times[firstIndex(times.length, (index) => times[index]!.revision >= wanted)]?.observedMs;
   return {
     reachedMs: reachedMs === 0 ? undefined : reachedMs,
     isTimeClose: reachedMs !== undefined && reachedMs !== 0,
