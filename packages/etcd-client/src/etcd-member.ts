@@ -32,29 +32,17 @@ import {
   type EtcdAlarm,
   type MemberInfo,
   type ResponseHeader,
+  type StatusAnswer,
 } from './wire/responses.ts';
 
 /** HashKV and Defragment read the whole database: minutes for a large one on a slow disk. */
 export const LONG_REQUEST_TIMEOUT_MS = 10 * 60_000;
 
-export interface MemberStatus {
+export interface MemberStatus extends Omit<StatusAnswer, 'header'> {
   clusterId: bigint;
   memberId: bigint;
-  version: string;
-  dbBytes: number;
-  dbInUseBytes: number;
-  /** 0n: the member knows no leader. */
-  leaderId: bigint;
   isLeader: boolean;
-  isLearner: boolean;
-  raftIndex: bigint;
-  raftAppliedIndex: bigint;
-  raftTerm: bigint;
   revision: number;
-  /** Problems the member reports: alarms, no leader. */
-  errors: string[];
-  /** Undefined before etcd 3.6. */
-  quotaBytes?: number;
 }
 
 export interface HashKv {

@@ -6,7 +6,6 @@ export interface Segment {
   readonly first: number;
   /** Infinity for the tail, which stays open. */
   readonly last: number;
-  readonly isTail: boolean;
   /** Its last revision has arrived completely, or etcd ended it. */
   arrived: boolean;
   canceled?: { compactRevision: number; reason: string };
@@ -75,7 +74,7 @@ export class SegmentQueue {
       return undefined;
     }
     const last = isTail ? Infinity : first + segmentRevisions - 1;
-    const segment: Segment = { watchId: this.#nextId++, first, last, isTail, arrived: false };
+    const segment: Segment = { watchId: this.#nextId++, first, last, arrived: false };
     this.#segments.push({ segment, waiting: [], bytes: 0 });
     this.#nextRevision = last + 1;
     return segment;

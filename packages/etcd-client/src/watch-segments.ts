@@ -36,7 +36,7 @@ export class SegmentedWatch {
   readonly #clip = { first: 0, last: 0, rows: 0 };
   /** The metadata of a partly received response. */
   #begun: WatchPeek | undefined;
-  #resolve!: (end: WatchEnd) => void;
+  readonly #closing = Promise.withResolvers<WatchEnd>();
   #call: MessageCall | undefined;
   #silenceTimer: ResponseTimer | undefined;
   readonly #creating = new Set<number>();
@@ -54,9 +54,7 @@ export class SegmentedWatch {
     this.#onHeader = onHeader;
     this.#queue = new SegmentQueue(options.startRevision, options.headRevision, options.segments);
     this.#scanner = new WatchScanner(clipped(options.sink, this.#clip));
-    this.closed = new Promise((resolve) => {
-      this.#resolve = resolve;
-    });
+    this.closed = this.#closing.promise;
     options.signal?.addEventListener('abort', this.#abort, { once: true });
     if (options.signal?.aborted === true) this.cancel();
     else void this.#open();
@@ -240,7 +238,7 @@ export class SegmentedWatch {
     this.#silenceTimer?.clear();
     this.#options.signal?.removeEventListener('abort', this.#abort);
     this.#call?.cancel();
-    reportEnd(end, this.#resolve);
+    reportEnd(end, this.#closing.resolve);
   }
 }
 

@@ -53,7 +53,7 @@ export class Watch {
   readonly #options: WatchOptions;
   readonly #scanner: WatchScanner;
   readonly #onHeader: (header: ResponseHeader) => void;
-  #resolve!: (end: WatchEnd) => void;
+  readonly #closing = Promise.withResolvers<WatchEnd>();
   #call: MessageCall | undefined;
   #token: CallToken | undefined;
   #createTimer: ResponseTimer | undefined;
@@ -70,9 +70,7 @@ export class Watch {
     this.#options = options;
     this.#onHeader = onHeader;
     this.#scanner = new WatchScanner(options.sink);
-    this.closed = new Promise((resolve) => {
-      this.#resolve = resolve;
-    });
+    this.closed = this.#closing.promise;
     options.signal?.addEventListener('abort', this.#abort, { once: true });
     if (options.signal?.aborted === true) this.cancel();
     else void this.#open();
@@ -218,6 +216,6 @@ export class Watch {
     this.#createTimer?.clear();
     this.#options.signal?.removeEventListener('abort', this.#abort);
     this.#call?.cancel();
-    reportEnd(end, this.#resolve);
+    reportEnd(end, this.#closing.resolve);
   }
 }

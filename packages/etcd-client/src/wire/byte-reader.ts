@@ -148,3 +148,14 @@ export class ByteReader {
 export function malformed(rule: string): EtcdOpsError {
   return new EtcdOpsError('ETCD_FAILED', { message: `A message of etcd is malformed: ${rule}` });
 }
+
+/** Calls `visit` for each field, and skips the value if `visit` has not read it. A value has at least one byte. */
+export function forEachField(bytes: Buffer, visit: (field: number, reader: ByteReader) => void): void {
+  const reader = new ByteReader(bytes);
+  while (!reader.done) {
+    const tag = reader.tag();
+    const start = reader.position;
+    visit(tag >>> 3, reader);
+    if (reader.position === start) reader.skip(tag);
+  }
+}

@@ -5,12 +5,8 @@ import { encodeRange, type RangeQuestion } from './requests.ts';
 /** Field numbers are those of etcd's api/etcdserverpb/rpc.proto. */
 
 /** A put, or without a value a deletion, on the condition that the key is at a revision; 0: that it does not exist. */
-export interface GuardedPut {
-  key: Uint8Array;
-  value: Uint8Array | undefined;
+export interface GuardedPut extends KeyWrite {
   expectedModRevision: number;
-  /** 0n: none. */
-  lease: bigint;
 }
 
 /** Compare.CompareTarget; the result EQUAL is 0, which is left out. */

@@ -1,5 +1,5 @@
-import { scanKeyValue } from '@etcd-ops/core';
-import { ByteReader } from './byte-reader.ts';
+import { asBuffer, scanKeyValue } from '@etcd-ops/core';
+import { forEachField } from './byte-reader.ts';
 import { decodeHeader } from './responses.ts';
 
 /** Field numbers are those of etcd's api/etcdserverpb/rpc.proto. Unknown fields are skipped. */
@@ -24,24 +24,17 @@ export interface RangeAnswer {
 /** Decodes a RangeResponse. The values are views into the answer. */
 export function decodeRange(bytes: Buffer): RangeAnswer {
   const answer: RangeAnswer = { keys: [], more: false, count: 0 };
-  const reader = new ByteReader(bytes);
-  while (!reader.done) {
-    const tag = reader.tag();
-    if (tag >>> 3 === 2) answer.keys.push(foundKey(reader.view()));
-    else if (tag >>> 3 === 3) answer.more = reader.boolean();
-    else if (tag >>> 3 === 4) answer.count = reader.signedNumber();
-    else reader.skip(tag);
-  }
+  forEachField(bytes, (field, reader) => {
+    if (field === 2) answer.keys.push(foundKey(reader.view()));
+    else if (field === 3) answer.more = reader.boolean();
+    else if (field === 4) answer.count = reader.signedNumber();
+  });
   return answer;
 }
 
 function foundKey(bytes: Buffer): FoundKey {
   const { key, value, createRevision, modRevision, lease } = scanKeyValue(bytes);
-  return { key: bufferOf(key), value: bufferOf(value), createRevision, modRevision, lease };
-}
-
-function bufferOf(bytes: Uint8Array): Buffer {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+  return { key: asBuffer(key), value: asBuffer(value), createRevision, modRevision, lease };
 }
 
 export interface TransactionAnswer {
@@ -55,44 +48,33 @@ export interface TransactionAnswer {
 
 export function decodeTransaction(bytes: Buffer): TransactionAnswer {
   const answer: TransactionAnswer = { clusterId: 0n, revision: 0, succeeded: false, ranges: [] };
-  const reader = new ByteReader(bytes);
-  while (!reader.done) {
-    const tag = reader.tag();
-    if (tag >>> 3 === 1) ({ clusterId: answer.clusterId, revision: answer.revision } = decodeHeader(reader.view()));
-    else if (tag >>> 3 === 2) answer.succeeded = reader.boolean();
-    else if (tag >>> 3 === 3) {
-      const operation = new ByteReader(reader.view());
-      while (!operation.done) {
-        const inner = operation.tag();
-        if (inner >>> 3 === 1) answer.ranges.push(decodeRange(operation.view()));
-        else operation.skip(inner);
-      }
-    } else reader.skip(tag);
-  }
+  forEachField(bytes, (field, reader) => {
+    if (field === 1) ({ clusterId: answer.clusterId, revision: answer.revision } = decodeHeader(reader.view()));
+    else if (field === 2) answer.succeeded = reader.boolean();
+    else if (field === 3) {
+      forEachField(reader.view(), (inner, operation) => {
+        if (inner === 1) answer.ranges.push(decodeRange(operation.view()));
+      });
+    }
+  });
   return answer;
 }
 
 /** Returns the id of the new lease. */
 export function decodeLeaseGrant(bytes: Buffer): bigint {
   let id = 0n;
-  const reader = new ByteReader(bytes);
-  while (!reader.done) {
-    const tag = reader.tag();
-    if (tag >>> 3 === 2) id = reader.int64();
-    else reader.skip(tag);
-  }
+  forEachField(bytes, (field, reader) => {
+    if (field === 2) id = reader.int64();
+  });
   return id;
 }
 
 /** Returns the id and the remaining TTL of a LeaseKeepAliveResponse; a TTL of 0 means that the lease does not exist. */
 export function decodeKeepAlive(bytes: Buffer): { id: bigint; ttlSeconds: number } {
   const answer = { id: 0n, ttlSeconds: 0 };
-  const reader = new ByteReader(bytes);
-  while (!reader.done) {
-    const tag = reader.tag();
-    if (tag >>> 3 === 2) answer.id = reader.int64();
-    else if (tag >>> 3 === 3) answer.ttlSeconds = reader.signedNumber();
-    else reader.skip(tag);
-  }
+  forEachField(bytes, (field, reader) => {
+    if (field === 2) answer.id = reader.int64();
+    else if (field === 3) answer.ttlSeconds = reader.signedNumber();
+  });
   return answer;
 }

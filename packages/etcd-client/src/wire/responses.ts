@@ -1,4 +1,4 @@
-import { ByteReader } from './byte-reader.ts';
+import { forEachField } from './byte-reader.ts';
 
 /** Field numbers are those of etcd's api/etcdserverpb/rpc.proto. Unknown fields are skipped. */
 
@@ -12,25 +12,13 @@ export interface ResponseHeader {
 
 const NO_HEADER: ResponseHeader = { clusterId: 0n, memberId: 0n, revision: 0, raftTerm: 0n };
 
-type FieldVisitor = (field: number, reader: ByteReader, tag: number) => void;
-
-/** Calls `visit` for each field; it must consume the field's value (`reader.skip(tag)` for unknown fields). */
-function forEachField(bytes: Buffer, visit: FieldVisitor): void {
-  const reader = new ByteReader(bytes);
-  while (!reader.done) {
-    const tag = reader.tag();
-    visit(tag >>> 3, reader, tag);
-  }
-}
-
 export function decodeHeader(bytes: Buffer): ResponseHeader {
   const header = { ...NO_HEADER };
-  forEachField(bytes, (field, reader, tag) => {
+  forEachField(bytes, (field, reader) => {
     if (field === 1) header.clusterId = reader.uint64();
     else if (field === 2) header.memberId = reader.uint64();
     else if (field === 3) header.revision = reader.signedNumber();
     else if (field === 4) header.raftTerm = reader.uint64();
-    else reader.skip(tag);
   });
   return header;
 }
@@ -38,9 +26,8 @@ export function decodeHeader(bytes: Buffer): ResponseHeader {
 /** The header of any response: field 1 in all of them. */
 export function decodeResponseHeader(bytes: Buffer): ResponseHeader {
   let header = NO_HEADER;
-  forEachField(bytes, (field, reader, tag) => {
+  forEachField(bytes, (field, reader) => {
     if (field === 1) header = decodeHeader(reader.view());
-    else reader.skip(tag);
   });
   return header;
 }
@@ -50,11 +37,13 @@ export interface StatusAnswer {
   version: string;
   dbBytes: number;
   dbInUseBytes: number;
+  /** 0n: the member knows no leader. */
   leaderId: bigint;
   raftIndex: bigint;
   raftAppliedIndex: bigint;
   raftTerm: bigint;
   isLearner: boolean;
+  /** Problems the member reports: alarms, no leader. */
   errors: string[];
   /** `--quota-backend-bytes`; only etcd 3.6 and newer report it. Negative: switched off. */
   quotaBytes?: number;
@@ -73,7 +62,7 @@ export function decodeStatus(bytes: Buffer): StatusAnswer {
     isLearner: false,
     errors: [],
   };
-  forEachField(bytes, (field, reader, tag) => {
+  forEachField(bytes, (field, reader) => {
     switch (field) {
       case 1:
         answer.header = decodeHeader(reader.view());
@@ -108,8 +97,6 @@ export function decodeStatus(bytes: Buffer): StatusAnswer {
       case 12:
         answer.quotaBytes = reader.signedNumber();
         break;
-      default:
-        reader.skip(tag);
     }
   });
   return answer;
@@ -127,21 +114,19 @@ export interface HashKvAnswer {
 /** `count` of a RangeResponse: all keys of the range, whatever the limit. */
 export function decodeRangeCount(bytes: Buffer): number {
   let count = 0;
-  forEachField(bytes, (field, reader, tag) => {
+  forEachField(bytes, (field, reader) => {
     if (field === 4) count = reader.signedNumber();
-    else reader.skip(tag);
   });
   return count;
 }
 
 export function decodeHashKv(bytes: Buffer): HashKvAnswer {
   const answer: HashKvAnswer = { header: NO_HEADER, hash: 0, compactRevision: 0, hashRevision: 0 };
-  forEachField(bytes, (field, reader, tag) => {
+  forEachField(bytes, (field, reader) => {
     if (field === 1) answer.header = decodeHeader(reader.view());
     else if (field === 2) answer.hash = reader.number();
     else if (field === 3) answer.compactRevision = reader.signedNumber();
     else if (field === 4) answer.hashRevision = reader.signedNumber();
-    else reader.skip(tag);
   });
   return answer;
 }
@@ -164,15 +149,12 @@ export function decodeLeaseTimeToLive(bytes: Buffer): LeaseTimeToLiveAnswer {
     grantedTtlSeconds: 0,
     keyCount: 0,
   };
-  forEachField(bytes, (field, reader, tag) => {
+  forEachField(bytes, (field, reader) => {
     if (field === 1) answer.header = decodeHeader(reader.view());
     else if (field === 2) answer.id = reader.int64();
     else if (field === 3) answer.ttlSeconds = reader.signedNumber();
     else if (field === 4) answer.grantedTtlSeconds = reader.signedNumber();
-    else {
-      if (field === 5) answer.keyCount++;
-      reader.skip(tag);
-    }
+    else if (field === 5) answer.keyCount++;
   });
   return answer;
 }
@@ -180,21 +162,19 @@ export function decodeLeaseTimeToLive(bytes: Buffer): LeaseTimeToLiveAnswer {
 /** The attached keys in an answer to LeaseTimeToLive, where they were asked for. */
 export function decodeKeysOfLease(bytes: Buffer): Buffer[] {
   const keys: Buffer[] = [];
-  forEachField(bytes, (field, reader, tag) => {
+  forEachField(bytes, (field, reader) => {
     if (field === 5) keys.push(Buffer.from(reader.view()));
-    else reader.skip(tag);
   });
   return keys;
 }
 
 export function decodeLeases(bytes: Buffer): bigint[] {
   const leases: bigint[] = [];
-  forEachField(bytes, (field, reader, tag) => {
-    if (field !== 2) return reader.skip(tag);
+  forEachField(bytes, (field, reader) => {
+    if (field !== 2) return;
     let id = 0n;
-    forEachField(reader.view(), (inner, status, innerTag) => {
+    forEachField(reader.view(), (inner, status) => {
       if (inner === 1) id = status.int64();
-      else status.skip(innerTag);
     });
     leases.push(id);
   });
@@ -212,22 +192,20 @@ export interface MemberInfo {
 
 export function decodeMemberList(bytes: Buffer): MemberInfo[] {
   const members: MemberInfo[] = [];
-  forEachField(bytes, (field, reader, tag) => {
+  forEachField(bytes, (field, reader) => {
     if (field === 2) members.push(decodeMember(reader.view()));
-    else reader.skip(tag);
   });
   return members;
 }
 
 function decodeMember(bytes: Buffer): MemberInfo {
   const member: MemberInfo = { id: 0n, name: '', peerUrls: [], clientUrls: [], isLearner: false };
-  forEachField(bytes, (field, reader, tag) => {
+  forEachField(bytes, (field, reader) => {
     if (field === 1) member.id = reader.uint64();
     else if (field === 2) member.name = reader.text();
     else if (field === 3) member.peerUrls.push(reader.text());
     else if (field === 4) member.clientUrls.push(reader.text());
     else if (field === 5) member.isLearner = reader.boolean();
-    else reader.skip(tag);
   });
   return member;
 }
@@ -242,13 +220,12 @@ export interface EtcdAlarm {
 
 export function decodeAlarms(bytes: Buffer): EtcdAlarm[] {
   const alarms: EtcdAlarm[] = [];
-  forEachField(bytes, (field, reader, tag) => {
-    if (field !== 2) return reader.skip(tag);
+  forEachField(bytes, (field, reader) => {
+    if (field !== 2) return;
     const alarm: EtcdAlarm = { memberId: 0n, kind: 'NONE' };
-    forEachField(reader.view(), (inner, value, innerTag) => {
+    forEachField(reader.view(), (inner, value) => {
       if (inner === 1) alarm.memberId = value.uint64();
       else if (inner === 2) alarm.kind = ALARM_KINDS[value.number()] ?? 'UNKNOWN';
-      else value.skip(innerTag);
     });
     alarms.push(alarm);
   });
@@ -257,9 +234,8 @@ export function decodeAlarms(bytes: Buffer): EtcdAlarm[] {
 
 export function decodeToken(bytes: Buffer): string {
   let token = '';
-  forEachField(bytes, (field, reader, tag) => {
+  forEachField(bytes, (field, reader) => {
     if (field === 2) token = reader.text();
-    else reader.skip(tag);
   });
   return token;
 }
@@ -271,10 +247,9 @@ export interface AuthStatusAnswer {
 
 export function decodeAuthStatus(bytes: Buffer): AuthStatusAnswer {
   const answer: AuthStatusAnswer = { enabled: false, authRevision: 0 };
-  forEachField(bytes, (field, reader, tag) => {
+  forEachField(bytes, (field, reader) => {
     if (field === 2) answer.enabled = reader.boolean();
     else if (field === 3) answer.authRevision = reader.signedNumber();
-    else reader.skip(tag);
   });
   return answer;
 }
