@@ -8,12 +8,14 @@ import { downloadOf, emptyRead, isEmptyRange, notFound } from '../remote/http-do
 import type {
   BucketLimits,
   DeleteFailure,
+  PageOptions,
   PartReceipt,
   RemoteBucket,
   RemoteObject,
   RemoteRange,
   RemoteRead,
   RequestOptions,
+  UploadPart,
 } from '../remote/remote-bucket.ts';
 import type { AzureConnection } from './azure-connection.ts';
 import { NO_VERSION, parseBlobs, parseBlobVersions, parseFolders } from './azure-list.ts';
@@ -22,8 +24,6 @@ import type { AzureSpec } from './azure-settings.ts';
 const MEBIBYTE = 1024 * 1024;
 /** Blobs per page of a listing. Azure allows 5,000, but remote-list.ts limits its memory by counting pages of this size. */
 const PAGE_BLOBS = 1000;
-
-type ListOptions = RequestOptions & { after?: string | undefined; next?: string | undefined };
 
 /**
  * A container of Azure Blob Storage. Source of all requests: the REST reference of the Blob service.
@@ -118,20 +118,20 @@ export class AzureBucket implements RemoteBucket {
     });
   }
 
-  async listPage(prefix: string, options: ListOptions): ReturnType<RemoteBucket['listPage']> {
+  async listPage(prefix: string, options: PageOptions): ReturnType<RemoteBucket['listPage']> {
     const page = await this.#list(`Listing ${prefix}`, rangeOf(prefix, options), options, parseBlobs);
     return { ...page, objects: page.objects.filter(({ key }) => key !== options.after) };
   }
 
   /** An account with a hierarchical namespace lists `prod/` before `prod-eu/`, against the byte order. Source: "List Blobs", Remarks. */
-  async listFoldersPage(prefix: string, options: ListOptions): Promise<ReturnType<typeof parseFolders>> {
+  async listFoldersPage(prefix: string, options: PageOptions): Promise<ReturnType<typeof parseFolders>> {
     return await this.#connection.call(
       (container) => container.listBlobsByHierarchy('/', { prefix }).byPage(pageAt(options)).next(),
       { action: `Listing ${prefix}`, signal: options.signal, statuses: [200], read: parseFolders },
     );
   }
 
-  async listVersionsPage(prefix: string, options: ListOptions): Promise<ReturnType<typeof parseBlobVersions>> {
+  async listVersionsPage(prefix: string, options: PageOptions): Promise<ReturnType<typeof parseBlobVersions>> {
     const action = `Listing the versions below ${prefix}`;
     return await this.#list(action, { ...rangeOf(prefix, options), includeVersions: true }, options, parseBlobVersions);
   }
@@ -153,10 +153,7 @@ export class AzureBucket implements RemoteBucket {
     return Promise.resolve(randomBytes(12).toString('hex'));
   }
 
-  async uploadPart(
-    { key, uploadId, partNumber, body }: { key: string; uploadId: string; partNumber: number; body: Uint8Array },
-    { signal }: RequestOptions,
-  ): Promise<PartReceipt> {
+  async uploadPart({ key, uploadId, partNumber, body }: UploadPart, { signal }: RequestOptions): Promise<PartReceipt> {
     // All ids of one blob must have the same length.
     const blockId = Buffer.from(`${uploadId}${String(partNumber).padStart(6, '0')}`).toString('base64');
     const options = { ...this.#encryption, transactionalContentMD5: hash('md5', body, 'buffer') };
@@ -259,7 +256,7 @@ export class AzureBucket implements RemoteBucket {
   async #list<Page>(
     action: string,
     query: ContainerListBlobsOptions,
-    options: ListOptions,
+    options: PageOptions,
     read: (answer: HttpAnswer) => Page,
   ): Promise<Page> {
     return await this.#connection.call((container) => container.listBlobsFlat(query).byPage(pageAt(options)).next(), {
@@ -271,12 +268,12 @@ export class AzureBucket implements RemoteBucket {
   }
 }
 
-function pageAt({ next }: ListOptions): { maxPageSize: number; continuationToken?: string } {
+function pageAt({ next }: PageOptions): { maxPageSize: number; continuationToken?: string } {
   return { maxPageSize: PAGE_BLOBS, ...(next === undefined ? {} : { continuationToken: next }) };
 }
 
 /** `startFrom` includes the name itself, and a marker takes its place on further pages. */
-function rangeOf(prefix: string, { after, next }: ListOptions): ContainerListBlobsOptions {
+function rangeOf(prefix: string, { after, next }: PageOptions): ContainerListBlobsOptions {
   return after === undefined || next !== undefined || after <= prefix ? { prefix } : { prefix, startFrom: after };
 }
 

@@ -3,6 +3,7 @@ import { monotonicMs } from '../../base/clock.ts';
 import { crc32c } from '../../base/crc32c.ts';
 import { describeError, isEtcdOpsError } from '../../base/errors.ts';
 import type { BucketFacts, LockExtension, ObjectLock, VersionChoice } from '../common/object-store.ts';
+import type { VersionPage } from '../common/version-page.ts';
 import { describeAnswer, WrongAnswer } from '../common/wrong-answer.ts';
 import { deleteEach, deletionsAtOnce } from '../remote/delete-each.ts';
 import { headerOf, type HttpAnswer, type ServiceRejection } from '../remote/http-connection.ts';
@@ -17,12 +18,13 @@ import {
 import type {
   BucketLimits,
   DeleteFailure,
+  PageOptions,
   RemoteBucket,
   RemoteObject,
   RemoteRange,
   RemoteRead,
-  RemoteVersion,
   RequestOptions,
+  Upload,
   UploadPiece,
 } from '../remote/remote-bucket.ts';
 import type { GcsConnection } from './gcs-connection.ts';
@@ -45,8 +47,6 @@ const MEBIBYTE = 1024 * 1024;
 const POLICY_KEPT_MS = 60_000;
 const JSON_TYPE = 'application/json; charset=UTF-8';
 const CONTENT_TYPE = 'application/octet-stream';
-
-type ListOptions = RequestOptions & { after?: string | undefined; next?: string | undefined };
 
 /**
  * A bucket of Google Cloud Storage. Source of all requests: the reference of the JSON API, and "Perform resumable uploads".
@@ -149,7 +149,7 @@ export class GcsBucket implements RemoteBucket {
     return await this.#metadata(key, options, objectOf);
   }
 
-  async listPage(prefix: string, options: ListOptions): ReturnType<RemoteBucket['listPage']> {
+  async listPage(prefix: string, options: PageOptions): ReturnType<RemoteBucket['listPage']> {
     const { after } = options;
     // `startOffset` includes the name itself.
     return await this.#list(`Listing ${prefix}`, { prefix, startOffset: after }, options, (items) => ({
@@ -160,10 +160,7 @@ export class GcsBucket implements RemoteBucket {
     }));
   }
 
-  async listVersionsPage(
-    prefix: string,
-    options: ListOptions,
-  ): Promise<{ versions: RemoteVersion[]; next?: string | undefined }> {
+  async listVersionsPage(prefix: string, options: PageOptions): Promise<VersionPage> {
     const query = { prefix, startOffset: options.after, versions: 'true' };
     return await this.#list(`Listing the versions below ${prefix}`, query, options, (items) => ({
       versions: versionsOf(items),
@@ -224,7 +221,7 @@ export class GcsBucket implements RemoteBucket {
     throw this.#connection.http.failure(action, { reason: 'NoSuchUpload', detail });
   }
 
-  async abortUpload({ key, uploadId }: { key: string; uploadId: string }, { signal }: RequestOptions): Promise<void> {
+  async abortUpload({ key, uploadId }: Upload, { signal }: RequestOptions): Promise<void> {
     await this.#connection.call(
       { method: 'DELETE', path: `/upload${this.#path}/o${uploadId}`, headers: { 'content-length': '0' } },
       { action: `Ending the upload of ${key}`, signal, statuses: [499, 204, 404, 410], read: () => undefined },
@@ -335,7 +332,7 @@ export class GcsBucket implements RemoteBucket {
   async #list<Page extends object>(
     action: string,
     query: Record<string, string | undefined>,
-    { signal, next }: ListOptions,
+    { signal, next }: PageOptions,
     read: (items: GcsObject[]) => Page,
   ): Promise<Page & { next: string | undefined }> {
     const page = await this.#connection.call<(Page & { next: string | undefined }) | 'no bucket'>(

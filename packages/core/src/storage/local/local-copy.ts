@@ -22,13 +22,9 @@ export async function syncFile(path: string, mode: number | undefined): Promise<
     });
   });
   if (!found.isFile()) throw new EtcdOpsError('STORE_FAILED', { message: `${path} is not an ordinary file` });
-  const file = await open(path, 'r');
-  try {
-    if (mode !== undefined) await file.chmod(mode);
-    await file.sync();
-  } finally {
-    await file.close();
-  }
+  await using file = await open(path, 'r');
+  if (mode !== undefined) await file.chmod(mode);
+  await file.sync();
   return found.size;
 }
 

@@ -139,17 +139,13 @@ export class LocalStore implements ObjectStore {
   }
 
   async *stream(key: string, options: ReadOptions = {}): AsyncGenerator<Buffer> {
-    const object = await this.#run('Reading', key, options.signal, async () => await this.#open(key));
-    try {
-      const { start, end } = rangeOf(object.bytes, options);
-      for (let offset = start; offset < end;) {
-        const chunk = Buffer.allocUnsafe(Math.min(STREAM_CHUNK_BYTES, end - offset));
-        await this.#run('Reading', key, options.signal, async () => await readObject(object.file, chunk, offset, key));
-        offset += chunk.length;
-        yield chunk;
-      }
-    } finally {
-      await object.file.close();
+    await using object = await this.#run('Reading', key, options.signal, async () => await this.#open(key));
+    const { start, end } = rangeOf(object.bytes, options);
+    for (let offset = start; offset < end;) {
+      const chunk = Buffer.allocUnsafe(Math.min(STREAM_CHUNK_BYTES, end - offset));
+      await this.#run('Reading', key, options.signal, async () => await readObject(object.file, chunk, offset, key));
+      offset += chunk.length;
+      yield chunk;
     }
   }
 

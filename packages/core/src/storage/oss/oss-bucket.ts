@@ -1,23 +1,29 @@
 import { createHash } from 'node:crypto';
+import { asBuffer } from '../../base/byte-slice.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
-import type { BucketFacts, LockExtension, ObjectInfo, ObjectLock, VersionChoice } from '../common/object-store.ts';
+import type { BucketFacts, LockExtension, ObjectLock, VersionChoice } from '../common/object-store.ts';
 import type { VersionPage, VersionPlace } from '../common/version-page.ts';
 import { ossBucketFacts, readWorm } from './oss-bucket-facts.ts';
 import type { OssCalls } from './oss-calls.ts';
 import { combineCrc64, crc64 } from './oss-crc64.ts';
-import { decodeUrlName, parseListPage } from '../common/list-page.ts';
-import { ossRead } from './oss-read.ts';
+import { decodeUrlName, parseListPage, type ListPage } from '../common/list-page.ts';
+import { ossRead, remoteObject } from './oss-read.ts';
 import { extendOssRetention, listOssVersions, ossVersion, readOssRetention } from './oss-versions.ts';
 import type {
   BucketLimits,
   DeleteFailure,
+  PageOptions,
   PartReceipt,
+  PartTimesPage,
   RemoteBucket,
   RemoteObject,
   RemoteRange,
   RemoteRead,
   RequestOptions,
-  UnfinishedUpload,
+  Upload,
+  UploadedParts,
+  UploadPart,
+  UploadsPage,
 } from '../remote/remote-bucket.ts';
 
 const PAGE_KEYS = '1000';
@@ -86,10 +92,7 @@ export class OssBucket implements RemoteBucket {
   }
 
   /** Names are URL-encoded, because XML cannot represent every character that a foreign object's name may contain. */
-  async listPage(
-    prefix: string,
-    { after, next, signal }: RequestOptions & { after?: string | undefined; next?: string | undefined },
-  ): Promise<{ objects: ObjectInfo[]; next?: string | undefined }> {
+  async listPage(prefix: string, { after, next, signal }: PageOptions): Promise<ListPage> {
     const from = next === undefined ? { 'start-after': after } : { 'continuation-token': next };
     const query = queryOf({ prefix, 'max-keys': PAGE_KEYS, 'encoding-type': 'url', ...from });
     const page = await this.#calls.run(
@@ -122,10 +125,7 @@ export class OssBucket implements RemoteBucket {
     return uploadId;
   }
 
-  async uploadPart(
-    { key, uploadId, partNumber, body }: { key: string; uploadId: string; partNumber: number; body: Uint8Array },
-    { signal }: RequestOptions,
-  ): Promise<PartReceipt> {
+  async uploadPart({ key, uploadId, partNumber, body }: UploadPart, { signal }: RequestOptions): Promise<PartReceipt> {
     const bytes = asBuffer(body);
     const headers = { 'Content-MD5': createHash('md5').update(bytes).digest('base64') };
     const done = await this.#calls.run(
@@ -141,10 +141,7 @@ export class OssBucket implements RemoteBucket {
    * Compares the checksum of the object with those of its parts. If the connection breaks here, the outcome is unknown, because OSS
    * completes the upload regardless.
    */
-  async completeUpload(
-    { key, uploadId, parts }: { key: string; uploadId: string; parts: readonly PartReceipt[] },
-    { signal }: RequestOptions,
-  ): Promise<void> {
+  async completeUpload({ key, uploadId, parts }: UploadedParts, { signal }: RequestOptions): Promise<void> {
     const list = parts.map(({ partNumber, etag }) => ({ number: partNumber, etag }));
     const done = await this.#calls.run(
       { operation: 'CompleteMultipartUpload', action: 'Completing the upload of', key, signal },
@@ -153,7 +150,7 @@ export class OssBucket implements RemoteBucket {
     this.#checkCrc(key, done.res.headers['x-oss-hash-crc64ecma'], crcOfParts(parts), { again: false });
   }
 
-  async abortUpload({ key, uploadId }: { key: string; uploadId: string }, { signal }: RequestOptions): Promise<void> {
+  async abortUpload({ key, uploadId }: Upload, { signal }: RequestOptions): Promise<void> {
     const expected = ['NoSuchUpload'] as const;
     await this.#calls.run(
       { operation: 'AbortMultipartUpload', action: 'Aborting the upload of', key, signal, expected },
@@ -161,10 +158,7 @@ export class OssBucket implements RemoteBucket {
     );
   }
 
-  async listUploads(
-    prefix: string,
-    { next, signal }: RequestOptions & { next?: string | undefined },
-  ): Promise<{ uploads: UnfinishedUpload[]; next?: string | undefined }> {
+  async listUploads(prefix: string, { next, signal }: PageOptions): Promise<UploadsPage> {
     const [keyMarker, uploadIdMarker] = next === undefined ? [] : (JSON.parse(next) as [string, string]);
     const query = queryOf({
       prefix,
@@ -186,10 +180,7 @@ export class OssBucket implements RemoteBucket {
     return { uploads, next: JSON.stringify([decodeUrlName(page.nextKeyMarker ?? ''), page.nextUploadIdMarker ?? '']) };
   }
 
-  async listPartTimes(
-    { key, uploadId }: { key: string; uploadId: string },
-    { next, signal }: RequestOptions & { next?: string | undefined },
-  ): Promise<{ partsMs: number[]; next?: string | undefined }> {
+  async listPartTimes({ key, uploadId }: Upload, { next, signal }: PageOptions): Promise<PartTimesPage> {
     const page = await this.#calls.run(
       { operation: 'ListParts', action: 'Listing the parts of', key, signal },
       async (sdk) => await sdk.listParts(key, uploadId, queryOf({ 'part-number-marker': next })),
@@ -245,24 +236,9 @@ function crcOfParts(parts: readonly PartReceipt[]): string {
   );
 }
 
-function remoteObject(key: string, headers: Readonly<Record<string, string | string[] | undefined>>): RemoteObject {
-  const text = (name: string): string => String(headers[name] ?? '');
-  return {
-    key,
-    bytes: Number(text('content-length')),
-    modifiedAtMs: Date.parse(text('last-modified')),
-    etag: text('etag'),
-  };
-}
-
 /** The SDK signs empty values differently from OSS, so they are omitted. */
 function queryOf(query: Record<string, string | undefined>): Record<string, string> {
   return Object.fromEntries(
     Object.entries(query).filter((entry): entry is [string, string] => (entry[1] ?? '') !== ''),
   );
-}
-
-/** Shares the memory, does not copy it. */
-function asBuffer(body: Uint8Array): Buffer {
-  return Buffer.isBuffer(body) ? body : Buffer.from(body.buffer, body.byteOffset, body.length);
 }

@@ -1,3 +1,5 @@
+import { lazily } from '../../base/lazily.ts';
+
 /**
  * CRC-64 as returned by OSS for every object and part in `x-oss-hash-crc64ecma`: ECMA-182, reflected, initial and final value all ones, in
  * decimal. JavaScript has no fast 64-bit integers, so the state is split in two halves, and each step processes eight bytes.
@@ -83,12 +85,7 @@ interface Tables {
   high: Int32Array;
 }
 
-let made: Tables | undefined;
-
-function tables(): Tables {
-  made ??= makeTables();
-  return made;
-}
+const tables = lazily(makeTables);
 
 function makeTables(): Tables {
   const low = new Int32Array(256 * SLICES);

@@ -1,10 +1,9 @@
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import type { Environment } from '../common/proxy-environment.ts';
 import { credentialPlace, credentialProfile, withoutEmpty } from './oss-credential-files.ts';
 import type { OssCredentialSource } from './oss-credentials.ts';
 import { ecsRoleSource, oidcRoleSource } from './oss-role-credentials.ts';
-
-type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Variable names for key, secret and token, as read by the vendor's SDKs and tools. */
 export const KEY_VARIABLES = [

@@ -29,13 +29,8 @@ export async function ossRead(calls: OssCalls, wanted: ReadRequest): Promise<Rem
   if (found === 'InvalidRange') return await outOfRange(calls, wanted);
   const { status, headers: responseHeaders } = found.res;
   const answered = status === 206 ? parseContentRange(responseHeaders['content-range']) : undefined;
-  const bytes = answered?.bytes ?? Number(responseHeaders['content-length'] ?? 0);
-  const object = {
-    key,
-    bytes,
-    modifiedAtMs: Date.parse(String(responseHeaders['last-modified'] ?? '')),
-    etag: String(responseHeaders['etag'] ?? ''),
-  };
+  const stated = remoteObject(key, responseHeaders);
+  const bytes = answered?.bytes ?? stated.bytes;
   const { start, end } = clip(range, bytes);
   const from = answered?.from ?? 0;
   const whole = status === 200 && asked === undefined;
@@ -47,7 +42,17 @@ export async function ossRead(calls: OssCalls, wanted: ReadRequest): Promise<Rem
     crc === undefined
       ? slice(found.stream, { skip: start - from, take: end - start })
       : checked(found.stream, { key, bytes, crc });
-  return { object, start, end, body, discard: () => found.stream.destroy() };
+  return { object: { ...stated, bytes }, start, end, body, discard: () => found.stream.destroy() };
+}
+
+export function remoteObject(key: string, headers: NodeJS.Dict<string | string[]>): RemoteObject {
+  const text = (name: string): string => String(headers[name] ?? '');
+  return {
+    key,
+    bytes: Number(text('content-length')),
+    modifiedAtMs: Date.parse(text('last-modified')),
+    etag: text('etag'),
+  };
 }
 
 /** The range contains no byte of the object, or ends beyond it. */

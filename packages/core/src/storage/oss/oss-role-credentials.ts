@@ -22,13 +22,13 @@ export interface EcsRoleOptions {
   timeoutMs?: number;
 }
 
-const metadataSchema = z.object({
-  Code: z.literal('Success'),
+const temporaryKeySchema = z.object({
   AccessKeyId: z.string().min(1),
   AccessKeySecret: z.string().min(1),
   SecurityToken: z.string().min(1),
   Expiration: z.string(),
 });
+const metadataSchema = temporaryKeySchema.extend({ Code: z.literal('Success') });
 
 /** Reads the machine's RAM role (ECS) from its metadata service; undefined when there is no such service or role. */
 export function ecsRoleSource({
@@ -86,14 +86,7 @@ export interface OidcRoleOptions {
   stsUrl: string;
 }
 
-const assumedSchema = z.object({
-  Credentials: z.object({
-    AccessKeyId: z.string().min(1),
-    AccessKeySecret: z.string().min(1),
-    SecurityToken: z.string().min(1),
-    Expiration: z.string(),
-  }),
-});
+const assumedSchema = z.object({ Credentials: temporaryKeySchema });
 const refusalSchema = z.object({ Code: z.string().max(200) });
 
 /** Uses a RAM role assigned to a Kubernetes service account (RRSA): exchanges its token for a temporary key. */
@@ -149,12 +142,7 @@ async function readToken(tokenFile: string, name: string): Promise<string> {
   }
 }
 
-function temporary(found: {
-  AccessKeyId: string;
-  AccessKeySecret: string;
-  SecurityToken: string;
-  Expiration: string;
-}): OssCredentials {
+function temporary(found: z.infer<typeof temporaryKeySchema>): OssCredentials {
   const expiresAtMs = Date.parse(found.Expiration);
   return {
     accessKeyId: found.AccessKeyId,

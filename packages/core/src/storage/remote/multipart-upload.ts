@@ -2,7 +2,7 @@ import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
 import { throwIfAborted } from '../common/local-errors.ts';
 import type { WriteOptions } from '../common/object-store.ts';
 import type { PartReader } from '../common/part-reader.ts';
-import type { PartReceipt, RemoteBucket, RemoteObject } from './remote-bucket.ts';
+import type { PartReceipt, RemoteBucket, RemoteObject, Upload } from './remote-bucket.ts';
 
 /** Timeout for removing the parts of a failed upload; the sweep removes whatever remains. */
 const ABORT_TIMEOUT_MS = 30_000;
@@ -32,11 +32,13 @@ export async function uploadInParts(upload: MultipartUpload): Promise<number> {
     await complete(upload, { uploadId, parts, before });
     return upload.parts.bytes;
   } catch (error) {
-    await bucket
-      .abortUpload({ key, uploadId }, { signal: AbortSignal.timeout(ABORT_TIMEOUT_MS) })
-      .catch(() => undefined);
+    await abandonUpload(bucket, { key, uploadId });
     throw error;
   }
+}
+
+export async function abandonUpload(bucket: RemoteBucket, upload: Upload): Promise<void> {
+  await bucket.abortUpload(upload, { signal: AbortSignal.timeout(ABORT_TIMEOUT_MS) }).catch(() => undefined);
 }
 
 async function sendParts(upload: MultipartUpload, uploadId: string): Promise<PartReceipt[]> {

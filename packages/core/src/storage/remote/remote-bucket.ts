@@ -1,6 +1,7 @@
+import type { ListPage } from '../common/list-page.ts';
 import type { BucketFacts, LockExtension, ObjectInfo, ObjectLock, VersionChoice } from '../common/object-store.ts';
 import type { ObjectVersion } from '../common/object-versions.ts';
-import type { VersionPlace } from '../common/version-page.ts';
+import type { VersionPage, VersionPlace } from '../common/version-page.ts';
 
 /** Limits of one kind of server. */
 export interface BucketLimits {
@@ -35,6 +36,11 @@ export interface RemoteRead {
 /** `from` counts from 0 and `to` is exclusive; `last` requests that many bytes from the end. */
 export type RemoteRange = { from: number; to?: number } | { last: number };
 
+export interface Upload {
+  key: string;
+  uploadId: string;
+}
+
 export interface PartReceipt {
   /** Number of the part, from 1. */
   partNumber: number;
@@ -50,9 +56,7 @@ export interface UploadTotal {
 }
 
 /** The next bytes of a resumable upload. */
-export interface UploadPiece {
-  key: string;
-  uploadId: string;
+export interface UploadPiece extends Upload {
   offset: number;
   bytes: number;
   /** An iterable can be sent only once, so its request is not retried. */
@@ -61,11 +65,21 @@ export interface UploadPiece {
   total: UploadTotal | undefined;
 }
 
-export interface UnfinishedUpload {
-  key: string;
-  uploadId: string;
+export interface UploadPart extends Upload {
+  partNumber: number;
+  body: Uint8Array;
+}
+
+export interface UploadedParts extends Upload {
+  parts: readonly PartReceipt[];
+}
+
+export interface UnfinishedUpload extends Upload {
   startedAtMs: number;
 }
+
+export type UploadsPage = { uploads: UnfinishedUpload[]; next?: string | undefined };
+export type PartTimesPage = { partsMs: number[]; next?: string | undefined };
 
 export interface DeleteFailure {
   key: string;
@@ -120,12 +134,9 @@ export interface RemoteBucket {
    * Lists one page of keys greater than `after`, in the server's order. `next` is set when there are further pages,
    * and requests the following one.
    */
-  listPage(prefix: string, options: PageOptions): Promise<{ objects: ObjectInfo[]; next?: string | undefined }>;
+  listPage(prefix: string, options: PageOptions): Promise<ListPage>;
   /** Present where `listPage` may not keep the byte order between folders. Lists one page of the folders directly below `prefix`, each ending in `/`. */
-  listFoldersPage?(
-    prefix: string,
-    options: RequestOptions & { next?: string | undefined },
-  ): Promise<{ folders: string[]; next?: string | undefined }>;
+  listFoldersPage?(prefix: string, options: PageOptions): Promise<{ folders: string[]; next?: string | undefined }>;
   /**
    * Deletes at most `limits.deleteKeysMax` keys.
    * @returns the keys that could not be deleted, with the server's reasons; missing keys are no failure.
@@ -139,37 +150,25 @@ export interface RemoteBucket {
    * @throws EtcdOpsError STORE_NOT_FOUND when the upload does not exist (any more).
    */
   appendUpload?(piece: UploadPiece, options: RequestOptions): Promise<number | 'complete'>;
-  uploadPart?(
-    part: { key: string; uploadId: string; partNumber: number; body: Uint8Array },
-    options: RequestOptions,
-  ): Promise<PartReceipt>;
+  uploadPart?(part: UploadPart, options: RequestOptions): Promise<PartReceipt>;
   /**
    * Takes the receipts in ascending order of their part numbers.
    * @throws EtcdOpsError STORE_NOT_FOUND when the upload does not exist (any more).
    */
-  completeUpload?(
-    upload: { key: string; uploadId: string; parts: readonly PartReceipt[] },
-    options: RequestOptions,
-  ): Promise<void>;
+  completeUpload?(upload: UploadedParts, options: RequestOptions): Promise<void>;
   /** A missing upload is no failure. */
-  abortUpload(upload: { key: string; uploadId: string }, options: RequestOptions): Promise<void>;
+  abortUpload(upload: Upload, options: RequestOptions): Promise<void>;
   /**
    * Lists one page of uploads that were neither completed nor aborted. `next` requests the following page. Absent, together with
    * `listPartTimes`, where the service ends them by itself.
    */
-  listUploads?(
-    prefix: string,
-    options: RequestOptions & { next?: string | undefined },
-  ): Promise<{ uploads: UnfinishedUpload[]; next?: string | undefined }>;
+  listUploads?(prefix: string, options: PageOptions): Promise<UploadsPage>;
 
   /**
    * Lists one page of the arrival times of an unfinished upload's parts, in milliseconds.
    * @throws EtcdOpsError STORE_NOT_FOUND when the upload does not exist.
    */
-  listPartTimes?(
-    upload: { key: string; uploadId: string },
-    options: RequestOptions & { next?: string | undefined },
-  ): Promise<{ partsMs: number[]; next?: string | undefined }>;
+  listPartTimes?(upload: Upload, options: PageOptions): Promise<PartTimesPage>;
 
   /** Present if the service supports object lock. */
   objectLock?(key: string, options: RequestOptions & VersionChoice): Promise<ObjectLock | undefined>;
@@ -186,10 +185,7 @@ export interface RemoteBucket {
    * `next` requests the following page. `after` is a key with that prefix at which the first page begins. The page may still have that key,
    * and earlier ones if the server ignores it.
    */
-  listVersionsPage?(
-    prefix: string,
-    options: RequestOptions & VersionPlace,
-  ): Promise<{ versions: RemoteVersion[]; next?: string | undefined }>;
+  listVersionsPage?(prefix: string, options: RequestOptions & VersionPlace): Promise<VersionPage>;
   /** Present if the service says, in its answer for a missing object, that a delete marker hides it. */
   hasDeleteMarker?(key: string, options: RequestOptions): Promise<boolean>;
   bucketFacts?(options: RequestOptions): Promise<BucketFacts>;

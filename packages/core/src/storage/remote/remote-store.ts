@@ -1,4 +1,5 @@
 import { open, rm, type FileHandle } from 'node:fs/promises';
+import { collect } from '../../base/collect.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { assertKey, assertPrefix, isKey } from '../common/key-rules.ts';
 import { skipThroughFolders } from '../common/list-folders.ts';
@@ -114,10 +115,8 @@ export class RemoteStore implements ObjectStore {
 
   async get(key: string, options: ReadOptions & { bytesMax?: number } = {}): Promise<Buffer> {
     const whole = this.#checkedFullKey('Reading', key, options.signal);
-    const chunks: Uint8Array[] = [];
     const bytesMax = options.bytesMax ?? GET_BYTES_MAX_DEFAULT;
-    for await (const chunk of readRange(this.#bucket, whole, { ...options, bytesMax })) chunks.push(chunk);
-    return Buffer.concat(chunks);
+    return Buffer.concat(await collect(readRange(this.#bucket, whole, { ...options, bytesMax })));
   }
 
   async *stream(key: string, options: ReadOptions = {}): AsyncGenerator<Buffer> {

@@ -5,10 +5,10 @@ import { isRetriable } from '../../base/retry.ts';
 import { throwIfAborted } from '../common/local-errors.ts';
 import type { WriteOptions } from '../common/object-store.ts';
 import type { PartReader } from '../common/part-reader.ts';
+import { abandonUpload } from './multipart-upload.ts';
 import type { RemoteBucket, UploadPiece, UploadTotal } from './remote-bucket.ts';
 import { readFully } from '../../base/read-fully.ts';
 
-const ABORT_TIMEOUT_MS = 30_000;
 const FILE_READ_BYTES = 1024 * 1024;
 /** Maximum number of consecutive pieces of which the store keeps nothing. */
 const FRUITLESS_MAX = 5;
@@ -34,13 +34,14 @@ export interface ResumableUpload extends WriteOptions {
 export async function uploadResumably(upload: ResumableUpload): Promise<void> {
   const { bucket, key, signal } = upload;
   const before = await bucket.stat(key, { signal });
-  const session = new Session(upload, await bucket.startUpload(key, { signal }));
+  const uploadId = await bucket.startUpload(key, { signal });
+  const session = new Session(upload, uploadId);
   try {
     await session.sendFile();
     await session.sendPieces();
   } catch (error) {
     if (!isEtcdOpsError(error, 'STORE_NOT_FOUND')) {
-      await session.abort();
+      await abandonUpload(bucket, { key, uploadId });
       throw error;
     }
     // An earlier attempt may have completed the upload, and only its answer was lost.
@@ -105,13 +106,6 @@ class Session {
       await this.#deliver(piece, offset, isLast);
       onProgress?.(offset + filled);
     }
-  }
-
-  async abort(): Promise<void> {
-    const { bucket, key } = this.#upload;
-    await bucket
-      .abortUpload({ key, uploadId: this.#uploadId }, { signal: AbortSignal.timeout(ABORT_TIMEOUT_MS) })
-      .catch(() => undefined);
   }
 
   /** The store may keep only the beginning of what it was sent. */

@@ -1,4 +1,5 @@
 import { monotonicMs, type Clock } from '../../base/clock.ts';
+import { collect } from '../../base/collect.ts';
 import { isEtcdOpsError } from '../../base/errors.ts';
 import { isRetriable, retry, type RetryOptions } from '../../base/retry.ts';
 import { currentOutageWait, OUTAGE_PHASE, OUTAGE_RETRIES } from '../common/outage-wait.ts';
@@ -133,10 +134,7 @@ async function hasContent(
   { body, signal }: { body: Uint8Array; signal: AbortSignal | undefined },
 ): Promise<boolean> {
   const cancel = signal === undefined ? {} : { signal };
-  const chunks: Uint8Array[] = [];
   // Reads one byte more, to detect a longer, different object.
-  for await (const chunk of readRange(bucket, key, { ...cancel, offset: 0, length: body.length + 1 })) {
-    chunks.push(chunk);
-  }
+  const chunks = await collect(readRange(bucket, key, { ...cancel, offset: 0, length: body.length + 1 }));
   return Buffer.concat(chunks).equals(body);
 }

@@ -5,7 +5,7 @@ import type {
   UploadPartCommandOutput,
 } from '@aws-sdk/client-s3';
 import type { ObjectLock } from '../common/object-store.ts';
-import type { DeleteFailure, RemoteObject, UnfinishedUpload } from '../remote/remote-bucket.ts';
+import type { DeleteFailure, RemoteObject, UploadsPage } from '../remote/remote-bucket.ts';
 
 export function objectOf(
   key: string,
@@ -56,10 +56,7 @@ export function deleteFailuresOf({ Errors = [] }: DeleteObjectsCommandOutput): D
 }
 
 /** Converts a page of unfinished multipart uploads. `next` is passed back unchanged to request the next page. */
-export function uploadsOf(page: ListMultipartUploadsCommandOutput): {
-  uploads: UnfinishedUpload[];
-  next?: string | undefined;
-} {
+export function uploadsOf(page: ListMultipartUploadsCommandOutput): UploadsPage {
   const uploads = (page.Uploads ?? []).map(({ Key, UploadId, Initiated }) => ({
     key: Key ?? '',
     uploadId: UploadId ?? '',

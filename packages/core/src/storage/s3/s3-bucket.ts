@@ -13,19 +13,24 @@ import {
 } from '@aws-sdk/client-s3';
 import { Readable } from 'node:stream';
 import { EtcdOpsError } from '../../base/errors.ts';
-import type { BucketFacts, LockExtension, ObjectInfo, ObjectLock, VersionChoice } from '../common/object-store.ts';
+import type { ListPage } from '../common/list-page.ts';
+import type { BucketFacts, LockExtension, ObjectLock, VersionChoice } from '../common/object-store.ts';
 import type { VersionPage, VersionPlace } from '../common/version-page.ts';
 import type {
   BucketLimits,
   DeleteFailure,
   PageOptions,
   PartReceipt,
+  PartTimesPage,
   RemoteBucket,
   RemoteObject,
   RemoteRange,
   RemoteRead,
   RequestOptions,
-  UnfinishedUpload,
+  Upload,
+  UploadedParts,
+  UploadPart,
+  UploadsPage,
 } from '../remote/remote-bucket.ts';
 import { readBucketFacts } from './s3-bucket-facts.ts';
 import { checksumsOf, lockOf, objectOf, uploadsOf } from './s3-answers.ts';
@@ -129,7 +134,7 @@ export class S3Bucket implements RemoteBucket {
     return found === undefined ? undefined : objectOf(key, found, found.ContentLength ?? 0);
   }
 
-  async listPage(prefix: string, options: PageOptions): Promise<{ objects: ObjectInfo[]; next?: string | undefined }> {
+  async listPage(prefix: string, options: PageOptions): Promise<ListPage> {
     const command = new ListObjectsV2Command({
       Bucket: this.#spec.bucket,
       Prefix: prefix,
@@ -138,9 +143,7 @@ export class S3Bucket implements RemoteBucket {
       ...(options.after === undefined || options.next !== undefined ? {} : { StartAfter: options.after }),
     });
     const read = readListHere(command);
-    const page = await this.#connection.request(`Listing ${prefix}`, options, (client, request) =>
-      client.send(command, request),
-    );
+    const page = await this.#connection.request(`Listing ${prefix}`, options, command);
     return read.page ?? sdkListPage(page, { prefix, store: this.description });
   }
 
@@ -154,17 +157,12 @@ export class S3Bucket implements RemoteBucket {
 
   async startUpload(key: string, options: RequestOptions): Promise<string> {
     const command = new CreateMultipartUploadCommand({ ...this.#at(key), ...encryptionOf(this.#spec) });
-    const { UploadId } = await this.#connection.request(`Writing ${key}`, options, (client, request) =>
-      client.send(command, request),
-    );
+    const { UploadId } = await this.#connection.request(`Writing ${key}`, options, command);
     if (UploadId !== undefined) return UploadId;
     throw new EtcdOpsError('STORE_REFUSED', { message: `Writing ${key}: ${this.description} gave the upload no id` });
   }
 
-  async uploadPart(
-    part: { key: string; uploadId: string; partNumber: number; body: Uint8Array },
-    options: RequestOptions,
-  ): Promise<PartReceipt> {
+  async uploadPart(part: UploadPart, options: RequestOptions): Promise<PartReceipt> {
     const { key, uploadId: UploadId, partNumber, body } = part;
     const command = new UploadPartCommand({
       ...this.#at(key),
@@ -173,16 +171,11 @@ export class S3Bucket implements RemoteBucket {
       Body: body,
       ContentLength: body.length,
     });
-    const answer = await this.#connection.request(`Writing part ${partNumber} of ${key}`, options, (client, request) =>
-      client.send(command, request),
-    );
+    const answer = await this.#connection.request(`Writing part ${partNumber} of ${key}`, options, command);
     return { partNumber, etag: answer.ETag ?? '', checksums: checksumsOf(answer) };
   }
 
-  async completeUpload(
-    upload: { key: string; uploadId: string; parts: readonly PartReceipt[] },
-    options: RequestOptions,
-  ): Promise<void> {
+  async completeUpload(upload: UploadedParts, options: RequestOptions): Promise<void> {
     const command = new CompleteMultipartUploadCommand({
       ...this.#at(upload.key),
       UploadId: upload.uploadId,
@@ -194,12 +187,10 @@ export class S3Bucket implements RemoteBucket {
         })),
       },
     });
-    await this.#connection.request(`Writing ${upload.key}`, options, (client, request) =>
-      client.send(command, request),
-    );
+    await this.#connection.request(`Writing ${upload.key}`, options, command);
   }
 
-  async abortUpload({ key, uploadId }: { key: string; uploadId: string }, options: RequestOptions): Promise<void> {
+  async abortUpload({ key, uploadId }: Upload, options: RequestOptions): Promise<void> {
     const command = new AbortMultipartUploadCommand({ ...this.#at(key), UploadId: uploadId });
     await this.#connection.run(`Dropping the upload of ${key}`, options, async (send) => {
       try {
@@ -210,10 +201,7 @@ export class S3Bucket implements RemoteBucket {
     });
   }
 
-  async listUploads(
-    prefix: string,
-    options: RequestOptions & { next?: string | undefined },
-  ): Promise<{ uploads: UnfinishedUpload[]; next?: string | undefined }> {
+  async listUploads(prefix: string, options: PageOptions): Promise<UploadsPage> {
     const [KeyMarker, UploadIdMarker] = options.next === undefined ? [] : (JSON.parse(options.next) as string[]);
     const command = new ListMultipartUploadsCommand({
       Bucket: this.#spec.bucket,
@@ -221,23 +209,14 @@ export class S3Bucket implements RemoteBucket {
       ...(KeyMarker === undefined ? {} : { KeyMarker }),
       ...(UploadIdMarker === undefined ? {} : { UploadIdMarker }),
     });
-    const page = await this.#connection.request(
-      `Listing the unfinished uploads below ${prefix}`,
-      options,
-      (client, request) => client.send(command, request),
-    );
+    const page = await this.#connection.request(`Listing the unfinished uploads below ${prefix}`, options, command);
     return uploadsOf(page);
   }
 
-  async listPartTimes(
-    { key, uploadId: UploadId }: { key: string; uploadId: string },
-    { next, ...options }: RequestOptions & { next?: string | undefined },
-  ): Promise<{ partsMs: number[]; next?: string | undefined }> {
+  async listPartTimes({ key, uploadId: UploadId }: Upload, { next, ...options }: PageOptions): Promise<PartTimesPage> {
     const from = next === undefined ? {} : { PartNumberMarker: next };
     const command = new ListPartsCommand({ ...this.#at(key), UploadId, ...from });
-    const page = await this.#connection.request(`Listing the parts of ${key}`, options, (client, request) =>
-      client.send(command, request),
-    );
+    const page = await this.#connection.request(`Listing the parts of ${key}`, options, command);
     const partsMs = (page.Parts ?? []).map(({ LastModified }) => LastModified?.getTime() ?? Date.now());
     return { partsMs, next: page.IsTruncated === true ? page.NextPartNumberMarker : undefined };
   }
@@ -261,8 +240,8 @@ export class S3Bucket implements RemoteBucket {
 
   async bucketFacts(options: RequestOptions): Promise<BucketFacts> {
     const facts = await readBucketFacts(async (what, work) => {
-      return await this.#connection.request(what, options, (client, request) =>
-        work(client, this.#spec.bucket, request),
+      return await this.#connection.run(what, options, (send) =>
+        send((client, request) => work(client, this.#spec.bucket, request)),
       );
     });
     const unreadable = [...facts.unreadable, ...(isMinio(this.#connection.product) ? [UPLOADS_OF_MINIO] : [])];

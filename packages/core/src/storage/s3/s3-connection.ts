@@ -1,9 +1,17 @@
-import { ListObjectsV2Command, type S3Client } from '@aws-sdk/client-s3';
+import {
+  ListObjectsV2Command,
+  type $Command,
+  type S3Client,
+  type S3ClientResolvedConfig,
+  type ServiceInputTypes,
+  type ServiceOutputTypes,
+} from '@aws-sdk/client-s3';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { unlessAborted } from '../common/part-reader.ts';
+import { storeFailure } from '../common/store-failures.ts';
 import type { RequestOptions } from '../remote/remote-bucket.ts';
 import { createS3Client } from './s3-client.ts';
-import { readS3Failure, s3StoreFailure, type S3Failure } from './s3-errors.ts';
+import { readS3Failure, type S3Failure } from './s3-errors.ts';
 import { findPlace } from './s3-find-place.ts';
 import { s3Places, type S3Place } from './s3-places.ts';
 import { inRegion, regionToFollow } from './s3-region.ts';
@@ -76,8 +84,12 @@ export class S3Connection {
   }
 
   /** Like `run`, for a single command whose refusals need no special handling. */
-  async request<Result>(action: string, options: RequestOptions, request: S3Request<Result>): Promise<Result> {
-    return await this.run(action, options, async (send) => await send(request));
+  async request<Input extends ServiceInputTypes, Output extends ServiceOutputTypes>(
+    action: string,
+    options: RequestOptions,
+    command: $Command<Input, Output, S3ClientResolvedConfig, ServiceInputTypes, ServiceOutputTypes>,
+  ): Promise<Output> {
+    return await this.run(action, options, (send) => send((client, request) => client.send(command, request)));
   }
 
   close(): void {
@@ -120,7 +132,7 @@ export class S3Connection {
         }),
       });
     }
-    return s3StoreFailure(failure, { action, store: this.description, secrets: this.#secrets });
+    return storeFailure({ ...failure, action, store: this.description, secrets: this.#secrets });
   }
 
   /** Returns a client for the current contents of the files. It is replaced only when more than the keys changed. */

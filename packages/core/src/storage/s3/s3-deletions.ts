@@ -18,7 +18,7 @@ export async function deleteMany(
   const answer = await connection.request(
     `Deleting ${keys[0]}${keys.length > 1 ? ` and ${keys.length - 1} more` : ''}`,
     options,
-    (client, request) => client.send(command, request),
+    command,
   );
   return deleteFailuresOf(answer);
 }

@@ -1,5 +1,4 @@
-import type { EtcdOpsError } from '../../base/errors.ts';
-import { parseRetryAfter, storeFailure } from '../common/store-failures.ts';
+import { parseRetryAfter } from '../common/store-failures.ts';
 
 /** The parts of an SDK error that may be shown; the rest contains requests with their signatures. */
 export interface S3Failure {
@@ -35,11 +34,4 @@ export function readS3Failure(error: unknown): S3Failure {
     retryAfterMs: parseRetryAfter(thrown.$response?.headers?.['retry-after'], Date.now()),
     clockCorrected: thrown.$metadata?.clockSkewCorrected === true,
   };
-}
-
-export function s3StoreFailure(
-  failure: S3Failure,
-  { action, store, secrets }: { action: string; store: string; secrets: readonly string[] },
-): EtcdOpsError {
-  return storeFailure({ ...failure, action, store, secrets });
 }

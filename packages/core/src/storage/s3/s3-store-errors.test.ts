@@ -7,10 +7,11 @@ import { inspect } from 'node:util';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { collect } from '../../base/collect.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
+import { storeFailure } from '../common/store-failures.ts';
 import type { S3StoreSpec } from '../common/store-spec.ts';
 import type { RemoteBucket } from '../remote/remote-bucket.ts';
 import { retryingBucket } from '../remote/retrying-bucket.ts';
-import { readS3Failure, s3StoreFailure } from './s3-errors.ts';
+import { readS3Failure } from './s3-errors.ts';
 import { ACCOUNT, BUCKET, ImitatedS3 } from '../testing/imitated-s3.ts';
 
 const HOUR_MS = 3_600_000;
@@ -186,7 +187,7 @@ test('a metadata service that is slow once costs an attempt, not the backup', as
   const slow = Object.assign(new Error('Could not load credentials from any providers'), {
     name: 'CredentialsProviderError',
   });
-  const failure = s3StoreFailure(readS3Failure(slow), { action: 'Writing a', store: 'S3 b', secrets: [] });
+  const failure = storeFailure({ ...readS3Failure(slow), action: 'Writing a', store: 'S3 b', secrets: [] });
   expect(failure).toMatchObject({ code: 'STORE_CREDENTIALS', retriable: true });
   const clock = { now: () => 0, sleep: () => Promise.resolve() };
   let attempts = 0;

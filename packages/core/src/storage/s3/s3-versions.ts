@@ -30,8 +30,8 @@ export async function listS3Versions(
     // Placed closest to the network, before the SDK's own parser.
     { step: 'deserialize', name: 'keepVersionList', priority: 'low' },
   );
-  return await connection.request(`Listing the versions below ${prefix}`, options, async (client, request) => {
-    await client.send(command, request);
+  return await connection.run(`Listing the versions below ${prefix}`, options, async (send) => {
+    await send((client, request) => client.send(command, request));
     return parseVersionPage(body);
   });
 }
@@ -50,9 +50,7 @@ export async function extendS3Lock(
     ...object,
     Retention: { Mode: mode === 'compliance' ? 'COMPLIANCE' : 'GOVERNANCE', RetainUntilDate: new Date(retainUntilMs) },
   });
-  await connection.request(`Extending the lock of ${object.Key}`, options, (client, request) =>
-    client.send(command, request),
-  );
+  await connection.request(`Extending the lock of ${object.Key}`, options, command);
 }
 
 /**
