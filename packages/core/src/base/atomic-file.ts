@@ -41,10 +41,6 @@ export async function renameDurably(from: string, to: string): Promise<void> {
 
 /** Syncs a directory. A new or renamed file is durable only after that. */
 export async function syncDirectory(path: string): Promise<void> {
-  const directory = await open(path, 'r');
-  try {
-    await directory.sync();
-  } finally {
-    await directory.close();
-  }
+  await using directory = await open(path, 'r');
+  await directory.sync();
 }

@@ -32,10 +32,6 @@ export async function tryClone(source: string, target: string): Promise<boolean>
 }
 
 export async function syncFile(path: string): Promise<void> {
-  const file = await open(path, 'r+');
-  try {
-    await file.sync();
-  } finally {
-    await file.close();
-  }
+  await using file = await open(path, 'r+');
+  await file.sync();
 }

@@ -147,23 +147,19 @@ class Reader {
     }
     // Does not follow a link, nor wait for a pipe, that took the place of the file.
     const flags = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
-    const file = await open(path, flags).catch((error: unknown) => {
+    await using file = await open(path, flags).catch((error: unknown) => {
       throw unreadable(path, error);
     });
-    try {
-      // One byte more, to notice a file that grew.
-      const content = Buffer.alloc(Number(stats.size) + 1);
-      let length = 0;
-      for (;;) {
-        const { bytesRead } = await file.read(content, length, content.length - length);
-        length += bytesRead;
-        if (bytesRead === 0 || length === content.length) break;
-      }
-      if (length !== Number(stats.size)) throw new ChangedError(shown(path));
-      return content.subarray(0, length);
-    } finally {
-      await file.close();
+    // One byte more, to notice a file that grew.
+    const content = Buffer.alloc(Number(stats.size) + 1);
+    let length = 0;
+    for (;;) {
+      const { bytesRead } = await file.read(content, length, content.length - length);
+      length += bytesRead;
+      if (bytesRead === 0 || length === content.length) break;
     }
+    if (length !== Number(stats.size)) throw new ChangedError(shown(path));
+    return content.subarray(0, length);
   }
 }
 

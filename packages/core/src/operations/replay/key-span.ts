@@ -35,6 +35,6 @@ export function covers(merged: readonly KeySpan[], span: KeySpan): boolean {
 }
 
 /** Index of the last span that begins at or below `key`; -1: none. */
-function lastAtOrBelow(merged: readonly KeySpan[], key: string): number {
+export function lastAtOrBelow(merged: readonly KeySpan[], key: string): number {
   return firstIndex(merged.length, (index) => merged[index]!.from > key) - 1;
 }

@@ -1,5 +1,5 @@
 import { KeyHash, KeyTable } from '../../formats/mvcc/key-table.ts';
-import { mergeSpans, spanOf, type KeySpan } from './key-span.ts';
+import { lastAtOrBelow, mergeSpans, spanOf, type KeySpan } from './key-span.ts';
 import type { RaftRequest, RequestOp } from './raft-request.ts';
 
 /** Collects the keys that the requests of a raft log name, so that a replay loads only those from the database, in one pass. */
@@ -50,13 +50,7 @@ export class WantedKeys {
 
   inSpan(key: string): boolean {
     this.#merged ??= mergeSpans(this.#spans);
-    let [low, high] = [0, this.#merged.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.#merged[middle]!.from <= key) low = middle + 1;
-      else high = middle;
-    }
-    const span = this.#merged[low - 1];
+    const span = this.#merged[lastAtOrBelow(this.#merged, key)];
     return span !== undefined && (span.to === undefined || key < span.to);
   }
 

@@ -24,8 +24,6 @@ export interface RestoreAroundOptions extends Omit<
   allowOlder?: boolean | undefined;
   /** Bump the revision far enough that no watcher of the old cluster can be ahead of it; excludes `bumpRevision`. */
   safeBump?: boolean | WantedSafeBump | undefined;
-  /** Called before anything is read. The plan's `revision` is final, whatever damage is bypassed later. */
-  onPlan?: ((plan: RestorePlan) => void) | undefined;
   /** As for `restore`, plus what was chosen here. */
   receipt?: WantedReceipt<Omit<RestoreAroundReport, 'phaseMs'>> | undefined;
 }
@@ -72,7 +70,7 @@ const PLAN_CODES: readonly ErrorCode[] = [
  * restored; otherwise as `restore` and `planRestoreFrom`.
  */
 export async function restoreAround(options: RestoreAroundOptions): Promise<RestoreAroundReport> {
-  const { inventory, restoreTo, allowOlder, safeBump: wanted, onPlan, receipt, ...rest } = options;
+  const { inventory, restoreTo, allowOlder, safeBump: wanted, receipt, ...rest } = options;
   if (wanted !== undefined && wanted !== false && rest.bumpRevision !== undefined) {
     throw new EtcdOpsError('USAGE', {
       message: {
@@ -86,7 +84,6 @@ export async function restoreAround(options: RestoreAroundOptions): Promise<Rest
   const damaged: DamageFound[] = [];
   let plan = await planRestoreFrom(store, inventory, restoreTo, { identities, signal, allowOlder });
   const compared = plan.full.key;
-  onPlan?.(plan);
   const safeBump = bumpFor(wanted, inventory, plan.revision);
   if (safeBump !== undefined) refusePartialBump(safeBump, options);
   const bump = safeBump === undefined ? {} : { bumpRevision: safeBump.by };

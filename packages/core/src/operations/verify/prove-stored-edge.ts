@@ -1,26 +1,15 @@
-import type { BoltFile } from '../../formats/bolt/bolt-file.ts';
-import type { Identities } from '../../formats/encryption/identities.ts';
 import { isOfCluster } from '../../repository/full-of-cluster.ts';
 import type { DeltaEntry, FullEntry } from '../../repository/inventory.ts';
 import { parseObjectKey, timelinePrefix } from '../../repository/keys/object-key.ts';
 import { settledTo } from '../../repository/proofs/proof-doubts.ts';
 import type { ProofRecord } from '../../repository/proofs/proof-record.ts';
 import { listProofs, readManifest, readProof, writeProof } from '../../repository/proofs/read-proofs.ts';
-import type { ObjectStore } from '../../storage/common/object-store.ts';
 import type { EdgeTimeline } from './edge-span.ts';
-import { proveEdge } from './prove-edge.ts';
+import { proveEdge, type ProveEdgeOptions } from './prove-edge.ts';
 
-export interface ProveStoredEdgeOptions {
-  store: ObjectStore;
+export interface ProveStoredEdgeOptions extends Omit<ProveEdgeOptions, 'timeline' | 'settledTo' | 'onBytes'> {
   /** The full that was just stored, including its manifest. */
   full: FullEntry;
-  /** Its checked database; it has no other reader meanwhile. */
-  file: BoltFile;
-  spoolDir: string;
-  identities?: Identities | undefined;
-  worker?: string | undefined;
-  now?: () => number;
-  signal?: AbortSignal | undefined;
 }
 
 /** Maximum number of earlier edge proofs to read if one of them failed. Otherwise only the newest is read. */
