@@ -74,6 +74,14 @@ test('the backups are listed after the flush, and what it has left is a doubt ab
     code: 'REVISION_NOT_RESTORABLE',
     remedy: expect.stringContaining(reason),
   });
+  await expect(doubtsOf(undefined, { kind: 'revision', revision: 6 })).rejects.toMatchObject({
+    code: 'REVISION_NOT_RESTORABLE',
+    remedy: expect.not.stringContaining('MISSING'),
+  });
+  // Waiting changes do not explain a name that the backups lack.
+  await expect(doubtsOf({ reason }, { kind: 'snapshot', key: 'absent' })).rejects.toMatchObject({
+    remedy: expect.not.stringContaining(reason),
+  });
 });
 
 test.for([
@@ -81,6 +89,7 @@ test.for([
   ['time', 2, 8, false],
   ['time', 1, 9, false],
   ['before-delete', 1, 3, true],
+  ['before-delete-objects', 1, 3, true],
   ['snapshot', 2, 9, false],
 ] as const)('a %s found at timeline %i, revision %i, may change after 9@2: %s', ([kind, timeline, revision, may]) => {
   expect(dependsOnLater({ kind } as WantedMoment, { timeline, revision }, { timeline: 2, revision: 9 })).toBe(may);
