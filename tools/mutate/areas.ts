@@ -1,4 +1,4 @@
-/** Files that decide what is deleted, overwritten or shown, and the tests that run against each fault in them. */
+/** Files that decide what is deleted, overwritten or shown, and the quick tests that run against each fault in them. */
 export interface Area {
   files: readonly string[];
   /** Globs. A test that starts the program as a process would not see the fault. */
@@ -151,8 +151,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
     ),
     tests: [
       'services/gateway/src/access/{oidc-provider,signed-sessions}.test.ts',
-      'services/gateway/src/http/{every-route,gateway,link-access,provider-habits,rights,sign-in-access,undelete-routes,undo-requests}.test.ts',
-      'test/src/console/rights.path.test.ts',
+      'services/gateway/src/http/{every-route,gateway,link-access,provider-habits,rights,routes,sign-in-access,undelete-routes,undo-requests}.test.ts',
     ],
   },
   replay: {
@@ -170,7 +169,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
       'packages/actions/src/hosts',
       'host-steps plan-rebuild apply-rebuild find-hosts known-backups host-record host-services replace-member build-data',
     ),
-    tests: ['packages/actions/src/hosts/*.test.ts', 'test/src/hosts/hosts.path.test.ts'],
+    tests: ['packages/actions/src/hosts/*.test.ts'],
   },
   members: {
     files: inFolder(
