@@ -41,8 +41,9 @@ function register(nats?: { url: string }): string {
 
 function findByBucket(bucket: string, clusterName: string): Promise<CapturedBy | undefined> {
   const options = { storageProvider: 'Local', bucket: dir.file(bucket), clusterName };
-  const host = { environment: { XDG_STATE_HOME: dir.path }, service: { state: dir.file('service') } };
-  return findCapture({ options, cluster: undefined }, { options, used: new Map() }, host as Host);
+  const service = { settings: dir.file('etc'), state: dir.file('service') };
+  const host = { environment: { XDG_STATE_HOME: dir.path }, service, tell: () => {} };
+  return findCapture({ options, cluster: undefined }, { options, used: new Map() }, host);
 }
 
 test('a bucket leads to the running daemon that writes this cluster into it, and to no other', async () => {
