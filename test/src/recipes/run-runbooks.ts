@@ -92,7 +92,10 @@ const ACCESS = {
   tls: { caFile: join(work, 'ca.crt'), certFile: join(work, 'client.crt'), keyFile: join(work, 'client.key') },
 };
 const FIRST = 'https://10.0.0.1:2379';
+const ALL = [FIRST, 'https://10.0.0.2:2379', 'https://10.0.0.3:2379'];
 const ENDPOINT = `--endpoints ${FIRST} ${TLS}`;
+/** By default, etcdctl gives up after 5 s, which a busy machine may take. */
+const PUT = `etcdctl put --command-timeout=60s --dial-timeout=60s ${ENDPOINT}`;
 const members = new Map<Host, ChildProcess>();
 /** Of the etcd that was started last: it tells why one does not start. */
 let lastLog = '';
@@ -162,14 +165,14 @@ async function serves(endpoint = FIRST): Promise<number> {
 
 /** Two members serve before the third has started. */
 async function allServe(): Promise<void> {
-  for (const number of [1, 2, 3]) await serves(`https://10.0.0.${number}:2379`);
+  for (const endpoint of ALL) await serves(endpoint);
 }
 
 /** Writes until the quota is used up. */
 async function fill(): Promise<void> {
   writeFileSync(join(work, 'large'), 'x'.repeat(1_000_000));
   for (let written = 0; written < 2 * QUOTA; written += 1_000_000) {
-    if ((await run(first, `etcdctl put large ${ENDPOINT} <large`)).exitCode !== 0) return;
+    if ((await run(first, `${PUT} large <large`)).exitCode !== 0) return;
   }
   throw new Error('etcd did not notice its quota');
 }
@@ -238,8 +241,9 @@ async function restoreControlPlane(): Promise<void> {
   }
   using kubelets = new DisposableStack();
   for (const host of three) kubelets.use(new Kubelet(host));
-  await untilServing([FIRST], ACCESS);
-  await works(first, `etcdctl put lost later ${ENDPOINT}`);
+  // A member that is stopped before it has started leaves no data for the runbook to move.
+  await untilServing(ALL, ACCESS);
+  await works(first, `${PUT} lost later`);
   for (const beginning of ['mkdir', 'while crictl', 'mv /var/lib/etcd/member']) await next(beginning, three);
   for (const beginning of ['etcd-ops restore', 'mv /var/lib/etcd-restored', 'rsync', 'rsync']) await next(beginning);
   await next('mv /etc/kubernetes/stopped/etcd.yaml', three);
@@ -291,7 +295,7 @@ for (const [index, host] of three.entries()) {
   start(host, [...flagsOf(index + 1, 'm'), `--quota-backend-bytes=${QUOTA}`].join(' '));
 }
 await untilServing([FIRST], ACCESS);
-await works(first, `etcdctl put ${KEY} value ${ENDPOINT}`);
+await works(first, `${PUT} ${KEY} value`);
 await allServe();
 const files = `--with-files /etc/kubernetes/pki --files-recipients ${AGE_KEY.recipient} --files-host cp1`;
 await works(first, `etcd-ops snapshot --once ${ENDPOINT} --bucket /var/backups/etcd --cluster-name prod ${files}`);
