@@ -27,6 +27,10 @@ export const COMMAND_VARIABLES = {
   AWS_EC2_METADATA_DISABLED: 'true',
   ALIBABA_CLOUD_ECS_METADATA_DISABLED: 'true',
   NODE_OPTIONS: GUARD_NODE_FLAGS.join(' '),
+  /** It is read at each start, because a test of timeouts has another factor than its neighbours. */
+  get ETCD_OPS_TEST_TIMEOUT_FACTOR(): string {
+    return process.env['ETCD_OPS_TEST_TIMEOUT_FACTOR'] ?? '1';
+  },
 } as const;
 
 const USER_SETTING =
