@@ -27,6 +27,8 @@ catalog:
   '@headless-tree/react': 1.7.0
   '@kubernetes/client-node': 2.0.2
   '@noble/ciphers': 2.4.0
+  '@peculiar/asn1-schema': 3.3.0
+  '@peculiar/asn1-x509': 3.3.0
   '@scure/base': 2.4.0
   '@smithy/core': 3.41.0
   '@tanstack/react-query': 5.108.4

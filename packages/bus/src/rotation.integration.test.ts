@@ -4,7 +4,6 @@ import {
   createAuthority,
   findBinary,
   missingBinary,
-  missingOpenssl,
   oldestAndNewestNats,
   startNats,
   tempDir,
@@ -55,8 +54,6 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
 
   test('new certificates are read from their files', async (context) => {
     if (findBinary('nats-server', version) === undefined) context.skip(missingBinary('nats-server', version));
-    const reason = missingOpenssl();
-    if (reason !== undefined) context.skip(reason);
     await using dir = tempDir();
     const places = (who: string): CertificateFiles => ({
       caFile: dir.file(`${who}-ca.pem`),

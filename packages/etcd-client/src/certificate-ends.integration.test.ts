@@ -1,19 +1,11 @@
-import {
-  createAuthority,
-  freePorts,
-  missingOpenssl,
-  missingServers,
-  planMembers,
-  startEtcd,
-  tempDir,
-} from '@etcd-ops/test-kit';
+import { createAuthority, freePorts, missingServers, planMembers, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { certificateEnds, peerCertificateEnds } from './certificate-ends.ts';
 
 const DAY_MS = 86_400_000;
 
 test('reads when certificates expire, also an expired one of the client, and leaves out a silent endpoint', async (context) => {
-  const reason = missingServers() ?? missingOpenssl();
+  const reason = missingServers();
   if (reason !== undefined) context.skip(reason);
   await using scratch = tempDir();
   const authority = createAuthority(scratch.path, 'etcd');

@@ -6,7 +6,6 @@ import {
   eventually,
   faultProxy,
   missingBinary,
-  missingOpenssl,
   startEtcd,
   tempDir,
   type TestEtcd,
@@ -143,6 +142,4 @@ describe('a snapshot', () => {
 
 function skipWithout(context: TestContext): void {
   if (etcdVersions().length === 0) context.skip(missingBinary('etcd'));
-  const reason = missingOpenssl();
-  if (reason !== undefined) context.skip(reason);
 }

@@ -2,15 +2,7 @@ import dns from 'node:dns';
 import { copyFile, rm, writeFile } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
 import { describe, expect, test, vi, type TestContext } from 'vitest';
-import {
-  createAuthority,
-  etcdVersions,
-  eventually,
-  missingBinary,
-  missingOpenssl,
-  startEtcd,
-  tempDir,
-} from '@etcd-ops/test-kit';
+import { createAuthority, etcdVersions, eventually, missingBinary, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { bodyOf, EtcdCluster, EtcdMember, getFromEtcd, openEtcd3, type EtcdTlsAccess } from './index.ts';
 import { WatchRows } from './testing/index.ts';
 
@@ -20,8 +12,6 @@ const says = (name: string, text: string) =>
 
 function skipWithout(context: TestContext): void {
   if (etcdVersions().length === 0) context.skip(missingBinary('etcd'));
-  const reason = missingOpenssl();
-  if (reason !== undefined) context.skip(reason);
 }
 
 test('a name with a final dot works on each kind of connection', async (context) => {

@@ -19,7 +19,7 @@ export {
 } from '@etcd-ops/local-servers';
 export { QUIET_VARIABLES, quietVariablesFor } from './quiet-variables.ts';
 export { missingServers } from './missing-servers.ts';
-export { createAuthority, missingOpenssl, type Authority, type CertificateFiles } from './certificates.ts';
+export { createAuthority, type Authority, type CertificateFiles } from './certificates.ts';
 export { cutTail } from './cut-tail.ts';
 export { faultProxy, type FaultProxy } from './fault-proxy.ts';
 export { PATIENT, type TestNats } from './nats-process.ts';

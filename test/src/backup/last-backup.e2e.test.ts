@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { createAuthority, faultProxy, missingOpenssl, missingServers, startEtcd, tempDir } from '@etcd-ops/test-kit';
+import { createAuthority, faultProxy, missingServers, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import {
   CHINESE,
@@ -13,7 +13,7 @@ import {
   startDaemon,
 } from '../fixture/index.ts';
 
-const reason = missingServers() ?? missingOpenssl();
+const reason = missingServers();
 
 test('with one of three members left, and a running daemon, the last state is backed up', async (context) => {
   if (reason !== undefined) context.skip(reason);

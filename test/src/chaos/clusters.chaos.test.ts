@@ -1,4 +1,4 @@
-import { etcdVersions, missingBinary, missingOpenssl } from '@etcd-ops/test-kit';
+import { etcdVersions, missingBinary } from '@etcd-ops/test-kit';
 import { afterAll, test } from 'vitest';
 import { describeRound, type Round } from './drill/draw-round.ts';
 import { FirstData } from './drill/first-data.ts';
@@ -50,8 +50,7 @@ test.concurrent.for(ROUNDS.map((round) => [describeRound(round), round] as const
   'the printed advice leads out: %s',
   { timeout: TIMEOUT_MS },
   async ([, round], { skip, expect }) => {
-    const reason = versions.length === 0 ? missingBinary('etcd') : missingOpenssl();
-    if (reason !== undefined) skip(reason);
+    if (versions.length === 0) skip(missingBinary('etcd'));
     const { end, findings, steps, transcript } = await runRound(round, data);
     expect({ end, findings }, transcript.join('\n')).toEqual({ end: 'healthy', findings: [] });
     expect(steps.length).toBeGreaterThan(0);

@@ -17,7 +17,6 @@ import {
   eventually,
   findBinary,
   freePorts,
-  missingOpenssl,
   missingServers,
   QUIET_SCHEDULE,
   skipFor,
@@ -33,7 +32,7 @@ import { startWithUi, type RunningUi } from './start-ui.ts';
 
 const WAIT = { timeoutMs: 120_000 };
 
-describe('the console of a daemon', skipFor(missingServers() ?? missingOpenssl()), () => {
+describe('the console of a daemon', skipFor(missingServers()), () => {
   let scratch: TempDir;
   let secured: TestEtcd;
   let plain: TestEtcd;

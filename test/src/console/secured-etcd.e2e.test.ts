@@ -8,15 +8,7 @@ import type {
   Problem,
   TreePage,
 } from '@etcd-ops/http-api';
-import {
-  createAuthority,
-  eventually,
-  missingOpenssl,
-  missingServers,
-  startEtcd,
-  tempDir,
-  type TestEtcd,
-} from '@etcd-ops/test-kit';
+import { createAuthority, eventually, missingServers, startEtcd, tempDir, type TestEtcd } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { startUi } from './start-ui.ts';
 
@@ -25,7 +17,7 @@ const WAIT = { timeoutMs: 60_000 };
 const NEW_VALUE = 'unlimited';
 
 test('etcd-ops ui reaches an etcd that asks for client certificates and passwords, with each user for its own work', async (context) => {
-  const reason = missingServers() ?? missingOpenssl();
+  const reason = missingServers();
   if (reason !== undefined) return context.skip(reason);
   await using scratch = tempDir();
   const authority = createAuthority(scratch.path, 'etcd');

@@ -7,7 +7,6 @@ import {
   findVersitygw,
   freePorts,
   missingBinary,
-  missingOpenssl,
   missingServers,
   startVersitygw,
   tempDir,
@@ -66,7 +65,7 @@ async function objectsOf(file: string): Promise<KubernetesObject[]> {
 test('an API server accepts every manifest, and that for control-plane nodes backs its etcd up', async (context) => {
   if (findApiServer() === undefined) context.skip(NO_API_SERVER);
   if (findVersitygw() === undefined) context.skip(missingBinary('versitygw', '1'));
-  const reason = missingServers() ?? missingOpenssl();
+  const reason = missingServers();
   if (reason !== undefined) context.skip(reason);
   await using scratch = tempDir();
   const tls = createAuthority(scratch.path, 'etcd').issue('client');

@@ -1,15 +1,7 @@
 import { join } from 'node:path';
 import { ROLES } from '@etcd-ops/bus';
 import { openStore } from '@etcd-ops/core';
-import {
-  createAuthority,
-  missingOpenssl,
-  QUIET_SCHEDULE,
-  S3Server,
-  skipFor,
-  startEtcd,
-  tempDir,
-} from '@etcd-ops/test-kit';
+import { createAuthority, QUIET_SCHEDULE, S3Server, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import { beforeSuite, Keys, runCli, untilRestorable } from '../fixture/index.ts';
 import { startKubernetes, type KubernetesObject, type TestKubernetes } from '../kubernetes/start-kubernetes.ts';
@@ -19,7 +11,7 @@ import { PodRunner, type RunningPod } from './run-pods.ts';
 const SERVICES = { scheduler: 2, watcher: 3, uploader: 2, 'garbage-collector': 1, maintainer: 1, restorer: 1 };
 const ACCOUNT = { accessKeyId: 'AKIDOFTHECHART', secretAccessKey: 'the/secret+of: the #chart' };
 
-describe('the chart on a real API server', skipFor(missingForChart() ?? missingOpenssl()), () => {
+describe('the chart on a real API server', skipFor(missingForChart()), () => {
   let kubernetes: TestKubernetes;
   let clients: Clients;
   let scratch: string;

@@ -4,7 +4,6 @@ import {
   skipFor,
   createAuthority,
   eventually,
-  missingOpenssl,
   missingServers,
   startEtcd,
   tempDir,
@@ -27,7 +26,7 @@ import {
   type ExpectedFailure,
 } from '../fixture/index.ts';
 
-const reason = missingServers() ?? missingOpenssl();
+const reason = missingServers();
 
 interface Row extends ExpectedFailure {
   what: string;

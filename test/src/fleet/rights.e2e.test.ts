@@ -17,7 +17,6 @@ import {
   eventually,
   findBinary,
   missingBinary,
-  missingOpenssl,
   NATS_VERSIONS,
   oldestAndNewestNats,
   QUIET_SCHEDULE,
@@ -48,9 +47,7 @@ test.for([
       ? missingBinary('etcd')
       : findBinary('nats-server', world.nats) === undefined
         ? missingBinary('nats-server', world.nats)
-        : world.encrypted
-          ? missingOpenssl()
-          : undefined;
+        : undefined;
   if (reason !== undefined) return context.skip(reason);
   await using scratch = tempDir();
   const dir = scratch.file('nats');

@@ -6,7 +6,6 @@ import {
   createAuthority,
   eventually,
   findBinary,
-  missingOpenssl,
   QUIET_SCHEDULE,
   skipFor,
   type CertificateFiles,
@@ -22,8 +21,7 @@ import { ACCOUNT, manifest, InstalledChart, OWN_NAMESPACE, pathOf, secret, WAIT 
 const BACKUP = 'shop/etcdbackups/etcd';
 const PASSWORDS = ['first-password-of-root', 'second-password-of-root'] as const;
 const ROTATED = { accessKeyId: 'AKIDAFTERROTATION', secretAccessKey: 'second/secret+of-the-platform' };
-const missing =
-  missingForChart() ?? missingOpenssl() ?? (findBinary('etcd', '3.5') === undefined ? 'no etcd 3.5' : undefined);
+const missing = missingForChart() ?? (findBinary('etcd', '3.5') === undefined ? 'no etcd 3.5' : undefined);
 
 /** The tests follow one tenant through its life, so each needs those before it. */
 describe('the operator, installed by the chart', skipFor(missing), () => {

@@ -7,7 +7,6 @@ import {
   createAuthority,
   findBinary,
   findBuiltFile,
-  missingOpenssl,
   missingServers,
   NIGHTLY_ONLY,
   skipFor,
@@ -129,7 +128,7 @@ test('it backs up, lists and restores a real etcd without network', async (conte
 
 test('on the newest Node, it backs up and restores an etcd that has TLS and an IP address', async (context) => {
   const node = findNewestNode() ?? context.skip('the newest Node could not be fetched');
-  const missing = missingServers() ?? missingOpenssl();
+  const missing = missingServers();
   if (missing !== undefined) context.skip(missing);
   const tls = createAuthority(parent, 'ca').issue('member', { subjectAltName: 'IP:127.0.0.1' });
   await using etcd = await startEtcd({ tls: { ...tls, clientCertAuth: true } });

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { createAuthority, eventually, missingOpenssl, skipFor } from '@etcd-ops/test-kit';
+import { createAuthority, eventually, skipFor } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { manifest, secret } from '../operator/installed-chart.ts';
 import { commandOf } from './manual-commands.ts';
@@ -12,7 +12,7 @@ import { closedEgress, memberHosts, tenantEtcd, tenantLimits, type TenantEtcd } 
 
 /** A checkout of an earlier version. The test then installs that one first, and upgrades it. */
 const EARLIER = process.env['ETCD_OPS_TEST_EARLIER'];
-const OPTIONS = { ...skipFor(missingRealNode() ?? missingOpenssl()), timeout: NODE_TIMEOUT_MS };
+const OPTIONS = { ...skipFor(missingRealNode()), timeout: NODE_TIMEOUT_MS };
 const EXAMPLE = 'deploy/examples/statefulset/README.md';
 const PASSWORD = 'the-password-of-root';
 const BILLING: TenantEtcd = {

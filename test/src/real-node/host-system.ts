@@ -17,7 +17,7 @@ export function hostSystem(): string {
 export function missingHosts(): string | undefined {
   if (process.platform !== 'linux' || process.getuid?.() !== 0) return 'hosts need root on Linux';
   if (!existsSync(SYSTEMD_CGROUPS)) return 'hosts need cgroups of version 1';
-  const missing = ['debootstrap', 'ssh', 'ip', 'unshare', 'pgrep', 'openssl'].filter((name) => !findOnMachine(name));
+  const missing = ['debootstrap', 'ssh', 'ip', 'unshare', 'pgrep'].filter((name) => !findOnMachine(name));
   return missing.length === 0 ? undefined : `hosts need ${missing.join(', ')}`;
 }
 

@@ -5,7 +5,6 @@
 use_built kubernetes helm
 # Without links, of which Helm would warn.
 cp -rL "$repository/deploy" deploy
-openssl genrsa -out accounts.key 2048 2>openssl.log
 echo 'token-of-the-manual,admin,1,"system:masters"' >tokens.csv
 export KUBECONFIG=$PWD/kubeconfig
 {
@@ -22,13 +21,13 @@ apiVersion: apiserver.config.k8s.io/v1
 kind: EncryptionConfiguration
 resources:
   - resources: [secrets]
-    providers: [{ aescbc: { keys: [{ name: $1, secret: "$(openssl rand -base64 32)" }] } }]
+    providers: [{ aescbc: { keys: [{ name: $1, secret: "$(head -c 32 /dev/urandom | base64)" }] } }]
 END
   kube-apiserver --etcd-servers https://10.0.0.1:2379 --etcd-cafile ca.crt --bind-address 10.0.0.1 --advertise-address 10.0.0.1 \
     --tls-cert-file client.crt --tls-private-key-file client.key --token-auth-file tokens.csv --authorization-mode RBAC \
     --etcd-certfile client.crt --etcd-keyfile client.key --service-cluster-ip-range 10.96.0.0/24 --encryption-provider-config enc.yaml \
-    --service-account-issuer https://kubernetes.default.svc --service-account-key-file accounts.key \
-    --service-account-signing-key-file accounts.key 2>api-server.log &
+    --service-account-issuer https://kubernetes.default.svc --service-account-key-file client.key \
+    --service-account-signing-key-file client.key 2>api-server.log &
   await 'kubectl get --raw /readyz'
   kubectl create secret generic "with-$1" --from-literal token=abc >kubectl.log
 }
@@ -45,7 +44,7 @@ spec:
   names: { plural: widgets, kind: Widget }
   versions: [{ name: v1, served: true, storage: true, schema: { openAPIV3Schema: { type: object } } }]
 END
-kube-controller-manager --kubeconfig kubeconfig --service-account-private-key-file accounts.key --root-ca-file ca.crt --leader-elect=false \
+kube-controller-manager --kubeconfig kubeconfig --service-account-private-key-file client.key --root-ca-file ca.crt --leader-elect=false \
   --secure-port 0 --flex-volume-plugin-dir plugins --kube-api-qps 500 --kube-api-burst 1000 --pvclaimbinder-sync-period 1s 2>controllers.log &
 cat >shop-objects.yaml <<'END'
 apiVersion: v1

@@ -2,7 +2,7 @@ import { execFile, execFileSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { findBinary, missingBinary, missingOpenssl, missingServers, tempDir } from '@etcd-ops/test-kit';
+import { findBinary, missingBinary, missingServers, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import {
   documentedCommands,
@@ -27,7 +27,7 @@ const TESTED_ELSEWHERE = [
 ];
 
 function missing(): string | undefined {
-  const reason = missingServers() ?? missingOpenssl();
+  const reason = missingServers();
   if (reason !== undefined) return reason;
   if (findBinary('age-keygen') === undefined) return missingBinary('age-keygen');
   try {

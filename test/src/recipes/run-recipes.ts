@@ -2,9 +2,10 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { copyFileSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { createAuthority, eventually, findBinary, OssServer, S3Server, startEtcd } from '@etcd-ops/test-kit';
+import { eventually, findBinary, OssServer, S3Server, startEtcd } from '@etcd-ops/test-kit';
 import { Keys, Repository, untilServing } from '../fixture/index.ts';
 import type { DocumentedCommand, Outcome } from './documented-commands.ts';
+import { writeCertificates } from './write-certificates.ts';
 
 /** Runs inside world.sh: creates what the documentation assumes, runs its commands, and prints the result of each. */
 const [repository, commands] = [process.argv[2]!, JSON.parse(process.argv[3]!) as DocumentedCommand[]];
@@ -63,10 +64,7 @@ async function prepareCluster(): Promise<void> {
   await works(
     `bin/etcd-ops restore --from-file ${base} --bump-revision ${REVISION - 20} --mark-compacted --data-dir /var/lib/source`,
   );
-  const files = createAuthority(work, 'pki').issue('client', { subjectAltName: 'IP:10.0.0.1' });
-  copyFileSync(files.caFile, join(work, 'ca.crt'));
-  copyFileSync(files.certFile, join(work, 'client.crt'));
-  copyFileSync(files.keyFile, join(work, 'client.key'));
+  writeCertificates(work);
   const urls = 'https://10.0.0.1:2379,http://127.0.0.1:2379';
   const tls = ['--cert-file=client.crt', '--key-file=client.key', '--trusted-ca-file=ca.crt', '--client-cert-auth'];
   const flags = ['--data-dir=/var/lib/source', `--listen-client-urls=${urls}`, `--advertise-client-urls=${urls}`];

@@ -92,8 +92,6 @@ put_stored() {
 
 LANG=C etcd-ops setup >setup.log
 for server in etcd nats-server; do PATH=$PATH:$(dirname "$(grep -o "/.*/$server\$" setup.log)"); done
-openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 365 -subj /CN=etcd -addext subjectAltName=IP:10.0.0.1 \
-  -keyout client.key -out client.crt 2>openssl.log
-cp client.crt ca.crt
+node "$repository/test/src/recipes/write-certificates.ts" || fail 'no certificates were made'
 export ETCD_OPS_BUCKET=/var/backups/etcd ETCD_OPS_CLUSTER_NAME=prod
 export ETCD_OPS_ENDPOINTS=https://10.0.0.1:2379 ETCD_OPS_CACERT=ca.crt ETCD_OPS_CERT=client.crt ETCD_OPS_KEY=client.key

@@ -8,7 +8,6 @@ import {
   skipFor,
   createAuthority,
   eventually,
-  missingOpenssl,
   missingServers,
   planMembers,
   startEtcd,
@@ -37,7 +36,7 @@ import { startRestorer } from '../fleet/run-services.ts';
 import { expectStep, isWaiting, runPrintedCommands } from './printed-commands.ts';
 import { Writer } from './writer.ts';
 
-const reason = missingServers() ?? missingOpenssl();
+const reason = missingServers();
 const QUOTA_BYTES = 16 * 1024 * 1024;
 const USER = '--user=root:secret';
 /** AlarmRequest: action ACTIVATE (1), alarm CORRUPT (2), no member. */

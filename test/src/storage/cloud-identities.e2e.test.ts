@@ -5,22 +5,13 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:https';
 import { createServer as createNetServer, type AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
-import {
-  AzureServer,
-  createAuthority,
-  GcsServer,
-  missingOpenssl,
-  programMain,
-  skipFor,
-  tempDir,
-  type TempDir,
-} from '@etcd-ops/test-kit';
+import { AzureServer, createAuthority, GcsServer, programMain, tempDir, type TempDir } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 
 const POD_TOKEN = 'the.token.of-the-pod';
 const ISSUED = 'the-token-for-the-store';
 
-describe('identities, with the libraries as they are bundled', skipFor(missingOpenssl()), () => {
+describe('identities, with the libraries as they are bundled', () => {
   let scratch: TempDir;
   let caFile: string;
   let azure: AzureServer;

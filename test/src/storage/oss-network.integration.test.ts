@@ -2,10 +2,8 @@ import { randomBytes } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { openStore, type ObjectStore } from '@etcd-ops/core';
 import {
-  skipFor,
   createAuthority,
   faultProxy,
-  missingOpenssl,
   OssServer,
   tempDir,
   type Authority,
@@ -127,9 +125,7 @@ describe('OSS over a failing network', () => {
   });
 });
 
-const noOpenssl = missingOpenssl();
-
-describe('OSS over TLS', skipFor(noOpenssl), () => {
+describe('OSS over TLS', () => {
   let authority: Authority;
   let oss: OssServer | undefined;
   beforeEach(() => {

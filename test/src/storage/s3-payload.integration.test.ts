@@ -5,7 +5,6 @@ import {
   skipFor,
   createAuthority,
   findVersitygw,
-  missingOpenssl,
   S3Server,
   startVersitygw,
   tempDir,
@@ -17,9 +16,8 @@ import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } fro
 const account = { accessKeyId: 'AKOFTHETESTS', secretAccessKey: 'the-secret-of-these-tests' };
 /** Large enough for three parts. */
 const LARGE = randomBytes(11 * 1024 * 1024);
-const noOpenssl = missingOpenssl();
 
-describe('S3 over TLS', skipFor(noOpenssl), () => {
+describe('S3 over TLS', () => {
   let scratch: TempDir;
   let caFile: string;
   let files: CertificateFiles;

@@ -6,10 +6,10 @@ import { connect, type AddressInfo, type Server } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { describeError } from '@etcd-ops/core';
 import { openKubeconfig } from '@etcd-ops/service-kit/kubeconfig';
-import { createAuthority, missingOpenssl, skipFor, tempDir, type CertificateFiles } from '@etcd-ops/test-kit';
+import { createAuthority, tempDir, type CertificateFiles } from '@etcd-ops/test-kit';
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 
-describe('a kubeconfig that works with kubectl', skipFor(missingOpenssl()), () => {
+describe('a kubeconfig that works with kubectl', () => {
   const stack = new AsyncDisposableStack();
   const scratch = stack.use(tempDir());
   let port: number;

@@ -1,5 +1,5 @@
 import { writeFileSync } from 'node:fs';
-import { createAuthority, missingOpenssl, tempDir } from '@etcd-ops/test-kit';
+import { createAuthority, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { fleetWarnings } from './check-fleet.ts';
 import { parseFleet } from '@etcd-ops/daemon';
@@ -30,9 +30,7 @@ clusters:
   ]);
 });
 
-test('certificates and keys', async (ctx) => {
-  const missing = missingOpenssl();
-  if (missing !== undefined) return ctx.skip(missing);
+test('certificates and keys', async () => {
   await using dir = tempDir();
   const authority = createAuthority(dir.path, 'house');
   const [good, other, over] = [

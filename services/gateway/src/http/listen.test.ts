@@ -4,13 +4,11 @@ import { copyFile, rename, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { connect } from 'node:tls';
-import { createAuthority, eventually, missingOpenssl, tempDir } from '@etcd-ops/test-kit';
+import { createAuthority, eventually, tempDir } from '@etcd-ops/test-kit';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { followTlsFiles, readTlsPair } from './listen.ts';
 
-test('new connections get a renewed certificate, also when its two files are written one after the other', async (context) => {
-  const reason = missingOpenssl();
-  if (reason !== undefined) context.skip(reason);
+test('new connections get a renewed certificate, also when its two files are written one after the other', async () => {
   const scratch = tempDir();
   const authority = createAuthority(scratch.path, 'ui');
   const files = { certFile: scratch.file('tls.crt'), keyFile: scratch.file('tls.key') };
@@ -59,9 +57,7 @@ test('the files are not read again while a check of them is running', async () =
   });
 });
 
-test('files that cannot be used are reported once per cause', async (context) => {
-  const reason = missingOpenssl();
-  if (reason !== undefined) context.skip(reason);
+test('files that cannot be used are reported once per cause', async () => {
   const scratch = tempDir();
   const authority = createAuthority(scratch.path, 'ui');
   const [old, renewed] = [authority.issue('old'), authority.issue('renewed')];
