@@ -28,6 +28,11 @@ export interface TestNats extends AsyncDisposable {
   log(): string;
 }
 
+/** Without a limit, streams may reserve only three quarters of the free space, and tests would fail on a small disk. */
+export function jetstreamConfig(storeDir: string, storeBytesMax = 2 ** 50): string {
+  return `jetstream { store_dir: ${JSON.stringify(storeDir)}, max_file_store: ${storeBytesMax} }`;
+}
+
 export class NatsProcess implements TestNats {
   readonly url: string;
   readonly storeDir: string;
@@ -57,10 +62,9 @@ export class NatsProcess implements TestNats {
     this.#dir = plan.dir;
     this.url = `nats://127.0.0.1:${plan.port}`;
     this.storeDir = plan.dir.file('store');
-    const limit = plan.storeBytesMax === undefined ? '' : `, max_file_store: ${plan.storeBytesMax}`;
     const own = [
       `listen: "127.0.0.1:${plan.port}"`,
-      `jetstream { store_dir: ${JSON.stringify(this.storeDir)}${limit} }`,
+      jetstreamConfig(this.storeDir, plan.storeBytesMax),
       plan.config ?? '',
       '',
     ];

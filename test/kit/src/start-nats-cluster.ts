@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { eventually, findBinary, freePorts, missingBinary, tempDir } from '@etcd-ops/local-servers';
-import { NatsProcess, type NatsAccess, type TestNats } from './nats-process.ts';
+import { jetstreamConfig, NatsProcess, type NatsAccess, type TestNats } from './nats-process.ts';
 
 /** How long a node may be missing before it is restarted, and how often that is done. */
 const HEARD_MS_MAX = 10_000;
@@ -138,7 +138,7 @@ function plainNode({ name, port, storeDir, routePort, routePorts, hasRoutePool }
   return [
     `server_name: ${name}`,
     `listen: "127.0.0.1:${port}"`,
-    `jetstream { store_dir: ${JSON.stringify(storeDir)} }`,
+    jetstreamConfig(storeDir),
     // These are the values of `nats-config`. They decide how long requests are still routed to a frozen node.
     'ping_interval: "10s"',
     'ping_max: 3',
