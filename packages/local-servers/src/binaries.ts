@@ -48,7 +48,7 @@ export function toolsDirectory(): string {
  * version does not depend on Go.
  */
 export function findBinaries(name: BinaryName, { withBuilt = false } = {}): Binary[] {
-  const directories = searchedDirectories(withBuilt);
+  const directories = searchedDirectories(name, withBuilt);
   const cacheKey = `${name}\0${directories.join('\0')}`;
   const known = found.get(cacheKey);
   if (known !== undefined) return known;
@@ -98,19 +98,18 @@ export function compareVersions(left: string, right: string): number {
   return 0;
 }
 
-function searchedDirectories(withBuilt: boolean): string[] {
+function searchedDirectories(name: BinaryName, withBuilt: boolean): string[] {
   const [debRoot, builtRoot] = [join(toolsDirectory(), 'deb'), join(toolsDirectory(), 'built')];
   const built = withBuilt ? listDirectory(builtRoot).map((program) => join(builtRoot, program, 'bin')) : [];
   const suites = listDirectory(debRoot).flatMap((suite) => [
     join(debRoot, suite, 'usr', 'bin'),
     join(debRoot, suite, 'usr', 'sbin'),
   ]);
-  return [
-    ...suites,
-    join(toolsDirectory(), 'servers'),
-    ...built,
-    ...(process.env['PATH'] ?? '').split(delimiter).filter((directory) => directory !== ''),
-  ];
+  const servers = join(toolsDirectory(), 'servers');
+  const path = (process.env['PATH'] ?? '').split(delimiter).filter((directory) => directory !== '');
+  // Whoever puts the fetched servers on PATH has chosen them over those behind them, as `bin/test` does.
+  const isChosen = path.includes(servers) && isExecutable(join(servers, name));
+  return [...suites, servers, ...built, ...(isChosen ? path.slice(0, path.indexOf(servers)) : path)];
 }
 
 function listDirectory(path: string): string[] {
