@@ -219,14 +219,38 @@ has_bundle() {
 
 . "$root/tools/launch/servers.sh"
 
-# One etcd and one nats-server for the quick tests, unless the machine has them. Those of Debian 13 are preferred.
-# Without them the other tests still run, and the summary fails.
+# not_fetched <program> [<cause>]: bin/test goes on without the tests that need it, and judges that at its end. A drill has no such end.
+not_fetched() {
+  set -- "$1" "${2:-$(cause)}"
+  say "$1 could not be had for the tests: $2"
+  if [ -n "${failed_downloads:-}" ]; then
+    printf '%s: %s\n' "$1" "$2" >>"$failed_downloads"
+  elif [ -n "${ETCD_OPS_TEST_STRICT:-}" ]; then
+    unavailable 'a strict run does not go on without it'
+  fi
+}
+
+has_trixie_servers() { is_usable "$tools/deb/trixie/usr/bin/etcd"; }
+has_makers_server() { "$tools/servers/$1" --version 2>/dev/null | grep -q "[ v]$2\$"; }
+has_makers_servers() { has_makers_server etcd "$etcd_version" && has_makers_server nats-server "$nats_server_version"; }
+is_debian() { can_unpack_debian && host_release | grep -q '^debian '; }
+
+# One etcd and one nats-server for the quick tests: on Debian those of Debian 13, and elsewhere the makers' releases. What the machine has
+# or the demo has fetched only stands in for them. Without any, the other tests still run, and the summary fails.
 ensure_test_server() {
-  ! has_server etcd etcdctl nats-server || return 0
+  ! has_trixie_servers || return 0
   lock
-  say 'fetching etcd and nats-server for the tests (one time) ...'
-  has_server etcd etcdctl nats-server || ! can_unpack_debian || fetch_servers trixie || :
-  fetch_lacking etcd etcdctl nats-server || say "etcd and nats-server could not be fetched: $(cause)"
+  if is_debian && [ ! -d "$tools/deb/trixie" ]; then
+    say 'fetching etcd and nats-server of Debian trixie for the tests (one time) ...'
+    fetch_servers trixie || not_fetched 'etcd and nats-server of Debian trixie'
+  fi
+  if ! has_trixie_servers && ! has_makers_servers; then
+    say "fetching etcd $etcd_version and nats-server $nats_server_version for the tests (one time) ..."
+    has_makers_server etcd "$etcd_version" || fetch_from_makers etcd-io etcd "$etcd_version" || not_fetched "etcd $etcd_version"
+    has_makers_server nats-server "$nats_server_version" || fetch_from_makers nats-io nats-server "$nats_server_version" ||
+      not_fetched "nats-server $nats_server_version"
+    fetch_lacking etcd etcdctl nats-server || :
+  fi
   unlock
 }
 
@@ -234,14 +258,14 @@ ensure_test_server() {
 ensure_test_servers() {
   for suite in bookworm trixie; do
     [ ! -x "$tools/deb/$suite/usr/bin/etcd" ] || continue
-    if ! can_unpack_debian; then
-      say "there is no apt-get to fetch Debian's etcd and nats-server with; tests that need versions which are not on PATH are skipped"
+    if ! is_debian; then
+      say "this system has no mirror of Debian to fetch further versions of etcd and nats-server from; tests that need them are skipped"
       break
     fi
     lock
     if [ ! -x "$tools/deb/$suite/usr/bin/etcd" ]; then
       say "fetching etcd and nats-server of Debian $suite for the tests (one time) ..."
-      fetch_servers "$suite" || say "etcd and nats-server of Debian $suite could not be fetched, tests that need them are skipped: $(cause)"
+      fetch_servers "$suite" || not_fetched "etcd and nats-server of Debian $suite"
     fi
     unlock
   done
@@ -255,7 +279,7 @@ ensure_test_age() {
   if ! has_server age age-keygen; then
     say 'fetching the age tool for the tests (one time) ...'
     host_suite=$(host_release)
-    fetch_packages "${host_suite#* }" age age || say "the age tool could not be fetched, tests that need it are skipped: $(cause)"
+    fetch_packages "${host_suite#* }" age age || not_fetched "age"
   fi
   unlock
 }
@@ -267,7 +291,7 @@ ensure_test_prometheus() {
   if ! has_server prometheus promtool; then
     say 'fetching Prometheus for the tests (one time) ...'
     host_suite=$(host_release)
-    fetch_packages "${host_suite#* }" prometheus prometheus || say "Prometheus could not be fetched, tests that need it are skipped: $(cause)"
+    fetch_packages "${host_suite#* }" prometheus prometheus || not_fetched "Prometheus"
   fi
   unlock
 }
@@ -281,7 +305,7 @@ ensure_test_shells() {
     say 'fetching zsh and fish for the tests (one time) ...'
     host_suite=$(host_release)
     fetch_packages "${host_suite#* }" shells zsh zsh-common fish fish-common libpcre2-32-0 ||
-      say "zsh and fish could not be fetched, tests that need them are skipped: $(cause)"
+      not_fetched "zsh and fish"
   fi
   unlock
 }
@@ -295,7 +319,7 @@ ensure_test_browser() {
     say 'fetching Chromium for the tests (one time) ...'
     host_suite=$(host_release)
     with_libraries=1 fetch_packages "${host_suite#* }" chromium chromium-headless-shell fonts-dejavu-core ||
-      say "Chromium could not be fetched, tests that need it are skipped: $(cause)"
+      not_fetched "Chromium"
   fi
   unlock
 }

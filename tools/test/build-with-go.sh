@@ -118,13 +118,13 @@ build_with_go() {
 ensure_built() {
   [ ! -x "$tools/built/$1-$2/bin/$1" ] || return 0
   if ! command -v go >/dev/null 2>&1; then
-    say "there is no Go to build $1 $2 with; tests that need it are skipped"
+    not_fetched "$1 $2" 'there is no Go to build it with'
     return 0
   fi
   lock
   if [ ! -x "$tools/built/$1-$2/bin/$1" ]; then
     say "building $1 $2 for the tests (one time, $3) ..."
-    build_with_go "$1" "$2" || say "$1 $2 could not be built, tests that need it are skipped: $(cause)"
+    build_with_go "$1" "$2" || not_fetched "$1 $2"
   fi
   unlock
 }

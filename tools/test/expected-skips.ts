@@ -15,3 +15,18 @@ const EXPECTED_IN_RELEASE: readonly RegExp[] = [
 export function isForbiddenSkip(reason: string, { isRelease }: { isRelease: boolean }): boolean {
   return NO_SERVER.test(reason) || (isRelease && !EXPECTED_IN_RELEASE.some((expected) => expected.test(reason)));
 }
+
+/** The words by which a skip names a download, where they are not the first word of its name. */
+const SKIPPED_FOR: Readonly<Record<string, string>> = {
+  etcd: 'etcd|etcdctl|etcdutl|nats-server',
+  kubernetes: 'kube-apiserver|kubectl|kubernetes',
+  kubelet: 'kubelet|kubeadm',
+  prometheus: 'prometheus|promtool',
+  zsh: 'zsh|fish',
+};
+
+/** Returns whether a test was skipped because this download, such as `minio 2025.01.20: <cause>`, had failed. */
+export function isSkipFor(download: string, reason: string): boolean {
+  const name = download.split(/[ :]/, 1)[0]!.toLowerCase();
+  return new RegExp(String.raw`(?<!\S)(?:${SKIPPED_FOR[name] ?? name})(?![\w-])`, 'i').test(reason);
+}

@@ -20,7 +20,7 @@ ensure_test_azurite() {
       --loglevel=error "azurite@$azurite_version"; then
       mv "$part" "$tools/built/azurite-$azurite_version"
     else
-      say "Azurite $azurite_version could not be fetched, tests that need it are skipped: $(cause)"
+      not_fetched "Azurite $azurite_version"
     fi
   fi
   unlock

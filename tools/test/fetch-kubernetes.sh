@@ -30,13 +30,13 @@ fetch_with_micromamba() {
 ensure_from_conda() {
   [ ! -d "$tools/built/$1-$2" ] || return 0
   if ! command -v micromamba >/dev/null 2>&1; then
-    say "there is no micromamba to fetch $1 $2 with; tests that need it are skipped"
+    not_fetched "$1 $2" 'there is no micromamba to fetch it with'
     return 0
   fi
   lock
   if [ ! -d "$tools/built/$1-$2" ]; then
     say "fetching $1 $2 from conda-forge for the tests (one time) ..."
-    fetch_with_micromamba "$@" || say "$1 $2 could not be fetched, tests that need it are skipped: $(cause)"
+    fetch_with_micromamba "$@" || not_fetched "$1 $2"
   fi
   unlock
 }

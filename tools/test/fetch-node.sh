@@ -14,7 +14,7 @@ ensure_test_node() {
     if npm_unpack "$node_package@$newest_node_version" && fetch_env "$part/node_modules/$node_package/bin/node" --version; then
       mv "$part/node_modules/$node_package" "$newest_node_home"
     else
-      say "Node $newest_node_version could not be fetched, tests that need it are skipped: $(cause)"
+      not_fetched "Node $newest_node_version"
     fi
     rm -rf "$part"
   fi

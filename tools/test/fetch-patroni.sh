@@ -14,7 +14,7 @@ ensure_test_patroni() {
     if fetch_env python3 -m pip install --quiet --target "$part" "patroni[etcd3,psycopg2-binary]==$patroni_version"; then
       mv "$part" "$patroni_home"
     else
-      say "Patroni $patroni_version could not be fetched, tests that need it are skipped: $(cause)"
+      not_fetched "Patroni $patroni_version"
     fi
     rm -rf "$part"
   fi

@@ -18,7 +18,7 @@ ensure_test_ceph() {
     say 'fetching Ceph for the tests (one time) ...'
     host_suite=$(host_release)
     (with_libraries=1 fetch_packages "${host_suite#* }" ceph ceph-mon ceph-osd radosgw) ||
-      say "Ceph could not be fetched, tests that need it are skipped: $(cause)"
+      not_fetched "Ceph"
   fi
   unlock
 }

@@ -17,7 +17,7 @@ export const TEST_KINDS: readonly TestKind[] = [
   { name: 'chaos', suffix: '.chaos.test.ts', tier: 'slow' },
 ];
 
-const OWN_FLAGS = new Set(['--quick', '--slow', '--all', '--nightly', '--oldest', '--newest']);
+const OWN_FLAGS = new Set(['--quick', '--slow', '--all', '--nightly', '--oldest', '--newest', '--stress']);
 
 /**
  * Quick tests with servers share the project of the unit tests, because each project starts workers that load all modules again. The

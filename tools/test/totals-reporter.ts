@@ -1,6 +1,9 @@
+import { loadavg } from 'node:os';
 import { relative } from 'node:path';
-import type { Reporter, SerializedError, TestCase, TestModule, TestRunEndReason, Vitest } from 'vitest/node';
-import { emptyTotals, readHangs, writeTotals, type TestFailure, type TestTotals } from './test-totals.ts';
+import type { Reporter, SerializedError, TestCase, TestModule, TestRunEndReason, TestState, Vitest } from 'vitest/node';
+import { wholeError } from './test-errors.ts';
+import { emptyTotals, readHangs, writeTotals, type FileResult, type TestFailure } from './test-totals.ts';
+import { mayBeOfData } from './wrong-data.ts';
 
 declare module 'vitest' {
   interface TaskMeta {
@@ -12,11 +15,12 @@ declare module 'vitest' {
 }
 
 /**
- * Writes the totals of a run as JSON. The first write has the state `running`, and only a run that reaches its end replaces it: a vitest
- * that crashes midway cannot appear green.
+ * Writes the totals of a run as JSON. They have the state `running` until the run reaches its end, so a vitest that crashes midway cannot
+ * appear green.
  */
 export class TotalsReporter implements Reporter {
   readonly #directory: string;
+  readonly #ended = new Map<string, FileResult>();
   #nameFilter: RegExp | undefined;
   #root = '';
 
@@ -30,51 +34,47 @@ export class TotalsReporter implements Reporter {
     writeTotals(this.#directory, emptyTotals);
   }
 
+  onTestModuleEnd(module: TestModule): void {
+    const result = this.#resultOf(module);
+    this.#ended.set(module.id, result);
+    // A run that is ended for taking too long still reports what had failed.
+    if (result.failures.length > 0) writeTotals(this.#directory, { ...emptyTotals, files: [...this.#ended.values()] });
+  }
+
   onTestRunEnd(modules: readonly TestModule[], unhandled: readonly SerializedError[], reason: TestRunEndReason): void {
-    const totals = { passed: 0, failed: 0, skipped: 0 };
-    const troubles = [...unhandled.map((error) => `unhandled: ${firstLine(error)}`), ...readHangs(this.#directory)];
-    const skips: { test: string; reason: string }[] = [];
-    const failures: TestFailure[] = [];
-    if (reason === 'interrupted') {
-      troubles.push('the run was interrupted');
+    const errorsByFile = Map.groupBy(unhandled, (error) =>
+      modules.find(({ moduleId }) => moduleId === error['VITEST_TEST_PATH']),
+    );
+    const files = modules.map((module) => {
+      const result = this.#ended.get(module.id) ?? this.#resultOf(module);
+      const others = (errorsByFile.get(module) ?? []).map((error) => failureOf(result.path, [error]));
+      return { ...result, failures: [...result.failures, ...others] };
+    });
+    const troubles = [
+      ...(errorsByFile.get(undefined) ?? []).map((error) => `unhandled ${wholeError(error)}`),
+      ...readHangs(this.#directory),
+      ...(reason === 'interrupted' ? ['the run was interrupted'] : []),
+    ];
+    writeTotals(this.#directory, { state: 'finished', files, troubles });
+  }
+
+  #resultOf(module: TestModule): FileResult {
+    const path = relative(this.#root, module.moduleId);
+    const tests = (state: TestState): TestCase[] => [...module.children.allTests(state)];
+    // A test is pending when its worker crashed.
+    const failures: TestFailure[] = [...tests('failed'), ...tests('pending')].map((test) => ({
+      test: test.fullName,
+      ...failureOf(path, test.result().errors ?? [], test.meta().logs),
+    }));
+    const errors = [module, ...module.children.allSuites()].flatMap((suite) => suite.errors());
+    if (errors.length > 0 || (failures.length === 0 && !module.ok())) {
+      failures.push(failureOf(path, errors, module.meta().logs));
     }
-    const files: { path: string; ms: number }[] = [];
-    for (const module of modules) {
-      const path = relative(this.#root, module.moduleId);
-      const { collectDuration, duration } = module.diagnostic();
-      files.push({ path, ms: collectDuration + duration });
-      let failedHere = 0;
-      for (const test of module.children.allTests()) {
-        const result = test.result();
-        if (result.state === 'passed') {
-          totals.passed += 1;
-        } else if (result.state === 'skipped') {
-          if (this.#isWanted(test)) {
-            totals.skipped += 1;
-            skips.push({ test: `${path} > ${test.fullName}`, reason: skipReason(test) });
-          }
-        } else {
-          // A test is pending when its worker crashed.
-          failedHere += 1;
-          const cause = result.errors?.map(firstLine).at(0);
-          failures.push({ test: `${path} > ${test.fullName}`, cause, logs: test.meta().logs });
-        }
-      }
-      if (failedHere === 0 && !module.ok()) {
-        troubles.push(`${path}: ${moduleErrors(module)}`);
-      }
-      totals.failed += failedHere;
-    }
-    const finished: TestTotals = {
-      ...totals,
-      failed: totals.failed + troubles.length,
-      state: 'finished',
-      troubles,
-      skips,
-      failures,
-      files,
-    };
-    writeTotals(this.#directory, finished);
+    const skips = tests('skipped')
+      .filter((test) => this.#isWanted(test))
+      .map((test) => ({ test: test.fullName, reason: skipReason(test) }));
+    const { collectDuration, duration } = module.diagnostic();
+    return { path, ms: collectDuration + duration, passed: tests('passed').length, skips, failures };
   }
 
   /** Vitest marks tests excluded by a name filter as skipped; they were not requested, so they are not counted. */
@@ -99,11 +99,11 @@ function skipReason(test: TestCase): string {
   return test.options.mode === 'todo' ? 'to do' : (test.meta().skipReason ?? 'no reason given');
 }
 
-function moduleErrors(module: TestModule): string {
-  const errors = [...module.errors(), ...[...module.children.allSuites()].flatMap((suite) => suite.errors())];
-  return errors.map(firstLine).join('; ') || 'failed without an error';
-}
-
-function firstLine(error: { message: string }): string {
-  return error.message.split('\n', 1)[0] ?? '';
+function failureOf(path: string, errors: readonly SerializedError[], logs?: string): TestFailure {
+  return {
+    error: errors.map(wholeError).join('\n') || 'It did not reach its end.',
+    mayBeOfData: errors.some((error) => mayBeOfData(path, error)),
+    logs,
+    load: loadavg()[0]!,
+  };
 }

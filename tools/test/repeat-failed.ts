@@ -1,0 +1,50 @@
+import { kindOfTest } from './test-tiers.ts';
+import type { FileResult, TestTotals } from './test-totals.ts';
+
+/** More files than this point to a common cause, and no longer to chance. */
+const UNSTEADY_FILES_MAX = 3;
+const REPEATS = 2;
+
+/** One start of vitest. */
+export interface Attempt extends TestTotals {
+  readonly exitCode: number;
+}
+
+/** What became of a failed file of the slow tier. An unsteady one has the result of its last repeat. */
+export type Repeated =
+  | { readonly verdict: 'unsteady'; readonly result: FileResult }
+  | { readonly verdict: 'failed'; readonly why: string; readonly again?: Attempt };
+
+type RunAlone = (path: string) => Promise<Attempt>;
+
+/** Runs each failed file of the slow tier again where that can excuse it, and returns the verdicts by path. */
+export async function repeatFailed(first: Attempt, runAlone: RunAlone): Promise<Map<string, Repeated>> {
+  const verdicts = new Map<string, Repeated>();
+  if (first.state !== 'finished') return verdicts;
+  const failed = first.files.filter(({ path, failures }) => failures.length > 0 && kindOfTest(path).tier === 'slow');
+  for (const file of failed) verdicts.set(file.path, await repeat(file, failed.length, runAlone));
+  return verdicts;
+}
+
+async function repeat(file: FileResult, failedFiles: number, runAlone: RunAlone): Promise<Repeated> {
+  if (file.failures.some(({ mayBeOfData }) => mayBeOfData)) {
+    return { verdict: 'failed', why: 'was not repeated, because its error may show wrong or lost data' };
+  }
+  if (failedFiles > UNSTEADY_FILES_MAX) {
+    return { verdict: 'failed', why: `was not repeated, because more than ${UNSTEADY_FILES_MAX} files failed` };
+  }
+  for (let repeats = 1; ; repeats++) {
+    const again = await runAlone(file.path);
+    const result = again.files.find(({ path }) => path === file.path);
+    if (!hasPassed(again) || result === undefined) return { verdict: 'failed', why: 'also failed alone', again };
+    if (result.passed < file.passed + file.failures.filter(({ test }) => test !== undefined).length) {
+      return { verdict: 'failed', why: 'skipped some of its tests when it ran alone' };
+    }
+    if (repeats === REPEATS) return { verdict: 'unsteady', result };
+  }
+}
+
+export function hasPassed({ exitCode, state, files, troubles }: Attempt): boolean {
+  const hasFailures = troubles.length > 0 || files.some(({ failures }) => failures.length > 0);
+  return exitCode === 0 && state === 'finished' && !hasFailures && files.some(({ passed }) => passed > 0);
+}
