@@ -3,11 +3,14 @@
 #   tools/mutate/mutate.sh                    all areas of tools/mutate/areas.ts
 #   tools/mutate/mutate.sh mirror operator    only these
 #   tools/mutate/mutate.sh --every 10         only in about every tenth line; the same lines in every run
+#   tools/mutate/mutate.sh --since main       only in the lines that differ from this commit
+#   tools/mutate/mutate.sh --file GLOB        only in these files of the areas; may be repeated
+#   tools/mutate/mutate.sh --test GLOB        with these quick tests instead of the area's; may be repeated
 #   tools/mutate/mutate.sh --again            leave out the faults that the last run has caught
 #   tools/mutate/mutate.sh --workers 1        default: one for each core
 # A timeout does not count as caught, because a busy machine causes one, too.
 # It works on a copy of the checkout. The faults that pass are printed, and all verdicts are kept in .tools/mutation/<area>.json.
-# <area>-unreached.txt beside it lists the faults of all lines that no test could notice, whatever the sample.
+# <area>-unreached.txt beside it lists the faults of all chosen lines that no test could notice, whatever the sample.
 set -eu
 
 self=$0

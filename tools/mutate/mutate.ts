@@ -6,6 +6,7 @@ import { dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { kindOfTest } from '../test/test-tiers.ts';
 import { AREAS } from './areas.ts';
+import { chooseLines } from './choose-lines.ts';
 import { describeFault, describeFaults, type TriedFault } from './faults.ts';
 import { plantFaults } from './plant-faults.ts';
 import { Trials } from './try-faults.ts';
@@ -19,14 +20,25 @@ const { values, positionals } = parseArgs({
     every: { type: 'string', default: '1' },
     workers: { type: 'string', default: String(availableParallelism()) },
     again: { type: 'boolean', default: false },
+    file: { type: 'string', multiple: true },
+    since: { type: 'string' },
+    test: { type: 'string', multiple: true },
   },
 });
 const names = positionals.length > 0 ? positionals : Object.keys(AREAS);
 const areCounts = [values.every, values.workers].every((text) => /^[1-9]\d*$/.test(text));
 if (!areCounts || !names.every((name) => Object.hasOwn(AREAS, name))) {
   console.error(
-    `usage: tools/mutate/mutate.sh [--every N] [--workers N] [--again] [${Object.keys(AREAS).join(' | ')}]...`,
+    `usage: tools/mutate/mutate.sh [--every N] [--workers N] [--again] [--file GLOB]... [--since COMMIT] [--test GLOB]... [${Object.keys(AREAS).join(' | ')}]...`,
   );
+  process.exit(2);
+}
+
+const areas = names
+  .map((name) => ({ name, lines: chooseLines(AREAS[name]!.files, values) }))
+  .filter(({ lines }) => lines.size > 0);
+if (areas.length === 0) {
+  console.error('No area has such lines. Add a new file and its tests to tools/mutate/areas.ts.');
   process.exit(2);
 }
 
@@ -34,11 +46,11 @@ if (!areCounts || !names.every((name) => Object.hasOwn(AREAS, name))) {
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(130));
 
 const copy = join(values.reports, 'checkout');
-for (const name of names) {
+for (const { name, lines } of areas) {
   copyCheckout();
   writeStubs(copy);
   try {
-    await tryArea(name);
+    await tryArea(name, lines);
   } catch (error) {
     console.error(`${name}: ${String(error)}`);
     process.exitCode = 1;
@@ -46,8 +58,8 @@ for (const name of names) {
 }
 rmSync(copy, { recursive: true });
 
-async function tryArea(name: string): Promise<void> {
-  const { files, tests } = AREAS[name]!;
+async function tryArea(name: string, lines: ReturnType<typeof chooseLines>): Promise<void> {
+  const [files, tests] = [[...lines.keys()], values.test ?? AREAS[name]!.tests];
   const report = join(values.reports, `${name}.json`);
   const earlier = values.again && existsSync(report) ? (JSON.parse(readFileSync(report, 'utf8')) as TriedFault[]) : [];
   const caught = new Map(earlier.filter(({ verdict }) => verdict === 'caught').map((fault) => [fault.name, fault]));
@@ -68,13 +80,13 @@ async function tryArea(name: string): Promise<void> {
   console.log(`${name}: running ${testFiles.length} test files without a fault`);
   await shareOut(testFiles, (path, worker) => trials.learn(join(copy, path), worker));
 
-  const faults = planted.filter((fault) => !trials.isConstant(fault));
+  const faults = planted.filter((fault) => lines.get(fault.path)!(fault.line) && !trials.isConstant(fault));
   const unreached = faults.filter((fault) => !trials.isReached(fault));
   writeFileSync(
     join(values.reports, `${name}-unreached.txt`),
     unreached.map((one) => `${describeFault(one)}\n`).join(''),
   );
-  console.log(`${name}: all lines have ${faults.length} faults, of which no test reaches ${unreached.length}`);
+  console.log(`${name}: the chosen lines have ${faults.length} faults, of which no test reaches ${unreached.length}`);
 
   const sample = faults.filter(({ lineHash }) => lineHash % Number(values.every) === 0);
   const tried = sample.flatMap((fault) => caught.get(fault.name) ?? []);
