@@ -22,9 +22,9 @@ export class RestorerFixture extends ServiceFixture {
     return fixture;
   }
 
-  static async open(endpoints?: string[], name?: string): Promise<RestorerFixture> {
+  static async open(endpoints?: string[], name?: string, given: object = {}): Promise<RestorerFixture> {
     const fixture = await RestorerFixture.openWithoutRestorer(endpoints, name);
-    const settings = restorerSettings.parse({ restoreRoots: [fixture.root] });
+    const settings = restorerSettings.parse({ restoreRoots: [fixture.root], ...given });
     fixture.owned.use(await fixture.run(createRestorerService(await fixture.createContext('restorer'), settings)));
     await eventually(() => callApi(fixture.bus, 'status', {}, { answer: statusAnswerSchema }));
     return fixture;

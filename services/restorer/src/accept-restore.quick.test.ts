@@ -49,7 +49,7 @@ describe('a request for a cluster of three', skipFor(missingServers()), () => {
     acceptRestore(requestOf(fields), host, new AbortController().signal);
 
   beforeAll(async () => {
-    fixture = await RestorerFixture.open(undefined, 'test');
+    fixture = await RestorerFixture.open(undefined, 'test', { restoreExpiryHours: 72 });
     context = await fixture.createContext('restorer');
     const repository = new TestRepository(fixture.spec.store.bucket);
     writeModelStore(fixture.dir.file('full'), rowsOfHistory([[{ key: 'a' }], [{ key: 'b' }]]));
@@ -73,6 +73,7 @@ describe('a request for a cluster of three', skipFor(missingServers()), () => {
         warnings: [],
         next: expect.stringContaining('start files'),
       });
+      expect((Date.parse(String(summary!['expiresAt'])) - Date.now()) / 3_600_000).toBeCloseTo(72, 0);
       const folder = dirname((summary!['dataDirs'] as string[])[0]!);
       expect(readdirSync(folder)).toEqual([...NAMES, 'start']);
       for (const name of NAMES) {
