@@ -2,6 +2,7 @@ import {
   clusterKey,
   clusterSpecs,
   dispatchTask,
+  fleetId,
   lastDone,
   lastDoneKey,
   positionKey,
@@ -11,14 +12,23 @@ import {
   type FullTask,
   type LastDone,
 } from '@etcd-ops/bus';
-import { clusterRecordKey, decodeClusterRecord, readInventory, systemClock, type Clock } from '@etcd-ops/core';
-import { EtcdCluster } from '@etcd-ops/etcd-client';
+import {
+  clusterRecordKey,
+  decodeClusterRecord,
+  EtcdOpsError,
+  readInventory,
+  systemClock,
+  type Clock,
+} from '@etcd-ops/core';
+import { EtcdCluster, EtcdMember } from '@etcd-ops/etcd-client';
 import { eventually, missingServers, skipFor, startEtcd } from '@etcd-ops/test-kit';
 import { rmSync } from 'node:fs';
+import { faultyStore } from '@etcd-ops/core/testing';
+import { serveMemberPages } from '@etcd-ops/etcd-client/testing';
 import { describe, expect, it, vi } from 'vitest';
 import { runDeltaTask } from './delta-task.ts';
 import { drainRemovedClusters } from './removed-clusters.ts';
-import { fullTask } from './testing/run-full.ts';
+import { fullTask, spooledFiles } from './testing/run-full.ts';
 import { CLUSTER, deltaTask, UploaderFixture } from './testing/uploader-fixture.ts';
 import { writeEvents } from './testing/write-events.ts';
 
@@ -53,6 +63,7 @@ describe('the uploader', skipFor(missingServers()), () => {
     expect(summary).toMatchObject({ edge: { verdict: 'failed', from: 3, to: 3 } });
     const { fulls } = (await readInventory(store, CLUSTER)).timelines[0]!;
     expect(fulls.map(({ manifest }) => manifest.interim)).toEqual([undefined, true]);
+    expect(fulls[1]!.manifest.capturedBy).toBe(await fleetId(bus));
 
     rmSync(fixture.spec.store.bucket, { recursive: true });
     await writeEvents(bus, 1, 4, cluster.clusterId);
@@ -61,6 +72,52 @@ describe('the uploader', skipFor(missingServers()), () => {
       expect((await run(fixture, task)).summary, task.kind).toMatchObject({ failure: { code: 'REPOSITORY_GONE' } });
     }
     expect(await run(fixture, fullTask())).toMatchObject({ ok: true });
+  });
+
+  it('reads etcd again unless only the store has failed, and not during a defragmentation', async () => {
+    await using etcd = await startEtcd();
+    await using fixture = await UploaderFixture.open(etcd.endpoints, { snapshots: { deltaPeriodMs: 0 } });
+    const store = faultyStore(fixture.store);
+    delete store.localPath;
+    await using member = await serveMemberPages();
+    using snapshot = vi.spyOn(EtcdMember.prototype, 'snapshot');
+    let snapshotsAtWait: number | undefined;
+    const sleep: Clock['sleep'] = async (ms, signal) => {
+      if (member.open.Defragment > 0) snapshotsAtWait = snapshot.mock.calls.length;
+      member.open.Defragment = 0;
+      await systemClock.sleep(ms, signal);
+    };
+    await using _uploader = await fixture.startUploader(
+      {},
+      { openStore: async () => store, clock: { now: Date.now, sleep } },
+    );
+    for (const [code, snapshots] of [
+      ['STORE_BUSY', 1],
+      ['SNAPSHOT_INCOMPLETE', 2],
+    ] as const) {
+      store.faults.push({ call: 'putFile', nth: 1, kind: 'before', error: new EtcdOpsError(code, { message: 'No' }) });
+      expect(await run(fixture, fullTask())).toMatchObject({ ok: true });
+      expect(snapshot, code).toHaveBeenCalledTimes(snapshots);
+      expect(await spooledFiles(fixture)).toEqual([]);
+      snapshot.mockClear();
+    }
+
+    const { createdAt } = fullTask();
+    await dispatchTask(fixture.bus, {
+      version: 1,
+      id: 'd1',
+      kind: 'defrag',
+      cluster: CLUSTER,
+      cause: 'request',
+      createdAt,
+    });
+    member.open.Defragment = 1;
+    // Only the wait is led to the busy member.
+    using _members = vi.spyOn(EtcdCluster.prototype, 'members').mockReturnValueOnce([member as never]);
+    expect(await run(fixture, fullTask())).toMatchObject({ ok: true });
+    expect(snapshotsAtWait).toBe(0);
+    // A copy takes this field as proof of one history, which only a watcher gives.
+    expect((await readInventory(store, CLUSTER)).timelines[0]!.fulls[0]!.manifest).not.toHaveProperty('capturedBy');
   });
 
   it('stores what has arrived while a delta task was late', async () => {

@@ -1,6 +1,9 @@
 import { EtcdOpsError, systemClock } from '@etcd-ops/core';
 import { createLogger } from '@etcd-ops/service-kit';
-import { expect, test } from 'vitest';
+import { fakeDisk } from '@etcd-ops/core/testing';
+import { serveMemberPages } from '@etcd-ops/etcd-client/testing';
+import { expect, test, vi } from 'vitest';
+import { MemberReader } from '../health/members/read-members.ts';
 import { before, MIB, ModelEtcd, outcomeOf, type Scenario } from '../members/testing/model-etcd.ts';
 import { defragCluster, type DefragOptions } from './defrag.ts';
 
@@ -99,4 +102,37 @@ test('a full that does not end stops the run, unless there is nothing to do', as
   Object.assign(etcd.member(1), loose);
   await expect(defragment(etcd, stalled)).rejects.toMatchObject({ code: 'DEFRAG_REFUSED', retriable: true });
   expect(etcd.calls).toEqual([]);
+});
+
+/** Lets the second member of the model run on this host, with its data in /data. */
+async function withLocalMember() {
+  const pages = Object.assign(await serveMemberPages(), { flags: ['--data-dir=/data'] });
+  const observe = vi.spyOn(MemberReader.prototype, 'observe');
+  const ofModel = observe.getMockImplementation()!;
+  observe.mockImplementation(async (options) => {
+    const facts = await ofModel(options);
+    Object.assign(facts.members[1]!, { endpoint: pages.endpoint });
+    return facts;
+  });
+  return pages;
+}
+
+test('no step begins while any member sends a snapshot, also to another program', async () => {
+  using etcd = new ModelEtcd([loose, {}, {}]);
+  await using member = await withLocalMember();
+  member.open.Snapshot = 2;
+  etcd.onSleep = () => void (--member.open.Snapshot === 0 && etcd.calls.push('snapshots end'));
+  await defragment(etcd, { isFullRunning: async () => false });
+  expect(etcd.calls).toEqual(['snapshots end', 'lead m2', 'defragment m1']);
+});
+
+test('the disk of a member is measured before each step, and a lack of room fails the run for good', async () => {
+  using etcd = new ModelEtcd(THREE);
+  await using _member = await withLocalMember();
+  using _disk = fakeDisk((path) => (path === '/data' && etcd.calls.length > 0 ? 2 : 3) * MIB);
+  await expect(defragment(etcd, { stateDir: '/state' })).rejects.toMatchObject({
+    code: 'DEFRAG_REFUSED',
+    retriable: false,
+  });
+  expect(etcd.calls).toEqual(['defragment m2']);
 });

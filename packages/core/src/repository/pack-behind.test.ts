@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -125,3 +126,19 @@ test('a packed copy that would take from the reserve is given up, unless it is n
   await using needed = new PackBehind(path, options);
   await expect(needed.finish(runsOf(plain))).rejects.toMatchObject({ code: 'SPOOL_FULL' });
 });
+
+test.for([
+  [0.25, 5, true],
+  [0.25, 7, false],
+  [undefined, 7, true],
+] as const)(
+  'with the share %s, a copy that keeps %i of 8 MiB stays in the spool: %s',
+  async ([shareMax, randomMib, expected], { signal }) => {
+    const plain = Buffer.concat([randomBytes(randomMib * MIB)], 8 * MIB);
+    const path = join(directory, `${files++}`);
+    const target = `${path}.packed`;
+    writeFileSync(path, plain);
+    await using packer = new PackBehind(path, { target, packing: { codec: 'zstd' }, signal, shareMax });
+    expect([(await packer.finish(runsOf(plain))) !== undefined, existsSync(target)]).toEqual([expected, expected]);
+  },
+);

@@ -1,3 +1,4 @@
+export { fakeDisk } from '../base/testing/fake-disk.ts';
 export { ManualClock } from '../base/testing/manual-clock.ts';
 export { Scratch } from '../formats/bolt/testing/scratch.ts';
 export { checkRaftFiles } from '../formats/datadir/testing/check-raft-files.ts';

@@ -5,3 +5,4 @@ export { EtcdStandIn } from './etcd-stand-in/etcd-stand-in.ts';
 export { HARD_LOAD_FLAGS, hardLoad } from './hard-load.ts';
 export { type HardLoadOperation } from './hard-load-operations.ts';
 export { WatchRows } from './watch-rows.ts';
+export { serveMemberPages } from './member-pages.ts';

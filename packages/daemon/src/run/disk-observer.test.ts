@@ -1,0 +1,30 @@
+import { fakeDisk } from '@etcd-ops/core/testing';
+import type { Observation } from '@etcd-ops/scheduler';
+import { tempDir } from '@etcd-ops/test-kit';
+import { expect, test } from 'vitest';
+import { DiskObserver } from './disk-observer.ts';
+
+const MIB = 2 ** 20;
+
+test.for([
+  [5_000, [], 'no-daemon not-stored', false],
+  [5_000, [1], 'no-daemon not-stored', true],
+  [5_000, [3_000, 1], 'disk-low no-daemon not-stored', true],
+  [10, [1], 'disk-full not-stored', true],
+] as const)(
+  '%i MiB beside databases of %j show "%s", and may end an alert of the disk: %s',
+  async ([freeMib, databases, ...expected], { signal }) => {
+    await using dir = tempDir();
+    using _disk = fakeDisk(() => freeMib * MIB);
+    const observer = new DiskObserver(dir.path, undefined);
+    for (const [index, mib] of databases.entries()) observer.noteDatabase(`c${index}`, mib * MIB);
+    observer.noteDatabase('c0', undefined);
+    const others = { findings: ['no-daemon', 'not-stored'].map((id) => ({ problem: { id } })), wouldShow: () => false };
+    const seen = await observer.addTo(others as unknown as Observation, signal);
+    expect([
+      seen.findings.map(({ problem }) => problem.id).join(' '),
+      seen.wouldShow({ id: 'disk-low' } as never),
+    ]).toEqual(expected);
+    expect(seen.wouldShow({ id: 'not-stored' } as never)).toBe(false);
+  },
+);

@@ -1,0 +1,45 @@
+import { isEtcdOpsError, orError } from '@etcd-ops/core';
+import { fakeDisk } from '@etcd-ops/core/testing';
+import { expect, test } from 'vitest';
+import { StreamGuard } from './stream-guard.ts';
+
+const MIB = 2 ** 20;
+
+/** Returns a function that tells whether a frame is admitted to a disk with a reserve of 1,000 MiB. */
+function guardOf({ waitingMib = 8, messages = 2, clusters = 1 }) {
+  const info = async () => ({ state: { messages, bytes: waitingMib * MIB }, config: {} });
+  const bus = { jsm: async () => ({ streams: { info } }) };
+  const guard = new StreamGuard({ bus, stateDir: '/dev/null/state', clusters: { size: clusters } } as never);
+  return async (freeMib: number | 'gone', frameMib: number, cluster = 'prod'): Promise<boolean> => {
+    using _disk = freeMib === 'gone' ? undefined : fakeDisk(() => freeMib * MIB);
+    const failure: unknown = await orError(() => guard.requireRoom(cluster, frameMib * MIB));
+    if (failure instanceof Error && !isEtcdOpsError(failure, 'DISK_FAILED')) throw failure;
+    return failure === undefined;
+  };
+}
+
+test.for([
+  [1_002, {}, true],
+  [1_001, {}, false],
+  [900, { waitingMib: 7.9 }, true],
+  [900, { waitingMib: 3.9, clusters: 2 }, true],
+  [900, { waitingMib: 4, clusters: 2 }, false],
+  [900, { waitingMib: 50, messages: 1 }, true],
+  ['gone', {}, true],
+] as const)(
+  'with %s MiB free and the stream %j, a frame of 2 MiB is admitted: %s',
+  async ([freeMib, stream, expected]) => {
+    expect(await guardOf(stream)(freeMib, 2)).toBe(expected);
+  },
+);
+
+test('a frame that would take the last room of etcd is refused, also at the end of a short stream', async () => {
+  expect(await guardOf({ waitingMib: 1 })(600, 590)).toBe(false);
+});
+
+test('a paused capture resumes with room for its frame and 16 MiB, and pauses no other', async () => {
+  const admits = guardOf({});
+  expect([await admits(1_001, 2), await admits(1_001, 1, 'other')]).toEqual([false, true]);
+  expect([await admits(1_017, 0), await admits(1_017, 0), await admits(1_018, 0)]).toEqual([false, false, true]);
+  expect(await admits(1_001, 1)).toBe(true);
+});
