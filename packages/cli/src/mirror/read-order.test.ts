@@ -50,3 +50,14 @@ test('refuses a number with commas only while its parts can be revisions to skip
   await expect(refuseAmbiguousRevisions(['147,148'], async () => 147_000)).resolves.toBeUndefined();
   await expect(refuseAmbiguousRevisions(['147,048', '47,48'], async () => 1)).resolves.toBeUndefined();
 });
+
+test('a promotion keeps the name or the time that it was given, and refuses a second moment', () => {
+  const promote = (flags: object, ...words: string[]) => readOrder({ ...NO_FLAGS, ...flags }, 'promote', words);
+  expect(promote({}, 'pre-upgrade')).toEqual({ kind: 'promote', pin: 'pre-upgrade' });
+  expect(promote({ snapshot: 'pre-upgrade' })).toEqual({ kind: 'promote', pin: 'pre-upgrade' });
+  expect(promote({ time: 5 })).toEqual({ kind: 'promote', timeMs: 5 });
+  expect(() => promote({}, 'pre-upgrade', '47')).toThrow('is not a revision');
+  for (const flags of [{ revision: 3 }, { time: 5 }, { snapshot: 'other' }]) {
+    for (const word of ['pre-upgrade', '47']) expect(() => promote(flags, word)).toThrow('Two moments');
+  }
+});

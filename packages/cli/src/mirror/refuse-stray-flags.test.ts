@@ -10,6 +10,7 @@ const check = (action: MirrorAction, given: Given) => (): void =>
 
 test.each<[MirrorAction, Given]>([
   ['run', { time: 1 }],
+  ['run', { snapshot: 'named' }],
   ['run', { revision: 7, fromRepository: true, delay: 1_000 }],
   ['run', { deletionsBelow: '/config/' }],
   ['run', { repair: true }],
@@ -20,6 +21,7 @@ test.each<[MirrorAction, Given]>([
 test.each<[MirrorAction, Given]>([
   ['run', { time: 1, fromRepository: true }],
   ['promote', { time: 1 }],
+  ['promote', { snapshot: 'named' }],
   ['skip', { revision: 7 }],
   ['skip', { deletionsBelow: '/config/' }],
   ['compare', { repair: true }],

@@ -1,5 +1,9 @@
-import { EtcdOpsError, isEtcdOpsError, orError, systemClock } from '@etcd-ops/core';
+import { utimesSync } from 'node:fs';
+import { hostname } from 'node:os';
+import { join } from 'node:path';
+import { EtcdOpsError, isEtcdOpsError, orError, systemClock, writerKey, type WriterRecord } from '@etcd-ops/core';
 import { EtcdCluster } from '@etcd-ops/etcd-client';
+import { faultyStore, ManualClock } from '@etcd-ops/core/testing';
 import { expect, test, vi } from 'vitest';
 import { storedSite } from '../fence/testing/stored-site.ts';
 import { TakeoverCheck } from './takeover-check.ts';
@@ -41,6 +45,54 @@ test.for([
     if (event === 'outage') connect.mockRejectedValue(new EtcdOpsError('ETCD_UNREACHABLE', { message: 'It is down' }));
     const host = await orError(() => check.findActiveHost());
     outcomes.push(host === 'active' ? 'waits' : isEtcdOpsError(host, 'REPOSITORY_IN_USE') ? 'fenced' : 'fails');
+  }
+  expect(outcomes.join(' ')).toBe(expected);
+});
+
+interface Silence {
+  /** The record of the other daemon, which expired long ago. */
+  last?: Partial<WriterRecord>;
+  /** This host has an expired record, too, which is this much newer. */
+  ownLaterS?: number;
+}
+
+// A number lets that many seconds pass before a poll at which the store works.
+test.for<[Silence, string, string]>([
+  [{}, '0', 'free'],
+  [{}, 'put put 0 89 1', 'fails fails waits waits free'],
+  [{}, 'put 80 put 80 10', 'fails waits fails waits free'],
+  [{}, 'list 89 1', 'fails waits free'],
+  [{}, 'etcd 0', 'fails free'],
+  [{ last: { state: 'ended' } }, 'put 0', 'fails free'],
+  [{ last: { state: 'ended', host: hostname() } }, 'put', 'free'],
+  [{ last: { host: hostname() } }, 'put 0', 'fails waits'],
+  [{ ownLaterS: 1 }, 'put', 'free'],
+  [{ ownLaterS: 0 }, 'put', 'free'],
+  [{ ownLaterS: -1 }, 'put 0', 'fails waits'],
+])('with %j and the failures "%s", a standby: %s', async ([{ last, ownLaterS }, events, expected], { signal }) => {
+  await using site = await storedSite();
+  const { repository, spec: cluster, files: fenceFiles } = site;
+  const addWriter = async (writer: string, atS: number, fields?: Partial<WriterRecord>): Promise<void> => {
+    await repository.addWriter({ writer, host: 'silenced', endpoints: [], ttlMs: 180_000, ...fields });
+    utimesSync(join(cluster.store.bucket, writerKey({ cluster: 'test', writer })), atS, atS);
+  };
+  const own = '2'.repeat(16);
+  await addWriter('1'.repeat(16), 1_000, last);
+  if (ownLaterS !== undefined) await addWriter(own, 1_000 + ownLaterS);
+  const [store, clock] = [faultyStore(repository.store), new ManualClock(Date.now())];
+  const writers = new WriterPoll('test', async () => store, clock);
+  const check = new TakeoverCheck({ cluster, writers, fenceFiles, own, clock, signal });
+  const etcd = { clusterId: 1n, chooseForWatch: async () => undefined, [Symbol.asyncDispose]: async () => undefined };
+  using connect = vi.spyOn(EtcdCluster, 'connect');
+  const outcomes: string[] = [];
+  for (const event of events.split(' ')) {
+    connect.mockResolvedValue(Object.setPrototypeOf(etcd, EtcdCluster.prototype) as EtcdCluster);
+    store.faults.length = 0;
+    if (event === 'put' || event === 'list') store.faults.push({ call: event, nth: 0, kind: 'before' });
+    else if (event === 'etcd') connect.mockRejectedValue(new EtcdOpsError('ETCD_UNREACHABLE', { message: 'Down' }));
+    else clock.skip(Number(event) * 1_000);
+    const host = await orError(() => check.findActiveHost());
+    outcomes.push(host === undefined ? 'free' : isEtcdOpsError(host) ? 'fails' : 'waits');
   }
   expect(outcomes.join(' ')).toBe(expected);
 });
