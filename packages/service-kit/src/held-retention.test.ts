@@ -10,7 +10,7 @@ import {
 } from '@etcd-ops/core';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test, vi } from 'vitest';
-import { endHeldRetentions } from './held-retention.ts';
+import { endHeldRetentions, retentionInForce } from './held-retention.ts';
 import { recordSpec, settleRetention } from './kept-spec.ts';
 
 const DAY_MS = 86_400_000;
@@ -204,4 +204,93 @@ test('a destination that becomes the first store keeps its own longer retention'
   await recordSpec(store, specOf({ retention: { keepLast: 2 }, destinations }), arrival('a'));
   const promoted = specOf({ store: far, retention: { keepLast: 2 } });
   expect((await settleRetention(store, promoted, arrival('b'))).keepLast).toBe(30);
+});
+
+function keepingInEach(first: number, ...others: number[]) {
+  const destinations = others.map((keepLast, at) => ({
+    name: `d${at}`,
+    store: { ...STORE, bucket: `/d${at}` },
+    retention: { keepLast },
+  }));
+  return specOf({ retention: { keepLast: first }, destinations });
+}
+
+test.for([
+  ['a', [1, 2, 3]],
+  ['b', [10, 20, 30]],
+] as const)('three stores are each collected by their own rule: after an edit in %s, %j', async ([fleet, expected]) => {
+  await using dir = tempDir();
+  const [store, copy] = [await begin(dir.file('first')), await begin(dir.file('copy'))];
+  await recordSpec(copy, keepingInEach(99, 99, 99), arrival('earlier'));
+  await recordSpec(store, keepingInEach(10, 20, 30), arrival('a'));
+  const kept = [];
+  for (const destination of [undefined, { name: 'd0', store: copy }, { name: 'd1', store: copy }]) {
+    kept.push((await settleRetention(store, keepingInEach(1, 2, 3), { ...arrival(fleet), destination })).keepLast);
+  }
+  expect(kept).toEqual(expected);
+});
+
+test('a host that reaches a store by another address finds its recorded retention', async () => {
+  await using dir = tempDir();
+  const store = await begin(dir.path);
+  await recordSpec(store, keepingInEach(10, 20, 30), arrival('a'));
+  const spec = keepingInEach(1, 2, 3);
+  for (const one of [spec, ...spec.destinations!]) one.store.bucket += '-mounted';
+  await recordSpec(store, spec, arrival('b'));
+  expect(standingRetentions((await readClusterRecord(store, 'prod'))!, 0)).toMatchObject(
+    [10, 20, 30].map((keepLast) => ({ retention: { keepLast } })),
+  );
+});
+
+test('a record that cannot be fetched stops a collection, and that of a copy stands in for a damaged one', async () => {
+  await using dir = tempDir();
+  const [store, copy] = [await begin(dir.file('first')), await begin(dir.file('copy'))];
+  await recordSpec(copy, keepingInEach(10, 20), arrival('a'));
+  const settle = (destination?: { name: string; store: LocalStore }) =>
+    settleRetention(store, keepingInEach(1, 2), { ...arrival('b'), destination });
+  vi.spyOn(store, 'get').mockRejectedValueOnce(new EtcdOpsError('STORE_DENIED', { message: 'Denied' }));
+  await expect(settle()).rejects.toThrow('Denied');
+  await store.put(clusterRecordKey('prod'), Buffer.from('torn'));
+  expect([await settle(), await settle({ name: 'd0', store: copy })]).toMatchObject([
+    { keepLast: 1 },
+    { keepLast: 20 },
+  ]);
+  expect(String(await store.get(clusterRecordKey('prod')))).toBe('torn');
+});
+
+test.for([
+  [true, 9],
+  [false, 2],
+] as const)('a week after a first collection (dry: %s), %i fulls are kept', async ([dryRun, expected]) => {
+  await using dir = tempDir();
+  const store = await begin(dir.path);
+  await recordSpec(store, keepingInEach(9), arrival('a'));
+  expect(await settleRetention(store, keepingInEach(2), { ...arrival('b'), ...(dryRun && { dryRun }) })).toMatchObject({
+    keepLast: 9,
+  });
+  expect(await settleRetention(store, keepingInEach(2), arrival('b', { day: 7 }))).toMatchObject({
+    keepLast: expected,
+  });
+});
+
+test.for<[object, object, object]>([
+  ...[
+    'keepLast',
+    'keepHourly',
+    'keepDaily',
+    'keepWeekly',
+    'keepMonthly',
+    'keepYearly',
+    'keepWithinMs',
+    'pointInTimeWindowMs',
+  ].map((key): [object, object, object] => [{ [key]: 2 }, { [key]: 9 }, { [key]: 9 }]),
+  [{ keepDaily: 9 }, { keepDaily: 2, keepLast: 3 }, { keepDaily: 9, keepLast: 3 }],
+  [{ policy: 'KeepAlways' }, { policy: 'Exponential' }, { policy: 'KeepAlways' }],
+  [{ policy: 'Exponential' }, { keepLast: 3 }, { policy: 'Exponential', keepLast: 3 }],
+  [{ keepLast: 2 }, { policy: 'OfALaterVersion' }, { policy: 'KeepAlways' }],
+])('%j beside the held %j keeps %j', ([own, retention, expected]) => {
+  const record = {
+    heldRetentions: [{ retention, at: new Date(0).toISOString(), until: new Date(DAY_MS).toISOString() }],
+  };
+  expect(retentionInForce(record as never, specOf({ retention: own }), 1)).toMatchObject(expected);
 });

@@ -340,3 +340,53 @@ it(
     await ended;
   },
 );
+
+it.for(['first store', 'copy'])(
+  'keeps to the longer retention of a copy that the %s records, and reports a differing object',
+  skipFor(missingServers()),
+  async (recorder) => {
+    await using far = tempDir();
+    const keeping = (keepLast: number) => [
+      { name: 'far', store: { provider: 'Local' as const, bucket: far.path }, retention: { keepLast, graceMs: 0 } },
+    ];
+    await using fixture = await ServiceFixture.start({
+      spec: { name: 'my.prod', endpoints: ['127.0.0.1:1'], destinations: keeping(1) },
+    });
+    const { store, bus } = fixture;
+    const target = new LocalStore(far.path);
+    await fillRepository(store, 'my.prod', 5);
+    await fillRepository(target, 'my.prod', 3);
+    const spec = { ...fixture.spec, destinations: keeping(3) };
+    const record = encodeClusterRecord({
+      version: 1,
+      kind: 'cluster',
+      cluster: 'my.prod',
+      clusterId: '7',
+      createdAt: new Date(START).toISOString(),
+      spec,
+    });
+    await (recorder === 'copy' ? target : store).put(clusterRecordKey('my.prod'), record);
+    await using _running = await fixture.run(createGarbageCollectorService(await fixture.createContext('gc')));
+    const copy = async (id: string) => {
+      const task = {
+        version: 1,
+        id,
+        kind: 'copy',
+        cluster: 'my.prod',
+        destination: 'far',
+        cause: 'request',
+        createdAt: new Date().toISOString(),
+      } as const;
+      await eventually(async () => (await dispatchTask(bus, task)) === 'accepted');
+      return await eventually(async () => {
+        const done = (await lastDone(bus).get(lastDoneKey('copy', 'my.prod', 'far')))?.value;
+        return done?.taskId === id && done;
+      });
+    };
+    expect(await copy('held')).toMatchObject({ ok: true });
+    const { fulls } = (await readInventory(target, 'my.prod')).timelines[0]!;
+    expect(fulls.map(({ revision }) => revision)).toEqual([300, 400, 500]);
+    await target.put(fulls[2]!.key, Buffer.from('cut'));
+    expect(await copy('differs')).toMatchObject({ ok: false, summary: { failure: { code: 'STORE_EXISTS' } } });
+  },
+);

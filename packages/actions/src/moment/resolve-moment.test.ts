@@ -1,11 +1,12 @@
 import { setImmediate } from 'node:timers/promises';
 import { createPin, readInventory, recordUndone, type UnstoredChanges } from '@etcd-ops/core';
 import { tempDir } from '@etcd-ops/test-kit';
+import { TestRepository } from '@etcd-ops/core/testing';
 import { expect, test } from 'vitest';
 import type { WantedMoment } from '../restore/restore-request.ts';
 import { sampleBackups } from '../restore/testing/sample-backups.ts';
 import { flushedBackups } from '../undelete/flushed-backups.ts';
-import { isMomentDoubt } from './moment-doubts.ts';
+import { isMomentDoubt, momentDoubts } from './moment-doubts.ts';
 import { resolveMoment } from './resolve-moment.ts';
 import { dependsOnLater } from './unstored-changes.ts';
 
@@ -115,4 +116,25 @@ test.for(['open', 'repository'] as const)('an undelete that begins with %s flush
   await backups.open({ kind: 'latest' } as never);
   await backups.repository(true);
   expect(steps).toEqual(['flush', 'changesNotStored', 'open']);
+});
+
+test('a time is in doubt while a clock was wrong, and after the first deletion of its own timeline', async () => {
+  await using scratch = tempDir();
+  const { store } = await sampleBackups(scratch.file('backups'), 'sound');
+  const nowMs = Date.now();
+  for (const revision of [4, 3]) {
+    const alarm = { deletion: `${revision}@1`, reason: 'an alarm', nowMs: nowMs - revision, untilMs: nowMs + DAY_MS };
+    await createPin(store, { cluster: 'test', target: { kind: 'revision', revision }, ...alarm });
+  }
+  const at = new Date(nowMs).toISOString();
+  const skew = { aheadSeconds: 120, from: at, to: at, isOver: true };
+  await new TestRepository(scratch.file('backups')).addWriter({ host: 'fast', endpoints: [], skew });
+  const backups = { store, inventory: await readInventory(store, 'test') };
+  const doubtsOf = (timeMs: number, timeline: number) =>
+    momentDoubts(backups, { kind: 'time', timeMs }, { timeline, revision: 5, latestObservedMs: timeMs }, { nowMs });
+  expect(await doubtsOf(nowMs, 1)).toMatchObject([
+    { id: 'clocksDiffer' },
+    { id: 'afterDeletion', facts: { revision: 3 } },
+  ]);
+  expect(await doubtsOf(nowMs - 121_000, 2)).toEqual([]);
 });

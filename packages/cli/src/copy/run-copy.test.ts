@@ -49,3 +49,13 @@ test('a copy that leaves a damaged object behind fails', async () => {
   await damaged.repository.store.put(key, Buffer.alloc(bytes));
   expect(await copy(damaged, '--newest')).toMatchObject({ error: { code: 'OBJECT_DAMAGED' }, restorable: '22-24@2' });
 });
+
+test('an object that differs in the target stays there, and fails the command after the rest is copied', async () => {
+  const target = new TestRepository(backups.scratch.file('differing'));
+  const { key } = (await backups.repository.inventory()).timelines[1]!.deltas.at(-1)!;
+  await target.store.put(key, Buffer.from('cut'));
+  const { error } = await tryCommand(copyCommand, '--to-bucket', backups.scratch.file('differing'), ...backups.flags);
+  expect(error).toMatchObject({ code: 'STORE_EXISTS', facts: { key } });
+  expect(String(await target.store.get(key))).toBe('cut');
+  expect(await restorableIn(target)).toContain('2-32@1');
+});

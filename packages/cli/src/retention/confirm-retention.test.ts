@@ -1,5 +1,6 @@
+import { cpSync } from 'node:fs';
 import { clusterSpecSchema } from '@etcd-ops/bus';
-import { clusterRecordKey, encodeClusterRecord } from '@etcd-ops/core';
+import { clusterRecordKey, encodeClusterRecord, readClusterRecord, standingRetentions } from '@etcd-ops/core';
 import { recordSpec } from '@etcd-ops/service-kit';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { forkedBackups, type ForkedBackups } from '../command-line/testing/forked-backups.ts';
@@ -42,4 +43,29 @@ test.for([
   expect(store).toContain(backups.scratch.file('backups'));
   expect(retention).toMatchObject({ keepLast });
   expect('heldUntil' in retention!).toBe(keepLast === 9);
+});
+
+test.for([
+  ['confirm --yes', []],
+  ['confirm --yes --destination far', ['first', 'near']],
+  ['apply --yes --keep-last 1', ['near', 'far']],
+  ['apply --yes --keep-last 1 --destination far', ['first', 'near']],
+] as const)('after gc %s, the stores %j still hold their retention', async ([line, expected], { signal }) => {
+  const {
+    repository: { store },
+    scratch,
+  } = backups;
+  const spec = clusterSpecSchema.parse((await readClusterRecord(store, 'test'))!.spec);
+  for (const keepLast of [9, 1]) {
+    const destinations = ['near', 'far'].map((name) => ({
+      name,
+      store: { provider: 'Local', bucket: scratch.file(name) },
+      retention: { keepLast },
+    }));
+    await recordSpec(store, clusterSpecSchema.parse({ ...spec, destinations }), { atMs: Date.now(), signal });
+  }
+  cpSync(scratch.file('backups'), scratch.file('far'), { recursive: true });
+  await typeCommand(gcCommand, ...line.split(' '), ...backups.flags);
+  const held = standingRetentions((await readClusterRecord(store, 'test'))!, Date.now());
+  expect(held.map(({ destination = 'first' }) => destination)).toEqual(expected);
 });

@@ -1,4 +1,4 @@
-import { cp, writeFile } from 'node:fs/promises';
+import { cp, mkdir, readdir, writeFile } from 'node:fs/promises';
 import { clusterSpecSchema } from '@etcd-ops/bus';
 import {
   clusterRecordKey,
@@ -8,10 +8,12 @@ import {
   Identities,
   keepLastState,
   planCutoff,
+  replicate,
   summaryKey,
 } from '@etcd-ops/core';
 import { rowsOfHistory, TestRepository, writeModelStore } from '@etcd-ops/core/testing';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { restoreCommand } from '../commands/restore.ts';
 import {
   forkedBackups,
   keysIn,
@@ -19,7 +21,7 @@ import {
   VALUE,
   type ForkedBackups,
 } from '../command-line/testing/forked-backups.ts';
-import { tryCommand, typeCommand } from '../command-line/testing/type-command.ts';
+import { tryCommand, typeCommand, withOptions } from '../command-line/testing/type-command.ts';
 import { gcCommand } from '../commands/gc.ts';
 import { pinCommand } from '../commands/pin.ts';
 import { unpinCommand } from '../commands/unpin.ts';
@@ -158,8 +160,7 @@ test('a locked full stays until its lock ends', async () => {
 function applyWithOffsite(...words: string[]): ReturnType<typeof tryCommand> {
   const store = { provider: 'Local', bucket: backups.scratch.file('copy') };
   const [offsite] = clusterSpecSchema.shape.destinations.parse([{ name: 'offsite-copy', store, replica: true }]);
-  const run: typeof gcCommand.run = (options, ...rest) => gcCommand.run({ ...options, offsite }, ...rest);
-  return tryCommand({ ...gcCommand, run }, 'apply', '--before', ...words, ...backups.flags);
+  return tryCommand(withOptions(gcCommand, { offsite }), 'apply', '--before', ...words, ...backups.flags);
 }
 
 /** Returns a copy that lacks the newest delta. */
@@ -207,4 +208,74 @@ test('nothing is removed after etcd has come back empty', async () => {
   const untouched = await keysIn(repository);
   expect((await gc('apply', 'latest')).error?.message).toContain('etcd has lost the data');
   expect(await keysIn(repository)).toEqual(untouched);
+});
+
+test('the state of a time is still found by that time afterwards', async () => {
+  const time = '2026-01-01T17:30:00Z';
+  await apply(time);
+  expect(JSON.parse(await typeCommand(restoreCommand, '--time', time, '--plan', ...backups.flags))).toMatchObject({
+    revision: 17,
+    timeline: 1,
+  });
+});
+
+test('the newest files of each host move to the next full that stays', async () => {
+  const { repository } = backups;
+  const [first, second, third] = (await repository.inventory()).timelines[0]!.fulls;
+  for (const [full, host] of [
+    [first, 'down'],
+    [first, 'late'],
+    [second, 'late'],
+    [first, 'up'],
+    [third, 'up'],
+  ] as const) {
+    await repository.store.put(
+      full!.key.replace(/\.db$/, `.host-${host}.tar.gz.age`),
+      Buffer.from(`${host} of ${full!.revision}`),
+    );
+  }
+  await apply('22@1');
+  const keys = (await keysIn(repository)).filter((key) => key.includes('.host-'));
+  expect(keys.filter((key) => !key.includes('/t00000001/'))).toEqual([]);
+  expect((await Promise.all(keys.map((key) => repository.store.get(key)))).join()).toBe(
+    'down of 2,late of 12,up of 22',
+  );
+});
+
+test('a daemon that cannot be flushed makes a removal incomplete, and a time after the backups unknown', async () => {
+  // The missing file ends the flush before anything is dialled.
+  const nats = { nats: ['nats://nats.invalid:4222'], natsCreds: backups.scratch.file('missing.creds') };
+  const failureAt = async (moment: string) =>
+    (
+      await tryCommand(
+        withOptions(gcCommand, { capturedBy: { nats } }),
+        'apply',
+        '--before',
+        moment,
+        '--yes',
+        ...backups.flags,
+      )
+    ).error;
+  expect(await failureAt('2026-02-01T00:00:00Z')).toMatchObject({ code: 'USAGE' });
+  expect(await restorableIn(backups.repository)).toBe('2-32@1 22-26@2');
+  expect(await failureAt('22@1')).toMatchObject({ code: 'REMOVAL_INCOMPLETE' });
+});
+
+test('an off-site copy that follows another store is not cut, and the advice keeps the time', async () => {
+  const copy = await laggingCopy();
+  const other = new TestRepository(backups.scratch.file('other'));
+  await other.addFull(backups.scratch.file('full-1-2'));
+  await replicate({ source: other.store, target: copy.store, cluster: 'test', destination: 'far', host: 'production' });
+  const untouched = await keysIn(copy);
+  expect((await applyWithOffsite('2026-01-01T22:00:00Z', '--yes')).error).toMatchObject({
+    code: 'REMOVAL_INCOMPLETE',
+    remedy: expect.stringContaining('2026-01-01T22:00:00'),
+  });
+  expect(await keysIn(copy)).toEqual(untouched);
+});
+
+test('an empty off-site place, which may not be mounted, is neither filled nor taken for clean', async () => {
+  await mkdir(backups.scratch.file('copy'));
+  expect((await applyWithOffsite('22@1', '--yes')).error).toMatchObject({ code: 'REMOVAL_INCOMPLETE' });
+  expect(await readdir(backups.scratch.file('copy'))).toEqual([]);
 });

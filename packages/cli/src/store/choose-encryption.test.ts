@@ -1,10 +1,16 @@
 import { writeFileSync } from 'node:fs';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { Identities, LocalStore, orError } from '@etcd-ops/core';
+import { encodeClusterRecord, Identities, LocalStore, orError } from '@etcd-ops/core';
 import { rowsOfHistory, TestRepository, writeModelStore } from '@etcd-ops/core/testing';
 import { tempDir } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { typeCommand } from '../command-line/testing/type-command.ts';
+import { forkedBackups, keysIn } from '../command-line/testing/forked-backups.ts';
+import { gcCommand } from '../commands/gc.ts';
+import { importCommand } from '../commands/import.ts';
+import { mergeCommand } from '../commands/merge.ts';
+import { snapshotCommand } from '../commands/snapshot.ts';
+import type { RunnableCommand } from '../options/define-command.ts';
+import { typeCommand, withOptions } from '../command-line/testing/type-command.ts';
 import { compactCommand } from '../commands/compact.ts';
 import { chooseEncryption } from './choose-encryption.ts';
 import { optionsOfStore } from './options-of-store.ts';
@@ -78,4 +84,42 @@ test.for<[Scene, string]>([
   );
   const ofHost: unknown = await orError(() => requireCurrentHostKeys(options));
   expect(ofHost instanceof Error).toBe(expected === 'are outdated');
+});
+
+test.for<[string, RunnableCommand, ...string[]]>([
+  ['compact', compactCommand],
+  ['merge', mergeCommand],
+  ['import', importCommand, '--from-files', scratch.file('full')],
+  ['gc apply --before', gcCommand, 'apply', '--before', '15@1', '--yes'],
+  [
+    'snapshot --once',
+    snapshotCommand,
+    '--once',
+    '--endpoints',
+    'http://127.0.0.1:1',
+    '--state-dir',
+    scratch.file('state'),
+  ],
+])('%s stores nothing for saved keys that are outdated', async ([, command, ...words]) => {
+  await using backups = await forkedBackups();
+  const store = { provider: 'Local', bucket: backups.scratch.file('backups') };
+  const spec = {
+    version: 1,
+    name: 'test',
+    endpoints: ['127.0.0.1:1'],
+    store,
+    encryption: { recipients: recipientsOf('ab') },
+  };
+  const facts = { cluster: 'test', clusterId: '1', createdAt: new Date(0).toISOString(), spec };
+  await backups.repository.store.put(
+    'test/cluster.json',
+    encodeClusterRecord({ version: 1, kind: 'cluster', ...facts }),
+  );
+  const before = await keysIn(backups.repository);
+  const saved = withOptions(command, {
+    savedByInit: ['encryptionRecipients'],
+    encryptionRecipients: recipientsOf('x'),
+  });
+  await expect(typeCommand(saved, ...words, ...backups.flags)).rejects.toThrow('are outdated');
+  expect(await keysIn(backups.repository)).toEqual(before);
 });

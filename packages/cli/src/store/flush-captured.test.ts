@@ -1,7 +1,16 @@
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { LocalStore } from '@etcd-ops/core';
 import { tempDir } from '@etcd-ops/test-kit';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
+import { forkedBackups } from '../command-line/testing/forked-backups.ts';
+import { typeCommand, withOptions } from '../command-line/testing/type-command.ts';
+import { diffCommand } from '../commands/diff.ts';
+import { getCommand } from '../commands/get.ts';
+import { historyCommand } from '../commands/history.ts';
+import { pinCommand } from '../commands/pin.ts';
+import { restoreCommand } from '../commands/restore.ts';
+import { usageCommand } from '../commands/usage.ts';
+import type { RunnableCommand } from '../options/define-command.ts';
 import { flushCaptured, growingBackups } from './flush-captured.ts';
 import type { CapturedBy } from './request-flush.ts';
 
@@ -24,4 +33,29 @@ test('a fleet that cannot be asked is named', async () => {
     unreachable: 'NATS',
     reason: expect.stringContaining('missing.creds'),
   });
+});
+
+test.for<[string, RunnableCommand]>([
+  ['restore --plan', restoreCommand],
+  ['pin latest --reason test', pinCommand],
+  ['get k1', getCommand],
+  ['history k1', historyCommand],
+  ['diff 22@2 latest', diffCommand],
+  ['usage', usageCommand],
+])('%s asks the daemon for its changes, and names one that does not answer', async ([line, command]) => {
+  await using backups = await forkedBackups();
+  const stateDir = backups.scratch.file('dead-daemon');
+  mkdirSync(stateDir);
+  writeFileSync(`${stateDir}/nats.json`, '{}');
+  const notes: unknown[] = [];
+  const run: RunnableCommand['run'] = (...call) => {
+    vi.spyOn(process.stderr, 'write').mockImplementation((text) => notes.push(text) > 0);
+    return command.run(...call);
+  };
+  const onHost = withOptions(
+    { ...command, run },
+    { capturedBy: { stateDir }, cacheDir: backups.scratch.file('cache') },
+  );
+  const printed = await typeCommand(onHost, ...line.split(' ').slice(1), ...backups.flags);
+  expect(printed + notes.join('')).toContain('dead-daemon');
 });

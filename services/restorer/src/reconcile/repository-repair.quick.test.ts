@@ -1,4 +1,4 @@
-import { LocalStore, readClusterRecord } from '@etcd-ops/core';
+import { encodeClusterRecord, LocalStore, readClusterRecord } from '@etcd-ops/core';
 import { ServiceFixture } from '@etcd-ops/service-kit/testing';
 import { missingServers, skipFor } from '@etcd-ops/test-kit';
 import { expect, test, vi } from 'vitest';
@@ -35,3 +35,46 @@ test('a loss is recorded once, also late, but never over a later format', skipFo
   expect(await reconcile('yes', 'later-format')).toBe(false);
   expect(await store.get('test/cluster.json')).toEqual(later);
 });
+
+test(
+  'a shorter retention is recorded ahead of its collection, unless it may be temporary',
+  skipFor(missingServers()),
+  async () => {
+    await using fixture = await ServiceFixture.start({
+      spec: { name: 'test', endpoints: ['127.0.0.1:1'], retention: { keepLast: 5 } },
+    });
+    const { store, spec: recorded } = fixture;
+    const record = {
+      version: 1,
+      kind: 'cluster',
+      cluster: 'test',
+      clusterId: '7',
+      createdAt: new Date(0).toISOString(),
+      spec: recorded,
+    } as const;
+    await store.put('test/cluster.json', encodeClusterRecord(record));
+    await store.put('test/full', Buffer.from('full'));
+    const repair = new RepositoryRepair(await fixture.createContext('restorer'));
+    const isRecorded = async (keepLast: number, { watching = true, allowStale = false } = {}) =>
+      await repair.reconcile({
+        spec: {
+          ...recorded,
+          retention: { ...recorded.retention, keepLast },
+          snapshots: { ...recorded.snapshots, allowStale },
+        },
+        store,
+        line: { capture: { watching }, last: {} },
+        reading: { invariants: {}, problems: [] },
+        inventory: { cluster: 'test', timelines: [] },
+        backups: { record, newestFull: { key: 'test/full' } },
+      } as never);
+    expect([
+      await isRecorded(6),
+      await isRecorded(4, { watching: false }),
+      await isRecorded(4, { allowStale: true }),
+    ]).toEqual([false, false, false]);
+    expect(await readClusterRecord(store, 'test')).toEqual(record);
+    expect(await isRecorded(4)).toBe(true);
+    expect(await readClusterRecord(store, 'test')).toMatchObject({ heldRetentions: [{ retention: { keepLast: 5 } }] });
+  },
+);

@@ -26,3 +26,8 @@ export async function typeCommand(command: RunnableCommand, ...line: string[]): 
   if (error !== undefined) throw error;
   return printed;
 }
+
+/** Returns the command with options that no flag gives, as the program adds them from the settings of a host. */
+export function withOptions(command: RunnableCommand, added: object): RunnableCommand {
+  return { ...command, run: (options, ...rest) => command.run({ ...options, ...added }, ...rest) };
+}

@@ -1,7 +1,12 @@
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { receiptKey, type CopyReceipt } from '../../repository/copy-receipt.ts';
+import { EtcdOpsError } from '../../base/errors.ts';
+import { clusterRecordKey } from '../../repository/keys/object-key.ts';
+import { pendingReleases } from '../../repository/pin-releases.ts';
+import { encodeClusterRecord } from '../../repository/repository-records.ts';
+import { faultyStore } from '../../storage/testing/faulty-store.ts';
+import { readReceipt, receiptKey, writeReceipt, type CopyReceipt } from '../../repository/copy-receipt.ts';
 import { readInventory } from '../../repository/read-inventory.ts';
 import { retentionRecordKey } from '../../repository/keys/retention-key.ts';
 import { minute, putFull, SAMPLE_CLUSTER as cluster } from '../../repository/testing/repository-samples.ts';
@@ -162,3 +167,70 @@ test.for<[Partial<CopyReceipt> | undefined, Partial<CopyReceipt>, boolean]>([
 ])('for cp1, which has sent %j, a replica that has received %j follows another: %s', ([sent, received, expected]) => {
   expect(followsOther({ sent: sent as CopyReceipt, received: received as CopyReceipt }, 'cp1')).toBe(expected);
 });
+
+test('a damaged receipt is no way into a replica that has become a first store', async () => {
+  await using stores = await TwoStores.make(FULLS);
+  const { source, target } = stores;
+  await send(stores);
+  await source.put(receiptKey(cluster, 'far'), Buffer.from('torn'));
+  await writeReceipt(target, receiptKey(cluster), {
+    ...(await readReceipt(target, receiptKey(cluster)))!,
+    isPromoted: true,
+  });
+  await expect(send(stores)).rejects.toMatchObject({ code: 'STORE_EXISTS' });
+});
+
+test('a release that cannot be noted for a replica is no success', async () => {
+  await using stores = await TwoStores.make(FULLS);
+  const id = await pin(stores.source, 10);
+  await send(stores);
+  await expect(removePin(failingAfter(stores.source, 0), { cluster, id })).rejects.toThrow('but stays in far');
+});
+
+test('a release is noted for the replicas in the settings, but not by a replica itself', async () => {
+  await using stores = await TwoStores.make(FULLS);
+  const id = await pin(stores.source, 10);
+  await send(stores);
+  const spec = { destinations: [{ name: 'off-site', replica: true }, { name: 'plain' }] };
+  const record = encodeClusterRecord({
+    version: 1,
+    kind: 'cluster',
+    cluster,
+    clusterId: '1',
+    createdAt: new Date(0).toISOString(),
+    spec,
+  });
+  const notedBy = async (store: ObjectStore): Promise<string[]> => {
+    await store.put(clusterRecordKey(cluster), record);
+    await removePin(store, { cluster, id });
+    return pendingReleases(cluster, (await contentOf(store)).keys()).map(({ destination }) => destination);
+  };
+  expect([await notedBy(stores.source), await notedBy(stores.target)]).toEqual([['far', 'off-site'], []]);
+});
+
+test.for(['STORE_DENIED', 'STORE_REFUSED'] as const)(
+  'a release that the replica answers with %s stops no copy, and is not forgotten',
+  async (code) => {
+    await using stores = await TwoStores.make(FULLS);
+    const { source, target } = stores;
+    const id = await pin(source, 10);
+    await send(stores);
+    await removePin(source, { cluster, id });
+    const refusal = {
+      keyIncludes: id,
+      nth: 0,
+      kind: 'before',
+      error: new EtcdOpsError(code, { message: 'No' }),
+    } as const;
+    await send({
+      source,
+      target: faultyStore(target, [
+        { ...refusal, call: 'put' },
+        { ...refusal, call: 'delete' },
+      ]),
+    });
+    expect((await held(target)).pins).toEqual([10]);
+    await send(stores);
+    expect((await held(target)).pins).toEqual([]);
+  },
+);

@@ -1,10 +1,11 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { rowsOfHistory, writeModelStore } from '../../formats/mvcc/testing/model-store.ts';
+import { faultyStore } from '../../storage/testing/faulty-store.ts';
+import { rowsOfHistory, writeModelStore, type Operation } from '../../formats/mvcc/testing/model-store.ts';
 import { TestRepository } from '../restore/testing/repository-of.ts';
-import { orError } from '../../base/errors.ts';
+import { EtcdOpsError, orError } from '../../base/errors.ts';
 import { timelineRecordKey } from '../../repository/keys/object-key.ts';
-import { encodeTimelineRecord } from '../../repository/repository-records.ts';
+import { decodeTimelineRecord, encodeTimelineRecord } from '../../repository/repository-records.ts';
 import { minute } from '../../repository/testing/repository-samples.ts';
 import { copyRepository } from './copy-repository.ts';
 import { TwoStores } from './testing/two-stores.ts';
@@ -17,6 +18,8 @@ interface Begun {
   keepsAfter?: number;
   capturedBy?: string;
   clusterId?: string;
+  /** The changes of one more revision. */
+  last?: Operation[];
 }
 
 /** Returns a repository that was begun with one full, and so has a timeline record of its own. */
@@ -25,7 +28,7 @@ async function begin(folder: string, atMs: number, begun: Begun): Promise<TestRe
   const puts = Array.from({ length: revision - 1 }, (_, at) => [
     { key: `k${at}`, value: Buffer.from(at + 2 < divergesAt ? 'one' : 'two') },
   ]);
-  const rows = rowsOfHistory(puts).filter(({ main }) => main > keepsAfter);
+  const rows = rowsOfHistory(begun.last ? [...puts, begun.last] : puts).filter(({ main }) => main > keepsAfter);
   writeModelStore(`${folder}.db`, rows, { finished: revision, scheduled: revision });
   const repository = new TestRepository(folder);
   await repository.addFull(`${folder}.db`, {
@@ -61,4 +64,61 @@ test.for<[string, Begun, RegExp]>([
     expect(outcome instanceof Error ? outcome.message : ['joined', ...outcome.differing].join()).toMatch(expected);
     expect((await target.inventory()).timelines[0]!.fulls).toHaveLength(outcome instanceof Error ? 1 : 2);
   }
+});
+
+const PUT = { key: 'k0', value: Buffer.from('new') };
+const DELETION = { key: 'k0', deleted: true } as const;
+
+test.for<[string, Operation, Operation, boolean]>([
+  ['the same value', PUT, PUT, true],
+  ['the same deletion', DELETION, DELETION, true],
+  ['another key', PUT, { ...PUT, key: 'k1' }, false],
+  ['another lease', PUT, { ...PUT, lease: 7n }, false],
+  ['a deletion in the source', DELETION, PUT, false],
+  ['a deletion in the target', PUT, DELETION, false],
+])('two stores whose last transaction ends with %s', async ([, ours, theirs, isJoined]) => {
+  await using stores = await TwoStores.make();
+  for (const [at, [name, change]] of Object.entries({ source: ours, target: theirs }).entries()) {
+    await begin(join(stores.directory, name), minute(at), { revision: 3, last: [{ ...PUT, key: 'first' }, change] });
+  }
+  const outcome = await orError(() =>
+    copyRepository({ source: stores.source, target: stores.target, cluster: 'test' }),
+  );
+  expect(outcome instanceof Error ? outcome.message : 'joined').toMatch(
+    isJoined ? /^joined$/ : /another cluster.*revision 4 /,
+  );
+});
+
+const APART = { revision: 20, keepsAfter: 15 };
+
+test.for<[string, Begun, RegExp]>([
+  ['share a backup', APART, /^joined$/],
+  ['have one timeline record', APART, /^joined$/],
+  ['cannot be read', { revision: 20 }, /could not be compared/],
+  ['are briefly away', { revision: 20 }, /a test wants it/],
+  ['differ in a later timeline', { revision: 20 }, /Its id is/],
+])('two stores that %s', async ([how, begun, expected]) => {
+  await using stores = await TwoStores.make();
+  const { directory, source } = stores;
+  await begin(join(directory, 'source'), minute(0), { revision: 10 });
+  const other = await begin(join(directory, 'target'), minute(1), begun);
+  const target = faultyStore(other.store);
+  const record = await source.get(timelineRecordKey('test', 1));
+  if (how === 'have one timeline record') await target.put(timelineRecordKey('test', 1), record);
+  if (how === 'share a backup') await other.addFull(join(directory, 'source.db'), { createdAtMs: minute(0) });
+  if (how === 'differ in a later timeline') {
+    for (const [at, store] of [source, target].entries()) {
+      await store.put(
+        timelineRecordKey('test', 2),
+        encodeTimelineRecord({ ...decodeTimelineRecord(record), timeline: 2, clusterId: String(2 - at) }),
+      );
+    }
+  } else {
+    // Rows cannot be compared, so only names and records can join the stores.
+    const error = how === 'are briefly away' ? undefined : new EtcdOpsError('STORE_DENIED', { message: 'Denied' });
+    delete target.localPath;
+    target.faults.push({ call: 'stream', nth: 0, kind: 'before', ...(error && { error }) });
+  }
+  const outcome = await orError(() => copyRepository({ source, target, cluster: 'test', dryRun: true }));
+  expect(outcome instanceof Error ? outcome.message : 'joined').toMatch(expected);
 });
