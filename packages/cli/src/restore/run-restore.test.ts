@@ -1,6 +1,6 @@
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { Identities } from '@etcd-ops/core';
+import { computeMembership, Identities, inspectDataDir } from '@etcd-ops/core';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { forkedBackups } from '../command-line/testing/forked-backups.ts';
@@ -86,4 +86,17 @@ test('--all-members takes the recorded members, unless others are named or a mir
   expect(await namesWith()).toEqual(['m1', 'm2', 'm3']);
   expect(await namesWith('--initial-cluster', 'default=http://localhost:2380')).toEqual(['default']);
   expect(await namesWith('--for-mirror', 'standby')).toEqual(['default']);
+});
+
+test('the recorded members get a new cluster id each time, so that no old member joins them', async () => {
+  await using backups = await forkedBackups();
+  const members = [{ id: '1', name: 'm1', peerUrls: ['http://m1.invalid:2380'] }];
+  await backups.repository.addWriter({ host: 'cp1', endpoints: [], timeline: 2, members });
+  const idOf = async (name: string, ...flags: string[]) => {
+    const dataDir = backups.scratch.file(name);
+    await typeCommand(restoreCommand, '--all-members', '--data-dir', `${dataDir}/{name}`, ...flags, ...backups.flags);
+    return (await inspectDataDir({ dataDir: `${dataDir}/m1` })).facts?.clusterId;
+  };
+  expect(await idOf('first')).not.toBe(await idOf('second'));
+  expect(await idOf('named', '--initial-cluster-token', 'own')).toBe(computeMembership(members, 'own').clusterId);
 });
