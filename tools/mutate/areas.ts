@@ -55,15 +55,15 @@ export const AREAS: Readonly<Record<string, Area>> = {
         'packages/daemon/src/fence',
         'writer-fence fence-review fenced-store divergence-check possible-original fence-files stored-end',
       ),
-      ...inFolder('packages/daemon/src/run', 'takeover-check writer-poll'),
+      ...inFolder('packages/daemon/src/run', 'takeover-check writer-poll stand-by'),
       ...inFolder('packages/core/src', 'operations/retention/disputes repository/writers/repository-claim'),
-      'packages/cli/src/init/refuse-rehearsal.ts',
+      ...inFolder('packages/cli/src/init', 'refuse-rehearsal claim-offsite plan-move'),
     ],
     tests: [
       'packages/daemon/src/{fence,run}/*.test.ts',
       'packages/core/src/operations/retention/disputes.test.ts',
       'packages/core/src/repository/writers/*.test.ts',
-      'packages/cli/src/init/refuse-rehearsal.test.ts',
+      'packages/cli/src/init/{refuse-rehearsal,claim-offsite,plan-move.quick}.test.ts',
     ],
   },
   flushing: {
@@ -71,7 +71,10 @@ export const AREAS: Readonly<Record<string, Area>> = {
       'packages/bus/src/events/flush-events.ts',
       'services/uploader/src/durable-step.ts',
       ...inFolder('packages/cli/src', 'store/flush-captured store/request-flush target/find-capture'),
-      ...inFolder('packages/actions/src', 'moment/resolve-moment moment/unstored-changes undelete/flushed-backups'),
+      ...inFolder(
+        'packages/actions/src',
+        'moment/resolve-moment moment/moment-doubts moment/unstored-changes undelete/flushed-backups',
+      ),
     ],
     tests: [
       'packages/bus/src/events/*.test.ts',
@@ -94,16 +97,60 @@ export const AREAS: Readonly<Record<string, Area>> = {
   reserve: {
     files: [
       ...inFolder('packages/core/src/base', 'disk-reserve scratch-reserve cache-folders'),
-      'packages/actions/src/health/host-disk.ts',
+      ...inFolder(
+        'packages',
+        'actions/src/health/host-disk cli/src/share-disk daemon/src/run/stream-guard daemon/src/run/disk-observer',
+      ),
     ],
-    tests: ['packages/core/src/**/*-reserve.test.ts', 'packages/actions/src/health/host-disk.test.ts'],
+    tests: [
+      'packages/core/src/**/*-reserve.test.ts',
+      'packages/core/src/base/cache-folders.test.ts',
+      'packages/actions/src/health/host-disk.test.ts',
+      'packages/cli/src/share-disk.test.ts',
+      'packages/daemon/src/run/{stream-guard,disk-observer}*.test.ts',
+    ],
+  },
+  sparing: {
+    files: [
+      ...inFolder('services/uploader/src', 'spooled-full kept-fulls snapshot-limits await-defragmentation'),
+      ...inFolder('services/watcher/src/resume', 'resume-capture sample-backlog'),
+      ...inFolder(
+        'packages',
+        'core/src/base/disk-pace core/src/repository/pack-behind actions/src/verify/memory-obstacle',
+      ),
+    ],
+    tests: [
+      'services/uploader/src/{spooled-full,kept-fulls,snapshot-limits,await-defragmentation,service.quick}.test.ts',
+      'services/watcher/src/resume/{resume-capture,sample-backlog}*.test.ts',
+      'packages/core/src/{base/disk-pace,repository/pack-behind}.test.ts',
+      'packages/actions/src/verify/memory-obstacle.test.ts',
+    ],
+  },
+  restored: {
+    files: inFolder('services/restorer/src', 'find-restores old-restores host-steps interim-task'),
+    tests: ['services/restorer/src/{old-restores,host-steps,interim-task}.test.ts'],
+  },
+  copying: {
+    files: inFolder(
+      'packages/core/src/operations',
+      'copy/copy-object copy/copy-plan copy/copy-repository verify/prove-outcome',
+    ),
+    tests: [
+      'packages/core/src/operations/copy/*.test.ts',
+      'packages/core/src/operations/verify/{prove-outcome,verify-repository}.test.ts',
+    ],
   },
   defragmenting: {
     files: [
       ...inFolder('packages/actions/src/defrag', 'defrag-plan disk-room defragment-member defrag-and-disarm'),
-      'services/maintainer/src/defrag-window.ts',
+      ...inFolder('packages/etcd-client/src', 'member-disk local-member'),
+      ...inFolder('services/maintainer/src', 'defrag-window running-full'),
     ],
-    tests: ['packages/actions/src/defrag/*.test.ts', 'services/maintainer/src/defrag-window.test.ts'],
+    tests: [
+      'packages/actions/src/defrag/*.test.ts',
+      'packages/etcd-client/src/{member-disk,local-member}.test.ts',
+      'services/maintainer/src/{defrag-window,running-full.quick}.test.ts',
+    ],
   },
   operator: {
     files: [
@@ -126,9 +173,13 @@ export const AREAS: Readonly<Record<string, Area>> = {
         'skipped-changes restored-target follow-events',
       ),
       ...inFolder('packages/etcd-client/src/mirror-records', 'key-mapping compare-sides'),
-      ...inFolder('packages/actions/src/mirror', 'await-promotion compare-mirror'),
+      ...inFolder('packages/actions/src/mirror', 'await-promotion compare-mirror promote-mirror'),
     ],
-    tests: ['services/mirror/src/*.test.ts', 'packages/etcd-client/src/mirror-records/*.test.ts'],
+    tests: [
+      'services/mirror/src/*.test.ts',
+      'packages/etcd-client/src/mirror-records/*.test.ts',
+      'packages/actions/src/mirror/*.test.ts',
+    ],
   },
   selection: {
     files: [
@@ -169,13 +220,13 @@ export const AREAS: Readonly<Record<string, Area>> = {
       'packages/actions/src/hosts',
       'host-steps plan-rebuild apply-rebuild find-hosts known-backups host-record host-services replace-member build-data',
     ),
-    tests: ['packages/actions/src/hosts/*.test.ts'],
+    tests: ['packages/actions/src/hosts/*.test.ts', 'test/src/hosts/hosts.quick.test.ts'],
   },
   members: {
     files: inFolder(
       'packages/actions/src',
       'members/change-members members/perform-step members/plan-change members/promote-learner',
-      'recover/plan-member recover/recover-member recover/recover-space defrag/defrag',
+      'recover/plan-member recover/recover-member recover/plan-space recover/recover-space defrag/defrag',
     ),
     tests: ['packages/actions/src/{members,defrag}/*.test.ts', 'packages/actions/src/recover/*-{member,space}.test.ts'],
   },
