@@ -3,13 +3,14 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
+import { NEVER } from '../fixture/index.ts';
 import { buildImage, composeProject, IMAGE } from './compose-project.ts';
 import { docker, ROOT, whyNoCompose } from './docker.ts';
 import { WAIT } from './is-done.ts';
 
 const CLUSTERS = `defaults:
   store: { provider: Local, bucket: /backups }
-  snapshots: { deltaPeriodMs: 6h }
+  snapshots: { deltaPeriodMs: ${NEVER} }
   encryption: { recipientsFile: recipients.txt }
 clusters:
   - { name: prod, endpoints: ['http://etcd:2379'] }

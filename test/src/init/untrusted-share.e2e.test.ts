@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { canOpenNewest, encodeClusterRecord, Identities, readClusterRecord } from '@etcd-ops/core';
 import { eventually, missingServers, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { Keys, Repository, UserShell } from '../fixture/index.ts';
+import { Keys, NEVER, Repository, UserShell } from '../fixture/index.ts';
 import { configOf } from './init-machines.ts';
 
 const MARK = 'the-marked-value';
@@ -33,7 +33,7 @@ test('init moves the state off a share, with a change that nothing else has', sk
   const [line, stateDir] = /^ +state-dir: (.*)\n/m.exec(readFileSync(configOf(host), 'utf8'))!;
   writeFileSync(configOf(host), readFileSync(configOf(host), 'utf8').replace(line, ''));
   rmSync(stateDir!, { recursive: true });
-  await using daemon = host.start(['snapshot', '--delta-snapshot-period', '1h']);
+  await using daemon = host.start(['snapshot', '--delta-snapshot-period', NEVER]);
   await daemon.printed('capture-resumed');
   expect(daemon.errors()).toContain('state-in-store');
   expect((await host.run(['status'])).stderr).toContain('plain text');

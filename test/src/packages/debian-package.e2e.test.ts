@@ -4,6 +4,7 @@ import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs
 import { dirname, join } from 'node:path';
 import { findBinary, missingServers, NIGHTLY_ONLY, skipFor, tempDir } from '@etcd-ops/test-kit';
 import { beforeAll, expect, test } from 'vitest';
+import { NEVER } from '../fixture/index.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..', '..');
 const LIFE = join(import.meta.dirname, 'package-life.sh');
@@ -51,7 +52,9 @@ test('it is installed, backs up the etcd of the host, is upgraded and purged, an
   if (missing !== undefined) return context.skip(missing);
   await using scratch = tempDir();
   const servers = [dirname(findBinary('etcd')!), findBinary('nats-server', '2.9') ?? findBinary('nats-server')!];
-  const life = spawnSync('unshare', [...UNSHARE, 'sh', LIFE, scratch.path, path, ...servers], { encoding: 'utf8' });
+  const life = spawnSync('unshare', [...UNSHARE, 'sh', LIFE, scratch.path, path, ...servers, NEVER], {
+    encoding: 'utf8',
+  });
   expect(life.status, life.stderr).toBe(0);
   const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { version: string };
   expect(life.stdout.split('\n')).toEqual([

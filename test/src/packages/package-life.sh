@@ -1,7 +1,7 @@
 #!/bin/sh
 # The life of the Debian package on this machine's system, of which a copy is changed: installed, started, upgraded, purged. Prints one fact a line.
-# Usage: unshare --mount --net --pid --fork --kill-child package-life.sh EMPTY_DIRECTORY PACKAGE FOLDER_OF_ETCD NATS_SERVER [EARLIER_PACKAGE]
-# NATS_SERVER becomes that of the system, and runs until the upgrade.
+# Usage: unshare --mount --net --pid --fork --kill-child package-life.sh EMPTY_DIRECTORY PACKAGE FOLDER_OF_ETCD NATS_SERVER PERIOD [EARLIER_PACKAGE]
+# NATS_SERVER becomes that of the system, and runs until the upgrade. PERIOD must not end during the run, or the waiting change is stored.
 set -eu
 
 if [ "${1:-}" != inside ]; then
@@ -14,11 +14,11 @@ if [ "${1:-}" != inside ]; then
   ip link set lo up
   # What is not on the file system of / is missing in the copy.
   cp "$2" tmp/etcd-ops.deb
-  cp "${5:-$2}" tmp/earlier.deb
+  cp "${6:-$2}" tmp/earlier.deb
   cp "$3/etcd" "$3/etcdctl" usr/bin
   cp "$4" usr/bin/nats-server
   cp "$0" tmp/package-life.sh
-  exec chroot . env -i PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/root sh /tmp/package-life.sh inside
+  exec chroot . env -i PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/root sh /tmp/package-life.sh inside "$5"
 fi
 
 cd /tmp
@@ -70,8 +70,7 @@ echo "units: $(systemd-analyze verify --man=no $units/etcd-ops-snapshot.service 
 
 etcd --data-dir /tmp/etcd >/dev/null 2>&1 &
 until etcdctl endpoint health >/dev/null 2>&1; do sleep 0.2; done
-# Periods are counted from 1970, so one of an hour would store the waiting change at each full hour.
-printf '%s\n' ETCD_OPS_NATS_SERVER=/usr/bin/nats-server ETCD_OPS_DELTA_SNAPSHOT_PERIOD=480h >>/etc/etcd-ops/snapshot.env
+printf '%s\n' ETCD_OPS_NATS_SERVER=/usr/bin/nats-server "ETCD_OPS_DELTA_SNAPSHOT_PERIOD=$2" >>/etc/etcd-ops/snapshot.env
 start first
 
 # This change is only in NATS during the upgrade: the daemon gets no time to store it, and etcd forgets it.
