@@ -40,6 +40,8 @@ class Watchdog {
 const watchdog = ((globalThis as { testWatchdog?: Watchdog }).testWatchdog ??= new Watchdog());
 const file = relative(process.cwd(), expect.getState().testPath ?? '');
 const timeoutMs = inject('hangTimeoutMs');
+// The fixtures also serve the drills, so they cannot ask vitest.
+process.env['ETCD_OPS_TEST_TIMEOUT_MS'] = String(timeoutMs);
 
 watchdog.expectEnd({ name: file, timeoutMs });
 beforeAll(() => watchdog.expectHeartbeats({ name: file, timeoutMs }));
