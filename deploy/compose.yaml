@@ -9,6 +9,8 @@
 name: etcd-ops-fleet
 
 x-restricted: &restricted
+  # The `timeout` of BusyBox leaves a process behind in each health check, and no server reaps it.
+  init: true
   read_only: true
   cap_drop: [ALL]
   security_opt: ['no-new-privileges:true']
@@ -17,7 +19,6 @@ x-restricted: &restricted
 x-etcd-ops: &etcd-ops
   <<: *restricted
   image: &image ${ETCD_OPS_IMAGE:-etcd-ops:local}
-  init: true
   user: '1000:1000'
   tmpfs: ['/tmp:size=64m,mode=1777']
 

@@ -310,6 +310,18 @@ ensure_test_shells() {
   unlock
 }
 
+# BusyBox has the shell and the tools of the images in which Compose checks the health of its servers.
+ensure_test_busybox() {
+  if [ -d "$tools/deb/busybox" ] || ! can_unpack_debian; then return 0; fi
+  lock
+  if [ ! -d "$tools/deb/busybox" ]; then
+    say 'fetching BusyBox for the tests (one time) ...'
+    host_suite=$(host_release)
+    fetch_packages "${host_suite#* }" busybox busybox || say "BusyBox could not be fetched, tests that need it are skipped: $(cause)"
+  fi
+  unlock
+}
+
 # Chromium without a window, in which the pages of the console are tried; skipped like the rest where it cannot be had.
 ensure_test_browser() {
   if [ -d "$tools/deb/chromium" ] || ! can_unpack_debian; then return 0; fi

@@ -14,6 +14,7 @@ const NEEDS = {
   age: /'age-keygen'|findBinary\(\s*'age'/,
   prometheus: /findBinary\(\s*'prom/,
   shells: /\bfindShell\b/,
+  busybox: /\bfindBusyBox\b/,
   browser: /\bopenBrowser\b/,
   kubernetes: /findBinary\(\s*'(?:kube-apiserver|helm)'/,
   minio: /\bstartMinio\b/,
