@@ -317,7 +317,7 @@ ensure_test_busybox() {
   if [ ! -d "$tools/deb/busybox" ]; then
     say 'fetching BusyBox for the tests (one time) ...'
     host_suite=$(host_release)
-    fetch_packages "${host_suite#* }" busybox busybox || say "BusyBox could not be fetched, tests that need it are skipped: $(cause)"
+    fetch_packages "${host_suite#* }" busybox busybox || not_fetched BusyBox
   fi
   unlock
 }
