@@ -12,7 +12,7 @@ import { Operator } from './operator.ts';
 import { DEMO_CLUSTER, Stage, type RunningEtcd } from './stage.ts';
 import { type DemoReport, describeReport, renderReport } from './report.ts';
 import { restoreAndCompare, type RestoreResult } from './restored.ts';
-import { formatBytes, formatCount } from '@etcd-ops/texts';
+import { formatBytes, formatCount, shellWord } from '@etcd-ops/texts';
 import { readBackStore } from './read-back.ts';
 import type { Daemon } from '@etcd-ops/daemon';
 
@@ -291,20 +291,20 @@ function unequal(results: readonly (RestoreResult | ForkResult)[]): EtcdOpsError
 /** With --keep: prints commands that work in any directory, regardless of PATH. */
 function printExamples(stage: Stage, daemon: Daemon, narrator: Narrator): void {
   const checkout = join(toolsDirectory(), '..', 'bin', 'etcd-ops');
-  const etcdOps = existsSync(checkout) ? checkout : 'etcd-ops';
+  const etcdOps = existsSync(checkout) ? shellWord(checkout) : 'etcd-ops';
   const etcdctl = findBinary('etcdctl', stage.etcdVersion);
-  const repository = `--bucket ${stage.backups} --cluster-name ${DEMO_CLUSTER}`;
+  const repository = `--bucket ${shellWord(stage.backups)} --cluster-name ${DEMO_CLUSTER}`;
   narrator.chapter({
     en: 'Everything runs until Ctrl-C, which also removes it. Try, in another terminal:',
     zh: '一切保持运行，按 Ctrl-C 停止并清理。可在另一个终端中尝试：',
   });
   if (etcdctl !== undefined) {
     const endpoint = `http://127.0.0.1:${stage.home.clientPort}`;
-    narrator.line(`  ${etcdctl} --endpoints ${endpoint} get --prefix --keys-only --limit 5 /registry`);
+    narrator.line(`  ${shellWord(etcdctl)} --endpoints ${endpoint} get --prefix --keys-only --limit 5 /registry`);
   }
   narrator.line(`  ${etcdOps} list ${repository}`);
-  narrator.line(`  ${etcdOps} status ${repository} --state-dir ${stage.stateDir}`);
-  narrator.line(`  ${etcdOps} restore ${repository} --data-dir ${join(stage.root, 'mine.etcd')}`);
+  narrator.line(`  ${etcdOps} status ${repository} --state-dir ${shellWord(stage.stateDir)}`);
+  narrator.line(`  ${etcdOps} restore ${repository} --data-dir ${shellWord(join(stage.root, 'mine.etcd'))}`);
   narrator.line(`  curl http://127.0.0.1:${daemon.httpPort}/metrics`);
-  narrator.line(`  tail -f ${stage.logFile}`);
+  narrator.line(`  tail -f ${shellWord(stage.logFile)}`);
 }

@@ -86,7 +86,7 @@ test('--keep suggests commands that work in any directory; Ctrl-C is then a norm
 
 /** Gives the commands of this test a temporary directory of their own, because other tests run demos at the same time. */
 function ownDemoDirectories(): () => string[] {
-  const scratch = tempDir();
+  const scratch = tempDir('with space-');
   vi.stubEnv('TMPDIR', scratch.path);
   onTestFinished(async () => {
     vi.unstubAllEnvs();

@@ -12,7 +12,7 @@ import {
   type ObjectStore,
 } from '@etcd-ops/core';
 import { isSamePlace } from '@etcd-ops/daemon/stored-specs';
-import { formatTime } from '@etcd-ops/texts';
+import { formatTime, shellWord } from '@etcd-ops/texts';
 import { identitiesOf } from '../options/packing-options.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
 import { hasBackup } from './first-backup.ts';
@@ -120,8 +120,8 @@ function mayBeRehearsal(bucket: string): EtcdOpsError {
       zh: `本存储可能只是复制到 ${bucket} 的那个存储的一份拷贝`,
     },
     remedy: {
-      en: `For a rehearsal, add --offsite-bucket none. For production, add --offsite-bucket ${bucket}.`,
-      zh: `演练请加上 --offsite-bucket none；生产环境请加上 --offsite-bucket ${bucket}。`,
+      en: `For a rehearsal, add --offsite-bucket none. For production, add --offsite-bucket ${shellWord(bucket)}.`,
+      zh: `演练请加上 --offsite-bucket none；生产环境请加上 --offsite-bucket ${shellWord(bucket)}。`,
     },
   });
 }
