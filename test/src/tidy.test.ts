@@ -5,6 +5,7 @@ import { noImportsFormCycle } from './tidy/import-cycles.ts';
 import { importsOf } from './tidy/imports.ts';
 import { guidesNameRealFiles, linksLeadSomewhere } from './tidy/link-rules.ts';
 import { noPollStartsProcess } from './tidy/poll-rules.ts';
+import { quickTestsStartKnownPrograms } from './tidy/program-rules.ts';
 import { readRepository, type RepositoryFile } from './tidy/repository-files.ts';
 import {
   actionsUseNoTerminalOrHttp,
@@ -36,6 +37,8 @@ const manifest = (directory: string, fields: object = {}): RepositoryFile =>
   file(`${directory}/package.json`, JSON.stringify({ exports: { '.': './src/index.ts' }, ...fields }));
 /** Samples are assembled from pieces; otherwise this file would break the rules that it tests. */
 const joined = (...pieces: string[]): string => pieces.join('');
+const starting = (path: string, call: string, program: string): RepositoryFile =>
+  source(path, "import 'node:child_process';", `${call}(${program}, []);`);
 
 interface RuleCase {
   readonly rule: Rule;
@@ -231,6 +234,21 @@ const rules: Readonly<Record<string, RuleCase>> = {
           'await expect.poll(() => b());',
         ),
       ],
+    ],
+  },
+  'no quick test starts a program that differs between systems': {
+    rule: quickTestsStartKnownPrograms,
+    good: [
+      starting('test/src/a.test.ts', 'spawn', "'/bin/sh'"),
+      starting('test/src/a.quick.test.ts', 'spawn', "findBinary('etcd')"),
+      starting('test/src/a.slow.test.ts', 'spawn', "'tar'"),
+      starting('packages/core/src/a.ts', 'spawn', "'ssh'"),
+    ],
+    bad: [
+      [starting('test/kit/src/a.ts', 'execFileSync', "'openssl'")],
+      [starting('packages/core/src/a.test.ts', 'execSync', '`tar -c db`')],
+      [starting('packages/core/src/testing/a.ts', 'promisify(execFile)', "'/usr/bin/git'")],
+      [starting('test/src/a.quick.test.ts', 'const run = promisify(execFile); run', "'ps'")],
     ],
   },
   'no test replaces a module': {

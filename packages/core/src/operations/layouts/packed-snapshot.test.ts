@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { buffer } from 'node:stream/consumers';
 import { deflateRawSync, gzipSync, zstdCompressSync } from 'node:zlib';
@@ -34,9 +33,14 @@ const RKE1: Files = {
   'z.txt': Buffer.from('z'),
 };
 
+/** The header is the one that GNU tar 1.34 writes with `--format=v7`. It has no magic word. */
 function oldTar(): Buffer {
-  writeFileSync(scratch.file('db'), SNAPSHOT);
-  return execFileSync('tar', ['--format=v7', '-cf', '-', '-C', scratch.path, 'db']);
+  const archive = Buffer.alloc(200 * 512);
+  archive.write('db');
+  archive.write(['0000644', '0000000', '0000000', '00000303240', '00000000000', '006220', ' '].join('\0'), 100);
+  archive.write(['0000000', '0000000'].join('\0'), 329);
+  SNAPSHOT.copy(archive, 512);
+  return archive;
 }
 
 async function unpack(bytes: Buffer): Promise<Buffer> {
