@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import {
   COMMAND_VARIABLES,
   createAuthority,
@@ -198,7 +199,10 @@ test(
     const own = join(parent, 'from git');
     // The clone takes Node and pnpm from here instead of fetching them again.
     const env = { ETCD_OPS_TOOLS_DIR: join(ROOT, '.tools') };
-    const installed = npm(['install', '--global', '--prefix', own, `git+file://${ROOT}`], { cwd: elsewhere, env });
+    const installed = npm(['install', '--global', '--prefix', own, `git+${pathToFileURL(ROOT).href}`], {
+      cwd: elsewhere,
+      env,
+    });
     context.skip(/cannot be reached/.test(installed.stderr), 'no network to fetch from');
     expect(installed.status, installed.stderr).toBe(0);
     const { status, stdout, stderr } = callOnMachine(join(own, 'bin', 'etcd-ops'), ['version']);

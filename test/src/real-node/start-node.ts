@@ -1,6 +1,7 @@
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { request, type IncomingMessage } from 'node:http';
 import { text } from 'node:stream/consumers';
+import { shellWord } from '@etcd-ops/core/remedy';
 import { eventually, programMain } from '@etcd-ops/test-kit';
 import { enforcePolicies } from './enforce-policies.ts';
 import { NODE_ADDRESS, NODE_NAME, OWN_FOLDER, startNodeHost, type NodeHost } from './node-host.ts';
@@ -89,7 +90,11 @@ export async function startRealNode(): Promise<RealNode> {
 function install(host: NodeHost): void {
   for (const [name, content] of Object.entries(nodeSettings())) host.write(`${OWN_FOLDER}/${name}`, content);
   host.write(`${OWN_FOLDER}/bin/systemctl`, SYSTEMCTL, 0o755);
-  host.write(`${OWN_FOLDER}/bin/etcd-ops`, `#!/bin/sh\nexec '${process.execPath}' '${programMain()}' "$@"\n`, 0o755);
+  host.write(
+    `${OWN_FOLDER}/bin/etcd-ops`,
+    `#!/bin/sh\nexec ${shellWord(process.execPath)} ${shellWord(programMain())} "$@"\n`,
+    0o755,
+  );
   for (const name of CLIENTS) {
     const program = findFetched(name);
     if (program !== undefined) symlinkSync(program, host.outside(`${OWN_FOLDER}/bin/${name}`));

@@ -1,5 +1,4 @@
 import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { createPin, LocalStore, readClockSkew, readInventory, type WarningId } from '@etcd-ops/core';
 import { eventually, missingServers, NIGHTLY_ONLY, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
@@ -8,7 +7,7 @@ import { NO_FAULTS } from '../chaos/world/process-faults.ts';
 import { Keys, Repository, runCli, startDaemon } from '../fixture/index.ts';
 import { ENTRY_POINTS, KEY, type Asked, type Site } from './entry-points.ts';
 
-const FAULT_HOOK = join(import.meta.dirname, '..', 'chaos', 'world', 'fault-hook.ts');
+const FAULT_HOOK = import.meta.resolve('../chaos/world/fault-hook.ts');
 /** Deltas record times to the second, so two writes need more than that between them. */
 const APART_MS = 1_500;
 const WARNINGS: Partial<Record<WarningId, RegExp>> = {

@@ -1,5 +1,6 @@
 import { readdir, writeFile } from 'node:fs/promises';
 import { LocalStore, readProofs, type ProofOutcome } from '@etcd-ops/core';
+import { shellWord } from '@etcd-ops/core/remedy';
 import { skipFor, distinctEtcdVersions, findBinary, missingServers, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import { runCli } from '../fixture/index.ts';
@@ -25,7 +26,7 @@ describe('etcd-ops verify --boot', skipFor(missingServers()), () => {
     const taken = await runCli(['snapshot', '--once', ...repository, ...login]);
     expect(taken.exitCode, taken.stderr).toBe(0);
 
-    const etcdctl = findBinary('etcdctl', version)!;
+    const etcdctl = shellWord(findBinary('etcdctl', version)!);
     const check = [
       `test "$(${etcdctl} get '' --prefix --print-value-only)" = 42`,
       `! env -u ETCDCTL_CERT -u ETCDCTL_KEY ${etcdctl} get answer --command-timeout 300ms 2>/dev/null`,

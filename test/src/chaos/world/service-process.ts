@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { FAULTS_VARIABLE, plainEnvironment, WORLD_VARIABLE } from './chaos-env.ts';
 import { NO_FAULTS, type ProcessFaults } from './process-faults.ts';
 
-const HOOK = join(import.meta.dirname, 'fault-hook.ts');
+const HOOK = import.meta.resolve('./fault-hook.ts');
 
 export const SERVICE_NAMES = [
   'scheduler',

@@ -4,6 +4,7 @@ import { appendFileSync, mkdirSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { ERROR_CODES } from '@etcd-ops/core';
+import { shellWord } from '@etcd-ops/core/remedy';
 import { createAuthority, eventually, findBinary, type CertificateFiles } from '@etcd-ops/test-kit';
 import { NODE_ADDRESS, NODE_ENVIRONMENT, OWN_FOLDER } from '../../real-node/node-host.ts';
 import { threeHosts } from '../../real-node/ssh-cluster.ts';
@@ -77,7 +78,7 @@ export async function runFirstDay(names = Object.keys(LAYOUTS), isVerbose = fals
       etcdctl: (words, { address } = survivor) =>
         eventually(() =>
           bash(
-            `${findBinary('etcdctl')} --endpoints https://${address}:2379 ${tlsFlags(tls)} ${layout.hasUsers ? '--user root:secret' : ''} ${words}`,
+            `${shellWord(findBinary('etcdctl')!)} --endpoints https://${address}:2379 ${tlsFlags(tls)} ${layout.hasUsers ? '--user root:secret' : ''} ${words}`,
           ),
         ),
       async awaitAlert(pattern) {
