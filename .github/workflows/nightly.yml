@@ -19,6 +19,8 @@ jobs:
           - bin/nightly tests
           - bin/nightly oldest
           - bin/nightly newest
+          - bin/nightly trixie
+          - bin/nightly sid
           - bin/nightly storm
           - bin/nightly clusters
           - bin/nightly disks
@@ -69,3 +71,11 @@ jobs:
         if: startsWith(matrix.command, 'bin/nightly') && (endsWith(matrix.command, 'hosts') || endsWith(matrix.command, 'first-day') || endsWith(matrix.command, 'no-bucket') || endsWith(matrix.command, 'packages'))
         run: mount --mkdir -t cgroup -o none,name=systemd cgroup /sys/fs/cgroup/systemd
       - run: ${{ matrix.command }}
+      - name: Keep the logs of failed tests
+        if: failure() || cancelled()
+        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with:
+          name: logs-nightly-${{ strategy.job-index }}-${{ github.run_attempt }}
+          path: .tools/test-logs
+          include-hidden-files: true
+          if-no-files-found: ignore

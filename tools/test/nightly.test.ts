@@ -17,7 +17,15 @@ test('bin/nightly has each drill of bin/chaos', () => {
 
 test('the nightly workflow runs each part of bin/nightly', () => {
   const workflow = read('.github/workflows/nightly.yml');
-  expect(capture(workflow, /- bin\/nightly (\w+)/g)).toEqual(capture(listParts(), /^(\w+)/gm));
+  expect(capture(workflow, /- bin\/nightly (\S+)/g)).toEqual(capture(listParts(), /^(\S+)/gm));
+});
+
+test.each([
+  ['bin/nightly', /^export ETCD_OPS_TEST_STRICT=1$/m],
+  ['.github/workflows/test.yml', /^env:\n(?: {2}.*\n)* {2}ETCD_OPS_TEST_STRICT: '1'$/m],
+  ['.github/workflows/nightly.yml', /^ {4}env:\n(?: {6}.*\n)* {6}ETCD_OPS_TEST_RELEASE: '1'$/m],
+])('%s, which a release runs, is strict in all steps', (path, setting) => {
+  expect(read(path)).toMatch(setting);
 });
 
 test('each file that is left to the night names a test that stays', () => {
