@@ -1,12 +1,13 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
+import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { chooseLines, type Choice } from './choose-lines.ts';
 
-test('faults go into the named files, and into the lines that are new since a commit', () => {
-  using dir = mkdtempDisposableSync(join(tmpdir(), 'lines-'));
+test('faults go into the named files, and into the lines that are new since a commit', async () => {
+  await using dir = await mkdtempDisposable(join(tmpdir(), 'lines-'));
   // A hook of Git has variables that lead to the real repository.
   const env = { PATH: process.env['PATH'] };
   const git = (...words: string[]) =>

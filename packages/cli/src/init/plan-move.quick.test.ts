@@ -7,16 +7,23 @@ import { SettingsDraft } from './settings-draft.ts';
 const HOST = { standby: 'true', bucket: 's3://old', clusterName: 'prod', storeEndpoint: 'http://old.invalid' };
 const MOVED = { bucket: 's3://new' };
 
+interface Scene {
+  earlier?: object;
+  given?: object;
+  chosen?: object;
+  hasService?: boolean;
+}
+
 /** Plans only, so that no store is reached. */
 async function plan(
   change: Record<string, string>,
-  { earlier = HOST as object, given = { plan: true } as object, chosen = {}, hasService = false } = {},
+  { earlier = HOST, given = { plan: true }, chosen, hasService = false }: Scene = {},
 ) {
   const settings = new Map(Object.entries(earlier).map(([key, text]) => [key, [String(text)]]));
   const draft = new SettingsDraft('/dev/null/config.yaml', settings, '/dev/null');
   for (const [key, text] of Object.entries(change)) draft.set(key, text);
   const warnings: { en: string }[] = [];
-  const isMove = await planMove({ given, draft, warnings } as never, { name: 'prod', ...chosen } as never, hasService);
+  const isMove = await planMove({ given, draft, warnings } as never, { name: 'prod', ...chosen }, hasService);
   return { isMove, advice: warnings[0]?.en, stateDir: draft.get('stateDir') };
 }
 

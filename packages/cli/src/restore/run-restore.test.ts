@@ -95,7 +95,8 @@ test('the recorded members get a new cluster id each time, so that no old member
   const idOf = async (name: string, ...flags: string[]) => {
     const dataDir = backups.scratch.file(name);
     await typeCommand(restoreCommand, '--all-members', '--data-dir', `${dataDir}/{name}`, ...flags, ...backups.flags);
-    return (await inspectDataDir({ dataDir: `${dataDir}/m1` })).facts?.clusterId;
+    const state = await inspectDataDir({ dataDir: `${dataDir}/m1` });
+    return 'facts' in state && state.facts?.clusterId;
   };
   expect(await idOf('first')).not.toBe(await idOf('second'));
   expect(await idOf('named', '--initial-cluster-token', 'own')).toBe(computeMembership(members, 'own').clusterId);

@@ -21,10 +21,9 @@ test.for([
     observer.noteDatabase('c0', undefined);
     const others = { findings: ['no-daemon', 'not-stored'].map((id) => ({ problem: { id } })), wouldShow: () => false };
     const seen = await observer.addTo(others as unknown as Observation, signal);
-    expect([
-      seen.findings.map(({ problem }) => problem.id).join(' '),
-      seen.wouldShow({ id: 'disk-low' } as never),
-    ]).toEqual(expected);
-    expect(seen.wouldShow({ id: 'not-stored' } as never)).toBe(false);
+    expect([seen.findings.map(({ problem }) => problem.id).join(' '), seen.wouldShow({ id: 'disk-low' })]).toEqual(
+      expected,
+    );
+    expect(seen.wouldShow({ id: 'not-stored' })).toBe(false);
   },
 );
