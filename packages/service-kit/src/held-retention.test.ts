@@ -294,3 +294,15 @@ test.for<[object, object, object]>([
   };
   expect(retentionInForce(record as never, specOf({ retention: own }), 1)).toMatchObject(expected);
 });
+
+test.for([
+  [0, 'destinations'],
+  [1, 'retention'],
+] as const)('the confirmation for store %i leaves the warning about %s', async ([index, what]) => {
+  await using dir = tempDir();
+  const store = await begin(dir.path);
+  await recordSpec(store, keepingInEach(10, 20), arrival('a'));
+  await recordSpec(store, keepingInEach(1, 2), arrival('b'));
+  await endHeldRetentions(store, 'prod', [(await readClusterRecord(store, 'prod'))!.heldRetentions![index]!]);
+  expect(await readClusterRecord(store, 'prod')).toMatchObject({ weakened: [{ what }] });
+});

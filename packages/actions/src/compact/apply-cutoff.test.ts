@@ -1,4 +1,4 @@
-import { createPin, restorableRanges, retentionPolicyOf } from '@etcd-ops/core';
+import { createPin, reachedMsOf, restorableRanges, retentionPolicyOf } from '@etcd-ops/core';
 import { rowsOfHistory, TestRepository, writeModelStore } from '@etcd-ops/core/testing';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, onTestFinished, test, vi } from 'vitest';
@@ -35,9 +35,9 @@ async function createSite() {
   return {
     repository,
     addFull,
-    cut: () =>
+    cut: (time: { reachedByMs?: number } = {}) =>
       applyCutoff(
-        { timeline: 1, revision: 8 },
+        { timeline: 1, revision: 8, ...time },
         { ...context, signal: new AbortController().signal, onProgress: () => undefined },
       ),
     restorable: async () => restorableRanges(await repository.inventory()).map(({ from, to }) => `${from}-${to}`),
@@ -96,4 +96,15 @@ test('nothing is removed if two deltas differ at the cutoff', async () => {
   const { timelines } = await repository.inventory();
   await expect(cut()).rejects.toThrow('differ');
   expect((await repository.inventory()).timelines).toEqual(timelines);
+});
+
+test('the state of the cutoff gets a full with the named time, and no later full gets that time', async () => {
+  const { repository, addFull, cut } = await createSite();
+  await addFull(10);
+  await cut({ reachedByMs: START_MS });
+  const { fulls } = (await repository.inventory()).timelines[0]!;
+  expect(fulls.map((full) => [full.revision, reachedMsOf(full) <= START_MS])).toEqual([
+    [8, true],
+    [10, false],
+  ]);
 });

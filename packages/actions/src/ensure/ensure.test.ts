@@ -1,6 +1,6 @@
 import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { EtcdOpsError, FIRST_WAL_NAME, isEtcdOpsError, orError, skimLog } from '@etcd-ops/core';
+import { EtcdOpsError, FIRST_WAL_NAME, inspectDataDir, isEtcdOpsError, orError, skimLog } from '@etcd-ops/core';
 import { tempDir } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import {
@@ -179,4 +179,15 @@ test('members that are restored one by one begin with the same raft term, and a 
   const first = await termOf('m1', all, Date.now());
   expect(await termOf('m2', { ...all, name: 'm2' }, Date.now() + 86_400_000)).toBe(first);
   expect(await termOf('alone', {}, Date.now())).toBeGreaterThan(first);
+});
+
+test('a named backup is restored in place of the newest state, also by all members of a lost cluster', async () => {
+  await using volume = tempDir();
+  const { key: snapshot, revision } = stores.get('sound')!.inventory.timelines[0]!.fulls[0]!;
+  for (const [folder, request] of Object.entries({ alone: {}, several: { ...SEVERAL, allMembersLost: true } })) {
+    const dataDir = volume.file(folder);
+    await ensure('sound', { ...request, snapshot, dataDir });
+    expect(await inspectDataDir({ dataDir })).toMatchObject({ facts: { revision } });
+  }
+  expect(revision).toBeLessThan(5);
 });

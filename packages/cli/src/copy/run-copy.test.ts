@@ -1,10 +1,12 @@
 import { randomUUID } from 'node:crypto';
-import { mkdirSync } from 'node:fs';
-import { createPin } from '@etcd-ops/core';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { createPin, Identities } from '@etcd-ops/core';
 import { TestRepository } from '@etcd-ops/core/testing';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { forkedBackups, restorableIn, type ForkedBackups } from '../command-line/testing/forked-backups.ts';
-import { tryCommand } from '../command-line/testing/type-command.ts';
+import { mergeCommand } from '../commands/merge.ts';
+import { verifyCommand } from '../commands/verify.ts';
+import { forkedBackups, keysIn, restorableIn, type ForkedBackups } from '../command-line/testing/forked-backups.ts';
+import { tryCommand, typeCommand } from '../command-line/testing/type-command.ts';
 import { copyCommand } from '../commands/copy.ts';
 
 let backups: ForkedBackups;
@@ -59,3 +61,27 @@ test('an object that differs in the target stays there, and fails the command af
   expect(String(await target.store.get(key))).toBe('cut');
   expect(await restorableIn(target)).toContain('2-32@1');
 });
+
+test.for(['sound', 'cut short', 'found damaged'])(
+  'an encrypted delta is copied without its key only if it is sound: %s',
+  async (state) => {
+    await using own = await forkedBackups();
+    const { repository, scratch } = own;
+    const identities = await Identities.generate();
+    writeFileSync(scratch.file('key'), identities.keyFileText(), { mode: 0o600 });
+    const flags = [...own.flags, '--temp-dir', scratch.path, '--identity-file', scratch.file('key')];
+    await typeCommand(mergeCommand, '--encryption-recipients', identities.recipients.join(), ...flags);
+    const key = (await keysIn(repository)).findLast((one) => /\/delta\/.*\.age$/.test(one))!;
+    const body = await repository.store.get(key);
+    if (state === 'cut short') await repository.store.put(key, body.subarray(0, -5));
+    if (state === 'found damaged') {
+      await repository.store.put(key, body.fill(0, body.length - 16));
+      await tryCommand(verifyCommand, '--prove', '--newest', '--record', ...flags);
+    }
+    mkdirSync(scratch.file('copy'));
+    await tryCommand(copyCommand, '--to-bucket', scratch.file('copy'), ...own.flags);
+    const target = new TestRepository(scratch.file('copy'));
+    expect((await keysIn(target)).includes(key)).toBe(state === 'sound');
+    expect(await restorableIn(target)).toBe('2-32@1 22-26@2');
+  },
+);

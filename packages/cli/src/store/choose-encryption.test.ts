@@ -1,9 +1,10 @@
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { encodeClusterRecord, Identities, LocalStore, orError } from '@etcd-ops/core';
 import { rowsOfHistory, TestRepository, writeModelStore } from '@etcd-ops/core/testing';
 import { tempDir } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { runProgram } from '../program.ts';
 import { forkedBackups, keysIn } from '../command-line/testing/forked-backups.ts';
 import { gcCommand } from '../commands/gc.ts';
 import { importCommand } from '../commands/import.ts';
@@ -122,4 +123,33 @@ test.for<[string, RunnableCommand, ...string[]]>([
   });
   await expect(typeCommand(saved, ...words, ...backups.flags)).rejects.toThrow('are outdated');
   expect(await keysIn(backups.repository)).toEqual(before);
+});
+
+test.for([
+  ['the file of init', true],
+  ['the named file of init', true],
+  ['another file', false],
+  ['a flag', false],
+  ['a variable', false],
+] as const)('outdated recipients from %s are refused: %s', async ([origin, isRefused]) => {
+  await using home = tempDir();
+  using _notes = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  const [path, outdated] = [home.file('etcd-ops/config.yaml'), recipientsOf('x').join()];
+  const heading = origin === 'another file' ? '' : '# See `etcd-ops snapshot --help-all`.';
+  mkdirSync(home.file('etcd-ops'));
+  writeFileSync(
+    path,
+    `${heading}\nbucket: ${scratch.file('ab')}\ncluster-name: test\nencryption-recipients: ${outdated}\n`,
+  );
+  const environment = {
+    XDG_CONFIG_HOME: home.path,
+    ETCD_OPS_SYSTEM_ROOT: home.path,
+    ...(origin === 'a variable' && { ETCD_OPS_ENCRYPTION_RECIPIENTS: outdated }),
+  };
+  const flags =
+    origin === 'a flag' ? ['--encryption-recipients', outdated] : origin.includes('named') ? ['--config', path] : [];
+  let printed = '';
+  const output = { write: (text: string) => void (printed += text) };
+  await runProgram(['compact', '-o', 'json', ...flags], { environment, stdout: output, stderr: output });
+  expect(printed).toContain(isRefused ? 'are outdated' : 'NOTHING_TO_DO');
 });

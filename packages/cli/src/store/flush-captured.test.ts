@@ -2,6 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { LocalStore } from '@etcd-ops/core';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test, vi } from 'vitest';
+import { resolveInSource } from '../mirror/backups-of.ts';
 import { forkedBackups } from '../command-line/testing/forked-backups.ts';
 import { typeCommand, withOptions } from '../command-line/testing/type-command.ts';
 import { diffCommand } from '../commands/diff.ts';
@@ -58,4 +59,14 @@ test.for<[string, RunnableCommand]>([
   );
   const printed = await typeCommand(onHost, ...line.split(' ').slice(1), ...backups.flags);
   expect(printed + notes.join('')).toContain('dead-daemon');
+});
+
+test('a mirror learns which changes its backups may lack', async ({ signal }) => {
+  await using backups = await forkedBackups();
+  const { repository, scratch } = backups;
+  writeFileSync(scratch.file('nats.json'), '{}');
+  const source = { store: repository.store, readInventory: () => repository.inventory() };
+  const options = { clusterName: 'test', capturedBy: { stateDir: scratch.path } };
+  const resolved = await resolveInSource(source as never, { kind: 'latest' }, options as never, signal);
+  expect(resolved.backups.unstored).toMatchObject({ unreachable: scratch.path });
 });

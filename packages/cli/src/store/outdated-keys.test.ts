@@ -5,7 +5,7 @@ import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test, vi } from 'vitest';
 import { chooseEncryption } from './choose-encryption.ts';
 import { optionsOfStore } from './options-of-store.ts';
-import { areOutdated } from './outdated-keys.ts';
+import { areOutdated, requireCurrentKeys } from './outdated-keys.ts';
 
 // Each letter is a key: d and r are those of the daemons and for recovery, D and R replace them, and e is for escrow.
 test.for([
@@ -52,6 +52,10 @@ test('a workstation of 0.6 backs up only in an emergency, or for recipients that
     chooseEncryption(store, spec, { ...saved, savedByInit: Object.keys(saved), ...given });
 
   await expect(choose({})).rejects.toThrow('keys of this machine are outdated');
+  expect(await choose({ savedByInit: undefined })).toEqual({ recipients: daemons.recipients });
+  vi.spyOn(store, 'get').mockRejectedValueOnce(new Error('The store is away'));
+  const ofInit = { ...saved, savedByInit: Object.keys(saved) };
+  await expect(requireCurrentKeys(store, daemons.recipients, ofInit)).rejects.toThrow('away');
   expect(await choose({ isEmergency: true })).toEqual({ recipients: daemons.recipients });
   expect(await choose({ encryptionRecipients: daemons.recipients })).toEqual({ recipients: daemons.recipients });
 });

@@ -310,3 +310,15 @@ describe('with only a remote bucket', () => {
     expect((await resolved('recover space --bucket s3://b -e other:1')).options['clusterName']).toBe('etcd.bak');
   });
 });
+
+test.for([
+  ...['restore', 'ensure', 'get k', 'diff 1', 'history k', 'at 1h', 'usage', 'pin 1', 'protect', 'gc plan --before 1'],
+  ...['recover quorum', 'undelete k', 'rollback k', 'ui'].map((line) => `${line} --endpoints 127.0.0.1:1`),
+  'mirror promote --to-endpoints 127.0.0.1:1',
+  'gc plan',
+  'list',
+])('%s looks for the daemon in which changes may wait, if it reads a state', async (line) => {
+  write('backups/prod/cluster.json', '{}');
+  const { options } = await resolved([...line.split(' '), '--bucket', dir.file('backups'), '--cluster-name', 'prod']);
+  expect('capturedBy' in options).toBe(line !== 'gc plan' && line !== 'list');
+});

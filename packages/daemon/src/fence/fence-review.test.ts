@@ -1,5 +1,15 @@
+import { utimesSync } from 'node:fs';
+import { join } from 'node:path';
 import { hostname } from 'node:os';
-import { decodeWriter, disputePin, openDispute, readClaimant, systemClock, type WriterRecord } from '@etcd-ops/core';
+import {
+  decodeWriter,
+  disputePin,
+  openDispute,
+  readClaimant,
+  systemClock,
+  writerKey,
+  type WriterRecord,
+} from '@etcd-ops/core';
 import { expect, test } from 'vitest';
 import type { Fencing } from './fence-files.ts';
 import { reviewFence } from './fence-review.ts';
@@ -10,6 +20,7 @@ import { WriterFence } from './writer-fence.ts';
 interface Scene {
   fencing?: Partial<Fencing>;
   end?: Partial<StoredEnd>;
+  isEtcdDown?: true;
   rival?: Partial<WriterRecord>;
   silentMs?: number;
   /** The name under which this state directory has written. */
@@ -32,6 +43,18 @@ test.for<[string, string, Scene]>([
     'cloned, claimed',
     { ...CLONE, silentMs: 901_000, dispute: { host: 'x', isChosen: true } },
   ],
+  ['an unproven fence', 'free', { ...CLONE, fencing: { isProven: false } }],
+  ['an unproven fence beside other rows', 'cloned', { fencing: { isProven: false }, wroteAs: 'original' }],
+  ['a divergence that has ended', 'free', { ...CLONE, fencing: { reason: 'diverged' } }],
+  [
+    'a divergence that cannot be checked',
+    'diverged',
+    { fencing: { reason: 'diverged' }, end: { rows: 'unknown' }, silentMs: 901_000 },
+  ],
+  ['a divergence while etcd is down', 'diverged', { fencing: { reason: 'diverged' }, isEtcdDown: true }],
+  ['a dispute while etcd is down', 'disputing 2, claimed', { ...DISPUTING, isEtcdDown: true }],
+  ['a briefly silent writer of a remote etcd', 'cloned', { end: { rows: 'same' }, silentMs: 119_000 }],
+  ['a lost writer of a remote etcd', 'free', { end: { rows: 'same' }, silentMs: 121_000 }],
   ['a displaced host', 'disputing 2, claimed', {}],
   ['rows that cannot be compared', 'cloned', { end: { rows: 'unknown' } }],
   ['a renamed clone', 'cloned', { wroteAs: 'original' }],
@@ -60,6 +83,9 @@ test.for<[string, string, Scene]>([
   const { store } = repository;
   const wrote = { host: scene.wroteAs ?? hostname(), timeline: 1, revision: 2 };
   await files.saveState({ writer: TWIN.writer, count: 1, wrote });
+  const former = { cluster: 'test', writer: 'f'.repeat(16) };
+  await repository.addWriter({ ...former, host: 'former', endpoints: [] });
+  utimesSync(join(site.spec.store.bucket, writerKey(former)), 1, 1);
   await repository.addWriter({ host: 'rival', endpoints: [], timeline: 2, ...scene.rival });
   if (scene.dispute !== undefined) {
     const { host = hostname(), timeline = 2, isChosen } = scene.dispute;
@@ -79,7 +105,7 @@ test.for<[string, string, Scene]>([
   const end: StoredEnd = { timeline: 2, revision: 2, rows: 'other', clusterId: '1', ...scene.end };
   const nowMs = (await repository.inventory()).writers![0]!.modifiedAtMs + (scene.silentMs ?? 0);
 
-  await reviewFence(fencing, { store, cluster: 'test', files, end, nowMs });
+  await reviewFence(fencing, { store, cluster: 'test', files, end: scene.isEtcdDown ? undefined : end, nowMs });
 
   const { reason = 'free', disputes } = (await files.readFencing()) ?? {};
   const state = (await files.readState())!;

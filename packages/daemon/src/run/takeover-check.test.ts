@@ -66,6 +66,8 @@ test.for<[Silence, string, string]>([
   [{ last: { state: 'ended' } }, 'put 0', 'fails free'],
   [{ last: { state: 'ended', host: hostname() } }, 'put', 'free'],
   [{ last: { host: hostname() } }, 'put 0', 'fails waits'],
+  [{ last: { endpoints: ['127.0.0.1:1'] } }, '0 119 1', 'fails fails free'],
+  [{ last: { endpoints: ['127.0.0.1:1'], clusterId: '2' } }, '0', 'free'],
   [{ ownLaterS: 1 }, 'put', 'free'],
   [{ ownLaterS: 0 }, 'put', 'free'],
   [{ ownLaterS: -1 }, 'put 0', 'fails waits'],

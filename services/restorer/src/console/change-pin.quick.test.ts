@@ -2,7 +2,7 @@ import type { PinRequest } from '@etcd-ops/bus';
 import { rowsOfHistory, TestRepository, writeModelStore } from '@etcd-ops/core/testing';
 import { ServiceFixture } from '@etcd-ops/service-kit/testing';
 import { missingServers, skipFor } from '@etcd-ops/test-kit';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { changePin } from './change-pin.ts';
 
 const UNTIL = '2099-01-01T00:00:00.000Z';
@@ -33,3 +33,23 @@ test('a request pins the named point once, and releases only the named pin', ski
   await change({ release: id });
   expect(await pins()).toEqual(['4@1 for ever', `4@2 ${UNTIL}`]);
 });
+
+test(
+  'a pin of the newest state has the waiting changes stored first',
+  skipFor(missingServers()),
+  async ({ signal }) => {
+    await using fixture = await ServiceFixture.start({ spec: { name: 'test', endpoints: ['127.0.0.1:1'] } });
+    const { bus, dir } = fixture;
+    const repository = new TestRepository(fixture.spec.store.bucket);
+    const rows = rowsOfHistory([[{ key: 'a' }], [{ key: 'b' }]]);
+    writeModelStore(dir.file('full'), rows.slice(0, 1));
+    await repository.addFull(dir.file('full'));
+    const context = await fixture.createContext('restorer');
+    // The delta arrives when the flush asks NATS for the stream, which is then empty.
+    const jsm = await bus.jsm();
+    vi.spyOn(bus, 'jsm').mockImplementationOnce(() => repository.addDelta(rows.slice(1)).then(() => jsm));
+    expect(
+      await changePin({ cluster: 'test', reason: 'test' }, { context, identities: undefined, signal }),
+    ).toMatchObject({ revision: 3 });
+  },
+);

@@ -1,16 +1,17 @@
 import { hostname } from 'node:os';
-import { clusterSpecSchema, fleetId, type Bus } from '@etcd-ops/bus';
+import { clusterSpecs, clusterSpecSchema, fleetId, type Bus } from '@etcd-ops/bus';
 import { listWriters, LocalStore, readWriters, RepositoryClaim, systemClock } from '@etcd-ops/core';
 import { ManualClock } from '@etcd-ops/core/testing';
 import { createLogger } from '@etcd-ops/service-kit';
 import { eventually, tempDir } from '@etcd-ops/test-kit';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { ClusterClaim } from './cluster-claim.ts';
 
 const CLUSTER = 'prod';
 const RENEW_MS = 60_000;
 /** As far as the id of a fleet needs it. */
 const BUS = {
+  connected: true,
   disconnects: 0,
   jsm: async () => ({ streams: { info: async () => ({ created: '2026-01-01T00:00:00Z', state: { last_seq: 1 } }) } }),
 } as unknown as Bus;
@@ -79,3 +80,19 @@ test('without deltas, the record that the uploader writes with the first full is
   stop.abort();
   await keeping;
 });
+
+test.for([true, false])(
+  'a watcher that leaves records a removal only if there was one: %s',
+  async (wasDeleted, { signal }) => {
+    await using dir = tempDir();
+    const { claim, before, store } = await openWorld(dir.path);
+    using _asked = vi
+      .spyOn(Object.getPrototypeOf(clusterSpecs(BUS)) as ReturnType<typeof clusterSpecs>, 'wasDeleted')
+      .mockResolvedValue(wasDeleted);
+    await before.take('same-cluster');
+    await claim.poll(await listWriters(store, CLUSTER), SEEN, signal);
+    await claim.leave({ isLast: false });
+    const { record } = (await readWriters(store, CLUSTER, await listWriters(store, CLUSTER)))[0]!;
+    expect([record.state, record.isRemoved === true]).toEqual(['writes', wasDeleted]);
+  },
+);

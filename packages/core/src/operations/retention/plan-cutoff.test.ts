@@ -41,6 +41,8 @@ test.for<[string, Scene, string]>([
   ['a full with older history', { own: { compact: 19 } }, '10 11-15 16-20 20, rebuilds 20'],
   ['a full from the named time', { cutoff: { timeMs: minute(20) } }, '10 11-15 16-20'],
   ['a full from before the named time', { cutoff: { timeMs: minute(21) } }, '10 11-15 16-20 20, rebuilds 20'],
+  ['a full that shows the named time', { cutoff: { reachedByMs: minute(21) } }, '10 11-15 16-20'],
+  ['a full that seems later than that', { cutoff: { reachedByMs: minute(19) } }, '10 11-15 16-20 20, rebuilds 20'],
   ['a later full without older history', { later: { revision: 25, compact: 20 } }, '10 11-15 16-20'],
   ['a later full with older history', { later: { revision: 25, compact: 19 } }, '10 11-15 16-20 25, rebuilds 25'],
   ['a new cluster with low revisions', { later: { timeline: 2, revision: 5, compact: 5 } }, '10 11-15 16-20'],
