@@ -22,11 +22,14 @@ test.each([[[]], [['--skip-hash-check']]])(
       const cluster = ['--name', name, '--initial-cluster', 'm1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380'];
       return JSON.parse(await typeCommand(restoreCommand, ...source, ...cluster, '--plan', '-o', 'json')) as Plan;
     };
-    const first = await plan('m1', ['--from-file', GOLDEN, ...flags]);
+    await using scratch = tempDir();
+    const file = scratch.file('last night.db');
+    copyFileSync(GOLDEN, file);
+    const first = await plan('m1', ['--from-file', file, ...flags]);
     const note = first.warnings.find((warning) => warning.startsWith('Every other member'))!;
-    const named = note.slice(note.indexOf('--from-file')).split(' ');
-    expect(named).toEqual(['--from-file', GOLDEN, ...flags, '--revision', String(first.revision)]);
-    expect(await plan('m2', named)).toMatchObject({ revision: first.revision });
+    const rest = [...flags, '--revision', String(first.revision)];
+    expect(note.slice(note.indexOf('--from-file'))).toBe(`--from-file '${file}' ${rest.join(' ')}`);
+    expect(await plan('m2', ['--from-file', file, ...rest])).toMatchObject({ revision: first.revision });
   },
 );
 
