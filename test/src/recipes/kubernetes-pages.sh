@@ -5,6 +5,7 @@
 use_built kubernetes helm
 # Without links, of which Helm would warn.
 cp -rL "$repository/deploy" deploy
+node -p "crypto.generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ type: 'pkcs8', format: 'pem' })" >accounts.key
 echo 'token-of-the-manual,admin,1,"system:masters"' >tokens.csv
 export KUBECONFIG=$PWD/kubeconfig
 {
@@ -26,8 +27,8 @@ END
   kube-apiserver --etcd-servers https://10.0.0.1:2379 --etcd-cafile ca.crt --bind-address 10.0.0.1 --advertise-address 10.0.0.1 \
     --tls-cert-file client.crt --tls-private-key-file client.key --token-auth-file tokens.csv --authorization-mode RBAC \
     --etcd-certfile client.crt --etcd-keyfile client.key --service-cluster-ip-range 10.96.0.0/24 --encryption-provider-config enc.yaml \
-    --service-account-issuer https://kubernetes.default.svc --service-account-key-file client.key \
-    --service-account-signing-key-file client.key 2>api-server.log &
+    --service-account-issuer https://kubernetes.default.svc --service-account-key-file accounts.key \
+    --service-account-signing-key-file accounts.key 2>api-server.log &
   await 'kubectl get --raw /readyz'
   kubectl create secret generic "with-$1" --from-literal token=abc >kubectl.log
 }
