@@ -1,8 +1,9 @@
 import { execFile } from 'node:child_process';
-import { readdirSync } from 'node:fs';
+import { readdirSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { undescribedPaths } from '@etcd-ops/docs';
-import { etcdVersions, findBinary, missingBinary, tempDir } from '@etcd-ops/test-kit';
+import { etcdVersions, findBinary, missingBinary, tempDir, toolsDirectory } from '@etcd-ops/test-kit';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { runCli, startCli } from '../fixture/index.ts';
 
@@ -65,7 +66,11 @@ test('Ctrl-C leaves no directory and no process', async () => {
 test('--keep suggests commands that work in any directory; Ctrl-C is then a normal end that leaves nothing', async (context) => {
   if (versions.length === 0) context.skip(missingBinary('etcd'));
   const demoDirectories = ownDemoDirectories();
-  await using demo = startCli(['demo', '--keep']);
+  // The demo looks for the launcher beside the folder of the tools.
+  await using checkout = tempDir('a checkout-');
+  symlinkSync(toolsDirectory(), checkout.file('.tools'));
+  symlinkSync(join(import.meta.dirname, '..', '..', '..', 'bin'), checkout.file('bin'));
+  await using demo = startCli(['demo', '--keep'], { env: { ETCD_OPS_TOOLS_DIR: checkout.file('.tools') } });
   await demo.printed('tail -f');
   const said = demo.output();
   expect(said).toMatch(/^all of it +EQUAL, /m);
