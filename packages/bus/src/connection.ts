@@ -1,3 +1,4 @@
+import { stretched } from '@etcd-ops/core';
 import {
   connect,
   createInbox,
@@ -99,9 +100,9 @@ export class Bus implements AsyncDisposable {
     this.nc = nc;
     this.#options = options;
     this.requestTimeoutMs = options.requestTimeoutMs ?? REQUEST_TIMEOUT_MS;
-    this.#jetStream = { timeout: this.requestTimeoutMs, checkAPI: false };
+    this.#jetStream = { timeout: stretched(this.requestTimeoutMs), checkAPI: false };
     this.js = nc.jetstream(this.#jetStream);
-    this.quickJs = nc.jetstream({ ...this.#jetStream, timeout: QUICK_REQUEST_TIMEOUT_MS });
+    this.quickJs = nc.jetstream({ ...this.#jetStream, timeout: stretched(QUICK_REQUEST_TIMEOUT_MS) });
     void this.#followStatus();
   }
 
@@ -138,13 +139,13 @@ export class Bus implements AsyncDisposable {
 
   /** JetStream manager with a short timeout, for requests that are retried when they get no answer. */
   quickJsm(): Promise<JetStreamManager> {
-    const timeout = Math.min(QUICK_REQUEST_TIMEOUT_MS, this.requestTimeoutMs);
-    return (this.#quickManager ??= this.nc.jetstreamManager({ ...this.#jetStream, timeout }));
+    const timeoutMs = Math.min(QUICK_REQUEST_TIMEOUT_MS, this.requestTimeoutMs);
+    return (this.#quickManager ??= this.nc.jetstreamManager({ ...this.#jetStream, timeout: stretched(timeoutMs) }));
   }
 
   /** JetStream manager with a long timeout, for purges. */
   slowJsm(): Promise<JetStreamManager> {
-    const options: JetStreamManagerOptions = { ...this.#jetStream, timeout: SLOW_REQUEST_TIMEOUT_MS };
+    const options: JetStreamManagerOptions = { ...this.#jetStream, timeout: stretched(SLOW_REQUEST_TIMEOUT_MS) };
     return (this.#slowManager ??= this.nc.jetstreamManager(options));
   }
 
@@ -232,9 +233,9 @@ function connectionOptions(options: BusOptions, servers: string[]): ConnectionOp
     maxReconnectAttempts: -1,
     reconnectTimeWait: 250,
     reconnectJitter: 100,
-    pingInterval: options.pingIntervalMs ?? PING_INTERVAL_MS,
+    pingInterval: stretched(options.pingIntervalMs ?? PING_INTERVAL_MS),
     maxPingOut: 2,
-    timeout: options.connectTimeoutMs ?? CONNECT_TIMEOUT_MS,
+    timeout: stretched(options.connectTimeoutMs ?? CONNECT_TIMEOUT_MS),
     // Recording a stack trace for every request costs more than the request.
     noAsyncTraces: true,
     ...(token === undefined ? {} : { token }),

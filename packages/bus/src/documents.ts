@@ -1,4 +1,4 @@
-import { EtcdOpsError, fetchAll, ResponseTimer, systemClock } from '@etcd-ops/core';
+import { EtcdOpsError, fetchAll, ResponseTimer, stretched, systemClock } from '@etcd-ops/core';
 import type { JetStreamClient, KV, KvEntry } from 'nats';
 import type { z } from 'zod';
 import { API_ERROR, isApiError, isDefiniteRefusal, toBusError } from './bus-error.ts';
@@ -264,7 +264,7 @@ export class Documents<T> {
 
   /** Returns undefined when a concurrent write came first. */
   async #compareAndSet(what: string, call: (kv: KV) => Promise<number>): Promise<number | undefined> {
-    const deadline = performance.now() + this.#bus.requestTimeoutMs;
+    const deadline = performance.now() + stretched(this.#bus.requestTimeoutMs);
     for (;;) {
       try {
         return await call(await this.#kv());

@@ -1,3 +1,4 @@
+import { stretched } from '@etcd-ops/core';
 import { toBusError } from './bus-error.ts';
 import type { Bus } from './connection.ts';
 import { consoleActionSchema, type ConsoleAction } from './messages/console-action.ts';
@@ -7,7 +8,9 @@ import { auditSubject } from './names.ts';
 export async function recordAction(bus: Bus, action: ConsoleAction): Promise<void> {
   const subject = auditSubject(action.cluster);
   try {
-    await bus.js.publish(subject, JSON.stringify(consoleActionSchema.parse(action)), { timeout: bus.requestTimeoutMs });
+    await bus.js.publish(subject, JSON.stringify(consoleActionSchema.parse(action)), {
+      timeout: stretched(bus.requestTimeoutMs),
+    });
   } catch (error) {
     throw toBusError(error, `Recording to ${subject}`);
   }

@@ -1,4 +1,4 @@
-import { pollUntil } from '@etcd-ops/core';
+import { pollUntil, stretched } from '@etcd-ops/core';
 import { ErrorCode, NatsError, type ApiError, type ConsumerInfo } from 'nats';
 import { toBusError } from './bus-error.ts';
 import type { Bus } from './connection.ts';
@@ -88,7 +88,7 @@ async function listConsumers(bus: Bus, stream: string): Promise<{ consumers: Con
     for (let offset = 0; ;) {
       // The client's own list does not report nodes that failed to answer.
       const answer = await bus.nc.request(`$JS.API.CONSUMER.LIST.${stream}`, JSON.stringify({ offset }), {
-        timeout: bus.requestTimeoutMs + (bus.isClustered ? GATHER_MS : 0),
+        timeout: stretched(bus.requestTimeoutMs + (bus.isClustered ? GATHER_MS : 0)),
       });
       const page = answer.json<ConsumerPage>();
       if (page.error !== undefined) return { consumers, isComplete: false };

@@ -127,7 +127,7 @@ export { LocalStore } from './storage/local/local-store.ts';
 export { cancelled, monotonicMs, pause, systemClock, type Clock } from './base/clock.ts';
 export { endsWithin, pollUntil, readUntil, repeatEvery, withTimeout } from './base/waiting.ts';
 export { isRetriable, retry, retryDelayMs, type RetryFailure } from './base/retry.ts';
-export { responseTimeout, ResponseTimer, sleepForResponse } from './base/response-timer.ts';
+export { answerWithin, responseTimeout, ResponseTimer, sleepForResponse, stretched } from './base/response-timer.ts';
 export {
   STORE_OPERATIONS,
   type RequestName,

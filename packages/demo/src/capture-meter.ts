@@ -1,4 +1,5 @@
 import { decodeHeaders, eventsSubject, type Bus } from '@etcd-ops/bus';
+import { ResponseTimer, stretched } from '@etcd-ops/core';
 import type { Subscription } from 'nats';
 
 const CAPTURE_TIMEOUT_MS = 20_000;
@@ -35,15 +36,15 @@ export class CaptureMeter {
   async reached(revision: number): Promise<void> {
     if (this.capturedRevision >= revision) return;
     const { promise, resolve, reject } = Promise.withResolvers<void>();
-    const timer = setTimeout(() => {
+    const timer = new ResponseTimer(() => {
       reject(
         new Error(
-          `Revision ${revision} was not captured within ${CAPTURE_TIMEOUT_MS} ms; captured: ${this.capturedRevision}`,
+          `Revision ${revision} was not captured within ${stretched(CAPTURE_TIMEOUT_MS)} ms; captured: ${this.capturedRevision}`,
         ),
       );
     }, CAPTURE_TIMEOUT_MS);
     this.#waiting.push({ revision, writtenAtMs: Number.NaN, resolve });
-    await promise.finally(() => clearTimeout(timer));
+    await promise.finally(() => timer.clear());
   }
 
   lag(): { medianMs: number; maxMs: number; samples: number } {

@@ -1,4 +1,4 @@
-import { withTimeout } from '@etcd-ops/core';
+import { answerWithin } from '@etcd-ops/core';
 
 export interface AskInTurnOptions {
   /** Time each candidate has to itself. After that the next one is asked as well, and the first answer counts. */
@@ -37,7 +37,7 @@ export async function askInTurn<Asked, Answer>(
     for (let turn = 0; turn < all.length || open.size > 0;) {
       if (turn < all.length) begin(turn++);
       const next = Promise.race(open.values());
-      const first = await (turn < all.length ? withTimeout(next, patienceMs) : next);
+      const first = await (turn < all.length ? answerWithin(next, patienceMs) : next);
       if (first === undefined) continue;
       open.delete(first.turn);
       if ('given' in first) return first.given;

@@ -1,4 +1,4 @@
-import { digestFits, RevisionDigest, TOMBSTONE_KEY_BYTES, writeRevisionKey } from '@etcd-ops/core';
+import { digestFits, responseTimeout, RevisionDigest, TOMBSTONE_KEY_BYTES, writeRevisionKey } from '@etcd-ops/core';
 import type { EtcdMember } from './etcd-member.ts';
 
 /** A captured revision and the digest of its rows. */
@@ -31,7 +31,7 @@ export async function compareHistory(
   let isWhole = false;
   const watch = member.watch({
     startRevision: revision,
-    signal: AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]),
+    signal: AbortSignal.any([signal, responseTimeout(timeoutMs)]),
     sink: {
       created: (headerRevision) => {
         if (headerRevision < revision) settled.resolve('other');

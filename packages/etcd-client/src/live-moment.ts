@@ -1,6 +1,7 @@
 import {
   isEtcdOpsError,
   keyAfter,
+  stretched,
   type KeyRange,
   type KeyValue,
   type KeyVersion,
@@ -129,7 +130,7 @@ export class LiveMoment implements Moment {
     const { source, revision } = this.facts;
     const { callTimeoutMs } = this.#options;
     // oxlint-disable-next-line etcd-ops/no-wall-clock-deadline -- gRPC takes a date, and makes a timer of it.
-    const options: CallOptions = callTimeoutMs === undefined ? {} : { deadline: Date.now() + callTimeoutMs };
+    const options: CallOptions = callTimeoutMs === undefined ? {} : { deadline: Date.now() + stretched(callTimeoutMs) };
     try {
       const { kvs, more, count } = await this.#client.kv.range({ ...request, revision }, options);
       return { more, count: Number(count), pairs: kvs.map(keyValueOf) };

@@ -1,4 +1,4 @@
-import { describeError, EtcdOpsError, isEtcdOpsError, ResponseTimer } from '@etcd-ops/core';
+import { describeError, EtcdOpsError, isEtcdOpsError, ResponseTimer, stretched } from '@etcd-ops/core';
 import type { ByteCall } from './grpc/byte-call.ts';
 import { RECEIVE_MESSAGE_BYTES_MAX } from './grpc/channel-options.ts';
 import type { EtcdConnection, RpcMethod } from './grpc/connection.ts';
@@ -152,7 +152,7 @@ export class SnapshotBlocks {
   };
 
   async #wait(): Promise<void> {
-    const details = `no answer for ${this.#silenceTimeoutMs} ms`;
+    const details = `no answer for ${stretched(this.#silenceTimeoutMs)} ms`;
     this.#silence = new ResponseTimer(() => {
       this.#call.fail(unanswered(details));
     }, this.#silenceTimeoutMs);

@@ -1,5 +1,5 @@
 import { status } from '@grpc/grpc-js';
-import { freeBuffer, ResponseTimer } from '@etcd-ops/core';
+import { freeBuffer, ResponseTimer, stretched } from '@etcd-ops/core';
 import { REQUIRE_LEADER, type EtcdConnection } from './grpc/connection.ts';
 import { unanswered, type CallStatus } from './grpc/etcd-failure.ts';
 import type { MessageCall } from './grpc/message-call.ts';
@@ -114,7 +114,7 @@ export class SegmentedWatch {
     const bytesBefore = call.receivedBytes;
     this.#silenceTimer = new ResponseTimer(() => {
       if (call.receivedBytes > bytesBefore) this.#limitSilence(call);
-      else call.fail(unanswered(`no answer for ${createTimeoutMs} ms`));
+      else call.fail(unanswered(`no answer for ${stretched(createTimeoutMs)} ms`));
     }, createTimeoutMs);
   }
 

@@ -1,5 +1,5 @@
 import { status } from '@grpc/grpc-js';
-import { isEtcdOpsError, ResponseTimer } from '@etcd-ops/core';
+import { isEtcdOpsError, ResponseTimer, stretched } from '@etcd-ops/core';
 import { REQUIRE_LEADER, type EtcdConnection } from './grpc/connection.ts';
 import type { CallToken } from './grpc/member-logins.ts';
 import { unanswered, type CallStatus } from './grpc/etcd-failure.ts';
@@ -125,7 +125,7 @@ export class Watch {
       call.send(encodeWatchCreate({ startRevision, fragment, range }));
       this.#createTimer?.clear();
       this.#createTimer = new ResponseTimer(() => {
-        call.fail(unanswered(`no answer for ${createTimeoutMs} ms`));
+        call.fail(unanswered(`no answer for ${stretched(createTimeoutMs)} ms`));
       }, createTimeoutMs);
       this.#readNext();
     } catch (error) {

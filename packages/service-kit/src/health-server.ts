@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { pipeline } from 'node:stream/promises';
-import { EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, stretched } from '@etcd-ops/core';
 import { processEnvironment } from './config/process-environment.ts';
 import type { Logger } from './logger.ts';
 import type { Metrics } from './metrics.ts';
@@ -36,7 +36,7 @@ const CONNECTIONS_MAX = 100;
 export async function startHealthServer(options: HealthServerOptions): Promise<HealthServer> {
   const { host = '127.0.0.1', logger } = options;
   const server = createServer(
-    { requestTimeout: REQUEST_TIMEOUT_MS, headersTimeout: REQUEST_TIMEOUT_MS },
+    { requestTimeout: stretched(REQUEST_TIMEOUT_MS), headersTimeout: stretched(REQUEST_TIMEOUT_MS) },
     (request, response) => {
       answer(request, response, options).catch((error: unknown) => {
         logger.error({ error }, 'Could not answer a health request');

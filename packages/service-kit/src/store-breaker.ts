@@ -1,4 +1,4 @@
-import { EtcdOpsError, isEtcdOpsError, monotonicMs } from '@etcd-ops/core';
+import { EtcdOpsError, isEtcdOpsError, monotonicMs, stretched } from '@etcd-ops/core';
 import type { Clock } from './clock.ts';
 
 export interface BreakerOptions {
@@ -110,7 +110,7 @@ export class StoreBreaker {
   async #probe(): Promise<EtcdOpsError | undefined> {
     const { store, probe, clock, signal } = this.#options;
     const answers = this.#answers;
-    const silentTicks = Math.max(SILENT_TICKS_MIN, 3 * this.#latencyTicks);
+    const silentTicks = Math.max(stretched(SILENT_TICKS_MIN), 3 * this.#latencyTicks);
     const ended = probe().then(
       () => undefined,
       (error: unknown) => (isOutage(error) ? error : undefined),

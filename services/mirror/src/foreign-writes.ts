@@ -1,4 +1,4 @@
-import { latin1, monotonicMs, scanKeyValue, type Clock } from '@etcd-ops/core';
+import { latin1, monotonicMs, scanKeyValue, stretched, type Clock } from '@etcd-ops/core';
 import type { EtcdKeys, Watch } from '@etcd-ops/etcd-client';
 import { watchedRange, type KeyMapping } from '@etcd-ops/etcd-client/mirror-records';
 
@@ -82,7 +82,7 @@ export class ForeignWrites implements Disposable {
 
   /** Waits until everything up to a revision was looked at, at most for a time. */
   async reach(revision: number, timeoutMs: number): Promise<boolean> {
-    const deadline = monotonicMs(this.#clock) + timeoutMs;
+    const deadline = monotonicMs(this.#clock) + stretched(timeoutMs);
     while (!this.#hasReached(revision) && !this.#stop.signal.aborted) {
       if (monotonicMs(this.#clock) >= deadline) return false;
       this.#watch?.requestProgress();

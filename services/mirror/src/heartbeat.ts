@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { describeError, monotonicMs, repeatEvery, type Clock } from '@etcd-ops/core';
+import { describeError, monotonicMs, repeatEvery, responseTimeout, type Clock } from '@etcd-ops/core';
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
 import { signOfLifePrefix, type SignOfLife } from '@etcd-ops/etcd-client/mirror-records';
 
@@ -68,7 +68,7 @@ export class Heartbeat implements AsyncDisposable {
     await this.#beating;
     if (this.#lease === 0n) return;
     // Without the signal of the mirror, which is aborted by now. If this fails, the lease runs out.
-    const options = { signal: AbortSignal.timeout(REVOKE_MS_MAX) };
+    const options = { signal: responseTimeout(REVOKE_MS_MAX) };
     await this.#options.keys.revokeLease(this.#lease, options).catch(() => undefined);
   }
 

@@ -8,7 +8,7 @@ import {
   type RestoreRequest,
   type RestoreTask,
 } from '@etcd-ops/bus';
-import { isEtcdOpsError, monotonicMs, type Clock } from '@etcd-ops/core';
+import { isEtcdOpsError, monotonicMs, stretched, type Clock } from '@etcd-ops/core';
 import type { ProgressMemory } from '@etcd-ops/service-kit/progress';
 import { queue } from './accept-request.ts';
 import type { RequestHost } from './plan-of-request.ts';
@@ -75,7 +75,7 @@ export async function acceptRestore(
   if (refusal !== undefined) return answerOf(accepted, { state: 'failed', host: hostname(), failure: refusal }, []);
   if (request.wait === true) return answerOf(accepted, await follow(id, WAIT_MS_MAX), [...warnings, NOT_AWAITED]);
   const shared = await findSharedTargets(task, context);
-  const job = mayFail === true ? await follow(id, VERDICT_MS_MAX) : ({ state: 'waiting' } as const);
+  const job = mayFail === true ? await follow(id, stretched(VERDICT_MS_MAX)) : ({ state: 'waiting' } as const);
   return answerOf(accepted, job, [...shared, ...warnings]);
 }
 

@@ -17,7 +17,7 @@ import {
   type ApiEndpoint,
   type ListAnswer,
 } from '@etcd-ops/bus';
-import { readInventory, describeFulls, restorableRanges, withTimeout, type Inventory } from '@etcd-ops/core';
+import { readInventory, describeFulls, restorableRanges, stretched, withTimeout, type Inventory } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import type { ProgressMemory } from '@etcd-ops/service-kit/progress';
 import { acceptSnapshot, acceptVerify, specOf } from './accept-request.ts';
@@ -156,7 +156,7 @@ function readEndpoints(
         const status = await answerStatus({ bus, ops }, specs, page);
         if ((cluster ?? page.after) !== undefined) return status;
         listing ??= listOldRestores(settings, Date.now()).finally(() => (listing = undefined));
-        return { ...status, ...(await withTimeout(listing, OLD_RESTORES_TIMEOUT_MS)) };
+        return { ...status, ...(await withTimeout(listing, stretched(OLD_RESTORES_TIMEOUT_MS))) };
       },
     }),
   ];

@@ -7,7 +7,7 @@ import {
   type ApiEndpoint,
   type JobAnswer,
 } from '@etcd-ops/bus';
-import { monotonicMs, readUntil } from '@etcd-ops/core';
+import { monotonicMs, readUntil, stretched } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import type { ProgressMemory } from '@etcd-ops/service-kit/progress';
 import { isPending, readJob } from './read-job.ts';
@@ -36,7 +36,7 @@ async function cancelJob(
   signal: AbortSignal,
 ): Promise<JobAnswer> {
   const { clock, logger } = context;
-  const untilMs = monotonicMs(clock) + END_MS_MAX;
+  const untilMs = monotonicMs(clock) + stretched(END_MS_MAX);
   let job = await readJob(id, context, memory, signal);
   if (!isPending(job)) return job;
   const requests = cancellations(job.kind === 'restore' ? context.ops : context.bus);

@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import { forecastRestore } from '@etcd-ops/actions/restore';
 import { failureOf, versionOfRestore, type RestoreRequest, type RestoreTask } from '@etcd-ops/bus';
-import { type ErrorCode, EtcdOpsError, isEtcdOpsError, type Warning } from '@etcd-ops/core';
+import { stretched, type ErrorCode, EtcdOpsError, isEtcdOpsError, type Warning } from '@etcd-ops/core';
 import { checkedTask, planRequestedMoment, type RequestHost } from './plan-of-request.ts';
 import { needsRecordedMembers } from './request-members.ts';
 import { assertTargetsAllowed, planTask, refuseTakenTargets, describeWatches } from './restore-plan.ts';
@@ -73,11 +73,11 @@ export async function preflightRestore(
   const expire = async (): Promise<never> => {
     let waitedMs = 0;
     for (;;) {
-      await context.clock.sleep(PLAN_MS_MAX, signal);
+      await context.clock.sleep(stretched(PLAN_MS_MAX), signal);
       waitedMs += PLAN_MS_MAX;
       if (!hasMembers && waitedMs < MEMBERS_MS_MAX) continue;
       throw new EtcdOpsError('STORE_FAILED', {
-        message: `The backups of ${task.cluster} were not read within ${waitedMs / 1_000} s`,
+        message: `The backups of ${task.cluster} were not read within ${stretched(waitedMs) / 1_000} s`,
       });
     }
   };

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { readQueuedRestores, type RestoreTask } from '@etcd-ops/bus';
-import { withTimeout } from '@etcd-ops/core';
+import { stretched, withTimeout } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 
 const COMPARED_MAX = 64;
@@ -13,7 +13,7 @@ const READ_MS_MAX = 1_000;
  */
 export async function findSharedTargets(task: RestoreTask, { ops, clock }: ServiceContext): Promise<string[]> {
   const reading = readQueuedRestores(ops, task.pool, COMPARED_MAX).catch(() => []);
-  const queued = (await withTimeout(reading, READ_MS_MAX, { clock })) ?? [];
+  const queued = (await withTimeout(reading, stretched(READ_MS_MAX), { clock })) ?? [];
   const own = foldersOf(task);
   return queued
     .filter(({ id, refusal }) => id !== task.id && refusal === undefined)

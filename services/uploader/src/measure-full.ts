@@ -1,4 +1,5 @@
 import type { ClusterSpec, TaskSize } from '@etcd-ops/bus';
+import { responseTimeout } from '@etcd-ops/core';
 import { estimateByLastFull, type ServiceContext } from '@etcd-ops/service-kit';
 
 const ANSWER_MS_MAX = 3_000;
@@ -6,7 +7,7 @@ const ANSWER_MS_MAX = 3_000;
 /** Returns the size of the database as etcd reports it, or else that of the last full. */
 export async function measureFull(spec: ClusterSpec, { bus, etcd, spoolDir }: ServiceContext): Promise<TaskSize> {
   const estimate = await estimateByLastFull(bus, spec.name, spoolDir);
-  const signal = AbortSignal.timeout(ANSWER_MS_MAX);
+  const signal = responseTimeout(ANSWER_MS_MAX);
   try {
     const { dbBytes } = await etcd.use(spec, { signal }, (cluster) => cluster.anyStatus({ signal }));
     return { ...estimate, bytes: dbBytes };

@@ -6,6 +6,7 @@ import {
   ORIGINS_MAX,
   raisedTo,
   readInventory,
+  responseTimeout,
   traceOrigin,
   type ObjectStore,
   type Origin,
@@ -54,7 +55,7 @@ export async function findOrigins(
     origins: [...known, ...(restored === undefined ? [] : [restored])].slice(-ORIGINS_MAX),
     restored,
   });
-  const limited = AbortSignal.any([signal, AbortSignal.timeout(TRACE_MS_MAX)]);
+  const limited = AbortSignal.any([signal, responseTimeout(TRACE_MS_MAX)]);
   const failures: unknown[] = [];
   for (const trace of [traceOrigin, originByDigests]) {
     try {

@@ -1,4 +1,4 @@
-import { currentPace, EtcdOpsError, monotonicMs, ResponseTimer, startWorkTimer } from '@etcd-ops/core';
+import { currentPace, EtcdOpsError, monotonicMs, ResponseTimer, startWorkTimer, stretched } from '@etcd-ops/core';
 
 /** While a snapshot is open, etcd cannot reuse pages, and a defragmentation or a growing file blocks all its writes. */
 const STALL_MS = 20_000;
@@ -46,8 +46,8 @@ export class SnapshotLimits implements Disposable {
   #stalled(): EtcdOpsError {
     return new EtcdOpsError('SNAPSHOT_INCOMPLETE', {
       message: {
-        en: `The snapshot of ${this.#cluster} was given up, because the disk of the spool took no data for ${STALL_MS / 1_000} s`,
-        zh: `暂存目录所在的磁盘 ${STALL_MS / 1_000} 秒未能写入数据，已放弃 ${this.#cluster} 的快照`,
+        en: `The snapshot of ${this.#cluster} was given up, because the disk of the spool took no data for ${stretched(STALL_MS) / 1_000} s`,
+        zh: `暂存目录所在的磁盘 ${stretched(STALL_MS) / 1_000} 秒未能写入数据，已放弃 ${this.#cluster} 的快照`,
       },
       remedy: { en: 'Check that disk. The snapshot is taken again.', zh: '请检查该磁盘。快照会重新获取。' },
     });

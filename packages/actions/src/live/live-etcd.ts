@@ -1,4 +1,4 @@
-import { EtcdOpsError, type KeyValue } from '@etcd-ops/core';
+import { EtcdOpsError, stretched, type KeyValue } from '@etcd-ops/core';
 import { etcd3Failure, keyValueOf, LiveMoment, openEtcd3, type EtcdAccess } from '@etcd-ops/etcd-client';
 import type { CallOptions } from '@grpc/grpc-js';
 import type { Etcd3 } from 'etcd3';
@@ -56,7 +56,7 @@ export class LiveEtcd implements AsyncDisposable {
     const user = (access.auth ?? access.maintenanceAuth)?.username;
     try {
       // oxlint-disable-next-line etcd-ops/no-wall-clock-deadline -- gRPC takes a date, and makes a timer of it.
-      return await ask(await this.client(access), { deadline: Date.now() + timeoutMs });
+      return await ask(await this.client(access), { deadline: Date.now() + stretched(timeoutMs) });
     } catch (error) {
       const place = { endpoint: access.endpoints.join(', '), call: name };
       throw etcd3Failure({ ...place, ...(user === undefined ? {} : { user }), ...(needs && { needs }) }, error);

@@ -92,6 +92,7 @@ async function readChanges(
   signal: AbortSignal,
 ): Promise<WatchedChanges> {
   const quietUntil = String(await live.running.revision());
+  // oxlint-disable-next-line etcd-ops/no-plain-timeout -- A long poll is meant to run out.
   const ends = AbortSignal.any([signal, AbortSignal.timeout(WATCH_MS)]);
   for await (const event of live.watch({ prefix, after, signal: ends })) {
     const { changes, isGap } = event.data;

@@ -1,4 +1,4 @@
-import { isEtcdOpsError, keyMatcher, scanKeyValue, type KeyRange, type Moment } from '@etcd-ops/core';
+import { isEtcdOpsError, keyMatcher, ResponseTimer, scanKeyValue, type KeyRange, type Moment } from '@etcd-ops/core';
 import { EtcdKeys, liveCluster, LiveMoment, openEtcd3, type EtcdAccess, type WatchSink } from '@etcd-ops/etcd-client';
 import type { HistoryRow, HistorySegment } from '@etcd-ops/undo/deletions';
 import type { TargetStore } from '@etcd-ops/undo/undelete';
@@ -98,10 +98,10 @@ export class TargetCluster implements Disposable {
         if (isWhole || bytesHeld > LATER_BYTES_MAX) stop.abort();
       },
     };
-    const timer = setTimeout(() => stop.abort(), LATER_MS_MAX);
+    const timer = new ResponseTimer(() => stop.abort(), LATER_MS_MAX);
     const signal = AbortSignal.any([stop.signal, ...(this.#signal === undefined ? [] : [this.#signal])]);
     await this.keys.watch({ startRevision: after + 1, sink, signal }).closed;
-    clearTimeout(timer);
+    timer.clear();
     return isWhole ? rows : undefined;
   }
 }

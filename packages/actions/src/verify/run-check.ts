@@ -32,6 +32,7 @@ export async function runCheck(
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => onOutput?.(chunk));
   const closed = Promise.withResolvers<void>();
   child.once('close', () => closed.resolve());
+  // oxlint-disable-next-line etcd-ops/no-plain-timeout -- This limits the work of a whole check.
   const timeout = timeoutMs === undefined ? undefined : AbortSignal.timeout(timeoutMs);
   try {
     const limit = AbortSignal.any([signal, timeout].filter((one) => one !== undefined));

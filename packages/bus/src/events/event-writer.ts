@@ -1,4 +1,4 @@
-import { EtcdOpsError, freeBuffer, systemClock } from '@etcd-ops/core';
+import { EtcdOpsError, freeBuffer, stretched, systemClock } from '@etcd-ops/core';
 import { randomBytes } from 'node:crypto';
 import {
   API_ERROR,
@@ -212,7 +212,7 @@ export class EventWriter {
       this.#bus.js.publish(this.#subject, bytes, {
         headers: encodeHeaders(headers),
         expect: { lastSequence: expected },
-        timeout: this.#bus.requestTimeoutMs,
+        timeout: stretched(this.#bus.requestTimeoutMs),
       }),
     );
     if (ack.stream !== this.#stream || ack.seq !== expected + 1) {

@@ -1,5 +1,13 @@
 import { randomUUID } from 'node:crypto';
-import { describeError, isEtcdOpsError, monotonicMs, systemClock, type UnstoredChanges } from '@etcd-ops/core';
+import {
+  describeError,
+  isEtcdOpsError,
+  monotonicMs,
+  ResponseTimer,
+  stretched,
+  systemClock,
+  type UnstoredChanges,
+} from '@etcd-ops/core';
 import type { Bus } from '../connection.ts';
 import { failureSchema } from '../messages/failure.ts';
 import type { Position } from '../messages/position.ts';
@@ -23,6 +31,8 @@ export interface FlushOptions {
   /** The moment that the caller needs. If the store has it, nothing is flushed. */
   upTo?: { kind: string; timeline?: number; revision?: number; timeMs?: number } | undefined;
   timeoutMs?: number | undefined;
+  /** The timeout is part of the time for a stop, so neither a starved process nor a test lengthens it. */
+  isStopping?: boolean;
   signal?: AbortSignal | undefined;
 }
 
@@ -52,9 +62,10 @@ async function awaitDelta(
   bus: Bus,
   cluster: string,
   stream: StreamFacts,
-  { ops, upTo, timeoutMs = FLUSH_TIMEOUT_MS, signal }: FlushOptions,
+  { ops, upTo, timeoutMs = FLUSH_TIMEOUT_MS, isStopping = false, signal }: FlushOptions,
 ): Promise<string | undefined> {
-  const deadlineMs = monotonicMs() + timeoutMs;
+  const stopMs = monotonicMs() + timeoutMs;
+  using timer = new ResponseTimer(() => undefined, timeoutMs);
   const task = { id: randomUUID(), kind: 'delta', cluster } as const;
   const request = async (): Promise<string> => {
     if (ops !== undefined) {
@@ -72,6 +83,7 @@ async function awaitDelta(
   let isQueued = false;
   let refusal: string | undefined;
   for (;;) {
+    const isLastLook = isStopping ? monotonicMs() >= stopMs : timer.isOver;
     const position = (await positions(bus).get(positionKey(cluster)))?.value;
     if (position !== undefined && isStored(position, stream, upTo)) return undefined;
     // Events that need no storage, such as changes that a full snapshot has, do not advance the position.
@@ -80,7 +92,7 @@ async function awaitDelta(
       if (done.ok) return undefined;
       return failureSchema.safeParse(done.summary['failure']).data?.message ?? 'the delta failed';
     }
-    if (monotonicMs() >= deadlineMs) break;
+    if (isLastLook) break;
     if (isQueued) {
       await systemClock.sleep(POLL_PAUSE_MS, signal);
       continue;
@@ -97,7 +109,8 @@ async function awaitDelta(
   }
   const attempt = (await attempts(bus).get(attemptKey(task)))?.value;
   const obstacle = attempt?.failure ?? attempt?.waitingFor;
-  return obstacle?.message ?? refusal ?? `no uploader stored them within ${timeoutMs / 1_000} s`;
+  const waitedMs = isStopping ? timeoutMs : stretched(timeoutMs);
+  return obstacle?.message ?? refusal ?? `no uploader stored them within ${waitedMs / 1_000} s`;
 }
 
 /** Whether the store has all changes of the stream, or at least those `upTo` a moment. */

@@ -1,5 +1,5 @@
 import type { Msg, MsgHdrs, SeqMsgRequest, StoredMsg } from 'nats';
-import { asBuffer } from '@etcd-ops/core';
+import { asBuffer, stretched } from '@etcd-ops/core';
 import { API_ERROR, isApiError, toBusError } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
 import { eventsStream, eventsSubject } from '../names.ts';
@@ -42,7 +42,7 @@ function directSubject(cluster: string): string {
 async function directGet(bus: Bus, cluster: string, subject: string, body: string): Promise<StoredEvent | undefined> {
   let message: Msg;
   try {
-    message = await bus.nc.request(subject, body, { timeout: bus.requestTimeoutMs });
+    message = await bus.nc.request(subject, body, { timeout: stretched(bus.requestTimeoutMs) });
   } catch (error) {
     throw toBusError(error, `Reading the event stream of ${cluster}`);
   }

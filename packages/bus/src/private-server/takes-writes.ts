@@ -1,6 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { text } from 'node:stream/consumers';
+import { stretched } from '@etcd-ops/core';
 import { DISK_ERRORS } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
 import { PROBE_KEY, stateSubject } from '../names.ts';
@@ -10,7 +11,7 @@ const TIMEOUT_MS = 5_000;
 /** Whether JetStream stores a message now. It turns itself off when a disk is full (`handleOutOfSpace` in server/jetstream.go). */
 export async function takesWrites(bus: Bus): Promise<boolean> {
   try {
-    await bus.js.publish(stateSubject(PROBE_KEY), '{}', { timeout: TIMEOUT_MS });
+    await bus.js.publish(stateSubject(PROBE_KEY), '{}', { timeout: stretched(TIMEOUT_MS) });
     return true;
   } catch {
     return false;

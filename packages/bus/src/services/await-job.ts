@@ -4,6 +4,7 @@ import {
   isEtcdOpsError,
   monotonicMs,
   pause,
+  stretched,
   systemClock,
   type Clock,
   type ErrorCode,
@@ -41,7 +42,7 @@ export async function followJob(
   let storeReachableMs = monotonicMs(clock);
   for (let lastAnswerMs = monotonicMs(clock); ;) {
     const job = await ask().catch((error: unknown) => {
-      if (isEtcdOpsError(error) && error.retriable && monotonicMs(clock) - lastAnswerMs < SILENT_MS_MAX) {
+      if (isEtcdOpsError(error) && error.retriable && monotonicMs(clock) - lastAnswerMs < stretched(SILENT_MS_MAX)) {
         return undefined;
       }
       throw error;

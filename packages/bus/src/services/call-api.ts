@@ -1,4 +1,4 @@
-import { EtcdOpsError, isEtcdOpsError, monotonicMs, retry } from '@etcd-ops/core';
+import { EtcdOpsError, isEtcdOpsError, monotonicMs, retry, stretched } from '@etcd-ops/core';
 import { ErrorCode, NatsError, ServiceErrorCodeHeader, type Msg } from 'nats';
 import type { z } from 'zod';
 import { isNotPermitted, toBusError } from '../bus-error.ts';
@@ -30,7 +30,7 @@ export async function callApi<Answer>(
   options: CallOptions<Answer>,
 ): Promise<Answer> {
   const mayRepeat = bus.isClustered && REPEATABLE.has(endpoint) && options.timeoutMs === undefined;
-  const endMs = monotonicMs() + ELECTION_MS;
+  const endMs = monotonicMs() + stretched(ELECTION_MS);
   const shouldRetry = (error: unknown): boolean => {
     const isTransient = isEtcdOpsError(error, 'BUS_UNREACHABLE') && !isNotServed(error) && !isNotPermitted(error);
     return mayRepeat && isTransient && bus.connected && monotonicMs() < endMs;
@@ -47,7 +47,9 @@ async function callOnce<Answer>(
   const subject = apiSubject(endpoint);
   let message: Msg;
   try {
-    message = await bus.nc.request(subject, JSON.stringify(request), { timeout: options.timeoutMs ?? TIMEOUT_MS });
+    message = await bus.nc.request(subject, JSON.stringify(request), {
+      timeout: stretched(options.timeoutMs ?? TIMEOUT_MS),
+    });
   } catch (error) {
     if (error instanceof NatsError && error.code === ErrorCode.NoResponders) throw notServed(subject, error);
     throw toBusError(error, `Asking ${subject}`);

@@ -1,4 +1,4 @@
-import { EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, responseTimeout, stretched } from '@etcd-ops/core';
 import { ErrorCode, headers, nanos, NatsError, type Service, type ServiceMsg } from 'nats';
 import { z } from 'zod';
 import { toBusError } from '../bus-error.ts';
@@ -178,10 +178,10 @@ async function withDeadline(
 ): Promise<unknown> {
   const { subject } = options;
   const timeoutMs = endpoint.timeoutOf?.(request) ?? endpoint.timeoutMs ?? options.timeoutMs ?? TIMEOUT_MS;
-  const deadline = AbortSignal.timeout(timeoutMs);
+  const deadline = responseTimeout(timeoutMs);
   const signal = AbortSignal.any([options.signal, deadline]);
   const { promise: late, reject } = Promise.withResolvers<never>();
-  const onAbort = () => reject(tooLate(endpoint.name, timeoutMs));
+  const onAbort = () => reject(tooLate(endpoint.name, stretched(timeoutMs)));
   deadline.addEventListener('abort', onAbort, { once: true });
   try {
     // Turns a synchronous exception of the handler into a rejection.

@@ -1,4 +1,4 @@
-import { EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, stretched } from '@etcd-ops/core';
 import { API_ERROR, apiErrorText, isApiError, toBusError } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
 import { taskSchema, type Task, type TaskInput } from '../messages/tasks/task.ts';
@@ -28,9 +28,11 @@ export async function dispatchTask(
   }
   const task = parsed.data;
   const msgID = options.messageId ?? defaultMessageId(task);
-  const timeout = bus.requestTimeoutMs;
   try {
-    const ack = await bus.js.publish(taskSubject(task), JSON.stringify(task), { msgID, timeout });
+    const ack = await bus.js.publish(taskSubject(task), JSON.stringify(task), {
+      msgID,
+      timeout: stretched(bus.requestTimeoutMs),
+    });
     return ack.duplicate ? 'duplicate' : 'accepted';
   } catch (error) {
     if (isSubjectOccupied(error)) return 'busy';

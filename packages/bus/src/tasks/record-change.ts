@@ -1,4 +1,4 @@
-import { retry } from '@etcd-ops/core';
+import { retry, stretched } from '@etcd-ops/core';
 import { toBusError } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
 import { taskResultSchema, type TaskResult } from '../messages/tasks/task-result.ts';
@@ -12,7 +12,10 @@ export async function recordChange(bus: Bus, result: TaskResult & { kind: 'undel
   const body = JSON.stringify(taskResultSchema.parse(result));
   const publish = async (): Promise<void> => {
     try {
-      await bus.js.publish(subject, body, { msgID: `${result.kind}/${result.taskId}`, timeout: bus.requestTimeoutMs });
+      await bus.js.publish(subject, body, {
+        msgID: `${result.kind}/${result.taskId}`,
+        timeout: stretched(bus.requestTimeoutMs),
+      });
     } catch (error) {
       throw toBusError(error, `Recording to ${subject}`);
     }

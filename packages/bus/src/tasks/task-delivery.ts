@@ -1,3 +1,4 @@
+import { stretched } from '@etcd-ops/core';
 import type { Msg } from 'nats';
 import { toBusError } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
@@ -68,7 +69,7 @@ export class TaskDelivery {
     this.#settled = true;
     for (let attempt = 1; ; attempt++) {
       try {
-        await this.#bus.nc.request(this.#message.reply!, words, { timeout: this.#bus.requestTimeoutMs });
+        await this.#bus.nc.request(this.#message.reply!, words, { timeout: stretched(this.#bus.requestTimeoutMs) });
         return;
       } catch (error) {
         if (attempt >= ACK_TRIES_MAX) throw toBusError(error, `Acknowledging ${this.#message.subject}`);

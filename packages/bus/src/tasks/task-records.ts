@@ -1,4 +1,4 @@
-import { isEtcdOpsError } from '@etcd-ops/core';
+import { isEtcdOpsError, stretched } from '@etcd-ops/core';
 import { toBusError } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
 import type { Documents, Stored } from '../documents.ts';
@@ -150,7 +150,7 @@ export class TaskRecords {
 
   async #publish(subject: string, body: string, msgID: string): Promise<void> {
     try {
-      await this.#bus.js.publish(subject, body, { msgID, timeout: this.#bus.requestTimeoutMs });
+      await this.#bus.js.publish(subject, body, { msgID, timeout: stretched(this.#bus.requestTimeoutMs) });
     } catch (error) {
       throw toBusError(error, `Recording to ${subject}`);
     }

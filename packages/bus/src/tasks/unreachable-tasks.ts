@@ -1,4 +1,4 @@
-import { readUntil } from '@etcd-ops/core';
+import { readUntil, stretched } from '@etcd-ops/core';
 import { NatsError, type SeqMsgRequest, type StoredMsg } from 'nats';
 import { API_ERROR, isApiError } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
@@ -81,7 +81,7 @@ export async function freeUnreadableTasks(bus: Bus): Promise<void> {
   }
   await jsm.streams.purge(TASKS_STREAM, { seq: last + 1 });
   for (const { subject, data } of readable) {
-    await bus.js.publish(subject, data, { timeout: bus.requestTimeoutMs }).catch((error: unknown) => {
+    await bus.js.publish(subject, data, { timeout: stretched(bus.requestTimeoutMs) }).catch((error: unknown) => {
       // Another worker put it back first, or the next task of this subject has arrived.
       if (!isApiError(error, API_ERROR.storeFailed)) throw error;
     });

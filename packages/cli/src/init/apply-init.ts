@@ -4,6 +4,7 @@ import {
   orError,
   pollUntil,
   readInventory,
+  responseTimeout,
   restorableRanges,
   systemClock,
   writeReceipt,
@@ -211,7 +212,7 @@ async function startAndAwaitBackup({ draft, store, name, etcd }: InitPlan, { sig
   };
   const url = `http://${http.replace(/^(?:0\.0\.0\.0|\[::\])?:/, '127.0.0.1:')}/readyz`;
   const isReady = async (): Promise<boolean> =>
-    (await fetch(url, { signal: AbortSignal.timeout(POLL_MS) }).catch(() => undefined))?.ok === true;
+    (await fetch(url, { signal: responseTimeout(POLL_MS) }).catch(() => undefined))?.ok === true;
   await awaitService(START_MS_MAX, { en: 'has not become ready', zh: '未能就绪' }, isReady);
   await awaitService(
     etcdSnapshotTimeout,

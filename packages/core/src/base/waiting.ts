@@ -61,8 +61,8 @@ export async function repeatEvery(
 }
 
 /**
- * Returns the result of `work`, or undefined after the timeout. The work itself continues; to end a request, give it a `responseTimeout`.
- * With `ref: false`, the process may end during the wait.
+ * Returns the result of `work`, or undefined after the timeout. The work itself continues. This is a plain timer, so a limit for an answer
+ * takes `answerWithin` or `responseTimeout`. With `ref: false`, the process may end during the wait.
  * @throws what `work` throws in time; EtcdOpsError CANCELLED.
  */
 export async function withTimeout<Value>(

@@ -1,5 +1,5 @@
 import type { Bus } from '@etcd-ops/bus';
-import { isEtcdOpsError, withTimeout } from '@etcd-ops/core';
+import { isEtcdOpsError, stretched, withTimeout } from '@etcd-ops/core';
 import type { FleetConnection } from '@etcd-ops/gateway';
 import { systemClock, type Clock } from '@etcd-ops/service-kit';
 
@@ -26,6 +26,6 @@ export async function addWriter(
       if (!isEtcdOpsError(error, 'CANCELLED')) reject(error);
     },
   );
-  await withTimeout(Promise.race([added, failure]), WAIT_MS, { signal, clock });
+  await withTimeout(Promise.race([added, failure]), stretched(WAIT_MS), { signal, clock });
   return { failure };
 }

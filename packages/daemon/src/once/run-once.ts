@@ -20,7 +20,15 @@ import {
   type ConnectionFile,
   type LastDone,
 } from '@etcd-ops/bus';
-import { describeError, endWriter, EtcdOpsError, isEtcdOpsError, openStore, readInventory } from '@etcd-ops/core';
+import {
+  describeError,
+  endWriter,
+  EtcdOpsError,
+  isEtcdOpsError,
+  openStore,
+  readInventory,
+  responseTimeout,
+} from '@etcd-ops/core';
 import { EtcdCluster, type ResponseHeader } from '@etcd-ops/etcd-client';
 import { etcdAccess, type Logger } from '@etcd-ops/service-kit';
 import { POLL_TIMEOUT_MS_MAX } from '../run/check-etcd.ts';
@@ -240,7 +248,7 @@ function fullDone(
 
 /** Waits until everything up to `revision` is in the event stream. The next run captures what is missing after the timeout. */
 async function caughtUp(bus: Bus, cluster: string, revision: number, options: OnceOptions): Promise<boolean> {
-  const signal = AbortSignal.any([options.signal, AbortSignal.timeout(CATCH_UP_TIMEOUT_MS)]);
+  const signal = AbortSignal.any([options.signal, responseTimeout(CATCH_UP_TIMEOUT_MS)]);
   if (await isCaptured(bus, { cluster, revision }, signal)) return true;
   options.logger.warn(
     { cluster, revision },
@@ -254,7 +262,7 @@ async function caughtUp(bus: Bus, cluster: string, revision: number, options: On
  * here there is no watcher, and the next backup from another host or container would be refused meanwhile.
  */
 async function leaveRepository(bus: Bus, { name: cluster, store }: ClusterSpec, logger: Logger): Promise<void> {
-  const signal = AbortSignal.timeout(LEAVE_TIMEOUT_MS);
+  const signal = responseTimeout(LEAVE_TIMEOUT_MS);
   try {
     await endWriter(await openStore(store), { cluster, writer: await fleetId(bus), signal });
   } catch (error) {

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { databaseBytes, judgeHealth, QuotaCache, type Assessment } from '@etcd-ops/actions/health';
 import { clusterKey, clusterSpecs, type ClusterSpec } from '@etcd-ops/bus';
-import { isEtcdOpsError, monotonicMs, openStore, systemClock, withTimeout, type ObjectStore } from '@etcd-ops/core';
+import { answerWithin, isEtcdOpsError, monotonicMs, openStore, systemClock, type ObjectStore } from '@etcd-ops/core';
 import {
   NotificationLog,
   observeServices,
@@ -141,6 +141,7 @@ export class DaemonMonitor implements AsyncDisposable {
     await this.#running;
     await this.#chores;
     if (this.#failure !== undefined && this.#running !== undefined) {
+      // oxlint-disable-next-line etcd-ops/no-plain-timeout -- The exit must come within systemd's limit for a stop.
       const signal = AbortSignal.timeout(LAST_MESSAGE_MS);
       await this.#monitor.sendLast(await this.#disk.addTo(noDaemonObservation(this.#failure), signal), signal);
     }
@@ -175,7 +176,7 @@ export class DaemonMonitor implements AsyncDisposable {
         return { report };
       },
     });
-    const observed = await (isDiskFull ? withTimeout(observing, FULL_DISK_WAIT_MS) : observing);
+    const observed = await (isDiskFull ? answerWithin(observing, FULL_DISK_WAIT_MS) : observing);
     if (observed !== undefined && observed.clusters > 0) return observed;
     if (observed !== undefined && (await this.#hasLostItsCluster(daemon))) {
       return { ...observed, findings: [{ problem: { id: 'no-daemon', facts: { state: 'removed' } } }] };

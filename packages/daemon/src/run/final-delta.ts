@@ -21,7 +21,7 @@ export function createFinalDelta(options: { bus: Bus; clusters: () => string[]; 
 }
 
 async function flushOne(bus: Bus, cluster: string, logger: Logger): Promise<void> {
-  const unstored = await flushEvents(bus, cluster, { timeoutMs: FLUSH_TIMEOUT_MS });
+  const unstored = await flushEvents(bus, cluster, { timeoutMs: FLUSH_TIMEOUT_MS, isStopping: true });
   if (unstored === undefined) return logger.info({ cluster }, 'The last delta is stored');
   logger.warn({ cluster, reason: unstored.reason }, 'Could not create the last delta; its events stay in the stream');
 }

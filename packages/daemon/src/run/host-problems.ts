@@ -7,7 +7,7 @@ import {
   type HealthProblem,
 } from '@etcd-ops/actions/health';
 import { failureOf, type ClusterSpec } from '@etcd-ops/bus';
-import { monotonicMs, readClusterRecord, type Clock } from '@etcd-ops/core';
+import { monotonicMs, readClusterRecord, responseTimeout, type Clock } from '@etcd-ops/core';
 import { partialObservation, type Observation, type repositoryLog } from '@etcd-ops/scheduler';
 import type { FenceFiles } from '../fence/fence-files.ts';
 import { readHostFilesFailures } from './host-files-alert.ts';
@@ -101,7 +101,7 @@ export class HostProblems {
       this.#recipientsDueMs = monotonicMs(clock) + RECIPIENTS_PERIOD_MS;
       const record = await writers
         .openStore()
-        .then((store) => readClusterRecord(store, cluster.name, { signal: AbortSignal.timeout(TIMEOUT_MS) }))
+        .then((store) => readClusterRecord(store, cluster.name, { signal: responseTimeout(TIMEOUT_MS) }))
         .catch(() => undefined);
       if (record !== undefined) this.#recordDiffers = recordDiffers(record, await readFingerprints(cluster));
     }

@@ -1,5 +1,5 @@
 import { lastEvent, type Bus, type ClusterSpec } from '@etcd-ops/bus';
-import { describeError, pollUntil } from '@etcd-ops/core';
+import { describeError, pollUntil, responseTimeout } from '@etcd-ops/core';
 import { whenAborted, type Service, type ServiceContext } from '@etcd-ops/service-kit';
 import { unlessBusy } from './unless-busy.ts';
 
@@ -17,7 +17,7 @@ export function createLastWrites(context: ServiceContext): Service {
     health: () => ({ live: true, ready: true, detail: 'waits for the end' }),
     async run(signal) {
       await whenAborted(signal);
-      const inTime = AbortSignal.timeout(CAPTURE_TIMEOUT_MS);
+      const inTime = responseTimeout(CAPTURE_TIMEOUT_MS);
       await Promise.all(context.clusters.all().map((spec) => awaitHead(spec, context, inTime)));
     },
   };

@@ -7,7 +7,7 @@ import {
   type HealthFacts,
 } from '@etcd-ops/actions/health';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { listingCacheOf, monotonicMs, readInventory, readProofs, type Clock } from '@etcd-ops/core';
+import { listingCacheOf, monotonicMs, readInventory, readProofs, responseTimeout, type Clock } from '@etcd-ops/core';
 import type { Invariants } from '@etcd-ops/texts';
 import { assess } from './standby-observer.ts';
 import type { WriterPoll } from './writer-poll.ts';
@@ -52,7 +52,7 @@ export class StandbyHealth {
 
 /** @throws EtcdOpsError STORE_..., CANCELLED. */
 export async function readStandbyFacts(spec: ClusterSpec, writers: WriterPoll): Promise<HealthFacts> {
-  const signal = AbortSignal.timeout(TIMEOUT_MS);
+  const signal = responseTimeout(TIMEOUT_MS);
   const cache = listingCacheOf(await writers.openStore(), spec.name);
   const store = await cache.view({ others: 0 }, signal);
   const [inventory, proofs, entries, members] = await Promise.all([

@@ -8,7 +8,7 @@ import {
   type QuotaCache,
 } from '@etcd-ops/actions/health';
 import { failureOf, type ClusterSpec } from '@etcd-ops/bus';
-import { monotonicMs, renewalDueMs, type Clock } from '@etcd-ops/core';
+import { monotonicMs, renewalDueMs, responseTimeout, type Clock } from '@etcd-ops/core';
 import { EtcdMember } from '@etcd-ops/etcd-client';
 import { etcdAccess } from '@etcd-ops/service-kit';
 import { partialObservation, type Observation } from '@etcd-ops/scheduler';
@@ -97,7 +97,7 @@ export class StandbyObserver {
 
   async #readWriters(): Promise<void> {
     const nowMs = monotonicMs(this.#clock);
-    const entries = await this.#writers.read({ ageMsMax: READ_EVERY_MS, signal: AbortSignal.timeout(TIMEOUT_MS) });
+    const entries = await this.#writers.read({ ageMsMax: READ_EVERY_MS, signal: responseTimeout(TIMEOUT_MS) });
     const isAttended = entries.some(
       (one) => one.record.state === 'writes' && renewalDueMs(one) > this.#writers.storeNowMs,
     );

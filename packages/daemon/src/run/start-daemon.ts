@@ -9,6 +9,7 @@ import {
   type BusOptions,
   type ClusterSpec,
 } from '@etcd-ops/bus';
+import { responseTimeout } from '@etcd-ops/core';
 import type { Monitoring, Notifications } from '@etcd-ops/scheduler';
 import {
   createMetrics,
@@ -120,7 +121,7 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
   starting.defer(() => bus.close());
   await ensureTopology(bus);
   // A single backup has no later review, and a daemon would begin with failed tasks.
-  const reviewing = AbortSignal.timeout(REVIEW_TIMEOUT_MS);
+  const reviewing = responseTimeout(REVIEW_TIMEOUT_MS);
   for (const spec of options.clusters) await reviewCluster(spec, new FenceFiles(stateDir, spec), reviewing);
   if (server !== undefined) await dropOutdatedEvents(bus, stateDir, options.clusters);
   // A private server holds only our clusters; an existing one may also hold those of other daemons.

@@ -1,7 +1,7 @@
 import { connect, constants, type ClientHttp2Session, type ClientHttp2Stream } from 'node:http2';
 import type { Socket } from 'node:net';
 import { status } from '@grpc/grpc-js';
-import { ResponseTimer } from '@etcd-ops/core';
+import { ResponseTimer, stretched } from '@etcd-ops/core';
 import type { EtcdAddress } from '../access.ts';
 import { outcomeOfHeaders, outcomeOfLoss, outcomeOfReset, outcomeOfResponse } from './byte-outcome.ts';
 import { callBeside, type CallBesideOptions } from './call-beside.ts';
@@ -166,7 +166,7 @@ export class ByteCall {
   }
 
   #connectTimedOut(): void {
-    this.#end(outcomeOfLoss(`connect ETIMEDOUT: no connection within ${this.#options.connectTimeoutMs} ms`));
+    this.#end(outcomeOfLoss(`connect ETIMEDOUT: no connection within ${stretched(this.#options.connectTimeoutMs)} ms`));
   }
 
   #pingLater(): void {

@@ -1,6 +1,6 @@
 import { constants, type ClientHttp2Session } from 'node:http2';
 import { status } from '@grpc/grpc-js';
-import { ResponseTimer } from '@etcd-ops/core';
+import { ResponseTimer, stretched } from '@etcd-ops/core';
 import { outcomeOfHeaders, outcomeOfReset, outcomeOfResponse } from './byte-outcome.ts';
 import { headersOf, PREFIX_BYTES, prefixed, type CallHead } from './call-frame.ts';
 import { unanswered, type CallStatus } from './etcd-failure.ts';
@@ -37,7 +37,7 @@ export function callBeside(
     };
     const abort = (): void => breakOff({ code: status.CANCELLED, details: 'cancelled here' });
     const timer = new ResponseTimer(() => {
-      breakOff(unanswered(`no answer within ${timeoutMs / 1_000} s`));
+      breakOff(unanswered(`no answer within ${stretched(timeoutMs) / 1_000} s`));
     }, timeoutMs);
     stream.on('response', (headers) => {
       serverStatus = outcomeOfHeaders(headers) ?? outcomeOfResponse(headers);

@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { stretched } from '@etcd-ops/core';
 import { credentials, type ChannelCredentials, type ChannelOptions } from '@grpc/grpc-js';
 import type { EtcdAddress, EtcdTlsAccess } from '../access.ts';
 import { serverNameOf } from './open-socket.ts';
@@ -22,7 +23,7 @@ export function channelOptions(): ChannelOptions {
     'grpc.max_receive_message_length': RECEIVE_MESSAGE_BYTES_MAX,
     'grpc.max_send_message_length': RECEIVE_MESSAGE_BYTES_MAX,
     'grpc.keepalive_time_ms': KEEPALIVE_TIME_MS,
-    'grpc.keepalive_timeout_ms': KEEPALIVE_TIMEOUT_MS,
+    'grpc.keepalive_timeout_ms': stretched(KEEPALIVE_TIMEOUT_MS),
     'grpc.client_idle_timeout_ms': IDLE_TIMEOUT_MS,
     'grpc.initial_reconnect_backoff_ms': RECONNECT_BACKOFF_MIN_MS,
     'grpc.max_reconnect_backoff_ms': RECONNECT_BACKOFF_MAX_MS,

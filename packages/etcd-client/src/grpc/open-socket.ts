@@ -1,5 +1,6 @@
 import { connect as connectTcp, isIP, type Socket } from 'node:net';
 import { connect as connectTls, type ConnectionOptions, type TLSSocket } from 'node:tls';
+import { stretched } from '@etcd-ops/core';
 import type { EtcdAddress } from '../access.ts';
 import type { TlsMaterial } from './tls-files.ts';
 
@@ -18,7 +19,10 @@ export interface TlsSocketOptions {
 /** Opens a plain connection to a member. The socket is ready when it emits `connect`. */
 export function openTcp(address: EtcdAddress): Socket {
   if (address.socketPath !== undefined) return connectTcp(address.socketPath);
-  return connectTcp({ ...hostAndPort(address), autoSelectFamilyAttemptTimeout: ATTEMPT_TIMEOUT_MS }).setNoDelay(true);
+  return connectTcp({
+    ...hostAndPort(address),
+    autoSelectFamilyAttemptTimeout: stretched(ATTEMPT_TIMEOUT_MS),
+  }).setNoDelay(true);
 }
 
 /**
@@ -30,7 +34,7 @@ export function openTls(address: EtcdAddress, { material, verify }: TlsSocketOpt
   const options: ConnectionOptions & { autoSelectFamilyAttemptTimeout: number } = {
     host,
     port,
-    autoSelectFamilyAttemptTimeout: ATTEMPT_TIMEOUT_MS,
+    autoSelectFamilyAttemptTimeout: stretched(ATTEMPT_TIMEOUT_MS),
     ALPNProtocols: ['h2'],
     rejectUnauthorized: verify,
     ...serverNameOf(address),

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { Channel } from '@grpc/grpc-js';
-import { EtcdOpsError, ResponseTimer } from '@etcd-ops/core';
+import { EtcdOpsError, ResponseTimer, stretched } from '@etcd-ops/core';
 import type { EtcdAddress, EtcdTlsAccess } from '../access.ts';
 import { channelCredentials, channelOptions, serverNameOption } from './channel-options.ts';
 import { openTls, type TlsSocketOptions } from './open-socket.ts';
@@ -178,7 +178,7 @@ export class SecureChannel implements Disposable {
 async function probeTls(address: EtcdAddress, options: TlsSocketOptions): Promise<void> {
   const socket = openTls(address, options);
   const timer = new ResponseTimer(
-    () => socket.destroy(new Error(`no answer for ${PROBE_TIMEOUT_MS} ms`)),
+    () => socket.destroy(new Error(`no answer for ${stretched(PROBE_TIMEOUT_MS)} ms`)),
     PROBE_TIMEOUT_MS,
   );
   try {

@@ -1,5 +1,5 @@
 import { connectivityState, status, type Channel, type InterceptingListener, type Metadata } from '@grpc/grpc-js';
-import { ResponseTimer } from '@etcd-ops/core';
+import { ResponseTimer, stretched } from '@etcd-ops/core';
 import { unanswered, type CallStatus } from './etcd-failure.ts';
 
 export interface UnaryCallOptions {
@@ -29,7 +29,10 @@ export function unaryCall({
     const call = channel.createCall(path, Infinity, null, null, null);
     const timer = new ResponseTimer(() => {
       const isUnanswered = channel.getConnectivityState(false) === connectivityState.READY;
-      resolve({ ok: false, failure: { ...unanswered(`no answer within ${timeoutMs / 1_000} s`), isUnanswered } });
+      resolve({
+        ok: false,
+        failure: { ...unanswered(`no answer within ${stretched(timeoutMs) / 1_000} s`), isUnanswered },
+      });
       abort();
     }, timeoutMs);
     const abort = (): void => call.cancelWithStatus(status.CANCELLED, 'cancelled here');

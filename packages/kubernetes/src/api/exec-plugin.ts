@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { isatty } from 'node:tty';
-import { EtcdOpsError, readBounded, tryParseJson, type LocalizedText } from '@etcd-ops/core';
+import { EtcdOpsError, readBounded, ResponseTimer, tryParseJson, type LocalizedText } from '@etcd-ops/core';
 import { z } from 'zod';
 import type { ExecConfig, KubeContext } from './kubeconfig.ts';
 
@@ -87,9 +87,9 @@ export class ExecPlugin {
     const child = spawn(command, args, {
       env: { ...environment, ...own, KUBERNETES_EXEC_INFO: info },
       stdio: [interactive ? 'inherit' : 'ignore', 'pipe', isAttended ? 'inherit' : 'pipe'],
-      ...(isAttended ? {} : { timeout: UNATTENDED_MS_MAX }),
       ...(signal && { signal }),
     });
+    using _limit = isAttended ? undefined : new ResponseTimer(() => child.kill(), UNATTENDED_MS_MAX);
     let [output, said] = ['', ''];
     child.stdout!.setEncoding('utf8').on('data', (chunk: string) => {
       if (output.length > OUTPUT_BYTES_MAX) child.kill();

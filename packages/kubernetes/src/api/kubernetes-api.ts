@@ -3,7 +3,7 @@ import { Agent, request, type RequestOptions } from 'node:https';
 import { isIP } from 'node:net';
 import { checkServerIdentity } from 'node:tls';
 import { text } from 'node:stream/consumers';
-import { EtcdOpsError, systemClock, tryParseJson } from '@etcd-ops/core';
+import { EtcdOpsError, responseTimeout, stretched, systemClock, tryParseJson } from '@etcd-ops/core';
 import type { KubeConfig, KubernetesListObject, KubernetesObject, ListWatch } from '@kubernetes/client-node';
 import type * as clientLibrary from './client-library.ts';
 import type { PluginOptions } from './exec-plugin.ts';
@@ -69,7 +69,7 @@ export class KubernetesApi implements Disposable {
     useProxyOfEnvironment(config);
     const { server, proxyUrl = '' } = config.getCurrentCluster()!;
     const proxyEnv = isHttpProxy(proxyUrl) ? { http_proxy: proxyUrl, https_proxy: proxyUrl } : {};
-    const options = { keepAlive: true, maxSockets: SOCKETS_MAX, timeout: 60_000, proxyEnv };
+    const options = { keepAlive: true, maxSockets: SOCKETS_MAX, timeout: stretched(60_000), proxyEnv };
     this.#agent = isPlain(server) ? new PlainAgent(options) : new Agent(options);
   }
 
@@ -190,7 +190,7 @@ export class KubernetesApi implements Disposable {
       }
       // Only the agent of the library speaks SOCKS.
       if (proxyUrl === '' || isHttpProxy(proxyUrl)) options.agent = this.#agent;
-      return await exchange(server + path, { ...options, signal: AbortSignal.timeout(TIMEOUT_MS) }, content);
+      return await exchange(server + path, { ...options, signal: responseTimeout(TIMEOUT_MS) }, content);
     } catch (error) {
       if (error instanceof EtcdOpsError) throw error;
       // A message about the proxy may have its address, with the password.

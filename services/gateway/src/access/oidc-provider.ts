@@ -1,4 +1,4 @@
-import { proxiedFetch } from '@etcd-ops/core';
+import { proxiedFetch, stretched } from '@etcd-ops/core';
 import type { Configuration, ClientAuth, CustomFetch } from 'openid-client';
 import { z } from 'zod';
 import { readSecretFile, type OidcConfig } from './access-config.ts';
@@ -156,7 +156,7 @@ export class OidcProvider {
       secret === undefined ? None() : authenticate,
       // Plain HTTP is allowed only for a provider on this machine.
       {
-        timeout: TIMEOUT_S,
+        timeout: stretched(TIMEOUT_S),
         [customFetch]: proxiedFetch as CustomFetch,
         ...(LOOPBACK.test(issuer) ? { execute: [allowInsecureRequests] } : {}),
       },

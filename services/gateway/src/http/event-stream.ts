@@ -58,6 +58,7 @@ export function sendEvents(
   if (open >= STREAMS_MAX) throw new HttpProblem('TOO_MANY_STREAMS');
   openStreams.set(session, open + 1);
   const closed = new AbortController();
+  // oxlint-disable-next-line etcd-ops/no-plain-timeout -- This is a lifetime, and nothing is awaited.
   const signal = AbortSignal.any([closed.signal, session.ended, AbortSignal.timeout(LIFETIME_MS)]);
   const after = headers['last-event-id'];
   const events = read({ after: Array.isArray(after) ? after[0] : after, signal });

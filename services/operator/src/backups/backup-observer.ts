@@ -9,7 +9,7 @@ import {
   type EtcdFacts,
   type ClusterReport,
 } from '@etcd-ops/bus';
-import { monotonicMs, repeatEvery } from '@etcd-ops/core';
+import { monotonicMs, repeatEvery, stretched } from '@etcd-ops/core';
 import { clusterOfBackup } from '@etcd-ops/service-kit';
 import { describeThrown, timeOf } from '../control/conditions.ts';
 import { WorkQueue } from '../control/work-queue.ts';
@@ -109,7 +109,7 @@ export class BackupObserver {
         after = page.next;
       } while (after !== undefined);
     } catch (error) {
-      if (this.#problem !== undefined || monotonicMs(clock) - this.#answeredAtMs < SILENCE_MS_MAX) return;
+      if (this.#problem !== undefined || monotonicMs(clock) - this.#answeredAtMs < stretched(SILENCE_MS_MAX)) return;
       logger.warn({ error }, 'The restorers do not report the state of the fleet');
       [this.#problem, this.#hasPolled, this.#observed] = [describeThrown(error), true, new Map()];
       return;

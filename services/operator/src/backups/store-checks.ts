@@ -1,4 +1,4 @@
-import { describeError, isEtcdOpsError, openStore, readRecipients } from '@etcd-ops/core';
+import { describeError, isEtcdOpsError, openStore, readRecipients, responseTimeout } from '@etcd-ops/core';
 import { withLocalCredentials } from '@etcd-ops/service-kit';
 import { conditionIn, buildConditions, describeThrown, timeOf, type Finding } from '../control/conditions.ts';
 import { splitResourceKey } from '../control/resource-cache.ts';
@@ -64,7 +64,7 @@ async function check(resource: EtcdStore, { settings, context, signal }: Operato
     await using store = await openStore(
       spec.provider === 'Local' ? spec : { ...spec, retryDeadlineMs: TIMEOUT_MS / 2 },
     );
-    const limited = AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)]);
+    const limited = AbortSignal.any([signal, responseTimeout(TIMEOUT_MS)]);
     for await (const _ of store.list(PROBED_FOLDER, { signal: limited })) break;
     return { status: 'True', reason: 'Reachable', message: 'The bucket can be listed.' };
   } catch (error) {

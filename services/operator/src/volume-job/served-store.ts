@@ -10,6 +10,7 @@ import {
   EtcdOpsError,
   isEtcdOpsError,
   retry,
+  stretched,
   type ErrorCode,
   type ObjectStore,
 } from '@etcd-ops/core';
@@ -44,7 +45,7 @@ export async function openServedStore(
     const given = Object.entries(query).flatMap(([name, value]) =>
       value === undefined ? [] : [[name, String(value)]],
     );
-    const options = { agent, signal, timeout: silenceMs, headers: { authorization: `Bearer ${token}` } };
+    const options = { agent, signal, timeout: stretched(silenceMs), headers: { authorization: `Bearer ${token}` } };
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
       const sent = get(`${url}/${call}?${new URLSearchParams(Object.fromEntries(given)).toString()}`, options, resolve);
       sent.on('error', reject).on('timeout', () => sent.destroy(new Error('no answer')));

@@ -1,5 +1,5 @@
 import { BUS_READS, clusterKey, clusterSpecs, readLastApply, type FleetAnswer } from '@etcd-ops/bus';
-import { fetchAll, monotonicMs, responseTimeout, storePlace, withTimeout } from '@etcd-ops/core';
+import { fetchAll, monotonicMs, responseTimeout, storePlace, stretched, withTimeout } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { readable } from '../readable.ts';
 import { findForgotten } from './forgotten-clusters.ts';
@@ -27,7 +27,7 @@ export class ApplyReview {
     const { bus, clusters } = this.#context;
     const last = await readable(readLastApply(bus));
     if (last === undefined) return {};
-    if (this.#isDue(last.at)) await withTimeout(this.#search(), WAIT_MS, { ref: false });
+    if (this.#isDue(last.at)) await withTimeout(this.#search(), stretched(WAIT_MS), { ref: false });
     if (this.#forgotten.size === 0) return { lastApply: last };
     const found = [...this.#forgotten.values()].flat().filter((name) => clusters.get(name) === undefined);
     const removed = await fetchAll(found, (name) => clusterSpecs(bus).wasDeleted(clusterKey(name)), BUS_READS);

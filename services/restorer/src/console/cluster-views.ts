@@ -4,6 +4,7 @@ import {
   issueText,
   monotonicMs,
   readClusterRecord,
+  responseTimeout,
   retentionPolicyOf,
   type MomentCacheOptions,
 } from '@etcd-ops/core';
@@ -68,7 +69,7 @@ export class ClusterViews implements AsyncDisposable {
     if (nowMs - (this.#sourcesAtMs.get(cluster) ?? 0) < SOURCE_TTL_MS) return;
     const [store, identities] = await Promise.all([service.openStore(spec.store), identitiesAtHand(spec.name)]);
     // The record may hold a longer retention than the spec. While it cannot be read, the one in force is unknown.
-    const inForce = await readClusterRecord(store, cluster, { signal: AbortSignal.timeout(RECORD_TIMEOUT_MS) })
+    const inForce = await readClusterRecord(store, cluster, { signal: responseTimeout(RECORD_TIMEOUT_MS) })
       .then((record) => findRetention(record, { spec, place: spec.store }))
       .catch(() => undefined);
     this.#reads.add(

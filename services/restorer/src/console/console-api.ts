@@ -19,7 +19,7 @@ import {
   type ClusterSpec,
   type SettingsAnswer,
 } from '@etcd-ops/bus';
-import { listingCacheOf, readRetentionRecords, repeatEvery } from '@etcd-ops/core';
+import { listingCacheOf, readRetentionRecords, repeatEvery, responseTimeout } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { specOf } from '../accept-request.ts';
 import type { ReadPart } from '../reads/read-parts.ts';
@@ -75,7 +75,7 @@ interface ConsoleContext {
 export function createConsoleApi({ context, identitiesAtHand, restoreRoots, stop }: ConsoleContext): ApiEndpoint[] {
   const alarms = new OpenAlarms(async (cluster) => {
     const store = await context.openStore(specOf(context, cluster).store);
-    const { pins } = await readRetentionRecords(store, cluster, { signal: AbortSignal.timeout(PINS_TIMEOUT_MS) });
+    const { pins } = await readRetentionRecords(store, cluster, { signal: responseTimeout(PINS_TIMEOUT_MS) });
     return pins.map(({ record }) => record.id);
   });
   const repositories = new RepositoryReadings(() => new RepositoryReader(context, identitiesAtHand, stop), stop);

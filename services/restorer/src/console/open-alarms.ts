@@ -1,6 +1,6 @@
 import { standingAlarms, type DeletionAlarm, type DeletionWatch, type ClusterReport } from '@etcd-ops/bus';
 import { alarmsNotUndone, summarizeAlarms } from '@etcd-ops/actions/health';
-import { monotonicMs, withTimeout } from '@etcd-ops/core';
+import { monotonicMs, stretched, withTimeout } from '@etcd-ops/core';
 
 /** Minimum interval between two reads of a cluster's pins. Each lists a folder of the store, and the operator polls all day. */
 const READ_EVERY_MS = 15_000;
@@ -46,7 +46,7 @@ export class OpenAlarms {
       .toSorted(([left], [right]) => readMs(left) - readMs(right))
       .slice(0, CONCURRENT_READS_MAX - this.#beingRead.size)
       .map(async ([cluster, alarms]) => await this.#readPins(cluster, alarms));
-    if (readings.length > 0) await withTimeout(Promise.all(readings), WAIT_MS, { ref: false });
+    if (readings.length > 0) await withTimeout(Promise.all(readings), stretched(WAIT_MS), { ref: false });
     return new Map(
       [...raised].flatMap(([cluster, alarms]) => {
         const open = summarizeAlarms(this.#unreleased(cluster, alarms));

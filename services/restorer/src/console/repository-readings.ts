@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { serverOf, type RepositoryReading } from '@etcd-ops/actions/health';
 import type { ClusterReport } from '@etcd-ops/bus';
-import { endsWithin, monotonicMs, withTimeout } from '@etcd-ops/core';
+import { endsWithin, monotonicMs, stretched, withTimeout } from '@etcd-ops/core';
 
 /** Interval between readings. Only they reveal changes that others make to a store. Each lists the ends of all folders. */
 const PERIOD_MS = 10 * 60_000;
@@ -94,7 +94,7 @@ export class RepositoryReadings {
     if (this.#isReading || this.#due.size === 0) return;
     const isOnly = this.#due.size === 1;
     const read = this.#readDue();
-    if (isOnly) await withTimeout(read, WAIT_MS, { ref: false });
+    if (isOnly) await withTimeout(read, stretched(WAIT_MS), { ref: false });
   }
 
   /** Compares the reading of one cluster, or the oldest ones, with the stores now. Returns whether that has ended in time. */
@@ -111,7 +111,7 @@ export class RepositoryReadings {
     const late =
       this.#late?.which === which && beganMs - this.#late.beganMs < CONFIRM.usableMs ? this.#late : undefined;
     const ended = late?.ended ?? Promise.all(chosen.map(probe)).then(() => true);
-    const hasEnded = await endsWithin(ended, CONFIRM.waitMs, { ref: false });
+    const hasEnded = await endsWithin(ended, stretched(CONFIRM.waitMs), { ref: false });
     this.#late = hasEnded ? undefined : (late ?? { which, beganMs, ended });
     for (const known of hasEnded ? [] : chosen.map((report) => this.#stateOf(report))) {
       known.isOverdue = known.running !== undefined;

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { pageSubject, type Bus } from '@etcd-ops/bus';
-import { monotonicMs, withTimeout } from '@etcd-ops/core';
+import { monotonicMs, stretched, withTimeout } from '@etcd-ops/core';
 import { OpenMoments } from './open-moments.ts';
 import { noSuchPage, PagedRead } from './paged-read.ts';
 import type { ReadContext } from './read-context.ts';
@@ -91,7 +91,7 @@ export class ReadSessions implements AsyncDisposable {
     this.#reads.set(id, found);
     const { name, read, isKept } = found;
     read.usedMs = monotonicMs();
-    const page = await withTimeout(read.page(number), ANSWER_WITHIN_MS).catch((error: unknown) => {
+    const page = await withTimeout(read.page(number), stretched(ANSWER_WITHIN_MS)).catch((error: unknown) => {
       if (!isKept) this.#reads.delete(id);
       throw error;
     });

@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import type { Notification } from '@etcd-ops/bus';
+import { responseTimeout } from '@etcd-ops/core';
 import { processEnvironment, type Clock, type Logger } from '@etcd-ops/service-kit';
 import { DeliveryError, reasonOf } from './delivery-error.ts';
 import type { Notifications } from './notification-settings.ts';
@@ -40,7 +41,7 @@ async function run(
     stdio: ['pipe', 'ignore', 'ignore'],
     // Our environment may hold keys of stores.
     env: { PATH, HOME, LANG },
-    signal: AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]),
+    signal: AbortSignal.any([signal, responseTimeout(timeoutMs)]),
     killSignal: 'SIGKILL',
   });
   child.on('error', (error) => {

@@ -1,5 +1,5 @@
 import type { ClusterReport } from '@etcd-ops/bus';
-import { describeError, monotonicMs, proxiedFetch } from '@etcd-ops/core';
+import { describeError, monotonicMs, proxiedFetch, responseTimeout } from '@etcd-ops/core';
 import type { Clock, Logger } from '@etcd-ops/service-kit';
 import { DeliveryError, reasonOf } from './delivery-error.ts';
 import type { Notifications } from './notification-settings.ts';
@@ -85,7 +85,7 @@ export async function callHeartbeat(
   let response: Response;
   let answer: string;
   try {
-    response = await proxiedFetch(url, { signal: AbortSignal.any([stop, AbortSignal.timeout(timeoutMs)]) });
+    response = await proxiedFetch(url, { signal: AbortSignal.any([stop, responseTimeout(timeoutMs)]) });
     answer = await readBodyStart(response);
   } catch (error) {
     throw new DeliveryError(`The heartbeat address does not answer: ${reasonOf(error)}`, true);

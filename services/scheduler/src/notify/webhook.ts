@@ -7,6 +7,7 @@ import {
   proxiedFetch,
   readBounded,
   readValue,
+  responseTimeout,
   tryParseJson,
   type LocalizedText,
 } from '@etcd-ops/core';
@@ -91,7 +92,7 @@ export class Webhook {
         method: 'POST',
         headers,
         body: JSON.stringify(body),
-        signal: AbortSignal.any([signal, AbortSignal.timeout(this.#settings.timeoutMs)]),
+        signal: AbortSignal.any([signal, responseTimeout(this.#settings.timeoutMs)]),
       });
       // Only a chat has to finish its response. For other receivers, the status then decides.
       answer = await (chat === undefined ? readBodyStart(response).catch(() => '') : readBodyStart(response));

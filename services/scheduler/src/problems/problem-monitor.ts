@@ -20,7 +20,7 @@
  * - Without a receiver, a heartbeat or a scrape, nothing is evaluated.
  */
 import { isStoreOutage, kindOf, ruleOf } from '@etcd-ops/actions/health';
-import { describeError, monotonicMs, repeatEvery, withTimeout } from '@etcd-ops/core';
+import { describeError, monotonicMs, repeatEvery, stretched, withTimeout } from '@etcd-ops/core';
 import type { Clock, Logger, Metrics } from '@etcd-ops/service-kit';
 import { INVARIANT_IDS, type Invariants } from '@etcd-ops/texts';
 import { createSchedulerMetrics } from '../metrics.ts';
@@ -114,7 +114,7 @@ export class ProblemMonitor {
         monotonicMs(clock) >= this.#dueMs ? this.#observe() : undefined,
         readInvariants?.().then((read) => (ofStandby = read)),
       ]);
-      await withTimeout(readings, SCRAPE_WAIT_MS, { clock });
+      await withTimeout(readings, stretched(SCRAPE_WAIT_MS), { clock });
       invariant.reset();
       const { invariants, findings } = this.#latest;
       // The reading of a standby may be minutes old, so it is no evidence beside a newer finding.

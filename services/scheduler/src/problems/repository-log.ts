@@ -1,5 +1,12 @@
 import { noticesSchema, type ClusterSpec, type LoggedAlert } from '@etcd-ops/bus';
-import { noticesKey, noticesNumber, noticesPrefix, tryParseJson, type ObjectStore } from '@etcd-ops/core';
+import {
+  noticesKey,
+  noticesNumber,
+  noticesPrefix,
+  responseTimeout,
+  tryParseJson,
+  type ObjectStore,
+} from '@etcd-ops/core';
 import type { SharedLog } from './notification-log.ts';
 
 /** A store that hangs delays a message by no more than this. */
@@ -16,7 +23,7 @@ export function repositoryLog(spec: ClusterSpec, openStore: () => Promise<Object
   let keys: string[] = [];
   return {
     async read() {
-      const [store, signal] = [await openStore(), AbortSignal.timeout(TIMEOUT_MS)];
+      const [store, signal] = [await openStore(), responseTimeout(TIMEOUT_MS)];
       const listed: string[] = [];
       for await (const { key } of store.list(noticesPrefix(spec.name), { signal })) listed.push(key);
       keys = listed.filter((key) => noticesNumber(key) !== undefined);
@@ -28,7 +35,7 @@ export function repositoryLog(spec: ClusterSpec, openStore: () => Promise<Object
       if (alerts.some(({ id, endedAt }) => id === 'repository-gone' && endedAt === undefined)) {
         throw new Error('Nothing is written to the mount point of a lost disk');
       }
-      const [store, signal] = [await openStore(), AbortSignal.timeout(TIMEOUT_MS)];
+      const [store, signal] = [await openStore(), responseTimeout(TIMEOUT_MS)];
       const key = noticesKey(spec.name, (noticesNumber(keys.at(-1) ?? '') ?? 0) + 1);
       const record = { version: 1, notices: spec.encryption === undefined ? alerts : alerts.map(withoutKeyNames) };
       if ((await store.put(key, Buffer.from(JSON.stringify(record)), { ifAbsent: true, signal })) === 'exists') {

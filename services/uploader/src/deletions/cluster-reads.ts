@@ -1,5 +1,5 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { describeError, isEtcdOpsError, type KeyValue } from '@etcd-ops/core';
+import { describeError, isEtcdOpsError, responseTimeout, type KeyValue } from '@etcd-ops/core';
 import { countKeysAtRevision, firstKeysAtRevision, readKeysAtRevisions, type EtcdMember } from '@etcd-ops/etcd-client';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 
@@ -36,7 +36,7 @@ export function openClusterReads(
   const ask = async <Answer>(
     question: (member: EtcdMember, options: { signal: AbortSignal }) => Promise<Answer>,
   ): Promise<Answer | undefined> => {
-    signal ??= AbortSignal.any([stop, AbortSignal.timeout(TIMEOUT_MS)]);
+    signal ??= AbortSignal.any([stop, responseTimeout(TIMEOUT_MS)]);
     try {
       const member = await (connecting ??= connect({ signal }));
       return member && (await question(member, { signal }));

@@ -3,6 +3,7 @@ import {
   encodeFacts,
   FACT_SAMPLES_MAX,
   monotonicMs,
+  responseTimeout,
   type FactSample,
   type FactsRecord,
   type ObjectStore,
@@ -80,9 +81,9 @@ export class FactsRecorder {
     this.#stop.abort();
     this.#wake.abort();
     await this.#running;
-    if (isWatched) await this.#sample(AbortSignal.timeout(END_TIMEOUT_MS));
+    if (isWatched) await this.#sample(responseTimeout(END_TIMEOUT_MS));
     if (this.#kept !== undefined && this.#latest!.revision > this.#kept.revision) this.#keep(this.#latest!);
-    await this.#store(AbortSignal.timeout(END_TIMEOUT_MS));
+    await this.#store(responseTimeout(END_TIMEOUT_MS));
   }
 
   async #run(): Promise<void> {

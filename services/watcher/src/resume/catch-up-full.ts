@@ -59,6 +59,7 @@ export async function catchUpByFull(
   const request = { bus: context.bus, cause: 'catch-up', after: point.revision, isStored } as const;
   const limitMs = spec.timeouts.snapshotMs + settings.catchUpGraceMs;
   // A busy queue or an unreachable NATS must not block the session for ever.
+  // oxlint-disable-next-line etcd-ops/no-plain-timeout -- This is the user's limit for a whole snapshot.
   const limit = AbortSignal.timeout(limitMs);
   const limited = { telemetry, clock: context.clock, delayMs, signal: AbortSignal.any([signal, limit]) };
   const taskId = await requestFull({ ...request, ...limited }).catch((cause: unknown) => {

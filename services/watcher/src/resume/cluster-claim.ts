@@ -10,6 +10,7 @@ import {
   nextMembership,
   recordedCluster,
   RepositoryClaim,
+  responseTimeout,
   type AuthState,
   type Kinship,
   type ListedWriter,
@@ -164,7 +165,7 @@ export class ClusterClaim {
   async stepDown(): Promise<void> {
     this.#hasSteppedDown = true;
     const claim = await this.#open().catch(() => undefined);
-    await this.#serialize(async () => await claim?.end({ signal: AbortSignal.timeout(END_TIMEOUT_MS) })).catch(
+    await this.#serialize(async () => await claim?.end({ signal: responseTimeout(END_TIMEOUT_MS) })).catch(
       () => undefined,
     );
   }
@@ -247,7 +248,7 @@ export class ClusterClaim {
     const hasNewFleetId = !isLast && (await fleetId(bus).catch(() => this.#writer)) !== this.#writer;
     if (!isLast && !hasNewFleetId) return await this.#recordRemoval().catch(() => undefined);
     const graceMs = hasNewFleetId ? 0 : Math.min(2 * this.#options.renewMs(), RESTART_MS_MAX);
-    const signal = AbortSignal.timeout(END_TIMEOUT_MS);
+    const signal = responseTimeout(END_TIMEOUT_MS);
     await this.#serialize(() => claim.end({ graceMs, signal })).catch(() => undefined);
   }
 
@@ -255,7 +256,7 @@ export class ClusterClaim {
   async #recordRemoval(): Promise<void> {
     const { context, spec } = this.#options;
     this.#isRemoved = context.bus.connected && (await clusterSpecs(context.bus).wasDeleted(clusterKey(spec.name)));
-    if (this.#isRemoved) await this.#renew(AbortSignal.timeout(END_TIMEOUT_MS));
+    if (this.#isRemoved) await this.#renew(responseTimeout(END_TIMEOUT_MS));
   }
 
   /** Takes the claim. `kinship` says whether this etcd is proven to be the one in the backups, has another history, or neither is known. */

@@ -1,4 +1,4 @@
-import type { Revision } from '@etcd-ops/core';
+import { responseTimeout, type Revision } from '@etcd-ops/core';
 import { WATCH_PART_BYTES, type EtcdMember, type WatchSink } from '@etcd-ops/etcd-client';
 
 /** The number of revisions in one sample. */
@@ -44,7 +44,7 @@ async function readSizes(
     batch: () => undefined,
     progress: () => undefined,
   };
-  const limited = AbortSignal.any([signal, complete.signal, AbortSignal.timeout(TIMEOUT_MS)]);
+  const limited = AbortSignal.any([signal, complete.signal, responseTimeout(TIMEOUT_MS)]);
   await member.watch({ startRevision, sink, partBytes: WATCH_PART_BYTES, signal: limited }).closed;
   return complete.signal.aborted ? sizes : undefined;
 }

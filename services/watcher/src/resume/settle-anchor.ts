@@ -1,4 +1,4 @@
-import { EtcdOpsError, sleepForResponse, type Revision } from '@etcd-ops/core';
+import { EtcdOpsError, sleepForResponse, stretched, type Revision } from '@etcd-ops/core';
 import type { WatchEnd } from '@etcd-ops/etcd-client';
 import { cancelled, type Clock } from '@etcd-ops/service-kit';
 import type { CaptureWatch } from '../capture/capture-watch.ts';
@@ -52,7 +52,7 @@ export async function settleAnchor(
     if (decided.decision !== 'wait') {
       return { ...decided, answer, ...(compactRevision === undefined ? {} : { compactRevision }) };
     }
-    if (isLast) throw timeoutError(watch.overlap.anchor, options.anchorWaitMsMax);
+    if (isLast) throw timeoutError(watch.overlap.anchor, stretched(options.anchorWaitMsMax));
   }
 }
 
@@ -72,7 +72,7 @@ export async function learnAnchor(
     if (answer === 'compacted') return 'compacted';
     if ((await checkCompaction(watch)) === 'reached') return { digest: null };
     if (answer !== 'nothing') return { digest: watch.overlap.seen?.digest ?? null };
-    if (isLast) throw timeoutError(watch.overlap.anchor, options.anchorWaitMsMax);
+    if (isLast) throw timeoutError(watch.overlap.anchor, stretched(options.anchorWaitMsMax));
   }
 }
 

@@ -1,5 +1,5 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { EtcdOpsError, orError } from '@etcd-ops/core';
+import { EtcdOpsError, orError, responseTimeout } from '@etcd-ops/core';
 import { compareHistory, EtcdMember } from '@etcd-ops/etcd-client';
 import { etcdAccess } from '@etcd-ops/service-kit';
 import type { Assessment } from '../members/assessment.ts';
@@ -31,7 +31,7 @@ export async function compareChain(
   if (chain === undefined || endpoint === undefined || members?.facts.sides !== undefined) return undefined;
   const compared = await orError(async (): Promise<ChainComparison> => {
     using member = new EtcdMember(endpoint, etcdAccess(spec));
-    const call = { timeoutMs: TIMEOUT_MS, signal: AbortSignal.timeout(3 * TIMEOUT_MS) };
+    const call = { timeoutMs: TIMEOUT_MS, signal: responseTimeout(3 * TIMEOUT_MS) };
     // This read follows the listing, so even a member that lags has every stored revision of its own history.
     const ahead = (await member.linearizableRead(call)).revision - chain.revision;
     if (ahead < 0 || ahead > BACKLOG_MAX) return { rows: ahead < 0 ? 'other' : 'unknown', ahead };

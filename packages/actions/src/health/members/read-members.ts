@@ -16,7 +16,7 @@
  * Terms: the *record* is the member list in the backups. An *impostor* runs in a member's place under another cluster id. *Fallback
  * endpoints* are those of other members, which replace the given ones (`reach-cluster.ts`).
  */
-import { EtcdOpsError, isEtcdOpsError, orError, type RecordedCluster } from '@etcd-ops/core';
+import { EtcdOpsError, isEtcdOpsError, orError, stretched, type RecordedCluster } from '@etcd-ops/core';
 import {
   alarmsInStatus,
   readPeerConnections,
@@ -349,7 +349,7 @@ export class MemberReader implements Disposable {
     if (list.filter(({ clientUrls }) => isAmong(endpoint, clientUrls)).length > 1) this.#shared.add(endpoint);
     const earlier = [...this.#clients].filter(([id, client]) => client.endpoint === endpoint && isMissing(id));
     // A frozen member costs a timeout each time that the balancer chooses it.
-    const deadline = performance.now() + 2 * this.#timeoutMs;
+    const deadline = performance.now() + stretched(2 * this.#timeoutMs);
     for (let dials = 0; list.some(({ id }) => isMissing(id)) && performance.now() < deadline; dials++) {
       if (dials >= (this.#shared.has(endpoint) ? DIALS_PER_MEMBER * list.length : DIALS_TO_DETECT_BALANCER)) return;
       const client = earlier.pop()?.[1] ?? this.#open(endpoint);

@@ -1,6 +1,6 @@
 import { execFile, spawn } from 'node:child_process';
 import { hostname, networkInterfaces } from 'node:os';
-import { isEtcdOpsError, makeScratch, orError } from '@etcd-ops/core';
+import { isEtcdOpsError, makeScratch, orError, stretched } from '@etcd-ops/core';
 import { shellWord } from '@etcd-ops/texts';
 import { endScript, firstOutput, localShell, startScript, type HostShell } from '../host-shell.ts';
 import { hasSameLogin, hostOfDestination } from './destinations.ts';
@@ -12,9 +12,9 @@ type Connection = HostShell & AsyncDisposable;
 export type Connect = (destination: string, signal: AbortSignal, template?: string) => Promise<Connection>;
 
 /** A host without power closes no connection, so ssh has to notice its silence. */
-const OPTIONS = [
-  'ConnectTimeout=15',
-  'ServerAliveInterval=5',
+const ownOptions = (): string[] => [
+  `ConnectTimeout=${stretched(15)}`,
+  `ServerAliveInterval=${stretched(5)}`,
   'ServerAliveCountMax=6',
   'ClearAllForwardings=yes',
   'RemoteCommand=none',
@@ -67,7 +67,7 @@ async function openSsh(label: string, destination: string, given: readonly strin
   await using opened = new AsyncDisposableStack();
   const { path } = opened.use(await makeScratch(SOCKET_FOLDER));
   const shellWith = (...more: string[]): HostShell => {
-    const options = [...OPTIONS, `ControlPath=${path}/ssh`, ...more, ...given].flatMap((option) => ['-o', option]);
+    const options = [...ownOptions(), `ControlPath=${path}/ssh`, ...more, ...given].flatMap((option) => ['-o', option]);
     return {
       label,
       sudo: [],

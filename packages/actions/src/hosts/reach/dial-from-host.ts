@@ -1,6 +1,7 @@
 import { request, type IncomingMessage } from 'node:http';
 import { Duplex } from 'node:stream';
 import { connect, type ConnectionOptions } from 'node:tls';
+import { responseTimeout, ResponseTimer } from '@etcd-ops/core';
 import { bodyOf } from '@etcd-ops/etcd-client';
 import type { PeerAnswer } from '../../health/members/ask-peers.ts';
 import { endScript, firstOutput, startScript, type HostShell } from '../host-shell.ts';
@@ -29,13 +30,13 @@ const TIMEOUT_MS = 10_000;
 async function dialPlain({ shell, url }: Port): Promise<Duplex | Exclude<PeerAnswer, 'listens'>> {
   const port = URL.parse(url)?.port || (url.startsWith('https:') ? 443 : 80);
   const relay = startScript({ ...shell, sudo: [] }, RELAY, { host: hostOfUrl(url), port });
-  const timer = setTimeout(() => endScript(relay), TIMEOUT_MS);
+  const timer = new ResponseTimer(() => endScript(relay), TIMEOUT_MS);
   try {
     await firstOutput(relay);
   } catch (error) {
     return String(error).includes('connect: Connection refused') ? 'refuses' : 'silent';
   } finally {
-    clearTimeout(timer);
+    timer.clear();
   }
   const stream = Duplex.from({ readable: relay.stdout, writable: relay.child.stdin });
   return stream.on('error', () => undefined).once('close', () => endScript(relay));
@@ -65,7 +66,7 @@ export async function getFromPort(
   const socket = await dialPort(port, 'http/1.1');
   if (socket === undefined) return undefined;
   // The server must not close first, because the relay would end before its last bytes are read.
-  const options = { path, headers: { connection: 'keep-alive' }, signal: AbortSignal.timeout(TIMEOUT_MS) };
+  const options = { path, headers: { connection: 'keep-alive' }, signal: responseTimeout(TIMEOUT_MS) };
   try {
     const answer = await new Promise<IncomingMessage>((resolve, reject) => {
       request({ ...options, createConnection: () => socket }, resolve)

@@ -1,4 +1,5 @@
 import { EtcdOpsError } from '../../base/errors.ts';
+import { ResponseTimer, stretched } from '../../base/response-timer.ts';
 import { decodeLines, NotTextError } from '../../base/text-file.ts';
 import { commandWords } from './command-words.ts';
 import { invalidKeys } from './key-file.ts';
@@ -108,8 +109,8 @@ function run(program: string, args: readonly string[], givenMs: number | undefin
     stdio: isAtTerminal ? ['inherit', 'pipe', 'inherit'] : ['ignore', 'pipe', 'pipe'],
   });
   let [output, errorOutput] = [Buffer.alloc(0), ''];
-  let timer = setTimeout(
-    () => reject(failed(program, `did not end within ${timeoutMs / 1000} s`, errorOutput)),
+  let timer: Disposable = new ResponseTimer(
+    () => reject(failed(program, `did not end within ${stretched(timeoutMs) / 1000} s`, errorOutput)),
     timeoutMs,
   );
   const finish = (): void => {
@@ -135,11 +136,11 @@ function run(program: string, args: readonly string[], givenMs: number | undefin
   child.once('error', ({ code }: NodeJS.ErrnoException) => reject(notStarted(program, code)));
   child.once('close', finish);
   child.once('exit', () => {
-    clearTimeout(timer);
+    timer[Symbol.dispose]();
     timer = setTimeout(() => setImmediate(finish), DRAIN_MS).unref();
   });
   return promise.finally(() => {
-    clearTimeout(timer);
+    timer[Symbol.dispose]();
     child.kill('SIGKILL');
     child.stdout!.destroy();
     child.stderr?.destroy();

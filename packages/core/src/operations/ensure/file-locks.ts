@@ -1,5 +1,6 @@
 import { readFileSync, statSync } from 'node:fs';
 import { EtcdOpsError } from '../../base/errors.ts';
+import { responseTimeout } from '../../base/response-timer.ts';
 
 /** Exit code of a probe when another process holds the lock. */
 const CONFLICT = 75;
@@ -125,7 +126,7 @@ async function isLocked(path: string): Promise<boolean | undefined> {
   const { execFile } = await import('node:child_process');
   for (const [program, argsFor] of Object.entries(PROBES)) {
     const code = await new Promise((resolve) => {
-      execFile(program, argsFor(path), { timeout: PROBE_TIMEOUT_MS }, (error) =>
+      execFile(program, argsFor(path), { signal: responseTimeout(PROBE_TIMEOUT_MS) }, (error) =>
         resolve(error === null ? 0 : error.code),
       );
     });

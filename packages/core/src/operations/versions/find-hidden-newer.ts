@@ -1,5 +1,6 @@
 import type { ErrorCode } from '../../base/error-codes.ts';
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
+import { responseTimeout } from '../../base/response-timer.ts';
 import type { Inventory } from '../../repository/inventory.ts';
 import { digits, REVISION_DIGITS } from '../../repository/keys/key-digits.ts';
 import { clusterPrefix, parseObjectKey, timelinePrefix } from '../../repository/keys/object-key.ts';
@@ -54,10 +55,7 @@ export async function findHiddenNewer(
   if (store.versions === undefined) return { kind: 'none' };
   const { signal } = options;
   const search = { ...options, store, inventory, plan };
-  const listingSignal = AbortSignal.any([
-    AbortSignal.timeout(LISTING_MS_MAX),
-    ...(signal === undefined ? [] : [signal]),
-  ]);
+  const listingSignal = AbortSignal.any([responseTimeout(LISTING_MS_MAX), ...(signal === undefined ? [] : [signal])]);
   let deleted: string[];
   try {
     deleted = await listDeleted(store.versions, search, listingSignal);

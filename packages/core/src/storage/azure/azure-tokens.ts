@@ -1,5 +1,6 @@
 import { createHttpHeaders, type HttpClient } from '@azure/core-rest-pipeline';
 import { DefaultAzureCredential, WorkloadIdentityCredential, type TokenCredential } from '@azure/identity';
+import { responseTimeout } from '../../base/response-timer.ts';
 import { readDocument, type StoreHttp } from '../common/store-http.ts';
 import type { AzureIdentity } from './azure-settings.ts';
 
@@ -35,7 +36,7 @@ function clientOf(http: StoreHttp): HttpClient {
         body: typeof body === 'string' ? body : undefined,
       };
       // DefaultAzureCredential probes the metadata service with a short timeout, because most machines have none.
-      const response = await http.send(sent, request.timeout > 0 ? AbortSignal.timeout(request.timeout) : undefined);
+      const response = await http.send(sent, request.timeout > 0 ? responseTimeout(request.timeout) : undefined);
       const headers = Object.entries(response.headers).map(([name, value]) => [name, String(value)] as const);
       return {
         request,

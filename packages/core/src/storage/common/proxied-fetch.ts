@@ -2,6 +2,7 @@ import { Agent as HttpAgent, request as httpRequest, type IncomingMessage } from
 import { request as httpsRequest } from 'node:https';
 import { unescape } from 'node:querystring';
 import { Readable } from 'node:stream';
+import { stretched } from '../../base/response-timer.ts';
 import { setVariables } from './machine-env.ts';
 import { namedProxy, proxyEnvironment } from './proxy-environment.ts';
 import { TrustingAgent } from './trusting-agent.ts';
@@ -30,7 +31,7 @@ export async function proxiedFetch(input: string | URL, init: RequestInit = {}):
     'accept-encoding': 'identity',
   };
   const [send, Agent] = url.startsWith('https:') ? [httpsRequest, TrustingAgent] : [httpRequest, HttpAgent];
-  const agent = new Agent({ proxyEnv: proxyEnvironment(url, setVariables()), timeout: SILENCE_MS_MAX });
+  const agent = new Agent({ proxyEnv: proxyEnvironment(url, setVariables()), timeout: stretched(SILENCE_MS_MAX) });
   const answer = await new Promise<IncomingMessage>((resolve, reject) => {
     const abort = (): void => reject(signal.reason as Error);
     signal.addEventListener('abort', abort, { once: true });

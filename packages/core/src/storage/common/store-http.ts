@@ -1,6 +1,6 @@
 import { request as httpRequest, Agent as HttpAgent, type ClientRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
-import { ResponseTimer } from '../../base/response-timer.ts';
+import { ResponseTimer, stretched } from '../../base/response-timer.ts';
 import { TrustingAgent } from './trusting-agent.ts';
 
 export interface StoreHttpOptions {
@@ -82,11 +82,11 @@ export class StoreHttp {
   }
 
   #setTimeouts(outgoing: ClientRequest, response: () => IncomingMessage | undefined): void {
-    const { idleTimeoutMs } = this.#options;
+    const idleTimeoutMs = stretched(this.#options.idleTimeoutMs);
     outgoing.once('socket', (socket) => {
       if (!socket.connecting) return;
       const timer = new ResponseTimer(() => {
-        outgoing.destroy(new StoreTimeoutError(`no connection within ${CONNECT_TIMEOUT_MS} ms`));
+        outgoing.destroy(new StoreTimeoutError(`no connection within ${stretched(CONNECT_TIMEOUT_MS)} ms`));
       }, CONNECT_TIMEOUT_MS);
       const stop = (): void => timer.clear();
       socket.once('connect', stop).once('close', stop);

@@ -5,6 +5,7 @@ import {
   UserRefreshClient,
   type IdentityPoolClientOptions,
 } from 'google-auth-library';
+import { stretched } from '../../base/response-timer.ts';
 import { proxiedFetch } from '../common/proxied-fetch.ts';
 import type { GcsIdentity } from './gcs-settings.ts';
 
@@ -22,7 +23,7 @@ export function tokenSource(identity: Exclude<GcsIdentity, 'anonymous'>): TokenS
   // `noProxy` switches off the rules of the library, and `proxiedFetch` applies ours.
   const clientOptions = {
     transporterOptions: {
-      timeout: TOKEN_TIMEOUT_MS,
+      timeout: stretched(TOKEN_TIMEOUT_MS),
       fetchImplementation: proxiedFetch as typeof fetch,
       noProxy: [/./],
     },
@@ -34,7 +35,7 @@ export function tokenSource(identity: Exclude<GcsIdentity, 'anonymous'>): TokenS
       const options = { ...identity, ...clientOptions, scopes: SCOPES } as unknown as IdentityPoolClientOptions;
       // Only the library's own transport shows a client certificate.
       if (options.credential_source?.certificate !== undefined) {
-        options.transporterOptions = { timeout: TOKEN_TIMEOUT_MS };
+        options.transporterOptions = { timeout: stretched(TOKEN_TIMEOUT_MS) };
       }
       const client = ExternalAccountClient.fromJSON(options)!;
       // The exchange of tokens has a transport of its own, which no option reaches (baseexternalclient.ts, 11.4).

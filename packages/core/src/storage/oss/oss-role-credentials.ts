@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { tryParseJson } from '../../base/lenient-json.ts';
+import { responseTimeout } from '../../base/response-timer.ts';
 import { decodeLines, readBounded } from '../../base/text-file.ts';
 import { proxiedFetch } from '../common/proxied-fetch.ts';
 import type { OssCredentials, OssCredentialSource } from './oss-credentials.ts';
@@ -40,7 +41,7 @@ export function ecsRoleSource({
   const name = role === undefined ? 'the RAM role of this machine' : `the RAM role ${role} of this machine`;
   const roles = `${baseUrl}/latest/meta-data/ram/security-credentials/`;
   const ask = async (url: string, init: RequestInit = {}): Promise<Response> =>
-    await fetch(url, { ...init, redirect: 'error', signal: AbortSignal.timeout(timeoutMs) });
+    await fetch(url, { ...init, redirect: 'error', signal: responseTimeout(timeoutMs) });
   return {
     name,
     read: async () => {
@@ -122,7 +123,7 @@ export function oidcRoleSource({
         answer = await proxiedFetch(url, {
           method: 'POST',
           body,
-          signal: AbortSignal.timeout(STS_TIMEOUT_MS),
+          signal: responseTimeout(STS_TIMEOUT_MS),
         });
         text = await answer.text();
       } catch (error) {

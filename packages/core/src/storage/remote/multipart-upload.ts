@@ -1,4 +1,5 @@
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
+import { responseTimeout } from '../../base/response-timer.ts';
 import { throwIfAborted } from '../common/local-errors.ts';
 import type { WriteOptions } from '../common/object-store.ts';
 import type { PartReader } from '../common/part-reader.ts';
@@ -38,7 +39,7 @@ export async function uploadInParts(upload: MultipartUpload): Promise<number> {
 }
 
 export async function abandonUpload(bucket: RemoteBucket, upload: Upload): Promise<void> {
-  await bucket.abortUpload(upload, { signal: AbortSignal.timeout(ABORT_TIMEOUT_MS) }).catch(() => undefined);
+  await bucket.abortUpload(upload, { signal: responseTimeout(ABORT_TIMEOUT_MS) }).catch(() => undefined);
 }
 
 async function sendParts(upload: MultipartUpload, uploadId: string): Promise<PartReceipt[]> {

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:tls';
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
+import { responseTimeout } from '../../base/response-timer.ts';
 import { setVariables } from '../common/machine-env.ts';
 import { proxyEnvironment } from '../common/proxy-environment.ts';
 import { aroundEachRequest } from './each-request.ts';
@@ -46,7 +47,7 @@ async function probeTls({ hostname, port }: URL): Promise<boolean> {
     rejectUnauthorized: false,
   });
   try {
-    await once(socket, 'secureConnect', { signal: AbortSignal.timeout(HANDSHAKE_MS_MAX) });
+    await once(socket, 'secureConnect', { signal: responseTimeout(HANDSHAKE_MS_MAX) });
     return true;
   } catch {
     return false;

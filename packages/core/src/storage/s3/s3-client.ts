@@ -1,5 +1,6 @@
 import { S3Client, type S3ClientConfig } from '@aws-sdk/client-s3';
 import { fromTokenFile } from '@aws-sdk/credential-provider-web-identity';
+import { stretched } from '../../base/response-timer.ts';
 import { useChecksums, type UploadChecksums } from './s3-checksums.ts';
 import { refuseWrongAnswers } from './s3-defined-answers.ts';
 import { isAmazon, type S3Place } from './s3-places.ts';
@@ -56,8 +57,8 @@ export function createS3Client({ spec, settings, place, environment, identity, o
   const tls = settings.insecureSkipVerify ? { rejectUnauthorized: false } : {};
   const ca = settings.ca === undefined ? [] : [settings.ca];
   const handlerOf = (through: S3Place['proxyEnv']) => ({
-    connectionTimeout: CONNECT_TIMEOUT_MS,
-    socketTimeout: spec.requestTimeoutMs ?? REQUEST_TIMEOUT_MS_DEFAULT,
+    connectionTimeout: stretched(CONNECT_TIMEOUT_MS),
+    socketTimeout: stretched(spec.requestTimeoutMs ?? REQUEST_TIMEOUT_MS_DEFAULT),
     httpAgent: { keepAlive: true, maxSockets: SOCKETS_MAX, proxyEnv: through },
     httpsAgent: new TrustingAgent({ keepAlive: true, maxSockets: SOCKETS_MAX, proxyEnv: through, ...tls }, ca),
   });

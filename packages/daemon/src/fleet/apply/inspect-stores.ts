@@ -7,6 +7,7 @@ import {
   openStore,
   planCollection,
   readInventory,
+  responseTimeout,
   retentionPolicyOf,
   storePlace,
   type ObjectStore,
@@ -96,7 +97,7 @@ export class StoreInspector {
     read: (store: ObjectStore, signal: AbortSignal) => Promise<T>,
   ): Promise<T | undefined> {
     if (this.#failed.has(storePlace(spec))) return undefined;
-    const signal = AbortSignal.timeout(READ_TIMEOUT_MS);
+    const signal = responseTimeout(READ_TIMEOUT_MS);
     let store: ObjectStore | undefined;
     try {
       store = await openStore(spec, { firstAnswerMs: FIRST_ANSWER_MS });
