@@ -49,7 +49,11 @@ const TIERS = {
   slow: { order: 1, workersPerCore: 2.5, timeoutMs: 360_000 },
 };
 
-export const SETUP_FILES = ['tools/test/test-setup.ts', 'test/kit/src/seed-properties.ts'];
+export const SETUP_FILES = [
+  'tools/test/test-setup.ts',
+  'test/kit/src/seed-properties.ts',
+  'test/kit/src/stretch-timeouts.ts',
+];
 
 /**
  * Each full collection marks all modules that a worker has loaded, and by default the tests' buffers cause several a second. The second flag is

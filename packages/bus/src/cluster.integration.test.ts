@@ -1,4 +1,4 @@
-import { eventually, NATS_VERSIONS, natsClusterOrSkip, PATIENT } from '@etcd-ops/test-kit';
+import { eventually, NATS_VERSIONS, natsClusterOrSkip, PATIENT, useRealTimeouts } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import { connectBus, type Bus } from './connection.ts';
 import type { EventRead } from './events/event-assembler.ts';
@@ -65,6 +65,7 @@ describe.each(NATS_VERSIONS)('three nats-servers %s', (version) => {
   });
 
   test('killing the leader of a stream under load loses no acknowledged message', async (context) => {
+    useRealTimeouts();
     await using cluster = await natsClusterOrSkip(context, version);
     await using bus = await connectBus({ url: cluster.urls, name: 'writer' });
     await eventually(() => ensureEventStream(bus, CLUSTER, { bytesMax: 256 * 1024 * 1024, replicas: 3 }));

@@ -1,8 +1,10 @@
 import { once } from 'node:events';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
-import { eventually } from '@etcd-ops/test-kit';
+import { eventually, useRealTimeouts } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { connectBus } from './connection.ts';
+
+useRealTimeouts();
 
 /**
  * An attempt that succeeds late would create a second connection of the same client. Answers that arrive on a different connection than

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { eventually, natsClusterOrSkip, natsOrSkip, oldestAndNewestNats } from '@etcd-ops/test-kit';
+import { eventually, natsClusterOrSkip, natsOrSkip, oldestAndNewestNats, useRealTimeouts } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import { connectBus, type Bus } from './connection.ts';
 import { followStream } from './follow-stream.ts';
@@ -71,6 +71,7 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
 });
 
 test('continues while the server that held its consumer is down', async (context) => {
+  useRealTimeouts();
   // The newest version is covered by the test in which a whole fleet loses a node.
   const version = '2.9';
   await using cluster = await natsClusterOrSkip(context, version);

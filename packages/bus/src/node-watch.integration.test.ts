@@ -1,8 +1,10 @@
-import { eventually, natsClusterOrSkip } from '@etcd-ops/test-kit';
+import { eventually, natsClusterOrSkip, useRealTimeouts } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { connectBus } from './connection.ts';
 import { NodeWatch } from './node-watch.ts';
 import { ensureTopology } from './topology.ts';
+
+useRealTimeouts();
 
 test('a killed node is found, and no other', { timeout: 240_000 }, async (context) => {
   await using cluster = await natsClusterOrSkip(context);

@@ -1,8 +1,10 @@
-import { eventually, natsClusterOrSkip, oldestAndNewestNats } from '@etcd-ops/test-kit';
+import { eventually, natsClusterOrSkip, oldestAndNewestNats, useRealTimeouts } from '@etcd-ops/test-kit';
 import { AckPolicy } from 'nats';
 import { expect, test } from 'vitest';
 import { connectBus } from './connection.ts';
 import { pull } from './pull-request.ts';
+
+useRealTimeouts();
 
 const ONE = { stream: 'WORK', consumer: 'worker', batch: 1 };
 

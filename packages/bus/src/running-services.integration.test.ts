@@ -1,4 +1,4 @@
-import { eventually, NATS_VERSIONS, natsClusterOrSkip } from '@etcd-ops/test-kit';
+import { eventually, NATS_VERSIONS, natsClusterOrSkip, useRealTimeouts } from '@etcd-ops/test-kit';
 import { AckPolicy } from 'nats';
 import { setTimeout as delay } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
@@ -110,6 +110,7 @@ describe.each(NATS_VERSIONS)('nats-server %s', (version) => {
 });
 
 test('the scheduler is found after the death of the NATS node on which it read the history', async (context) => {
+  useRealTimeouts();
   await using cluster = await natsClusterOrSkip(context);
   await using bus = await connectBus({ url: cluster.urls, name: 'scheduler' });
   await eventually(() => ensureTopology(bus, { replicas: 3 }));

@@ -1,6 +1,15 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { etcdVersions, eventually, freePorts, missingBinary, startEtcd, tempDir, faultProxy } from '@etcd-ops/test-kit';
+import {
+  etcdVersions,
+  eventually,
+  freePorts,
+  missingBinary,
+  startEtcd,
+  tempDir,
+  faultProxy,
+  useRealTimeouts,
+} from '@etcd-ops/test-kit';
 import type { EtcdOpsError } from '@etcd-ops/core';
 import { EtcdCluster } from './index.ts';
 import { orderForSnapshot } from './snapshot-choice.ts';
@@ -57,6 +66,7 @@ test.each(versions)('three members of etcd %s', async (version) => {
 });
 
 test('endpoints of two clusters, and endpoints without an etcd', async (context) => {
+  useRealTimeouts();
   if (versions.length === 0) context.skip(missingBinary('etcd'));
   await using one = await startEtcd({ token: 'one' });
   await using other = await startEtcd({ token: 'other' });
@@ -76,6 +86,7 @@ test('endpoints of two clusters, and endpoints without an etcd', async (context)
 });
 
 test('a host that never answers delays no call', async (context) => {
+  useRealTimeouts();
   if (versions.length === 0) context.skip(missingBinary('etcd'));
   await using etcd = await startEtcd();
   await using silent = await faultProxy(etcd.endpoint);

@@ -7,6 +7,7 @@ import {
   faultProxy,
   freePorts,
   startEtcd,
+  useRealTimeouts,
   type TestEtcd,
 } from '@etcd-ops/test-kit';
 import { EtcdMember } from './index.ts';
@@ -154,6 +155,7 @@ describe.each(distinctEtcdVersions())('a member of etcd %s', (version) => {
 });
 
 test('no server, a silent server, and an interrupted snapshot', async (context) => {
+  useRealTimeouts();
   if (etcdVersions().length === 0) context.skip('no etcd');
   const [port] = await freePorts(1);
   using unreachable = new EtcdMember(`127.0.0.1:${port}`, { endpoints: [] });

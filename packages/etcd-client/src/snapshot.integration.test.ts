@@ -8,6 +8,7 @@ import {
   missingBinary,
   startEtcd,
   tempDir,
+  useRealTimeouts,
   type TestEtcd,
 } from '@etcd-ops/test-kit';
 import { EtcdMember, openEtcd3 } from './index.ts';
@@ -42,6 +43,7 @@ function assertWhole(bytes: Buffer): void {
 
 describe('a snapshot', () => {
   test('leaves nothing open when it is paused, cut or killed', async (context) => {
+    useRealTimeouts();
     if (etcdVersions().length === 0) context.skip(missingBinary('etcd'));
     await using etcd = await startEtcd();
     await fill(etcd);

@@ -1,3 +1,4 @@
+import { useRealTimeouts } from '@etcd-ops/test-kit';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { EtcdConnection } from './grpc/connection.ts';
 import type { CallStatus } from './grpc/etcd-failure.ts';
@@ -71,6 +72,7 @@ async function open() {
 }
 
 test('the watch ends when etcd does not accept a segment in time', async () => {
+  useRealTimeouts();
   const { watch, hear } = await open();
   hear(created(1));
   vi.advanceTimersByTime(TIMEOUT_MS);

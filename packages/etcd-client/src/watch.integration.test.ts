@@ -3,7 +3,15 @@ import { pipeline } from 'node:stream/promises';
 import { setTimeout as backoff } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import { BoltFile, Random, readStoreInfo, rowsAbove, type StoreInfo } from '@etcd-ops/core';
-import { distinctEtcdVersions, etcdVersions, eventually, faultProxy, startEtcd, tempDir } from '@etcd-ops/test-kit';
+import {
+  distinctEtcdVersions,
+  etcdVersions,
+  eventually,
+  faultProxy,
+  startEtcd,
+  tempDir,
+  useRealTimeouts,
+} from '@etcd-ops/test-kit';
 import { FLOW_CONTROL_WINDOW_BYTES } from './grpc/channel-options.ts';
 import { EtcdMember, openEtcd3, type WatchEnd } from './index.ts';
 import { HARD_LOAD_FLAGS, hardLoad, WatchRows } from './testing/index.ts';
@@ -188,6 +196,7 @@ describe.each(distinctEtcdVersions())('a watch on etcd %s', (version) => {
 });
 
 test('a silent member, and a sink that throws', async (context) => {
+  useRealTimeouts();
   if (etcdVersions().length === 0) context.skip('no etcd');
   await using etcd = await startEtcd();
   await using proxy = await faultProxy(etcd.endpoint);

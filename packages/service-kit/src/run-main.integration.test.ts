@@ -24,6 +24,7 @@ function startProcess(dir: TempDir, environment: Record<string, string>) {
   const child = spawn(process.execPath, [join(import.meta.dirname, 'testing', 'test-main.ts')], {
     env: {
       PATH: process.env['PATH'],
+      ETCD_OPS_TEST_TIMEOUT_FACTOR: process.env['ETCD_OPS_TEST_TIMEOUT_FACTOR'],
       NODE_COMPILE_CACHE: process.env['NODE_COMPILE_CACHE'],
       ETCD_OPS_STATE_DIR: dir.file('state'),
       ETCD_OPS_SPOOL_DIR: dir.file('spool'),

@@ -1,9 +1,12 @@
 import { EtcdOpsError, LocalStore } from '@etcd-ops/core';
 import { ManualClock } from '@etcd-ops/core/testing';
+import { useRealTimeouts } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { StoreBreaker } from './store-breaker.ts';
 import { StoreBreakers } from './store-breakers.ts';
 import { testLogger } from './testing/index.ts';
+
+useRealTimeouts();
 
 const REFUSED = new EtcdOpsError('STORE_UNREACHABLE', { message: 'refused' });
 const DENIED = new EtcdOpsError('STORE_CREDENTIALS', { message: 'wrong key' });

@@ -13,7 +13,7 @@ import {
 import { computeMembership, EtcdOpsError, inspectDataDir, parseInitialCluster } from '@etcd-ops/core';
 import { ManualClock, rowsOfHistory, TestRepository, writeModelStore } from '@etcd-ops/core/testing';
 import type { ServiceContext } from '@etcd-ops/service-kit';
-import { eventually, missingServers, skipFor } from '@etcd-ops/test-kit';
+import { eventually, missingServers, skipFor, useRealTimeouts } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { acceptRestore, awaitEnd } from './accept-restore.ts';
 import { preflightRestore } from './preflight-restore.ts';
@@ -201,6 +201,7 @@ describe('a request for a cluster of three', skipFor(missingServers()), () => {
   test('a store that hangs or fails, or the trouble of another host, leaves the decision to the worker', async ({
     signal,
   }) => {
+    useRealTimeouts();
     const request = requestOf({ dataDir: at('open') });
     const failing = (code: 'STORE_FAILED' | 'NO_BACKUP') => ({
       openStore: () => Promise.reject(new EtcdOpsError(code, { message: code })),

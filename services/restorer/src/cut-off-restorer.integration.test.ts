@@ -7,11 +7,21 @@ import {
   statusAnswerSchema,
   type Bus,
 } from '@etcd-ops/bus';
-import { eventually, faultProxy, freePorts, startEtcd, type FaultProxy, type GuardedProcess } from '@etcd-ops/test-kit';
+import {
+  eventually,
+  faultProxy,
+  freePorts,
+  startEtcd,
+  useRealTimeouts,
+  type FaultProxy,
+  type GuardedProcess,
+} from '@etcd-ops/test-kit';
 import { existsSync, writeFileSync } from 'node:fs';
 import { expect, test, type TestContext } from 'vitest';
 import { spawnRestorer } from './testing/spawn-restorer.ts';
 import { CLUSTER, need, storeFull, RestorerFixture } from './testing/restorer-fixture.ts';
+
+useRealTimeouts();
 
 /** Timeout after which a silent restorer counts as lost. */
 const SILENCE = { ETCD_OPS_TASK_ACK_WAIT_MS: '1000' } as const;

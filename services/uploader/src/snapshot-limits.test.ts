@@ -1,6 +1,9 @@
 import { currentPace, paced } from '@etcd-ops/core';
+import { useRealTimeouts } from '@etcd-ops/test-kit';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { SnapshotLimits } from './snapshot-limits.ts';
+
+useRealTimeouts();
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

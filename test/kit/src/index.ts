@@ -43,6 +43,7 @@ export { missingAzurite, startAzurite, type LocalAzurite } from './start-azurite
 export { missingFakeGcs, startFakeGcs, type LocalFakeGcs } from './start-fake-gcs.ts';
 export { missingMinio, startMinio, type LocalMinio, type MinioUser } from './start-minio.ts';
 export { findVersitygw, startVersitygw, type LocalS3Gateway } from './start-versitygw.ts';
+export { useRealTimeouts } from './real-timeouts.ts';
 export { skipFor } from './skip-for.ts';
 export { findBuiltFile } from './start-emulator.ts';
 export { withoutRoot } from './without-root.ts';

@@ -270,6 +270,7 @@ export class PodRunner implements AsyncDisposable {
         ? { KUBECONFIG: await this.#writeKubeconfig(pod, join(home, `kubeconfig-${container.name}`)) }
         : {}),
       ETCD_OPS_DISK_RESERVE_BYTES: process.env['ETCD_OPS_DISK_RESERVE_BYTES'],
+      ETCD_OPS_TEST_TIMEOUT_FACTOR: process.env['ETCD_OPS_TEST_TIMEOUT_FACTOR'],
       ETCD_OPS_SYSTEM_ROOT: process.env['ETCD_OPS_SYSTEM_ROOT'],
       PATH: process.env['PATH'],
       HOME: home,

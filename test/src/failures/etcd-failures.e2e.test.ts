@@ -7,6 +7,7 @@ import {
   missingServers,
   startEtcd,
   tempDir,
+  useRealTimeouts,
   type Authority,
   type TempDir,
   type TestEtcd,
@@ -238,6 +239,7 @@ describe('snapshot', skipFor(reason), () => {
   });
 
   test('a lagging follower: the full comes from another member, and alone it is refused', async () => {
+    useRealTimeouts();
     const { members, endpoints } = three;
     const status = JSON.parse(await three.etcdctl('endpoint', 'status', '-w', 'json')) as {
       Endpoint: string;
@@ -265,6 +267,7 @@ describe('snapshot', skipFor(reason), () => {
 
   // Must be the last test, because it removes the quorum.
   test('a cluster without a quorum', async () => {
+    useRealTimeouts();
     await Promise.all(three.members.slice(1).map((member) => member.kill()));
     // The remaining member notices within an election timeout.
     await eventually(async () => (await askMember(three.endpoint, (member) => member.status())).leaderId === 0n);

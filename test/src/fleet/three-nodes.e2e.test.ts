@@ -22,6 +22,7 @@ import {
   missingBinary,
   startEtcd,
   tempDir,
+  useRealTimeouts,
 } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { checkDeltas } from '../chaos/checks/repository-check.ts';
@@ -30,6 +31,8 @@ import { clustersOf } from '../chaos/world/watchers.ts';
 import { runCli } from '../fixture/index.ts';
 import { startService, type ServiceProcess } from './run-services.ts';
 import { leaderOf, NODES, startNodes, whenReplicasAreCurrent, whenStreamsAreLed } from './three-nodes.ts';
+
+useRealTimeouts();
 
 const VERSION = '2.10';
 const WAIT = { timeoutMs: 90_000 };

@@ -1,13 +1,15 @@
 import { rename, rm } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
-import { eventually, skipFor } from '@etcd-ops/test-kit';
+import { eventually, skipFor, useRealTimeouts } from '@etcd-ops/test-kit';
 import { afterEach, describe, test } from 'vitest';
 import { describeVerdict, Oracle } from '../chaos/oracle/oracle.ts';
 import { AGE_KEY, beforeSuite, missingProduction, printedCommands } from '../fixture/index.ts';
 import { startDaemons, startFleet, WAIT, type Installation } from './states/installations.ts';
 import { flapQuorum, STATES } from './states/states.ts';
 import { expectEverywhere, expectMetric, heartbeatsOf, messagesOf } from './states/views.ts';
+
+useRealTimeouts();
 
 /** Most problems must last for a while before they are sent, so `bin/chaos problems` sets this for the whole table. */
 const IS_LONG = process.env['ETCD_OPS_TEST_ALL_STATES'] === '1';

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { readInventory, readRetentionRecords } from '@etcd-ops/core';
 import { undescribedPaths } from '@etcd-ops/docs';
-import { eventually, skipFor } from '@etcd-ops/test-kit';
+import { eventually, skipFor, useRealTimeouts } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import {
   beforeSuite,
@@ -147,6 +147,7 @@ describe('status, and the commands that it prints', skipFor(missingProduction())
   });
 
   test('beside a frozen daemon, the bucket says what can be restored', async () => {
+    useRealTimeouts();
     const { daemon, keys } = site.host('active');
     await site.stored((revision = await keys.revision()));
     daemon.child.kill('SIGSTOP');

@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
 import { readInventory, readRecordedCluster } from '@etcd-ops/core';
 import { undescribedPaths } from '@etcd-ops/docs';
-import { eventually, freePorts, skipFor } from '@etcd-ops/test-kit';
+import { eventually, freePorts, skipFor, useRealTimeouts } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import {
   beforeSuite,
@@ -16,6 +16,8 @@ import {
 } from '../fixture/index.ts';
 import { expectStep, runPrintedCommands } from '../recover/printed-commands.ts';
 import { commandIn, Operator } from './operator.ts';
+
+useRealTimeouts();
 
 /** The second saves five seconds before each change of members, and with the third a busy machine causes no election. */
 const ETCD_FLAGS = ['--quota-backend-bytes=6000000', '--strict-reconfig-check=false', '--election-timeout=3000'];

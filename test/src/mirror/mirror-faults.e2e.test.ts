@@ -1,7 +1,15 @@
 import { rm } from 'node:fs/promises';
 import { readMirrorStatus, type MirrorStatus } from '@etcd-ops/actions/mirror';
 import { EtcdKeys } from '@etcd-ops/etcd-client';
-import { eventually, missingServers, planMembers, startEtcd, tempDir, type TestEtcd } from '@etcd-ops/test-kit';
+import {
+  eventually,
+  missingServers,
+  planMembers,
+  startEtcd,
+  tempDir,
+  useRealTimeouts,
+  type TestEtcd,
+} from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import {
   CHINESE,
@@ -15,6 +23,8 @@ import {
 } from '../fixture/index.ts';
 import { CommandProcess } from './command-process.ts';
 import { readState } from './mirrored-state.ts';
+
+useRealTimeouts();
 
 const reason = missingServers();
 

@@ -50,6 +50,7 @@ function call(words: readonly string[], { program = command, env = {}, path = []
       ...Object.fromEntries(kept),
       HOME: join(parent, 'home'),
       PATH,
+      ETCD_OPS_TEST_TIMEOUT_FACTOR: process.env['ETCD_OPS_TEST_TIMEOUT_FACTOR'],
       ETCD_OPS_SYSTEM_ROOT: COMMAND_VARIABLES.ETCD_OPS_SYSTEM_ROOT,
       ETCD_OPS_DOWNLOAD_URL: 'file:///nowhere',
       ...env,

@@ -19,6 +19,7 @@ const environment: NodeJS.ProcessEnv = {
   HOME: home,
   PATH: [process.env['PATH'], join(findBinary('age-keygen') ?? '/age', '..')].join(':'),
   ETCD_OPS_DELTA_SNAPSHOT_PERIOD: '1s',
+  ETCD_OPS_TEST_TIMEOUT_FACTOR: process.env['ETCD_OPS_TEST_TIMEOUT_FACTOR'],
   AWS_APPLICATION_CREDENTIALS: '/etc/etcd-ops/s3',
 };
 

@@ -20,6 +20,7 @@ const env: NodeJS.ProcessEnv = {
   HOME: '/home/node',
   LANG: process.argv[4],
   ETCDCTL_API: '3',
+  ETCD_OPS_TEST_TIMEOUT_FACTOR: process.env['ETCD_OPS_TEST_TIMEOUT_FACTOR'],
   ETCD_OPS_TOOLS_DIR: process.env['ETCD_OPS_TOOLS_DIR'],
   PATH: [
     join(work, 'bin'),

@@ -14,7 +14,12 @@ const END = /<exit (\d+)>\n$/;
 
 mkdirSync(checkout, { recursive: true });
 symlinkSync(join(repository, 'bin'), join(checkout, 'bin'));
-const env = { HOME: '/home/node', PATH: process.env['PATH'], LANG: process.argv[4] };
+const env = {
+  HOME: '/home/node',
+  PATH: process.env['PATH'],
+  LANG: process.argv[4],
+  ETCD_OPS_TEST_TIMEOUT_FACTOR: process.env['ETCD_OPS_TEST_TIMEOUT_FACTOR'],
+};
 const shell = spawn('bash', { cwd: checkout, env, stdio: ['pipe', 'pipe', 'inherit'] });
 let shown = '';
 shell.stdout.setEncoding('utf8').on('data', (part: string) => (shown += part));

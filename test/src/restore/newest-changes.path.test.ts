@@ -1,7 +1,7 @@
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { flushEvents } from '@etcd-ops/bus';
-import { missingServers, skipFor } from '@etcd-ops/test-kit';
+import { missingServers, skipFor, useRealTimeouts } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import { runCliOk, startBackedUpEtcd } from '../fixture/index.ts';
 
@@ -35,6 +35,7 @@ describe('changes that a daemon has captured and not stored', skipFor(missingSer
   });
 
   test('are reported while the store refuses them, unless the wanted moment is stored', async () => {
+    useRealTimeouts();
     await using backedUp = await startBackedUpEtcd();
     const { keys, repository, daemon, store } = backedUp;
     await keys.put('/stored', 'write');

@@ -80,6 +80,7 @@ describe('identities, with the libraries as they are bundled', () => {
       NO_PROXY: '127.0.0.1',
       NODE_EXTRA_CA_CERTS: caFile,
       ETCD_OPS_DISK_RESERVE_BYTES: process.env['ETCD_OPS_DISK_RESERVE_BYTES'],
+      ETCD_OPS_TEST_TIMEOUT_FACTOR: process.env['ETCD_OPS_TEST_TIMEOUT_FACTOR'],
       ETCD_OPS_SYSTEM_ROOT: process.env['ETCD_OPS_SYSTEM_ROOT'],
       NODE_COMPILE_CACHE: process.env['NODE_COMPILE_CACHE'],
       AZURE_TOKEN_CREDENTIALS: 'EnvironmentCredential',

@@ -6,6 +6,7 @@ import {
   faultProxy,
   OssServer,
   tempDir,
+  useRealTimeouts,
   type Authority,
   type FaultProxy,
   type TempDir,
@@ -102,6 +103,7 @@ describe('OSS over a failing network', () => {
   });
 
   test('a network that drops everything is reported as unreachable; afterwards the same store works again', async () => {
+    useRealTimeouts();
     const store = await open({ endpoint: proxy.url, requestTimeoutMs: 3000, retryDeadlineMs: 500 });
     await store.put('a', Buffer.from('a'));
     proxy.faults.blackHole = true;

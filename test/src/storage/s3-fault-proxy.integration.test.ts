@@ -1,7 +1,15 @@
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { openStore, type ObjectStore, type RequestName } from '@etcd-ops/core';
-import { eventually, faultProxy, S3Server, tempDir, type FaultProxy, type TempDir } from '@etcd-ops/test-kit';
+import {
+  eventually,
+  faultProxy,
+  S3Server,
+  tempDir,
+  useRealTimeouts,
+  type FaultProxy,
+  type TempDir,
+} from '@etcd-ops/test-kit';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 
 const LARGE = randomBytes(38 * 1024 * 1024 + 5);
@@ -74,6 +82,7 @@ test('reading continues where the connection was closed, completely or in one di
 });
 
 test('an unavailable store, or a network that drops everything, is retried', async () => {
+  useRealTimeouts();
   for (const fault of ['refuse', 'blackHole'] as const) {
     retried = [];
     proxy.cut();

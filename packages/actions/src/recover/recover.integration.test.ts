@@ -11,6 +11,7 @@ import {
   skipFor,
   startEtcd,
   tempDir,
+  useRealTimeouts,
   type TestEtcd,
 } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
@@ -139,6 +140,7 @@ describe('without any command or service', skipped, () => {
   });
 
   test('a frozen member is no vote to count on', async () => {
+    useRealTimeouts();
     await using etcd = await startEtcd({ members: 3, extraFlags });
     const { members } = assessCluster(await readMembers({ endpoints: etcd.endpoints }, { hash: 'never' }));
     const [frozen, other] = members.filter(({ status }) => status?.isLeader === false).map(({ name }) => name);

@@ -1,5 +1,5 @@
 import { isEtcdOpsError } from '@etcd-ops/core';
-import { eventually, NATS_VERSIONS, natsOrSkip } from '@etcd-ops/test-kit';
+import { eventually, NATS_VERSIONS, natsOrSkip, useRealTimeouts } from '@etcd-ops/test-kit';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test, vi } from 'vitest';
@@ -291,6 +291,7 @@ describe.each(NATS_VERSIONS)('nats-server %s', (version) => {
   );
 
   test('a message stored after its writer had given up is known to the next writer', async (context) => {
+    useRealTimeouts();
     const { server, bus } = await setUp(context);
     await using impatient = await connectImpatientlyTo(server);
     await (await EventWriter.open(bus, CLUSTER)).writer.publish(startEvent(0));

@@ -1,7 +1,7 @@
 import { isEtcdOpsError } from '@etcd-ops/core';
 import { setTimeout as delay } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
-import { eventually, NATS_VERSIONS, natsOrSkip } from '@etcd-ops/test-kit';
+import { eventually, NATS_VERSIONS, natsOrSkip, useRealTimeouts } from '@etcd-ops/test-kit';
 import type { Bus } from '../connection.ts';
 import { checkContiguous, rowsEvent, startEvent } from '../testing/rows.ts';
 import { connectTo } from '../testing/connect-to.ts';
@@ -118,6 +118,7 @@ describe.each(NATS_VERSIONS)(`nats-server %s (seed ${SEED})`, (version) => {
   });
 
   test('killing a server under load loses no acknowledged message', async (context) => {
+    useRealTimeouts();
     await using server = await natsOrSkip(context, version);
     await using bus = await connectTo(server);
     await ensureEventStream(bus, CLUSTER, { bytesMax: 1024 * MIB });

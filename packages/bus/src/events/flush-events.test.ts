@@ -1,9 +1,12 @@
 import { EtcdOpsError, systemClock } from '@etcd-ops/core';
-import { expect, test, vi } from 'vitest';
+import { useRealTimeouts } from '@etcd-ops/test-kit';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import type { Bus } from '../connection.ts';
 import { Documents } from '../documents.ts';
 import { clusterKey, lastDoneKey, positionKey } from '../names.ts';
 import { flushEvents, isStored, type FlushOptions } from './flush-events.ts';
+
+useRealTimeouts();
 
 const POSITION = { sequence: 4, timeline: 1, revision: 10 };
 const STREAM = { lastSequence: 9, firstStoredAt: '2026-01-01T10:00:00Z', lastStoredAt: '2026-01-01T10:30:00Z' };
@@ -40,18 +43,25 @@ interface Scene {
   /** What the uploader records one second after a request was accepted. */
   after?: Recorded;
   isOperator?: boolean;
+  /** The clock advances by this much in the first pause, while no timer and no uploader runs. */
+  stallMs?: number;
   options?: FlushOptions;
 }
 
 /** Flushes against a NATS in memory, with pauses that take no time. */
-async function flush({ messages = 5, answers = ['accepted'], before, after, isOperator, options }: Scene) {
+async function flush({ messages = 5, answers = ['accepted'], before, after, isOperator, stallMs = 0, options }: Scene) {
   const requests: { id: string }[] = [];
   let waitedMs = 0;
   let doneMs = Infinity;
-  using _now = vi.spyOn(systemClock as Required<typeof systemClock>, 'monotonic').mockImplementation(() => waitedMs);
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  using _now = vi
+    .spyOn(systemClock as Required<typeof systemClock>, 'monotonic')
+    .mockImplementation(() => (waitedMs === 0 ? 0 : waitedMs + stallMs));
   using _sleep = vi.spyOn(systemClock, 'sleep').mockImplementation(async (ms, signal) => {
     if (signal?.aborted === true) throw new EtcdOpsError('CANCELLED', { message: 'It was cancelled' });
     waitedMs += ms;
+    vi.advanceTimersByTime(ms);
   });
   using _get = vi.spyOn(Documents.prototype, 'get').mockImplementation(async (key: string) => {
     const { position, done, attempt, owner } = { position: POSITION, ...before, ...(waitedMs >= doneMs && after) };
@@ -150,4 +160,26 @@ test.for([
 
 test('a cancelled flush has no result', async () => {
   await expect(flush({ options: { signal: AbortSignal.abort() } })).rejects.toMatchObject({ code: 'CANCELLED' });
+});
+
+test('a flush outlasts a stall of this process, and still finds that no uploader answers', async () => {
+  expect(await flush({ stallMs: 60_000, after: CAUGHT_UP })).toMatchObject({ unstored: undefined, waitedMs: 1_000 });
+  expect(await flush({ stallMs: 60_000 })).toMatchObject({ unstored: { reason: TIMED_OUT }, waitedMs: 12_000 });
+});
+
+test('a stall counts against the flush of a daemon that stops', async () => {
+  const { unstored } = await flush({ stallMs: 60_000, after: CAUGHT_UP, options: { isStopping: true } });
+  expect(unstored).toEqual({ reason: TIMED_OUT });
+});
+
+test.for([
+  { isStopping: false, seconds: 24 },
+  { isStopping: true, seconds: 12 },
+])('with a factor of 2, a flush names the $seconds s that it has waited', async ({ isStopping, seconds }) => {
+  vi.stubEnv('ETCD_OPS_TEST_TIMEOUT_FACTOR', '2');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  expect(await flush({ options: { isStopping } })).toMatchObject({
+    unstored: { reason: `no uploader stored them within ${seconds} s` },
+    waitedMs: seconds * 1_000,
+  });
 });

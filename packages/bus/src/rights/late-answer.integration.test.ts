@@ -1,9 +1,11 @@
-import { eventually, oldestAndNewestNats } from '@etcd-ops/test-kit';
+import { eventually, oldestAndNewestNats, useRealTimeouts } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import { callApi } from '../services/call-api.ts';
 import { apiEndpoint, serveApi } from '../services/serve-api.ts';
 import { connectAs, refusalsOf, twoAccountsOrSkip } from '../testing/two-accounts.ts';
+
+useRealTimeouts();
 
 const answer = z.object({ call: z.number() });
 

@@ -1,6 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { cutTail, eventually } from '@etcd-ops/test-kit';
+import { cutTail, eventually, useRealTimeouts } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { TASKS_STREAM } from '../names.ts';
 import { dispatchTask } from '../tasks/dispatch-task.ts';
@@ -17,6 +17,7 @@ const TASKS = 24;
 const DELIVERED_AT = 5;
 
 test('a service without permission to purge the queue reports what the operator has to do, and processes all readable tasks', async (context) => {
+  useRealTimeouts();
   await using server = await twoAccountsOrSkip(context, VERSION);
   await using operator = await connectAs(server, 'operator');
   await ensureTopology(operator, { part: 'core' });

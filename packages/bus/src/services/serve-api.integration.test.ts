@@ -1,5 +1,5 @@
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
-import { eventually, oldestAndNewestNats, natsOrSkip } from '@etcd-ops/test-kit';
+import { eventually, oldestAndNewestNats, natsOrSkip, useRealTimeouts } from '@etcd-ops/test-kit';
 import { RequestStrategy } from 'nats';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterEach, describe, expect, test } from 'vitest';
@@ -154,6 +154,7 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
   });
 
   test('a handler that hangs is answered with a timeout error', async (context) => {
+    useRealTimeouts();
     const { codeOf, aborted } = await setUp(context, { timeoutMs: 200 });
     expect(await codeOf({ do: 'hang' })).toMatch(/^BUS_FAILED: restore was not answered within 200 ms/);
     await eventually(() => aborted.length === 1);

@@ -1,5 +1,12 @@
 import { EtcdOpsError } from '@etcd-ops/core';
-import { cutTail, eventually, oldestAndNewestNats, natsOrSkip, type TestNats } from '@etcd-ops/test-kit';
+import {
+  cutTail,
+  eventually,
+  oldestAndNewestNats,
+  natsOrSkip,
+  useRealTimeouts,
+  type TestNats,
+} from '@etcd-ops/test-kit';
 import { JSONCodec } from 'nats';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterEach, describe, expect, test, vi } from 'vitest';
@@ -544,6 +551,7 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
   });
 
   test('a worker that starts while NATS does not respond waits for it', async (context) => {
+    useRealTimeouts();
     const { server, bus, work } = await setUp(context, { failing: true });
     await dispatchTask(bus, gcTask('a'));
     await server.pause();
@@ -554,6 +562,7 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
   });
 
   test('tasks finished before a server was killed are not repeated', async (context) => {
+    useRealTimeouts();
     const { server, bus, work } = await setUp(context, { failing: true });
     const done = new Map<string, number>();
     const { count } = work({
@@ -571,6 +580,7 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
   });
 
   test('a task that finished while NATS was away is reported later, and not repeated', async (context) => {
+    useRealTimeouts();
     const { server, bus, work } = await setUp(context, { failing: true });
     let calls = 0;
     const { count } = work({
@@ -627,6 +637,7 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
   ])(
     'a server that lost the tail of its queue blocks no subject (at work: $atWork, looked at: $looked, indexed: $indexed)',
     async ({ atWork, polled, indexed }, context) => {
+      useRealTimeouts();
       const { server, bus, work } = await setUp(context, { failing: true });
       const done: string[] = [];
       const go = Promise.withResolvers<void>();

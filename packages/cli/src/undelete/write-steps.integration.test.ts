@@ -7,7 +7,7 @@ import {
   type UndeleteOptions,
   type UndeletePlan,
 } from '@etcd-ops/undo/undelete';
-import { etcdVersions, faultProxy, startEtcd, type TestEtcd } from '@etcd-ops/test-kit';
+import { etcdVersions, faultProxy, startEtcd, useRealTimeouts, type TestEtcd } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 
 const OPTIONS: UndeleteOptions = {
@@ -124,6 +124,7 @@ describe.each(etcdVersions())('undelete into etcd %s', (version) => {
   });
 
   test('each key is written once despite lost responses and a network failure', async () => {
+    useRealTimeouts();
     await using proxy = await faultProxy(etcd.endpoint);
     using behind = new EtcdKeys({ endpoints: [proxy.url] }, { timeoutMs: 2_000 });
     const shaky = liveCluster(behind);

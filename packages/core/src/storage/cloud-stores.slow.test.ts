@@ -1,7 +1,13 @@
 import { randomBytes } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { Readable } from 'node:stream';
-import { FOREIGN_ANSWERS, type AzureServer, type GcsServer, type ServerFaultEffect } from '@etcd-ops/test-kit';
+import {
+  FOREIGN_ANSWERS,
+  useRealTimeouts,
+  type AzureServer,
+  type GcsServer,
+  type ServerFaultEffect,
+} from '@etcd-ops/test-kit';
 import { afterAll, afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { collect } from '../base/collect.ts';
 import type { ObjectStore } from './common/object-store.ts';
@@ -175,6 +181,7 @@ describe.for(CLOUDS)('$name, imitated', (cloud) => {
     });
 
     test('a store that stays silent is asked again', async () => {
+      useRealTimeouts();
       await store.put('a', Buffer.from('x'));
       fail(cloud.read, { kind: 'hold', until: new Promise(() => {}) });
       const impatient = await service.open({ requestTimeoutMs: 1000 }, { clock: hurriedClock() });

@@ -2,8 +2,11 @@ import type { Bus } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { ManualClock } from '@etcd-ops/core/testing';
 import type { FleetConnection } from '@etcd-ops/gateway';
+import { useRealTimeouts } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { addWriter } from './add-writer.ts';
+
+useRealTimeouts();
 
 const { signal } = new AbortController();
 const writer = {} as Bus;

@@ -1,6 +1,6 @@
 import { constants, createServer, type ServerHttp2Session, type ServerHttp2Stream } from 'node:http2';
 import { status } from '@grpc/grpc-js';
-import { eventually } from '@etcd-ops/test-kit';
+import { eventually, useRealTimeouts } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { close, flood, listen, respond, whenHeldBack } from '../testing/http2-answers.ts';
 import type { CallBesideOptions } from './call-beside.ts';
@@ -104,6 +104,7 @@ test.each<[string, (stream: ServerHttp2Stream) => void, status, string]>([
 });
 
 test('a call without an answer ends at its timeout, or when it is cancelled', async () => {
+  useRealTimeouts();
   await using world = await scene(() => undefined);
   const late = { code: status.DEADLINE_EXCEEDED, details: 'no answer within 0.05 s', isUnanswered: true };
   expect(await world.beside({ timeoutMs: 50 })).toEqual({ ok: false, failure: late });

@@ -1,10 +1,11 @@
 import { once } from 'node:events';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
-import { eventually } from '@etcd-ops/test-kit';
+import { eventually, useRealTimeouts } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { EtcdMember } from '../etcd-member.ts';
 
 test('a closed client leaves no connection to a server that never answers the TLS handshake', async () => {
+  useRealTimeouts();
   const open = new Set<Socket>();
   const server = createServer((socket) => {
     open.add(socket.resume());

@@ -1,4 +1,5 @@
 import { createServer, type ServerHttp2Stream } from 'node:http2';
+import { useRealTimeouts } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { close, listen, respond } from '../testing/http2-answers.ts';
 import { ByteWriter } from '../wire/byte-writer.ts';
@@ -62,6 +63,7 @@ test.each([
   ['says so later', true, 'ETCD_NO_LOGIN'],
   ['stays silent', false, 'ETCD_TIMEOUT'],
 ])('a login that a member without a leader left unanswered, which %s', async (_, answersLater, code) => {
+  useRealTimeouts();
   const server = createServer();
   server.on('session', (session) => void session.on('error', () => undefined));
   let logins = 0;

@@ -1,3 +1,4 @@
+import { useRealTimeouts } from '@etcd-ops/test-kit';
 import { expect, test, vi } from 'vitest';
 import { ReadSessions, type ReadSessionsOptions } from '../reads/read-sessions.ts';
 import { createLiveApi } from './console-api.ts';
@@ -25,6 +26,7 @@ async function askTwice(call: 'write' | 'tree'): Promise<PromiseSettledResult<ob
 }
 
 test('the late answer to a change of a running cluster can be asked for again', async () => {
+  useRealTimeouts();
   const [first, again] = await askTwice('write');
   expect(first).toMatchObject({ value: { parts: [{}] } });
   expect(again).toEqual(first);

@@ -17,6 +17,7 @@ export async function spawnRestorer(
   return await spawnGuarded(process.execPath, [...SERVICE_NODE_FLAGS, ...main], {
     env: {
       PATH: process.env['PATH'],
+      ETCD_OPS_TEST_TIMEOUT_FACTOR: process.env['ETCD_OPS_TEST_TIMEOUT_FACTOR'],
       ...serviceEnvironment(),
       ETCD_OPS_NATS_URL: nats.url,
       ETCD_OPS_STATE_DIR: dir.file('state'),

@@ -1,5 +1,5 @@
 import { connectBus, ensureTopology, type Bus, type LoggedAlert } from '@etcd-ops/bus';
-import { eventually, missingServers, PATIENT, skipFor, startNats } from '@etcd-ops/test-kit';
+import { eventually, missingServers, PATIENT, skipFor, startNats, useRealTimeouts } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import { natsLog } from './nats-log.ts';
 import { observeServices } from './observation.ts';
@@ -10,6 +10,7 @@ const observed = async (bus: Bus) =>
 
 describe('the schedulers of a fleet', skipFor(missingServers()), () => {
   test('have one sender: after a crash, after a stop, and while NATS is away', async () => {
+    useRealTimeouts();
     await using nats = await startNats();
     await using bus = await connectBus({ url: nats.url, name: 'test', ...PATIENT });
     await ensureTopology(bus);

@@ -1,6 +1,6 @@
 import { ensureEventStream, streamFacts } from '@etcd-ops/bus';
 import { HARD_LOAD_FLAGS } from '@etcd-ops/etcd-client/testing';
-import { eventually, findBinary, missingBinary, startEtcd, tempDir } from '@etcd-ops/test-kit';
+import { eventually, findBinary, missingBinary, startEtcd, tempDir, useRealTimeouts } from '@etcd-ops/test-kit';
 import { openEtcd3 } from '@etcd-ops/etcd-client';
 import { describe, expect, it } from 'vitest';
 import { burst, CLUSTER, headOf, IMPATIENT, put, WatcherFixture } from '../testing/watcher-fixture.ts';
@@ -37,6 +37,7 @@ describe('flow control', () => {
   });
 
   it('shows a growing lag while NATS is down, and catches up afterwards', async (ctx) => {
+    useRealTimeouts();
     need(ctx);
     await using dir = tempDir();
     await using etcd = await startEtcd();

@@ -2,8 +2,11 @@ import type { ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError, type ObjectStore } from '@etcd-ops/core';
 import { ManualClock } from '@etcd-ops/core/testing';
 import { Pace } from '@etcd-ops/service-kit';
+import { useRealTimeouts } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { awaitStore, tryListRepository } from './absent-store.ts';
+
+useRealTimeouts();
 
 /** A store whose listings are empty, and end when `answer` does. */
 function stage(answer: (prefix: string, clock: ManualClock) => Promise<void>) {

@@ -23,7 +23,7 @@ import {
   tempDir,
   type TestEtcd,
 } from '@etcd-ops/test-kit';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { burst, CLUSTER, compact, headOf, put, WatcherFixture } from '../testing/watcher-fixture.ts';
 import { expectSameRows, takeSnapshot } from '../testing/same-rows.ts';
 
@@ -167,9 +167,6 @@ describe.each(versions.length === 0 ? ['none'] : versions)('catching up on etcd 
     await firstFullIsStored(fixture);
     await burst(etcd, 150, { valueBytes: backlog.valueBytes, writers: 4 });
     await put(etcd, 30, 'after');
-    // A sample is given up after 5 s, and the watcher then judges by a guess.
-    const timeout = AbortSignal.timeout.bind(AbortSignal);
-    using _patient = vi.spyOn(AbortSignal, 'timeout').mockImplementation((ms) => timeout(Math.max(ms, 60_000)));
     await using watcher = await fixture.startWatcher({ plainBytesMax: 1, segmentsBytesMax: 4e6, catchUpPollMs: 50 });
     await watcher.watching();
     expect(await watcher.metric('watcher_catch_ups_total', { way: backlog.way })).toBe(1);

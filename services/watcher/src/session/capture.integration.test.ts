@@ -9,6 +9,7 @@ import {
   runEtcdutl,
   startEtcd,
   tempDir,
+  useRealTimeouts,
 } from '@etcd-ops/test-kit';
 import { describe, expect, it } from 'vitest';
 import { CLUSTER, compact, headOf, IMPATIENT, put, WatcherFixture } from '../testing/watcher-fixture.ts';
@@ -23,6 +24,7 @@ describe.each(versions.length === 0 ? ['none'] : versions)('watcher on etcd %s',
   };
 
   it('captures every row of a hard load while all processes are stopped and killed', async (ctx) => {
+    useRealTimeouts();
     need(ctx);
     await using dir = tempDir();
     await using etcd = await startEtcd({ version, extraFlags: HARD_LOAD_FLAGS });

@@ -1,5 +1,8 @@
+import { useRealTimeouts } from '@etcd-ops/test-kit';
 import { expect, test, vi } from 'vitest';
 import { OpeningSlots } from './opening-slots.ts';
+
+useRealTimeouts();
 
 const never = new AbortController().signal;
 

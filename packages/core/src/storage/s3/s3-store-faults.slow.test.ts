@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type ServerFaultEffect } from '@etcd-ops/test-kit';
+import { useRealTimeouts, type ServerFaultEffect } from '@etcd-ops/test-kit';
 import { eventually } from '@etcd-ops/local-servers';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { collect } from '../../base/collect.ts';
@@ -116,6 +116,7 @@ describe('reading resumes where it broke off', () => {
   });
 
   test('a store that stops answering gives a timeout', async () => {
+    useRealTimeouts();
     const until = new Promise<void>(() => {});
     await store.put('a', Buffer.from('x'));
     service.server.faults.add({ operation: 'GetObject', effect: { kind: 'hold', until } });
