@@ -84,5 +84,42 @@ const noWallClockDeadline: Rule = {
   },
 };
 
+const PLAIN_SIGNAL = /^(?:\w+\.)?AbortSignal(?:\??\.timeout|\[.timeout.\])$/;
+/** NATS, gRPC, the SDK of S3 and Node give these names to the options for their own timers. */
+const LIBRARY_OPTION = /^(?:timeout|(?:connection|socket|request|headers)Timeout|deadline)$/;
+
+/** Forbids `AbortSignal.timeout`, and a library's timeout that is not stretched. It cannot tell what a `setTimeout` is for. */
+const noPlainTimeout: Rule = {
+  meta: {
+    messages: {
+      signal: 'This timeout also runs while the process is starved. Use responseTimeout.',
+      option: 'Tests cannot stretch this timeout. Give the library a responseTimeout, or else use stretched().',
+    },
+  },
+  create(context) {
+    const { sourceCode } = context;
+    if (!/timeout\b|deadline\b/i.test(sourceCode.text)) return {};
+    return {
+      MemberExpression(node) {
+        if (PLAIN_SIGNAL.test(sourceCode.getText(node))) context.report({ node, messageId: 'signal' });
+      },
+      VariableDeclarator(node) {
+        if (/\btimeout\b.*\} = AbortSignal$/s.test(sourceCode.getText(node))) {
+          context.report({ node, messageId: 'signal' });
+        }
+      },
+      Property(node) {
+        if (node.parent.type !== 'ObjectExpression' || !LIBRARY_OPTION.test(sourceCode.getText(node.key))) return;
+        // A text and the declaration of a flag start no timer.
+        if (/^'|^duration\(|\bstretched\(/.test(sourceCode.getText(node.value))) return;
+        context.report({ node, messageId: 'option' });
+      },
+    };
+  },
+};
+
 // oxlint-disable-next-line import/no-default-export -- oxlint reads a plugin from its default export.
-export default { meta: { name: 'etcd-ops' }, rules: { 'no-wall-clock-deadline': noWallClockDeadline } };
+export default {
+  meta: { name: 'etcd-ops' },
+  rules: { 'no-wall-clock-deadline': noWallClockDeadline, 'no-plain-timeout': noPlainTimeout },
+};
