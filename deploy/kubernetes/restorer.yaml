@@ -41,6 +41,8 @@ spec:
             - { name: ETCD_OPS_NATS_NKEY_FILE, value: /users/restorer/user.nk }
             - { name: ETCD_OPS_NATS_OPS_NKEY_FILE, value: /users/restorer-ops/user.nk }
             - { name: ETCD_OPS_RESTORE_ROOTS, value: /restored }
+            # An undelete unpacks a whole database, and the kubelet evicts a pod whose /tmp exceeds its limit.
+            - { name: TMPDIR, value: /spool }
             # For `undelete --nats` and the console (docs/operations/undelete.md): one such mount and volume for each cluster, with endpoints, ...
             # - { name: ETCD_OPS_UNDELETE_AUTH_DIR, value: /writers }
           ports:

@@ -46,6 +46,7 @@ interface Container {
   envFrom?: { configMapRef: { name: string } }[];
   ports?: { name: string; containerPort: number }[];
   volumeMounts?: { name: string; mountPath: string }[];
+  resources?: { limits?: { memory?: string } };
   startupProbe?: Probe;
   readinessProbe?: Probe;
   livenessProbe?: Probe;
@@ -53,6 +54,7 @@ interface Container {
 interface Volume {
   name: string;
   secret?: { secretName: string; optional?: boolean };
+  emptyDir?: { sizeLimit?: string };
   configMap?: { name: string };
   persistentVolumeClaim?: { claimName: string };
 }
@@ -94,12 +96,13 @@ export interface RunningPod {
  * Services and paths of mounts are replaced in arguments, variables and configuration files. Limits and network policies are not applied.
  */
 export class PodRunner implements AsyncDisposable {
+  /** All containers so far, also those that have ended. */
+  readonly started: { pod: Pod; container: Container; process: GuardedProcess }[] = [];
   readonly #kubernetes: TestKubernetes;
   readonly #directory: string;
   readonly #addresses = new Map<string, string>();
   /** Of the pods of StatefulSets. They stay, because an upgrade replaces such a pod at any moment, and names are resolved only once. */
   readonly #podNames = new Map<string, string>();
-  readonly #processes: GuardedProcess[] = [];
   /** Apart from those of other test processes, because the pods keep their ports. */
   readonly #network = `127.${1 + ((process.pid >> 8) % 250)}.${process.pid % 256}`;
 
@@ -125,7 +128,7 @@ export class PodRunner implements AsyncDisposable {
     const address = this.#addressOf(pod);
     const names = await this.#namesIn(pod.metadata.namespace);
     const folders = new Map<string, string>();
-    for (const volume of pod.spec.volumes ?? []) folders.set(volume.name, this.#folderOf(pod, volume));
+    for (const volume of pod.spec.volumes ?? []) folders.set(volume.name, this.folderOf(pod, volume));
     for (const volume of pod.spec.volumes ?? []) await this.#fill(pod, volume, folders.get(volume.name)!);
     const start = async (container: Container): Promise<GuardedProcess> => {
       const mounts = (container.volumeMounts ?? []).map(
@@ -158,7 +161,7 @@ export class PodRunner implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.all(this.#processes.map((one) => one.kill()));
+    await Promise.all(this.started.map((one) => one.process.kill()));
   }
 
   async #pods(namespace: string): Promise<Pod[]> {
@@ -193,7 +196,7 @@ export class PodRunner implements AsyncDisposable {
     return names;
   }
 
-  #folderOf({ metadata: { namespace, uid } }: Pod, { name, secret, persistentVolumeClaim: claim }: Volume): string {
+  folderOf({ metadata: { namespace, uid } }: Pod, { name, secret, persistentVolumeClaim: claim }: Volume): string {
     // The configuration of a cluster names the same path for all pods.
     if (secret !== undefined) return this.secretFolder(namespace, secret.secretName);
     return join(this.#directory, namespace, ...(claim === undefined ? [uid, name] : ['claims', claim.claimName]));
@@ -265,6 +268,8 @@ export class PodRunner implements AsyncDisposable {
     const home = join(this.#directory, pod.metadata.namespace, pod.metadata.uid);
     await mkdir(home, { recursive: true });
     const env = {
+      // The image keeps its etcd off PATH, but these processes would find that of the tests.
+      ETCD_OPS_PROOF_ETCD: 'none',
       ...Object.fromEntries([...variables].map(([name, value]) => [name, here(value)])),
       ...(mounts.has(TOKEN_PATH)
         ? { KUBECONFIG: await this.#writeKubeconfig(pod, join(home, `kubeconfig-${container.name}`)) }
@@ -283,7 +288,7 @@ export class PodRunner implements AsyncDisposable {
       program === 'nats-server'
         ? await spawnGuarded(findBinary('nats-server', oldestAndNewestNats().at(-1))!, args, { env })
         : await spawnGuarded(process.execPath, [...SERVICE_NODE_FLAGS, programMain(), ...args], { env });
-    this.#processes.push(started);
+    this.started.push({ pod, container, process: started });
     return started;
   }
 
