@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { eventually, skipFor, startEtcd, type TestEtcd } from '@etcd-ops/test-kit';
-import { afterEach, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { missingForChart } from '../deploy/helm-release.ts';
 import { AGE_KEY, beforeSuite, Keys } from '../fixture/index.ts';
 import { InstalledChart, manifest, secret } from '../operator/installed-chart.ts';
@@ -23,6 +23,7 @@ describe("an etcd of 300 MB, within the chart's default limits", skipFor(missing
   };
   const untilStored = (revision: number) =>
     chart.until(BACKUP, ({ restorable }) => (restorable?.toRevision ?? 0) >= revision);
+  const exceeded = () => gauge.peaks().filter((peak) => peak.usedMib > peak.limitMib);
   const usedMib = (name: string) => gauge.peaks().find((peak) => peak.name === name)?.usedMib;
 
   beforeSuite(async (owned) => {
@@ -44,16 +45,13 @@ describe("an etcd of 300 MB, within the chart's default limits", skipFor(missing
     gauge = owned.use(new LimitGauge(chart.pods));
   });
 
-  afterEach(() => {
-    expect(gauge.peaks().filter((peak) => peak.usedMib > peak.limitMib)).toEqual([]);
-  });
-
   test('is backed up and proven', async () => {
     const encryption = { recipients: [AGE_KEY.recipient], identity: { secretName: 'backup-key' } };
     await chart.apply('shop', manifest('EtcdBackup', 'etcd', { etcd: { endpoints: etcd.endpoints }, encryption }));
     await chart.untilReady(BACKUP);
     await untilStored(await keys.put('/orders/1', 'paid'));
     await chart.untilPhase(await order('proof', { prove: {} }), 'Succeeded');
+    expect(exceeded()).toEqual([]);
     // The gauge must have seen the work, or it would pass with any limit.
     expect(usedMib('spool of restorer')).toBeGreaterThan(256);
     expect(usedMib('memory of restorer')).toBeGreaterThan(50);
@@ -67,5 +65,6 @@ describe("an etcd of 300 MB, within the chart's default limits", skipFor(missing
     await chart.approve(task);
     await chart.untilPhase(task, 'Succeeded');
     expect(await keys.values(prefix)).toEqual(before);
+    expect(exceeded()).toEqual([]);
   });
 });
