@@ -98,3 +98,36 @@ test.for<[Silence, string, string]>([
   }
   expect(outcomes.join(' ')).toBe(expected);
 });
+
+test.for<[string, Partial<WriterRecord>, boolean]>([
+  ['backs up a lone etcd of its own host', {}, true],
+  ['may reach this very etcd', { endpoints: ['etcd.invalid:1'] }, false],
+  ['has begun a timeline that is not stored yet', { timeline: 3 }, false],
+  ['has stopped', { state: 'ended' }, false],
+])(
+  'a former writer with other rows, whose successor %s (%j), is fenced at once: %s',
+  async ([, successor, expected], { signal }) => {
+    await using site = await storedSite();
+    const { repository, spec: cluster, files: fenceFiles } = site;
+    const own = '2'.repeat(16);
+    await fenceFiles.saveState({ writer: own, count: 1, wrote: { host: hostname(), timeline: 1, revision: 2 } });
+    await repository.addWriter({
+      host: 'successor',
+      endpoints: ['127.0.0.1:1'],
+      timeline: 2,
+      silentMs: 0,
+      ...successor,
+    });
+    const head = { clusterId: 1n, revision: 1, raftTerm: 1n };
+    const chooseForWatch = async () => ({ head, member: { linearizableRead: async () => head } });
+    const etcd = { clusterId: 1n, chooseForWatch, [Symbol.asyncDispose]: async () => undefined };
+    using _connect = vi
+      .spyOn(EtcdCluster, 'connect')
+      .mockResolvedValue(Object.setPrototypeOf(etcd, EtcdCluster.prototype) as EtcdCluster);
+    const writers = new WriterPoll('test', async () => repository.store, systemClock);
+    await orError(() =>
+      new TakeoverCheck({ cluster, writers, fenceFiles, own, clock: systemClock, signal }).findActiveHost(),
+    );
+    expect((await fenceFiles.readFencing()) !== undefined).toBe(expected);
+  },
+);
