@@ -131,10 +131,10 @@ test('status advises removing only what no etcd has used, and nothing beside it'
 test('a restorer looks for expired restores only with the setting', async () => {
   await restore('a');
   const [off, on] = [new ManualClock(), new ManualClock(inDays(4).getTime())];
-  const looked = vi.spyOn(off, 'now');
+  const looks = [off, on].map((clock) => vi.spyOn(clock, 'now'));
   const settings = { ...restorerSettings.parse({}), restoreRoots: [at()] };
   using _off = expireRestores({ logger, clock: off } as never, settings);
   using _on = expireRestores({ logger, clock: on } as never, { ...settings, restoreExpiryHours: 1 });
+  expect(looks.map(({ mock }) => mock.calls.length)).toEqual([0, 1]);
   await eventually(() => !existsSync(at('a')));
-  expect(looked).not.toHaveBeenCalled();
 });

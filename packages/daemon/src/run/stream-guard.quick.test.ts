@@ -59,8 +59,11 @@ describe('on a disk that etcd is about to fill', skipFor(missingServers()), () =
       await capture(name, 2, 4);
     }
     const count = () => Promise.all(specs.map(async ({ name }) => (await streamFacts(bus, name)).messages));
+    const unread = new Set<string>();
     const borrow = async ({ name, head, meanwhile }: (typeof specs)[number]) => {
+      unread.add(name);
       const chooseForWatch = async () => {
+        unread.delete(name);
         if (head === 'lost') throw new EtcdOpsError('ETCD_UNREACHABLE', { message: 'It is lost' });
         await meanwhile?.(name);
         return { head: { clusterId: 7n, revision: 5, ...head } };
@@ -74,7 +77,10 @@ describe('on a disk that etcd is about to fill', skipFor(missingServers()), () =
       freeBytes: ((await count()).includes(1) ? 900 : freeMib) * MIB,
       reserveBytes: 1_000 * MIB,
     });
-    await new StreamGuard(context as never, readRoom).relieveDisk(new AbortController().signal);
+    const poll = () => new StreamGuard(context as never, readRoom).relieveDisk(new AbortController().signal);
+    await poll();
+    // If a stalled NATS fails the read of a stream, the guard decides nothing until its next poll.
+    if (unread.size > 0) await poll();
     return await count();
   }
 
