@@ -1,5 +1,7 @@
-import { readdirSync, readFileSync, rmSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { Readable } from 'node:stream';
+import { gunzipSync } from 'node:zlib';
 import { clusterSpecSchema, type FullTask } from '@etcd-ops/bus';
 import { Identities, STORED_PLAIN } from '@etcd-ops/core';
 import {
@@ -164,4 +166,24 @@ test.for([
   const { spool } = await openUploader();
   using _disk = fakeDisk(() => freeMib * MIB);
   expect(await spool.isNearReserve()).toBe(expected);
+});
+
+test('a snapshot without a packed copy is packed during its upload', async () => {
+  const options = await openUploader();
+  const full = { ...(await keepFirst(options)), packed: undefined };
+  const { bytes } = await uploadFull('full', full, { ...options, packing: { codec: 'gzip' } });
+  const stored = await options.store.get('full');
+  expect([stored.length, gunzipSync(stored).equals(readFileSync(full.spooled.path))]).toEqual([bytes, true]);
+});
+
+test('a plain snapshot that changes in the spool is refused', async () => {
+  const options = await openUploader();
+  const { directory } = options.spool;
+  options.context.progress = ({ phase }) => {
+    if (phase !== 'check') return;
+    const path = join(directory, readdirSync(directory)[0]!);
+    // No check of the structure reads this byte of the first page.
+    writeFileSync(path, readFileSync(path).fill(1, 2_000, 2_001));
+  };
+  await expect(keepFirst(options)).rejects.toMatchObject({ code: 'SPOOL_DAMAGED' });
 });
