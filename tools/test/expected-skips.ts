@@ -16,6 +16,11 @@ export function isForbiddenSkip(reason: string, { isRelease }: { isRelease: bool
   return NO_SERVER.test(reason) || (isRelease && !EXPECTED_IN_RELEASE.some((expected) => expected.test(reason)));
 }
 
+/** The tests of the launcher and of the packages download by themselves, so only their skip tells of a failure. */
+export function isOwnDownload(reason: string): boolean {
+  return /^no network to fetch from|^Debian's mirror cannot be used/.test(reason);
+}
+
 /** The words by which a skip names a download, where they are not the first word of its name. */
 const SKIPPED_FOR: Readonly<Record<string, string>> = {
   etcd: 'etcd|etcdctl|etcdutl|nats-server',
@@ -27,6 +32,7 @@ const SKIPPED_FOR: Readonly<Record<string, string>> = {
 
 /** Returns whether a test was skipped because this download, such as `minio 2025.01.20: <cause>`, had failed. */
 export function isSkipFor(download: string, reason: string): boolean {
+  if (isOwnDownload(download)) return download === reason;
   const name = download.split(/[ :]/, 1)[0]!.toLowerCase();
   return new RegExp(String.raw`(?<!\S)(?:${SKIPPED_FOR[name] ?? name})(?![\w-])`, 'i').test(reason);
 }

@@ -73,6 +73,11 @@ test('a failed download is named with its skips, and fails only a strict run', (
   });
 });
 
+test('so is a download that a test has tried by itself', () => {
+  const { findings } = judge(run(skipping('no network to fetch from'), skipping('no docker')), { isStrict: true });
+  expect(findings).toEqual(['failed: not fetched, 1 skipped for it: no network to fetch from']);
+});
+
 test('the five slowest files of a larger run are named', () => {
   const files = [3, 1, 6, 2, 5, 4].map((seconds) => ({ ...good(`${seconds}.test.ts`), ms: seconds * 1000 }));
   expect(judge(run(...files)).details).toEqual([

@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import { isForbiddenSkip, isSkipFor } from './expected-skips.ts';
+import { isForbiddenSkip, isOwnDownload, isSkipFor } from './expected-skips.ts';
 import type { Attempt, Repeated } from './repeat-failed.ts';
 import type { FileResult } from './test-totals.ts';
 
@@ -31,7 +31,7 @@ export function judge(first: Attempt, circumstances: Circumstances = {}): Verdic
     return outcome?.verdict === 'unsteady' ? outcome.result : file;
   });
   const reasons = files.flatMap(({ skips }) => skips.map(({ reason }) => reason));
-  const downloads = failedDownloads.map((download) => {
+  const downloads = [...failedDownloads, ...new Set(reasons.filter(isOwnDownload))].map((download) => {
     const skipped = reasons.filter((reason) => isSkipFor(download, reason)).length;
     return `not fetched, ${skipped} skipped for it: ${download}`;
   });
