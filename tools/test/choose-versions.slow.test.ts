@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempDisposableSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
+import { tempDir } from '../../packages/local-servers/src/temp-dir.ts';
 
 const SCRIPT = `root=$PWD PATH=$PWD/own:$PATH
   for file in launch/bootstrap test/build-with-go test/choose-versions; do . "$root/tools/$file.sh"; done
@@ -26,8 +26,8 @@ test.for([
   ['usual', 'servers', '', 'etcd 3.5.16, nats-server 2.10.27; also etcd 3.4.23, nats-server 2.9.10'],
   ['usual', 'servers', '1', 'etcd 3.5.16, nats-server 2.10.27; also etcd 3.4.23, nats-server 2.9.10, etcd 3.7.3'],
   ['oldest', 'servers', '', 'etcd 3.4.23, nats-server 2.9.10'],
-] as const)('a run with the %s %s (nightly: %j) sees only %s', ([versions, needs, nightly, seen]) => {
-  using clone = mkdtempDisposableSync(join(tmpdir(), 'etcd-ops versions-'));
+] as const)('a run with the %s %s (nightly: %j) sees only %s', async ([versions, needs, nightly, seen]) => {
+  await using clone = tempDir('etcd-ops versions-');
   symlinkSync(dirname(import.meta.dirname), join(clone.path, 'tools'));
   for (const [path, version] of Object.entries(PROGRAMS)) {
     mkdirSync(join(clone.path, dirname(path)), { recursive: true });

@@ -1,14 +1,14 @@
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { tempDir } from '../../packages/local-servers/src/temp-dir.ts';
 
 const report = (lines: string): string => `printf '${lines}\\n' >>"$ETCD_OPS_TEST_TOTALS"`;
 
 /** Runs `.ci/run` with these scripts as its steps. Returns the steps that ran, and the lines after the last. */
-function runCi(scripts: Record<string, string>) {
-  using clone = mkdtempDisposableSync(join(tmpdir(), 'etcd-ops ci-'));
+async function runCi(scripts: Record<string, string>) {
+  await using clone = tempDir('etcd-ops ci-');
   cpSync(join(import.meta.dirname, '..', '..', '.ci'), join(clone.path, '.ci'), { recursive: true });
   mkdirSync(join(clone.path, 'bin'));
   const all = { 'etcd-ops': '', check: '', test: report('versions\\n2 passed, 0 failed, 1 skipped'), ...scripts };
@@ -23,16 +23,16 @@ function runCi(scripts: Record<string, string>) {
   };
 }
 
-test('a green run ends with the versions and the sum of both tiers', () => {
-  expect(runCi({})).toEqual({
+test('a green run ends with the versions and the sum of both tiers', async () => {
+  expect(await runCi({})).toEqual({
     status: 0,
     steps: ['bin/etcd-ops demo', 'bin/test', 'bin/check', 'bin/test --slow'],
     end: ['versions', 'versions', '4 passed, 0 failed, 2 skipped'],
   });
 });
 
-test('a failed check stops the run, which ends with its output', () => {
-  expect(runCi({ check: 'echo a.ts; echo is not formatted >&2; exit 2' })).toEqual({
+test('a failed check stops the run, which ends with its output', async () => {
+  expect(await runCi({ check: 'echo a.ts; echo is not formatted >&2; exit 2' })).toEqual({
     status: 1,
     steps: ['bin/etcd-ops demo', 'bin/test', 'bin/check'],
     end: [
@@ -46,11 +46,11 @@ test('a failed check stops the run, which ends with its output', () => {
   });
 });
 
-test('a signal reaches the step, whose whole error still ends the run', () => {
+test('a signal reaches the step, whose whole error still ends the run', async () => {
   const lines = ['failed: a', '  9 passed, 9 failed, 9 skipped', '2 passed, 1 failed, 0 skipped'];
   const script = `trap 'ended=1' TERM; sleep 1; kill $PPID; for _ in $(seq 60); do [ "$ended" ] || sleep 1; done
     [ "$ended" ] && ${report(lines.join('\\n'))}; exit 143`;
-  expect(runCi({ test: script })).toEqual({
+  expect(await runCi({ test: script })).toEqual({
     status: 1,
     steps: ['bin/etcd-ops demo', 'bin/test'],
     end: lines.toSpliced(2, 0, 'The run stopped at bin/test.'),
