@@ -9,9 +9,9 @@
 name: etcd-ops-fleet
 
 x-restricted: &restricted
+  read_only: true
   # The `timeout` of BusyBox leaves a process behind in each health check, and no server reaps it.
   init: true
-  read_only: true
   cap_drop: [ALL]
   security_opt: ['no-new-privileges:true']
   logging: { driver: json-file, options: { max-size: 10m, max-file: '3' } }
