@@ -4,6 +4,7 @@ import { connectBus, type Bus } from './connection.ts';
 import type { EventRead } from './events/event-assembler.ts';
 import { EventWriter } from './events/event-writer.ts';
 import { readEvents } from './events/read-events.ts';
+import { streamFacts } from './events/stream-facts.ts';
 import { eventsStream, STATE_BUCKET } from './names.ts';
 import { owners, positions } from './state.ts';
 import { checkContiguous, rowsEvent, startEvent } from './testing/rows.ts';
@@ -96,8 +97,10 @@ describe.each(NATS_VERSIONS)('three nats-servers %s', (version) => {
     await leader.start();
     stop.abort();
     await writing;
+    // The restarted node may answer in the leader's place, which is an error. Any end that is returned must be the true one.
+    const facts = await eventually(() => streamFacts(bus, CLUSTER));
     const events: EventRead[] = [];
-    for await (const event of readEvents(bus, CLUSTER, { from: 1, to: Number.MAX_SAFE_INTEGER })) events.push(event);
+    for await (const event of readEvents(bus, CLUSTER, { from: 1, to: facts.lastSequence, facts })) events.push(event);
     expect(checkContiguous(events).last).toBeGreaterThanOrEqual(acknowledged);
     expect(opened).toBeGreaterThan(1);
   });
