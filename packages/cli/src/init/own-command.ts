@@ -5,8 +5,9 @@ import { SERVICE_FOLDERS } from '../target/service-folders.ts';
 import type { InitContext } from './init-context.ts';
 import type { InitPlan } from './plan-init.ts';
 
-/** Only the locale and the paths of programs are passed on. Other variables of etcd-ops and etcdctl would hide a mistake in the file. */
-const LAUNCHER_VARIABLES = /^(?:PATH|LANG|LANGUAGE|LC_\w+|ETCD_OPS_(?:TOOLS_DIR|SYSTEM_ROOT|NATS_SERVER))$/;
+/** Only the locale, the paths of programs and the tests' factor are passed on. Other variables would hide a mistake in the file. */
+const LAUNCHER_VARIABLES =
+  /^(?:PATH|LANG|LANGUAGE|LC_\w+|ETCD_OPS_(?:TOOLS_DIR|SYSTEM_ROOT|NATS_SERVER|TEST_TIMEOUT_FACTOR))$/;
 
 /** A command has failed, and the message is all that it printed. */
 export class CommandFailure extends Error {
