@@ -45,7 +45,7 @@ spec:
   names: { plural: widgets, kind: Widget }
   versions: [{ name: v1, served: true, storage: true, schema: { openAPIV3Schema: { type: object } } }]
 END
-kube-controller-manager --kubeconfig kubeconfig --service-account-private-key-file client.key --root-ca-file ca.crt --leader-elect=false \
+kube-controller-manager --kubeconfig kubeconfig --service-account-private-key-file accounts.key --root-ca-file ca.crt --leader-elect=false \
   --secure-port 0 --flex-volume-plugin-dir plugins --kube-api-qps 500 --kube-api-burst 1000 --pvclaimbinder-sync-period 1s 2>controllers.log &
 cat >shop-objects.yaml <<'END'
 apiVersion: v1
