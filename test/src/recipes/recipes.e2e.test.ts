@@ -26,6 +26,9 @@ const TESTED_ELSEWHERE = [
   /^docker compose /, // compose/compose.e2e.test.ts
 ];
 
+/** These tests run dozens of commands, which takes more than half of the tier's timeout on a busy machine. */
+const LONG = { timeout: 900_000 };
+
 function missing(): string | undefined {
   const reason = missingServers();
   if (reason !== undefined) return reason;
@@ -78,7 +81,7 @@ test.for(editions)('the tutorial in $language gets every key back', async ({ pat
   refreshPages(outcomes, commands);
 });
 
-test('the commands of the README and the common commands work as pasted', async (context) => {
+test('the commands of the README and the common commands work as pasted', LONG, async (context) => {
   const reason = missing();
   if (reason !== undefined) context.skip(reason);
   const all = ['README.md', 'test/src/recipes/common-commands.md'].flatMap((page) =>
@@ -105,7 +108,7 @@ const RUNBOOKS = [
 /** Commands with tests of their own: a table that refreshes, and a fleet. */
 const NOT_IN_RUNBOOKS = /members --(?:watch|nats)/;
 
-test.for(editions)('the runbooks in $language repair clusters as pasted', async ({ pathOf, locale }, context) => {
+test.for(editions)('the runbooks in $language repair clusters as pasted', LONG, async ({ pathOf, locale }, context) => {
   const reason = missing();
   if (reason !== undefined) context.skip(reason);
   const pages = RUNBOOKS.map((name) => {
