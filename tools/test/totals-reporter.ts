@@ -35,10 +35,9 @@ export class TotalsReporter implements Reporter {
   }
 
   onTestModuleEnd(module: TestModule): void {
-    const result = this.#resultOf(module);
-    this.#ended.set(module.id, result);
-    // A run that is ended for taking too long still reports what had failed.
-    if (result.failures.length > 0) writeTotals(this.#directory, { ...emptyTotals, files: [...this.#ended.values()] });
+    this.#ended.set(module.id, this.#resultOf(module));
+    // A run that is ended for taking too long still reports what had passed and failed.
+    writeTotals(this.#directory, { ...emptyTotals, files: [...this.#ended.values()] });
   }
 
   onTestRunEnd(modules: readonly TestModule[], unhandled: readonly SerializedError[], reason: TestRunEndReason): void {
