@@ -1,5 +1,6 @@
 import { EventEmitter } from 'node:events';
 import type { connect, NetConnectOpts, Socket } from 'node:net';
+import { useRealTimeouts } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { askAddresses, findListeningAddresses } from './ask-peers.ts';
 
@@ -16,6 +17,7 @@ const dial = (({ host = '' }: NetConnectOpts & { host?: string }): Socket => {
 }) as typeof connect;
 
 test('a peer that drops connections is not taken for a stopped one', async () => {
+  useRealTimeouts();
   const hosts = ['connect', 'econnrefused', 'timeout', 'ehostunreach'];
   const urls = hosts.map((host) => `http://${host}:2380`);
   expect([...(await askAddresses(urls, { dial })).values()]).toEqual(['listens', 'refuses', 'silent', 'silent']);
