@@ -29,7 +29,7 @@ export interface TestNats extends AsyncDisposable {
 }
 
 /** Without a limit, streams may reserve only three quarters of the free space, and tests would fail on a small disk. */
-export function jetstreamConfig(storeDir: string, storeBytesMax = 2 ** 50): string {
+export function jetstreamConfig(storeDir: string, storeBytesMax = 2 ** 44): string {
   return `jetstream { store_dir: ${JSON.stringify(storeDir)}, max_file_store: ${storeBytesMax} }`;
 }
 
