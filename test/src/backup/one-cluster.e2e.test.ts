@@ -1,5 +1,13 @@
 import { readRetentionRecords } from '@etcd-ops/core';
-import { eventually, initialClusterOf, missingServers, planMembers, startEtcd, tempDir } from '@etcd-ops/test-kit';
+import {
+  eventually,
+  initialClusterOf,
+  missingServers,
+  planMembers,
+  startEtcd,
+  tempDir,
+  useRealTimeouts,
+} from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import {
   connectTasks,
@@ -50,6 +58,8 @@ test('two clusters with one name: the second waits, takes over from a killed dae
   const { stdout: waiting } = await backups.run(['status', '--state-dir', scratch.file('b')]);
   expect(waiting).toContain('is in use by another daemon');
   expect(waiting).toMatch(/^CRITICAL .*: Changes are not captured: .*REPOSITORY_IN_USE/m);
+  // A single backup reports the refusal when its wait for the capture has run out.
+  useRealTimeouts();
   const once = await runCli([
     'snapshot',
     '--once',
