@@ -68,7 +68,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
   },
   flushing: {
     files: [
-      'packages/bus/src/events/flush-events.ts',
+      ...inFolder('packages/bus/src/events', 'flush-events stream-facts'),
       'services/uploader/src/durable-step.ts',
       ...inFolder('packages/cli/src', 'store/flush-captured store/request-flush target/find-capture'),
       ...inFolder(
