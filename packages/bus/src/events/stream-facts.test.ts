@@ -22,7 +22,7 @@ test.for([
   ['the leader', OF_LEADER],
   ['a single server', answer(240, undefined)],
 ] as const)('the first answer counts if it is that of %s', async ([, first]) => {
-  const bus = answering(60_000, first, answer(241, undefined));
+  const bus = answering(2_000, first, answer(241, undefined));
   expect(await streamFacts(bus, 'prod')).toMatchObject({ lastSequence: 240 });
 });
 
@@ -30,7 +30,7 @@ test.for([
   ['knows no leader', answer(103, undefined, 'n1', 'n2', 'n3')],
   ['follows another', answer(103, 'n2', 'n2', 'n3')],
 ] as const)('the end of a replica that %s is not taken for that of the stream', async ([, stale]) => {
-  expect(await streamFacts(answering(60_000, stale, OF_LEADER), 'prod')).toMatchObject({ lastSequence: 240 });
+  expect(await streamFacts(answering(2_000, stale, OF_LEADER), 'prod')).toMatchObject({ lastSequence: 240 });
   await expect(streamFacts(answering(1, stale), 'prod')).rejects.toMatchObject({
     code: 'BUS_UNREACHABLE',
     retriable: true,
