@@ -9,7 +9,8 @@ import { parseInitialCluster } from './initial-cluster.ts';
 import { computeMembership, memberByName } from './membership.ts';
 import { encodeRaftFiles, writeRaftFiles } from './raft-files.ts';
 import { decodeRaftSnapshot, readRaftSnapshot } from './raft-snapshot-reader.ts';
-import { FIRST_WAL_NAME, WAL_FILE_BYTES, WalEncoder } from './wal-format.ts';
+import { FIRST_WAL_NAME, WalEncoder } from './wal-format.ts';
+import { WAL_FILE_BYTES } from '../../base/wal-room.ts';
 import { decodeWal, readWal } from './testing/wal-reader.ts';
 
 describe.each(GOLDEN_CLUSTERS)('raft files of $file', ({ file, token, member, initialCluster }) => {

@@ -1,8 +1,6 @@
 import { crc32c } from '../../base/crc32c.ts';
 import { ProtoWriter } from './proto-writer.ts';
 
-/** Size to which etcd preallocates a segment (64 * 1000 * 1000; etcd server/storage/wal). */
-export const WAL_FILE_BYTES = 64_000_000;
 /** The name of the first segment: sequence 0, first raft index 0. */
 export const FIRST_WAL_NAME = '0000000000000000-0000000000000000.wal';
 export const WAL_LENGTH_FIELD_BYTES = 8;

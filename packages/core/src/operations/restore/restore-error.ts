@@ -1,6 +1,6 @@
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
 import { isDiskFull } from '../../base/scratch-directory.ts';
-import { WAL_FILE_BYTES } from '../../formats/datadir/wal-format.ts';
+import { WAL_FILE_BYTES } from '../../base/wal-room.ts';
 import type { DatabaseOutcome } from './history/keep-history.ts';
 
 const MB = 1_000_000;
