@@ -176,6 +176,7 @@ export { hasPossiblePort } from './base/endpoint-port.ts';
 export { exitProcess } from './base/exit-process.ts';
 export { makeDirectories, makeDirectoriesSync } from './base/make-directories.ts';
 export { machineId, placeOfPids, processStart, UNKNOWN_START } from './base/process-start.ts';
+export { holdsEtcd } from './base/etcd-disk.ts';
 export { nearestName } from './base/nearest-name.ts';
 export { displacedFolder } from './repository/keys/displaced-key.ts';
 export { explainFullDisk, isDiskFull, makeScratch, type ScratchDirectory } from './base/scratch-directory.ts';

@@ -1,0 +1,123 @@
+// Tells which disks of this host an etcd uses. "no" lifts safeguards, so it needs a full view: either this process sees
+// all others, or `init` has recorded etcd's folders, and etcd still uses them.
+import { statSync } from 'node:fs';
+import { monotonicMs } from './clock.ts';
+import { readEtcdLocks, type EtcdLocks } from './etcd-locks.ts';
+import {
+  hostPath,
+  isLayered,
+  mountAt,
+  readHostFile,
+  readMounts,
+  resolveLinks,
+  wholeDisksOf,
+  type Mount,
+} from './mounts.ts';
+
+/** The data directories of k3s, of RKE2, and of kubeadm and the distributions' packages. */
+export const USUAL_DATA_DIRS = ['/var/lib/rancher/k3s/server/db', '/var/lib/rancher/rke2/server/db', '/var/lib/etcd'];
+/** A read of the list of locks holds up all locking for a moment, so its result is kept this long. */
+const SURVEY_MS = 10_000;
+
+type Answer = 'yes' | 'no' | 'unknown';
+type FileSystem = Pick<Mount, 'device' | 'type'>;
+
+/** Where a member keeps its files, in this host's paths and without links. */
+export interface EtcdFolders {
+  dataDir: string;
+  walDir: string;
+}
+
+interface Survey {
+  root: string;
+  atMs: number;
+  mounts: Mount[];
+  certain: FileSystem[];
+  /** An etcd may use these, or may come back to them. */
+  possible: FileSystem[];
+  /** All that were ever certain, because an etcd that restarts holds no lock. */
+  seen: Map<string, FileSystem>;
+  isComplete: boolean;
+}
+
+let recorded: readonly EtcdFolders[] | undefined;
+let latest: Survey | undefined;
+
+/** Tells this process what `init` has recorded. An empty list says that no member runs on this host. */
+export function noteEtcdFolders(folders: readonly EtcdFolders[] | undefined): void {
+  recorded = folders;
+  if (latest !== undefined) latest.atMs = -Infinity;
+}
+
+/** Tells whether the file system of a path holds the data or the WAL of an etcd. The path need not exist yet. */
+export function holdsEtcd(path: string): Answer {
+  const survey = currentSurvey();
+  return judge(mountAt(resolveLinks(path), survey.mounts), survey, (device) => [device]);
+}
+
+/** Tells whether an open file competes with an etcd for a disk's time, as all partitions and volumes of that disk do. */
+export function sharesDeviceWithEtcd({ fd }: { fd: number }): Answer {
+  const survey = currentSurvey();
+  const id = /^mnt_id:\s*(\d+)/m.exec(readHostFile(`/proc/self/fdinfo/${fd}`) ?? '')?.[1];
+  const mount = survey.mounts.find((one) => one.id === id);
+  return judge(mount, survey, (device) => wholeDisksOf(device, survey.mounts));
+}
+
+function judge(own: FileSystem | undefined, survey: Survey, partsOf: (device: string) => string[] | undefined): Answer {
+  const overlaps = (other: FileSystem): boolean | undefined => {
+    if (own?.device === other.device) return true;
+    if (own === undefined || isLayered(own) || isLayered(other)) return undefined;
+    const [ours, theirs] = [partsOf(own.device), partsOf(other.device)];
+    return ours && theirs?.some((part) => ours.includes(part));
+  };
+  if (survey.certain.some(overlaps)) return 'yes';
+  return survey.isComplete && survey.possible.every((other) => overlaps(other) === false) ? 'no' : 'unknown';
+}
+
+/** Tells whether recorded folders are still in use. A move to another disk may leave a copy, but no lock. */
+export function isInUse({ dataDir, walDir }: EtcdFolders, mounts: Mount[], locks: EtcdLocks | undefined): boolean {
+  if (!mayExist(dataDir) || !mayExist(walDir)) return false;
+  const device = mountAt(resolveLinks(walDir), mounts)?.device;
+  return locks === undefined || device === undefined || locks.possibleWals.includes(device);
+}
+
+/** Below a closed folder, anything may exist. */
+function mayExist(path: string): boolean {
+  try {
+    return statSync(path).isDirectory();
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'EACCES';
+  }
+}
+
+function currentSurvey(): Survey {
+  if (latest?.root !== hostPath('/')) latest = takeSurvey(new Map());
+  else if (monotonicMs() - latest.atMs >= SURVEY_MS) latest = takeSurvey(latest.seen);
+  return latest;
+}
+
+function takeSurvey(seen: Survey['seen']): Survey {
+  const [mounts, locks] = [readMounts(), readEtcdLocks()];
+  const at = (path: string): FileSystem | [] => mountAt(resolveLinks(path), mounts) ?? [];
+  const ofFolders = ({ dataDir, walDir }: EtcdFolders): FileSystem[] => [dataDir, walDir].flatMap(at);
+  const ofDevice = (device: string, among: Mount[]): FileSystem =>
+    among.find((mount) => mount.device === device) ?? { device, type: '' };
+  const inUse = recorded?.filter((folders) => isInUse(folders, mounts, locks)) ?? [];
+  const running = locks?.databases.map(({ pid, device }) => ofDevice(device, readMounts(pid))) ?? [];
+  const certain = [...inUse.flatMap(ofFolders), ...running];
+  for (const one of certain) seen.set(one.device, one);
+  const isRecordCurrent = inUse.length === recorded?.length;
+  const possible = [
+    ...seen.values(),
+    ...(recorded ?? []).flatMap(ofFolders),
+    ...(locks?.likelyWals ?? []).map((device) => ofDevice(device, mounts)),
+    ...(inUse.length > 0 ? [] : USUAL_DATA_DIRS.filter((path) => mayExist(hostPath(path))).flatMap(at)),
+  ];
+  const isComplete = locks !== undefined && (isRecordCurrent || seesAllProcesses());
+  return { root: hostPath('/'), atMs: monotonicMs(), mounts, certain, possible, seen, isComplete };
+}
+
+/** The kernel's own threads show neither in a container nor under `hidepid`. */
+export function seesAllProcesses(): boolean {
+  return readHostFile('/proc/2/comm') === 'kthreadd';
+}

@@ -1,0 +1,108 @@
+// Reads what Linux tells of file systems in /proc and /sys. That works below closed folders, and never waits for a share that hangs.
+import { readdirSync, readFileSync, realpathSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+
+/** These lie on other file systems or on a pool of disks, which their device number does not reveal. */
+const LAYERED_TYPES = new Set(['overlay', 'fuse.fuse-overlayfs', 'fuseblk', 'ecryptfs', 'zfs', 'btrfs', 'bcachefs']);
+
+export interface Mount {
+  id: string;
+  parentId: string;
+  /** All mounts of one file system have the same `major:minor`. */
+  device: string;
+  /** The folder of the file system that is shown at `point`. */
+  root: string;
+  point: string;
+  type: string;
+}
+
+/** Prefixes a path with ETCD_OPS_SYSTEM_ROOT, which hides what this host has installed. */
+export function hostPath(path: string): string {
+  // oxlint-disable-next-line node/no-process-env -- the disks belong to the host, and not to the settings of a cluster
+  return join(process.env['ETCD_OPS_SYSTEM_ROOT'] ?? '', path);
+}
+
+export function readHostFile(path: string): string | undefined {
+  try {
+    return readFileSync(hostPath(path), 'utf8').trimEnd();
+  } catch {
+    return undefined;
+  }
+}
+
+/** Lists the mounts that a process sees (proc_pid_mountinfo(5)). Other systems than Linux have none. */
+export function readMounts(pid = 'self'): Mount[] {
+  const lines = (readHostFile(`/proc/${pid}/mountinfo`) ?? '').matchAll(/^(\d+) (\d+) (\S+) (\S+) (\S+) .*? - (\S+)/gm);
+  return [...lines].map(([, id, parentId, device, root, point, type]) => ({
+    id: id!,
+    parentId: parentId!,
+    device: device!,
+    root: decodeOctal(root!),
+    point: decodeOctal(point!),
+    type: type!,
+  }));
+}
+
+function decodeOctal(text: string): string {
+  return text.replaceAll(/\\([0-7]{3})/g, (_, code: string) => String.fromCodePoint(Number.parseInt(code, 8)));
+}
+
+export function isWithin(path: string, folder: string): boolean {
+  return join(path, '/').startsWith(join(folder, '/'));
+}
+
+/** Finds the mount of a path without links. A mount hides the deeper mounts of its parent. */
+export function mountAt(path: string, mounts: readonly Mount[]): Mount | undefined {
+  const around = mounts
+    .filter(({ point }) => isWithin(path, point))
+    .toSorted((left, right) => left.point.length - right.point.length);
+  const descend = (mount: Mount): Mount => {
+    const child = around.find((other) => other !== mount && other.parentId === mount.id);
+    return child === undefined ? mount : descend(child);
+  };
+  return around[0] && descend(around[0]);
+}
+
+/** Resolves the links of a path, as far as it exists and may be entered. */
+export function resolveLinks(path: string): string {
+  try {
+    return realpathSync.native(path);
+  } catch {
+    const parent = dirname(resolve(path));
+    return parent === path ? path : join(resolveLinks(parent), basename(path));
+  }
+}
+
+export function isLayered({ type }: Pick<Mount, 'type'>): boolean {
+  return LAYERED_TYPES.has(type);
+}
+
+/** Returns the whole disks below a partition, a volume, an array or a loop device. It is undefined where /sys does not tell. */
+export function wholeDisksOf(device: string, mounts: readonly Mount[], above: string[] = []): string[] | undefined {
+  // The major number 0 is that of file systems without a block device, such as NFS and tmpfs.
+  if (device.startsWith('0:')) return [device];
+  // The file of a loop device may be hidden by that device's own mount.
+  if (above.includes(device)) return undefined;
+  const disks = lowerDevicesOf(device, mounts)?.map((lower) =>
+    lower === undefined ? undefined : wholeDisksOf(lower, mounts, [...above, device]),
+  );
+  if (disks?.length === 0) return [device];
+  return disks?.every((list) => list !== undefined) ? disks.flat() : undefined;
+}
+
+function lowerDevicesOf(device: string, mounts: readonly Mount[]): (string | undefined)[] | undefined {
+  const folder = `/sys/dev/block/${device}`;
+  const image = readHostFile(`${folder}/loop/backing_file`);
+  if (image !== undefined) {
+    const mount = mountAt(image, mounts);
+    return mount === undefined || isLayered(mount) ? undefined : [mount.device];
+  }
+  try {
+    if (readHostFile(`${folder}/partition`) === undefined) {
+      return readdirSync(hostPath(`${folder}/slaves`)).map((name) => readHostFile(`${folder}/slaves/${name}/dev`));
+    }
+    return [readFileSync(join(realpathSync(hostPath(folder)), '../dev'), 'utf8').trim()];
+  } catch {
+    return undefined;
+  }
+}
