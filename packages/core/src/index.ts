@@ -214,6 +214,7 @@ export {
   sentWarningsOn,
   Warning,
   type SentWarnings,
+  type SeenRevision,
   type UnstoredChanges,
   type WarningFacts,
   type WarningId,
@@ -360,11 +361,13 @@ export {
   readWriters,
   removeOldWriters,
   renewalDueMs,
+  storingMs,
   type ListedWriter,
   type WriterEntry,
 } from './repository/writers/read-writers.ts';
 export {
   findStandbys,
+  type StandbyRecord,
   type Standbys,
   probeWriting,
   readStandbys,

@@ -51,3 +51,4 @@ export { compareStoredEnd } from './fence/stored-end.ts';
 export { readFenceProblems, readHostFilesProblems } from './run/host-problems.ts';
 export { sealControlPlaneFiles } from './run/control-plane-files.ts';
 export { readSealedFiles, renewSealedFiles } from './run/sealed-files.ts';
+export { UnflushedMark } from './run/unflushed-mark.ts';

@@ -13,7 +13,7 @@ export interface WriterOfCluster {
   seenAtMs: number;
   cluster: Pick<
     WriterFacts,
-    'clusterId' | 'timeline' | 'members' | 'formerMembers' | 'auth' | 'headRevision' | 'silentMs' | 'isRemoved'
+    'clusterId' | 'timeline' | 'members' | 'formerMembers' | 'auth' | 'headRevision' | 'silentMs' | 'due' | 'isRemoved'
   >;
 }
 
@@ -28,6 +28,7 @@ export function writerFacts(spec: ClusterSpec, { writer, isAlone, seenAtMs, clus
     ...(machine === undefined ? {} : { machine }),
     ...(own && { process: own }),
     endpoints: spec.endpoints,
+    deltaPeriodMs: spec.snapshots.deltaPeriodMs,
     ...cluster,
     seenAt: new Date(seenAtMs).toISOString(),
   };

@@ -19,6 +19,14 @@ const storedConfiguration = (unpack: string[] | undefined, say: Surface): string
     ? '这些备份中没有当时的主机文件，请使用你自己保存的配置。'
     : `持有能打开主机文件的密钥时，可用 ${say.command('restore', '--files-to', 'files', ...unpack)} 解出当时的配置。`;
 
+const backupsEnd = ({ revision, endAt }: { revision: number; endAt?: string }): string =>
+  `备份止于 revision ${revision}${endAt === undefined ? '' : `（${endAt}）`}`;
+
+const howToStore = ({ hosts = [] }: { hosts?: string[] }): string =>
+  hosts.length === 0
+    ? '请保留 NATS 的数据，让 etcd-ops 的各项服务运行'
+    : `请保留 ${hosts.join('、')} 上的状态目录，在那里运行 etcd-ops 服务（无需 etcd）`;
+
 const megabytes = (bytes: number): string =>
   `${(bytes / 1e6).toLocaleString('en-US', { maximumFractionDigits: bytes < 1e6 ? 3 : 1 })} MB`;
 
@@ -49,17 +57,30 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>, say: 
     `备份中还有更新的内容：${later(facts)}${facts.unusable === '' ? '' : `：${facts.unusable}`}。`,
   newerHidden: ({ timeline, revision }, say) =>
     `还有更新的备份：bucket 的历史版本中，已被删除的备份到达时间线 ${timeline} 的 revision ${revision}。读取方法见 ${say.command('check')}。`,
-  changesNotStored: ({ timeline, revision, captured, reason }, say) => {
+  changesNotStored: (facts, say) => {
+    const { timeline, revision, captured, reached, isPaused, reason, hosts = [] } = facts;
+    const place = hosts.length === 0 ? 'NATS 中' : `${hosts.join(' 或 ')} 上`;
+    const remedy = `变更可能仍在 ${place}等待，也可能只存在于 etcd 自己的数据中。要取回它们，${howToStore(facts)}，排除 ${say.command('status')} 报告的故障，然后重新执行。`;
+    if (reached !== undefined) {
+      return `缺少最新的变更：etcd 在 ${reached.at} 已到达 revision ${reached.revision}，而${backupsEnd(facts)}${reason && `；原因：${reason}`}。${remedy}`;
+    }
+    if (isPaused === true) return `可能缺少最新的变更：捕获已暂停（${reason}），${backupsEnd(facts)}。${remedy}`;
     const missing =
       captured === undefined
         ? `可能缺少最新的变更：revision ${revision} 之后捕获的内容`
         : captured.timeline === timeline
           ? `缺少最新的变更：revision ${revision + 1} 至 ${captured.revision} 已被捕获，但`
           : `缺少最新的变更：时间线 ${captured.timeline} 已捕获到 revision ${captured.revision}，但`;
-    return `${missing}尚未写入存储（${reason}）。要取回它们，请保留 NATS 的数据，排除 ${say.command('status')} 报告的 uploader 或存储故障，然后重新执行。`;
+    return `${missing}尚未写入存储（${reason}）。要取回它们，${howToStore(facts)}，排除 ${say.command('status')} 报告的 uploader 或存储故障，然后重新执行。`;
   },
-  writerUnreachable: ({ cluster, place, reason }) =>
-    `${cluster} 最新的变更可能仍在 ${place} 中等待，因而不在此结果中（${reason}）。守护进程或多集群服务恢复运行后会保存它们。`,
+  writerUnreachable: ({ cluster, place, reason, heard }) =>
+    `${cluster} 最新的变更可能仍在 ${place} 中等待，因而不在此结果中（${reason}）。守护进程或多集群服务恢复运行后会保存它们。${heard === undefined ? '' : `${heard.host} 上的守护进程最后一次活动是在 ${heard.at}。`}`,
+  writerSilent: (facts) =>
+    `${facts.heard.host} 上的守护进程最后一次活动是在 ${facts.heard.at}，${backupsEnd(facts)}。之后的变更可能仍在等待，因而不在此结果中。要取回它们，${howToStore(facts)}，然后重新执行。`,
+  writerNotAsked: (facts) =>
+    `${facts.heard.host} 上的守护进程最后一次活动是在 ${facts.heard.at}，当时 etcd 位于 revision ${facts.reached.revision}。若它此后已停止，${howToStore(facts)}，然后重新执行以取得之后的变更。`,
+  writerWithoutEtcd: (facts) =>
+    `${facts.heard.host} 上的守护进程最后一次得到 etcd 的应答是在 ${facts.heard.at}，早于它自己的重启；${backupsEnd(facts)}。若 etcd 在该守护进程停止期间接受过写入，这些写入只存在于 etcd 自己的数据中。`,
   timeInFuture: ({ time }) =>
     `【该时间在未来】${time} 尚未到来，因此该状态含有最新的变更，包括你想撤销的那些。请检查日期与时区。`,
   clocksDiffer: ({ host, aheadSeconds }) =>

@@ -21,6 +21,7 @@ import {
   type Warning,
 } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
+import { readDaemonRecords } from '../moment/daemon-records.ts';
 import { resolveMoment } from '../moment/resolve-moment.ts';
 import { DirectoryStates } from '../recover/directory-states.ts';
 import { originOf, readBackupWriters, type BackupOrigin } from '../restore/backup-origin.ts';
@@ -266,16 +267,17 @@ async function planRestoring(wanted: EnsureRestore, states: DirectoryStates, sig
   if (newest === undefined) throw nothingToRestore(wanted, notes);
   // Refuses to restore less than was captured, unless the request allows it.
   const to = wantedMoment(request);
-  const options = { allowOlder: request.allowOlder, signal };
+  const records = await readDaemonRecords({ store: backups.store, inventory }, signal);
+  const options = { allowOlder: request.allowOlder, records, signal };
   const plan =
     backups.kind === 'foreign' ? planRestore(inventory, to, options) : (await resolveMoment(backups, to, options)).plan;
-  const writers = await readBackupWriters(backups.store, inventory, signal);
+  const { writers } = records;
   if (!request.allowOtherCluster && request.timeline === undefined) refuseForeignBackups(plan, writers, members);
   return {
     ...wanted,
     ...(wantsNewest && loss !== undefined && { request: { ...request, timeline: plan.timeline } }),
     ...(salvaged && { salvaged }),
-    warnings: [...notes, ...plan.warnings],
+    warnings: [...notes, ...plan.warnings.filter(({ id }) => id !== 'writerNotAsked')],
     origin: backups.kind === 'repository' ? originOf(plan, writers) : undefined,
   };
 }

@@ -123,11 +123,11 @@ async function awaitTime(mirror: LoadedMirror, timeMs: number): Promise<Resolved
 
 /** Whether the backups end before the wanted time, although the source went on, or its daemon cannot tell. */
 async function mayLackChanges({ plan, backups }: ResolvedMoment, mirror: LoadedMirror): Promise<boolean> {
-  const { store, inventory, unstored } = backups;
+  const { store, inventory } = backups;
   const isAfterEnd = plan.warnings.some(({ id }) => id === 'timeAfterLastCapture' || id === 'newerTimelineTooYoung');
   if (!isAfterEnd || !isNewestState(plan, inventory)) return false;
   const live = await mirror.source.liveHead(mirror.target.checkpoint!);
-  if (live === undefined && unstoredWarnings(inventory, unstored).length > 0) return true;
+  if (live === undefined && unstoredWarnings(backups).length > 0) return true;
   const writer = writerOf(await readBackupWriters(store, inventory, mirror.signal), plan.timeline);
   if ((writer?.record.headRevision ?? 0) > plan.revision) return true;
   return live !== undefined && (live.timeline - plan.timeline || live.revision - plan.revision) > 0;

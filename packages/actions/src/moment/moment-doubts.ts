@@ -1,23 +1,25 @@
-import { skewAt, Warning, type Inventory, type RestorePlan, type WarningId, type WriterEntry } from '@etcd-ops/core';
+import { skewAt, Warning, type Inventory, type RestorePlan, type WarningId } from '@etcd-ops/core';
 import { isInFuture } from '@etcd-ops/texts';
 import { alarmPins } from '../health/backups/alarm-pins.ts';
 import { DELETION_ALARM_MS } from '../health/health-limits.ts';
-import { readBackupWriters } from '../restore/backup-origin.ts';
 import type { WantedMoment } from '../restore/restore-request.ts';
+import { readDaemonRecords, type DaemonRecords } from './daemon-records.ts';
 import type { ListedBackups } from './listed-backups.ts';
 import { dependsOnLater, unstoredWarnings } from './unstored-changes.ts';
 
 const DOUBTS: readonly WarningId[] = [
   'changesNotStored',
   'writerUnreachable',
+  'writerSilent',
+  'writerWithoutEtcd',
   'timeInFuture',
   'clocksDiffer',
   'afterDeletion',
 ];
 
 export interface DoubtOptions {
-  /** The writer records, if the caller has read them. Only a time needs them. */
-  writers?: readonly WriterEntry[];
+  /** The records of the daemons, if the caller has read them. */
+  records?: DaemonRecords;
   nowMs?: number | undefined;
   signal?: AbortSignal | undefined;
 }
@@ -30,24 +32,34 @@ export function isMomentDoubt({ id }: Warning): boolean {
 
 /** Returns the reasons why the state that was `found` for a moment may not be the one that the user means. */
 export async function momentDoubts(
-  { store, inventory, unstored }: ListedBackups,
+  backups: ListedBackups,
   to: WantedMoment,
   found: State,
-  { writers, nowMs = Date.now(), signal }: DoubtOptions = {},
+  { records: given, nowMs = Date.now(), signal }: DoubtOptions = {},
 ): Promise<Warning[]> {
-  const doubts: Warning[] = unstoredWarnings(inventory, unstored).filter(({ facts }) =>
+  // A revision or a name says exactly which state is meant, also after an accident.
+  if (to.kind === 'revision' || to.kind === 'snapshot') return [];
+  const { inventory } = backups;
+  const records = given ?? (await readDaemonRecords(backups, signal));
+  const isPast = to.kind === 'time' && to.timeMs <= unchangedUntilMs(found, records);
+  const doubts: Warning[] = unstoredWarnings(backups, isPast ? undefined : records, nowMs).filter(({ facts }) =>
     dependsOnLater(to, found, facts),
   );
   if (to.kind === 'time') {
     if (isInFuture(to.timeMs, nowMs)) {
       doubts.push(new Warning('timeInFuture', { time: new Date(to.timeMs).toISOString() }));
     }
-    const skew = skewAt(writers ?? (await readBackupWriters(store, inventory, signal)), to.timeMs);
+    const skew = skewAt(records.writers, to.timeMs);
     if (skew !== undefined) doubts.push(new Warning('clocksDiffer', skew));
   }
-  // A revision or a name says exactly which state is meant, also after an accident.
   if (to.kind === 'time' || to.kind === 'latest') doubts.push(...deletionWarnings(inventory, found, nowMs));
   return doubts;
+}
+
+/** Returns the last time at which etcd is known to have been in a state. */
+function unchangedUntilMs({ timeline, revision, latestObservedMs = 0 }: State, { writers }: DaemonRecords): number {
+  const inState = writers.filter(({ record }) => record.timeline === timeline && record.headRevision === revision);
+  return Math.max(latestObservedMs, ...inState.map(({ record }) => Date.parse(record.seenAt)));
 }
 
 /**

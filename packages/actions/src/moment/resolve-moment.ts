@@ -1,5 +1,12 @@
-import { planRestoreFrom, type RestorePlan, type UnstoredChanges } from '@etcd-ops/core';
+import {
+  isEtcdOpsError,
+  planRestoreFrom,
+  restorableRanges,
+  type RestorePlan,
+  type UnstoredChanges,
+} from '@etcd-ops/core';
 import type { WantedMoment } from '../restore/restore-request.ts';
+import { readDaemonRecords } from './daemon-records.ts';
 import type { ListedBackups } from './listed-backups.ts';
 import { momentDoubts, type DoubtOptions } from './moment-doubts.ts';
 import { settleMoment, type SettledMoment } from './settle-moment.ts';
@@ -40,7 +47,7 @@ export async function resolveMoment(
   options: DoubtOptions & { allowOlder?: boolean | undefined } = {},
 ): Promise<ResolvedMoment> {
   const backups = 'list' in source ? await listBackups(source, to) : source;
-  const { store, inventory, identities, unstored } = backups;
+  const { store, inventory, identities } = backups;
   const { signal, allowOlder } = options;
   try {
     const settled = await settleMoment(store, inventory, to, { identities, signal });
@@ -48,6 +55,11 @@ export async function resolveMoment(
     const doubts = await momentDoubts(backups, to, plan, options);
     return { ...settled, backups, plan: { ...plan, warnings: [...doubts, ...plan.warnings] } };
   } catch (error) {
-    throw explainByUnstored(error, unstoredWarnings(inventory, unstored));
+    if (!isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE')) throw error;
+    const end = restorableRanges(inventory).at(-1);
+    // What the backups lack at their end explains no revision before it.
+    const isEarlier = to.kind === 'revision' && to.revision <= (end?.to ?? 0);
+    const records = isEarlier ? undefined : (options.records ?? (await readDaemonRecords(backups, signal)));
+    throw explainByUnstored(error, unstoredWarnings(backups, records, options.nowMs));
   }
 }

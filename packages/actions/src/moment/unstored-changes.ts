@@ -1,35 +1,58 @@
-import {
-  EtcdOpsError,
-  type Inventory,
-  isEtcdOpsError,
-  restorableRanges,
-  type UnstoredChanges,
-  Warning,
-} from '@etcd-ops/core';
+import { hostname } from 'node:os';
+import { EtcdOpsError, isEtcdOpsError, restorableRanges, Warning } from '@etcd-ops/core';
 import { warningTexts } from '@etcd-ops/texts';
 import type { WantedMoment } from '../restore/restore-request.ts';
+import { compareWithEnd, type DaemonRecords } from './daemon-records.ts';
+import type { ListedBackups } from './listed-backups.ts';
+
+type Lack = Warning<'changesNotStored' | 'writerUnreachable' | 'writerSilent' | 'writerNotAsked' | 'writerWithoutEtcd'>;
 
 /**
- * Says what the listed backups lack after a flush has failed. They lack nothing if the delta has arrived since, if a full snapshot has
- * the changes, or if only TTLs of leases were waiting.
+ * Says what the listed backups lack at their end, by the result of the flush and the records of the daemons. Where that
+ * is unknown, it says when the daemon was last heard. After a failed flush they lack nothing if the delta has arrived
+ * since, if a full snapshot has the changes, or if only TTLs of leases were waiting.
  */
 export function unstoredWarnings(
-  inventory: Inventory,
-  unstored: UnstoredChanges | undefined,
-): Warning<'changesNotStored' | 'writerUnreachable'>[] {
-  const end = unstored && restorableRanges(inventory).at(-1);
-  if (unstored === undefined || end === undefined) return [];
-  const { timeline, to: revision } = end;
-  const { captured, unreachable: place, reason } = unstored;
-  if (place !== undefined) {
-    return [new Warning('writerUnreachable', { cluster: inventory.cluster, place, reason, timeline, revision })];
+  { inventory, unstored, isUnasked }: Pick<ListedBackups, 'inventory' | 'unstored' | 'isUnasked'>,
+  records: DaemonRecords = { writers: [], standbys: [] },
+  nowMs = Date.now(),
+): Lack[] {
+  const range = restorableRanges(inventory).at(-1);
+  if (range === undefined) return [];
+  const { timeline, to: revision, toTimeMs } = range;
+  const { reached: recorded, hosts, last } = compareWithEnd(records, range, nowMs);
+  const end = { timeline, revision, hosts, ...(toTimeMs !== undefined && { endAt: new Date(toTimeMs).toISOString() }) };
+  const isOutdated = unstored?.leftAt !== undefined && last !== undefined && last.seen.at > unstored.leftAt;
+  const flush = isOutdated ? undefined : unstored;
+  const { reached: reported, unreachable: place, captured, isPaused = false, reason = '' } = flush ?? {};
+  const isCapturedAhead = captured !== undefined && (captured.timeline - timeline || captured.revision - revision) > 0;
+  // What was captured says more than an older answer of etcd.
+  const knownTo = !isCapturedAhead ? revision : captured.timeline === timeline ? captured.revision - 1 : Infinity;
+  const reached = [reported, recorded].find((one) => one !== undefined && one.revision > knownTo);
+  const hasFailed = flush !== undefined && place === undefined && captured === undefined;
+  const lacks: Lack[] = [];
+  if (reached !== undefined || isCapturedAhead || isPaused || hasFailed) {
+    const known = { ...(captured && { captured }), ...(reached && { reached }), ...(isPaused && { isPaused }) };
+    lacks.push(new Warning('changesNotStored', { ...end, ...known, reason: place === undefined ? reason : '' }));
   }
-  if (captured !== undefined && (captured.timeline - timeline || captured.revision - revision) <= 0) return [];
-  return [new Warning('changesNotStored', { ...unstored, timeline, revision })];
+  if (place !== undefined) {
+    const heard = last && { heard: last.heard };
+    lacks.push(new Warning('writerUnreachable', { ...end, ...heard, cluster: inventory.cluster, place, reason }));
+  }
+  if (lacks.length > 0 || last === undefined) return lacks;
+  const { state, heard, seen } = last;
+  // After an outage of the store, the daemon of this host answers a flush before it renews its record.
+  const hasAnswered = isUnasked === false && hosts[0] === hostname();
+  if (state === 'silent' && !hasAnswered) return [new Warning('writerSilent', { ...end, heard })];
+  if (state === 'restarted') return [new Warning('writerWithoutEtcd', { ...end, heard: { ...heard, at: seen.at } })];
+  return state === 'running' && isUnasked === true
+    ? [new Warning('writerNotAsked', { ...end, heard, reached: seen })]
+    : [];
 }
 
 /** Gives the refusal of a moment beyond the backups the remedy that gets the missing changes. */
-export function explainByUnstored(error: unknown, [warning]: readonly Warning[]): unknown {
+export function explainByUnstored(error: unknown, warnings: readonly Warning[]): unknown {
+  const warning = warnings.find(({ id }) => id !== 'writerNotAsked' && id !== 'writerWithoutEtcd');
   if (warning === undefined || !isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE')) return error;
   const { code, message, facts } = error;
   return EtcdOpsError.relayed(code, { message, facts, remedy: (say) => warningTexts(warning, say) });

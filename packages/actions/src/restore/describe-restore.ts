@@ -61,6 +61,9 @@ export function describeRestore(
 const NOTES: readonly WarningId[] = [
   'raftTermFalls',
   'writerUnreachable',
+  'writerSilent',
+  'writerNotAsked',
+  'writerWithoutEtcd',
   'encryptionKeysUnchecked',
   'encryptionKeysUnread',
   'kubernetesSearchFailed',

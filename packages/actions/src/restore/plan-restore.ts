@@ -29,11 +29,12 @@ import {
   type SafeBump,
 } from '@etcd-ops/core';
 import type { BeforeDelete } from '@etcd-ops/undo/deletions';
+import { readDaemonRecords } from '../moment/daemon-records.ts';
 import { resolveMoment } from '../moment/resolve-moment.ts';
 import { isBeforeDelete, settleMoment } from '../moment/settle-moment.ts';
 import { refuseHiddenNewer } from '../versions/refuse-hidden-newer.ts';
 import { adoptRepository } from './adopted-repository.ts';
-import { originOf, readBackupWriters, type BackupOrigin } from './backup-origin.ts';
+import { originOf, type BackupOrigin } from './backup-origin.ts';
 import { formerNameLines } from './former-name.ts';
 import { refuseOpenLoss } from './open-loss.ts';
 import { settleChanges, type StateChanges } from './restore-changes.ts';
@@ -123,8 +124,9 @@ async function planFromRepository(
 ): Promise<RestoreSource> {
   const { store, inventory, identities } = backups;
   if (to.kind === 'latest' && to.timeline === undefined) refuseOpenLoss(inventory);
-  const writers = await readBackupWriters(store, inventory, signal);
-  const resolving = { allowOlder, writers, nowMs, signal };
+  const daemons = await readDaemonRecords(backups, signal);
+  const { writers } = daemons;
+  const resolving = { allowOlder, records: daemons, nowMs, signal };
   const { restoreTo, beforeDelete, plan: found } = await resolveMoment(backups, to, resolving);
   const hidden =
     to.kind === 'latest'

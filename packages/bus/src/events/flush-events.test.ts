@@ -9,7 +9,12 @@ import { flushEvents, isStored, type FlushOptions } from './flush-events.ts';
 useRealTimeouts();
 
 const POSITION = { sequence: 4, timeline: 1, revision: 10 };
-const STREAM = { lastSequence: 9, firstStoredAt: '2026-01-01T10:00:00Z', lastStoredAt: '2026-01-01T10:30:00Z' };
+const STREAM = {
+  firstSequence: 5,
+  lastSequence: 9,
+  firstStoredAt: '2026-01-01T10:00:00Z',
+  lastStoredAt: '2026-01-01T10:30:00Z',
+};
 
 test.each([
   ['09:58:00', true],
@@ -84,7 +89,7 @@ async function flush({ messages = 5, answers = ['accepted'], before, after, isOp
     if (messages instanceof Error) throw messages;
     return {
       config: {},
-      state: { messages, last_seq: 9, first_ts: STREAM.firstStoredAt, last_ts: STREAM.lastStoredAt },
+      state: { messages, first_seq: 5, last_seq: 9, first_ts: STREAM.firstStoredAt, last_ts: STREAM.lastStoredAt },
     };
   };
   const publish = async (_: string, body: string) => ({ duplicate: answer(body) === 'duplicate' });
@@ -156,6 +161,28 @@ test.for([
   [{ revision: 20, at: '2026-01-01T10:31:00Z' }, undefined],
 ])('after the report %j of the watcher, the stream is known to end at %j', async ([capture, captured]) => {
   expect((await flush({ before: { owner: { capture } } })).unstored).toEqual({ reason: TIMED_OUT, captured });
+});
+
+test('dropped changes are not stored, although the delta task has succeeded', async () => {
+  const before = { position: { ...POSITION, sequence: 3 } };
+  const options = { upTo: { kind: 'time', timeMs: 0 } };
+  const { unstored } = await flush({ before, after: { done: { ok: true } }, options });
+  expect(unstored).toEqual({ reason: expect.stringContaining('dropped') });
+});
+
+const failing = (code: string) => ({ watching: false, failingSince: 'then', failure: { code, message: code } });
+
+test.for<[string, object, number, object?]>([
+  ['a pause', failing('DISK_FAILED'), 10, { reason: 'DISK_FAILED', isPaused: true }],
+  ['a pause that is over', { ...failing('DISK_FAILED'), watching: true }, 10],
+  ['the loss of etcd after a pause', failing('ETCD_UNREACHABLE'), 11, { reason: 'ETCD_UNREACHABLE' }],
+  ['the loss of etcd alone', failing('ETCD_UNREACHABLE'), 10],
+  ['a busy watch', { watching: true, lagMs: 900 }, 11],
+  ['a watch that is stuck', { watching: true, lagMs: 11_000 }, 11, { reason: 'the capture is behind etcd' }],
+])('a flush of an empty stream judges %s', async ([, state, revision, expected]) => {
+  const seen = { revision, at: STREAM.lastStoredAt };
+  const { unstored } = await flush({ messages: 0, before: { owner: { capture: { revision: 10, seen, ...state } } } });
+  expect(unstored).toEqual(expected && { ...expected, reached: seen });
 });
 
 test('a cancelled flush has no result', async () => {

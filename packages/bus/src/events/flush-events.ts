@@ -10,6 +10,7 @@ import {
 } from '@etcd-ops/core';
 import type { Bus } from '../connection.ts';
 import { failureSchema } from '../messages/failure.ts';
+import type { CaptureFacts } from '../messages/owner.ts';
 import type { Position } from '../messages/position.ts';
 import { snapshotAnswerSchema } from '../messages/api/snapshot-api.ts';
 import { attemptKey, clusterKey, lastDoneKey, positionKey } from '../names.ts';
@@ -24,6 +25,8 @@ const POLL_PAUSE_MS = 50;
 const REQUEST_PAUSE_MS = 250;
 /** The time of a change comes from the clock of the watcher, and that of its message from the clock of NATS. */
 const CLOCK_SKEW_MS = 60_000;
+/** A watch that has been behind etcd for this long is not just about to deliver. */
+const LAG_MS_MAX = 10_000;
 
 export interface FlushOptions {
   /** Operators may not queue tasks. With this connection, a restorer is asked to do it. */
@@ -38,7 +41,8 @@ export interface FlushOptions {
 
 /**
  * Has the changes stored that now wait in a cluster's event stream. It returns undefined once the store has them, and otherwise what is
- * missing. It asks only NATS, so a caller that flushes first needs just one listing of the store.
+ * missing. That includes changes that were dropped from the stream, or that a paused capture has left in etcd.
+ * It asks only NATS, so a caller that flushes first needs just one listing of the store.
  * @throws EtcdOpsError CANCELLED. A failure of NATS is returned, because the stored backups can be used without it.
  */
 export async function flushEvents(
@@ -50,7 +54,9 @@ export async function flushEvents(
   try {
     const stream = await streamFacts(bus, cluster);
     const reason = stream.messages === 0 ? undefined : await awaitDelta(bus, cluster, stream, options);
-    return reason === undefined ? undefined : { reason, ...(await readCaptured(bus, cluster, stream)) };
+    const capture = (await owners(bus).get(clusterKey(cluster)))?.value.capture;
+    const cause = reason ?? (capture && whyUncaptured(capture));
+    return cause === undefined ? undefined : { reason: cause, ...(capture && describeCapture(capture, stream)) };
   } catch (error) {
     if (!isEtcdOpsError(error) || error.code === 'CANCELLED') throw error;
     return { reason: describeError(error) };
@@ -89,7 +95,10 @@ async function awaitDelta(
     // Events that need no storage, such as changes that a full snapshot has, do not advance the position.
     const done = (await lastDone(bus).get(lastDoneKey('delta', cluster)))?.value;
     if (done?.taskId === task.id) {
-      if (done.ok) return undefined;
+      if (done.ok) {
+        const after = (await positions(bus).get(positionKey(cluster)))?.value;
+        return after !== undefined && hasDropped(after, stream) ? 'they were dropped from the event stream' : undefined;
+      }
       return failureSchema.safeParse(done.summary['failure']).data?.message ?? 'the delta failed';
     }
     if (isLastLook) break;
@@ -116,7 +125,7 @@ async function awaitDelta(
 /** Whether the store has all changes of the stream, or at least those `upTo` a moment. */
 export function isStored(
   position: Pick<Position, 'sequence' | 'timeline' | 'revision'>,
-  stream: Pick<StreamFacts, 'lastSequence' | 'firstStoredAt'>,
+  stream: Pick<StreamFacts, 'firstSequence' | 'lastSequence' | 'firstStoredAt'>,
   upTo: FlushOptions['upTo'],
 ): boolean {
   const { timeline = position.timeline, revision = Infinity, timeMs = Infinity } = upTo ?? {};
@@ -124,14 +133,34 @@ export function isStored(
     position.sequence >= stream.lastSequence ||
     timeline < position.timeline ||
     (timeline === position.timeline && revision <= position.revision) ||
-    timeMs < Date.parse(stream.firstStoredAt) - CLOCK_SKEW_MS
+    (timeMs < Date.parse(stream.firstStoredAt) - CLOCK_SKEW_MS && !hasDropped(position, stream))
   );
 }
 
+/** The uploader removes only messages that its position covers. */
+function hasDropped({ sequence }: Pick<Position, 'sequence'>, stream: Pick<StreamFacts, 'firstSequence'>): boolean {
+  return stream.firstSequence > sequence + 1;
+}
+
+function isPaused({ watching, failingSince, failure }: CaptureFacts): boolean {
+  return !watching && failingSince !== undefined && failure?.code === 'DISK_FAILED';
+}
+
+/** Returns why etcd may have changes that the stream lacks. The loss of an etcd whose changes were all captured is no reason. */
+function whyUncaptured(capture: CaptureFacts): string | undefined {
+  const { watching, failingSince, failure, revision = Infinity, seen, lagMs = 0 } = capture;
+  const isBehind = seen !== undefined && seen.revision > revision;
+  if (isPaused(capture) || (isBehind && !watching && failingSince !== undefined)) return failure?.message;
+  return isBehind && lagMs > LAG_MS_MAX ? 'the capture is behind etcd' : undefined;
+}
+
 /** Only the watcher tells the last revision in the stream, because restorers have no right to read events. */
-async function readCaptured(bus: Bus, cluster: string, stream: StreamFacts): Promise<Partial<UnstoredChanges>> {
-  const capture = (await owners(bus).get(clusterKey(cluster)))?.value.capture;
-  if (capture?.timeline === undefined || capture.revision === undefined) return {};
-  const isCurrent = Date.parse(capture.at) >= Date.parse(stream.lastStoredAt);
-  return isCurrent ? { captured: { timeline: capture.timeline, revision: capture.revision } } : {};
+function describeCapture(capture: CaptureFacts, stream: StreamFacts): Partial<UnstoredChanges> {
+  const { timeline, revision, seen, at } = capture;
+  const isCurrent = Date.parse(at) >= Date.parse(stream.lastStoredAt);
+  return {
+    ...(timeline !== undefined && revision !== undefined && isCurrent && { captured: { timeline, revision } }),
+    ...(seen && { reached: seen }),
+    ...(isPaused(capture) && { isPaused: true }),
+  };
 }

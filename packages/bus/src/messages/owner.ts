@@ -86,6 +86,8 @@ export const captureFactsSchema = z.object({
   revision: revisionSchema.exactOptional(),
   /** The newest revision that etcd reported. */
   headRevision: revisionSchema.exactOptional(),
+  /** etcd's last answer, which stays current while the capture is paused. */
+  seen: z.object({ revision: revisionSchema, at: isoTimeSchema }).exactOptional(),
   /** Time since the oldest uncaptured revision became known; 0 when all are captured. */
   lagMs: z.number().int().min(0).exactOptional(),
   /** Number of lease TTLs being requested from etcd, if there are any. */

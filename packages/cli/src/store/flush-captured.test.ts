@@ -1,5 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { LocalStore } from '@etcd-ops/core';
+import { UnflushedMark } from '@etcd-ops/daemon';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test, vi } from 'vitest';
 import { resolveInSource } from '../mirror/backups-of.ts';
@@ -15,13 +16,16 @@ import type { RunnableCommand } from '../options/define-command.ts';
 import { flushCaptured, growingBackups } from './flush-captured.ts';
 import type { CapturedBy } from './request-flush.ts';
 
-test('a daemon that has stopped leaves nothing to flush, unlike one that has died', async () => {
+test('a daemon that has stopped leaves nothing to flush, unlike one that has died or lacked the store', async () => {
   await using dir = tempDir();
   const flush = (capturedBy?: CapturedBy) => {
     const options = { clusterName: 'prod', ...(capturedBy && { capturedBy }) };
     return growingBackups(new LocalStore(dir.path), options).flush({ kind: 'latest' });
   };
   for (const capturedBy of [undefined, {}, { stateDir: dir.path }]) expect(await flush(capturedBy)).toBeUndefined();
+  await new UnflushedMark(dir.path, 'prod').set();
+  expect(await flush({ stateDir: dir.path })).toMatchObject({ unreachable: dir.path, leftAt: expect.any(String) });
+  await new UnflushedMark(dir.path, 'prod').clear();
   writeFileSync(dir.file('nats.json'), '{}');
   expect(await flush({ stateDir: dir.path })).toMatchObject({ unreachable: dir.path });
 });

@@ -2,7 +2,15 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Bus, connectBus, flushEvents, type FlushOptions, inboxPrefix } from '@etcd-ops/bus';
 import { isEtcdOpsError, type UnstoredChanges } from '@etcd-ops/core';
-import { inboxRole, localDaemon, natsAccess, type NatsOptions, opsOptions, requestOptions } from '@etcd-ops/daemon';
+import {
+  inboxRole,
+  localDaemon,
+  natsAccess,
+  type NatsOptions,
+  opsOptions,
+  requestOptions,
+  UnflushedMark,
+} from '@etcd-ops/daemon';
 
 /** The state directory of a daemon with a private NATS, or else the flags that lead to a NATS. */
 export interface CapturedBy {
@@ -24,8 +32,12 @@ export async function requestFlush(
       await using ops = opsOptions(nats) && (await connectAs('operator-ops', requestOptions(nats)));
       return await flushEvents(bus, cluster, { ...flush, ops });
     }
-    // A daemon that is stopped flushes, and then removes this file.
-    if (stateDir === undefined || !existsSync(join(stateDir, 'nats.json'))) return undefined;
+    if (stateDir === undefined) return undefined;
+    if (!existsSync(join(stateDir, 'nats.json'))) {
+      const leftAt = new UnflushedMark(stateDir, cluster).read();
+      const reason = 'the daemon stopped before its last delta was stored';
+      return leftAt === undefined ? undefined : { reason, unreachable: stateDir, leftAt };
+    }
     await using bus = await connectBus({ ...(await localDaemon(stateDir)), name: CLIENT_NAME });
     return await flushEvents(bus, cluster, flush);
   } catch (error) {

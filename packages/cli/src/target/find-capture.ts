@@ -1,6 +1,13 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { natsOptionsOf, readDaemonRecord, registeredDaemons, stateDirectory, stoppedDaemons } from '@etcd-ops/daemon';
+import {
+  natsOptionsOf,
+  readDaemonRecord,
+  registeredDaemons,
+  stateDirectory,
+  stoppedDaemons,
+  UnflushedMark,
+} from '@etcd-ops/daemon';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import type { UsedFlag } from '../options/resolve-options.ts';
 import { optionsOfStore } from '../store/options-of-store.ts';
@@ -30,13 +37,15 @@ export async function findCapture(
 
 /** Reads only the records in the state directories, so that the daemons of other repositories are not waited for. */
 async function findLocalDaemon(options: Options, { environment, service }: Host): Promise<CapturedBy | undefined> {
+  const isUnflushed = (stateDir: string): boolean =>
+    new UnflushedMark(stateDir, String(options['clusterName'])).read() !== undefined;
   const stateDirs = [
     ...registeredDaemons(environment).map(({ stateDir }) => stateDir),
     ...[
       (options['stateDir'] as string | undefined) ?? stateDirectory(options as RepositoryOptions),
       service.state,
       ...stoppedDaemons(environment).map(({ stateDir }) => stateDir),
-    ].filter((stateDir) => existsSync(join(stateDir, 'nats.json'))),
+    ].filter((stateDir) => existsSync(join(stateDir, 'nats.json')) || isUnflushed(stateDir)),
   ];
   if (stateDirs.length === 0) return undefined;
   const { specsOfStateDir } = await import('../store/daemon-specs.ts');

@@ -6,14 +6,29 @@ type DoubtFacts = { key: string; others: number; reason: string };
 /** What was captured after the newest restorable revision. `unusable` names the first object that cannot be used, with the reason. */
 type LaterFacts = { capturedTo: number; unusable: string };
 
-/** Changes that were captured, and could not be stored in time. */
+/** A revision that etcd had reached at a time. */
+export type SeenRevision = { revision: number; at: string };
+
+/** Changes that could not be stored in time. */
 export type UnstoredChanges = {
   reason: string;
   /** The last of them, if that is known. */
   captured?: { timeline: number; revision: number };
   /** The state directory or NATS that did not answer. It is then unknown whether any changes wait there. */
   unreachable?: string;
+  /** When the daemon of that directory last ran. What a daemon has recorded since then takes precedence. */
+  leftAt?: string;
+  /** How far etcd is known to have got, whether or not that was captured. */
+  reached?: SeenRevision;
+  /** The capture has paused, so etcd may have changes of which nothing is known. */
+  isPaused?: boolean;
 };
+
+/** Where the backups end. `hosts` have the daemons in which later changes may wait; those of a fleet wait in its NATS. */
+type EndFacts = { timeline: number; revision: number; endAt?: string; hosts?: string[] };
+
+/** The last sign of life of a daemon or fleet. */
+type Heard = { host: string; at: string };
 
 /** The history below `revision` that a restore left out. */
 type DroppedFacts = { revision: number; rows: number; bytes: number };
@@ -49,6 +64,14 @@ const storedConfiguration = ({ unpack }: KeyFacts, say: Surface): string =>
     ? 'These backups have no host files of that time, so use your own copy of the configuration.'
     : `${say.command('restore', '--files-to', 'files', ...unpack)} unpacks the configuration of that time, with the key that opens the host files.`;
 
+const backupsEnd = ({ revision, endAt }: EndFacts): string =>
+  `the backups end at revision ${revision}${endAt === undefined ? '' : `, from ${endAt}`}`;
+
+const howToStore = ({ hosts = [] }: EndFacts): string =>
+  hosts.length === 0
+    ? 'keep the data of NATS, have the services of etcd-ops run'
+    : `keep the state directory on ${hosts.join(' and ')}, have the service of etcd-ops run there (it needs no etcd)`;
+
 const WITHOUT_LOG =
   'if this etcd was killed, the writes of its last moments are in its log alone, and they are missing here. To have them, restore from `member/snap/db` in a copy of the whole `member` directory, with the log of a separate --wal-dir as `member/wal`.';
 
@@ -73,20 +96,32 @@ const TEXTS = {
     `More was captured than this: ${description}.`,
   newerHidden: ({ timeline, revision }: { timeline: number; revision: number }, say: Surface) =>
     `More was captured than this: deleted backups in the versions of the bucket reach revision ${revision} of timeline ${timeline}. ${say.command('check')} tells how to read them.`,
-  changesNotStored: (
-    { timeline, revision, captured, reason }: UnstoredChanges & { timeline: number; revision: number },
-    say: Surface,
-  ) => {
+  changesNotStored: (facts: UnstoredChanges & EndFacts, say: Surface) => {
+    const { timeline, revision, captured, reached, isPaused, reason, hosts = [] } = facts;
+    const place = hosts.length === 0 ? 'in NATS' : `on ${hosts.join(' or ')}`;
+    const remedy = `Changes may still wait ${place}, or be only in etcd's own data. To get them, ${howToStore(facts)}, repair what ${say.command('status')} reports, and repeat this.`;
+    if (reached !== undefined) {
+      return `THE NEWEST CHANGES ARE MISSING: etcd had reached revision ${reached.revision} at ${reached.at}; ${backupsEnd(facts)}${reason && ` (${reason})`}. ${remedy}`;
+    }
+    if (isPaused === true) {
+      return `THE NEWEST CHANGES MAY BE MISSING: the capture has paused (${reason}), and ${backupsEnd(facts)}. ${remedy}`;
+    }
     const missing =
       captured === undefined
         ? `MAY BE MISSING: what was captured after revision ${revision} is`
         : captured.timeline === timeline
           ? `ARE MISSING: the revisions ${revision + 1} to ${captured.revision} were captured, but are`
           : `ARE MISSING: timeline ${captured.timeline} was captured up to revision ${captured.revision}, but is`;
-    return `THE NEWEST CHANGES ${missing} not in the store (${reason}). To get them, keep the data of NATS, repair what ${say.command('status')} reports of the uploader or the store, and repeat this.`;
+    return `THE NEWEST CHANGES ${missing} not in the store (${reason}). To get them, ${howToStore(facts)}, repair what ${say.command('status')} reports of the uploader or the store, and repeat this.`;
   },
-  writerUnreachable: (facts: { cluster: string; place: string; reason: string; timeline: number; revision: number }) =>
-    `The newest changes of ${facts.cluster} may still wait in ${facts.place}, and are then missing here (${facts.reason}). A daemon or fleet stores them once it runs again.`,
+  writerUnreachable: (facts: EndFacts & { cluster: string; place: string; reason: string; heard?: Heard }) =>
+    `The newest changes of ${facts.cluster} may still wait in ${facts.place}, and are then missing here (${facts.reason}). A daemon or fleet stores them once it runs again.${facts.heard === undefined ? '' : ` The daemon on ${facts.heard.host} was last heard at ${facts.heard.at}.`}`,
+  writerSilent: (facts: EndFacts & { heard: Heard }) =>
+    `The daemon on ${facts.heard.host} was last heard at ${facts.heard.at}, and ${backupsEnd(facts)}. Later changes may still wait, and are then missing here. To get them, ${howToStore(facts)}, and repeat this.`,
+  writerNotAsked: (facts: EndFacts & { heard: Heard; reached: SeenRevision }) =>
+    `The daemon on ${facts.heard.host} was last heard at ${facts.heard.at}, with etcd at revision ${facts.reached.revision}. If it has stopped since, ${howToStore(facts)}, and repeat this for any later changes.`,
+  writerWithoutEtcd: (facts: EndFacts & { heard: Heard }) =>
+    `The daemon on ${facts.heard.host} last heard etcd at ${facts.heard.at}, before its own restart, and ${backupsEnd(facts)}. If etcd took writes while that daemon was down, only etcd's own data has them.`,
   timeInFuture: ({ time }: { time: string }) =>
     `THE TIME IS IN THE FUTURE: ${time} has not come yet, so this state has the newest changes, also any that you want to undo. Check the date and the time zone.`,
   clocksDiffer: ({ host, aheadSeconds }: { host: string; aheadSeconds: number }, say: Surface) =>

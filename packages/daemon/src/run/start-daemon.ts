@@ -154,7 +154,12 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
   const fenceOptions = { signal: stopping.signal, onOutdated: isSingleBackup ? undefined : onOutdated };
   // On an existing server, several processes share the writer's id by design.
   const fenced = server === undefined ? context : withFences(context, { ...fenceOptions, writer: await fleetId(bus) });
-  const finalDelta = createFinalDelta({ bus, clusters: () => (isOutdated ? [] : known()), logger });
+  const finalDelta = createFinalDelta({
+    bus,
+    clusters: () => (isOutdated ? [] : known()),
+    logger,
+    stateDir: server && stateDir,
+  });
   const guard = server === undefined || isSingleBackup ? undefined : new StreamGuard(context);
   const guarded = guard === undefined ? fenced : { ...fenced, requireStreamRoom: guard.requireRoom.bind(guard) };
   const services = await createServices(guarded, finalDelta, options);

@@ -46,7 +46,8 @@ async function openWorld(bucket: string) {
     const [entry] = await readWriters(store, CLUSTER, await listWriters(store, CLUSTER));
     return entry === undefined ? '' : `${entry.record.state} from ${entry.record.host}`;
   };
-  return { claim, clock, before, store, recorded };
+  const read = async () => (await readWriters(store, CLUSTER, await listWriters(store, CLUSTER)))[0]!.record;
+  return { claim, clock, before, store, recorded, read };
 }
 
 test('a restarted daemon renews its writer record soon, however long it takes to reach etcd', async () => {
@@ -96,3 +97,57 @@ test.for([true, false])(
     expect([record.state, record.isRemoved === true]).toEqual(['writes', wasDeleted]);
   },
 );
+
+/** Returns a daemon whose capture has begun at revision 7. */
+async function openCapturing(bucket: string, signal: AbortSignal) {
+  const world = await openWorld(bucket);
+  await world.claim.poll([], SEEN, signal);
+  await world.claim.enter({ cause: 'first', timeline: 1 }, SEEN, signal);
+  return world;
+}
+
+test('a paused capture records each new revision out of turn, but not in a rush', async ({ signal }) => {
+  await using dir = tempDir();
+  const { claim, clock, store, read } = await openCapturing(dir.path, signal);
+  const stallAt = async (revision: number, afterMs: number) => {
+    await clock.advance(afterMs);
+    claim.noteSeen(revision);
+    await claim.noteStalled(signal);
+    return (await read()).due?.revision;
+  };
+  expect([await stallAt(8, 0), await stallAt(9, 1_000), await stallAt(9, 2_000)]).toEqual([8, 8, 9]);
+  using put = vi.spyOn(store, 'put');
+  await stallAt(9, 5_000);
+  expect(put).not.toHaveBeenCalled();
+});
+
+test('a stop records the last captured revision, and only an old one as due', async ({ signal }) => {
+  await using dir = tempDir();
+  const { claim, clock, read } = await openCapturing(dir.path, signal);
+  await clock.advance(30_000);
+  for (const revision of [8, 9, 3]) claim.noteCaptured({ timeline: 1, revision });
+  claim.noteCaptured({ timeline: 2, revision: 50 });
+  await claim.leave({ isLast: true });
+  expect(await read()).toMatchObject({ state: 'ended', headRevision: 9, due: { revision: 7 } });
+});
+
+test('a restart without etcd keeps its last answer, until a restored cluster is compared', async ({ signal }) => {
+  await using dir = tempDir();
+  const { seenAt } = await (await openCapturing(dir.path, signal)).read();
+  const { claim, clock, read } = await openWorld(dir.path);
+  const stop = new AbortController();
+  const keeping = claim.keep(stop.signal);
+  await clock.advance(RENEW_MS / 20);
+  await eventually(() => claim.isHeld);
+  stop.abort();
+  await keeping;
+  expect(await read()).toMatchObject({ headRevision: 7, seenAt, due: { revision: 7 } });
+  expect(await read()).not.toHaveProperty('silentMs');
+
+  const restored = { ...SEEN, headRevision: 5 };
+  await claim.poll([], restored, signal);
+  await claim.enter({ point: { timeline: 1, revision: 5 } }, restored, signal);
+  await claim.leave({ isLast: true });
+  expect(await read()).toMatchObject({ headRevision: 5 });
+  expect(await read()).not.toHaveProperty('due');
+});

@@ -1,3 +1,4 @@
+import { hostname } from 'node:os';
 import { isDeepStrictEqual } from 'node:util';
 import { findMajorityElsewhere, tryReadRecordedCluster } from '@etcd-ops/actions/health';
 import { clusterKey, clusterSpecs, fleetId, type ClusterSpec } from '@etcd-ops/bus';
@@ -16,10 +17,12 @@ import {
   type ListedWriter,
   type RecordedCluster,
   type RecordedMember,
+  type SeenRevision,
   type WriterFacts,
   type ClockSkew,
 } from '@etcd-ops/core';
 import { writerFacts, type Logger, type ServiceContext } from '@etcd-ops/service-kit';
+import { SeenHead } from './seen-head.ts';
 
 export interface ClusterClaimOptions {
   spec: ClusterSpec;
@@ -55,7 +58,7 @@ type ClusterFacts = Pick<WriterFacts, 'clusterId' | 'timeline' | 'auth'>;
 
 /** Renewals that may fail before others take the writer for dead. */
 const MISSED_RENEWALS_MAX = 3;
-/** The first renewal comes within the renewal interval divided by this number. */
+/** The first renewal comes within the renewal interval divided by this number. Renewals out of turn keep that distance. */
 const FIRST_RENEWAL_SHARE = 20;
 /** After a clean stop, a waiting daemon of another cluster does not take over for this long, which leaves time for an upgrade. */
 const RESTART_MS_MAX = 120_000;
@@ -74,8 +77,9 @@ export class ClusterClaim {
   #claim: RepositoryClaim | undefined;
   #writer = '';
   #cluster: ClusterFacts | undefined;
-  #seenAtMs = 0;
-  #seenHead: { revision: number; monotonicMs: number } | undefined;
+  readonly #head: SeenHead;
+  /** No renewal comes out of turn before this monotonic time. */
+  #earlyRenewalMs = -Infinity;
   /**
    * The cluster's revision when another writer was first seen. If that writer has stored later rows that this cluster has too,
    * both back up the same cluster. Earlier rows prove nothing, because a clone shares them.
@@ -95,6 +99,7 @@ export class ClusterClaim {
 
   constructor(options: ClusterClaimOptions) {
     this.#options = options;
+    this.#head = new SeenHead(options.context.clock, options.spec.snapshots.deltaPeriodMs);
   }
 
   /** Returns a signal for the next session; it is aborted when another writer has taken over. */
@@ -114,8 +119,29 @@ export class ClusterClaim {
 
   /** Records the revision that etcd has just reported. */
   noteSeen(headRevision: number): void {
-    this.#seenHead = { revision: headRevision, monotonicMs: monotonicMs(this.#options.context.clock) };
-    this.#seenAtMs = this.#options.context.clock.now();
+    this.#head.note(headRevision);
+  }
+
+  /** Records how far the watch has got, which is often further than etcd's last answer to a query. */
+  noteCaptured({ timeline, revision }: Continuation['point']): void {
+    const isOfRecord = timeline === (this.#cluster?.timeline ?? timeline);
+    if (isOfRecord && revision > (this.seen?.revision ?? 0)) this.#head.note(revision);
+  }
+
+  get seen(): SeenRevision | undefined {
+    return this.#head.last;
+  }
+
+  /** Stores a new revision of etcd out of turn while the capture stands still, because this host may be lost next. Never fails. */
+  async noteStalled(signal: AbortSignal): Promise<void> {
+    const { context, renewMs } = this.#options;
+    const due = this.#head.noteStalled();
+    const isRecorded = (due?.revision ?? 0) <= (this.#claim?.stored?.due?.revision ?? 0);
+    if (isRecorded || !this.isHeld || monotonicMs(context.clock) < this.#earlyRenewalMs) return;
+    this.#earlyRenewalMs = Infinity;
+    // `keep` repeats the renewal, and reports its failure.
+    await this.#renew(signal).catch(() => undefined);
+    this.#earlyRenewalMs = monotonicMs(context.clock) + renewMs() / FIRST_RENEWAL_SHARE;
   }
 
   /**
@@ -197,7 +223,7 @@ export class ClusterClaim {
     this.#hasSteppedDown = false;
     if ('point' in next) {
       const { timeline, revision } = next.point;
-      this.#setTimeline(timeline);
+      this.#head.noteCompared({ isNewTimeline: this.#setTimeline(timeline) });
       if (this.#claim?.isHeld === true) return;
       const first = this.#headAtConflict;
       if (first !== undefined && next.isCompared === true && revision > first) {
@@ -208,6 +234,7 @@ export class ClusterClaim {
     }
     const wasHeld = this.#claim?.isHeld === true;
     const isNewTimeline = this.#setTimeline(next.timeline);
+    this.#head.noteCompared({ isNewTimeline });
     await this.#acquire(next.cause === 'gap' ? 'unproven' : 'other-history', signal);
     if (wasHeld && isNewTimeline) await this.#claim?.renew(signal);
   }
@@ -272,12 +299,20 @@ export class ClusterClaim {
     const claim = await this.#open();
     // Without deltas, the uploader records the members with each full.
     if (this.#options.spec.snapshots.deltaPeriodMs === 0) await this.#reread(claim, signal);
-    else if (!this.#hasReadOwnRecord) {
-      const recorded = await readOwnRecord(claim, signal);
-      if (recorded !== undefined) this.#cluster = { ...recorded, ...this.#cluster };
-      this.#hasReadOwnRecord = recorded !== undefined;
-    }
+    else if (!this.#hasReadOwnRecord) await this.#readOwnRecord(claim, signal);
     if (this.#cluster !== undefined) await this.#serialize(() => claim.renew(signal));
+  }
+
+  /** Continues the record of the process before this one. One that has ended stays as it is until etcd answers. */
+  async #readOwnRecord(claim: RepositoryClaim, signal: AbortSignal): Promise<void> {
+    const own = await claim.own(signal);
+    if (own === undefined || own.state === 'claims') return;
+    const isOwn = own.renewal === undefined || own.host === hostname();
+    this.#head.inherit(own, isOwn);
+    if (own.state === 'ended' && (this.seen === undefined || !isOwn)) return;
+    const { clusterId, timeline, auth } = own;
+    this.#cluster = { clusterId, timeline, ...(auth && own.state === 'writes' && { auth }), ...this.#cluster };
+    this.#hasReadOwnRecord = true;
   }
 
   async #reread(claim: RepositoryClaim, signal: AbortSignal): Promise<void> {
@@ -356,20 +391,12 @@ export class ClusterClaim {
     this.#writer = writer;
     this.#claim = new RepositoryClaim({
       store: await context.openStore(spec.store),
-      facts: () =>
-        writerFacts(spec, {
-          writer: this.#writer,
-          isAlone: isAlone(),
-          seenAtMs: this.#seenAtMs,
-          cluster: {
-            ...this.#clusterFacts(),
-            ...(this.#isRemoved && { isRemoved: true }),
-            ...(this.#seenHead && {
-              headRevision: this.#seenHead.revision,
-              silentMs: Math.max(0, Math.round(monotonicMs(context.clock) - this.#seenHead.monotonicMs)),
-            }),
-          },
-        }),
+      facts: () => {
+        const known = this.#clusterFacts();
+        const { seenAtMs, ...head } = this.#head.fields(known.timeline);
+        const cluster = { ...known, ...head, ...(this.#isRemoved && { isRemoved: true }) };
+        return writerFacts(spec, { writer: this.#writer, isAlone: isAlone(), seenAtMs, cluster });
+      },
       ttlMs: () => MISSED_RENEWALS_MAX * renewMs(),
       clock: context.clock,
       onProblem: (reason) => {
@@ -379,14 +406,6 @@ export class ClusterClaim {
     });
     return this.#claim;
   }
-}
-
-/** Reads the cluster from our own record, for a process that has not reached etcd yet; undefined if no record of a writing state exists. */
-async function readOwnRecord(claim: RepositoryClaim, signal: AbortSignal): Promise<ClusterFacts | undefined> {
-  const own = await claim.own(signal);
-  if (own?.state !== 'writes') return undefined;
-  const { clusterId, timeline, auth } = own;
-  return { clusterId, timeline, ...(auth && { auth }) };
 }
 
 function hasAuthChanged(state: AuthState, known: AuthState | undefined): boolean {

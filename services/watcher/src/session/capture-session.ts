@@ -229,6 +229,8 @@ async function capture(
     const { rowBytes } = watch;
     const revisionCount = watch.assembler.lastCompleted - open.point.revision;
     memory.capturedRevision = publisher.point.revision;
+    memory.lag.noteCaptured(publisher.point.timeline, publisher.point.revision);
+    tools.claim.noteCaptured(publisher.point);
     memory.rememberRows({ revisionCount, rowBytes });
     await facts.end({ isWatched: tools.signal.aborted });
   }

@@ -1,5 +1,5 @@
 import { failureOf, type CaptureFacts, type ClusterSpec, type EtcdFacts } from '@etcd-ops/bus';
-import { describeError, EtcdOpsError, isEtcdOpsError, monotonicMs } from '@etcd-ops/core';
+import { describeError, EtcdOpsError, isEtcdOpsError, monotonicMs, responseTimeout } from '@etcd-ops/core';
 import type { EtcdMember, MemberStatus } from '@etcd-ops/etcd-client';
 import { retryDelayMs, type Pace, type ServiceContext } from '@etcd-ops/service-kit';
 import { followAuth } from './auth-follower.ts';
@@ -43,6 +43,8 @@ const HEAD_POLL_MS = 2_000;
 const IDLE_HEAD_POLL_MS = 10_000;
 /** A status that takes longer leads to a reading of all members. */
 const STATUS_TIMEOUT_MS = 3_000;
+/** The stop of the service waits for this answer. */
+const LAST_HEAD_TIMEOUT_MS = 1_000;
 /** Maximum length that the owner's key accepts. */
 const DETAIL_LENGTH_MAX = 4_096;
 /** A session that captured for this long counts as successful: the next retry starts with the shortest pause again. */
@@ -104,12 +106,14 @@ export class ClusterCapture {
     const written = this.#written.at(nowMs);
     const { deltaPeriodMs } = this.#options.spec.snapshots;
     const idle = lag !== undefined && this.#watching ? this.#idleTimes.note(lag, nowMs, deltaPeriodMs) : undefined;
-    const { clockSkew } = this.#options.claim;
+    if (lag !== undefined && this.#watching) this.#options.claim.noteCaptured(lag);
+    const { clockSkew, seen } = this.#options.claim;
     return {
       at: new Date(nowMs).toISOString(),
       watching: this.#watching,
       ...(this.#watching ? {} : { waitsFor: this.#detail.slice(0, DETAIL_LENGTH_MAX) }),
       ...lag,
+      ...(seen === undefined ? {} : { seen }),
       ...ttlsOf(this.#memory.ttls),
       ...(this.#etcd === undefined ? {} : { etcd: this.#etcd }),
       ...(written === undefined ? {} : { written }),
@@ -176,8 +180,17 @@ export class ClusterCapture {
       await polling;
       await repository;
       await keeping;
+      if (this.#failedWith === 'DISK_FAILED') await this.#noteLastHead().catch(() => undefined);
       await claim.leave({ isLast: isLast() });
     }
+  }
+
+  /** A paused capture has no watch that shows what etcd has written since the last attempt. */
+  async #noteLastHead(): Promise<void> {
+    const { spec, context, claim } = this.#options;
+    const signal = responseTimeout(LAST_HEAD_TIMEOUT_MS);
+    await using loan = await context.etcd.borrow(spec, { signal });
+    claim.noteSeen((await loan.cluster.chooseForWatch({ signal, among: this.#preferredEndpoints })).head.revision);
   }
 
   /** Moves the watch off diverged members, because their revisions do not match the fulls, which come from the majority. */
@@ -298,6 +311,7 @@ export class ClusterCapture {
       // The connection expects another cluster at this address: drop it and identify the cluster again.
       if (isEtcdOpsError(error, 'ETCD_WRONG_CLUSTER')) context.etcd.forget(spec.name);
       if (signal.aborted) return;
+      void claim.noteStalled(signal);
       // One warning per outage: later attempts with the same failure are logged at a lower level.
       const description = describeError(error);
       if (description !== this.#lastError && isEtcdOpsError(error, 'REPOSITORY_IN_USE')) {

@@ -93,6 +93,13 @@ export function renewalDueMs({ record, modifiedAtMs }: Pick<WriterEntry, 'record
   return modifiedAtMs + record.ttlMs / RENEWALS + RENEWAL_GRACE_MS;
 }
 
+const UPLOAD_MS = 10_000;
+
+/** Returns the time within which a writer in good health stores a change. */
+export function storingMs(deltaPeriodMs: number): number {
+  return deltaPeriodMs + UPLOAD_MS;
+}
+
 /** Whether a writer that stopped cleanly may only be restarting. A process of this machine that is gone does not count, as after a crash. */
 export function mayReturn({ record, modifiedAtMs }: WriterEntry, nowMs: number): boolean {
   const { state, graceMs = 0, process } = record;

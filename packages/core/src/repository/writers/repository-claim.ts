@@ -93,6 +93,11 @@ export class RepositoryClaim {
     return this.#wasRefused;
   }
 
+  /** The record that the store is known to have accepted last. */
+  get stored(): WriterRecord | undefined {
+    return this.#previousRecord ?? undefined;
+  }
+
   /** Set while this host's clock is known to differ from the store's. */
   get clockSkew(): ClockSkew | undefined {
     const { aheadSeconds } = this.#meter;

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import { decodeDocument, DOCUMENT_BYTES_MAX, encodeDocument, recordKind } from '../../base/checked-json.ts';
-import { countField, idField, textField } from '../../base/document-fields.ts';
+import { countField, idField, textField, timeField } from '../../base/document-fields.ts';
 import { lazily } from '../../base/lazily.ts';
 import { fetchAll } from '../../base/prefetch.ts';
 import { collect } from '../../base/collect.ts';
@@ -20,6 +20,8 @@ const standbySchema = lazily(() =>
     /** The member at the daemon's first endpoint. */
     member: idField(),
     ttlMs: countField(),
+    /** etcd's last answer to this daemon while it stood by. */
+    seen: z.object({ clusterId: idField(), revision: countField(), at: timeField() }).exactOptional(),
     /** A digest for each group of settings that all hosts should share. Versions up to 0.7 write none. */
     settings: z.record(z.string(), z.string()).exactOptional(),
   }),

@@ -66,6 +66,10 @@ export const writerRecordSchema = lazily(() =>
     headRevision: countField().exactOptional(),
     /** The age of that response when the record was written, by the monotonic clock. */
     silentMs: countField().exactOptional(),
+    /** A revision of etcd that the backups should have by now, and when it was seen. Later ones may just be on their way. */
+    due: z.object({ revision: countField(), at: timeField() }).exactOptional(),
+    /** How long a change usually waits for its delta. It is 0 if deltas are off. */
+    deltaPeriodMs: countField().exactOptional(),
     /** Set by a daemon with a private NATS. The count reveals an outdated state directory, and the random number a clone. */
     renewal: z.object({ count: countField(), nonce: textField() }).exactOptional(),
     /** The last period in which this host's clock differed from the store's. `to` is its newest measurement. */

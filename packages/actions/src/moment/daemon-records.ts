@@ -1,0 +1,118 @@
+import {
+  etcdSilentMs,
+  isEtcdOpsError,
+  isLiveWriter,
+  readStandbys,
+  renewalDueMs,
+  storingMs,
+  type RestorableRange,
+  type SeenRevision,
+  type StandbyRecord,
+  type WriterEntry,
+} from '@etcd-ops/core';
+import { readBackupWriters } from '../restore/backup-origin.ts';
+import type { ListedBackups } from './listed-backups.ts';
+
+/** Versions up to 0.8 do not record their period of deltas, so its default is assumed. */
+const DELTA_PERIOD_MS = 10_000;
+
+/** What the daemons of a cluster have recorded in its repository. A copy has none of it. */
+export interface DaemonRecords {
+  writers: readonly WriterEntry[];
+  standbys: readonly StandbyRecord[];
+}
+
+/** What those records show of the time after the end of the backups. */
+export interface AfterEnd {
+  /** A revision that the backups lack, and that is not just on its way. */
+  reached?: SeenRevision | undefined;
+  /** The hosts in whose state directories changes may wait. */
+  hosts: string[];
+  /** The writer that heard etcd last. */
+  last?: { state: WriterState; heard: { host: string; at: string }; seen: SeenRevision };
+}
+
+/**
+ * - `running`: its next renewal is not yet overdue, although it may have failed a moment ago.
+ * - `restarted`: it has not reached etcd since its start.
+ * - `silent`: it has died, has lost the store, or was stopped without the store.
+ * - `ended`: it has recorded the last revision that it knew, and captures no more.
+ */
+type WriterState = 'running' | 'restarted' | 'silent' | 'ended';
+
+/** Reads the records in one round trip. Those that cannot be read are left out, because a restore works without them. */
+export async function readDaemonRecords(
+  { store, inventory }: Pick<ListedBackups, 'store' | 'inventory'>,
+  signal?: AbortSignal,
+): Promise<DaemonRecords> {
+  const [writers, standbys] = await Promise.all([
+    readBackupWriters(store, inventory, signal),
+    readStandbys(store, inventory.cluster, { listed: inventory.standbys ?? [], signal }).catch((error: unknown) => {
+      if (isEtcdOpsError(error, 'CANCELLED')) throw error;
+      return [];
+    }),
+  ]);
+  return { writers, standbys };
+}
+
+/**
+ * Compares the records with the end of the backups. The writer that heard etcd last decides. The highest revision would
+ * not do, because a cluster that was restored to the end of its backups continues their timeline.
+ */
+export function compareWithEnd({ writers, standbys }: DaemonRecords, end: RestorableRange, nowMs: number): AfterEnd {
+  const ofTimeline = writers
+    .filter(({ record }) => record.state !== 'claims' && record.timeline === end.timeline)
+    .flatMap((entry) => describeWriter(entry, nowMs) ?? [])
+    .toSorted((left, right) => right.seenMs - left.seenMs);
+  const [last] = ofTimeline;
+  if (last === undefined) return { hosts: [] };
+  const { record, state, seen, heard } = last;
+  const limitMs = storingMs(record.deltaPeriodMs ?? DELTA_PERIOD_MS);
+  const isDue = state !== 'running' || nowMs - last.heardMs + last.silentMs > limitMs;
+  // While the writer hears etcd, a standby that sees more is either a moment ahead of it or a clone.
+  const ofStandbys = standbys
+    .flatMap((standby) => standby.seen ?? [])
+    .filter(({ clusterId, at }) => clusterId === record.clusterId && Date.parse(at) > last.seenMs)
+    .filter(() => state !== 'running' || last.silentMs > limitMs)
+    .map(({ revision, at }) => ({ revision, at }));
+  const [reached] = [...(isDue ? [seen] : []), ...ofStandbys, ...(record.due ? [record.due] : [])]
+    .filter(({ revision }) => revision > end.to)
+    .toSorted((left, right) => right.revision - left.revision);
+  const hosts = ofTimeline
+    .filter(
+      (one) =>
+        one === last ||
+        one.seen.revision > end.to ||
+        (one.state === 'silent' && one.heardMs + one.record.ttlMs > (end.toTimeMs ?? 0)),
+    )
+    // Only a daemon with a private NATS counts its renewals.
+    .flatMap((one) => (one.record.renewal === undefined ? [] : one.record.host));
+  return { reached, hosts: [...new Set(hosts)], last: { state, heard, seen } };
+}
+
+/** Returns undefined for a writer that records no revision, as one without deltas. */
+function describeWriter(entry: WriterEntry, nowMs: number) {
+  const { record } = entry;
+  const seen = record.headRevision === undefined ? record.due : { revision: record.headRevision, at: record.seenAt };
+  if (seen === undefined) return undefined;
+  const aheadMs = record.skew?.isOver === false ? record.skew.aheadSeconds * 1_000 : 0;
+  // Services keep their listings, so the listed time may be that of an earlier renewal.
+  const heardMs = Math.max(entry.modifiedAtMs, Date.parse(seen.at) + (record.silentMs ?? 0));
+  return {
+    record,
+    seen,
+    seenMs: Date.parse(seen.at) - aheadMs,
+    silentMs: Math.max(0, etcdSilentMs(entry)),
+    heardMs,
+    heard: { host: record.host, at: new Date(heardMs).toISOString() },
+    state: stateOf({ ...entry, modifiedAtMs: heardMs }, nowMs),
+  };
+}
+
+function stateOf(entry: WriterEntry, nowMs: number): WriterState {
+  const { state, isRemoved, silentMs, due } = entry.record;
+  if (isRemoved === true) return 'ended';
+  if (state === 'writes' && (!isLiveWriter(entry, nowMs) || renewalDueMs(entry) < nowMs)) return 'silent';
+  if (due !== undefined && silentMs === undefined) return 'restarted';
+  return state === 'ended' ? 'ended' : 'running';
+}

@@ -1,0 +1,143 @@
+import { hostname } from 'node:os';
+import { readInventory, renewStandby, type StandbyRecord, type WriterRecord } from '@etcd-ops/core';
+import { TestRepository } from '@etcd-ops/core/testing';
+import { tempDir } from '@etcd-ops/test-kit';
+import { warningTexts } from '@etcd-ops/texts';
+import { expect, test, vi } from 'vitest';
+import type { WantedMoment } from '../restore/restore-request.ts';
+import { sampleBackups } from '../restore/testing/sample-backups.ts';
+import { flushedBackups } from '../undelete/flushed-backups.ts';
+import type { ListedBackups } from './listed-backups.ts';
+import { resolveMoment } from './resolve-moment.ts';
+
+const START_MS = Date.now() + 3_600_000;
+const at = (seconds: number): string => new Date(START_MS + seconds * 1_000).toISOString();
+
+/** The backups end at revision 5. Unless the scene says otherwise, the daemon on cp1 saw that revision at second 0. */
+interface Scene extends Pick<ListedBackups, 'unstored' | 'isUnasked'> {
+  writer?: Partial<Record<keyof WriterRecord, unknown>>;
+  other?: Partial<WriterRecord>;
+  standby?: Partial<NonNullable<StandbyRecord['seen']>>;
+  second?: number;
+  to?: WantedMoment;
+}
+
+async function backupsOf(folder: string, { writer, other, standby, unstored, isUnasked }: Scene) {
+  const { store } = await sampleBackups(folder, 'sound');
+  const usual = {
+    endpoints: [],
+    headRevision: 5,
+    seenAt: at(0),
+    silentMs: 0,
+    ttlMs: 180_000,
+    renewal: { count: 1, nonce: 'a' },
+  };
+  const repository = new TestRepository(folder);
+  await repository.addWriter(JSON.parse(JSON.stringify({ ...usual, host: 'cp1', ...writer })) as WriterRecord);
+  if (other) await repository.addWriter({ ...usual, host: 'cp2', writer: '2'.repeat(16), ...other });
+  if (standby) {
+    const seen = { clusterId: '1', revision: 8, at: at(5), ...standby };
+    const record = { version: 1, kind: 'standby', host: 'cp3', member: '3', ttlMs: 1, seen } as const;
+    await renewStandby(store, 'test', record, new AbortController().signal);
+  }
+  return { store, inventory: await readInventory(store, 'test'), unstored, isUnasked };
+}
+
+async function doubtsOf(scene: Scene) {
+  await using scratch = tempDir();
+  const { to = { kind: 'latest' }, second = 10 } = scene;
+  const { plan } = await resolveMoment(await backupsOf(scratch.file('backups'), scene), to, {
+    nowMs: Date.parse(at(second)),
+  });
+  return plan.warnings.filter(({ id }) => id !== 'timeAfterLastCapture');
+}
+
+const AHEAD = { headRevision: 9 };
+const DUE = { due: { revision: 9, at: at(0) } };
+const LEFT = { reason: 'it stopped', unreachable: '/state' };
+const STORED = { reason: 'no room', captured: { timeline: 1, revision: 5 } };
+const time = (second: number): WantedMoment => ({ kind: 'time', timeMs: Date.parse(at(second)) });
+
+test.for<[string, Scene]>([
+  ['an idle daemon', { second: 60 }],
+  ['a daemon that is a few seconds ahead', { writer: AHEAD }],
+  ['a long period of deltas', { writer: { ...AHEAD, deltaPeriodMs: 300_000 }, second: 60 }],
+  ['a clean stop', { writer: { state: 'ended' }, second: 9_000, isUnasked: true }],
+  ['a removed cluster', { writer: { isRemoved: true }, second: 9_000 }],
+  ['a daemon without deltas', { writer: { headRevision: undefined }, second: 9_000 }],
+  ['a named revision', { writer: DUE, to: { kind: 'revision', revision: 5 } }],
+  ['a time before the daemon fell silent', { to: time(-1), second: 9_000 }],
+  ['the claim of a clone', { other: { ...DUE, state: 'claims', seenAt: at(5) } }],
+  ['a writer of another timeline', { other: { ...DUE, timeline: 2, seenAt: at(5) } }],
+  ['a cluster that went on from its backups', { writer: DUE, other: { seenAt: at(900) }, second: 910 }],
+  ['a standby beside a writer that hears etcd', { standby: {} }],
+  ['a standby of another cluster', { writer: { state: 'ended' }, standby: { clusterId: '2' } }],
+  ['a standby from before a restore', { writer: { state: 'ended' }, standby: { at: at(-5) } }],
+  ['a failed last flush before a takeover', { unstored: { ...LEFT, leftAt: at(-5) } }],
+  ['a late record of a daemon that has answered', { writer: { host: hostname() }, second: 90, isUnasked: false }],
+])('%s leaves no doubt', async ([, scene]) => {
+  expect(await doubtsOf(scene)).toEqual([]);
+});
+
+test.for<[string, Scene, number, string[]?]>([
+  ['a delta that is late', { writer: AHEAD, second: 21 }, 9],
+  ['a paused capture', { writer: { ...AHEAD, ...DUE }, second: 0 }, 9],
+  ['a lost etcd', { writer: { ...AHEAD, silentMs: 60_000 }, second: 60 }, 9],
+  ['an emptied etcd', { writer: { ...DUE, headRevision: 1 } }, 9],
+  ['a stop without the last delta', { writer: { ...AHEAD, state: 'ended' } }, 9],
+  ['a time after the backups', { writer: AHEAD, to: time(-1), second: 90 }, 9],
+  ['a standby that outlived the writer', { standby: {}, second: 90 }, 8],
+  ['a standby that outlived a clean stop', { standby: {}, writer: { state: 'ended' } }, 8],
+  ['a standby of a writer without etcd', { standby: {}, writer: { silentMs: 30_000 }, second: 30 }, 8],
+  ['two hosts in trouble', { writer: AHEAD, other: { ...DUE, seenAt: at(5) } }, 9, ['cp2', 'cp1']],
+  ['a takeover from a silent host', { other: { ...DUE, seenAt: at(200) }, second: 200 }, 9, ['cp2', 'cp1']],
+  ['a fleet', { writer: { ...DUE, renewal: undefined } }, 9, []],
+  ['a flush during a pause', { writer: DUE, unstored: { ...STORED, reached: { revision: 12, at: at(9) } } }, 12],
+])('%s shows how far etcd had got', async ([, scene, revision, hosts = ['cp1']]) => {
+  expect(await doubtsOf(scene)).toMatchObject([
+    { id: 'changesNotStored', facts: { revision: 5, reached: { revision }, hosts } },
+  ]);
+});
+
+test.for<[string, Scene]>([
+  ['writerSilent', { second: 66 }],
+  ['writerSilent', { second: 66, isUnasked: false }],
+  ['writerSilent', { second: 66, to: time(1) }],
+  ['writerNotAsked', { second: 1, isUnasked: true }],
+  ['writerUnreachable', { unstored: { ...LEFT, leftAt: at(5) } }],
+  ['writerWithoutEtcd', { writer: { silentMs: undefined, due: { revision: 5, at: at(0) } } }],
+  ['changesNotStored', { writer: DUE }],
+])('%s names the host and the time in both languages (%#)', async ([id, scene]) => {
+  const doubts = await doubtsOf(scene);
+  expect(doubts).toMatchObject([{ id }]);
+  for (const text of Object.values(warningTexts(doubts[0]!))) {
+    expect(text).toContain('cp1');
+    expect(text).toContain(at(0));
+  }
+});
+
+test('a pause is a doubt although no later revision is known', async () => {
+  expect(String(await doubtsOf({ unstored: { ...STORED, isPaused: true } }))).toContain('has paused (no room)');
+});
+
+test('the refusal of a revision after the backups says where it may wait', async () => {
+  await expect(doubtsOf({ writer: DUE, to: { kind: 'revision', revision: 7 } })).rejects.toMatchObject({
+    code: 'REVISION_NOT_RESTORABLE',
+    remedy: expect.stringContaining('may still wait on cp1'),
+  });
+});
+
+test('an undelete without a daemon learns once what its search lacks', async () => {
+  await using scratch = tempDir();
+  const repository = { ...(await backupsOf(scratch.file('backups'), { writer: DUE })), identities: undefined };
+  const warn = vi.fn<() => void>();
+  const backups = flushedBackups(
+    { open: vi.fn<() => never>(), repository: async () => repository },
+    async () => undefined,
+    warn,
+  );
+  await backups.repository(false);
+  expect(warn).not.toHaveBeenCalled();
+  await Promise.all([backups.repository(true), backups.repository(true)]);
+  expect(warn.mock.calls).toMatchObject([[{ id: 'changesNotStored' }]]);
+});

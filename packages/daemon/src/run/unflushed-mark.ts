@@ -1,0 +1,33 @@
+import { createHash } from 'node:crypto';
+import { statSync } from 'node:fs';
+import { rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+
+/**
+ * An empty file in the state directory, which says that changes of a cluster may wait there. It is set at the start and
+ * removed after the last flush, so it also outlasts a crash, and a stop on a full disk. No method fails.
+ */
+export class UnflushedMark {
+  readonly #path: string;
+
+  constructor(stateDir: string, cluster: string) {
+    this.#path = join(stateDir, `unflushed-${createHash('sha256').update(cluster).digest('hex').slice(0, 12)}`);
+  }
+
+  /** Returns when it was last set, or undefined if it is not. */
+  read(): string | undefined {
+    try {
+      return statSync(this.#path).mtime.toISOString();
+    } catch {
+      return undefined;
+    }
+  }
+
+  async set(): Promise<void> {
+    await writeFile(this.#path, '', { mode: 0o600 }).catch(() => undefined);
+  }
+
+  async clear(): Promise<void> {
+    await rm(this.#path, { force: true }).catch(() => undefined);
+  }
+}

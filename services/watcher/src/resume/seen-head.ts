@@ -1,0 +1,72 @@
+import { monotonicMs, storingMs, type Clock, type SeenRevision, type WriterRecord } from '@etcd-ops/core';
+
+type Sample = { seen: SeenRevision; monotonicMs: number };
+type HeadFields = Pick<WriterRecord, 'headRevision' | 'silentMs' | 'due'>;
+
+/** Remembers how far etcd has got, for the writer record. A restore compares that with the end of the backups. */
+export class SeenHead {
+  readonly #clock: Clock;
+  readonly #storingMs: number;
+  #last: Sample | undefined;
+  /** The answer that becomes due next. */
+  #aging: Sample | undefined;
+  #due: SeenRevision | undefined;
+  /** What an earlier process has recorded. It counts until a session has compared etcd with the backups. */
+  #inherited: { timeline: number; seen: SeenRevision; isOwn: boolean } | undefined;
+  #hasCompared = false;
+
+  constructor(clock: Clock, deltaPeriodMs: number) {
+    this.#clock = clock;
+    this.#storingMs = storingMs(deltaPeriodMs);
+  }
+
+  /** etcd's last answer to this process. */
+  get last(): SeenRevision | undefined {
+    return this.#last?.seen;
+  }
+
+  note(revision: number): void {
+    const nowMs = monotonicMs(this.#clock);
+    this.#last = { seen: { revision, at: new Date(this.#clock.now()).toISOString() }, monotonicMs: nowMs };
+    if (this.#aging !== undefined && nowMs - this.#aging.monotonicMs < this.#storingMs) return;
+    this.#due = higher(this.#due, this.#aging?.seen);
+    this.#aging = this.#last;
+  }
+
+  /** Makes the last answer due at once, because nothing is on its way while the capture stands still. Returns what is due. */
+  noteStalled(): SeenRevision | undefined {
+    return (this.#due = higher(this.#due, this.last));
+  }
+
+  /** Forgets the revisions that the cluster no longer has, as after a restore. */
+  noteCompared({ isNewTimeline }: { isNewTimeline: boolean }): void {
+    const due = higher(this.#due, this.#inherited?.seen);
+    this.#due = isNewTimeline || (due?.revision ?? 0) > (this.last?.revision ?? 0) ? undefined : due;
+    this.#aging = this.#last;
+    this.#inherited = undefined;
+    this.#hasCompared = true;
+  }
+
+  /** @param isOwn False if a clone may have got the record. The fence takes a `headRevision` for proof that this host has written. */
+  inherit({ timeline, headRevision: revision, seenAt: at, due }: WriterRecord, isOwn: boolean): void {
+    const seen = higher(revision === undefined ? undefined : { revision, at }, due);
+    if (seen !== undefined && !this.#hasCompared) this.#inherited = { timeline, seen, isOwn };
+  }
+
+  /** Returns the fields for a record of this timeline. `seenAtMs` is 0 if nothing is known. */
+  fields(timeline: number): HeadFields & { seenAtMs: number } {
+    const inherited = this.#inherited?.timeline === timeline ? this.#inherited : undefined;
+    const seen = this.last ?? (inherited?.isOwn === true ? inherited.seen : undefined);
+    const due = higher(this.#due, inherited?.seen);
+    return {
+      seenAtMs: seen === undefined ? 0 : Date.parse(seen.at),
+      ...(seen && { headRevision: seen.revision }),
+      ...(this.#last && { silentMs: Math.max(0, Math.round(monotonicMs(this.#clock) - this.#last.monotonicMs)) }),
+      ...(due && { due }),
+    };
+  }
+}
+
+function higher(one: SeenRevision | undefined, other: SeenRevision | undefined): SeenRevision | undefined {
+  return (other?.revision ?? -1) > (one?.revision ?? -1) ? other : one;
+}
