@@ -8,7 +8,7 @@ import { expect, test } from 'vitest';
 import { StreamGuard } from './stream-guard.ts';
 
 const MIB = 2 ** 20;
-const FREE_MIB = { ample: 9_000, inReserve: 900, critical: 100 };
+const FREE_MIB = { ample: 9_000, inReserve: 900, critical: 60 };
 
 test(
   'waiting changes pause at the reserve, and give way only to a running etcd',

@@ -1,5 +1,5 @@
 import { ensureEventStream, EventWriter, lastEvent, streamFacts, type ClusterSpec } from '@etcd-ops/bus';
-import { EtcdOpsError, RowBlockBuilder } from '@etcd-ops/core';
+import { EtcdOpsError, RowBlockBuilder, WAL_FILE_BYTES } from '@etcd-ops/core';
 import { ManualClock } from '@etcd-ops/core/testing';
 import { ServiceFixture, testLogger } from '@etcd-ops/service-kit/testing';
 import { eventually, missingServers, skipFor, startEtcd } from '@etcd-ops/test-kit';
@@ -12,7 +12,9 @@ const logger = testLogger('daemon');
 
 interface Scene {
   head?: { clusterId?: bigint; revision?: number } | 'lost';
-  freeMib?: number;
+  /** What etcd lacks for a WAL file. A stream of this test has 20 kB. */
+  lacksBytes?: number;
+  holdsEtcd?: 'yes' | 'no';
   ageMs?: number;
   deltaPeriodMs?: number;
   /** A stream of this test is long only if many clusters share the allowance. */
@@ -52,7 +54,13 @@ describe('on a disk that etcd is about to fill', skipFor(missingServers()), () =
   /** Gives each scene a cluster with three messages up to revision 5, and returns how many the guard leaves of them. */
   async function relieve(...scenes: Scene[]): Promise<number[]> {
     const { bus } = fixture;
-    const { freeMib = 60, ageMs = 3_600_000, deltaPeriodMs = 1_000, clusters: size = 1_000 } = scenes[0]!;
+    const {
+      lacksBytes = 1_000,
+      holdsEtcd = 'unknown',
+      ageMs = 3_600_000,
+      deltaPeriodMs = 1_000,
+      clusters: size = 1_000,
+    } = scenes[0]!;
     const specs = scenes.map((scene) => ({ ...scene, name: `c${++streams}`, snapshots: { deltaPeriodMs } }));
     for (const { name } of specs) {
       await ensureEventStream(bus, name, { bytesMax: 8 * MIB });
@@ -74,10 +82,11 @@ describe('on a disk that etcd is about to fill', skipFor(missingServers()), () =
     const context = { bus, clock, logger, etcd: { borrow }, clusters: { size, all: () => specs } };
     // One drop makes enough room.
     const readRoom = async () => ({
-      freeBytes: ((await count()).includes(1) ? 900 : freeMib) * MIB,
+      freeBytes: (await count()).includes(1) ? 900 * MIB : WAL_FILE_BYTES - lacksBytes,
       reserveBytes: 1_000 * MIB,
     });
-    const poll = () => new StreamGuard(context as never, readRoom).relieveDisk(new AbortController().signal);
+    const poll = () =>
+      new StreamGuard(context as never, readRoom, () => holdsEtcd).relieveDisk(new AbortController().signal);
     await poll();
     // If a stalled NATS fails the read of a stream, the guard decides nothing until its next poll.
     if (unread.size > 0) await poll();
@@ -86,6 +95,8 @@ describe('on a disk that etcd is about to fill', skipFor(missingServers()), () =
 
   test.for<[string, Scene]>([
     ['etcd has exactly these', {}],
+    ['etcd is known to use this disk', { holdsEtcd: 'yes' }],
+    ['etcd has only just room', { lacksBytes: -1_000 }],
     ['etcd has gone on', { head: { revision: 6 } }],
     ['two delta periods have passed', { ageMs: 2_000 }],
     ['20 s of a long period have passed', { ageMs: 20_000, deltaPeriodMs: 60_000 }],
@@ -97,7 +108,9 @@ describe('on a disk that etcd is about to fill', skipFor(missingServers()), () =
     ['etcd lacks the last of them', { head: { revision: 4 } }],
     ['etcd is another cluster', { head: { clusterId: 8n, revision: 99 } }],
     ['etcd is lost', { head: 'lost' }],
-    ['much of the reserve is left', { freeMib: 513 }],
+    ['etcd has room for a WAL file', { lacksBytes: -MIB }],
+    ['their room would not make a WAL file', { lacksBytes: 30_000 }],
+    ['etcd has another disk', { holdsEtcd: 'no' }],
     ['they are few', { clusters: 1 }],
     ['their second delta period has not ended', { ageMs: 1_999 }],
     ['they have not waited for 20 s of a long period', { ageMs: 19_999, deltaPeriodMs: 60_000 }],
@@ -111,6 +124,11 @@ describe('on a disk that etcd is about to fill', skipFor(missingServers()), () =
 
   test('a lost cluster is passed over, and no more is dropped than the disk needs', async () => {
     expect(await relieve({ head: 'lost' }, {}, {})).toEqual([3, 1, 3]);
+  });
+
+  test('the changes of several clusters count together, but not those of a lost one', async () => {
+    expect(await relieve({ lacksBytes: 30_000 }, {})).toEqual([1, 3]);
+    expect(await relieve({ lacksBytes: 30_000 }, { head: 'lost' })).toEqual([3, 3]);
   });
 
   test('a daemon runs the guard, and captures no frame until the guard has room for it', async () => {

@@ -1,7 +1,7 @@
 import { isEtcdOpsError, orError } from '@etcd-ops/core';
 import { fakeDisk } from '@etcd-ops/core/testing';
 import { expect, test } from 'vitest';
-import { StreamGuard } from './stream-guard.ts';
+import { dropSavesEtcd, StreamGuard } from './stream-guard.ts';
 
 const MIB = 2 ** 20;
 
@@ -25,6 +25,9 @@ test.for([
   [900, { waitingMib: 3.9, clusters: 2 }, true],
   [900, { waitingMib: 4, clusters: 2 }, false],
   [900, { waitingMib: 50, messages: 1 }, true],
+  [450, { waitingMib: 1 }, true],
+  [3, { waitingMib: 1 }, true],
+  [2.5, { waitingMib: 1 }, false],
   ['gone', {}, true],
 ] as const)(
   'with %s MiB free and the stream %j, a frame of 2 MiB is admitted: %s',
@@ -35,6 +38,7 @@ test.for([
 
 test('a frame that would take the last room of etcd is refused, also at the end of a short stream', async () => {
   expect(await guardOf({ waitingMib: 1 })(600, 590)).toBe(false);
+  expect(await guardOf({ waitingMib: 1 })(600, 530)).toBe(true);
 });
 
 test('a paused capture resumes with room for its frame and 16 MiB, and pauses no other', async () => {
@@ -42,4 +46,18 @@ test('a paused capture resumes with room for its frame and 16 MiB, and pauses no
   expect([await admits(1_001, 2), await admits(1_001, 1, 'other')]).toEqual([false, true]);
   expect([await admits(1_017, 0), await admits(1_017, 0), await admits(1_018, 0)]).toEqual([false, false, true]);
   expect(await admits(1_001, 1)).toBe(true);
+});
+
+// A WAL file has 61.04 MiB.
+test.for([
+  [450, 12, false],
+  [74, 12, false],
+  [73, 12, true],
+  [50, 12, true],
+  [49, 12, false],
+  [94, 500, false],
+  [93, 500, true],
+  [0, 500, true],
+] as const)('with %i MiB free, a drop of %i MiB saves etcd: %s', ([freeMib, waitingMib, expected]) => {
+  expect(dropSavesEtcd(freeMib * MIB, waitingMib * MIB)).toBe(expected);
 });

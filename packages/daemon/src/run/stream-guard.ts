@@ -2,48 +2,68 @@
  * Keeps the changes that wait in the private NATS from filling a disk that may be etcd's own. As the disk fills:
  *
  * 1. Caches are removed.
- * 2. At the reserve, the capture pauses. A short stream still flows, because it does not grow while the store works.
- * 3. When etcd or another program has used up too much of the reserve, the waiting changes are dropped.
+ * 2. At the reserve, the capture pauses. A short stream always flows, because it does not grow while the store works.
+ * 3. When etcd is about to lack its next WAL file, the waiting changes are dropped, but only if that gives it one.
  *
  * The watcher then catches up from etcd or from a full. What etcd has compacted meanwhile is reported as a gap.
  */
 import { lastEvent, streamFacts, trimEvents, type ClusterSpec } from '@etcd-ops/bus';
-import { EtcdOpsError, isCriticallyFull, makeRoom, repeatEvery, type DiskRoom } from '@etcd-ops/core';
+import { EtcdOpsError, holdsEtcd, makeRoom, repeatEvery, WAL_FILE_BYTES, type DiskRoom } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 
 /** The streams of all clusters may together take this much of the reserve. */
 const SHORT_BYTES = 8 * 1024 * 1024;
 /** A paused capture needs this much room to resume, because each new watch costs etcd a catch-up. */
 const RESUME_BYTES = 16 * 1024 * 1024;
+/** A write that fails stops the stream until NATS is restarted, so even a short stream leaves this much. */
+const LAST_BYTES = 1024 * 1024;
+/** Others may write this much between two polls. */
+const MARGIN_BYTES = 32 * 1024 * 1024;
 /** Changes get two delta periods, and at most this time, to be stored before they may be dropped. */
 const STORING_MS_MAX = 20_000;
 const POLL_MS = 500;
 
+interface Backlog {
+  cluster: string;
+  bytes: number;
+  sequence: number;
+}
+
+/** Returns whether etcd is about to lack a WAL file, and gets one by the drop. A small backlog buys little time, so it goes later. */
+export function dropSavesEtcd(freeBytes: number, waitingBytes: number): boolean {
+  return (
+    freeBytes < WAL_FILE_BYTES + Math.min(waitingBytes, MARGIN_BYTES) && freeBytes + waitingBytes >= WAL_FILE_BYTES
+  );
+}
+
 export class StreamGuard {
   readonly #context: ServiceContext;
   readonly #readRoom: (directory: string, bytes: number) => Promise<DiskRoom>;
+  readonly #holdsEtcd: typeof holdsEtcd;
   /** The size of the frame that was refused, for each paused cluster. */
   readonly #refusedBytes = new Map<string, number>();
 
-  constructor(context: ServiceContext, readRoom = makeRoom) {
+  constructor(context: ServiceContext, readRoom = makeRoom, isOfEtcd = holdsEtcd) {
     this.#context = context;
     this.#readRoom = readRoom;
+    this.#holdsEtcd = isOfEtcd;
   }
 
   /** @throws EtcdOpsError DISK_FAILED */
   async requireRoom(cluster: string, bytes: number): Promise<void> {
     const { bus, stateDir } = this.#context;
     const refusedBytes = this.#refusedBytes.get(cluster);
-    const neededBytes = refusedBytes === undefined ? bytes : refusedBytes + RESUME_BYTES;
+    const frameBytes = refusedBytes ?? bytes;
+    const neededBytes = frameBytes + (refusedBytes === undefined ? 0 : RESUME_BYTES);
     // The guard of the private server reports a state directory that is gone.
     const room = await this.#readRoom(stateDir, neededBytes).catch(() => undefined);
     const fits =
       room === undefined ||
       room.freeBytes - neededBytes >= room.reserveBytes ||
-      (!isCriticallyFull({ ...room, freeBytes: room.freeBytes - neededBytes }) &&
+      (room.freeBytes - frameBytes >= (frameBytes < SHORT_BYTES ? LAST_BYTES : WAL_FILE_BYTES) &&
         this.#isShort(await streamFacts(bus, cluster)));
     if (fits) return void this.#refusedBytes.delete(cluster);
-    this.#refusedBytes.set(cluster, refusedBytes ?? bytes);
+    this.#refusedBytes.set(cluster, frameBytes);
     throw new EtcdOpsError('DISK_FAILED', {
       message: {
         en: `The disk of ${stateDir} is full up to the reserve that is kept for etcd`,
@@ -62,30 +82,34 @@ export class StreamGuard {
     await repeatEvery(() => this.relieveDisk(signal).catch(() => undefined), { everyMs: POLL_MS, clock, signal });
   }
 
-  /** Drops the waiting changes of one cluster after the other, for as long as the disk is critically full. */
+  /** Drops the waiting changes of one cluster after the other, for as long as etcd needs their room. */
   async relieveDisk(signal: AbortSignal): Promise<void> {
-    for (const spec of this.#context.clusters.all()) {
-      if (signal.aborted || !isCriticallyFull(await this.#readRoom(this.#context.stateDir, 0))) return;
-      // The services report the failures of etcd and NATS.
-      await this.#drop(spec, signal).catch(() => undefined);
+    const { bus, clusters, stateDir, logger } = this.#context;
+    const readFreeBytes = async (): Promise<number> => (await this.#readRoom(stateDir, 0)).freeBytes;
+    if ((await readFreeBytes()) >= WAL_FILE_BYTES + MARGIN_BYTES || this.#holdsEtcd(stateDir) === 'no') return;
+    // The services report the failures of etcd and NATS.
+    const found = await Promise.all(clusters.all().map((spec) => this.#findBacklog(spec, signal).catch(() => [])));
+    let waitingBytes = found.flat().reduce((sum, { bytes }) => sum + bytes, 0);
+    for (const { cluster, bytes, sequence } of found.flat()) {
+      if (signal.aborted || !dropSavesEtcd(await readFreeBytes(), waitingBytes)) return;
+      await trimEvents(bus, cluster, sequence);
+      waitingBytes -= bytes;
+      logger.error({ cluster, bytes }, 'The disk is almost full; dropped the changes that waited for the store');
     }
   }
 
-  async #drop(spec: ClusterSpec, signal: AbortSignal): Promise<void> {
-    const { bus, etcd, clock, logger } = this.#context;
+  /** Returns the waiting changes of a cluster, if it can do without them. */
+  async #findBacklog(spec: ClusterSpec, signal: AbortSignal): Promise<Backlog[]> {
+    const { bus, etcd, clock } = this.#context;
     const facts = await streamFacts(bus, spec.name);
     const storingMs = Math.min(2 * spec.snapshots.deltaPeriodMs, STORING_MS_MAX);
-    if (this.#isShort(facts) || Date.parse(facts.firstStoredAt) > clock.now() - storingMs) return;
+    if (this.#isShort(facts) || Date.parse(facts.firstStoredAt) > clock.now() - storingMs) return [];
     await using loan = await etcd.borrow(spec, { signal });
     const last = await lastEvent(bus, spec.name);
     const { head } = await loan.cluster.chooseForWatch({ signal });
     // If etcd is lost or was replaced, the stream may hold the only copy of these changes.
-    if (last?.clusterId !== head.clusterId || head.revision < last.last) return;
-    await trimEvents(bus, spec.name, last.sequence);
-    logger.error(
-      { cluster: spec.name, bytes: facts.bytes },
-      'The disk is almost full; dropped the changes that waited for the store',
-    );
+    if (last?.clusterId !== head.clusterId || head.revision < last.last) return [];
+    return [{ cluster: spec.name, bytes: facts.bytes, sequence: last.sequence }];
   }
 
   /** A drained stream keeps its last message, whatever its size. */
