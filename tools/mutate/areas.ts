@@ -96,14 +96,15 @@ export const AREAS: Readonly<Record<string, Area>> = {
   },
   reserve: {
     files: [
-      ...inFolder('packages/core/src/base', 'disk-reserve scratch-reserve cache-folders'),
+      ...inFolder('packages/core/src/base', 'disk-reserve scratch-room cache-folders'),
+      'packages/core/src/storage/local/local-room.ts',
       ...inFolder(
         'packages',
         'actions/src/health/host-disk cli/src/share-disk daemon/src/run/stream-guard daemon/src/run/disk-observer',
       ),
     ],
     tests: [
-      'packages/core/src/**/*-reserve.test.ts',
+      'packages/core/src/**/{disk-reserve,scratch-room}.test.ts',
       'packages/core/src/base/cache-folders.test.ts',
       'packages/actions/src/health/host-disk.test.ts',
       'packages/cli/src/share-disk.test.ts',

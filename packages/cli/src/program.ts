@@ -68,10 +68,12 @@ async function dispatch(args: readonly string[], context: ProgramContext): Promi
   try {
     const { options, idleFlags } = target;
     // `idleFlags` records which options the command reads, in order to warn of flags that had no effect.
-    const run = (): ReturnType<typeof command.run> =>
-      command.run(idleFlags?.watch(options) ?? options, line.argument, line.more);
+    const watched = idleFlags?.watch(options) ?? options;
+    const run = (): ReturnType<typeof command.run> => command.run(watched, line.argument, line.more);
     const usesDisk = ['bucket', 'tempDir', 'stateDir'].some((flag) => flag in command.flags);
-    exitCode = await (usesDisk ? (await import('./share-disk.ts')).sharingDisk(command.name, options, run) : run());
+    exitCode = await (usesDisk
+      ? (await import('./share-disk.ts')).sharingDisk(command, { options, watched }, run)
+      : run());
     if (!exitCode) {
       idleFlags?.reportUnread();
     }

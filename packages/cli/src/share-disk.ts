@@ -1,14 +1,33 @@
-import { registerCache, usingReserve } from '@etcd-ops/core';
+import { join } from 'node:path';
+import { registerCache, registerSpool, useTemporaryPlace, workingFor } from '@etcd-ops/core';
 import { defaultCacheDirectory } from './moments/cache-env.ts';
+import type { Command } from './options/define-command.ts';
 
-/** Runs a command that may write large files. The user's cache gives way to it, and only a recovery may use the reserve. */
-export function sharingDisk<Result>(command: string, options: object, run: () => Result): Result {
+const FOLDER_FLAGS = { tempDir: '--temp-dir', cacheDir: '--cache-dir' };
+
+interface DiskCall {
+  options: Readonly<Record<string, unknown>>;
+  /** The same options. A flag that is read from these counts as one that had an effect. */
+  watched: Readonly<Record<string, unknown>>;
+}
+
+/** Runs a command that may write large files. Its flags place them, and the user's cache gives way to them. */
+export async function sharingDisk<Result>(
+  { flags, purpose }: Pick<Command, 'flags' | 'purpose'>,
+  { options, watched }: DiskCall,
+  run: () => Result,
+): Promise<Awaited<Result>> {
+  const { stateDir } = options;
   try {
     registerCache(defaultCacheDirectory());
   } catch {
     // A user without a home directory has no cache.
   }
-  const isPlan = 'plan' in options && options.plan === true;
-  const isRecovery = command === 'recover' || command === 'ensure' || (command === 'restore' && !isPlan);
-  return isRecovery ? usingReserve(run) : run();
+  if (typeof stateDir === 'string') registerSpool(join(stateDir, 'spool'));
+  const named = Object.entries(FOLDER_FLAGS).flatMap(([key, flag]) => (key in flags ? flag : []));
+  using _ = useTemporaryPlace({
+    folder: () => watched['tempDir'] as string | undefined,
+    settings: 'tempDir' in flags ? named : ['TMPDIR', ...named],
+  });
+  return await workingFor(purpose?.(options) ?? 'routine', run);
 }

@@ -8,7 +8,7 @@ export { readFileAhead } from './base/file-copy/copy-with-hash.ts';
 export { fileDigest } from './base/file-digest.ts';
 export { tryParseJson, tryReadJson } from './base/lenient-json.ts';
 export { freeBuffer } from './base/free-buffer.ts';
-export { currentPace, isNeverPaced, neverPaced, paced, startWorkTimer } from './base/disk-pace.ts';
+export { currentPace, paced, startWorkTimer } from './base/disk-pace.ts';
 export { SyncBehind } from './base/file-copy/sync-behind.ts';
 export { RunSummer, type RunChecksums } from './base/run-checksums.ts';
 export { writeFully } from './base/write-fully.ts';
@@ -281,18 +281,19 @@ export {
 export { encodeFacts, FACT_SAMPLES_MAX, type FactSample, type FactsRecord } from './repository/facts-record.ts';
 export {
   configuredReserve,
-  describeRoom,
   isCriticallyFull,
   makeRoom,
   readDiskRoom,
-  requireRoom,
   roomOf,
-  withinReserve,
   type DiskRoom,
-  type ReserveErrorFactory,
+  type Shortage,
 } from './base/disk-reserve.ts';
 export { allocatedBytes, registerCache } from './base/cache-folders.ts';
-export { guardReserve, requireScratchRoom, usingReserve } from './base/scratch-reserve.ts';
+export { readDiskSpace } from './base/disk-space.ts';
+export { describeShortage, isLackOfRoom } from './base/room-refusal.ts';
+export { registerSpool, ScratchRoom } from './base/scratch-room.ts';
+export { systemFolderFor, useTemporaryPlace } from './base/temporary-folder.ts';
+export { isRecovery, workingFor, type Purpose } from './base/work-purpose.ts';
 export { decodeWitness, type WitnessRecord } from './repository/proofs/witness-record.ts';
 export { openStoredDelta, readDeltaEnd, type OpenDeltaOptions } from './repository/delta-source.ts';
 export { canOpenNewest, requireIdentity, type NewestOpens } from './repository/can-open-newest.ts';

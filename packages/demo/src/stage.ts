@@ -1,8 +1,7 @@
 import { copyFile, mkdir, mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
-import { EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, systemFolderFor } from '@etcd-ops/core';
 import { EtcdCluster, openEtcd3, type EtcdMember } from '@etcd-ops/etcd-client';
 import {
   QUIET_SCHEDULE,
@@ -49,7 +48,7 @@ export class Stage implements AsyncDisposable {
   }
 
   static async set(options: { etcdVersion?: string | undefined }): Promise<Stage> {
-    const root = await mkdtemp(join(tmpdir(), 'etcd-ops-demo-'));
+    const root = await mkdtemp(join(systemFolderFor('databases'), 'etcd-ops-demo-'));
     const [home] = await planMembers(1, root);
     const stage = new Stage(root, home!, options.etcdVersion);
     await mkdir(stage.restored);
@@ -125,7 +124,7 @@ export class Stage implements AsyncDisposable {
 
   /** Copies the log of the services to a path that remains after cleanup; returns the path. */
   async saveLog(): Promise<string | undefined> {
-    const path = join(tmpdir(), `${basename(this.root)}.log`);
+    const path = join(systemFolderFor('small files'), `${basename(this.root)}.log`);
     return await copyFile(this.logFile, path).then(
       () => path,
       () => undefined,

@@ -9,7 +9,7 @@ import {
   type TaskEvent,
   type WaitReason,
 } from '@etcd-ops/bus';
-import { ERROR_CODES, paced } from '@etcd-ops/core';
+import { ERROR_CODES, paced, workingFor, type Purpose } from '@etcd-ops/core';
 import type { Logger } from './logger.ts';
 import type { Metrics } from './metrics.ts';
 import type { ServiceContext } from './service-context.ts';
@@ -89,7 +89,8 @@ export function createTaskService<K extends Task['kind']>(options: TaskServiceOp
           ...capacity,
           handler(task, taskContext) {
             const run = () => options.handler(task, taskContext);
-            return isPartOfRecovery(task) ? run() : paced(run);
+            const purpose = recoveryOf(task);
+            return purpose === undefined ? paced(run) : workingFor(purpose, run);
           },
           hasSeveral: (what) => stores.hasSeveral(what, options.kind),
           storeOf: (task) => stores.nameOf(task),
@@ -114,8 +115,9 @@ export function createTaskService<K extends Task['kind']>(options: TaskServiceOp
 }
 
 /** A restore begins with a flush of the waiting changes. */
-function isPartOfRecovery(task: Task): boolean {
-  return task.kind === 'restore' || task.cause === 'flush' || (task.kind === 'full' && task.urgent === true);
+function recoveryOf(task: Task): Purpose | undefined {
+  if (task.kind === 'restore') return 'restore';
+  return task.cause === 'flush' || (task.kind === 'full' && task.urgent === true) ? 'repair' : undefined;
 }
 
 /** Turns task events into log lines and metrics. */

@@ -61,14 +61,7 @@ function lastCell(
   return [first, ...more.map((text) => ({ text, own: false }))];
 }
 
-/** Formats a size in decimal units, so 1234567 becomes `1.2 MB`. */
-export function formatBytes(bytes: number): string {
-  const units = ['B', 'kB', 'MB', 'GB', 'TB'];
-  let value = bytes;
-  let unit = 0;
-  for (; value >= 1000 && unit < units.length - 1; unit++) value /= 1000;
-  return `${unit === 0 ? value : value.toFixed(value < 10 ? 1 : 0)} ${units[unit]}`;
-}
+export { formatBytes } from '@etcd-ops/core/remedy';
 
 /**
  * 1234 -> '1,234'. For whole numbers. Does not use `toLocaleString`, whose first call would take longer than everything else that a command

@@ -12,10 +12,9 @@ import {
 } from '@etcd-ops/bus';
 import {
   EtcdOpsError,
-  guardReserve,
   makeScratch,
   registerCache,
-  usingReserve,
+  useTemporaryPlace,
   type ObjectStore,
   type Rehearsal,
 } from '@etcd-ops/core';
@@ -92,6 +91,9 @@ export function createRestorerService(context: ServiceContext, settings: Restore
   return {
     name: 'restorer',
     async run(signal) {
+      // The /tmp of a container is too small for a database.
+      const folder = (): string => scratchRootOf(context, settings);
+      using _place = useTemporaryPlace({ folder, settings: ['ETCD_OPS_SCRATCH_DIR'] });
       using memory = new ProgressMemory(context.ops);
       await using reads = openReads(context, settings);
       await using _api = await serve(context, {
@@ -235,7 +237,7 @@ function createRestoreLoop(context: ServiceContext, settings: RestorerSettings, 
           openSource,
           context: taskContext,
         };
-        return await usingReserve(() => runRestoreTask(withOwnRoot(task, settings.restoreRoots), options));
+        return await runRestoreTask(withOwnRoot(task, settings.restoreRoots), options);
       } catch (error) {
         const { signal } = taskContext;
         throw store === undefined ? error : await explainByVersions(error, { store, cluster: task.cluster, signal });
@@ -310,20 +312,24 @@ async function prepareTask<Context>(
   const { logger, clock } = context;
   const spec = requireSpec(context, cluster, 'USAGE');
   const store = await context.openStore(spec.store);
-  const scratchRoot = join(settings.scratchDir ?? context.spoolDir, 'restorer');
+  const scratchRoot = scratchRootOf(context, settings);
   const identities = await createIdentityLoader(context, settings)(cluster);
   return { spec, store, scratchRoot, identities, logger, metrics, clock, context: taskContext };
 }
 
+function scratchRootOf({ spoolDir }: ServiceContext, { scratchDir }: RestorerSettings): string {
+  return join(scratchDir ?? spoolDir, 'restorer');
+}
+
 type TaskControl = Pick<TaskContext, 'signal' | 'progress'>;
 
-/** Runs a task in a scratch directory of its own, and aborts it before the disk's free space falls below the reserve. */
+/** Runs a task in a scratch directory of its own, and aborts it when its room is gone. */
 async function inScratch(
   { scratchRoot, context }: { scratchRoot: string; context: TaskControl },
   run: (scratch: { scratchDir: string; context: TaskControl }) => Promise<TaskOutcome>,
 ): Promise<TaskOutcome> {
   await using scratch = await makeScratch(scratchRoot);
-  return await guardReserve(scratch.path, context.signal, (signal) =>
+  return await scratch.watch(context.signal, (signal) =>
     run({ scratchDir: scratch.path, context: { signal, progress: context.progress } }),
   );
 }

@@ -1,6 +1,6 @@
 import { askForFull } from '@etcd-ops/actions/backup';
 import { apiEndpoint, serveApi, snapshotAnswerSchema, snapshotRequestSchema } from '@etcd-ops/bus';
-import { currentPace, neverPaced } from '@etcd-ops/core';
+import { currentPace, workingFor } from '@etcd-ops/core';
 import { createTaskService } from '@etcd-ops/service-kit';
 import { ServiceFixture } from '@etcd-ops/service-kit/testing';
 import { missingServers, skipFor } from '@etcd-ops/test-kit';
@@ -32,6 +32,6 @@ test.for([
     createTaskService({ name: 'uploader', context, kind: 'full', concurrencyMax: 1, handler }),
   );
   const ask = () => askForFull(fixture.bus, 'prod');
-  expect(await (isRecovery ? neverPaced(ask) : ask())).toMatchObject({ outcome: 'accepted' });
+  expect(await (isRecovery ? workingFor('repair', ask) : ask())).toMatchObject({ outcome: 'accepted' });
   expect(await seen.promise).toBe(isPaced);
 });

@@ -1,9 +1,7 @@
-import { randomUUID } from 'node:crypto';
-import { mkdir, rm } from 'node:fs/promises';
 import { hostname } from 'node:os';
-import { join } from 'node:path';
 import {
   describeError,
+  makeScratch,
   proveStoredEdge,
   type BoltFile,
   type FullManifest,
@@ -54,14 +52,13 @@ export async function proveEdgeOfFull(
   const full = { key, timeline, revision, createdAtMs, bytes, modifiedAtMs: createdAtMs, manifest };
   progress({ phase: 'prove', bytesDone: 0 });
   const worker = `${hostname()}-${process.pid}`;
-  const ownDir = join(spool.directory, `edge-${randomUUID()}`);
   try {
-    await mkdir(ownDir, { mode: 0o700 });
+    await using scratch = await makeScratch(spool.directory);
     const record = await proveStoredEdge({
       store,
       full,
       file,
-      spoolDir: ownDir,
+      spoolDir: scratch.path,
       worker,
       now: () => clock.now(),
       signal,
@@ -95,7 +92,5 @@ export async function proveEdgeOfFull(
       'Could not run the edge proof of this full snapshot',
     );
     return undefined;
-  } finally {
-    await rm(ownDir, { recursive: true, force: true });
   }
 }

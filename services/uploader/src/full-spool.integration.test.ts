@@ -26,15 +26,15 @@ it('a full without room in the spool is reported, and taken once there is room',
   expect(failure).toMatchObject({
     code: 'SPOOL_FULL',
     message: expect.stringMatching(
-      /^The spool .*\/spool\/\S+ has \d+ free bytes and a reserve of \d+ \S+, and the snapshot needs 4503599627370496$/,
+      /^There is not enough room in .*\/spool: the work needs at least 4504 TB and may take [\d.]+ [MGT]B, because/,
     ),
   });
   isVast = false;
   await eventually(async () => (await fixture.keys()).some((key) => key.endsWith('.db.json')));
 });
 
-it('retries wait minutes for free disk space', () => {
-  const settings = uploaderSettings.parse({});
+it('with a set pause, retries wait minutes for free disk space', () => {
+  const settings = uploaderSettings.parse({ spoolFullBackoffMs: 60_000 });
   const waitedMs = (code: string): number => {
     const pauses = Array.from({ length: settings.taskAttemptsMax - 1 }, (_, index) => index + 1);
     return pauses.reduce((sum, attempt) => sum + fullBackoffMs(attempt, code, settings), 0);

@@ -10,11 +10,12 @@ import {
   type Service,
   type ServiceContext,
 } from '@etcd-ops/service-kit';
+import { useTemporaryPlace } from '@etcd-ops/core';
 import { awaitDefragmentation } from './await-defragmentation.ts';
 import type { DeletionReview, ReviewOptions } from './deletions/deletion-review.ts';
 import { extendLateCut, runDeltaTask, type DeltaTaskOptions } from './delta-task.ts';
 import { runFullTask, summaryOf } from './full-task.ts';
-import { fullBackoffMs } from './full-pause.ts';
+import { endWithoutRoom, fullBackoffMs } from './full-pause.ts';
 import { KeptFulls } from './kept-fulls.ts';
 import { measureFull } from './measure-full.ts';
 import { createUploaderMetrics, type UploaderMetrics } from './metrics.ts';
@@ -38,7 +39,11 @@ export function createUploaderService(context: ServiceContext, settings: Uploade
   return {
     name: 'uploader',
     async run(signal) {
-      await using spool = await Spool.open(context.spoolDir);
+      // This comes before any wait, so that in a daemon the place of the restorer is the newer one.
+      let folder = context.spoolDir;
+      using _place = useTemporaryPlace({ folder: () => folder, settings: ['ETCD_OPS_SPOOL_DIR'] });
+      await using spool = await Spool.open(folder);
+      folder = spool.directory;
       const metrics = createUploaderMetrics(context.metrics);
       const stopMeasuring = context.metrics.onScrape(async () => {
         const { bytes, freeBytes } = await spool.usage();
@@ -112,7 +117,7 @@ function createFullService(
   const { bus, etcd, openStore, logger, clock } = context;
   const { spoolBytesMax, deltaObjectBytesMax } = settings;
   const presence = new RepositoryPresence(bus);
-  const kept = new KeptFulls<SpooledFull>(() => spool.isNearReserve());
+  const kept = new KeptFulls<SpooledFull>(() => spool.isRoomShort());
   return createTaskService({
     name: 'uploader-full',
     context,
@@ -162,7 +167,11 @@ function createFullService(
           metrics,
           clock,
         };
-        const outcome = await runFullTask(task, { ...options, isGuest: settings.isGuest, context: taskContext });
+        const outcome = await runFullTask(task, { ...options, isGuest: settings.isGuest, context: taskContext }).catch(
+          (error: unknown) => {
+            throw endWithoutRoom(error, taskContext.attempt, settings);
+          },
+        );
         const alarms = (await review?.alarms({ isRepeated: taskContext.isRedelivered })) ?? [];
         const summary = { ...outcome.summary, ...known };
         return { ...outcome, summary: alarms.length === 0 ? summary : { ...summary, alarms } };

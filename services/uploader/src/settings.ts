@@ -21,8 +21,8 @@ export const uploaderSettings = z.object({
   taskBackoffMs: integerSetting({ min: 1, max: 600_000, default: 1_000 }).describe(
     'Pause before the second attempt; it grows with each one.',
   ),
-  spoolFullBackoffMs: integerSetting({ min: 1, max: 600_000, default: 60_000 }).describe(
-    'Pause before a full that found no room in the spool is tried again; it doubles each time.',
+  spoolFullBackoffMs: integerSetting({ min: 0, max: 600_000, default: 0 }).describe(
+    'Pause before a full that found no room in the spool is tried again; it doubles each time, and holds up other fulls of the cluster. With 0, the full is given up and the scheduler orders it again.',
   ),
   taskAckWaitMs: integerSetting({ min: 1_000, max: 600_000, default: 30_000 }).describe(
     'Time without a heartbeat after which a task goes to another uploader.',

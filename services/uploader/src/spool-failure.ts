@@ -1,31 +1,20 @@
-import { describeRoom, EtcdOpsError, isDiskFull, isEtcdOpsError, type ReserveErrorFactory } from '@etcd-ops/core';
-import { statfs } from 'node:fs/promises';
+import { describeShortage, EtcdOpsError, isDiskFull, isEtcdOpsError, type Shortage } from '@etcd-ops/core';
 import { dirname } from 'node:path';
 
-/** Returns a factory of the error SPOOL_FULL, for a snapshot that would use the disk's reserved space. `bytes` is its size, if known. */
-export function spoolRefusal(path: string, bytes?: number): ReserveErrorFactory {
-  return (room) => spoolFull(path, `${describeRoom(room)}, and the snapshot needs ${bytes ?? 'more'}`);
+const ADVICE = {
+  en: 'Free space there, or name a folder on another disk with ETCD_OPS_SPOOL_DIR. If a daemon takes the backup, set variables for that daemon and restart it.',
+  zh: '请在那里腾出空间，或用 ETCD_OPS_SPOOL_DIR 指定其他磁盘上的目录。若备份由守护进程执行，请为它设置变量并重启。',
+};
+
+export function spoolRefusal(folder: string, shortage: Shortage): EtcdOpsError {
+  return new EtcdOpsError('SPOOL_FULL', describeShortage(folder, shortage, ADVICE));
 }
 
 /** Returns the error for a failed write to the spool; other errors are returned unchanged. */
-export async function spoolFailure(path: string, cause: unknown): Promise<unknown> {
+export function spoolFailure(path: string, cause: unknown): unknown {
   if (isEtcdOpsError(cause) || !(cause instanceof Error) || !('syscall' in cause)) return cause;
-  if (isDiskFull(cause)) {
-    return spoolFull(path, `${await freeBytesAt(path)} free bytes, and the snapshot needs more`, cause);
-  }
-  return new EtcdOpsError('DISK_FAILED', { message: `Writing ${path} failed`, cause });
-}
-
-async function freeBytesAt(path: string): Promise<number> {
-  const { bavail, bsize } = await statfs(dirname(path));
-  return bavail * bsize;
-}
-
-function spoolFull(path: string, detail: string, cause?: Error): EtcdOpsError {
-  const directory = dirname(path);
-  return new EtcdOpsError('SPOOL_FULL', {
-    message: `The spool ${directory} has ${detail}`,
-    facts: { path: directory },
-    ...(cause === undefined ? {} : { cause }),
-  });
+  if (!isDiskFull(cause)) return new EtcdOpsError('DISK_FAILED', { message: `Writing ${path} failed`, cause });
+  const folder = dirname(path);
+  const message = `The spool ${folder} is full, and the snapshot needs more`;
+  return new EtcdOpsError('SPOOL_FULL', { message, remedy: ADVICE, facts: { path: folder }, cause });
 }

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { spoolSnapshot } from './spool-snapshot.ts';
+import { SpoolFile } from './spool.ts';
 
 const sha256 = (bytes: Buffer): Buffer => createHash('sha256').update(bytes).digest();
 
@@ -63,7 +64,8 @@ describe('spoolSnapshot', () => {
     await expect(spoolSnapshot(inBlobs(snapshotOf(5_000), 100), limited)).rejects.toMatchObject({
       code: 'LIMIT_EXCEEDED',
     });
-    const vast = { ...options, bytesMax: 2 ** 52, expectedBytes: 2 ** 51, path: dir.file('vast.db') };
+    await using file = new SpoolFile(dir.file('vast.db'));
+    const vast = { ...options, bytesMax: 2 ** 52, expectedBytes: 2 ** 51, path: file.path };
     await expect(spoolSnapshot(inBlobs(snapshotOf(10), 100), vast)).rejects.toMatchObject({
       code: 'SPOOL_FULL',
       remedy: expect.stringContaining('ETCD_OPS_SPOOL_DIR') as string,

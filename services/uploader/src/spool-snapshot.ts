@@ -1,16 +1,7 @@
-import {
-  EtcdOpsError,
-  requireRoom,
-  RunSummer,
-  SyncBehind,
-  withinReserve,
-  writeFully,
-  type RunChecksums,
-} from '@etcd-ops/core';
+import { EtcdOpsError, RunSummer, ScratchRoom, SyncBehind, writeFully, type RunChecksums } from '@etcd-ops/core';
 import { createHash, type Hash } from 'node:crypto';
 import { open, type FileHandle } from 'node:fs/promises';
-import { dirname } from 'node:path';
-import { spoolFailure, spoolRefusal } from './spool-failure.ts';
+import { spoolFailure } from './spool-failure.ts';
 
 /** etcd ends a snapshot with the SHA-256 of everything before. Source: etcd server/etcdserver/api/v3rpc/maintenance.go. */
 const TRAILER_BYTES = 32;
@@ -44,12 +35,12 @@ export interface SpoolOptions {
 export async function spoolSnapshot(blobs: AsyncIterable<Buffer>, options: SpoolOptions): Promise<SpooledSnapshot> {
   const { path, expectedBytes, bytesMax } = options;
   if (expectedBytes > bytesMax) throw tooLarge(path, expectedBytes, bytesMax);
-  await requireRoom(dirname(path), expectedBytes, spoolRefusal(path, expectedBytes), 'snapshot');
-  const file = await open(path, 'wx', 0o600).catch(async (cause: unknown) => {
-    throw await spoolFailure(path, cause);
+  ScratchRoom.of(path)?.expect(expectedBytes);
+  const file = await open(path, 'wx', 0o600).catch((cause: unknown) => {
+    throw spoolFailure(path, cause);
   });
   try {
-    return await copyAndHash(withinReserve(blobs, dirname(path), spoolRefusal(path), 'snapshot'), file, options);
+    return await copyAndHash(blobs, file, options);
   } finally {
     await file.close();
   }
@@ -61,6 +52,7 @@ async function copyAndHash(
   { path, bytesMax, now, onProgress, signal }: SpoolOptions,
 ): Promise<SpooledSnapshot> {
   const content = createHash('sha256');
+  const room = ScratchRoom.of(path);
   const runs = new RunSummer();
   await using syncing = new SyncBehind(file);
   let beganMs = 0;
@@ -72,9 +64,10 @@ async function copyAndHash(
     }
     if (bytes === 0) beganMs = now();
     if (bytes + blob.length > bytesMax) throw tooLarge(path, bytes + blob.length, bytesMax);
+    room?.take(blob.length);
     // Writing and hashing run at the same time.
-    const written = writeFully(file, blob, bytes).catch(async (cause: unknown) => {
-      throw await spoolFailure(path, cause);
+    const written = writeFully(file, blob, bytes).catch((cause: unknown) => {
+      throw spoolFailure(path, cause);
     });
     held = hashBehind(content, held, blob);
     runs.update(blob);

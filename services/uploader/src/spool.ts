@@ -1,11 +1,12 @@
-import { EtcdOpsError, makeDirectories, readDiskRoom } from '@etcd-ops/core';
+import { EtcdOpsError, isLackOfRoom, makeDirectories, orError, readDiskSpace, ScratchRoom } from '@etcd-ops/core';
 import { randomUUID } from 'node:crypto';
-import { mkdir, readdir, rm, stat, statfs, utimes } from 'node:fs/promises';
-import { join } from 'node:path';
+import { mkdir, readdir, rm, stat, utimes } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { directoryName, isAbandoned, thisOwner, TOUCH_EVERY_MS, type SpoolOwner } from './spool-owner.ts';
+import { spoolRefusal } from './spool-failure.ts';
 
-/** Waiting changes stop just above the reserve, so room is short a little earlier. */
-const NEAR_RESERVE_BYTES = 32 * 1024 * 1024;
+/** Room is short a little before it ends, because waiting changes and small jobs need some, too. */
+const SPARE_BYTES = 32 * 1024 * 1024;
 
 /** The directory for snapshots on their way from etcd to the store. It belongs to this process and is removed with it. */
 export class Spool implements AsyncDisposable {
@@ -40,14 +41,14 @@ export class Spool implements AsyncDisposable {
     return new Spool(root, directory, owner);
   }
 
-  /** Returns a path for one file that is removed with its scope. */
-  file(name: string): SpoolFile {
-    return new SpoolFile(join(this.directory, `${randomUUID()}-${name}`));
+  /** Returns a path for one file, which is held to its room and removed with its scope. */
+  file(name: string, kind?: 'snapshot'): SpoolFile {
+    return new SpoolFile(join(this.directory, `${randomUUID()}-${name}`), kind);
   }
 
-  async isNearReserve(): Promise<boolean> {
-    const { freeBytes, reserveBytes } = await readDiskRoom(this.directory);
-    return freeBytes < reserveBytes + NEAR_RESERVE_BYTES;
+  async isRoomShort(): Promise<boolean> {
+    await using probe = this.file('probe');
+    return isLackOfRoom(await orError(async () => probe.room.require(SPARE_BYTES)));
   }
 
   /** Returns the bytes now in the directory, and the free space of its file system. */
@@ -60,8 +61,8 @@ export class Spool implements AsyncDisposable {
         return facts?.size ?? 0;
       }),
     );
-    const { bavail, bsize } = await statfs(this.directory);
-    return { bytes: sizes.reduce((sum, size) => sum + size, 0), freeBytes: bavail * bsize };
+    const { freeBytes } = await readDiskSpace(this.directory);
+    return { bytes: sizes.reduce((sum, size) => sum + size, 0), freeBytes };
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -72,12 +73,16 @@ export class Spool implements AsyncDisposable {
 
 export class SpoolFile implements AsyncDisposable {
   readonly path: string;
+  readonly room: ScratchRoom;
 
-  constructor(path: string) {
+  constructor(path: string, kind?: 'snapshot') {
     this.path = path;
+    const root = dirname(dirname(path));
+    this.room = new ScratchRoom(path, (shortage) => spoolRefusal(root, shortage), kind);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    this.room[Symbol.dispose]();
     await rm(this.path, { force: true });
   }
 }

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { gunzipSync } from 'node:zlib';
 import { clusterSpecSchema, type FullTask } from '@etcd-ops/bus';
-import { Identities, STORED_PLAIN } from '@etcd-ops/core';
+import { Identities, STORED_PLAIN, WAL_FILE_BYTES } from '@etcd-ops/core';
 import {
   fakeDisk,
   faultyStore,
@@ -150,11 +150,11 @@ test('an upload is repeated unless the store has all of it from this snapshot', 
 
 test('on a small disk, a snapshot leaves etcd the room for one file of its log', async () => {
   const options = await openUploader();
-  let freeMib = 63;
-  using _disk = fakeDisk(() => freeMib * MIB, { sizeBytes: 600 * MIB });
+  let freeBytes = WAL_FILE_BYTES + 1;
+  using _disk = fakeDisk(() => freeBytes, { sizeBytes: 600 * MIB });
   await expect(keepFirst(options)).rejects.toMatchObject({ code: 'SPOOL_FULL' });
   expect(readdirSync(options.spool.directory)).toEqual([]);
-  freeMib = 65;
+  freeBytes = 65 * MIB;
   await keepFirst(options);
 });
 
@@ -164,8 +164,15 @@ test.for([
   [1_032, false],
 ] as const)('with %i MiB free and 1,000 reserved, kept snapshots give way: %s', async ([freeMib, expected]) => {
   const { spool } = await openUploader();
-  using _disk = fakeDisk(() => freeMib * MIB);
-  expect(await spool.isNearReserve()).toBe(expected);
+  using _disk = fakeDisk(() => freeMib * MIB, { reserveBytes: 1_000 * MIB });
+  expect(await spool.isRoomShort()).toBe(expected);
+});
+
+test('inside the default reserve, a small snapshot is taken and kept', async () => {
+  const options = await openUploader();
+  using _disk = fakeDisk(() => 900 * MIB);
+  await keepFirst(options);
+  expect(await options.spool.isRoomShort()).toBe(false);
 });
 
 test('a snapshot without a packed copy is packed during its upload', async () => {

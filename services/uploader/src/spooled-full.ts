@@ -14,7 +14,7 @@ import {
 import type { HistoryAnchor } from './anchor.ts';
 import { checkFull, type CheckedFull } from './check-full.ts';
 import type { KeptFulls } from './kept-fulls.ts';
-import { spoolFailure, spoolRefusal } from './spool-failure.ts';
+import { spoolFailure } from './spool-failure.ts';
 import type { SpooledSnapshot } from './spool-snapshot.ts';
 import type { Spool } from './spool.ts';
 import { takeSnapshot, type SnapshotSource, type TakeSnapshotOptions } from './take-snapshot.ts';
@@ -66,10 +66,10 @@ export async function spoolFull(
   await earlier?.[Symbol.asyncDispose]();
 
   await using files = new AsyncDisposableStack();
-  const { path } = files.use(spool.file('full.db'));
+  const { path } = files.use(spool.file('full.db', 'snapshot'));
   const { path: target } = files.use(spool.file('full.packed'));
   const shareMax = (await isStoreOnSpoolDisk(options)) ? undefined : PACKED_SHARE_MAX;
-  const packOptions = { target, packing, signal, shareMax, refuse: spoolRefusal(target) };
+  const packOptions = { target, packing, signal, shareMax };
   await using packer = isStoredAsIs(packing) ? undefined : new PackBehind(path, packOptions);
   const onWritten = (bytes: number): void => packer?.reached(bytes);
   const { source, spooled } = await takeSnapshot(path, anchor, { ...options, onWritten });
@@ -78,8 +78,8 @@ export async function spoolFull(
   // Compression and encryption compare the bytes that they read themselves.
   const runs = packer === undefined ? spooled.runs : undefined;
   const checked = await checkFull({ path, runs, cluster: spec.name, anchor, headRevision, clusterId, stale, signal });
-  const packed = await (packer?.finish(spooled.runs).catch(async (error: unknown) => {
-    throw await spoolFailure(target, error);
+  const packed = await (packer?.finish(spooled.runs).catch((error: unknown) => {
+    throw spoolFailure(target, error);
   }) ?? spooled);
   const owned = files.move();
   const full = {

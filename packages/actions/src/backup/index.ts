@@ -1,1 +1,1 @@
-export { asFailure, askForFull, pinFull, storedByServices, takeFull } from './take-full.ts';
+export { asFailure, askForFull, pinFull, storedByServices, takeFull, tellFailedAttempt } from './take-full.ts';

@@ -1,5 +1,5 @@
 import type { Bus } from '@etcd-ops/bus';
-import { neverPaced } from '@etcd-ops/core';
+import { workingFor } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
 import { askForFull, pinFull, takeFull } from './take-full.ts';
 
@@ -27,7 +27,7 @@ test.for(['busy', 'duplicate'])('a full that began earlier (%s) does not answer 
 test('only a recovery orders a full that does not spare the disk', async () => {
   const { bus, requests } = servicesThatAnswer({ id: 'new', outcome: 'accepted' });
   await askForFull(bus, 'prod');
-  await neverPaced(() => askForFull(bus, 'prod'));
+  await workingFor('repair', () => askForFull(bus, 'prod'));
   expect(requests).toEqual([
     { cluster: 'prod', kind: 'full' },
     { cluster: 'prod', kind: 'full', urgent: true },

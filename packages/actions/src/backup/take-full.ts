@@ -1,19 +1,22 @@
+import { channel } from 'node:diagnostics_channel';
 import {
   awaitJob,
   callApi,
   OUTAGE_MS_MAX,
-  WAIT_RECORD_MS,
   pinAnswerSchema,
   snapshotAnswerSchema,
   statusAnswerSchema,
+  WAIT_RECORD_MS,
   type Bus,
   type ClusterSpec,
+  type Failure,
   type LastDone,
   type PinAnswer,
   type SnapshotAnswer,
   type SnapshotRequest,
 } from '@etcd-ops/bus';
-import { ERROR_CODES, EtcdOpsError, isEtcdOpsError, isNeverPaced, pause, type ErrorCode } from '@etcd-ops/core';
+import { ERROR_CODES, EtcdOpsError, isEtcdOpsError, isRecovery, pause, type ErrorCode } from '@etcd-ops/core';
+import { failureLine } from '@etcd-ops/texts/failures';
 
 interface Waiting {
   progress?: { update(phase: string, bytesDone: number, bytesTotal: number): void };
@@ -39,6 +42,7 @@ export async function takeFull(
     if (outcome === 'accepted') {
       return await awaitJob(bus, id, {
         signal,
+        onFailure: tellFailedAttempt,
         onProgress: ({ phase, bytesDone, bytesTotal = 0 }) => progress?.update(phase, bytesDone, bytesTotal),
       });
     }
@@ -105,7 +109,7 @@ async function requireStore(bus: Bus, cluster: string): Promise<void> {
 /** Orders a full from the services. That of a recovery is urgent, which services up to 0.7 refuse as an unknown field. */
 export async function askForFull(bus: Bus, cluster: string): Promise<SnapshotAnswer> {
   try {
-    if (isNeverPaced()) return await request(bus, { cluster, kind: 'full', urgent: true });
+    if (isRecovery()) return await request(bus, { cluster, kind: 'full', urgent: true });
   } catch (error) {
     if (!isEtcdOpsError(error, 'USAGE')) throw error;
   }
@@ -116,14 +120,24 @@ async function request(bus: Bus, body: SnapshotRequest): Promise<SnapshotAnswer>
   return await callApi(bus, 'snapshot', body, { answer: snapshotAnswerSchema });
 }
 
-/** Returns the failure that the worker recorded, with the worker's error code. */
+/** Returns the failure that the worker recorded, with the worker's error code and advice. */
 export function asFailure(cluster: string, recorded: unknown): EtcdOpsError {
-  const failure = (recorded ?? {}) as { code?: string; message?: string };
-  const code: ErrorCode =
-    failure.code !== undefined && Object.hasOwn(ERROR_CODES, failure.code)
-      ? (failure.code as ErrorCode)
-      : 'ETCD_FAILED';
-  return EtcdOpsError.relayed(code, {
-    message: `No full snapshot of ${cluster} was stored: ${failure.message ?? 'no reason is recorded'}`,
+  return relay(recorded ?? {}, `No full snapshot of ${cluster} was stored: `);
+}
+
+/** Tells a person who waits for a full why it takes longer. A command prints each distinct notice once. */
+export function tellFailedAttempt(failure: Failure): void {
+  const { en, zh } = failureLine(relay(failure));
+  channel('etcd-ops:notice').publish({
+    en: `an attempt at the full snapshot has failed (${failure.code}): ${en}`,
+    zh: `全量备份的一次尝试失败（${failure.code}）：${zh}`,
+  });
+}
+
+function relay({ code = '', message, remedy, facts = {} }: Partial<Failure>, lead = ''): EtcdOpsError {
+  return EtcdOpsError.relayed(Object.hasOwn(ERROR_CODES, code) ? (code as ErrorCode) : 'ETCD_FAILED', {
+    message: `${lead}${message ?? 'no reason is recorded'}`,
+    facts,
+    ...(remedy !== undefined && { remedy }),
   });
 }

@@ -8,7 +8,7 @@ interface ApplyContext extends Pick<
   'store' | 'identities' | 'packing' | 'signal' | 'onProgress'
 > {
   /** The directory below which the database is built. */
-  scratchRoot: string;
+  scratchRoot: string | undefined;
   /** When the work began, by `performance.now()`. */
   startedMs: number;
 }

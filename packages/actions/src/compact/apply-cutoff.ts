@@ -28,7 +28,7 @@ const ROUNDS_MAX = 3;
 type CutoffContext = Omit<CollectionOptions, 'graceMs'> &
   Pick<StoreCompactedOptions, 'identities' | 'signal' | 'onProgress'> & {
     recipients: Recipients | undefined;
-    scratchRoot: string;
+    scratchRoot: string | undefined;
   };
 
 /**

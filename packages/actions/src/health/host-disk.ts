@@ -1,8 +1,14 @@
 import { existsSync, statSync } from 'node:fs';
-import { statfs } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
-import { allocatedBytes, configuredReserve, isCriticallyFull, roomOf, type DiskRoom } from '@etcd-ops/core';
+import {
+  allocatedBytes,
+  configuredReserve,
+  isCriticallyFull,
+  readDiskSpace,
+  roomOf,
+  type DiskRoom,
+} from '@etcd-ops/core';
 import type { HealthProblem } from './problems/problem.ts';
 
 /** A proof and an interim full take up to twice the database, and the test etcd of a proof allocates two WAL files. */
@@ -26,13 +32,13 @@ export async function readHostDisk(stateDir: string, givenReserve?: number): Pro
   let existing = path;
   while (!existsSync(existing)) existing = dirname(existing);
   try {
-    const [stats, reserveBytes] = [await statfs(existing), givenReserve ?? configuredReserve()];
+    const [stats, reserveBytes] = [await readDiskSpace(existing), givenReserve ?? configuredReserve()];
     const isOnDisk = (folder: string): boolean => existsSync(folder) && statSync(folder).dev === statSync(existing).dev;
     const hasImages = existsSync('/var/lib/kubelet') && IMAGE_FOLDERS.some(isOnDisk);
     return {
       ...roomOf(stats),
       path,
-      totalBytes: stats.blocks * stats.bsize,
+      totalBytes: stats.totalBytes,
       spooledBytes: allocatedBytes(join(path, 'spool')),
       evictionPercent: EVICTION_PERCENT[hasImages ? 'images' : 'node'],
       ...(reserveBytes !== undefined && { reserveBytes, evictionPercent: 0 }),

@@ -1,4 +1,3 @@
-import { tmpdir } from 'node:os';
 import {
   EtcdOpsError,
   followInventory,
@@ -46,7 +45,7 @@ const SWAP = 'swap "$data/$token" "$token"';
  * @throws EtcdOpsError HOST_*, ETCD_*, PROOF_FAILED, BACKUP_STALE, those of a restore, CANCELLED.
  */
 export async function applyRebuild(plan: RebuildPlan, context: HostsContext): Promise<HostsResult> {
-  await using scratch = await makeScratch(context.tempDir ?? tmpdir());
+  await using scratch = await makeScratch(context.tempDir);
   const { hosts, steps, request } = plan;
   const record = { ...plan.record, ssh: [...request.ssh] };
   const recordAt = (step: StepName | 'done'): HostRecord => ({

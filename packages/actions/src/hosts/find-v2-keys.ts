@@ -1,4 +1,3 @@
-import { tmpdir } from 'node:os';
 import { isEtcdOpsError, makeDirectories, makeScratch, orError, readV2Keys, type Warning } from '@etcd-ops/core';
 import { fetchV2Names } from '../recover/v2-keys.ts';
 import { v2NamesOf, v2Warning } from '../restore/applications/v2-warning.ts';
@@ -41,7 +40,7 @@ export async function findV2Keys(
 async function readFromDisk(
   host: MemberHost,
   keptAs: string | undefined,
-  { signal, tempDir = tmpdir() }: HostsContext,
+  { signal, tempDir }: HostsContext,
 ): Promise<string[]> {
   await using scratch = await makeScratch(tempDir);
   // A young member has no raft snapshot, so nothing else would create this folder.

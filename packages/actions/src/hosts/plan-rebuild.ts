@@ -1,11 +1,11 @@
-import { statfs } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { dirname } from 'node:path';
 import {
   computeMembership,
   EtcdOpsError,
   isEtcdOpsError,
   makeScratch,
   orError,
+  readDiskSpace,
   requireIdentity,
   type Warning,
 } from '@etcd-ops/core';
@@ -295,13 +295,12 @@ async function refuseFullDisks(
   const copies = request.action === 'cluster' ? [] : site.hosts.map(({ disk }) => disk.usedBytes);
   const bytes = Math.max(restoredBytes, ...copies);
   for (const host of site.hosts) refuseFullHost(host, bytes + LOG_BYTES);
-  const { tempDir = tmpdir() } = context;
-  await using scratch = await makeScratch(tempDir);
-  const { bavail, bsize } = await statfs(scratch.path);
+  await using scratch = await makeScratch(context.tempDir);
+  const { freeBytes } = await readDiskSpace(scratch.path);
   const needed = copies.reduce((sum, one) => sum + one, bytes);
-  if (bavail * bsize >= needed) return;
+  if (freeBytes >= needed) return;
   throw new EtcdOpsError('DISK_FAILED', {
-    message: noRoom(tempDir, needed, bavail * bsize),
+    message: noRoom(dirname(scratch.path), needed, freeBytes),
     remedy: { en: 'Name a larger disk with --temp-dir.', zh: '请用 --temp-dir 指定更大的磁盘。' },
   });
 }

@@ -1,5 +1,3 @@
-import { tmpdir } from 'node:os';
-import { resolve } from 'node:path';
 import {
   isEtcdOpsError,
   makeScratch,
@@ -35,7 +33,7 @@ export async function compareWithBackups(
   const { store, inventory, identities } = backups;
   const found = await orError(async () => {
     const { hash, revision, compactRevision } = await hashAt(end);
-    await using scratch = await makeScratch(resolve(tempDir ?? tmpdir()));
+    await using scratch = await makeScratch(tempDir);
     const { proofs } = await verifyRepository({
       store,
       inventory,

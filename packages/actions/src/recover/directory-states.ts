@@ -1,6 +1,5 @@
 import { mkdir } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import {
   BoltFile,
   EtcdOpsError,
@@ -84,7 +83,7 @@ export class DirectoryStates implements AsyncDisposable {
     { dataDir, walDir }: MemberPaths,
     isDatabaseDistrusted = false,
   ): Promise<{ salvage: Salvage; state: DirectoryState | undefined }> {
-    const { signal, tempDir = tmpdir() } = this.#context;
+    const { signal, tempDir } = this.#context;
     const { path: scratchDir } = this.#scratch.use(await makeScratch(tempDir));
     const fulls = (clusterId: bigint | undefined) => this.#fulls(clusterId, join(scratchDir, 'fulls'));
     const stored = (clusterId: bigint | undefined) => storedHistory(this.#backups, clusterId, signal);
@@ -98,7 +97,7 @@ export class DirectoryStates implements AsyncDisposable {
       signal,
     }).catch((cause: unknown) => {
       if (!isEtcdOpsError(cause, 'DISK_FAILED') && !(cause instanceof Error && 'syscall' in cause)) throw cause;
-      throw new EtcdOpsError('DISK_FAILED', { ...DIRECTORY_TEXTS.noScratch(dataDir, tempDir), cause });
+      throw new EtcdOpsError('DISK_FAILED', { ...DIRECTORY_TEXTS.noScratch(dataDir, dirname(scratchDir)), cause });
     });
     if (salvage.state === undefined) return { salvage, state: undefined };
     const { path: database, info, end } = salvage.state;

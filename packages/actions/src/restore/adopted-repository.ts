@@ -1,6 +1,5 @@
 import { mkdir } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import {
   adoptForRestore,
   LocalStore,
@@ -27,7 +26,7 @@ export async function adoptRepository(
   options: { scope: AdoptScope; tempDir?: string | undefined } & Pick<RestoreContext, 'signal' | 'onProgress'>,
 ): Promise<AdoptedRepository> {
   const { scope, tempDir, onProgress, signal } = options;
-  const scratch = await makeScratch(resolve(tempDir ?? tmpdir()));
+  const scratch = await makeScratch(tempDir);
   try {
     const scratchDir = join(scratch.path, 'work');
     await mkdir(scratchDir);

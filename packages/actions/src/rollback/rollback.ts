@@ -1,3 +1,4 @@
+import { workingFor } from '@etcd-ops/core';
 import { describeMoment } from '../reads/restorers.ts';
 import type { TargetCluster } from '../undelete/target-cluster.ts';
 import { requestFields } from '../undelete/undelete-request.ts';
@@ -39,7 +40,7 @@ const SEQUENCE = /* @__PURE__ */ new UndoSequence<RollbackRequest, RollbackResul
  * @throws SelectionError; EtcdOpsError of the backups and of the cluster.
  */
 export async function planRollback(request: RollbackRequest, context: RollbackContext): Promise<RollbackPlan> {
-  return await SEQUENCE.plan(request, context);
+  return await workingFor('repair', () => SEQUENCE.plan(request, context));
 }
 
 /** Plans a rollback interactively. It protects endangered volumes with the user's consent, and waits for pending deletions. */
@@ -60,7 +61,7 @@ export async function applyRollback(
   plan: RollbackPlan | ApprovedRequest<RollbackRequest>,
   context: RollbackContext,
 ): Promise<RollbackPlan> {
-  return await SEQUENCE.apply(plan, context);
+  return await workingFor('repair', () => SEQUENCE.apply(plan, context));
 }
 
 /**

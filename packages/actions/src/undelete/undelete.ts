@@ -1,4 +1,4 @@
-import { prefixRange, type Moment } from '@etcd-ops/core';
+import { prefixRange, workingFor, type Moment } from '@etcd-ops/core';
 import type { ObjectApi } from '@etcd-ops/kubernetes/api';
 import type { ReadableStore } from '@etcd-ops/undo/undelete';
 import { describeMoment } from '../reads/restorers.ts';
@@ -55,7 +55,7 @@ const SEQUENCE = /* @__PURE__ */ new UndoSequence<UndeleteRequest, UndeleteResul
  * @throws SelectionError; EtcdOpsError of the backups and of the target.
  */
 export async function planUndelete(request: UndeleteRequest, context: UndeleteContext): Promise<UndeletePlan> {
-  return await SEQUENCE.plan(request, context);
+  return await workingFor('repair', () => SEQUENCE.plan(request, context));
 }
 
 /** Plans an undelete interactively. It protects endangered volumes with the user's consent, and waits for pending deletions. */
@@ -75,7 +75,7 @@ export async function applyUndelete(
   plan: UndeletePlan | ApprovedRequest<UndeleteRequest>,
   context: UndeleteContext,
 ): Promise<UndeletePlan> {
-  const applied = await SEQUENCE.apply(plan, context);
+  const applied = await workingFor('repair', () => SEQUENCE.apply(plan, context));
   // An API server may be that of another cluster.
   if ('target' in context && context.target.kind === 'etcd' && 'repository' in context.backups) {
     await endAlarm(applied, context.backups);

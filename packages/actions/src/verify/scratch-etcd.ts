@@ -2,7 +2,7 @@ import type { EtcdAccess } from '@etcd-ops/etcd-client';
 import { freePorts, spawnGuarded, type GuardedProcess } from '@etcd-ops/local-servers';
 import { processEnvironment } from '@etcd-ops/service-kit';
 import { makeThrowawayCertificate, writeCertificate } from './throwaway-certificate.ts';
-import { requireScratchRoom } from '@etcd-ops/core';
+import { ScratchRoom } from '@etcd-ops/core';
 
 export const SCRATCH_MEMBER = 'rehearsal';
 /** etcd allocates two WAL files of 64 MB when it starts. */
@@ -37,7 +37,7 @@ export async function spawnScratchEtcd(
   { access: { endpoints, tls }, peerUrl }: ScratchAddress,
   { dataDir, quotaBytes }: { dataDir: string; quotaBytes: number },
 ): Promise<GuardedProcess> {
-  requireScratchRoom(dataDir, WAL_BYTES);
+  ScratchRoom.of(dataDir)?.require(WAL_BYTES);
   const secured = (side: string): string[] =>
     tls === undefined
       ? []

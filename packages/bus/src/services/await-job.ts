@@ -22,6 +22,8 @@ export const OUTAGE_MS_MAX = 120_000;
 export interface AwaitJobOptions {
   signal: AbortSignal;
   onProgress?: (progress: NonNullable<JobAnswer['progress']>) => void;
+  /** Called at each poll while the job goes on after a failure. */
+  onFailure?: (failure: NonNullable<JobAnswer['failure']>) => void;
 }
 
 /**
@@ -54,6 +56,7 @@ export async function followJob(
     else if (monotonicMs(clock) - storeReachableMs > OUTAGE_MS_MAX) {
       throw failureOf(job, `still waits as job ${job.id}`);
     }
+    if (job?.failure !== undefined) options.onFailure?.(job.failure);
     if (job?.progress !== undefined) options.onProgress?.(job.progress);
     await pause(PAUSE_MS, options.signal, clock);
   }
@@ -65,5 +68,6 @@ function failureOf({ kind, cluster, failure }: JobAnswer, outcome = 'failed'): E
   return EtcdOpsError.relayed(code as ErrorCode, {
     message: `The ${kind} of ${cluster} ${outcome}: ${reason}`,
     facts: failure?.facts ?? {},
+    ...(failure?.remedy !== undefined && { remedy: failure.remedy }),
   });
 }

@@ -1,5 +1,4 @@
 import { writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readMoment, type ReadableMoment } from '@etcd-ops/actions/reads';
 import { makeThrowawayCertificate, writeCertificate } from '@etcd-ops/actions/verify';
@@ -47,7 +46,7 @@ export async function runAt(flags: AtOptions, word: string | undefined, program:
   const timeMs = moment.timeMs ?? (objects && (await newestRenewalMs(objects)));
   const name = momentLabel(moment, timeMs);
 
-  const { path: directory } = opened.use(await makeScratch(options.tempDir ?? tmpdir()));
+  const { path: directory } = opened.use(await makeScratch(options.tempDir));
   const certificate = makeThrowawayCertificate();
   const tls = await writeCertificate(directory, certificate);
   const watchWarnings = new Map<string, LocalizedText>();

@@ -42,6 +42,7 @@ export const ensureCommand = defineCommand({
       zh: '首次启动、尚无备份时也适用',
     },
   ],
+  purpose: () => 'restore',
   exitCodes: [4, 5, 6, 7, 9, 12, 13],
   run: async (options) => {
     const { runEnsure } = await import('../ensure/run-ensure.ts');

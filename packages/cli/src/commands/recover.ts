@@ -168,6 +168,7 @@ export const recoverCommand = defineCommand({
       zh: 'm3 的主机已停机',
     },
   ],
+  purpose: () => 'restore',
   exitCodes: [3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13],
   run: async (options, action, members) => {
     checkFlagsOfAction(action, options);

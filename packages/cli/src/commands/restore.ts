@@ -92,6 +92,7 @@ export const restoreCommand = defineCommand({
       zh: '把本机的证书、密钥和清单放回原处',
     },
   ],
+  purpose: ({ plan }) => (plan === true ? 'routine' : 'restore'),
   exitCodes: [4, 5, 6, 7, 9, 12, 13],
   run: async (options) => {
     if (options.replace) {

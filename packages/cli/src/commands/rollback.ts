@@ -58,6 +58,7 @@ export const rollbackCommand = defineCommand({
       zh: '无需访问 etcd，回滚到某个快照文件',
     },
   ],
+  purpose: () => 'repair',
   exitCodes: [4, 5, 6, 8, 9, 12, 13],
   run: async (options, argument, more) => {
     const { runRollback } = await import('../rollback/run-rollback.ts');

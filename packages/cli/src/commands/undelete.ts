@@ -75,6 +75,7 @@ export const undeleteCommand = defineCommand({
       zh: '在另一个集群中创建命名空间的副本',
     },
   ],
+  purpose: () => 'repair',
   exitCodes: [4, 5, 6, 8, 9, 12, 13],
   run: async (options, argument, more) => {
     const { runUndelete } = await import('../undelete/run-undelete.ts');

@@ -1,4 +1,3 @@
-import { tmpdir } from 'node:os';
 import { applyCompaction, planCompaction, type CompactResult } from '@etcd-ops/actions/compact';
 import { completeHostFiles, paced, readInventory, type Warning } from '@etcd-ops/core';
 import { stateDirectory } from '@etcd-ops/daemon';
@@ -45,9 +44,9 @@ export async function runCompact(options: CompactOptions): Promise<void> {
 }
 
 /** Chooses the scratch folder. For a local store it is next to the repositories, so that the new full can be renamed instead of copied. */
-function scratchRoot(options: CompactOptions): string {
+function scratchRoot(options: CompactOptions): string | undefined {
   const local = options.storageProvider.toLowerCase() === 'local';
-  return options.tempDir ?? (local ? stateDirectory(options) : tmpdir());
+  return options.tempDir ?? (local ? stateDirectory(options) : undefined);
 }
 
 function emitTable(result: CompactResult, warnings: readonly Warning[]): void {

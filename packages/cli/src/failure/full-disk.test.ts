@@ -1,4 +1,4 @@
-import { tmpdir } from 'node:os';
+import { dirname } from 'node:path';
 import { EtcdOpsError, makeScratch } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
 import { reportFailure } from './failure.ts';
@@ -12,10 +12,10 @@ function reportOf(error: Error): string {
 }
 
 test('a full temporary folder is named with its variable, and another full disk is not blamed on it', async () => {
-  await using scratch = await makeScratch(tmpdir());
+  await using scratch = await makeScratch();
   const ofRestore = (path: string) => new EtcdOpsError('DISK_FAILED', { message: `${path} failed`, cause: noSpace() });
   for (const error of [noSpace(), noSpace(`${scratch.path}/db`), ofRestore(scratch.path)]) {
-    expect(reportOf(error)).toContain(`not enough room in ${tmpdir()}\n`);
+    expect(reportOf(error)).toContain(`not enough room in ${dirname(scratch.path)}\n`);
     expect(reportOf(error)).toMatch(/TMPDIR.*DISK_FAILED/s);
   }
   for (const error of [noSpace('/var/lib/etcd/db'), ofRestore('/var/lib/etcd')]) {

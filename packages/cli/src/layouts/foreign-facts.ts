@@ -1,6 +1,5 @@
 import { mkdir } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import {
   adoptDelta,
   adoptFull,
@@ -70,7 +69,7 @@ function repositoryFacts(store: ObjectStore, { layout, objects, inventory }: For
  * repository are placeholders, so they are left out of the result.
  */
 async function objectFacts(store: ObjectStore, object: ForeignObject, tempDir: string | undefined): Promise<Facts> {
-  await using scratch = await makeScratch(resolve(tempDir ?? tmpdir()));
+  await using scratch = await makeScratch(tempDir);
   const scratchDir = join(scratch.path, 'work');
   await mkdir(scratchDir);
   const native = new LocalStore(join(scratch.path, 'repository'));

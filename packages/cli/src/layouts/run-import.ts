@@ -1,6 +1,5 @@
 import { mkdir } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import {
   EtcdOpsError,
   importItemsOf,
@@ -42,7 +41,7 @@ export async function runImport(options: ImportOptions): Promise<void> {
   const packing = await packingOf(options);
   const job = await prepareJob(options, signal);
   const store = await openGivenStore(storeSpec(options));
-  await using scratch = await makeScratch(resolve(options.tempDir ?? tmpdir()));
+  await using scratch = await makeScratch(options.tempDir);
   const scratchDir = join(scratch.path, 'work');
   await mkdir(scratchDir);
   const target: AdoptTarget = { store, cluster: options.clusterName, clusterId, packing, scratchDir, signal };

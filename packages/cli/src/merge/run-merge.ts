@@ -1,5 +1,3 @@
-import { tmpdir } from 'node:os';
-import { resolve } from 'node:path';
 import {
   EtcdOpsError,
   holdObjects,
@@ -51,7 +49,7 @@ export async function runMerge(options: MergeOptions): Promise<void> {
   const { recipients, codec, compressionLevel } = await packingOf(options);
   // Without the flag, merged deltas keep the compression of their sources.
   const packing = { recipients, ...(options.enableCompression ? { codec, compressionLevel } : {}) };
-  await using scratch = await makeScratch(resolve(options.tempDir ?? tmpdir()));
+  await using scratch = await makeScratch(options.tempDir);
   using line = new ProgressLine(process.stderr, options.progress);
   const total = jobs.reduce((sum, { bytes }) => sum + bytes, 0);
   const merged: MergedDelta[] = [];

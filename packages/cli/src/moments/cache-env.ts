@@ -1,7 +1,7 @@
 import { accessSync, constants, existsSync } from 'node:fs';
-import { homedir, tmpdir } from 'node:os';
+import { homedir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
-import type { MomentCacheOptions } from '@etcd-ops/core';
+import { systemFolderFor, type MomentCacheOptions } from '@etcd-ops/core';
 import type { CacheOptions } from '../options/keys-options.ts';
 
 /**
@@ -29,7 +29,7 @@ export function defaultCacheDirectory(): string {
   // System users have a home that must never exist, such as /nonexistent (Debian Policy 9.2.3). Root keeps out of /tmp, where others can
   // create the directory first.
   const uid = process.getuid?.() ?? 0;
-  return uid === 0 ? '/var/cache/etcd-ops' : join(tmpdir(), `etcd-ops-${uid}`);
+  return uid === 0 ? '/var/cache/etcd-ops' : join(systemFolderFor('databases'), `etcd-ops-${uid}`);
 }
 
 /** Returns whether a directory can be written, or created. */

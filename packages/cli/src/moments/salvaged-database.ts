@@ -1,4 +1,3 @@
-import { tmpdir } from 'node:os';
 import { describeSalvage } from '@etcd-ops/actions/recover';
 import { makeScratch, salvageDataDir, type PlainDatabase } from '@etcd-ops/core';
 import { say } from '../output/say.ts';
@@ -9,7 +8,7 @@ import { say } from '../output/say.ts';
  */
 export async function openSalvaged(
   dataDir: string,
-  { tempDir = tmpdir(), signal }: { tempDir: string | undefined; signal: AbortSignal },
+  { tempDir, signal }: { tempDir: string | undefined; signal: AbortSignal },
 ): Promise<PlainDatabase | undefined> {
   await using opened = new AsyncDisposableStack();
   const { path: scratchDir } = opened.use(await makeScratch(tempDir));

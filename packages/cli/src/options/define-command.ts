@@ -1,4 +1,5 @@
 import type { LocalizedText, UsageProblem } from '@etcd-ops/texts';
+import type { Purpose } from '@etcd-ops/core';
 import type { Flag } from './flag.ts';
 
 /** Keyed by the name that the command uses (`dataDir`); the flag is the same in kebab case (`--data-dir`). */
@@ -99,6 +100,8 @@ export interface CommandSpec<F extends Flags = Flags> {
   readonly examples: readonly Example[];
   /** Specific exit codes of this command, in addition to 0, 1, 2 and 130. */
   readonly exitCodes?: readonly number[];
+  /** A recovery gets more of a tight disk. The default is `routine`. */
+  readonly purpose?: (options: Readonly<Record<string, unknown>>) => Purpose;
   /** Validates the raw call, for mistakes that the merged options hide, such as a flag that was given twice. */
   readonly check?: (call: ResolvedCall) => UsageProblem[];
   /** Loads its dependencies with `import()` when it is called, so that help and completion stay fast. */

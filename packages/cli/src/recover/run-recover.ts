@@ -2,7 +2,7 @@ import { readAccessWithRecord } from '@etcd-ops/actions/health';
 import type { MemberRecoveryContext, QuorumContext } from '@etcd-ops/actions/recover';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { stateDirectory } from '@etcd-ops/daemon';
-import { neverPaced } from '@etcd-ops/core';
+import { workingFor } from '@etcd-ops/core';
 import { clusterToChange } from '../first-backup/cluster-to-change.ts';
 import { showEvent } from '../members/member-events.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
@@ -37,7 +37,7 @@ export async function runRecovery(given: RecoverOptions, repair: (recovery: Reco
     async takeFull(wanted) {
       const { runBackup } = await import('../first-backup/run-backup.ts');
       const source = await target.forBackup({ isEmergency: true });
-      return await neverPaced(() => runBackup(source, wanted, { ...options, stateDir }, signal));
+      return await workingFor('repair', () => runBackup(source, wanted, { ...options, stateDir }, signal));
     },
     async openBackups() {
       const { openBackups } = await import('../restore/restore-source.ts');

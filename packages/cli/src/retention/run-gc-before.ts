@@ -1,4 +1,3 @@
-import { tmpdir } from 'node:os';
 import { applyCutoff, resolveCutoff } from '@etcd-ops/actions/compact';
 import { listBackups } from '@etcd-ops/actions/moment';
 import type { DestinationSpec } from '@etcd-ops/bus';
@@ -155,7 +154,7 @@ async function removeOffsite({ spec, store }: Offsite, removing: Removing): Prom
 }
 
 function remove(cutoff: Cutoff, { options, ...context }: Removing): ReturnType<typeof applyCutoff> {
-  const { progress, tempDir: scratchRoot = tmpdir() } = options;
+  const { progress, tempDir: scratchRoot } = options;
   const collecting = { ...context, policy: retentionPolicyOf(SETTINGS), orphanGraceMs: ORPHAN_GRACE_MS, scratchRoot };
   return withProgress(progress, (onProgress) => applyCutoff(cutoff, { ...collecting, onProgress }));
 }

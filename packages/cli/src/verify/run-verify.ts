@@ -1,5 +1,3 @@
-import { tmpdir } from 'node:os';
-import { resolve } from 'node:path';
 import type { AdoptedRepository } from '@etcd-ops/actions/restore';
 import {
   EtcdOpsError,
@@ -66,7 +64,7 @@ export async function runVerify(given: VerifyOptions): Promise<void> {
       }
     : (adopted ?? read);
   const clusterHashes = options.againstCluster ? [await hashOfCluster(options, inventory, signal)] : [];
-  await using scratch = await makeScratch(resolve(options.tempDir ?? tmpdir()));
+  await using scratch = await makeScratch(options.tempDir);
   try {
     const report = await paced(() =>
       verifyRepository({

@@ -1,7 +1,7 @@
 import { readdirSync, rmSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
-export const CACHE_FOLDER = 'etcd-ops-moments';
+const CACHE_FOLDER = 'etcd-ops-moments';
 export const CACHE_ENTRY = /^m-[0-9a-f]{32}$/;
 /** Unit of `blocks`. Source: stat(3type). */
 const BLOCK_BYTES = 512;
@@ -13,6 +13,10 @@ export function registerCache(directory: string): string {
   const folder = join(resolve(directory), CACHE_FOLDER);
   folders.add(folder);
   return folder;
+}
+
+export function cacheFolders(): Iterable<string> {
+  return folders;
 }
 
 /** Removes about `bytes` of cache entries from the disk of `path`, the oldest first. Returns whether any is gone. */
@@ -34,11 +38,11 @@ export function evictCaches(path: string, bytes: number): boolean {
   return freedBytes > 0;
 }
 
-/** Returns the disk space of all files below a folder, without their holes. It is 0 if the folder cannot be read. */
-export function allocatedBytes(folder: string): number {
+/** Returns the disk space of a file, or of all below a folder, without holes. It is 0 if the path cannot be read. */
+export function allocatedBytes(path: string): number {
   try {
-    return readdirSync(folder, { recursive: true, encoding: 'utf8' })
-      .map((name) => statSync(join(folder, name), { throwIfNoEntry: false })?.blocks ?? 0)
+    return (statSync(path).isFile() ? [''] : readdirSync(path, { recursive: true, encoding: 'utf8' }))
+      .map((name) => statSync(join(path, name), { throwIfNoEntry: false })?.blocks ?? 0)
       .reduce((sum, blocks) => sum + blocks * BLOCK_BYTES, 0);
   } catch {
     return 0;

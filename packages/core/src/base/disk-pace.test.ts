@@ -1,8 +1,9 @@
 import type { FileHandle } from 'node:fs/promises';
 import { expect, test } from 'vitest';
-import { currentPace, DiskPace, neverPaced, paced } from './disk-pace.ts';
+import { currentPace, DiskPace, paced } from './disk-pace.ts';
 import { SyncBehind } from './file-copy/sync-behind.ts';
 import { readFully } from './read-fully.ts';
+import { workingFor } from './work-purpose.ts';
 
 const MIB = 1024 * 1024;
 
@@ -80,7 +81,7 @@ test('reads from the page cache soon become large, until one reaches the disk', 
 
 test('a job that a recovery starts is not paced', () => {
   expect(paced(currentPace)).toBeDefined();
-  expect(neverPaced(() => paced(currentPace))).toBeUndefined();
+  expect(workingFor('repair', () => paced(currentPace))).toBeUndefined();
 });
 
 test('a failed sync of a piece fails the file', async () => {

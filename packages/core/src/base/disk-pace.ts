@@ -1,5 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { monotonicMs, systemClock, type Clock } from './clock.ts';
+import { isRecovery } from './work-purpose.ts';
 
 // etcd syncs its log before it answers a write, and that sync waits behind all that the disk was given before. So
 // background work gives the disk one short piece at a time, and rests in proportion to the time that the piece took.
@@ -107,26 +108,15 @@ export class DiskPace {
   }
 }
 
-const paces = new AsyncLocalStorage<DiskPace | 'never'>();
+const paces = new AsyncLocalStorage<DiskPace>();
 
-/** Runs a job whose large reads and writes leave the disk to an etcd most of the time. */
+/** Runs a job whose large reads and writes leave the disk to an etcd most of the time, unless it is a recovery. */
 export function paced<Result>(job: () => Result, pace = new DiskPace()): Result {
-  return paces.getStore() === 'never' ? job() : paces.run(pace, job);
-}
-
-/** Runs a part of a recovery: no job that it starts in this process is paced. */
-export function neverPaced<Result>(work: () => Result): Result {
-  return paces.run('never', work);
-}
-
-/** Whether this code runs for a recovery, which then asks other processes for unpaced work, too. */
-export function isNeverPaced(): boolean {
-  return paces.getStore() === 'never';
+  return paces.run(pace, job);
 }
 
 export function currentPace(): DiskPace | undefined {
-  const pace = paces.getStore();
-  return pace === 'never' ? undefined : pace;
+  return isRecovery() ? undefined : paces.getStore();
 }
 
 /** Starts a stopwatch that leaves out the rests of the current job, and so shows about the time of unpaced work. */

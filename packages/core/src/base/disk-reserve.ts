@@ -1,7 +1,22 @@
-import type { StatsFs } from 'node:fs';
-import { statfs } from 'node:fs/promises';
+/**
+ * The rule for room on a disk that may be etcd's own. All work may fill a disk up to its reserve. Inside a reserve that
+ * the user has set, only a restore goes on. Inside the default reserve, the most generous row that applies counts:
+ *
+ * | work                    | may take                                                                          |
+ * | ----------------------- | --------------------------------------------------------------------------------- |
+ * | temporary files         | together a tenth of the free space, but not the room of etcd's last WAL file      |
+ * | an object of a store    | a tenth of the free space, down to two WAL files, or down to one if it is small   |
+ * | a repair                | all but two WAL files                                                             |
+ * | any, where etcd is not  | all but a margin                                                                  |
+ * | the files of a restore  | all                                                                               |
+ */
+import { freemem } from 'node:os';
 import { evictCaches } from './cache-folders.ts';
+import { readDiskSpace, type DiskSpace } from './disk-space.ts';
 import { EtcdOpsError } from './errors.ts';
+import { holdsEtcd } from './etcd-disk.ts';
+import { WAL_FILE_BYTES } from './wal-room.ts';
+import type { Purpose } from './work-purpose.ts';
 
 const MIB = 1024 * 1024;
 /**
@@ -10,17 +25,18 @@ const MIB = 1024 * 1024;
  */
 const RESERVE_SHARE = 0.1;
 const RESERVE_BYTES_MAX = 2_048 * MIB;
-/**
- * etcd allocates its WAL in files of 64 MB, so a small disk keeps room for two of them, up to a share of its size. A
- * snapshot may take the room of one, because there is no backup without it, and it is soon gone.
- */
-const SMALL_DISK = { usual: { bytes: 128 * MIB, shareMax: 0.25 }, snapshot: { bytes: 64 * MIB, shareMax: 0.125 } };
-type DiskUse = keyof typeof SMALL_DISK;
-/** Our writes end at the reserve. With only this much of it left, something else is filling the disk. */
+/** The room for one WAL file and the growth of the database meanwhile. A tiny disk keeps a share of its size instead. */
+const WAL_ROOM = { bytes: 64 * MIB, shareMax: 0.125 };
+const SHARE_OF_FREE = 0.1;
+/** The delta of a quiet cluster is smaller than this. */
+const SMALL_OBJECT_BYTES = MIB;
+/** On a disk without etcd, this much stays free for a daemon's NATS and for records. */
+const MARGIN_BYTES = 16 * MIB;
+/** Files in memory count for no process, so the kernel would kill others for them. */
+const SHARE_OF_MEMORY = 0.5;
+/** With only this much of the reserve left, something else is filling the disk. */
 const CRITICAL = { share: 0.75, bytesMax: 512 * MIB };
-const RESERVE_VARIABLE = 'ETCD_OPS_DISK_RESERVE_BYTES';
-/** A stream checks the free space again after this many bytes, because other processes write to the disk, too. */
-const POLL_BYTES = 16 * MIB;
+export const RESERVE_VARIABLE = 'ETCD_OPS_DISK_RESERVE_BYTES';
 
 export interface DiskRoom {
   freeBytes: number;
@@ -28,23 +44,43 @@ export interface DiskRoom {
   reserveBytes: number;
 }
 
-/** Makes the error for a write that would take from the reserve. */
-export type ReserveErrorFactory = (room: DiskRoom) => EtcdOpsError;
+export interface Write {
+  folder: string;
+  bytes: number;
+  /** A `snapshot` is a temporary file without which there is no backup. What is `stored` stays on the disk. */
+  kind: 'scratch' | 'snapshot' | 'stored';
+  purpose: Purpose;
+  /** Measures what counts together with this write and is on the disk already. It is called only where that matters. */
+  heldBytes: () => number;
+}
+
+/** The facts of a refused write. All sizes include what was held already. */
+export interface Shortage extends DiskRoom {
+  neededBytes: number;
+  usableBytes: number;
+  purpose: Purpose;
+  isOfMemory: boolean;
+}
 
 /**
  * Reads the free space of the disk that holds `directory`.
  * @throws EtcdOpsError CONFIG_INVALID; errors of `statfs`.
  */
-export async function readDiskRoom(directory: string, use?: DiskUse): Promise<DiskRoom> {
-  return roomOf(await statfs(directory), use);
+export async function readDiskRoom(directory: string): Promise<DiskRoom> {
+  return roomOf(await readDiskSpace(directory));
 }
 
-export function roomOf({ bavail, blocks, bsize }: StatsFs, use: DiskUse = 'usual'): DiskRoom {
-  // Some network and FUSE file systems report no size at all.
-  if (blocks === 0) return { freeBytes: Infinity, reserveBytes: 0 };
-  const least = Math.min(SMALL_DISK[use].bytes, blocks * bsize * SMALL_DISK[use].shareMax);
-  const usual = Math.floor(Math.min(Math.max(least, blocks * bsize * RESERVE_SHARE), RESERVE_BYTES_MAX));
-  return { freeBytes: bavail * bsize, reserveBytes: configuredReserve() ?? usual };
+/** The reserve of a small disk has room for two WAL files. A snapshot may take that of one, because it is soon gone. */
+export function roomOf(space: DiskSpace, kind?: Write['kind']): DiskRoom {
+  const { freeBytes, totalBytes } = space;
+  if (totalBytes === 0) return { freeBytes, reserveBytes: 0 };
+  const least = walRoom(space, kind === 'snapshot' ? 1 : 2);
+  const usual = Math.floor(Math.min(Math.max(least, totalBytes * RESERVE_SHARE), RESERVE_BYTES_MAX));
+  return { freeBytes, reserveBytes: configuredReserve() ?? usual };
+}
+
+function walRoom({ totalBytes }: DiskSpace, files: number): number {
+  return files * Math.min(WAL_ROOM.bytes, totalBytes * WAL_ROOM.shareMax);
 }
 
 /** Returns whether so little of the reserve is left that an etcd on this disk may soon fail. */
@@ -53,42 +89,49 @@ export function isCriticallyFull({ freeBytes, reserveBytes }: DiskRoom): boolean
 }
 
 /** Reads the free space, after caches have given way to a write of `bytes` that would take from the reserve. */
-export async function makeRoom(directory: string, bytes: number, use?: DiskUse): Promise<DiskRoom> {
-  const room = await readDiskRoom(directory, use);
-  return evictCaches(directory, bytes + room.reserveBytes - room.freeBytes) ? await readDiskRoom(directory, use) : room;
+export async function makeRoom(directory: string, bytes: number): Promise<DiskRoom> {
+  const room = await readDiskRoom(directory);
+  return evictCaches(directory, bytes + room.reserveBytes - room.freeBytes) ? await readDiskRoom(directory) : room;
 }
 
-/** Describes a disk for a message: `12 free bytes and a reserve of 10 (...)`. */
-export function describeRoom({ freeBytes, reserveBytes }: DiskRoom): string {
-  return `${freeBytes} free bytes and a reserve of ${reserveBytes} (${RESERVE_VARIABLE})`;
+/** Applies the rule. After a write that passes, at least `leftBytes` more would. */
+export function judgeWrite(space: DiskSpace, write: Write): { leftBytes: number; shortage?: Shortage } {
+  const { bytes, kind, purpose } = write;
+  if (purpose === 'restore' && kind !== 'stored') return { leftBytes: Infinity };
+  const { reserveBytes } = roomOf(space, kind);
+  const isDefault = configuredReserve() === undefined;
+  const sparesMemory = isDefault && space.isInMemory && kind !== 'stored';
+  const leftBytes = space.freeBytes - reserveBytes - bytes;
+  if (leftBytes >= 0 && !sparesMemory) return { leftBytes };
+
+  // What we hold counts as free, so that the limit stays the same while our files grow.
+  const heldBytes = write.heldBytes();
+  const freeBytes = space.freeBytes + heldBytes;
+  const neededBytes = bytes + heldBytes;
+  const inReserve = isDefault ? usableInReserve({ ...space, freeBytes }, write) : -Infinity;
+  const onDisk = Math.max(freeBytes - reserveBytes, inReserve);
+  const inMemory = sparesMemory ? (freemem() + heldBytes) * SHARE_OF_MEMORY : Infinity;
+  const usableBytes = Math.floor(Math.min(onDisk, inMemory));
+  if (neededBytes <= usableBytes) return { leftBytes: usableBytes - neededBytes };
+  const isOfMemory = inMemory < onDisk;
+  return {
+    leftBytes: 0,
+    shortage: { neededBytes, usableBytes: Math.max(0, usableBytes), freeBytes, reserveBytes, purpose, isOfMemory },
+  };
 }
 
-/** Throws the error from `refuse` unless `bytes` fit without using the reserve. Returns how many more bytes would fit. */
-export async function requireRoom(
-  directory: string,
-  bytes: number,
-  refuse: ReserveErrorFactory,
-  use?: DiskUse,
-): Promise<number> {
-  const room = await makeRoom(directory, bytes, use);
-  const leftBytes = room.freeBytes - room.reserveBytes - bytes;
-  if (leftBytes < 0) throw refuse(room);
-  return leftBytes;
-}
-
-/** Passes on chunks that are written to `directory`, and throws the error from `refuse` before a chunk that would take from the reserve. */
-export async function* withinReserve<Chunk extends Uint8Array>(
-  chunks: AsyncIterable<Chunk>,
-  directory: string,
-  refuse: ReserveErrorFactory,
-  use?: DiskUse,
-): AsyncGenerator<Chunk> {
-  let allowedBytes = 0;
-  for await (const chunk of chunks) {
-    allowedBytes -= chunk.length;
-    if (allowedBytes < 0) allowedBytes = Math.min(await requireRoom(directory, chunk.length, refuse, use), POLL_BYTES);
-    yield chunk;
-  }
+function usableInReserve(space: DiskSpace, { folder, kind, purpose }: Write): number {
+  const { freeBytes } = space;
+  const tenth = freeBytes * SHARE_OF_FREE;
+  const downTo = (walFiles: number): number => freeBytes - walRoom(space, walFiles);
+  // Where no WAL file fits even without us, a refusal would gain etcd nothing.
+  const temporary = freeBytes < WAL_FILE_BYTES ? tenth : Math.min(tenth, freeBytes - WAL_FILE_BYTES);
+  const stored = Math.max(Math.min(tenth, downTo(2)), Math.min(SMALL_OBJECT_BYTES, downTo(1)));
+  return Math.max(
+    kind === 'stored' ? stored : temporary,
+    purpose === 'routine' ? 0 : downTo(2),
+    holdsEtcd(folder) === 'no' ? freeBytes - Math.min(MARGIN_BYTES, tenth) : 0,
+  );
 }
 
 /** Reads the disk reserve from the environment. It belongs to the host, so all stores and spools of the process share it. */

@@ -1,10 +1,23 @@
-import type { WriteStream } from 'node:fs';
-import { open } from 'node:fs/promises';
+import { Writable } from 'node:stream';
+import { callbackify } from 'node:util';
+import { WriteBehind } from './file-copy/copy-with-hash.ts';
+import { isSyncedBehind } from './file-copy/sync-behind.ts';
 
 /**
- * Creates a private file, and returns a stream that writes and closes it. `createWriteStream` opens its file later, and a failed `pipeline`
- * does not wait for that: the file could appear after the caller had cleaned up.
+ * Creates a private temporary file, and returns a stream that writes it within its room and at its job's pace. The file
+ * exists before the stream does, so it cannot appear after the caller of a failed `pipeline` has cleaned up.
  */
-export async function newFileSink(path: string, options: { highWaterMark?: number } = {}): Promise<WriteStream> {
-  return (await open(path, 'wx', 0o600)).createWriteStream(options);
+export async function newFileSink(path: string, options: { highWaterMark?: number } = {}): Promise<Writable> {
+  const file = await WriteBehind.create(path, { syncBehind: isSyncedBehind({ isDurable: false }) });
+  return new Writable({
+    ...options,
+    writev: callbackify(async (parts: { chunk: Buffer }[]) => {
+      await file.write(...parts.map(({ chunk }) => chunk));
+      await file.finish(file.bytes);
+    }),
+    destroy: callbackify(async (error: Error | null) => {
+      await file[Symbol.asyncDispose]();
+      if (error !== null) throw error;
+    }),
+  });
 }

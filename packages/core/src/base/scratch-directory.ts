@@ -1,14 +1,18 @@
 import { randomUUID } from 'node:crypto';
 import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { dirname, join, resolve, sep } from 'node:path';
 import { EtcdOpsError, isEtcdOpsError } from './errors.ts';
 import { keepTouched } from './keep-touched.ts';
 import { makeDirectories } from './make-directories.ts';
 import { placeOfPids, processStart } from './process-start.ts';
+import type { Shortage } from './disk-reserve.ts';
+import { adviseOtherFolder, describeShortage } from './room-refusal.ts';
+import { SCRATCH_PREFIX, ScratchRoom } from './scratch-room.ts';
+import { systemFolderFor, temporaryFolder, temporarySettings } from './temporary-folder.ts';
 
-const NAME = /^compact-[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/;
+const NAME = new RegExp(`^${SCRATCH_PREFIX}[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$`);
 const MARKER = 'etcd-ops-compact.json';
+const POLL_MS = 100;
 const HEARTBEAT_MS = 30_000;
 /**
  * A scratch directory counts as abandoned after this time without a heartbeat, if its process is not visible from here: another host or
@@ -26,24 +30,28 @@ interface Marker {
   place: string;
 }
 
+/** The owner of a job's temporary files. All that is written below `path` is held to its room, and removed with it. */
 export interface ScratchDirectory extends AsyncDisposable {
   readonly path: string;
+  /** Returns the path for a file in it. */
+  file(name: string): string;
+  /** @throws EtcdOpsError DISK_FAILED unless this much more fits. */
+  require(bytes: number): void;
+  /** Runs work, and aborts it with DISK_FAILED when the writes of others have taken its room. */
+  watch<Result>(signal: AbortSignal, work: (signal: AbortSignal) => Promise<Result>): Promise<Result>;
 }
 
 /**
- * Creates a scratch directory below `root` that is removed at the end of the scope. First removes directories left behind by killed runs,
- * but none of a run that may still be alive.
+ * Creates a scratch directory for the purpose of the calling job, by default in the folder of the command or service.
+ * First removes directories left behind by killed runs, but none of a run that may still be alive.
  * @throws EtcdOpsError DISK_FAILED
  */
-export async function makeScratch(root: string): Promise<ScratchDirectory> {
-  const path = join(resolve(root), `compact-${randomUUID()}`);
-  if (
-    !resolve(root)
-      .split(sep)
-      .some((name) => NAME.test(name))
-  ) {
-    lastRoot = resolve(root);
-  }
+export async function makeScratch(folder = temporaryFolder()): Promise<ScratchDirectory> {
+  const root = resolve(folder);
+  const path = join(root, `${SCRATCH_PREFIX}${randomUUID()}`);
+  const outer = ScratchRoom.of(root);
+  if (outer === undefined) lastRoot = root;
+  const advice = adviseOtherFolder(temporarySettings());
   try {
     await makeDirectories(path, 0o700);
     const marker: Marker = { pid: process.pid, start: processStart(process.pid) ?? '', place: placeOfPids() };
@@ -51,24 +59,53 @@ export async function makeScratch(root: string): Promise<ScratchDirectory> {
   } catch (error) {
     throw new EtcdOpsError('DISK_FAILED', {
       message: `The scratch directory ${path} cannot be created`,
+      remedy: advice,
       facts: { path },
       cause: error,
     });
   }
-  await removeLeftBehind(resolve(root), path);
+  await removeLeftBehind(root, path);
   const heartbeat = keepTouched(join(path, MARKER), HEARTBEAT_MS);
+  const refuse = (shortage: Shortage) => new EtcdOpsError('DISK_FAILED', describeShortage(root, shortage, advice));
+  const room = outer ?? new ScratchRoom(path, refuse);
   return {
     path,
+    file: (name) => join(path, name),
+    require: (bytes) => room.require(bytes),
+    watch: (signal, work) => watchRoom(room, signal, work),
     async [Symbol.asyncDispose]() {
       heartbeat[Symbol.dispose]();
+      if (room !== outer) room[Symbol.dispose]();
       await rm(path, { recursive: true, force: true });
     },
   };
 }
 
+async function watchRoom<Result>(
+  room: ScratchRoom,
+  signal: AbortSignal,
+  work: (signal: AbortSignal) => Promise<Result>,
+): Promise<Result> {
+  room.require(0);
+  const full = new AbortController();
+  using _ = setInterval(() => {
+    try {
+      room.require(0);
+    } catch (error) {
+      full.abort(error);
+    }
+  }, POLL_MS);
+  try {
+    return await work(AbortSignal.any([signal, full.signal]));
+  } catch (error) {
+    throw full.signal.aborted && !signal.aborted ? full.signal.reason : error;
+  }
+}
+
 /** Names the folder and the way out if a command has run out of room for its temporary files. Returns other errors unchanged. */
 export function explainFullDisk(error: unknown): unknown {
-  const isOfScratch = isEtcdOpsError(error, 'DISK_FAILED') && error.message.includes(join(tmpdir(), 'compact-'));
+  const ofSystem = resolve(systemFolderFor('databases'));
+  const isOfScratch = isEtcdOpsError(error, 'DISK_FAILED') && error.message.includes(join(ofSystem, SCRATCH_PREFIX));
   const cause = isOfScratch ? error.cause : error;
   if (!isDiskFull(cause)) return error;
   const isElsewhere = cause.path !== undefined && !cause.path.startsWith(`${lastRoot}${sep}`);
@@ -79,7 +116,7 @@ export function explainFullDisk(error: unknown): unknown {
         ? { en: 'A disk is full', zh: '磁盘已满' }
         : { en: `There is not enough room in ${path}`, zh: `${path} 的空间不足` },
     remedy:
-      path === resolve(tmpdir())
+      path === ofSystem
         ? {
             en: 'Free space there, or set TMPDIR to a folder with room for the database.',
             zh: '请在那里腾出空间，或把 TMPDIR 设为能容纳数据库的目录。',

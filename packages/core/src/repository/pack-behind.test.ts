@@ -15,6 +15,7 @@ import { sampleIdentities, sampleRecipients } from '../formats/encryption/testin
 import { LocalStore } from '../storage/local/local-store.ts';
 import { PackBehind } from './pack-behind.ts';
 import { putPacked, type Packing } from './packing.ts';
+import { ScratchRoom } from '../base/scratch-room.ts';
 
 const MIB = 1024 * 1024;
 const directory = mkdtempSync(join(tmpdir(), 'etcd-ops-pack-behind-'));
@@ -119,8 +120,8 @@ test('a packed copy that would take from the reserve is given up, unless it is n
   const path = join(directory, 'without-room');
   const target = `${path}.packed`;
   writeFileSync(path, plain);
-  const refuse = () => new EtcdOpsError('SPOOL_FULL', { message: 'full' });
-  const options = { target, packing: { codec: 'zstd' }, signal: new AbortController().signal, refuse } as const;
+  using _room = new ScratchRoom(target, () => new EtcdOpsError('SPOOL_FULL', { message: 'full' }));
+  const options = { target, packing: { codec: 'zstd' }, signal: new AbortController().signal } as const;
   await using optional = new PackBehind(path, { ...options, shareMax: 0.25 });
   expect([await optional.finish(runsOf(plain)), existsSync(target)]).toEqual([undefined, false]);
   await using needed = new PackBehind(path, options);

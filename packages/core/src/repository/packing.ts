@@ -1,11 +1,9 @@
 import { createHash } from 'node:crypto';
 import { open } from 'node:fs/promises';
-import { dirname } from 'node:path';
 import { PassThrough, type Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { cancelled } from '../base/clock.ts';
 import { isEtcdOpsError } from '../base/errors.ts';
-import { withinReserve, type ReserveErrorFactory } from '../base/disk-reserve.ts';
 import { crc32 } from '../base/crc32.ts';
 import { readFileAhead } from '../base/file-copy/copy-with-hash.ts';
 import { SyncBehind } from '../base/file-copy/sync-behind.ts';
@@ -18,7 +16,7 @@ import type { ObjectStore } from '../storage/common/object-store.ts';
 import type { FullManifest } from './full-manifest.ts';
 import type { Encryption } from './keys/object-key.ts';
 import { asSpoolDamage } from './read-back.ts';
-import { requireScratchRoom } from '../base/scratch-reserve.ts';
+import { ScratchRoom } from '../base/scratch-room.ts';
 
 /** Compression and encryption of stored snapshots. */
 export interface Packing {
@@ -59,8 +57,6 @@ export interface PackOptions {
   target: string;
   packing: Packing;
   signal: AbortSignal;
-  /** With it, the reserve of the disk stays free. */
-  refuse?: ReserveErrorFactory;
 }
 
 const CHUNK_BYTES = 1024 * 1024;
@@ -117,15 +113,16 @@ export async function packChunks(
   plain: AsyncIterable<Buffer>,
   options: PackOptions & { hasRuns: boolean; onPacked?: (bytes: number) => void },
 ): Promise<PackedFile> {
-  const { target, refuse, onPacked } = options;
+  const { target, onPacked } = options;
+  const room = ScratchRoom.of(target);
   const file = await open(target, 'wx', 0o600);
   // One sync of the whole file would hold up the syncs of an etcd on the same disk.
   await using syncing = new SyncBehind(file);
   async function* admit(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
     let bytes = 0;
-    for await (const chunk of refuse === undefined ? chunks : withinReserve(chunks, dirname(target), refuse)) {
+    for await (const chunk of chunks) {
       await syncing.reached(bytes);
-      requireScratchRoom(target, chunk.length);
+      room?.take(chunk.length);
       bytes += chunk.length;
       onPacked?.(bytes);
       yield chunk;

@@ -1,7 +1,7 @@
-import { access, statfs } from 'node:fs/promises';
+import { access } from 'node:fs/promises';
 import { join } from 'node:path';
 import { followDiskErrors, type PrivateServer } from '@etcd-ops/bus';
-import { EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, readDiskSpace } from '@etcd-ops/core';
 import type { Clock, Service } from '@etcd-ops/service-kit';
 
 const POLL_PERIOD_MS = 5_000;
@@ -102,8 +102,8 @@ class WriteCheck {
     const failed = this.#probes.filter((wasTaken) => !wasTaken).length;
     this.isFailing = (await this.#hasDiskErrors()) || (!isTaken && failed >= PROBES.failedMax);
     const hadRoom = this.#hadRoom;
-    this.#hadRoom = await statfs(this.#stateDir).then(
-      ({ bavail, bsize }) => bavail * bsize >= ROOM_BYTES_MIN,
+    this.#hadRoom = await readDiskSpace(this.#stateDir).then(
+      ({ freeBytes }) => freeBytes >= ROOM_BYTES_MIN,
       () => true,
     );
     return this.isFailing && hadRoom && this.#hadRoom;

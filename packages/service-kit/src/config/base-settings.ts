@@ -1,6 +1,6 @@
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
+import { systemFolderFor } from '@etcd-ops/core';
 import { METRICS_COMPAT } from '../metrics-compat.ts';
 import { integerSetting } from './settings.ts';
 
@@ -53,11 +53,11 @@ export const baseSettings = z.object({
   ),
   stateDir: z
     .string()
-    .default(join(tmpdir(), 'etcd-ops', 'state'))
+    .default(join(systemFolderFor('small files'), 'etcd-ops', 'state'))
     .describe('Data that must survive the process.'),
   spoolDir: z
     .string()
-    .default(join(tmpdir(), 'etcd-ops', 'spool'))
+    .default(join(systemFolderFor('databases'), 'etcd-ops', 'spool'))
     .describe('Temporary files of transfers.'),
   secretsDir: z
     .string()

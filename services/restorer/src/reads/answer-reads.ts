@@ -9,7 +9,6 @@ import {
 import type { DiffRequest, GetRequest, HistoryRequest, UsageRequest } from '@etcd-ops/bus';
 import {
   keyText,
-  makeScratch,
   sendWarnings,
   type ComparedSide,
   type KeyValue,
@@ -50,7 +49,7 @@ export async function* answerHistory(request: HistoryRequest, context: ReadConte
     });
   }
   await using opened = new AsyncDisposableStack();
-  const acting = await actionContext(request, context, { opened, readsHistory: true });
+  const acting = await actionContext(request, context, { opened });
   const { origin, entries } = await readHistory(request, acting);
   yield { facts: { timeline: origin.timeline, ...acting.warned } };
   for await (const entry of entries) yield historyPart(entry, request.values ?? false);
@@ -103,11 +102,9 @@ export async function* answerUsage(request: UsageRequest, context: ReadContext):
 async function actionContext(
   request: Pick<GetRequest, 'cluster' | 'destination' | 'kind' | 'selector'>,
   context: ReadContext,
-  { opened, readsHistory = false }: { opened: AsyncDisposableStack; readsHistory?: boolean },
+  { opened }: { opened: AsyncDisposableStack },
 ): Promise<LocalReadContext & { warned: Partial<SentWarnings> }> {
   const repository = await openFlushed(request, context);
-  // Kinds and labels may have to be looked up in the history, too.
-  const needsScratch = readsHistory || (request.kind ?? request.selector) !== undefined;
   const warned: Partial<SentWarnings> = {};
   return {
     warned,
@@ -119,7 +116,6 @@ async function actionContext(
       open: async (point) => opened.use(await openRequested(repository, point, context)).moment,
       openPlanned: async (plan) => opened.use(await openPlanned(repository, plan, context)).moment,
     },
-    scratchDir: needsScratch ? opened.use(await makeScratch(context.cache.directory)).path : undefined,
     signal: context.signal,
     progress: { update: (phase, bytesDone, bytesTotal) => context.onProgress({ phase, bytesDone, bytesTotal }) },
   };

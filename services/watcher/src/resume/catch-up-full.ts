@@ -67,10 +67,13 @@ export async function catchUpByFull(
     const message = `No full snapshot to catch up with could be requested within ${limitMs} ms`;
     throw new EtcdOpsError('ETCD_TIMEOUT', { message, cause });
   });
+  let hasEnded = false;
   const probe = async () => {
     found ??= await pollWhenDone();
     if (found !== undefined) return found;
-    if (done !== undefined && done.taskId === taskId) return notCaughtUp(done);
+    hasEnded ||= done !== undefined && done.taskId === taskId;
+    // The scheduler repeats a full that had no room. Each new request would fail at once, and send a notification.
+    if (hasEnded && failureIn(done!)['code'] !== 'SPOOL_FULL') return notCaughtUp(done!);
     await onWaiting();
     return undefined;
   };
@@ -82,12 +85,15 @@ export async function catchUpByFull(
   });
 }
 
-function notCaughtUp({ ok, summary }: LastDone): 'forked' {
-  const failure = summary['failure'];
-  const { code, message } = typeof failure === 'object' && failure !== null ? (failure as Record<string, unknown>) : {};
+function failureIn({ summary: { failure } }: LastDone): Record<string, unknown> {
+  return typeof failure === 'object' && failure !== null ? (failure as Record<string, unknown>) : {};
+}
+
+function notCaughtUp(done: LastDone): 'forked' {
+  const { code, message } = failureIn(done);
   if (code === 'CLUSTER_FORKED') return 'forked';
   throw new EtcdOpsError('ETCD_FAILED', {
-    message: ok
+    message: done.ok
       ? 'The full snapshot to catch up with does not continue from the captured revisions'
       : `The full snapshot to catch up with failed: ${typeof message === 'string' ? message : 'unknown'}`,
   });

@@ -4,7 +4,7 @@ import { EtcdOpsError } from '../errors.ts';
 import { readFully } from '../read-fully.ts';
 import { writePartsFully } from '../write-fully.ts';
 import { SyncBehind } from './sync-behind.ts';
-import { requireScratchRoom } from '../scratch-reserve.ts';
+import { ScratchRoom } from '../scratch-room.ts';
 
 const READ_BYTES_DEFAULT = 512 * 1024;
 /** One buffer being read, one being hashed and written, one waiting for its write, one spare. */
@@ -118,14 +118,14 @@ export async function* readFileAhead(
  * data is also synced in the meantime, which leaves little for a final sync.
  */
 export class WriteBehind implements AsyncDisposable {
-  readonly #path: string;
+  readonly #room: ScratchRoom | undefined;
   readonly #file: FileHandle;
   readonly #syncing: SyncBehind | undefined;
   #pending: Promise<unknown> = Promise.resolve();
   #position = 0;
 
   private constructor(path: string, file: FileHandle, syncBehind: boolean) {
-    this.#path = path;
+    this.#room = ScratchRoom.of(path);
     this.#file = file;
     this.#syncing = syncBehind ? new SyncBehind(file) : undefined;
   }
@@ -142,7 +142,7 @@ export class WriteBehind implements AsyncDisposable {
   async write(...chunks: Buffer[]): Promise<void> {
     await this.#pending;
     await this.#syncing?.reached(this.#position);
-    for (const chunk of chunks) requireScratchRoom(this.#path, chunk.length);
+    for (const chunk of chunks) this.#room?.take(chunk.length);
     this.#pending = writePartsFully(this.#file, chunks, this.#position);
     this.#pending.catch(() => undefined);
     for (const chunk of chunks) this.#position += chunk.length;

@@ -6,7 +6,7 @@ import type { BoltMeta } from './meta.ts';
 import { PAGE_HEADER_BYTES, writeUint64 } from './format.ts';
 import { WindowFlights, type Window } from './window-flights.ts';
 import type { Page } from './page.ts';
-import { requireScratchRoom } from '../../base/scratch-reserve.ts';
+import { ScratchRoom } from '../../base/scratch-room.ts';
 
 /** Size of a write. Larger writes are slower, because the kernel looks for larger pieces of memory. */
 const WINDOW_BYTES = 1024 * 1024;
@@ -28,6 +28,7 @@ export interface NewPage {
 export class PageWriter implements PageSource {
   readonly path: string;
   readonly pageSize: number;
+  readonly #room: ScratchRoom | undefined;
   readonly #descriptor: number;
   readonly #cache: BlockCache;
   readonly #flights: WindowFlights | undefined;
@@ -42,6 +43,7 @@ export class PageWriter implements PageSource {
     { writeBehind, lower }: { writeBehind?: boolean | undefined; lower?: LowerReader | undefined } = {},
   ) {
     this.path = path;
+    this.#room = ScratchRoom.of(path);
     this.pageSize = meta.pageSize;
     this.#descriptor = descriptor;
     this.#windowPage = meta.highWaterMark;
@@ -97,7 +99,7 @@ export class PageWriter implements PageSource {
     const id = this.#windowPage;
     const bytes = PAGE_HEADER_BYTES + elements.length + data.length;
     const pageCount = Math.ceil(bytes / this.pageSize);
-    requireScratchRoom(this.path, bytes);
+    this.#room?.take(bytes);
     const header = Buffer.alloc(PAGE_HEADER_BYTES);
     writeHeader(new DataView(header.buffer, header.byteOffset, header.length), 0, {
       id,
@@ -117,7 +119,7 @@ export class PageWriter implements PageSource {
   /** Passes all data to the operating system; with `writeBehind`, to the writing threads. */
   flush(): void {
     if (this.#used === 0) return;
-    requireScratchRoom(this.path, this.#used);
+    this.#room?.take(this.#used);
     const offset = this.#windowPage * this.pageSize;
     if (this.#flights === undefined) {
       this.#write(this.#window.buffer.subarray(0, this.#used), offset);

@@ -7,7 +7,6 @@ import { newFileSink } from '../../base/new-file-sink.ts';
 import { decompressStream } from '../../formats/codec/codec-stream.ts';
 import { lzwDecompress } from './lzw-stream.ts';
 import type { ForeignCodec } from './snapshot-name.ts';
-import { scratchRoomStage } from '../../base/scratch-reserve.ts';
 
 /** Maximum decompressed size of an object: far above any etcd database or delta. */
 const PLAIN_BYTES_MAX = 256 * 1024 ** 3;
@@ -36,7 +35,7 @@ export async function* decompressed(source: Bytes, codec: ForeignCodec | 'zstd')
 }
 
 export async function writeNewFile(source: Bytes, path: string, signal: AbortSignal | undefined): Promise<void> {
-  await pipelineToEnd(source, scratchRoomStage(path), await newFileSink(path), { signal });
+  await pipelineToEnd(source, await newFileSink(path), { signal });
 }
 
 /**

@@ -1,5 +1,3 @@
-import { randomUUID } from 'node:crypto';
-import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isSyncedBehind } from '../../base/file-copy/sync-behind.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
@@ -21,16 +19,16 @@ import type { DeltaEntry, LeaseEntry } from '../../repository/inventory.ts';
 import { deltaKey } from '../../repository/keys/object-key.ts';
 import { readFileAhead, WriteBehind } from '../../base/file-copy/copy-with-hash.ts';
 import { blaming, DamagedObjectError } from '../../base/damaged-object.ts';
-import { makeDirectories } from '../../base/make-directories.ts';
 import { fetchDeltas } from '../restore/fetch-deltas.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { checkDeltaObject } from '../verify/check-delta-object.ts';
 import type { MergeJob } from './plan-merges.ts';
+import { makeScratch } from '../../base/scratch-directory.ts';
 
 export interface MergeOptions {
   store: ObjectStore;
   /** A temporary directory is created in it and removed afterwards; it needs space for the merged delta. */
-  scratchDir: string;
+  scratchDir: string | undefined;
   /** Keys to decrypt deltas. */
   identities?: Identities | undefined;
   /** Recipients that the result is encrypted for. Required when any input is encrypted. */
@@ -87,15 +85,8 @@ export async function mergeDeltas(job: MergeJob, options: MergeOptions): Promise
       },
     });
   }
-  const scratch = join(scratchDir, `merge-${process.pid}-${randomUUID()}`);
-  await makeDirectories(scratch, 0o700).catch((cause: unknown) => {
-    throw new EtcdOpsError('DISK_FAILED', { message: `The scratch directory ${scratch} cannot be created`, cause });
-  });
-  try {
-    return await mergeIn(scratch, job, options);
-  } finally {
-    await rm(scratch, { recursive: true, force: true });
-  }
+  await using scratch = await makeScratch(scratchDir);
+  return await mergeIn(scratch.path, job, options);
 }
 
 async function mergeIn(scratch: string, job: MergeJob, options: MergeOptions): Promise<MergedDelta> {

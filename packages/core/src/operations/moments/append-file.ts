@@ -1,6 +1,6 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { EtcdOpsError } from '../../base/errors.ts';
-import { requireScratchRoom } from '../../base/scratch-reserve.ts';
+import { ScratchRoom } from '../../base/scratch-room.ts';
 
 const BUFFER_BYTES = 1024 * 1024;
 /** Up to this length, a loop is faster than a call that copies. */
@@ -13,12 +13,14 @@ export class AppendFile implements Disposable {
   offset = 0;
   view: DataView;
   buffer: Buffer;
+  readonly #room: ScratchRoom | undefined;
   #used = 0;
   #descriptor: number | undefined;
 
   /** The file must not exist. */
   constructor(path: string) {
     this.path = path;
+    this.#room = ScratchRoom.of(path);
     this.buffer = Buffer.allocUnsafeSlow(BUFFER_BYTES);
     this.view = new DataView(this.buffer.buffer);
     try {
@@ -53,7 +55,7 @@ export class AppendFile implements Disposable {
   }
 
   flush(): void {
-    requireScratchRoom(this.path, this.#used);
+    this.#room?.take(this.#used);
     this.#write(this.buffer.subarray(0, this.#used), null);
     this.#used = 0;
   }

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { chmodSync, readdirSync, readFileSync, statfsSync, statSync, utimesSync } from 'node:fs';
+import { chmodSync, readdirSync, readFileSync, statSync, utimesSync } from 'node:fs';
 import { rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { EtcdOpsError } from '../../base/errors.ts';
@@ -9,6 +9,7 @@ import type { LowerFile } from '../../formats/bolt/lower-file.ts';
 import { makeScratch, type ScratchDirectory } from '../../base/scratch-directory.ts';
 import { allocatedBytes, CACHE_ENTRY, registerCache } from '../../base/cache-folders.ts';
 import { makeRoom, readDiskRoom } from '../../base/disk-reserve.ts';
+import { readDiskSpaceSync } from '../../base/disk-space.ts';
 
 export interface MomentCacheOptions {
   /** Directory for opened moments, readable only by its owner. */
@@ -48,8 +49,6 @@ export interface CacheEntry extends CachedFacts {
 }
 
 const FACTS = 'moment.json';
-/** Linux magic numbers of file systems in memory. Source: statfs(2). */
-const IN_MEMORY: readonly number[] = [0x0102_1994, 0x8584_58f6];
 
 /** Caches opened moments (restored and indexed states of a cluster) on disk for later calls. Several processes may share one cache. */
 export class MomentCache {
@@ -65,7 +64,7 @@ export class MomentCache {
 
   /** True when its files are never written to a disk. */
   get isInMemory(): boolean {
-    return IN_MEMORY.includes(statfsSync(this.directory).type);
+    return readDiskSpaceSync(this.directory).isInMemory;
   }
 
   /** Returns the most recently used entry that `fits` accepts. */

@@ -4,8 +4,11 @@ import { BESIDE_BYTES_MIN, copyBeside, type CopyBesideOptions } from '../../base
 import { SyncBehind } from '../../base/file-copy/sync-behind.ts';
 import type { RunChecker } from '../../base/run-checksums.ts';
 import type { FullCheck } from './full-check.ts';
+import { ScratchRoom } from '../../base/scratch-room.ts';
 
 export interface CopyByRunsOptions extends Pick<CopyBesideOptions, 'bytes' | 'writtenBytes' | 'busyUntil' | 'signal'> {
+  /** The path of the target, if anything is written. */
+  path?: string;
   /** Start to sync the file while it is written; default: true. */
   isDurable?: boolean | undefined;
   onBytes?: ((bytes: number) => void) | undefined;
@@ -24,9 +27,10 @@ export async function copyByRuns(
   source: FileHandle,
   target: FileHandle,
   runs: RunChecker,
-  { bytes, writtenBytes, busyUntil, signal, isDurable = true, onBytes }: CopyByRunsOptions,
+  { path, bytes, writtenBytes, busyUntil, signal, isDurable = true, onBytes }: CopyByRunsOptions,
 ): Promise<number> {
   await using syncing = isDurable ? new SyncBehind(target) : undefined;
+  const room = path === undefined ? undefined : ScratchRoom.of(path);
   let done = 0;
   await copyBeside(source, target, {
     bytes,
@@ -37,6 +41,7 @@ export async function copyByRuns(
     onPiece: (piece) => {
       runs.addSum(piece.crc32, piece.bytes);
       done += piece.bytes;
+      room?.wrote(piece.bytes);
       void syncing?.reached(done);
       onBytes?.(done);
     },

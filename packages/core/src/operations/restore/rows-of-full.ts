@@ -1,6 +1,3 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { prefetch } from '../../base/prefetch.ts';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
@@ -10,7 +7,7 @@ import type { FullEntry } from '../../repository/inventory.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { asDamageOf } from '../../base/damaged-object.ts';
 import { fetchFull, isStoredPlain } from './fetch-full.ts';
-import { makeDirectories } from '../../base/make-directories.ts';
+import { makeScratch } from '../../base/scratch-directory.ts';
 
 interface FullOptions {
   scratchDir?: string | undefined;
@@ -47,14 +44,13 @@ export async function* rowsOfFulls(
 export async function fileOfFull(
   store: ObjectStore,
   full: FullEntry,
-  { scratchDir = tmpdir(), identities, signal }: FullOptions,
+  { scratchDir, identities, signal }: FullOptions,
 ): Promise<{ path: string } & AsyncDisposable> {
   const local = isStoredPlain(full) ? store.localPath?.(full.key) : undefined;
   if (local !== undefined) return { path: local, [Symbol.asyncDispose]: async () => undefined };
-  await makeDirectories(scratchDir, 0o700);
-  const directory = await mkdtemp(join(scratchDir, 'etcd-ops-full-'));
-  const remove = async (): Promise<void> => await rm(directory, { recursive: true, force: true });
-  const path = join(directory, 'db');
+  const scratch = await makeScratch(scratchDir);
+  const remove = async (): Promise<void> => await scratch[Symbol.asyncDispose]();
+  const path = scratch.file('db');
   try {
     await fetchFull({ store, full, path, verify: true, skipHashCheck: false, identities, signal });
   } catch (error) {

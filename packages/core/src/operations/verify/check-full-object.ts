@@ -1,6 +1,4 @@
-import { randomUUID } from 'node:crypto';
-import { open, rm } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { open } from 'node:fs/promises';
 import { startWorkTimer } from '../../base/disk-pace.ts';
 import { Yielder } from '../../base/yielding.ts';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
@@ -13,9 +11,9 @@ import { readStoreInfo, ROW_BUCKET } from '../../formats/mvcc/store-info.ts';
 import type { FullEntry } from '../../repository/inventory.ts';
 import { readAhead, SnapshotHasher } from '../../base/file-copy/copy-with-hash.ts';
 import { asUnopened, blaming, DamagedObjectError } from '../../base/damaged-object.ts';
-import { makeDirectories } from '../../base/make-directories.ts';
 import { fetchFull, isStoredPlain, type UnpackedFull } from '../restore/fetch-full.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
+import { makeScratch } from '../../base/scratch-directory.ts';
 
 export interface CheckFullOptions {
   store: ObjectStore;
@@ -36,12 +34,10 @@ export interface CheckFullOptions {
 export async function checkFullObject(options: CheckFullOptions): Promise<UnpackedFull & AsyncDisposable> {
   const { store, full, scratchDir, signal } = options;
   const local = isStoredPlain(full) ? store.localPath?.(full.key) : undefined;
-  const path = local ?? join(scratchDir, `full-${process.pid}-${randomUUID()}`, 'db');
   await using cleanup = new AsyncDisposableStack();
+  const path = local ?? cleanup.use(await makeScratch(scratchDir)).file('db');
   const elapsedMs = startWorkTimer();
   if (local === undefined) {
-    await makeDirectories(dirname(path), 0o700);
-    cleanup.defer(() => rm(dirname(path), { recursive: true, force: true }));
     // A restore checks the CRCs, so a wrong one would stop it.
     await fetchFull({ ...options, path, verify: true, sha256: 'also', skipHashCheck: false });
   } else await hashLocalFull(local, options);

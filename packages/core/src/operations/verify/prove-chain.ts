@@ -1,4 +1,3 @@
-import { randomUUID } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { monotonicMs } from '../../base/clock.ts';
@@ -13,7 +12,6 @@ import type { FullEntry, TimelineInventory } from '../../repository/inventory.ts
 import { planRestore, type RestorePlan } from '../../repository/planning/plan-restore.ts';
 import type { ProofComparison, ProofRecord } from '../../repository/proofs/proof-record.ts';
 import { DamagedObjectError } from '../../base/damaged-object.ts';
-import { makeDirectories } from '../../base/make-directories.ts';
 import { fetchFull, type UnpackedFull } from '../restore/fetch-full.ts';
 import type { RestoreReport } from '../restore/restore-options.ts';
 import { restore } from '../restore/restore.ts';
@@ -21,7 +19,7 @@ import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { compareHash, hashOfFull, unusableReason, type ExpectedHash } from './hash-comparison.ts';
 import { wasRemovedMeanwhile } from './removed-meanwhile.ts';
 import { isUnreadableHere } from './unreadable.ts';
-import { makeRoom } from '../../base/disk-reserve.ts';
+import { makeScratch } from '../../base/scratch-directory.ts';
 
 export interface ProveChainOptions {
   store: ObjectStore;
@@ -53,8 +51,6 @@ export interface ProveChainOptions {
 /** Name of the placeholder member for the restore. No etcd is started, because HashKV depends only on the rows. */
 const MEMBER = 'proof';
 const CLUSTER = [{ name: MEMBER, peerUrls: ['http://localhost:2380'] }];
-/** Space left free on the scratch disk for its other users. */
-const SPACE_LEFT_MIN = 64 * 1024 * 1024;
 
 /**
  * Verifies a chain (a full and its deltas): restores it in scratch space, checks the structure of the result, and compares its HashKV with
@@ -67,15 +63,13 @@ export async function proveChain(options: ProveChainOptions): Promise<ProofRecor
   const { full, to, scratchDir, now = Date.now } = options;
   const beganMs = monotonicMs();
   const plan = planOfChain(options);
-  const scratch = join(scratchDir, `proof-${process.pid}-${randomUUID()}`);
-  await makeScratch(scratch, plan, options);
+  await using scratch = await makeScratch(scratchDir);
+  scratch.require(furtherBytes(plan, options));
   let proven: ChainOutcome;
   try {
-    proven = await rebuildAndCompare(plan, scratch, options);
+    proven = await rebuildAndCompare(plan, scratch.path, options);
   } catch (error) {
     proven = await outcomeOfFailure(error, options);
-  } finally {
-    await rm(scratch, { recursive: true, force: true });
   }
   const { report, restoreMs, ...outcome } = proven;
   return {
@@ -257,32 +251,15 @@ async function outcomeOfFailure(
   throw error;
 }
 
-async function makeScratch(scratch: string, plan: RestorePlan, options: ProveChainOptions): Promise<void> {
+/** Returns the scratch space that a proof needs beside a full that is unpacked already. */
+function furtherBytes(plan: RestorePlan, options: ProveChainOptions): number {
   const largest = (options.fulls ?? []).reduce((most, { manifest }) => Math.max(most, manifest.plainBytes), 0);
   const needed = Math.max(plan.expectedDbBytes, largest);
-  const { scratchDir, scratchBytesMax } = options;
+  const { scratchBytesMax } = options;
   if (scratchBytesMax !== undefined && needed > scratchBytesMax) {
     throw new EtcdOpsError('LIMIT_EXCEEDED', {
       message: `The proof needs ${needed} bytes of scratch space, and may use ${scratchBytesMax}`,
     });
   }
-  try {
-    await makeDirectories(scratch, 0o700);
-    const takenBytes = options.unpacked?.isCopy === true ? plan.full.manifest.plainBytes : 0;
-    const { freeBytes } = await makeRoom(scratch, needed - takenBytes);
-    if (freeBytes + takenBytes >= needed + SPACE_LEFT_MIN) return;
-  } catch (cause) {
-    throw new EtcdOpsError('DISK_FAILED', { message: `The scratch directory ${scratch} cannot be used`, cause });
-  }
-  await rm(scratch, { recursive: true, force: true });
-  throw new EtcdOpsError('DISK_FAILED', {
-    message: {
-      en: `${scratchDir} does not have the ${needed} free bytes that the proof needs`,
-      zh: `${scratchDir} 没有验证所需的 ${needed} 字节可用空间`,
-    },
-    remedy: {
-      en: 'Make room, or name another folder: --temp-dir or TMPDIR does that for a command, and ETCD_OPS_SCRATCH_DIR for a daemon.',
-      zh: '请腾出空间，或指定其他目录：命令用 --temp-dir 或 TMPDIR，守护进程用 ETCD_OPS_SCRATCH_DIR。',
-    },
-  });
+  return needed - (options.unpacked?.isCopy === true ? plan.full.manifest.plainBytes : 0);
 }

@@ -1,6 +1,3 @@
-import { randomUUID } from 'node:crypto';
-import { mkdir, rm } from 'node:fs/promises';
-import { join } from 'node:path';
 import { fetchAll } from '../../base/prefetch.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
 import { restorableRanges, type RestorableRange } from '../../repository/planning/coverage.ts';
@@ -27,6 +24,7 @@ import { SharedRevisions, type Disagreement } from './shared-revisions.ts';
 import { withoutObjectKey, isUnreadableHere, UNREADABLE_REMEDY, unreadableFinding } from './unreadable.ts';
 import { verdictOf, type Finding, type VerifyDepth, type VerifyReport } from './verify-report.ts';
 import { leasesOf, scopeOf, type ChainTarget, type Scoped, type VerifyScope } from './verify-scope.ts';
+import { makeScratch } from '../../base/scratch-directory.ts';
 
 // A verification reads the backups, and a proof compares them with the cluster. Each depth includes the ones before it:
 //
@@ -270,13 +268,8 @@ class Verification {
   }
 
   async #withSpool(work: (directory: string) => Promise<void>): Promise<void> {
-    const directory = join(this.#options.scratchDir, `deltas-${process.pid}-${randomUUID()}`);
-    await mkdir(directory, { mode: 0o700 });
-    try {
-      await work(directory);
-    } finally {
-      await rm(directory, { recursive: true, force: true });
-    }
+    await using scratch = await makeScratch(this.#options.scratchDir);
+    await work(scratch.path);
   }
 
   async #prove(): Promise<void> {

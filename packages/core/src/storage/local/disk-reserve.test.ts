@@ -6,7 +6,8 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { systemClock } from '../../base/clock.ts';
 import { readDiskRoom } from '../../base/disk-reserve.ts';
 import { openStore } from '../open-store.ts';
-import { guardReserve } from '../../base/scratch-reserve.ts';
+import { makeScratch } from '../../base/scratch-directory.ts';
+import { fakeDisk } from '../../base/testing/fake-disk.ts';
 
 const BODY = Buffer.from('rows');
 let directory: string;
@@ -39,9 +40,20 @@ test('a local store refuses data in the reserve, but takes the records by which 
   for (const write of writes) await write();
 });
 
+test('inside the default reserve, a local store takes deltas, but no stream beyond a tenth of the room', async () => {
+  const store = await openStore({ provider: 'Local', bucket: directory });
+  const chunks = (count: number) => Readable.from(Array(count).fill(Buffer.alloc(1e6)));
+  using _disk = fakeDisk(() => 150e6);
+  await store.put('c/a.delta', BODY);
+  await store.putStream('c/b.db', chunks(14));
+  await expect(store.putStream('c/c.db', chunks(18))).rejects.toMatchObject({ code: 'STORE_FAILED' });
+  expect(await readdir(join(directory, 'c'))).toEqual(['a.delta', 'b.db']);
+});
+
 test('scratch work ends when the disk reaches the reserve', async () => {
   reserve('0');
-  const work = guardReserve(directory, new AbortController().signal, async (signal) => {
+  await using scratch = await makeScratch(directory);
+  const work = scratch.watch(new AbortController().signal, async (signal) => {
     reserve(WHOLE_DISK);
     await systemClock.sleep(600_000, signal);
   });

@@ -3,7 +3,6 @@ import { lstatSync } from 'node:fs';
 import { lstat, open, readdir, rm } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { syncDirectory } from '../../base/atomic-file.ts';
-import { describeRoom, requireRoom, withinReserve, type ReserveErrorFactory } from '../../base/disk-reserve.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { assertKey, assertPrefix } from '../common/key-rules.ts';
 import { append, copyIntoFile, syncFile, writeStream } from './local-copy.ts';
@@ -37,6 +36,7 @@ import type {
   WriteOptions,
 } from '../common/object-store.ts';
 import type { Limit } from './mount-limit.ts';
+import { requireObjectRoom, withinRoom } from './local-room.ts';
 
 const GET_BYTES_MAX_DEFAULT = 64 * 1024 * 1024;
 const STREAM_CHUNK_BYTES = 1024 * 1024;
@@ -113,7 +113,7 @@ export class LocalStore implements ObjectStore {
     return await this.#transfer(key, options.signal, async () => {
       let bytes = 0;
       await this.#withTemporary(key, async (temporary, target) => {
-        const chunks = this.#keepsReserve ? withinReserve(source, dirname(temporary), refusal(key)) : source;
+        const chunks = this.#keepsReserve ? withinRoom(source, { key, folder: dirname(temporary) }) : source;
         bytes = await writeStream(chunks, temporary, FILE_MODE, options);
         throwIfAborted(options.signal, 'Writing', key);
         return await replaceFile(temporary, target);
@@ -210,7 +210,7 @@ export class LocalStore implements ObjectStore {
 
   /** Checks the free disk space. JSON records are exempt: they are small, and retention and restores need them on a full disk too. */
   async #requireRoom(key: string, path: string, bytes: number): Promise<void> {
-    if (this.#keepsReserve && !key.endsWith('.json')) await requireRoom(dirname(path), bytes, refusal(key));
+    if (this.#keepsReserve && !key.endsWith('.json')) await requireObjectRoom({ key, folder: dirname(path) }, bytes);
   }
 
   /** Returns false when the file is on another device and must be copied. */
@@ -268,18 +268,6 @@ export class LocalStore implements ObjectStore {
       throw storeError(action, key, error);
     }
   }
-}
-
-function refusal(key: string): ReserveErrorFactory {
-  return (room) =>
-    new EtcdOpsError('STORE_FAILED', {
-      message: `Writing ${key} failed, because the disk is too full: it has ${describeRoom(room)}`,
-      remedy: (say) => ({
-        en: `Free space there, or lower the retention (${say.command('gc', 'plan')}). The reserve is for an etcd on the same disk.`,
-        zh: `请腾出空间，或缩短保留期（${say.command('gc', 'plan')}）。预留的空间是留给同一磁盘上的 etcd 的。`,
-      }),
-      facts: { key },
-    });
 }
 
 /** Returns the requested bytes as [start, end), clipped to the object. */

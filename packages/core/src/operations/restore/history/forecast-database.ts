@@ -1,4 +1,3 @@
-import { tmpdir } from 'node:os';
 import { EtcdOpsError, isEtcdOpsError } from '../../../base/errors.ts';
 import { makeScratch } from '../../../base/scratch-directory.ts';
 import type { Warning } from '../../../base/warnings.ts';
@@ -50,13 +49,12 @@ async function estimate(history: HistoryPlan, options: ForecastOptions): Promise
 
 async function scan({ limits, sizes }: HistoryPlan, options: ForecastOptions): Promise<DatabaseOutcome> {
   const { verify = true, skipHashCheck = false } = options;
-  const scratchDir = options.exact?.scratchDir ?? tmpdir();
-  await using scratch = await makeScratch(scratchDir);
+  await using scratch = await makeScratch(options.exact?.scratchDir);
   const settings = { verify, skipHashCheck, sha256: false, fetchersMax: undefined };
   await using chain = await openChain({ ...options, settings, sizes, spoolDir: scratch.path }).catch(
     (cause: unknown) => {
       if (isEtcdOpsError(cause) || !(cause instanceof Error && 'syscall' in cause)) throw cause;
-      throw new EtcdOpsError('DISK_FAILED', { message: `The full cannot be unpacked in ${scratchDir}`, cause });
+      throw new EtcdOpsError('DISK_FAILED', { message: `The full cannot be unpacked in ${scratch.path}`, cause });
     },
   );
   const compaction = await scanChain(chain, limits, options);

@@ -1,22 +1,31 @@
-import { existsSync, mkdirSync, writeFileSync, type StatsFs } from 'node:fs';
+import { randomBytes } from 'node:crypto';
+import { pipeline } from 'node:stream/promises';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { tempDir } from '@etcd-ops/test-kit';
-import { afterEach, expect, test, vi } from 'vitest';
-import { collect } from '../../base/collect.ts';
-import { EtcdOpsError } from '../../base/errors.ts';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { fakeDisk } from '../../base/testing/fake-disk.ts';
 import { registerCache } from '../../base/cache-folders.ts';
-import { isCriticallyFull, makeRoom, requireRoom, roomOf, withinReserve } from '../../base/disk-reserve.ts';
+import { isCriticallyFull, makeRoom, roomOf } from '../../base/disk-reserve.ts';
 import { WriteBehind } from '../../base/file-copy/copy-with-hash.ts';
 import { makeScratch } from '../../base/scratch-directory.ts';
-import { requireScratchRoom, scratchRoomStage, usingReserve } from '../../base/scratch-reserve.ts';
 import { BoltWriter } from '../../formats/bolt/bolt-writer.ts';
 import { packChunks } from '../../repository/packing.ts';
 import { AppendFile } from './append-file.ts';
+import { newFileSink } from '../../base/new-file-sink.ts';
+import { workingFor } from '../../base/work-purpose.ts';
+import { registerSpool, ScratchRoom } from '../../base/scratch-room.ts';
+import { requireObjectRoom, withinRoom } from '../../storage/local/local-room.ts';
 
 const MIB = 2 ** 20;
 const reserveWholeDisk = () => vi.stubEnv('ETCD_OPS_DISK_RESERVE_BYTES', '9'.repeat(15));
+// The scratch directories of other tests must not count.
+beforeEach(() => {
+  const dir = tempDir();
+  vi.stubEnv('TMPDIR', dir.path);
+  return () => dir[Symbol.asyncDispose]();
+});
 afterEach(() => void vi.unstubAllEnvs());
 
 const WRITERS: Record<string, (path: string) => Promise<unknown>> = {
@@ -33,7 +42,7 @@ const WRITERS: Record<string, (path: string) => Promise<unknown>> = {
     file.append(Buffer.from('rows'));
     file.flush();
   },
-  'a download': (path) => collect(scratchRoomStage(path)(Readable.from([Buffer.from('rows')]))),
+  'a download': async (path) => await pipeline(Readable.from([Buffer.from('rows')]), await newFileSink(path)),
   'a packed full': (target) =>
     packChunks(Readable.from([Buffer.from('rows')]), {
       target,
@@ -44,17 +53,19 @@ const WRITERS: Record<string, (path: string) => Promise<unknown>> = {
 };
 
 test.for(Object.entries(WRITERS))(
-  '%s uses the reserve only in a recovery, or outside scratch space',
+  '%s uses a set reserve only in a restore, or outside scratch space',
   async ([, write]) => {
     await using dir = tempDir();
     await using scratch = await makeScratch(dir.path);
-    await write(join(scratch.path, 'with-room'));
+    await using earlier = await makeScratch(dir.path);
+    await write(earlier.file('with-room'));
     reserveWholeDisk();
     await expect(write(join(scratch.path, 'refused'))).rejects.toMatchObject({
       code: 'DISK_FAILED',
-      remedy: expect.stringContaining('--temp-dir'),
+      remedy: expect.stringContaining('TMPDIR'),
     });
-    await usingReserve(() => write(join(scratch.path, 'recovered')));
+    await using ofRestore = await workingFor('restore', () => makeScratch(dir.path));
+    await write(ofRestore.file('recovered'));
     await write(dir.file('restored'));
   },
 );
@@ -71,9 +82,7 @@ test('cached moments give way only when room is short, and other files never', a
   await makeRoom(dir.path, 1);
   expect(folders.map(existsSync)).toEqual([true, true]);
   reserveWholeDisk();
-  expect(() => requireScratchRoom(scratch.path, 1)).toThrow(
-    expect.objectContaining({ remedy: expect.stringContaining('--cache-dir') }),
-  );
+  expect(() => scratch.require(1)).toThrow(`not enough room in ${cache}`);
   expect(folders.map(existsSync)).toEqual([false, true]);
 });
 
@@ -84,19 +93,25 @@ test.for([
   [500_000, 2_048],
 ] as const)('a disk of %d MiB has a reserve of %d', ([blocks, reserve]) => {
   vi.stubEnv('ETCD_OPS_DISK_RESERVE_BYTES', '');
-  expect(roomOf({ blocks, bavail: 0, bsize: MIB } as StatsFs).reserveBytes).toBe(reserve * MIB);
+  expect(roomOf({ totalBytes: blocks * MIB, freeBytes: 0, isInMemory: false }).reserveBytes).toBe(reserve * MIB);
 });
 
 test('a snapshot has a smaller reserve only on a small disk', () => {
   vi.stubEnv('ETCD_OPS_DISK_RESERVE_BYTES', '');
-  const reserves = [200, 600, 10_000].map((blocks) => roomOf({ blocks, bavail: 0, bsize: MIB } as StatsFs, 'snapshot'));
+  const reserves = [200, 600, 10_000].map((blocks) =>
+    roomOf({ totalBytes: blocks * MIB, freeBytes: 0, isInMemory: false }, 'snapshot'),
+  );
   expect(reserves.map(({ reserveBytes }) => reserveBytes / MIB)).toEqual([25, 64, 1_000]);
 });
 
-const refuse = (): EtcdOpsError => new EtcdOpsError('DISK_FAILED', { message: 'It is full' });
-const GUARDS: Record<string, (chunks: AsyncIterable<Buffer>, path: string) => AsyncIterable<Buffer>> = {
-  'a temporary file': (chunks, path) => scratchRoomStage(path)(chunks),
-  'a stream': (chunks, path) => withinReserve(chunks, path, refuse),
+const GUARDS: Record<string, (chunks: AsyncIterable<Buffer>, path: string) => AsyncIterable<Uint8Array>> = {
+  async *'a temporary file'(chunks, path) {
+    for await (const chunk of chunks) {
+      ScratchRoom.of(path)!.take(chunk.length);
+      yield chunk;
+    }
+  },
+  'a stream': (chunks, folder) => withinRoom(chunks, { key: 'full', folder }),
 };
 
 test.for(Object.entries(GUARDS))(
@@ -111,7 +126,7 @@ test.for(Object.entries(GUARDS))(
       const write = async (): Promise<void> => {
         for await (const { length } of guarded(Readable.from(Array(200).fill(chunk)), scratch.path)) bytes += length;
       };
-      await expect(write()).rejects.toMatchObject({ code: 'DISK_FAILED' });
+      await expect(write()).rejects.toMatchObject({ facts: { reserveBytes: 500 * MIB } });
       return bytes / MIB;
     };
     for (const mib of [0.25, 0.75, 20]) expect(await writtenMib((bytes) => mib * MIB - bytes)).toBe(mib);
@@ -120,8 +135,8 @@ test.for(Object.entries(GUARDS))(
 );
 
 test.for<[string, (path: string, bytes: number) => unknown]>([
-  ['a temporary file', requireScratchRoom],
-  ['a backup', (path, bytes) => requireRoom(path, bytes, refuse)],
+  ['a temporary file', (path, bytes) => ScratchRoom.of(path)!.require(bytes)],
+  ['a backup', (folder, bytes) => requireObjectRoom({ key: 'full', folder }, bytes)],
 ])('%s gets the room of the cache, but only if it needs that', async ([, require]) => {
   await using dir = tempDir();
   await using scratch = await makeScratch(dir.path);
@@ -143,4 +158,44 @@ test.for([
   [1, 0, false],
 ] as const)('%i MiB of a reserve of %i are critical: %s', ([free, reserve, expected]) => {
   expect(isCriticallyFull({ freeBytes: free * MIB, reserveBytes: reserve * MIB })).toBe(expected);
+});
+
+test('jobs share the tenth from the moment at which one announces its file', async () => {
+  await using dir = tempDir();
+  await using second = await makeScratch(dir.file('second'));
+  using _disk = fakeDisk(() => 900e6);
+  {
+    await using first = await makeScratch(dir.file('first'));
+    const room = ScratchRoom.of(first.file('db'))!;
+    room.expect(60e6);
+    room.require(60e6);
+    second.require(29e6);
+    expect(() => second.require(31e6)).toThrow('needs at least 91 MB and may take 90 MB');
+    // The fake disk does not see these bytes, so only the rest of the promise counts.
+    room.take(10e6);
+    room.wrote(10e6);
+    second.require(49e6);
+    expect(() => second.require(51e6)).toThrow('needs at least 91 MB');
+  }
+  second.require(89e6);
+});
+
+test.for([
+  ['compact-of-another-process', true],
+  ['spool/uploader', true],
+  ['spool/compact-of-the-daemon', true],
+  ['cache/etcd-ops-moments/compact-of-a-read', true],
+  ['of-another-program', false],
+] as const)('a file in %s counts towards the tenth: %s', async ([folder, counts]) => {
+  await using dir = tempDir();
+  registerSpool(dir.file('spool'));
+  registerCache(dir.file('cache'));
+  await using scratch = await makeScratch(dir.path);
+  await using _inSpool = await makeScratch(dir.file('spool'));
+  mkdirSync(dir.file(folder), { recursive: true });
+  writeFileSync(join(dir.file(folder), 'db'), randomBytes(2e6), { flush: true });
+  using _disk = fakeDisk(() => 100e6);
+  const fittingBytes = counts ? 8e6 : 9.8e6;
+  scratch.require(fittingBytes);
+  expect(() => scratch.require(fittingBytes + 0.4e6)).toThrow('not enough room');
 });

@@ -1,0 +1,46 @@
+import { RESERVE_VARIABLE, type Shortage } from './disk-reserve.ts';
+import { isEtcdOpsError, type ErrorDetails, type EtcdOpsError } from './errors.ts';
+import type { LocalizedText } from './localized-text.ts';
+import { formatBytes } from './remedy/format-bytes.ts';
+import { renderOn, type Remedy } from './remedy/remedy.ts';
+
+/** Describes a write that has no room in `path`. `advice` says how this writer gets another place. */
+export function describeShortage(path: string, shortage: Shortage, advice: Remedy): ErrorDetails {
+  const { neededBytes, usableBytes, freeBytes, reserveBytes, purpose, isOfMemory } = shortage;
+  const [needed, usable, free, reserve] = [neededBytes, usableBytes, freeBytes, reserveBytes].map(formatBytes);
+  const why = isOfMemory
+    ? { en: 'because that folder is memory', zh: '因为该目录位于内存中' }
+    : {
+        en: `because the disk has ${free} free and a reserve of ${reserve}`,
+        zh: `因为磁盘剩余 ${free}，预留空间为 ${reserve}`,
+      };
+  const lifting =
+    isOfMemory || neededBytes >= freeBytes
+      ? { en: '', zh: '' }
+      : {
+          en: ` If etcd can spare the room, ${RESERVE_VARIABLE}=0 turns the reserve off.`,
+          zh: `若 etcd 用不到这些空间，可用 ${RESERVE_VARIABLE}=0 取消预留。`,
+        };
+  return {
+    message: {
+      en: `There is not enough room in ${path}: the work needs at least ${needed} and may take ${usable}, ${why.en}`,
+      zh: `${path} 的空间不足：至少需要 ${needed}，但只能使用 ${usable}，${why.zh}`,
+    },
+    remedy: (say) => {
+      const { en, zh } = renderOn(advice, say);
+      return { en: en + lifting.en, zh: zh + lifting.zh };
+    },
+    facts: { path, neededBytes, reserveBytes, purpose },
+  };
+}
+
+export function adviseOtherFolder(settings: readonly string[]): LocalizedText {
+  return {
+    en: `Free space there, or name a folder on another disk with ${settings.join(' and ')}.`,
+    zh: `请在那里腾出空间，或用 ${settings.join(' 和 ')} 指定其他磁盘上的目录。`,
+  };
+}
+
+export function isLackOfRoom(error: unknown): error is EtcdOpsError {
+  return isEtcdOpsError(error) && (error.code === 'SPOOL_FULL' || 'reserveBytes' in error.facts);
+}

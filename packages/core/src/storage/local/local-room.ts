@@ -1,0 +1,47 @@
+import { evictCaches } from '../../base/cache-folders.ts';
+import { judgeWrite, roomOf } from '../../base/disk-reserve.ts';
+import { readDiskSpace } from '../../base/disk-space.ts';
+import { EtcdOpsError } from '../../base/errors.ts';
+import type { Remedy } from '../../base/remedy/remedy.ts';
+import { describeShortage } from '../../base/room-refusal.ts';
+import { currentPurpose } from '../../base/work-purpose.ts';
+
+/** A stream checks the free space again after this many bytes, because other processes write to the disk, too. */
+const POLL_BYTES = 16 * 1024 * 1024;
+const ADVICE: Remedy = (say) => ({
+  en: `Free space there, or lower the retention (${say.command('gc', 'plan')}).`,
+  zh: `请腾出空间，或缩短保留期（${say.command('gc', 'plan')}）。`,
+});
+
+interface Target {
+  key: string;
+  folder: string;
+}
+
+/**
+ * Returns how much more would fit after `bytes` of an object, of which `writtenBytes` are there already.
+ * @throws EtcdOpsError STORE_FAILED if they do not fit.
+ */
+export async function requireObjectRoom({ key, folder }: Target, bytes: number, writtenBytes = 0): Promise<number> {
+  let space = await readDiskSpace(folder);
+  if (evictCaches(folder, bytes + roomOf(space).reserveBytes - space.freeBytes)) space = await readDiskSpace(folder);
+  const write = { folder, bytes, kind: 'stored', purpose: currentPurpose(), heldBytes: () => writtenBytes } as const;
+  const { leftBytes, shortage } = judgeWrite(space, write);
+  if (shortage === undefined) return leftBytes;
+  const details = describeShortage(folder, shortage, ADVICE);
+  throw new EtcdOpsError('STORE_FAILED', { ...details, facts: { ...details.facts, key } });
+}
+
+/** Passes on the chunks of an object, and throws before one that does not fit. */
+export async function* withinRoom(chunks: AsyncIterable<Uint8Array>, target: Target): AsyncGenerator<Uint8Array> {
+  let uncheckedBytes = 0;
+  let writtenBytes = 0;
+  for await (const chunk of chunks) {
+    uncheckedBytes -= chunk.length;
+    if (uncheckedBytes < 0) {
+      uncheckedBytes = Math.min(await requireObjectRoom(target, chunk.length, writtenBytes), POLL_BYTES);
+    }
+    writtenBytes += chunk.length;
+    yield chunk;
+  }
+}
