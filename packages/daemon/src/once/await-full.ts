@@ -1,6 +1,6 @@
 import { asFailure } from '@etcd-ops/actions/backup';
-import { OUTAGE_MS_MAX, type ClusterSpec, type Failure, type LastDone } from '@etcd-ops/bus';
-import { EtcdOpsError, monotonicMs, systemClock, type Clock, type Remedy } from '@etcd-ops/core';
+import { OUTAGE_MS_MAX, type Attempt, type ClusterSpec, type Failure, type LastDone } from '@etcd-ops/bus';
+import { EtcdOpsError, isRecovery, monotonicMs, systemClock, type Clock, type Remedy } from '@etcd-ops/core';
 
 const POLL_MS = 50;
 /** While a full is taken, pauses grow with the time it has taken so far: each check costs CPU time here and in NATS. */
@@ -26,14 +26,15 @@ export interface FullTasks {
   newest: () => Promise<LastDone | undefined>;
   /** Returns the same, but undefined if NATS is too busy to answer in time. */
   newestUnlessBusy: () => Promise<LastDone | undefined>;
-  /** Returns the store error that a task is waiting out, if any. Such a task does not end while the outage lasts. */
-  readOutage: () => Promise<Failure | undefined>;
+  /** Returns the attempts at the task in the queue. One that waits for its store does not end while the outage lasts. */
+  readAttempt: () => Promise<Pick<Attempt, 'failure' | 'waitingFor'> | undefined>;
 }
 
 interface AwaitFullOptions {
   cluster: ClusterSpec;
   head: number | undefined;
   signal: AbortSignal;
+  onFailedAttempt?: ((failure: Failure) => void) | undefined;
   clock?: Clock;
 }
 
@@ -42,8 +43,8 @@ interface AwaitFullOptions {
  * that revision. The queue refuses a second request meanwhile, so the request is repeated until it is accepted.
  */
 export async function awaitFull(
-  { ask, newest, newestUnlessBusy, readOutage }: FullTasks,
-  { cluster, head, signal, clock = systemClock }: AwaitFullOptions,
+  { ask, newest, newestUnlessBusy, readAttempt }: FullTasks,
+  { cluster, head, signal, onFailedAttempt, clock = systemClock }: AwaitFullOptions,
 ): Promise<LastDone> {
   const before = await newest();
   const startedMs = monotonicMs(clock);
@@ -71,18 +72,29 @@ export async function awaitFull(
           throw EtcdOpsError.relayed(failure.code, { message: failure.message, remedy: FORKED_REMEDY });
         }
         if (isOverdue) accepted = false;
-      } else if (failure !== undefined && failure.code !== 'REPOSITORY_GONE') {
-        // A lost repository refuses only the fulls that the services order themselves, so this request still gets its turn.
+      } else if (failure !== undefined && !sparesRequest(failure)) {
         throw failure;
       }
     }
     const isLate = monotonicMs(clock) > deadline;
-    const outage = isLate || monotonicMs(clock) - startedMs > OUTAGE_MS_MAX ? await readOutage() : undefined;
-    if (outage !== undefined) throw asFailure(cluster.name, outage);
+    const { failure, waitingFor } = (await readAttempt()) ?? {};
+    if (failure !== undefined) {
+      const isLong = isLate || monotonicMs(clock) - startedMs > OUTAGE_MS_MAX;
+      if (isLong && waitingFor?.reason === 'store') throw asFailure(cluster.name, failure);
+      onFailedAttempt?.(failure);
+    }
     if (isLate) {
       throw new EtcdOpsError('ETCD_TIMEOUT', { message: `No full snapshot of ${cluster.name} was stored in time` });
     }
   }
+}
+
+/**
+ * Whether the failure is that of another full, so that this request still gets its turn. A lost repository refuses only
+ * the fulls that the services order themselves, and a recovery has more room than those.
+ */
+function sparesRequest({ code, facts }: EtcdOpsError): boolean {
+  return code === 'REPOSITORY_GONE' || (isRecovery() && facts['purpose'] === 'routine');
 }
 
 /** With `allowStale`, the user accepts a snapshot of any revision. */

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { askForFull } from '@etcd-ops/actions/backup';
+import { askForFull, tellFailedAttempt } from '@etcd-ops/actions/backup';
 import {
   attemptKey,
   attempts,
@@ -25,6 +25,7 @@ import {
   endWriter,
   EtcdOpsError,
   isEtcdOpsError,
+  isRecovery,
   openStore,
   readInventory,
   responseTimeout,
@@ -136,7 +137,7 @@ async function askDaemon(running: ConnectionFile, head: number | undefined, opti
   try {
     await assertSameCluster(bus, cluster, options.signal);
     using _ = followProgress(bus, cluster.name, options.progress);
-    return await fullDone(bus, head, options, async () => {
+    return await fullDone(bus, head, { ...options, onFailedAttempt: tellFailedAttempt }, async () => {
       try {
         return (await askForFull(bus, cluster.name)).outcome;
       } catch (error) {
@@ -223,26 +224,33 @@ async function readHead(cluster: ClusterSpec, signal: AbortSignal): Promise<numb
 
 async function askFull(bus: Bus, cluster: string): Promise<string> {
   const createdAt = new Date().toISOString();
-  return await dispatchTask(bus, { version: 1, id: randomUUID(), kind: 'full', cluster, cause: 'request', createdAt });
+  return await dispatchTask(bus, {
+    version: 1,
+    id: randomUUID(),
+    kind: 'full',
+    cluster,
+    cause: 'request',
+    createdAt,
+    ...(isRecovery() && { urgent: true }),
+  });
 }
 
 function fullDone(
   bus: Bus,
   head: number | undefined,
-  options: OnceOptions,
+  options: OnceOptions & { onFailedAttempt?: typeof tellFailedAttempt },
   ask: () => Promise<string>,
 ): Promise<LastDone> {
-  const { cluster, signal } = options;
+  const { cluster, signal, onFailedAttempt } = options;
   const newest = async (): Promise<LastDone | undefined> =>
     (await lastDone(bus).get(lastDoneKey('full', cluster.name)))?.value;
-  const readOutage = async () => {
+  const readAttempt = async () => {
     const key = attemptKey({ kind: 'full', cluster: cluster.name, id: '' });
-    const attempt = (await unlessBusy(bus, attempts(bus).get(key)))?.value;
-    return attempt?.waitingFor?.reason === 'store' ? attempt.failure : undefined;
+    return (await unlessBusy(bus, attempts(bus).get(key)))?.value;
   };
   return awaitFull(
-    { ask, newest, readOutage, newestUnlessBusy: () => unlessBusy(bus, newest()) },
-    { cluster, head, signal },
+    { ask, newest, readAttempt, newestUnlessBusy: () => unlessBusy(bus, newest()) },
+    { cluster, head, signal, onFailedAttempt },
   );
 }
 
