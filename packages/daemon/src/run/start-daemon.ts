@@ -1,4 +1,3 @@
-import { join } from 'node:path';
 import {
   connectBus,
   ensureTopology,
@@ -36,6 +35,7 @@ import { createLastWrites } from './last-writes.ts';
 import { createPrivateServerGuard } from './private-server-guard.ts';
 import { isInStore } from './state-directory.ts';
 import { StreamGuard } from './stream-guard.ts';
+import { chooseSpoolFolder } from './spool-folder.ts';
 
 const DRAIN_TIMEOUT_MS = 30_000;
 const REVIEW_TIMEOUT_MS = 30_000;
@@ -141,7 +141,8 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
   const metrics = createMetrics('etcd-ops');
   options.addMetrics?.(metrics);
   serveCompatMetrics(metrics, options.metricsCompat ?? 'off');
-  const context = await createServiceContext({ bus, logger, metrics, stateDir, spoolDir: join(stateDir, 'spool') });
+  const spoolDir = await chooseSpoolFolder(stateDir, processEnvironment(), logger);
+  const context = await createServiceContext({ bus, logger, metrics, stateDir, spoolDir });
   starting.use(context);
   // On a private server this includes clusters that were added at run time: no other process makes their last delta.
   const known = (): string[] => (options.nats === undefined ? context.clusters.all().map(({ name }) => name) : current);
@@ -221,7 +222,7 @@ async function createServices(
   const { services = 'all', restoreRoots, identityFiles = [] } = options;
   const settings = uploaderSettings.parse({});
   // `--once` is interactive: report the failure after one retry.
-  const once = { taskAttemptsMax: ONCE_ATTEMPTS_MAX, spoolFullBackoffMs: settings.taskBackoffMs, isOnRequest: true };
+  const once = { taskAttemptsMax: ONCE_ATTEMPTS_MAX, isOnRequest: true };
   if (services === 'guest') return [createUploaderService(context, { ...settings, ...once, isGuest: true })];
   const uploader = createUploaderService(context, { ...settings, ...(services === 'all' ? {} : once) });
   if (services === 'full') return [uploader, finalDelta];

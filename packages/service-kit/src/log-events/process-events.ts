@@ -186,6 +186,11 @@ export const PROCESS_EVENTS = {
     'Could not create a delta before the full snapshot',
     'The full is taken anyway; deltas follow.',
   ],
+  'spool-dir-unusable': [
+    'warn',
+    'ETCD_OPS_SPOOL_DIR cannot be written, and is not used',
+    'The spool stays in the state directory. A systemd unit needs the folder in `ReadWritePaths=`.',
+  ],
   'once-incomplete': [
     'warn',
     'The newest changes were not captured in time; the next run captures them',

@@ -1,0 +1,28 @@
+import { access, constants, stat } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { describeError, makeDirectories } from '@etcd-ops/core';
+import type { Logger } from '@etcd-ops/service-kit';
+
+/** The image names this folder for the services of a fleet. A daemon's container often has no volume there. */
+const OF_IMAGE = '/spool';
+
+/** Returns the spool of a daemon or a single backup. Up to 0.8 they ignored the variable, so a wrong one stops none. */
+export async function chooseSpoolFolder(
+  stateDir: string,
+  { ETCD_OPS_SPOOL_DIR: named = '' }: Readonly<Record<string, string | undefined>>,
+  logger: Pick<Logger, 'warn'>,
+): Promise<string> {
+  const usual = join(stateDir, 'spool');
+  try {
+    if (named === '' || (named === OF_IMAGE && (await stat(named)).dev === (await stat('/')).dev)) return usual;
+    await makeDirectories(named, 0o700);
+    await access(named, constants.W_OK);
+    return resolve(named);
+  } catch (error) {
+    logger.warn(
+      { reason: describeError(error), spoolDir: usual },
+      'ETCD_OPS_SPOOL_DIR cannot be written, and is not used',
+    );
+    return usual;
+  }
+}
