@@ -40,7 +40,16 @@ const SOUND_TIMEOUTS = [
   "const flags = { timeout: duration({}) }, example = { timeout: '60s' };",
 ];
 
+const RAW_DISKS = [
+  "import { tmpdir } from 'node:os'; unpack(tmpdir());",
+  'unpack(os.tmpdir());',
+  "import { statfs as read } from 'node:fs/promises';",
+  "const { statfsSync } = await import('node:fs');",
+];
+const SOUND_DISKS = ['await using scratch = await makeScratch(tempDir);', 'readDiskSpace(path); // It calls statfs.'];
+
 test.for([
+  { rule: 'no-raw-disk', forbidden: RAW_DISKS, allowed: SOUND_DISKS },
   { rule: 'no-wall-clock-deadline', forbidden: WALL_DEADLINES, allowed: SOUND_DEADLINES },
   { rule: 'no-plain-timeout', forbidden: PLAIN_TIMEOUTS, allowed: SOUND_TIMEOUTS },
 ])('the configured linter applies $rule to the product, and not to its tests', ({ rule, forbidden, allowed }) => {

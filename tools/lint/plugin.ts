@@ -118,8 +118,40 @@ const noPlainTimeout: Rule = {
   },
 };
 
+const DISK_FUNCTIONS = new Map([
+  ['tmpdir', 'folder'],
+  ['statfs', 'space'],
+  ['statfsSync', 'space'],
+]);
+
+/** Forbids the names themselves, so that no way to import them passes. */
+const noRawDisk: Rule = {
+  meta: {
+    messages: {
+      folder: 'This folder may be memory or a small volume, and nothing guards its room. Use makeScratch.',
+      space: 'The fields of statfs differ between file systems. Use readDiskSpace.',
+    },
+  },
+  create(context) {
+    if (!/tmpdir|statfs/.test(context.sourceCode.text)) return {};
+    const reported = new Set<string>();
+    return {
+      Identifier(node) {
+        const messageId = DISK_FUNCTIONS.get(node.name);
+        if (messageId === undefined || reported.has(messageId)) return;
+        reported.add(messageId);
+        context.report({ node, messageId });
+      },
+    };
+  },
+};
+
 // oxlint-disable-next-line import/no-default-export -- oxlint reads a plugin from its default export.
 export default {
   meta: { name: 'etcd-ops' },
-  rules: { 'no-wall-clock-deadline': noWallClockDeadline, 'no-plain-timeout': noPlainTimeout },
+  rules: {
+    'no-wall-clock-deadline': noWallClockDeadline,
+    'no-plain-timeout': noPlainTimeout,
+    'no-raw-disk': noRawDisk,
+  },
 };
