@@ -1,5 +1,6 @@
+import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { openStore, type ObjectStore } from '@etcd-ops/core';
 import {
@@ -59,6 +60,18 @@ describe(
 
     const run = async (...args: string[]): Promise<string> => (await runCliOk(args, host)).stdout;
     const fileOf = (name: string): string => disk.outside(join(disk.path, name));
+
+    /** With another program's log, the shrunken disk is large enough for a reserve of 128 MiB. */
+    function fillDisk(freeBytes: number): Disposable {
+      execFileSync('fallocate', ['--length', '300MiB', fileOf('syslog')]);
+      disk.leaveFree(freeBytes);
+      return {
+        [Symbol.dispose]() {
+          rmSync(fileOf('syslog'));
+          disk.leaveFree(DISK_BYTES);
+        },
+      };
+    }
 
     beforeSuite(async (owned) => {
       disk = owned.use(await mountPrivateDisk(DISK_BYTES));
@@ -127,6 +140,33 @@ describe(
       expect(await problemsWith(1_000)).toEqual([]);
       expect(await problemsWith(200)).toEqual(['disk-low']);
       disk.leaveFree(DISK_BYTES);
+    });
+
+    test('backs up, proves and undeletes a small database inside the reserve', async () => {
+      using _tight = fillDisk(110 * MIB);
+      await run('backup');
+      expect(JSON.parse(await run('verify', '--prove', '--newest', '-o', 'json'))).toMatchObject({ verdict: 'sound' });
+      const before = await keys.values();
+      await keys.deletePrefix('/shop/8/');
+      await run('undelete', '--prefix', '/shop/8/', '--yes');
+      expect(await keys.values()).toEqual(before);
+    });
+
+    test('refuses more than a tenth of the free space, with advice that works', async () => {
+      await using roomy = tempDir();
+      {
+        using _tight = fillDisk(6 * MIB);
+        const refusalOf = async (...args: string[]): Promise<string> => {
+          const { exitCode, stderr } = await runCli(args, host);
+          expect(exitCode, stderr).toBe(12);
+          return stderr.replaceAll(/\s+/g, ' ');
+        };
+        expect(await refusalOf('backup')).toMatch(/needs at least [\d.]+ MB.*Free space there.*ETCD_OPS_SPOOL_DIR/);
+        expect(await refusalOf('get', '/shop/7/new')).toContain('--temp-dir and --cache-dir');
+        const folders = ['--temp-dir', roomy.path, '--cache-dir', roomy.path];
+        expect(await run('get', '/shop/7/new', ...folders)).toContain('only in a delta');
+      }
+      await run('backup');
     });
 
     test('restores the last write after the loss of etcd, there and on a new machine', async () => {
