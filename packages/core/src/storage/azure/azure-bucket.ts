@@ -7,6 +7,7 @@ import { headerOf, type HttpAnswer } from '../remote/http-connection.ts';
 import { downloadOf, emptyRead, isEmptyRange, notFound } from '../remote/http-download.ts';
 import type {
   BucketLimits,
+  CachedCredentials,
   DeleteFailure,
   PageOptions,
   PartReceipt,
@@ -227,6 +228,10 @@ export class AzureBucket implements RemoteBucket {
       ...(headers === undefined ? {} : { objectLock: { enabled: locksVersions || hasPolicy, isDefaultUnknown: true } }),
       ...(clockAheadMs === undefined ? {} : { clockAheadMs }),
     };
+  }
+
+  get credentials(): CachedCredentials {
+    return this.#connection.credentials;
   }
 
   close(): void {

@@ -18,6 +18,7 @@ import {
   type HttpCall,
   type ServiceRejection,
 } from '../remote/http-connection.ts';
+import type { CachedCredentials } from '../remote/remote-bucket.ts';
 import type { AzureIdentity, AzureSettings, AzureSettingsSource } from './azure-settings.ts';
 
 /**
@@ -54,6 +55,14 @@ const versionPolicy: RequestPolicyFactory = {
 export class AzureConnection implements Dialect {
   secrets: string[] = [];
   readonly http: HttpConnection;
+  /** The client keeps its token until that expires. A key or a SAS is read for each request. */
+  readonly credentials: CachedCredentials = {
+    refusals: ['STORE_CREDENTIALS'],
+    renew: async () => {
+      this.#client = undefined;
+      return ['workload', 'sdk'].includes(this.#settings.identity.kind);
+    },
+  };
   readonly #container: string;
   readonly #source: AzureSettingsSource;
   readonly #tokenHttp: StoreHttp;

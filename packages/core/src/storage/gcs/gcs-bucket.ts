@@ -17,6 +17,7 @@ import {
 } from '../remote/http-download.ts';
 import type {
   BucketLimits,
+  CachedCredentials,
   DeleteFailure,
   PageOptions,
   RemoteBucket,
@@ -275,6 +276,10 @@ export class GcsBucket implements RemoteBucket {
       });
     const { clockAheadMs } = this.#connection.http;
     return { ...facts, ...(clockAheadMs === undefined ? {} : { clockAheadMs }) };
+  }
+
+  get credentials(): CachedCredentials {
+    return this.#connection.credentials;
   }
 
   close(): void {

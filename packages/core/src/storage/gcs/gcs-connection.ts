@@ -7,6 +7,7 @@ import {
   type HttpCall,
   type ServiceRejection,
 } from '../remote/http-connection.ts';
+import type { CachedCredentials } from '../remote/remote-bucket.ts';
 import { jsonOf } from './gcs-resources.ts';
 import type { GcsIdentity, GcsSettings, GcsSettingsSource } from './gcs-settings.ts';
 import type { TokenSource } from './gcs-tokens.ts';
@@ -22,6 +23,15 @@ export interface GcsRequest extends Pick<WireRequest, 'method' | 'body'> {
 export class GcsConnection implements Dialect {
   secrets: string[] = [];
   readonly http: HttpConnection;
+  /** The library would send a revoked token until it expires. */
+  readonly credentials: CachedCredentials = {
+    refusals: ['STORE_CREDENTIALS'],
+    renew: async () => {
+      const hadTokens = this.#tokens !== undefined;
+      this.#tokens = undefined;
+      return hadTokens;
+    },
+  };
   readonly #bucket: string;
   readonly #source: GcsSettingsSource;
   #endpoint: string;
@@ -57,11 +67,7 @@ export class GcsConnection implements Dialect {
     // Refusals of downloads and uploads may be plain text, and then only this header shows who wrote them.
     if (error?.code !== status && headers['x-guploader-uploadid'] === undefined) return undefined;
     const detail = error?.message ?? body.toString();
-    if (status === 401) {
-      // A token that was revoked would be sent until it expires.
-      this.#tokens = undefined;
-      return { reason: 'authError', detail };
-    }
+    if (status === 401) return { reason: 'authError', detail };
     if (status === 404) return { reason: /bucket does not exist/i.test(detail) ? 'NoSuchBucket' : 'notFound', detail };
     return { reason: error?.errors?.[0]?.reason ?? `HTTP ${status}`, detail };
   }

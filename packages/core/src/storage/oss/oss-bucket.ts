@@ -11,6 +11,7 @@ import { ossRead, remoteObject } from './oss-read.ts';
 import { extendOssRetention, listOssVersions, ossVersion, readOssRetention } from './oss-versions.ts';
 import type {
   BucketLimits,
+  CachedCredentials,
   DeleteFailure,
   PageOptions,
   PartReceipt,
@@ -21,8 +22,8 @@ import type {
   RemoteRead,
   RequestOptions,
   Upload,
-  UploadedParts,
   UploadPart,
+  UploadedParts,
   UploadsPage,
 } from '../remote/remote-bucket.ts';
 
@@ -210,6 +211,10 @@ export class OssBucket implements RemoteBucket {
 
   async bucketFacts(options: RequestOptions): Promise<BucketFacts> {
     return await ossBucketFacts(this.#calls, this.#bucket, options);
+  }
+
+  get credentials(): CachedCredentials {
+    return this.#calls.credentials;
   }
 
   close(): void {

@@ -1,8 +1,9 @@
 import { WrongAnswer } from '../common/wrong-answer.ts';
+import type { CachedCredentials } from '../remote/remote-bucket.ts';
 import type { OssCredentialChain, OssCredentials } from './oss-credentials.ts';
 import { wrongOssAnswer, type OssOperation } from './oss-defined-answers.ts';
 import type { OssEndpoint } from './oss-endpoint.ts';
-import { isKeyRefused, ossCodeOf, ossFailure } from './oss-failures.ts';
+import { ossCodeOf, ossFailure } from './oss-failures.ts';
 import { ossSdk, type OssSdk } from './oss-sdk.ts';
 import type { OssExchange, OssTransport } from './oss-transport.ts';
 
@@ -21,6 +22,13 @@ interface Call<Expected extends string> {
 
 /** Runs calls of the Alibaba OSS SDK on one bucket. The SDK client is created again whenever the access key changes. */
 export class OssCalls {
+  readonly credentials: CachedCredentials = {
+    refusals: ['STORE_CREDENTIALS'],
+    renew: async () => {
+      const refused = this.#sdk.of;
+      return (await this.#chain.renew()) !== refused;
+    },
+  };
   readonly #bucket: string;
   readonly #chain: OssCredentialChain;
   readonly #transport: OssTransport;
@@ -55,49 +63,38 @@ export class OssCalls {
   }
 
   /**
-   * Sends one request. If the key is refused, the credentials are read again, and the request is repeated if there is a new key.
+   * Sends one request.
    * @returns the SDK's result, or the code of an expected refusal.
    * @throws EtcdOpsError
    */
   async run<T, Expected extends string = never>(
-    call: Call<Expected>,
+    { operation, action, key, signal, readsBody = false, expected = [] }: Call<Expected>,
     work: (sdk: OssSdk, exchange: OssExchange) => Promise<T>,
   ): Promise<T | Expected> {
     const credentials = await this.#chain.get();
-    const first = await this.#try(call, work, credentials);
-    if (first.done || !isKeyRefused(first.code)) return unwrap(first);
-    const renewed = await this.#chain.renew().catch(() => credentials);
-    return unwrap(renewed === credentials ? first : await this.#try(call, work, renewed));
-  }
-
-  close(): void {
-    this.#transport.close();
-  }
-
-  async #try<T, Expected extends string>(
-    { operation, action, key, signal, readsBody = false, expected = [] }: Call<Expected>,
-    work: (sdk: OssSdk, exchange: OssExchange) => Promise<T>,
-    credentials: OssCredentials,
-  ): Promise<{ done: true; value: T | Expected } | { done: false; code: string; error: Error }> {
     const exchange: OssExchange = { signal, readsBody };
     const { sdk, endpoint } = this.#current(credentials);
     try {
       signal?.throwIfAborted();
       const value = await this.#transport.during(exchange, async () => await work(sdk, exchange));
       const wrong = wrongOssAnswer(exchange, operation);
-      if (wrong === undefined) return { done: true, value };
+      if (wrong === undefined) return value;
       throw wrong;
     } catch (thrown) {
       const error = wrongOssAnswer(exchange, operation) ?? thrown;
       const code = error instanceof WrongAnswer ? '' : ossCodeOf(exchange);
       const answer = expected.find((candidate) => candidate === code);
-      if (answer !== undefined) return { done: true, value: answer };
+      if (answer !== undefined) return answer;
       const where = { action, key, bucket: this.#bucket, endpoint, credentials };
-      return { done: false, code, error: ossFailure(where, { exchange, error, signal }) };
+      throw ossFailure(where, { exchange, error, signal });
     } finally {
       const serverMs = Date.parse(exchange.answer?.headers.date ?? '');
       if (!Number.isNaN(serverMs)) this.#clockAheadMs = serverMs - Date.now();
     }
+  }
+
+  close(): void {
+    this.#transport.close();
   }
 
   #current(credentials: OssCredentials): { sdk: OssSdk; endpoint: OssEndpoint } {
@@ -110,9 +107,4 @@ export class OssCalls {
     const sdk = ossSdk(endpoint, { bucket: this.#bucket, credentials, transport: this.#transport });
     return { of: credentials, sdk, endpoint };
   }
-}
-
-function unwrap<T>(outcome: { done: true; value: T } | { done: false; error: Error }): T {
-  if (outcome.done) return outcome.value;
-  throw outcome.error;
 }

@@ -3,6 +3,8 @@ import { chmod, writeFile } from 'node:fs/promises';
 import { OssServer, withoutRoot } from '@etcd-ops/test-kit';
 import { tempDir } from '@etcd-ops/local-servers';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { systemClock } from '../../base/clock.ts';
+import { renewingCredentials } from '../remote/renewing-credentials.ts';
 import { describeError } from '../../base/errors.ts';
 import { ossCredentialSources } from './oss-credentials-env.ts';
 import { OssCredentialChain, type OssCredentials, type OssCredentialSource } from './oss-credentials.ts';
@@ -376,7 +378,7 @@ describe('renewal', () => {
     };
     await write(lines);
     const spec = { provider: 'OSS', bucket: 'bak-bucket', credentials: { directory: directory.path } } as const;
-    const bucket = await openOssBucket(spec);
+    const bucket = renewingCredentials(await openOssBucket(spec), systemClock);
     await bucket.put('a', Buffer.from('1'), {});
     server.accounts = [{ accessKeyId: 'LTAInew', accessKeySecret: 'the-new-secret' }];
     await write({ accessKeyID: 'LTAInew\n', accessKeySecret: 'the-new-secret\n' });
@@ -393,9 +395,9 @@ describe('renewal', () => {
       { ...key, securityToken: 'one', endpoint: server.endpoint },
       { ...key, securityToken: 'two', endpoint: server.endpoint },
     ]);
-    const bucket = await openOssBucket(
-      { provider: 'OSS', bucket: 'bak-bucket' },
-      { chain: new OssCredentialChain([source]) },
+    const bucket = renewingCredentials(
+      await openOssBucket({ provider: 'OSS', bucket: 'bak-bucket' }, { chain: new OssCredentialChain([source]) }),
+      systemClock,
     );
     server.accounts = [{ ...key, securityToken: 'two' }];
     await bucket.put('a', Buffer.from('1'), {});

@@ -24,18 +24,6 @@ interface OssRejection {
   endpoint: string | undefined;
 }
 
-/** Refusals after which another key may succeed. */
-const KEY_REFUSED = new Set([
-  'InvalidAccessKeyId',
-  'InvalidSecurityToken',
-  'SecurityTokenExpired',
-  'SignatureDoesNotMatch',
-]);
-
-export function isKeyRefused(code: string): boolean {
-  return KEY_REFUSED.has(code);
-}
-
 /** Returns the code of OSS's refusal; '' when there was none. */
 export function ossCodeOf({ answer, failure }: OssExchange): string {
   return failure === undefined && answer !== undefined && answer.status >= 300 ? refusalOf(answer).code : '';

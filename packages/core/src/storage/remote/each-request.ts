@@ -1,9 +1,9 @@
 import type { RequestName } from '../common/store-meter.ts';
 import type { RemoteBucket, RequestOptions } from './remote-bucket.ts';
 
-/** Wraps a single request. `bytes`: size of the uploaded content. */
+/** Wraps a single request. `bytes`: size of the uploaded content. `isStream`: that content can be sent only once. */
 export type AroundRequest = <Result>(
-  request: { name: RequestName; bytes: number; signal: AbortSignal | undefined },
+  request: { name: RequestName; bytes: number; isStream?: boolean; signal: AbortSignal | undefined },
   send: () => Promise<Result>,
 ) => Promise<Result>;
 
@@ -38,7 +38,15 @@ export function aroundEachRequest(inner: RemoteBucket, around: AroundRequest): R
         }
       : {
           appendUpload: (piece, options) =>
-            run('uploadPart', options, () => inner.appendUpload!(piece, options), piece.bytes),
+            around(
+              {
+                name: 'uploadPart',
+                bytes: piece.bytes,
+                isStream: !(piece.body instanceof Uint8Array),
+                signal: options.signal,
+              },
+              () => inner.appendUpload!(piece, options),
+            ),
         }),
     ...(inner.listFoldersPage === undefined
       ? {}

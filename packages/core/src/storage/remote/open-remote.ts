@@ -8,6 +8,7 @@ import { aroundEachRequest } from './each-request.ts';
 import { detectingTls } from './plain-to-tls.ts';
 import type { RemoteBucket } from './remote-bucket.ts';
 import { RemoteStore } from './remote-store.ts';
+import { renewingCredentials } from './renewing-credentials.ts';
 import { retryingBucket } from './retrying-bucket.ts';
 import { PART_BYTES_MIN, PARTS_IN_FLIGHT_MAX_DEFAULT, type RemoteStoreSpec } from '../common/store-spec.ts';
 
@@ -18,7 +19,8 @@ import { PART_BYTES_MIN, PARTS_IN_FLIGHT_MAX_DEFAULT, type RemoteStoreSpec } fro
 //    pieces (resumable-upload.ts).
 // 2. retrying-bucket.ts repeats a request until its deadline, which is later for the reads of a restore (outage-wait.ts).
 // 3. This file limits the requests in flight, and the rate of uploads.
-// 4. An adapter in s3/, oss/, azure/ or gcs/ sends the request, with the checksum that its service checks. remote-bucket.ts is its contract.
+// 4. renewing-credentials.ts resolves refused credentials anew, and sends the request again with the new ones.
+// 5. An adapter in s3/, oss/, azure/ or gcs/ sends the request, with the checksum that its service checks. remote-bucket.ts is its contract.
 //
 // What always holds:
 // - Requests are retried in one layer only. The retries of the SDKs are off.
@@ -44,7 +46,7 @@ export function remoteStoreOf(
 ): ObjectStore {
   const { clock = systemClock, random = Math.random, meter, firstAnswerMs = Infinity } = options;
   const { requestsInFlightMax = READS_AHEAD } = spec;
-  const limited = limitedBucket(detectingTls(bucket, spec.endpoint), {
+  const limited = limitedBucket(detectingTls(renewingCredentials(bucket, clock), spec.endpoint), {
     clock,
     onRequest: options.onRequest,
     requestsInFlightMax,

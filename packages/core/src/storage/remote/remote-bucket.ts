@@ -1,3 +1,4 @@
+import type { SpecificCode } from '../../base/errors.ts';
 import type { ListPage } from '../common/list-page.ts';
 import type { BucketFacts, LockExtension, ObjectInfo, ObjectLock, VersionChoice } from '../common/object-store.ts';
 import type { ObjectVersion } from '../common/object-versions.ts';
@@ -100,6 +101,14 @@ export interface PageOptions extends RequestOptions {
   pageKeysMax?: number | undefined;
 }
 
+/** Keys or tokens that an adapter keeps between requests. */
+export interface CachedCredentials {
+  /** The failures after which other credentials may succeed. */
+  readonly refusals: readonly SpecificCode[];
+  /** Makes the next request use what the source has now. Returns false if that is known to be the same. */
+  renew(): Promise<boolean>;
+}
+
 /**
  * A bucket of an object storage service. Each adapter implements it with single requests, and decorators add retries and limits.
  * `RemoteStore` turns it into an ObjectStore.
@@ -117,6 +126,8 @@ export interface RemoteBucket {
   readonly limits: BucketLimits;
   /** The server is supposed to make `put` with `ifAbsent` atomic. This is tested before it is relied on. */
   readonly conditionalPut: boolean;
+  /** Present on an adapter, and absent on its decorators. */
+  readonly credentials?: CachedCredentials;
 
   /** With `ifAbsent`: `exists` when the object exists, `unsupported` when the server does not accept the condition. */
   put(

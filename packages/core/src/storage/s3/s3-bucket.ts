@@ -18,6 +18,7 @@ import type { BucketFacts, LockExtension, ObjectLock, VersionChoice } from '../c
 import type { VersionPage, VersionPlace } from '../common/version-page.ts';
 import type {
   BucketLimits,
+  CachedCredentials,
   DeleteFailure,
   PageOptions,
   PartReceipt,
@@ -28,8 +29,8 @@ import type {
   RemoteRead,
   RequestOptions,
   Upload,
-  UploadedParts,
   UploadPart,
+  UploadedParts,
   UploadsPage,
 } from '../remote/remote-bucket.ts';
 import { readBucketFacts } from './s3-bucket-facts.ts';
@@ -250,6 +251,10 @@ export class S3Bucket implements RemoteBucket {
       unreadable,
       ...(this.#connection.clockAheadMs === undefined ? {} : { clockAheadMs: this.#connection.clockAheadMs }),
     };
+  }
+
+  get credentials(): CachedCredentials {
+    return this.#connection.credentials;
   }
 
   close(): void {

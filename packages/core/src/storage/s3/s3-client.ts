@@ -46,12 +46,22 @@ export interface S3ClientOptions {
   environment: Environment;
   /** Called before requests, so that changed files take effect at once. */
   identity: () => Promise<S3Identity>;
+  /** The credentials of an earlier client with the same settings, which need not be resolved again. */
+  resolved?: S3Client['config']['credentials'] | undefined;
   /** Called with the `Date` and `Server` headers of each answer. */
   onServer: (facts: { timeMs: number | undefined; product: string | undefined }) => void;
 }
 
 /** Creates an SDK client that sends each request once, logs nothing and trusts the configured certificates. */
-export function createS3Client({ spec, settings, place, environment, identity, onServer }: S3ClientOptions): S3Client {
+export function createS3Client({
+  spec,
+  settings,
+  place,
+  environment,
+  identity,
+  resolved,
+  onServer,
+}: S3ClientOptions): S3Client {
   const checksums = uploadChecksums(spec, place);
   const { endpoint, proxyEnv } = place;
   const tls = settings.insecureSkipVerify ? { rejectUnauthorized: false } : {};
@@ -78,6 +88,7 @@ export function createS3Client({ spec, settings, place, environment, identity, o
     ...(endpoint === undefined ? { ignoreConfiguredEndpointUrls: true } : { endpoint }),
     ...(settings.region === undefined ? {} : { region: settings.region }),
     ...credentialsOf(settings, identity, tokenClient),
+    ...(resolved && { credentials: resolved }),
   };
   const client = new S3Client(config);
   useChecksums(client, checksums);
@@ -112,10 +123,13 @@ function credentialsOf(
   settings: S3Settings,
   identity: () => Promise<S3Identity>,
   clientConfig: Pick<S3ClientConfig, 'requestHandler'>,
-): S3ClientConfig & { clientConfig?: object } {
+): S3ClientConfig & { clientConfig?: object; ignoreCache?: boolean } {
   const { identity: first } = settings;
-  // The SDK passes its whole configuration to its chain of credentials, which reads `clientConfig`.
-  if (first.kind === 'sdk') return { clientConfig, ...(first.profile === undefined ? {} : { profile: first.profile }) };
+  // The SDK passes its whole configuration to its chain of credentials, which reads `clientConfig`. Without `ignoreCache`, it reads the
+  // files of ~/.aws once in the life of the process (shared-ini-file-loader/readFile of @smithy/core).
+  if (first.kind === 'sdk') {
+    return { clientConfig, ignoreCache: true, ...(first.profile === undefined ? {} : { profile: first.profile }) };
+  }
   if (first.kind === 'role') {
     const { roleArn, tokenFile: webIdentityTokenFile } = first;
     return { credentials: fromTokenFile({ roleArn, webIdentityTokenFile, roleSessionName: 'etcd-ops', clientConfig }) };

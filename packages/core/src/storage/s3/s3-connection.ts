@@ -9,7 +9,7 @@ import {
 import { EtcdOpsError } from '../../base/errors.ts';
 import { unlessAborted } from '../common/part-reader.ts';
 import { storeFailure } from '../common/store-failures.ts';
-import type { RequestOptions } from '../remote/remote-bucket.ts';
+import type { CachedCredentials, RequestOptions } from '../remote/remote-bucket.ts';
 import { createS3Client } from './s3-client.ts';
 import { readS3Failure, type S3Failure } from './s3-errors.ts';
 import { findPlace } from './s3-find-place.ts';
@@ -25,11 +25,18 @@ export type S3Send = <Result>(request: S3Request<Result>) => Promise<Result>;
 
 /** Provides a client for the current credentials and settings, and converts its errors. */
 export class S3Connection {
+  /** A refused HEAD has only its status, so an unknown key looks like a missing right. */
+  readonly credentials: CachedCredentials = {
+    refusals: ['STORE_CREDENTIALS', 'STORE_DENIED'],
+    renew: async () => await this.#renewCredentials(),
+  };
   readonly #spec: S3StoreSpec;
   readonly #source: S3SettingsSource;
   readonly #environment: Environment;
   #current: Opened | undefined;
   #opening: { settings: S3Settings; opened: Promise<Opened> } | undefined;
+  /** The SDK's credentials outlive a client, because each request makes a new one until the bucket has been reached. */
+  #resolved: { key: string; provider: S3ClientResolvedConfig['credentials'] } | undefined;
   /** The region that the store has named, which overrides that of the settings. */
   #region: string | undefined;
   /** Secrets of the last identity used, to be removed from messages. */
@@ -68,8 +75,9 @@ export class S3Connection {
         if (readS3Failure(error).clockCorrected) {
           return await request(client, options);
         }
-        if (!this.#adoptRegion(await this.#fetchErrorWithRegion(error, client, options), settings)) {
-          throw error;
+        const explained = await this.#fetchErrorWithBody(error, client, options);
+        if (!this.#adoptRegion(explained, settings)) {
+          throw this.#failure(action, readS3Failure(explained)).code === 'STORE_CREDENTIALS' ? explained : error;
         }
         ({ client, settings } = await this.#connect(action, signal));
         return await request(client, options);
@@ -97,8 +105,18 @@ export class S3Connection {
     this.#current = undefined;
   }
 
-  /** The refusal of a HEAD has no body that could name the region, so a listing fetches one. */
-  async #fetchErrorWithRegion(
+  /** The SDK keeps keys without a date of expiry for ever. If their source fails now, it keeps the old ones. */
+  async #renewCredentials(): Promise<boolean> {
+    const provider = this.#resolved?.provider;
+    if (provider === undefined) return false;
+    const [refused, renewed] = [await provider(), await provider({ forceRefresh: true })];
+    return (['accessKeyId', 'secretAccessKey', 'sessionToken'] as const).some(
+      (part) => renewed[part] !== refused[part],
+    );
+  }
+
+  /** The refusal of a HEAD has no body that could name the region or an expired token, so a listing fetches one. */
+  async #fetchErrorWithBody(
     error: unknown,
     client: S3Client,
     options: { abortSignal?: AbortSignal },
@@ -164,11 +182,14 @@ export class S3Connection {
   async #open(settings: S3Settings): Promise<Opened> {
     const { bucket } = this.#spec;
     const places = s3Places(settings, { bucket, env: this.#environment });
-    const clientOf = (place: S3Place): S3Client =>
-      createS3Client({
+    const clientOf = (place: S3Place): S3Client => {
+      const key = JSON.stringify([settings, place.proxyEnv]);
+      const resolved = this.#resolved?.key === key ? this.#resolved.provider : undefined;
+      const created = createS3Client({
         spec: this.#spec,
         settings,
         place,
+        resolved,
         environment: this.#environment,
         identity: async () => {
           const now = await this.#source.read();
@@ -180,6 +201,11 @@ export class S3Connection {
           this.product = product;
         },
       });
+      // Keys from our own files are read for each request.
+      this.#resolved =
+        settings.identity.kind === 'keys' ? undefined : { key, provider: resolved ?? created.config.credentials };
+      return created;
+    };
     if (places.length === 1) return { settings, place: places[0]!, client: clientOf(places[0]!) };
     let client: S3Client | undefined;
     const place = await findPlace(places, async (candidate) => {

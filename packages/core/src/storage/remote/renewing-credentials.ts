@@ -1,0 +1,50 @@
+import { monotonicMs, type Clock } from '../../base/clock.ts';
+import { isEtcdOpsError } from '../../base/errors.ts';
+import { answerWithin } from '../../base/response-timer.ts';
+import { unlessAborted } from '../common/part-reader.ts';
+import { NoCredentialsError } from '../common/store-failures.ts';
+import { aroundEachRequest } from './each-request.ts';
+import type { RemoteBucket } from './remote-bucket.ts';
+
+/** The pause between two renewals doubles while the refusals last, because each may ask a token service. */
+const PAUSE_MS_MIN = 1_000;
+const PAUSE_MS_MAX = 60_000;
+/** A source that hangs, such as a `credential_process`, must not hold all refused requests for ever. */
+const RENEWAL_MS_MAX = 30_000;
+
+/**
+ * Resolves the credentials anew when the store refuses them, and repeats the request once if that gave other ones. Requests that are
+ * refused together share one renewal.
+ */
+export function renewingCredentials(inner: RemoteBucket, clock: Clock): RemoteBucket {
+  const { credentials } = inner;
+  if (credentials === undefined) return inner;
+  let generation = 0;
+  let pauseMs = 0;
+  let dueMs = -Infinity;
+  let renewal = Promise.resolve();
+
+  const renew = async (): Promise<void> => {
+    const isNewTrouble = monotonicMs(clock) - dueMs > PAUSE_MS_MAX;
+    pauseMs = isNewTrouble ? PAUSE_MS_MIN : Math.min(2 * pauseMs, PAUSE_MS_MAX);
+    dueMs = Infinity;
+    // If the source fails, the caller gets the store's refusal.
+    if (await answerWithin(credentials.renew(), RENEWAL_MS_MAX).catch(() => false)) generation++;
+    dueMs = monotonicMs(clock) + pauseMs;
+  };
+  const isRefusal = (error: unknown): boolean =>
+    !(error instanceof NoCredentialsError) && credentials.refusals.some((code) => isEtcdOpsError(error, code));
+
+  return aroundEachRequest(inner, async ({ signal, isStream }, send) => {
+    const sentWith = generation;
+    try {
+      return await send();
+    } catch (error) {
+      if (!isRefusal(error)) throw error;
+      if (generation === sentWith && monotonicMs(clock) >= dueMs) renewal = renew();
+      await unlessAborted(renewal, signal);
+      if (generation === sentWith || isStream) throw error;
+      return await send();
+    }
+  });
+}
