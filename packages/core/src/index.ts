@@ -128,7 +128,14 @@ export { cancelled, monotonicMs, pause, systemClock, type Clock } from './base/c
 export { endsWithin, pollUntil, readUntil, repeatEvery, withTimeout } from './base/waiting.ts';
 export { WAL_FILE_BYTES } from './base/wal-room.ts';
 export { isRetriable, retry, retryDelayMs, type RetryFailure } from './base/retry.ts';
-export { answerWithin, responseTimeout, ResponseTimer, sleepForResponse, stretched } from './base/response-timer.ts';
+export {
+  answerWithin,
+  isTimedOut,
+  responseTimeout,
+  ResponseTimer,
+  sleepForResponse,
+  stretched,
+} from './base/response-timer.ts';
 export {
   STORE_OPERATIONS,
   type RequestName,

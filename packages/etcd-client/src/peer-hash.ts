@@ -1,6 +1,7 @@
 import { describeError, EtcdOpsError, type SpecificCode } from '@etcd-ops/core';
 import type { EtcdTlsAccess } from './access.ts';
 import { bodyOf, getFromEtcd } from './etcd-http.ts';
+import { abortedCall } from './grpc/etcd-failure.ts';
 import { LONG_REQUEST_TIMEOUT_MS, type HashKv } from './etcd-member.ts';
 
 export interface PeerHashOptions {
@@ -40,9 +41,7 @@ export async function hashOfPeer(options: PeerHashOptions): Promise<Omit<HashKv,
       return { hash, revision: revision > 0 ? revision : (header?.revision ?? 0), compactRevision };
     });
   } catch (error) {
-    if (signal?.aborted === true) {
-      throw new EtcdOpsError('CANCELLED', { message: `HashKV at ${endpoint} was cancelled` });
-    }
+    if (signal?.aborted === true) throw abortedCall({ call: 'HashKV', endpoint }, signal);
     throw new EtcdOpsError(code, { message: `${endpoint}: ${describeError(error)}`, facts: { endpoint } });
   }
 }

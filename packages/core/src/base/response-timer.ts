@@ -74,6 +74,11 @@ export function responseTimeout(timeoutMs: number): AbortSignal {
   return timeout.signal;
 }
 
+/** Returns whether a deadline has aborted the signal, and not a user or a stop. `AbortSignal.any` passes the reason on. */
+export function isTimedOut(signal: AbortSignal | undefined): boolean {
+  return signal?.reason instanceof DOMException && signal.reason.name === 'TimeoutError';
+}
+
 /**
  * Returns the answer, or undefined once a `ResponseTimer` has run out. The request itself continues.
  * @throws what `asked` throws in time.

@@ -1,8 +1,9 @@
 import { cancelled, monotonicMs, systemClock, type Clock } from './clock.ts';
 import { isEtcdOpsError } from './errors.ts';
+import { isTimedOut } from './response-timer.ts';
 
 export interface RetryOptions {
-  /** Aborting ends a wait at once with CANCELLED. The attempt itself gets the signal too. */
+  /** Aborting ends a wait at once. The attempt itself gets the signal too. */
   signal?: AbortSignal | undefined;
   /**
    * No attempt starts later than this many milliseconds after the first failure; without it, only the signal ends the retries. The time
@@ -39,7 +40,8 @@ const RETRY_DELAY_MS_MAX = 10_000;
 
 /**
  * Retries a call. This is the only retry layer: wrap a call once, where its deadline is known, and never again further out.
- * @throws the error of the last attempt; CANCELLED when the signal was aborted.
+ * @throws the error of the last attempt; CANCELLED when the signal was aborted. A signal that has timed out gives the last failure before
+ * that, or else the error of the attempt that it has ended.
  */
 export async function retry<Result>(
   attempt: (signal: AbortSignal | undefined, attemptNumber: number) => Promise<Result>,
@@ -48,12 +50,16 @@ export async function retry<Result>(
   const { signal, clock = systemClock, shouldRetry = isRetriable } = options;
   const startedMs = monotonicMs(clock);
   let failedMs: number | undefined;
+  let lastFailure: unknown;
+  const ended = (ofAttempt?: unknown): unknown =>
+    (isTimedOut(signal) ? (lastFailure ?? ofAttempt) : undefined) ?? cancelled(ofAttempt ?? signal?.reason);
   for (let attemptNumber = 1; ; attemptNumber++) {
-    if (isAborted(signal)) throw cancelled(signal?.reason);
+    if (isAborted(signal)) throw ended();
     try {
       return await attempt(signal, attemptNumber);
     } catch (error) {
-      if (isAborted(signal)) throw cancelled(error);
+      if (isAborted(signal)) throw ended(error);
+      lastFailure = error;
       if (!shouldRetry(error) || attemptNumber >= (options.attemptsMax ?? Infinity)) throw error;
       const ownMs = options.pauseMs?.(attemptNumber) ?? retryDelayMs(attemptNumber, options);
       const delayMs = Math.max(ownMs, options.askedDelayMs?.(error) ?? 0);
@@ -62,7 +68,9 @@ export async function retry<Result>(
       if (nowMs - failedMs + delayMs > (options.deadlineMs ?? Infinity)) throw error;
       const elapsedMs = nowMs - startedMs;
       options.onRetry?.({ error, attempt: attemptNumber, delayMs, elapsedMs });
-      await clock.sleep(delayMs, signal);
+      await clock.sleep(delayMs, signal).catch((interrupted: unknown) => {
+        throw isTimedOut(signal) ? error : interrupted;
+      });
     }
   }
 }

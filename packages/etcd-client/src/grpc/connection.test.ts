@@ -1,4 +1,5 @@
 import { createServer, type ServerHttp2Stream } from 'node:http2';
+import { responseTimeout } from '@etcd-ops/core';
 import { useRealTimeouts } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { close, listen, respond } from '../testing/http2-answers.ts';
@@ -112,3 +113,15 @@ test.each(['its own connection', 'the connection of a watch'])(
     await expect(answer).resolves.toHaveLength(0);
   },
 );
+
+test("a caller's deadline names the silent member, and only a stop cancels", async () => {
+  await using etcd = await strictEtcd();
+  using connection = new EtcdConnection(etcd.endpoint, { endpoints: [etcd.endpoint] });
+  const call = (signal: AbortSignal) =>
+    connection.unary({ service: 'Watch', name: 'Watch' }, Buffer.alloc(0), { signal });
+  await expect(call(responseTimeout(10))).rejects.toMatchObject({
+    code: 'ETCD_TIMEOUT',
+    message: `Watch at ${etcd.endpoint}: no answer in time`,
+  });
+  await expect(call(AbortSignal.abort())).rejects.toMatchObject({ code: 'CANCELLED' });
+});

@@ -12,7 +12,7 @@ import {
 import { encodeAuthenticate } from '../wire/requests.ts';
 import { decodeToken } from '../wire/responses.ts';
 import { ByteCall, type ByteCallOptions } from './byte-call.ts';
-import { cancelled, etcdFailure, type CallPlace, type CallStatus } from './etcd-failure.ts';
+import { abortedCall, etcdFailure, type CallPlace, type CallStatus } from './etcd-failure.ts';
 import { readPassword } from './login.ts';
 import { MemberLogins, NO_TOKEN, type CallToken } from './member-logins.ts';
 import { MessageCall, type MessageCallOptions } from './message-call.ts';
@@ -158,7 +158,7 @@ export class EtcdConnection implements Disposable {
       throw this.failure(AUTHENTICATE, CLOSED_HERE);
     }
     const token = await this.#logins.token(method.name);
-    if (signal?.aborted === true) throw cancelled(this.#place(AUTHENTICATE), signal.reason);
+    if (signal?.aborted === true) throw abortedCall(this.#place(AUTHENTICATE), signal);
     return token;
   }
 
@@ -174,7 +174,7 @@ export class EtcdConnection implements Disposable {
 
   failure(method: RpcMethod, outcome: CallStatus, signal?: AbortSignal): EtcdOpsError {
     const place = this.#place(method);
-    return signal?.aborted === true ? cancelled(place, signal.reason) : etcdFailure(place, outcome);
+    return signal?.aborted === true ? abortedCall(place, signal) : etcdFailure(place, outcome);
   }
 
   /** Returns `failure` with the reason why the connection cannot be made, where TLS is the reason. */

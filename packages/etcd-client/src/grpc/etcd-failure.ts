@@ -1,5 +1,5 @@
 import { status } from '@grpc/grpc-js';
-import { EtcdOpsError, type SpecificCode } from '@etcd-ops/core';
+import { EtcdOpsError, isTimedOut, type SpecificCode } from '@etcd-ops/core';
 
 /** Result of a call that ended with a status other than OK: gRPC's code and message. */
 export interface CallStatus {
@@ -106,8 +106,13 @@ export function isDenied({ details }: CallStatus): boolean {
   return details.includes('permission denied');
 }
 
-export function cancelled(place: CallPlace, reason: unknown): EtcdOpsError {
-  return new EtcdOpsError('CANCELLED', { message: `${place.call} at ${place.endpoint} was cancelled`, cause: reason });
+/** Returns the error of a call that its signal has ended. After a deadline, that is a failure of the member. */
+export function abortedCall(place: CallPlace, signal: AbortSignal | undefined): EtcdOpsError {
+  if (isTimedOut(signal)) return etcdFailure(place, unanswered('no answer in time'));
+  return new EtcdOpsError('CANCELLED', {
+    message: `${place.call} at ${place.endpoint} was cancelled`,
+    cause: signal?.reason,
+  });
 }
 
 function codeOf({ code, details, isUnanswered }: CallStatus): SpecificCode {

@@ -52,6 +52,7 @@ export async function runStoreChecks(operator: Operator): Promise<void> {
 }
 
 async function check(resource: EtcdStore, { settings, context, signal }: Operator): Promise<Finding> {
+  let limited: AbortSignal | undefined;
   try {
     const declared = storeSpecOf(resource, settings.operatorNamespace);
     const { encryption } = resource.spec;
@@ -64,13 +65,13 @@ async function check(resource: EtcdStore, { settings, context, signal }: Operato
     await using store = await openStore(
       spec.provider === 'Local' ? spec : { ...spec, retryDeadlineMs: TIMEOUT_MS / 2 },
     );
-    const limited = AbortSignal.any([signal, responseTimeout(TIMEOUT_MS)]);
+    limited = AbortSignal.any([signal, responseTimeout(TIMEOUT_MS)]);
     for await (const _ of store.list(PROBED_FOLDER, { signal: limited })) break;
     return { status: 'True', reason: 'Reachable', message: 'The bucket can be listed.' };
   } catch (error) {
     signal.throwIfAborted();
     if (error instanceof ConditionError) return { status: 'False', reason: error.reason, message: error.message };
-    if (isEtcdOpsError(error, 'CANCELLED')) {
+    if (limited?.aborted === true) {
       const { endpoint = "the provider's own endpoint" } = resource.spec;
       const message = `The store does not answer at ${endpoint}. Check the field endpoint. A port other than 443 may need a rule in fleet.networkPolicies.egress of the chart.`;
       return { status: 'False', reason: 'Timeout', message };

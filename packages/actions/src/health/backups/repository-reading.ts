@@ -2,6 +2,7 @@ import { failureOf, type DeletionAlarm, type ClusterReport } from '@etcd-ops/bus
 import {
   EtcdOpsError,
   isEtcdOpsError,
+  isTimedOut,
   readInventory,
   readProofs,
   restorableRanges,
@@ -71,7 +72,8 @@ export async function readRepositoryProblems(
     if (backups.chain?.recipients.length === 0) found.isPlainText = true;
     contents = { inventory, backups };
   } catch (error) {
-    const isLate = signal.reason instanceof DOMException && signal.reason.name === 'TimeoutError';
+    // A store names its own failure, but the time may also run out between two of its calls.
+    const isLate = isTimedOut(signal) && (!isEtcdOpsError(error) || error.code === 'CANCELLED');
     const cause = isLate ? new EtcdOpsError('STORE_FAILED', { message: 'The store did not answer in time' }) : error;
     if (!isEtcdOpsError(cause) || cause.code === 'CANCELLED') throw error;
     problems = [{ id: 'store-unreadable', facts: { failure: failureOf(cause) } }];

@@ -221,7 +221,7 @@ export class RepositoryClaim {
     if (this.#previousRecord !== undefined) return;
     this.#previousRecord =
       (await this.own(signal).catch((error: unknown) => {
-        if (isEtcdOpsError(error, 'CANCELLED')) throw error;
+        if (signal?.aborted === true || isEtcdOpsError(error, 'CANCELLED')) throw error;
       })) ?? null;
     this.#meter.period = this.#previousRecord?.skew;
     // A claim is no proof that it wrote.
@@ -256,7 +256,7 @@ export class RepositoryClaim {
       this.#writtenAtMs = atMs;
       this.#storeAheadMs = undefined;
     } catch (error) {
-      if (isEtcdOpsError(error, 'CANCELLED')) throw error;
+      if (signal?.aborted === true || isEtcdOpsError(error, 'CANCELLED')) throw error;
       // The store of a daemon refuses all writes while another process uses this writer's id.
       if (isEtcdOpsError(error, 'REPOSITORY_IN_USE')) {
         this.#heldUntilMs = -Infinity;

@@ -1,4 +1,5 @@
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
+import { explainDeadline } from './store-deadline.ts';
 
 const REMEDIES: Record<string, string> = {
   ENOSPC: 'The file system is full: free space there, or lower the retention (max-backups).',
@@ -49,7 +50,14 @@ export function storeError(action: string, key: string, error: unknown): EtcdOps
   return new EtcdOpsError('STORE_FAILED', { message, remedy, facts: { key, systemError: code }, cause: error });
 }
 
-export function throwIfAborted(signal: AbortSignal | undefined, action: string, key: string): void {
+/** With `store`, a deadline that has passed is reported as its failure. */
+export function throwIfAborted(
+  signal: AbortSignal | undefined,
+  action: string,
+  key: string,
+  store?: { description: string },
+): void {
   if (!signal?.aborted) return;
-  throw new EtcdOpsError('CANCELLED', { message: `${action} ${key} was cancelled`, cause: signal.reason });
+  const error = new EtcdOpsError('CANCELLED', { message: `${action} ${key} was cancelled`, cause: signal.reason });
+  throw store === undefined ? error : explainDeadline(error, store, signal);
 }

@@ -7,6 +7,7 @@ import { EtcdOpsError } from '../../base/errors.ts';
 import { assertKey, assertPrefix } from '../common/key-rules.ts';
 import { append, copyIntoFile, syncFile, writeStream } from './local-copy.ts';
 import { storeError, isNotThere, throwIfAborted } from '../common/local-errors.ts';
+import { explainDeadline } from '../common/store-deadline.ts';
 import {
   linkIfAbsent,
   notFound,
@@ -171,7 +172,7 @@ export class LocalStore implements ObjectStore {
         yield* listDirectory({ ...options, directory, prefix, limit: this.#limit });
       }
     } catch (error) {
-      throw storeError('Listing', `${this.description}/${prefix}`, error);
+      throw explainDeadline(storeError('Listing', `${this.description}/${prefix}`, error), this, options.signal);
     }
   }
 
@@ -261,11 +262,11 @@ export class LocalStore implements ObjectStore {
     limit = this.#limit,
   ): Promise<T> {
     assertKey(key);
-    throwIfAborted(signal, action, key);
+    throwIfAborted(signal, action, key, this);
     try {
       return await limit(work, signal);
     } catch (error) {
-      throw storeError(action, key, error);
+      throw explainDeadline(storeError(action, key, error), this, signal);
     }
   }
 }

@@ -1,6 +1,7 @@
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
 import { throwIfAborted } from '../common/local-errors.ts';
 import type { ReadOptions, VersionChoice } from '../common/object-store.ts';
+import { explainDeadline } from '../common/store-deadline.ts';
 import { PIECE_BYTES, readPieces } from './read-pieces.ts';
 import type { RemoteBucket, RemoteRange, RemoteRead } from './remote-bucket.ts';
 import { storeFailure } from '../common/store-failures.ts';
@@ -23,6 +24,14 @@ interface RangeOptions extends ReadOptions, VersionChoice {
  * @throws EtcdOpsError LIMIT_EXCEEDED, before the first byte, when the range is larger than `bytesMax`.
  */
 export async function* readRange(bucket: RemoteBucket, key: string, options: RangeOptions): AsyncGenerator<Buffer> {
+  try {
+    yield* readResuming(bucket, key, options);
+  } catch (error) {
+    throw explainDeadline(error, bucket, options.signal);
+  }
+}
+
+async function* readResuming(bucket: RemoteBucket, key: string, options: RangeOptions): AsyncGenerator<Buffer> {
   const { signal, versionId, connectionsMax = 1, mayReuseChunks = false } = options;
   const wanted = await fetchRange(bucket, key, options);
   let read = await openRange(bucket, key, wanted, options);

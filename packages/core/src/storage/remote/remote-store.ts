@@ -131,7 +131,7 @@ export class RemoteStore implements ObjectStore {
 
   async *list(prefix: string, options: ListOptions = {}): AsyncGenerator<ObjectInfo> {
     assertPrefix(prefix);
-    throwIfAborted(options.signal, 'Listing', prefix);
+    throwIfAborted(options.signal, 'Listing', prefix, this);
     const { prefix: above } = this.#options;
     const after = options.after === undefined ? undefined : above + options.after;
     const isIgnored = (key: string): boolean => options.isIgnored?.(key.slice(above.length)) === true;
@@ -231,7 +231,7 @@ export class RemoteStore implements ObjectStore {
   /** @returns the complete key in the bucket. */
   #checkedFullKey(action: string, key: string, signal?: AbortSignal): string {
     assertKey(key);
-    throwIfAborted(signal, action, key);
+    throwIfAborted(signal, action, key, this);
     return this.#options.prefix + key;
   }
 }

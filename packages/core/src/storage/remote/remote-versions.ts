@@ -42,7 +42,7 @@ export function remoteVersions(bucket: RemoteBucket, storePrefix: string, connec
     },
     async *stream(key, versionId, options = {}) {
       assertKey(key);
-      throwIfAborted(options.signal, 'Reading', key);
+      throwIfAborted(options.signal, 'Reading', key, bucket);
       yield* readRange(bucket, storePrefix + key, { ...options, versionId, connectionsMax });
     },
   };
@@ -57,7 +57,7 @@ async function* listHistories(
   let open: KeyHistory | undefined;
   let next: string | undefined;
   do {
-    throwIfAborted(signal, 'Listing', prefix);
+    throwIfAborted(signal, 'Listing', prefix, bucket);
     const page = await bucket.listVersionsPage!(prefix, { next, signal });
     if (page.next !== undefined && page.next === next) throw badListingError(bucket, prefix, 'repeats a page');
     for (const { key, ...version } of page.versions.toSorted(byKey)) {

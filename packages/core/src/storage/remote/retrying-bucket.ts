@@ -3,6 +3,7 @@ import { collect } from '../../base/collect.ts';
 import { isEtcdOpsError } from '../../base/errors.ts';
 import { isRetriable, retry, type RetryOptions } from '../../base/retry.ts';
 import { currentOutageWait, OUTAGE_PHASE, OUTAGE_RETRIES } from '../common/outage-wait.ts';
+import { explainDeadline } from '../common/store-deadline.ts';
 import type { RequestName } from '../common/store-meter.ts';
 import { aroundEachRequest } from './each-request.ts';
 import type { DeleteFailure, RemoteBucket } from './remote-bucket.ts';
@@ -75,7 +76,7 @@ export function retryingBucket(inner: RemoteBucket, policy: RetryPolicy): Remote
     } catch (error) {
       // The reads that explain the failure must not wait for as long again.
       if (wait !== undefined && isRetriable(error)) wait.isOver = true;
-      throw error;
+      throw explainDeadline(error, inner, options.signal);
     }
   };
 
