@@ -97,13 +97,42 @@ test.for<[string, Change[], number]>([
     9,
   ],
   [
-    'an edit during the week',
+    'an edit that shortens during the week',
+    [
+      ['a', 9],
+      ['b', 4],
+      ['b', 2],
+    ],
+    2,
+  ],
+  [
+    'an edit that keeps more during the week',
     [
       ['a', 9],
       ['b', 2],
-      ['b', 4],
+      ['b', 4, { day: 6 }],
+    ],
+    9,
+  ],
+  [
+    'the week of such an edit',
+    [
+      ['a', 9],
+      ['b', 2],
+      ['b', 4, { day: 6 }],
+      ['b', 4, { day: 7 }],
     ],
     4,
+  ],
+  [
+    'an order and then an edit that keeps more',
+    [
+      ['a', 9],
+      ['b', 4],
+      ['b', 2],
+      ['b', 3],
+    ],
+    3,
   ],
   [
     'the return of an outdated host',
@@ -305,4 +334,26 @@ test.for([
   await recordSpec(store, keepingInEach(1, 2), arrival('b'));
   await endHeldRetentions(store, 'prod', [(await readClusterRecord(store, 'prod'))!.heldRetentions![index]!]);
   expect(await readClusterRecord(store, 'prod')).toMatchObject({ weakened: [{ what }] });
+});
+
+const windowOf = (days: number, maxBackups: number) => ({ pointInTimeWindowMs: days * DAY_MS, maxBackups });
+
+test.for<[string, [held: object, outdated: object, edited: object], string]>([
+  ['raises only the window', [windowOf(30, 100), windowOf(7, 7), windowOf(30, 7)], 'stands'],
+  ['raises the window beyond the held one', [windowOf(30, 100), windowOf(7, 7), windowOf(60, 7)], 'stands'],
+  ['raises only the count', [windowOf(30, 100), windowOf(7, 7), windowOf(7, 100)], 'stands'],
+  ['adds a first window', [{}, { maxBackups: 2 }, windowOf(1, 2)], 'stands'],
+  ['adds a rule', [{ keepDaily: 9 }, { keepDaily: 2 }, { keepDaily: 2, keepMonthly: 1 }], 'stands'],
+  ['raises both', [windowOf(30, 100), windowOf(7, 7), windowOf(30, 100)], 'is gone'],
+  ['raises the count and lowers the window', [windowOf(30, 100), windowOf(7, 7), windowOf(3, 100)], 'has ended'],
+])('the holds of both stores after an edit that %s', async ([, retentions, expected]) => {
+  await using dir = tempDir();
+  const store = await begin(dir.path);
+  for (const [step, retention] of retentions.entries()) {
+    const destinations = [{ name: 'far', store: { ...STORE, bucket: '/far' }, retention }];
+    await recordSpec(store, specOf({ retention, destinations }), arrival(step === 0 ? 'a' : 'b'));
+  }
+  const record = (await readClusterRecord(store, 'prod'))!;
+  expect(record.heldRetentions ?? []).toHaveLength(expected === 'is gone' ? 0 : 2);
+  expect(standingRetentions(record, 0)).toHaveLength(expected === 'stands' ? 2 : 0);
 });

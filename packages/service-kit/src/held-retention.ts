@@ -1,5 +1,5 @@
-// A shorter retention deletes backups, so it needs an order: an edit in the NATS that supplied the recorded settings,
-// or a confirmation. Any other one may come from an outdated file, so the recorded retention is held for a week.
+// A shorter retention deletes backups, so it needs an order: an edit that shortens it in the NATS that supplied the recorded
+// settings, or a confirmation. Any other one may come from an outdated file, so the recorded retention is held for a week.
 import { isDeepStrictEqual } from 'node:util';
 import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
 import {
@@ -18,6 +18,7 @@ import { isShorter, parseRecordedSpec } from './weakened-settings.ts';
 
 type Retention = ClusterSpec['retention'];
 type RetainedStore = Pick<ClusterSpec, 'store' | 'retention'> & { destination?: string };
+type Hold = Omit<HeldRetention, 'destination'>;
 
 const HELD_MS = 7 * 86_400_000;
 const AMOUNTS = [
@@ -39,6 +40,44 @@ export interface SpecArrival {
   copied?: ClusterRecord | undefined;
 }
 
+/** The retentions of one store when settings arrive. */
+interface Change {
+  arriving: Retention;
+  /** That of the settings which are replaced. */
+  recorded: Retention;
+  /** That of the recorded hold, which may be over. */
+  held: Retention | undefined;
+  /** The recorded one, together with a hold that still stands. */
+  inForce: Retention;
+  /** The settings come from the same NATS as the recorded ones. */
+  isEdit: boolean;
+}
+
+/** The first case that applies decides what becomes of the hold. */
+const CASES: Record<string, { applies: (change: Change) => boolean; hold: 'begins' | 'stays' | 'ends' | 'none' }> = {
+  unchanged: {
+    applies: ({ arriving, recorded }) => isSameRetention(arriving, recorded),
+    hold: 'stays',
+  },
+  shorterWithoutOrder: {
+    applies: ({ arriving, inForce, isEdit }) => !isEdit && needsOrder(arriving, inForce),
+    hold: 'begins',
+  },
+  keepsAllThatIsHeld: {
+    applies: ({ arriving, held }) => held === undefined || !isShorter(arriving, held),
+    hold: 'none',
+  },
+  // A first window drops the deltas of older fulls, but whoever adds one means to keep more.
+  shortensNothing: {
+    applies: ({ arriving, recorded }) => !isShorter(arriving, recorded, { windowReplacesCount: true }),
+    hold: 'stays',
+  },
+  shorterByOrder: {
+    applies: () => true,
+    hold: 'ends',
+  },
+};
+
 /** Returns whether settings come from the NATS that supplied the recorded ones, and not from an earlier state of it. */
 export function continuesRecord({ specSource }: ClusterRecord, source: SpecArrival['source']): boolean {
   return source !== undefined && source.fleet === specSource?.fleet && source.sequence >= specSource.sequence;
@@ -57,20 +96,32 @@ export function findHeldRetentions(record: ClusterRecord, spec: ClusterSpec, arr
   });
 }
 
-function findHeld(
-  record: ClusterRecord,
-  own: RetainedStore,
-  { atMs, host, source }: SpecArrival,
-): Omit<HeldRetention, 'destination'> | undefined {
-  const before = findRecorded(record, own) ?? own;
-  const listed = record.heldRetentions?.find(({ destination }) => destination === before.destination);
-  const earlier = listed && { retention: listed.retention, host: listed.host, at: listed.at, until: listed.until };
-  if (isSameRetention(own.retention, before.retention)) return earlier;
-  const retention = retentionInForce(record, before, atMs);
-  if (!continuesRecord(record, source) && needsOrder(own.retention, retention)) {
-    return { retention, host, at: new Date(atMs).toISOString(), until: new Date(atMs + HELD_MS).toISOString() };
+function findHeld(record: ClusterRecord, store: RetainedStore, { atMs, host, source }: SpecArrival): Hold | undefined {
+  const recorded = findRecorded(record, store) ?? store;
+  const listed = record.heldRetentions?.find(({ destination }) => destination === recorded.destination);
+  const hold = listed && { retention: listed.retention, host: listed.host, at: listed.at, until: listed.until };
+  const change: Change = {
+    arriving: store.retention,
+    recorded: recorded.retention,
+    held: hold && parseRetention(hold.retention),
+    inForce: retentionInForce(record, recorded, atMs),
+    isEdit: continuesRecord(record, source),
+  };
+  switch (Object.values(CASES).find(({ applies }) => applies(change))!.hold) {
+    case 'begins':
+      return {
+        retention: change.inForce,
+        host,
+        at: new Date(atMs).toISOString(),
+        until: new Date(atMs + HELD_MS).toISOString(),
+      };
+    case 'stays':
+      return hold;
+    case 'ends':
+      return hold && ended(hold);
+    case 'none':
+      return undefined;
   }
-  return earlier && needsOrder(own.retention, parseRetention(earlier.retention)) ? ended(earlier) : undefined;
 }
 
 /** Returns the retention that applies to the first store or a destination: its own, together with a held one. */
@@ -113,6 +164,7 @@ export function isSameRetention(left: Retention, right: Retention): boolean {
   return isDeepStrictEqual(retentionPolicyOf(left), retentionPolicyOf(right));
 }
 
+/** A hold that has ended stays in the record, or else the older record in a destination would begin it again. */
 function ended(held: HeldRetention): HeldRetention {
   return { ...held, until: held.at };
 }

@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from 'node:util';
 import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
 import * as core from '@etcd-ops/core';
 import { endHeldRetentions, recordSpec, settleRetention } from '@etcd-ops/service-kit';
@@ -7,6 +6,12 @@ import { CLUSTER } from './writer.ts';
 
 export const OFFSITE = 'offsite-copy';
 const { signal } = new AbortController();
+
+/** Returns whether an edit has the same rules as before, and lowers none of them. */
+function onlyRaises(rules: Policy, before: Policy): boolean {
+  const names = Object.keys({ ...rules, ...before }) as (keyof Policy)[];
+  return names.every((name) => rules[name] === before[name] || Number(rules[name]) > Number(before[name]));
+}
 
 /** The active host with its settings, and the retentions that its users may count on by the manual. */
 export class Daemon {
@@ -35,7 +40,7 @@ export class Daemon {
   }
 
   async edit(at: SiteName, rules: Policy): Promise<void> {
-    if (!isDeepStrictEqual(rules, this.#rules[at])) this.#replaced = this.#replaced.filter((one) => one.at !== at);
+    if (!onlyRaises(rules, this.#rules[at])) this.#replaced = this.#replaced.filter((one) => one.at !== at);
     this.#rules[at] = rules;
     this.#source.sequence++;
     await this.#record();
