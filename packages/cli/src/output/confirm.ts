@@ -24,7 +24,7 @@ export async function confirm({
   output = process.stderr,
 }: ConfirmOptions): Promise<void> {
   if (yes) return;
-  if (input.isTTY !== true || output.isTTY !== true) {
+  if (!canAsk(input, output)) {
     throw new EtcdOpsError('USAGE', {
       message: { en: `Confirmation needed: ${what.en}`, zh: `没有终端，无法请求确认：${what.zh}` },
       cause: new Error('Without a terminal, the command cannot ask for confirmation.'),
@@ -33,6 +33,13 @@ export async function confirm({
   }
   if (await askYesOrNo({ en: `${what.en}\nGo on?`, zh: `${what.zh}\n是否继续？` }, { input, output })) return;
   throw new EtcdOpsError('CANCELLED', { message: 'Nothing was done: the answer was not yes' });
+}
+
+export function canAsk(
+  input: { isTTY?: boolean } = process.stdin,
+  output: { isTTY?: boolean } = process.stderr,
+): boolean {
+  return input.isTTY === true && output.isTTY === true;
 }
 
 /** Only `y` and `yes` count as yes. */

@@ -42,7 +42,7 @@ interface Looking extends Removal {
   /** The removals of the plan are still to come. */
   isPreview: boolean;
   includesOffsite: boolean;
-  /** The flags that limit the removal to one store. */
+  /** The flags that choose the stores of the removal. */
   scope: readonly string[];
 }
 
@@ -182,7 +182,14 @@ async function inOtherStores(looking: Looking): Promise<Holder[]> {
       place && (await orError(async () => await holdsOlder(await openGivenStore(place), looking, isPlanned)));
     if (holds === false) continue;
     const there = name === undefined ? [] : ['--destination', name];
-    const again = command('gc', 'apply', '--before', fixedMoment(cutoff), ...there);
+    const lacksOrder = looking.scope.length === 0 && name === offsite?.name;
+    const again = command(
+      'gc',
+      'apply',
+      '--before',
+      fixedMoment(cutoff),
+      ...(lacksOrder ? ['--include-offsite'] : there),
+    );
     holders.push(
       backup('destination', {
         en: `${name === undefined ? 'The first store' : `The destination ${name}`} ${holds === true ? 'has older backups' : 'was not read'}. Run ${again}.`,

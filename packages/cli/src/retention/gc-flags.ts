@@ -14,6 +14,12 @@ export const gcFlags = {
     en: 'instead of rules, remove all data from before this time, revision, named backup or latest, at once',
     zh: '不按规则，立即删除该时间、revision、已命名的备份或 latest 之前的全部数据',
   }),
+  includeOffsite: boolean({
+    notInFile: true,
+    conflicts: ['keep-offsite', 'destination'],
+    en: 'with --before: also remove it from the off-site copy, which --yes alone does not',
+    zh: '与 --before 同用：一并从异地副本中删除；只给出 --yes 不会这样做',
+  }),
   keepOffsite: boolean({
     en: 'with --before: leave the off-site copy as it is',
     zh: '与 --before 同用：不改动异地副本',

@@ -1,4 +1,5 @@
 import { cp, mkdir, readdir, writeFile } from 'node:fs/promises';
+import { PassThrough } from 'node:stream';
 import { clusterSpecSchema } from '@etcd-ops/bus';
 import {
   clusterRecordKey,
@@ -12,7 +13,7 @@ import {
   summaryKey,
 } from '@etcd-ops/core';
 import { rowsOfHistory, TestRepository, writeModelStore } from '@etcd-ops/core/testing';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { restoreCommand } from '../commands/restore.ts';
 import {
   forkedBackups,
@@ -156,12 +157,15 @@ test('a locked full stays until its lock ends', async () => {
   expect([await codeAt(1_000), await codeAt(3_000)]).toEqual(['locked', 'before']);
 });
 
-/** Runs `gc apply --before` with the off-site copy that the settings of `init` would add. */
-function applyWithOffsite(...words: string[]): ReturnType<typeof tryCommand> {
+/** Returns `gc` with the off-site copy that the settings of `init` would add. */
+function gcWithOffsite(): ReturnType<typeof withOptions> {
   const store = { provider: 'Local', bucket: backups.scratch.file('copy') };
   const [offsite] = clusterSpecSchema.shape.destinations.parse([{ name: 'offsite-copy', store, replica: true }]);
-  return tryCommand(withOptions(gcCommand, { offsite }), 'apply', '--before', ...words, ...backups.flags);
+  return withOptions(gcCommand, { offsite });
 }
+
+const applyWithOffsite = (...words: string[]) =>
+  tryCommand(gcWithOffsite(), 'apply', '--before', ...words, ...backups.flags);
 
 /** Returns a copy that lacks the newest delta. */
 async function laggingCopy(): Promise<TestRepository> {
@@ -171,21 +175,77 @@ async function laggingCopy(): Promise<TestRepository> {
   return copy;
 }
 
-test('one call also cuts an off-site copy that lags, unless it is told to keep it', async () => {
+test('--yes leaves the off-site copy, and names the flag with which one call cuts a copy that lags', async () => {
   const copy = await laggingCopy();
+  const untouched = await keysIn(copy);
+  const { message } = (await applyWithOffsite('latest')).error!;
+  expect(message).toContain('Confirmation needed');
+  expect(message).not.toContain('off-site');
+  // In the second call only the copy has something to lose, so there is nothing to confirm.
+  for (const consent of [['--yes'], []]) {
+    expect(await applyWithOffsite('latest', ...consent)).toMatchObject({
+      error: { code: 'REMOVAL_INCOMPLETE', remedy: expect.not.stringContaining('offsite') },
+      printed: expect.stringContaining('--before 26@2 --include-offsite'),
+    });
+  }
+  expect(await restorableIn(backups.repository)).toBe('26-26@2');
   expect((await applyWithOffsite('latest', '--yes', '--keep-offsite')).error).toMatchObject({
     remedy: expect.stringContaining('--before 26@2 --keep-offsite'),
   });
-  expect((await applyWithOffsite('latest')).error?.message).toMatch(/Confirmation needed.*off-site copy loses/s);
-  expect(await restorableIn(copy)).toBe('2-32@1 22-24@2');
-  expect((await applyWithOffsite('latest', '--yes')).error).toBeUndefined();
+  await expect(applyWithOffsite('latest', '--yes', '--include-offsite', '--keep-offsite')).rejects.toThrow(
+    '--keep-offsite',
+  );
+  expect((await applyWithOffsite('latest', '--include-offsite')).error?.message).toMatch(
+    /Confirmation needed.*off-site copy loses/s,
+  );
+  expect(await keysIn(copy)).toEqual(untouched);
+  expect((await applyWithOffsite('26@2', '--yes', '--include-offsite')).error).toBeUndefined();
   expect(await restorableIn(copy)).toBe('26-26@2');
+});
+
+/** Gives this process a terminal at which the answer has been typed. */
+function terminalWith(answer: string): Disposable {
+  const mocks = new DisposableStack();
+  for (const name of ['stdin', 'stderr'] as const) {
+    const stream = Object.assign(new PassThrough(), { isTTY: true });
+    mocks.use(vi.spyOn(process, name, 'get').mockReturnValue(stream as never));
+  }
+  process.stdin.push(`${answer}\n`);
+  return mocks;
+}
+
+test.for<[string, string[], string]>([
+  ['y', ['latest'], '26-26@2'],
+  ['n', ['latest'], '2-32@1 22-24@2'],
+  ['y', ['latest', '--yes'], '2-32@1 22-24@2'],
+  ['y', ['latest', '--keep-offsite'], '2-32@1 22-24@2'],
+])('at a terminal, the answer %s to --before %j leaves %s in the off-site copy', async ([answer, words, left]) => {
+  const copy = await laggingCopy();
+  using _terminal = terminalWith(answer);
+  await applyWithOffsite(...words);
+  expect(await restorableIn(copy)).toBe(left);
+});
+
+test('an off-site copy that no question names is not touched', async () => {
+  await apply('22@1');
+  const copy = await laggingCopy();
+  const untouched = await keysIn(copy);
+  using _terminal = terminalWith('y');
+  expect((await applyWithOffsite('22@1')).error).toBeUndefined();
+  expect(await keysIn(copy)).toEqual(untouched);
+});
+
+test.for([[], ['--include-offsite']])('a plan includes the off-site copy only with the flag: %j', async (flags) => {
+  await laggingCopy();
+  using _terminal = terminalWith('y');
+  const printed = await typeCommand(gcWithOffsite(), 'plan', '--before', 'latest', ...flags, ...backups.flags);
+  expect(gcPlanSchema.parse(JSON.parse(printed)).before?.includesOffsite).toBe(flags.length > 0);
 });
 
 test('the off-site copy keeps the states after a time that the first store no longer has', async () => {
   const copy = await laggingCopy();
   await apply('22@2');
-  expect((await applyWithOffsite('2026-01-01T17:00:00Z', '--yes')).error).toBeUndefined();
+  expect((await applyWithOffsite('2026-01-01T17:00:00Z', '--yes', '--include-offsite')).error).toBeUndefined();
   expect(await restorableIn(copy)).toBe('17-32@1 22-26@2');
 });
 
@@ -267,15 +327,17 @@ test('an off-site copy that follows another store is not cut, and the advice kee
   await other.addFull(backups.scratch.file('full-1-2'));
   await replicate({ source: other.store, target: copy.store, cluster: 'test', destination: 'far', host: 'production' });
   const untouched = await keysIn(copy);
-  expect((await applyWithOffsite('2026-01-01T22:00:00Z', '--yes')).error).toMatchObject({
+  expect((await applyWithOffsite('2026-01-01T22:00:00Z', '--yes', '--include-offsite')).error).toMatchObject({
     code: 'REMOVAL_INCOMPLETE',
-    remedy: expect.stringContaining('2026-01-01T22:00:00'),
+    remedy: expect.stringMatching(/2026-01-01T22:00:00\S* --include-offsite/),
   });
   expect(await keysIn(copy)).toEqual(untouched);
 });
 
 test('an empty off-site place, which may not be mounted, is neither filled nor taken for clean', async () => {
   await mkdir(backups.scratch.file('copy'));
-  expect((await applyWithOffsite('22@1', '--yes')).error).toMatchObject({ code: 'REMOVAL_INCOMPLETE' });
+  expect((await applyWithOffsite('22@1', '--yes', '--include-offsite')).error).toMatchObject({
+    code: 'REMOVAL_INCOMPLETE',
+  });
   expect(await readdir(backups.scratch.file('copy'))).toEqual([]);
 });

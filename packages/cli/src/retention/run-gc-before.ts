@@ -30,7 +30,7 @@ import {
 } from '@etcd-ops/texts';
 import { chooseEncryption, type EncryptionOptions } from '../store/choose-encryption.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
-import { confirm } from '../output/confirm.ts';
+import { canAsk, confirm } from '../output/confirm.ts';
 import { sayWarnings } from '../output/own-warnings.ts';
 import { withProgress } from '../output/progress-line.ts';
 import { openChosenStore } from '../store/chosen-store.ts';
@@ -57,7 +57,7 @@ const SETTINGS = { policy: 'KeepAlways', maxBackups: 1, graceMs: 0 } as const;
 export async function runGcBefore(options: BeforeOptions, moment: string, action: 'plan' | 'apply'): Promise<void> {
   using cancel = cancelOnSignal();
   const { signal } = cancel;
-  const { clusterName: cluster, output, destination, keepOffsite } = options;
+  const { clusterName: cluster, output } = options;
   const target = await resolvePoint(moment, options);
   const store = await openChosenStore(options);
   // All is flushed, because older changes that still wait in NATS would be stored after the removal.
@@ -70,8 +70,8 @@ export async function runGcBefore(options: BeforeOptions, moment: string, action
   const spec = (await readStoredSpec(store, cluster))?.spec;
   const context = { store, cluster, cutoff, identities, signal, now: Date.now, options, spec };
   const planned = await planCutoff(cutoff, context);
-  const scope = destination === undefined ? (keepOffsite ? ['--keep-offsite'] : []) : ['--destination', destination];
-  const offsite = scope.length === 0 ? await planOffsite(context) : undefined;
+  const offsite = await planOffsite(context, action);
+  const scope = scopeFlags({ ...options, includeOffsite: options.includeOffsite || offsite !== undefined });
   const looking = { ...context, isFlushed, scope, includesOffsite: offsite !== undefined };
   const heading = describeCutoff(cutoff, planned, offsite?.planned);
   const reportOf = (holders: readonly Holder[]) => ({
@@ -124,16 +124,32 @@ export async function runGcBefore(options: BeforeOptions, moment: string, action
   }
 }
 
-/** A copy that cannot be read now is left out, and reported afterwards. */
-async function planOffsite(context: Removal & { options: BeforeOptions }): Promise<Offsite | undefined> {
-  const { offsite: spec } = context.options;
-  if (spec === undefined) return undefined;
+function scopeFlags({ destination, keepOffsite, includeOffsite }: GcOptions): string[] {
+  if (destination !== undefined) return ['--destination', destination];
+  if (keepOffsite) return ['--keep-offsite'];
+  return includeOffsite ? ['--include-offsite'] : [];
+}
+
+/**
+ * Plans the removal in the off-site copy if there is an order for it: the flag, or a question that names the copy. `--yes` is none, because
+ * it meant only the first store in 0.7. A copy that cannot be read now is left out, and reported afterwards.
+ */
+async function planOffsite(
+  context: Removal & { options: BeforeOptions },
+  action: 'plan' | 'apply',
+): Promise<Offsite | undefined> {
+  const { offsite: spec, destination, keepOffsite, includeOffsite, yes } = context.options;
+  if (spec === undefined || destination !== undefined || keepOffsite) return undefined;
+  const willAsk = action === 'apply' && !yes && canAsk();
+  if (!includeOffsite && !willAsk) return undefined;
   const found = await orError(async () => {
     const store = await openGivenStore(spec.store);
     const planned = await planElsewhere(store, context);
     return planned && { spec, store, planned };
   });
-  return found instanceof EtcdOpsError ? undefined : found;
+  if (found === undefined || found instanceof EtcdOpsError) return undefined;
+  // The question names the copy only if that loses something.
+  return includeOffsite || found.planned.plan.remove.length > 0 ? found : undefined;
 }
 
 /** The copy comes first: it brings the state that stays, and refuses a store that follows another source. */

@@ -26,7 +26,7 @@ const SCOPES: Readonly<Record<string, readonly Scope[]>> = {
   ],
   diff: [KUBE_CONTEXT],
   gc: [
-    { options: ['tempDir', 'keepOffsite'], needs: ['before'] },
+    { options: ['tempDir', 'includeOffsite', 'keepOffsite'], needs: ['before'] },
     { sections: ['retention'], options: ['before'], actions: ['plan', 'apply'] },
   ],
   members: [
