@@ -297,7 +297,7 @@ export {
 } from './base/disk-reserve.ts';
 export { allocatedBytes, registerCache } from './base/cache-folders.ts';
 export { readDiskSpace } from './base/disk-space.ts';
-export { describeShortage, isLackOfRoom } from './base/room-refusal.ts';
+export { describeShortage, isLackOfRoom, tellsLackOfRoom } from './base/room-refusal.ts';
 export { registerSpool, ScratchRoom } from './base/scratch-room.ts';
 export { systemFolderFor, useTemporaryPlace } from './base/temporary-folder.ts';
 export { isRecovery, workingFor, type Purpose } from './base/work-purpose.ts';

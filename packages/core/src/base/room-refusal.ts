@@ -42,5 +42,10 @@ export function adviseOtherFolder(settings: readonly string[]): LocalizedText {
 }
 
 export function isLackOfRoom(error: unknown): error is EtcdOpsError {
-  return isEtcdOpsError(error) && (error.code === 'SPOOL_FULL' || 'reserveBytes' in error.facts);
+  return isEtcdOpsError(error) && tellsLackOfRoom(error);
+}
+
+/** As `isLackOfRoom`, for a failure that another process has recorded. */
+export function tellsLackOfRoom({ code, facts = {} }: { code?: string; facts?: object }): boolean {
+  return code === 'SPOOL_FULL' || 'reserveBytes' in facts;
 }

@@ -1,9 +1,10 @@
-import { lastDone, lastDoneKey, type LastDone } from '@etcd-ops/bus';
+import { lastDone, lastDoneKey, type Failure, type LastDone } from '@etcd-ops/bus';
 import {
   EtcdOpsError,
   findFullBeyond,
   pollUntil,
   readInventory,
+  tellsLackOfRoom,
   type FullBeyond,
   type Inventory,
   type Revision,
@@ -73,7 +74,7 @@ export async function catchUpByFull(
     if (found !== undefined) return found;
     hasEnded ||= done !== undefined && done.taskId === taskId;
     // The scheduler repeats a full that had no room. Each new request would fail at once, and send a notification.
-    if (hasEnded && failureIn(done!)['code'] !== 'SPOOL_FULL') return notCaughtUp(done!);
+    if (hasEnded && !tellsLackOfRoom(failureIn(done!))) return notCaughtUp(done!);
     await onWaiting();
     return undefined;
   };
@@ -85,8 +86,8 @@ export async function catchUpByFull(
   });
 }
 
-function failureIn({ summary: { failure } }: LastDone): Record<string, unknown> {
-  return typeof failure === 'object' && failure !== null ? (failure as Record<string, unknown>) : {};
+function failureIn({ summary: { failure } }: LastDone): Partial<Failure> {
+  return typeof failure === 'object' && failure !== null ? failure : {};
 }
 
 function notCaughtUp(done: LastDone): 'forked' {

@@ -50,6 +50,17 @@ test('inside the default reserve, a local store takes deltas, but no stream beyo
   expect(await readdir(join(directory, 'c'))).toEqual(['a.delta', 'b.db']);
 });
 
+test('a full that is moved into a local store leaves the room for two WAL files', async () => {
+  const store = await openStore({ provider: 'Local', bucket: directory });
+  const spooled = join(directory, 'spooled');
+  await writeFile(spooled, Buffer.alloc(2e6));
+  let freeMib = 127;
+  using _disk = fakeDisk(() => freeMib * 2 ** 20);
+  await expect(store.putFile('c/a.db', spooled, { move: true })).rejects.toMatchObject({ code: 'STORE_FAILED' });
+  freeMib = 128;
+  await store.putFile('c/a.db', spooled, { move: true });
+});
+
 test('scratch work ends when the disk reaches the reserve', async () => {
   reserve('0');
   await using scratch = await makeScratch(directory);

@@ -99,7 +99,7 @@ export class LocalStore implements ObjectStore {
   async putFile(key: string, path: string, options: WriteOptions & { move?: boolean } = {}): Promise<void> {
     await this.#transfer(key, options.signal, async () => {
       const bytes = await syncFile(path, options.move === true ? FILE_MODE : undefined);
-      if (options.move === true && (await this.#move(path, key))) return options.onProgress?.(bytes);
+      if (options.move === true && (await this.#move(path, key, bytes))) return options.onProgress?.(bytes);
       await this.#withTemporary(key, async (temporary, target) => {
         await this.#requireRoom(key, temporary, bytes);
         await copyIntoFile(path, temporary, FILE_MODE, options);
@@ -215,9 +215,11 @@ export class LocalStore implements ObjectStore {
   }
 
   /** Returns false when the file is on another device and must be copied. */
-  async #move(path: string, key: string): Promise<boolean> {
+  async #move(path: string, key: string, bytes: number): Promise<boolean> {
     const directory = await this.#directories.make(parentOf(key));
     const target = join(directory, basename(key));
+    // A move takes no more space, but the file then stays, and so must leave more than a temporary one.
+    if (this.#keepsReserve) await requireObjectRoom({ key, folder: directory }, 0, bytes);
     const isMoved = await renameOnDevice(path, target);
     if (isMoved) await inheritOwner(target);
     return isMoved;
