@@ -28,6 +28,9 @@ jobs:
           - bin/nightly kubernetes
           - bin/nightly healing
           - bin/nightly small-disks
+          - bin/nightly pairs-1
+          - bin/nightly pairs-3
+          - bin/nightly triples
           - bin/nightly problems
           - bin/nightly admin
           - bin/nightly harmless
@@ -64,12 +67,15 @@ jobs:
       - name: Install the programs that the tests need
         run: |
           /usr/share/miniconda/bin/conda create --yes --quiet --prefix /opt/tools --override-channels --channel conda-forge micromamba go-nocgo
-          apt-get update && apt-get install --yes --no-install-recommends debootstrap iproute2 openssh-client pigz procps qpdf rpm systemd zstd
+          apt-get update && apt-get install --yes --no-install-recommends debootstrap e2fsprogs iproute2 openssh-client pigz procps qpdf rpm systemd zstd
           echo /opt/tools/bin >>"$GITHUB_PATH"
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - name: Mount the cgroups of version 1 that systemd uses in the hosts of the drill
         if: startsWith(matrix.command, 'bin/nightly') && (endsWith(matrix.command, 'hosts') || endsWith(matrix.command, 'first-day') || endsWith(matrix.command, 'no-bucket') || endsWith(matrix.command, 'packages'))
         run: mount --mkdir -t cgroup -o none,name=systemd cgroup /sys/fs/cgroup/systemd
+      - name: Make the nodes of further loop devices, which do not appear in a container
+        if: contains(matrix.command, 'pairs') || endsWith(matrix.command, 'triples')
+        run: for n in $(seq 0 63); do [ -e "/dev/loop$n" ] || mknod "/dev/loop$n" b 7 "$n"; done
       - run: ${{ matrix.command }}
       - name: Keep the logs of failed tests
         if: failure() || cancelled()
