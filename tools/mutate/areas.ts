@@ -144,12 +144,15 @@ export const AREAS: Readonly<Record<string, Area>> = {
   defragmenting: {
     files: [
       ...inFolder('packages/actions/src/defrag', 'defrag-plan disk-room defragment-member defrag-and-disarm'),
-      ...inFolder('packages/etcd-client/src', 'member-disk local-member'),
+      ...inFolder('packages/etcd-client/src', 'member-disk member-folders local-member'),
+      ...inFolder('packages/core/src/base', 'etcd-disk etcd-locks mounts'),
       ...inFolder('services/maintainer/src', 'defrag-window running-full'),
     ],
     tests: [
       'packages/actions/src/defrag/*.test.ts',
       'packages/etcd-client/src/{member-disk,local-member}.test.ts',
+      'packages/cli/src/init/record-disks.test.ts',
+      'packages/core/src/base/etcd-disk.test.ts',
       'services/maintainer/src/{defrag-window,running-full.quick}.test.ts',
     ],
   },

@@ -107,8 +107,9 @@ function hostOf({ environment, stderr, service = serviceFolders(environment) }: 
 async function readCall(command: Command, args: readonly string[], host: TargetHost): Promise<CommandLine> {
   const line = await readCommandLine(command, args, host.environment);
   if (line.kind === 'help' || command.task === 'shell') return line;
-  const { withDefaultConfig } = await import('./target/default-config.ts');
+  const { followRecordOfHost, withDefaultConfig } = await import('./target/default-config.ts');
   let completed = await withDefaultConfig(command, args, line, host);
+  followRecordOfHost(completed, host);
   if (completed.used.has('ssh') && (command.name === 'recover' || completed.options['recovery'] === true)) {
     const { withoutForeignHosts } = await import('./target/saved-hosts.ts');
     completed = await withoutForeignHosts(completed, host);

@@ -183,7 +183,26 @@ export { hasPossiblePort } from './base/endpoint-port.ts';
 export { exitProcess } from './base/exit-process.ts';
 export { makeDirectories, makeDirectoriesSync } from './base/make-directories.ts';
 export { machineId, placeOfPids, processStart, UNKNOWN_START } from './base/process-start.ts';
-export { holdsEtcd } from './base/etcd-disk.ts';
+export { diskRecordPath, type DiskRecord, type EtcdFolders, type MemberFolders } from './base/disk-record.ts';
+export {
+  currentDiskRecord,
+  followDiskRecord,
+  holdsEtcd,
+  isInUse,
+  seesAllProcesses,
+  USUAL_DATA_DIRS,
+} from './base/etcd-disk.ts';
+export { ETCD_PROGRAM, readEtcdLocks, SCRATCH_MEMBER } from './base/etcd-locks.ts';
+export {
+  hostPath,
+  isSameFileSystem,
+  isWithin,
+  mountAt,
+  readHostFile,
+  readMounts,
+  resolveLinks,
+  type Mount,
+} from './base/mounts.ts';
 export { nearestName } from './base/nearest-name.ts';
 export { displacedFolder } from './repository/keys/displaced-key.ts';
 export { explainFullDisk, isDiskFull, makeScratch, type ScratchDirectory } from './base/scratch-directory.ts';

@@ -2,13 +2,18 @@ import { createSocket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
 import { readdir, readFile } from 'node:fs/promises';
+import { ETCD_PROGRAM } from '@etcd-ops/core';
 import type { EtcdAddress } from './access.ts';
 
 export const DEFAULT_CLIENT_PORT = '2379';
 
 type ReadSetting = (name: string) => string | undefined;
 
-interface EtcdProcess {
+export interface EtcdProcess {
+  /** Its folder in /proc. */
+  folder: string;
+  /** The member's name, which is not known for an etcd inside another program. */
+  name: string | undefined;
   setting: ReadSetting;
   /** Turns a path of its settings into one that this process can open. */
   locate: (path: string) => string;
@@ -17,7 +22,7 @@ interface EtcdProcess {
 interface LocalMember {
   port: string;
   loopbacks: string[];
-  /** It may be empty: k3s has etcd inside its own process, and our systemd units hide the processes of other users. */
+  /** It may be empty, because our systemd units hide the processes of other users. */
   processes: EtcdProcess[];
 }
 
@@ -54,13 +59,15 @@ async function canBind(address: string, family: number): Promise<boolean> {
   );
 }
 
-async function readEtcdProcesses(proc: string): Promise<EtcdProcess[]> {
+export async function readEtcdProcesses(proc: string): Promise<EtcdProcess[]> {
   const found: EtcdProcess[] = [];
   for (const pid of await readdir(proc).catch(() => [])) {
-    if (/^\d+$/.test(pid) && /^etcd(?!ctl|utl|-ops)/.test(await readText(`${proc}/${pid}/comm`))) {
-      const folder = `${proc}/${pid}`;
-      found.push({ setting: await readSettings(folder), locate: (path) => pathSeenBy(folder, path) });
-    }
+    const folder = `${proc}/${pid}`;
+    const program = /^\d+$/.test(pid) ? await readText(`${folder}/comm`) : '';
+    if (!ETCD_PROGRAM.test(program)) continue;
+    const setting = await readSettings(folder);
+    const name = program.startsWith('etcd') ? (setting('name')?.trim() ?? 'default') : undefined;
+    found.push({ folder, name, setting, locate: (path) => pathSeenBy(folder, path) });
   }
   return found;
 }
@@ -82,7 +89,7 @@ function pathSeenBy(folder: string, path: string): string {
   return `${folder}/${path.startsWith('/') ? 'root' : 'cwd'}/${path}`;
 }
 
-function clientPortsOf(setting: ReadSetting): string[] {
+export function clientPortsOf(setting: ReadSetting): string[] {
   const urls = setting('listen-client-urls');
   return urls === undefined ? [DEFAULT_CLIENT_PORT] : urlsIn(urls).map((url) => url.split(':').at(-1)!);
 }

@@ -1,41 +1,114 @@
-import { dirname, isAbsolute } from 'node:path';
-import { readDiskRoom } from '@etcd-ops/core';
+import { dirname, isAbsolute, join } from 'node:path';
+import {
+  currentDiskRecord,
+  isInUse,
+  isSameFileSystem,
+  isWithin,
+  mountAt,
+  readDiskRoom,
+  readEtcdLocks,
+  readMounts,
+  resolveLinks,
+  USUAL_DATA_DIRS,
+  type EtcdFolders,
+  type Mount,
+} from '@etcd-ops/core';
 import { parseEndpoint, type EtcdTlsAccess } from './access.ts';
 import { DEFAULT_CLIENT_PORT, findLocalMember } from './local-member.ts';
+import { processesNamed, readFolders } from './member-folders.ts';
 import { readMemberFlags } from './member-settings.ts';
 
-/** The data directories of k3s, of RKE2, and of kubeadm and the distributions' packages. */
-const USUAL_DATA_DIRS = ['/var/lib/rancher/k3s/server/db', '/var/lib/rancher/rke2/server/db', '/var/lib/etcd'];
+export interface FolderRoom {
+  path: string;
+  freeBytes: number;
+}
+
+export type MemberDisk =
+  /** `wal` is set if the WAL has a file system of its own. */
+  | { kind: 'measured'; data: FolderRoom; wal?: { path: string; freeBytes: number | undefined } }
+  /** The data directory is known, but its disk lies below a closed folder or reports no size. */
+  | { kind: 'unmeasurable'; path: string }
+  /** `guess` is the fullest disk on which the data may lie. */
+  | { kind: 'not-found'; guess: FolderRoom | undefined };
 
 /**
- * Reads the free space on the disk of a member that runs on this host. etcd does not report it, so it is unknown for
- * other hosts. `otherwise` is a directory whose disk counts if the data directory is not found.
+ * Reads the disk of a member that runs on this host. etcd does not report it, so it is undefined for other hosts.
+ * `otherwise` is the last guess for a data directory that is not found.
  */
-export async function readMemberFreeBytes(
+export async function readMemberDisk(
   endpoint: string,
   { tls, name, otherwise }: { tls?: EtcdTlsAccess | undefined; name: string; otherwise?: string | undefined },
-): Promise<number | undefined> {
+): Promise<MemberDisk | undefined> {
   const local = await findLocalMember(parseEndpoint(endpoint, tls));
   if (local === undefined) return undefined;
-  const ofProcesses = local.processes
-    .filter(({ setting }) => (setting('name')?.trim() ?? 'default') === name)
-    .map(({ setting, locate }) => locate(setting('data-dir')?.trim() ?? `${name}.etcd`));
-  const flag = (await readMemberFlags(endpoint, tls)).get('data-dir') ?? '';
-  const usual = local.port === DEFAULT_CLIENT_PORT ? USUAL_DATA_DIRS : [];
-  for (const directory of [...ofProcesses, ...(isAbsolute(flag) ? [flag] : usual), otherwise]) {
-    const freeBytes = directory === undefined ? undefined : await readFreeBytes(directory);
-    if (freeBytes !== undefined) return freeBytes;
+  const mounts = readMounts();
+  const processes = await processesNamed([name], local.processes);
+  const open = (await Promise.all(processes.map(readFolders))).find((folders) => folders !== undefined);
+  if (open !== undefined) return await measure(open, mounts);
+
+  const recorded = (currentDiskRecord().members ?? []).filter(
+    (member) => (member.name ?? name) === name && member.clientPorts.includes(local.port),
+  );
+  const [ofFlags, locks] = [foldersOfFlags(await readMemberFlags(endpoint, tls)), readEtcdLocks()];
+  // Flags are never outdated, but they may name the paths of a container.
+  const named = [...ofFlags, ...recorded].find((folders) => isInUse(folders, mounts, locks));
+  if (named !== undefined) return await measure(named, mounts);
+
+  const likely = [
+    ...processes
+      .filter((one) => one.name === name)
+      .map(({ setting, locate }) => locate(setting('data-dir')?.trim() ?? `${name}.etcd`)),
+    ...ofFlags.map(({ dataDir }) => dataDir),
+    ...(local.port === DEFAULT_CLIENT_PORT ? USUAL_DATA_DIRS : []),
+    ...(otherwise === undefined ? [] : [otherwise]),
+  ];
+  // Other programs keep their locks in /run, which is small.
+  const locked = (locks?.likelyWals ?? [])
+    .flatMap((device) => pointsOf(device, mounts).slice(0, 1))
+    .filter((point) => !isWithin(point, '/run'));
+  const guesses = [...(await readRooms(likely, mounts)).slice(0, 1), ...(await readRooms(locked, mounts))];
+  return { kind: 'not-found', guess: guesses.toSorted((left, right) => left.freeBytes - right.freeBytes)[0] };
+}
+
+function foldersOfFlags(flags: ReadonlyMap<string, string>): EtcdFolders[] {
+  const dataDir = flags.get('data-dir') ?? '';
+  return isAbsolute(dataDir) ? [{ dataDir, walDir: flags.get('wal-dir') || join(dataDir, 'member/wal') }] : [];
+}
+
+async function measure({ dataDir, walDir }: EtcdFolders, mounts: Mount[]): Promise<MemberDisk> {
+  const [data] = await readRooms([dataDir], mounts);
+  if (data === undefined) return { kind: 'unmeasurable', path: dataDir };
+  if (isSameFileSystem(walDir, dataDir, mounts)) return { kind: 'measured', data };
+  return { kind: 'measured', data, wal: { path: walDir, freeBytes: await readFreeBytes(walDir, mounts) } };
+}
+
+async function readRooms(paths: readonly string[], mounts: Mount[]): Promise<FolderRoom[]> {
+  const rooms = await Promise.all(paths.map(async (path) => ({ path, freeBytes: await readFreeBytes(path, mounts) })));
+  return rooms.filter((room): room is FolderRoom => room.freeBytes !== undefined);
+}
+
+/** A data directory often lies below a closed folder. Any other folder of the same file system then stands for it. */
+async function readFreeBytes(directory: string, mounts: Mount[]): Promise<number | undefined> {
+  const device = mountAt(resolveLinks(directory), mounts)?.device;
+  const parents = parentsOf(resolveLinks(directory)).filter((path) => mountAt(path, mounts)?.device === device);
+  // A path through another process says nothing about the folders above it.
+  const others = isWithin(directory, '/proc') ? [] : [...parents, ...pointsOf(device, mounts)];
+  for (const path of [directory, ...others]) {
+    try {
+      const { freeBytes } = await readDiskRoom(path);
+      return Number.isFinite(freeBytes) ? freeBytes : undefined;
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'EACCES') return undefined;
+    }
   }
   return undefined;
 }
 
-/** A data directory often lies below a folder that only etcd's user may enter, and that folder is on the same disk. */
-async function readFreeBytes(directory: string): Promise<number | undefined> {
-  try {
-    const { freeBytes } = await readDiskRoom(directory);
-    return Number.isFinite(freeBytes) ? freeBytes : undefined;
-  } catch (error) {
-    const isClosed = (error as NodeJS.ErrnoException).code === 'EACCES' && directory !== dirname(directory);
-    return isClosed ? await readFreeBytes(dirname(directory)) : undefined;
-  }
+function parentsOf(path: string): string[] {
+  return path === dirname(path) ? [] : [dirname(path), ...parentsOf(dirname(path))];
+}
+
+/** Returns the places at which a file system is mounted and not hidden. */
+function pointsOf(device: string | undefined, mounts: Mount[]): string[] {
+  return mounts.filter((one) => one.device === device && mountAt(one.point, mounts) === one).map(({ point }) => point);
 }

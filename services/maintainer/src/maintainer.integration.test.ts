@@ -17,7 +17,7 @@ import {
   lastDoneKey,
   type LastDone,
 } from '@etcd-ops/bus';
-import { countOpenCalls, EtcdCluster, openEtcd3, readMemberFreeBytes } from '@etcd-ops/etcd-client';
+import { countOpenCalls, EtcdCluster, openEtcd3, readMemberDisk } from '@etcd-ops/etcd-client';
 import {
   createLogger,
   createMetrics,
@@ -127,7 +127,13 @@ describe.each(versions)('etcd %s', skipFor(versions.length === 0 ? 'no etcd' : u
     await makeHoles(etcd);
     await using cluster = await EtcdCluster.connect({ endpoints: etcd.endpoints });
     const endpoint = etcd.endpoints[0]!;
-    expect(await readMemberFreeBytes(endpoint, { name: etcd.members[0]!.name })).toBeGreaterThan(0);
+    expect(await readMemberDisk(endpoint, { name: etcd.members[0]!.name })).toEqual({
+      kind: 'measured',
+      data: {
+        path: expect.stringContaining(etcd.members[0]!.dataDir),
+        freeBytes: expect.toSatisfy((bytes: number) => bytes > 0),
+      },
+    });
     // grpc-js would buffer the whole answer.
     const session = connect(endpoint).on('error', () => undefined);
     using _session = { [Symbol.dispose]: () => session.destroy() };

@@ -1,5 +1,5 @@
 import { describeError } from '@etcd-ops/core';
-import type { EtcdAlarm, EtcdCluster, MemberStatus } from '@etcd-ops/etcd-client';
+import type { EtcdAlarm, EtcdCluster, MemberDisk, MemberStatus } from '@etcd-ops/etcd-client';
 import { assessCluster } from '../health/members/assess-cluster.ts';
 import { MemberReader, type ReaderOptions } from '../health/members/read-members.ts';
 
@@ -13,8 +13,8 @@ export interface MemberView {
   status: MemberStatus | undefined;
   /** Why it is not known to be healthy. */
   failure: string | undefined;
-  /** The free space of its disk. Only that of a member on this host is known. */
-  diskFreeBytes?: number | undefined;
+  /** Only a member on this host has one. */
+  disk?: MemberDisk | undefined;
 }
 
 /** The members and alarms of a running cluster, from which a rolling defragmentation chooses its next step. */
@@ -51,4 +51,8 @@ export async function observeCluster(reader: MemberReader, signal?: AbortSignal)
     alarms: facts.alarms,
     ...(equal.value === 'no' ? { difference: equal.reason.en } : {}),
   };
+}
+
+export function hasNoSpace(view: ClusterView): boolean {
+  return view.alarms.some(({ kind }) => kind === 'NOSPACE');
 }

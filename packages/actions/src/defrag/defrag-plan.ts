@@ -1,4 +1,4 @@
-import type { ClusterView, MemberView } from './cluster-view.ts';
+import { hasNoSpace, type ClusterView, type MemberView } from './cluster-view.ts';
 import { lackOfRoom, type LackOfRoom } from './disk-room.ts';
 
 export interface DefragLimits {
@@ -84,10 +84,6 @@ export function healthProblems(view: ClusterView, lagEntriesMax: number): string
 /** Free pages in the member's file. */
 export function reclaimableBytes({ status }: Partial<Pick<MemberView, 'status'>>): number {
   return status === undefined ? 0 : Math.max(0, status.dbBytes - status.dbInUseBytes);
-}
-
-export function hasNoSpace(view: ClusterView): boolean {
-  return view.alarms.some(({ kind }) => kind === 'NOSPACE');
 }
 
 /** Returns a member's name and endpoint for messages. */

@@ -135,4 +135,6 @@ test('the disk of a member is measured before each step, and a lack of room fail
     retriable: false,
   });
   expect(etcd.calls).toEqual(['defragment m2']);
+  await defragment(etcd, { skipDiskCheck: true });
+  expect(etcd.calls.join(', ')).toBe(IN_TURN);
 });

@@ -1,10 +1,10 @@
 import { describeError, EtcdOpsError, isEtcdOpsError, monotonicMs, pollUntil } from '@etcd-ops/core';
-import { countOpenCalls, readMemberFreeBytes, type EtcdAccess, type EtcdCluster } from '@etcd-ops/etcd-client';
+import { countOpenCalls, readMemberDisk, type EtcdAccess, type EtcdCluster } from '@etcd-ops/etcd-client';
 import { isRetriable, type Clock, type Logger } from '@etcd-ops/service-kit';
 import { formatBytes, type LocalizedText } from '@etcd-ops/texts';
 import { MemberReader } from '../health/members/read-members.ts';
-import { observeCluster, type ClusterView, type MemberView } from './cluster-view.ts';
-import { hasNoSpace, healthProblems, nextDefragStep, shown, type DefragLimits } from './defrag-plan.ts';
+import { hasNoSpace, observeCluster, type ClusterView, type MemberView } from './cluster-view.ts';
+import { healthProblems, nextDefragStep, shown, type DefragLimits } from './defrag-plan.ts';
 import { defragmentMember, memberHarmed } from './defragment-member.ts';
 import { skippedForRoom } from './disk-room.ts';
 
@@ -19,8 +19,10 @@ export interface DefragOptions {
   snapshotTimeoutMs?: number;
   /** Whether a full snapshot is running or about to. The members show only the time in which they send one. */
   isFullRunning?: () => Promise<boolean>;
-  /** Its disk stands for that of a member on this host whose data directory is not found. */
+  /** Its disk is the last guess for a member on this host whose data directory is not found. */
   stateDir?: string;
+  /** The user has said that each disk has room. */
+  skipDiskCheck?: boolean;
   clock: Clock;
   logger: Logger;
   /** No member is begun later than this; undefined: no limit. */
@@ -121,10 +123,11 @@ class DefragRun {
   }
 
   async #withDisks(view: ClusterView): Promise<ClusterView> {
+    if (this.#options.skipDiskCheck === true) return view;
     const members = view.members.map(async (member) => {
       if (member.endpoint === undefined) return member;
       const known = { tls: this.#tls, name: member.name, otherwise: this.#options.stateDir };
-      return { ...member, diskFreeBytes: await readMemberFreeBytes(member.endpoint, known) };
+      return { ...member, disk: await readMemberDisk(member.endpoint, known) };
     });
     return { ...view, members: await Promise.all(members) };
   }
@@ -158,9 +161,16 @@ class DefragRun {
   async #defragment(member: MemberView): Promise<void> {
     const { clock, logger, onProgress, defragTimeoutMs } = this.#options;
     const neededBytes = member.status?.dbInUseBytes ?? 0;
+    const isMeasured = member.disk?.kind === 'measured';
+    if (member.disk !== undefined && !isMeasured) {
+      logger.warn(
+        { member: member.name, reason: member.disk.kind },
+        'The disk of a member on this host cannot be measured',
+      );
+    }
     onProgress?.({
-      en: `defragmenting ${shown(member)}, which needs ${formatBytes(neededBytes)} of free disk`,
-      zh: `正在对 ${member.name} 做碎片整理，需要 ${formatBytes(neededBytes)} 磁盘空间`,
+      en: `defragmenting ${shown(member)}, which needs ${formatBytes(neededBytes)} of free disk${isMeasured ? '' : ' (not measured)'}`,
+      zh: `正在对 ${member.name} 做碎片整理，需要 ${formatBytes(neededBytes)} 磁盘空间${isMeasured ? '' : '（未测量）'}`,
     });
     const startedMs = monotonicMs(clock);
     // Without the signal: giving up the call would not stop etcd, and we must know when it has finished.

@@ -1,13 +1,15 @@
+import type { MemberDisk } from '@etcd-ops/etcd-client';
 import { expect, test } from 'vitest';
 import { ModelEtcd } from '../members/testing/model-etcd.ts';
 import { MemberReader } from '../health/members/read-members.ts';
 import { observeCluster } from './cluster-view.ts';
 import { nextDefragStep } from './defrag-plan.ts';
-import { skippedForRoom } from './disk-room.ts';
+import { lackOfRoom, skippedForRoom } from './disk-room.ts';
 
 const MB = 1_000_000;
 const LIMITS = { reclaimBytesMin: MB, reclaimRatioMin: 0.2, lagEntriesMax: 1_000 };
 const unknown = undefined;
+const roomOf = (mb: number) => ({ path: '/data', freeBytes: mb * MB });
 
 test.for<[string, number, (number | undefined)[], bigint[], string]>([
   ['unknown disks stop nothing', 900, [unknown, unknown, unknown], [], 'defragment m2'],
@@ -22,7 +24,9 @@ test.for<[string, number, (number | undefined)[], bigint[], string]>([
   using etcd = new ModelEtcd(freeMb.map(() => ({ dbBytes: 2_000 * MB, dbInUseBytes: inUseMb * MB })));
   using reader = new MemberReader(etcd.context.access);
   const view = await observeCluster(reader);
-  for (const [index, free] of freeMb.entries()) view.members[index]!.diskFreeBytes = free && free * MB;
+  for (const [index, free] of freeMb.entries()) {
+    if (free !== unknown) view.members[index]!.disk = { kind: 'measured', data: roomOf(free) };
+  }
   const step = nextDefragStep(view, new Set(done), LIMITS);
   const names = step.kind === 'no-room' ? ['skip', ...step.skipped.map(({ name }) => name)] : [step.kind];
   expect([...names, ...(step.kind === 'defragment' ? [step.member.name] : [])].join(' ')).toBe(expected);
@@ -30,9 +34,26 @@ test.for<[string, number, (number | undefined)[], bigint[], string]>([
 
 test('the failure names the disk that was measured, and is not retried', () => {
   const error = skippedForRoom(
-    [{ name: 'm2', measured: 'm1', neededBytes: 50 * MB, freeBytes: 12 * MB }],
+    [{ name: 'm2', measured: 'm1', neededBytes: 50 * MB, ...roomOf(12), isGuess: false }],
     'done so far: m3',
   );
-  expect(error.message).toMatch(/skipped m2.*50 MB.*host of m1 has 12 MB free; done so far: m3/);
+  expect(error.message).toMatch(/skipped m2.*50 MB.*host of m1 has 12 MB free at \/data; done so far: m3/);
+  expect(error.remedy).toContain('recover space --skip-disk-check');
   expect(error.retriable).toBe(false);
+});
+
+test.for<[string, MemberDisk, boolean, string]>([
+  ['beside a log that grows', { kind: 'measured', data: roomOf(37) }, false, 'needs 38 MB'],
+  ['at the quota', { kind: 'measured', data: roomOf(20) }, true, 'fits'],
+  ['at the quota, on a smaller disk', { kind: 'measured', data: roomOf(19) }, true, 'needs 20 MB'],
+  ['with the log elsewhere', { kind: 'measured', data: roomOf(20), wal: roomOf(1) }, false, 'fits'],
+  ['on a disk that is guessed', { kind: 'not-found', guess: roomOf(37) }, false, 'which is a guess'],
+  ['on a disk that cannot be measured', { kind: 'unmeasurable', path: '/data' }, false, 'fits'],
+])('a copy of 18 MB %s', async ([, disk, isFull, expected]) => {
+  using etcd = new ModelEtcd([{ dbBytes: 40 * MB, dbInUseBytes: 18 * MB }]);
+  if (isFull) etcd.alarms.push({ memberId: 1n, kind: 'NOSPACE' });
+  using reader = new MemberReader(etcd.context.access);
+  const view = await observeCluster(reader);
+  const lack = lackOfRoom({ ...view.members[0]!, disk }, view);
+  expect(lack === undefined ? 'fits' : skippedForRoom([lack], '').message).toContain(expected);
 });

@@ -1,49 +1,61 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import { formatBytes } from '@etcd-ops/texts';
-import type { ClusterView, MemberView } from './cluster-view.ts';
-
-/** etcd allocates its write-ahead log in files of this size, and ends if it cannot (`SegmentSizeBytes` in wal.go). */
-const WAL_SEGMENT_BYTES = 64_000_000;
-/** A defragmentation fills pages to nine tenths (`defragdb` in backend.go). */
-const FILL_SHARE = 0.9;
+import { defragBytes } from '../health/member-disks.ts';
+import { hasNoSpace, type ClusterView, type MemberView } from './cluster-view.ts';
 
 export interface LackOfRoom {
   name: string;
   neededBytes: number;
   freeBytes: number;
-  /** The member whose disk was measured. */
+  path: string;
+  /** The member on whose host the disk was measured. */
   measured: string;
+  /** That member's data directory was not found, and may lie on another disk. */
+  isGuess: boolean;
 }
 
 /**
  * Tells whether the second copy of a member's database would fill its disk. The hosts of a cluster are mostly alike, so
  * a disk that is unknown is judged by the fullest one that is known.
  */
-export function lackOfRoom(member: MemberView, { members }: ClusterView): LackOfRoom | undefined {
-  const known = (member.diskFreeBytes === undefined ? members : [member]).flatMap(({ name, diskFreeBytes }) =>
-    diskFreeBytes === undefined ? [] : [{ measured: name, freeBytes: diskFreeBytes }],
-  );
-  const disk = known.toSorted((left, right) => left.freeBytes - right.freeBytes)[0];
-  const inUseBytes = member.status?.dbInUseBytes ?? 0;
-  // A small database is copied too quickly for the log to need another file meanwhile.
-  const neededBytes = Math.ceil(inUseBytes / FILL_SHARE) + Math.min(inUseBytes, WAL_SEGMENT_BYTES);
-  return disk !== undefined && disk.freeBytes < neededBytes ? { name: member.name, neededBytes, ...disk } : undefined;
+export function lackOfRoom(member: MemberView, view: ClusterView): LackOfRoom | undefined {
+  const known =
+    roomOf(member) ??
+    view.members.flatMap((other) => roomOf(other) ?? []).toSorted((left, right) => left.freeBytes - right.freeBytes)[0];
+  if (known === undefined) return undefined;
+  const { hasWal, ...room } = known;
+  // A cluster at its quota refuses puts, and etcd has allocated its next WAL file already (file_pipeline.go).
+  const neededBytes = defragBytes(member.status?.dbInUseBytes ?? 0, { hasGrowingWal: hasWal && !hasNoSpace(view) });
+  return room.freeBytes < neededBytes ? { name: member.name, neededBytes, ...room } : undefined;
+}
+
+function roomOf({ name: measured, disk }: MemberView) {
+  if (disk?.kind === 'measured') return { ...disk.data, measured, isGuess: false, hasWal: disk.wal === undefined };
+  return disk?.kind === 'not-found'
+    ? disk.guess && { ...disk.guess, measured, isGuess: true, hasWal: true }
+    : undefined;
 }
 
 /** The end of a run that has skipped these members. Another attempt would find the same disks. */
 export function skippedForRoom(skipped: readonly LackOfRoom[], soFar: string): EtcdOpsError {
   const names = skipped.map(({ name }) => name);
-  const { measured, neededBytes, freeBytes } = skipped[0]!;
+  const { measured, neededBytes, freeBytes, path, isGuess } = skipped[0]!;
   const needed = formatBytes(neededBytes);
   const free = formatBytes(freeBytes);
+  const doubt = isGuess
+    ? {
+        en: ", which is a guess, because etcd's data directory is not known",
+        zh: '（这只是推测，因为不知道 etcd 的数据目录）',
+      }
+    : { en: '', zh: '' };
   return new EtcdOpsError('DEFRAG_REFUSED', {
     message: {
-      en: `The defragmentation skipped ${names.join(', ')}: it needs ${needed} of disk for each member, and the host of ${measured} has ${free} free; ${soFar}`,
-      zh: `碎片整理跳过了 ${names.join('、')}：每个成员需要 ${needed} 磁盘空间，而 ${measured} 的主机只剩 ${free}`,
+      en: `The defragmentation skipped ${names.join(', ')}: it needs ${needed} of disk for each member, and the host of ${measured} has ${free} free at ${path}${doubt.en}; ${soFar}`,
+      zh: `碎片整理跳过了 ${names.join('、')}：每个成员需要 ${needed} 磁盘空间，而 ${measured} 的主机在 ${path} 只剩 ${free}${doubt.zh}`,
     },
     remedy: (say) => ({
-      en: `Make room there, and check the other hosts, whose disks cannot be seen from here. Then run ${say.command('recover', 'space')}.`,
-      zh: `请在该主机上腾出空间，并检查其他主机（从这里看不到它们的磁盘）。然后运行 ${say.command('recover', 'space')}。`,
+      en: `Make room there, and check the other hosts, whose disks cannot be seen from here. Then run ${say.command('recover', 'space')}. If you know that the copy fits, run ${say.command('recover', 'space', '--skip-disk-check')}; a member whose disk runs out may crash.`,
+      zh: `请在该主机上腾出空间，并检查其他主机（从这里看不到它们的磁盘）。然后运行 ${say.command('recover', 'space')}。若确知放得下副本，可运行 ${say.command('recover', 'space', '--skip-disk-check')}；磁盘写满的成员可能崩溃。`,
     }),
     isFinal: true,
   });

@@ -1,6 +1,7 @@
+import { fakeDisk, fakeHost } from '@etcd-ops/core/testing';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { judgeDisk, readHostDisk, type HostDisk } from './host-disk.ts';
+import { describeNearlyFull, judgeDisk, readHostDisk, type HostDisk } from './host-disk.ts';
 
 const GB = 1e9;
 const DISK = { path: '/state', totalBytes: 50 * GB, reserveBytes: 2 * GB, spooledBytes: 0, evictionPercent: 10 };
@@ -23,4 +24,44 @@ test('reads the disk of a directory that is not made yet, with the reserve of it
   await using dir = tempDir();
   const path = dir.file('not', 'yet');
   expect(await readHostDisk(path, 7)).toMatchObject({ path, reserveBytes: 7, evictionPercent: 0, spooledBytes: 0 });
+});
+
+const CONFIG = 'var/lib/kubelet/config.yaml';
+const NODE = { [CONFIG]: '', 'var/lib/containerd/image': '' };
+const K3S = { 'var/lib/kubelet/pods': '', 'var/lib/rancher/k3s/agent/image': '' };
+const OWN = 'evictionSoft:\n  nodefs.available: 30%\nevictionHard:\n  nodefs.available: "7%"\n';
+
+test.for<[string, Record<string, string>, number, Record<string, string>?]>([
+  ['no kubelet', { 'var/lib/containerd/image': '' }, 0],
+  ['a kubelet and its images', NODE, 15],
+  ['images on another disk', NODE, 10, { 'var/lib/containerd': '8:2' }],
+  ['a kubelet on another disk', NODE, 0, { var: '8:2' }],
+  ['k3s', K3S, 5],
+  ['a flag of k3s', { ...K3S, 'etc/rancher/k3s/config.yaml': '- "eviction-hard=imagefs.available<1G"' }, 2],
+  ['a flag in a comment', { ...NODE, 'etc/default/kubelet': '# --eviction-hard=nodefs.available<1%' }, 15],
+  ['its own threshold', { ...NODE, [CONFIG]: OWN }, 7],
+  ['merged defaults', { ...NODE, [CONFIG]: `${OWN}mergeDefaultEvictionSettings: true` }, 15],
+  ['eviction turned off', { ...NODE, [CONFIG]: '{"evictionHard":{"nodefs.available":"100%"}}' }, 0],
+  ['a damaged file', { ...NODE, [CONFIG]: 'evictionHard: {' }, 15],
+])('the eviction threshold with %s', async ([, files, evictionPercent, mounts = {}]) => {
+  using host = fakeHost({ files, mounts });
+  using _disk = fakeDisk(() => GB, { sizeBytes: 50 * GB });
+  expect(await readHostDisk(host.path('state'))).toMatchObject({ evictionPercent });
+});
+
+test("the recorded threshold stands in for the kubelet's closed files", async () => {
+  using host = fakeHost({ files: K3S });
+  using _disk = fakeDisk(() => GB);
+  host.record({ evictionHard: { 'nodefs.available': '20%' } });
+  expect(await readHostDisk(host.path('state'))).toMatchObject({ evictionPercent: 20 });
+});
+
+test.for([
+  ['8:1', 7, 1],
+  ['8:1', 7.2, 0],
+  ['8:2', 7, 0],
+] as const)('with etcd on %s and %d GB free, a set-up gets %i notes', ([data, free, count]) => {
+  using _host = fakeHost({ etcd: { data } });
+  using _disk = fakeDisk(() => free * GB);
+  expect(describeNearlyFull({ ...DISK, freeBytes: free * GB }, GB)).toHaveLength(count);
 });

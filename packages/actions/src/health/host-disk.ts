@@ -1,28 +1,29 @@
-import { existsSync, statSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import {
   allocatedBytes,
   configuredReserve,
+  holdsEtcd,
   isCriticallyFull,
   readDiskSpace,
   roomOf,
   type DiskRoom,
 } from '@etcd-ops/core';
+import { formatBytes, type LocalizedText } from '@etcd-ops/texts';
+import { readEvictionPercent } from './kubelet-eviction.ts';
 import type { HealthProblem } from './problems/problem.ts';
 
 /** A proof and an interim full take up to twice the database, and the test etcd of a proof allocates two WAL files. */
 const WORK = { databases: 2, bytes: 128_000_000 };
-/** The kubelet's defaults for `nodefs.available` and `imagefs.available`. Source: "Node-pressure Eviction". */
-const EVICTION_PERCENT = { node: 10, images: 15 };
-const IMAGE_FOLDERS = ['/var/lib/containerd', '/var/lib/containers', '/var/lib/rancher'];
+const NEARLY_FULL_SHARE = 0.9;
 
 export interface HostDisk extends DiskRoom {
   path: string;
   totalBytes: number;
   /** Running jobs and caches hold this much, which the next job gets again. */
   spooledBytes: number;
-  /** It is 0 where the user has set the reserve, and so has said how much must stay free. */
+  /** It is 0 without a kubelet, and where the user has set the reserve, and so has said how much must stay free. */
   evictionPercent: number;
 }
 
@@ -33,14 +34,12 @@ export async function readHostDisk(stateDir: string, givenReserve?: number): Pro
   while (!existsSync(existing)) existing = dirname(existing);
   try {
     const [stats, reserveBytes] = [await readDiskSpace(existing), givenReserve ?? configuredReserve()];
-    const isOnDisk = (folder: string): boolean => existsSync(folder) && statSync(folder).dev === statSync(existing).dev;
-    const hasImages = existsSync('/var/lib/kubelet') && IMAGE_FOLDERS.some(isOnDisk);
     return {
       ...roomOf(stats),
       path,
       totalBytes: stats.totalBytes,
       spooledBytes: allocatedBytes(join(path, 'spool')),
-      evictionPercent: EVICTION_PERCENT[hasImages ? 'images' : 'node'],
+      evictionPercent: await readEvictionPercent(path, stats.totalBytes),
       ...(reserveBytes !== undefined && { reserveBytes, evictionPercent: 0 }),
     };
   } catch {
@@ -59,5 +58,20 @@ export function judgeDisk(disk: HostDisk | undefined, databaseBytes = 0): Health
   if (reserveBytes === 0 || freeBytes + spooledBytes >= neededBytes) return [];
   return [
     { id: 'disk-low', facts: { ...facts, neededBytes, ...(evictionBytes > reserveBytes && { evictionPercent }) } },
+  ];
+}
+
+/** Tells whoever sets up a host that backups would nearly fill etcd's disk. They fit, so this is no lasting problem. */
+export function describeNearlyFull(disk: HostDisk | undefined, databaseBytes = 0): LocalizedText[] {
+  if (disk === undefined || configuredReserve() !== undefined || holdsEtcd(disk.path) !== 'yes') return [];
+  const { path, freeBytes, spooledBytes, totalBytes } = disk;
+  const share = 1 - (freeBytes + spooledBytes - WORK.databases * databaseBytes - WORK.bytes) / totalBytes;
+  if (share < NEARLY_FULL_SHARE) return [];
+  const [free, percent] = [formatBytes(freeBytes), Math.floor(100 * share)];
+  return [
+    {
+      en: `The disk of ${path} also holds etcd, and has ${free} free. Backups and their proofs fill it to ${percent} % for a while.`,
+      zh: `${path} 所在的磁盘也存放 etcd，剩余 ${free}。备份及其验证会使其用量暂时达到 ${percent}%。`,
+    },
   ];
 }

@@ -54,7 +54,9 @@ export { failureClassOf, OUTAGE_IDS, ruleOf } from './problems/problem-rules.ts'
 export { databaseBytes, isAlmostFull, withProblemTimes } from './members/judge-members.ts';
 export { currentEtcd, failedTaskProblem, restorableMs, restorableState } from './report/judge-report.ts';
 export { describeCause, type ClusterState } from './problems/problem-kind.ts';
-export { judgeDisk, readHostDisk, type HostDisk } from './host-disk.ts';
+export { describeNearlyFull, judgeDisk, readHostDisk, type HostDisk } from './host-disk.ts';
+export { readEvictionHard } from './kubelet-eviction.ts';
+export { judgeMemberDisks, type JudgedDisks } from './member-disks.ts';
 export { DISK_PROBLEMS } from './problems/disk-problems.ts';
 export { ETCD_PROBLEMS } from './problems/etcd-problems.ts';
 export { kindOf, PROBLEM_IDS, type HealthProblem } from './problems/problem.ts';

@@ -1,12 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
-import { EtcdOpsError, targetOfVersion } from '@etcd-ops/core';
+import { EtcdOpsError, targetOfVersion, SCRATCH_MEMBER } from '@etcd-ops/core';
 import type { Binary } from '@etcd-ops/local-servers';
 import type { PlannedRestore } from '../restore/plan-restore.ts';
 import type { OnRestoreProgress } from '../restore/restore-request.ts';
 import { nearestEtcd } from './installed-etcd.ts';
 import { awaitRead } from './rehearse-recovery.ts';
-import { reserveAddress, SCRATCH_MEMBER, spawnScratchEtcd, type ScratchAddress } from './scratch-etcd.ts';
+import { reserveAddress, spawnScratchEtcd, type ScratchAddress } from './scratch-etcd.ts';
 
 export interface BootOptions {
   /** The installed etcd binaries, at least one. The one nearest to the backup's version is started. */

@@ -12,13 +12,14 @@ import {
   type ProofOutcome,
   type Rehearsal,
   type RehearsedRestore,
+  SCRATCH_MEMBER,
 } from '@etcd-ops/core';
 import { EtcdKeys, EtcdMember, type EtcdAccess } from '@etcd-ops/etcd-client';
 import type { Binary, GuardedProcess } from '@etcd-ops/local-servers';
 import { nearestEtcd } from './installed-etcd.ts';
 import { memoryObstacle } from './memory-obstacle.ts';
 import { runCheck, type Check } from './run-check.ts';
-import { reserveAddress, SCRATCH_MEMBER, spawnScratchEtcd } from './scratch-etcd.ts';
+import { reserveAddress, spawnScratchEtcd } from './scratch-etcd.ts';
 
 /** etcd reads all rows before it serves: minutes for the largest databases on slow disks. */
 const BOOT_MS_MAX = 30 * 60_000;

@@ -2,9 +2,8 @@ import type { EtcdAccess } from '@etcd-ops/etcd-client';
 import { freePorts, spawnGuarded, type GuardedProcess } from '@etcd-ops/local-servers';
 import { processEnvironment } from '@etcd-ops/service-kit';
 import { makeThrowawayCertificate, writeCertificate } from './throwaway-certificate.ts';
-import { ScratchRoom } from '@etcd-ops/core';
+import { SCRATCH_MEMBER, ScratchRoom } from '@etcd-ops/core';
 
-export const SCRATCH_MEMBER = 'rehearsal';
 /** etcd allocates two WAL files of 64 MB when it starts. */
 const WAL_BYTES = 128_000_000;
 

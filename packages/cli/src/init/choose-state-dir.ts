@@ -3,7 +3,7 @@ import { existsSync, realpathSync } from 'node:fs';
 import { lchown } from 'node:fs/promises';
 import { homedir, hostname } from 'node:os';
 import { dirname, join, relative } from 'node:path';
-import { judgeDisk, kindOf, readHostDisk } from '@etcd-ops/actions/health';
+import { describeNearlyFull, judgeDisk, kindOf, readHostDisk } from '@etcd-ops/actions/health';
 import {
   encodeClusterName,
   isLiveWriter,
@@ -100,12 +100,13 @@ export function warnOfExposedState({ draft, name, storeSpec }: StatePlan, { warn
   }
 }
 
-/** Warns if the disk of a host's state directory is too small for the daemon's work. */
+/** Warns if the disk of a host's state directory is too small for the daemon's work, or is nearly full beside etcd. */
 export async function warnOfSmallDisk({ draft, etcd }: StatePlan, { warnings }: InitContext): Promise<void> {
   if (etcd === undefined) return;
   const stateDir = draft.get('stateDir') ?? SERVICE_FOLDERS.state;
-  for (const { id, facts } of judgeDisk(await readHostDisk(stateDir), etcd.databaseBytes)) {
-    const { en, zh } = kindOf(id).describe(facts).message;
+  const disk = await readHostDisk(stateDir);
+  const messages = judgeDisk(disk, etcd.databaseBytes).map(({ id, facts }) => kindOf(id).describe(facts).message);
+  for (const { en, zh } of messages.length > 0 ? messages : describeNearlyFull(disk, etcd.databaseBytes)) {
     warnings.push({
       en: `${en} Free space there, or set state-dir in ${draft.path} to a folder on another disk.`,
       zh: `${zh}请腾出空间，或在 ${draft.path} 中把 state-dir 设为其他磁盘上的目录。`,

@@ -7,6 +7,7 @@ import { requestStateMove } from './choose-state-dir.ts';
 import { claimCluster, ClaimLost } from './claim-cluster.ts';
 import type { InitContext } from './init-context.ts';
 import type { InitPlan } from './plan-init.ts';
+import { recordDisks } from './record-disks.ts';
 import { renderSettings } from './settings-file.ts';
 
 /** This folder holds a link to the original of each copy that deploy/systemd/etcd-ops-files.service renews. */
@@ -24,6 +25,9 @@ export async function writeFiles(plan: InitPlan, context: InitContext): Promise<
     if (plan.isUnclaimed) await claimCluster(plan, context);
     await requestStateMove(plan);
     await writeSettings(plan);
+    if (plan.etcd !== undefined) {
+      context.warnings.push(...(await recordDisks(plan.draft.path, plan.etcd.members, plan.service)));
+    }
     await linkRecoveryKey(plan, context);
   } catch (error) {
     if (!(error instanceof Error && 'syscall' in error)) throw error;

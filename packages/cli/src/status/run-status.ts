@@ -17,6 +17,7 @@ import {
   judgeCluster,
   judgeDisk,
   judgeApply,
+  judgeMemberDisks,
   judgeNodes,
   judgeServices,
   readHostDisk,
@@ -29,6 +30,7 @@ import {
 import { readConnectionFile, type ClusterSpec, type StatusAnswer } from '@etcd-ops/bus';
 import { EtcdOpsError, isCriticallyFull } from '@etcd-ops/core';
 import { natsAccess, readDaemonRecord, readHostFilesFailures, requestOptions, stateDirectory } from '@etcd-ops/daemon';
+import { etcdAccess } from '@etcd-ops/service-kit';
 import { shellLine, terminalLanguage, type Language } from '@etcd-ops/texts';
 import { DEFAULT_CLUSTER } from '../options/repository-options.ts';
 import { emitJson, emitText } from '../output/emit.ts';
@@ -258,6 +260,7 @@ async function storedCluster(reading: RepositoryReading, context: StatusContext)
     ...(reading.remote?.found ?? []),
     ...(reading.replicas?.problems ?? []),
     ...judgeDisk(own && context.disk, databaseBytes(members && describeEtcd(members))),
+    ...(await findMemberDiskProblems(own, members, context)),
     ...(await findHostProblems(own, backups, context.stateDir)),
   ];
   if (isPresent && isBackedUp(reading)) {
@@ -341,6 +344,7 @@ async function reportedCluster(
     found: [
       ...(await findEditedFile(context.stateDir, name)),
       ...judgeDisk(context.disk, databaseBytes(members ? describeEtcd(members) : given.owner?.capture?.etcd)),
+      ...(await findMemberDiskProblems(spec, members, context)),
     ],
   };
   const { problems: judged, invariants } = judgeCluster(facts, { nowMs });
@@ -354,6 +358,18 @@ async function reportedCluster(
     invariants,
   };
   return { status, facts, groups: judged.map((problem) => groupOf(problem, facts.report)) };
+}
+
+/** A disk that cannot be measured is only a note, because some hosts cannot mend that. */
+async function findMemberDiskProblems(
+  spec: ClusterSpec | undefined,
+  members: HealthFacts['members'],
+  { disk, options }: StatusContext,
+): Promise<HealthProblem[]> {
+  if (spec === undefined || members === undefined || disk === undefined) return [];
+  const { problems, notes } = await judgeMemberDisks(members, etcdAccess(spec), disk);
+  if (options.output !== 'json') for (const note of notes) say(note);
+  return problems;
 }
 
 /** The spec of a running daemon comes first, because the record follows only with its next task. */

@@ -4,6 +4,7 @@
  * receivers. It outranks etcdctl's variables and all daemons, and it also serves the commands that create a repository.
  */
 import { isAbsolute, join } from 'node:path';
+import { followDiskRecord } from '@etcd-ops/core';
 import { UsageError } from '@etcd-ops/texts';
 import { readCommandLine, type CommandLine } from '../command-line/command-line.ts';
 import type { Command } from '../options/define-command.ts';
@@ -87,6 +88,11 @@ export async function withDefaultConfig(
     daemonStateDir: file.daemonStateDir,
     offsiteSettings: file.offsiteSettings,
   };
+}
+
+/** The record of the disks describes the host, so it also serves a call for which the default file has no settings. */
+export function followRecordOfHost({ configPath }: Line, host: Host): void {
+  followDiskRecord(configPath ?? Object.values(defaultConfigPaths(host)).find(isReadable));
 }
 
 export function namesOtherBackups({ options, used }: Line, saved: Options): boolean {

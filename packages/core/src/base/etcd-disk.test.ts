@@ -1,6 +1,6 @@
 import { mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { holdsEtcd, noteEtcdFolders, sharesDeviceWithEtcd } from './etcd-disk.ts';
+import { holdsEtcd, sharesDeviceWithEtcd } from './etcd-disk.ts';
 import { mountAt, readMounts } from './mounts.ts';
 import { fakeHost, type FakeHostOptions } from './testing/fake-host.ts';
 
@@ -14,6 +14,7 @@ test.for<[string, FakeHostOptions, string, string[][]?]>([
   ['a visible etcd', { etcd }, 'no yes no'],
   ['a WAL that only its locks show', { etcd: { ...etcd, wal: '8:33' } }, 'no yes unknown'],
   ['an etcd inside another program', { etcd, files: { 'proc/70/comm': 'pd-server' } }, 'no unknown no'],
+  ['the etcd of a proof', { etcd, files: { 'proc/70/cmdline': 'etcd\0--name=rehearsal\0' } }, 'no unknown no'],
   ['a stopped etcd in a usual place', { files: { 'var/lib/etcd/member': '' } }, 'unknown no no'],
   ['a stopped etcd with a record', {}, 'no unknown no', [SSD]],
   ['an etcd in an overlay', { etcd, mounts: { 'the ssd': '8:17 overlay' } }, 'unknown yes unknown'],
@@ -26,7 +27,9 @@ test.for<[string, FakeHostOptions, string, string[][]?]>([
   ['an etcd that came after the record', hidden, 'no unknown no', []],
 ])('the disks of %s', ([, options, expected, record]) => {
   using host = fakeHost({ mounts, ...options });
-  noteEtcdFolders(record?.map(([data, wal]) => ({ dataDir: host.path(data!), walDir: host.path(wal!) })));
+  host.record({
+    members: record?.map(([data, wal]) => ({ clientPorts: [], dataDir: host.path(data!), walDir: host.path(wal!) })),
+  });
   symlinkSync('the ssd', host.path('link'));
   expect(['wall', 'link/new/file', 'wal'].map((name) => holdsEtcd(host.path(name))).join(' ')).toBe(expected);
 });
@@ -42,8 +45,26 @@ test('the disk of an etcd that restarts is not taken for a free one', () => {
   using host = fakeHost({ mounts, etcd });
   expect(holdsEtcd(host.path('the ssd'))).toBe('yes');
   host.write('proc/locks', '');
-  noteEtcdFolders(undefined);
+  host.record({});
   expect(holdsEtcd(host.path('the ssd'))).toBe('unknown');
+});
+
+test('a unit notices that the data has moved away from its WAL', () => {
+  using host = fakeHost({ mounts, ...hidden, etcd: { ...etcd, wal: '8:33' } });
+  mkdirSync(host.path('proc/self/ns'));
+  symlinkSync('pid:[4026531836]', host.path('proc/self/ns/pid'));
+  const answers = ['wal', 'the ssd'].map((data) => {
+    host.record({ members: [{ clientPorts: [], dataDir: host.path(data), walDir: host.path('wal') }] });
+    return holdsEtcd(host.path('the ssd'));
+  });
+  expect(answers).toEqual(['unknown', 'yes']);
+});
+
+test.for(['', '{"members":[', '[]', '{"members":[{}]}'])('the damaged record %j says nothing', (text) => {
+  using host = fakeHost({ hidesProcesses: true });
+  host.record({ members: [] });
+  host.write('config.disks.json', text);
+  expect(holdsEtcd('/')).toBe('unknown');
 });
 
 test('a mount hides the deeper mounts of its parent', () => {

@@ -2,6 +2,7 @@
 // all others, or `init` has recorded etcd's folders, and etcd still uses them.
 import { statSync } from 'node:fs';
 import { monotonicMs } from './clock.ts';
+import { diskRecordPath, readDiskRecord, type DiskRecord, type EtcdFolders } from './disk-record.ts';
 import { readEtcdLocks, type EtcdLocks } from './etcd-locks.ts';
 import {
   hostPath,
@@ -22,12 +23,6 @@ const SURVEY_MS = 10_000;
 type Answer = 'yes' | 'no' | 'unknown';
 type FileSystem = Pick<Mount, 'device' | 'type'>;
 
-/** Where a member keeps its files, in this host's paths and without links. */
-export interface EtcdFolders {
-  dataDir: string;
-  walDir: string;
-}
-
 interface Survey {
   root: string;
   atMs: number;
@@ -40,13 +35,24 @@ interface Survey {
   isComplete: boolean;
 }
 
-let recorded: readonly EtcdFolders[] | undefined;
+let recordPath: string | undefined;
 let latest: Survey | undefined;
 
-/** Tells this process what `init` has recorded. An empty list says that no member runs on this host. */
-export function noteEtcdFolders(folders: readonly EtcdFolders[] | undefined): void {
-  recorded = folders;
+/** Lets this process use the record that `init` has written beside a file of settings. */
+export function followDiskRecord(configPath: string | undefined): void {
+  recordPath = configPath && diskRecordPath(configPath);
   if (latest !== undefined) latest.atMs = -Infinity;
+}
+
+/** It is read each time, so that a running daemon learns from a repeated `init`. */
+export function currentDiskRecord(): DiskRecord {
+  return recordPath === undefined ? {} : readDiskRecord(recordPath);
+}
+
+/** Tells whether it is certain that no etcd uses any disk of this host. */
+export function isHostWithoutEtcd(): boolean {
+  const { isComplete, possible } = currentSurvey();
+  return isComplete && possible.length === 0;
 }
 
 /** Tells whether the file system of a path holds the data or the WAL of an etcd. The path need not exist yet. */
@@ -77,8 +83,9 @@ function judge(own: FileSystem | undefined, survey: Survey, partsOf: (device: st
 /** Tells whether recorded folders are still in use. A move to another disk may leave a copy, but no lock. */
 export function isInUse({ dataDir, walDir }: EtcdFolders, mounts: Mount[], locks: EtcdLocks | undefined): boolean {
   if (!mayExist(dataDir) || !mayExist(walDir)) return false;
-  const device = mountAt(resolveLinks(walDir), mounts)?.device;
-  return locks === undefined || device === undefined || locks.possibleWals.includes(device);
+  const [data, wal] = [dataDir, walDir].map((path) => mountAt(resolveLinks(path), mounts)?.device);
+  if (locks === undefined || data === undefined || wal === undefined) return true;
+  return locks.possibleWals.includes(wal) && locks.possibleDatabases?.includes(data) !== false;
 }
 
 /** Below a closed folder, anything may exist. */
@@ -97,7 +104,7 @@ function currentSurvey(): Survey {
 }
 
 function takeSurvey(seen: Survey['seen']): Survey {
-  const [mounts, locks] = [readMounts(), readEtcdLocks()];
+  const [mounts, locks, recorded] = [readMounts(), readEtcdLocks(), currentDiskRecord().members];
   const at = (path: string): FileSystem | [] => mountAt(resolveLinks(path), mounts) ?? [];
   const ofFolders = ({ dataDir, walDir }: EtcdFolders): FileSystem[] => [dataDir, walDir].flatMap(at);
   const ofDevice = (device: string, among: Mount[]): FileSystem =>

@@ -73,6 +73,11 @@ export function resolveLinks(path: string): string {
   }
 }
 
+/** Without a list of mounts, all paths count as one file system. */
+export function isSameFileSystem(left: string, right: string, mounts = readMounts()): boolean {
+  return mountAt(resolveLinks(left), mounts)?.device === mountAt(resolveLinks(right), mounts)?.device;
+}
+
 export function isLayered({ type }: Pick<Mount, 'type'>): boolean {
   return LAYERED_TYPES.has(type);
 }

@@ -1,13 +1,24 @@
-import { DISK_PROBLEMS, judgeDisk, readHostDisk } from '@etcd-ops/actions/health';
+import {
+  DISK_PROBLEMS,
+  judgeDisk,
+  judgeMemberDisks,
+  readHostDisk,
+  surveyCluster,
+  type HostDisk,
+  type JudgedDisks,
+} from '@etcd-ops/actions/health';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { monotonicMs } from '@etcd-ops/core';
 import type { Observation } from '@etcd-ops/scheduler';
+import { etcdAccess } from '@etcd-ops/service-kit';
 import { readDatabaseBytes } from './storage-estimate.ts';
 
 /** A standby asks etcd for the size of its database at this interval. */
 const SIZE_POLL_MS = 300_000;
+/** The disks of the members are judged at the first interval, and at the second while one is low or unknown. */
+const MEMBER_POLL_MS = { usual: 300_000, worried: 60_000 };
 
-/** Observes the disk of the state directory. It needs neither NATS nor the store, which may be stuck on that disk. */
+/** Observes the disks of the state directory and of etcd. It needs neither NATS nor the store, which may be stuck there. */
 export class DiskObserver {
   /** The id of the problem that was observed last. */
   problem: string | undefined;
@@ -15,6 +26,8 @@ export class DiskObserver {
   readonly #cluster: ClusterSpec | undefined;
   readonly #databaseBytes = new Map<string, number>();
   #sizeDueMs = -Infinity;
+  #membersDueMs = -Infinity;
+  #ofMembers: JudgedDisks | undefined;
 
   constructor(stateDir: string, cluster: ClusterSpec | undefined) {
     this.#stateDir = stateDir;
@@ -31,7 +44,10 @@ export class DiskObserver {
     if (cluster !== undefined && disk?.reserveBytes !== 0 && monotonicMs() >= this.#sizeDueMs) {
       this.noteDatabase(cluster.name, await readDatabaseBytes(cluster, signal));
     }
-    const problems = judgeDisk(disk, Math.max(0, ...this.#databaseBytes.values()));
+    // A member that hangs must not delay the other findings.
+    if (cluster !== undefined && disk !== undefined) void this.#pollMembers(cluster, disk, signal);
+    const ofMembers = this.#ofMembers;
+    const problems = [...judgeDisk(disk, Math.max(0, ...this.#databaseBytes.values())), ...(ofMembers?.problems ?? [])];
     this.problem = problems[0]?.id;
     // On a full disk, the advice to check NATS would mislead.
     const others = observation.findings.filter(
@@ -41,7 +57,28 @@ export class DiskObserver {
     return {
       ...observation,
       findings: [...problems.map((problem) => ({ cluster: cluster?.name, problem })), ...others],
-      wouldShow: (alert) => (alert.id in DISK_PROBLEMS ? isKnown : observation.wouldShow(alert)),
+      wouldShow: (alert) => {
+        if (alert.id === 'etcd-disk-low') return ofMembers?.isKnown === true;
+        return alert.id in DISK_PROBLEMS ? isKnown : observation.wouldShow(alert);
+      },
     };
+  }
+
+  async #pollMembers(cluster: ClusterSpec, disk: HostDisk, signal: AbortSignal): Promise<void> {
+    if (monotonicMs() < this.#membersDueMs) return;
+    this.#membersDueMs = Infinity;
+    const judge = async (): Promise<JudgedDisks> => {
+      const access = etcdAccess(cluster);
+      return await judgeMemberDisks(
+        disk.reserveBytes === 0 ? undefined : await surveyCluster(access, signal),
+        access,
+        disk,
+      );
+    };
+    // Other problems report a failure, such as an unreadable certificate. Here it leaves the disks unknown.
+    const judged = await judge().catch(() => undefined);
+    this.#ofMembers = judged;
+    const isWell = judged?.isKnown === true && judged.problems.length === 0;
+    this.#membersDueMs = monotonicMs() + MEMBER_POLL_MS[isWell ? 'usual' : 'worried'];
   }
 }

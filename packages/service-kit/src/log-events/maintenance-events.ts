@@ -74,6 +74,11 @@ export const MAINTENANCE_EVENTS = {
     'what-proof-means',
   ],
   defragmented: ['info', 'Member defragmented'],
+  'member-disk-unknown': [
+    'warn',
+    'The disk of a member on this host cannot be measured',
+    'Run `etcd-ops init` again as root, and follow its warnings. Until then, watch that disk yourself.',
+  ],
   'leader-moved': ['info', 'Leadership moved'],
   'history-compacted': ['info', 'History compacted'],
   'alarm-disarmed': ['info', 'Space was freed, and the NOSPACE alarm disarmed'],

@@ -9,7 +9,7 @@ interface DiskFacts {
   freeBytes: number;
 }
 
-/** The problems of the disk that holds a daemon's state directory. Only its own host can see them. */
+/** The problems of the disks that hold a daemon's state directory or etcd's data. Only their own host can see them. */
 export const DISK_PROBLEMS = {
   'disk-full': problemKind<DiskFacts>({
     severity: 'critical',
@@ -33,12 +33,13 @@ export const DISK_PROBLEMS = {
     page: PAGE,
     describe: ({ host, path, freeBytes, neededBytes, evictionPercent }) => {
       const [free, needed] = [formatBytes(freeBytes), formatBytes(neededBytes)];
+      const percent = Number(evictionPercent?.toPrecision(3));
       const kept =
         evictionPercent === undefined
           ? { en: 'the reserve for etcd', zh: '为 etcd 预留的空间' }
           : {
-              en: `the ${evictionPercent} % below which a kubelet evicts pods`,
-              zh: ` ${evictionPercent}% 的空间（低于此值时 kubelet 会驱逐 Pod）`,
+              en: `the ${percent} % below which a kubelet evicts pods`,
+              zh: ` ${percent}% 的空间（低于此值时 kubelet 会驱逐 Pod）`,
             };
       return {
         message: {
@@ -52,5 +53,21 @@ export const DISK_PROBLEMS = {
         command: ['status'],
       };
     },
+  }),
+
+  'etcd-disk-low': problemKind<DiskFacts & { member: string; neededBytes: number }>({
+    severity: 'warning',
+    page: PAGE,
+    describe: ({ host, member, path, freeBytes, neededBytes }) => ({
+      message: {
+        en: `The disk of ${path} on ${host} has ${formatBytes(freeBytes)} free, but the member ${member} needs ${formatBytes(neededBytes)} there for its log or a defragmentation.`,
+        zh: `主机 ${host} 上 ${path} 所在的磁盘剩余 ${formatBytes(freeBytes)}，而成员 ${member} 的日志或碎片整理需要 ${formatBytes(neededBytes)}。`,
+      },
+      advice: {
+        en: 'Free space there, or enlarge that volume, because etcd stops when its disk is full. Then ask again:',
+        zh: '请腾出空间或扩容该卷，因为磁盘写满时 etcd 会停止。然后重新查询：',
+      },
+      command: ['status'],
+    }),
   }),
 };

@@ -153,6 +153,8 @@ const RULES: Readonly<Record<ProblemId, Row>> = {
 
   'disk-full': { group: 'disk', per: 'host', delayMs: 10_000 },
   'disk-low': { group: 'disk', per: 'host', delayMs: MINUTE },
+  // A running defragmentation takes that room for a while.
+  'etcd-disk-low': { per: 'host', delayMs: 3 * MINUTE },
 
   'store-is-local': { delayMs: MINUTE },
   'certificate-expires': { delayMs: MINUTE },

@@ -20,6 +20,7 @@ const KINDS = {
   ...REPOSITORY_PROBLEMS,
   ...APPLY_PROBLEMS,
   ...INVARIANT_PROBLEMS,
+  'etcd-disk-low': DISK_PROBLEMS['etcd-disk-low'],
   'disk-low': DISK_PROBLEMS['disk-low'],
   ...UPKEEP_PROBLEMS,
 };

@@ -1,7 +1,8 @@
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { noteEtcdFolders } from '../etcd-disk.ts';
+import type { DiskRecord } from '../disk-record.ts';
+import { followDiskRecord } from '../etcd-disk.ts';
 
 const ROOT = 'ETCD_OPS_SYSTEM_ROOT';
 
@@ -44,9 +45,14 @@ export function fakeHost({ mounts = {}, etcd, hidesProcesses = false, files }: F
   return {
     path,
     write,
+    /** Leaves a record as `init` does, beside the settings `config.yaml`. */
+    record(record: DiskRecord): void {
+      write('config.disks.json', JSON.stringify(record));
+      followDiskRecord(path('config.yaml'));
+    },
     [Symbol.dispose](): void {
       process.env[ROOT] = before;
-      noteEtcdFolders(undefined);
+      followDiskRecord(undefined);
       rmSync(root, { recursive: true });
     },
   };

@@ -1,0 +1,42 @@
+import { statSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { readEvictionHard } from '@etcd-ops/actions/health';
+import { diskRecordPath, mountAt, readMounts, writeFileAtomic, type DiskRecord } from '@etcd-ops/core';
+import { findLocalMembers } from '@etcd-ops/etcd-client';
+import type { LocalizedText } from '@etcd-ops/texts';
+
+interface Account {
+  uid: number;
+  gid: number;
+}
+
+/** Records where the members of this host keep their data. Returns a warning for each disk that the service cannot measure. */
+export async function recordDisks(
+  configPath: string,
+  names: readonly string[],
+  service: Account | undefined,
+): Promise<LocalizedText[]> {
+  const record: DiskRecord = { members: await findLocalMembers(names), evictionHard: await readEvictionHard() };
+  const [path, text] = [diskRecordPath(configPath), `${JSON.stringify(record, undefined, 2)}\n`];
+  if (record.members === undefined && record.evictionHard === undefined) await rm(path, { force: true });
+  else await writeFileAtomic(path, Buffer.from(text), { readerGid: service?.gid });
+  if (service === undefined) return [];
+  const mounts = readMounts();
+  const folders = record.members?.flatMap(({ dataDir, walDir }) => [dataDir, walDir]) ?? [];
+  return [...new Set(folders.flatMap((folder) => mountAt(folder, mounts) ?? []))]
+    .filter(({ device }) => !mounts.some((one) => one.device === device && mayReach(one.point, service)))
+    .map(({ point }) => ({
+      en: `The service cannot measure etcd's disk at ${point}, because a folder above it is closed. So it defragments without a check for room. Bind an empty folder of that disk to an open place, such as /mnt/etcd-disk, in /etc/fstab.`,
+      zh: `服务无法测量 ${point} 处 etcd 的磁盘，因为它无权进入上层目录，所以碎片整理前不会检查空间。请在 /etc/fstab 中把该磁盘上的一个空目录绑定挂载到可访问的位置，如 /mnt/etcd-disk。`,
+    }));
+}
+
+/** To measure a folder, a user needs only the right to search each folder above it (statfs(2)). */
+function mayReach(path: string, account: Account): boolean {
+  if (path === '/') return true;
+  const parent = statSync(dirname(path), { throwIfNoEntry: false });
+  if (parent === undefined) return false;
+  const search = parent.uid === account.uid ? 0o100 : parent.gid === account.gid ? 0o010 : 0o001;
+  return (parent.mode & search) !== 0 && mayReach(dirname(path), account);
+}

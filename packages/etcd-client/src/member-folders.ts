@@ -1,0 +1,72 @@
+// Finds the folders of a running etcd by its open files. They are right whether its settings come from flags, variables or
+// a file, and through any link. Only root and etcd's own user may see them (proc_pid_fd(5)).
+import { readdir, readlink, stat } from 'node:fs/promises';
+import { basename, dirname, join, relative } from 'node:path';
+import {
+  hostPath,
+  isWithin,
+  mountAt,
+  readMounts,
+  seesAllProcesses,
+  type EtcdFolders,
+  type MemberFolders,
+} from '@etcd-ops/core';
+import { clientPortsOf, readEtcdProcesses, type EtcdProcess } from './local-member.ts';
+
+const DATABASE = /\/snap\/db$/;
+const WAL_FILE = /\/[0-9a-f]{16}-[0-9a-f]{16}\.wal$/;
+
+/** Lists those of a cluster's members that run on this host. Returns undefined if none is found, but one may run unseen. */
+export async function findLocalMembers(names: readonly string[]): Promise<MemberFolders[] | undefined> {
+  const all = await readEtcdProcesses(hostPath('/proc'));
+  const members: MemberFolders[] = [];
+  for (const process of await processesNamed(names, all)) {
+    const folders = await readFolders(process);
+    // A gateway, a proxy and the helpers of k3s have no data.
+    if (folders === undefined) continue;
+    members.push({ name: process.name, clientPorts: clientPortsOf(process.setting), ...folders });
+  }
+  return members.length > 0 || (all.length === 0 && seesAllProcesses()) ? members : undefined;
+}
+
+/** A container may have an etcd with the same name and port, so those in our own network come first. */
+export async function processesNamed(names: readonly string[], all: readonly EtcdProcess[]): Promise<EtcdProcess[]> {
+  const named = all.filter(({ name }) => name === undefined || names.includes(name));
+  const folders = ['/proc/self', ...named.map(({ folder }) => folder)];
+  const [own, ...networks] = await Promise.all(folders.map((folder) => targetOf(`${folder}/ns/net`)));
+  return networks.includes(own!) ? named.filter((_, index) => networks[index] === own) : named;
+}
+
+export async function readFolders({ folder }: EtcdProcess): Promise<EtcdFolders | undefined> {
+  let [database, wal]: (string | undefined)[] = [];
+  for (const descriptor of await readdir(`${folder}/fd`).catch(() => [])) {
+    const link = `${folder}/fd/${descriptor}`;
+    const path = await targetOf(link);
+    if (DATABASE.test(path)) database ??= await findFromHere(link, path, basename(folder));
+    if (WAL_FILE.test(path)) wal ??= await findFromHere(link, path, basename(folder));
+    if (database !== undefined && wal !== undefined) return { dataDir: dataDirOf(database), walDir: dirname(wal) };
+  }
+  return undefined;
+}
+
+/** A disk may also be mounted inside the data directory, and then that one counts. */
+function dataDirOf(database: string): string {
+  const [dataDir, mounts] = [dirname(database).replace(/(?<=.)\/member\/snap$/, ''), readMounts()];
+  return mountAt(dataDir, mounts) === mountAt(database, mounts) ? dataDir : dirname(database);
+}
+
+/** A container has its own path for a file, so each of our mounts of that file system is tried, too. */
+async function findFromHere(link: string, path: string, pid: string): Promise<string | undefined> {
+  const theirs = mountAt(path, readMounts(pid));
+  const inFileSystem = theirs === undefined ? path : join(theirs.root, relative(theirs.point, path));
+  const translated = readMounts()
+    .filter(({ device, root }) => device === theirs?.device && isWithin(inFileSystem, root))
+    .map(({ point, root }) => join(point, relative(root, inFileSystem)));
+  const candidates = [path, ...translated];
+  const [open, ...files] = await Promise.all([link, ...candidates].map((one) => stat(one).catch(() => undefined)));
+  return open && candidates.find((_, index) => files[index]?.dev === open.dev && files[index].ino === open.ino);
+}
+
+function targetOf(link: string): Promise<string> {
+  return readlink(link).catch(() => '');
+}
