@@ -1,9 +1,10 @@
 import type { FileHandle } from 'node:fs/promises';
 import { expect, test } from 'vitest';
 import { currentPace, DiskPace, paced } from './disk-pace.ts';
-import { SyncBehind } from './file-copy/sync-behind.ts';
+import { isSyncedBehind, SyncBehind } from './file-copy/sync-behind.ts';
 import { readFully } from './read-fully.ts';
 import { workingFor } from './work-purpose.ts';
+import { fakeHost, type FakeHostOptions } from './testing/fake-host.ts';
 
 const MIB = 1024 * 1024;
 
@@ -23,7 +24,7 @@ function simulate(megabytes: number) {
       }
       return { bytesRead };
     };
-    await paced(() => readFully({ read: readOnce } as FileHandle, Buffer.alloc(16 * MIB), 0), pace);
+    await paced(() => readFully({ fd: 9, read: readOnce } as FileHandle, Buffer.alloc(16 * MIB), 0), pace);
     return sizes;
   };
   const datasync = async (): Promise<void> => {
@@ -32,7 +33,7 @@ function simulate(megabytes: number) {
     dirty = 0;
   };
   const write = async (): Promise<void> => {
-    await using syncing = new SyncBehind({ datasync } as FileHandle);
+    await using syncing = new SyncBehind({ fd: 9, datasync } as FileHandle);
     for (let position = MIB; position <= 128 * MIB; position += MIB) {
       dirty += MIB;
       await syncing.reached(position);
@@ -89,4 +90,19 @@ test('a failed sync of a piece fails the file', async () => {
   await syncing.reached(MIB);
   await syncing.reached(2 * MIB);
   await expect(syncing.finish()).rejects.toThrow('EIO');
+});
+
+test.for<[string, FakeHostOptions, boolean]>([
+  ['on a host without etcd', {}, false],
+  ['beside an etcd on another disk', { etcd: { data: '0:51' } }, false],
+  ["on etcd's disk", { etcd: { data: '0:50' } }, true],
+  ["on the disk of etcd's WAL", { etcd: { data: '0:51', wal: '0:50' } }, true],
+  ['in a container', { hidesProcesses: true }, true],
+])('whether work %s rests', async ([, options, expected]) => {
+  using host = fakeHost({ mounts: { work: '0:50' }, files: { 'proc/self/fdinfo/9': 'mnt_id: 2' }, ...options });
+  const [writer, reader] = [simulate(30), simulate(30)];
+  await paced(writer.write, writer.pace);
+  await reader.read('disk');
+  expect([writer.pace.restedMs > 0, reader.pace.restedMs > 0]).toEqual([expected, expected]);
+  expect(paced(() => isSyncedBehind(host.path('work/scratch'), { isDurable: false }))).toBe(expected);
 });

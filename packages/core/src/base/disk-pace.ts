@@ -1,6 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { monotonicMs, systemClock, type Clock } from './clock.ts';
 import { isRecovery } from './work-purpose.ts';
+import { isHostWithoutEtcd, sharesDeviceWithEtcd } from './etcd-disk.ts';
 
 // etcd syncs its log before it answers a write, and that sync waits behind all that the disk was given before. So
 // background work gives the disk one short piece at a time, and rests in proportion to the time that the piece took.
@@ -112,11 +113,21 @@ const paces = new AsyncLocalStorage<DiskPace>();
 
 /** Runs a job whose large reads and writes leave the disk to an etcd most of the time, unless it is a recovery. */
 export function paced<Result>(job: () => Result, pace = new DiskPace()): Result {
-  return paces.run(pace, job);
+  return isHostWithoutEtcd() ? job() : paces.run(pace, job);
 }
 
 export function currentPace(): DiskPace | undefined {
   return isRecovery() ? undefined : paces.getStore();
+}
+
+const isApart = new WeakMap<object, boolean>();
+
+/** Returns the pace of the current job, unless the file's disk is known to hold no etcd. */
+export function paceFor(file: { fd: number }): DiskPace | undefined {
+  const pace = currentPace();
+  if (pace === undefined) return undefined;
+  if (!isApart.has(file)) isApart.set(file, sharesDeviceWithEtcd(file) === 'no');
+  return isApart.get(file) === true ? undefined : pace;
 }
 
 /** Starts a stopwatch that leaves out the rests of the current job, and so shows about the time of unpaced work. */

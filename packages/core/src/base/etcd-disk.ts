@@ -8,6 +8,7 @@ import {
   hostPath,
   isLayered,
   mountAt,
+  mountOfOpenFile,
   readHostFile,
   readMounts,
   resolveLinks,
@@ -61,11 +62,11 @@ export function holdsEtcd(path: string): Answer {
   return judge(mountAt(resolveLinks(path), survey.mounts), survey, (device) => [device]);
 }
 
-/** Tells whether an open file competes with an etcd for a disk's time, as all partitions and volumes of that disk do. */
-export function sharesDeviceWithEtcd({ fd }: { fd: number }): Answer {
+/** Tells whether a path or an open file competes with an etcd for a disk's time, as all partitions and volumes of that disk do. */
+export function sharesDeviceWithEtcd(file: string | { fd: number }): Answer {
   const survey = currentSurvey();
-  const id = /^mnt_id:\s*(\d+)/m.exec(readHostFile(`/proc/self/fdinfo/${fd}`) ?? '')?.[1];
-  const mount = survey.mounts.find((one) => one.id === id);
+  const mount =
+    typeof file === 'string' ? mountAt(resolveLinks(file), survey.mounts) : mountOfOpenFile(file, survey.mounts);
   return judge(mount, survey, (device) => wholeDisksOf(device, survey.mounts));
 }
 

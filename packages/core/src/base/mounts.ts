@@ -63,6 +63,11 @@ export function mountAt(path: string, mounts: readonly Mount[]): Mount | undefin
   return around[0] && descend(around[0]);
 }
 
+export function mountOfOpenFile({ fd }: { fd: number }, mounts: readonly Mount[]): Mount | undefined {
+  const id = /^mnt_id:\s*(\d+)/m.exec(readHostFile(`/proc/self/fdinfo/${fd}`) ?? '')?.[1];
+  return mounts.find((mount) => mount.id === id);
+}
+
 /** Resolves the links of a path, as far as it exists and may be entered. */
 export function resolveLinks(path: string): string {
   try {

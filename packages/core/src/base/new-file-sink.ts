@@ -8,7 +8,7 @@ import { isSyncedBehind } from './file-copy/sync-behind.ts';
  * exists before the stream does, so it cannot appear after the caller of a failed `pipeline` has cleaned up.
  */
 export async function newFileSink(path: string, options: { highWaterMark?: number } = {}): Promise<Writable> {
-  const file = await WriteBehind.create(path, { syncBehind: isSyncedBehind({ isDurable: false }) });
+  const file = await WriteBehind.create(path, { syncBehind: isSyncedBehind(path, { isDurable: false }) });
   return new Writable({
     ...options,
     writev: callbackify(async (parts: { chunk: Buffer }[]) => {

@@ -1,9 +1,9 @@
 import type { FileHandle } from 'node:fs/promises';
-import { currentPace } from './disk-pace.ts';
+import { paceFor } from './disk-pace.ts';
 
 /** Fills `target` from `position` on, at the pace of the current job. Returns fewer bytes only at the end of the file. */
 export async function readFully(file: FileHandle, target: Buffer, position: number): Promise<number> {
-  const pace = currentPace();
+  const pace = paceFor(file);
   let done = 0;
   while (done < target.length) {
     const length = Math.min(target.length - done, pace?.readBytes ?? Infinity);

@@ -1,5 +1,6 @@
 import type { FileHandle } from 'node:fs/promises';
-import { currentPace, PIECE_BYTES_MIN } from '../disk-pace.ts';
+import { currentPace, paceFor, PIECE_BYTES_MIN, type DiskPace } from '../disk-pace.ts';
+import { sharesDeviceWithEtcd } from '../etcd-disk.ts';
 
 /** Bytes written between two syncs. Larger pieces delay the writes that follow them; smaller ones cost a commit each. */
 const SYNC_BYTES = 32 * 1024 * 1024;
@@ -9,7 +10,7 @@ const OVERLAP_BYTES_MIN = 4 * PIECE_BYTES_MIN;
 /** Syncs a file in pieces while it is written, which leaves little for the final sync. It keeps its job's pace. */
 export class SyncBehind implements AsyncDisposable {
   readonly #file: FileHandle;
-  readonly #pace = currentPace();
+  readonly #pace: DiskPace | undefined;
   #syncing: Promise<unknown> | undefined;
   #syncedFrom: number;
   #failure: Error | undefined;
@@ -18,6 +19,7 @@ export class SyncBehind implements AsyncDisposable {
   constructor(file: FileHandle, from = 0) {
     this.#syncedFrom = from;
     this.#file = file;
+    this.#pace = paceFor(file);
   }
 
   /** Reports the position up to which the file is written. Only a paced job has to wait. It never rejects. */
@@ -55,6 +57,6 @@ export class SyncBehind implements AsyncDisposable {
 }
 
 /** Whether to sync a file while it is written. A paced job syncs scratch files too, or the kernel would write them in one burst. */
-export function isSyncedBehind({ isDurable }: { isDurable?: boolean | undefined }): boolean {
-  return isDurable !== false || currentPace() !== undefined;
+export function isSyncedBehind(path: string, { isDurable }: { isDurable?: boolean | undefined }): boolean {
+  return isDurable !== false || (currentPace() !== undefined && sharesDeviceWithEtcd(path) !== 'no');
 }

@@ -166,7 +166,7 @@ async function writeMerged(
 ): Promise<FinishedDelta> {
   const { store, identities, signal } = options;
   const { inputs: deltas, first, last } = job;
-  await using file = await WriteBehind.create(path, { syncBehind: isSyncedBehind({ isDurable: false }) });
+  await using file = await WriteBehind.create(path, { syncBehind: isSyncedBehind(path, { isDurable: false }) });
   const parts: Buffer[] = [];
   let inFlight: Buffer[] = [];
   const writeParts = async (): Promise<void> => {

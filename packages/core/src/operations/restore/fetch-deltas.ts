@@ -177,7 +177,7 @@ async function spoolObject(
   path: string,
   { identities, signal }: { identities: Identities | undefined; signal: AbortSignal },
 ): Promise<void> {
-  const syncBehind = entry.bytes > SHORT_LIVED_BYTES_MAX && isSyncedBehind({ isDurable: false });
+  const syncBehind = entry.bytes > SHORT_LIVED_BYTES_MAX && isSyncedBehind(path, { isDurable: false });
   await using spool = await WriteBehind.create(path, { syncBehind });
   const stored = ofSize(store.stream(entry.key, { signal, objectBytes: entry.bytes }), entry);
   const plain = entry.encryption === undefined ? stored : decryptStage(entry.key, identities)(stored);

@@ -172,7 +172,7 @@ async function* copied(
   source: FileHandle,
   { path, signal, isDurable }: FetchFullOptions,
 ): AsyncGenerator<Buffer, void, undefined> {
-  await using target = await WriteBehind.create(path, { syncBehind: isSyncedBehind({ isDurable }) });
+  await using target = await WriteBehind.create(path, { syncBehind: isSyncedBehind(path, { isDurable }) });
   for await (const chunk of readAhead(source, { signal })) {
     await target.write(chunk);
     yield chunk;
@@ -196,7 +196,7 @@ async function streamFull(check: FullCheck, options: FetchFullOptions): Promise<
     }
   }
   ScratchRoom.of(options.path)?.expect(manifest.plainBytes);
-  await using target = await WriteBehind.create(options.path, { syncBehind: isSyncedBehind(options) });
+  await using target = await WriteBehind.create(options.path, { syncBehind: isSyncedBehind(options.path, options) });
   const isEncrypted = manifest.encryption !== undefined;
   const opened = isEncrypted ? decryptStage(full.key, options.identities)(source()) : source();
   const sink = plainSink(target, check);

@@ -37,7 +37,7 @@ export interface WrittenRows {
 
 /** Syncs the file while more is written to it; undefined if it needs no syncs. */
 export async function syncBehind({ options, path, opened }: RowsJob): Promise<SyncBehind | undefined> {
-  if (!isSyncedBehind(options)) return undefined;
+  if (!isSyncedBehind(path, options)) return undefined;
   const file = opened.use(await open(path, 'r+'));
   return opened.use(new SyncBehind(file, (await file.stat()).size));
 }

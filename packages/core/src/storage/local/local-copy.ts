@@ -1,5 +1,5 @@
 import { lstat, open, type FileHandle } from 'node:fs/promises';
-import { currentPace, TRANSFER_BYTES_MIN } from '../../base/disk-pace.ts';
+import { paceFor, TRANSFER_BYTES_MIN } from '../../base/disk-pace.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { tryClone } from '../../base/file-copy/clone-file.ts';
 import { readFully } from '../../base/read-fully.ts';
@@ -72,7 +72,7 @@ export async function writeStream(
 
 /** Appends to a file that is synced at its end. A paced job syncs each piece at once, unless it is small. */
 export async function append(file: FileHandle, bytes: Uint8Array): Promise<void> {
-  const pace = currentPace();
+  const pace = paceFor(file);
   if (pace === undefined || bytes.length < TRANSFER_BYTES_MIN) return await file.appendFile(bytes);
   for (let done = 0; done < bytes.length;) {
     const piece = bytes.subarray(done, done + pace.pieceBytes);
