@@ -1,7 +1,8 @@
 import { formatBytes, type LocalizedText } from '@etcd-ops/texts';
-import { reclaimableBytes } from '../defrag/defrag-plan.ts';
+import { reclaimableBytes, type DefragLimits } from '../defrag/defrag-plan.ts';
+import { runCommand } from '../health/members/advice.ts';
 import { QUOTA_SHARE_HIGH } from '../health/members/assess-cluster.ts';
-import type { AssessedMember, Assessment } from '../health/members/assessment.ts';
+import type { AssessedMember, Assessment, WayOut } from '../health/members/assessment.ts';
 import { accessFailureOf, requireQuorum } from '../health/members/require-facts.ts';
 import { AdvisedError } from '../health/members/way-out.ts';
 import type { SpaceResult } from './recover-result.ts';
@@ -9,7 +10,14 @@ import type { SpaceResult } from './recover-result.ts';
 /** A file always has some free pages, and a member is not paused for fewer than these. */
 export const RECLAIM_BYTES_MIN = 1024 * 1024;
 
+type Gain = Pick<DefragLimits, 'reclaimBytesMin' | 'reclaimRatioMin'>;
+const ANY_GAIN: Gain = { reclaimBytesMin: RECLAIM_BYTES_MIN, reclaimRatioMin: 0 };
+/** These are also the defaults of the scheduled defragmentation. */
+const WORTH_A_PAUSE: Gain = { reclaimBytesMin: 64 * 1024 * 1024, reclaimRatioMin: 0.2 };
+
 export interface SpaceSteps {
+  /** A member that would gain less is left alone. */
+  gainMin: Gain;
   steps: SpaceResult['steps'];
   why: LocalizedText;
   diskNeeded: SpaceResult['diskNeeded'];
@@ -18,10 +26,11 @@ export interface SpaceSteps {
 /**
  * Plans `etcd-ops recover space` for a cluster at or near its quota: back up, compact, defragment, disarm NOSPACE, and `prove` that a write
  * succeeds. If all databases are already well below the quota, as after an interrupted call, only the last two steps are left.
- * Without an alarm, such a cluster keeps its history, and is only defragmented. Pure.
+ * Without an alarm, such a cluster keeps its history, and is only defragmented: for a gain that is worth a pause, or
+ * on the order `defragment`. Pure.
  * @throws EtcdOpsError NOTHING_TO_DO; DEFRAG_REFUSED unless every member is known to be healthy, because a defragmentation stops one.
  */
-export function planSpace(cluster: Assessment): SpaceSteps {
+export function planSpace(cluster: Assessment, { defragment = false } = {}): SpaceSteps {
   requireQuorum(cluster, 'DEFRAG_REFUSED', { en: 'No space can be freed', zh: '无法释放空间' });
   const { members, alarms, advice, equal } = cluster;
   const isAlarmed = alarms.some(({ kind }) => kind === 'NOSPACE');
@@ -29,7 +38,8 @@ export function planSpace(cluster: Assessment): SpaceSteps {
   const why = describeFullest(fullest, isAlarmed);
   const isBelowThreshold = shareOf(fullest) < QUOTA_SHARE_HIGH;
   const freeBytes = Math.max(...members.map((member) => (member.isLearner ? 0 : reclaimableBytes(member))));
-  const isDefragmented = !isBelowThreshold || (!isAlarmed && freeBytes >= RECLAIM_BYTES_MIN);
+  const gainMin = isBelowThreshold && !defragment ? WORTH_A_PAUSE : ANY_GAIN;
+  const isDefragmented = !isBelowThreshold || (!isAlarmed && members.some((member) => gains(member, gainMin)));
   const obstacle = advice.find(({ problem }) => !['learner', 'no-space', 'almost-full'].includes(problem));
   // A defragmentation needs all members healthy. Otherwise only an unreachable member matters, because it may run and be the full one.
   const away = members.filter(({ state }) => (isDefragmented ? state !== 'healthy' : state === 'unreachable'));
@@ -43,13 +53,7 @@ export function planSpace(cluster: Assessment): SpaceSteps {
       accessFailureOf(cluster) ?? new AdvisedError('DEFRAG_REFUSED', { message, wayOut: obstacle ?? advice[0] ?? {} })
     );
   }
-  if (!isDefragmented && !isAlarmed) {
-    const message = {
-      en: `There is room, and a defragmentation would free next to nothing: ${why.en}`,
-      zh: `空间充足，碎片整理也几乎无法释放空间：${why.zh}`,
-    };
-    throw new AdvisedError('NOTHING_TO_DO', { message, wayOut: obstacle ?? {} });
-  }
+  if (!isDefragmented && !isAlarmed) throw nothingToDo(why, freeBytes, obstacle);
   if (alarms.some(({ kind }) => kind === 'CORRUPT') || (isDefragmented && equal.value === 'no')) {
     const message = {
       en: 'No space is freed while the members may hold different data',
@@ -57,7 +61,7 @@ export function planSpace(cluster: Assessment): SpaceSteps {
     };
     throw new AdvisedError('DEFRAG_REFUSED', { message, wayOut: obstacle ?? {} });
   }
-  if (!isDefragmented) return { steps: ['disarm', 'prove'], why, diskNeeded: [] };
+  if (!isDefragmented) return { steps: ['disarm', 'prove'], why, diskNeeded: [], gainMin };
   const diskNeeded = members.map(({ word, status }) => ({ name: word, bytes: status?.dbInUseBytes ?? 0 }));
   if (isBelowThreshold) {
     const gain = formatBytes(freeBytes);
@@ -66,13 +70,36 @@ export function planSpace(cluster: Assessment): SpaceSteps {
       steps: ['defragment', 'prove'],
       why: { en, zh: `${why.zh}；碎片整理最多可为每个成员释放 ${gain}` },
       diskNeeded,
+      gainMin,
     };
   }
   return {
     steps: ['backup', 'compact', 'defragment', ...(isAlarmed ? (['disarm'] as const) : []), 'prove'],
     why,
     diskNeeded,
+    gainMin,
   };
+}
+
+function gains(member: AssessedMember, { reclaimBytesMin, reclaimRatioMin }: Gain): boolean {
+  const bytesMin = Math.max(reclaimBytesMin, reclaimRatioMin * (member.status?.dbBytes ?? 0));
+  return !member.isLearner && reclaimableBytes(member) >= bytesMin;
+}
+
+function nothingToDo(why: LocalizedText, freeBytes: number, obstacle: WayOut | undefined): AdvisedError {
+  if (freeBytes < RECLAIM_BYTES_MIN) {
+    const message = {
+      en: `There is room, and a defragmentation would free next to nothing: ${why.en}`,
+      zh: `空间充足，碎片整理也几乎无法释放空间：${why.zh}`,
+    };
+    return new AdvisedError('NOTHING_TO_DO', { message, wayOut: obstacle ?? {} });
+  }
+  const message = {
+    en: `There is room, and ${formatBytes(freeBytes)} of free pages are not worth a pause of the members: ${why.en}`,
+    zh: `空间充足，不值得为 ${formatBytes(freeBytes)} 空闲页暂停成员：${why.zh}`,
+  };
+  const command = runCommand(['recover', 'space', '--defragment'], { en: 'To free them anyway', zh: '若仍要释放' });
+  return new AdvisedError('NOTHING_TO_DO', { message, wayOut: obstacle ?? { command } });
 }
 
 /** Returns the share of its quota that a member uses. An unknown quota counts as reached, so that a NOSPACE alarm leads to all steps. */

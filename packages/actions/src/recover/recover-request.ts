@@ -12,6 +12,8 @@ const stopped = z
 export const spaceRequestSchema = z.object({
   defragTimeoutMs: z.number().min(0).default(DEFRAG_TIMEOUT_MS),
   hash: hashField,
+  defragment: z.boolean().default(false).describe('far below the quota, also for a small gain'),
+  skipDiskCheck: z.boolean().default(false).describe('also members whose disk seems too small'),
 });
 export type SpaceRequest = z.input<typeof spaceRequestSchema>;
 

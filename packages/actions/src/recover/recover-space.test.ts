@@ -77,11 +77,22 @@ test('far below the quota, free pages are given back once, and the history stays
   const tight = { dbBytes: 1.5 * MIB };
   using etcd = new ModelEtcd([tight, { dbBytes: 30 * MIB }, tight]);
   const { context } = etcd;
-  const recover = async () => applySpaceRecovery(await planSpaceRecovery({}, context), context);
+  const recover = async () => applySpaceRecovery(await planSpaceRecovery({ defragment: true }, context), context);
   etcd.member(3).state = 'lost';
   expect(await outcomeOf(recover)).toBe('DEFRAG_REFUSED');
   etcd.member(3).state = 'runs';
   expect(await recover()).toMatchObject({ steps: ['defragment', 'prove'], reclaimedBytes: 29 * MIB });
   expect(await outcomeOf(recover)).toBe('NOTHING_TO_DO');
   expect(etcd.calls).toEqual(['defragment m2', 'write']);
+});
+
+test('without an order, only a member that gains much is paused', async () => {
+  using etcd = new ModelEtcd([{ dbBytes: 64 * MIB }, { dbBytes: 65 * MIB }, { dbBytes: 3 * MIB }]);
+  const { context } = etcd;
+  await applySpaceRecovery(await planSpaceRecovery({}, context), context);
+  expect(etcd.calls).toEqual(['defragment m2', 'write']);
+  await expect(planSpaceRecovery({}, context)).rejects.toMatchObject({
+    code: 'NOTHING_TO_DO',
+    remedy: expect.stringContaining('recover space --defragment'),
+  });
 });

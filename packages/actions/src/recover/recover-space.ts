@@ -35,7 +35,7 @@ export async function planSpaceRecovery(given: SpaceRequest, context: MemberCont
   const request = spaceRequestSchema.parse(given);
   using session = new ClusterSession(context);
   const cluster = await session.assess(request.hash);
-  const planned = planSpace(cluster);
+  const planned = planSpace(cluster, request);
   const { why, steps, diskNeeded } = planned;
   return { ...planned, request, cluster, result: { isPlan: true, why: why.en, steps, diskNeeded } };
 }
@@ -111,15 +111,19 @@ async function defragmentAll(
   return { members, reclaimedBytes };
 }
 
-async function defragment({ request, cluster, steps }: SpacePlan, session: ClusterSession): Promise<DefragReport> {
+async function defragment(
+  { request, cluster, steps, gainMin }: SpacePlan,
+  session: ClusterSession,
+): Promise<DefragReport> {
   // etcd updates its size in use only with a commit (storage/backend/backend.go), and a full database has none, so that size may be outdated.
   // So all members follow a compaction, unless there is a learner, which etcd does not defragment.
   const isForAll = steps.includes('compact') && !cluster.members.some(({ isLearner }) => isLearner);
-  const reclaimBytesMin = isForAll ? 0 : RECLAIM_BYTES_MIN;
+  const reclaimBytesMin = isForAll ? 0 : gainMin.reclaimBytesMin;
   const { access, signal } = session.context;
   try {
     return await defragCluster(access, {
-      limits: { reclaimBytesMin, reclaimRatioMin: 0, lagEntriesMax: 1_000 },
+      limits: { ...gainMin, reclaimBytesMin, lagEntriesMax: 1_000 },
+      skipDiskCheck: request.skipDiskCheck,
       defragTimeoutMs: request.defragTimeoutMs,
       recoveryTimeoutMs: 60_000,
       requestTimeoutMs: 10_000,

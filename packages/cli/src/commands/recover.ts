@@ -62,7 +62,7 @@ export const recoverCommand = defineCommand({
           en: 'Frees a full database: takes a backup, compacts the history that is in the backups, defragments each member, disarms the alarm NOSPACE, and tests a write. No current key is deleted. Below 80 % of the quota, it only defragments.',
           zh: '释放已满的数据库：先备份，再压缩备份中已有的历史，逐个成员整理碎片，解除 NOSPACE 告警并测试写入。不删除任何现存的 key。低于配额的 80 % 时只做碎片整理。',
         },
-        flags: ['plan', 'yes', 'endpoints'],
+        flags: ['plan', 'yes', 'defragment', 'endpoints'],
         instead: [{ command: 'usage', en: 'to see which keys fill the database', zh: '想知道哪些 key 占满了数据库' }],
       },
       member: {

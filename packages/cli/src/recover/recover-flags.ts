@@ -92,6 +92,16 @@ export const recoverFlags = {
     en: 'member, space: compare the members by HashKV; auto does, except for space above 100 MB',
     zh: 'member、space：用 HashKV 比较各成员；auto 会比较，但 space 在数据库超过 100 MB 时跳过',
   }),
+  defragment: boolean({
+    lineOnly: true,
+    en: 'space: below 80 % of the quota, also defragment for a small gain',
+    zh: 'space：低于配额的 80 % 时，即使收益很小也整理碎片',
+  }),
+  skipDiskCheck: boolean({
+    lineOnly: true,
+    en: 'space: also defragment a member whose disk seems too small; it may crash if the disk runs out',
+    zh: 'space：即使成员的磁盘看起来不够也整理碎片；磁盘写满时该成员可能崩溃',
+  }),
   ...joinFlags,
   clientUrls: {
     ...joinFlags.clientUrls,

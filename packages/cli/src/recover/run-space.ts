@@ -26,7 +26,12 @@ const HEADINGS = [
  */
 export async function runRecoverSpace(given: RecoverOptions): Promise<void> {
   await runRecovery(given, async ({ options, cluster, context }) => {
-    const plan = await planSpaceRecovery({ defragTimeoutMs: cluster.timeouts.defragMs, hash: options.hash }, context);
+    const { hash, skipDiskCheck } = options;
+    // A person who is asked sees the gain first, but a timer does not.
+    const isAsked = !options.yes && process.stdin.isTTY && process.stderr.isTTY;
+    const defragment = options.defragment || isAsked;
+    const request = { defragTimeoutMs: cluster.timeouts.defragMs, hash, defragment, skipDiskCheck };
+    const plan = await planSpaceRecovery(request, context);
     if (options.plan) {
       if (options.output === 'json') return emitJson(plan.result);
       return emitText(

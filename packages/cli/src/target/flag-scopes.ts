@@ -45,6 +45,7 @@ const SCOPES: Readonly<Record<string, readonly Scope[]>> = {
   recover: [
     { options: ['peerUrls'], actions: ['member'] },
     { options: ['hash'], actions: ['member', 'space'] },
+    { options: ['defragment', 'skipDiskCheck'], actions: ['space'] },
     { options: ['dataDir', 'fromDataDir', 'pools'], actions: ['quorum'] },
     {
       options: ['startFiles', 'startDataDir', 'memberConfig', 'clientUrls', 'etcdImage', 'owner'],
