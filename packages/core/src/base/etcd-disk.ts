@@ -18,8 +18,8 @@ import {
 
 /** The data directories of k3s, of RKE2, and of kubeadm and the distributions' packages. */
 export const USUAL_DATA_DIRS = ['/var/lib/rancher/k3s/server/db', '/var/lib/rancher/rke2/server/db', '/var/lib/etcd'];
-/** A read of the list of locks holds up all locking for a moment, so its result is kept this long. */
-const SURVEY_MS = 10_000;
+/** A read of the list of locks blocks for some milliseconds, so its result is kept this long. */
+const SURVEY_MS = 60_000;
 
 type Answer = 'yes' | 'no' | 'unknown';
 type FileSystem = Pick<Mount, 'device' | 'type'>;
