@@ -14,10 +14,12 @@ import type { Metrics } from './metrics.ts';
 export class StoreConnections {
   readonly #meterOf: (provider: ClusterSpec['store']['provider']) => StoreMeter;
   readonly #clock: Clock;
+  readonly #signal: AbortSignal | undefined;
   readonly #stores = new Map<string, Promise<ObjectStore>>();
   readonly #successes = new WeakMap<ObjectStore, { count: number }>();
 
-  constructor({ metrics, clock }: { metrics: Metrics; clock: Clock }) {
+  constructor({ metrics, clock, signal }: { metrics: Metrics; clock: Clock; signal?: AbortSignal | undefined }) {
+    this.#signal = signal;
     this.#clock = clock;
     this.#meterOf = createStoreMeters(metrics);
   }
@@ -53,7 +55,12 @@ export class StoreConnections {
       if (outcome === 'ok') successes.count++;
       meter.operated(operation, outcome, facts);
     };
-    const store = await openStore(spec, { meter: { ...meter, operated }, onRequest, clock: this.#clock });
+    const store = await openStore(spec, {
+      meter: { ...meter, operated },
+      onRequest,
+      clock: this.#clock,
+      signal: this.#signal,
+    });
     this.#successes.set(store, successes);
     return store;
   }

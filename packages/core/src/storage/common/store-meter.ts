@@ -48,6 +48,8 @@ export interface OpenStoreOptions {
   onRequest?: (() => ((error?: unknown) => void) | undefined) | undefined;
   /** For commands that a person waits for: a store that never answered is given up after this time, counted from the first failure. */
   firstAnswerMs?: number;
+  /** A process that stops aborts it. All requests to a remote store then end with CANCELLED, also those that already wait. */
+  signal?: AbortSignal | undefined;
   clock?: Clock;
   random?: () => number;
 }

@@ -1,4 +1,6 @@
+import { addAbortListener, setMaxListeners } from 'node:events';
 import { systemClock, type Clock } from '../../base/clock.ts';
+import { EtcdOpsError } from '../../base/errors.ts';
 import { READS_AHEAD } from '../../base/prefetch.ts';
 import type { ObjectStore } from '../common/object-store.ts';
 import { Semaphore } from '../common/semaphore.ts';
@@ -52,7 +54,7 @@ export function remoteStoreOf(
     requestsInFlightMax,
     bytesPerSecondMax: spec.bytesPerSecondMax,
   });
-  const retrying = retryingBucket(limited, {
+  const retrying = retryingBucket(untilAborted(limited, options.signal), {
     clock,
     random,
     deadlineMs: spec.retryDeadlineMs ?? RETRY_DEADLINE_MS_DEFAULT,
@@ -61,12 +63,27 @@ export function remoteStoreOf(
     onRetry: (request) => meter?.retried(request),
   });
   const { prefix = '' } = spec;
-  return new RemoteStore(retrying, {
+  return new RemoteStore(untilAborted(retrying, options.signal), {
     prefix: prefix === '' || prefix.endsWith('/') ? prefix : `${prefix}/`,
     partBytes: spec.partBytes ?? PART_BYTES_MIN,
     partsInFlightMax: spec.partsInFlightMax ?? PARTS_IN_FLIGHT_MAX_DEFAULT,
     connectionsMax: requestsInFlightMax,
     isPaced: spec.bytesPerSecondMax !== undefined,
+  });
+}
+
+/** Below the retries, this ends them. Above, it spares the caller their last pause. Closing the store then ends the connections. */
+function untilAborted(inner: RemoteBucket, signal: AbortSignal | undefined): RemoteBucket {
+  if (signal === undefined) return inner;
+  setMaxListeners(0, signal);
+  // With this fact, a task is handed back to its queue instead of failing.
+  const stopping = () =>
+    new EtcdOpsError('CANCELLED', { message: 'The process stops', facts: { stopping: 'process' } });
+  return aroundEachRequest(inner, async (_, send) => {
+    if (signal.aborted) throw stopping();
+    const aborted = Promise.withResolvers<never>();
+    using _listener = addAbortListener(signal, () => aborted.reject(stopping()));
+    return await Promise.race([send(), aborted.promise]);
   });
 }
 
