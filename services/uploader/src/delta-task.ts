@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import {
   isAlarming,
   readEvents,
@@ -37,6 +38,12 @@ const STARTS_MAX = 16;
 const RACES_MAX = 20;
 /** A task older than this is late, as after an outage of the store. No other delta task of its cluster could be queued meanwhile. */
 const LATE_MS = 30_000;
+
+/** Returns a task for work that does not come from the queue. */
+export function flushTask(cluster: string, cutSequence: number, clock: Clock): DeltaTask {
+  const createdAt = new Date(clock.now()).toISOString();
+  return { version: 1, id: randomUUID(), kind: 'delta', cause: 'flush', pool: 'any', cluster, cutSequence, createdAt };
+}
 
 /** Moves the cut of a late task to the end of the stream, so that a fleet catches up in one pass through the queue. */
 export async function extendLateCut(task: DeltaTask, { bus, clock }: DeltaTaskOptions): Promise<DeltaTask> {

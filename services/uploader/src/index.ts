@@ -1,3 +1,3 @@
 export { uploaderSettings } from './settings.ts';
 export { createUploaderMetrics } from './metrics.ts';
-export { createUploaderService } from './service.ts';
+export { createUploaderService, storeEventStream } from './service.ts';

@@ -1,7 +1,7 @@
-import { randomUUID } from 'node:crypto';
 import { releaseStream, type ClusterSpec, type DeltaTask } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { retry, whenAborted, type ServiceContext } from '@etcd-ops/service-kit';
+import { flushTask } from './delta-task.ts';
 
 /** Time for the watcher to publish what it had received. */
 const WATCHER_STOP_MS = 3_000;
@@ -48,14 +48,7 @@ async function drainOnce(spec: ClusterSpec, { bus, clock }: ServiceContext, stor
   const cluster = spec.name;
   const unstored = await releaseStream(bus, cluster);
   if (unstored === undefined) return;
-  const base = {
-    version: 1,
-    id: randomUUID(),
-    cluster,
-    pool: 'any',
-    createdAt: new Date(clock.now()).toISOString(),
-  } as const;
-  await storeDelta({ ...base, kind: 'delta', cause: 'flush', cutSequence: unstored.lastSequence }, spec);
+  await storeDelta(flushTask(cluster, unstored.lastSequence, clock), spec);
   if ((await releaseStream(bus, cluster)) === undefined) return;
   throw new EtcdOpsError('BUS_FAILED', {
     message: `The event stream of ${cluster} still holds changes that are not stored`,

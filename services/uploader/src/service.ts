@@ -1,4 +1,4 @@
-import { streamFacts, type ClusterSpec } from '@etcd-ops/bus';
+import { streamFacts, type ClusterSpec, type TaskOutcome } from '@etcd-ops/bus';
 import { followMajority } from '@etcd-ops/actions/health';
 import {
   createTaskService,
@@ -13,7 +13,7 @@ import {
 import { useTemporaryPlace } from '@etcd-ops/core';
 import { awaitDefragmentation } from './await-defragmentation.ts';
 import type { DeletionReview, ReviewOptions } from './deletions/deletion-review.ts';
-import { extendLateCut, runDeltaTask, type DeltaTaskOptions } from './delta-task.ts';
+import { extendLateCut, flushTask, runDeltaTask, type DeltaTaskOptions } from './delta-task.ts';
 import { runFullTask, summaryOf } from './full-task.ts';
 import { endWithoutRoom, fullBackoffMs } from './full-pause.ts';
 import { KeptFulls } from './kept-fulls.ts';
@@ -21,7 +21,7 @@ import { measureFull } from './measure-full.ts';
 import { createUploaderMetrics, type UploaderMetrics } from './metrics.ts';
 import { recallBackups } from './recall-backups.ts';
 import { drainRemovedClusters } from './removed-clusters.ts';
-import type { UploaderSettings } from './settings.ts';
+import { uploaderSettings, type UploaderSettings } from './settings.ts';
 import { Spool } from './spool.ts';
 import type { SpooledFull } from './spooled-full.ts';
 
@@ -69,15 +69,34 @@ export function createUploaderService(context: ServiceContext, settings: Uploade
   };
 }
 
-function createDeltaService(context: ServiceContext, settings: UploaderOptions, metrics: UploaderMetrics): Service {
+/** Stores all that waits in a cluster's event stream, without the queue and without etcd. */
+export async function storeEventStream(
+  context: ServiceContext,
+  spec: ClusterSpec,
+  signal: AbortSignal,
+): Promise<TaskOutcome> {
+  const prepare = deltaOptionsOf(context, uploaderSettings.parse({}), createUploaderMetrics(context.metrics));
+  const options = await prepare(spec, signal);
+  const task = flushTask(spec.name, (await streamFacts(context.bus, spec.name)).lastSequence, context.clock);
+  const { store, packing } = options;
+  const review = await startReview({ spec, taskId: task.id, context, store, packing, signal });
+  return await runDeltaTask(task, { ...options, review });
+}
+
+function deltaOptionsOf(context: ServiceContext, settings: UploaderOptions, metrics: UploaderMetrics) {
   const { bus, openStore, logger, clock } = context;
   const { deltaObjectBytesMax } = settings;
   const presence = new RepositoryPresence(bus);
-  const prepare = async (spec: ClusterSpec, signal: AbortSignal): Promise<DeltaTaskOptions> => {
+  return async (spec: ClusterSpec, signal: AbortSignal): Promise<DeltaTaskOptions> => {
     const store = await openStore(spec.store);
     if (settings.isOnRequest !== true) await presence.require(spec, store);
     return { bus, store, packing: await packingOf(spec), deltaObjectBytesMax, logger, metrics, clock, signal };
   };
+}
+
+function createDeltaService(context: ServiceContext, settings: UploaderOptions, metrics: UploaderMetrics): Service {
+  const { bus, logger, clock } = context;
+  const prepare = deltaOptionsOf(context, settings, metrics);
   const tasks = createTaskService({
     name: 'uploader-delta',
     context,
