@@ -84,6 +84,10 @@ export async function startPrivateServer(options: PrivateServerOptions): Promise
   }
 }
 
+export function privateStorePath(stateDir: string): string {
+  return pathsBelow(resolve(stateDir)).store;
+}
+
 /**
  * Removes all data of the private server. The next daemon gets a new writer id, and resumes from the repository.
  * @throws EtcdOpsError STATE_DIR_LOCKED
@@ -91,7 +95,7 @@ export async function startPrivateServer(options: PrivateServerOptions): Promise
 export async function removePrivateStore(stateDir: string): Promise<void> {
   const lock = await lockIdleStateDir(stateDir);
   try {
-    await rm(pathsBelow(resolve(stateDir)).store, { recursive: true, force: true });
+    await rm(privateStorePath(stateDir), { recursive: true, force: true });
   } finally {
     await lock.release();
   }

@@ -29,8 +29,15 @@ import {
 } from '@etcd-ops/actions/health';
 import { readConnectionFile, type ClusterSpec, type StatusAnswer } from '@etcd-ops/bus';
 import { EtcdOpsError, isCriticallyFull } from '@etcd-ops/core';
-import { natsAccess, readDaemonRecord, readHostFilesFailures, requestOptions, stateDirectory } from '@etcd-ops/daemon';
 import { etcdAccess } from '@etcd-ops/service-kit';
+import {
+  natsAccess,
+  readDaemonRecord,
+  readHostFilesFailures,
+  readSetAsideProblems,
+  requestOptions,
+  stateDirectory,
+} from '@etcd-ops/daemon';
 import { shellLine, terminalLanguage, type Language } from '@etcd-ops/texts';
 import { DEFAULT_CLUSTER } from '../options/repository-options.ts';
 import { emitJson, emitText } from '../output/emit.ts';
@@ -261,6 +268,7 @@ async function storedCluster(reading: RepositoryReading, context: StatusContext)
     ...(reading.replicas?.problems ?? []),
     ...judgeDisk(own && context.disk, databaseBytes(members && describeEtcd(members))),
     ...(await findMemberDiskProblems(own, members, context)),
+    ...(own === undefined ? [] : await readSetAsideProblems(context.stateDir)),
     ...(await findHostProblems(own, backups, context.stateDir)),
   ];
   if (isPresent && isBackedUp(reading)) {
@@ -342,6 +350,7 @@ async function reportedCluster(
     backups,
     compared,
     found: [
+      ...(await readSetAsideProblems(context.stateDir)),
       ...(await findEditedFile(context.stateDir, name)),
       ...judgeDisk(context.disk, databaseBytes(members ? describeEtcd(members) : given.owner?.capture?.etcd)),
       ...(await findMemberDiskProblems(spec, members, context)),

@@ -1,8 +1,9 @@
 import { access } from 'node:fs/promises';
 import { join } from 'node:path';
 import { followDiskErrors, type PrivateServer } from '@etcd-ops/bus';
-import { EtcdOpsError, readDiskSpace } from '@etcd-ops/core';
+import { EtcdOpsError } from '@etcd-ops/core';
 import type { Clock, Service } from '@etcd-ops/service-kit';
+import { hasRoomForNats } from './private-store.ts';
 
 const POLL_PERIOD_MS = 5_000;
 /**
@@ -10,8 +11,6 @@ const POLL_PERIOD_MS = 5_000;
  * nats-server 2.9 answers now and then, so the failures need not be consecutive.
  */
 const PROBES = { kept: 8, failedMax: 3 };
-/** With less free space, a restart would not help. */
-const ROOM_BYTES_MIN = 16 * 1024 * 1024;
 
 /**
  * Ends the services when the private NATS server or its data directory is gone, or when it takes no writes although its disk has
@@ -102,10 +101,8 @@ class WriteCheck {
     const failed = this.#probes.filter((wasTaken) => !wasTaken).length;
     this.isFailing = (await this.#hasDiskErrors()) || (!isTaken && failed >= PROBES.failedMax);
     const hadRoom = this.#hadRoom;
-    this.#hadRoom = await readDiskSpace(this.#stateDir).then(
-      ({ freeBytes }) => freeBytes >= ROOM_BYTES_MIN,
-      () => true,
-    );
+    // Without room, a restart would not help.
+    this.#hadRoom = await hasRoomForNats(this.#stateDir);
     return this.isFailing && hadRoom && this.#hadRoom;
   }
 }

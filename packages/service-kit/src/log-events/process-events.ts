@@ -162,6 +162,32 @@ export const PROCESS_EVENTS = {
     'Another daemon backs up this cluster, too; this one stops and stands by',
     'They started together, or this one lost its store; the one that has written longest continues.',
   ],
+  'uploads-held': [
+    'warn',
+    'This host wrote last; it captures, and holds its uploads',
+    'It has started while the store fails. `taking-over` follows when the store shows that no other daemon has written.',
+  ],
+  'backlog-stored': [
+    'info',
+    'Stored the changes that waited here',
+    'A daemon that cannot take over does that without etcd.',
+  ],
+  'backlog-failed': ['warn', 'Could not store the changes that wait here', 'The daemon keeps trying.'],
+  'backlog-contradicts': [
+    'warn',
+    'Dropped waiting changes that contradict the backups',
+    'Another host has stored other changes at their revisions, so one of the two etcds is a clone or was restored.',
+  ],
+  yielding: [
+    'warn',
+    'This host cannot capture; it yields to a standby that can',
+    '`lacks` is `disk` or `etcd`, and `host` names that standby.',
+  ],
+  'nats-set-aside': [
+    'error',
+    'The store of the private NATS server was unusable, and is set aside',
+    'It lies in `path`. The daemon catches up from the backups and from etcd.',
+  ],
   'daemon-restarted': [
     'warn',
     'The daemon lost its NATS server and is restarting',

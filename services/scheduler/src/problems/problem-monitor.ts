@@ -118,7 +118,9 @@ export class ProblemMonitor {
       invariant.reset();
       const { invariants, findings } = this.#latest;
       // The reading of a standby may be minutes old, so it is no evidence beside a newer finding.
-      const isQuiet = findings.every(({ problem }) => ['disk-low', 'etcd-disk-low'].includes(problem.id));
+      const isQuiet = findings.every(({ problem }) =>
+        ['disk-low', 'etcd-disk-low', 'nats-set-aside'].includes(problem.id),
+      );
       for (const [cluster, all] of invariants ?? (isQuiet ? ofStandby : undefined) ?? []) {
         for (const id of INVARIANT_IDS) {
           if (all[id] !== 'unknown') invariant.set({ cluster, id }, Number(all[id] === 'yes'));

@@ -11,6 +11,22 @@ interface DiskFacts {
 
 /** The problems of the disks that hold a daemon's state directory or etcd's data. Only their own host can see them. */
 export const DISK_PROBLEMS = {
+  'nats-set-aside': problemKind<Omit<DiskFacts, 'freeBytes'>>({
+    severity: 'warning',
+    page: 'faults.md#a-damaged-state-directory',
+    describe: ({ host, path }) => ({
+      message: {
+        en: `The private NATS store on ${host} was unusable, and is set aside in ${path}.`,
+        zh: `主机 ${host} 的私有 NATS 数据无法使用，已移至 ${path}。`,
+      },
+      advice: {
+        en: 'The daemon catches up from etcd by itself. Remove that folder if the backups have no new gap:',
+        zh: '守护进程会自动从 etcd 追赶。若备份没有新的缺口，请删除该目录：',
+      },
+      command: ['check'],
+    }),
+  }),
+
   'disk-full': problemKind<DiskFacts>({
     severity: 'critical',
     page: PAGE,

@@ -1,0 +1,122 @@
+/**
+ * Opens the private NATS of a state directory. A store that stays unusable is set aside and never deleted, because it may hold the only
+ * copy of some changes. The daemon then begins with an empty one, and catches up from the backups and from etcd.
+ */
+import { existsSync } from 'node:fs';
+import { readdir, rename, rm } from 'node:fs/promises';
+import { hostname } from 'node:os';
+import { basename, dirname, join } from 'node:path';
+import type { HealthProblem } from '@etcd-ops/actions/health';
+import {
+  connectBus,
+  ensureTopology,
+  lockIdleStateDir,
+  privateStorePath,
+  requireSoundStreams,
+  startPrivateServer,
+  type Bus,
+  type PrivateServer,
+} from '@etcd-ops/bus';
+import { isEtcdOpsError, readDiskSpace, retry, writeFileAtomic } from '@etcd-ops/core';
+import type { Logger } from '@etcd-ops/service-kit';
+
+export interface PrivateBus extends AsyncDisposable {
+  server: PrivateServer;
+  bus: Bus;
+}
+
+interface Options {
+  stateDir: string;
+  once: boolean;
+  logger: Logger;
+  /** The failure with which this store has ended one daemon after the other. */
+  keepsFailing?: unknown;
+}
+
+/** nats-server frees the files of a stream in blocks of up to 8 MB, and a drained stream keeps its last one. */
+const ROOM_BYTES_MIN = 16 * 1024 * 1024;
+const PROBE_BYTES = 1024 * 1024;
+const STARTS = { attemptsMax: 3, delayMs: 200 };
+const SET_ASIDE = '.set-aside-';
+const REPORT_MS = 86_400_000;
+
+/** A disk that cannot be measured is given the benefit of the doubt. */
+export async function hasRoomForNats(stateDir: string): Promise<boolean> {
+  return ((await readDiskSpace(stateDir).catch(() => undefined))?.freeBytes ?? Infinity) >= ROOM_BYTES_MIN;
+}
+
+/** @throws EtcdOpsError BINARY_MISSING, STATE_DIR_LOCKED, DISK_FAILED, BUS_... */
+export async function openPrivateBus(options: Options, open = startAndConnect): Promise<PrivateBus> {
+  const { stateDir, logger } = options;
+  const store = privateStorePath(stateDir);
+  if (!existsSync(store)) return await open(options);
+  let error = options.keepsFailing;
+  if (error === undefined || !(await isDiskSound(stateDir))) {
+    try {
+      return await retry(() => open(options), { ...STARTS, shouldRetry: isOfNats });
+    } catch (thrown) {
+      if (!isOfNats(thrown) || !(await isDiskSound(stateDir))) throw thrown;
+      error = thrown;
+    }
+  }
+  const path = `${store}${SET_ASIDE}${Date.now()}`;
+  await move(stateDir, store, path);
+  try {
+    const opened = await open(options);
+    logger.error({ path, error }, 'The store of the private NATS server was unusable, and is set aside');
+    return opened;
+  } catch {
+    // An empty store fails, too, so the cause lies elsewhere.
+    await move(stateDir, path, store);
+    throw error;
+  }
+}
+
+/** Returns a problem for a day after a store was set aside, or until somebody has removed it. */
+export async function readSetAsideProblems(stateDir: string, nowMs = Date.now()): Promise<HealthProblem[]> {
+  const store = privateStorePath(stateDir);
+  const prefix = basename(store) + SET_ASIDE;
+  return (await readdir(dirname(store)).catch(() => []))
+    .filter((name) => name.startsWith(prefix) && nowMs - Number(name.slice(prefix.length)) < REPORT_MS)
+    .toSorted()
+    .slice(-1)
+    .map((name) => ({ id: 'nats-set-aside', facts: { host: hostname(), path: join(dirname(store), name) } }));
+}
+
+async function startAndConnect({ stateDir, once }: Options): Promise<PrivateBus> {
+  await using starting = new AsyncDisposableStack();
+  const server = starting.use(await startPrivateServer({ stateDir, once }));
+  const bus = await connectBus({ url: server.url, token: server.token, name: 'etcd-ops' });
+  starting.defer(() => bus.close());
+  await ensureTopology(bus);
+  await requireSoundStreams(bus);
+  const resources = starting.move();
+  return { server, bus, [Symbol.asyncDispose]: () => resources.disposeAsync() };
+}
+
+function isOfNats(error: unknown): boolean {
+  return isEtcdOpsError(error) && error.code.startsWith('BUS_');
+}
+
+/** A store that fails on a full or read-only disk works again afterwards. Only a write shows a quota. */
+async function isDiskSound(stateDir: string): Promise<boolean> {
+  if (!(await hasRoomForNats(stateDir))) return false;
+  const path = join(stateDir, 'disk-probe');
+  try {
+    await writeFileAtomic(path, Buffer.alloc(PROBE_BYTES, 1));
+    await rm(path);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+async function move(stateDir: string, from: string, to: string): Promise<void> {
+  const lock = await lockIdleStateDir(stateDir);
+  try {
+    await rm(to, { recursive: true, force: true });
+    await rename(from, to);
+  } finally {
+    await lock.release();
+  }
+}
