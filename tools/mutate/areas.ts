@@ -55,7 +55,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
         'packages/daemon/src/fence',
         'writer-fence fence-review fenced-store divergence-check possible-original fence-files stored-end',
       ),
-      ...inFolder('packages/daemon/src/run', 'takeover-check writer-poll stand-by'),
+      ...inFolder('packages/daemon/src/run', 'takeover-check writer-poll'),
       ...inFolder('packages/core/src', 'operations/retention/disputes repository/writers/repository-claim'),
       ...inFolder('packages/cli/src/init', 'refuse-rehearsal claim-offsite plan-move'),
     ],
@@ -65,6 +65,16 @@ export const AREAS: Readonly<Record<string, Area>> = {
       'packages/core/src/repository/writers/*.test.ts',
       'packages/cli/src/init/{refuse-rehearsal,claim-offsite,plan-move.quick}.test.ts',
     ],
+  },
+  roles: {
+    files: [
+      ...inFolder(
+        'packages/daemon/src/roles',
+        'daemon-roles last-writer handover rival-watch judge-backlog drain-backlog',
+      ),
+      ...inFolder('packages/daemon/src/run', 'private-store lasting-daemon'),
+    ],
+    tests: ['packages/daemon/src/roles/*.test.ts', 'packages/daemon/src/run/{private-store,lasting-daemon}.test.ts'],
   },
   flushing: {
     files: [

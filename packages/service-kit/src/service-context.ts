@@ -27,6 +27,8 @@ export interface ServiceContext extends AsyncDisposable {
   readonly breakers: StoreBreakers;
   /** Throws if the event stream may not grow by `bytes`. It is set where NATS keeps its files on this host's disk. */
   readonly requireStreamRoom?: (cluster: string, bytes: number) => Promise<void>;
+  /** Returns why this daemon may not write to its store yet. It captures meanwhile, and its tasks wait. */
+  readonly uploadHold?: (() => EtcdOpsError | undefined) | undefined;
   /** The Secrets of Kubernetes that specs refer to. `etcd` and `openStore` read theirs by themselves. */
   readonly secrets: SecretFiles;
   /** Data that must survive the process. */
@@ -47,6 +49,8 @@ export interface ServiceContextOptions {
   secretsDir?: string | undefined;
   secretsRefreshMs?: number;
   clock?: Clock;
+  /** Ends all requests to the stores, so that a silent one cannot hold up a stop. */
+  storeSignal?: AbortSignal;
   /** If false, the context reads no cluster specs. The default is true. */
   readsClusters?: boolean;
 }
@@ -84,7 +88,7 @@ export async function createServiceContext(options: ServiceContextOptions): Prom
   });
   const refreshing = secrets.run(() => clusters.all(), stop.signal);
   const etcd = new EtcdConnections({ logger, locate: (path) => secrets.resolve(path) });
-  const stores = new StoreConnections({ metrics, clock });
+  const stores = new StoreConnections({ metrics, clock, signal: options.storeSignal });
   const breakers = new StoreBreakers({
     openStore: async (spec) => await stores.open(await withLocalCredentials(spec, secrets)),
     logger,

@@ -4,7 +4,7 @@ import type { ServiceContext } from './service-context.ts';
 import { isOutage, type StoreBreaker } from './store-breaker.ts';
 import { bucketName } from './store-breakers.ts';
 
-type Context = Pick<ServiceContext, 'clusters' | 'breakers' | 'clock'>;
+type Context = Pick<ServiceContext, 'clusters' | 'breakers' | 'clock' | 'uploadHold'>;
 
 const RECOUNT_MS = 1_000;
 
@@ -26,6 +26,10 @@ export class TaskStores {
   }
 
   outageOf(task: Task): Obstacle | undefined {
+    // A defragmentation waits, too, because another daemon may be the active one. A restore only reads.
+    const isHeld = task.kind === 'defrag' || (task.kind !== 'restore' && this.#storesOf(task).length > 0);
+    const hold = isHeld ? this.#context.uploadHold?.() : undefined;
+    if (hold !== undefined) return { reason: 'store', message: `${hold.message}.`, failure: failureOf(hold) };
     for (const spec of this.#storesOf(task)) {
       const outage = this.#context.breakers.of(spec, task.cluster).outage();
       if (outage === undefined) continue;

@@ -9,6 +9,7 @@ import { clusterFromOptions } from './cluster-from-options.ts';
 import { readConfigDigests } from './config-digests.ts';
 import { daemonReach } from './daemon-reach.ts';
 import { emitFull } from './emit-full.ts';
+import { limitStop } from './limit-stop.ts';
 import { notificationsFromOptions } from './notifications-from-options.ts';
 import { terminalLanguage } from '@etcd-ops/texts';
 import {
@@ -109,8 +110,10 @@ export async function runSnapshot(options: SnapshotOptions, withCompanion = ALON
     nats,
     reach: daemonReach(cluster, identities !== undefined),
   });
-  const start = (): Promise<Daemon> =>
+  limitStop(logger);
+  const start = (ofRole = {}): Promise<Daemon> =>
     monitor.startDaemon({
+      ...ofRole,
       stateDir,
       clusters: [cluster],
       restoreRoots: options.restoreRoot ?? [],
@@ -143,6 +146,7 @@ export async function runSnapshot(options: SnapshotOptions, withCompanion = ALON
     stateDir,
     http,
     logger,
+    hasExternalNats: nats !== undefined,
     addMetrics: addToStandby,
     start,
     run,

@@ -1,5 +1,6 @@
 import { readRecipients } from '@etcd-ops/core';
 import { createLogger, processEnvironment } from '@etcd-ops/service-kit';
+import { limitStop } from '../daemon/limit-stop.ts';
 import { identitiesAtStart } from '../daemon/identities-at-start.ts';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
 import { terminalLanguage } from '@etcd-ops/texts';
@@ -55,6 +56,7 @@ export async function runUp(options: UpOptions, beside = ALONE): Promise<void> {
   registerDaemon({ stateDir, clusters: fleet.clusters, nats, identityFiles }, processEnvironment());
   // Beside this daemon, a command needs only the name of its cluster.
   await using monitor = new DaemonMonitor({ stateDir, notifications: settings.notifications, logger, nats, reach: {} });
+  limitStop(logger);
   const daemon = await monitor.startDaemon({
     stateDir,
     clusters: fleet.clusters,

@@ -1,4 +1,4 @@
-import { eventsStream, isStreamMissing, positionKey, positions, type Bus, type ClusterSpec } from '@etcd-ops/bus';
+import { positionKey, positions, removeEventStream, type Bus, type ClusterSpec } from '@etcd-ops/bus';
 import { decodeClusterName, openStore, storePlace, type ObjectStore } from '@etcd-ops/core';
 import { ownProcess, type ServiceContext } from '@etcd-ops/service-kit';
 import { FenceFiles } from './fence-files.ts';
@@ -29,6 +29,7 @@ export function withFences(context: ServiceContext, options: FenceOptions): Serv
         store,
         cluster,
         clock,
+        hold: context.uploadHold,
         process: ownProcess(),
         files: new FenceFiles(stateDir, spec),
         compare: () => compareStoredEnd(store, clusters.get(cluster) ?? spec, options),
@@ -72,10 +73,13 @@ export async function dropOutdatedEvents(bus: Bus, stateDir: string, clusters: r
   for (const spec of clusters) {
     const files = new FenceFiles(stateDir, spec);
     if ((await files.readState())?.isOutdated !== true) continue;
-    await (await bus.jsm()).streams.delete(eventsStream(spec.name)).catch((error: unknown) => {
-      if (!isStreamMissing(error)) throw error;
-    });
-    await positions(bus).delete(positionKey(spec.name));
+    await dropEvents(bus, spec.name);
     await files.updateState({ isOutdated: false });
   }
+}
+
+/** Removes the events and the position of a cluster, so that its capture resumes from the repository. */
+export async function dropEvents(bus: Bus, cluster: string): Promise<void> {
+  await removeEventStream(bus, cluster);
+  await positions(bus).delete(positionKey(cluster));
 }

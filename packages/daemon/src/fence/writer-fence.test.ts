@@ -1,7 +1,7 @@
 import { cp, mkdir, rm, utimes } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { Readable } from 'node:stream';
-import { encodeWriter, LocalStore, type WriterRecord } from '@etcd-ops/core';
+import { encodeWriter, EtcdOpsError, LocalStore, type WriterRecord } from '@etcd-ops/core';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, onTestFinished, test } from 'vitest';
 import { FenceFiles } from './fence-files.ts';
@@ -25,7 +25,13 @@ async function createSite() {
   let boots = 0;
   const boot = (
     disk: string,
-    { duringWait = async () => {}, place = `boot ${++boots}`, isOnce = false, rows = 'same' } = {},
+    {
+      duringWait = async () => {},
+      place = `boot ${++boots}`,
+      isOnce = false,
+      rows = 'same',
+      hold = (): EtcdOpsError | undefined => undefined,
+    } = {},
   ) => {
     const seen = { waitedMs: 0, isOutdated: false };
     const sleep = async (ms: number): Promise<void> => {
@@ -49,6 +55,7 @@ async function createSite() {
       files,
       process: { place, pid: 1, start: '1' },
       clock,
+      hold,
       compare: async () => end,
       onWaiting: () => undefined,
       onFenced: () => undefined,
@@ -132,6 +139,13 @@ test.for([
     expect(copy.seen.waitedMs).toBe(waitedMs);
   },
 );
+
+test('a daemon writes nothing until the election has admitted it', async () => {
+  const holds = [new EtcdOpsError('STORE_BUSY', { message: 'It waits' })];
+  const host = (await createSite()).boot('original', { hold: () => holds.pop() });
+  await expect(host.write()).rejects.toThrow('It waits');
+  expect(await host.write()).toBe('created');
+});
 
 test('a single backup on the directory of a running daemon does not fence it', async () => {
   const { boot } = await createSite();

@@ -46,6 +46,8 @@ export interface WriterFenceOptions {
   onFenced: (refusal: EtcdOpsError) => void;
   /** Restarts the daemon. A single backup needs none, because it compares its events with the repository before it stores any. */
   onOutdated?: (() => void) | undefined;
+  /** Returns why the election has not admitted this daemon yet. */
+  hold?: (() => EtcdOpsError | undefined) | undefined;
   /** Ends the wait for another process. */
   signal: AbortSignal;
 }
@@ -122,7 +124,7 @@ export class WriterFence {
   }
 
   async #check(): Promise<void> {
-    const refusal = this.#outdated ?? (await this.#options.files.readRefusal());
+    const refusal = this.#outdated ?? this.#options.hold?.() ?? (await this.#options.files.readRefusal());
     if (refusal !== undefined) throw refusal;
     const record = await this.#readForeign();
     if (record !== undefined && signOf(record) !== this.#accepted) await this.#takeOverFrom(record);

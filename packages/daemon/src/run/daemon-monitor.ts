@@ -36,6 +36,8 @@ export interface DaemonMonitorOptions extends Pick<DaemonOptions, 'stateDir' | '
 
 /** Timeout for the final alert that a failed daemon sends before it exits. */
 const LAST_MESSAGE_MS = 20_000;
+/** At the end, the shared log of alerts gets this long. */
+const STORE_WAIT_MS = 3_000;
 /** NATS may hang on a full disk, so an observation waits only this long for it there. */
 const FULL_DISK_WAIT_MS = 3_000;
 /** The members of clusters without deltas are asked this often, and less often where that would exceed two clusters a second. */
@@ -54,6 +56,7 @@ export class DaemonMonitor implements AsyncDisposable {
   readonly #monitor: ProblemMonitor;
   readonly #standby: StandbyObserver | undefined;
   readonly #stop = new AbortController();
+  readonly #leavingStore = new AbortController();
   readonly #running: Promise<void> | undefined;
   readonly #chores: Promise<unknown>;
   readonly #asked = new Map<string, { dueMs: number; members?: Assessment | undefined }>();
@@ -127,6 +130,7 @@ export class DaemonMonitor implements AsyncDisposable {
       throw error;
     });
     this.#daemon = daemon;
+    this.#failure = undefined;
     void daemon.ended
       .catch((error: unknown) => void (this.#failure = error))
       .finally(() => {
@@ -138,6 +142,7 @@ export class DaemonMonitor implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#stop.abort();
+    using _timer = setTimeout(() => this.#leavingStore.abort(), STORE_WAIT_MS);
     await this.#running;
     await this.#chores;
     if (this.#failure !== undefined && this.#running !== undefined) {
@@ -145,14 +150,17 @@ export class DaemonMonitor implements AsyncDisposable {
       const signal = AbortSignal.timeout(LAST_MESSAGE_MS);
       await this.#monitor.sendLast(await this.#disk.addTo(noDaemonObservation(this.#failure), signal), signal);
     }
+    this.#leavingStore.abort();
     await this.#store?.then((store) => store.close?.()).catch(() => undefined);
   }
 
   #openStore(): Promise<ObjectStore> {
-    return (this.#store ??= openStore(this.#options.cluster!.store).catch((error: unknown) => {
-      this.#store = undefined;
-      throw error;
-    }));
+    return (this.#store ??= openStore(this.#options.cluster!.store, { signal: this.#leavingStore.signal }).catch(
+      (error: unknown) => {
+        this.#store = undefined;
+        throw error;
+      },
+    ));
   }
 
   async #observe(confirm?: true): Promise<Observation> {

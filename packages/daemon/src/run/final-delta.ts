@@ -10,6 +10,8 @@ interface FinalDeltaOptions {
   logger: Logger;
   /** The state directory, if it has the event streams. */
   stateDir?: string | undefined;
+  /** It is aborted when the daemon no longer waits for its stores. */
+  signal?: AbortSignal;
 }
 
 /**
@@ -35,10 +37,15 @@ function markOf(cluster: string, { stateDir }: FinalDeltaOptions): UnflushedMark
 }
 
 async function flushOne(cluster: string, options: FinalDeltaOptions): Promise<void> {
-  const { bus, logger } = options;
+  const { bus, logger, signal } = options;
   const mark = markOf(cluster, options);
   await mark?.set();
-  const unstored = await flushEvents(bus, cluster, { timeoutMs: FLUSH_TIMEOUT_MS, isStopping: true });
+  const unstored = await flushEvents(bus, cluster, { timeoutMs: FLUSH_TIMEOUT_MS, isStopping: true, signal }).catch(
+    (error: unknown) => {
+      if (signal?.aborted !== true) throw error;
+      return { reason: 'the store did not take it in time' };
+    },
+  );
   if (unstored === undefined) {
     await mark?.clear();
     return logger.info({ cluster }, 'The last delta is stored');

@@ -1,4 +1,5 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
+import { EtcdOpsError } from '@etcd-ops/core';
 import { createLogger } from '@etcd-ops/service-kit';
 import { eventually } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
@@ -73,4 +74,15 @@ test('any other failure ends the daemon', async () => {
   fail(new Error('a bug'), false);
   await expect(daemon.ended).rejects.toThrow('a bug');
   expect(started).toHaveLength(1);
+});
+
+test('a store is given up once, when its server has failed four times in a row', async () => {
+  const { started, start, fail } = scene();
+  await using _daemon = await startLastingDaemon(options, start);
+  for (const code of ['BUS_FAILED', 'DISK_FAILED', ...Array<'BUS_FAILED'>(5).fill('BUS_FAILED')] as const) {
+    const starts = started.length;
+    fail(new EtcdOpsError(code, { message: 'It takes no writes' }), true);
+    await eventually(() => started.length > starts);
+  }
+  expect(started.flatMap(({ keepsFailing }, index) => (keepsFailing === undefined ? [] : index))).toEqual([6]);
 });

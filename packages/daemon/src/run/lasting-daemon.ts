@@ -1,4 +1,4 @@
-import { isEtcdOpsError } from '@etcd-ops/core';
+import { isEtcdOpsError, monotonicMs } from '@etcd-ops/core';
 import { isRetriable, retry } from '@etcd-ops/service-kit';
 import { startDaemon, type Daemon, type DaemonOptions } from './start-daemon.ts';
 
@@ -6,6 +6,8 @@ import { startDaemon, type Daemon, type DaemonOptions } from './start-daemon.ts'
  * Retry policy for a restart, because a full disk that killed NATS may still be full. After the deadline the process exits with the error.
  */
 const RESTARTS = { delayMs: 1_000, delayMsMax: 5_000, deadlineMs: 600_000 };
+/** A store is unusable if its server fails this often in a row, each time this soon after its start. */
+const UNUSABLE = { failures: 4, withinMs: 90_000 };
 
 type Start = (options: DaemonOptions) => Promise<Daemon>;
 
@@ -20,7 +22,10 @@ export async function startLastingDaemon(options: DaemonOptions, start: Start = 
   let daemon = await start(options);
   const http = { ...options.http, port: daemon.httpPort };
   const run = async (): Promise<void> => {
+    let failures = 0;
     for (;;) {
+      const startedMs = monotonicMs();
+      let keepsFailing: unknown;
       try {
         await daemon.ended;
         if (daemon.isOutdated !== true || isStopping) return;
@@ -32,11 +37,17 @@ export async function startLastingDaemon(options: DaemonOptions, start: Start = 
         if (!daemon.hasLostServer) throw error;
         // The loss was detected during shutdown: no restart.
         if (isStopping) return;
+        failures =
+          isEtcdOpsError(error, 'BUS_FAILED') && monotonicMs() - startedMs < UNUSABLE.withinMs ? failures + 1 : 0;
+        // If the empty store goes on failing, the cause lies elsewhere.
+        if (failures === UNUSABLE.failures) keepsFailing = error;
         options.logger.warn({ error }, 'The daemon lost its NATS server and is restarting');
       }
       await daemon.stop();
       if (isStopping) return;
-      daemon = await retry(async () => (isStopping ? daemon : await start({ ...current, http })), {
+      const restart = async (_: unknown, attempt: number): Promise<Daemon> =>
+        isStopping ? daemon : await start({ ...current, http, ...(attempt === 1 && { keepsFailing }) });
+      daemon = await retry(restart, {
         ...RESTARTS,
         shouldRetry: (error) => isRetriable(error) || isEtcdOpsError(error, 'DISK_FAILED'),
         onRetry: ({ error }) => options.logger.warn({ error }, 'The daemon lost its NATS server and is restarting'),
@@ -59,6 +70,9 @@ export async function startLastingDaemon(options: DaemonOptions, start: Start = 
     },
     get natsUrl() {
       return daemon.natsUrl;
+    },
+    get isWatching() {
+      return daemon.isWatching;
     },
     get hasLostServer() {
       return daemon.hasLostServer;

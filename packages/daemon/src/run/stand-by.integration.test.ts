@@ -1,5 +1,6 @@
-import { clusterSpecSchema } from '@etcd-ops/bus';
-import { openStore, systemClock } from '@etcd-ops/core';
+import { clusterSpecSchema, flushEvents, lastEvent } from '@etcd-ops/bus';
+import { collect, openStore, repositoryHead, systemClock } from '@etcd-ops/core';
+import { faultyStore } from '@etcd-ops/core/testing';
 import { createLogger } from '@etcd-ops/service-kit';
 import { QUIET_SCHEDULE, eventually, freePorts, missingServers, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test, vi } from 'vitest';
@@ -135,4 +136,70 @@ test.for([
     },
   });
   expect(skipped > 0).toBe(isActive);
+});
+
+test('the last writer captures without the store, and stores what waits without etcd', async (context) => {
+  const reason = missingServers();
+  if (reason !== undefined) return context.skip(reason);
+  await using scratch = tempDir();
+  await using etcd = await startEtcd();
+  const cluster = clusterSpecSchema.parse({
+    version: 1,
+    name: 'prod',
+    endpoints: [etcd.endpoint],
+    store: { provider: 'Local', bucket: scratch.file('store') },
+    snapshots: { schedule: QUIET_SCHEDULE, deltaPeriodMs: 1_000 },
+    proof: { schedule: QUIET_SCHEDULE },
+  });
+  const store = await openStore(cluster.store);
+  // Only the election finds the store away, so an upload that slips past the hold would arrive.
+  const ofElection = faultyStore(store);
+  const common = {
+    stateDir: scratch.file('state'),
+    http: { host: '127.0.0.1', port: 0 },
+    logger: createLogger({ level: 'silent', name: 'test' }),
+  };
+  const stop = new AbortController();
+  const serve = (work: (daemon: Daemon) => Promise<unknown>): Promise<void> =>
+    runWhenElected({
+      ...common,
+      cluster,
+      writers: new WriterPoll('prod', async () => ofElection, systemClock),
+      fenceFiles: new FenceFiles(common.stateDir, cluster),
+      cancelOnSignal: () => ({ signal: AbortSignal.any([stop.signal, context.signal]), [Symbol.dispose]: () => {} }),
+      pollPeriodMs: POLL_PERIOD_MS,
+      start: (ofRole) => startDaemon({ ...common, ...ofRole, clusters: [cluster], restoreRoots: [] }),
+      run: async (daemon) => {
+        await work(daemon).finally(() => daemon.stop());
+        return true;
+      },
+    });
+  const untilStored = (revision: number) =>
+    eventually(async () => (await repositoryHead(store, 'prod'))?.revision === revision, WAIT);
+  const capture = async ({ bus }: Daemon, revision: number): Promise<void> => {
+    await etcd.etcdctl('put', 'key', String(revision));
+    await eventually(async () => (await lastEvent(bus, 'prod'))?.last === revision, WAIT);
+  };
+  const takeStoreAway = () => ofElection.faults.push({ call: 'list', nth: 0, kind: 'before' });
+  await serve(() => untilStored(1));
+
+  takeStoreAway();
+  await serve(async (daemon) => {
+    await capture(daemon, 2);
+    ofElection.faults.length = 0;
+    await untilStored(2);
+  });
+
+  takeStoreAway();
+  const before = await collect(store.list(''));
+  await serve(async (daemon) => {
+    await capture(daemon, 3);
+    expect(await flushEvents(daemon.bus, 'prod', { timeoutMs: 200 })).toBeDefined();
+  });
+  expect(await collect(store.list(''))).toEqual(before);
+
+  await etcd.members[0]!.stop();
+  ofElection.faults.length = 0;
+  const standing = serve(() => Promise.reject(new Error('It took over without etcd')));
+  await Promise.all([standing, untilStored(3).finally(() => stop.abort())]);
 });

@@ -1,23 +1,18 @@
-import { readFile, rm, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
-import { fleetId, removePrivateStore, type ClusterSpec } from '@etcd-ops/bus';
-import { describeError, makeDirectories, systemClock } from '@etcd-ops/core';
-import { createMetrics, startHealthServer, type Logger, type ServiceHealth } from '@etcd-ops/service-kit';
-import type { FenceFiles } from '../fence/fence-files.ts';
-import { noteFastClock } from './fast-clock.ts';
+import { addAbortListener } from 'node:events';
+import { fleetId } from '@etcd-ops/bus';
+import { endWriter, isEtcdOpsError, probeWriting, repeatEvery, responseTimeout, systemClock } from '@etcd-ops/core';
+import { createMetrics, startHealthServer } from '@etcd-ops/service-kit';
+import { Candidate, type CandidateOptions } from '../roles/candidate.ts';
+import { nextRole, type Role, type Situation } from '../roles/daemon-roles.ts';
+import { Handover } from '../roles/handover.ts';
+import { RivalWatch } from '../roles/rival-watch.ts';
+import { recallWriterId, saveWriterId } from '../roles/writer-id.ts';
 import type { Daemon, DaemonOptions } from './start-daemon.ts';
-import { TakeoverCheck } from './takeover-check.ts';
-import type { WriterPoll } from './writer-poll.ts';
 
-export interface StandbyOptions {
-  cluster: ClusterSpec;
-  stateDir: string;
-  writers: WriterPoll;
-  fenceFiles: FenceFiles;
+export interface StandbyOptions extends Omit<CandidateOptions, 'own' | 'clock' | 'signal'> {
   http: { host: string; port: number };
-  logger: Logger;
   addMetrics?: DaemonOptions['addMetrics'];
-  start: () => Promise<Daemon>;
+  start: (options: Pick<DaemonOptions, 'uploadHold'>) => Promise<Daemon>;
   /** Runs a started daemon until it ends or is stopped. Returns whether a signal arrived. */
   run: (daemon: Daemon) => Promise<boolean>;
   /** Called for each wait, which its signal ends. */
@@ -26,133 +21,149 @@ export interface StandbyOptions {
   pollPeriodMs?: number;
 }
 
+/** One wait as a standby, and the run of the daemon that follows it. Its signal ends both. */
+type Term = StandbyOptions & Pick<CandidateOptions, 'clock' | 'signal'> & { pollPeriodMs: number };
+
 const POLL_PERIOD_MS = 10_000;
-/**
- * After this many polls as the active daemon, the writers are listed only in every sixth poll, because conflicts mostly arise when daemons
- * start together.
- */
-const POLLS_PER_LISTING = 6;
-/** The file with the writer id of the daemon that ran here last. Its record is still valid after a crash, but is no reason to wait. */
-const OWN_WRITER = 'writer-id';
+/** A daemon that holds its uploads polls this many times as often, so that it resumes before a standby takes over. */
+const HOLDING_POLLS = 5;
+const STORE_TIMEOUT_MS = 30_000;
 
 /**
- * Leader election among the daemons of one cluster. The active daemon renews a writer record in the repository, like a lease. This daemon
- * stands by while another's record is live, and starts otherwise. If several start together, the one that has written longest stays and the
- * others return to standby. So does a fenced daemon, which may be a clone.
+ * Leader election among the daemons of one cluster: it polls the situation, and plays the roles of daemon-roles.ts.
  * Settles when a signal arrives, or when the daemon ends by itself.
  */
 export async function runWhenElected(options: StandbyOptions): Promise<void> {
-  while (await waitForTurn(options)) {
-    const daemon = await options.start();
-    using activeRole = watchActiveRole(daemon, options);
-    const isSignalled = await options.run(daemon);
-    if (isSignalled || !activeRole.isOver) return;
-  }
-}
-
-/** Returns false when a signal arrived. */
-async function waitForTurn(options: StandbyOptions): Promise<boolean> {
-  using cancel = options.cancelOnSignal();
-  await pollUntilFree(options, cancel.signal);
-  // The signal may also arrive during the last poll, or while the health server closes.
-  return !cancel.signal.aborted;
-}
-
-async function pollUntilFree(options: StandbyOptions, signal: AbortSignal): Promise<void> {
-  const { cluster, http, logger, pollPeriodMs = POLL_PERIOD_MS } = options;
-  let health: ServiceHealth = { live: true, ready: true, detail: 'looking for another daemon' };
-  const service = { name: 'standby', run: () => Promise.resolve(), health: () => health };
-  const metrics = createMetrics('etcd-ops');
-  options.addMetrics?.(metrics);
-  await using _server = await startHealthServer({ ...http, services: [service], metrics, logger });
-  const takeover = new TakeoverCheck({
-    ...options,
-    own: await recallWriterId(options),
-    clock: systemClock,
-    signal,
-  });
-  let reported = '';
-  let freePolls = 0;
   for (;;) {
+    const over = new AbortController();
+    const term = { pollPeriodMs: POLL_PERIOD_MS, ...options, clock: systemClock, signal: over.signal };
     try {
-      const host = await takeover.findActiveHost();
-      await noteFastClock(options.stateDir, options.writers.clockAheadMs);
-      freePolls = host === undefined ? freePolls + 1 : 0;
-      // The second check comes after a random pause, so that of several daemons started together one is first.
-      if (freePolls > 1) {
-        logger.info({ cluster: cluster.name }, 'No other daemon backs up this cluster; taking over');
-        return;
-      }
-      health = { live: true, ready: true, detail: host === undefined ? 'taking over' : `${host} backs up the cluster` };
-      if (host !== undefined && host !== reported) {
-        logger.info({ cluster: cluster.name, host }, 'Standing by: another daemon backs up this cluster');
-      }
-      reported = host ?? '';
-    } catch (error) {
-      if (signal.aborted) return;
-      freePolls = 0;
-      const reason = describeError(error);
-      health = { live: true, ready: false, detail: reason };
-      if (reason !== reported) {
-        logger.warn({ cluster: cluster.name, error }, 'Standing by, but could not take over now');
-      }
-      reported = reason;
+      const turn = await waitForTurn(term, over);
+      if (turn === undefined || !(await runDaemon(turn.role, turn.candidate, term))) return;
+    } finally {
+      over.abort();
     }
-    const pauseMs = freePolls > 0 ? Math.random() * pollPeriodMs : pollPeriodMs;
-    await systemClock.sleep(pauseMs, signal).catch(() => undefined);
-    if (signal.aborted) return;
   }
 }
 
-/** Returns the id under which this host wrote last. A fenced host gives it up with its events, because both may be copies. */
-async function recallWriterId({ stateDir, fenceFiles }: StandbyOptions): Promise<string> {
-  const path = join(stateDir, OWN_WRITER);
-  // A directory that cannot be made is reported by the daemon that needs it.
-  await makeDirectories(stateDir, 0o700).catch(() => undefined);
-  if ((await fenceFiles.readRefusal()) !== undefined) {
-    await removePrivateStore(stateDir);
-    await rm(path, { force: true });
-  }
-  return await readFile(path, 'utf8').catch(() => '');
+/** Returns undefined when a signal arrived. */
+async function waitForTurn(
+  term: Term,
+  over: AbortController,
+): Promise<{ role: Role; candidate: Candidate } | undefined> {
+  using cancel = term.cancelOnSignal();
+  using _listener = addAbortListener(cancel.signal, () => over.abort());
+  const candidate = new Candidate({ ...term, own: await recallWriterId(term) });
+  const role = await standBy(candidate, term);
+  // The signal may also arrive during the last poll, or while the health server closes.
+  return cancel.signal.aborted ? undefined : { role, candidate };
 }
 
-/** Stops the daemon when it is fenced, or when another one has written to the repository for longer. */
-function watchActiveRole(daemon: Daemon, options: StandbyOptions): Disposable & { readonly isOver: boolean } {
-  const { cluster, stateDir, writers, fenceFiles, logger, pollPeriodMs = POLL_PERIOD_MS } = options;
-  let isOver = false;
-  let own = '';
-  let polls = 0;
-  let polledAtMs = Date.now();
-  const findSenior = async (): Promise<string | undefined> => {
-    // Only wall time shows that the machine was suspended, and another daemon may have taken over meanwhile.
-    if (Date.now() - polledAtMs > 2 * pollPeriodMs) polls = 0;
-    polledAtMs = Date.now();
-    if (++polls > POLLS_PER_LISTING && polls % POLLS_PER_LISTING !== 0) return undefined;
-    const first = writers.active(await writers.list());
-    if (first?.writer === own) return undefined;
-    // A daemon that still waits for its predecessor has no record, so a standby may take over at any time.
-    polls = 0;
-    return first?.record.host;
+/** Plays the roles without a daemon, and returns the first that needs one. */
+async function standBy(candidate: Candidate, term: Term): Promise<Role> {
+  const { cluster, http, logger, pollPeriodMs, clock, signal } = term;
+  const { backlog } = candidate;
+  const service = { name: 'standby', run: () => Promise.resolve(), health: () => candidate.health };
+  const metrics = createMetrics('etcd-ops');
+  term.addMetrics?.(metrics);
+  await using _server = await startHealthServer({ ...http, services: [service], metrics, logger });
+  let role: Role = 'standby';
+  while (!signal.aborted) {
+    const situation = await candidate.observe();
+    if (signal.aborted) break;
+    const wroteLast = situation.lastWriter === 'this';
+    role = nextRole(role, situation);
+    if (role === 'draining') backlog?.startDraining({ wroteLast });
+    else await backlog?.stopDraining();
+    if (role === 'capturing') {
+      logger.warn(
+        { cluster: cluster.name, error: candidate.doubt },
+        'This host wrote last; it captures, and holds its uploads',
+      );
+      return role;
+    }
+    if (role === 'active') {
+      try {
+        if (!wroteLast) await backlog?.dropReplaced();
+        logTakeover(term);
+        return role;
+      } catch (error) {
+        candidate.noteFailure(error);
+        role = 'standby';
+      }
+    }
+    await clock
+      .sleep(situation.vacantPolls === 1 ? Math.random() * pollPeriodMs : pollPeriodMs, signal)
+      .catch(() => undefined);
+  }
+  await backlog?.stopDraining();
+  return role;
+}
+
+/** Plays the roles with a daemon. Returns true if that has stopped in order to stand by. */
+async function runDaemon(first: Role, candidate: Candidate, term: Term): Promise<boolean> {
+  const { cluster, stateDir, writers, logger, pollPeriodMs, signal } = term;
+  const [rivals, handover] = [new RivalWatch(term), new Handover(term)];
+  const inTime = (): AbortSignal => AbortSignal.any([signal, responseTimeout(STORE_TIMEOUT_MS)]);
+  // The hold also lasts through the stop of a daemon that was never active, whose last delta must not be stored.
+  const now = { role: first, isHeld: first !== 'active', hasYielded: false, own: '', saved: '' };
+  const daemon = await term.start({ uploadHold: () => (now.isHeld ? candidate.doubt : undefined) });
+  const noteWriterId = async (): Promise<void> => {
+    now.own = await fleetId(daemon.bus);
+    if (now.own !== now.saved) await saveWriterId(stateDir, now.own);
+    now.saved = now.own;
+  };
+  const observeAsActive = async (): Promise<Situation> => {
+    const rival = now.own === '' ? undefined : await rivals.find(now.own, inTime());
+    const successor = rival === undefined ? await handover.findSuccessor(daemon) : undefined;
+    // Nobody can take over while the store refuses writes.
+    if (successor !== undefined) await probeWriting(await writers.openStore(), cluster.name, inTime());
+    return { rival, successor };
   };
   const poll = async (): Promise<void> => {
-    const writer = await fleetId(daemon.bus);
-    if (writer !== own) await writeFile(join(stateDir, OWN_WRITER), writer);
-    own = writer;
-    const host = (await fenceFiles.readRefusal())?.facts['host'] ?? (await findSenior());
-    if (isOver || host === undefined) return;
-    isOver = true;
-    logger.warn(
-      { cluster: cluster.name, host },
-      'Another daemon backs up this cluster, too; this one stops and stands by',
-    );
+    if (now.role === 'standby') return;
+    // A full disk must not keep this daemon from yielding.
+    await noteWriterId().catch(() => undefined);
+    const situation = now.isHeld ? await candidate.observe() : await observeAsActive();
+    const role = nextRole(now.role, situation);
+    if (role === now.role || signal.aborted) return;
+    now.role = role;
+    if (role === 'active') {
+      now.isHeld = false;
+      return logTakeover(term);
+    }
+    const { rival, successor } = situation;
+    now.hasYielded = !now.isHeld && successor !== undefined;
+    if (now.hasYielded) {
+      logger.warn(
+        { cluster: cluster.name, host: successor, lacks: handover.lack },
+        'This host cannot capture; it yields to a standby that can',
+      );
+    } else if (rival !== undefined) {
+      logger.warn(
+        { cluster: cluster.name, host: rival },
+        'Another daemon backs up this cluster, too; this one stops and stands by',
+      );
+    }
     await daemon.stop();
   };
-  // Without the store or NATS nothing can be decided; the services report them.
-  const timer = setInterval(() => void poll().catch(() => undefined), pollPeriodMs);
-  return {
-    get isOver() {
-      return isOver;
-    },
-    [Symbol.dispose]: () => clearInterval(timer),
-  };
+  void noteWriterId().catch(() => undefined);
+  // Without the store nothing can be decided; the services report it.
+  const everyMs = (): number => (now.isHeld ? pollPeriodMs / HOLDING_POLLS : pollPeriodMs);
+  void repeatEvery(() => poll().catch(() => undefined), { everyMs, signal });
+  const isSignalled = await term.run(daemon).catch((error: unknown) => {
+    // On a full disk, NATS may keep the services from ending in time, and the watcher from ending its record.
+    if (!now.hasYielded || !isEtcdOpsError(error)) throw error;
+    return false;
+  });
+  if (isSignalled) return false;
+  if (now.hasYielded) {
+    const record = { cluster: cluster.name, writer: now.own, signal: inTime() };
+    await endWriter(await writers.openStore(), record).catch(() => undefined);
+  }
+  return now.role === 'standby';
+}
+
+function logTakeover({ cluster, logger }: Term): void {
+  logger.info({ cluster: cluster.name }, 'No other daemon backs up this cluster; taking over');
 }

@@ -2,13 +2,12 @@ import {
   connectBus,
   ensureTopology,
   fleetId,
-  startPrivateServer,
   takesWrites,
   type Bus,
   type BusOptions,
   type ClusterSpec,
 } from '@etcd-ops/bus';
-import { responseTimeout } from '@etcd-ops/core';
+import { responseTimeout, withTimeout } from '@etcd-ops/core';
 import type { Monitoring, Notifications } from '@etcd-ops/scheduler';
 import {
   createMetrics,
@@ -33,11 +32,14 @@ import { applyClusters } from './apply-clusters.ts';
 import { createFinalDelta } from './final-delta.ts';
 import { createLastWrites } from './last-writes.ts';
 import { createPrivateServerGuard } from './private-server-guard.ts';
+import { openPrivateBus } from './private-store.ts';
 import { isInStore } from './state-directory.ts';
 import { StreamGuard } from './stream-guard.ts';
 import { chooseSpoolFolder } from './spool-folder.ts';
 
 const DRAIN_TIMEOUT_MS = 30_000;
+/** A stop waits this long for the stores. That covers the last delta, and leaves the services time to end. */
+const STORE_WAIT_MS = 20_000;
 const REVIEW_TIMEOUT_MS = 30_000;
 const ONCE_ATTEMPTS_MAX = 2;
 
@@ -80,6 +82,9 @@ export interface DaemonOptions {
   http: { host: string; port: number };
   /** An existing NATS instead of the private one. */
   nats?: NatsAccess | undefined;
+  uploadHold?: ServiceContext['uploadHold'];
+  /** The failure with which the private NATS has ended one daemon after the other. Its store is then set aside. */
+  keepsFailing?: unknown;
 }
 
 export interface Daemon extends AsyncDisposable {
@@ -93,6 +98,8 @@ export interface Daemon extends AsyncDisposable {
   apply(clusters: readonly ClusterSpec[], unsized?: readonly string[]): Promise<ClusterChanges>;
   /** Settles when the services have ended; rejects with the first failure. */
   readonly ended: Promise<void>;
+  /** Whether each cluster with deltas has an open watch. */
+  readonly isWatching: boolean;
   /** Whether they ended because the private NATS server or its files are gone. */
   readonly hasLostServer: boolean;
   /** Whether they ended because the state directory is older than a repository. The next start mends that. */
@@ -103,7 +110,7 @@ export interface Daemon extends AsyncDisposable {
 
 /** Starts the services in this process, by default over a private nats-server. They use the same code and subjects as in a fleet. */
 export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
-  const { logger, stateDir } = options;
+  const { logger, stateDir, uploadHold } = options;
   await using starting = new AsyncDisposableStack();
   const isSingleBackup = (options.services ?? 'all') !== 'all';
   for (const { name: cluster, encryption, store } of options.clusters) {
@@ -114,12 +121,11 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
       );
     }
   }
-  const server = options.nats === undefined ? await startPrivateServer({ stateDir, once: isSingleBackup }) : undefined;
-  if (server !== undefined) starting.defer(() => server.stop());
-  const nats = options.nats ?? { url: server!.url, token: server!.token };
-  const bus = await connectBus({ ...nats, name: 'etcd-ops' });
-  starting.defer(() => bus.close());
-  await ensureTopology(bus);
+  const { server, bus } =
+    options.nats === undefined
+      ? starting.use(await openPrivateBus({ ...options, once: isSingleBackup }))
+      : { server: undefined, bus: await connectExisting(options.nats, starting) };
+  const nats = options.nats ?? server!;
   // A single backup has no later review, and a daemon would begin with failed tasks.
   const reviewing = responseTimeout(REVIEW_TIMEOUT_MS);
   for (const spec of options.clusters) await reviewCluster(spec, new FenceFiles(stateDir, spec), reviewing);
@@ -142,7 +148,15 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
   options.addMetrics?.(metrics);
   serveCompatMetrics(metrics, options.metricsCompat ?? 'off');
   const spoolDir = await chooseSpoolFolder(stateDir, processEnvironment(), logger);
-  const context = await createServiceContext({ bus, logger, metrics, stateDir, spoolDir });
+  const leavingStores = new AbortController();
+  const context = await createServiceContext({
+    bus,
+    logger,
+    metrics,
+    stateDir,
+    spoolDir,
+    storeSignal: leavingStores.signal,
+  });
   starting.use(context);
   // On a private server this includes clusters that were added at run time: no other process makes their last delta.
   const known = (): string[] => (options.nats === undefined ? context.clusters.all().map(({ name }) => name) : current);
@@ -154,12 +168,16 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
   };
   const fenceOptions = { signal: stopping.signal, onOutdated: isSingleBackup ? undefined : onOutdated };
   // On an existing server, several processes share the writer's id by design.
-  const fenced = server === undefined ? context : withFences(context, { ...fenceOptions, writer: await fleetId(bus) });
+  const fenced =
+    server === undefined
+      ? context
+      : withFences({ ...context, uploadHold }, { ...fenceOptions, writer: await fleetId(bus) });
   const finalDelta = createFinalDelta({
     bus,
     clusters: () => (isOutdated ? [] : known()),
     logger,
     stateDir: server && stateDir,
+    signal: leavingStores.signal,
   });
   const guard = server === undefined || isSingleBackup ? undefined : new StreamGuard(context);
   const guarded = guard === undefined ? fenced : { ...fenced, requireStreamRoom: guard.requireRoom.bind(guard) };
@@ -187,6 +205,9 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
   let stopped: Promise<void> | undefined;
   const end = async (): Promise<void> => {
     stopping.abort();
+    // A daemon that holds its uploads has nothing to wait for.
+    if (uploadHold?.() === undefined) await withTimeout(ended, STORE_WAIT_MS).catch(() => {});
+    leavingStores.abort();
     await ended.catch(() => {});
     await resources.disposeAsync();
     await guarding;
@@ -202,6 +223,9 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
     specs: () => (options.nats === undefined ? context.clusters.all() : given),
     apply,
     ended,
+    get isWatching() {
+      return services.find(({ name }) => name === 'watcher')?.health().ready === true;
+    },
     get hasLostServer() {
       return hasLostServer;
     },
@@ -211,6 +235,13 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
     stop,
     [Symbol.asyncDispose]: stop,
   };
+}
+
+async function connectExisting(nats: NatsAccess, resources: AsyncDisposableStack): Promise<Bus> {
+  const bus = await connectBus({ ...nats, name: 'etcd-ops' });
+  resources.defer(() => bus.close());
+  await ensureTopology(bus);
+  return bus;
 }
 
 /** Creates the services in the order of the data flow. They are stopped in reverse, so that no service waits for one that has ended. */

@@ -6,10 +6,14 @@ import { dropSavesEtcd, StreamGuard } from './stream-guard.ts';
 const MIB = 2 ** 20;
 
 /** Returns a function that tells whether a frame is admitted to a disk with a reserve of 1,000 MiB. */
-function guardOf({ waitingMib = 8, messages = 2, clusters = 1 }) {
+function guardOf({ waitingMib = 8, messages = 2, clusters = 1, holdsEtcd = 'unknown' as 'no' | 'unknown' }) {
   const info = async () => ({ state: { messages, bytes: waitingMib * MIB }, config: {} });
   const bus = { jsm: async () => ({ streams: { info } }) };
-  const guard = new StreamGuard({ bus, stateDir: '/dev/null/state', clusters: { size: clusters } } as never);
+  const guard = new StreamGuard(
+    { bus, stateDir: '/dev/null/state', clusters: { size: clusters } } as never,
+    undefined,
+    () => holdsEtcd,
+  );
   return async (freeMib: number | 'gone', frameMib: number, cluster = 'prod'): Promise<boolean> => {
     using _disk = freeMib === 'gone' ? undefined : fakeDisk(() => freeMib * MIB);
     const failure: unknown = await orError(() => guard.requireRoom(cluster, frameMib * MIB));
@@ -28,6 +32,8 @@ test.for([
   [450, { waitingMib: 1 }, true],
   [3, { waitingMib: 1 }, true],
   [2.5, { waitingMib: 1 }, false],
+  [66, { holdsEtcd: 'no' }, true],
+  [65, { holdsEtcd: 'no' }, false],
   ['gone', {}, true],
 ] as const)(
   'with %s MiB free and the stream %j, a frame of 2 MiB is admitted: %s',

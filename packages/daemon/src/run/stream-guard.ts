@@ -8,13 +8,23 @@
  * The watcher then catches up from etcd or from a full. What etcd has compacted meanwhile is reported as a gap.
  */
 import { lastEvent, streamFacts, trimEvents, type ClusterSpec } from '@etcd-ops/bus';
-import { EtcdOpsError, holdsEtcd, makeRoom, repeatEvery, WAL_FILE_BYTES, type DiskRoom } from '@etcd-ops/core';
+import {
+  configuredReserve,
+  EtcdOpsError,
+  holdsEtcd,
+  makeRoom,
+  repeatEvery,
+  WAL_FILE_BYTES,
+  type DiskRoom,
+} from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 
 /** The streams of all clusters may together take this much of the reserve. */
 const SHORT_BYTES = 8 * 1024 * 1024;
 /** A paused capture needs this much room to resume, because each new watch costs etcd a catch-up. */
 const RESUME_BYTES = 16 * 1024 * 1024;
+/** On a disk that is known to hold no etcd, this replaces the default reserve. */
+const WITHOUT_ETCD_BYTES = 64 * 1024 * 1024;
 /** A write that fails stops the stream until NATS is restarted, so even a short stream leaves this much. */
 const LAST_BYTES = 1024 * 1024;
 /** Others may write this much between two polls. */
@@ -60,6 +70,9 @@ export class StreamGuard {
     const fits =
       room === undefined ||
       room.freeBytes - neededBytes >= room.reserveBytes ||
+      (room.freeBytes - neededBytes >= WITHOUT_ETCD_BYTES &&
+        configuredReserve() === undefined &&
+        this.#holdsEtcd(stateDir) === 'no') ||
       (room.freeBytes - frameBytes >= (frameBytes < SHORT_BYTES ? LAST_BYTES : WAL_FILE_BYTES) &&
         this.#isShort(await streamFacts(bus, cluster)));
     if (fits) return void this.#refusedBytes.delete(cluster);

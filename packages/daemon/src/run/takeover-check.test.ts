@@ -59,11 +59,11 @@ interface Silence {
 // A number lets that many seconds pass before a poll at which the store works.
 test.for<[Silence, string, string]>([
   [{}, '0', 'free'],
-  [{}, 'put put 0 89 1', 'fails fails waits waits free'],
-  [{}, 'put 80 put 80 10', 'fails waits fails waits free'],
-  [{}, 'list 89 1', 'fails waits free'],
+  [{}, 'put put 0 104 1', 'fails fails waits waits free'],
+  [{}, 'put 80 put 80 104 1', 'fails waits fails waits waits free'],
+  [{}, 'list 500 105', 'fails waits free'],
   [{}, 'etcd 0', 'fails free'],
-  [{ last: { state: 'ended' } }, 'put 0', 'fails free'],
+  [{ last: { state: 'ended' } }, 'put 0 39 1', 'fails waits waits free'],
   [{ last: { state: 'ended', host: hostname() } }, 'put', 'free'],
   [{ last: { host: hostname() } }, 'put 0', 'fails waits'],
   [{ last: { endpoints: ['127.0.0.1:1'] } }, '0 119 1', 'fails fails free'],

@@ -44,7 +44,6 @@ export class TakeoverCheck {
   #isInDoubt = false;
   /** Until this time, it does not take over from a host of which it may be a clone. */
   #yieldsUntilMs: number;
-  #storeFailedMs = -Infinity;
 
   constructor(options: TakeoverOptions) {
     this.#options = options;
@@ -59,9 +58,7 @@ export class TakeoverCheck {
     try {
       return await this.#findActiveHost();
     } catch (error) {
-      if (isEtcdOpsError(error) && error.code.startsWith('STORE_')) {
-        this.#storeFailedMs = monotonicMs(this.#options.clock);
-      }
+      if (isEtcdOpsError(error) && error.code.startsWith('STORE_')) this.#options.writers.noteOutage();
       throw error;
     }
   }
@@ -102,13 +99,13 @@ export class TakeoverCheck {
    * A record also expires when the store takes no writes. Its daemon then still runs and holds the waiting changes, and
    * a second one would only fill another disk. Returns its host until it has had the time for a renewal.
    */
-  async #yieldToSilenced({ host, state, ttlMs }: WriterRecord): Promise<string | undefined> {
-    const { cluster, writers, clock, signal } = this.#options;
+  async #yieldToSilenced(record: WriterRecord): Promise<string | undefined> {
+    const [{ cluster, writers, signal }, { host, state }] = [this.#options, record];
     if (state === 'ended' && host === hostname()) return undefined;
     const probed = await orError(async () => await probeWriting(await writers.openStore(), cluster.name, signal));
     writers.refusal = isEtcdOpsError(probed) ? probed : undefined;
     if (writers.refusal !== undefined) throw writers.refusal;
-    return state === 'writes' && monotonicMs(clock) - this.#storeFailedMs < ttlMs / 2 ? host : undefined;
+    return writers.mayBeSilenced(record, { mayHaveRestarted: true }) ? host : undefined;
   }
 
   /** A clone and its original often boot together, and then no rows tell which of them has the real cluster. */

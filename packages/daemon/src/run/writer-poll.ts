@@ -10,6 +10,7 @@ import {
   type EtcdOpsError,
   type ObjectStore,
   type WriterEntry,
+  type WriterRecord,
 } from '@etcd-ops/core';
 
 /** A daemon whose etcd has not answered for this long leaves the cluster to one that reaches another member. */
@@ -18,6 +19,8 @@ const ETCD_SILENT_MS_MAX = 300_000;
 const ROUNDING_MS = 1_000;
 /** S3 refuses the requests of a host whose clock is further off. */
 const SKEW_MS_MAX = 900_000;
+/** A daemon that has started during an outage notices its end within this time. */
+const NOTICE_MS = 40_000;
 
 /**
  * Polls a repository's writer records, which show the active daemon, for all parts of this process. At Amazon S3, a listing costs as much
@@ -37,6 +40,8 @@ export class WriterPoll {
   /** The difference between the store's clock and the monotonic one. */
   #storeAheadMs: number;
   #hasSeenRenewal = false;
+  /** The last outage of the store, until a writer has renewed its record. */
+  #outage: { endedMs?: number } | undefined;
 
   constructor(cluster: string, openStore: () => Promise<ObjectStore>, clock: Clock) {
     this.#cluster = cluster;
@@ -52,6 +57,22 @@ export class WriterPoll {
   /** How far this host's clock is ahead of the store's. It is 0 until a renewal has shown the store's time. */
   get clockAheadMs(): number {
     return this.#hasSeenRenewal ? this.#clock.now() - this.storeNowMs : 0;
+  }
+
+  /** Notes that the store has failed a read or a write. */
+  noteOutage(): void {
+    this.#outage = {};
+  }
+
+  /**
+   * Returns whether an outage may be the reason for the silence of a writer, which then gets the time for a renewal. The caller MUST just
+   * have used the store, because the first call marks the end of the outage. A host that has restarted first waits for itself in this way.
+   */
+  mayBeSilenced(record: WriterRecord, { mayHaveRestarted }: { mayHaveRestarted: boolean }): boolean {
+    if (this.#outage === undefined) return false;
+    const nowMs = monotonicMs(this.#clock);
+    const renewalMs = record.state === 'ended' ? 0 : renewalDueMs({ record, modifiedAtMs: 0 });
+    return nowMs - (this.#outage.endedMs ??= nowMs) < renewalMs + (mayHaveRestarted ? NOTICE_MS : 0);
   }
 
   /** Returns the writer that has been at work for longest. */
@@ -121,6 +142,7 @@ export class WriterPoll {
     if (known !== undefined && !isDeepStrictEqual(known, record)) {
       this.#hasSeenRenewal = true;
       this.#storeAheadMs = Math.min(this.#storeAheadMs, modifiedAtMs + ROUNDING_MS - beforeMs);
+      if (this.storeNowMs < renewalDueMs({ record, modifiedAtMs })) this.#outage = undefined;
     }
     this.#storeAheadMs = Math.max(this.#storeAheadMs, modifiedAtMs - monotonicMs(this.#clock));
   }

@@ -14,7 +14,9 @@ import type { Tools } from './session-tools.ts';
 /** Time for a listing before the store is probed, and for the answer to a probe. A store's own retries take half a minute. */
 const PROBE_WAIT_MS = 4_000;
 
-type StoreTools = Tools<'spec' | 'signal'> & { context: Pick<ServiceContext, 'clock' | 'openStore' | 'successesOf'> };
+type StoreTools = Tools<'spec' | 'signal'> & {
+  context: Pick<ServiceContext, 'clock' | 'openStore' | 'successesOf' | 'uploadHold'>;
+};
 
 /**
  * Lists the repository, or returns why the store does not answer. A long listing is awaited as long as the store answers anything else.
@@ -22,6 +24,9 @@ type StoreTools = Tools<'spec' | 'signal'> & { context: Pick<ServiceContext, 'cl
  */
 export async function tryListRepository(tools: StoreTools): Promise<RepositoryNames | EtcdOpsError> {
   const { context, spec } = tools;
+  // The writer record cannot be stored during a hold, so the capture goes on as in an outage.
+  const hold = context.uploadHold?.();
+  if (hold !== undefined) return hold;
   const ended = new AbortController();
   const signal = AbortSignal.any([tools.signal, ended.signal]);
   try {

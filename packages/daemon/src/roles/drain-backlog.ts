@@ -1,0 +1,111 @@
+import { hostname } from 'node:os';
+import { join } from 'node:path';
+import {
+  fleetId,
+  isStreamMissing,
+  positionKey,
+  positions,
+  streamFacts,
+  type Bus,
+  type ClusterSpec,
+} from '@etcd-ops/bus';
+import { isEtcdOpsError } from '@etcd-ops/core';
+import { createMetrics, createServiceContext, type Logger } from '@etcd-ops/service-kit';
+import { storeEventStream } from '@etcd-ops/uploader';
+import { dropEvents, dropOutdatedEvents, withFences } from '../fence/daemon-fences.ts';
+import { compareStoredEnd, type StoredEnd } from '../fence/stored-end.ts';
+import { applyClusters } from '../run/apply-clusters.ts';
+import { openPrivateBus } from '../run/private-store.ts';
+import type { WriterPoll } from '../run/writer-poll.ts';
+import { judgeBacklog, type BacklogVerdict } from './judge-backlog.ts';
+
+export interface DrainOptions {
+  cluster: ClusterSpec;
+  stateDir: string;
+  writers: WriterPoll;
+  logger: Logger;
+  /** If another host has written since, the changes are first compared with the backups. */
+  wroteLast: boolean;
+  /** Without it, changes are only dropped if the backups have replaced them. A daemon that takes over stores the others itself. */
+  mayStore: boolean;
+  signal: AbortSignal;
+}
+
+/**
+ * Stores the changes that wait in the private NATS, while no daemon runs there. It needs no etcd, and leaves the writer records alone.
+ * Returns whether nothing waits afterwards.
+ * @throws EtcdOpsError STATE_DIR_LOCKED, REPOSITORY_IN_USE, BUS_..., STORE_..., CANCELLED.
+ */
+export async function drainBacklog(options: DrainOptions): Promise<boolean> {
+  const { cluster: spec, stateDir, writers, logger, wroteLast, mayStore, signal } = options;
+  const cluster = spec.name;
+  await using own = await openPrivateBus({ stateDir, once: true, logger });
+  const { bus } = own;
+  await dropOutdatedEvents(bus, stateDir, [spec]);
+  if (!(await hasWaiting(bus, cluster))) return true;
+  const writer = await fleetId(bus);
+  const verdict = wroteLast
+    ? undefined
+    : await judgeBacklog({ bus, store: await writers.openStore(), cluster, signal });
+  if (verdict === 'stored' || verdict === 'contradicts') {
+    if (verdict === 'contradicts') logger.warn({ cluster }, 'Dropped waiting changes that contradict the backups');
+    await dropEvents(bus, cluster);
+    return true;
+  }
+  if (!mayStore || (verdict !== undefined && !mayAdd(verdict, await readEvidence(writer, options)))) return false;
+  // The fence guards only the store of a registered cluster, and the settings may have changed since the last start.
+  await applyClusters(bus, [spec], () => false);
+  const directories = { stateDir, spoolDir: join(stateDir, 'spool') };
+  const metrics = createMetrics('etcd-ops');
+  await using context = await createServiceContext({ ...directories, bus, logger, metrics, storeSignal: signal });
+  // The fence saves its finding of an outdated state, so the next attempt drops the events.
+  const fenced = withFences(context, { writer, signal, onOutdated: () => undefined });
+  const { changed, summary } = await storeEventStream(fenced, spec, signal);
+  if (changed === true)
+    logger.info({ cluster, revision: summary?.['revision'] }, 'Stored the changes that waited here');
+  return !(await hasWaiting(bus, cluster));
+}
+
+export interface Evidence {
+  /** The record of this writer id names this host. */
+  isSameHost: boolean;
+  isOtherActive: boolean;
+  /** How this host's etcd compares with the end of the backups. */
+  etcd: StoredEnd['rows'] | 'away';
+}
+
+/**
+ * Returns whether a host that has a successor may store its changes. A clone that started without the store may have captured them from
+ * its own etcd. So they become the newest state only where nobody can capture them again.
+ */
+export function mayAdd(verdict: BacklogVerdict, { isSameHost, isOtherActive, etcd }: Evidence): boolean {
+  if (!isSameHost) return false;
+  if (verdict === 'fills') return etcd === 'same' || etcd === 'away';
+  return verdict === 'extends' && etcd === 'away' && !isOtherActive;
+}
+
+async function readEvidence(own: string, { cluster, writers, signal }: DrainOptions): Promise<Evidence> {
+  const etcd = await compareStoredEnd(await writers.openStore(), cluster, { signal }).then(
+    (end) => end?.rows ?? 'unknown',
+    (error: unknown) => {
+      if (isEtcdOpsError(error) && error.code.startsWith('ETCD_')) return 'away' as const;
+      throw error;
+    },
+  );
+  const entries = await writers.list(signal);
+  return {
+    isSameHost: entries.some(({ writer, record }) => writer === own && record.host === hostname()),
+    isOtherActive: writers.active(entries.filter(({ writer }) => writer !== own)) !== undefined,
+    etcd,
+  };
+}
+
+async function hasWaiting(bus: Bus, cluster: string): Promise<boolean> {
+  try {
+    const { messages, lastSequence } = await streamFacts(bus, cluster);
+    return messages > 0 && (await positions(bus).get(positionKey(cluster)))?.value.sequence !== lastSequence;
+  } catch (error) {
+    if (isStreamMissing(error)) return false;
+    throw error;
+  }
+}

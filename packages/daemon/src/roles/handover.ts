@@ -1,0 +1,82 @@
+import { hostname } from 'node:os';
+import type { ClusterSpec } from '@etcd-ops/bus';
+import { readStandbys, responseTimeout } from '@etcd-ops/core';
+import { EtcdMember } from '@etcd-ops/etcd-client';
+import { etcdAccess } from '@etcd-ops/service-kit';
+import { hasRoomForNats } from '../run/private-store.ts';
+import type { WriterPoll } from '../run/writer-poll.ts';
+
+interface Host {
+  cluster: ClusterSpec;
+  stateDir: string;
+  signal: AbortSignal;
+}
+
+export type Lack = 'disk' | 'etcd';
+
+const TIMEOUT_MS = 5_000;
+/** A standby renews its record after three tenths of its life, so an older one may be that of a lost host. */
+const FRESH_SHARE = 0.4;
+
+/** Returns what keeps this host from capturing. A watch that runs shows that it has an etcd. */
+async function findLack({ cluster, stateDir, signal }: Host, isWatching: boolean): Promise<Lack | undefined> {
+  if (!(await hasRoomForNats(stateDir))) return 'disk';
+  if (isWatching) return undefined;
+  try {
+    using member = new EtcdMember(cluster.endpoints[0]!, etcdAccess(cluster));
+    await member.linearizableRead({ signal, timeoutMs: TIMEOUT_MS });
+    return undefined;
+  } catch {
+    return 'etcd';
+  }
+}
+
+/**
+ * Finds a host that can capture while this one cannot. Each host records the result of the same test in its standby record, so the role
+ * moves only to a host that is better off, and hosts that are all in trouble do not pass it around.
+ */
+export class Handover {
+  /** What this host lacked at the last poll. */
+  lack: Lack | undefined;
+  readonly #options: Host & { writers: WriterPoll };
+  readonly #findLack: typeof findLack;
+  /** By the store's clock, the time of the newest standby record when this host first lacked something. */
+  #sinceMs: number | undefined;
+
+  constructor(options: Host & { writers: WriterPoll }, find = findLack) {
+    this.#options = options;
+    this.#findLack = find;
+  }
+
+  /** Returns the host to which a standby leaves a vacant role. */
+  async findBetterStandby(): Promise<string | undefined> {
+    return (await this.#readAble(false))[0]?.host;
+  }
+
+  /**
+   * Returns the host to which the active daemon yields, once a lack has lasted for two polls. An etcd may be gone for all hosts, so only a
+   * record that was written since then shows that another one reaches it.
+   */
+  async findSuccessor({ isWatching }: { isWatching: boolean }): Promise<string | undefined> {
+    const sinceMs = this.#sinceMs;
+    const able = await this.#readAble(isWatching);
+    if (sinceMs === undefined) return undefined;
+    return able.find(({ modifiedAtMs }) => this.lack === 'disk' || modifiedAtMs > sinceMs)?.host;
+  }
+
+  async #readAble(isWatching: boolean): Promise<{ host: string; modifiedAtMs: number }[]> {
+    const { cluster, writers } = this.#options;
+    this.lack = await this.#findLack(this.#options, isWatching);
+    if (this.lack === undefined) {
+      this.#sinceMs = undefined;
+      return [];
+    }
+    const signal = AbortSignal.any([this.#options.signal, responseTimeout(TIMEOUT_MS)]);
+    const records = await readStandbys(await writers.openStore(), cluster.name, { signal });
+    this.#sinceMs ??= Math.max(0, ...records.map(({ modifiedAtMs }) => modifiedAtMs));
+    return records.filter(
+      ({ host, canCapture, modifiedAtMs, ttlMs }) =>
+        host !== hostname() && canCapture === true && writers.storeNowMs - modifiedAtMs < FRESH_SHARE * ttlMs,
+    );
+  }
+}

@@ -1,0 +1,111 @@
+import { hostname } from 'node:os';
+import { isDeepStrictEqual } from 'node:util';
+import {
+  answerWithin,
+  EtcdOpsError,
+  isEtcdOpsError,
+  isLiveWriter,
+  probeWriting,
+  renewalDueMs,
+  responseTimeout,
+  type Clock,
+  type WriterEntry,
+} from '@etcd-ops/core';
+import { ownProcess } from '@etcd-ops/service-kit';
+import type { FenceFiles } from '../fence/fence-files.ts';
+import type { WriterPoll } from '../run/writer-poll.ts';
+import type { Situation } from './daemon-roles.ts';
+
+export interface LastWriterOptions {
+  cluster: { name: string };
+  writers: WriterPoll;
+  fenceFiles: FenceFiles;
+  /** The writer id of the private NATS, or an empty text. */
+  own: string;
+  clock: Clock;
+  signal: AbortSignal;
+}
+
+type LastWriter = Required<Situation>['lastWriter'];
+
+/** The first limit is short, because nothing is captured until then. */
+const TIMEOUT_MS = { first: 3_000, later: 15_000 };
+/** The opening of a store takes no signal. It is given up this much later, so that a request can name its own failure. */
+const OPENING_MS = 1_000;
+
+/** Finds out whether this host wrote to the repository last. It needs no etcd. */
+export class LastWriterCheck {
+  /** Why the last result was `unconfirmed`. */
+  doubt: EtcdOpsError | undefined;
+  readonly #options: LastWriterOptions;
+  #last: LastWriter | undefined;
+
+  constructor(options: LastWriterOptions) {
+    this.#options = options;
+  }
+
+  /** Once another host has written, the store is not asked again. */
+  async read(): Promise<LastWriter> {
+    if (this.#last !== 'other') this.#last = (await this.#mayBeThisHost()) ? await this.#ask() : 'other';
+    return this.#last;
+  }
+
+  /** A state that a full disk or a crash has removed does not speak against this host. */
+  async #mayBeThisHost(): Promise<boolean> {
+    const { own, fenceFiles } = this.#options;
+    if (own === '' || (await fenceFiles.readFencing()) !== undefined) return false;
+    const state = await fenceFiles.readState();
+    return state === undefined || state.wrote !== undefined;
+  }
+
+  async #ask(): Promise<LastWriter> {
+    const { cluster, writers, signal } = this.#options;
+    const timeoutMs = this.#last === undefined ? TIMEOUT_MS.first : TIMEOUT_MS.later;
+    try {
+      const asked = this.#compareRecords(AbortSignal.any([signal, responseTimeout(timeoutMs)]));
+      const found = await answerWithin(asked, timeoutMs + OPENING_MS);
+      if (found !== undefined) return found;
+      throw new EtcdOpsError('STORE_UNREACHABLE', { message: `The store of ${cluster.name} does not answer` });
+    } catch (error) {
+      if (signal.aborted || !isEtcdOpsError(error)) throw error;
+      writers.noteOutage();
+      this.doubt = error;
+      return 'unconfirmed';
+    }
+  }
+
+  async #compareRecords(signal: AbortSignal): Promise<LastWriter> {
+    const { cluster, writers, own, clock } = this.#options;
+    const entries = await writers.list(signal);
+    const mine = entries.find(({ writer }) => writer === own);
+    const others = entries.filter(({ writer, record }) => writer !== own && record.state !== 'claims');
+    if (mine === undefined || writers.active(others) !== undefined) return 'other';
+    if (others.some(({ modifiedAtMs }) => modifiedAtMs > mine.modifiedAtMs)) return 'other';
+    const isRenamed = mine.record.host !== hostname();
+    if (!isRenamed && hasEnded(mine)) return 'this';
+    // A missed renewal shows a crash only if the store would have taken it. Otherwise this host may be a clone.
+    if (!hasEnded(mine) && renewalDueMs(mine) < clock.now()) {
+      await probeWriting(await writers.openStore(), cluster.name, signal);
+    }
+    if (!writers.mayBeSilenced(mine.record, { mayHaveRestarted: isRenamed })) return 'this';
+    this.doubt = new EtcdOpsError('STORE_BUSY', {
+      message: {
+        en: 'The store is back, and the uploads wait until it is certain that no other daemon writes there',
+        zh: '存储已恢复；上传将等到确认没有其他守护进程写入后再继续',
+      },
+      remedy: {
+        en: 'They go on by themselves within two minutes. Changes are captured meanwhile.',
+        zh: '上传会在两分钟内自动继续，其间仍在捕获变更。',
+      },
+    });
+    return 'unconfirmed';
+  }
+}
+
+/** Whether no other process can renew this record. */
+function hasEnded(entry: WriterEntry): boolean {
+  const { process } = entry.record;
+  return (
+    !isLiveWriter(entry, entry.modifiedAtMs) || (process !== undefined && isDeepStrictEqual(process, ownProcess()))
+  );
+}
