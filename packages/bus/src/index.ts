@@ -289,6 +289,6 @@ export {
 } from './messages/api/rollback-api.ts';
 export { undeleteReportShape } from './messages/undelete-report.ts';
 export { isRepeatedTask, repeatedTaskId } from './tasks/repeated-task.ts';
-export { requireSoundStreams } from './private-server/sound-streams.ts';
+export { removeLostConsumers, requireSoundStreams } from './private-server/sound-streams.ts';
 export { followDiskErrors, takesWrites } from './private-server/takes-writes.ts';
 export { releasableBytes, releaseRemovedStreams, releaseStream, withEventStream } from './events/stream-life.ts';

@@ -1,6 +1,10 @@
-import { EtcdOpsError } from '@etcd-ops/core';
+import { readdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { collect, EtcdOpsError } from '@etcd-ops/core';
 import { toBusError } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
+import { TASKS_STREAM } from '../names.ts';
+import { privateStorePath } from './start-private-server.ts';
 
 /**
  * Checks the sequences of all streams. Since 2.10, nats-server marks a removed message by a record with bit 62 in its sequence (`tbit` in
@@ -20,5 +24,22 @@ export async function requireSoundStreams(bus: Bus): Promise<void> {
     }
   } catch (error) {
     throw toBusError(error, 'Listing the streams');
+  }
+}
+
+/**
+ * Removes the files of the queue's consumers that the server could not restore, because it then refuses to create them again ("error
+ * creating store for consumer"). They hold only the count of deliveries, so the tasks and the waiting changes stay.
+ * @throws EtcdOpsError BUS_FAILED, BUS_UNREACHABLE
+ */
+export async function removeLostConsumers(bus: Bus, stateDir: string): Promise<void> {
+  const folder = join(privateStorePath(stateDir), 'jetstream', '$G', 'streams', TASKS_STREAM, 'obs');
+  const names = new Set(await readdir(folder).catch(() => []));
+  if (names.size === 0) return;
+  try {
+    for (const { name } of await collect((await bus.jsm()).consumers.list(TASKS_STREAM))) names.delete(name);
+    for (const name of names) await rm(join(folder, name), { recursive: true, force: true });
+  } catch (error) {
+    throw toBusError(error, 'Removing damaged consumers');
   }
 }

@@ -49,7 +49,7 @@ test.for<[string, string, Scene]>([
   const { repository, spec: cluster, files } = site;
   const stateDir = dirname(files.fencePath);
   {
-    await using own = await openPrivateBus({ stateDir, once: true, logger });
+    await using own = await openPrivateBus({ stateDir, logger });
     await applyClusters(own.bus, [cluster], () => false);
     const [{ writer: events }, rows] = [await EventWriter.open(own.bus, 'test'), new RowBlockBuilder()];
     for (const { main, sub, tombstone, value } of rowsOf(3, 5)) rows.append(main, sub, tombstone, value);

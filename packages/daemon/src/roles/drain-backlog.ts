@@ -39,7 +39,7 @@ export interface DrainOptions {
 export async function drainBacklog(options: DrainOptions): Promise<boolean> {
   const { cluster: spec, stateDir, writers, logger, wroteLast, mayStore, signal } = options;
   const cluster = spec.name;
-  await using own = await openPrivateBus({ stateDir, once: true, logger });
+  await using own = await openPrivateBus({ stateDir, logger });
   const { bus } = own;
   await dropOutdatedEvents(bus, stateDir, [spec]);
   if (!(await hasWaiting(bus, cluster))) return true;

@@ -41,7 +41,7 @@ export async function recallWriterId({ cluster, stateDir, fenceFiles, logger }: 
   if (state?.wrote?.host === hostname()) return state.writer;
   if (saved === undefined) return '';
   // A power failure may have emptied both files.
-  await using own = await openPrivateBus({ stateDir, once: true, logger }).catch(() => undefined);
+  await using own = await openPrivateBus({ stateDir, logger }).catch(() => undefined);
   return own === undefined ? '' : await fleetId(own.bus).catch(() => '');
 }
 

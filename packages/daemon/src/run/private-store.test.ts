@@ -6,7 +6,7 @@ import { fakeDisk } from '@etcd-ops/core/testing';
 import { createLogger } from '@etcd-ops/service-kit';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { openPrivateBus, readSetAsideProblems, type PrivateBus } from './private-store.ts';
+import { onUsableStore, readSetAsideProblems } from './private-store.ts';
 
 const logger = createLogger({ level: 'silent', name: 'test' });
 
@@ -32,12 +32,12 @@ test.for<[string, string, Scene]>([
   mkdirSync(store, { recursive: true });
   writeFileSync(join(store, 'changes'), '');
   let starts = 0;
-  const open = async (): Promise<PrivateBus> => {
+  const open = async (): Promise<object> => {
     mkdirSync(join(store, 'streams'), { recursive: true });
     if (++starts <= failures) throw new EtcdOpsError(code, { message: 'It fails' });
-    return {} as PrivateBus;
+    return {};
   };
-  const opened = await orError(() => openPrivateBus({ stateDir: dir.path, once: false, logger, keepsFailing }, open));
+  const opened = await orError(() => onUsableStore({ stateDir: dir.path, logger, keepsFailing }, open));
   const [problem] = await readSetAsideProblems(dir.path);
   expect(`${opened instanceof Error ? 'fails' : 'opens'} ${problem === undefined ? 'in place' : 'aside'}`).toBe(
     expected,

@@ -12,6 +12,7 @@ import {
   ensureTopology,
   lockIdleStateDir,
   privateStorePath,
+  removeLostConsumers,
   requireSoundStreams,
   startPrivateServer,
   type Bus,
@@ -27,7 +28,6 @@ export interface PrivateBus extends AsyncDisposable {
 
 interface Options {
   stateDir: string;
-  once: boolean;
   logger: Logger;
   /** The failure with which this store has ended one daemon after the other. */
   keepsFailing?: unknown;
@@ -45,15 +45,23 @@ export async function hasRoomForNats(stateDir: string): Promise<boolean> {
   return ((await readDiskSpace(stateDir).catch(() => undefined))?.freeBytes ?? Infinity) >= ROOM_BYTES_MIN;
 }
 
-/** @throws EtcdOpsError BINARY_MISSING, STATE_DIR_LOCKED, DISK_FAILED, BUS_... */
-export async function openPrivateBus(options: Options, open = startAndConnect): Promise<PrivateBus> {
+/**
+ * Opens it for work that answers no requests.
+ * @throws EtcdOpsError BINARY_MISSING, STATE_DIR_LOCKED, DISK_FAILED, BUS_...
+ */
+export function openPrivateBus(options: Options): Promise<PrivateBus> {
+  return onUsableStore(options, () => startPrivateBus({ ...options, once: true }));
+}
+
+/** Calls `open`, which starts the private server and stops it again if it fails. */
+export async function onUsableStore<Result>(options: Options, open: () => Promise<Result>): Promise<Result> {
   const { stateDir, logger } = options;
   const store = privateStorePath(stateDir);
-  if (!existsSync(store)) return await open(options);
+  if (!existsSync(store)) return await open();
   let error = options.keepsFailing;
   if (error === undefined || !(await isDiskSound(stateDir))) {
     try {
-      return await retry(() => open(options), { ...STARTS, shouldRetry: isOfNats });
+      return await retry(open, { ...STARTS, shouldRetry: isOfNats });
     } catch (thrown) {
       if (!isOfNats(thrown) || !(await isDiskSound(stateDir))) throw thrown;
       error = thrown;
@@ -62,7 +70,7 @@ export async function openPrivateBus(options: Options, open = startAndConnect): 
   const path = `${store}${SET_ASIDE}${Date.now()}`;
   await move(stateDir, store, path);
   try {
-    const opened = await open(options);
+    const opened = await open();
     logger.error({ path, error }, 'The store of the private NATS server was unusable, and is set aside');
     return opened;
   } catch {
@@ -83,13 +91,14 @@ export async function readSetAsideProblems(stateDir: string, nowMs = Date.now())
     .map((name) => ({ id: 'nats-set-aside', facts: { host: hostname(), path: join(dirname(store), name) } }));
 }
 
-async function startAndConnect({ stateDir, once }: Options): Promise<PrivateBus> {
+export async function startPrivateBus({ stateDir, once }: { stateDir: string; once: boolean }): Promise<PrivateBus> {
   await using starting = new AsyncDisposableStack();
   const server = starting.use(await startPrivateServer({ stateDir, once }));
   const bus = await connectBus({ url: server.url, token: server.token, name: 'etcd-ops' });
   starting.defer(() => bus.close());
   await ensureTopology(bus);
   await requireSoundStreams(bus);
+  await removeLostConsumers(bus, stateDir);
   const resources = starting.move();
   return { server, bus, [Symbol.asyncDispose]: () => resources.disposeAsync() };
 }

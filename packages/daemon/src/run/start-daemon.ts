@@ -32,7 +32,7 @@ import { applyClusters } from './apply-clusters.ts';
 import { createFinalDelta } from './final-delta.ts';
 import { createLastWrites } from './last-writes.ts';
 import { createPrivateServerGuard } from './private-server-guard.ts';
-import { openPrivateBus } from './private-store.ts';
+import { onUsableStore, startPrivateBus } from './private-store.ts';
 import { isInStore } from './state-directory.ts';
 import { StreamGuard } from './stream-guard.ts';
 import { chooseSpoolFolder } from './spool-folder.ts';
@@ -110,6 +110,10 @@ export interface Daemon extends AsyncDisposable {
 
 /** Starts the services in this process, by default over a private nats-server. They use the same code and subjects as in a fleet. */
 export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
+  return await (options.nats === undefined ? onUsableStore(options, () => start(options)) : start(options));
+}
+
+async function start(options: DaemonOptions): Promise<Daemon> {
   const { logger, stateDir, uploadHold } = options;
   await using starting = new AsyncDisposableStack();
   const isSingleBackup = (options.services ?? 'all') !== 'all';
@@ -123,7 +127,7 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
   }
   const { server, bus } =
     options.nats === undefined
-      ? starting.use(await openPrivateBus({ ...options, once: isSingleBackup }))
+      ? starting.use(await startPrivateBus({ stateDir, once: isSingleBackup }))
       : { server: undefined, bus: await connectExisting(options.nats, starting) };
   const nats = options.nats ?? server!;
   // A single backup has no later review, and a daemon would begin with failed tasks.
