@@ -69,11 +69,10 @@ export function compareWithEnd({ writers, standbys }: DaemonRecords, end: Restor
   const { record, state, seen, heard } = last;
   const limitMs = storingMs(record.deltaPeriodMs ?? DELTA_PERIOD_MS);
   const isDue = state !== 'running' || nowMs - last.heardMs + last.silentMs > limitMs;
-  // While the writer hears etcd, a standby that sees more is either a moment ahead of it or a clone.
   const ofStandbys = standbys
     .flatMap((standby) => standby.seen ?? [])
     .filter(({ clusterId, at }) => clusterId === record.clusterId && Date.parse(at) > last.seenMs)
-    .filter(() => state !== 'running' || last.silentMs > limitMs)
+    .filter(({ at }) => state !== 'running' || nowMs - Date.parse(at) > limitMs)
     .map(({ revision, at }) => ({ revision, at }));
   const [reached] = [...(isDue ? [seen] : []), ...ofStandbys, ...(record.due ? [record.due] : [])]
     .filter(({ revision }) => revision > end.to)

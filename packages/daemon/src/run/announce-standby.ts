@@ -1,7 +1,14 @@
 import { hostname } from 'node:os';
 import { isLoopback, sharedSettings } from '@etcd-ops/actions/health';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { readStandbys, renewStandby, retireStandby, systemClock, type ObjectStore } from '@etcd-ops/core';
+import {
+  pollUntil,
+  readStandbys,
+  renewStandby,
+  retireStandby,
+  type ObjectStore,
+  type StandbyRecord,
+} from '@etcd-ops/core';
 import { EtcdMember } from '@etcd-ops/etcd-client';
 import { etcdAccess, loadServiceConfig, processEnvironment } from '@etcd-ops/service-kit';
 import { watcherSettings } from '@etcd-ops/watcher';
@@ -10,7 +17,7 @@ import { compareStoredEnd } from '../fence/stored-end.ts';
 import type { WriterPoll } from './writer-poll.ts';
 
 /** These count the renewals of a writer, which are minutes by default. Seven are left for a reboot. */
-const RENEWALS = { period: 3, ttl: 10 };
+const RENEWALS = { period: 3, ttl: 10, headCheck: 1 / 12 };
 
 /** Renews this host's standby record until the signal is aborted. The record stays after that, because a stopped daemon is missed too. */
 export async function announceStandby(
@@ -20,22 +27,29 @@ export async function announceStandby(
 ): Promise<void> {
   const { writerRenewMs } = loadServiceConfig(processEnvironment(), watcherSettings.pick({ writerRenewMs: true }));
   let member: string | undefined;
+  let seen: StandbyRecord['seen'];
+  const hasNewHead = (): boolean => (writers.headAtRisk() ?? seen)?.revision !== seen?.revision;
   const renew = async (): Promise<boolean> => {
     if ((await fenceFiles.readFencing()) !== undefined) return false;
+    seen = writers.headAtRisk() ?? seen;
     // A daemon can take over while its own member is down, so the member that was known last counts then.
     const found = await findMember(cluster, signal).catch(() => member);
     if (found === 'alone') return true;
     const store = await writers.openStore();
-    member = member === undefined ? await enrol(store, cluster, found, signal) : found;
+    const known = member === undefined ? await enrol(store, cluster, found, signal) : { member: found };
+    member = known?.member;
+    seen ??= known?.seen;
     if (member === undefined) return false;
     const facts = { host: hostname(), member, ttlMs: RENEWALS.ttl * writerRenewMs, settings: sharedSettings(cluster) };
-    await renewStandby(store, cluster.name, { version: 1, kind: 'standby', ...facts }, signal);
+    await renewStandby(store, cluster.name, { version: 1, kind: 'standby', ...facts, ...(seen && { seen }) }, signal);
     return true;
   };
   while (!signal.aborted) {
     // The active daemon reports the failures of the store.
     const isDone = await renew().catch(() => false);
-    await systemClock.sleep((isDone ? RENEWALS.period : 1) * writerRenewMs, signal).catch(() => undefined);
+    const timeoutMs = (isDone ? RENEWALS.period : 1) * writerRenewMs;
+    const polling = { everyMs: RENEWALS.headCheck * writerRenewMs, pausesFirst: true, timeoutMs, signal };
+    await pollUntil(async () => isDone && hasNewHead(), polling).catch(() => undefined);
   }
 }
 
@@ -47,22 +61,22 @@ async function findMember(cluster: ClusterSpec, signal: AbortSignal): Promise<st
   return isAlone ? 'alone' : memberId.toString(16);
 }
 
-/** Returns the member under which this host is recorded, or undefined if it is not to be recorded yet. */
+/** Returns the member under which this host is recorded, with what it saw before its start. Without a member, it is not to be recorded yet. */
 async function enrol(
   store: ObjectStore,
   cluster: ClusterSpec,
   member: string | undefined,
   signal: AbortSignal,
-): Promise<string | undefined> {
+): Promise<{ member: string | undefined; seen?: StandbyRecord['seen'] } | undefined> {
   const records = await readStandbys(store, cluster.name, { signal });
   const own = records.find(({ host }) => host === hostname());
-  if (own !== undefined || member === undefined) return member ?? own?.member;
+  if (own !== undefined || member === undefined) return { member: member ?? own?.member, seen: own?.seen };
   if ((await compareStoredEnd(store, cluster, { signal }))?.rows === 'other') return undefined;
   // A recreated container has a new name, so it replaces the others of its member. Those that run write their records again.
   for (const { host } of records.filter((one) => one.member === member || !isOfOneMember(cluster))) {
     await retireStandby(store, cluster.name, host).catch(() => undefined);
   }
-  return member;
+  return { member };
 }
 
 /** A name may lead to another member at each connection, as that of a Kubernetes Service does. */

@@ -72,6 +72,7 @@ export class TakeoverCheck {
     await using etcd = await this.#connect();
     const chosen = await etcd.chooseForWatch({ signal }).catch(() => undefined);
     this.#divergence.note(chosen?.head);
+    if (chosen !== undefined) writers.noteHead(chosen.head);
     let entries = await writers.read({ signal });
     if (writers.active(entries)?.writer === own) entries = await writers.list(signal);
     const others = entries.filter(({ writer, record }) => writer !== own && record.state !== 'claims');

@@ -1,6 +1,6 @@
 import { utimes } from 'node:fs/promises';
 import { encodeWriter, LocalStore, writerKey, type WriterRecord } from '@etcd-ops/core';
-import { ManualClock } from '@etcd-ops/core/testing';
+import { ManualClock, TestRepository } from '@etcd-ops/core/testing';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test, vi } from 'vitest';
 import { WriterPoll } from './writer-poll.ts';
@@ -38,4 +38,20 @@ test('the writers are listed only when the active one ends or misses a renewal',
   expect(await activeAfter(0)).toBe('b');
   expect(await activeAfter(180_000)).toBe('b');
   expect(await activeAfter(1)).toBeUndefined();
+});
+
+test('what a standby saw of etcd is at risk once etcd or the writer falls silent', async () => {
+  await using dir = tempDir();
+  const repository = new TestRepository(dir.path);
+  await repository.addWriter({ host: 'active', endpoints: [], ttlMs: 180_000, silentMs: 0 });
+  const clock = new ManualClock(Date.now());
+  const poll = new WriterPoll('test', async () => repository.store, clock);
+  await poll.list();
+  poll.noteHead({ clusterId: 0xabn, revision: 8 });
+  expect(poll.headAtRisk()).toBeUndefined();
+  await clock.advance(15_000);
+  expect(poll.headAtRisk()).toMatchObject({ clusterId: 'ab', revision: 8 });
+  await clock.advance(60_000);
+  poll.noteHead({ clusterId: 0xabn, revision: 9 });
+  expect(poll.headAtRisk()).toMatchObject({ revision: 9 });
 });

@@ -9,6 +9,7 @@ import {
   type Clock,
   type EtcdOpsError,
   type ObjectStore,
+  type StandbyRecord,
   type WriterEntry,
   type WriterRecord,
 } from '@etcd-ops/core';
@@ -21,6 +22,8 @@ const ROUNDING_MS = 1_000;
 const SKEW_MS_MAX = 900_000;
 /** A daemon that has started during an outage notices its end within this time. */
 const NOTICE_MS = 40_000;
+/** A standby asks etcd every 10 s, so an older answer shows that a poll has failed. */
+const HEAD_AGE_MS_MAX = 15_000;
 
 /**
  * Polls a repository's writer records, which show the active daemon, for all parts of this process. At Amazon S3, a listing costs as much
@@ -42,6 +45,7 @@ export class WriterPoll {
   #hasSeenRenewal = false;
   /** The last outage of the store, until a writer has renewed its record. */
   #outage: { endedMs?: number } | undefined;
+  #head: { seen: StandbyRecord['seen']; atMs: number } | undefined;
 
   constructor(cluster: string, openStore: () => Promise<ObjectStore>, clock: Clock) {
     this.#cluster = cluster;
@@ -73,6 +77,23 @@ export class WriterPoll {
     const nowMs = monotonicMs(this.#clock);
     const renewalMs = record.state === 'ended' ? 0 : renewalDueMs({ record, modifiedAtMs: 0 });
     return nowMs - (this.#outage.endedMs ??= nowMs) < renewalMs + (mayHaveRestarted ? NOTICE_MS : 0);
+  }
+
+  /** Remembers an answer of etcd to this standby. */
+  noteHead({ clusterId, revision }: { clusterId: bigint; revision: number }): void {
+    const seen = {
+      clusterId: clusterId.toString(16),
+      revision,
+      at: new Date(this.#clock.now() - this.clockAheadMs).toISOString(),
+    };
+    this.#head = { seen, atMs: monotonicMs(this.#clock) };
+  }
+
+  /** Returns that answer if nobody else may know of it: no writer renews its record, or etcd has fallen silent since. */
+  headAtRisk(): StandbyRecord['seen'] {
+    if (this.#head === undefined) return undefined;
+    const isAttended = this.#entries.some((one) => this.#isActive(one) && renewalDueMs(one) > this.storeNowMs);
+    return isAttended && monotonicMs(this.#clock) - this.#head.atMs < HEAD_AGE_MS_MAX ? undefined : this.#head.seen;
   }
 
   /** Returns the writer that has been at work for longest. */

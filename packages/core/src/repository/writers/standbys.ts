@@ -20,7 +20,7 @@ const standbySchema = lazily(() =>
     /** The member at the daemon's first endpoint. */
     member: idField(),
     ttlMs: countField(),
-    /** etcd's last answer to this daemon while it stood by. */
+    /** etcd's last answer to this daemon while it stood by, recorded once etcd or the writer had fallen silent. */
     seen: z.object({ clusterId: idField(), revision: countField(), at: timeField() }).exactOptional(),
     /** Its member answers, and its disk has room. Versions up to 0.8 do not say. */
     canCapture: z.boolean().exactOptional(),
