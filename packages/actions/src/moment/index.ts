@@ -7,7 +7,6 @@
  * 3. `momentDoubts` finds the reasons why that state may not be the intended one. They are warnings of the plan.
  *    `unstoredWarnings` has those about the end of the backups, which it compares with the records of the daemons.
  */
-export { readDaemonRecords } from './daemon-records.ts';
 export { unstoredWarnings } from './unstored-changes.ts';
 export { isMomentDoubt } from './moment-doubts.ts';
 export {

@@ -10,8 +10,10 @@ import {
   type HealthFacts,
 } from '@etcd-ops/actions/health';
 import type { ProblemGroup } from '@etcd-ops/bus';
-import { displayWidth, type Language } from '@etcd-ops/texts';
+import type { Warning } from '@etcd-ops/core';
+import { displayWidth, warningTexts, type Language } from '@etcd-ops/texts';
 import { invariantRows } from '../output/invariant-rows.ts';
+import { TERMINAL } from '../output/reach-flags.ts';
 import { renderProblems } from '../output/render-problems.ts';
 import { summarizePolicy } from '@etcd-ops/texts/retention';
 import type { ClusterStatus } from './cluster-status.ts';
@@ -149,17 +151,24 @@ function renderCluster(cluster: ShownCluster, problems: readonly DescribedProble
  * Returns the verdict on a cluster without problems. Invariants are health checks that may also be unknown: `chain` is about the stored
  * backups, and `history` about whether they match the live cluster. "All is well" needs confirmed checks.
  */
-function verdictOf(
-  { status: { cluster, invariants }, facts }: ShownCluster,
-  { nowMs, language }: RenderOptions,
-): string {
+function verdictOf({ status, facts }: ShownCluster, { nowMs, language }: RenderOptions): string {
   const texts = STATUS_TEXTS[language];
+  const { cluster, invariants } = status;
+  const ahead = facts.report === undefined ? (facts.compared?.ahead ?? 0) : 0;
+  if (missingOf({ status, facts })?.id === 'changesNotStored') {
+    return ahead > 0 ? texts.unstored(cluster, ahead) : texts.lacksNewest(cluster);
+  }
   if (isWell(invariants)) return texts.allWell(cluster);
   if (invariants.chain !== 'yes') return texts.unchecked(cluster);
   if (observedEtcd(facts, nowMs) === undefined) return texts.backupsWell(cluster);
   if (invariants.history === 'yes') return texts.quotaUnknown(cluster);
-  const { ahead = 0 } = facts.compared ?? {};
-  return facts.report === undefined && ahead > 0 ? texts.unstored(cluster, ahead) : texts.unchecked(cluster);
+  return ahead > 0 ? texts.unstored(cluster, ahead) : texts.unchecked(cluster);
+}
+
+/** The report of a daemon is newer than its record: it is not silent, and may have caught up. */
+function missingOf({ status: { repository, invariants }, facts }: ShownCluster): Warning | undefined {
+  const isOutdated = facts.report !== undefined && (repository?.missing?.id === 'writerSilent' || isWell(invariants));
+  return isOutdated ? undefined : repository?.missing;
 }
 
 /** Answers what a reader asks first: until when can I restore, when was that proven, and how long does it take? */
@@ -173,6 +182,7 @@ function summarize(cluster: ShownCluster, { nowMs, language }: RenderOptions): {
   const proven =
     stored ?? (reported?.revision === undefined ? undefined : { at: reported.at, revision: reported.revision });
   const writer = report === undefined ? repository?.writer : undefined;
+  const missing = missingOf(cluster);
   const notProven = report?.repository?.lacksKey === true ? texts.notProvable : texts.notProven;
   const recoveryMs = repository?.recovery?.recoveryMs;
   const restoreMs = repository?.restoreMs ?? reported?.recoveryMs;
@@ -181,6 +191,7 @@ function summarize(cluster: ShownCluster, { nowMs, language }: RenderOptions): {
   return {
     restorable: [texts.rows.restorable, describeRestorable(cluster, texts, at)],
     others: [
+      ...(missing === undefined ? [] : [[texts.rows.missing, warningTexts(missing, TERMINAL)[language]] as Row]),
       ...(writer === undefined ? [] : [[texts.rows.writer, texts.writer(writer.host, at(writer.renewedAt))] as Row]),
       [texts.rows.proven, proven === undefined ? notProven : texts.provenTo(at(proven.at), proven.revision)],
       [texts.rows.recovery, recovery || texts.notMeasured],

@@ -3,6 +3,8 @@ import { writerKey } from '@etcd-ops/core';
 import { TestRepository } from '@etcd-ops/core/testing';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
+import { forkedBackups } from '../command-line/testing/forked-backups.ts';
+import { renderStatus, type ShownCluster } from './render-status.ts';
 import { readRepository } from './repository-status.ts';
 import type { StatusOptions } from './status-flags.ts';
 
@@ -22,3 +24,21 @@ test.for([
     expect(status.repository!.writer?.host).toBe(host);
   },
 );
+
+test('status names the revisions that a stopped daemon has not stored', async () => {
+  await using backups = await forkedBackups();
+  const options = { clusterName: 'test', stateDir: backups.scratch.file('state') } as StatusOptions;
+  const bucket = backups.flags[backups.flags.indexOf('--bucket') + 1]!;
+  const shown = async (headRevision: number): Promise<string> => {
+    await backups.repository.addWriter({ host: 'cp1', endpoints: [], state: 'ended', timeline: 2, headRevision });
+    const { status } = await readRepository(options, { provider: 'Local', bucket });
+    const cluster = { status: { ...status, cluster: 'test', problems: [], invariants: {} }, facts: {} };
+    return renderStatus([], [cluster as unknown as ShownCluster], {
+      nowMs: Date.now(),
+      language: 'en',
+      verbose: false,
+    });
+  };
+  expect(await shown(1)).not.toMatch(/lack|not stored/);
+  expect(await shown(900)).toMatch(/lack the newest changes.*not stored .*had reached revision 900/s);
+});

@@ -8,6 +8,7 @@ import {
   orError,
   readInventory,
   readProofs,
+  readStandbys,
   readWriters,
   restorableRanges,
   type Inventory,
@@ -15,6 +16,7 @@ import {
   type Proofs,
   type ProvenChain,
   type StoreSpec,
+  type Warning,
   type WriterEntry,
 } from '@etcd-ops/core';
 import {
@@ -24,6 +26,7 @@ import {
   type BackupFacts,
   type HealthFacts,
 } from '@etcd-ops/actions/health';
+import { unstoredWarnings } from '@etcd-ops/actions/moment';
 import { readFastClockMs, stateDirectory } from '@etcd-ops/daemon';
 import { parseRecordedSpec } from '@etcd-ops/service-kit';
 import type { ChosenStoreOptions } from '../store/chosen-store.ts';
@@ -48,6 +51,8 @@ export interface RepositoryStatus {
   restorable?: { timeline: number; from: number; to: number; toTime?: string };
   /** The daemon or fleet that backs up here. `seenAt` is when etcd last answered it. */
   writer?: { host: string; renewedAt: string; seenAt: string };
+  /** What the backups lack at their end, or may lack. In JSON it is its English text. */
+  missing?: Warning;
   fulls: number;
   deltas: number;
   bytes: number;
@@ -106,21 +111,27 @@ export async function readRepository(
     const place = spec ?? storeSpec(options);
     const store = await openGivenStore(place, options);
     const [inventory, proofs] = await Promise.all([readInventory(store, cluster), readProofs(store, cluster)]);
-    return { place, store, inventory, proofs, writers: await readWriters(store, cluster, inventory.writers ?? []) };
+    const [writers, standbys] = await Promise.all([
+      readWriters(store, cluster, inventory.writers ?? []),
+      readStandbys(store, cluster, { listed: inventory.standbys ?? [] }),
+    ]);
+    return { place, store, inventory, proofs, writers, standbys };
   });
   if (read instanceof EtcdOpsError) {
     return { cluster, status: { repositoryError: { code: read.code, message: describeError(read) } }, backups: read };
   }
-  const { place, store, inventory, proofs } = read;
+  const { place, store, inventory, proofs, standbys } = read;
   // The store dates the records, so by a fast clock that of a running daemon would seem expired.
   const aheadMs = await readFastClockMs(options.stateDir ?? options.daemonStateDir ?? stateDirectory(options));
   const writers = read.writers.map((entry) => ({ ...entry, modifiedAtMs: entry.modifiedAtMs + aheadMs }));
   const running = writers.filter((entry) => entry.record.state === 'writes' && isLiveWriter(entry, Date.now()));
+  const [missing] = options.storeAsOf === undefined ? unstoredWarnings({ inventory }, { writers, standbys }) : [];
   const repository = {
     store: store.description,
     ...describeInventory(inventory),
     ...provenOf(proofs),
     ...writerOf(running),
+    ...(missing && { missing }),
   };
   const backups = await orError(async () => await readBackupFacts(store, { inventory, proofs, nowMs: Date.now() }));
   const pins = (inventory.retention?.pins ?? []).map(({ record }) => record.id);

@@ -176,6 +176,7 @@ export const statusSchema = z.object({
             })
             .describe('the daemon or fleet that backs up here, by its record')
             .optional(),
+          missing: z.string().describe('what the backups lack at their end, or may lack').optional(),
           fulls: z.int(),
           deltas: z.int(),
           bytes: z.int(),

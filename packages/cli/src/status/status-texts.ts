@@ -21,6 +21,7 @@ const EN = {
   backupsWell: (cluster: string) => `${cluster}: the backups are well, and the state of etcd is unknown`,
   quotaUnknown: (cluster: string) => `${cluster}: the backups are well, and etcd does not report its quota`,
   unchecked: (cluster: string) => `${cluster}: no problem is known, but the backups are not confirmed yet`,
+  lacksNewest: (cluster: string) => `${cluster}: the backups lack the newest changes`,
   unstored: (cluster: string, revisions: number) =>
     `${cluster}: etcd is ${formatNumberOf(revisions, 'revision')} ahead of the backups; if that lasts, ask on the host that backs up`,
   writer: (host: string, at: string) => `the host ${host}, as of ${at}`,
@@ -44,6 +45,7 @@ const EN = {
   moreWithVerbose: 'Add --verbose for the capture, the tasks and the store.',
   rows: {
     restorable: 'restorable',
+    missing: 'not stored',
     writer: 'written by',
     proven: 'proven',
     recovery: 'recovery',
@@ -145,6 +147,7 @@ const ZH: StatusTexts = {
   backupsWell: (cluster) => `${cluster}：备份正常，etcd 的状态未知`,
   quotaUnknown: (cluster) => `${cluster}：备份正常，etcd 未报告其配额`,
   unchecked: (cluster) => `${cluster}：未发现问题，但备份尚未得到确认`,
+  lacksNewest: (cluster) => `${cluster}：备份缺少最新的变更`,
   unstored: (cluster, revisions) =>
     `${cluster}：etcd 比备份多 ${formatCount(revisions)} 个 revision；若一直如此，请到负责备份的主机上查询`,
   writer: (host, at) => `主机 ${host}，截至 ${at}`,
@@ -165,6 +168,7 @@ const ZH: StatusTexts = {
   moreWithVerbose: '加上 --verbose 可查看捕获、任务与存储的详情。',
   rows: {
     restorable: '可恢复',
+    missing: '尚未保存',
     writer: '写入方',
     proven: '已验证',
     recovery: '恢复耗时',
