@@ -83,10 +83,14 @@ export const AREAS: Readonly<Record<string, Area>> = {
       ...inFolder('packages/cli/src', 'store/flush-captured store/request-flush target/find-capture'),
       ...inFolder(
         'packages/actions/src',
-        'moment/resolve-moment moment/moment-doubts moment/unstored-changes undelete/flushed-backups',
+        'moment/resolve-moment moment/moment-doubts moment/daemon-records moment/unstored-changes undelete/flushed-backups',
       ),
+      'services/watcher/src/resume/seen-head.ts',
+      ...inFolder('packages/daemon/src/run', 'final-delta unflushed-mark'),
     ],
     tests: [
+      'services/watcher/src/resume/cluster-claim.test.ts',
+      'packages/daemon/src/run/final-delta.test.ts',
       'packages/bus/src/events/*.test.ts',
       'services/uploader/src/*.test.ts',
       'packages/cli/src/{store,target}/*.test.ts',
