@@ -61,6 +61,7 @@ export async function readDaemonRecords(
  */
 export function compareWithEnd({ writers, standbys }: DaemonRecords, end: RestorableRange, nowMs: number): AfterEnd {
   const ofTimeline = writers
+    .map((entry) => asOfTimeline(entry, end.timeline))
     .filter(({ record }) => record.state !== 'claims' && record.timeline === end.timeline)
     .flatMap((entry) => describeWriter(entry, nowMs) ?? [])
     .toSorted((left, right) => right.seenMs - left.seenMs);
@@ -87,6 +88,16 @@ export function compareWithEnd({ writers, standbys }: DaemonRecords, end: Restor
     // Only a daemon with a private NATS counts its renewals.
     .flatMap((one) => (one.record.renewal === undefined ? [] : one.record.host));
   return { reached, hosts: [...new Set(hosts)], last: { state, heard, seen } };
+}
+
+/** Presents a writer that has gone on to another timeline as one that has ended on this one. */
+function asOfTimeline(entry: WriterEntry, timeline: number): WriterEntry {
+  const { former, due: _, ...record } = entry.record;
+  if (former?.timeline !== timeline) return entry;
+  return {
+    ...entry,
+    record: { ...record, timeline, state: 'ended', headRevision: former.revision, seenAt: former.at },
+  };
 }
 
 /** Returns undefined for a writer that records no revision, as one without deltas. */

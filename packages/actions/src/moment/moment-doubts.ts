@@ -5,7 +5,7 @@ import { DELETION_ALARM_MS } from '../health/health-limits.ts';
 import type { WantedMoment } from '../restore/restore-request.ts';
 import { readDaemonRecords, type DaemonRecords } from './daemon-records.ts';
 import type { ListedBackups } from './listed-backups.ts';
-import { dependsOnLater, unstoredWarnings } from './unstored-changes.ts';
+import { dependsOnLater, formerEndWarnings, unstoredWarnings } from './unstored-changes.ts';
 
 const DOUBTS: readonly WarningId[] = [
   'changesNotStored',
@@ -45,6 +45,7 @@ export async function momentDoubts(
   const doubts: Warning[] = unstoredWarnings(backups, isPast ? undefined : records, nowMs).filter(({ facts }) =>
     dependsOnLater(to, found, facts),
   );
+  if (to.kind === 'latest') doubts.push(...formerEndWarnings(inventory, found.timeline, records, nowMs));
   if (to.kind === 'time') {
     if (isInFuture(to.timeMs, nowMs)) {
       doubts.push(new Warning('timeInFuture', { time: new Date(to.timeMs).toISOString() }));

@@ -1,5 +1,12 @@
 import { hostname } from 'node:os';
-import { EtcdOpsError, isEtcdOpsError, restorableRanges, Warning } from '@etcd-ops/core';
+import {
+  EtcdOpsError,
+  isEtcdOpsError,
+  restorableRanges,
+  type Inventory,
+  type RestorableRange,
+  Warning,
+} from '@etcd-ops/core';
 import { warningTexts } from '@etcd-ops/texts';
 import type { WantedMoment } from '../restore/restore-request.ts';
 import { compareWithEnd, type DaemonRecords } from './daemon-records.ts';
@@ -19,9 +26,9 @@ export function unstoredWarnings(
 ): Lack[] {
   const range = restorableRanges(inventory).at(-1);
   if (range === undefined) return [];
-  const { timeline, to: revision, toTimeMs } = range;
+  const { timeline, to: revision } = range;
   const { reached: recorded, hosts, last } = compareWithEnd(records, range, nowMs);
-  const end = { timeline, revision, hosts, ...(toTimeMs !== undefined && { endAt: new Date(toTimeMs).toISOString() }) };
+  const end = { ...describeEnd(range), hosts };
   const isOutdated = unstored?.leftAt !== undefined && last !== undefined && last.seen.at > unstored.leftAt;
   const flush = isOutdated ? undefined : unstored;
   const { reached: reported, unreachable: place, captured, isPaused = false, reason = '' } = flush ?? {};
@@ -48,6 +55,27 @@ export function unstoredWarnings(
   return state === 'running' && isUnasked === true
     ? [new Warning('writerNotAsked', { ...end, heard, reached: seen })]
     : [];
+}
+
+/** Says what the end of an earlier timeline lacks. That is the state to restore after etcd has come back empty. */
+export function formerEndWarnings(
+  inventory: Inventory,
+  timeline: number,
+  { writers }: DaemonRecords,
+  nowMs: number,
+): Lack[] {
+  const ranges = restorableRanges(inventory);
+  const range = ranges.findLast((one) => one.timeline === timeline);
+  if (range === undefined || range === ranges.at(-1)) return [];
+  // A standby does not know the timeline of what it sees.
+  const { reached, hosts } = compareWithEnd({ writers, standbys: [] }, range, nowMs);
+  return reached === undefined
+    ? []
+    : [new Warning('changesNotStored', { ...describeEnd(range), hosts, reached, reason: '' })];
+}
+
+function describeEnd({ timeline, to: revision, toTimeMs }: RestorableRange) {
+  return { timeline, revision, ...(toTimeMs !== undefined && { endAt: new Date(toTimeMs).toISOString() }) };
 }
 
 /** Gives the refusal of a moment beyond the backups the remedy that gets the missing changes. */

@@ -74,3 +74,14 @@ test('a mirror learns which changes its backups may lack', async ({ signal }) =>
   const resolved = await resolveInSource(source as never, { kind: 'latest' }, options as never, signal);
   expect(resolved.backups.unstored).toMatchObject({ unreachable: scratch.path });
 });
+
+test('only a restore of the old timeline says what that lacks', async () => {
+  await using backups = await forkedBackups();
+  const former = { timeline: 1, revision: 900, at: new Date().toISOString() };
+  await backups.repository.addWriter({ host: 'cp1', endpoints: [], timeline: 2, headRevision: 1, former });
+  const plan = (...flags: string[]) => typeCommand(restoreCommand, '--plan', ...flags, ...backups.flags.slice(0, -2));
+  expect(await plan('--timeline', '1')).toContain('had reached revision 900');
+  const newest = await plan();
+  expect(newest).not.toContain('MISSING');
+  expect(newest).toMatch(/^daemon +The daemon on cp1 was last heard/m);
+});

@@ -119,7 +119,7 @@ const TEXTS = {
   writerSilent: (facts: EndFacts & { heard: Heard }) =>
     `The daemon on ${facts.heard.host} was last heard at ${facts.heard.at}, and ${backupsEnd(facts)}. Later changes may still wait, and are then missing here. To get them, ${howToStore(facts)}, and repeat this.`,
   writerNotAsked: (facts: EndFacts & { heard: Heard; reached: SeenRevision }) =>
-    `The daemon on ${facts.heard.host} was last heard at ${facts.heard.at}, with etcd at revision ${facts.reached.revision}. If it has stopped since, ${howToStore(facts)}, and repeat this for any later changes.`,
+    `The daemon on ${facts.heard.host} was last heard at ${facts.heard.at}${facts.reached.revision > facts.revision ? `, with etcd at revision ${facts.reached.revision}` : ''}. If it has stopped since, ${howToStore(facts)}, and repeat this for any later changes.`,
   writerWithoutEtcd: (facts: EndFacts & { heard: Heard }) =>
     `The daemon on ${facts.heard.host} last heard etcd at ${facts.heard.at}, before its own restart, and ${backupsEnd(facts)}. If etcd took writes while that daemon was down, only etcd's own data has them.`,
   timeInFuture: ({ time }: { time: string }) =>

@@ -151,3 +151,21 @@ test('a restart without etcd keeps its last answer, until a restored cluster is 
   expect(await read()).toMatchObject({ headRevision: 5 });
   expect(await read()).not.toHaveProperty('due');
 });
+
+test.for([
+  [1, 7],
+  [7, undefined],
+])(
+  'an etcd that comes back at revision %i leaves %s as the head of the old timeline',
+  async ([head, former], { signal }) => {
+    await using dir = tempDir();
+    const { claim, read } = await openCapturing(dir.path, signal);
+    const forked = { ...SEEN, headRevision: head! };
+    await claim.noteStalled(signal);
+    await claim.poll([], forked, signal);
+    await claim.enter({ cause: 'fork', timeline: 2 }, forked, signal);
+    await claim.leave({ isLast: true });
+    const record = await read();
+    expect([record.former?.revision, record.due]).toEqual([former, undefined]);
+  },
+);

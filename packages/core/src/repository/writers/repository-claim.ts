@@ -27,7 +27,7 @@ export type Kinship = 'same-cluster' | 'unproven' | 'other-history';
 /** The fields of a record that describe the writer and the cluster; the claim sets the others. */
 export type WriterFacts = Omit<
   WriterRecord,
-  'version' | 'kind' | 'state' | 'since' | 'ttlMs' | 'graceMs' | 'firstTimeline' | 'skew'
+  'version' | 'kind' | 'state' | 'since' | 'ttlMs' | 'graceMs' | 'firstTimeline' | 'skew' | 'former'
 >;
 
 export interface RepositoryClaimOptions {
@@ -213,7 +213,18 @@ export class RepositoryClaim {
     const own = facts();
     const firstTimeline = Math.min(this.#firstTimeline, own.timeline);
     const skew = this.#meter.period && { skew: this.#meter.period };
-    return { version: 1, kind: 'writer', ...own, ...skew, firstTimeline, state, since: this.#since, ttlMs: life };
+    const former = this.stored && formerHead(this.stored, own);
+    return {
+      version: 1,
+      kind: 'writer',
+      ...own,
+      ...skew,
+      ...(former && { former }),
+      firstTimeline,
+      state,
+      since: this.#since,
+      ttlMs: life,
+    };
   }
 
   /** Reads the record that this writer left before, once. */
@@ -292,6 +303,14 @@ export class RepositoryClaim {
     this.#wasRefused = true;
     return repositoryInUse(this.#options.store, this.#options.facts(), rivals);
   }
+}
+
+/** A revision that the new history has, too, may have been seen there before the fork was noticed. */
+function formerHead(before: WriterRecord, now: WriterFacts): WriterRecord['former'] {
+  const { timeline, headRevision = 0, seenAt, due } = before;
+  const seen = due !== undefined && due.revision > headRevision ? due : { revision: headRevision, at: seenAt };
+  const hasLost = timeline < now.timeline && seen.revision > (now.headRevision ?? 0);
+  return hasLost && before.state !== 'claims' ? { timeline, ...seen } : before.former;
 }
 
 function isSenior(one: WriterRecord, other: WriterRecord): boolean {

@@ -68,6 +68,8 @@ export const writerRecordSchema = lazily(() =>
     silentMs: countField().exactOptional(),
     /** A revision of etcd that the backups should have by now, and when it was seen. Later ones may just be on their way. */
     due: z.object({ revision: countField(), at: timeField() }).exactOptional(),
+    /** How far etcd had got on the timeline before, if it has come back with less, as after the loss of its data. */
+    former: z.object({ timeline: timelineField(), revision: countField(), at: timeField() }).exactOptional(),
     /** How long a change usually waits for its delta. It is 0 if deltas are off. */
     deltaPeriodMs: countField().exactOptional(),
     /** Set by a daemon with a private NATS. The count reveals an outdated state directory, and the random number a clone. */
