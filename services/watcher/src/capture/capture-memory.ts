@@ -34,7 +34,7 @@ export class CaptureMemory {
   headRevision = 0;
   /** etcd ended the last watch because it could not send a response whole, so the next one asks for fragments. */
   needsFragments = false;
-  /** True while the repository has writer records and this process has no claim on it. Capture must then not resume without the store. */
+  /** True while the repository has writer records and this process has no claim on it. Beside a rival, capture must then not resume without the store. */
   awaitsAdmission = false;
 
   /** Leases that a session saw but did not query in time: the next session does. */

@@ -169,3 +169,21 @@ test.for([
     expect([record.former?.revision, record.due]).toEqual([former, undefined]);
   },
 );
+
+test('a renewal that the store has refused is repeated early, and opposes nobody', async ({ signal }) => {
+  await using dir = tempDir();
+  const { claim, clock, store } = await openCapturing(dir.path, signal);
+  using put = vi.spyOn(store, 'put').mockRejectedValueOnce(new Error('It is read-only'));
+  const stop = new AbortController();
+  const keeping = claim.keep(stop.signal);
+  const hasPutAfter = async (ms: number): Promise<boolean> => {
+    put.mockClear();
+    await clock.advance(ms);
+    await eventually(() => clock.sleeping === 1);
+    return put.mock.calls.length > 0;
+  };
+  expect([await hasPutAfter(RENEW_MS / 20), claim.isOpposed]).toEqual([true, false]);
+  expect([await hasPutAfter(RENEW_MS / 3), await hasPutAfter(RENEW_MS / 3)]).toEqual([true, false]);
+  stop.abort();
+  await keeping;
+});

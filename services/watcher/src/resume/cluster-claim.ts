@@ -60,6 +60,7 @@ type ClusterFacts = Pick<WriterFacts, 'clusterId' | 'timeline' | 'auth'>;
 const MISSED_RENEWALS_MAX = 3;
 /** The first renewal comes within the renewal interval divided by this number. Renewals out of turn keep that distance. */
 const FIRST_RENEWAL_SHARE = 20;
+const RETRIES_PER_RENEWAL = 3;
 /** After a clean stop, a waiting daemon of another cluster does not take over for this long, which leaves time for an upgrade. */
 const RESTART_MS_MAX = 120_000;
 /** The store may be unavailable when the service stops; the record then expires. */
@@ -88,6 +89,8 @@ export class ClusterClaim {
   #lost = new AbortController();
   #lastWrite: Promise<void> = Promise.resolve();
   #lastLoggedProblem = '';
+  /** Counts the renewals that the store has failed. */
+  #failures = 0;
   /** Whether the record of a process before this one was read. */
   #hasReadOwnRecord = false;
   #recorded: RecordedCluster | undefined;
@@ -115,6 +118,11 @@ export class ClusterClaim {
   /** Whether this fleet may write to the repository now. */
   get isHeld(): boolean {
     return this.#claim?.isHeld === true;
+  }
+
+  /** Whether another writer was found at work since this one last held the claim, or was left the repository. */
+  get isOpposed(): boolean {
+    return this.#headAtConflict !== undefined || this.#hasSteppedDown || this.#claim?.wasRefused === true;
   }
 
   /** Records the revision that etcd has just reported. */
@@ -256,13 +264,19 @@ export class ClusterClaim {
       pauseMs = this.#cluster === undefined ? Math.min(soonMs, renewMs()) : renewMs();
       soonMs *= 2;
       if (!isOurs()) continue;
+      const failures = this.#failures;
       try {
         await this.#renew(signal);
       } catch (error) {
         if (signal.aborted) return;
         if (isEtcdOpsError(error, 'REPOSITORY_IN_USE')) this.#lost.abort(error);
-        else logger.debug({ reason: describeError(error) }, 'Could not renew the writer record');
+        else {
+          this.#failures++;
+          logger.debug({ reason: describeError(error) }, 'Could not renew the writer record');
+        }
       }
+      // After an outage, a clone or a standby waits for just one renewal.
+      if (this.#failures > failures) pauseMs = Math.min(pauseMs, renewMs() / RETRIES_PER_RENEWAL);
     }
   }
 
@@ -400,6 +414,7 @@ export class ClusterClaim {
       ttlMs: () => MISSED_RENEWALS_MAX * renewMs(),
       clock: context.clock,
       onProblem: (reason) => {
+        this.#failures++;
         if (reason !== this.#lastLoggedProblem) logger.warn({ reason }, 'Could not store the writer record');
         this.#lastLoggedProblem = reason;
       },

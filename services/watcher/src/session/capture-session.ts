@@ -132,7 +132,7 @@ async function planResume(
   if (storeFailure === undefined) {
     await claim.poll(writers, seen, tools.signal);
     memory.awaitsAdmission = writers.length > 0 && !claim.isHeld;
-  } else if (memory.awaitsAdmission) throw storeFailure;
+  } else if (memory.awaitsAdmission && claim.isOpposed) throw storeFailure;
   memory.hintRevisionBytes(revisionBytes);
   if (resume === undefined) return { cause: 'first', timeline: 1 };
   side.run((signal) => askMissedLeases(last, resume.revision, tools, signal));
