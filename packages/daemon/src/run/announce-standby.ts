@@ -14,6 +14,7 @@ import { etcdAccess, loadServiceConfig, processEnvironment } from '@etcd-ops/ser
 import { watcherSettings } from '@etcd-ops/watcher';
 import type { FenceFiles } from '../fence/fence-files.ts';
 import { compareStoredEnd } from '../fence/stored-end.ts';
+import { hasRoomForNats } from './private-store.ts';
 import type { WriterPoll } from './writer-poll.ts';
 
 /** These count the renewals of a writer, which are minutes by default. Seven are left for a reboot. */
@@ -22,18 +23,23 @@ const RENEWALS = { period: 3, ttl: 10, headCheck: 1 / 12 };
 /** Renews this host's standby record until the signal is aborted. The record stays after that, because a stopped daemon is missed too. */
 export async function announceStandby(
   cluster: ClusterSpec,
-  { writers, fenceFiles }: { writers: WriterPoll; fenceFiles: FenceFiles },
+  { writers, fenceFiles, stateDir }: { writers: WriterPoll; fenceFiles: FenceFiles; stateDir: string },
   signal: AbortSignal,
 ): Promise<void> {
   const { writerRenewMs } = loadServiceConfig(processEnvironment(), watcherSettings.pick({ writerRenewMs: true }));
   let member: string | undefined;
   let seen: StandbyRecord['seen'];
   const hasNewHead = (): boolean => (writers.headAtRisk() ?? seen)?.revision !== seen?.revision;
+  let hasRoom = true;
+  let isMemberAway = false;
   const renew = async (): Promise<boolean> => {
     if ((await fenceFiles.readFencing()) !== undefined) return false;
     seen = writers.headAtRisk() ?? seen;
+    hasRoom = await hasRoomForNats(stateDir);
+    const answer = await findMember(cluster, signal).catch(() => undefined);
+    isMemberAway = answer === undefined;
     // A daemon can take over while its own member is down, so the member that was known last counts then.
-    const found = await findMember(cluster, signal).catch(() => member);
+    const found = answer ?? member;
     if (found === 'alone') return true;
     const store = await writers.openStore();
     const known = member === undefined ? await enrol(store, cluster, found, signal) : { member: found };
@@ -41,15 +47,19 @@ export async function announceStandby(
     seen ??= known?.seen;
     if (member === undefined) return false;
     const facts = { host: hostname(), member, ttlMs: RENEWALS.ttl * writerRenewMs, settings: sharedSettings(cluster) };
-    await renewStandby(store, cluster.name, { version: 1, kind: 'standby', ...facts, ...(seen && { seen }) }, signal);
+    const news = { canCapture: hasRoom && !isMemberAway, ...(seen && { seen }) };
+    await renewStandby(store, cluster.name, { version: 1, kind: 'standby', ...facts, ...news }, signal);
     return true;
   };
   while (!signal.aborted) {
     // The active daemon reports the failures of the store.
     const isDone = await renew().catch(() => false);
-    const timeoutMs = (isDone ? RENEWALS.period : 1) * writerRenewMs;
+    const timeoutMs = (isDone && !isMemberAway ? RENEWALS.period : 1) * writerRenewMs;
     const polling = { everyMs: RENEWALS.headCheck * writerRenewMs, pausesFirst: true, timeoutMs, signal };
-    await pollUntil(async () => isDone && hasNewHead(), polling).catch(() => undefined);
+    await pollUntil(
+      async () => isDone && (hasNewHead() || hasRoom !== (await hasRoomForNats(stateDir))),
+      polling,
+    ).catch(() => undefined);
   }
 }
 

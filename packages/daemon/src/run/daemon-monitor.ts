@@ -107,7 +107,9 @@ export class DaemonMonitor implements AsyncDisposable {
         options,
         this.#stop.signal,
       ),
-      ...(isStandby && cluster && this.shared ? [announceStandby(cluster, this.shared, this.#stop.signal)] : []),
+      ...(isStandby && cluster && this.shared
+        ? [announceStandby(cluster, { ...this.shared, stateDir }, this.#stop.signal)]
+        : []),
     ]);
   }
 
