@@ -14,6 +14,8 @@ export interface CandidateOptions extends TakeoverOptions {
   logger: Logger;
   /** An existing NATS has no fence, so its daemon neither captures nor stores before it has taken over. */
   hasExternalNats?: boolean;
+  /** The last daemon of this process could not capture. */
+  hasYielded: boolean;
 }
 
 /** Gathers the `Situation` of a daemon that is not active, and reports each change of it. */
@@ -50,7 +52,8 @@ export class Candidate {
       situation.lastWriter = lastWriter;
       const host = await this.#takeover.findActiveHost();
       await noteFastClock(stateDir, writers.clockAheadMs);
-      if (host === undefined) situation.successor = await this.#handover.findBetterStandby().catch(() => undefined);
+      if (host === undefined)
+        situation.successor = await this.#handover.findBetterStandby(this.#options).catch(() => undefined);
       this.#vacantPolls = host === undefined ? this.#vacantPolls + 1 : 0;
       this.#noteHost(host ?? situation.successor);
     } catch (error) {

@@ -2,17 +2,24 @@ import { utimesSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { collect, renewStandby } from '@etcd-ops/core';
-import { ManualClock } from '@etcd-ops/core/testing';
+import { fakeDisk, ManualClock } from '@etcd-ops/core/testing';
 import { expect, test } from 'vitest';
 import { storedSite } from '../fence/testing/stored-site.ts';
 import { WriterPoll } from '../run/writer-poll.ts';
-import { Handover, type Lack } from './handover.ts';
+import { findDiskLack, Handover, type Lack } from './handover.ts';
 
 // Each poll is what this host lacks. A plus marks a renewal of the standby's record before it.
-test.for<[string, { canCapture?: boolean; host?: string; ageS?: number }, string, string]>([
+test.for<[string, { canCapture?: boolean; isInReserve?: boolean; host?: string; ageS?: number }, string, string]>([
   ['a full disk', { canCapture: true }, 'none disk disk', 'stays stays yields'],
   ['a disk that was full for a moment', { canCapture: true }, 'disk none disk', 'stays stays stays'],
   ['two full disks', { canCapture: false }, 'disk disk+', 'stays stays'],
+  ['a capture that waits in the reserve', { canCapture: true }, 'etcd reserve reserve', 'stays stays yields'],
+  [
+    'a standby in its reserve, too',
+    { canCapture: true, isInReserve: true },
+    'reserve reserve disk disk',
+    'stays stays stays yields',
+  ],
   ['a standby of 0.8', {}, 'disk disk+', 'stays stays'],
   ['a silent standby', { canCapture: true, ageS: 240 }, 'disk disk', 'stays stays'],
   ['its own record', { canCapture: true, host: hostname() }, 'disk disk', 'stays stays'],
@@ -36,10 +43,20 @@ test.for<[string, { canCapture?: boolean; host?: string; ageS?: number }, string
   for (const poll of polls.split(' ')) {
     clock.skip(10_000);
     if (poll.endsWith('+')) await renew();
-    lack = /disk|etcd/.exec(poll)?.[0] as Lack | undefined;
+    lack = /disk|reserve|etcd/.exec(poll)?.[0] as Lack | undefined;
     outcomes.push((await handover.findSuccessor({ isWatching: false })) === undefined ? 'stays' : 'yields');
   }
   expect(outcomes.join(' ')).toBe(expected);
-  if (outcomes.includes('yields'))
-    expect(await handover.findBetterStandby(), 'it does not take the role back').toBe('cp2');
+  if (!outcomes.includes('yields')) return;
+  expect(await handover.findBetterStandby({ hasYielded: true }), 'it does not take the role back').toBe('cp2');
+  expect(await handover.findBetterStandby({ hasYielded: false })).toBe(lack === 'reserve' ? undefined : 'cp2');
+});
+
+test.for([
+  [15, 'disk'],
+  [999, 'reserve'],
+  [1_000, undefined],
+] as const)('with %i MiB free and a reserve of 1,000, a host lacks: %s', async ([freeMib, expected]) => {
+  using _disk = fakeDisk(() => freeMib * 2 ** 20);
+  expect(await findDiskLack('/')).toBe(expected);
 });

@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { readStandbys, responseTimeout } from '@etcd-ops/core';
+import { readDiskRoom, readStandbys, responseTimeout } from '@etcd-ops/core';
 import { EtcdMember } from '@etcd-ops/etcd-client';
 import { etcdAccess } from '@etcd-ops/service-kit';
 import { hasRoomForNats } from '../run/private-store.ts';
@@ -12,20 +12,28 @@ interface Host {
   signal: AbortSignal;
 }
 
-export type Lack = 'disk' | 'etcd';
+/** `disk` leaves no room for NATS. Inside the `reserve`, changes flow, but a full for a catch-up may not fit. */
+export type Lack = 'disk' | 'reserve' | 'etcd';
 
 const TIMEOUT_MS = 5_000;
 /** A standby renews its record after three tenths of its life, so an older one may be that of a lost host. */
 const FRESH_SHARE = 0.4;
 
-/** Returns what keeps this host from capturing. A watch that runs shows that it has an etcd. */
-async function findLack({ cluster, stateDir, signal }: Host, isWatching: boolean): Promise<Lack | undefined> {
+export async function findDiskLack(stateDir: string): Promise<Lack | undefined> {
   if (!(await hasRoomForNats(stateDir))) return 'disk';
+  const room = await readDiskRoom(stateDir).catch(() => undefined);
+  return room !== undefined && room.freeBytes < room.reserveBytes ? 'reserve' : undefined;
+}
+
+/** Returns what keeps this host from capturing. A watch that runs shows that it has an etcd, and has caught up. */
+async function findLack({ cluster, stateDir, signal }: Host, isWatching: boolean): Promise<Lack | undefined> {
+  const ofDisk = await findDiskLack(stateDir);
+  if (ofDisk === 'disk') return ofDisk;
   if (isWatching) return undefined;
   try {
     using member = new EtcdMember(cluster.endpoints[0]!, etcdAccess(cluster));
     await member.linearizableRead({ signal, timeoutMs: TIMEOUT_MS });
-    return undefined;
+    return ofDisk;
   } catch {
     return 'etcd';
   }
@@ -48,9 +56,10 @@ export class Handover {
     this.#findLack = find;
   }
 
-  /** Returns the host to which a standby leaves a vacant role. */
-  async findBetterStandby(): Promise<string | undefined> {
-    return (await this.#readAble(false))[0]?.host;
+  /** Returns the host to which a standby leaves a vacant role. The reserve counts only where it has stopped a capture before. */
+  async findBetterStandby({ hasYielded }: { hasYielded: boolean }): Promise<string | undefined> {
+    const [able] = await this.#readAble(false);
+    return this.lack === 'reserve' && !hasYielded ? undefined : able?.host;
   }
 
   /**
@@ -58,10 +67,10 @@ export class Handover {
    * record that was written since then shows that another one reaches it.
    */
   async findSuccessor({ isWatching }: { isWatching: boolean }): Promise<string | undefined> {
-    const sinceMs = this.#sinceMs;
+    const [sinceMs, before] = [this.#sinceMs, this.lack];
     const able = await this.#readAble(isWatching);
-    if (sinceMs === undefined) return undefined;
-    return able.find(({ modifiedAtMs }) => this.lack === 'disk' || modifiedAtMs > sinceMs)?.host;
+    if (sinceMs === undefined || this.lack !== before) return undefined;
+    return able.find(({ modifiedAtMs }) => this.lack !== 'etcd' || modifiedAtMs > sinceMs)?.host;
   }
 
   async #readAble(isWatching: boolean): Promise<{ host: string; modifiedAtMs: number }[]> {
@@ -75,8 +84,11 @@ export class Handover {
     const records = await readStandbys(await writers.openStore(), cluster.name, { signal });
     this.#sinceMs ??= Math.max(0, ...records.map(({ modifiedAtMs }) => modifiedAtMs));
     return records.filter(
-      ({ host, canCapture, modifiedAtMs, ttlMs }) =>
-        host !== hostname() && canCapture === true && writers.storeNowMs - modifiedAtMs < FRESH_SHARE * ttlMs,
+      ({ host, canCapture, isInReserve, modifiedAtMs, ttlMs }) =>
+        host !== hostname() &&
+        canCapture === true &&
+        !(isInReserve === true && this.lack === 'reserve') &&
+        writers.storeNowMs - modifiedAtMs < FRESH_SHARE * ttlMs,
     );
   }
 }

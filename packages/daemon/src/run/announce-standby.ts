@@ -14,7 +14,7 @@ import { etcdAccess, loadServiceConfig, processEnvironment } from '@etcd-ops/ser
 import { watcherSettings } from '@etcd-ops/watcher';
 import type { FenceFiles } from '../fence/fence-files.ts';
 import { compareStoredEnd } from '../fence/stored-end.ts';
-import { hasRoomForNats } from './private-store.ts';
+import { findDiskLack, type Lack } from '../roles/handover.ts';
 import type { WriterPoll } from './writer-poll.ts';
 
 /** These count the renewals of a writer, which are minutes by default. Seven are left for a reboot. */
@@ -30,12 +30,12 @@ export async function announceStandby(
   let member: string | undefined;
   let seen: StandbyRecord['seen'];
   const hasNewHead = (): boolean => (writers.headAtRisk() ?? seen)?.revision !== seen?.revision;
-  let hasRoom = true;
+  let ofDisk: Lack | undefined;
   let isMemberAway = false;
   const renew = async (): Promise<boolean> => {
     if ((await fenceFiles.readFencing()) !== undefined) return false;
     seen = writers.headAtRisk() ?? seen;
-    hasRoom = await hasRoomForNats(stateDir);
+    ofDisk = await findDiskLack(stateDir);
     const answer = await findMember(cluster, signal).catch(() => undefined);
     isMemberAway = answer === undefined;
     // A daemon can take over while its own member is down, so the member that was known last counts then.
@@ -47,7 +47,11 @@ export async function announceStandby(
     seen ??= known?.seen;
     if (member === undefined) return false;
     const facts = { host: hostname(), member, ttlMs: RENEWALS.ttl * writerRenewMs, settings: sharedSettings(cluster) };
-    const news = { canCapture: hasRoom && !isMemberAway, ...(seen && { seen }) };
+    const news = {
+      canCapture: ofDisk !== 'disk' && !isMemberAway,
+      isInReserve: ofDisk !== undefined,
+      ...(seen && { seen }),
+    };
     await renewStandby(store, cluster.name, { version: 1, kind: 'standby', ...facts, ...news }, signal);
     return true;
   };
@@ -56,10 +60,9 @@ export async function announceStandby(
     const isDone = await renew().catch(() => false);
     const timeoutMs = (isDone && !isMemberAway ? RENEWALS.period : 1) * writerRenewMs;
     const polling = { everyMs: RENEWALS.headCheck * writerRenewMs, pausesFirst: true, timeoutMs, signal };
-    await pollUntil(
-      async () => isDone && (hasNewHead() || hasRoom !== (await hasRoomForNats(stateDir))),
-      polling,
-    ).catch(() => undefined);
+    await pollUntil(async () => isDone && (hasNewHead() || ofDisk !== (await findDiskLack(stateDir))), polling).catch(
+      () => undefined,
+    );
   }
 }
 

@@ -9,7 +9,7 @@ import { RivalWatch } from '../roles/rival-watch.ts';
 import { recallWriterId, saveWriterId } from '../roles/writer-id.ts';
 import type { Daemon, DaemonOptions } from './start-daemon.ts';
 
-export interface StandbyOptions extends Omit<CandidateOptions, 'own' | 'clock' | 'signal'> {
+export interface StandbyOptions extends Omit<CandidateOptions, 'own' | 'clock' | 'signal' | 'hasYielded'> {
   http: { host: string; port: number };
   addMetrics?: DaemonOptions['addMetrics'];
   start: (options: Pick<DaemonOptions, 'uploadHold'>) => Promise<Daemon>;
@@ -22,7 +22,7 @@ export interface StandbyOptions extends Omit<CandidateOptions, 'own' | 'clock' |
 }
 
 /** One wait as a standby, and the run of the daemon that follows it. Its signal ends both. */
-type Term = StandbyOptions & Pick<CandidateOptions, 'clock' | 'signal'> & { pollPeriodMs: number };
+type Term = StandbyOptions & Pick<CandidateOptions, 'clock' | 'signal' | 'hasYielded'> & { pollPeriodMs: number };
 
 const POLL_PERIOD_MS = 10_000;
 /** A daemon that holds its uploads polls this many times as often, so that it resumes before a standby takes over. */
@@ -34,12 +34,20 @@ const STORE_TIMEOUT_MS = 30_000;
  * Settles when a signal arrives, or when the daemon ends by itself.
  */
 export async function runWhenElected(options: StandbyOptions): Promise<void> {
-  for (;;) {
+  for (let hasYielded = false; ;) {
     const over = new AbortController();
-    const term = { pollPeriodMs: POLL_PERIOD_MS, ...options, clock: systemClock, signal: over.signal };
+    const term: Term = {
+      pollPeriodMs: POLL_PERIOD_MS,
+      ...options,
+      hasYielded,
+      clock: systemClock,
+      signal: over.signal,
+    };
     try {
       const turn = await waitForTurn(term, over);
-      if (turn === undefined || !(await runDaemon(turn.role, turn.candidate, term))) return;
+      const end = turn && (await runDaemon(turn.role, turn.candidate, term));
+      if (end === undefined) return;
+      hasYielded = end.hasYielded;
     } finally {
       over.abort();
     }
@@ -100,8 +108,8 @@ async function standBy(candidate: Candidate, term: Term): Promise<Role> {
   return role;
 }
 
-/** Plays the roles with a daemon. Returns true if that has stopped in order to stand by. */
-async function runDaemon(first: Role, candidate: Candidate, term: Term): Promise<boolean> {
+/** Plays the roles with a daemon. Returns undefined unless that has stopped in order to stand by. */
+async function runDaemon(first: Role, candidate: Candidate, term: Term): Promise<{ hasYielded: boolean } | undefined> {
   const { cluster, stateDir, writers, logger, pollPeriodMs, signal } = term;
   const [rivals, handover] = [new RivalWatch(term), new Handover(term)];
   const inTime = (): AbortSignal => AbortSignal.any([signal, responseTimeout(STORE_TIMEOUT_MS)]);
@@ -156,12 +164,12 @@ async function runDaemon(first: Role, candidate: Candidate, term: Term): Promise
     if (!now.hasYielded || !isEtcdOpsError(error)) throw error;
     return false;
   });
-  if (isSignalled) return false;
+  if (isSignalled) return undefined;
   if (now.hasYielded) {
     const record = { cluster: cluster.name, writer: now.own, signal: inTime() };
     await endWriter(await writers.openStore(), record).catch(() => undefined);
   }
-  return now.role === 'standby';
+  return now.role === 'standby' ? now : undefined;
 }
 
 function logTakeover({ cluster, logger }: Term): void {

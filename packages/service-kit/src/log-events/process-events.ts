@@ -181,7 +181,7 @@ export const PROCESS_EVENTS = {
   yielding: [
     'warn',
     'This host cannot capture; it yields to a standby that can',
-    '`lacks` is `disk` or `etcd`, and `host` names that standby.',
+    '`lacks` is `disk`, `reserve` or `etcd`, and `host` names that standby.',
   ],
   'nats-set-aside': [
     'error',

@@ -24,6 +24,8 @@ const standbySchema = lazily(() =>
     seen: z.object({ clusterId: idField(), revision: countField(), at: timeField() }).exactOptional(),
     /** Its member answers, and its disk has room. Versions up to 0.8 do not say. */
     canCapture: z.boolean().exactOptional(),
+    /** Its disk has less free space than the reserve. */
+    isInReserve: z.boolean().exactOptional(),
     /** A digest for each group of settings that all hosts should share. Versions up to 0.7 write none. */
     settings: z.record(z.string(), z.string()).exactOptional(),
   }),
