@@ -185,9 +185,12 @@ test('the last writer captures without the store, and stores what waits without 
 
   takeStoreAway();
   await serve(async (daemon) => {
+    const probe = async () => (await fetch(`http://127.0.0.1:${daemon.httpPort}/readyz`)).status;
     await capture(daemon, 2);
+    expect(await probe()).toBe(503);
     ofElection.faults.length = 0;
     await untilStored(2);
+    await eventually(async () => (await probe()) === 200, WAIT);
   });
 
   takeStoreAway();

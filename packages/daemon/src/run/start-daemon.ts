@@ -193,7 +193,8 @@ async function start(options: DaemonOptions): Promise<Daemon> {
       createPrivateServerGuard({ server, stateDir, clock: context.clock, onLost, takesWrites: () => takesWrites(bus) }),
     );
   }
-  const health = await startHealthServer({ ...options.http, services, metrics, logger });
+  const probed = uploadHold === undefined ? services : [...services, healthOfHold(uploadHold)];
+  const health = await startHealthServer({ ...options.http, services: probed, metrics, logger });
   starting.use(health);
 
   const ended = runServices(services, {
@@ -238,6 +239,15 @@ async function start(options: DaemonOptions): Promise<Daemon> {
     },
     stop,
     [Symbol.asyncDispose]: stop,
+  };
+}
+
+/** A daemon that has never reached its store is not ready, so that a rollout with wrong credentials stops. */
+function healthOfHold(hold: NonNullable<DaemonOptions['uploadHold']>): Service {
+  return {
+    name: 'uploads',
+    run: () => Promise.resolve(),
+    health: () => ({ live: true, ready: hold() === undefined, detail: hold()?.message ?? 'admitted' }),
   };
 }
 
