@@ -10,6 +10,7 @@ import { findDiskLack, Handover, type Lack } from './handover.ts';
 
 // Each poll is what this host lacks. A plus marks a renewal of the standby's record before it.
 test.for<[string, { canCapture?: boolean; isInReserve?: boolean; host?: string; ageS?: number }, string, string]>([
+  ['no lack', { canCapture: true }, 'none none+ none', 'stays stays stays'],
   ['a full disk', { canCapture: true }, 'none disk disk', 'stays stays yields'],
   ['a disk that was full for a moment', { canCapture: true }, 'disk none disk', 'stays stays stays'],
   ['two full disks', { canCapture: false }, 'disk disk+', 'stays stays'],
@@ -53,10 +54,18 @@ test.for<[string, { canCapture?: boolean; isInReserve?: boolean; host?: string; 
 });
 
 test.for([
-  [15, 'disk'],
-  [999, 'reserve'],
-  [1_000, undefined],
-] as const)('with %i MiB free and a reserve of 1,000, a host lacks: %s', async ([freeMib, expected]) => {
-  using _disk = fakeDisk(() => freeMib * 2 ** 20);
-  expect(await findDiskLack('/')).toBe(expected);
-});
+  [15, 'disk', 'disk disk'],
+  [999, 'reserve', 'undefined etcd'],
+  [1_000, undefined, 'undefined etcd'],
+] as const)(
+  'with %i MiB free and a reserve of 1,000, a disk lacks %s, and a host with and without a watch: %s',
+  async ([freeMib, expected, ofHost], { signal }) => {
+    await using site = await storedSite();
+    using _disk = fakeDisk(() => freeMib * 2 ** 20);
+    expect(await findDiskLack('/')).toBe(expected);
+    const writers = new WriterPoll('test', async () => site.repository.store, new ManualClock());
+    const handover = new Handover({ cluster: site.spec, stateDir: '/', writers, signal });
+    const lack = (isWatching: boolean) => handover.findSuccessor({ isWatching }).then(() => handover.lack);
+    expect(`${await lack(true)} ${await lack(false)}`).toBe(ofHost);
+  },
+);

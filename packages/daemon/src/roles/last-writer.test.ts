@@ -24,7 +24,12 @@ interface Scene {
 // A number lets that many seconds pass before a poll at which the store works.
 test.for<[string, Scene, string, string]>([
   ['a power failure', {}, '0', 'this'],
-  ['a power failure before the store', {}, 'list 500 64 1', 'unconfirmed unconfirmed unconfirmed this'],
+  [
+    'a power failure before the store',
+    { record: { process: { place: 'an earlier boot', pid: 1, start: '1' } } },
+    'list 500 64 1',
+    'unconfirmed unconfirmed unconfirmed this',
+  ],
   ['a power failure while writes are refused', {}, 'put 0 65', 'unconfirmed unconfirmed this'],
   ['a record that the fence will watch', { ageS: 10 }, 'put', 'this'],
   ['a clean stop', { record: { state: 'ended' } }, 'list put', 'unconfirmed this'],

@@ -14,6 +14,7 @@ interface Scene {
   failures: number;
   code?: 'STATE_DIR_LOCKED';
   freeMib?: number;
+  refusesWrites?: boolean;
   keepsFailing?: string;
 }
 
@@ -22,15 +23,18 @@ test.for<[string, string, Scene]>([
   ['fails three times', 'opens aside', { failures: 3 }],
   ['fails, as an empty one does', 'fails in place', { failures: 4 }],
   ['fails on a full disk', 'fails in place', { failures: 3, freeMib: 15 }],
+  ['fails on a disk that refuses writes', 'fails in place', { failures: 3, refusesWrites: true }],
   ['is in use', 'fails in place', { failures: 1, code: 'STATE_DIR_LOCKED' }],
   ['ends each daemon', 'opens aside', { failures: 0, keepsFailing: 'It takes no writes' }],
   ['ends each daemon on a full disk', 'opens in place', { failures: 0, keepsFailing: 'It ended', freeMib: 15 }],
-])('a store that %s: %s', async ([, expected, { failures, code = 'BUS_FAILED', freeMib = 16, keepsFailing }]) => {
+])('a store that %s: %s', async ([, expected, scene]) => {
+  const { failures, code = 'BUS_FAILED', freeMib = 16, keepsFailing } = scene;
   await using dir = tempDir();
   using _disk = fakeDisk(() => freeMib * 2 ** 20);
   const store = privateStorePath(dir.path);
   mkdirSync(store, { recursive: true });
   writeFileSync(join(store, 'changes'), '');
+  if (scene.refusesWrites === true) mkdirSync(dir.file('disk-probe'));
   let starts = 0;
   const open = async (): Promise<object> => {
     mkdirSync(join(store, 'streams'), { recursive: true });
