@@ -37,6 +37,7 @@ jobs:
           - bin/nightly hosts
           - bin/nightly first-day
           - bin/nightly no-bucket
+          - bin/nightly no-power
           - bin/nightly new-hosts
           - bin/nightly blank-hosts
           - bin/nightly packages
@@ -71,7 +72,7 @@ jobs:
           echo /opt/tools/bin >>"$GITHUB_PATH"
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - name: Mount the cgroups of version 1 that systemd uses in the hosts of the drill
-        if: startsWith(matrix.command, 'bin/nightly') && (endsWith(matrix.command, 'hosts') || endsWith(matrix.command, 'first-day') || endsWith(matrix.command, 'no-bucket') || endsWith(matrix.command, 'packages'))
+        if: startsWith(matrix.command, 'bin/nightly') && (endsWith(matrix.command, 'hosts') || endsWith(matrix.command, 'first-day') || endsWith(matrix.command, 'no-bucket') || endsWith(matrix.command, 'no-power') || endsWith(matrix.command, 'packages'))
         run: mount --mkdir -t cgroup -o none,name=systemd cgroup /sys/fs/cgroup/systemd
       - name: Make the nodes of further loop devices, which do not appear in a container
         if: contains(matrix.command, 'pairs') || endsWith(matrix.command, 'triples')

@@ -9,6 +9,7 @@ import { startDebianSite } from './debian-site.ts';
 import { runFirstDay } from './first-day.ts';
 import { startKubeadmSite } from './kubeadm-site.ts';
 import { Operator } from './operator.ts';
+import { runPowerFailure } from './power-failure.ts';
 import { runTotalLoss } from './total-loss.ts';
 
 const { values } = parseArgs({
@@ -32,6 +33,11 @@ if (values.days === 'first-day') {
 if (values.days === 'bucket-outage') {
   await runBucketOutage(values.verbose);
   console.log('etcd took every write, and the backups went on');
+  process.exit(0);
+}
+if (values.days === 'power-failure') {
+  await runPowerFailure(values.verbose);
+  console.log('the last write and a compacted moment of the outage came back');
   process.exit(0);
 }
 if (values.days === 'total-loss') {

@@ -20,10 +20,11 @@ const S3_PORT = 9000;
 /** Starts what outlives the hosts: a bucket, the program, and the safe with the recovery key. */
 export async function startSurvivors(isVerbose: boolean) {
   const s3 = await startS3Bucket();
-  const bridge = createServer(
-    (socket) =>
-      void pipeline(socket, connect(Number(new URL(s3.spec.endpoint).port), '127.0.0.1'), socket, () => undefined),
-  );
+  const network = { reachesStore: true };
+  const bridge = createServer((socket) => {
+    if (!network.reachesStore) return void socket.resetAndDestroy();
+    pipeline(socket, connect(Number(new URL(s3.spec.endpoint).port), '127.0.0.1'), socket, () => undefined);
+  });
   await once(bridge.listen(S3_PORT, NODE_ADDRESS).unref(), 'listening');
   await copyProgram();
   const flags = ['--bucket', 's3://backups', '--store-endpoint', `http://${NODE_ADDRESS}:${S3_PORT}`];
@@ -48,6 +49,7 @@ export async function startSurvivors(isVerbose: boolean) {
     flags,
     keyFile,
     keepKey,
+    network,
     onHost,
     /** Installs the program and its units as the package does, and runs `init`, whose first run makes the recovery key. */
     async setUp(host: SshHost, init = `etcd-ops init ${flags.join(' ')}`): Promise<string> {
