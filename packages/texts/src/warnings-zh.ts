@@ -76,9 +76,9 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>, say: 
   writerUnreachable: ({ cluster, place, reason, heard }) =>
     `${cluster} 最新的变更可能仍在 ${place} 中等待，因而不在此结果中（${reason}）。守护进程或多集群服务恢复运行后会保存它们。${heard === undefined ? '' : `${heard.host} 上的守护进程最后一次活动是在 ${heard.at}。`}`,
   writerSilent: (facts) =>
-    `${facts.heard.host} 上的守护进程最后一次活动是在 ${facts.heard.at}，${backupsEnd(facts)}。之后的变更可能仍在等待，因而不在此结果中。要取回它们，${howToStore(facts)}，然后重新执行。`,
+    `${facts.heard.host} 上的守护进程最后一次活动是在 ${facts.heard.at}，${backupsEnd(facts)}。之后的变更可能仍在等待，因而不在此结果中。要取回它们，${howToStore(facts)}，然后重新执行。此后，只有 etcd 自己的数据可能包含更多变更。`,
   writerNotAsked: (facts) =>
-    `${facts.heard.host} 上的守护进程最后一次活动是在 ${facts.heard.at}${facts.reached.revision > facts.revision ? `，当时 etcd 位于 revision ${facts.reached.revision}` : ''}。若它此后已停止，${howToStore(facts)}，然后重新执行以取得之后的变更。`,
+    `${facts.heard.host} 上的守护进程最后一次活动是在 ${facts.heard.at}${facts.reached.revision > facts.revision ? `，当时 etcd 位于 revision ${facts.reached.revision}` : ''}。若你预期的状态比这更新，${howToStore(facts)}，然后重新执行。`,
   writerWithoutEtcd: (facts) =>
     `${facts.heard.host} 上的守护进程最后一次得到 etcd 的应答是在 ${facts.heard.at}，早于它自己的重启；${backupsEnd(facts)}。若 etcd 在该守护进程停止期间接受过写入，这些写入只存在于 etcd 自己的数据中。`,
   timeInFuture: ({ time }) =>

@@ -52,9 +52,9 @@ export function unstoredWarnings(
   const hasAnswered = isUnasked === false && hosts[0] === hostname();
   if (state === 'silent' && !hasAnswered) return [new Warning('writerSilent', { ...end, heard })];
   if (state === 'restarted') return [new Warning('writerWithoutEtcd', { ...end, heard: { ...heard, at: seen.at } })];
-  return state === 'running' && isUnasked === true
-    ? [new Warning('writerNotAsked', { ...end, heard, reached: seen })]
-    : [];
+  // A daemon that has stopped cleanly may have started again without the store. On its own host, a mark would show that.
+  const mayHaveMore = state === 'running' || hosts.some((host) => host !== hostname());
+  return mayHaveMore && isUnasked === true ? [new Warning('writerNotAsked', { ...end, heard, reached: seen })] : [];
 }
 
 /** Says what the end of an earlier timeline lacks. That is the state to restore after etcd has come back empty. */

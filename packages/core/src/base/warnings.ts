@@ -117,9 +117,9 @@ const TEXTS = {
   writerUnreachable: (facts: EndFacts & { cluster: string; place: string; reason: string; heard?: Heard }) =>
     `The newest changes of ${facts.cluster} may still wait in ${facts.place}, and are then missing here (${facts.reason}). A daemon or fleet stores them once it runs again.${facts.heard === undefined ? '' : ` The daemon on ${facts.heard.host} was last heard at ${facts.heard.at}.`}`,
   writerSilent: (facts: EndFacts & { heard: Heard }) =>
-    `The daemon on ${facts.heard.host} was last heard at ${facts.heard.at}, and ${backupsEnd(facts)}. Later changes may still wait, and are then missing here. To get them, ${howToStore(facts)}, and repeat this.`,
+    `The daemon on ${facts.heard.host} was last heard at ${facts.heard.at}, and ${backupsEnd(facts)}. Later changes may still wait, and are then missing here. To get them, ${howToStore(facts)}, and repeat this. Once that is done, only etcd's own data can have more.`,
   writerNotAsked: (facts: EndFacts & { heard: Heard; reached: SeenRevision }) =>
-    `The daemon on ${facts.heard.host} was last heard at ${facts.heard.at}${facts.reached.revision > facts.revision ? `, with etcd at revision ${facts.reached.revision}` : ''}. If it has stopped since, ${howToStore(facts)}, and repeat this for any later changes.`,
+    `The daemon on ${facts.heard.host} was last heard at ${facts.heard.at}${facts.reached.revision > facts.revision ? `, with etcd at revision ${facts.reached.revision}` : ''}. If you expect a later state, ${howToStore(facts)}, and repeat this.`,
   writerWithoutEtcd: (facts: EndFacts & { heard: Heard }) =>
     `The daemon on ${facts.heard.host} last heard etcd at ${facts.heard.at}, before its own restart, and ${backupsEnd(facts)}. If etcd took writes while that daemon was down, only etcd's own data has them.`,
   timeInFuture: ({ time }: { time: string }) =>
