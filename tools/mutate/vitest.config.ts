@@ -8,6 +8,7 @@ export default defineConfig({
   test: {
     ...common,
     ...ofProject,
+    env: { ...common.env, ...ofProject.env },
     // A planted fault that hangs is ended by tools/mutate/mutate.sh itself, and its worker waits for long between two faults.
     setupFiles: SETUP_FILES,
     include: ['turns/*.js'],
