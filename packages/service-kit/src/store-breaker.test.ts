@@ -101,3 +101,13 @@ test('the outage of a shared store names no object of another cluster', async ()
     message: 'S3 one is unavailable',
   });
 });
+
+test('a probe that a stop has ended is no answer', async () => {
+  const { clock, breaker, changes } = setUp({
+    latencyMs: 15_000,
+    error: new EtcdOpsError('CANCELLED', { message: 'stop' }),
+  });
+  breaker.noteRequest();
+  await clock.advance(100_000);
+  expect(changes).toEqual(['open']);
+});

@@ -80,7 +80,7 @@ export class StoreBreaker {
         if (answers === this.#answers && (this.#inFlight > 0 || this.#hasLastFailed)) await this.#probeUntilAnswered();
       }
     } catch {
-      // Only the sleeps throw, when the process ends.
+      // The sleeps and the probes throw only when the process ends.
     } finally {
       this.#isWatching = false;
       this.#verdict?.resolve();
@@ -113,7 +113,10 @@ export class StoreBreaker {
     const silentTicks = Math.max(stretched(SILENT_TICKS_MIN), 3 * this.#latencyTicks);
     const ended = probe().then(
       () => undefined,
-      (error: unknown) => (isOutage(error) ? error : undefined),
+      (error: unknown) => {
+        if (isEtcdOpsError(error, 'CANCELLED')) throw error;
+        return isOutage(error) ? error : undefined;
+      },
     );
     for (let ticks = 0; ; ticks++) {
       if (ticks === silentTicks && answers === this.#answers) {
