@@ -38,6 +38,7 @@ test.for<[string, string, Scene]>([
   ['a successor that stored all', 'drained 5', { stored: [3, 5], mayStore: false }],
   ['a successor with other rows', 'drained 3', { stored: [3, 3, 'other'] }],
   ['rows that cannot be compared', 'kept 2', { stored: [5, 6] }],
+  ['other rows behind a gap', 'drained 2', { stored: [5, 5, 'other'] }],
   ['a successor at work', 'kept 2', { isOtherActive: true }],
   ['a successor on the next timeline', 'drained 5', { timeline: 1, isOtherActive: true }],
   ['a host that is about to take over', 'kept 2', { mayStore: false }],

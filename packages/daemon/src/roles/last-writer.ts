@@ -28,8 +28,11 @@ export interface LastWriterOptions {
 
 type LastWriter = Required<Situation>['lastWriter'];
 
-/** The first limit is short, because nothing is captured until then. */
-const TIMEOUT_MS = { first: 3_000, later: 15_000 };
+/**
+ * The first limit is short, because nothing is captured until then. A request may hang beyond the end of an outage, so the later ones
+ * stay below the time for which standbys wait.
+ */
+const TIMEOUT_MS = { first: 3_000, later: 20_000 };
 /** The opening of a store takes no signal. It is given up this much later, so that a request can name its own failure. */
 const OPENING_MS = 1_000;
 
@@ -62,9 +65,9 @@ export class LastWriterCheck {
     const { cluster, writers, signal } = this.#options;
     const timeoutMs = this.#last === undefined ? TIMEOUT_MS.first : TIMEOUT_MS.later;
     try {
-      const asked = this.#compareRecords(AbortSignal.any([signal, responseTimeout(timeoutMs)]));
-      const found = await answerWithin(asked, timeoutMs + OPENING_MS);
-      if (found !== undefined) return found;
+      const listing = writers.list(AbortSignal.any([signal, responseTimeout(timeoutMs)]));
+      const entries = await answerWithin(listing, timeoutMs + OPENING_MS);
+      if (entries !== undefined) return await this.#compareRecords(entries);
       throw new EtcdOpsError('STORE_UNREACHABLE', { message: `The store of ${cluster.name} does not answer` });
     } catch (error) {
       if (signal.aborted || !isEtcdOpsError(error)) throw error;
@@ -74,9 +77,8 @@ export class LastWriterCheck {
     }
   }
 
-  async #compareRecords(signal: AbortSignal): Promise<LastWriter> {
-    const { cluster, writers, own, clock } = this.#options;
-    const entries = await writers.list(signal);
+  async #compareRecords(entries: readonly WriterEntry[]): Promise<LastWriter> {
+    const { cluster, writers, own, clock, signal } = this.#options;
     const mine = entries.find(({ writer }) => writer === own);
     const others = entries.filter(({ writer, record }) => writer !== own && record.state !== 'claims');
     if (mine === undefined || writers.active(others) !== undefined) return 'other';
@@ -85,7 +87,11 @@ export class LastWriterCheck {
     if (!isRenamed && hasEnded(mine)) return 'this';
     // A missed renewal shows a crash only if the store would have taken it. Otherwise this host may be a clone.
     if (!hasEnded(mine) && renewalDueMs(mine) < clock.now()) {
-      await probeWriting(await writers.openStore(), cluster.name, signal);
+      await probeWriting(
+        await writers.openStore(),
+        cluster.name,
+        AbortSignal.any([signal, responseTimeout(TIMEOUT_MS.later)]),
+      );
     }
     if (!writers.mayBeSilenced(mine.record, { mayHaveRestarted: isRenamed })) return 'this';
     this.doubt = new EtcdOpsError('STORE_BUSY', {
