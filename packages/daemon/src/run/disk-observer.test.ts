@@ -1,7 +1,9 @@
+import type { JudgedDisks } from '@etcd-ops/actions/health';
+import type { ClusterSpec } from '@etcd-ops/bus';
 import { fakeDisk } from '@etcd-ops/core/testing';
 import type { Observation } from '@etcd-ops/scheduler';
 import { tempDir } from '@etcd-ops/test-kit';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { DiskObserver } from './disk-observer.ts';
 
 const MIB = 2 ** 20;
@@ -27,3 +29,20 @@ test.for([
     expect(seen.wouldShow({ id: 'not-stored' })).toBe(false);
   },
 );
+
+test("a slow member delays no observation, and only its answer may end an alert of etcd's disk", async ({ signal }) => {
+  using _disk = fakeDisk(() => 5_000 * MIB);
+  const answer = Promise.withResolvers<JudgedDisks>();
+  const judge = vi.fn<() => Promise<JudgedDisks>>(() => answer.promise);
+  const observer = new DiskObserver('/', { name: 'c' } as ClusterSpec, judge);
+  observer.noteDatabase('c', MIB);
+  const observe = async () => {
+    const seen = await observer.addTo({ findings: [] } as unknown as Observation, signal);
+    return [...seen.findings.map(({ problem }) => problem.id), seen.wouldShow({ id: 'etcd-disk-low' })];
+  };
+  expect(await observe()).toEqual([false]);
+  const facts = { host: 'cp1', member: 'm1', path: '/data', freeBytes: 1, neededBytes: 2 };
+  answer.resolve({ problems: [{ id: 'etcd-disk-low', facts }], notes: [], isKnown: true });
+  await expect.poll(observe).toEqual(['etcd-disk-low', true]);
+  expect(judge).toHaveBeenCalledOnce();
+});

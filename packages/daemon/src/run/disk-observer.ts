@@ -25,12 +25,14 @@ export class DiskObserver {
   problem: string | undefined;
   readonly #stateDir: string;
   readonly #cluster: ClusterSpec | undefined;
+  readonly #judgeMembers: typeof askAndJudge;
   readonly #databaseBytes = new Map<string, number>();
   #sizeDueMs = -Infinity;
   #membersDueMs = -Infinity;
   #ofMembers: JudgedDisks | undefined;
 
-  constructor(stateDir: string, cluster: ClusterSpec | undefined) {
+  constructor(stateDir: string, cluster: ClusterSpec | undefined, judgeMembers = askAndJudge) {
+    this.#judgeMembers = judgeMembers;
     this.#stateDir = stateDir;
     this.#cluster = cluster;
   }
@@ -69,18 +71,16 @@ export class DiskObserver {
   async #pollMembers(cluster: ClusterSpec, disk: HostDisk, signal: AbortSignal): Promise<void> {
     if (monotonicMs() < this.#membersDueMs) return;
     this.#membersDueMs = Infinity;
-    const judge = async (): Promise<JudgedDisks> => {
-      const access = etcdAccess(cluster);
-      return await judgeMemberDisks(
-        disk.reserveBytes === 0 ? undefined : await surveyCluster(access, signal),
-        access,
-        disk,
-      );
-    };
     // Other problems report a failure, such as an unreadable certificate. Here it leaves the disks unknown.
-    const judged = await judge().catch(() => undefined);
+    const judged = await this.#judgeMembers(cluster, disk, signal).catch(() => undefined);
     this.#ofMembers = judged;
     const isWell = judged?.isKnown === true && judged.problems.length === 0;
     this.#membersDueMs = monotonicMs() + MEMBER_POLL_MS[isWell ? 'usual' : 'worried'];
   }
+}
+
+async function askAndJudge(cluster: ClusterSpec, disk: HostDisk, signal: AbortSignal): Promise<JudgedDisks> {
+  const access = etcdAccess(cluster);
+  const members = disk.reserveBytes === 0 ? undefined : await surveyCluster(access, signal);
+  return await judgeMemberDisks(members, access, disk);
 }
