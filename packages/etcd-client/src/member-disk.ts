@@ -18,7 +18,7 @@ import { DEFAULT_CLIENT_PORT, findLocalMember } from './local-member.ts';
 import { processesNamed, readFolders } from './member-folders.ts';
 import { readMemberFlags } from './member-settings.ts';
 
-export interface FolderRoom {
+interface FolderRoom {
   path: string;
   freeBytes: number;
 }
