@@ -95,3 +95,14 @@ test.for([
   for (const part of [1, 2]) symlinkSync(`../../sda/sda${part}`, host.path(`sys/dev/block/8:${part}`));
   expect(sharesDeviceWithEtcd({ fd: 9 })).toBe(expected);
 });
+
+test.for([
+  ['253:0', 'yes'],
+  ['9:9', 'unknown'],
+] as const)('one disk of an array, beside an etcd on %s', ([data, expected]) => {
+  const files = { 'sys/dev/block/253:0/slaves/a/dev': '8:1', 'sys/dev/block/253:0/slaves/b/dev': '8:16' };
+  using host = fakeHost({ etcd: { data }, files });
+  for (const disk of ['8:1', '8:16']) mkdirSync(host.path(`sys/dev/block/${disk}/slaves`), { recursive: true });
+  expect(sharesDeviceWithEtcd('/')).toBe(expected);
+  expect(sharesDeviceWithEtcd({ fd: 9 })).toBe('unknown');
+});
