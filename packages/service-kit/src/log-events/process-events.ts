@@ -187,6 +187,7 @@ export const PROCESS_EVENTS = {
     'error',
     'The store of the private NATS server was unusable, and is set aside',
     'It lies in `path`. The daemon catches up from the backups and from etcd.',
+    'a-damaged-state-directory',
   ],
   'daemon-restarted': [
     'warn',
