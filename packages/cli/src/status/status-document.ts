@@ -61,6 +61,7 @@ export const statusSchema = z.object({
               timeline: z.int().optional(),
               revision: z.int().describe('in NATS or already in the repository').optional(),
               headRevision: z.int().optional(),
+              seen: z.object({ revision: z.int(), at: z.string() }).describe("etcd's last answer").optional(),
               lagMs: z.number().optional(),
               ttlsAsked: z.int().optional(),
               ttlsWaiting: z.int().describe('not yet durable').optional(),
