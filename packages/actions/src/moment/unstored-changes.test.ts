@@ -64,6 +64,13 @@ test.for<[string, Scene]>([
   ['a long period of deltas', { writer: { ...AHEAD, deltaPeriodMs: 300_000 }, second: 60 }],
   ['a clean stop', { writer: { state: 'ended' }, second: 9_000 }],
   ['a clean stop on this host', { writer: { state: 'ended', host: hostname() }, isUnasked: true }],
+  ['a due revision that is stored', { writer: { due: { revision: 5, at: at(0) } } }],
+  ['the record of an early version', { writer: { silentMs: undefined } }],
+  ['a daemon that has outlived its etcd', { writer: { silentMs: 900_000 }, second: 910 }],
+  [
+    'a former writer with a fast clock',
+    { other: { ...DUE, seenAt: at(5), skew: { aheadSeconds: 90, from: at(0), to: at(0), isOver: false } } },
+  ],
   ['a removed cluster', { writer: { isRemoved: true }, second: 9_000 }],
   ['a daemon without deltas', { writer: { headRevision: undefined }, second: 9_000 }],
   ['a named revision', { writer: DUE, to: { kind: 'revision', revision: 5 } }],
@@ -92,6 +99,8 @@ test.for<[string, Scene, number, string[]?]>([
   ['a standby of a writer that is not missed yet', { standby: {}, second: 30 }, 8],
   ['two hosts in trouble', { writer: AHEAD, other: { ...DUE, seenAt: at(5) } }, 9, ['cp2', 'cp1']],
   ['a takeover from a silent host', { other: { ...DUE, seenAt: at(200) }, second: 200 }, 9, ['cp2', 'cp1']],
+  ['the higher of two records', { writer: DUE, standby: { revision: 12 }, second: 90 }, 12],
+  ['a takeover after a clean stop', { writer: { state: 'ended' }, other: { ...DUE, seenAt: at(5) } }, 9, ['cp2']],
   ['a fleet', { writer: { ...DUE, renewal: undefined } }, 9, []],
   ['a flush during a pause', { writer: DUE, unstored: { ...STORED, reached: { revision: 12, at: at(9) } } }, 12],
 ])('%s shows how far etcd had got', async ([, scene, revision, hosts = ['cp1']]) => {
