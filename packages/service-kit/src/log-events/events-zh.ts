@@ -41,6 +41,7 @@ export const EVENTS_ZH: Readonly<Record<string, string>> = {
   'daemon-restarted': '守护进程失去了它的 NATS 服务器，正在重启',
   'last-delta-failed': '无法生成最后的增量备份；其变更仍保留在事件流中',
   'delta-before-full-failed': '无法在全量备份之前生成增量备份',
+  'spool-dir-unusable': 'ETCD_OPS_SPOOL_DIR 不可写，因此未使用',
   'once-incomplete': '未能及时捕获最新的变更；下次运行时会补上',
   'backup-from-majority': '各成员的数据不一致；备份取自多数成员',
   'host-files-failed': '无法备份本机的文件，正在重试',
