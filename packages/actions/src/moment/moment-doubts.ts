@@ -19,7 +19,7 @@ const DOUBTS: readonly WarningId[] = [
 
 export interface DoubtOptions {
   /** The records of the daemons, if the caller has read them. */
-  records?: DaemonRecords;
+  records?: DaemonRecords | undefined;
   nowMs?: number | undefined;
   signal?: AbortSignal | undefined;
 }

@@ -1,5 +1,6 @@
 import {
   isEtcdOpsError,
+  lazily,
   planRestoreFrom,
   restorableRanges,
   type RestorePlan,
@@ -49,17 +50,21 @@ export async function resolveMoment(
   const backups = 'list' in source ? await listBackups(source, to) : source;
   const { store, inventory, identities } = backups;
   const { signal, allowOlder } = options;
+  // The records are read beside the plan, which often takes a round trip, too.
+  const readRecords = lazily(async () => options.records ?? (await readDaemonRecords(backups, signal)));
+  const reading = to.kind === 'revision' || to.kind === 'snapshot' ? undefined : readRecords();
+  reading?.catch(() => undefined);
   try {
     const settled = await settleMoment(store, inventory, to, { identities, signal });
     const plan = await planRestoreFrom(store, inventory, settled.restoreTo, { identities, signal, allowOlder });
-    const doubts = await momentDoubts(backups, to, plan, options);
+    const doubts = await momentDoubts(backups, to, plan, { ...options, records: await reading });
     return { ...settled, backups, plan: { ...plan, warnings: [...doubts, ...plan.warnings] } };
   } catch (error) {
     if (!isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE')) throw error;
     const end = restorableRanges(inventory).at(-1);
     // What the backups lack at their end explains no revision before it.
     const isEarlier = to.kind === 'revision' && to.revision <= (end?.to ?? 0);
-    const records = isEarlier ? undefined : (options.records ?? (await readDaemonRecords(backups, signal)));
+    const records = isEarlier ? undefined : await readRecords();
     throw explainByUnstored(error, unstoredWarnings(backups, records, options.nowMs));
   }
 }
