@@ -20,6 +20,10 @@ export class Backlog {
     this.#mark = new UnflushedMark(options.stateDir, options.cluster.name);
   }
 
+  get isDrained(): boolean {
+    return this.#dueMs === Infinity;
+  }
+
   /** Versions up to 0.8 left no mark, so the last writer looks in any case. */
   isDue({ wroteLast }: { wroteLast: boolean }): boolean {
     return monotonicMs() >= this.#dueMs && (wroteLast || this.#mark.read() !== undefined);

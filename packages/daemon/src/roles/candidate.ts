@@ -50,10 +50,12 @@ export class Candidate {
       const lastWriter = (await this.#lastWriter?.read()) ?? 'other';
       if (lastWriter === 'unconfirmed') return { lastWriter };
       situation.lastWriter = lastWriter;
+      if (this.backlog?.isDrained === true) await this.#lastWriter?.endRecord().catch(() => undefined);
       const host = await this.#takeover.findActiveHost();
       await noteFastClock(stateDir, writers.clockAheadMs);
-      if (host === undefined)
+      if (host === undefined) {
         situation.successor = await this.#handover.findBetterStandby(this.#options).catch(() => undefined);
+      }
       this.#vacantPolls = host === undefined ? this.#vacantPolls + 1 : 0;
       this.#noteHost(host ?? situation.successor);
     } catch (error) {

@@ -74,3 +74,22 @@ test.for<[string, Scene, string, string]>([
   }
   expect(outcomes.join(' ')).toBe(expected);
 });
+
+test.for<[string, string, Partial<WriterRecord>, number]>([
+  ['has expired', 'ended', {}, HOUR_S],
+  ['is of a process that has died', 'ended', { process: { ...ownProcess()!, start: '0' } }, 0],
+  ['may still be renewed', 'writes', {}, 100],
+  ['names another host', 'writes', { host: 'cp0' }, HOUR_S],
+])('after the drain, a record that %s says: %s', async ([, state, fields, ageS], { signal }) => {
+  await using site = await storedSite();
+  const { repository, spec: cluster, files: fenceFiles } = site;
+  const kept = { writer: OWN, headRevision: 9, renewal: { count: 7, nonce: 'n' } };
+  await repository.addWriter({ ...kept, host: hostname(), endpoints: [], ttlMs: 180_000, silentMs: 0, ...fields });
+  const clock = new ManualClock(Date.now() + ageS * 1_000);
+  const writers = new WriterPoll('test', async () => repository.store, clock);
+  const check = new LastWriterCheck({ cluster, writers, fenceFiles, own: OWN, clock, signal });
+  await check.read();
+  await check.endRecord();
+  const { record } = (await writers.list())[0]!;
+  expect(record).toMatchObject({ ...kept, state, ...(state === 'ended' && { due: { revision: 9 } }) });
+});

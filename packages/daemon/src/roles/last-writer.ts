@@ -2,6 +2,7 @@ import { hostname } from 'node:os';
 import { isDeepStrictEqual } from 'node:util';
 import {
   answerWithin,
+  encodeWriter,
   EtcdOpsError,
   isEtcdOpsError,
   isLiveWriter,
@@ -42,6 +43,7 @@ export class LastWriterCheck {
   doubt: EtcdOpsError | undefined;
   readonly #options: LastWriterOptions;
   #last: LastWriter | undefined;
+  #own: WriterEntry | undefined;
 
   constructor(options: LastWriterOptions) {
     this.#options = options;
@@ -51,6 +53,20 @@ export class LastWriterCheck {
   async read(): Promise<LastWriter> {
     if (this.#last !== 'other') this.#last = (await this.#mayBeThisHost()) ? await this.#ask() : 'other';
     return this.#last;
+  }
+
+  /**
+   * Ends the record that a crash has left, once nothing waits here. Restores would otherwise go on asking for this host's changes. The
+   * count of renewals stays, and a record that may still be renewed is left alone.
+   */
+  async endRecord(): Promise<void> {
+    const [{ writers, signal }, own] = [this.#options, this.#own];
+    if (this.#last !== 'this' || own?.record.state !== 'writes' || own.record.host !== hostname()) return;
+    if (!hasEnded(own) && isLiveWriter(own, writers.storeNowMs)) return;
+    // A record with `due` and without `silentMs` says that etcd has not answered since a restart.
+    const { silentMs: _, ...record } = own.record;
+    const due = record.headRevision === undefined ? {} : { due: { revision: record.headRevision, at: record.seenAt } };
+    await (await writers.openStore()).put(own.key, encodeWriter({ ...due, ...record, state: 'ended' }), { signal });
   }
 
   /** A state that a full disk or a crash has removed does not speak against this host. */
@@ -80,6 +96,7 @@ export class LastWriterCheck {
   async #compareRecords(entries: readonly WriterEntry[]): Promise<LastWriter> {
     const { cluster, writers, own, clock, signal } = this.#options;
     const mine = entries.find(({ writer }) => writer === own);
+    this.#own = mine;
     const others = entries.filter(({ writer, record }) => writer !== own && record.state !== 'claims');
     if (mine === undefined || writers.active(others) !== undefined) return 'other';
     if (others.some(({ modifiedAtMs }) => modifiedAtMs > mine.modifiedAtMs)) return 'other';
