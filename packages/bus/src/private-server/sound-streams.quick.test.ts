@@ -19,7 +19,8 @@ test(
     const withServer = async (work: (bus: Bus) => Promise<void>): Promise<void> => {
       await using server = await startPrivateServer({ stateDir: dir.path });
       const bus = await connectBus({ url: server.url, token: server.token, name: 'test' });
-      await work(bus).finally(() => bus.close());
+      await using _open = { [Symbol.asyncDispose]: () => bus.close() };
+      await work(bus);
     };
     await withServer(async (bus) => {
       await ensureTopology(bus);

@@ -61,8 +61,9 @@ export async function drainBacklog(options: DrainOptions): Promise<boolean> {
   // The fence saves its finding of an outdated state, so the next attempt drops the events.
   const fenced = withFences(context, { writer, signal, onOutdated: () => undefined });
   const { changed, summary } = await storeEventStream(fenced, spec, signal);
-  if (changed === true)
+  if (changed === true) {
     logger.info({ cluster, revision: summary?.['revision'] }, 'Stored the changes that waited here');
+  }
   return !(await hasWaiting(bus, cluster));
 }
 

@@ -33,8 +33,9 @@ test.for<[string, { canCapture?: boolean; isInReserve?: boolean; host?: string; 
     const facts = { host: 'cp2', member: '2', ttlMs: 600_000, ...record };
     await renewStandby(store, 'test', { version: 1, kind: 'standby', ...facts }, signal);
     const atS = clock.now() / 1_000 - ageS;
-    for (const { key } of await collect(store.list('test/writer/')))
+    for (const { key } of await collect(store.list('test/writer/'))) {
       utimesSync(join(cluster.store.bucket, key), atS, atS);
+    }
   };
   let lack: Lack | undefined;
   const writers = new WriterPoll('test', async () => store, clock);

@@ -170,7 +170,8 @@ test('the last writer captures without the store, and stores what waits without 
       pollPeriodMs: POLL_PERIOD_MS,
       start: (ofRole) => startDaemon({ ...common, ...ofRole, clusters: [cluster], restoreRoots: [] }),
       run: async (daemon) => {
-        await work(daemon).finally(() => daemon.stop());
+        await using _running = daemon;
+        await work(daemon);
         return true;
       },
     });

@@ -33,6 +33,7 @@ export const EVENTS_ZH: Readonly<Record<string, string>> = {
   'standby-blind': '正在待命，但目前无法接管',
   'stepping-down': '另一个守护进程也在备份该集群；本进程停止备份并转为待命',
   'waiting-changes-dropped': '磁盘即将写满，已丢弃等待写入存储的变更',
+  'member-disk-unknown': '无法测量本机某个成员的磁盘',
   'uploads-held': '本机是最后的写入者；继续捕获，暂缓上传',
   'backlog-failed': '无法保存在本机等待的变更',
   'backlog-contradicts': '已丢弃与备份矛盾的待存变更',
