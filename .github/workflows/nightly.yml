@@ -64,7 +64,8 @@ jobs:
       ETCD_OPS_TEST_RELEASE: '1'
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-        with: { persist-credentials: false }
+        # Some tests build earlier releases from their commits.
+        with: { persist-credentials: false, fetch-depth: 0 }
       - name: Install the programs that the tests need
         run: |
           /usr/share/miniconda/bin/conda create --yes --quiet --prefix /opt/tools --override-channels --channel conda-forge micromamba go-nocgo
