@@ -341,3 +341,25 @@ test('an empty off-site place, which may not be mounted, is neither filled nor t
   });
   expect(await readdir(backups.scratch.file('copy'))).toEqual([]);
 });
+
+test('at a terminal, the first store is cut although there is no off-site copy to ask about', async () => {
+  {
+    using _terminal = terminalWith('y');
+    await typeCommand(gcCommand, 'apply', '--before', '22@1', ...backups.flags);
+  }
+  using _terminal = terminalWith('y');
+  expect((await applyWithOffsite('latest')).error).toMatchObject({ code: 'REMOVAL_INCOMPLETE' });
+  expect(await restorableIn(backups.repository)).toBe('26-26@2');
+  expect((await applyWithOffsite('latest', '--include-offsite')).error).toMatchObject({
+    remedy: expect.stringContaining('--before 26@2 --include-offsite'),
+  });
+});
+
+test('a removal in a destination concerns that store alone, also at a terminal', async () => {
+  const copy = await laggingCopy();
+  using _terminal = terminalWith('y');
+  const { printed, error } = await applyWithOffsite('latest', '--destination', 'offsite-copy');
+  expect(error).toMatchObject({ remedy: expect.stringContaining('--before 24@2 --destination offsite-copy') });
+  expect(gcAppliedSchema.parse(JSON.parse(printed)).before?.includesOffsite).toBe(false);
+  expect([await restorableIn(copy), await restorableIn(backups.repository)]).toEqual(['24-24@2', '2-32@1 22-26@2']);
+});
