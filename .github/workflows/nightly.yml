@@ -48,7 +48,7 @@ jobs:
           - tools/mutate/mutate.sh --every 3 hosts undo
           - tools/mutate/mutate.sh --every 3 members directories
           - tools/mutate/mutate.sh --every 3 deleting encrypting ranges
-          - tools/mutate/mutate.sh fencing flushing reserve defragmenting
+          - tools/mutate/mutate.sh fencing roles flushing reserve defragmenting
           - tools/mutate/mutate.sh sparing restored copying
     runs-on: ubuntu-24.04
     # The tests take their older servers, Chromium and Prometheus from Debian's packages.
