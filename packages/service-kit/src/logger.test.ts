@@ -40,6 +40,13 @@ describe('createLogger', () => {
     expect(JSON.parse(lines[1]!)).toMatchObject({ service: 'uploader', msg: 'Task failed', error: { message: 'x' } });
   });
 
+  it('writes a recorded failure like an error', () => {
+    const { logger, lines } = capture();
+    const error = { code: 'STORE_UNREACHABLE', message: 'It is away' };
+    logger.warn({ error }, 'Task failed');
+    expect(JSON.parse(lines[0]!)).toMatchObject({ error });
+  });
+
   it('never writes a secret, wherever it is nested', () => {
     const redaction = new Redaction();
     redaction.add('s3cr3t-"token"');

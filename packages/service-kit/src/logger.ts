@@ -82,7 +82,11 @@ const CAUSES_MAX = 5;
 
 /** Operational errors have code, message and remedy; only bugs get a stack. */
 function serializeError(error: unknown, depth = 0): unknown {
-  if (!(error instanceof Error)) return { message: String(error) };
+  if (!(error instanceof Error)) {
+    // A failure that was recorded, such as the outage that has ended a task, is a plain object.
+    const { code, message = String(error), remedy } = (error ?? {}) as Record<string, unknown>;
+    return { code, message, remedy };
+  }
   const cause =
     error.cause === undefined || depth >= CAUSES_MAX ? {} : { cause: serializeError(error.cause, depth + 1) };
   if (isEtcdOpsError(error)) return { code: error.code, message: error.message, remedy: error.remedy, ...cause };
