@@ -415,8 +415,10 @@ export class ClusterClaim {
       clock: context.clock,
       onProblem: (reason) => {
         this.#failures++;
-        if (reason !== this.#lastLoggedProblem) logger.warn({ reason }, 'Could not store the writer record');
-        this.#lastLoggedProblem = reason;
+        // A store names each request anew.
+        const problem = reason.replace(/, request \S+/, '');
+        if (problem !== this.#lastLoggedProblem) logger.warn({ reason }, 'Could not store the writer record');
+        this.#lastLoggedProblem = problem;
       },
     });
     return this.#claim;
