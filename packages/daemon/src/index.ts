@@ -52,4 +52,4 @@ export { readFenceProblems, readHostFilesProblems } from './run/host-problems.ts
 export { sealControlPlaneFiles } from './run/control-plane-files.ts';
 export { readSealedFiles, renewSealedFiles } from './run/sealed-files.ts';
 export { UnflushedMark } from './run/unflushed-mark.ts';
-export { readSetAsideProblems } from './run/private-store.ts';
+export { readStateProblems } from './run/state-problems.ts';

@@ -34,7 +34,7 @@ import {
   natsAccess,
   readDaemonRecord,
   readHostFilesFailures,
-  readSetAsideProblems,
+  readStateProblems,
   requestOptions,
   stateDirectory,
 } from '@etcd-ops/daemon';
@@ -268,7 +268,7 @@ async function storedCluster(reading: RepositoryReading, context: StatusContext)
     ...(reading.replicas?.problems ?? []),
     ...judgeDisk(own && context.disk, databaseBytes(members && describeEtcd(members))),
     ...(await findMemberDiskProblems(own, members, context)),
-    ...(own === undefined ? [] : await readSetAsideProblems(context.stateDir)),
+    ...(own === undefined ? [] : await readStateProblems(context.stateDir)),
     ...(await findHostProblems(own, backups, context.stateDir)),
   ];
   if (isPresent && isBackedUp(reading)) {
@@ -350,7 +350,7 @@ async function reportedCluster(
     backups,
     compared,
     found: [
-      ...(await readSetAsideProblems(context.stateDir)),
+      ...(await readStateProblems(context.stateDir)),
       ...(await findEditedFile(context.stateDir, name)),
       ...judgeDisk(context.disk, databaseBytes(members ? describeEtcd(members) : given.owner?.capture?.etcd)),
       ...(await findMemberDiskProblems(spec, members, context)),

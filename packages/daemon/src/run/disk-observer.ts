@@ -11,7 +11,7 @@ import type { ClusterSpec } from '@etcd-ops/bus';
 import { monotonicMs } from '@etcd-ops/core';
 import type { Observation } from '@etcd-ops/scheduler';
 import { etcdAccess } from '@etcd-ops/service-kit';
-import { readSetAsideProblems } from './private-store.ts';
+import { readStateProblems } from './state-problems.ts';
 import { readDatabaseBytes } from './storage-estimate.ts';
 
 /** A standby asks etcd for the size of its database at this interval. */
@@ -51,7 +51,7 @@ export class DiskObserver {
     if (cluster !== undefined && disk !== undefined) void this.#pollMembers(cluster, disk, signal);
     const ofMembers = this.#ofMembers;
     const problems = [...judgeDisk(disk, Math.max(0, ...this.#databaseBytes.values())), ...(ofMembers?.problems ?? [])];
-    problems.push(...(await readSetAsideProblems(this.#stateDir)));
+    problems.push(...(await readStateProblems(this.#stateDir)));
     this.problem = problems[0]?.id;
     // On a full disk, the advice to check NATS would mislead.
     const others = observation.findings.filter(

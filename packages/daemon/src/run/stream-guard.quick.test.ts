@@ -1,3 +1,4 @@
+import { mkdirSync } from 'node:fs';
 import { ensureEventStream, EventWriter, lastEvent, streamFacts, type ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError, RowBlockBuilder, WAL_FILE_BYTES } from '@etcd-ops/core';
 import { ManualClock } from '@etcd-ops/core/testing';
@@ -5,6 +6,7 @@ import { ServiceFixture, testLogger } from '@etcd-ops/service-kit/testing';
 import { eventually, missingServers, skipFor, startEtcd } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { startDaemon } from './start-daemon.ts';
+import { readStateProblems } from './state-problems.ts';
 import { StreamGuard } from './stream-guard.ts';
 
 const MIB = 2 ** 20;
@@ -79,7 +81,9 @@ describe('on a disk that etcd is about to fill', skipFor(missingServers()), () =
       return { cluster: { chooseForWatch }, [Symbol.asyncDispose]: async () => undefined };
     };
     const clock = new ManualClock(Date.parse((await streamFacts(bus, specs[0]!.name)).firstStoredAt) + ageMs);
-    const context = { bus, clock, logger, etcd: { borrow }, clusters: { size, all: () => specs } };
+    const stateDir = fixture.dir.file(`state-${streams}`);
+    mkdirSync(stateDir);
+    const context = { bus, stateDir, clock, logger, etcd: { borrow }, clusters: { size, all: () => specs } };
     // One drop makes enough room.
     const readRoom = async () => ({
       freeBytes: (await count()).includes(1) ? 900 * MIB : WAL_FILE_BYTES - lacksBytes,
@@ -90,7 +94,11 @@ describe('on a disk that etcd is about to fill', skipFor(missingServers()), () =
     await poll();
     // If a stalled NATS fails the read of a stream, the guard decides nothing until its next poll.
     if (unread.size > 0) await poll();
-    return await count();
+    const left = await count();
+    const told = async (laterMs: number) =>
+      (await readStateProblems(stateDir, clock.now() + laterMs)).map(({ id }) => id);
+    expect([await told(0), await told(600_000)]).toEqual([left.some((one) => one < 3) ? ['changes-dropped'] : [], []]);
+    return left;
   }
 
   test.for<[string, Scene]>([

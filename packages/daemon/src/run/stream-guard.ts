@@ -18,6 +18,7 @@ import {
   type DiskRoom,
 } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
+import { noteDrop } from './state-problems.ts';
 
 /** The streams of all clusters may together take this much of the reserve. */
 const SHORT_BYTES = 8 * 1024 * 1024;
@@ -97,7 +98,7 @@ export class StreamGuard {
 
   /** Drops the waiting changes of one cluster after the other, for as long as etcd needs their room. */
   async relieveDisk(signal: AbortSignal): Promise<void> {
-    const { bus, clusters, stateDir, logger } = this.#context;
+    const { bus, clusters, stateDir, clock, logger } = this.#context;
     const readFreeBytes = async (): Promise<number> => (await this.#readRoom(stateDir, 0)).freeBytes;
     if ((await readFreeBytes()) >= WAL_FILE_BYTES + MARGIN_BYTES || this.#holdsEtcd(stateDir) === 'no') return;
     // The services report the failures of etcd and NATS.
@@ -107,6 +108,7 @@ export class StreamGuard {
       if (signal.aborted || !dropSavesEtcd(await readFreeBytes(), waitingBytes)) return;
       await trimEvents(bus, cluster, sequence);
       waitingBytes -= bytes;
+      await noteDrop(stateDir, { bytes, atMs: clock.now() });
       logger.error({ cluster, bytes }, 'The disk is almost full; dropped the changes that waited for the store');
     }
   }

@@ -11,6 +11,22 @@ interface DiskFacts {
 
 /** The problems of the disks that hold a daemon's state directory or etcd's data. Only their own host can see them. */
 export const DISK_PROBLEMS = {
+  'changes-dropped': problemKind<Omit<DiskFacts, 'freeBytes'> & { bytes: number }>({
+    severity: 'warning',
+    page: PAGE,
+    describe: ({ host, path, bytes }) => ({
+      message: {
+        en: `The disk of ${path} on ${host} was almost too full for etcd, so ${formatBytes(bytes)} of waiting changes were dropped.`,
+        zh: `主机 ${host} 上 ${path} 所在的磁盘即将不够 etcd 使用，因此丢弃了 ${formatBytes(bytes)} 待存变更。`,
+      },
+      advice: {
+        en: 'They are captured again unless etcd has compacted them. Free space there, and test the store:',
+        zh: '若 etcd 尚未压缩这些变更，它们会被重新捕获。请腾出空间，并检查存储：',
+      },
+      command: ['check'],
+    }),
+  }),
+
   'nats-set-aside': problemKind<Omit<DiskFacts, 'freeBytes'>>({
     severity: 'warning',
     page: 'faults.md#a-damaged-state-directory',

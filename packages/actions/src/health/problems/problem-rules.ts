@@ -151,6 +151,7 @@ const RULES: Readonly<Record<ProblemId, Row>> = {
   'restart-needed': { delayMs: 30 * MINUTE },
   'recipients-differ': { per: 'host', delayMs: MINUTE },
 
+  'changes-dropped': { per: 'host', delayMs: 0 },
   'nats-set-aside': { per: 'host', delayMs: 0 },
   'disk-full': { group: 'disk', per: 'host', delayMs: 10_000 },
   'disk-low': { group: 'disk', per: 'host', delayMs: MINUTE },

@@ -21,6 +21,7 @@ const KINDS = {
   ...APPLY_PROBLEMS,
   ...INVARIANT_PROBLEMS,
   'etcd-disk-low': DISK_PROBLEMS['etcd-disk-low'],
+  'changes-dropped': DISK_PROBLEMS['changes-dropped'],
   'nats-set-aside': DISK_PROBLEMS['nats-set-aside'],
   'disk-low': DISK_PROBLEMS['disk-low'],
   ...UPKEEP_PROBLEMS,
