@@ -54,7 +54,10 @@ test(
     put.mockRestore();
     // The record has expired, but its daemon has had no chance to renew it.
     expect(await check.findActiveHost()).toBe('elsewhere');
-    clock.skip(times.ttlMs / 2);
+    // After a restart, that daemon first waits for a renewal itself.
+    clock.skip(104_000);
+    expect(await check.findActiveHost()).toBe('elsewhere');
+    clock.skip(1_000);
     expect(await check.findActiveHost()).toBeUndefined();
   },
 );
