@@ -1,6 +1,6 @@
 import { applySpaceRecovery, planSpaceRecovery, type SpaceResult } from '@etcd-ops/actions/recover';
 import { formatBytes, formatCount, ownText, renderTable, type LocalizedText } from '@etcd-ops/texts';
-import { confirm } from '../output/confirm.ts';
+import { canAsk, confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { say } from '../output/say.ts';
 import { runRecovery } from './run-recover.ts';
@@ -28,7 +28,7 @@ export async function runRecoverSpace(given: RecoverOptions): Promise<void> {
   await runRecovery(given, async ({ options, cluster, context }) => {
     const { hash, skipDiskCheck } = options;
     // A person who is asked sees the gain first, but a timer does not.
-    const isAsked = !options.yes && process.stdin.isTTY && process.stderr.isTTY;
+    const isAsked = !options.yes && canAsk();
     const defragment = options.defragment || isAsked;
     const request = { defragTimeoutMs: cluster.timeouts.defragMs, hash, defragment, skipDiskCheck };
     const plan = await planSpaceRecovery(request, context);
