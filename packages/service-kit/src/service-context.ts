@@ -131,7 +131,7 @@ export async function createServiceContext(options: ServiceContextOptions): Prom
 export async function withLocalCredentials(
   spec: ClusterSpec['store'],
   secrets: SecretFiles,
-  options: { isFresh?: boolean } = {},
+  options: { isFresh?: boolean; keepMs?: number } = {},
 ): Promise<ClusterSpec['store']> {
   if (spec.provider === 'Local' || spec.credentials?.directory === undefined) return spec;
   return {

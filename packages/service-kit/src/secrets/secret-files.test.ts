@@ -63,6 +63,20 @@ test('a file follows its Secret, outlasts the API server, and goes with the perm
   await eventually(() => !existsSync(path));
 });
 
+test('a Secret that no cluster names is kept and followed for the time that was asked for', async () => {
+  await using secrets = followed({ password: 'first' });
+  const { files, server } = secrets;
+  await files.resolve(PASSWORD);
+  const path = await files.resolve(PASSWORD, { keepMs: 3_600_000 });
+  server.clusters = [];
+  for (const password of ['second', 'third']) {
+    server.values = { password };
+    await eventually(() => readFileSync(path, 'utf8') === password);
+  }
+  expect(await files.resolve(PASSWORD, { keepMs: 0 })).toBe(path);
+  await eventually(() => !existsSync(path));
+});
+
 test('a store gets its keys under their usual names, and nothing that names a file', async () => {
   const values = { AWS_ACCESS_KEY_ID: 'id', secretAccessKey: 'key', roleARN: 'role', tokenPath: '/token', token: 'a' };
   await using secrets = followed(values);

@@ -1,7 +1,7 @@
 import { mkdtemp, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { EtcdOpsError, makeDirectories, repeatEvery } from '@etcd-ops/core';
+import { EtcdOpsError, makeDirectories, monotonicMs, repeatEvery } from '@etcd-ops/core';
 import { isKubernetesError, KubernetesApi } from '@etcd-ops/kubernetes/api';
 import { systemClock, type Clock } from '../clock.ts';
 import type { Logger } from '../logger.ts';
@@ -33,6 +33,8 @@ interface ResolveOptions {
   isFresh?: boolean;
   /** Keeps the files although no spec refers to the Secret. */
   isTransient?: boolean;
+  /** Does the same for this time only. */
+  keepMs?: number;
   /** The provider of the store, if the Secret holds a store's credentials. */
   provider?: string;
 }
@@ -43,6 +45,8 @@ interface CachedSecret {
   written?: { version: string; folder: string } | undefined;
   /** No spec refers to it: it is kept for as long as it exists. */
   isTransient: boolean;
+  /** By the monotonic clock. */
+  keptUntilMs?: number;
   reading?: Promise<void> | undefined;
 }
 
@@ -87,7 +91,7 @@ export class SecretFiles implements AsyncDisposable {
    */
   async resolve(
     path: string,
-    { isFresh = false, isTransient = false, provider }: ResolveOptions = {},
+    { isFresh = false, isTransient = false, keepMs, provider }: ResolveOptions = {},
   ): Promise<string> {
     const parsed = parseSecretPath(path);
     if (parsed === undefined) return path;
@@ -107,6 +111,7 @@ export class SecretFiles implements AsyncDisposable {
     const relativePath = relativeSecretPath(reference);
     const cached = this.#cache.get(relativePath) ?? { reference, isTransient };
     this.#cache.set(relativePath, cached);
+    if (keepMs !== undefined) cached.keptUntilMs = monotonicMs(this.#options.clock ?? systemClock) + keepMs;
     if (isFresh || cached.written === undefined) await this.#refresh(relativePath, cached);
     return join(await this.#rootFolder(), relativePath, reference.key ?? '');
   }
@@ -121,13 +126,14 @@ export class SecretFiles implements AsyncDisposable {
       for (const [relativePath, cached] of known) {
         if (signal.aborted) return;
         const hadFiles = cached.written !== undefined;
+        const isHeld = cached.isTransient || monotonicMs(clock) < (cached.keptUntilMs ?? -Infinity);
         try {
-          await (used.has(relativePath) || (cached.isTransient && hadFiles)
+          await (used.has(relativePath) || (isHeld && hadFiles)
             ? this.#refresh(relativePath, cached)
             : this.#drop(relativePath));
         } catch (error) {
           const isKept = cached.written !== undefined;
-          if (hadFiles && !cached.isTransient) logger.warn({ error, isKept }, 'Could not read a Secret again');
+          if (hadFiles && used.has(relativePath)) logger.warn({ error, isKept }, 'Could not read a Secret again');
         }
         await clock.sleep(READ_PAUSE_MS, signal).catch(() => undefined);
       }
