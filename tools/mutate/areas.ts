@@ -177,10 +177,14 @@ export const AREAS: Readonly<Record<string, Area>> = {
         'advance-restore member-pods plan-members restore-target',
         'plan-restore repository-server volume-jobs',
       ),
+      ...inFolder('services/operator/src/restore/source', 'source-access source-target'),
       ...inFolder('services/operator/src/volume-job', 'fill-volume'),
       ...inFolder('packages/actions/src/restore/in-place', 'fill-member swap-member'),
     ],
-    tests: ['services/operator/src/{restore,volume-job}/*.test.ts', 'packages/actions/src/restore/in-place/*.test.ts'],
+    tests: [
+      'services/operator/src/{restore,restore/source,volume-job}/*.test.ts',
+      'packages/actions/src/restore/in-place/*.test.ts',
+    ],
   },
   mirror: {
     files: [

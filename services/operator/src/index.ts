@@ -3,6 +3,7 @@
 // - backups/ registers each EtcdBackup, grants the services its Secrets, and writes its status.
 // - tasks/ runs each EtcdTask. Its end is also kept in the annotation `etcd-ops.io/outcome`, so a lost status repeats nothing.
 // - restore/ replaces the data of a StatefulSet, and volume-job/ is the program that its Jobs run on the volumes.
+// - restore/source/ lets a restore read another repository, to which it never writes. source-access.ts says who may read which.
 // - member/ replaces one member, in the steps Save, Stop, Add, Swap and Check.
 // - control/ has the caches and queues. All statuses share four writes a second, and figures are written at most every 15 seconds.
 //

@@ -467,7 +467,7 @@ spec:
                   description: "The place that holds the backups. Absent: none was made yet."
                   type: string
                 cluster:
-                  description: The name of the repository, for `--cluster-name`.
+                  description: The name of the repository, for `--cluster-name` and `restore.source`.
                   type: string
                 restorable:
                   description: The newest range in which every revision can be restored.

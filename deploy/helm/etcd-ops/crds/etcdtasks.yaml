@@ -60,12 +60,12 @@ spec:
               type: object
               properties:
                 backupName:
+                  description: The EtcdBackup in this namespace. With restore.source, it is that of the StatefulSet, and is left out if there is none.
                   type: string
                   maxLength: 253
                   x-kubernetes-validations:
                     - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                       message: write a name of lower-case letters, digits, dashes and dots
-                  description: The EtcdBackup in this namespace.
                 snapshot:
                   description: Takes a full snapshot now.
                   type: object
@@ -478,7 +478,193 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                           message: write a name of lower-case letters, digits, dashes and dots
-                      description: The StatefulSet in this namespace that runs the etcd of the backup.
+                      description: The StatefulSet in this namespace whose data is replaced.
+                    source:
+                      description: "The repository to restore from, which is only read. Default: that of the EtcdBackup."
+                      type: object
+                      properties:
+                        repository:
+                          type: string
+                          minLength: 1
+                          maxLength: 200
+                          description: "Its name: `<namespace>_<name>` of the EtcdBackup that wrote it, or the `--cluster-name` of a daemon."
+                        store:
+                          description: "The EtcdStore that holds it. One of another namespace opens only the repositories of this namespace. Default: the one named `default` in the operator's namespace."
+                          type: object
+                          properties:
+                            name:
+                              type: string
+                              maxLength: 253
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                  message: write a name of lower-case letters, digits, dashes and dots
+                              description: The name of the EtcdStore.
+                            namespace:
+                              description: "Default: the namespace of this resource."
+                              type: string
+                              maxLength: 63
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                                  message: write a name of lower-case letters, digits and dashes
+                          required:
+                            - name
+                        identity:
+                          description: "The private age key of encrypted backups. Default: that of the EtcdBackup in backupName."
+                          type: object
+                          properties:
+                            secretName:
+                              type: string
+                              maxLength: 253
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                  message: write a name of lower-case letters, digits, dashes and dots
+                              description: A Secret in the namespace of this resource.
+                            key:
+                              default: identity
+                              description: The key in that Secret.
+                              type: string
+                              maxLength: 253
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$')
+                                  message: write a key of letters, digits, dashes, underscores and dots
+                          required:
+                            - secretName
+                      required:
+                        - repository
+                    etcd:
+                      description: How a task without backupName reaches the restored etcd to check it.
+                      type: object
+                      properties:
+                        service:
+                          description: "A Service that selects its pods. Default: the pods themselves."
+                          type: object
+                          properties:
+                            name:
+                              type: string
+                              maxLength: 63
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                                  message: write a name of lower-case letters, digits and dashes
+                              description: The name of the Service.
+                            port:
+                              default: 2379
+                              description: Its port for clients.
+                              type: integer
+                              minimum: 1
+                              maximum: 65535
+                              format: int64
+                          required:
+                            - name
+                        tls:
+                          description: Turns TLS on. Without any field, the public authorities are trusted.
+                          type: object
+                          properties:
+                            secretName:
+                              description: "A Secret as cert-manager writes it: `ca.crt`, and `tls.crt` with `tls.key`. Absent keys are not used."
+                              type: string
+                              maxLength: 253
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                  message: write a name of lower-case letters, digits, dashes and dots
+                            ca:
+                              description: The CA of the servers, if it is kept elsewhere.
+                              type: object
+                              properties:
+                                secretName:
+                                  type: string
+                                  maxLength: 253
+                                  x-kubernetes-validations:
+                                    - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                      message: write a name of lower-case letters, digits, dashes and dots
+                                  description: A Secret in the namespace of this resource.
+                                key:
+                                  default: ca.crt
+                                  description: The key in that Secret.
+                                  type: string
+                                  maxLength: 253
+                                  x-kubernetes-validations:
+                                    - rule: self.matches(r'^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$')
+                                      message: write a key of letters, digits, dashes, underscores and dots
+                              required:
+                                - secretName
+                            cert:
+                              description: The client certificate, if it is kept elsewhere.
+                              type: object
+                              properties:
+                                secretName:
+                                  type: string
+                                  maxLength: 253
+                                  x-kubernetes-validations:
+                                    - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                      message: write a name of lower-case letters, digits, dashes and dots
+                                  description: A Secret in the namespace of this resource.
+                                key:
+                                  default: tls.crt
+                                  description: The key in that Secret.
+                                  type: string
+                                  maxLength: 253
+                                  x-kubernetes-validations:
+                                    - rule: self.matches(r'^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$')
+                                      message: write a key of letters, digits, dashes, underscores and dots
+                              required:
+                                - secretName
+                            key:
+                              description: The key of that certificate.
+                              type: object
+                              properties:
+                                secretName:
+                                  type: string
+                                  maxLength: 253
+                                  x-kubernetes-validations:
+                                    - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                      message: write a name of lower-case letters, digits, dashes and dots
+                                  description: A Secret in the namespace of this resource.
+                                key:
+                                  default: tls.key
+                                  description: The key in that Secret.
+                                  type: string
+                                  maxLength: 253
+                                  x-kubernetes-validations:
+                                    - rule: self.matches(r'^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$')
+                                      message: write a key of letters, digits, dashes, underscores and dots
+                              required:
+                                - secretName
+                          x-kubernetes-validations:
+                            - rule: has(self.cert) == has(self.key)
+                              message: cert and key belong together
+                        auth:
+                          description: A user of the restored state with the role `root`.
+                          type: object
+                          properties:
+                            username:
+                              default: root
+                              description: The name of the user in etcd.
+                              type: string
+                              minLength: 1
+                              maxLength: 256
+                            password:
+                              type: object
+                              properties:
+                                secretName:
+                                  type: string
+                                  maxLength: 253
+                                  x-kubernetes-validations:
+                                    - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                      message: write a name of lower-case letters, digits, dashes and dots
+                                  description: A Secret in the namespace of this resource.
+                                key:
+                                  default: password
+                                  description: The key in that Secret.
+                                  type: string
+                                  maxLength: 253
+                                  x-kubernetes-validations:
+                                    - rule: self.matches(r'^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$')
+                                      message: write a key of letters, digits, dashes, underscores and dots
+                              required:
+                                - secretName
+                              description: Where the password of that user is kept.
+                          required:
+                            - password
                     to:
                       description: "Default: the newest state, or the one before etcd started anew within the last day."
                       type: object
@@ -525,7 +711,7 @@ spec:
                       description: Replaces the data of the StatefulSet although it is not the etcd that the backup is taken from.
                       type: boolean
                     keepPassword:
-                      description: "true: the users that the EtcdBackup names keep the passwords of its Secrets. false: they get those of the restored state. Default: the same, and the summary of the plan warns if they differ."
+                      description: "true: the users that the EtcdBackup or restore.etcd names keep the passwords of its Secrets. false: they get those of the restored state. Default: the same, and the summary of the plan warns if they differ."
                       type: boolean
                     jobs:
                       description: The resources and the placement of the Jobs that write the volumes.
@@ -727,11 +913,13 @@ spec:
                   minimum: 0
                   maximum: 2147483647
                   format: int64
-              required:
-                - backupName
               x-kubernetes-validations:
                 - rule: "((has(self.snapshot) ? 1 : 0) + (has(self.pin) ? 1 : 0) + (has(self.prove) ? 1 : 0) + (has(self.undelete) ? 1 : 0) + (has(self.rollback) ? 1 : 0) + (has(self.restore) ? 1 : 0) + (has(self.replaceMember) ? 1 : 0) + (has(self.unpin) ? 1 : 0)) == 1"
                   message: "name exactly one of snapshot, pin, prove, undelete, rollback, restore, replaceMember, unpin; one without fields is written as snapshot: {}"
+                - rule: has(self.backupName) || (has(self.restore) && has(self.restore.source))
+                  message: name the EtcdBackup in backupName; only a restore with a source needs none
+                - rule: "!has(self.backupName) || !has(self.restore) || !has(self.restore.etcd)"
+                  message: the EtcdBackup in backupName says how etcd is reached; leave restore.etcd out
                 - rule: self == oldSelf
                   message: a task cannot be changed; create another one
               description: What is asked for.
@@ -784,6 +972,34 @@ spec:
                       minimum: 0
                       maximum: 9007199254740991
                       format: int64
+                    source:
+                      description: The repository of restore.source. The approval holds only for it.
+                      type: object
+                      properties:
+                        store:
+                          type: string
+                          description: The place that holds it.
+                        repository:
+                          type: string
+                          description: Its name.
+                        clusterId:
+                          type: string
+                          description: The id of the etcd that the restored state was taken from.
+                        newestRevision:
+                          type: integer
+                          minimum: 0
+                          maximum: 9007199254740991
+                          description: The revision at which its backups ended when the plan was made.
+                          format: int64
+                        newestTime:
+                          description: "The time of that revision. Absent: unknown."
+                          type: string
+                          format: date-time
+                      required:
+                        - store
+                        - repository
+                        - clusterId
+                        - newestRevision
                     changes:
                       description: What will be done; of keys, the first 50. Never a value.
                       type: array

@@ -86,7 +86,12 @@ function retentionOf(retention: EtcdBackup['spec']['retention'] = {}): object {
   return { ...counts, pointInTimeWindowMs: msOf(pointInTimeWindow), keepWithinMs: msOf(keepWithin) };
 }
 
-async function resolveTls(declaration: Declaration): Promise<object | undefined> {
+/** What is needed to find the Secrets of a resource. A restore without an EtcdBackup names them itself. */
+interface DeclaredSecrets extends Pick<Declaration, 'keysOf'> {
+  backup: { metadata: EtcdBackup['metadata']; spec: { etcd: Pick<EtcdBackup['spec']['etcd'], 'tls'> } };
+}
+
+export async function resolveTls(declaration: DeclaredSecrets): Promise<object | undefined> {
   const { tls } = declaration.backup.spec.etcd;
   if (tls === undefined) return undefined;
   const { secretName } = tls;
@@ -113,14 +118,17 @@ async function resolveTls(declaration: Declaration): Promise<object | undefined>
   };
 }
 
-async function secretFile({ secretName: name, key }: SecretValue, declaration: Declaration): Promise<string> {
+export async function secretFile(
+  { secretName: name, key }: SecretValue,
+  declaration: DeclaredSecrets,
+): Promise<string> {
   if (!(await readSecretKeys(name, declaration)).includes(key)) {
     throw new ConditionError('SecretMissing', `The Secret ${name} has no value for the key ${key}.`);
   }
   return secretPath({ namespace: declaration.backup.metadata.namespace, name, key });
 }
 
-async function readSecretKeys(secretName: string, { keysOf }: Declaration): Promise<readonly string[]> {
+async function readSecretKeys(secretName: string, { keysOf }: DeclaredSecrets): Promise<readonly string[]> {
   const keys = await keysOf(secretName);
   if (keys === undefined) {
     throw new ConditionError('SecretMissing', `There is no Secret ${secretName} in this namespace.`);

@@ -8,7 +8,7 @@ import { ConditionError } from './refusal.ts';
 
 /** Returns the name of the EtcdStore that a backup uses. The default is `default` in the operator's namespace. */
 export function storeNameOf(
-  { metadata, spec: { store } }: EtcdBackup,
+  { metadata, spec: { store } }: { metadata: Metadata; spec: Pick<EtcdBackup['spec'], 'store'> },
   ownNamespace: string,
 ): Pick<Metadata, 'namespace' | 'name'> {
   if (store === undefined) return { namespace: ownNamespace, name: 'default' };

@@ -4,7 +4,7 @@ import { API_VERSION } from '../resources/fields.ts';
 
 /** Returns a kubectl command that creates an EtcdTask, for the advice in messages. It uses `generateName`, so it can be run again. */
 export function taskCommand(
-  { namespace, name: backupName }: { namespace: string; name: string },
+  { namespace, name: backupName }: { namespace: string; name: string | undefined },
   work: Omit<TaskSpec, 'backupName'>,
 ): string {
   const type = Object.keys(work)[0]!.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);

@@ -50,7 +50,7 @@ const tlsSchema = z
   })
   .meta(rules(['has(self.cert) == has(self.key)', 'cert and key belong together']));
 
-const etcdSchema = z
+export const etcdSchema = z
   .object({
     service: z
       .object({
@@ -115,13 +115,14 @@ const maintenanceSchema = z.object({
     .describe('Compacts history that is older and already in the store. Absent: never.'),
 });
 
+export const storeNameSchema = z.object({
+  name: objectNameSchema.describe('The name of the EtcdStore.'),
+  namespace: labelSchema.optional().describe('Default: the namespace of this resource.'),
+});
+
 const specSchema = z.object({
   etcd: etcdSchema.describe('The etcd to back up.'),
-  store: z
-    .object({
-      name: objectNameSchema.describe('The name of the EtcdStore.'),
-      namespace: labelSchema.optional().describe('Default: the namespace of this resource.'),
-    })
+  store: storeNameSchema
     .optional()
     .describe(
       `The EtcdStore. Default: the one named \`default\` in the operator's namespace. Once backups exist, a change needs the annotation ${NEW_STORE}.`,
@@ -168,7 +169,7 @@ const statusSchema = z.object({
       'When the operator last confirmed this status. It does so every minute, and less often for over 60 backups.',
     ),
   store: z.string().optional().describe('The place that holds the backups. Absent: none was made yet.'),
-  cluster: z.string().optional().describe('The name of the repository, for `--cluster-name`.'),
+  cluster: z.string().optional().describe('The name of the repository, for `--cluster-name` and `restore.source`.'),
   restorable: z
     .object({
       timeline: revisionSchema.describe('The timeline of the range. A new one begins when the history of etcd breaks.'),

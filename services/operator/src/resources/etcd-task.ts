@@ -15,6 +15,7 @@ import {
   type Kind,
   type Resource,
 } from './fields.ts';
+import { plannedSourceSchema, sourceShape } from './restore-source.ts';
 
 /** The annotation that approves a plan by its id. It is no field of the spec, so that the whole spec is immutable. */
 export const APPROVAL = `${GROUP}/approve`;
@@ -136,7 +137,8 @@ const jobsSchema = z.object({
 });
 
 const restoreSchema = z.object({
-  statefulSetName: objectNameSchema.describe('The StatefulSet in this namespace that runs the etcd of the backup.'),
+  statefulSetName: objectNameSchema.describe('The StatefulSet in this namespace whose data is replaced.'),
+  ...sourceShape,
   to: momentSchema
     .optional()
     .describe('Default: the newest state, or the one before etcd started anew within the last day.'),
@@ -148,7 +150,7 @@ const restoreSchema = z.object({
     .boolean()
     .optional()
     .describe(
-      'true: the users that the EtcdBackup names keep the passwords of its Secrets. false: they get those of the restored state. Default: the same, and the summary of the plan warns if they differ.',
+      'true: the users that the EtcdBackup or restore.etcd names keep the passwords of its Secrets. false: they get those of the restored state. Default: the same, and the summary of the plan warns if they differ.',
     ),
   jobs: jobsSchema.optional().describe('The resources and the placement of the Jobs that write the volumes.'),
   replicas: z
@@ -196,7 +198,11 @@ const SECONDS_MAX = 2 ** 31 - 1;
 
 const specSchema = z
   .object({
-    backupName: objectNameSchema.describe('The EtcdBackup in this namespace.'),
+    backupName: objectNameSchema
+      .optional()
+      .describe(
+        'The EtcdBackup in this namespace. With restore.source, it is that of the StatefulSet, and is left out if there is none.',
+      ),
     snapshot: z.object({}).optional().describe('Takes a full snapshot now.'),
     pin: z
       .object({
@@ -247,6 +253,14 @@ const specSchema = z
         `${countOf(...TASK_TYPES)} == 1`,
         `name exactly one of ${TASK_TYPES.join(', ')}; one without fields is written as snapshot: {}`,
       ],
+      [
+        'has(self.backupName) || (has(self.restore) && has(self.restore.source))',
+        'name the EtcdBackup in backupName; only a restore with a source needs none',
+      ],
+      [
+        '!has(self.backupName) || !has(self.restore) || !has(self.restore.etcd)',
+        'the EtcdBackup in backupName says how etcd is reached; leave restore.etcd out',
+      ],
       ['self == oldSelf', 'a task cannot be changed; create another one'],
     ),
   );
@@ -273,6 +287,7 @@ const planSchema = z.object({
   summary: z.string().describe('The plan in a few sentences.'),
   timeline: revisionSchema.optional().describe('The timeline of the moment.'),
   revision: countSchema.optional().describe('The revision that the task goes back to.'),
+  source: plannedSourceSchema.optional().describe('The repository of restore.source. The approval holds only for it.'),
   changes: z.array(z.string()).optional().describe('What will be done; of keys, the first 50. Never a value.'),
   warnings: z.array(z.string()).optional().describe('What to consider before the approval.'),
   pauseFirst: z.array(z.string()).optional().describe('What must be paused before the approval.'),

@@ -17,6 +17,9 @@ import { planMembers } from './plan-members.ts';
 import { findStatefulSet, planRestore, sameStatefulSet } from './plan-restore.ts';
 import { asSentence } from './pod-trouble.ts';
 import { judgeTarget } from './restore-target.ts';
+import { findApprovedState } from './source/plan-source.ts';
+import { planSourceTarget, raiseAboveBoth, savesReplacedState } from './source/source-target.ts';
+import { accessWithoutBackup } from './source/task-credentials.ts';
 import type { StatefulSet } from './stateful-set.ts';
 import { accessToOther } from './target-access.ts';
 import { restoreId, VolumeJobs, type JobsState } from './volume-jobs.ts';
@@ -87,13 +90,16 @@ export async function advanceRestore(run: TaskRun): Promise<number | undefined> 
   }
 }
 
-async function begin(run: TaskRun): Promise<number> {
-  run.cluster();
+async function begin(run: TaskRun): Promise<number | undefined> {
+  if (run.task.spec.backupName !== undefined) run.cluster();
   run.takeTurn();
+  const ofSource = hasSource(run) ? await findApprovedState(run) : undefined;
+  if (hasSource(run) && ofSource === undefined) return await planAgain(run, 'The source');
   if (run.task.spec.restore!.keepPassword === true) {
     // The backup may name other users since the plan.
     const { timeline = 1, revision = 1 } = run.status.plan ?? {};
-    const { lockout, isRefused } = await checkPasswords(run, { timeline, revision });
+    const { full } = ofSource ?? (await planMoment(run, { timeline, revision }));
+    const { lockout, isRefused } = await checkPasswords(run, full);
     if (isRefused === true) {
       throw new TaskFailure(`${lockout} ${NOT_STOPPED}`);
     }
@@ -118,7 +124,7 @@ async function probe(run: TaskRun): Promise<number> {
     if (jobs.heldUp?.isRefused === true) throw new TaskFailure(`${jobs.heldUp.why} ${JOBS_REMEDY}`);
     if (!(await areDone(run, jobs, PROBING))) return POLL_MS;
   }
-  return await goTo(run, 'Save', { message: 'Pinning the moment.' });
+  return await goTo(run, 'Save', { message: hasSource(run) ? 'Checking the source.' : 'Pinning the moment.' });
 }
 
 /** Shows how far the Jobs of a step are, and what holds them up. @throws TaskFailure */
@@ -147,13 +153,20 @@ async function save(run: TaskRun): Promise<number | undefined> {
   const members = set && planMembers(set, { ...run.task.spec.restore!, ...size }).members;
   const isAsPlanned = set?.metadata.uid === plan?.statefulSetUid && isDeepStrictEqual(members, plan?.members);
   if (set === undefined || !isAsPlanned || (await isUnplannedOther(run, set))) {
-    return await run.propose(
-      await planRestore(run),
-      'The StatefulSet or the backup has changed since the approved plan was made, so this is a new one. ',
-    );
+    return await planAgain(run, 'The StatefulSet or the backup');
   }
-  await pin(run, 'restored by', { timeline: plan?.timeline, revision: plan?.revision });
+  if (!hasSource(run)) await pin(run, 'restored by', { timeline: plan?.timeline, revision: plan?.revision });
+  else if ((await findApprovedState(run)) === undefined) return await planAgain(run, 'The source');
   return await goTo(run, 'Stop', { message: 'Stopping the members.' });
+}
+
+async function planAgain(run: TaskRun, what: string): Promise<undefined> {
+  const why = `${what} has changed since the approved plan was made, so this is a new one. `;
+  return await run.propose(await planRestore(run), why);
+}
+
+function hasSource({ task }: TaskRun): boolean {
+  return task.spec.restore!.source !== undefined;
 }
 
 /**
@@ -162,8 +175,9 @@ async function save(run: TaskRun): Promise<number | undefined> {
  */
 async function isUnplannedOther(run: TaskRun, set: StatefulSet): Promise<boolean> {
   const { target, members = [] } = run.status.plan ?? {};
-  if (target === 'OtherCluster') return false;
   const found = { api: run.operator.api, set, members, pods: await podsOf(run, set).existing() };
+  if (hasSource(run)) await planSourceTarget(run, found);
+  if (target === 'OtherCluster') return false;
   return (await judgeTarget(found, run.cluster().endpoints, run.reportedMembers())) === 'OtherCluster';
 }
 
@@ -175,17 +189,21 @@ async function stop(run: TaskRun): Promise<number> {
     return POLL_MS;
   }
   // Only now is the highest revision known that clients may have seen. All members must get the same one, so it is recorded.
+  const raisedRevision = await (hasSource(run) ? raiseAboveBoth : raiseAboveBackup)(run);
+  const last = savesReplacedState(run) ? await pinLastState(run) : undefined;
+  return await goTo(run, 'Fill', {
+    raisedRevision,
+    result: last && { pin: last.id },
+    message: FILLING,
+  });
+}
+
+async function raiseAboveBackup(run: TaskRun): Promise<number> {
   await storeWaitingChanges(run);
   const { timeline = 1, revision = 1 } = run.status.plan ?? {};
   const { bumped } = await planMoment(run, { timeline, revision, safeBump: true });
   if (bumped === undefined) throw new TaskFailure('The restorer named no raised revision.');
-  // The backups of another etcd do not hold the state that is replaced.
-  const last = run.status.plan?.target === 'OtherCluster' ? undefined : await pinLastState(run);
-  return await goTo(run, 'Fill', {
-    raisedRevision: bumped.revision,
-    result: last && { pin: last.id },
-    message: FILLING,
-  });
+  return bumped.revision;
 }
 
 /** Pins the state that the restore replaces. A permanent error is ignored, because damaged backups may be the reason for this restore. */
@@ -267,7 +285,7 @@ async function check(run: TaskRun): Promise<number | undefined> {
   if (state === 'wrong') return await fail(why);
   if (state === 'serves') {
     const message = [
-      `etcd serves the state of revision ${plan?.revision} at revision ${raisedRevision}. ${why} ${describeOldData(run)}`,
+      `etcd serves the state of revision ${plan?.revision}${plan?.source ? ` of ${plan.source.repository}` : ''} at revision ${raisedRevision}. ${why} ${describeOldData(run)}`,
       ...(plan?.findings ?? []).flatMap((one) => (one.id.startsWith('encryptionKeys') ? one.message : [])),
       ...describeV2Keys(plan ?? {}, asideName(restoreId(run))),
     ].join(' ');
@@ -291,14 +309,17 @@ async function examine(run: TaskRun): ReturnType<typeof checkRestoredCluster> {
   const trouble = (await pods.start()) ?? (await pods.trouble());
   if (trouble !== undefined) return { state: 'waits', why: trouble };
   try {
-    const cluster =
-      target === 'OtherCluster'
-        ? await accessToOther(run, { api, set, members, pods: await pods.existing() })
-        : run.cluster();
-    return await checkRestoredCluster(await context.etcd.accessOf(cluster), {
+    const found = { api, set, members, pods: await pods.existing() };
+    const { backupName, restore } = run.task.spec;
+    const access =
+      backupName === undefined
+        ? await accessWithoutBackup(run, found)
+        : await context.etcd.accessOf(target === 'OtherCluster' ? await accessToOther(run, found) : run.cluster());
+    const mayBeAnother = target === 'Unknown' || restore?.etcd?.service !== undefined;
+    return await checkRestoredCluster(access, {
       revision,
       members: members.length,
-      ...(target === 'Unknown' && { peerUrls: members.flatMap(({ peerUrls }) => peerUrls) }),
+      ...(mayBeAnother && { peerUrls: members.flatMap(({ peerUrls }) => peerUrls) }),
       acceptsUnreached: stepMs(run) > UNREACHED_MS_MAX,
       signal,
     });
@@ -349,7 +370,10 @@ function describeOldData(run: TaskRun): string {
 /** Says how to get back the state from before the restore. */
 function describeUndo(run: TaskRun): string {
   const { pin: last } = run.status.result ?? {};
-  const byPin = last === undefined ? '' : `create a restore with to: { pin: ${last} }, or `;
+  const byPin =
+    last === undefined
+      ? ''
+      : `create a restore with to: { pin: ${last} }${hasSource(run) ? ' and no source' : ''}, or `;
   return `${describeOldData(run)} To go back, ${byPin}stop all members and move the content of that folder up in place of the restored files.`;
 }
 

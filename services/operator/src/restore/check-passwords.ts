@@ -1,10 +1,12 @@
 import { comparePasswords, hashPasswords } from '@etcd-ops/actions/restore';
-import { Identities, isEtcdOpsError, parseObjectKey, readManifest, type PasswordMatch } from '@etcd-ops/core';
+import { isEtcdOpsError, parseObjectKey, readManifest, type PasswordMatch } from '@etcd-ops/core';
 import { describeThrown } from '../control/conditions.ts';
 import { taskCommand } from '../control/task-command.ts';
 import type { TaskPlan } from '../resources/etcd-task.ts';
-import { planMoment } from '../tasks/moments.ts';
 import { TaskWaits, type TaskRun } from '../tasks/task-run.ts';
+import { readIdentities, restoredRepository } from './source/restored-repository.ts';
+import { openReadOnly } from './source/source-access.ts';
+import { taskCredentials } from './source/task-credentials.ts';
 
 /** Serialises the comparisons. Each downloads a full snapshot, and /tmp has space for only one. */
 let lastComparison: Promise<unknown> = Promise.resolve();
@@ -21,22 +23,21 @@ export interface PasswordCheck {
   warnings: string[];
 }
 
-interface Moment {
-  timeline: number;
-  revision: number;
-}
-
 /**
  * Compares the passwords in the Secrets of the backup with those of the state that is restored. A restore also brings back etcd's old users
  * and passwords, so a password that was rotated since then would stop working.
+ * @param full The key of the full snapshot that the restore begins with.
  */
-export async function checkPasswords(run: TaskRun, moment: Moment): Promise<PasswordCheck> {
-  const { auth, maintenanceAuth } = run.cluster();
+export async function checkPasswords(run: TaskRun, full: string): Promise<PasswordCheck> {
+  const hasBackup = run.task.spec.backupName !== undefined;
+  const { auth, maintenanceAuth } = hasBackup ? run.cluster() : await taskCredentials(run);
+  const namedIn = hasBackup ? 'the EtcdBackup' : 'restore.etcd';
   const names = [auth, maintenanceAuth].flatMap((user) => user?.username ?? []);
   if (names.length === 0) {
-    return { kept: [], warnings: run.task.spec.restore!.keepPassword === true ? [NO_USER] : [] };
+    const idle = `restore.keepPassword has no effect, because ${namedIn} names no user.`;
+    return { kept: [], warnings: run.task.spec.restore!.keepPassword === true ? [idle] : [] };
   }
-  const comparison = lastComparison.then(async () => await compareWithFull(run, (await planMoment(run, moment)).full));
+  const comparison = lastComparison.then(async () => await compareWithFull(run, full));
   lastComparison = comparison.catch(() => undefined);
   const { keepPassword } = run.task.spec.restore!;
   try {
@@ -45,7 +46,7 @@ export async function checkPasswords(run: TaskRun, moment: Moment): Promise<Pass
       { ...metadata, name: spec.backupName },
       { restore: { ...spec.restore!, keepPassword: true } },
     );
-    return judgePasswords(await comparison, keepPassword, keeping);
+    return judgePasswords(await comparison, keepPassword, keeping, namedIn);
   } catch (error) {
     if (error instanceof TaskWaits || (isEtcdOpsError(error) && error.retriable) || run.operator.signal.aborted) {
       throw error;
@@ -65,8 +66,6 @@ export function plannedLockout({ locksOut, warnings, keptPasswords }: Partial<Ta
   return isUnknown ? ` If the plan found another password than that of the Secret, put ${remedy}` : '';
 }
 
-const NO_USER = 'restore.keepPassword has no effect, because the EtcdBackup names no user.';
-
 /**
  * Decides whether the restore would lock out the backup's users, and which passwords it keeps.
  * @param matches Undefined if authentication is off in the restored state.
@@ -76,6 +75,7 @@ export function judgePasswords(
   matches: ReadonlyMap<string, PasswordMatch> | undefined,
   keepPassword: boolean | undefined,
   keeping: string,
+  namedIn = 'the EtcdBackup',
 ): PasswordCheck {
   if (matches === undefined) {
     return { kept: [], warnings: ['Authentication is off in this state, so etcd will answer without a password.'] };
@@ -97,7 +97,7 @@ export function judgePasswords(
         ]
       : [
           `This state has no user ${absent} with a password.`,
-          'Name one of its users in the EtcdBackup, or choose a later moment.',
+          `Name one of its users in ${namedIn}, or choose a later moment.`,
         ];
   const locksOut = absent === '';
   if (keepPassword === false) {
@@ -118,22 +118,21 @@ export async function hashKeptPasswords(run: TaskRun): Promise<Record<string, st
 }
 
 async function fetchUsers(run: TaskRun) {
-  const { auth, maintenanceAuth } = await run.operator.context.etcd.accessOf(run.cluster());
+  const { auth, maintenanceAuth } = await taskCredentials(run);
   return [auth, maintenanceAuth].filter((user) => user !== undefined);
 }
 
 export async function compareWithFull(run: TaskRun, key: string): Promise<Map<string, PasswordMatch> | undefined> {
   const { context, settings, signal } = run.operator;
-  const { store: place, identityFile } = run.cluster();
+  const repository = restoredRepository(run);
   const users = await fetchUsers(run);
-  const store = await context.openStore(place);
+  const store = await openReadOnly(repository.store, context);
   const [found, stored] = await Promise.all([readManifest(store, key, { signal }), store.stat(key)]);
   const named = parseObjectKey(key);
   const full = named?.kind === 'full' && found && stored ? { ...named, ...stored, ...found } : undefined;
   if (full === undefined || full.manifest.plainBytes > settings.operatorScratchBytesMax) {
     return new Map(users.map(({ username }) => [username, 'unknown']));
   }
-  const identities =
-    identityFile === undefined ? undefined : await Identities.fromFiles([await context.secrets.resolve(identityFile)]);
+  const identities = await readIdentities(run, repository);
   return await comparePasswords({ store, full, identities }, users, signal);
 }

@@ -14,9 +14,10 @@ test('passwords are read from the planned full without a listing, and are unchec
   // Without a local path, the full is downloaded and checked, as from a bucket.
   const store = Object.assign(repository.store as object, { localPath: undefined });
   const list = vi.spyOn(repository.store, 'list');
-  const cluster = { name: 'test', auth: { username: 'root' } };
+  const cluster = { name: 'test', store: {}, auth: { username: 'root' } };
   const context = { openStore: async () => store, etcd: { accessOf: async () => cluster } };
   const run = {
+    task: { spec: { backupName: 'etcd', restore: {} } },
     cluster: () => cluster,
     operator: { context, settings: { operatorScratchBytesMax: Infinity }, signal },
   } as unknown as TaskRun;

@@ -1,4 +1,6 @@
 import { callApi, listAnswerSchema } from '@etcd-ops/bus';
+import { isEtcdOpsError } from '@etcd-ops/core';
+import { describeThrown } from '../control/conditions.ts';
 import { statefulSetNameOf, type PlannedMember, type TaskPlan } from '../resources/etcd-task.ts';
 import { momentFields, NOT_THE_PRESENT, planDespiteLoss, planMoment, storeWaitingChanges } from '../tasks/moments.ts';
 import { TaskFailure, TaskWaits, type TaskRun } from '../tasks/task-run.ts';
@@ -9,6 +11,9 @@ import { describeV2Keys, findV2Keys } from './old-v2-keys.ts';
 import { pauseFirst } from './other-owners.ts';
 import { etcdContainer, planMembers } from './plan-members.ts';
 import { judgeTarget, type Target } from './restore-target.ts';
+import { planFromSource, type PlannedState } from './source/plan-source.ts';
+import { restoredRepository } from './source/restored-repository.ts';
+import { planSourceTarget, planSourceUsers } from './source/source-target.ts';
 import { corePath, statefulSetPath, type Service, type StatefulSet } from './stateful-set.ts';
 import { lacksCertificates } from './target-access.ts';
 
@@ -29,9 +34,9 @@ export async function sameStatefulSet(run: TaskRun): Promise<StatefulSet> {
 export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
   const { task, operator } = run;
   const restore = task.spec.restore!;
-  const { statefulSetName: name, to } = restore;
-  const { encryption, identityFile } = run.cluster();
-  if (encryption !== undefined && identityFile === undefined) {
+  const { statefulSetName: name, source } = restore;
+  const { identityFile } = restoredRepository(run);
+  if (source === undefined && run.cluster().encryption !== undefined && identityFile === undefined) {
     throw new TaskWaits(
       `The backups are encrypted. Name a private key in encryption.identity of the EtcdBackup ${task.spec.backupName}.`,
     );
@@ -53,47 +58,37 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
     target,
     sentence,
     warnings: targetWarnings,
-  } = await planTarget(run, { api: operator.api, set, members, pods });
-  const isCurrent = (await storeWaitingChanges(run)) || to !== undefined;
-  const chosen = to === undefined ? await chooseMoment(run) : { to, warnings: [] };
-  // After a data loss, the restorers demand an explicit timeline. If the plan warns of the loss, approving it is that choice.
-  const plan = chosen.warnings.length > 0 ? planDespiteLoss : planMoment;
-  const {
-    timeline,
-    revision,
-    latestObserved,
-    database,
-    warnings: backupWarnings,
-    warningFacts,
-  } = await plan(run, await momentFields(run, chosen.to));
+  } = await (source === undefined ? planTarget : planSourceTarget)(run, { api: operator.api, set, members, pods });
+  const chosen = await (source === undefined ? planFromBackup : planFromSource)(run);
+  const { timeline, revision, latestObserved, database, warnings: backupWarnings, warningFacts } = chosen.answer;
   if (database?.overQuota === 'live-keys') {
     throw new TaskFailure(
       `The keys of revision ${revision} exceed the quota of etcd, which would refuse all writes. Restore it by command.`,
     );
   }
-  const {
-    kept,
-    lockout,
-    locksOut = false,
-    warnings: passwordWarnings,
-  } = await checkPasswords(run, { timeline, revision });
+  const { kept, lockout, locksOut = false, warnings: passwordWarnings } = await checkPasswords(run, chosen.answer.full);
   const v2Keys = servesV2 ? await findV2Keys(run, target) : undefined;
   const warnings = [
     ...passwordWarnings,
+    ...(await planSourceUsers(run, chosen)),
     ...targetWarnings,
     ...chosen.warnings,
     ...statefulSetWarnings,
     ...(await peerWarnings(run, set, members)),
     ...backupWarnings,
     ...describeV2Keys({ v2Keys, members }),
-    ...(isCurrent ? [] : [NOT_THE_PRESENT]),
   ];
   const owners = pauseFirst(set);
   const reached = latestObserved === undefined ? '' : `, reached by ${latestObserved}`;
+  const effect =
+    chosen.source === undefined
+      ? `${sentence} All later changes are undone`
+      : `${chosen.source.sentence} ${sentence} All keys and users are replaced`;
   return {
-    summary: `Replaces the data of ${name} by revision ${revision} of timeline ${timeline}${reached}. ${sentence} All later changes are undone, and etcd is down meanwhile.${lockout === undefined ? '' : ` ${passwordWarnings[0]}`}`,
+    summary: `Replaces the data of ${name} by revision ${revision} of timeline ${timeline}${reached}. ${effect}, and etcd is down meanwhile.${lockout === undefined ? '' : ` ${passwordWarnings[0]}`}`,
     timeline,
     revision,
+    source: chosen.source?.facts,
     changes: [
       'try whether the Jobs run and reach the backups',
       `scale ${name} to 0`,
@@ -169,6 +164,27 @@ async function peerWarnings(
   return [
     `Members find each other only when they are ready. If their readiness probe needs a quorum, they will not come back: set publishNotReadyAddresses on the Service ${serviceName} first.`,
   ];
+}
+
+async function planFromBackup(run: TaskRun): Promise<PlannedState> {
+  const { to } = run.task.spec.restore!;
+  const isCurrent = (await storeWaitingChanges(run)) || to !== undefined;
+  const chosen = to === undefined ? await chooseMoment(run) : { to, warnings: [] };
+  // After a data loss, the restorers demand an explicit timeline. If the plan warns of the loss, approving it is that choice.
+  const plan = chosen.warnings.length > 0 ? planDespiteLoss : planMoment;
+  try {
+    const answer = await plan(run, await momentFields(run, chosen.to));
+    return { answer, warnings: [...chosen.warnings, ...(isCurrent ? [] : [NOT_THE_PRESENT])] };
+  } catch (error) {
+    const isBeforeAll = isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE') && error.facts['below'] === undefined;
+    if (!isBeforeAll && !isEtcdOpsError(error, 'TIME_NOT_RESTORABLE')) throw error;
+    const { metadata, spec } = run.task;
+    const { store } = run.operator.backups.get({ ...metadata, name: spec.backupName! })?.spec ?? {};
+    const former = JSON.stringify({ repository: `${metadata.namespace}_OLD-NAME`, store });
+    throw new TaskFailure(
+      `${describeThrown(error, run.surface)} If this EtcdBackup had another name or store then, name that repository in restore.source, as in ${former}.`,
+    );
+  }
 }
 
 async function chooseMoment(run: TaskRun): Promise<DefaultMoment> {

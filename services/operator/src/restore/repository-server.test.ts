@@ -8,7 +8,7 @@ import { openServedStore } from '../volume-job/served-store.ts';
 import { serveRepositories } from './repository-server.ts';
 
 const OWN = 'shop_etcd/full';
-const OF_OTHERS = ['shop_etcd2/full', 'bank_etcd/full'];
+const OF_OTHERS = ['shop_etcd2/full', 'bank_etcd/full', 'shop_old/full'];
 /** The status of each task of the namespace `shop`, whose token is its name. */
 const TASKS: Record<string, object> = {
   probing: { phase: 'Running', step: 'Probe' },
@@ -16,6 +16,15 @@ const TASKS: Record<string, object> = {
   swapping: { phase: 'Running', step: 'Swap' },
   failed: { phase: 'Failed', step: 'Fill' },
   undeclared: { phase: 'Running', step: 'Fill' },
+  renamed: { phase: 'Running', step: 'Fill', plan: { source: { store: 's3://backups' } } },
+  foreign: { phase: 'Running', step: 'Fill', plan: { source: { store: 's3://backups' } } },
+  moved: { phase: 'Running', step: 'Fill', plan: { source: { store: 's3://approved' } } },
+};
+/** The repositories in the shared store that tasks name as their sources. */
+const SOURCES: Record<string, string> = { renamed: 'shop_old', foreign: 'bank_etcd', moved: 'shop_old' };
+const SHARED = {
+  metadata: { namespace: 'ops' },
+  spec: { provider: 'S3', bucket: 'backups', credentials: { podIdentity: true }, allowedNamespaces: ['*'] },
 };
 
 const owned = new AsyncDisposableStack();
@@ -23,11 +32,13 @@ const scratch = owned.use(tempDir());
 let served: { url: string; certificate: string };
 
 function objectAt(path: string): object | undefined {
+  if (path.endsWith('/ops/etcdstores/default')) return SHARED;
   const [, name = ''] = /\/namespaces\/shop\/\w+\/(?:etcd-ops-restore-)?(\w+)$/.exec(path) ?? [];
   if (TASKS[name] === undefined) return undefined;
   if (path.includes('/secrets/')) return { metadata: {}, data: { token: btoa(name) } };
   const backupName = name === 'undeclared' ? 'etcd2' : 'etcd';
-  return { metadata: { name, namespace: 'shop', uid: name }, spec: { backupName }, status: TASKS[name] };
+  const restore = { source: SOURCES[name] && { repository: SOURCES[name] } };
+  return { metadata: { name, namespace: 'shop', uid: name }, spec: { backupName, restore }, status: TASKS[name] };
 }
 
 beforeAll(async () => {
@@ -36,7 +47,7 @@ beforeAll(async () => {
   const [operatorPort] = await freePorts(1);
   // The second cluster comes from a file, and only has the name that an EtcdBackup would give it.
   const clusters = new Map([
-    ['shop_etcd', { name: 'shop_etcd', managedBy: 'operator', labels: { [NAMESPACE_LABEL]: 'shop' } }],
+    ['shop_etcd', { name: 'shop_etcd', store: {}, managedBy: 'operator', labels: { [NAMESPACE_LABEL]: 'shop' } }],
     ['shop_etcd2', { name: 'shop_etcd2' }],
   ]);
   const operator = {
@@ -74,7 +85,15 @@ test.for(['probing', 'filling'])('a Job of a task that is %s reads its repositor
   await expect(store.get('shop_etcd/missing')).rejects.toMatchObject({ code: 'STORE_NOT_FOUND' });
 });
 
+test('a Job reads the source of its task', async () => {
+  const store = await storeOfJob('shop/renamed', 'renamed');
+  expect(await keysOf(store.list('shop_old/'))).toEqual(['shop_old/full']);
+});
+
 test.for([
+  ['shop/renamed', 'renamed', OWN],
+  ['shop/foreign', 'foreign', 'bank_etcd/full'],
+  ['shop/moved', 'moved', 'shop_old/full'],
   ...[...OF_OTHERS, 'shop_etcd/../bank_etcd/full', 'shop_etcd', ''].map((key) => ['shop/filling', 'filling', key]),
   ['shop/filling', 'probing', OWN],
   ['bank/filling', 'filling', OWN],

@@ -4,13 +4,17 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer } from 'node:https';
 import { pipeline } from 'node:stream/promises';
 import { makeThrowawayCertificate } from '@etcd-ops/actions/verify';
-import { failureOf, type ClusterSpec } from '@etcd-ops/bus';
+import { failureOf } from '@etcd-ops/bus';
 import { clusterPrefix, EtcdOpsError, isKeyPart, type ObjectStore } from '@etcd-ops/core';
 import { isKubernetesError } from '@etcd-ops/kubernetes/api';
 import { backupOfCluster, clusterOfBackup, readSecret, retry } from '@etcd-ops/service-kit';
+import { storeIdentity } from '../backups/store-of.ts';
 import { OWN_LABELS, type Operator } from '../operator.ts';
+import { STORES, type EtcdStore } from '../resources/etcd-store.ts';
 import { TASKS, type EtcdTask } from '../resources/etcd-task.ts';
 import { pathOf } from '../resources/fields.ts';
+import { TaskFailure, TaskWaits } from '../tasks/task-run.ts';
+import { admitSource, openReadOnly, sourceStoreName, type Repository } from './source/source-access.ts';
 import { accessSecretName } from './volume-jobs.ts';
 
 type ServerOptions = Pick<Operator, 'api' | 'context' | 'settings' | 'signal'>;
@@ -65,14 +69,14 @@ async function sharedCertificate({ api, settings }: ServerOptions): Promise<{ ce
   return made;
 }
 
-type Admit = (task: { namespace: string; name: string }, token: string) => Promise<ClusterSpec | undefined>;
+type Admit = (task: { namespace: string; name: string }, token: string) => Promise<Repository | undefined>;
 
 /**
- * Returns the check of a Job's token. A token grants access to the repository of its task's EtcdBackup, and only in the steps Probe and
- * Fill.
+ * Returns the check of a Job's token. A token grants access to the repository that its task restores, and only in the steps Probe and Fill.
  */
-function createTokenCheck({ api, context }: ServerOptions): Admit {
-  const admitted = new Map<string, ClusterSpec>();
+function createTokenCheck(options: ServerOptions): Admit {
+  const { api } = options;
+  const admitted = new Map<string, Repository>();
   const hashOf = (token: string | Buffer): Buffer => createHash('sha256').update(token).digest();
   return async ({ namespace, name }, token) => {
     const given = hashOf(token);
@@ -84,12 +88,29 @@ function createTokenCheck({ api, context }: ServerOptions): Admit {
     }
     const expected = (await readSecret(api, { namespace, name: accessSecretName(task) }))?.values.get('token');
     if (expected === undefined || !timingSafeEqual(hashOf(expected), given)) return undefined;
-    const spec = context.clusters.get(clusterOfBackup({ namespace, name: task.spec.backupName }));
-    if (spec === undefined || backupOfCluster(spec) === undefined) return undefined;
+    const spec = await servedRepository(task, options);
+    if (spec === undefined) return undefined;
     admitted.set(pass, spec);
     setTimeout(() => admitted.delete(pass), ADMITTED_MS).unref();
     return spec;
   };
+}
+
+/** The right to read a source is checked again, because its EtcdStore may have changed since the approval. */
+async function servedRepository(task: EtcdTask, options: ServerOptions): Promise<Repository | undefined> {
+  const { backupName: name = '', restore } = task.spec;
+  if (restore?.source === undefined) {
+    const spec = options.context.clusters.get(clusterOfBackup({ ...task.metadata, name }));
+    return spec !== undefined && backupOfCluster(spec) !== undefined ? spec : undefined;
+  }
+  const store = await options.api.get<EtcdStore>(pathOf(STORES, sourceStoreName(task, options)));
+  try {
+    const source = admitSource(task, store, options);
+    return storeIdentity(source.store) === task.status?.plan?.source?.store ? source : undefined;
+  } catch (error) {
+    if (error instanceof TaskWaits || error instanceof TaskFailure) return undefined;
+    throw error;
+  }
 }
 
 async function answer(
@@ -115,7 +136,7 @@ async function answer(
     });
     return void response.writeHead(403).end(JSON.stringify(failureOf(refusal)));
   }
-  const store = await context.openStore(spec.store);
+  const store = await openReadOnly(spec.store, context);
   if (call === 'stat') return void response.end(JSON.stringify((await store.stat(key)) ?? null));
   const closed = new AbortController();
   response.once('close', () => closed.abort());

@@ -35,7 +35,7 @@ export async function ownCluster({ operator }: TaskRun, target: Target): Promise
   return undefined;
 }
 
-function usesTls(run: TaskRun, target: Target): boolean {
+export function usesTls(run: TaskRun, target: Target): boolean {
   return clientUrl(run, target, target.members[0]!.pod)?.protocol === 'https:';
 }
 
@@ -43,7 +43,7 @@ function usesTls(run: TaskRun, target: Target): boolean {
  * Returns the client URLs of the pods. TLS needs the advertised host, which is used only if it is the pod's own name, because a tenant can
  * advertise any host.
  */
-function podEndpoints(run: TaskRun, target: Target): string[] {
+export function podEndpoints(run: TaskRun, target: Target): string[] {
   const { metadata: set, spec } = target.set;
   return target.pods.flatMap(({ metadata: { name }, status: { podIP } = {} }) => {
     if (podIP === undefined) return [];

@@ -11,6 +11,7 @@ import type { JobSettings } from '../volume-job/job-settings.ts';
 import { hashKeptPasswords } from './check-passwords.ts';
 import { etcdContainer, initialClusterOf } from './plan-members.ts';
 import { asSentence, isQuotaUsedUp, isRefusedForGood, lastWarning, whyPodWaits } from './pod-trouble.ts';
+import { restoredRepository } from './source/restored-repository.ts';
 import { corePath, type Pod, type StatefulSet } from './stateful-set.ts';
 
 /**
@@ -228,7 +229,7 @@ export class VolumeJobs {
   ): Partial<Record<keyof JobSettings, string | number | undefined>> {
     const { task, status, operator } = this.#run;
     const { timeline, revision = 0, clusterToken } = status.plan ?? {};
-    const cluster = this.#run.cluster();
+    const cluster = restoredRepository(this.#run);
     const identity = parseSecretPath(cluster.identityFile ?? '');
     const items = [{ key: identity?.key, path: 'identity' }];
     return {

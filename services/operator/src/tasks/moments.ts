@@ -27,16 +27,24 @@ export async function fetchPin(run: TaskRun, wanted: string): Promise<PinRecord>
   const { context, signal } = run.operator;
   const { name, store } = run.cluster();
   const { pins } = await readRetentionRecords(await context.openStore(store), name, { signal });
+  return requirePin(pins, wanted, `The EtcdBackup ${run.task.spec.backupName}`);
+}
+
+/** Does the same among pins that are already read. `owner` begins the sentence of the failure. */
+export function requirePin(pins: Parameters<typeof findPin>[0], wanted: string, owner: string): PinRecord {
   const records = pins.map(({ record }) => record);
   const found = findPin(pins, wanted);
   if (found !== undefined) return found;
   const newest = records.slice(-PINS_NAMED_MAX).map(({ id, reason }) => `${id} (${reason})`);
   const known = newest.length === 0 ? 'Nothing is pinned.' : `Its newest pins: ${newest.join(', ')}.`;
-  throw new TaskFailure(`The EtcdBackup ${run.task.spec.backupName} has no pin ${wanted}. ${known}`);
+  throw new TaskFailure(`${owner} has no pin ${wanted}. ${known}`);
 }
 
 /** Works like `planMoment`, but picks the newest timeline if the restorers demand one after a data loss. */
-export async function planDespiteLoss(run: TaskRun, request: MomentFields): Promise<PlanAnswer> {
+export async function planDespiteLoss(
+  run: TaskRun,
+  request: Omit<PlanRequest, 'cluster' | 'token'>,
+): Promise<PlanAnswer> {
   try {
     return await planMoment(run, request);
   } catch (error) {

@@ -59,6 +59,7 @@ export async function runTasks(
   const savedAt = new Map<string, { ms: number }>();
 
   const clusterOf = ({ metadata: { namespace }, spec: { backupName: name } }: EtcdTask): ClusterSpec => {
+    if (name === undefined) throw new TaskFailure('The task names no EtcdBackup in backupName.');
     const backup = backups.get({ namespace, name });
     if (backup === undefined) throw new TaskWaits(`There is no EtcdBackup ${name} in this namespace.`);
     if (backup.spec.suspend === true) {
@@ -95,7 +96,7 @@ export async function runTasks(
         savedAt: saved,
         cluster: () => clusterOf(task),
         reportedMembers: () => {
-          const backup = backups.get({ namespace: task.metadata.namespace, name: task.spec.backupName });
+          const backup = backups.get({ namespace: task.metadata.namespace, name: task.spec.backupName ?? '' });
           return backup === undefined ? [] : observer.reportedMembers(backup);
         },
         takeTurn: () => takeTurn(task),
@@ -143,7 +144,11 @@ export async function runTasks(
 function writesToSameEtcd(other: EtcdTask, task: EtcdTask): boolean {
   if (other.metadata.namespace !== task.metadata.namespace || other.metadata.name === task.metadata.name) return false;
   const set = statefulSetNameOf(task.spec);
-  return other.spec.backupName === task.spec.backupName || (set !== undefined && set === statefulSetNameOf(other.spec));
+  const { backupName } = task.spec;
+  return (
+    (backupName !== undefined && backupName === other.spec.backupName) ||
+    (set !== undefined && set === statefulSetNameOf(other.spec))
+  );
 }
 
 async function advance(run: TaskRun): Promise<number | undefined> {

@@ -20,7 +20,7 @@ export async function withWriterSecret<Result>(run: TaskRun, use: () => Promise<
   const { operator, task } = run;
   const cluster = run.cluster();
   if (CLUSTERS_IN_USE.has(cluster.name)) throw new TaskWaits('Another task is reading or writing the same etcd.');
-  const { namespace, name } = writerSecretOf({ namespace: task.metadata.namespace, name: task.spec.backupName });
+  const { namespace, name } = writerSecretOf({ namespace: task.metadata.namespace, name: task.spec.backupName! });
   const metadata = { namespace, name, labels: OWN_LABELS, ownerReferences: [ownerReference(task)] };
   const access = new SecretAccess(operator, metadata);
   const path = `/api/v1/namespaces/${namespace}/secrets/${name}`;
@@ -47,7 +47,7 @@ export async function withWriterSecret<Result>(run: TaskRun, use: () => Promise<
 export async function removeWriterSecret(run: TaskRun): Promise<void> {
   if (CLUSTERS_IN_USE.has(run.cluster().name)) return;
   const { operator, task } = run;
-  const { namespace, name } = writerSecretOf({ namespace: task.metadata.namespace, name: task.spec.backupName });
+  const { namespace, name } = writerSecretOf({ namespace: task.metadata.namespace, name: task.spec.backupName! });
   await operator.api.delete(`/api/v1/namespaces/${namespace}/secrets/${name}`);
   await new SecretAccess(operator, { namespace, name }).withdraw();
 }

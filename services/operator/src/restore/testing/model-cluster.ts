@@ -51,13 +51,17 @@ export class ModelCluster {
     | 'the keys exceed the quota'
     | 'the StatefulSet is gone'
     | undefined;
+  readonly pins = new Set<number>();
+  /** The subjects of all requests to the services. */
+  readonly requests: string[] = [];
+  /** Changes what the operator finds around it. */
+  adapt = (surroundings: TaskSurroundings): TaskSurroundings => surroundings;
   /** The newest revision of etcd, which rises as long as a member has a pod. */
-  #head = 100;
+  head = 100;
   /** The newest revision in the backups. The later ones wait in NATS until an ordered delta has ended. */
   #stored = 90;
   #approvedUid: string | undefined;
   #isProbeExcused = false;
-  readonly #pins = new Set<number>();
   #callsToOutage = Infinity;
 
   constructor(podManagementPolicy: string) {
@@ -86,10 +90,10 @@ export class ModelCluster {
   /** Runs the operator once. It loses its connection after `calls` requests. */
   async reconcile(calls = Infinity): Promise<void> {
     if (this.isOver) return;
-    if (this.pods.size > 0 && this.task.status?.raisedRevision === undefined) this.#head++;
+    if (this.pods.size > 0 && this.task.status?.raisedRevision === undefined) this.head++;
     this.#callsToOutage = calls;
     try {
-      await advanceRestore(new TaskRun(structuredClone(this.task), this.#surroundings()));
+      await advanceRestore(new TaskRun(structuredClone(this.task), this.adapt(this.#surroundings())));
     } catch (error) {
       const mayPass = error instanceof TaskWaits || isEtcdOpsError(error, 'STORE_UNREACHABLE');
       if (error instanceof TaskFailure) this.task.status = { phase: 'Failed', message: error.message };
@@ -160,6 +164,10 @@ export class ModelCluster {
     return step;
   }
 
+  get #hasSource(): boolean {
+    return this.task.spec.restore?.source !== undefined;
+  }
+
   #addPod(name: string): void {
     const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'etcd', uid: this.set.metadata.uid }];
     this.pods.set(name, { metadata: { name, namespace: 'shop', uid: name, resourceVersion: '1', ownerReferences } });
@@ -175,7 +183,7 @@ export class ModelCluster {
     this.#require('etcd was stopped', {
       'this StatefulSet was approved': this.#approvedUid === this.set.metadata.uid,
       'every probe had passed': this.volumes.every(({ isProbed }) => isProbed),
-      'the moment was pinned': this.#pins.has(REVISION),
+      'the moment was pinned': this.#hasSource || this.pins.has(REVISION),
       'the task had its finalizer': this.task.metadata.finalizers?.length === 1,
     });
   }
@@ -197,12 +205,18 @@ export class ModelCluster {
       'this StatefulSet was approved':
         this.#approvedUid === this.set.metadata.uid || (step === 'probe' && this.#isProbeExcused),
       'all members had stopped': step === 'probe' || (this.pods.size === 0 && this.set.spec.replicas === 0),
-      'the last state was pinned': step === 'probe' || this.#pins.has(this.#head) === (this.endpoint === OWN_ENDPOINT),
+      'the last state was pinned':
+        step === 'probe' || this.#hasSource || this.pins.has(this.head) === (this.endpoint === OWN_ENDPOINT),
       'all volumes were filled': step !== 'swap' || this.volumes.every(({ isFilled }) => isFilled),
       'it knew its member and revisions':
         step !== 'fill' ||
         ['MEMBER', 'TIMELINE', 'REVISION', 'BUMP_REVISION'].map((one) => settingOf(job, one)).join() ===
-          [member, 2, REVISION, this.#head + BUMP - REVISION].join(),
+          [
+            member,
+            2,
+            REVISION,
+            (this.#hasSource ? this.task.status!.raisedRevision! : this.head + BUMP) - REVISION,
+          ].join(),
     });
     const conditions = [{ type: 'Complete', status: 'False' }];
     return this.jobs.set(name, { ...job, metadata: { name, uid: name }, status: { conditions } }).get(name)!;
@@ -216,14 +230,16 @@ export class ModelCluster {
       throw new EtcdOpsError('STORE_UNREACHABLE', { message: 'the store is down' });
     }
     if (subject.endsWith('.snapshot')) {
-      this.#stored = this.#head;
+      this.#stored = this.head;
       return { id: 'delta', outcome: 'accepted' };
     }
     if (subject.endsWith('.list')) {
       return { cluster: 'etcd', ranges: this.ranges, fulls: [], deltas: { count: 0, bytes: 0 } };
     }
-    if (subject.endsWith('.pin')) this.#pins.add(revision);
-    if (safeBump) this.#require('the raise was planned', { 'its moment was known': revision === REVISION });
+    if (subject.endsWith('.pin')) this.pins.add(revision);
+    if (safeBump && !this.#hasSource) {
+      this.#require('the raise was planned', { 'its moment was known': revision === REVISION });
+    }
     const bumped = safeBump && { by: this.#stored + BUMP - revision, revision: this.#stored + BUMP };
     const plan = { cluster: 'etcd', full: 'full', cutFull: false, deltas: [], bytesToFetch: 0, expectedDbBytes: 0 };
     const database = this.obstacle === 'the keys exceed the quota' ? OVER_QUOTA : undefined;
@@ -232,12 +248,14 @@ export class ModelCluster {
 
   /** Shows the event stream and the uploader's position. Each revision is one message. */
   #bus(): object {
-    const info = async () => ({ config: {}, state: { messages: this.#head - this.#stored, last_seq: this.#head } });
+    const info = async () => ({ config: {}, state: { messages: this.head - this.#stored, last_seq: this.head } });
     const get = async (key: string) => {
       const [revision, updatedAt] = [this.#stored, new Date(this.nowMs).toISOString()];
       const position = { version: 1, timeline: 2, revision, sequence: revision, digest: '0'.repeat(64), updatedAt };
       const text = JSON.stringify(position);
-      return key === positionKey('etcd') ? { key, operation: 'PUT', string: () => text } : null;
+      return ['etcd', 'test'].some((name) => key === positionKey(name))
+        ? { key, operation: 'PUT', string: () => text }
+        : null;
     };
     return { jsm: async () => ({ streams: { info } }), js: { views: { kv: async () => ({ get }) } } };
   }
@@ -283,6 +301,7 @@ export class ModelCluster {
       }),
     };
     const request = async (subject: string, body: string): Promise<object> => {
+      this.requests.push(subject);
       const text = JSON.stringify(this.#answerOfRestorer(subject, JSON.parse(body) as Record<string, number>));
       return { string: () => text };
     };

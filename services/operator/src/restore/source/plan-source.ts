@@ -1,0 +1,177 @@
+// Plans a restore from `restore.source`. The restorers are not asked: they know only registered clusters, and hold the fleet's keys.
+import {
+  describeChosen,
+  forecastRestore,
+  planClusterRestore,
+  type PlannedRestore,
+  type WantedRestore,
+} from '@etcd-ops/actions/restore';
+import type { PlanAnswer } from '@etcd-ops/bus';
+import {
+  decodeClusterName,
+  isEtcdOpsError,
+  listFolders,
+  readInventory,
+  restorableRanges,
+  sendWarnings,
+  sentWarningsOn,
+  type ObjectStore,
+} from '@etcd-ops/core';
+import { formatSpan } from '@etcd-ops/texts';
+import { storeIdentity } from '../../backups/store-of.ts';
+import { timeOf } from '../../control/conditions.ts';
+import type { Moment, TaskPlan } from '../../resources/etcd-task.ts';
+import { requirePin } from '../../tasks/moments.ts';
+import { TaskFailure, TaskWaits, type TaskRun } from '../../tasks/task-run.ts';
+import { defaultMoment } from '../default-moment.ts';
+import { readIdentities, restoredRepository } from './restored-repository.ts';
+import { mayRead, openReadOnly, sourceStoreName } from './source-access.ts';
+
+const REPOSITORIES_NAMED_MAX = 10;
+
+/** The state that a restore goes back to. */
+export interface PlannedState {
+  answer: PlanAnswer;
+  /** What to know about the choice of the moment. */
+  warnings: string[];
+  source?: {
+    facts: NonNullable<TaskPlan['source']>;
+    sentence: string;
+    /** It is undefined for a full that does not record it. */
+    authEnabled: boolean | undefined;
+  };
+}
+
+type Listed = Awaited<ReturnType<typeof listSource>>;
+
+/** Resolves the task's moment in its source, and checks that the key opens it. @throws TaskWaits, TaskFailure */
+export async function planFromSource(run: TaskRun): Promise<PlannedState> {
+  try {
+    return await planListed(run, await listSource(run));
+  } catch (error) {
+    // The usual remedies of these name an EtcdBackup.
+    if (isEtcdOpsError(error, 'SECRET_UNREADABLE')) throw new TaskWaits(`${error.message}.`);
+    if (!isEtcdOpsError(error, 'IDENTITY_MISSING')) throw error;
+    throw new TaskFailure(`${error.message}. Name a Secret with its private key in restore.source.identity.`);
+  }
+}
+
+async function planListed(run: TaskRun, listed: Listed): Promise<PlannedState> {
+  const { context } = run.operator;
+  const { inventory, store, place } = listed;
+  const { cluster: repository } = inventory;
+  if (inventory.timelines.length === 0 && inventory.damaged.length === 0) {
+    throw new TaskFailure(`There are no backups of ${repository} in ${place}.${await nameRepositories(run, store)}`);
+  }
+  const { to, warnings } = chooseMoment(run, listed);
+  await using planned = await planIn(run, listed, { to: wantedMoment(to) });
+  await planned.checkIdentity?.();
+  const { full } = planned.plan;
+  const { to: newestRevision, toTimeMs } = restorableRanges(inventory).at(-1)!;
+  const newestTime = toTimeMs === undefined ? undefined : timeOf(toTimeMs);
+  const age =
+    toTimeMs === undefined
+      ? 'an unknown time'
+      : `${newestTime}, ${formatSpan(context.clock.now() - toTimeMs, 'en')} before this plan`;
+  return {
+    answer: await describePlan(run, planned),
+    warnings,
+    source: {
+      facts: { store: place, repository, clusterId: full.manifest.clusterId, newestRevision, newestTime },
+      sentence: `It comes from the repository ${repository} in ${place}, which this task only reads. The backups there end at revision ${newestRevision} of ${age}.`,
+      authEnabled: full.manifest.authEnabled,
+    },
+  };
+}
+
+/**
+ * Finds the approved state in the source again, where no pin keeps it. Returns undefined if the EtcdStore now means another place, or
+ * that place holds another cluster.
+ */
+export async function findApprovedState(run: TaskRun): Promise<PlanAnswer | undefined> {
+  const { source, timeline = 1, revision = 1 } = run.status.plan ?? {};
+  const listed = await listSource(run);
+  if (listed.place !== source?.store) return undefined;
+  await using planned = await planIn(run, listed, { to: { kind: 'revision', timeline, revision }, safeBump: true });
+  if (planned.plan.full.manifest.clusterId !== source.clusterId) return undefined;
+  // The approved plan already has the warnings about the keys of Kubernetes.
+  return await describePlan(run, { ...planned, keyEvidence: { kind: 'none' } });
+}
+
+/** Describes a plan as the restorers do. */
+async function describePlan(run: TaskRun, planned: PlannedRestore): Promise<PlanAnswer> {
+  const { signal } = run.operator;
+  const forecast = await forecastRestore(planned, { signal });
+  const { cluster, timeline, revision, full, cutFull, deltas, bytesToFetch, expectedDbBytes, latestObservedMs } =
+    forecast.plan;
+  const sent = sendWarnings(forecast.plan.warnings);
+  return {
+    cluster,
+    timeline,
+    revision,
+    full: full.key,
+    cutFull,
+    deltas: deltas.map(({ key }) => key),
+    bytesToFetch,
+    expectedDbBytes,
+    ...describeChosen({ ...forecast, latestObservedMs }),
+    ...sent,
+    warnings: sentWarningsOn(run.surface, sent),
+  };
+}
+
+async function listSource(run: TaskRun) {
+  const { context, signal } = run.operator;
+  const repository = restoredRepository(run);
+  const store = await openReadOnly(repository.store, context);
+  const identities = await readIdentities(run, repository);
+  const inventory = await readInventory(store, repository.name, { signal });
+  return { store, identities, inventory, place: storeIdentity(repository.store) };
+}
+
+async function planIn({ operator }: TaskRun, listed: Listed, wanted: WantedRestore): Promise<PlannedRestore> {
+  const { context, signal } = operator;
+  return await planClusterRestore(wanted, {
+    backups: { kind: 'repository', ...listed },
+    nowMs: context.clock.now(),
+    signal,
+  });
+}
+
+function chooseMoment({ task, operator }: TaskRun, { inventory }: Listed): { to: Moment; warnings: string[] } {
+  const { to } = task.spec.restore!;
+  if (to?.pin !== undefined) {
+    const pins = inventory.retention?.pins ?? [];
+    const { timeline, revision } = requirePin(pins, to.pin, `The repository ${inventory.cluster}`);
+    return { to: { timeline, revision }, warnings: [] };
+  }
+  if (to !== undefined) return { to, warnings: [] };
+  const ranges = restorableRanges(inventory).map((range) => ({
+    ...range,
+    ...(range.fromTimeMs !== undefined && { fromTime: timeOf(range.fromTimeMs) }),
+  }));
+  const chosen = defaultMoment(ranges, operator.context.clock.now());
+  // After a data loss, a timeline must be named. If the plan warns of the loss, approving it is that choice.
+  return chosen.warnings.length === 0 ? chosen : { ...chosen, to: { timeline: ranges.at(-1)!.timeline, ...chosen.to } };
+}
+
+function wantedMoment({ revision, time, beforeDelete, beforeDeletePrefix, timeline }: Moment): WantedRestore['to'] {
+  const on = timeline === undefined ? {} : { timeline };
+  if (revision !== undefined) return { kind: 'revision', revision, ...on };
+  if (time !== undefined) return { kind: 'time', timeMs: Date.parse(time), ...on };
+  if (beforeDelete !== undefined) return { kind: 'before-delete', key: beforeDelete, ...on };
+  if (beforeDeletePrefix !== undefined) return { kind: 'before-delete-prefix', prefix: beforeDeletePrefix, ...on };
+  return { kind: 'latest', ...on };
+}
+
+/** Names the repositories that the task could read. Its credentials may be limited to one folder, and then show none. */
+async function nameRepositories({ task, operator }: TaskRun, store: ObjectStore): Promise<string> {
+  const declared = operator.stores.get(sourceStoreName(task, operator));
+  const folders = await listFolders(store, '', { signal: operator.signal }).catch(() => []);
+  const names = folders
+    .flatMap((folder) => decodeClusterName(folder) ?? [])
+    .filter((name) => declared !== undefined && mayRead(task.metadata.namespace, name, declared, operator));
+  return names.length === 0
+    ? " Check restore.source.repository, and the EtcdStore's prefix."
+    : ` It has these folders: ${names.toSorted().slice(0, REPOSITORIES_NAMED_MAX).join(', ')}.`;
+}

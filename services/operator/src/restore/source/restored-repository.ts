@@ -1,0 +1,26 @@
+import { Identities } from '@etcd-ops/core';
+import { secretPath } from '@etcd-ops/service-kit';
+import type { TaskRun } from '../../tasks/task-run.ts';
+import { admitSource, sourceStoreName, TASK_SECRET, type Repository } from './source-access.ts';
+
+/**
+ * Returns the repository that a restore reads: its source, or else that of its EtcdBackup. The key is always a Secret of the task's
+ * namespace, and never one of the fleet.
+ * @throws TaskWaits, TaskFailure
+ */
+export function restoredRepository(run: TaskRun): Repository {
+  const { task, operator } = run;
+  const { source } = task.spec.restore!;
+  if (source === undefined) return run.cluster();
+  const repository = admitSource(task, operator.stores.get(sourceStoreName(task, operator)), operator);
+  if (source.identity !== undefined) {
+    const { secretName: name, key } = source.identity;
+    return { ...repository, identityFile: secretPath({ namespace: task.metadata.namespace, name, key }) };
+  }
+  return task.spec.backupName === undefined ? repository : { ...repository, identityFile: run.cluster().identityFile };
+}
+
+export async function readIdentities({ operator }: TaskRun, { identityFile }: Repository) {
+  if (identityFile === undefined) return undefined;
+  return await Identities.fromFiles([await operator.context.secrets.resolve(identityFile, TASK_SECRET)]);
+}

@@ -1,0 +1,78 @@
+import type { ClusterSpec } from '@etcd-ops/bus';
+import { EtcdOpsError, type ObjectStore } from '@etcd-ops/core';
+import { backupOfCluster, clusterOfBackup, withLocalCredentials } from '@etcd-ops/service-kit';
+import { ConditionError } from '../../backups/refusal.ts';
+import { allows, storeNameOf, storeSpecOf } from '../../backups/store-of.ts';
+import type { Operator } from '../../operator.ts';
+import type { EtcdStore } from '../../resources/etcd-store.ts';
+import type { EtcdTask } from '../../resources/etcd-task.ts';
+import { keyOf, objectNameSchema } from '../../resources/fields.ts';
+import { TaskFailure, TaskWaits } from '../../tasks/task-run.ts';
+
+/** No registered cluster refers to the Secrets of a task, so their files would otherwise go while they are in use. */
+export const TASK_SECRET = { keepMs: 3_600_000 };
+
+/** A repository, and the key that opens its backups. */
+export type Repository = Pick<ClusterSpec, 'name' | 'store'> & { identityFile?: string | undefined };
+
+type Fleet = Pick<Operator, 'context' | 'settings'>;
+
+export function sourceStoreName({ metadata, spec }: EtcdTask, { settings }: Fleet) {
+  return storeNameOf({ metadata, spec: spec.restore!.source! }, settings.operatorNamespace);
+}
+
+/**
+ * Returns the repository of `restore.source`, if the task's namespace may read it.
+ * @param store The EtcdStore that `sourceStoreName` names, if it exists.
+ * @throws TaskWaits for what a change of the store can correct, and TaskFailure for a repository of others.
+ */
+export function admitSource(task: EtcdTask, store: EtcdStore | undefined, fleet: Fleet): Repository {
+  const { namespace } = task.metadata;
+  const { repository: name } = task.spec.restore!.source!;
+  const shown = `The EtcdStore ${keyOf(sourceStoreName(task, fleet))}`;
+  // No refusal tells whether a store or a repository of others exists.
+  if (store === undefined || !allows(store, namespace)) {
+    throw new TaskWaits(`${shown} does not exist, or does not allow the namespace ${namespace}.`);
+  }
+  if (!mayRead(namespace, name, store, fleet)) {
+    throw new TaskFailure(
+      `${shown} belongs to another namespace, so it opens only the repositories of this namespace's EtcdBackups, which are named ${namespace}_<name>. To read ${name}, create an EtcdStore in ${namespace} with a key that may read it, and name that in restore.source.store.`,
+    );
+  }
+  try {
+    return { name, store: storeSpecOf(store, fleet.settings.operatorNamespace) };
+  } catch (error) {
+    throw error instanceof ConditionError ? new TaskWaits(`${shown} cannot be used. ${error.message}`) : error;
+  }
+}
+
+/** A namespace can read the credentials of its own stores anyway. A shared store gives it what its EtcdBackups could reach. */
+export function mayRead(namespace: string, repository: string, store: EtcdStore, { context }: Fleet): boolean {
+  if (store.metadata.namespace === namespace) return true;
+  const name = repository.slice(namespace.length + 1);
+  if (repository !== clusterOfBackup({ namespace, name }) || !objectNameSchema.safeParse(name).success) return false;
+  // A cluster of the fleet's own file may have such a name, too.
+  const registered = context.clusters.get(repository);
+  return registered === undefined || backupOfCluster(registered) !== undefined;
+}
+
+/** Opens a store through which nothing can be written, whatever its credentials allow. */
+export async function openReadOnly(spec: Repository['store'], context: Operator['context']): Promise<ObjectStore> {
+  const store = await context.openStore(await withLocalCredentials(spec, context.secrets, TASK_SECRET));
+  const refuse = (): Promise<never> =>
+    Promise.reject(new EtcdOpsError('STORE_CREDENTIALS', { message: 'A restore only reads its source' }));
+  return {
+    description: store.description,
+    capabilities: { conditionalPut: false, multipart: false, objectLock: false },
+    get: store.get.bind(store),
+    stream: store.stream.bind(store),
+    stat: store.stat.bind(store),
+    list: store.list.bind(store),
+    folders: store.folders?.bind(store),
+    versions: store.versions,
+    put: refuse,
+    putFile: refuse,
+    putStream: refuse,
+    delete: refuse,
+  };
+}

@@ -1,0 +1,120 @@
+// The StatefulSet of a restore from a source. It has an EtcdBackup of its own, which saves the replaced state, or none.
+import { callApi, listAnswerSchema } from '@etcd-ops/bus';
+import { isEtcdOpsError, placeOfObject } from '@etcd-ops/core';
+import { backupOfCluster } from '@etcd-ops/service-kit';
+import { describeThrown } from '../../control/conditions.ts';
+import { taskCommand } from '../../control/task-command.ts';
+import type { TaskPlan } from '../../resources/etcd-task.ts';
+import { planDespiteLoss, storeWaitingChanges } from '../../tasks/moments.ts';
+import { TaskFailure, TaskWaits, type TaskRun } from '../../tasks/task-run.ts';
+import { judgeTarget, type Target } from '../restore-target.ts';
+import { ownCluster, usesTls } from '../target-access.ts';
+import { findApprovedState, type PlannedState } from './plan-source.ts';
+import { restoredRepository } from './restored-repository.ts';
+import type { Repository } from './source-access.ts';
+import { serviceEndpoint, taskCredentials } from './task-credentials.ts';
+
+const NOT_SAVED = 'Its present data stays only on its volumes, and its clients must be restarted.';
+
+interface PlannedTarget {
+  target: NonNullable<TaskPlan['target']>;
+  sentence: string;
+  warnings: string[];
+}
+
+/** Says what becomes of the replaced state. @throws TaskWaits, TaskFailure if it could be saved, but would not be. */
+export async function planSourceTarget(run: TaskRun, found: Target): Promise<PlannedTarget> {
+  const { backupName } = run.task.spec;
+  if (backupName === undefined) return await planWithoutBackup(run, found);
+  const { name } = found.set.metadata;
+  const own = run.cluster();
+  const target = await judgeTarget(found, own.endpoints, run.reportedMembers());
+  const etcd = `the etcd of the backup ${backupName}, which is at ${own.endpoints.join(', ')}`;
+  if (target === 'OtherCluster') {
+    throw new TaskFailure(
+      `The StatefulSet ${name} is not ${etcd}. With restore.source, backupName names the EtcdBackup of the StatefulSet itself. Leave it out if there is none.`,
+    );
+  }
+  const warnings = target === 'Unknown' ? [`Make sure that ${name} is ${etcd}.`] : [];
+  if (isSource(run, own)) return { target, sentence: describeWriter(backupName), warnings };
+  // A store that fails would otherwise be noticed only when etcd has stopped.
+  try {
+    await callApi(run.operator.context.ops, 'list', { cluster: own.name }, { answer: listAnswerSchema });
+  } catch (error) {
+    if (!isEtcdOpsError(error, 'NO_BACKUP')) {
+      throw new TaskWaits(
+        `The EtcdBackup ${backupName} cannot save the present state. To restore without that, suspend it, and create a task without backupName. ${describeThrown(error)}`,
+      );
+    }
+  }
+  return { target, sentence: `The backup ${backupName} pins the present state first, and then goes on.`, warnings };
+}
+
+async function planWithoutBackup(run: TaskRun, found: Target): Promise<PlannedTarget> {
+  const { metadata, spec } = run.task;
+  const { etcd, ...restore } = spec.restore!;
+  const { name } = found.set.metadata;
+  const own = await ownCluster(run, found);
+  const backup = own && backupOfCluster(own)?.name;
+  if (own !== undefined && !isSource(run, own)) {
+    throw new TaskFailure(
+      `${name} has the EtcdBackup ${backup}. Name it in backupName, so that the present state is saved first: ${taskCommand({ ...metadata, name: backup }, { restore })}. If its store is lost, suspend it instead.`,
+    );
+  }
+  if (etcd?.tls === undefined && usesTls(run, found)) {
+    throw new TaskFailure(
+      `${name} uses TLS. Name the certificates for the check of the restored etcd in restore.etcd.tls.`,
+    );
+  }
+  await serviceEndpoint(run, found);
+  const sentence = backup === undefined ? `${name} has no running backup. ${NOT_SAVED}` : describeWriter(backup);
+  return { target: 'OtherCluster', sentence, warnings: [] };
+}
+
+function describeWriter(backup: string): string {
+  return `The EtcdBackup ${backup} WRITES to a bucket and a repository of the same names: delete it if this is a rehearsal. It pins nothing for this task, so the present data stays only on the volumes.`;
+}
+
+/** Endpoints are not compared, because one server can have several names. */
+function isSource(run: TaskRun, { name, store }: Repository): boolean {
+  const source = restoredRepository(run);
+  return name === source.name && placeOfObject(store, name) === placeOfObject(source.store, name);
+}
+
+/**
+ * Warns that the users of the source come with its data.
+ * @throws TaskWaits, TaskFailure if neither the final check nor the backup could sign in afterwards.
+ */
+export async function planSourceUsers(run: TaskRun, { source }: PlannedState): Promise<string[]> {
+  if (source?.authEnabled !== true) return [];
+  const { auth, maintenanceAuth, tls } = await taskCredentials(run);
+  const { backupName } = run.task.spec;
+  const brought = `This state has authentication on, with the users, roles and passwords of ${source.facts.repository}.`;
+  if ((auth ?? maintenanceAuth) !== undefined) return [brought];
+  if (tls?.certFile !== undefined) return [`${brought} The client certificate must name one of these users.`];
+  const keep = 'With restore.keepPassword: true, that user gets the password of your Secret.';
+  throw backupName === undefined
+    ? new TaskFailure(`${brought} Name one in restore.etcd.auth. ${keep}`)
+    : new TaskWaits(`${brought} Name one in etcd.auth of the EtcdBackup ${backupName}. ${keep}`);
+}
+
+/** Returns whether the task stores and pins the state that it replaces. */
+export function savesReplacedState(run: TaskRun): boolean {
+  // The backups of another etcd do not hold that state.
+  if (run.status.plan?.target === 'OtherCluster') return false;
+  return run.task.spec.restore!.source === undefined || !isSource(run, run.cluster());
+}
+
+/** Returns a revision above all that the clients of the source and those of the stopped etcd may have seen. */
+export async function raiseAboveBoth(run: TaskRun): Promise<number> {
+  const state = await findApprovedState(run);
+  if (state === undefined) throw new TaskFailure('The source is no longer that of the approved plan.');
+  if (!savesReplacedState(run)) return state.bumped!.revision;
+  await storeWaitingChanges(run);
+  const own = await planDespiteLoss(run, { safeBump: true, allowOlder: true }).catch((error: unknown) => {
+    // Missing or damaged backups may be the reason for this restore.
+    if (isEtcdOpsError(error) && !error.retriable) return undefined;
+    throw error;
+  });
+  return Math.max(state.bumped!.revision, own?.bumped?.revision ?? 0);
+}

@@ -1,0 +1,55 @@
+import { readSecret, type ServiceContext } from '@etcd-ops/service-kit';
+import { resolveTls, secretFile } from '../../backups/cluster-of.ts';
+import { ConditionError } from '../../backups/refusal.ts';
+import { TaskWaits, type TaskRun } from '../../tasks/task-run.ts';
+import { leadTo, type Target } from '../restore-target.ts';
+import { podEndpoints } from '../target-access.ts';
+import { TASK_SECRET } from './source-access.ts';
+
+type EtcdAccess = Awaited<ReturnType<ServiceContext['etcd']['accessOf']>>;
+
+/** Returns the certificates and users of a restore as local files: those of its EtcdBackup, or else of `restore.etcd`. @throws TaskWaits */
+export async function taskCredentials(run: TaskRun): Promise<Pick<EtcdAccess, 'tls' | 'auth' | 'maintenanceAuth'>> {
+  const { api, context } = run.operator;
+  const { metadata, spec } = run.task;
+  if (spec.backupName !== undefined) return await context.etcd.accessOf(run.cluster());
+  const { etcd = {} } = spec.restore!;
+  const declared = {
+    backup: { metadata, spec: { etcd } },
+    async keysOf(name: string) {
+      const secret = await readSecret(api, { namespace: metadata.namespace, name });
+      return secret && [...secret.values].flatMap(([key, value]) => (value.length > 0 ? key : []));
+    },
+  };
+  const locate = (path: string) => context.secrets.resolve(path, TASK_SECRET);
+  try {
+    const tls: Record<string, string> = {};
+    for (const [file, path] of Object.entries((await resolveTls(declared)) ?? {})) {
+      if (typeof path === 'string') tls[file] = await locate(path);
+    }
+    const auth = etcd.auth && {
+      username: etcd.auth.username,
+      passwordFile: await locate(await secretFile(etcd.auth.password, declared)),
+    };
+    return { ...(etcd.tls && { tls }), ...(auth && { auth }) };
+  } catch (error) {
+    throw error instanceof ConditionError ? new TaskWaits(error.message) : error;
+  }
+}
+
+/** Returns the access to a restored StatefulSet that has no EtcdBackup. @throws TaskWaits */
+export async function accessWithoutBackup(run: TaskRun, target: Target): Promise<EtcdAccess> {
+  const service = await serviceEndpoint(run, target);
+  const endpoints = service === undefined ? podEndpoints(run, target) : [service];
+  if (endpoints.length === 0) throw new TaskWaits('No pod has an address yet.');
+  return { endpoints, ...(await taskCredentials(run)) };
+}
+
+/** The check writes a key, so it takes no Service that may lead to another etcd, such as the one in production. @throws TaskWaits */
+export async function serviceEndpoint({ task }: TaskRun, target: Target): Promise<string | undefined> {
+  const { service, tls } = task.spec.restore!.etcd ?? {};
+  if (service === undefined) return undefined;
+  const endpoint = `${tls === undefined ? 'http' : 'https'}://${service.name}.${task.metadata.namespace}.svc:${service.port}`;
+  if ((await leadTo(target, [endpoint])) === true) return endpoint;
+  throw new TaskWaits(`There is no Service ${service.name} that selects the pods of ${target.set.metadata.name}.`);
+}
