@@ -127,7 +127,10 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
         recoveryTime !== undefined && lag === '0s' && restorable?.toRevision === revision,
     );
     const [head, line] = (await chart.kubectl('shop', 'get', 'etcdbackups')).split('\n');
-    expect(head).toMatch(/^NAME +READY +REASON +FROM +TO +PROVEN +LAG +RECOVERY +OBSERVED +AGE$/);
+    expect(head).toMatch(
+      /^NAME +READY +REASON +FROM +TO +PROVEN +LAG +RECOVERY +OBSERVED +AGE +HEALTHY +FROM-TIME +TO-TIME$/,
+    );
+    expect(line).toMatch(/ (?:True|Unknown|False)(?: +[\d-]+T[\d:]+Z){2}$/);
     expect(line).toMatch(new RegExp(`^etcd +True +Current +\\d+ +${revision} .* 0s +[\\d.]+m?s `));
     const events = async (): Promise<string> =>
       JSON.stringify(await chart.kubernetes.call('GET', '/api/v1/namespaces/shop/events'));

@@ -56,6 +56,15 @@ spec:
           type: string
           jsonPath: .status.conditions[?(@.type=="Ready")].message
           priority: 1
+        - name: Healthy
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Healthy")].status
+        - name: From-Time
+          type: string
+          jsonPath: .status.restorable.fromTime
+        - name: To-Time
+          type: string
+          jsonPath: .status.restorable.toTime
       schema:
         openAPIV3Schema:
           description: The continuous backup of one etcd. Deleting this resource ends it, and deletes no backup.

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { resourceDefinitions } from './definitions.ts';
+import type { Column } from './fields.ts';
 
 interface Schema {
   description?: string;
@@ -29,4 +30,16 @@ test('each field has a description', () => {
 
 test('no field has a bare pattern, which would be the whole message', () => {
   expect(pathsWhere(({ pattern, items }) => (pattern ?? items?.pattern) !== undefined)).toEqual([]);
+});
+
+test('health and times follow the columns of 0.8, also with -o wide', () => {
+  const { spec } = resourceDefinitions()['etcdbackups.yaml'] as {
+    spec: { versions: [{ additionalPrinterColumns: Column[] }] };
+  };
+  const names = spec.versions[0].additionalPrinterColumns.map(({ name, priority }) =>
+    priority === 1 ? `(${name})` : name,
+  );
+  expect(names.join(' ')).toBe(
+    'Ready Reason From To Proven Lag Recovery Observed Age (Since) (Message) Healthy From-Time To-Time',
+  );
 });

@@ -12,7 +12,7 @@ export function resourceDefinitions(): Record<string, object> {
   return Object.fromEntries([STORES, BACKUPS, TASKS].map((kind) => [`${kind.plural}.yaml`, definitionOf(kind)]));
 }
 
-function definitionOf({ kind, plural, description, spec, status, columns }: Kind): object {
+function definitionOf({ kind, plural, description, spec, status, columns, laterColumns = [] }: Kind): object {
   const age = { name: 'Age', type: 'date', jsonPath: '.metadata.creationTimestamp' };
   const openAPIV3Schema = {
     description,
@@ -42,7 +42,7 @@ function definitionOf({ kind, plural, description, spec, status, columns }: Kind
           served: true,
           storage: true,
           subresources: { status: {} },
-          additionalPrinterColumns: [...usual!, age, ...wide!],
+          additionalPrinterColumns: [...usual!, age, ...wide!, ...laterColumns],
           schema: { openAPIV3Schema },
         },
       ],

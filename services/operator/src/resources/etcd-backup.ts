@@ -215,4 +215,10 @@ export const BACKUPS: Kind = {
     { name: 'Since', type: 'string', jsonPath: '.status.restorable.fromTime', priority: 1 },
     { ...conditionColumn('Message', 'Ready', 'message'), priority: 1 },
   ],
+  laterColumns: [
+    conditionColumn('Healthy', 'Healthy', 'status'),
+    // kubectl would show a date as an age, which no task takes as its moment.
+    { name: 'From-Time', type: 'string', jsonPath: '.status.restorable.fromTime' },
+    { name: 'To-Time', type: 'string', jsonPath: '.status.restorable.toTime' },
+  ],
 };

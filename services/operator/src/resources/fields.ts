@@ -123,6 +123,8 @@ export interface Kind {
   spec: z.ZodType;
   status: z.ZodType;
   columns: readonly Column[];
+  /** These follow the age and the wide columns, because scripts count the columns of earlier releases. */
+  laterColumns?: readonly Column[];
 }
 
 export function conditionColumn(name: string, type: string, field: 'status' | 'reason' | 'message'): Column {
