@@ -78,6 +78,11 @@ test.for<[Partial<BackupFacts>, string]>([
   expect(`${status} ${reason}`).toBe(expected);
 });
 
+test.for(['Ready', 'Healthy'])('without an answer of the fleet, %s leads to the pods of the services', (type) => {
+  const status = backupStatus(BACKUP, { ...FACTS, line: undefined, fleetProblem: 'No restorer.' }, NOW);
+  expect(conditionIn(status, type)?.message).toMatch(/^No restorer\. .*`kubectl -n etcd-ops get pods`/);
+});
+
 test('a capture that has stopped is not ready, also while the quorum is unknown', () => {
   const members = [{ name: 'a', version: '3.5.16' }, { name: 'b' }, { name: 'c' }];
   const etcd = {

@@ -121,16 +121,17 @@ export function judgeBackup(backup: EtcdBackup, facts: BackupFacts, nowMs: numbe
 }
 
 /** Returns why the backup cannot be assessed: its spec is not accepted, it is suspended, or the services do not answer. */
-function obstacleOf({ accepted, fleetProblem }: BackupFacts): Finding | undefined {
+function obstacleOf({ accepted, fleetProblem, operatorNamespace }: BackupFacts): Finding | undefined {
   if (accepted.status !== 'True') {
     return accepted;
   }
   if (accepted.reason === 'Suspended') {
     return { status: 'False', reason: 'Suspended', message: 'Nothing is backed up while suspend is true.' };
   }
+  const pods = `Look at the pods of the services and of NATS: \`kubectl -n ${operatorNamespace} get pods\`.`;
   return fleetProblem === undefined
     ? undefined
-    : { status: 'Unknown', reason: 'FleetUnreachable', message: fleetProblem };
+    : { status: 'Unknown', reason: 'FleetUnreachable', message: `${fleetProblem} ${pods}` };
 }
 
 /**

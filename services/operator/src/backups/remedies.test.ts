@@ -2,6 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { PROBLEM_IDS, type HealthProblem } from '@etcd-ops/actions/health';
 import { ERROR_CODES } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
+import { describeFailure } from '../control/conditions.ts';
+import { resourceSurface } from '../control/field-names.ts';
 import type { EtcdBackup } from '../resources/etcd-backup.ts';
 import { TASKS } from '../resources/etcd-task.ts';
 import { describeForKubectl } from './remedies.ts';
@@ -53,6 +55,20 @@ test('each problem and each failure has a remedy with kubectl, and none with our
     ...Object.keys(ERROR_CODES).map((code) => textOf('backup-fails', failing(code))),
   ];
   expect(texts.filter((text) => !text.includes('kubectl -n ') || text.includes('`etcd-ops '))).toEqual([]);
+});
+
+test('no condition advises describing its own resource, and a task still leads to its backup', () => {
+  const failures = Object.keys(ERROR_CODES).map((code) => ({
+    of: 'full',
+    code,
+    message: 'It failed',
+    remedy: 'Run `etcd-ops status`.',
+  }));
+  const ofProblems = PROBLEM_IDS.flatMap((id) => failures.map((failure) => textOf(id, { failure })));
+  expect(ofProblems.filter((text) => text.includes('describe etcdbackup'))).toEqual([]);
+  // Backups and stores show these.
+  expect(failures.map((one) => describeFailure(one)).filter((text) => text.includes('describe'))).toEqual([]);
+  expect(describeFailure(failures[0]!, resourceSurface())).toContain('kubectl describe etcdbackups');
 });
 
 const MOMENT = { timeline: 2, revision: 9 };

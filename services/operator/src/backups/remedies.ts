@@ -57,7 +57,7 @@ function remedyOf(problem: HealthProblem, command: readonly string[], context: R
     case 'deletion':
       return remedyOfDeletion(problem, command, context);
     case 'more-deletions':
-      return `They show here once the others are undone or accepted: ${kubectl(`describe etcdbackup ${metadata.name}`)}.`;
+      return `They show here once the others are undone or accepted. See whether a task for that awaits its approval: ${kubectl('get etcdtasks')}.`;
     case 'key-wrong':
     case 'nothing-proven':
       return `Name the private key in encryption.identity: ${edit}.`;

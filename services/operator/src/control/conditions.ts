@@ -46,13 +46,18 @@ export function timeOf(time: number | string): string {
   return new Date(time).toISOString().replace(/\.\d+Z$/, 'Z');
 }
 
-export function describeFailure(failure: Failure, say = resourceSurface()): string {
-  const { code, message, remedy = '' } = failureOn(say, failure);
-  const advice = remedy.includes('`etcd-ops ') ? `${withoutCommands(remedy)} ${SEE_BACKUP}`.trim() : remedy;
+/**
+ * Describes a failure without the advice that needs our command.
+ * @param ofTask The surface of a task, whose reader is sent to the backup instead. Readers of a backup or a store come from there.
+ */
+export function describeFailure(failure: Failure, ofTask?: Surface): string {
+  const { code, message, remedy = '' } = failureOn(ofTask ?? resourceSurface(), failure);
+  const instead = ofTask === undefined ? '' : SEE_BACKUP;
+  const advice = remedy.includes('`etcd-ops ') ? `${withoutCommands(remedy)} ${instead}`.trim() : remedy;
   return `${code}: ${oneLine(message).replace(/\.?$/, '.')} ${advice}`.trimEnd();
 }
 
 /** Describes an error for a condition. Only our own messages and those of the API server are shown, because others may quote a secret. */
-export function describeThrown(error: unknown, say?: Surface): string {
-  return isKubernetesError(error) ? error.message : describeFailure(failureOf(error), say);
+export function describeThrown(error: unknown, ofTask?: Surface): string {
+  return isKubernetesError(error) ? error.message : describeFailure(failureOf(error), ofTask);
 }

@@ -63,7 +63,8 @@ export async function advanceReplacement(run: TaskRun): Promise<number | undefin
     if (run.operator.signal.aborted || isKubernetesError(error, 409)) {
       throw error;
     }
-    const why = error instanceof TaskFailure || error instanceof TaskWaits ? error.message : describeThrown(error);
+    const why =
+      error instanceof TaskFailure || error instanceof TaskWaits ? error.message : describeThrown(error, run.surface);
     // etcd refuses changes for some seconds after a member has left or joined, so most of its refusals are retried.
     const isFinal =
       error instanceof TaskFailure ||

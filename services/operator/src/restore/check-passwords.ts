@@ -53,7 +53,7 @@ export async function checkPasswords(run: TaskRun, full: string): Promise<Passwo
     }
     // The restore may get around a damaged full, and needs no /tmp in this pod.
     const kept = keepPassword === true ? [...new Set(names)] : [];
-    return { kept, warnings: [`The passwords of this state were not checked. ${describeThrown(error)}`] };
+    return { kept, warnings: [`The passwords of this state were not checked. ${describeThrown(error, run.surface)}`] };
   }
 }
 

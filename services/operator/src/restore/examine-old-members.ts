@@ -68,6 +68,6 @@ export async function examineOldMembers(run: TaskRun, set: StatefulSet): Promise
     if (signal.aborted || !isEtcdOpsError(error)) {
       throw error;
     }
-    return waits('No member answers.', restore, trouble ?? describeThrown(error));
+    return waits('No member answers.', restore, trouble ?? describeThrown(error, run.surface));
   }
 }

@@ -3,6 +3,7 @@ import { callApi, jobAnswerSchema, snapshotAnswerSchema, verifyAnswerSchema, typ
 import { isEtcdOpsError } from '@etcd-ops/core';
 import { z } from 'zod';
 import { describeFailure, timeOf } from '../control/conditions.ts';
+import { resourceSurface } from '../control/field-names.ts';
 import { storeWaitingChanges } from './moments.ts';
 import { TaskFailure, TaskWaits, type TaskRun } from './task-run.ts';
 
@@ -77,11 +78,11 @@ export async function advanceProof(run: TaskRun): Promise<number | undefined> {
 export function describeJob(job: Pick<JobAnswer, 'waitingFor' | 'failure'> | undefined, doing: string): string {
   const { waitingFor, failure } = job ?? {};
   if (waitingFor === undefined) {
-    return failure === undefined ? doing : `Retrying after: ${describeFailure(failure)}`;
+    return failure === undefined ? doing : `Retrying after: ${describeFailure(failure, resourceSurface())}`;
   }
   const { since, reason, message } = waitingFor;
   const waits = `Waiting since ${timeOf(since)} (${reason}): ${message.replace(/\.?$/, '.')}`;
-  return failure === undefined ? waits : `${waits} ${describeFailure(failure)}`;
+  return failure === undefined ? waits : `${waits} ${describeFailure(failure, resourceSurface())}`;
 }
 
 async function fetchJob({ operator }: TaskRun, id: string): Promise<JobAnswer | undefined> {
