@@ -126,7 +126,7 @@ export { type V2Key } from './operations/v2-store/v2-tree.ts';
 export { LocalStore } from './storage/local/local-store.ts';
 export { cancelled, monotonicMs, pause, systemClock, type Clock } from './base/clock.ts';
 export { endsWithin, pollUntil, readUntil, repeatEvery, withTimeout } from './base/waiting.ts';
-export { WAL_FILE_BYTES } from './base/wal-room.ts';
+export { WAL_FILE_BYTES, WAL_START_BYTES } from './base/wal-room.ts';
 export { isRetriable, retry, retryDelayMs, type RetryFailure } from './base/retry.ts';
 export {
   answerWithin,

@@ -8,6 +8,7 @@ import {
   readDiskSpace,
   requireIdentity,
   type Warning,
+  WAL_START_BYTES,
 } from '@etcd-ops/core';
 import { formatBytes, type LocalizedText } from '@etcd-ops/texts';
 import { readLastState } from '../recover/last-state.ts';
@@ -41,9 +42,6 @@ export interface RebuildPlan extends ObservedState, StepPlan, KubernetesFacts, A
   /** Those of the restore and of the stored files. The step `build` adds what only the restored data shows. */
   warnings: Warning[];
 }
-
-/** etcd allocates two segments of its log at its start. */
-export const LOG_BYTES = 128_000_000;
 
 /**
  * Inspects all hosts over SSH, and plans to replace the data of all members. The action `cluster` restores a backup, `quorum` takes the
@@ -294,7 +292,7 @@ async function refuseFullDisks(
 ): Promise<void> {
   const copies = request.action === 'cluster' ? [] : site.hosts.map(({ disk }) => disk.usedBytes);
   const bytes = Math.max(restoredBytes, ...copies);
-  for (const host of site.hosts) refuseFullHost(host, bytes + LOG_BYTES);
+  for (const host of site.hosts) refuseFullHost(host, bytes + WAL_START_BYTES);
   await using scratch = await makeScratch(context.tempDir);
   const { freeBytes } = await readDiskSpace(scratch.path);
   const needed = copies.reduce((sum, one) => sum + one, bytes);

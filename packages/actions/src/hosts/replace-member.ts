@@ -1,4 +1,4 @@
-import { EtcdOpsError, isEtcdOpsError, orError, type MemberSpec } from '@etcd-ops/core';
+import { EtcdOpsError, isEtcdOpsError, orError, WAL_START_BYTES, type MemberSpec } from '@etcd-ops/core';
 import { EtcdMember } from '@etcd-ops/etcd-client';
 import { runCommand } from '../health/members/advice.ts';
 import type { HashMode } from '../health/members/read-members.ts';
@@ -30,7 +30,7 @@ import {
   type MemberHost,
   type RunningCluster,
 } from './member-host.ts';
-import { LOG_BYTES, refuseFullHost } from './plan-rebuild.ts';
+import { refuseFullHost } from './plan-rebuild.ts';
 import { removePlaceholderLearner, isPlaceholderLearner, addPlaceholderLearner } from './placeholder-learner.ts';
 
 export interface ReplaceRequest extends HostsRequest {
@@ -82,7 +82,7 @@ export async function planReplacement(request: ReplaceRequest, context: HostsCon
   const cluster = sound[0]!.running!;
   for (const { host } of targets) {
     if (host === undefined) continue;
-    if (!isJoining(host, cluster)) refuseFullHost(host, sound[0]!.disk.usedBytes + LOG_BYTES);
+    if (!isJoining(host, cluster)) refuseFullHost(host, sound[0]!.disk.usedBytes + WAL_START_BYTES);
     const isExpected = [
       ...cluster.members,
       ...recorded,
@@ -287,7 +287,7 @@ async function keepSnapshot(
   const { shell } = sound[0]!;
   using member = new EtcdMember((endpoints ?? access.endpoints)[0]!, access);
   const { revision, dbBytes } = await member.status({ signal });
-  const values = { kib: Math.ceil((dbBytes + LOG_BYTES) / 1024) };
+  const values = { kib: Math.ceil((dbBytes + WAL_START_BYTES) / 1024) };
   await runScript(shell, KEEP, { values, input: member.snapshot({ signal }), signal });
   return { key: SNAPSHOT_FILE, revision, place: `${shell.label}:${SNAPSHOT_FILE}`, captured: undefined };
 }

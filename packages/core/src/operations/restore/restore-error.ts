@@ -1,6 +1,6 @@
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
 import { isDiskFull } from '../../base/scratch-directory.ts';
-import { WAL_FILE_BYTES } from '../../base/wal-room.ts';
+import { WAL_START_BYTES } from '../../base/wal-room.ts';
 import type { DatabaseOutcome } from './history/keep-history.ts';
 
 const MB = 1_000_000;
@@ -27,8 +27,8 @@ export async function restoreError(error: unknown, { dataDirs, signal, forecast 
   const details = { message, facts: { path }, cause };
   if (!isDiskFull(cause)) return new EtcdOpsError('DISK_FAILED', details);
   const { bytes, unpackedBytes } = await forecast();
-  // The restored log is sparse, and etcd allocates its full size as soon as it starts.
-  const [database, log] = [bytes, WAL_FILE_BYTES].map(megabytes);
+  // The restored log is sparse, and etcd allocates it and the next file as soon as it starts.
+  const [database, log] = [bytes, WAL_START_BYTES].map(megabytes);
   const unpacked = unpackedBytes === undefined ? undefined : megabytes(unpackedBytes);
   return new EtcdOpsError('DISK_FAILED', {
     ...details,
