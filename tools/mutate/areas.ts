@@ -175,14 +175,15 @@ export const AREAS: Readonly<Record<string, Area>> = {
       ...inFolder(
         'services/operator/src/restore',
         'advance-restore member-pods plan-members restore-target',
-        'plan-restore repository-server volume-jobs',
+        'plan-restore repository-server volume-jobs volume-room discard-fills',
       ),
       ...inFolder('services/operator/src/restore/source', 'source-access source-target'),
-      ...inFolder('services/operator/src/volume-job', 'fill-volume'),
+      ...inFolder('services/operator/src/volume-job', 'fill-volume measure-volume needed-room old-data'),
+      ...inFolder('services/operator/src/old-data', 'advance-removal plan-removal'),
       ...inFolder('packages/actions/src/restore/in-place', 'fill-member swap-member'),
     ],
     tests: [
-      'services/operator/src/{restore,restore/source,volume-job}/*.test.ts',
+      'services/operator/src/{restore,restore/source,volume-job,old-data}/*.test.ts',
       'packages/actions/src/restore/in-place/*.test.ts',
     ],
   },

@@ -125,7 +125,7 @@ export class EtcdNode implements AsyncDisposable {
   }
 
   /** Returns the pods of the Jobs of a step, when each member has one. */
-  async jobPods(step: 'probe' | 'fill' | 'swap'): Promise<Pod[]> {
+  async jobPods(step: 'probe' | 'fill' | 'swap' | 'discard'): Promise<Pod[]> {
     return await this.#await(
       'etcd-ops.io/task',
       ({ metadata, spec }) => spec.containers[0]!.name === step && !metadata.deletionTimestamp,

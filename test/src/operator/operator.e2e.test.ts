@@ -463,6 +463,8 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
     await node.stopMembers();
     await node.complete((await node.jobPods('fill'))[0]!);
     await chart.kubectl('shop', 'delete', 'etcdtask', 'regret', '--wait=false');
+    await Promise.all((await node.jobPods('discard')).map((pod) => node.complete(pod)));
+    expect(readdirSync(node.dataDirOf('etcd-0')).filter((name) => name.startsWith('restore-'))).toEqual([]);
     await node.startMembers();
     const events = async () => JSON.stringify(await chart.kubernetes.call('GET', '/api/v1/namespaces/shop/events'));
     await eventually(async () => (await events()).includes('unchanged, and all members serve again'), WAIT);

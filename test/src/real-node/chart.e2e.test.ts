@@ -288,7 +288,9 @@ describe('the chart, installed by the manual on a real node', OPTIONS, () => {
     expect(await node.get('/api/v1/namespaces/etcd-ops/persistentvolumeclaims/restored')).not.toHaveProperty(
       'metadata.deletionTimestamp',
     );
-    expect(await node.shell('kubectl -n billing get etcdbackups')).toMatch(/OBSERVED +AGE\n.* \d\w+ +\d\w+\n$/);
+    expect(await node.shell('kubectl -n billing get etcdbackups')).toMatch(
+      /OBSERVED +AGE +HEALTHY .*\n.* \d\w+ +\d\w+ +(?:True|False|Unknown)\b/,
+    );
 
     const revision = await platform.put('billing', '/rates/eur', '1.11');
     await platform.install();

@@ -60,7 +60,7 @@ spec:
               type: object
               properties:
                 backupName:
-                  description: The EtcdBackup in this namespace. With restore.source, it is that of the StatefulSet, and is left out if there is none.
+                  description: The EtcdBackup in this namespace. With restore.source or removeOldData, it is that of the StatefulSet, and is left out if there is none.
                   type: string
                   maxLength: 253
                   x-kubernetes-validations:
@@ -901,6 +901,113 @@ spec:
                       description: The pin that the status of the EtcdBackup names.
                   required:
                     - pin
+                removeOldData:
+                  description: Deletes the folders before-restore-* and restore-* from the volumes of a StatefulSet, which keeps running.
+                  type: object
+                  properties:
+                    statefulSetName:
+                      type: string
+                      maxLength: 253
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                          message: write a name of lower-case letters, digits, dashes and dots
+                      description: The StatefulSet in this namespace whose volumes hold the old data.
+                    folders:
+                      description: "Only the folders with these names. Default: all that restores and replacements have left."
+                      minItems: 1
+                      maxItems: 40
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 63
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^(before-)?restore-[0-9a-f]{8}([.]part)?$')
+                            message: write a name such as before-restore-0123abcd
+                    replicas:
+                      description: "The number of members. Default: the replicas of the StatefulSet, or at 0 its `--initial-cluster`."
+                      type: integer
+                      minimum: 1
+                      maximum: 9
+                      format: int64
+                    jobs:
+                      description: The resources and the placement of the Jobs that write the volumes.
+                      type: object
+                      properties:
+                        resources:
+                          description: Replaces the default, which requests 100m of CPU and 128Mi, and is limited to 2 CPUs and 1Gi.
+                          type: object
+                          properties:
+                            requests:
+                              description: "What each Job reserves, such as `cpu: 100m`."
+                              type: object
+                              additionalProperties:
+                                x-kubernetes-int-or-string: true
+                            limits:
+                              description: "What each Job may use, such as `memory: 1Gi`."
+                              type: object
+                              additionalProperties:
+                                x-kubernetes-int-or-string: true
+                        nodeSelector:
+                          description: "As in a pod. Default: that of etcd's pods."
+                          type: object
+                          additionalProperties:
+                            type: string
+                        tolerations:
+                          description: "As in a pod. Default: those of etcd's pods."
+                          maxItems: 100
+                          type: array
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                        affinity:
+                          description: "As in a pod. Default: the node affinity of etcd's pods."
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        priorityClassName:
+                          description: "As in a pod. Default: that of etcd's pods."
+                          type: string
+                          maxLength: 253
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                              message: write a name of lower-case letters, digits, dashes and dots
+                        podLabels:
+                          description: Further labels, such as those that a network policy selects.
+                          type: object
+                          additionalProperties:
+                            type: string
+                        podAnnotations:
+                          description: Annotations, such as one that keeps a sidecar out.
+                          type: object
+                          additionalProperties:
+                            type: string
+                    container:
+                      description: "Default: the only container, or the one named `etcd`."
+                      type: string
+                      maxLength: 63
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                          message: write a name of lower-case letters, digits and dashes
+                    dataDir:
+                      description: "etcd's data directory in its container. Default: from its flags or variables."
+                      type: string
+                      maxLength: 1024
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^\/')
+                          message: write an absolute path
+                    memberName:
+                      description: "The name of a member; `{pod}` is that of its pod. Default: from its flags or variables."
+                      type: string
+                      minLength: 1
+                      maxLength: 253
+                    peerUrl:
+                      description: "Where the other members reach a member, with `{pod}`. Default: from its flags or variables."
+                      type: string
+                      maxLength: 1024
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^https?:\/\/[^\s,=]+$')
+                          message: write one URL such as https://{pod}.etcd:2380
+                  required:
+                    - statefulSetName
                 activeDeadlineSeconds:
                   description: "The task fails this long after its creation, also while it waits for an approval. A write that has begun is completed. Default: never."
                   type: integer
@@ -914,10 +1021,10 @@ spec:
                   maximum: 2147483647
                   format: int64
               x-kubernetes-validations:
-                - rule: "((has(self.snapshot) ? 1 : 0) + (has(self.pin) ? 1 : 0) + (has(self.prove) ? 1 : 0) + (has(self.undelete) ? 1 : 0) + (has(self.rollback) ? 1 : 0) + (has(self.restore) ? 1 : 0) + (has(self.replaceMember) ? 1 : 0) + (has(self.unpin) ? 1 : 0)) == 1"
-                  message: "name exactly one of snapshot, pin, prove, undelete, rollback, restore, replaceMember, unpin; one without fields is written as snapshot: {}"
-                - rule: has(self.backupName) || (has(self.restore) && has(self.restore.source))
-                  message: name the EtcdBackup in backupName; only a restore with a source needs none
+                - rule: "((has(self.snapshot) ? 1 : 0) + (has(self.pin) ? 1 : 0) + (has(self.prove) ? 1 : 0) + (has(self.undelete) ? 1 : 0) + (has(self.rollback) ? 1 : 0) + (has(self.restore) ? 1 : 0) + (has(self.replaceMember) ? 1 : 0) + (has(self.unpin) ? 1 : 0) + (has(self.removeOldData) ? 1 : 0)) == 1"
+                  message: "name exactly one of snapshot, pin, prove, undelete, rollback, restore, replaceMember, unpin, removeOldData; one without fields is written as snapshot: {}"
+                - rule: has(self.backupName) || has(self.removeOldData) || (has(self.restore) && has(self.restore.source))
+                  message: name the EtcdBackup in backupName; only removeOldData and a restore with a source need none
                 - rule: "!has(self.backupName) || !has(self.restore) || !has(self.restore.etcd)"
                   message: the EtcdBackup in backupName says how etcd is reached; leave restore.etcd out
                 - rule: self == oldSelf
@@ -938,6 +1045,7 @@ spec:
                     - restore
                     - replaceMember
                     - unpin
+                    - removeOldData
                 phase:
                   description: How far the task is.
                   type: string
@@ -1134,6 +1242,57 @@ spec:
                       type: array
                       items:
                         type: string
+                    databaseBytes:
+                      description: "The expected size of the new database. Absent: unknown."
+                      type: integer
+                      minimum: 0
+                      maximum: 9007199254740991
+                      format: int64
+                    volumes:
+                      description: The room that a restore or a replacement needs beside the old data.
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          claim:
+                            type: string
+                            description: The PersistentVolumeClaim.
+                          neededBytes:
+                            description: "The free space for the new data and etcd's log. Absent: unknown."
+                            type: integer
+                            minimum: 0
+                            maximum: 9007199254740991
+                            format: int64
+                          capacityBytes:
+                            description: "The size that the claim reports. Absent: unknown."
+                            type: integer
+                            minimum: 0
+                            maximum: 9007199254740991
+                            format: int64
+                        required:
+                          - claim
+                    folders:
+                      description: The old data that is removed.
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          pod:
+                            type: string
+                            description: The pod whose volumes hold the folder.
+                          name:
+                            type: string
+                            description: Its name in the data directory, and in that of the log.
+                          bytes:
+                            type: integer
+                            minimum: 0
+                            maximum: 9007199254740991
+                            description: The space that it takes.
+                            format: int64
+                        required:
+                          - pod
+                          - name
+                          - bytes
                   required:
                     - id
                     - summary
@@ -1200,6 +1359,12 @@ spec:
                       type: string
                     keys:
                       description: The number of keys that were written or deleted.
+                      type: integer
+                      minimum: 0
+                      maximum: 9007199254740991
+                      format: int64
+                    freeBytes:
+                      description: What the fullest restored volume has left once etcd has started.
                       type: integer
                       minimum: 0
                       maximum: 9007199254740991

@@ -21,6 +21,6 @@ export async function diskWarnings(
   return warnings;
 }
 
-function nearestExisting(path: string): string {
+export function nearestExisting(path: string): string {
   return existsSync(path) ? path : nearestExisting(dirname(path));
 }

@@ -4,10 +4,12 @@ import { expect, test } from 'vitest';
 import type { Operator } from '../operator.ts';
 import { APPROVAL, type EtcdTask } from '../resources/etcd-task.ts';
 import type { Metadata } from '../resources/fields.ts';
+import { reportLine } from '../restore/testing/volume-lines.ts';
 import { TaskRun } from '../tasks/task-run.ts';
 import { advanceReplacement } from './advance-replacement.ts';
 
 const LOST = { state: 'lost' } as const;
+const MEASURED = { metadata: { uid: 'measure' }, status: { conditions: [{ type: 'Complete', status: 'True' }] } };
 const ALL_CALLS = ['full', 'stop', 'remove m3', 'add m3', 'job', 'start m3', 'promote m3'];
 
 /** A namespace whose pod `etcd-3` runs the member `m3` of a model. The calls of that model also show what happens to the pod. */
@@ -19,6 +21,8 @@ class Namespace {
   } as EtcdTask;
   pod: Partial<Metadata> = { name: 'etcd-3' };
   jobEnd = 'Complete';
+  /** With this, the pod runs on a node, where a Job has measured its volume. */
+  freeBytes: number | undefined;
   nowMs = Date.UTC(2026, 0);
   /** The request to Kubernetes after this many is lost. */
   callsToOutage = Infinity;
@@ -96,9 +100,12 @@ class Namespace {
     };
     const objects = {
       statefulsets: { metadata: { name: 'etcd', uid: 'set' }, spec },
-      pods: { metadata: this.pod },
+      pods: {
+        metadata: this.pod,
+        ...(this.freeBytes !== undefined && { spec: { nodeName: 'a' }, status: { phase: 'Running' } }),
+      },
       persistentvolumeclaims: { metadata: {} },
-      jobs: this.#job,
+      jobs: path.includes('-measure-') ? MEASURED : this.#job,
     };
     return objects[path.split('/').at(-2) as keyof typeof objects];
   }
@@ -113,8 +120,13 @@ class Namespace {
         return structuredClone(answer(...args));
       };
     const { calls } = this.etcd;
+    const state = { terminated: { message: reportLine({ freeBytes: this.freeBytes }) } };
+    const measuring = {
+      metadata: { ownerReferences: [MEASURED.metadata] },
+      status: { phase: 'Succeeded', containerStatuses: [{ state }] },
+    };
     const api = {
-      list: remote(() => []),
+      list: remote((path: string) => (path.includes('/pods') ? [measuring] : [])),
       get: remote((path: string) => this.#get(path)),
       create: remote((_: string, job: object) => {
         calls.push(this.pod.deletionGracePeriodSeconds === 0 ? 'job' : 'job beside the pod');
@@ -243,3 +255,20 @@ test.for([
   await namespace.runTo('Succeeded');
   expect(etcd.calls).toEqual(ALL_CALLS);
 });
+
+test.for([
+  [0, 'Succeeded', ALL_CALLS, /votes again/],
+  [1, 'Failed', ['full'], /not enough room.*delete pvc\/data-etcd-3 pod\/etcd-3.*Nothing was changed/],
+] as const)(
+  'with a volume that lacks %i bytes for the copy, the task has %s',
+  async ([lacking, phase, calls, message]) => {
+    using etcd = new ModelEtcd([{ dbBytes: 30_000_000 }, {}, { data: 2 }]);
+    const namespace = new Namespace(etcd);
+    await namespace.approve();
+    const { summary, volumes } = namespace.task.status!.plan!;
+    expect(summary).toContain('The volume data-etcd-3 needs 175 MB');
+    namespace.freeBytes = volumes![0]!.neededBytes! - lacking;
+    await namespace.runTo(phase);
+    expect([etcd.calls, namespace.task.status?.message]).toEqual([calls, expect.stringMatching(message)]);
+  },
+);

@@ -4,8 +4,9 @@ import { isKubernetesError } from '@etcd-ops/kubernetes/api';
 import { describeThrown } from '../control/conditions.ts';
 import type { PlannedMember, TaskStatus } from '../resources/etcd-task.ts';
 import { MemberPods } from '../restore/member-pods.ts';
-import { sameStatefulSet } from '../restore/plan-restore.ts';
+import { findStatefulSet, sameStatefulSet } from '../restore/plan-restore.ts';
 import { VolumeJobs } from '../restore/volume-jobs.ts';
+import { describeFailedJob, measureBesideMembers, refuseBeforeStop } from '../restore/volume-room.ts';
 import { takeFull } from '../tasks/queued-tasks.ts';
 import { goTo, stepMs } from '../tasks/steps.ts';
 import { TaskFailure, TaskWaits, type Advance, type TaskRun } from '../tasks/task-run.ts';
@@ -28,8 +29,8 @@ const STEPS: Partial<Record<NonNullable<TaskStatus['step']>, { advance: Advance;
 /**
  * Reconciles a `replaceMember` task with the logic of `etcd-ops recover member`, and returns the delay until the next reconciliation.
  *
- * Save takes a full snapshot. Stop holds the pod: it deletes the pod, and a finalizer keeps it from being recreated. Add replaces the
- * member in etcd's member list. Swap moves its old data aside. Check releases the pod, and waits until the member votes.
+ * Save takes a full snapshot, and checks the room. Stop holds the pod: it deletes the pod, and a finalizer keeps it from being recreated.
+ * Add replaces the member in etcd's member list. Swap moves its old data aside. Check releases the pod, and waits until the member votes.
  *
  * The pod is stopped before the member list changes, so that neither its start script nor its preStop hook interferes. After a failure,
  * Undo releases the pod, and another task can continue from the member list.
@@ -75,6 +76,7 @@ export async function advanceReplacement(run: TaskRun): Promise<number | undefin
       await run.save({ message: `Retrying after: ${why}` });
       return RETRY_MS;
     }
+    await new VolumeJobs(run).removeStep('measure');
     return step === 'Save'
       ? await run.finish('Failed', `${why} Nothing was changed.`)
       : await goTo(run, 'Undo', { message: why, failure: why });
@@ -90,8 +92,10 @@ async function begin(run: TaskRun): Promise<number> {
 }
 
 async function save(run: TaskRun): Promise<number | undefined> {
+  const set = await findStatefulSet(run);
+  const reports = set === undefined ? [] : await measureBesideMembers(run, set);
   const result = await takeFull(run);
-  if (result === undefined) {
+  if (result === undefined || reports === undefined) {
     return POLL_MS;
   }
   // The member may be back by now, or another one lost.
@@ -99,18 +103,21 @@ async function save(run: TaskRun): Promise<number | undefined> {
   const actions = approved.steps === undefined ? (['changes'] as const) : (['steps', 'alsoRemoved'] as const);
   const fields = ['statefulSetUid', 'members', ...actions] as const;
   if (!fields.every((field) => isDeepStrictEqual(plan[field], approved[field]))) {
+    await new VolumeJobs(run).removeStep('measure');
     return await run.propose(plan, 'The members have changed since the approved plan was made, so this is a new one. ');
   }
   // A member that has already joined needs only a promotion, or an alarm disarmed.
   if (!plan.steps!.includes('start')) {
     return await goTo(run, 'Check', { result, message: 'Waiting for the member.' });
   }
+  await refuseBeforeStop(run, reports, { bytes: plan.databaseBytes ?? 0 });
   const { pod } = memberOf(run);
   const force = `kubectl -n ${run.task.metadata.namespace} delete pod ${pod} --force`;
   return await goTo(run, 'Stop', { result, message: `Stopping ${pod}. If its node is off for certain: \`${force}\`.` });
 }
 
 async function stop(run: TaskRun): Promise<number> {
+  await new VolumeJobs(run).removeStep('measure');
   const set = await sameStatefulSet(run);
   if (await holdPod(run)) {
     return await goTo(run, 'Add', { message: 'Replacing the member in the member list.' });
@@ -147,7 +154,7 @@ async function swap(run: TaskRun): Promise<number> {
   }
   const { done, failed, heldUp } = await new VolumeJobs(run).ensure('join', set);
   if (failed !== undefined) {
-    throw new TaskFailure(`The Job ${failed.name} failed: ${failed.why}`);
+    throw new TaskFailure(describeFailedJob(run, failed));
   }
   if (heldUp?.isRefused === true) {
     throw new TaskFailure(`${heldUp.why} replaceMember.jobs sets the resources and the placement of the Job.`);
@@ -196,7 +203,7 @@ async function check(run: TaskRun): Promise<number | undefined> {
 }
 
 async function release(run: TaskRun): Promise<void> {
-  await new VolumeJobs(run).removeStep('join');
+  for (const step of ['measure', 'join'] as const) await new VolumeJobs(run).removeStep(step);
   await releasePod(run);
 }
 

@@ -7,6 +7,7 @@ import { MemberPods } from '../restore/member-pods.ts';
 import { etcdContainer, runningMembers } from '../restore/plan-members.ts';
 import { findStatefulSet } from '../restore/plan-restore.ts';
 import { corePath, type StatefulSet } from '../restore/stateful-set.ts';
+import { planRoom } from '../restore/volume-room.ts';
 import { TaskFailure, TaskWaits, type TaskRun } from '../tasks/task-run.ts';
 import { findPod } from './held-pod.ts';
 import { observeMember, planRecovery } from './member-recovery.ts';
@@ -56,10 +57,19 @@ export async function planReplacement(run: TaskRun): Promise<Omit<TaskPlan, 'id'
   const recovery = await planRecovery(run, member, { isDown: isReady !== true, asVoter });
   await requireClaims(run, member);
   const trouble = await new MemberPods(operator.api, set, [member]).trouble();
+  // Whichever member leads by then sends its whole file, with the free pages.
+  const sizes = others.flatMap(({ status }) => status?.dbBytes ?? []);
+  const databaseBytes = sizes.length === 0 ? undefined : Math.max(...sizes);
+  const database = databaseBytes === undefined ? undefined : { bytes: databaseBytes };
+  const room = await planRoom(run, recovery.rejoins[0]!.steps.includes('start') ? [member] : [], database);
+  const warnings = [...(trouble === undefined ? [] : [trouble]), ...room.warnings];
   return {
-    summary: `Replaces the member of ${podName}: ${recovery.why.en}. It copies the data of the others, which keep serving.`,
+    summary:
+      `Replaces the member of ${podName}: ${recovery.why.en}. It copies the data of the others, which keep serving. ${room.sentence}`.trim(),
     changes: describeChanges(recovery, member),
-    warnings: trouble === undefined ? undefined : [trouble],
+    warnings: warnings.length === 0 ? undefined : warnings,
+    databaseBytes,
+    volumes: room.volumes,
     target: 'SameCluster',
     statefulSetUid: set.metadata.uid,
     members: [member],

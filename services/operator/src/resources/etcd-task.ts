@@ -29,6 +29,7 @@ export const TASK_TYPES = [
   'restore',
   'replaceMember',
   'unpin',
+  'removeOldData',
 ] as const;
 export type TaskType = (typeof TASK_TYPES)[number];
 
@@ -193,6 +194,20 @@ const replaceMemberSchema = z.object({
   ...volumeOptionsSchema.shape,
 });
 
+const removeOldDataSchema = z.object({
+  statefulSetName: objectNameSchema.describe('The StatefulSet in this namespace whose volumes hold the old data.'),
+  folders: z
+    .array(
+      textMatching(/^(before-)?restore-[0-9a-f]{8}([.]part)?$/, 63, 'write a name such as before-restore-0123abcd'),
+    )
+    .min(1)
+    .max(40)
+    .optional()
+    .describe('Only the folders with these names. Default: all that restores and replacements have left.'),
+  replicas: restoreSchema.shape.replicas,
+  ...volumeOptionsSchema.shape,
+});
+
 /** As for the same fields of a Job. */
 const SECONDS_MAX = 2 ** 31 - 1;
 
@@ -201,7 +216,7 @@ const specSchema = z
     backupName: objectNameSchema
       .optional()
       .describe(
-        'The EtcdBackup in this namespace. With restore.source, it is that of the StatefulSet, and is left out if there is none.',
+        'The EtcdBackup in this namespace. With restore.source or removeOldData, it is that of the StatefulSet, and is left out if there is none.',
       ),
     snapshot: z.object({}).optional().describe('Takes a full snapshot now.'),
     pin: z
@@ -232,6 +247,11 @@ const specSchema = z
       .object({ pin: pinIdSchema.describe('The pin that the status of the EtcdBackup names.') })
       .optional()
       .describe('Accepts a loss or a deletion: releases the pin of the state before it, which ends its alarm.'),
+    removeOldData: removeOldDataSchema
+      .optional()
+      .describe(
+        'Deletes the folders before-restore-* and restore-* from the volumes of a StatefulSet, which keeps running.',
+      ),
     activeDeadlineSeconds: z
       .int()
       .min(1)
@@ -254,8 +274,8 @@ const specSchema = z
         `name exactly one of ${TASK_TYPES.join(', ')}; one without fields is written as snapshot: {}`,
       ],
       [
-        'has(self.backupName) || (has(self.restore) && has(self.restore.source))',
-        'name the EtcdBackup in backupName; only a restore with a source needs none',
+        'has(self.backupName) || has(self.removeOldData) || (has(self.restore) && has(self.restore.source))',
+        'name the EtcdBackup in backupName; only removeOldData and a restore with a source need none',
       ],
       [
         '!has(self.backupName) || !has(self.restore) || !has(self.restore.etcd)',
@@ -317,6 +337,29 @@ const planSchema = z.object({
     .describe('The first names of the v2 API, which a restore drops. Empty if they are unknown.'),
   steps: z.array(z.string()).optional().describe('The steps of a replacement, such as remove, add, start and promote.'),
   alsoRemoved: z.array(z.string()).optional().describe('Other lost members that a replacement removes.'),
+  databaseBytes: countSchema.optional().describe('The expected size of the new database. Absent: unknown.'),
+  volumes: z
+    .array(
+      z.object({
+        claim: z.string().describe('The PersistentVolumeClaim.'),
+        neededBytes: countSchema
+          .optional()
+          .describe("The free space for the new data and etcd's log. Absent: unknown."),
+        capacityBytes: countSchema.optional().describe('The size that the claim reports. Absent: unknown.'),
+      }),
+    )
+    .optional()
+    .describe('The room that a restore or a replacement needs beside the old data.'),
+  folders: z
+    .array(
+      z.object({
+        pod: z.string().describe('The pod whose volumes hold the folder.'),
+        name: z.string().describe('Its name in the data directory, and in that of the log.'),
+        bytes: countSchema.describe('The space that it takes.'),
+      }),
+    )
+    .optional()
+    .describe('The old data that is removed.'),
 });
 export type TaskPlan = z.infer<typeof planSchema>;
 
@@ -351,6 +394,7 @@ const statusSchema = z.object({
       revision: countSchema.optional().describe('The revision that was stored, pinned, proven or restored.'),
       pin: z.string().optional().describe('The id of the pin that the task made.'),
       keys: countSchema.optional().describe('The number of keys that were written or deleted.'),
+      freeBytes: countSchema.optional().describe('What the fullest restored volume has left once etcd has started.'),
     })
     .optional()
     .describe('What the task has made.'),
@@ -364,8 +408,13 @@ export type TaskSpec = z.infer<typeof specSchema>;
 export type EtcdTask = Resource<TaskSpec, TaskStatus>;
 
 /** Returns the StatefulSet whose volumes a task writes. */
-export function statefulSetNameOf({ restore, replaceMember }: TaskSpec): string | undefined {
-  return restore?.statefulSetName ?? replaceMember?.podName.replace(/-\d+$/, '');
+export function statefulSetNameOf({ restore, replaceMember, removeOldData }: TaskSpec): string | undefined {
+  return (restore ?? removeOldData)?.statefulSetName ?? replaceMember?.podName.replace(/-\d+$/, '');
+}
+
+/** Returns the options of a task that runs Jobs on volumes. */
+export function volumeOptionsOf({ restore, replaceMember, removeOldData }: TaskSpec): VolumeOptions {
+  return restore ?? replaceMember ?? removeOldData!;
 }
 
 /** The custom resource EtcdTask, which requests a one-time operation, such as a snapshot or a restore. */

@@ -10,6 +10,7 @@ import { pinOnce } from '../tasks/pin-task.ts';
 import { goTo, stepMs } from '../tasks/steps.ts';
 import { TaskFailure, TaskWaits, type Advance, type TaskRun } from '../tasks/task-run.ts';
 import { checkPasswords, plannedLockout } from './check-passwords.ts';
+import { discardFills } from './discard-fills.ts';
 import { examineOldMembers } from './examine-old-members.ts';
 import { MemberPods } from './member-pods.ts';
 import { describeV2Keys } from './old-v2-keys.ts';
@@ -22,7 +23,14 @@ import { planSourceTarget, raiseAboveBoth, savesReplacedState } from './source/s
 import { accessWithoutBackup } from './source/task-credentials.ts';
 import type { StatefulSet } from './stateful-set.ts';
 import { accessToOther } from './target-access.ts';
-import { restoreId, VolumeJobs, type JobsState } from './volume-jobs.ts';
+import { idleMs, restoreId, VolumeJobs, type JobsState } from './volume-jobs.ts';
+import {
+  describeFailedJob,
+  describeTightRoom,
+  measureBesideMembers,
+  refuseBeforeStop,
+  roomAfterStart,
+} from './volume-room.ts';
 
 type Step = (typeof RESTORE_STEPS)[number];
 
@@ -60,10 +68,12 @@ const STEPS: Record<Step, Advance> = {
 /**
  * Reconciles a `restore` task, and returns the delay until the next reconciliation. The current step is recorded in the task's status.
  *
- * Probe tests that Jobs can run and read the backups. Save pins the target revision against retention. Stop scales the StatefulSet to 0.
- * Fill restores each volume beside its old data, and Swap moves the restored data into place. Start and Check bring etcd back.
+ * Probe tests that Jobs can run and read the backups. Save checks the room, and pins the target revision against retention. Stop scales the
+ * StatefulSet to 0. Fill restores each volume beside its old data, and Swap moves the restored data into place. Start and Check bring etcd
+ * back.
  *
- * A failure or cancellation in Stop or Fill leads to Undo, which starts the old etcd again. From Swap on, the restore is always completed.
+ * A failure or cancellation in Stop or Fill leads to Undo, which removes the new data and starts the old etcd again. From Swap on,
+ * the restore is always completed.
  */
 export async function advanceRestore(run: TaskRun): Promise<number | undefined> {
   const { phase = 'Pending' } = run.status;
@@ -124,20 +134,16 @@ async function probe(run: TaskRun): Promise<number> {
     if (jobs.heldUp?.isRefused === true) throw new TaskFailure(`${jobs.heldUp.why} ${JOBS_REMEDY}`);
     if (!(await areDone(run, jobs, PROBING))) return POLL_MS;
   }
-  return await goTo(run, 'Save', { message: hasSource(run) ? 'Checking the source.' : 'Pinning the moment.' });
+  const then = hasSource(run) ? 'checking the source' : 'pinning the moment';
+  return await goTo(run, 'Save', { message: `Measuring the volumes, and ${then}.` });
 }
 
 /** Shows how far the Jobs of a step are, and what holds them up. @throws TaskFailure */
-async function areDone(
-  run: TaskRun,
-  { done, doneAtMs, isRunning, failed, heldUp }: JobsState,
-  doing: string,
-): Promise<boolean> {
-  if (failed !== undefined) throw new TaskFailure(`The Job ${failed.name} failed: ${failed.why}`);
+async function areDone(run: TaskRun, jobs: JobsState, doing: string): Promise<boolean> {
+  const { done, isRunning, failed, heldUp } = jobs;
+  if (failed !== undefined) throw new TaskFailure(describeFailedJob(run, failed));
   if (done === memberCount(run)) return true;
-  // Under a quota, the Jobs may run one after the other.
-  const idleMs = Math.min(stepMs(run), run.operator.context.clock.now() - doneAtMs);
-  if (!isRunning && heldUp !== undefined && idleMs > JOB_START_MS_MAX) {
+  if (!isRunning && heldUp !== undefined && idleMs(run, jobs) > JOB_START_MS_MAX) {
     throw new TaskFailure(`No Job could start for ${JOB_START_MS_MAX / 60_000} minutes. ${heldUp.why} ${JOBS_REMEDY}`);
   }
   await run.showProgress(`${run.status.step}: ${done}/${memberCount(run)}`, `${doing} ${heldUp?.why ?? ''}`.trim());
@@ -155,12 +161,19 @@ async function save(run: TaskRun): Promise<number | undefined> {
   if (set === undefined || !isAsPlanned || (await isUnplannedOther(run, set))) {
     return await planAgain(run, 'The StatefulSet or the backup');
   }
-  if (!hasSource(run)) await pin(run, 'restored by', { timeline: plan?.timeline, revision: plan?.revision });
-  else if ((await findApprovedState(run)) === undefined) return await planAgain(run, 'The source');
+  const reports = await measureBesideMembers(run, set);
+  if (reports === undefined) return POLL_MS;
+  const moment = { timeline: plan?.timeline ?? 1, revision: plan?.revision ?? 1 };
+  // The sizes are not taken from the plan, because the CRDs of 0.8 drop them.
+  const state = await (hasSource(run) ? findApprovedState(run) : planMoment(run, moment));
+  if (state === undefined) return await planAgain(run, 'The source');
+  await refuseBeforeStop(run, reports, state.database);
+  if (!hasSource(run)) await pin(run, 'restored by', moment);
   return await goTo(run, 'Stop', { message: 'Stopping the members.' });
 }
 
 async function planAgain(run: TaskRun, what: string): Promise<undefined> {
+  await new VolumeJobs(run).removeStep('measure');
   const why = `${what} has changed since the approved plan was made, so this is a new one. `;
   return await run.propose(await planRestore(run), why);
 }
@@ -182,6 +195,7 @@ async function isUnplannedOther(run: TaskRun, set: StatefulSet): Promise<boolean
 }
 
 async function stop(run: TaskRun): Promise<number> {
+  await new VolumeJobs(run).removeStep('measure');
   const pods = await podsOf(run, await sameStatefulSet(run)).stop();
   if (pods.length > 0) {
     if (stepMs(run) > STOP_MS_MAX) throw new TaskFailure(`These pods did not stop: ${pods.join(', ')}.`);
@@ -221,8 +235,10 @@ async function fill(run: TaskRun): Promise<number> {
       `Something scaled ${set.metadata.name} up during the restore. Pause what manages it, and create another task.`,
     );
   }
-  if (!(await areDone(run, await new VolumeJobs(run).ensure('fill', set), FILLING))) return POLL_MS;
-  return await goTo(run, 'Swap', { message: 'Moving the old data aside.' });
+  const jobs = await new VolumeJobs(run).ensure('fill', set);
+  if (!(await areDone(run, jobs, FILLING))) return POLL_MS;
+  const result = { ...run.status.result, freeBytes: await roomAfterStart(run, jobs.reports) };
+  return await goTo(run, 'Swap', { result, message: 'Moving the old data aside.' });
 }
 
 /** Swaps in the restored data on all volumes. No member may run until all have it. */
@@ -287,6 +303,7 @@ async function check(run: TaskRun): Promise<number | undefined> {
     const message = [
       `etcd serves the state of revision ${plan?.revision}${plan?.source ? ` of ${plan.source.repository}` : ''} at revision ${raisedRevision}. ${why} ${describeOldData(run)}`,
       ...(plan?.findings ?? []).flatMap((one) => (one.id.startsWith('encryptionKeys') ? one.message : [])),
+      ...describeTightRoom(run),
       ...describeV2Keys(plan ?? {}, asideName(restoreId(run))),
     ].join(' ');
     return await run.finish('Succeeded', message, { timeline: plan?.timeline, revision: plan?.revision });
@@ -330,6 +347,12 @@ async function examine(run: TaskRun): ReturnType<typeof checkRestoredCluster> {
 }
 
 async function undo(run: TaskRun): Promise<number | undefined> {
+  // The raised revision is recorded for as long as a volume may hold data with it.
+  if (run.status.raisedRevision !== undefined) {
+    const left = await discardFills(run);
+    if (left === undefined) return POLL_MS;
+    return await goTo(run, 'Undo', { raisedRevision: undefined, failure: [run.status.failure, ...left].join(' ') });
+  }
   await new VolumeJobs(run).removeAll();
   const set = await findStatefulSet(run);
   const { plan, failure } = run.status;

@@ -89,6 +89,20 @@ export function runningMembers(
   return members;
 }
 
+/** Returns the members for a `removeOldData` task, also while the StatefulSet is scaled to 0. @throws TaskFailure */
+export function membersWithVolumes(set: StatefulSet, given: NonNullable<TaskSpec['removeOldData']>): PlannedMember[] {
+  // The key `folders` lets messages name the fields of this task.
+  const options = { ...given, folders: given.folders };
+  const { flags } = podAt(set, etcdContainer(set, options), 0);
+  const { replicas = set.spec.replicas === 0 ? initialSize(flags) : set.spec.replicas } = options;
+  if (replicas === 0) {
+    throw new TaskFailure(
+      `${set.metadata.name} is scaled to 0. Name the number of its members in removeOldData.replicas.`,
+    );
+  }
+  return runningMembers(set, options, replicas);
+}
+
 function podAt({ metadata: { name, namespace }, spec }: StatefulSet, container: Container, index: number) {
   const ordinal = (spec.ordinals?.start ?? 0) + index;
   const pod: Pod = { name: `${name}-${ordinal}`, namespace, ordinal };
@@ -96,6 +110,7 @@ function podAt({ metadata: { name, namespace }, spec }: StatefulSet, container: 
 }
 
 function taskFieldName(options: VolumeOptions): string {
+  if ('folders' in options) return 'removeOldData';
   return 'podName' in options ? 'replaceMember' : 'restore';
 }
 

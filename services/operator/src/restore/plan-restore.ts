@@ -16,6 +16,8 @@ import { restoredRepository } from './source/restored-repository.ts';
 import { planSourceTarget, planSourceUsers } from './source/source-target.ts';
 import { corePath, statefulSetPath, type Service, type StatefulSet } from './stateful-set.ts';
 import { lacksCertificates } from './target-access.ts';
+import { claimsOf } from './volume-claims.ts';
+import { planRoom } from './volume-room.ts';
 
 export async function findStatefulSet({ task, operator }: TaskRun): Promise<StatefulSet | undefined> {
   return await operator.api.get(statefulSetPath(task.metadata.namespace, statefulSetNameOf(task.spec)!));
@@ -44,7 +46,7 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
   const set = await findStatefulSet(run);
   if (set === undefined) throw new TaskWaits(`There is no StatefulSet ${name} in this namespace.`);
   const { members, clusterToken, servesV2, warnings: statefulSetWarnings } = planMembers(set, restore);
-  for (const claim of new Set(members.flatMap(({ data, wal = data }) => [data.claim, wal.claim]))) {
+  for (const claim of members.flatMap(claimsOf)) {
     const found = await operator.api.get(
       `/api/v1/namespaces/${task.metadata.namespace}/persistentvolumeclaims/${claim}`,
     );
@@ -68,9 +70,11 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
   }
   const { kept, lockout, locksOut = false, warnings: passwordWarnings } = await checkPasswords(run, chosen.answer.full);
   const v2Keys = servesV2 ? await findV2Keys(run, target) : undefined;
+  const room = await planRoom(run, members, database);
   const warnings = [
     ...passwordWarnings,
     ...(await planSourceUsers(run, chosen)),
+    ...room.warnings,
     ...targetWarnings,
     ...chosen.warnings,
     ...statefulSetWarnings,
@@ -85,7 +89,7 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
       ? `${sentence} All later changes are undone`
       : `${chosen.source.sentence} ${sentence} All keys and users are replaced`;
   return {
-    summary: `Replaces the data of ${name} by revision ${revision} of timeline ${timeline}${reached}. ${effect}, and etcd is down meanwhile.${lockout === undefined ? '' : ` ${passwordWarnings[0]}`}`,
+    summary: `Replaces the data of ${name} by revision ${revision} of timeline ${timeline}${reached}. ${effect}, and etcd is down meanwhile. ${room.sentence}${lockout === undefined ? '' : ` ${passwordWarnings[0]}`}`,
     timeline,
     revision,
     source: chosen.source?.facts,
@@ -112,6 +116,8 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
     locksOut,
     findings: warningFacts?.map(({ id }, index) => ({ id, message: backupWarnings[index]! })),
     v2Keys,
+    databaseBytes: database?.bytes,
+    volumes: room.volumes,
   };
 }
 

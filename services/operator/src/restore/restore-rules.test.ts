@@ -82,6 +82,8 @@ test.for(Object.keys(TROUBLES).flatMap((name) => STEPS.map((step) => [name, step
       const data = current() === 'Check' ? 'new' : 'old';
       expect([outcome ?? data, ...cluster.volumes.map((volume) => volume.data)]).toEqual([data, data, data, data]);
       expect(cluster.jobs.size).toBe(0);
+      const isLeft = data === 'old' && cluster.volumes.some(({ isFilled }) => isFilled);
+      if (isLeft) expect(cluster.task.status?.message).toContain('may still have the folder restore-');
       if (cluster.set.metadata.uid !== cluster.task.status?.plan?.statefulSetUid) return;
       expect(cluster.set.spec.replicas).toBe(MEMBERS.length);
       if (name !== 'all stands still for 20 minutes') expect(cluster.pods.size).toBe(MEMBERS.length);

@@ -10,6 +10,8 @@ interface Scene {
 
 interface Row {
   members?: Partial<ModelMember>[];
+  /** What the fullest volume has left. */
+  freeBytes?: number;
   event?: (scene: Scene) => unknown;
   /** The phase of the task at once, and after 31 seconds. */
   phases: string;
@@ -28,6 +30,16 @@ const ROWS: Record<string, Row> = {
       Object.assign(planOf(scene), { findings: [{ id: 'encryptionKeysMissing', message: 'KEY.' }], v2Keys: ['/a'] }),
     phases: SUCCEEDS,
     message: /KEY\. The keys of the v2 API \(\/a\).*v2 export \S+before-restore-/,
+  },
+  'a volume has no room for five files of the log': {
+    freeBytes: 255_000_000,
+    phases: SUCCEEDS,
+    message: /only about 255 MB left.*removeOldData/,
+  },
+  'each volume has that room': {
+    freeBytes: 256_000_000,
+    phases: SUCCEEDS,
+    message: /in each data directory\.$/,
   },
   'clients have written': { event: ({ etcd }) => etcd.revision++, phases: SUCCEEDS, message: /agree/ },
   'the revision is one too low': { event: ({ etcd }) => etcd.revision--, phases: FAILS, message: /did not start from/ },
@@ -115,6 +127,7 @@ test.for(Object.entries(ROWS))('a restore is judged by what it finds when %s', a
   using keys = new ModelKeys(etcd);
   etcd.revision = cluster.task.status!.raisedRevision!;
   cluster.routes.set(cluster.endpoint, clientUrlOf(1));
+  cluster.task.status!.result!.freeBytes = row.freeBytes;
   row.event?.({ cluster, etcd, keys });
 
   const phases = [];
@@ -126,7 +139,7 @@ test.for(Object.entries(ROWS))('a restore is judged by what it finds when %s', a
   const { phase, message, result } = cluster.task.status!;
   expect([phases.join(' '), message]).toEqual([row.phases, expect.stringMatching(row.message)]);
   const isRestored = phase === 'Succeeded';
-  expect(result).toEqual({ pin: 'pin', ...(isRestored && { timeline: 2, revision: 50 }) });
+  expect(result).toEqual({ pin: 'pin', freeBytes: row.freeBytes, ...(isRestored && { timeline: 2, revision: 50 }) });
   if (keys.trouble === undefined) expect(keys.writes).toEqual(isRestored ? ['put', 'delete'] : []);
   expect([cluster.violations, etcd.calls]).toEqual([[], []]);
 });

@@ -60,6 +60,7 @@ interface ContainerStatus {
 
 export interface Pod {
   metadata: Metadata;
+  spec?: { nodeName?: string };
   status?: {
     phase?: string;
     podIP?: string;

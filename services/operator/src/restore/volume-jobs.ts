@@ -4,26 +4,39 @@ import { raisedTerm } from '@etcd-ops/core';
 import { isKubernetesError } from '@etcd-ops/kubernetes/api';
 import { environmentName, parseSecretPath } from '@etcd-ops/service-kit';
 import { OWN_LABELS } from '../operator.ts';
-import type { EtcdTask, PlannedMember, VolumePlace } from '../resources/etcd-task.ts';
+import { volumeOptionsOf, type EtcdTask, type PlannedMember, type VolumePlace } from '../resources/etcd-task.ts';
 import { GROUP, ownerReference, type Metadata } from '../resources/fields.ts';
+import { stepMs } from '../tasks/steps.ts';
 import type { TaskRun } from '../tasks/task-run.ts';
 import type { JobSettings } from '../volume-job/job-settings.ts';
+import { NO_ROOM, parseReport, type VolumeReport } from '../volume-job/volume-report.ts';
 import { hashKeptPasswords } from './check-passwords.ts';
 import { etcdContainer, initialClusterOf } from './plan-members.ts';
 import { asSentence, isQuotaUsedUp, isRefusedForGood, lastWarning, whyPodWaits } from './pod-trouble.ts';
 import { restoredRepository } from './source/restored-repository.ts';
 import { corePath, type Pod, type StatefulSet } from './stateful-set.ts';
 
-/**
- * What a Job does. `probe` tests that it can read the backups. `fill` restores a member beside its old data, and `swap` moves the result
- * into place. `join` prepares the volume of a replaced member.
- */
 type Step = JobSettings['jobStep'];
 
 const TASK_LABEL = `${GROUP}/task`;
 /** These deadlines also end a Job whose pod never starts, which would keep etcd stopped. */
-const JOB_SECONDS_MAX = { probe: 1_800, fill: 2 * 3_600, swap: 600, join: 600 };
-const ATTEMPTS = { probe: 1, fill: 3, swap: 3, join: 3 };
+const JOB_SECONDS_MAX = {
+  probe: 1_800,
+  fill: 2 * 3_600,
+  swap: 600,
+  join: 600,
+  discard: 600,
+  measure: 600,
+  remove: 600,
+};
+const ATTEMPTS = { probe: 1, fill: 3, swap: 3, join: 3, discard: 1, measure: 1, remove: 1 };
+/** A task reports it if these Jobs are refused, and goes on. */
+const DISPENSABLE: ReadonlySet<Step> = new Set(['discard', 'measure', 'remove']);
+/** How long an urgent task waits for such Jobs: while one is known to be held up, and at most. */
+const PATIENCE = { heldUpMs: 30_000, idleMs: 120_000 };
+/** A task that is given up before its plan removes no Jobs, whose pods would keep their claims from being deleted. */
+const MEASURE_TTL_SECONDS = 3_600;
+const REPORT_FILE = '/tmp/report';
 const RESOURCES = { requests: { cpu: '100m', memory: '128Mi' }, limits: { cpu: '2', memory: '1Gi' } };
 
 interface Job {
@@ -31,7 +44,16 @@ interface Job {
   status?: { completionTime?: string; conditions?: { type: string; status: string; message?: string }[] };
 }
 
+export type MemberReport = VolumeReport & { member: PlannedMember; node: string | undefined };
+
+/** The pods of the members that get a Job. Each has the node on which it holds its volumes, if it does. */
+export type JobNodes = ReadonlyMap<string, string | undefined>;
+
 export interface JobsState {
+  /** Number of Jobs that have neither completed nor failed. */
+  open: number;
+  /** What the completed Jobs have reported. */
+  reports: MemberReport[];
   /** Number of Jobs that have completed. */
   done: number;
   /** When the last of those ended; 0 if none has. */
@@ -39,7 +61,7 @@ export interface JobsState {
   /** Whether the container of a Job runs. */
   isRunning: boolean;
   /** The first Job that has failed for good. */
-  failed?: { name: string; why: string };
+  failed?: { name: string; why: string; member: PlannedMember; lacksRoom: boolean };
   /** Why the first Job that is known to be held up has no running pod. `isRefused`: waiting will not help. */
   heldUp?: { why: string; isRefused: boolean };
 }
@@ -54,51 +76,77 @@ export function restoreId(run: TaskRun): string {
   return run.tag(`restore ${run.status.plan?.id}`);
 }
 
-/** The Jobs of a restore or a replacement, one for each member and step. They belong to the task, and get no credential of the store. */
+/** Returns for how long no Job of the present step has completed. Under a quota, they may run one after the other. */
+export function idleMs(run: TaskRun, { doneAtMs }: JobsState): number {
+  return Math.min(stepMs(run), run.operator.context.clock.now() - doneAtMs);
+}
+
+/** Returns whether all Jobs have ended, or the rest is not worth waiting for. */
+export function isSettled(run: TaskRun, jobs: JobsState, patience = PATIENCE): boolean {
+  const heldUp = jobs.isRunning ? undefined : jobs.heldUp;
+  const limitMs = heldUp === undefined ? patience.idleMs : patience.heldUpMs;
+  return jobs.open === 0 || heldUp?.isRefused === true || idleMs(run, jobs) > limitMs;
+}
+
+/** The Jobs on etcd's volumes, one for each member and step. They belong to the task, and get no credential of the store. */
 export class VolumeJobs {
   readonly #run: TaskRun;
   readonly #namespace: string;
+  readonly #members: readonly PlannedMember[];
 
-  constructor(run: TaskRun) {
+  constructor(run: TaskRun, members = run.status.plan?.members ?? []) {
+    this.#members = members;
     this.#run = run;
     this.#namespace = run.task.metadata.namespace;
   }
 
   /** Creates the Jobs of a step that do not exist, and returns how far they are. */
-  async ensure(step: Step, set: StatefulSet): Promise<JobsState> {
+  async ensure(step: Step, set: StatefulSet, nodes?: JobNodes): Promise<JobsState> {
     const { api } = this.#run.operator;
     if (readsBackups(step)) await this.#ensureAccess();
-    const state: JobsState = { done: 0, doneAtMs: 0, isRunning: false };
+    const state: JobsState = { open: 0, reports: [], done: 0, doneAtMs: 0, isRunning: false };
     const reportBlocked = (what: string, why: string | undefined): void => {
       if (why !== undefined) state.heldUp ??= { why: `${what}: ${why}`, isRefused: isRefusedForGood(why) };
     };
-    const selector = encodeURIComponent(`${TASK_LABEL}=${this.#run.task.metadata.name}`);
-    let taskPods: Pod[] | undefined;
+    const jobs = new Map<PlannedMember, Job>();
     for (const [index, member] of this.#members.entries()) {
+      if (nodes?.has(member.pod) === false) continue;
       const name = this.#nameOf(step, index);
-      let job = await api.get<Job>(`${this.#jobs}/${name}`);
+      const job = await api.get<Job>(`${this.#jobs}/${name}`);
       try {
-        job ??= await api.create<Job>(this.#jobs, this.#jobOf(name, step, member, set));
+        const place = { member, node: nodes?.get(member.pod) };
+        jobs.set(member, job ?? (await api.create<Job>(this.#jobs, this.#jobOf(name, step, place, set))));
       } catch (error) {
         // The Jobs of the step before may still count against the quota.
-        if (!isKubernetesError(error, 403) || !isQuotaUsedUp(error.message)) throw error;
+        if (!isKubernetesError(error, 400, 403, 422) || !(isQuotaUsedUp(error.message) || DISPENSABLE.has(step)))
+          throw error;
         reportBlocked(`The Job ${name} cannot be created`, asSentence(error.message));
-        continue;
+        state.open++;
       }
-      const { metadata, status: { conditions = [], completionTime = '' } = {} } = job;
+    }
+    // The pods are read after the Jobs, so that each completed Job has its report.
+    const taskPods = jobs.size === 0 ? [] : await this.#pods();
+    for (const [member, { metadata, status: { conditions = [], completionTime = '' } = {} }] of jobs) {
+      const { name } = metadata;
+      const pods = taskPods.filter((pod) => pod.metadata.ownerReferences?.some(({ uid }) => uid === metadata.uid));
       const reached = (type: string) => conditions.find((one) => one.type === type && one.status === 'True');
       if (reached('Complete') !== undefined) {
         state.done++;
         state.doneAtMs = Math.max(state.doneAtMs, Date.parse(completionTime) || 0);
+        const succeeded = pods.filter(({ status }) => status?.phase === 'Succeeded');
+        const report = parseReport(lastLine(succeeded));
+        if (report !== undefined) state.reports.push({ ...report, member, node: succeeded[0]?.spec?.nodeName });
         continue;
       }
-      taskPods ??= await api.list<Pod>(`${corePath(this.#namespace, 'pods')}?labelSelector=${selector}`);
-      const pods = taskPods.filter((pod) => pod.metadata.ownerReferences?.some(({ uid }) => uid === metadata.uid));
+      const lacksRoom = lastLine(pods)?.includes(NO_ROOM) === true;
       const failure = reached('Failed');
       const pending = pods.find(({ status }) => status?.phase === 'Pending');
-      if (failure !== undefined) {
-        state.failed ??= { name, why: asSentence(lastLine(pods) ?? failure.message ?? 'unknown') };
-      } else if (pods.some(({ status }) => status?.phase === 'Running')) state.isRunning = true;
+      if (failure !== undefined || lacksRoom) {
+        state.failed ??= { name, why: asSentence(lastLine(pods) ?? failure?.message ?? 'unknown'), member, lacksRoom };
+        continue;
+      }
+      state.open++;
+      if (pods.some(({ status }) => status?.phase === 'Running')) state.isRunning = true;
       else if (pending !== undefined) {
         reportBlocked(`The pod ${pending.metadata.name} waits`, await whyPodWaits(api, pending));
       } else if (pods.length === 0) reportBlocked(`The Job ${name} has no pod`, await lastWarning(api, metadata));
@@ -116,12 +164,19 @@ export class VolumeJobs {
 
   /** Deletes all Jobs with their pods and their Secret. A finished pod would keep its claim from being deleted. */
   async removeAll(): Promise<void> {
-    for (const step of ['probe', 'fill', 'swap'] as const) await this.removeStep(step);
+    for (const step of ['probe', 'measure', 'fill', 'swap', 'discard'] as const) await this.removeStep(step);
     await this.#run.operator.api.delete(this.#accessPath);
   }
 
-  get #members(): PlannedMember[] {
-    return this.#run.status.plan?.members ?? [];
+  /** Returns whether a pod of that step still runs, as it may for a while after its Job is deleted. */
+  async isRunning(step: Step): Promise<boolean> {
+    const isOfStep = (pod: string) => this.#members.some((_, index) => pod.startsWith(this.#nameOf(step, index)));
+    return (await this.#pods()).some(({ metadata, status }) => status?.phase === 'Running' && isOfStep(metadata.name));
+  }
+
+  async #pods(): Promise<Pod[]> {
+    const selector = encodeURIComponent(`${TASK_LABEL}=${this.#run.task.metadata.name}`);
+    return await this.#run.operator.api.list<Pod>(`${corePath(this.#namespace, 'pods')}?labelSelector=${selector}`);
   }
 
   get #jobs(): string {
@@ -155,7 +210,12 @@ export class VolumeJobs {
     });
   }
 
-  #jobOf(name: string, step: Step, member: PlannedMember, set: StatefulSet): object {
+  #jobOf(
+    name: string,
+    step: Step,
+    { member, node }: { member: PlannedMember; node: string | undefined },
+    set: StatefulSet,
+  ): object {
     const { task, status, operator } = this.#run;
     const {
       nodeSelector,
@@ -165,15 +225,19 @@ export class VolumeJobs {
       affinity,
       securityContext: podSecurity,
     } = set.spec.template.spec;
-    const options = task.spec.restore ?? task.spec.replaceMember!;
+    const options = volumeOptionsOf(task.spec);
     const { resources = RESOURCES, podLabels, podAnnotations, ...placement } = options.jobs ?? {};
     const etcdSecurity = etcdContainer(set, options).securityContext;
-    const mounts = new Mounts(step !== 'probe');
+    const mounts = new Mounts(step === 'probe' ? 'none' : step === 'measure' && node !== undefined ? 'read' : 'write');
+    const planned = status.plan?.folders?.flatMap((folder) => (folder.pod === member.pod ? folder.name : []));
     const settings = {
       jobStep: step,
       jobId: restoreId(this.#run),
       jobDataDir: mounts.ofClaim('data', member.data),
       jobWalDir: member.wal && mounts.ofClaim('wal', member.wal),
+      jobReportFile: REPORT_FILE,
+      jobFolders: (step === 'remove' ? planned : task.spec.removeOldData?.folders)?.join(),
+      jobDatabaseBytes: status.plan?.databaseBytes,
       jobMemberId: status.joining?.memberId,
       jobClusterId: status.joining?.clusterId,
       ...(readsBackups(step) ? this.#fillSettings(member, mounts) : {}),
@@ -192,6 +256,7 @@ export class VolumeJobs {
       volumeMounts: mounts.mounts,
       resources,
       securityContext: securityOf({ ...podSecurity, ...etcdSecurity }, etcdSecurity),
+      terminationMessagePath: REPORT_FILE,
       terminationMessagePolicy: 'FallbackToLogsOnError',
     };
     const pod = {
@@ -205,6 +270,7 @@ export class VolumeJobs {
       imagePullSecrets,
       affinity: affinity?.nodeAffinity && { nodeAffinity: affinity.nodeAffinity },
       ...placement,
+      ...(node !== undefined && { affinity: affinityTo(node) }),
       containers: [container],
       volumes: mounts.volumes,
     };
@@ -213,6 +279,7 @@ export class VolumeJobs {
       spec: {
         backoffLimit: ATTEMPTS[step] - 1,
         activeDeadlineSeconds: JOB_SECONDS_MAX[step],
+        ttlSecondsAfterFinished: step === 'measure' ? MEASURE_TTL_SECONDS : undefined,
         // Two pods at once would work on the same directory.
         podReplacementPolicy: 'Failed',
         template: {
@@ -251,6 +318,12 @@ export class VolumeJobs {
   }
 }
 
+/** A ReadWriteOnce volume admits further pods on its node. Unlike `nodeName`, an affinity puts no pod on a node that is lost. */
+function affinityTo(node: string): object {
+  const nodeSelectorTerms = [{ matchFields: [{ key: 'metadata.name', operator: 'In', values: [node] }] }];
+  return { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } };
+}
+
 function readsBackups(step: Step): boolean {
   return step === 'probe' || step === 'fill';
 }
@@ -283,16 +356,21 @@ function securityOf(
   };
 }
 
+/**
+ * With `none`, empty folders stand in for the claims, so the Job runs on any node. With `read`, the kubelet gives the files no new SELinux
+ * label, which would lock a running etcd out (`makeMounts` in kubelet_pods.go).
+ */
+type ClaimAccess = 'none' | 'read' | 'write';
+
 /** The volumes of a Job's pod. Claims are mounted at paths of our own, because etcd's may hide files of our image. */
 class Mounts {
   readonly volumes: object[] = [];
   readonly mounts: object[] = [];
   readonly #volumeOfClaim = new Map<string, string>();
-  readonly #hasClaims: boolean;
+  readonly #access: ClaimAccess;
 
-  /** @param hasClaims False while etcd runs, whose volumes may admit only one node or pod. Empty folders stand in for them. */
-  constructor(hasClaims: boolean) {
-    this.#hasClaims = hasClaims;
+  constructor(access: ClaimAccess) {
+    this.#access = access;
   }
 
   add(name: string, mountPath: string, source: object): string {
@@ -304,12 +382,14 @@ class Mounts {
   /** Returns the path of the place in the Job's container. */
   ofClaim(purpose: string, { path, claim, mountPath: inEtcd, subPath }: VolumePlace): string {
     const name = this.#volumeOfClaim.get(claim) ?? purpose;
+    const mode = this.#access === 'read' && { readOnly: true };
+    const source =
+      this.#access === 'none' ? { emptyDir: {} } : { persistentVolumeClaim: { claimName: claim, ...mode } };
     // A pod that has one claim as two volumes does not start.
-    const source = this.#hasClaims ? { persistentVolumeClaim: { claimName: claim } } : { emptyDir: {} };
     if (name === purpose) this.volumes.push({ name, ...source });
     this.#volumeOfClaim.set(claim, name);
     const mountPath = `/volumes/${purpose}`;
-    this.mounts.push({ name, mountPath, subPath });
+    this.mounts.push({ name, mountPath, subPath, ...mode });
     return posix.join(mountPath, posix.relative(inEtcd, path));
   }
 }

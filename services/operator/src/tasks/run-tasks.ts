@@ -6,6 +6,7 @@ import { conditionIn, describeThrown } from '../control/conditions.ts';
 import { splitResourceKey } from '../control/resource-cache.ts';
 import { WorkQueue } from '../control/work-queue.ts';
 import { advanceReplacement } from '../member/advance-replacement.ts';
+import { advanceRemoval } from '../old-data/advance-removal.ts';
 import type { Operator } from '../operator.ts';
 import { APPROVAL, statefulSetNameOf, TASKS, type EtcdTask, type TaskType } from '../resources/etcd-task.ts';
 import { keyOf, pathOf } from '../resources/fields.ts';
@@ -44,6 +45,7 @@ const ADVANCE: Record<TaskType, Advance> = {
   restore: advanceRestore,
   replaceMember: advanceReplacement,
   unpin: advanceUnpin,
+  removeOldData: advanceRemoval,
 };
 
 /**

@@ -1,14 +1,16 @@
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { randomBytes } from 'node:crypto';
+import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { swapMember } from '@etcd-ops/actions/restore';
-import { BoltFile, BoltWriter, openFileMoment, readStoreInfo } from '@etcd-ops/core';
-import { rowsOfHistory, TestRepository, writeModelStore } from '@etcd-ops/core/testing';
+import { BoltFile, BoltWriter, holdLock, openFileMoment, readStoreInfo } from '@etcd-ops/core';
+import { fakeDisk, rowsOfHistory, TestRepository, writeModelStore } from '@etcd-ops/core/testing';
 import { environmentName } from '@etcd-ops/service-kit';
 import { tempDir } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { fillVolume } from './fill-volume.ts';
 import { type JobSettings, inPlaceTarget } from './job-settings.ts';
 import { runJob } from './run-volume-job.ts';
+import { NO_ROOM, parseReport } from './volume-report.ts';
 
 const scratch = tempDir();
 const backups = new TestRepository(scratch.file('backups'));
@@ -104,6 +106,9 @@ test('each Job has done its own step, and no other, when it ends with 0', async 
   for (const [jobStep, opened, folders] of [
     ['probe', 'url access probe', []],
     ['fill', 'url access fill', ['restore-0123abcd']],
+    ['discard', undefined, []],
+    ['measure', undefined, []],
+    ['fill', 'url access fill', ['restore-0123abcd']],
     ['swap', undefined, ['before-restore-0123abcd']],
   ] as const) {
     expect([await job({ jobStep }), names()]).toMatchObject([{ exitCode: 0, opened }, folders]);
@@ -123,4 +128,83 @@ test.for<[code: string, Partial<JobSettings>, stop?: AbortSignal]>([
   expect(exitCode).toBeGreaterThan(0);
   expect(lastLine).toMatch(new RegExp(`^${code}: .+$`));
   expectKept();
+});
+
+const START_BYTES = 128_000_000 + 16 * 2 ** 20;
+const namesOnVolume = (): string[] => ['data', 'wal'].flatMap((name) => readdirSync(onVolume(name)));
+
+test.for<[Partial<JobSettings>, leastBytes: number]>([
+  [{ jobStep: 'fill' }, START_BYTES],
+  [{ jobStep: 'join', jobMemberId: 'a', jobClusterId: 'b', jobDatabaseBytes: 5_000 }, START_BYTES + 5_000],
+])('the Job %j needs room for the start of etcd, and no reserve', async ([changes, leastBytes]) => {
+  let freeBytes = leastBytes - 1;
+  using _ = fakeDisk(() => freeBytes);
+  const { exitCode, lastLine } = await job(changes);
+  expect([exitCode > 0, lastLine]).toEqual([true, expect.stringContaining(NO_ROOM)]);
+  expectKept();
+  expect(namesOnVolume().join()).not.toContain(SETTINGS.jobId);
+  freeBytes++;
+  expect(await job(changes)).toMatchObject({ exitCode: 0 });
+});
+
+test('a Job reports the free space, what a stop will free, and the old data', async () => {
+  using _ = fakeDisk(() => 7);
+  writeFileSync(onVolume('wal/1.tmp'), randomBytes(65_536));
+  const jobReportFile = scratch.file('report');
+  await job({ jobStep: 'measure', jobReportFile });
+  const report = parseReport(readFileSync(jobReportFile, 'utf8'));
+  const [given, ahead] = [GIVEN_UP, 'wal/1.tmp'].map((name) => statSync(onVolume(name)).blocks * 512);
+  expect(report).toMatchObject({
+    hasData: true,
+    directories: [
+      { freeBytes: 7, releasedBytes: given },
+      { freeBytes: 7, releasedBytes: ahead },
+    ],
+    oldData: [
+      { name: 'before-restore-ffffffff', isNeeded: true },
+      { name: 'restore-ffffffff', bytes: given, isNeeded: true },
+    ],
+  });
+});
+
+test('a new volume on a file system without a size has unknown room, and is filled', async () => {
+  using _ = fakeDisk(() => 0, { sizeBytes: 0 });
+  rmSync(onVolume(''), { recursive: true });
+  for (const jobStep of ['measure', 'fill'] as const) {
+    const report = parseReport((await job({ jobStep })).lastLine);
+    expect(report?.directories.map(({ freeBytes }) => freeBytes)).toEqual([undefined, undefined]);
+  }
+});
+
+test('only the named folders of restores are removed, also beside the log', async () => {
+  mkdirSync(onVolume('data/before-restore-0000000d'));
+  symlinkSync('member', onVolume('data/before-restore-0000000e'));
+  const before = namesOnVolume();
+  const old = ['before-restore-0000000a', 'before-restore-0000000b.part', 'restore-0000000c'];
+  for (const path of old.flatMap((name) => [`data/${name}/member`, `wal/${name}`]))
+    mkdirSync(onVolume(path), { recursive: true });
+  expect([await job({ jobStep: 'remove' }), namesOnVolume().length]).toMatchObject([
+    { exitCode: 0 },
+    before.length + 6,
+  ]);
+  const jobFolders = [...old, 'member', 'restore-notes', '../wal', 'before-restore-0000000e'].join();
+  for (let run = 0; run < 2; run++) expect(await job({ jobStep: 'remove', jobFolders })).toMatchObject({ exitCode: 0 });
+  expect(namesOnVolume()).toEqual(before);
+  expectKept();
+});
+
+test.for([
+  ['is the old half of a swap', 'before-restore-ffffffff'],
+  ['is the new half of a swap', 'restore-ffffffff'],
+  ['is the target of a link', 'before-restore-0000000a'],
+  ['has a running etcd', 'before-restore-0000000b'],
+] as const)('a folder that %s is not removed', async ([, jobFolders]) => {
+  mkdirSync(onVolume('data/before-restore-0000000a'));
+  symlinkSync('/var/run/etcd/before-restore-0000000a/member/wal', onVolume('data/member/wal'));
+  const database = onVolume('data/before-restore-0000000b/member/snap/db');
+  mkdirSync(dirname(database), { recursive: true });
+  writeFileSync(database, '');
+  await using _ = await holdLock(database);
+  expect((await job({ jobStep: 'remove', jobFolders })).lastLine).toMatch(/^DATA_DIR_IN_USE/);
+  expect(namesOnVolume()).toContain(jobFolders);
 });

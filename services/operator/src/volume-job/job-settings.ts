@@ -9,13 +9,20 @@ const count = integerSetting({ min: 0, max: Number.MAX_SAFE_INTEGER, default: 0 
 export const jobSettings = z.object({
   /**
    * `probe` tests that the backups can be read. `fill` restores the member beside its old data, and `swap` moves the result into place.
-   * `join` prepares the volume of a replaced member.
+   * `join` prepares the volume of a replaced member. `discard` takes back a fill. `measure` reports the room and the old data, and `remove`
+   * deletes old data.
    */
-  jobStep: z.enum(['probe', 'fill', 'swap', 'join']),
+  jobStep: z.enum(['probe', 'fill', 'swap', 'join', 'discard', 'measure', 'remove']),
   /** Names the folders of this restore on the volume. */
   jobId: z.string().regex(/^[0-9a-f]{8}$/),
   jobDataDir: z.string(),
   jobWalDir: z.string().optional(),
+  /** Gets the last line, because the kubelet passes on the log only after a failure. */
+  jobReportFile: z.string().optional(),
+  /** The folders for `measure` and `remove`, with commas between them. */
+  jobFolders: z.string().optional(),
+  /** The size of the database that a member will copy after `join`. */
+  jobDatabaseBytes: count,
   // These are for `join`, in hexadecimal.
   jobMemberId: text,
   jobClusterId: text,

@@ -33,6 +33,7 @@ test.for(distinctEtcdVersions())(
           const settings = {
             jobId,
             jobDataDir: member.dataDir,
+            jobDatabaseBytes: 0,
             jobMemberId: id.toString(16),
             jobClusterId: facts.clusterId.toString(16),
           } as JobSettings;

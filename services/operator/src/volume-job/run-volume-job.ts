@@ -1,10 +1,14 @@
-import { swapMember } from '@etcd-ops/actions/restore';
-import { describeError, exitProcess, isEtcdOpsError } from '@etcd-ops/core';
+import { writeFile } from 'node:fs/promises';
+import { discardFill, swapMember } from '@etcd-ops/actions/restore';
+import { describeError, EtcdOpsError, exitProcess, isDiskFull, isEtcdOpsError } from '@etcd-ops/core';
 import { listenForSignals, loadServiceConfig, processEnvironment } from '@etcd-ops/service-kit';
 import { fillVolume, probeBackups } from './fill-volume.ts';
 import { jobSettings, type JobSettings, inPlaceTarget } from './job-settings.ts';
 import { joinVolume } from './join-volume.ts';
+import { LackOfRoom, measureVolume } from './measure-volume.ts';
+import { removeOldData } from './old-data.ts';
 import { openServedStore } from './served-store.ts';
+import { NO_ROOM } from './volume-report.ts';
 
 /** `etcd-ops service volume-job`: one step of a restore on the volume of one member. Its last line is shown in the status of the task. */
 export async function runVolumeJob(): Promise<never> {
@@ -22,19 +26,46 @@ export async function runJob(
   signal: AbortSignal,
 ): Promise<{ exitCode: number; lastLine: string }> {
   try {
-    return { exitCode: 0, lastLine: await runStep(loadServiceConfig(environment, jobSettings), openStore, signal) };
-  } catch (error) {
+    const settings = loadServiceConfig(environment, jobSettings);
+    const lastLine = await runStep(settings, openStore, signal);
+    // The step is done even if the node has no room for its report.
+    if (settings.jobReportFile !== undefined) await writeFile(settings.jobReportFile, lastLine).catch(() => undefined);
+    return { exitCode: 0, lastLine };
+  } catch (thrown) {
+    const error = asLackOfRoom(thrown) ?? thrown;
     const known = isEtcdOpsError(error) ? error : undefined;
     const lastLine = `${known?.code ?? 'INTERNAL'}: ${describeError(error).replaceAll('\n', ' ')}`;
     return { exitCode: known?.exitCode ?? 1, lastLine };
   }
 }
 
+/** Gives all failures for lack of room the words by which the operator knows them. */
+function asLackOfRoom(error: unknown): EtcdOpsError | undefined {
+  if (!(error instanceof Error)) return undefined;
+  const why =
+    error instanceof LackOfRoom ? error.message : isDiskFull(error) ? 'the new data has filled it' : undefined;
+  return why === undefined
+    ? asLackOfRoom(error.cause)
+    : new EtcdOpsError('DISK_FAILED', { message: `${NO_ROOM}: ${why}` });
+}
+
 /** Returns the last line of the log. */
 async function runStep(settings: JobSettings, openStore: typeof openServedStore, signal: AbortSignal): Promise<string> {
   const { jobStep, jobSourceUrl, jobAccessDir, jobMember, jobRevision } = settings;
+  const [place, folders] = [inPlaceTarget(settings), settings.jobFolders?.split(',')];
+  if (jobStep === 'measure') {
+    return `The volume is measured. ${JSON.stringify(await measureVolume(place, folders))}`;
+  }
+  if (jobStep === 'remove') {
+    await removeOldData(place, folders ?? []);
+    return 'The old data is removed.';
+  }
+  if (jobStep === 'discard') {
+    await discardFill(place);
+    return 'The restored data is removed.';
+  }
   if (jobStep === 'swap') {
-    await swapMember(inPlaceTarget(settings));
+    await swapMember(place);
     return 'The restored data is in place.';
   }
   if (jobStep === 'join') {
@@ -47,5 +78,7 @@ async function runStep(settings: JobSettings, openStore: typeof openServedStore,
     return `The backups of revision ${jobRevision} can be read.`;
   }
   await fillVolume(settings, store, signal);
-  return `Revision ${jobRevision} is restored for ${jobMember}.`;
+  // Old data that cannot be read may be the reason for this restore.
+  const report = await measureVolume(place, []).then(JSON.stringify, () => '');
+  return `Revision ${jobRevision} is restored for ${jobMember}. ${report}`;
 }

@@ -1,9 +1,11 @@
 import { positionKey, type ListAnswer } from '@etcd-ops/bus';
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { KubernetesError } from '@etcd-ops/kubernetes/api';
+import { advanceRemoval } from '../../old-data/advance-removal.ts';
 import type { Operator } from '../../operator.ts';
 import { APPROVAL, type EtcdTask } from '../../resources/etcd-task.ts';
 import { TaskFailure, TaskRun, TaskWaits, type TaskSurroundings } from '../../tasks/task-run.ts';
+import type { NewDatabase } from '../../volume-job/needed-room.ts';
 import { advanceRestore } from '../advance-restore.ts';
 import type { Pod, StatefulSet } from '../stateful-set.ts';
 
@@ -11,7 +13,8 @@ export const MEMBERS = [0, 1, 2];
 const REVISION = 50;
 const BUMP = 1_000;
 const OWN_ENDPOINT = 'http://etcd-0.etcd.shop.svc:2379';
-const OVER_QUOTA = { bytes: 1, quotaSource: 'given', compactRevision: -1, keptBy: 'all', overQuota: 'live-keys' };
+const HISTORY = { quotaSource: 'given', compactRevision: -1, keptBy: 'all' };
+const OVER_QUOTA = { ...HISTORY, bytes: 1, overQuota: 'live-keys' };
 
 interface Job {
   metadata: { name: string; uid: string };
@@ -42,9 +45,16 @@ export class ModelCluster {
   ranges: ListAnswer['ranges'] = [];
   /** The etcd that the check of the restore finds at an endpoint. Other endpoints lead nowhere. */
   readonly routes = new Map<string, string>();
+  /** What the restorers expect of the restore. */
+  database: NewDatabase | undefined;
+  /** Each PersistentVolumeClaim. */
+  claim: object = {};
+  /** The last line of a Job that completes. */
+  lineOf: (step: string, member: number) => string | undefined = () => undefined;
   obstacle:
     | 'another task runs'
     | 'pods are refused'
+    | 'Jobs are refused'
     | 'a claim is missing'
     | 'no pin is stored'
     | 'the key is missing'
@@ -62,6 +72,9 @@ export class ModelCluster {
   #stored = 90;
   #approvedUid: string | undefined;
   #isProbeExcused = false;
+  #nodes: readonly string[] = [];
+  /** They outlive their Jobs, as pods do for a while. */
+  readonly #jobPods = new Map<string, Pod>();
   #callsToOutage = Infinity;
 
   constructor(podManagementPolicy: string) {
@@ -93,7 +106,8 @@ export class ModelCluster {
     if (this.pods.size > 0 && this.task.status?.raisedRevision === undefined) this.head++;
     this.#callsToOutage = calls;
     try {
-      await advanceRestore(new TaskRun(structuredClone(this.task), this.adapt(this.#surroundings())));
+      const advance = this.task.spec.restore === undefined ? advanceRemoval : advanceRestore;
+      await advance(new TaskRun(structuredClone(this.task), this.adapt(this.#surroundings())));
     } catch (error) {
       const mayPass = error instanceof TaskWaits || isEtcdOpsError(error, 'STORE_UNREACHABLE');
       if (error instanceof TaskFailure) this.task.status = { phase: 'Failed', message: error.message };
@@ -107,6 +121,25 @@ export class ModelCluster {
     this.task.metadata.annotations = { [APPROVAL]: plan!.id };
     this.#approvedUid = plan!.statefulSetUid;
     for (const volume of this.volumes) volume.isProbed = false;
+  }
+
+  /** Lets the present pods run on these nodes. */
+  runOn(nodes: readonly string[]): void {
+    for (const [member, nodeName] of nodes.entries()) {
+      Object.assign(this.pods.get(`etcd-${member}`)!, { spec: { nodeName }, status: { phase: 'Running' } });
+    }
+    this.#nodes = nodes;
+  }
+
+  /** Gives a Job a pod in that phase, with that last line. */
+  setJobPod(job: Job, phase: string, message = ''): void {
+    const { name, uid } = job.metadata;
+    const pod = {
+      metadata: { name: `${name}-abcde`, ownerReferences: [{ uid }] },
+      spec: { nodeName: this.#nodes[Number(name.at(-1))] },
+      status: { phase, containerStatuses: [{ state: { terminated: { message } } }] },
+    } as Pod;
+    this.#jobPods.set(name, pod);
   }
 
   scale(replicas: number): void {
@@ -159,7 +192,13 @@ export class ModelCluster {
     if (job === undefined) return undefined;
     job.status = { conditions: [{ type, status: 'True' }] };
     const step = settingOf(job, 'STEP')!;
-    const effect = { probe: { isProbed: true }, fill: { isFilled: true }, swap: { data: 'new' } }[step];
+    const effect = {
+      probe: { isProbed: true },
+      fill: { isFilled: true },
+      swap: { data: 'new' },
+      discard: { isFilled: false },
+    }[step];
+    if (type === 'Complete') this.setJobPod(job, 'Succeeded', this.lineOf(step, member));
     if (type === 'Complete') Object.assign(this.volumes[member]!, effect);
     return step;
   }
@@ -200,14 +239,16 @@ export class ModelCluster {
     const { name } = job.metadata;
     const [step, member] = [settingOf(job, 'STEP'), `etcd-${name.at(-1)}`];
     const claims = JSON.stringify(job.spec.template.spec.volumes).match(/data-etcd-\d/g) ?? [];
+    const mayRunBeside = step === 'probe' || step === 'measure' || step === 'remove';
     this.#require(`the ${step} of ${member} began`, {
       'it had the right volume': claims.join() === (step === 'probe' ? '' : `data-${member}`),
       'this StatefulSet was approved':
-        this.#approvedUid === this.set.metadata.uid || (step === 'probe' && this.#isProbeExcused),
-      'all members had stopped': step === 'probe' || (this.pods.size === 0 && this.set.spec.replicas === 0),
+        this.#approvedUid === this.set.metadata.uid || step === 'measure' || (step === 'probe' && this.#isProbeExcused),
+      'all members had stopped': mayRunBeside || (this.pods.size === 0 && this.set.spec.replicas === 0),
       'the last state was pinned':
-        step === 'probe' || this.#hasSource || this.pins.has(this.head) === (this.endpoint === OWN_ENDPOINT),
+        mayRunBeside || this.#hasSource || this.pins.has(this.head) === (this.endpoint === OWN_ENDPOINT),
       'all volumes were filled': step !== 'swap' || this.volumes.every(({ isFilled }) => isFilled),
+      'the restore was given up': step !== 'discard' || this.volumes.every(({ data }) => data === 'old'),
       'it knew its member and revisions':
         step !== 'fill' ||
         ['MEMBER', 'TIMELINE', 'REVISION', 'BUMP_REVISION'].map((one) => settingOf(job, one)).join() ===
@@ -218,6 +259,7 @@ export class ModelCluster {
             (this.#hasSource ? this.task.status!.raisedRevision! : this.head + BUMP) - REVISION,
           ].join(),
     });
+    this.#jobPods.delete(name);
     const conditions = [{ type: 'Complete', status: 'False' }];
     return this.jobs.set(name, { ...job, metadata: { name, uid: name }, status: { conditions } }).get(name)!;
   }
@@ -242,7 +284,8 @@ export class ModelCluster {
     }
     const bumped = safeBump && { by: this.#stored + BUMP - revision, revision: this.#stored + BUMP };
     const plan = { cluster: 'etcd', full: 'full', cutFull: false, deltas: [], bytesToFetch: 0, expectedDbBytes: 0 };
-    const database = this.obstacle === 'the keys exceed the quota' ? OVER_QUOTA : undefined;
+    const database =
+      this.obstacle === 'the keys exceed the quota' ? OVER_QUOTA : this.database && { ...HISTORY, ...this.database };
     return { ...plan, id: 'pin', timeline, revision, bumped, database, warnings: [] };
   }
 
@@ -269,13 +312,18 @@ export class ModelCluster {
       };
     const nameIn = (path: string): string => path.split('/').at(-1)!;
     const api = {
-      list: remote((path: string) => (path.includes('/events') ? this.warnings.map((message) => ({ message })) : [])),
+      list: remote((path: string) =>
+        path.includes('/events') ? this.warnings.map((message) => ({ message })) : [...this.#jobPods.values()],
+      ),
       get: remote((path: string) => {
         if (path.includes('/statefulsets/')) return this.obstacle === 'the StatefulSet is gone' ? undefined : this.set;
         if (path.endsWith('claims/data-etcd-2') && this.obstacle === 'a claim is missing') return undefined;
+        if (path.includes('claims/')) return this.claim;
         return /\/(?:pods|jobs)\//.test(path) ? (this.pods.get(nameIn(path)) ?? this.jobs.get(nameIn(path))) : {};
       }),
       create: remote((path: string, body: Job) => {
+        if (path.endsWith('/jobs') && this.obstacle === 'Jobs are refused')
+          throw new KubernetesError(403, 'it is forbidden');
         if (path.endsWith('/jobs')) return this.#createJob(body);
         if (path.includes('/pods') && this.obstacle === 'pods are refused') throw new KubernetesError(403, 'a policy');
         if (this.pods.has(body.metadata.name)) throw new KubernetesError(409, 'it exists');
@@ -344,6 +392,6 @@ function isRunning({ status }: Job): boolean {
   return status?.conditions[0]?.status !== 'True';
 }
 
-function settingOf({ spec }: Job, name: string): string | undefined {
+export function settingOf({ spec }: Job, name: string): string | undefined {
   return spec.template.spec.containers[0]!.env.find((one) => one.name.endsWith(`_JOB_${name}`))?.value;
 }

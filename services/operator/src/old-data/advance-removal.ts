@@ -1,0 +1,107 @@
+import { isDeepStrictEqual } from 'node:util';
+import { formatBytes } from '@etcd-ops/texts';
+import type { PlannedMember } from '../resources/etcd-task.ts';
+import { MemberPods } from '../restore/member-pods.ts';
+import { membersWithVolumes } from '../restore/plan-members.ts';
+import { findStatefulSet, sameStatefulSet } from '../restore/plan-restore.ts';
+import type { StatefulSet } from '../restore/stateful-set.ts';
+import { admitsSecondPod } from '../restore/volume-claims.ts';
+import { isSettled, VolumeJobs, type JobNodes } from '../restore/volume-jobs.ts';
+import { TaskFailure, TaskWaits, type TaskRun } from '../tasks/task-run.ts';
+import { describeObstacle, planRemoval } from './plan-removal.ts';
+
+const POLL_MS = 1_000;
+/** No outage lasts longer for this task, so its Jobs get more time than those that a restore can do without. */
+const PATIENCE = { heldUpMs: 120_000, idleMs: 300_000 };
+
+/**
+ * Reconciles a `removeOldData` task, and returns the delay until the next reconciliation. Jobs beside the members list the folders for the
+ * plan, and remove them after its approval. Neither happens while another task writes to this etcd. It needs neither etcd nor the backups,
+ * because a full volume may have stopped both.
+ */
+export async function advanceRemoval(run: TaskRun): Promise<number | undefined> {
+  const { phase = 'Pending' } = run.status;
+  if (phase === 'Pending') return await propose(run);
+  if (phase === 'AwaitingApproval') {
+    if (!run.isApproved) return undefined;
+    run.takeTurn();
+    await run.begin({ stepStartedAt: run.now(), message: 'Removing the old data.' });
+    return 0;
+  }
+  try {
+    return await remove(run);
+  } catch (error) {
+    if (error instanceof TaskFailure) await new VolumeJobs(run).removeStep('remove');
+    throw error;
+  }
+}
+
+async function propose(run: TaskRun): Promise<number | undefined> {
+  const options = run.task.spec.removeOldData!;
+  const set = await findStatefulSet(run);
+  if (set === undefined) throw new TaskWaits(`There is no StatefulSet ${options.statefulSetName} in this namespace.`);
+  run.takeTurn();
+  const members = membersWithVolumes(set, options);
+  const nodes = await nodesOf(run, set, members);
+  const doing = 'Looking for old data on the volumes.';
+  if (run.status.stepStartedAt === undefined) await run.save({ stepStartedAt: run.now(), message: doing });
+  const jobs = new VolumeJobs(run, members);
+  const state = await jobs.ensure('measure', set, nodes);
+  if (!isSettled(run, state, PATIENCE)) {
+    await run.showProgress(`${state.done}/${nodes.size}`, `${doing} ${state.heldUp?.why ?? ''}`.trim());
+    return POLL_MS;
+  }
+  await jobs.removeStep('measure');
+  const plan = planRemoval(set, members, state);
+  if (plan.folders.length > 0) return await run.propose(plan);
+  const { warnings } = plan;
+  if (warnings !== undefined) throw new TaskFailure(`Nothing was removed. ${warnings.join(' ')}`);
+  return await run.finish('Succeeded', `The volumes have no ${options.folders?.join(', ') ?? 'old data'}.`);
+}
+
+async function remove(run: TaskRun): Promise<number | undefined> {
+  const { members = [], folders = [], wasStopped } = run.status.plan ?? {};
+  const giveUp = (why: string) => new TaskFailure(`${why} Another task shows which old data is left.`);
+  if (run.cancellation !== undefined) throw giveUp(run.cancellation);
+  const set = await sameStatefulSet(run);
+  const now = membersWithVolumes(set, { ...run.task.spec.removeOldData!, replicas: members.length });
+  const isNamed = folders.some(({ name }) => JSON.stringify(set.spec.template.spec).includes(name));
+  // Only a Job that has read a volume beside etcd shows that both have the same SELinux label.
+  const hasStarted = wasStopped === true && set.spec.replicas !== 0;
+  if (isNamed || hasStarted || !isDeepStrictEqual(now, members))
+    throw giveUp('The StatefulSet has changed since the plan.');
+  const concerned = members.filter((member) => folders.some(({ pod }) => pod === member.pod));
+  const jobs = new VolumeJobs(run);
+  const state = await jobs.ensure('remove', set, await nodesOf(run, set, concerned));
+  if (!isSettled(run, state, PATIENCE)) {
+    await run.showProgress(
+      `${state.done}/${concerned.length}`,
+      `Removing the old data. ${state.heldUp?.why ?? ''}`.trim(),
+    );
+    return POLL_MS;
+  }
+  if (state.done < concerned.length) throw giveUp(describeObstacle(state));
+  await jobs.removeStep('remove');
+  const size = formatBytes(folders.reduce((sum, { bytes }) => sum + bytes, 0));
+  return await run.finish(
+    'Succeeded',
+    `Removed ${size} of old data from ${concerned.map(({ pod }) => pod).join(', ')}.`,
+  );
+}
+
+/** @throws TaskWaits while a member's pod has its volume to itself. */
+async function nodesOf(run: TaskRun, set: StatefulSet, members: readonly PlannedMember[]): Promise<JobNodes> {
+  const pods = await new MemberPods(run.operator.api, set, members).existing();
+  const nodes = new Map<string, string | undefined>();
+  for (const member of members) {
+    const node = pods.find(({ metadata }) => metadata.name === member.pod)?.spec?.nodeName;
+    if (node !== undefined && !(await admitsSecondPod(run, member))) {
+      const { namespace, name } = set.metadata;
+      throw new TaskWaits(
+        `The volume of ${member.pod} is ReadWriteOncePod, so etcd must be stopped until this task has ended: \`kubectl -n ${namespace} scale statefulset ${name} --replicas=0\`.`,
+      );
+    }
+    nodes.set(member.pod, node);
+  }
+  return nodes;
+}

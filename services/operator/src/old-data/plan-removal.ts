@@ -1,0 +1,47 @@
+import { formatBytes } from '@etcd-ops/texts';
+import type { PlannedMember, TaskPlan } from '../resources/etcd-task.ts';
+import type { StatefulSet } from '../restore/stateful-set.ts';
+import type { JobsState } from '../restore/volume-jobs.ts';
+
+/** Plans a `removeOldData` task from what its Jobs have found. The plan names each folder, so a later one is never removed. */
+export function planRemoval(set: StatefulSet, members: PlannedMember[], jobs: JobsState) {
+  const template = JSON.stringify(set.spec.template.spec);
+  const warnings: string[] = [];
+  const folders: NonNullable<TaskPlan['folders']> = [];
+  for (const {
+    member: { pod },
+    oldData,
+    hasData,
+    unlisted,
+  } of jobs.reports) {
+    for (const { name, bytes, isNeeded = template.includes(name) } of oldData) {
+      if (isNeeded) warnings.push(`${name} of ${pod} stays, because etcd or an unfinished restore needs it.`);
+      else folders.push({ pod, name, bytes });
+    }
+    if (!hasData && oldData.length > 0) warnings.push(`${pod} has no other data than these folders.`);
+    if (unlisted > 0) warnings.push(`${pod} has ${unlisted} more folders, which need another task.`);
+  }
+  const unread = members.map(({ pod }) => pod).filter((pod) => !jobs.reports.some(({ member }) => member.pod === pod));
+  if (unread.length > 0) warnings.push(`It is not known what ${unread.join(', ')} may hold. ${describeObstacle(jobs)}`);
+  const names = [...new Set(folders.map(({ name }) => name))];
+  const size = formatBytes(folders.reduce((sum, { bytes }) => sum + bytes, 0));
+  const what = names.length === 1 ? names[0] : `${names.length} folders of old data`;
+  return {
+    summary: `Deletes ${what} from the volumes of ${set.metadata.name} for good, which frees ${size}. etcd is not stopped.${warnings.length === 0 ? '' : ` ${warnings.at(-1)}`}`,
+    changes: folders.map(({ pod, name, bytes }) => `delete ${name} of ${pod} (${formatBytes(bytes)})`),
+    warnings: warnings.length === 0 ? undefined : warnings,
+    statefulSetUid: set.metadata.uid,
+    wasStopped: set.spec.replicas === 0,
+    members,
+    folders,
+  } satisfies Omit<TaskPlan, 'id'>;
+}
+
+/** Says why not all Jobs of the task have completed, and what helps. */
+export function describeObstacle({ failed, heldUp }: JobsState): string {
+  const why =
+    failed === undefined
+      ? (heldUp?.why ?? 'No Job has reported in time.')
+      : `The Job ${failed.name} failed: ${failed.why}`;
+  return `${why} removeOldData.jobs sets the resources of the Jobs. If they cannot use a volume beside etcd, scale the StatefulSet to 0 first.`;
+}

@@ -1,0 +1,31 @@
+import { stagedName } from '@etcd-ops/actions/restore';
+import { stepMs } from '../tasks/steps.ts';
+import type { TaskRun } from '../tasks/task-run.ts';
+import { MemberPods } from './member-pods.ts';
+import { findStatefulSet } from './plan-restore.ts';
+import { isSettled, restoreId, VolumeJobs } from './volume-jobs.ts';
+import { removalCommand } from './volume-room.ts';
+
+/** A deleted pod has 30 seconds to end, unless its node is gone. */
+const FILL_END_MS_MAX = 45_000;
+
+/**
+ * Removes the new data of a restore that is given up, because the old etcd needs that room for its start. etcd is down meanwhile, so this
+ * does not wait long. Returns undefined while it is under way, and then the sentences about what may be left.
+ */
+export async function discardFills(run: TaskRun): Promise<string[] | undefined> {
+  const { statefulSetUid, members = [] } = run.status.plan ?? {};
+  const left = [
+    `The volumes may still have the folder ${stagedName(restoreId(run))}. To remove it: ${removalCommand(run)}.`,
+  ];
+  const set = await findStatefulSet(run);
+  if (set === undefined || set.metadata.uid !== statefulSetUid || set.spec.replicas !== 0) return left;
+  if ((await new MemberPods(run.operator.api, set, members).existing()).length > 0) return left;
+  const jobs = new VolumeJobs(run);
+  await jobs.removeStep('fill');
+  const isFilling = await jobs.isRunning('fill');
+  if (isFilling && stepMs(run) < FILL_END_MS_MAX) return undefined;
+  const state = await jobs.ensure('discard', set);
+  if (!isSettled(run, state)) return undefined;
+  return state.done === members.length && !isFilling ? [] : left;
+}

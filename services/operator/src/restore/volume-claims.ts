@@ -1,0 +1,31 @@
+import { parseBytes } from '@etcd-ops/texts/parse';
+import type { PlannedMember } from '../resources/etcd-task.ts';
+import type { TaskRun } from '../tasks/task-run.ts';
+import { corePath } from './stateful-set.ts';
+
+interface Claim {
+  spec?: { accessModes?: string[] };
+  status?: { capacity?: { storage?: string } };
+}
+
+export function claimsOf({ data, wal = data }: PlannedMember): string[] {
+  return [...new Set([data.claim, wal.claim])];
+}
+
+/** Returns the nominal size of a claim, if it is bound. The disk of a local volume may be larger or smaller. */
+export async function capacityOf(run: TaskRun, claim: string): Promise<number | undefined> {
+  const quantity = (await fetchClaim(run, claim))?.status?.capacity?.storage ?? '';
+  // Kubernetes writes 1.1Gi in thousandths of a byte.
+  if (/^\d+m$/.test(quantity)) return Math.ceil(Number.parseInt(quantity, 10) / 1_000);
+  return /^\d+(?:[kKMGT]i?)?$/.test(quantity) ? parseBytes(quantity) : undefined;
+}
+
+/** Returns whether a Job can mount the volumes of a member beside its pod, on the same node. */
+export async function admitsSecondPod(run: TaskRun, member: PlannedMember): Promise<boolean> {
+  const claims = await Promise.all(claimsOf(member).map((claim) => fetchClaim(run, claim)));
+  return !claims.some((claim) => claim?.spec?.accessModes?.includes('ReadWriteOncePod'));
+}
+
+async function fetchClaim({ task, operator }: TaskRun, name: string): Promise<Claim | undefined> {
+  return await operator.api.get<Claim>(`${corePath(task.metadata.namespace, 'persistentvolumeclaims')}/${name}`);
+}

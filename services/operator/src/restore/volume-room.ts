@@ -1,0 +1,169 @@
+/**
+ * Room on etcd's volumes, for a restore or a replacement. The plan compares the need with each claim's capacity, which is nominal, and so
+ * only warns. Only measured space refuses: beside the running members before they stop, and again when the volumes are filled. A volume
+ * that cannot be measured refuses nothing.
+ */
+import { WAL_FILE_BYTES } from '@etcd-ops/core';
+import { formatBytes } from '@etcd-ops/texts';
+import { taskCommand } from '../control/task-command.ts';
+import { statefulSetNameOf, volumeOptionsOf, type PlannedMember } from '../resources/etcd-task.ts';
+import { TaskFailure, type TaskRun } from '../tasks/task-run.ts';
+import { directoriesOf, neededRoom, WRITTEN, type NewDatabase } from '../volume-job/needed-room.ts';
+import { MemberPods } from './member-pods.ts';
+import type { StatefulSet } from './stateful-set.ts';
+import { admitsSecondPod, capacityOf, claimsOf } from './volume-claims.ts';
+import { isSettled, VolumeJobs, type JobsState, type MemberReport } from './volume-jobs.ts';
+
+/** etcd keeps at least five files of its log (`--max-wals`), and starts with one. */
+const LOG_GROWTH_BYTES = 4 * WAL_FILE_BYTES;
+
+/** Returns the parts of a plan that show the need beside the capacity. `database` is undefined if its size is unknown. */
+export async function planRoom(run: TaskRun, members: readonly PlannedMember[], database: NewDatabase | undefined) {
+  const directories = members.flatMap(({ data, wal }) => directoriesOf(data, wal));
+  const volumes = await Promise.all(
+    [...Map.groupBy(directories, ({ place }) => place.claim)].map(async ([claim, onClaim]) => ({
+      claim,
+      neededBytes: database && neededRoom(onClaim, database),
+      capacityBytes: await capacityOf(run, claim),
+    })),
+  );
+  const alike = Map.groupBy(volumes, ({ neededBytes, capacityBytes }) => {
+    const need = neededBytes === undefined ? 'an unknown amount' : formatBytes(neededBytes);
+    const capacity = capacityBytes === undefined ? 'unknown' : formatBytes(capacityBytes);
+    return `needs ${need} of free space beside the old data, and its capacity is ${capacity}.`;
+  });
+  const sentences = [...alike].map(([sizes, group]) => {
+    const names = group.map(({ claim }) => claim).join(', ');
+    const several = alike.size === 1 ? 'Each volume' : `Each of ${names}`;
+    return `${group.length === 1 ? `The volume ${names}` : several} ${sizes}`;
+  });
+  const warnings = volumes
+    .filter(({ neededBytes = 0, capacityBytes = Infinity }) => neededBytes > capacityBytes)
+    .map(({ claim }) => `The claim ${claim} is too small. The task will fail, unless its disk is larger than it says.`);
+  return { volumes, sentence: sentences.join(' '), warnings };
+}
+
+/** Measures the volumes of the members whose pods run. Returns undefined while that is under way. */
+export async function measureBesideMembers(run: TaskRun, set: StatefulSet): Promise<MemberReport[] | undefined> {
+  const { members = [] } = run.status.plan ?? {};
+  const nodes = new Map<string, string>();
+  for (const { metadata, spec, status } of await new MemberPods(run.operator.api, set, members).existing()) {
+    const member = members.find(({ pod }) => pod === metadata.name)!;
+    if (status?.phase === 'Running' && spec?.nodeName !== undefined && (await admitsSecondPod(run, member))) {
+      nodes.set(member.pod, spec.nodeName);
+    }
+  }
+  const jobs = await new VolumeJobs(run).ensure('measure', set, nodes);
+  return isSettled(run, jobs) ? jobs.reports : undefined;
+}
+
+/** @throws TaskFailure if a disk that was measured beside its running member cannot take that database. */
+export async function refuseBeforeStop(
+  run: TaskRun,
+  reports: readonly MemberReport[],
+  database = WRITTEN,
+): Promise<void> {
+  for (const { claims, neededBytes, freeBytes, releasedBytes } of await disksOf(run, reports, database)) {
+    if (freeBytes + releasedBytes >= neededBytes) continue;
+    const sizes = `the new data and etcd's log need ${formatBytes(neededBytes)}, and ${formatBytes(freeBytes + releasedBytes)} would be free`;
+    // The size of a database that is written anew is known only afterwards.
+    const doubt =
+      database.unpackedBytes === undefined
+        ? ''
+        : ' The need is an estimate: to try nevertheless, scale the StatefulSet to 0 first.';
+    throw new TaskFailure(
+      `There is not enough room on ${claims.join(', ')}: ${sizes}. ${adviseRoom(run, claims, reports)}${doubt}`,
+    );
+  }
+}
+
+/**
+ * Returns the least space that a filled volume has left once etcd has started, or undefined if none is known.
+ * @throws TaskFailure if members share a disk that cannot take all their logs. Each Job has checked only its own.
+ */
+export async function roomAfterStart(run: TaskRun, reports: readonly MemberReport[]): Promise<number | undefined> {
+  const left = (await disksOf(run, reports, WRITTEN)).map(({ claims, neededBytes, freeBytes }) => {
+    if (freeBytes >= neededBytes) return freeBytes - neededBytes;
+    const sizes = `etcd would need ${formatBytes(neededBytes)} more, and find ${formatBytes(freeBytes)} free`;
+    throw new TaskFailure(`There is not enough room on ${claims.join(', ')}: ${sizes}. ${adviseRoom(run, claims)}`);
+  });
+  return left.length === 0 ? undefined : Math.min(...left);
+}
+
+/** Warns after a restore that has left too little room for etcd's log to reach its usual size. */
+export function describeTightRoom(run: TaskRun): string[] {
+  const { freeBytes = Infinity } = run.status.result ?? {};
+  if (freeBytes >= LOG_GROWTH_BYTES) return [];
+  return [
+    `A volume has only about ${formatBytes(freeBytes)} left, and etcd's log will grow by ${formatBytes(LOG_GROWTH_BYTES)} or more. Enlarge it soon, or remove the old data: ${removalCommand(run)}.`,
+  ];
+}
+
+/** Describes a Job that has failed, with advice if its volume is too full. */
+export function describeFailedJob(
+  run: TaskRun,
+  { name, why, member, lacksRoom }: NonNullable<JobsState['failed']>,
+): string {
+  return `The Job ${name} failed: ${why}${lacksRoom ? ` ${adviseRoom(run, claimsOf(member))}` : ''}`;
+}
+
+/** Returns the command for a task that lists and removes the old data on the volumes of this one. */
+export function removalCommand({ task: { metadata, spec }, status: { plan } }: TaskRun): string {
+  const { jobs, container, dataDir, memberName, peerUrl } = volumeOptionsOf(spec);
+  const replicas = plan?.wasStopped === true ? plan.members?.length : undefined;
+  const removeOldData = {
+    statefulSetName: statefulSetNameOf(spec)!,
+    replicas,
+    jobs,
+    container,
+    dataDir,
+    memberName,
+    peerUrl,
+  };
+  return taskCommand({ ...metadata, name: spec.backupName }, { removeOldData });
+}
+
+/** Without `reports`, it is not known whether there is old data. */
+function adviseRoom(run: TaskRun, claims: readonly string[], reports?: readonly MemberReport[]): string {
+  const { metadata, spec } = run.task;
+  const kubectl = `kubectl -n ${metadata.namespace}`;
+  const oldBytes = reports
+    ?.filter(({ member }) => claimsOf(member).some((claim) => claims.includes(claim)))
+    .flatMap(({ oldData }) => oldData)
+    .reduce((sum, { bytes }) => sum + bytes, 0);
+  const podName = spec.replaceMember?.podName;
+  return [
+    `Enlarge the volume, if its storage class allows that: \`${kubectl} edit pvc ${claims.join(' ')}\`.`,
+    oldBytes !== 0 &&
+      `Or remove ${oldBytes === undefined ? 'any data' : `the ${formatBytes(oldBytes)}`} that earlier tasks have left there: ${removalCommand(run)}.`,
+    podName !== undefined &&
+      `Or give up this member's data for an empty volume: \`${kubectl} delete ${claimsOf(run.status.plan!.members![0]!)
+        .map((claim) => `pvc/${claim}`)
+        .join(' ')} pod/${podName}\`.`,
+    'Then create this task again.',
+  ]
+    .filter((sentence) => sentence !== false)
+    .join(' ');
+}
+
+/** Sums up the need for each measured disk. The local volumes of several members may lie on one. */
+async function disksOf(run: TaskRun, reports: readonly MemberReport[], database: NewDatabase) {
+  const measured = [];
+  for (const { member, node, atMs, directories } of reports) {
+    for (const [index, { place, content }] of directoriesOf(member.data, member.wal).entries()) {
+      const { disk, freeBytes, totalBytes, releasedBytes } = directories[index]!;
+      if (freeBytes === undefined) continue;
+      // Volumes with a quota of their own have one device, too. Only a disk that exceeds its claim can be shared.
+      const mayBeShared = totalBytes > ((await capacityOf(run, place.claim)) ?? Infinity);
+      const key = mayBeShared ? `${node} ${disk}` : place.claim;
+      measured.push({ key, claim: place.claim, content, atMs, freeBytes, releasedBytes });
+    }
+  }
+  return [...Map.groupBy(measured, ({ key }) => key).values()].map((onDisk) => ({
+    claims: [...new Set(onDisk.map(({ claim }) => claim))],
+    neededBytes: neededRoom(onDisk, database),
+    // Only the last Job has seen what all the others wrote.
+    freeBytes: onDisk.toSorted((left, right) => right.atMs - left.atMs)[0]!.freeBytes,
+    releasedBytes: onDisk.reduce((sum, { releasedBytes }) => sum + releasedBytes, 0),
+  }));
+}

@@ -1,0 +1,66 @@
+import { existsSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { nearestExisting, STAGED, type InPlace } from '@etcd-ops/actions/restore';
+import { allocatedBytes, readDiskSpace } from '@etcd-ops/core';
+import { formatBytes } from '@etcd-ops/texts';
+import { directoriesOf, neededRoom, type NewDatabase } from './needed-room.ts';
+import { entriesOf, findOldData } from './old-data.ts';
+import type { VolumeReport } from './volume-report.ts';
+
+/** The kubelet keeps 4,096 bytes of a termination message. */
+const LISTED_MAX = 40;
+
+/** A volume cannot take the new data, or etcd could not start on it. */
+export class LackOfRoom extends Error {
+  override readonly name = 'LackOfRoom';
+}
+
+/** Reports the room and the old data of a member, or only the named folders. It writes nothing, so etcd may run meanwhile. */
+export async function measureVolume(member: InPlace, names?: readonly string[]): Promise<VolumeReport> {
+  const oldData = (await findOldData(member, names)).map(({ name, paths, isNeeded }) => ({
+    name,
+    bytes: bytesOf(paths),
+    isNeeded: isNeeded || undefined,
+  }));
+  const directories = (await readDisks(member)).map(({ place, content, disk, freeBytes, totalBytes }) => {
+    // An etcd that stops removes the file that it has allocated ahead (file_pipeline.go), and a fill removes abandoned ones.
+    const ahead = pathsIn(content === 'wal' ? place : join(place, 'member', 'wal'), /^[01]\.tmp$/);
+    const releasedBytes = bytesOf([...ahead, ...pathsIn(place, STAGED)]);
+    return { disk, freeBytes: freeBytes === Infinity ? undefined : freeBytes, totalBytes, releasedBytes };
+  });
+  return {
+    atMs: Date.now(),
+    hasData: existsSync(join(member.dataDir, 'member')),
+    directories,
+    oldData: oldData.slice(0, LISTED_MAX),
+    unlisted: oldData.slice(LISTED_MAX).length,
+  };
+}
+
+/** @throws LackOfRoom unless each disk of the member has room for that database, and for the start of etcd. */
+export async function requireRoom(member: InPlace, database: NewDatabase): Promise<void> {
+  for (const onDisk of Map.groupBy(await readDisks(member), ({ disk }) => disk).values()) {
+    const [needed, { freeBytes }] = [neededRoom(onDisk, database), onDisk[0]!];
+    if (freeBytes < needed) {
+      throw new LackOfRoom(`etcd would need ${formatBytes(needed)} more, and find ${formatBytes(freeBytes)} free`);
+    }
+  }
+}
+
+async function readDisks({ dataDir, walDir }: InPlace) {
+  return await Promise.all(
+    directoriesOf(dataDir, walDir).map(async (directory) => {
+      const path = nearestExisting(directory.place);
+      const space = await readDiskSpace(path);
+      return { ...directory, ...space, disk: `${statSync(path).dev}/${space.totalBytes}` };
+    }),
+  );
+}
+
+function pathsIn(directory: string, names: RegExp): string[] {
+  return entriesOf(directory).flatMap(({ name }) => (names.test(name) ? join(directory, name) : []));
+}
+
+function bytesOf(paths: readonly string[]): number {
+  return paths.reduce((sum, path) => sum + allocatedBytes(path), 0);
+}
