@@ -212,6 +212,11 @@ test.for([
   expect((await scene.until('Check')).step).toBe(step);
 });
 
+test('a task waits for a private key that its Secret lacks', async () => {
+  const scene = new Scene(undefined, { source: { repository: 'test', identity: { secretName: 'age', key: 'typo' } } });
+  expect(await scene.until('AwaitingApproval')).toEqual({});
+});
+
 test('no plan is made for a Service that may lead to another etcd', async () => {
   const scene = new Scene(undefined, { etcd: { service: { name: 'outside', port: 2379 } } });
   expect(await scene.until('AwaitingApproval')).toEqual({});

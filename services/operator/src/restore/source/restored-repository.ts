@@ -1,6 +1,7 @@
+import { existsSync } from 'node:fs';
 import { Identities } from '@etcd-ops/core';
-import { secretPath } from '@etcd-ops/service-kit';
-import type { TaskRun } from '../../tasks/task-run.ts';
+import { parseSecretPath, secretPath } from '@etcd-ops/service-kit';
+import { TaskWaits, type TaskRun } from '../../tasks/task-run.ts';
 import { admitSource, sourceStoreName, TASK_SECRET, type Repository } from './source-access.ts';
 
 /**
@@ -22,5 +23,8 @@ export function restoredRepository(run: TaskRun): Repository {
 
 export async function readIdentities({ operator }: TaskRun, { identityFile }: Repository) {
   if (identityFile === undefined) return undefined;
-  return await Identities.fromFiles([await operator.context.secrets.resolve(identityFile, TASK_SECRET)]);
+  const path = await operator.context.secrets.resolve(identityFile, TASK_SECRET);
+  if (existsSync(path)) return await Identities.fromFiles([path]);
+  const { name, key } = parseSecretPath(identityFile)!;
+  throw new TaskWaits(`The Secret ${name} has no value for the key ${key}.`);
 }
