@@ -153,14 +153,14 @@ describe('the chart on a real API server', skipFor(missingForChart()), () => {
     await (await pods.run((await pods.podsOf(namespace, 'apply'))[0]!)).untilComplete();
   });
 
-  test('the examples follow the CRDs, and each task names the backup beside it', async () => {
+  test('the examples follow the CRDs, and each task but the rehearsal names the backup beside it', async () => {
     const { kubectl } = clients;
     const examples = join(DEPLOY, 'examples');
     await kubectl('apply', '--server-side', '--force-conflicts', '-f', join(DEPLOY, 'helm', 'etcd-ops', 'crds'));
     // Helm 4 installs them in this way, and fails if the stored ones differ from the files.
     await kubectl('apply', '--server-side', '--field-manager=helm', '-f', join(DEPLOY, 'helm', 'etcd-ops', 'crds'));
     await kubectl('wait', '--for=condition=Established', 'crd', '--all', '--timeout=120s');
-    for (const name of ['shop', 'apisix', 'milvus', 'kamaji-system']) {
+    for (const name of ['shop', 'rehearsal', 'apisix', 'milvus', 'kamaji-system']) {
       await kubernetes.call('POST', '/api/v1/namespaces', { metadata: { name } });
     }
     const applied = await kubectl(
@@ -180,6 +180,6 @@ describe('the chart on a real API server', skipFor(missingForChart()), () => {
           .map(({ metadata, spec }) => `${metadata.namespace}/${spec.backupName ?? metadata.name}`),
       );
     expect(namesOf('EtcdBackup').size).toBe(4);
-    expect(namesOf('EtcdTask')).toEqual(namesOf('EtcdBackup'));
+    expect(namesOf('EtcdTask')).toEqual(namesOf('EtcdBackup').add('rehearsal/rehearsal'));
   });
 });
