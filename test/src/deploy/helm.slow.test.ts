@@ -8,6 +8,9 @@ import { parseAllDocuments } from 'yaml';
 const DEPLOY = join(import.meta.dirname, '..', '..', '..', 'deploy');
 const CHART = join(DEPLOY, 'helm', 'etcd-ops');
 const FLEET = 'apply scheduler watcher uploader garbage-collector maintainer restorer'.split(' ');
+/** Like the Job `apply`, the keeper needs no store. */
+const isService = ({ kind, metadata }: { kind: string; metadata: { name: string } }): boolean =>
+  kind === 'Deployment' && metadata.name !== 'keeper';
 
 interface Rendered {
   kind: string;
@@ -292,9 +295,7 @@ test('the keys of Azure and Google choose the provider, and become the files tha
 
 test('pods with their own identity get what AKS and GKE need for it', NO_HELM, () => {
   const store = { bucket: 'backups', podIdentity: true };
-  const pods = render({ store: { ...store, account: 'acme' }, fleet: { profile: 'small' } }).filter(
-    ({ kind }) => kind === 'Deployment',
-  );
+  const pods = render({ store: { ...store, account: 'acme' }, fleet: { profile: 'small' } }).filter(isService);
   expect(pods).not.toEqual([]);
   for (const { spec } of pods) {
     expect(spec.template).toMatchObject({ metadata: { labels: { 'azure.workload.identity/use': 'true' } } });
@@ -356,7 +357,7 @@ test.each(['standard', 'small'])(
       fleet: { profile, console: { enabled: true } },
       trustedCaConfigMap: 'company',
       envFromSecret: 'proxy',
-    }).filter(({ kind }) => kind === 'Deployment' || kind === 'DaemonSet');
+    }).filter((object) => isService(object) || object.kind === 'DaemonSet');
     expect(workloads.length).toBeGreaterThan(2);
     const mount = { name: 'trusted-ca', mountPath: '/etc/ssl/certs', readOnly: true };
     for (const { metadata, spec } of workloads) {

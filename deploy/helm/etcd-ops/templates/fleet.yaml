@@ -69,6 +69,8 @@ data:
 {{- range $object.spec.template.spec.volumes }}
 {{- if eq .name "clusters" }}{{ $_ := set .configMap "name" (printf "clusters-%s" $hash) }}{{ end }}
 {{- end }}
+---
+{{ include "etcd-ops.keeper" $object }}
 {{- else if eq $object.kind "Deployment" }}
 {{- $pod := $object.spec.template.spec }}
 {{- $container := first $pod.containers }}

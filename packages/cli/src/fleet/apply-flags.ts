@@ -34,6 +34,10 @@ export const applyFlags = {
     en: 'also report a failure in `status` and notifications of the fleet at --nats, and refuse a file with CHANGE-ME',
     zh: '失败时也在 --nats 所指服务的 `status` 和通知中报告，并拒绝含 CHANGE-ME 的文件',
   }),
+  whenEmpty: boolean({
+    en: 'keep running, and apply the file only whenever NATS has lost its data',
+    zh: '持续运行，仅在 NATS 丢失数据时应用该文件',
+  }),
   wait: duration({
     default: '0s',
     en: 'while NATS does not answer, try again for this long',

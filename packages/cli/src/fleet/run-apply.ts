@@ -1,4 +1,4 @@
-import { withoutCredentials } from '@etcd-ops/bus';
+import { withoutCredentials, type ClusterSpec } from '@etcd-ops/bus';
 import {
   describeError,
   describeStoreSpec,
@@ -15,9 +15,11 @@ import { say } from '../output/say.ts';
 import { fleetWarnings, reportCheck } from '../up/check-fleet.ts';
 import {
   applyFleet,
+  connectForApply,
+  keepFleet,
+  NatsCapacityError,
   natsOfFile,
   natsOptionsOf,
-  NatsCapacityError,
   readFleetFile,
   recordApplyFailure,
   type ClusterChanges,
@@ -31,6 +33,7 @@ import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
 import { renderPlan } from './render-plan.ts';
 import type { ApplyOptions } from './apply-flags.ts';
+import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 
 /** A notification must stay short. */
 const MISTAKES_MAX = 3;
@@ -52,7 +55,12 @@ const NOTIFICATIONS_UNUSED = {
 export async function runApply(options: ApplyOptions): Promise<void> {
   if (options.check && options.plan) throw new UsageError([CHECK_OR_PLAN]);
   try {
-    await applyFile(options);
+    const { config, prune, preset, unattended } = options;
+    // An empty list only creates the streams. With --prune it would end all backups, which is more likely a mistake.
+    const read = () => readFleetFile(config, { mayBeEmpty: !prune, preset, refusesPlaceholder: unattended });
+    if (options.check) await reportCheck(await read(), options.output);
+    else if (options.whenEmpty && !options.plan) await applyWhenEmpty(options, read);
+    else await applyFile(options, await read());
   } catch (error) {
     if (options.unattended && !options.check && !options.plan) {
       // An unreachable NATS takes no record, which must not hide the first failure.
@@ -69,11 +77,34 @@ function describeMistakes(error: unknown): LocalizedText {
   return { en: texts.map(({ en }) => en).join('; '), zh: texts.map(({ zh }) => zh).join('；') };
 }
 
-async function applyFile(options: ApplyOptions): Promise<void> {
-  const { config, prune, preset, unattended } = options;
-  // An empty list only creates the streams. With --prune it would end all backups, which is more likely a mistake.
-  const fleet = await readFleetFile(config, { mayBeEmpty: !prune, preset, refusesPlaceholder: unattended });
-  if (options.check) return await reportCheck(fleet, options.output);
+/** Runs until a signal ends the process. The file is read anew for each loss, which may come months later. */
+async function applyWhenEmpty(options: ApplyOptions, read: () => Promise<Fleet>): Promise<void> {
+  using cancel = cancelOnSignal();
+  const { signal } = cancel;
+  let lastReason = '';
+  const onFailure = (error: unknown): void => {
+    const reason = describeMistakes(error);
+    if (reason.en !== lastReason) say(reason);
+    lastReason = reason.en;
+  };
+  const first = await read();
+  await using bus = await retry(() => connectForApply(options, first), {
+    signal,
+    onRetry: ({ error }) => onFailure(error),
+  });
+  const setUp = async (added: readonly ClusterSpec[]): Promise<void> => {
+    const fleet = await read();
+    const further = added.filter(({ name }) => !fleet.clusters.some((one) => one.name === name));
+    // `keepFleet` repeats a failure, and can be stopped in between.
+    await applyFile({ ...options, wait: 0 }, { ...fleet, clusters: [...fleet.clusters, ...further] });
+    say({ en: 'NATS had no data of this fleet, and is set up now.', zh: 'NATS 中没有这套服务的数据，现已完成设置。' });
+    lastReason = '';
+  };
+  say({ en: 'The file is applied whenever NATS is empty.', zh: '每当 NATS 为空时都会应用该文件。' });
+  await keepFleet(bus, { setUp, onFailure, signal });
+}
+
+async function applyFile(options: ApplyOptions, fleet: Fleet): Promise<void> {
   const warnings = new Set<string>();
   const warn = (warning: LocalizedText): void => {
     if (!warnings.has(warning.en)) say(warning);

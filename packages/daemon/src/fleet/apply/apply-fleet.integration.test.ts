@@ -1,12 +1,14 @@
 import { connectBus, ensureTopology, eventsStream, eventsSubject, observeStreams, type Bus } from '@etcd-ops/bus';
 import type { EtcdOpsError } from '@etcd-ops/core';
-import { natsClusterOrSkip, natsOrSkip, oldestAndNewestNats } from '@etcd-ops/test-kit';
+import { eventually, natsClusterOrSkip, natsOrSkip, oldestAndNewestNats } from '@etcd-ops/test-kit';
+import { ManualClock } from '@etcd-ops/core/testing';
 import { expect, test } from 'vitest';
 import { applyClusters } from '../../run/apply-clusters.ts';
 import { editCluster, registerClusters } from '../change-clusters.ts';
 import { parseFleet, type Fleet } from '../fleet-file.ts';
 import { readSpecs } from '../read-specs.ts';
 import { applyFleet, type ApplyFleetOptions } from './apply-fleet.ts';
+import { keepFleet } from './keep-fleet.ts';
 
 const MIB = 2 ** 20;
 const NONE = { added: [], changed: [], removed: [] };
@@ -125,4 +127,38 @@ test('on three nodes, a late refusal is taken back, and copies change only when 
   expect([...(await streamsOf(bus)).values()].map(({ replicas }) => replicas)).toEqual(
     Array.from({ length: 12 }, () => 3),
   );
+});
+
+test('the keeper leaves a NATS with data alone, and repeats the set-up of an empty one until it is whole', async (context) => {
+  await using nats = await natsOrSkip(context);
+  await using bus = await connectBus({ url: nats.url, name: 'test' });
+  const fleetWith = (name: string) => fleetOf([name], { eventBytesMax: '1MiB' });
+  await apply(nats.url, fleetWith('of-file'));
+  await registerClusters(bus, [{ ...fleetWith('added').clusters[0]!, managedBy: 'operator' }]);
+  const asked: string[][] = [];
+  const stop = new AbortController();
+  const clock = new ManualClock();
+  const keeping = keepFleet(bus, {
+    setUp: async (added) => {
+      asked.push(added.map(({ name }) => name));
+      await ensureTopology(bus);
+      if (asked.length === 1) throw new Error('NATS is busy');
+    },
+    onFailure: () => undefined,
+    clock,
+    signal: stop.signal,
+  });
+  const check = async (times: number): Promise<string[][]> => {
+    for (let turn = 0; turn < times; turn++) {
+      await clock.advance(5_000);
+      await eventually(() => clock.sleeping > 0);
+    }
+    return asked;
+  };
+  expect(await check(3)).toEqual([]);
+  for (const name of (await streamsOf(bus)).keys()) await (await bus.jsm()).streams.delete(name);
+  expect(await check(1)).toEqual([]);
+  expect(await check(5)).toEqual([['added'], ['added']]);
+  stop.abort();
+  await keeping;
 });

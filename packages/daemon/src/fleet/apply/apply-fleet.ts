@@ -112,6 +112,11 @@ export async function recordApplyFailure(options: ApplyFleetOptions, failure: La
   await recordApply(core, failure);
 }
 
+/** Connects as `apply` does, for `keepFleet`. */
+export async function connectForApply(options: NatsOptions, fleet: Fleet): Promise<Bus> {
+  return await connect(options, fleet, 'operator');
+}
+
 async function connect(options: NatsOptions, fleet: Fleet, role: string): Promise<Bus> {
   const access = natsAccess(options) ?? natsOfFile(fleet);
   if (access === undefined) {
