@@ -1,11 +1,13 @@
 import { EtcdOpsError, fetchAll, ResponseTimer, stretched, systemClock } from '@etcd-ops/core';
-import type { JetStreamClient, KV, KvEntry } from 'nats';
+import { headers, type JetStreamClient, type KV, type KvEntry } from 'nats';
 import type { z } from 'zod';
 import { API_ERROR, isApiError, isDefiniteRefusal, toBusError } from './bus-error.ts';
 import type { Bus } from './connection.ts';
 import { readTolerantly, withUnknown, type Read, type UnknownField } from './messages/read-tolerantly.ts';
 import { bucketStream } from './names.ts';
 import { BUS_READS } from './retry-read.ts';
+
+const SUSPENDED = 'suspended';
 
 export interface Stored<T> {
   key: string;
@@ -88,6 +90,20 @@ export class Documents<T> {
     const options = revision === undefined ? {} : { previousSeq: revision };
     const done = await this.#compareAndSet(`Deleting ${key}`, async (kv) => (await kv.delete(key, options), 1));
     return done !== undefined;
+  }
+
+  /** Deletes the key for now. All versions read that as a deletion, and only `isSuspended` tells them apart. */
+  async suspend(key: string, revision: number): Promise<boolean> {
+    // This is the marker that `kv.delete` publishes, which cannot be given a body.
+    const marker = { headers: headers(), expect: { lastSubjectSequence: revision } };
+    marker.headers.set('KV-Operation', 'DEL');
+    const publish = async () => (await this.#bus.js.publish(`$KV.${this.#bucket}.${key}`, SUSPENDED, marker)).seq;
+    return (await this.#compareAndSet(`Deleting ${key}`, publish)) !== undefined;
+  }
+
+  async isSuspended(key: string): Promise<boolean> {
+    const entry = await this.#try(`Reading ${key}`, (kv) => kv.get(key));
+    return entry?.operation === 'DEL' && entry.string() === SUSPENDED;
   }
 
   /** TTL of the entries; 0 for none. */

@@ -377,12 +377,15 @@ export {
   type Weakening,
 } from './repository/repository-records.ts';
 export { CLOCK_SKEW_LIMIT_MS, readClockSkew, skewAt, type ClockSkew } from './repository/writers/clock-skew.ts';
+export { liftFence, readFence, saveFence, type FenceRecord } from './repository/writers/fence-record.ts';
 export { describeWriter, repositoryInUse } from './repository/writers/repository-in-use.ts';
 export {
+  endSuspension,
   endWriter,
   etcdSilentMs,
   isAtSameAddress,
   isLiveWriter,
+  lastWriter,
   listWriters,
   otherWriters,
   readWriters,

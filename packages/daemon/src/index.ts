@@ -53,4 +53,3 @@ export { sealControlPlaneFiles } from './run/control-plane-files.ts';
 export { readSealedFiles, renewSealedFiles } from './run/sealed-files.ts';
 export { UnflushedMark } from './run/unflushed-mark.ts';
 export { readStateProblems } from './run/state-problems.ts';
-export { compareStoredEnd } from './fence/stored-end.ts';

@@ -5,13 +5,17 @@ import {
   EtcdOpsError,
   LocalStore,
   readClusterRecord,
+  RepositoryClaim,
   retentionPolicyOf,
   standingRetentions,
+  systemClock,
 } from '@etcd-ops/core';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test, vi } from 'vitest';
 import { endHeldRetentions, retentionInForce } from './held-retention.ts';
 import { recordSpec, settleRetention } from './kept-spec.ts';
+import { isShorter } from './weakened-settings.ts';
+import { writerFacts } from './writer-facts.ts';
 
 const DAY_MS = 86_400_000;
 const { signal } = new AbortController();
@@ -357,3 +361,61 @@ test.for<[string, [held: object, outdated: object, edited: object], string]>([
   expect(record.heldRetentions ?? []).toHaveLength(expected === 'is gone' ? 0 : 2);
   expect(standingRetentions(record, 0)).toHaveLength(expected === 'stands' ? 2 : 0);
 });
+
+const HALF_YEAR = { keepWithinMs: 180 * DAY_MS };
+const MINUTE = { keepWithinMs: 60_000 };
+
+test.for<[string, boolean, object[], string?]>([
+  ['a minute for a month', true, [HALF_YEAR, MINUTE]],
+  ['that beside other rules', true, [HALF_YEAR, { ...MINUTE, keepLast: 3, pointInTimeWindowMs: DAY_MS }]],
+  ['that in the place of the default', true, [{}, MINUTE]],
+  ['a window of a minute', true, [{ pointInTimeWindowMs: 7 * DAY_MS }, { pointInTimeWindowMs: 60_000 }]],
+  ['a second wrong value', true, [HALF_YEAR, MINUTE, { keepWithinMs: 120_000 }]],
+  ['a lower wrong value', true, [HALF_YEAR, MINUTE, { keepWithinMs: 1_000 }]],
+  ['a day of weekly fulls', true, [HALF_YEAR, { keepWithinMs: DAY_MS }], '@weekly'],
+  ['the old value again', false, [HALF_YEAR, MINUTE, HALF_YEAR]],
+  ['a day of daily fulls', false, [HALF_YEAR, { keepWithinMs: DAY_MS }]],
+  ['a day of fulls on workdays', false, [HALF_YEAR, { keepWithinMs: DAY_MS }], '0 3 * * 1-5'],
+  ['one full', false, [HALF_YEAR, { keepLast: 1 }]],
+  ['a rule that only adds', false, [{ keepLast: 3 }, { keepLast: 3, ...MINUTE }]],
+  [
+    'fewer fulls beside a short duration',
+    false,
+    [
+      { keepLast: 3, ...MINUTE },
+      { keepLast: 2, ...MINUTE },
+    ],
+  ],
+])('an edit to %s: held is %s', async ([, isHeld, edits, schedule = '@daily']) => {
+  await using dir = tempDir();
+  const store = await begin(dir.path);
+  const specs = edits.map((retention) => specOf({ retention, snapshots: { schedule } }));
+  for (const spec of specs) await recordSpec(store, spec, arrival('a'));
+  const last = specs.at(-1)!;
+  const inForce = await settleRetention(store, last, arrival('a', { day: 6 }));
+  if (isHeld) expect(isShorter(inForce, specs[0]!.retention)).toBe(false);
+  else expect(inForce).toEqual(last.retention);
+  expect(standingRetentions((await readClusterRecord(store, 'prod'))!, 0)).toMatchObject(
+    isHeld ? [{ isEdit: true }] : [],
+  );
+  expect(await settleRetention(store, last, arrival('a', { day: 7 }))).toEqual(last.retention);
+});
+
+test.for([true, false])(
+  'a collection leaves the record alone while another writer is at work: %s',
+  async (isAtWork) => {
+    await using dir = tempDir();
+    const store = await begin(dir.path);
+    const [first, second] = [specOf({ retention: HALF_YEAR }), specOf({ retention: MINUTE })];
+    const writer = 'a'.repeat(16);
+    await recordSpec(store, first, arrival(writer));
+    const facts = () =>
+      writerFacts(first, { writer, isAlone: false, seenAtMs: 0, cluster: { clusterId: '1', timeline: 1 } });
+    if (isAtWork)
+      await new RepositoryClaim({ store, facts, ttlMs: () => DAY_MS, clock: systemClock }).take('same-cluster');
+    for (const record of [settleRetention, recordSpec]) {
+      await record(store, second, { ...arrival('b'), isUnclaimed: true });
+      expect((await readClusterRecord(store, 'prod'))!.spec).toEqual(isAtWork ? first : second);
+    }
+  },
+);

@@ -1,5 +1,6 @@
 // A shorter retention deletes backups, so it needs an order: an edit that shortens it in the NATS that supplied the recorded
 // settings, or a confirmation. Any other one may come from an outdated file, so the recorded retention is held for a week.
+// So it is after an edit that cuts a duration below the interval of fulls, which is more often a wrong unit than an order.
 import { isDeepStrictEqual } from 'node:util';
 import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
 import {
@@ -14,6 +15,8 @@ import {
   type HeldRetention,
   type ObjectStore,
 } from '@etcd-ops/core';
+import { parseSchedule } from './schedules/parse-schedule.ts';
+import { usualIntervalMs } from './schedules/schedule.ts';
 import { isShorter, parseRecordedSpec } from './weakened-settings.ts';
 
 type Retention = ClusterSpec['retention'];
@@ -51,6 +54,8 @@ interface Change {
   inForce: Retention;
   /** The settings come from the same NATS as the recorded ones. */
   isEdit: boolean;
+  /** A duration has been lowered to less than the time between two fulls. */
+  isBelowInterval: boolean;
 }
 
 /** The first case that applies decides what becomes of the hold. */
@@ -61,6 +66,10 @@ const CASES: Record<string, { applies: (change: Change) => boolean; hold: 'begin
   },
   shorterWithoutOrder: {
     applies: ({ arriving, inForce, isEdit }) => !isEdit && needsOrder(arriving, inForce),
+    hold: 'begins',
+  },
+  cutBelowInterval: {
+    applies: ({ arriving, recorded, isBelowInterval }) => isBelowInterval && needsOrder(arriving, recorded),
     hold: 'begins',
   },
   keepsAllThatIsHeld: {
@@ -89,23 +98,31 @@ export function findHeldRetentions(record: ClusterRecord, spec: ClusterSpec, arr
   const isBegunAnew = copied !== undefined && copied.createdAt !== record.createdAt;
   return storesOf(spec).flatMap((own) => {
     const { destination } = own;
-    const held = findHeld(record, own, arrival);
+    const held = findHeld(record, own, spec, arrival);
     if (destination === undefined) return held ?? [];
-    const found = held ?? (isBegunAnew ? findHeld(copied, own, arrival) : undefined);
+    const found = held ?? (isBegunAnew ? findHeld(copied, own, spec, arrival) : undefined);
     return found === undefined ? [] : { ...found, destination };
   });
 }
 
-function findHeld(record: ClusterRecord, store: RetainedStore, { atMs, host, source }: SpecArrival): Hold | undefined {
+function findHeld(
+  record: ClusterRecord,
+  store: RetainedStore,
+  spec: ClusterSpec,
+  { atMs, host, source }: SpecArrival,
+): Hold | undefined {
   const recorded = findRecorded(record, store) ?? store;
   const listed = record.heldRetentions?.find(({ destination }) => destination === recorded.destination);
-  const hold = listed && { retention: listed.retention, host: listed.host, at: listed.at, until: listed.until };
+  const hold = listed && withoutDestination(listed);
   const change: Change = {
     arriving: store.retention,
     recorded: recorded.retention,
     held: hold && parseRetention(hold.retention),
     inForce: retentionInForce(record, recorded, atMs),
     isEdit: continuesRecord(record, source),
+    isBelowInterval: loweredDurations(store.retention, recorded.retention).some(
+      (ms) => ms < fullIntervalMs(spec, atMs),
+    ),
   };
   switch (Object.values(CASES).find(({ applies }) => applies(change))!.hold) {
     case 'begins':
@@ -114,6 +131,7 @@ function findHeld(record: ClusterRecord, store: RetainedStore, { atMs, host, sou
         host,
         at: new Date(atMs).toISOString(),
         until: new Date(atMs + HELD_MS).toISOString(),
+        ...(change.isEdit && { isEdit: true }),
       };
     case 'stays':
       return hold;
@@ -122,6 +140,22 @@ function findHeld(record: ClusterRecord, store: RetainedStore, { atMs, host, sou
     case 'none':
       return undefined;
   }
+}
+
+function withoutDestination({ destination: _, ...hold }: HeldRetention): Hold {
+  return hold;
+}
+
+/** Returns the durations that are new or lower. A number of fulls has no unit that could be mistaken. */
+function loweredDurations(arriving: Retention, recorded: Retention): number[] {
+  return (['keepWithinMs', 'pointInTimeWindowMs'] as const).flatMap((key) => {
+    const ms = arriving[key] ?? 0;
+    return ms > 0 && ms < (recorded[key] || Infinity) ? ms : [];
+  });
+}
+
+function fullIntervalMs({ snapshots, timezone }: ClusterSpec, atMs: number): number {
+  return usualIntervalMs(parseSchedule(snapshots.schedule, timezone), atMs);
 }
 
 /** Returns the retention that applies to the first store or a destination: its own, together with a held one. */
@@ -185,7 +219,7 @@ function needsOrder(retention: Retention, earlier: Retention): boolean {
 }
 
 /** Rules that this version cannot read may keep anything. */
-function parseRetention(recorded: unknown): Retention {
+export function parseRetention(recorded: unknown): Retention {
   const schema = clusterSpecSchema.shape.retention;
   return schema.safeParse(recorded).data ?? schema.parse({ policy: 'KeepAlways' });
 }

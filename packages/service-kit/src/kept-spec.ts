@@ -10,6 +10,7 @@ import {
   isDamagedRecord,
   isEtcdOpsError,
   orError,
+  otherWriters,
   readClusterRecord,
   type ClusterRecord,
   type ObjectStore,
@@ -34,12 +35,15 @@ export interface KeepSpecOptions {
    * endpoints, so it must not replace a stored spec.
    */
   isStale?: boolean;
+  /** The task runs without the claim to the repository, so it leaves the record to another writer that has it. */
+  isUnclaimed?: boolean;
   clock: Clock;
   logger: Logger;
   signal: AbortSignal;
 }
 
-type RecordOptions = Omit<SpecArrival, 'host'> & { logger?: Logger; signal: AbortSignal };
+type RecordOptions = Omit<SpecArrival, 'host'> &
+  Pick<KeepSpecOptions, 'isUnclaimed'> & { logger?: Logger; signal: AbortSignal };
 
 /** The fingerprint of the configuration in the repository, for the summary of a task. `spec` is absent if that is unknown. */
 export interface KeptSpec {
@@ -51,14 +55,14 @@ export interface KeptSpec {
  * store if the previous task of this kind recorded the same fingerprint. Never throws, because the task itself has succeeded.
  */
 export async function keepSpec(spec: ClusterSpec, options: KeepSpecOptions): Promise<KeptSpec> {
-  const { store, bus, lastDone, isStale = false, clock, logger, signal } = options;
+  const { store, bus, lastDone, isStale = false, isUnclaimed = false, clock, logger, signal } = options;
   const kept = { spec: fingerprintOf(spec) };
   const isCompared = compared.get(spec.name) === kept.spec;
   if (isCompared && lastDone?.ok === true && lastDone.summary['spec'] === kept.spec) return kept;
   compared.set(spec.name, kept.spec);
   try {
     const source = bus && (await readSpecSource(bus));
-    await recordSpec(store, spec, { atMs: clock.now(), source, isStale, logger, signal });
+    await recordSpec(store, spec, { atMs: clock.now(), source, isStale, isUnclaimed, logger, signal });
     return isStale ? {} : kept;
   } catch (error) {
     // The first full or delta creates the record.
@@ -82,7 +86,7 @@ export async function recordSpec(
   const { isStale = false, signal } = options;
   const key = clusterRecordKey(spec.name);
   const record = decodeClusterRecord(await store.get(key, { bytesMax: RECORD_BYTES_MAX, signal }));
-  if (isStale && record.spec !== undefined) return;
+  if ((isStale && record.spec !== undefined) || (await isOfOthers(store, record, options))) return;
   const next = withSpec(record, spec, options);
   if (isDeepStrictEqual(next, record)) return;
   await store.put(key, encodeClusterRecord(next), { signal }).catch((error: unknown) => {
@@ -111,10 +115,25 @@ export async function settleRetention(
   const known = record ?? copied;
   if (known === undefined) return retention;
   const next = withSpec(known, spec, { ...options, copied });
-  if (record !== undefined && !dryRun && !isDeepStrictEqual(next, record)) {
+  if (
+    record !== undefined &&
+    !dryRun &&
+    !isDeepStrictEqual(next, record) &&
+    !(await isOfOthers(store, record, options))
+  ) {
     await orError(() => store.put(clusterRecordKey(spec.name), encodeClusterRecord(next), { signal }));
   }
   return retentionInForce(next, { retention, destination: destination?.name }, atMs);
+}
+
+async function isOfOthers(
+  store: ObjectStore,
+  { cluster, specSource }: ClusterRecord,
+  options: RecordOptions,
+): Promise<boolean> {
+  const { isUnclaimed, source, atMs: nowMs, signal } = options;
+  if (isUnclaimed !== true || source === undefined || source.fleet === specSource?.fleet) return false;
+  return (await otherWriters(store, { cluster, writer: source.fleet, nowMs, signal })).length > 0;
 }
 
 function withSpec(record: ClusterRecord, spec: ClusterSpec, options: RecordOptions): ClusterRecord {

@@ -13,7 +13,16 @@ export interface WriterOfCluster {
   seenAtMs: number;
   cluster: Pick<
     WriterFacts,
-    'clusterId' | 'timeline' | 'members' | 'formerMembers' | 'auth' | 'headRevision' | 'silentMs' | 'due' | 'isRemoved'
+    | 'clusterId'
+    | 'timeline'
+    | 'members'
+    | 'formerMembers'
+    | 'auth'
+    | 'headRevision'
+    | 'silentMs'
+    | 'due'
+    | 'isRemoved'
+    | 'isSuspended'
   >;
 }
 

@@ -62,7 +62,7 @@ function createCollectLoop(context: ServiceContext, settings: GarbageCollectorSe
       observe(metrics, cluster, report);
       // A dry run writes nothing.
       const keep = { store, bus: context.bus, lastDone, clock: context.clock, logger: context.logger, signal };
-      const kept = report.dryRun ? {} : await keepSpec(spec, keep);
+      const kept = report.dryRun ? {} : await keepSpec(spec, { ...keep, isUnclaimed: true });
       const held = retention !== spec.retention && { isRetentionHeld: true };
       return { changed: report.changed, summary: { ...summaryOf(report), ...kept, ...held } };
     },
@@ -92,7 +92,7 @@ function createCopyLoop(context: ServiceContext, settings: GarbageCollectorSetti
       const { lastDone, signal } = taskContext;
       // The destination is recorded before it is used, so that its removal is noticed even if no backup follows.
       const keep = { store: source, bus, lastDone, clock, logger, signal };
-      const kept = settings.garbageCollectorDryRun ? {} : await keepSpec(spec, keep);
+      const kept = settings.garbageCollectorDryRun ? {} : await keepSpec(spec, { ...keep, isUnclaimed: true });
       const retention = await collector.settleRetention(spec, keep, { name, store: target });
       const collect = (): Promise<CollectReport> => collector.run({ ...spec, retention }, target, signal);
       const { summary } = await runCopyTask({
@@ -135,7 +135,7 @@ class Collector {
     const { bus, clock } = this.#context;
     const arrival = { atMs: clock.now(), source: await readSpecSource(bus), logger: this.#logger };
     const dryRun = this.#settings.garbageCollectorDryRun;
-    return await settleRetention(store, spec, { ...arrival, destination, dryRun, signal });
+    return await settleRetention(store, spec, { ...arrival, destination, dryRun, isUnclaimed: true, signal });
   }
 
   /**

@@ -26,6 +26,7 @@ import type { WatcherSettings } from './settings.ts';
 import { createCaptureMetrics, expectCapture, type CaptureMetrics } from './metrics.ts';
 import { OpeningSlots } from './session/opening-slots.ts';
 import { contendForOwnership, type OwnerKey, type Spread } from './fleet/ownership.ts';
+import { followFence } from './resume/follow-fence.ts';
 
 /** Pause between giving back two clusters, so that watchers below their share are counted in between. */
 const YIELD_PAUSE_MS = 2_000;
@@ -151,7 +152,8 @@ async function manageWithoutDeltas(
 ): Promise<void> {
   const { spec, claim, context, fleet, isLast } = job;
   await requestFirstFull(spec, context, signal);
-  await claim.keep(signal, () => fleet.isFirst(spec.name));
+  const isOurs = (): boolean => fleet.isFirst(spec.name);
+  await Promise.all([claim.keep(signal, isOurs), followFence({ spec, context, claim, isOurs, signal })]);
   await claim.leave({ isLast: isLast() });
 }
 

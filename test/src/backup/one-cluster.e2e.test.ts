@@ -33,17 +33,13 @@ test('two clusters with one name: the second waits, takes over from a killed dae
   await using two = await startEtcd({ members: second });
   for (let index = 0; index < 8; index++) await new Keys(one).put(`first${index}`, 'x');
   await two.etcdctl('put', 'second', 'x');
+  // After two renewals of the first daemon, the second would be fenced.
+  const env = { ETCD_OPS_WRITER_RENEW_MS: '600000' };
   const daemon = (name: string, endpoint: string): RunningCli =>
-    startCli([
-      'snapshot',
-      ...repository,
-      '--endpoints',
-      endpoint,
-      '--state-dir',
-      scratch.file(name),
-      '--http',
-      '127.0.0.1:0',
-    ]);
+    startCli(
+      ['snapshot', ...repository, '--endpoints', endpoint, '--state-dir', scratch.file(name), '--http', '127.0.0.1:0'],
+      { env },
+    );
   /** The timeline of each full. */
   const fulls = async (): Promise<number[]> => (await backups.fulls()).map(({ manifest }) => manifest.timeline);
 

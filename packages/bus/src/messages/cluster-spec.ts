@@ -209,6 +209,8 @@ export const clusterSpecFields = z.strictObject({
   timezone: z.string().min(1).max(64).default('UTC'),
   /** Maximum bytes of events that wait in NATS; at this limit the watcher pauses. */
   eventBytesMax: bytesSchema.default(1024 * 1024 * 1024),
+  /** The order to take the repository from another history. It names the fence that `status` shows, and lifts no other. */
+  takeOver: z.string().min(1).max(64).exactOptional(),
   /** Labels for grouping clusters, such as `env: production`. They have no effect on behaviour. */
   labels: z.record(labelKeySchema, z.string().max(256)).exactOptional(),
   /**

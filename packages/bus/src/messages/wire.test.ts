@@ -44,7 +44,7 @@ import { viewAnswerSchema, viewRequestSchema } from './api/view-api.ts';
  */
 const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   attempt: { schema: attemptSchema, hash: '894fad1ec3d54c05' },
-  'cluster-spec': { schema: clusterSpecSchema, hash: '3700e0d0a857433c' },
+  'cluster-spec': { schema: clusterSpecSchema, hash: '43c627db53d9845d' },
   'console-action': { schema: consoleActionSchema, hash: '71637709606c951f' },
   'console-user': { schema: consoleUserSchema, hash: 'f6583f5c320c097c' },
   'dead-letter': { schema: deadLetterSchema, hash: 'f007a9057e9c003a' },

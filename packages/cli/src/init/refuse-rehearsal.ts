@@ -14,7 +14,8 @@ import {
   type WriterRecord,
 } from '@etcd-ops/core';
 import { isLoopback } from '@etcd-ops/actions/health';
-import { compareStoredEnd, isPossibleOriginal, ORIGINAL_BOOT_MS } from '@etcd-ops/daemon';
+import { isPossibleOriginal, ORIGINAL_BOOT_MS } from '@etcd-ops/daemon';
+import { compareStoredEnd } from '@etcd-ops/service-kit';
 import { clusterFromOptions } from '../daemon/cluster-from-options.ts';
 import { tell } from '../output/say.ts';
 import type { InitContext } from './init-context.ts';

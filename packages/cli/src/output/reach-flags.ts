@@ -33,6 +33,7 @@ const UNDO = {
 export const TAKEN: Readonly<Record<string, Record<string, Flag>>> = {
   backup: { ...READ_BACKUPS, ...etcdFlags },
   check: { ...READ_BACKUPS, ...natsOpsFlags, ...etcdFlags, ...sshFlags },
+  cluster: { stateDir: ANY_VALUE, ...natsFlags },
   copy: LOCATE_BACKUPS,
   deleted: { ...READ_BACKUPS, ...STORE_VIEW, ...natsOpsFlags },
   fleet: { ...storeFlags, ...natsFlags, ...natsOpsFlags },

@@ -41,6 +41,8 @@ export const clusterRecordSchema = lazily(() =>
           host: z.string(),
           at: timeField(),
           until: timeField(),
+          /** An edit has cut a duration below the interval of fulls. */
+          isEdit: z.boolean().exactOptional(),
         }),
       )
       .exactOptional(),

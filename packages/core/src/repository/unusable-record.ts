@@ -1,5 +1,5 @@
 import { describeError, isEtcdOpsError, type EtcdOpsError } from '../base/errors.ts';
-import { isUnavailable } from '../base/unavailable-object.ts';
+import { isArchived, isUnavailable } from '../base/unavailable-object.ts';
 
 /** An object that exists but cannot be used. */
 export interface DamagedEntry {
@@ -25,4 +25,9 @@ export function isDamagedRecord(
 
 export function isMissingOrDamaged(error: unknown): boolean {
   return isEtcdOpsError(error, 'STORE_NOT_FOUND') || isDamagedRecord(error);
+}
+
+/** With these errors, a record says nothing of a daemon. */
+export function isNoRecord(error: unknown): boolean {
+  return isArchived(error) || isMissingOrDamaged(error);
 }

@@ -1,10 +1,9 @@
 import { positionKey, positions, removeEventStream, type Bus, type ClusterSpec } from '@etcd-ops/bus';
 import { decodeClusterName, openStore, storePlace, type ObjectStore } from '@etcd-ops/core';
-import { ownProcess, type ServiceContext } from '@etcd-ops/service-kit';
+import { compareStoredEnd, ownProcess, type ServiceContext } from '@etcd-ops/service-kit';
 import { FenceFiles } from './fence-files.ts';
 import { reviewFence } from './fence-review.ts';
 import { fencedStore } from './fenced-store.ts';
-import { compareStoredEnd } from './stored-end.ts';
 import { WriterFence, type WriterFenceOptions } from './writer-fence.ts';
 
 type FenceOptions = Pick<WriterFenceOptions, 'writer' | 'onOutdated' | 'signal'>;

@@ -10,10 +10,10 @@ import {
   writerKey,
   type WriterRecord,
 } from '@etcd-ops/core';
+import type { StoredEnd } from '@etcd-ops/service-kit';
 import { expect, test } from 'vitest';
 import type { Fencing } from './fence-files.ts';
 import { reviewFence } from './fence-review.ts';
-import type { StoredEnd } from './stored-end.ts';
 import { storedSite } from './testing/stored-site.ts';
 import { WriterFence } from './writer-fence.ts';
 

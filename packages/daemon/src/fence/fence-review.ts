@@ -13,9 +13,9 @@ import {
   type WriterEntry,
   type WriterRecord,
 } from '@etcd-ops/core';
+import { isEtcdReplaced, type StoredEnd } from '@etcd-ops/service-kit';
 import type { FenceFiles, Fencing, WriterState } from './fence-files.ts';
 import { ORIGINAL_BOOT_MS } from './possible-original.ts';
-import type { StoredEnd } from './stored-end.ts';
 
 interface Review {
   store: ObjectStore;
@@ -61,11 +61,11 @@ interface Transition {
  * | any      | the file of the fence is removed                              | `free`   | a person        |
  */
 const TRANSITIONS: readonly Transition[] = [
-  { from: 'fenced', when: isEtcdReplaced, to: 'free' },
+  { from: 'fenced', when: hasOtherEtcd, to: 'free' },
   { from: 'fenced', when: hasEvidenceLapsed, to: 'free' },
   { from: 'fenced', when: hasLostEarlierDispute, first: forgetOwnWrites, to: 'fenced' },
   { from: 'fenced', when: isDisplaced, first: joinDispute, to: 'disputing' },
-  { from: 'disputing', when: isEtcdReplaced, to: 'free' },
+  { from: 'disputing', when: hasOtherEtcd, to: 'free' },
   { from: 'disputing', when: isDisputeObsolete, first: withdraw, to: 'fenced' },
   { from: 'disputing', when: isRivalChosen, first: forgetOwnWrites, to: 'fenced', reason: 'diverged' },
   { from: 'disputing', when: isChosenAndAlone, first: prepareToResume, to: 'free' },
@@ -98,8 +98,8 @@ async function readNewestWriter({ store, cluster }: Review): Promise<WriterEntry
   return (await readWriters(store, cluster, listed.slice(-1)))[0];
 }
 
-function isEtcdReplaced({ end, fencing: { clusterId } }: Situation): boolean {
-  return end !== undefined && clusterId !== undefined && end.clusterId !== clusterId;
+function hasOtherEtcd({ end, fencing }: Situation): boolean {
+  return isEtcdReplaced(fencing, end);
 }
 
 /**

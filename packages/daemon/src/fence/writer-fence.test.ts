@@ -3,12 +3,12 @@ import { hostname } from 'node:os';
 import { Readable } from 'node:stream';
 import { encodeWriter, EtcdOpsError, LocalStore, type WriterRecord } from '@etcd-ops/core';
 import { tempDir } from '@etcd-ops/test-kit';
+import type { StoredEnd } from '@etcd-ops/service-kit';
 import { expect, onTestFinished, test } from 'vitest';
 import { FenceFiles } from './fence-files.ts';
 import { reviewFence } from './fence-review.ts';
 import { fencedStore } from './fenced-store.ts';
 import { isPossibleOriginal } from './possible-original.ts';
-import type { StoredEnd } from './stored-end.ts';
 import { WriterFence } from './writer-fence.ts';
 
 const AT = '2026-11-20T06:00:00.000Z';

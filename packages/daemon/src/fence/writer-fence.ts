@@ -10,7 +10,7 @@
  *    A host under a new name also watches a record that has ended, because its original may have been shut down for the copy.
  * 3. A count above the saved one shows an *outdated* state directory. Its events are dropped, and capture resumes from the repository.
  *
- * Writers with different ids are kept apart by `RepositoryClaim`, and standbys by `DivergenceCheck`.
+ * Writers with different ids are kept apart by `RepositoryClaim`, and `DivergenceCheck` fences one that waits beside another history.
  */
 import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
@@ -29,9 +29,9 @@ import {
   type ObjectStore,
   type WriterRecord,
 } from '@etcd-ops/core';
+import type { StoredEnd } from '@etcd-ops/service-kit';
 import type { FenceFiles, Fencing } from './fence-files.ts';
 import { isPossibleOriginal, ORIGINAL_BOOT_MS } from './possible-original.ts';
-import type { StoredEnd } from './stored-end.ts';
 
 export interface WriterFenceOptions {
   store: ObjectStore;

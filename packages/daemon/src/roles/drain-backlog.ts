@@ -10,10 +10,15 @@ import {
   type ClusterSpec,
 } from '@etcd-ops/bus';
 import { isEtcdOpsError } from '@etcd-ops/core';
-import { createMetrics, createServiceContext, type Logger } from '@etcd-ops/service-kit';
+import {
+  compareStoredEnd,
+  createMetrics,
+  createServiceContext,
+  type Logger,
+  type StoredEnd,
+} from '@etcd-ops/service-kit';
 import { storeEventStream } from '@etcd-ops/uploader';
 import { dropEvents, dropOutdatedEvents, withFences } from '../fence/daemon-fences.ts';
-import { compareStoredEnd, type StoredEnd } from '../fence/stored-end.ts';
 import { applyClusters } from '../run/apply-clusters.ts';
 import { openPrivateBus } from '../run/private-store.ts';
 import type { WriterPoll } from '../run/writer-poll.ts';

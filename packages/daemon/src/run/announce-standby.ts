@@ -10,10 +10,9 @@ import {
   type StandbyRecord,
 } from '@etcd-ops/core';
 import { EtcdMember } from '@etcd-ops/etcd-client';
-import { etcdAccess, loadServiceConfig, processEnvironment } from '@etcd-ops/service-kit';
+import { compareStoredEnd, etcdAccess, loadServiceConfig, processEnvironment } from '@etcd-ops/service-kit';
 import { watcherSettings } from '@etcd-ops/watcher';
 import type { FenceFiles } from '../fence/fence-files.ts';
-import { compareStoredEnd } from '../fence/stored-end.ts';
 import { findDiskLack, type Lack } from '../roles/handover.ts';
 import type { WriterPoll } from './writer-poll.ts';
 

@@ -6,8 +6,8 @@ import { ruleOf } from '@etcd-ops/actions/health';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { encodeWriter, Random, writerKey, type ObjectStore } from '@etcd-ops/core';
 import { ManualClock } from '@etcd-ops/core/testing';
+import { DivergenceCheck } from '@etcd-ops/service-kit';
 import { expect, test } from 'vitest';
-import { DivergenceCheck } from '../fence/divergence-check.ts';
 import { StandbyObserver } from './standby-observer.ts';
 import { WriterPoll } from './writer-poll.ts';
 

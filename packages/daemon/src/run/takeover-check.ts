@@ -12,12 +12,10 @@ import {
   type WriterRecord,
 } from '@etcd-ops/core';
 import { EtcdCluster, type EtcdMember } from '@etcd-ops/etcd-client';
-import { etcdAccess } from '@etcd-ops/service-kit';
-import { DivergenceCheck } from '../fence/divergence-check.ts';
+import { compareStoredEnd, DivergenceCheck, etcdAccess } from '@etcd-ops/service-kit';
 import type { FenceFiles } from '../fence/fence-files.ts';
 import { wasDisplaced } from '../fence/fence-review.ts';
 import { isPossibleOriginal, ORIGINAL_BOOT_MS } from '../fence/possible-original.ts';
-import { compareStoredEnd } from '../fence/stored-end.ts';
 import { POLL_TIMEOUT_MS_MAX } from './check-etcd.ts';
 import type { WriterPoll } from './writer-poll.ts';
 

@@ -35,3 +35,16 @@ export function dueTick(schedule: Schedule, afterMs: number, atMs: number): numb
   const tick = schedule.last(atMs);
   return tick !== undefined && tick > afterMs ? tick : undefined;
 }
+
+const INTERVALS_SAMPLED = 7;
+
+/** Returns the median time between the next ticks, which a weekend or summer time does not change. It is 0 without ticks. */
+export function usualIntervalMs(schedule: Schedule, afterMs: number): number {
+  const intervals: number[] = [];
+  for (let tick = schedule.next(afterMs); tick !== undefined && intervals.length < INTERVALS_SAMPLED;) {
+    const next = schedule.next(tick);
+    if (next !== undefined) intervals.push(next - tick);
+    tick = next;
+  }
+  return intervals.toSorted((left, right) => left - right)[intervals.length >> 1] ?? 0;
+}

@@ -107,7 +107,7 @@ const IN_USE: FailureSentences = {
       : `仓库 ${cluster} 正被 ${host} 上的守护进程使用，它备份的是集群 ${clusterId}`,
   why: '另一个守护进程正以同一名称备份它的集群，两者可能不是同一个集群。',
   remedy: ({ minutes }) =>
-    `若是另一个集群，请用 --cluster-name 指定单独的名称；若是同一集群，请在对方存储下一个增量后重试。${minutes === undefined ? '' : `若对方已不再运行，最迟 ${minutes} 分钟后会自动接管。`}`,
+    `若是另一个集群，请用 --cluster-name 指定单独的名称；若是同一集群，请在对方存储下一个增量后重试。${minutes === undefined ? '' : `若对方此时已不再运行，最迟 ${minutes} 分钟后会自动接管。`}`,
 };
 
 const TARGET = {

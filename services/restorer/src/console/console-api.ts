@@ -20,7 +20,7 @@ import {
   type SettingsAnswer,
 } from '@etcd-ops/bus';
 import { listingCacheOf, readRetentionRecords, repeatEvery, responseTimeout } from '@etcd-ops/core';
-import type { ServiceContext } from '@etcd-ops/service-kit';
+import { isShorter, type ServiceContext } from '@etcd-ops/service-kit';
 import { specOf } from '../accept-request.ts';
 import type { ReadPart } from '../reads/read-parts.ts';
 import type { ReadSessions } from '../reads/read-sessions.ts';
@@ -79,6 +79,13 @@ export function createConsoleApi({ context, identitiesAtHand, restoreRoots, stop
     return pins.map(({ record }) => record.id);
   });
   const repositories = new RepositoryReadings(() => new RepositoryReader(context, identitiesAtHand, stop), stop);
+  // A reading records a shorter retention, and an idle cluster would get its warning ten minutes late.
+  const unsubscribe = context.clusters.subscribe((change) => {
+    if (change.kind === 'changed' && isShorter(change.spec.retention, change.previous.retention)) {
+      repositories.forget(change.spec.name);
+    }
+  });
+  stop.addEventListener('abort', unsubscribe, { once: true });
   const fleet = new FleetReader(context, () => context.clusters.all(), alarms, repositories);
   void fleet.reconcile(stop);
   const applied = new ApplyReview(context, stop);

@@ -1,5 +1,14 @@
-import { dispatchTask, positionKey, positions, streamFacts, type StartEvent } from '@etcd-ops/bus';
-import { listWriters, readInventory, readWriters, repositoryHead } from '@etcd-ops/core';
+import {
+  clusterKey,
+  clusterSpecs,
+  dispatchTask,
+  fleetId,
+  positionKey,
+  positions,
+  streamFacts,
+  type StartEvent,
+} from '@etcd-ops/bus';
+import { listWriters, readFence, readInventory, readWriters, repositoryHead, type FenceRecord } from '@etcd-ops/core';
 import {
   etcdVersions,
   eventually,
@@ -37,6 +46,17 @@ async function handOver(watcher: Watcher): Promise<void> {
   await watcher.stop();
 }
 
+/** The other etcd takes writes meanwhile, so that each renewal of its writer has a new answer. */
+async function untilFenced({ store: repository, bus }: WatcherFixture, other: TestEtcd): Promise<FenceRecord> {
+  return await eventually(
+    async () => {
+      await put(other, 1, 'alive');
+      return (await readFence(repository, { cluster: CLUSTER, writer: await fleetId(bus) })) ?? false;
+    },
+    { intervalMs: 1_000 },
+  );
+}
+
 /** Stores what was captured; resolves when the head of the cluster is durable, and the first full is stored. */
 async function store(fixture: WatcherFixture, etcd: TestEtcd): Promise<void> {
   const head = await headOf(etcd);
@@ -56,7 +76,7 @@ async function store(fixture: WatcherFixture, etcd: TestEtcd): Promise<void> {
   await eventually(async () => (await readInventory(fixture.store, CLUSTER)).timelines[0]!.fulls.length > 0);
 }
 
-it('two default clusters on one repository: the second waits, takes over when the first stops, and then the first waits', async (context) => {
+it('two default clusters on one repository: the second waits, takes over on an order, and then the first waits', async (context) => {
   if (reason !== undefined) return context.skip(reason);
   await using shared = tempDir();
   const bucket = shared.file('store');
@@ -82,7 +102,10 @@ it('two default clusters on one repository: the second waits, takes over when th
   expect((await two.events()).events.filter(({ kind }) => kind === 'rows')).toEqual([]);
   expect(await repositoryHead(one.store, CLUSTER)).toMatchObject({ timeline: 1, revision: 3, newestTimeline: 1 });
 
+  const fence = await untilFenced(two, first);
   await handOver(a);
+  await clusterSpecs(two.bus).put(clusterKey(CLUSTER), { ...two.spec, takeOver: fence.id });
+  await eventually(async () => (await two.starts()).at(-1)?.cause === 'fork');
   await b.watching();
   expect(causes(await two.starts()).at(-1)).toEqual(['fork', 2]);
   await store(two, second);
@@ -94,7 +117,10 @@ it('two default clusters on one repository: the second waits, takes over when th
 
   await using again = await one.startWatcher(FAST);
   await eventually(() => isRefused(again));
-  await handOver(b);
+  expect(await untilFenced(one, second)).toMatchObject({ wasDisplaced: true });
+  // A move needs no order. The short interval ends the last record soon.
+  b.settings.writerRenewMs = 500;
+  await clusterSpecs(two.bus).delete(clusterKey(CLUSTER));
   await again.watching();
   expect(causes(await one.starts()).at(-1)).toEqual(['fork', 3]);
 });

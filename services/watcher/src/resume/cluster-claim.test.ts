@@ -1,6 +1,14 @@
 import { hostname } from 'node:os';
 import { clusterSpecs, clusterSpecSchema, fleetId, type Bus } from '@etcd-ops/bus';
-import { listWriters, LocalStore, readWriters, RepositoryClaim, systemClock } from '@etcd-ops/core';
+import {
+  encodeWriter,
+  listWriters,
+  LocalStore,
+  readWriters,
+  RepositoryClaim,
+  systemClock,
+  writerKey,
+} from '@etcd-ops/core';
 import { ManualClock } from '@etcd-ops/core/testing';
 import { createLogger } from '@etcd-ops/service-kit';
 import { eventually, tempDir } from '@etcd-ops/test-kit';
@@ -82,19 +90,27 @@ test('without deltas, the record that the uploader writes with the first full is
   await keeping;
 });
 
-test.for([true, false])(
-  'a watcher that leaves records a removal only if there was one: %s',
-  async (wasDeleted, { signal }) => {
+test.for([
+  [true, false],
+  [true, true],
+  [false, false],
+] as const)(
+  'a watcher that leaves records a removal only if there was one: %s, suspended: %s',
+  async ([wasDeleted, isSuspended], { signal }) => {
     await using dir = tempDir();
     const { claim, before, store } = await openWorld(dir.path);
-    using _asked = vi
-      .spyOn(Object.getPrototypeOf(clusterSpecs(BUS)) as ReturnType<typeof clusterSpecs>, 'wasDeleted')
-      .mockResolvedValue(wasDeleted);
+    const specs = Object.getPrototypeOf(clusterSpecs(BUS)) as ReturnType<typeof clusterSpecs>;
+    using _deleted = vi.spyOn(specs, 'wasDeleted').mockResolvedValue(wasDeleted);
+    using _suspended = vi.spyOn(specs, 'isSuspended').mockResolvedValue(isSuspended);
     await before.take('same-cluster');
     await claim.poll(await listWriters(store, CLUSTER), SEEN, signal);
     await claim.leave({ isLast: false });
     const { record } = (await readWriters(store, CLUSTER, await listWriters(store, CLUSTER)))[0]!;
-    expect([record.state, record.isRemoved === true]).toEqual(['writes', wasDeleted]);
+    expect([record.state, record.isRemoved === true, record.isSuspended === true]).toEqual([
+      'writes',
+      wasDeleted,
+      isSuspended,
+    ]);
   },
 );
 
@@ -186,4 +202,22 @@ test('a renewal that the store has refused is repeated early, and opposes nobody
   expect([await hasPutAfter(RENEW_MS / 3), await hasPutAfter(RENEW_MS / 3)]).toEqual([true, false]);
   stop.abort();
   await keeping;
+});
+
+test('rows that a restore has brought do not prove that the other writer has the same etcd', async ({ signal }) => {
+  await using dir = tempDir();
+  const { claim, before, store, read } = await openWorld(dir.path);
+  await before.take('same-cluster');
+  const rival = { ...(await read()), writer: 'b'.repeat(16) };
+  await before.end();
+  await store.put(writerKey(rival), encodeWriter(rival));
+  const begin = async (headRevision: number, next: Parameters<ClusterClaim['enter']>[0]): Promise<void> => {
+    await claim.poll(await listWriters(store, CLUSTER), { ...SEEN, headRevision }, signal);
+    await claim.enter(next, { ...SEEN, headRevision }, signal);
+  };
+  await expect(begin(1, { cause: 'fork', timeline: 2 })).rejects.toMatchObject({ code: 'REPOSITORY_IN_USE' });
+  await begin(7, { point: { timeline: 1, revision: 7 }, isCompared: true });
+  expect(claim.isHeld).toBe(false);
+  await begin(8, { point: { timeline: 1, revision: 8 }, isCompared: true });
+  expect(claim.isHeld).toBe(true);
 });

@@ -84,6 +84,7 @@ export class ClusterClaim {
   /**
    * The cluster's revision when another writer was first seen. If that writer has stored later rows that this cluster has too,
    * both back up the same cluster. Earlier rows prove nothing, because a clone shares them.
+   * After a fork it is infinite until the next session, because a restore may bring those later rows.
    */
   #headAtConflict: number | undefined;
   #lost = new AbortController();
@@ -98,7 +99,7 @@ export class ClusterClaim {
   #listed: { clusterId: bigint; members: ReturnType<ObservedCluster['members']>; isNewHistory: boolean } | undefined;
   #hasEntered = false;
   #hasSteppedDown = false;
-  #isRemoved = false;
+  #removal: Pick<WriterFacts, 'isRemoved' | 'isSuspended'> | undefined;
 
   constructor(options: ClusterClaimOptions) {
     this.#options = options;
@@ -109,6 +110,10 @@ export class ClusterClaim {
   watchLoss(): AbortSignal {
     if (this.#lost.signal.aborted) this.#lost = new AbortController();
     return this.#lost.signal;
+  }
+
+  get renewMs(): number {
+    return this.#options.renewMs();
   }
 
   get clockSkew(): ClockSkew | undefined {
@@ -212,6 +217,7 @@ export class ClusterClaim {
     if (claim.isHeld) return;
     const own = listed.find(({ writer }) => writer === this.#writer);
     const others = listed.some((one) => one !== own) ? await claim.others(signal) : [];
+    if (this.#headAtConflict === Infinity) this.#headAtConflict = seen.headRevision;
     if (others.length > 0) this.#headAtConflict ??= seen.headRevision;
     // The own record is adopted without a request, because hundreds of clusters move at once when a watcher dies.
     else if (own !== undefined && !claim.wasRefused && !this.#hasSteppedDown) claim.adopt(this.#ageOf(own, listed));
@@ -240,6 +246,7 @@ export class ClusterClaim {
       if (first === undefined || headRevision > revision) await this.admit(signal);
       return;
     }
+    if (next.cause === 'fork' && this.#headAtConflict !== undefined) this.#headAtConflict = Infinity;
     const wasHeld = this.#claim?.isHeld === true;
     const isNewTimeline = this.#setTimeline(next.timeline);
     this.#head.noteCompared({ isNewTimeline });
@@ -296,8 +303,11 @@ export class ClusterClaim {
   /** Only NATS knows that a cluster was removed on purpose, and it may be lost. The claim stays for the last delta. */
   async #recordRemoval(): Promise<void> {
     const { context, spec } = this.#options;
-    this.#isRemoved = context.bus.connected && (await clusterSpecs(context.bus).wasDeleted(clusterKey(spec.name)));
-    if (this.#isRemoved) await this.#renew(responseTimeout(END_TIMEOUT_MS));
+    const specs = clusterSpecs(context.bus);
+    const key = clusterKey(spec.name);
+    if (!context.bus.connected || !(await specs.wasDeleted(key))) return;
+    this.#removal = { isRemoved: true, ...((await specs.isSuspended(key)) && { isSuspended: true }) };
+    await this.#renew(responseTimeout(END_TIMEOUT_MS));
   }
 
   /** Takes the claim. `kinship` says whether this etcd is proven to be the one in the backups, has another history, or neither is known. */
@@ -408,7 +418,7 @@ export class ClusterClaim {
       facts: () => {
         const known = this.#clusterFacts();
         const { seenAtMs, ...head } = this.#head.fields(known.timeline);
-        const cluster = { ...known, ...head, ...(this.#isRemoved && { isRemoved: true }) };
+        const cluster = { ...known, ...head, ...this.#removal };
         return writerFacts(spec, { writer: this.#writer, isAlone: isAlone(), seenAtMs, cluster });
       },
       ttlMs: () => MISSED_RENEWALS_MAX * renewMs(),

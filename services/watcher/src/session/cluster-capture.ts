@@ -17,6 +17,7 @@ import { WrittenHours } from '../capture/written-hours.ts';
 import { IdleTimes } from './idle-times.ts';
 import { divergedError, MemberTracker } from './member-tracker.ts';
 import { followRepository } from './repository-follower.ts';
+import { followFence } from '../resume/follow-fence.ts';
 
 export interface ClusterCaptureOptions {
   spec: ClusterSpec;
@@ -130,7 +131,7 @@ export class ClusterCapture {
     using members = this.#members;
     const stop = new AbortController();
     const background = AbortSignal.any([signal, stop.signal]);
-    const keeping = claim.keep(background);
+    const keeping = Promise.all([claim.keep(background), followFence({ spec, context, claim, signal: background })]);
     const { logger, metrics } = this.#telemetry;
     const onFacts = (facts: EtcdFacts): void => void (this.#etcd = facts);
     const onDiverged = (endpoints: readonly string[]): void => this.#avoid(endpoints);

@@ -1,6 +1,15 @@
 import { failureOf } from '@etcd-ops/bus';
-import { standingRetentions, standingWeakenings, type LostState, EtcdOpsError, type Remedy } from '@etcd-ops/core';
+import {
+  EtcdOpsError,
+  standingRetentions,
+  standingWeakenings,
+  type ClusterRecord,
+  type HeldRetention,
+  type LostState,
+  type Remedy,
+} from '@etcd-ops/core';
 import { formatNumberOf, isInFuture, type Invariants } from '@etcd-ops/texts';
+import { parseRecordedSpec, parseRetention, storesOf } from '@etcd-ops/service-kit';
 import type { BackupFacts } from './backup-facts.ts';
 import { DELETION_ALARM_MS, LOSS_MS, UNPROVEN_MS, type AgeLimits } from '../health-limits.ts';
 import type { HealthProblem } from '../problems/problem.ts';
@@ -93,17 +102,28 @@ function judgeRecord({ record }: BackupFacts, nowMs: number): HealthProblem[] {
   const weakened = standingWeakenings(record, nowMs).filter(({ what }) => what !== 'retention' || held.length === 0);
   return [
     ...losses.map(({ what, at }): HealthProblem => ({ id: 'backups-lost', since: at, facts: { what } })),
-    ...held.slice(0, 1).map(({ at, host, until, destination }): HealthProblem => ({
-      id: 'settings-weakened',
-      since: at,
-      facts: { what: 'retention', host, heldUntil: until, ...(destination !== undefined && { destination }) },
-    })),
+    ...held.slice(0, 1).map((one) => problemOfHold(one, record)),
     ...weakened.map(({ what, at, host }): HealthProblem => ({
       id: 'settings-weakened',
       since: at,
       facts: { what, host },
     })),
   ];
+}
+
+function problemOfHold(held: HeldRetention, record: ClusterRecord): HealthProblem {
+  const { at, host, until, destination, isEdit } = held;
+  const spec = parseRecordedSpec(record.spec);
+  const to = spec && storesOf(spec).find((one) => one.destination === destination)?.retention;
+  const facts = {
+    what: 'retention',
+    host,
+    heldUntil: until,
+    ...(destination !== undefined && { destination }),
+    ...(to && { retentions: { from: parseRetention(held.retention), to } }),
+    ...(isEdit && { isEdit }),
+  };
+  return { id: 'settings-weakened', since: at, facts };
 }
 
 /** Returns undefined when the time is unknown, or cannot be true. */

@@ -1,4 +1,6 @@
 import { formatTime, INVARIANT_TEXTS, type InvariantId, type LocalizedText } from '@etcd-ops/texts';
+import type { PolicySettings } from '@etcd-ops/core';
+import { summarizePolicy } from '@etcd-ops/texts/retention';
 import { problemKind, type ProblemTexts } from './problem-kind.ts';
 
 const INVARIANTS_PAGE = 'monitoring.md#what-all-is-well-means';
@@ -66,15 +68,41 @@ const SETTINGS_ZH: Readonly<Record<string, string>> = {
   schedule: '备份计划',
 };
 
-function describeHeldRetention(host: string, until: string, destination: string | undefined): ProblemTexts {
+type WeakenedFacts = {
+  what: string;
+  host: string;
+  heldUntil?: string;
+  destination?: string;
+  retentions?: { from: PolicySettings; to: PolicySettings };
+  /** An edit has cut a duration below the interval of fulls. */
+  isEdit?: boolean;
+};
+
+function describeHeldRetention({ host, destination, retentions, isEdit }: WeakenedFacts, until: string): ProblemTexts {
+  const place = destination ? { en: ` for ${destination}`, zh: `对 ${destination} ` } : { en: '', zh: '' };
+  const cause = isEdit
+    ? {
+        en: `The retention${place.en} was cut below the time between two fulls (m means minutes, and mo months).`,
+        zh: `${place.zh}设置的保留时间被缩短到小于全量备份的间隔（m 表示分钟，mo 表示月）。`,
+      }
+    : {
+        en: `The host ${host} came with a shorter retention${place.en}.`,
+        zh: `主机 ${host} ${place.zh}使用了更短的保留策略。`,
+      };
+  const from = retentions && summarizePolicy(retentions.from);
+  const to = retentions && summarizePolicy(retentions.to);
+  const values =
+    from && to
+      ? { en: ` Recorded: ${from.en}. New: ${to.en}.`, zh: `已记录：${from.zh}。新策略：${to.zh}。` }
+      : { en: '', zh: '' };
   return {
     message: {
-      en: `The host ${host} came with a shorter retention${destination ? ` for ${destination}` : ''}. The recorded one holds until ${until}, and then older backups are removed.`,
-      zh: `主机 ${host} ${destination ? `对 ${destination} ` : ''}使用了更短的保留策略。已记录的策略保持到 ${until}，之后较早的备份将被删除。`,
+      en: `${cause.en}${values.en} The recorded one holds until ${until}, and then older backups are removed.`,
+      zh: `${cause.zh}${values.zh}已记录的策略保持到 ${until}，之后较早的备份将被删除。`,
     },
     advice: {
-      en: 'If its settings are outdated, correct them before then. If the shorter retention is meant, confirm it:',
-      zh: '若其设置已过时，请在此之前修正。若确实要缩短保留时间，请确认：',
+      en: 'If the settings are wrong or outdated, correct them before then. If the shorter retention is meant, confirm it:',
+      zh: '若设置有误或已过时，请在此之前修正。若确实要缩短保留时间，请确认：',
     },
     command: ['gc', 'confirm'],
   };
@@ -159,11 +187,12 @@ export const INVARIANT_PROBLEMS = {
     }),
   }),
 
-  'settings-weakened': problemKind<{ what: string; host: string; heldUntil?: string; destination?: string }>({
+  'settings-weakened': problemKind<WeakenedFacts>({
     severity: 'warning',
     page: SETTINGS_PAGE,
-    describe: ({ what, host, heldUntil, destination }) => {
-      if (heldUntil !== undefined) return describeHeldRetention(host, formatTime(heldUntil), destination);
+    describe: (facts) => {
+      const { what, host, heldUntil } = facts;
+      if (heldUntil !== undefined) return describeHeldRetention(facts, formatTime(heldUntil));
       const { en, zh } = WEAKENINGS[what] ?? {
         en: 'protects the backups less than before',
         zh: '对备份的保护比以前弱',

@@ -1,9 +1,9 @@
 import { placeOfPids, processStart } from '../../base/process-start.ts';
-import { isArchived } from '../../base/unavailable-object.ts';
 import type { ObjectInfo, ObjectStore } from '../../storage/common/object-store.ts';
 import { DOCUMENT_BYTES_MAX } from '../../base/checked-json.ts';
 import { deleteUnlessLocked } from '../end-record.ts';
-import { isMissingOrDamaged } from '../unusable-record.ts';
+import { isNoRecord } from '../unusable-record.ts';
+import { readFence, type FenceRecord } from './fence-record.ts';
 import {
   decodeWriter,
   encodeWriter,
@@ -22,14 +22,12 @@ export type ListedWriter = ObjectInfo & { writer: string };
 
 export interface WriterEntry extends ListedWriter {
   record: WriterRecord;
-}
-
-/** With these errors, a record says nothing of a daemon. */
-export function isNoRecord(error: unknown): boolean {
-  return isArchived(error) || isMissingOrDamaged(error);
+  /** The reader is fenced against this writer, whose record then counts whatever its age. */
+  fence?: FenceRecord;
 }
 
 type Reading = { signal?: AbortSignal | undefined };
+type OwnWriter = { cluster: string; writer: string } & Reading;
 
 /**
  * Lists a cluster's writer records with one request.
@@ -126,14 +124,51 @@ export function isAtSameAddress({ record }: WriterEntry, own: Pick<WriterRecord,
  * Changes a writer's own record from `writes` to `ended`. A one-off backup needs this, because it has no watcher service to do so.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
-export async function endWriter(
+export async function endWriter(store: ObjectStore, own: OwnWriter): Promise<void> {
+  await changeWriter(store, own, (record) => (record.state === 'writes' ? { ...record, state: 'ended' } : undefined));
+}
+
+/**
+ * Records that a suspended backup has been removed for good.
+ * @throws EtcdOpsError STORE_..., CANCELLED.
+ */
+export async function endSuspension(store: ObjectStore, own: OwnWriter): Promise<void> {
+  await changeWriter(store, own, ({ isSuspended, ...record }) =>
+    isSuspended ? { ...record, state: 'ended' } : undefined,
+  );
+}
+
+async function changeWriter(
   store: ObjectStore,
-  { cluster, writer, signal }: { cluster: string; writer: string } & Reading,
+  { cluster, writer, signal }: OwnWriter,
+  change: (record: WriterRecord) => WriterRecord | undefined,
 ): Promise<void> {
   const key = writerKey({ cluster, writer });
   const [entry] = await readWriters(store, cluster, [{ key, writer, bytes: 0, modifiedAtMs: 0 }], { signal });
-  if (entry?.record.state !== 'writes') return;
-  await store.put(key, encodeWriter({ ...entry.record, state: 'ended' }), signal === undefined ? {} : { signal });
+  const changed = entry && change(entry.record);
+  if (changed !== undefined) await store.put(key, encodeWriter(changed), signal === undefined ? {} : { signal });
+}
+
+/** Returns the writer of the newest history. A refused writer puts its old record back, so the time alone would mislead. */
+export function lastWriter(entries: readonly WriterEntry[]): WriterEntry | undefined {
+  return entries
+    .filter(({ record }) => record.state !== 'claims')
+    .toSorted((left, right) => left.record.timeline - right.record.timeline || left.modifiedAtMs - right.modifiedAtMs)
+    .at(-1);
+}
+
+/**
+ * Returns those of the other writers that keep `own` out: the `live` ones, and the last one if `own` is fenced.
+ * @throws EtcdOpsError STORE_..., CANCELLED.
+ */
+export async function withFencingWriter(
+  store: ObjectStore,
+  own: OwnWriter,
+  { all, live }: { all: readonly WriterEntry[]; live: WriterEntry[] },
+): Promise<WriterEntry[]> {
+  const last = lastWriter(all);
+  const fence = last && (await readFence(store, own));
+  return last && fence ? [{ ...last, fence }, ...live.filter((entry) => entry !== last)] : live;
 }
 
 /**
@@ -155,13 +190,15 @@ export async function otherWriters(
   const listed = options.listed ?? (await listWriters(store, cluster, { signal }));
   if (listed.every((one) => one.writer === writer)) return [];
   const storeNowMs = Math.max(nowMs, ...listed.map(({ modifiedAtMs }) => modifiedAtMs));
-  const live = (await readWriters(store, cluster, listed, { signal })).filter(
+  const entries = await readWriters(store, cluster, listed, { signal });
+  const live = entries.filter(
     (entry) =>
       (entry.record.state === 'writes' && isLiveWriter(entry, storeNowMs)) ||
       (returning && mayReturn(entry, storeNowMs)),
   );
-  const isOwn = (one: WriterEntry): boolean => one.writer === writer;
-  return live.some((one) => isOwn(one) && one.record.state === 'writes') ? [] : live.filter((one) => !isOwn(one));
+  if (live.some((one) => one.writer === writer && one.record.state === 'writes')) return [];
+  const isOther = (one: WriterEntry): boolean => one.writer !== writer;
+  return await withFencingWriter(store, options, { all: entries.filter(isOther), live: live.filter(isOther) });
 }
 
 /** Number of records that are kept whatever their age: `ensure` uses them to find the cluster to which a timeline belongs. */

@@ -120,7 +120,7 @@ describe('two writers', () => {
       // The error names both writers, and the solution.
       expect(refusal).toMatchObject({
         message: expect.stringMatching(/cdf818194e3a8c32 .*127\.0\.0\.1:2379.*host-1.* abc .*10\.0\.0\.2:2379.*host-2/),
-        remedy: expect.stringMatching(/^Give this cluster .*--cluster-name/),
+        remedy: expect.stringMatching(/^Give the cluster .*--cluster-name/),
       });
       // With equal ids, another name would begin a second repository for what may be the same cluster.
       await expect(claimOf(SECOND).take(kinship)).rejects.toMatchObject({

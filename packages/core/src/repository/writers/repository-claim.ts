@@ -9,8 +9,10 @@ import {
   listWriters,
   mayReturn,
   readWriters,
+  withFencingWriter,
   type WriterEntry,
 } from './read-writers.ts';
+import { liftFence } from './fence-record.ts';
 import { repositoryInUse } from './repository-in-use.ts';
 import { encodeWriter, writerKey, type WriterRecord } from './writer-record.ts';
 
@@ -118,7 +120,9 @@ export class RepositoryClaim {
   async take(kinship: Kinship, signal?: AbortSignal): Promise<void> {
     if (this.isHeld && kinship !== 'other-history') return;
     const returning = !this.isHeld && (kinship === 'other-history' || this.#wasRefused);
-    const rivals = this.#rivalsIn(await this.others(signal, { returning }), kinship);
+    const found = await this.others(signal, { returning });
+    const isFenced = found.some(({ fence }) => fence !== undefined);
+    const rivals = this.#rivalsIn(found, kinship);
     if (this.isHeld) {
       // Two writers of one cluster notice its restore at the same time: the senior one starts the new timeline, the other one follows.
       const senior = rivals.filter(({ record }) => isSenior(record, this.#record('writes')));
@@ -127,7 +131,9 @@ export class RepositoryClaim {
     }
     const mustWait = kinship !== 'same-cluster';
     // Without its own record, this writer only estimates the store's time: the check after the claim then decides.
-    if (mustWait && rivals.length > 0 && this.#storeAheadMs !== undefined) throw this.#inUse(rivals);
+    if (mustWait && rivals.length > 0 && (isFenced || this.#storeAheadMs !== undefined)) throw this.#inUse(rivals);
+    // Both have turned out to back up one cluster, and the fence would return with the next outage.
+    if (isFenced) await liftFence(this.#options.store, { ...this.#options.facts(), signal });
     await this.#write('claims', signal);
     try {
       for (let poll = 1; ; poll++) {
@@ -183,6 +189,7 @@ export class RepositoryClaim {
 
   /**
    * Records of other writers that may be running; with `returning`, also of those that may only be restarting.
+   * For a fenced writer, the last of the others always counts.
    * @throws EtcdOpsError STORE_..., CANCELLED.
    */
   async others(signal?: AbortSignal, { returning = this.#wasRefused } = {}): Promise<WriterEntry[]> {
@@ -193,9 +200,9 @@ export class RepositoryClaim {
     if (own !== undefined && this.#writtenAtMs !== undefined) this.#storeAheadMs = own.modifiedAtMs - this.#writtenAtMs;
     const others = listed.filter((one) => one.writer !== writer);
     const nowMs = this.#storeAheadMs === undefined ? clock.now() : this.#monotonicMs() + this.#storeAheadMs;
-    return (await readWriters(store, cluster, others, { signal })).filter(
-      (entry) => isLiveWriter(entry, nowMs) || (returning && mayReturn(entry, nowMs)),
-    );
+    const all = await readWriters(store, cluster, others, { signal });
+    const live = all.filter((entry) => isLiveWriter(entry, nowMs) || (returning && mayReturn(entry, nowMs)));
+    return await withFencingWriter(store, { cluster, writer, signal }, { all, live });
   }
 
   /** Returns the writers at work that may back up another cluster. */

@@ -1,15 +1,18 @@
 import { EtcdOpsError } from '../../base/errors.ts';
+import type { Remedy } from '../../base/remedy/remedy.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
+import type { FenceRecord } from './fence-record.ts';
 import type { WriterEntry } from './read-writers.ts';
 import type { WriterRecord } from './writer-record.ts';
 
-/** Error that names both writers, and explains how to give the second cluster its own repository. */
+/** Error that names both writers, and says how the wait of this one ends. */
 export function repositoryInUse(
   store: Pick<ObjectStore, 'description'>,
   own: Pick<WriterRecord, 'cluster' | 'host' | 'clusterId' | 'endpoints'>,
   rivals: readonly WriterEntry[],
 ): EtcdOpsError {
-  const { record } = rivals.toSorted((left, right) => right.modifiedAtMs - left.modifiedAtMs)[0]!;
+  const newestFirst = rivals.toSorted((left, right) => right.modifiedAtMs - left.modifiedAtMs);
+  const { record, fence } = newestFirst.find((rival) => rival.fence !== undefined) ?? newestFirst[0]!;
   const { cluster } = own;
   const minutes = Math.ceil(record.ttlMs / 60_000);
   // Equal ids prove nothing: clusters with default names share them.
@@ -18,8 +21,10 @@ export function repositoryInUse(
     ? 'If both are the same cluster, this daemon joins after the next changes that the other one stores. Otherwise give'
     : 'Give';
   return new EtcdOpsError('REPOSITORY_IN_USE', {
-    message: `The repository ${cluster} in ${store.description} is in use by another daemon, which backs up ${describeWriter(record)}. This one is for ${describeWriter(own)}`,
-    remedy: `${joining} this cluster a repository of its own: --cluster-name ${cluster}-2. If that daemon is gone for good, this one takes over by itself, at the latest ${minutes} min after it was last alive.`,
+    message: `The repository ${cluster} in ${store.description} is in use by another daemon, which backs up ${describeWriter(record)}. This one is for ${describeWriter(own)}${fence ? ', and is fenced' : ''}`,
+    remedy: fence
+      ? remedyOfFence(cluster, fence)
+      : `${joining} the cluster that does not belong here a repository of its own: --cluster-name ${cluster}-2. If that daemon is gone already, this one takes over by itself, at the latest ${minutes} min after it was last alive.`,
     facts: {
       cluster,
       host: record.host,
@@ -27,8 +32,24 @@ export function repositoryInUse(
       ownHost: own.host,
       ownClusterId: own.clusterId,
       minutes,
+      ...(fence && { fence: fence.id, side: fence.wasDisplaced ? 'displaced' : 'newcomer' }),
     },
   });
+}
+
+function remedyOfFence(cluster: string, { id, wasDisplaced }: FenceRecord): Remedy {
+  return (say) => {
+    const order = say.command('cluster', 'edit', '--cluster-name', cluster, '--set', `takeOver=${id}`);
+    return wasDisplaced
+      ? {
+          en: `This cluster was backed up here first, and the other one has displaced it. If the other is a copy, stop its backups, and take the repository back: ${order}.`,
+          zh: `本集群先在此备份，后被另一个集群取代。若另一个是副本，请停止它的备份，再收回仓库：${order}。`,
+        }
+      : {
+          en: `The two have different histories, so this one stays out even while the other pauses. Give it a name of its own, such as ${cluster}-2. If it replaces the other, stop the other's backups, and give the order: ${order}.`,
+          zh: `两者的历史不同，因此即使对方暂停，本集群也不会接管。请为它另起名称，如 ${cluster}-2。若它要取代对方，请先停止对方的备份，再下达指令：${order}。`,
+        };
+  };
 }
 
 /** Describes a writer for users: `the cluster cdf818194e3a8c32 at http://10.0.0.5:2379, from the host db-1`. */

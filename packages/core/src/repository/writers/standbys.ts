@@ -8,7 +8,8 @@ import { collect } from '../../base/collect.ts';
 import type { ObjectInfo, ObjectStore } from '../../storage/common/object-store.ts';
 import { ENDED_RECORD, endRecord } from '../end-record.ts';
 import type { Inventory } from '../inventory.ts';
-import { isNoRecord, readWriters } from './read-writers.ts';
+import { isNoRecord } from '../unusable-record.ts';
+import { readWriters } from './read-writers.ts';
 import { STANDBY_ID_PREFIX, writerKey, writerPrefix } from './writer-record.ts';
 
 /** `standby`: shows the other hosts that a daemon with --standby runs, whether or not it is the active one. */

@@ -78,6 +78,8 @@ export const writerRecordSchema = lazily(() =>
     skew: z.object({ aheadSeconds: z.int(), from: timeField(), to: timeField(), isOver: z.boolean() }).exactOptional(),
     /** The cluster was removed from this writer on purpose, so a successor need not back it up. */
     isRemoved: z.boolean().exactOptional(),
+    /** With `isRemoved`: its EtcdBackup still exists, so the removal is no order for a fenced writer. */
+    isSuspended: z.boolean().exactOptional(),
     /** The record expires this long after the store last wrote it. */
     ttlMs: z.int().min(1_000).max(WRITER_TTL_MS_MAX),
     /** For `ended`: other clusters leave the repository alone for this long, because the writer may only be restarting. */

@@ -95,6 +95,14 @@ const CONSEQUENCES: Record<Exclude<keyof ClusterSpec, 'name' | 'version'>, Expla
       },
     ];
   },
+  takeOver: ({ after: { takeOver } }) => [
+    takeOver === undefined
+      ? { en: 'A takeover that has happened is not undone.', zh: '已经完成的接管不会被撤销。' }
+      : {
+          en: `If this cluster has the fence ${takeOver}, it takes the repository once the other writer has stopped.`,
+          zh: `若本集群的隔离标识为 ${takeOver}，则在另一个写入者停止后接管该仓库。`,
+        },
+  ],
   labels: () => [
     { en: 'Whatever selects clusters by label follows the new labels.', zh: '按标签选择集群的地方将使用新标签。' },
   ],

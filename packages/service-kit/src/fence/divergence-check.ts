@@ -3,8 +3,8 @@ import type { HistoryOutcome, ResponseHeader } from '@etcd-ops/etcd-client';
 import type { StoredEnd } from './stored-end.ts';
 
 /** The position of this host's etcd, from a linearizable read. */
-type EtcdSample = Pick<ResponseHeader, 'clusterId' | 'revision' | 'raftTerm'>;
-type Writer = Pick<WriterRecord, 'timeline' | 'seenAt'>;
+export type EtcdSample = Pick<ResponseHeader, 'clusterId' | 'revision' | 'raftTerm'>;
+type Writer = Pick<WriterRecord, 'timeline' | 'seenAt' | 'headRevision'>;
 
 /** A comparison lists the repository, so a standby that is known to share the writer's etcd repeats it only after this many polls. */
 const RECHECK_POLLS = 180;
@@ -12,7 +12,8 @@ const RECHECK_POLLS = 180;
 const VALUES_FOR_PROOF = 3;
 
 /**
- * Detects whether a standby's etcd has diverged from the one that the active daemon (the writer) backs up. It reads no clock.
+ * Detects whether the etcd of a standby, or of a waiting fleet, has diverged from the one that the active daemon (the writer) backs up.
+ * It reads no clock.
  *
  * A difference is only a suspicion, because the cluster may have been restored, and then the standby must take over. It becomes proof if
  * it lasts while the local etcd runs without a break and the writer goes on hearing from its own.
@@ -44,10 +45,12 @@ export class DivergenceCheck {
   }
 
   /** Decides whether the writer backs up this etcd. Its record MUST have been read after the last sample. */
-  judge({ timeline, seenAt }: Writer, stored: StoredEnd | undefined): HistoryOutcome {
+  judge({ timeline, seenAt, headRevision = Infinity }: Writer, stored: StoredEnd | undefined): HistoryOutcome {
     if (this.#series === undefined) return 'unknown';
     // A writer that has begun a new timeline no longer stands for the stored end.
-    const end = stored !== undefined && timeline <= stored.timeline ? stored : undefined;
+    let end = stored !== undefined && timeline <= stored.timeline ? stored : undefined;
+    // A restore with a raised revision leaves no rows to compare, but the writer's etcd then stays behind this one.
+    if (end?.rows === 'unknown' && headRevision < this.#series.first.revision) end = { ...end, rows: 'other' };
     const isOfNewTimeline = end !== undefined && end.timeline > (this.#series.timeline ??= end.timeline);
     // Only rows written during the series prove `same`, because a clone has all earlier ones.
     const isSame = end?.rows === 'same' && (isOfNewTimeline || end.revision > this.#series.first.revision);

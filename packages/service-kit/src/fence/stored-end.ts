@@ -1,7 +1,7 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { repositoryHead, type ObjectStore } from '@etcd-ops/core';
 import { compareHistory, EtcdCluster, type EtcdMember, type HistoryOutcome } from '@etcd-ops/etcd-client';
-import { etcdAccess } from '@etcd-ops/service-kit';
+import { etcdAccess } from '../etcd-connections.ts';
 
 /** The end of the backups, compared with this host's etcd. */
 export interface StoredEnd {
@@ -14,6 +14,14 @@ export interface StoredEnd {
 }
 
 const TIMEOUT_MS = 5_000;
+
+/** A fence is evidence against one etcd, and says nothing of another. */
+export function isEtcdReplaced(
+  fence: { clusterId?: string | undefined },
+  now: Pick<StoredEnd, 'clusterId'> | undefined,
+): boolean {
+  return now !== undefined && fence.clusterId !== undefined && now.clusterId !== fence.clusterId;
+}
 
 /**
  * Compares the end of the backups with a member, by default one of the spec. It needs no key, and returns undefined where nothing is stored.
