@@ -28,7 +28,8 @@ trustedCaConfigMap: ''
 envFromSecret: ''
 
 # `recommended` suits a new installation: a full each day with zstd, and every revision of a week, as with `--preset recommended`. Without
-# it, 240 daily fulls stay. Set on an existing release, it removes all but the newest 7.
+# it, 240 daily fulls stay. Set on an existing release, it removes all but the newest 7 of the clusters in fleet.config.
+# An EtcdBackup without a retention gets it only for a new repository.
 preset: none
 
 # The store of the fleet. With the operator, it is the EtcdStore `default`, and may have the other fields of one, such as provider (default: S3).

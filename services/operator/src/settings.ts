@@ -1,4 +1,5 @@
 import { baseSettings, booleanSetting, integerSetting, listSetting } from '@etcd-ops/service-kit';
+import { PRESET_NAMES } from '@etcd-ops/texts/parse';
 import { z } from 'zod';
 
 /** Settings with the same description share a line in docs/SETTINGS.md. */
@@ -17,6 +18,10 @@ export const operatorSettings = z.object({
   operatorOutsideEndpoints: booleanSetting({ default: true }).describe(
     'Whether a backup may name addresses and outside hosts. If not, it can name only Services of its own namespace.',
   ),
+  operatorPreset: z
+    .enum(PRESET_NAMES)
+    .default('none')
+    .describe('The retention of new repositories whose EtcdBackup names none.'),
   operatorImage: z.string().min(1).describe('The image of the Jobs that restore a StatefulSet.'),
   operatorUrl: z
     .url({ protocol: /^https$/ })

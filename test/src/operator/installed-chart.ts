@@ -1,4 +1,4 @@
-import { writeFile } from 'node:fs/promises';
+import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { eventually, S3Server, tempDir, type GuardedProcess } from '@etcd-ops/test-kit';
 import { clientsOf, DEPLOY, type Clients } from '../deploy/helm-release.ts';
@@ -26,6 +26,9 @@ export interface Status {
 export interface ChartOptions {
   /** False: all periods are those of the chart. */
   isQuick?: boolean;
+  preset?: 'recommended';
+  /** Further variables of all containers. */
+  settings?: Record<string, string>;
 }
 
 /** The chart, installed on a real API server with a bucket. Its pods run as processes, each with the token of its own account. */
@@ -54,9 +57,9 @@ export class InstalledChart implements AsyncDisposable {
     }
   }
 
-  async #start({ isQuick = true }: ChartOptions): Promise<void> {
+  async #start({ isQuick = true, preset, settings }: ChartOptions): Promise<void> {
     const all = { scheduler: 2, watcher: 3, uploader: 2, 'garbage-collector': 1, maintainer: 1, restorer: 1 };
-    this.#settings = isQuick ? QUICK : {};
+    this.#settings = { ...(isQuick && QUICK), ...settings };
     this.directory = this.#started.use(tempDir()).path;
     this.kubernetes = this.#started.use(await startKubernetes());
     this.clients = clientsOf(this.kubernetes, this.directory);
@@ -71,7 +74,7 @@ export class InstalledChart implements AsyncDisposable {
       secretAccessKey: ACCOUNT.secretAccessKey,
     };
     await this.clients.kubectl('apply', '-f', join(DEPLOY, 'kubernetes', 'namespace.yaml'));
-    await this.clients.install(OWN_NAMESPACE, { store, fleet: { nats: { replicas: 1 } } });
+    await this.clients.install(OWN_NAMESPACE, { store, preset, fleet: { nats: { replicas: 1 } } });
     this.nats = await this.#run('nats', 1);
     await this.nats.untilReady();
     await (await this.#run('apply', 1)).untilComplete();
@@ -93,6 +96,16 @@ export class InstalledChart implements AsyncDisposable {
     await meanwhile?.();
     await this.kubernetes.call('DELETE', LEASE).catch(() => undefined);
     this.operator = await this.startOperator(0);
+  }
+
+  /** Starts the keeper, and then NATS anew with an empty volume. */
+  async loseNats(): Promise<void> {
+    await this.#run('keeper', 1);
+    await this.nats.kill();
+    const [pod] = await this.pods.podsOf(OWN_NAMESPACE, 'nats', 1);
+    const volume = pod!.spec.volumes!.find(({ persistentVolumeClaim }) => persistentVolumeClaim !== undefined);
+    await rm(this.pods.folderOf(pod!, volume!), { recursive: true });
+    this.nats = await this.#run('nats', 1);
   }
 
   async #run(component: string, count: number, index = 0): Promise<RunningPod> {

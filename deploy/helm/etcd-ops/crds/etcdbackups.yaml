@@ -316,7 +316,7 @@ spec:
                     - gzip
                     - zstd
                 retention:
-                  description: "Default: every revision since the oldest of 240 fulls, and that of a week at least."
+                  description: "Default: every revision since the oldest of 240 fulls, and that of a week at least. With `preset=recommended` in the chart, a new repository keeps 7 fulls and every revision of a week."
                   type: object
                   properties:
                     pointInTimeWindow:

@@ -60,6 +60,7 @@ spec:
             {{- with $values.namespaces }}
             - { name: ETCD_OPS_OPERATOR_SERVED_NAMESPACES, value: {{ join "," . | quote }} }
             {{- end }}
+            - { name: ETCD_OPS_OPERATOR_PRESET, value: {{ .Values.preset | default "none" | quote }} }
             - { name: ETCD_OPS_OPERATOR_IMAGE, value: {{ include "etcd-ops.image" . | quote }} }
             - { name: ETCD_OPS_OPERATOR_URL, value: "https://operator.{{ .Release.Namespace }}.svc:9443" }
             - { name: ETCD_OPS_OPERATOR_OUTSIDE_ENDPOINTS, value: "{{ dig "outsideEndpoints" true $values }}" }

@@ -1,15 +1,16 @@
 import { isDeepStrictEqual } from 'node:util';
 import { clusterKey, clusterSpecs, withEventStream, type ClusterSpec } from '@etcd-ops/bus';
-import { EtcdOpsError, monotonicMs } from '@etcd-ops/core';
+import { EtcdOpsError, monotonicMs, responseTimeout } from '@etcd-ops/core';
 import { backupOfCluster, clusterOfBackup, readSecret } from '@etcd-ops/service-kit';
-import { shellLine } from '@etcd-ops/texts';
+import { annotateCommand } from '../control/annotate-command.ts';
 import { describeThrown, type Finding } from '../control/conditions.ts';
 import { splitResourceKey } from '../control/resource-cache.ts';
 import { WorkQueue } from '../control/work-queue.ts';
 import type { Operator } from '../operator.ts';
 import { NEW_STORE, type EtcdBackup } from '../resources/etcd-backup.ts';
 import { keyOf } from '../resources/fields.ts';
-import { resolveCluster, STORE_LABEL } from './cluster-of.ts';
+import { resolveCluster, STORE_LABEL, takeOverOf } from './cluster-of.ts';
+import { withRecommendedRetention } from './default-retention.ts';
 import { checkEndpoints } from './endpoints-of.ts';
 import { ConditionError } from './refusal.ts';
 import type { SecretGrants } from './secret-grants.ts';
@@ -21,6 +22,7 @@ const RESYNC_MS_MIN = 30_000;
 const RESYNC_MS_PER_BACKUP = 333;
 /** A Secret that is applied with its backup may come a moment later, and one of cert-manager some seconds later. */
 const SECRET_WAIT_MS_MIN = 500;
+const STORE_TIMEOUT_MS = 10_000;
 
 /** The result of reconciling one generation of an EtcdBackup. */
 export interface Acceptance extends Finding {
@@ -34,7 +36,7 @@ export interface Acceptance extends Finding {
   store?: string | undefined;
 }
 
-/** Reconciles the cluster specs in NATS with the EtcdBackups. It never touches a store. */
+/** Reconciles the cluster specs in NATS with the EtcdBackups. It never writes to a store. */
 export class BackupRegistrar {
   readonly #operator: Operator;
   readonly #grants: SecretGrants;
@@ -66,6 +68,8 @@ export class BackupRegistrar {
     backups.follow((backup) => {
       const isAwaited = this.acceptanceOf(backup)?.reason === 'StoreChanged';
       if (isAwaited && backup.metadata.annotations?.[NEW_STORE] !== undefined) queue.add(keyOf(backup.metadata));
+      const registered = context.clusters.get(clusterOfBackup(backup.metadata));
+      if (registered !== undefined && registered.takeOver !== takeOverOf(backup)) queue.add(keyOf(backup.metadata));
     });
     stores.followSpecs(({ metadata }) => {
       for (const backup of backups.list()) {
@@ -87,14 +91,14 @@ export class BackupRegistrar {
     const { backups, context } = this.#operator;
     const backup = backups.get(splitResourceKey(key));
     if (backup === undefined) {
-      await this.#unregister(clusterOfBackup(splitResourceKey(key)));
+      await this.#unregister(clusterOfBackup(splitResourceKey(key)), 'delete');
       this.#acceptances.delete(key);
       return undefined;
     }
     const resyncMs = Math.max(RESYNC_MS_MIN, this.#acceptances.size * RESYNC_MS_PER_BACKUP) * (1 + Math.random() / 2);
     try {
       if (backup.spec.suspend === true) {
-        await this.#unregister(clusterOfBackup(backup.metadata));
+        await this.#unregister(clusterOfBackup(backup.metadata), 'suspend');
         this.#recordAcceptance(backup, {
           status: 'True',
           reason: 'Suspended',
@@ -105,7 +109,7 @@ export class BackupRegistrar {
       const spec = await this.#resolveSpec(backup);
       const store = storeIdentity(spec.store);
       checkStore(backup, store);
-      const isChanged = await this.#register(spec);
+      const isChanged = await this.#register(await this.#withPreset(spec, backup));
       this.#recordAcceptance(
         backup,
         { status: 'True', reason: 'Registered', message: 'The services use this spec.', store },
@@ -167,6 +171,16 @@ export class BackupRegistrar {
     return await resolveCluster({ backup, store, settings: this.#rules, keysOf });
   }
 
+  async #withPreset(spec: ClusterSpec, { spec: { retention = {} } }: EtcdBackup): Promise<ClusterSpec> {
+    const { context, settings, signal } = this.#operator;
+    if (settings.operatorPreset !== 'recommended' || Object.keys(retention).length > 0) return spec;
+    return await withRecommendedRetention(spec, {
+      registered: (await clusterSpecs(context.bus).get(clusterKey(spec.name)))?.value,
+      openStore: () => context.openStore(spec.store),
+      signal: AbortSignal.any([signal, responseTimeout(STORE_TIMEOUT_MS)]),
+    });
+  }
+
   get #rules() {
     const { api, settings } = this.#operator;
     const hasNamespace = async (name: string): Promise<boolean> =>
@@ -223,19 +237,19 @@ export class BackupRegistrar {
         if (!(error instanceof ConditionError)) throw error;
       }
     }
-    await this.#unregister(name);
+    await this.#unregister(name, 'suspend');
     return false;
   }
 
   /**
    * Removes the cluster from the fleet. An uploader then stores the last changes and removes the event stream. A backup that is declared
-   * again resumes from its repository.
+   * again resumes from its repository. Only `delete` leaves that repository to a fenced writer.
    */
-  async #unregister(name: string): Promise<void> {
+  async #unregister(name: string, how: 'delete' | 'suspend'): Promise<void> {
     const specs = clusterSpecs(this.#operator.context.bus);
     const stored = await specs.get(clusterKey(name));
     if (stored !== undefined && backupOfCluster(stored.value) !== undefined) {
-      if (!(await specs.delete(stored.key, stored.revision))) throw changedMeanwhile(name);
+      if (!(await specs[how](stored.key, stored.revision))) throw changedMeanwhile(name);
     }
     await this.#grants.set(name, undefined);
   }
@@ -248,19 +262,10 @@ export class BackupRegistrar {
 function checkStore({ metadata: { namespace, name, annotations }, status }: EtcdBackup, place: string): void {
   const { store: before = place } = status ?? {};
   if (before === place || annotations?.[NEW_STORE]?.trim() === place) return;
-  const consent = shellLine([
-    'kubectl',
-    '-n',
-    namespace,
-    'annotate',
-    '--overwrite',
-    'etcdbackup',
-    name,
-    `${NEW_STORE}=${place}`,
-  ]);
+  const consent = annotateCommand({ namespace, name }, NEW_STORE, place);
   throw new ConditionError(
     'StoreChanged',
-    `The backups are in ${before}, and the store now means ${place}. Undo the change, or run \`${consent}\` to go on there and leave them behind.`,
+    `The backups are in ${before}, and the store now means ${place}. Undo the change, or run ${consent} to go on there and leave them behind.`,
   );
 }
 

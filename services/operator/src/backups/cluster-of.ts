@@ -3,7 +3,7 @@ import { describeError, readRecipients } from '@etcd-ops/core';
 import { scheduleProblems } from '@etcd-ops/service-kit/schedules';
 import { clusterOfBackup, NAMESPACE_LABEL, secretPath } from '@etcd-ops/service-kit';
 import { parseDuration } from '@etcd-ops/texts/parse';
-import type { EtcdBackup } from '../resources/etcd-backup.ts';
+import { TAKE_OVER, type EtcdBackup } from '../resources/etcd-backup.ts';
 import type { EtcdStore } from '../resources/etcd-store.ts';
 import { GROUP, type SecretValue } from '../resources/fields.ts';
 import type { OperatorSettings } from '../settings.ts';
@@ -19,6 +19,7 @@ const WEEK_MS = 7 * 86_400_000;
 const FIELD_NAMES: Readonly<Record<string, string>> = {
   'snapshots.schedule': 'schedule',
   endpoints: 'etcd.endpoints',
+  takeOver: `the annotation ${TAKE_OVER}`,
   'snapshots.deltaPeriodMs': 'deltaPeriod',
   'defrag.schedule': 'maintenance.defrag.schedule',
   'compaction.keepMs': 'maintenance.compaction.keep',
@@ -62,6 +63,7 @@ export async function resolveCluster(declaration: Declaration): Promise<ClusterS
     proof,
     timezone,
     eventBytesMax: settings.operatorEventBytesMax,
+    takeOver: takeOverOf(backup),
     labels: { [NAMESPACE_LABEL]: backup.metadata.namespace, [STORE_LABEL]: store.metadata.uid },
     managedBy: 'operator',
   };
@@ -78,6 +80,10 @@ export async function resolveCluster(declaration: Declaration): Promise<ClusterS
     });
   }
   return spec;
+}
+
+export function takeOverOf({ metadata }: EtcdBackup): string | undefined {
+  return metadata.annotations?.[TAKE_OVER]?.trim() || undefined;
 }
 
 function retentionOf(retention: EtcdBackup['spec']['retention'] = {}): object {

@@ -100,3 +100,20 @@ test.for<[string, object, object[]]>([
   });
   expect(specs).toEqual(expected.map((work) => ({ backupName: 'main', ...work })));
 });
+
+test.for([
+  [{}, /begin by themselves.*restore\.source/],
+  [{ fence: 'f1', side: 'newcomer' }, /stays out.*restore\.source.*main etcd-ops.io\/take-over=f1`/],
+  [{ fence: 'f1', side: 'displaced' }, /backed up here first.*main etcd-ops.io\/take-over=f1`/],
+] as const)('the advice beside another writer fits the side %j', ([facts, advice]) => {
+  const failure = { of: 'full', code: 'REPOSITORY_IN_USE', message: 'It is in use', facts };
+  for (const id of ['not-captured', 'backup-fails']) expect(textOf(id, { failure })).toMatch(advice);
+});
+
+test('a held retention names both values, the date and its confirmation', () => {
+  const within = (keepWithinMs: number) => ({ maxBackups: 240, keepWithinMs });
+  const retentions = { from: within(180 * 86_400_000), to: within(60_000) };
+  expect(textOf('settings-weakened', { retentions, isEdit: true, heldUntil: '2027-01-09T12:00:00.000Z' })).toMatch(
+    /m means minutes.* 180d.* 1m.* until 2027-01-.*confirm-retention=2027-01-09T12:00:00.000Z`/,
+  );
+});

@@ -5,13 +5,14 @@ import {
   problemInOneLine,
   type HealthProblem,
 } from '@etcd-ops/actions/health';
-import type { EtcdFacts } from '@etcd-ops/bus';
+import type { EtcdFacts, Failure } from '@etcd-ops/bus';
 import { renderOn } from '@etcd-ops/core';
 import { keepCommands } from '@etcd-ops/kubernetes/objects';
 import { shellLine } from '@etcd-ops/texts';
+import { annotateCommand } from '../control/annotate-command.ts';
 import { withoutCommands, failureOn, resourceSurface } from '../control/field-names.ts';
 import { taskCommand } from '../control/task-command.ts';
-import type { EtcdBackup } from '../resources/etcd-backup.ts';
+import { CONFIRM_RETENTION, TAKE_OVER, type EtcdBackup } from '../resources/etcd-backup.ts';
 import type { TaskSpec } from '../resources/etcd-task.ts';
 
 export interface RemedyContext {
@@ -50,6 +51,8 @@ function remedyOf(problem: HealthProblem, command: readonly string[], context: R
   const edit = kubectl(`edit etcdbackup ${metadata.name}`);
   const pods = `Look at the pods: ${kubectl('get pods -o wide')}.`;
   const snapshot = taskCommand(metadata, { snapshot: {} });
+  const failure = 'failure' in problem.facts ? problem.facts.failure : undefined;
+  if (failure?.code === 'REPOSITORY_IN_USE') return remedyOfRival(failure, backup);
   switch (problem.id) {
     case 'keys-lost':
     case 'cluster-replaced':
@@ -63,8 +66,13 @@ function remedyOf(problem: HealthProblem, command: readonly string[], context: R
       return `Name the private key in encryption.identity: ${edit}.`;
     case 'other-cluster':
     case 'majority-elsewhere':
-    case 'settings-weakened':
       return `If that was not meant, correct the spec: ${edit}.`;
+    case 'settings-weakened': {
+      const { heldUntil } = problem.facts;
+      const confirmation =
+        heldUntil && ` If it was, confirm it: ${annotateCommand(metadata, CONFIRM_RETENTION, heldUntil)}.`;
+      return `If that was not meant, correct the spec: ${edit}.${confirmation ?? ''}`;
+    }
     case 'certificate-expires':
       return `Renew it in its Secret: ${kubectl('get secrets')}.`;
     case 'first-backup':
@@ -99,7 +107,6 @@ function remedyOf(problem: HealthProblem, command: readonly string[], context: R
   if (advises('verify')) {
     return `Prove the backups: ${taskCommand(metadata, { prove: {} })}.`;
   }
-  const failure = 'failure' in problem.facts ? problem.facts.failure : undefined;
   const say = resourceSurface();
   const first =
     failure === undefined ? '' : withoutCommands(renderOn(describeCause(failureOn(say, failure)).remedy, say).en);
@@ -110,6 +117,21 @@ function remedyOf(problem: HealthProblem, command: readonly string[], context: R
       ? `Look at the store: \`kubectl -n ${store.namespace ?? metadata.namespace} describe etcdstore ${store.name}\`.`
       : `Read the logs of the services: \`kubectl -n ${operatorNamespace} logs -l app.kubernetes.io/name=etcd-ops --all-containers --prefix\`.`;
   return `${first} ${next}`.trim();
+}
+
+/** Until a fence is set, it is not known whether the other writer still runs. */
+function remedyOfRival({ facts = {} }: Failure, { metadata }: EtcdBackup): string {
+  const rehearsal =
+    'A rehearsal needs no such EtcdBackup: name the repository in restore.source of its EtcdTask. To back up a second etcd, give its EtcdBackup another metadata.name or spec.store.';
+  if (facts['fence'] === undefined) {
+    const wait = `kubectl -n ${metadata.namespace} wait etcdbackup/${metadata.name} --for=condition=Ready --timeout=5m`;
+    return `If the other writer is gone already, these backups begin by themselves: \`${wait}\`. ${rehearsal}`;
+  }
+  const order = annotateCommand(metadata, TAKE_OVER, String(facts['fence']));
+  const move = `delete its EtcdBackup, and this one takes over within minutes. If the other was stopped in another way, give the order: ${order}.`;
+  return facts['side'] === 'displaced'
+    ? `This etcd was backed up here first, and the other one has displaced it. If the other is a copy, ${move}`
+    : `The two have different histories, so this one stays out even while the other pauses. ${rehearsal} To replace the other etcd, ${move}`;
 }
 
 function remedyOfLoss(

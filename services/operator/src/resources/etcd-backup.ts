@@ -25,6 +25,10 @@ import {
 
 /** This annotation allows backups to move away from `status.store`. Its value is the new location. */
 export const NEW_STORE = `${GROUP}/new-store`;
+/** This annotation lets a fenced backup take its repository from another history. Its value is the id of the fence. */
+export const TAKE_OVER = `${GROUP}/take-over`;
+/** This annotation confirms a shorter retention. Its value is the time until which the longer one is held. */
+export const CONFIRM_RETENTION = `${GROUP}/confirm-retention`;
 
 const scheduleSchema = textMatching(
   CRON_PATTERN,
@@ -141,7 +145,9 @@ const specSchema = z.object({
   compression: z.enum(['none', 'gzip', 'zstd']).default('zstd').describe('How fulls and deltas are compressed.'),
   retention: retentionSchema
     .optional()
-    .describe('Default: every revision since the oldest of 240 fulls, and that of a week at least.'),
+    .describe(
+      'Default: every revision since the oldest of 240 fulls, and that of a week at least. With `preset=recommended` in the chart, a new repository keeps 7 fulls and every revision of a week.',
+    ),
   maintenance: maintenanceSchema.optional().describe('What keeps the database of etcd small. Default: nothing.'),
   proof: z
     .object({

@@ -1,0 +1,42 @@
+import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
+import { isDamagedRecord, readClusterRecord, repositoryHead, storePlace, type ObjectStore } from '@etcd-ops/core';
+import { isSameRetention, parseRecordedSpec } from '@etcd-ops/service-kit';
+import { RECOMMENDED } from '@etcd-ops/texts/parse';
+
+interface Known {
+  /** The spec that the services have now. */
+  registered: ClusterSpec | undefined;
+  openStore: () => Promise<ObjectStore>;
+  signal: AbortSignal;
+}
+
+/**
+ * Gives a spec without a retention of its own that of `preset=recommended`, if its repository is new or has it already.
+ * The repository decides, because a resource that looks new may continue old backups.
+ * @throws EtcdOpsError STORE_..., CANCELLED.
+ */
+export async function withRecommendedRetention(spec: ClusterSpec, known: Known): Promise<ClusterSpec> {
+  const retention = clusterSpecSchema.shape.retention.parse({
+    pointInTimeWindowMs: RECOMMENDED.pointInTimeWindowDays * 86_400_000,
+    maxBackups: RECOMMENDED.maxBackups,
+  });
+  const before = await readRetention(spec, known);
+  const applies = before === 'none' || (before !== 'unknown' && isSameRetention(before, retention));
+  return applies ? { ...spec, retention } : spec;
+}
+
+async function readRetention(
+  { name, store: place }: ClusterSpec,
+  { registered, openStore, signal }: Known,
+): Promise<ClusterSpec['retention'] | 'none' | 'unknown'> {
+  if (registered !== undefined && storePlace(registered.store) === storePlace(place)) return registered.retention;
+  const store = await openStore();
+  try {
+    const record = await readClusterRecord(store, name, { signal });
+    if (record !== undefined) return parseRecordedSpec(record.spec)?.retention ?? 'unknown';
+    return (await repositoryHead(store, name, { signal })) === undefined ? 'none' : 'unknown';
+  } catch (error) {
+    if (isDamagedRecord(error)) return 'unknown';
+    throw error;
+  }
+}

@@ -1,0 +1,70 @@
+import { askFleetPage, fleetId } from '@etcd-ops/bus';
+import { endSuspension, readClusterRecord, standingRetentions } from '@etcd-ops/core';
+import { clusterOfBackup, endHeldRetentions } from '@etcd-ops/service-kit';
+import { splitResourceKey } from '../control/resource-cache.ts';
+import { WorkQueue } from '../control/work-queue.ts';
+import type { Operator } from '../operator.ts';
+import { CONFIRM_RETENTION, type EtcdBackup } from '../resources/etcd-backup.ts';
+import { keyOf } from '../resources/fields.ts';
+import { allows, storeNameOf, storeSpecOf } from './store-of.ts';
+
+const CONCURRENCY_MAX = 2;
+
+/**
+ * Writes the orders of EtcdBackups that no spec carries into their repositories: the confirmation of a shorter
+ * retention, and the deletion of a suspended backup, which no watcher is there to record.
+ */
+export async function runRepositoryOrders(operator: Operator): Promise<void> {
+  const { backups, context, signal } = operator;
+  const lastSeen = new Map<string, EtcdBackup>();
+  const work = async (key: string): Promise<undefined> => {
+    const backup = backups.get(splitResourceKey(key));
+    if (backup !== undefined) return void (await confirmRetention(backup, operator));
+    const deleted = lastSeen.get(key);
+    const store = deleted?.spec.suspend === true ? await openStoreOf(deleted, operator) : undefined;
+    const cluster = clusterOfBackup(splitResourceKey(key));
+    if (store !== undefined) await endSuspension(store, { cluster, writer: await fleetId(context.bus), signal });
+    lastSeen.delete(key);
+  };
+  const queue = new WorkQueue({
+    of: 'EtcdBackup',
+    concurrencyMax: CONCURRENCY_MAX,
+    logger: context.logger,
+    signal,
+    work,
+  });
+  backups.follow((backup) => {
+    const key = keyOf(backup.metadata);
+    const isOrdered = confirmationOf(backup) !== confirmationOf(lastSeen.get(key));
+    lastSeen.set(key, backup);
+    if (isOrdered) queue.add(key);
+  });
+  backups.onDelete(({ metadata }) => queue.add(keyOf(metadata)));
+  await queue.ended();
+}
+
+function confirmationOf(backup: EtcdBackup | undefined): string | undefined {
+  return backup?.metadata.annotations?.[CONFIRM_RETENTION]?.trim();
+}
+
+/** The annotation names the end of one hold, so it confirms no later cut. */
+async function confirmRetention(backup: EtcdBackup, operator: Operator): Promise<void> {
+  const { context, signal } = operator;
+  const untilMs = Date.parse(confirmationOf(backup) ?? '');
+  const store = untilMs > context.clock.now() ? await openStoreOf(backup, operator) : undefined;
+  if (store === undefined) return;
+  const cluster = clusterOfBackup(backup.metadata);
+  const record = await readClusterRecord(store, cluster, { signal });
+  const standing = record === undefined ? [] : standingRetentions(record, context.clock.now());
+  const confirmed = standing.filter(({ until }) => Date.parse(until) === untilMs);
+  if (confirmed.length === 0) return;
+  await endHeldRetentions(store, cluster, confirmed);
+  // The restorers would otherwise keep the warning until their next reading.
+  await askFleetPage(context.ops, { after: undefined, confirm: cluster });
+}
+
+async function openStoreOf(backup: EtcdBackup, { stores, settings, context }: Operator) {
+  const store = stores.get(storeNameOf(backup, settings.operatorNamespace));
+  if (store === undefined || !allows(store, backup.metadata.namespace)) return undefined;
+  return await context.openStore(storeSpecOf(store, settings.operatorNamespace));
+}
