@@ -32,5 +32,8 @@ export async function operatorPage(site: ManualSite): Promise<void> {
   await site.write('back.yaml', page.manifest('Restore a StatefulSet').replace(EXAMPLE_TIME, await quietTime()));
   await etcd('etcdctl put /rates/eur 108');
   await runTask(site, page.section('Restore a StatefulSet'), 'billing', 'back');
+
+  await site.write('old.yaml', page.manifest('Remove old data'));
+  await runTask(site, page.section('Remove old data'), 'billing', 'old');
   assert.match(await etcd('etcdctl get --prefix /rates/'), /1\.08\n.*\n1\.27/);
 }
