@@ -8,6 +8,8 @@ import { removalCommand } from './volume-room.ts';
 
 /** A deleted pod has 30 seconds to end, unless its node is gone. */
 const FILL_END_MS_MAX = 45_000;
+/** This also ends the retries after errors, such as those of an admission webhook that is down. */
+const DISCARD_MS_MAX = 180_000;
 
 /**
  * Removes the new data of a restore that is given up, because the old etcd needs that room for its start. etcd is down meanwhile, so this
@@ -18,6 +20,7 @@ export async function discardFills(run: TaskRun): Promise<string[] | undefined> 
   const left = [
     `The volumes may still have the folder ${stagedName(restoreId(run))}. To remove it: ${removalCommand(run)}.`,
   ];
+  if (stepMs(run) > DISCARD_MS_MAX) return left;
   const set = await findStatefulSet(run);
   if (set === undefined || set.metadata.uid !== statefulSetUid || set.spec.replicas !== 0) return left;
   if ((await new MemberPods(run.operator.api, set, members).existing()).length > 0) return left;

@@ -149,3 +149,15 @@ test.for([undefined, 'Jobs are refused'] as const)(
     expect(cluster.pods.size).toBe(3);
   },
 );
+
+test('after three minutes of errors, the old etcd starts without another Job', async () => {
+  const { cluster } = await afterFullVolume();
+  cluster.nowMs += 181_000;
+  await cluster.reconcile();
+  expect(cluster.jobs.size).toBe(0);
+  await cluster.reconcile();
+  expect([cluster.set.spec.replicas, cluster.task.status?.failure]).toEqual([
+    3,
+    expect.stringContaining('may still have'),
+  ]);
+});

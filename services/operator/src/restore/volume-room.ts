@@ -133,7 +133,7 @@ function adviseRoom(run: TaskRun, claims: readonly string[], reports?: readonly 
     .reduce((sum, { bytes }) => sum + bytes, 0);
   const podName = spec.replaceMember?.podName;
   return [
-    `Enlarge the volume, if its storage class allows that: \`${kubectl} edit pvc ${claims.join(' ')}\`.`,
+    `Give that disk more room, or enlarge the claim if its storage class allows that: \`${kubectl} edit pvc ${claims.join(' ')}\`.`,
     oldBytes !== 0 &&
       `Or remove ${oldBytes === undefined ? 'any data' : `the ${formatBytes(oldBytes)}`} that earlier tasks have left there: ${removalCommand(run)}.`,
     podName !== undefined &&
