@@ -196,10 +196,13 @@ test('only the named folders of restores are removed, also beside the log', asyn
 test.for([
   ['is the old half of a swap', 'before-restore-ffffffff'],
   ['is the new half of a swap', 'restore-ffffffff'],
+  ['was being moved aside', 'before-restore-0000000c.part'],
   ['is the target of a link', 'before-restore-0000000a'],
   ['has a running etcd', 'before-restore-0000000b'],
 ] as const)('a folder that %s is not removed', async ([, jobFolders]) => {
-  mkdirSync(onVolume('data/before-restore-0000000a'));
+  for (const name of ['before-restore-0000000a', 'before-restore-0000000c.part', 'restore-0000000c']) {
+    mkdirSync(onVolume(`data/${name}`));
+  }
   symlinkSync('/var/run/etcd/before-restore-0000000a/member/wal', onVolume('data/member/wal'));
   const database = onVolume('data/before-restore-0000000b/member/snap/db');
   mkdirSync(dirname(database), { recursive: true });
