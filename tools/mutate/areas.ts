@@ -113,7 +113,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
   },
   reserve: {
     files: [
-      ...inFolder('packages/core/src/base', 'disk-reserve scratch-room cache-folders'),
+      ...inFolder('packages/core/src/base', 'disk-reserve scratch-room cache-folders pod-limits shared-room require-memory'),
       'packages/core/src/storage/local/local-room.ts',
       ...inFolder(
         'packages',
@@ -121,7 +121,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
       ),
     ],
     tests: [
-      'packages/core/src/**/{disk-reserve,scratch-room}.test.ts',
+      'packages/core/src/**/{disk-reserve,scratch-room,pod-limits}.test.ts',
       'packages/core/src/base/cache-folders.test.ts',
       'packages/actions/src/health/host-disk.test.ts',
       'packages/cli/src/share-disk.test.ts',

@@ -1,10 +1,11 @@
-import { exitProcess, isEtcdOpsError } from '@etcd-ops/core';
+import { exitProcess, isEtcdOpsError, usePodLimits } from '@etcd-ops/core';
 import type { z } from 'zod';
 import { baseSettings, type BaseSettings } from './config/base-settings.ts';
 import { loadServiceConfig, unknownVariables, type Environment } from './config/load-config.ts';
 import { processEnvironment } from './config/process-environment.ts';
 import { connect, connectBuses, type ConnectAs } from './connect-buses.ts';
 import { startHealthServer } from './health-server.ts';
+import { limitsOfPod } from './limits-of-pod.ts';
 import { createLogger, type Logger } from './logger.ts';
 import { createMetrics } from './metrics.ts';
 import { serveCompatMetrics } from './metrics-compat.ts';
@@ -95,6 +96,8 @@ interface ProcessOptions {
 
 async function runProcess(options: ProcessOptions): Promise<void> {
   const { name, common, logger, redaction, signal, create, readsClusters } = options;
+  const limits = limitsOfPod(name, common);
+  using _limits = limits && usePodLimits(limits);
   const metrics = createMetrics(name);
   serveCompatMetrics(metrics, common.metricsCompat);
   const running: { service?: Service } = {};

@@ -9,7 +9,7 @@ import {
   type TaskEvent,
   type WaitReason,
 } from '@etcd-ops/bus';
-import { ERROR_CODES, paced, workingFor, type Purpose } from '@etcd-ops/core';
+import { ERROR_CODES, paced, sharingRoom, workingFor, type Purpose } from '@etcd-ops/core';
 import type { Logger } from './logger.ts';
 import type { Metrics } from './metrics.ts';
 import type { ServiceContext } from './service-context.ts';
@@ -88,7 +88,7 @@ export function createTaskService<K extends Task['kind']>(options: TaskServiceOp
           ...taskOptions,
           ...capacity,
           handler(task, taskContext) {
-            const run = () => options.handler(task, taskContext);
+            const run = () => sharingRoom(async () => await options.handler(task, taskContext), taskContext);
             const purpose = recoveryOf(task);
             return purpose === undefined ? paced(run) : workingFor(purpose, run);
           },

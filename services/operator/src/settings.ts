@@ -34,7 +34,7 @@ export const operatorSettings = z.object({
   ),
   // The kubelet evicts a pod that exceeds the limit of its emptyDir, which the pod cannot see. The manifests of 0.5 allow 64 MiB.
   operatorScratchBytesMax: integerSetting({ min: 0, max: 2 ** 40, default: 48 * 1024 * 1024 }).describe(
-    'The largest full snapshot that it unpacks in /tmp to check the passwords of a restore.',
+    'The largest full snapshot that it unpacks in TMPDIR to check the passwords of a restore.',
   ),
   operatorLeaseSeconds: integerSetting({ min: 2, max: 600, default: 15 }).describe(
     'Time after the last sign of life of the leading replica before another one takes over.',

@@ -1,7 +1,7 @@
 import type { LastDone } from '@etcd-ops/bus';
 import { cancelled, repeatEvery } from '@etcd-ops/core';
 import type { ClusterScheduleOptions } from './cluster-schedule-options.ts';
-import { pauseAfterFailure } from './decisions.ts';
+import { retryTimeOf } from './decisions.ts';
 import type { RecurringJob } from './recurring-jobs.ts';
 import { createJitter } from './kind-ticks.ts';
 
@@ -101,8 +101,7 @@ class CatchUp {
     if (this.#failures?.lastId !== failed.taskId) {
       this.#failures = { count: (this.#failures?.count ?? 0) + 1, lastId: failed.taskId };
     }
-    const failedMs = Date.parse(failed.finishedAt);
-    if (this.#options.clock.now() < failedMs + pauseAfterFailure(failed, this.#failures.count)) return;
+    if (this.#options.clock.now() < retryTimeOf(failed, this.#failures.count, this.#startMs)) return;
     await this.#dispatch({ tickMs: tickAfter(failed), isRepeated: true });
   }
 

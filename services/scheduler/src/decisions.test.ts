@@ -10,10 +10,21 @@ import {
   leavesWork,
   mergeIsDue,
   needsTiebreaker,
+  retryTimeOf,
 } from './decisions.ts';
 import { jitterMs } from './jitter.ts';
 
 const sequence = fc.integer({ min: 0, max: 1_000 });
+
+it("work beyond a pod's limit is ordered again after an hour, or soon after a new scheduler has started", () => {
+  const failed = (facts: object) => ({
+    finishedAt: new Date(0).toISOString(),
+    summary: { failure: { code: 'SPOOL_FULL', facts } },
+  });
+  expect(retryTimeOf(failed({}), 1, -1)).toBe(30_000);
+  expect(retryTimeOf(failed({ podLimitBytes: 1 }), 1, -1)).toBe(3_600_000);
+  expect(retryTimeOf(failed({ podLimitBytes: 1 }), 1, 5_000)).toBe(65_000);
+});
 
 describe('dueDelta', () => {
   it('requests a delta only of existing events, when the period is over or many events wait', () => {

@@ -64,9 +64,23 @@ const OUTAGES: ReadonlySet<unknown> = new Set<ErrorCode>([
 ]);
 
 /** Returns the pause before a task is ordered again, after `count` of them were given up in a row. */
-export function pauseAfterFailure({ summary }: Pick<LastDone, 'summary'>, count: number): number {
+function pauseAfterFailure({ summary }: Pick<LastDone, 'summary'>, count: number): number {
   const isOutage = OUTAGES.has(recordOf(summary['failure'])['code']);
   return Math.min(FIRST_PAUSE_MS * 2 ** (count - 1), isOutage ? OUTAGE_PAUSE_MS_MAX : PAUSE_MS_MAX);
+}
+
+/** An upgrade replaces the schedulers and the workers together, and an old worker must not get the task. */
+const ROLLOUT_MS = 60_000;
+
+/**
+ * Returns when a failed task is ordered again. Work beyond the limit of a pod fails alike until the database shrinks or
+ * the limit is raised. The chart restarts the schedulers for a new limit, so `startMs` is then later than the failure.
+ */
+export function retryTimeOf(failed: Pick<LastDone, 'summary' | 'finishedAt'>, count: number, startMs: number): number {
+  const failedMs = Date.parse(failed.finishedAt);
+  const isBeyondLimit = 'podLimitBytes' in recordOf(recordOf(failed.summary['failure'])['facts']);
+  if (!isBeyondLimit) return failedMs + pauseAfterFailure(failed, count);
+  return failedMs < startMs ? startMs + ROLLOUT_MS : failedMs + PAUSE_MS_MAX;
 }
 
 export interface GcState {

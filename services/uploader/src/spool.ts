@@ -1,4 +1,12 @@
-import { EtcdOpsError, isLackOfRoom, makeDirectories, orError, readDiskSpace, ScratchRoom } from '@etcd-ops/core';
+import {
+  bytesBelowLimit,
+  EtcdOpsError,
+  isLackOfRoom,
+  makeDirectories,
+  orError,
+  readDiskSpace,
+  ScratchRoom,
+} from '@etcd-ops/core';
 import { randomUUID } from 'node:crypto';
 import { mkdir, readdir, rm, stat, utimes } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -51,7 +59,7 @@ export class Spool implements AsyncDisposable {
     return isLackOfRoom(await orError(async () => probe.room.require(SPARE_BYTES)));
   }
 
-  /** Returns the bytes now in the directory, and the free space of its file system. */
+  /** Returns the bytes now in the directory, and the free space of its file system or volume. */
   async usage(): Promise<{ bytes: number; freeBytes: number }> {
     const names = await readdir(this.directory);
     const sizes = await Promise.all(
@@ -62,7 +70,8 @@ export class Spool implements AsyncDisposable {
       }),
     );
     const { freeBytes } = await readDiskSpace(this.directory);
-    return { bytes: sizes.reduce((sum, size) => sum + size, 0), freeBytes };
+    const belowLimit = Math.max(0, bytesBelowLimit(this.directory));
+    return { bytes: sizes.reduce((sum, size) => sum + size, 0), freeBytes: Math.min(freeBytes, belowLimit) };
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -82,7 +91,7 @@ export class SpoolFile implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.room[Symbol.dispose]();
+    using _room = this.room;
     await rm(this.path, { force: true });
   }
 }

@@ -15,6 +15,7 @@ import { evictCaches } from './cache-folders.ts';
 import { readDiskSpace, type DiskSpace } from './disk-space.ts';
 import { EtcdOpsError } from './errors.ts';
 import { holdsEtcd } from './etcd-disk.ts';
+import type { PodLimit } from './pod-limits.ts';
 import { WAL_FILE_BYTES } from './wal-room.ts';
 import type { Purpose } from './work-purpose.ts';
 
@@ -60,6 +61,10 @@ export interface Shortage extends DiskRoom {
   usableBytes: number;
   purpose: Purpose;
   isOfMemory: boolean;
+  /** Set if the limit of a pod's volume refuses the write, and not the disk. */
+  limit?: PodLimit;
+  /** The number of other jobs in the pod, if the write would fit without them. */
+  crowdedBy?: number;
 }
 
 /**

@@ -338,6 +338,12 @@ export const ERROR_CODES = {
     remedy: 'Free space there, or set ETCD_OPS_SPOOL_DIR to a larger disk; the daemon tries again by itself.',
     retriable: true,
   },
+  MEMORY_FULL: {
+    exit: 12,
+    cause: "The work would exceed the memory limit of a service's container.",
+    remedy: 'Raise that limit.',
+    retriable: false,
+  },
   SPOOL_DAMAGED: {
     exit: 12,
     cause: 'A snapshot changed on the local disk before its upload.',

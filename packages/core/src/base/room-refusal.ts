@@ -6,8 +6,23 @@ import { renderOn, type Remedy } from './remedy/remedy.ts';
 
 /** Describes a write that has no room in `path`. `advice` says how this writer gets another place. */
 export function describeShortage(path: string, shortage: Shortage, advice: Remedy): ErrorDetails {
-  const { neededBytes, usableBytes, freeBytes, reserveBytes, purpose, isOfMemory } = shortage;
+  const { neededBytes, usableBytes, freeBytes, reserveBytes, purpose, isOfMemory, limit, crowdedBy } = shortage;
   const [needed, usable, free, reserve] = [neededBytes, usableBytes, freeBytes, reserveBytes].map(formatBytes);
+  const facts = { path, neededBytes, reserveBytes, purpose, ...(crowdedBy !== undefined && { crowdedBy }) };
+  const because = (why: LocalizedText): LocalizedText => ({
+    en: `There is not enough room in ${path}: the work needs at least ${needed} and may take ${usable}, ${why.en}`,
+    zh: `${path} 的空间不足：至少需要 ${needed}，但只能使用 ${usable}，${why.zh}`,
+  });
+  if (limit !== undefined) {
+    const size = formatBytes(limit.bytes);
+    const isFinal = crowdedBy === undefined;
+    return {
+      message: because({ en: `because the pod's volume is limited to ${size}`, zh: `因为 Pod 的卷上限为 ${size}` }),
+      remedy: limit.advice,
+      facts: { ...facts, ...(isFinal && { podLimitBytes: limit.bytes }) },
+      isFinal,
+    };
+  }
   const why = isOfMemory
     ? { en: 'because that folder is memory', zh: '因为该目录位于内存中' }
     : {
@@ -22,15 +37,12 @@ export function describeShortage(path: string, shortage: Shortage, advice: Remed
           zh: `若 etcd 用不到这些空间，可用 ${RESERVE_VARIABLE}=0 取消预留。`,
         };
   return {
-    message: {
-      en: `There is not enough room in ${path}: the work needs at least ${needed} and may take ${usable}, ${why.en}`,
-      zh: `${path} 的空间不足：至少需要 ${needed}，但只能使用 ${usable}，${why.zh}`,
-    },
+    message: because(why),
     remedy: (say) => {
       const { en, zh } = renderOn(advice, say);
       return { en: en + lifting.en, zh: zh + lifting.zh };
     },
-    facts: { path, neededBytes, reserveBytes, purpose },
+    facts,
   };
 }
 

@@ -75,7 +75,8 @@ export async function makeScratch(folder = temporaryFolder()): Promise<ScratchDi
     watch: (signal, work) => watchRoom(room, signal, work),
     async [Symbol.asyncDispose]() {
       heartbeat[Symbol.dispose]();
-      if (room !== outer) room[Symbol.dispose]();
+      // The files count as those of this job until they are gone.
+      using _room = room === outer ? undefined : room;
       await rm(path, { recursive: true, force: true });
     },
   };

@@ -9,6 +9,8 @@ import { allocatedBytes, cacheFolders, evictCaches } from './cache-folders.ts';
 import { judgeWrite, roomOf, type Shortage } from './disk-reserve.ts';
 import { readDiskSpaceSync } from './disk-space.ts';
 import type { EtcdOpsError } from './errors.ts';
+import { bytesBelowLimit, usableBytesOf, volumeAround } from './pod-limits.ts';
+import { holdRoom } from './shared-room.ts';
 import { systemFolderFor } from './temporary-folder.ts';
 import { currentPurpose } from './work-purpose.ts';
 
@@ -16,6 +18,8 @@ import { currentPurpose } from './work-purpose.ts';
 export const SCRATCH_PREFIX = 'compact-';
 /** The free space is read again after this many bytes, because that takes a round trip on a network disk. */
 const CHECK_BYTES = 1024 * 1024;
+
+type Judgement = ReturnType<typeof judgeWrite>;
 
 const rooms = new Set<ScratchRoom>();
 const spools = new Set<string>();
@@ -30,6 +34,7 @@ export class ScratchRoom implements Disposable {
   readonly #refuse: (shortage: Shortage) => EtcdOpsError;
   readonly #kind: 'scratch' | 'snapshot';
   readonly #purpose = currentPurpose();
+  readonly #held = holdRoom();
   readonly #device: number | undefined;
   /** This much may be written before the next look at the disk. */
   #uncheckedBytes = 0;
@@ -79,7 +84,7 @@ export class ScratchRoom implements Disposable {
     const others = [...rooms].filter((room) => room !== this && room.#device === this.#device);
     const promisedBytes = others.reduce((sum, room) => sum + room.#promisedBytes, 0);
     const paths = [this, ...others].map((room) => room.#path);
-    const { leftBytes, shortage } = judgeWrite(
+    const onDisk = judgeWrite(
       { ...space, freeBytes: space.freeBytes - promisedBytes },
       {
         folder,
@@ -89,12 +94,40 @@ export class ScratchRoom implements Disposable {
         heldBytes: () => promisedBytes + measureTemporaryFiles(paths, this.#device),
       },
     );
-    this.#uncheckedBytes = Math.min(leftBytes, CHECK_BYTES);
-    if (shortage !== undefined) throw this.#refuse(shortage);
+    const judged = this.#judgeInPod(bytes, onDisk);
+    this.#uncheckedBytes = Math.min(judged.leftBytes, CHECK_BYTES);
+    if (judged.shortage !== undefined) throw this.#refuse(judged.shortage);
+  }
+
+  /** Adds the limit of a pod's volume, which holds for every purpose, and tells whether other jobs cause a shortage. */
+  #judgeInPod(bytes: number, onDisk: Judgement): Judgement {
+    const limit = volumeAround(this.#path);
+    if (limit === undefined) return onDisk;
+    const inVolume = [...rooms].filter((room) => volumeAround(room.#path) !== undefined);
+    const promisedBy = (room: ScratchRoom): number => (room === this ? bytes : room.#promisedBytes);
+    const comingBytes = inVolume.reduce((sum, room) => sum + promisedBy(room), 0);
+    let leftBytes = bytesBelowLimit(this.#path) - comingBytes;
+    if (evictCaches(limit.folder, -leftBytes)) leftBytes = bytesBelowLimit(this.#path) - comingBytes;
+    if (leftBytes >= 0 && onDisk.shortage === undefined) return { leftBytes: Math.min(leftBytes, onDisk.leftBytes) };
+
+    const byJob = Map.groupBy(inVolume, (room) => room.#held.holder);
+    const own = byJob.get(this.#held.holder) ?? [];
+    const neededBytes = own.reduce((sum, room) => sum + allocatedBytes(room.#path) + promisedBy(room), 0);
+    const isBeyondLimit = neededBytes > usableBytesOf(limit);
+    const usableBytes = isBeyondLimit ? usableBytesOf(limit) : Math.max(0, neededBytes + leftBytes);
+    const sizes = { neededBytes, usableBytes, freeBytes: usableBytes, reserveBytes: 0 };
+    const ofLimit = { ...sizes, purpose: this.#purpose, isOfMemory: false, limit };
+    const shortage = isBeyondLimit ? ofLimit : (onDisk.shortage ?? ofLimit);
+    const fitsAlone = !isBeyondLimit && neededBytes <= (onDisk.shortage?.usableBytes ?? Infinity);
+    return {
+      leftBytes: 0,
+      shortage: fitsAlone && byJob.size > 1 ? { ...shortage, crowdedBy: byJob.size - 1 } : shortage,
+    };
   }
 
   [Symbol.dispose](): void {
     rooms.delete(this);
+    this.#held[Symbol.dispose]();
   }
 }
 

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { systemFolderFor } from '@etcd-ops/core';
 import { METRICS_COMPAT } from '../metrics-compat.ts';
-import { integerSetting } from './settings.ts';
+import { integerSetting, quantitySetting } from './settings.ts';
 
 export const LOG_LEVELS = ['fatal', 'error', 'warn', 'info', 'debug', 'trace', 'silent'] as const;
 export type LogLevel = (typeof LOG_LEVELS)[number];
@@ -11,6 +11,8 @@ export type LogLevel = (typeof LOG_LEVELS)[number];
 const SIGN_IN =
   'How to sign in to NATS: a file with the token, a user and a file with the password, a credentials file (`.creds`), or a file with the nkey seed.';
 const SIGN_IN_OPS = 'The same for the OPS account.';
+const POD_LIMITS =
+  "In a pod: the `sizeLimit` of the spool's volume, and the container's limit of `ephemeral-storage`, such as 64Gi. With either, work beyond these or the memory limit is refused.";
 const CERTIFICATES = 'PEM files for NATS: CA of the servers, client certificate, and its key.';
 
 /** Environment settings common to all services. Secrets come from files only, so that no environment dump shows them. */
@@ -59,6 +61,8 @@ export const baseSettings = z.object({
     .string()
     .default(join(systemFolderFor('databases'), 'etcd-ops', 'spool'))
     .describe('Temporary files of transfers.'),
+  spoolSizeLimit: quantitySetting().describe(POD_LIMITS),
+  ephemeralStorageLimit: quantitySetting().describe(POD_LIMITS),
   secretsDir: z
     .string()
     .optional()

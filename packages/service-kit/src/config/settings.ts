@@ -1,4 +1,5 @@
 import { rule } from '@etcd-ops/core';
+import { parseBytes } from '@etcd-ops/texts/parse';
 import { z } from 'zod';
 
 /** Building blocks of settings: environment values are texts, so each of these reads a text (or takes the typed value from code). */
@@ -10,6 +11,18 @@ export function integerSetting(options: { min: number; max: number; default: num
 /** A limit of concurrent tasks. Without a value, the limit depends on their sizes. */
 export function concurrencySetting(max: number, { min = 1 } = {}) {
   return wholeNumber({ min, max }).optional();
+}
+
+/** Bytes, also with a unit as Kubernetes writes it. */
+export function quantitySetting() {
+  return z
+    .string()
+    .regex(
+      /^\d+(?:\.\d+)?(?:[kMGT]|[KMGT]i)?$/,
+      rule({ en: 'must be a size such as 64Gi', zh: '必须是 64Gi 这样的大小' }),
+    )
+    .transform(parseBytes)
+    .optional();
 }
 
 function wholeNumber(options: { min: number; max: number }) {

@@ -319,6 +319,11 @@ const HOUSE = {
     why: '快照上传前需先写入本地磁盘，但磁盘空间不足。',
     remedy: '请在该处释放空间，或将 ETCD_OPS_SPOOL_DIR 设为更大的磁盘；守护进程会自动重试。',
   },
+  MEMORY_FULL: {
+    what: '内存不足',
+    why: '该任务会超出服务容器的内存上限。',
+    remedy: '请调大该上限。',
+  },
   SPOOL_DAMAGED: {
     what: ({ path }) => `暂存的快照文件已损坏${at(path)}`,
     why: '待上传的快照与写入本地磁盘时的内容不一致。',

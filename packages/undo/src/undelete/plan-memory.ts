@@ -38,7 +38,7 @@ export class PlanMemory {
   }
 }
 
-/** Plans of a service: a restorer has 768 MiB, and also reads the present values of the selected keys. */
+/** Plans of a service: a restorer may have only 768 MiB, and also reads the present values of the selected keys. */
 export const SERVICE_PLANS = new PlanMemory(256 * MIB);
 
 function tooLarge(bytesMax: number): EtcdOpsError {
@@ -48,7 +48,7 @@ function tooLarge(bytesMax: number): EtcdOpsError {
       zh: `所选的 key 需要超过 ${bytesMax / MIB} MiB 的内存，即服务中单个计划的上限`,
     },
     remedy: {
-      en: 'Choose a namespace or a longer prefix, or run `etcd-ops undelete` without --nats where it can read the backups itself.',
+      en: 'Choose a namespace or a longer prefix. Or run `etcd-ops undelete` without --nats where it can read the backups itself.',
       zh: '请选择一个命名空间或更长的前缀，或在能直接读取备份的地方运行 `etcd-ops undelete`（不带 --nats）。',
     },
   });

@@ -19,6 +19,7 @@ import {
   type ApiEndpoint,
   type DeletedRequest,
 } from '@etcd-ops/bus';
+import { sharingRoom } from '@etcd-ops/core';
 import { z } from 'zod';
 import { answerDiff, answerGet, answerHistory, answerUsage } from './answer-reads.ts';
 import { openRepository, type ReadContext } from './read-context.ts';
@@ -103,7 +104,7 @@ export function createUndeleteApi(sessions: ReadSessions, writing: WritingContex
     description: 'Undeletes keys in the live cluster',
     request: undeleteRequestSchema,
     answer: undeleteAnswerSchema,
-    read: (request, context) => allAtOnce(() => answerUndelete(request, { ...context, ...writing })),
+    read: (request, context) => allAtOnce(() => answerUndelete(request, { ...context, ...writing }), context),
   });
 }
 
@@ -114,13 +115,16 @@ export function createRollbackApi(sessions: ReadSessions, writing: WritingContex
     description: 'Makes keys of the live cluster equal to a past moment',
     request: rollbackRequestSchema,
     answer: rollbackAnswerSchema,
-    read: (request, context) => allAtOnce(() => answerRollback(request, { ...context, ...writing })),
+    read: (request, context) => allAtOnce(() => answerRollback(request, { ...context, ...writing }), context),
   });
 }
 
 /** A client may take a minute for each page. The whole answer is made first, so that the values of a plan are not held that long. */
-async function* allAtOnce(answer: () => Promise<ReadPart[]>): AsyncGenerator<ReadPart, void, undefined> {
-  yield* await answer();
+async function* allAtOnce(
+  answer: () => Promise<ReadPart[]>,
+  { signal }: ReadContext,
+): AsyncGenerator<ReadPart, void, undefined> {
+  yield* await sharingRoom(answer, { signal });
 }
 
 interface ReadEndpoint<Request> {
@@ -141,10 +145,12 @@ function readEndpoint<Request>(sessions: ReadSessions, { read, ...endpoint }: Re
 /** Implements `etcdops.deleted`. */
 async function* readDeleted(request: DeletedRequest, context: ReadContext): AsyncGenerator<ReadPart, void, undefined> {
   const { signal, onProgress } = context;
-  const { deletions, gaps, ...list } = await listDeleted(request, await openRepository(request, context), {
-    signal,
-    onBytes: (bytesDone, bytesTotal) => onProgress({ phase: 'history', bytesDone, bytesTotal }),
-  });
+  const read = async () =>
+    await listDeleted(request, await openRepository(request, context), {
+      signal,
+      onBytes: (bytesDone, bytesTotal) => onProgress({ phase: 'history', bytesDone, bytesTotal }),
+    });
+  const { deletions, gaps, ...list } = await sharingRoom(read, { signal });
   yield { facts: { list } };
   for (const entry of deletions) yield { list: 'deletions', entry };
   for (const entry of gaps) yield { list: 'gaps', entry };

@@ -1,3 +1,5 @@
+import { requireMemory } from '../../base/require-memory.ts';
+
 const SEGMENTS = 64;
 const SEGMENT_SHIFT = 26;
 const FIRST_SLOTS = 16;
@@ -37,6 +39,7 @@ export class KeyTable {
     let words = this.#segments[index]!;
     // At most four fifths of the slots are used.
     if ((this.#sizes[index]! + 1) * SLOT_WORDS * 5 > words.length * 4) {
+      requireMemory(2 * words.byteLength, SEGMENTS * words.byteLength);
       words = grown(words);
       this.#segments[index] = words;
     }

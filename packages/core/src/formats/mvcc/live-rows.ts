@@ -1,3 +1,4 @@
+import { requireMemory } from '../../base/require-memory.ts';
 import { KeyHash } from './key-table.ts';
 
 /** Records are addressed in units of 8 bytes: the chunk in the upper bits, the place in it in the lower 17. */
@@ -132,6 +133,7 @@ export class LiveRows {
       return freed;
     }
     if (this.#usedUnits + units > CHUNK_UNITS) {
+      requireMemory(CHUNK_UNITS * UNIT_BYTES, this.#chunks.length * CHUNK_UNITS * UNIT_BYTES);
       // A record that is larger than a chunk gets a longer one to itself.
       const memory = new ArrayBuffer(Math.max(units, CHUNK_UNITS) * UNIT_BYTES);
       this.#chunks.push({
@@ -163,6 +165,7 @@ export class LiveRows {
 
   #grow(): void {
     const old = this.#slots;
+    requireMemory(2 * old.byteLength, old.byteLength);
     const slots = new Uint32Array(old.length * 2);
     const mask = slots.length - 1;
     for (let from = 0; from < old.length; from += SLOT_WORDS) {

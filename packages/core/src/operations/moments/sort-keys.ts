@@ -1,3 +1,4 @@
+import { requireMemory } from '../../base/require-memory.ts';
 import type { UserKeys } from './user-keys.ts';
 
 /** Keys are sorted by this many bytes at a time: half of a 64-bit number, whose other half is the number of the key. */
@@ -20,6 +21,8 @@ interface Group {
  * what all of them share, is sorted by its next eight bytes, and falls into smaller groups. Sorting 64-bit numbers is native code.
  */
 export function sortKeys(keys: UserKeys): Uint32Array {
+  // The three arrays below have this size together.
+  requireMemory(16 * keys.count, 0);
   const order = new Uint32Array(keys.count);
   for (let index = 0; index < order.length; index++) order[index] = index;
   const sorted = new BigUint64Array(keys.count);

@@ -1,6 +1,7 @@
 import { compareBytes } from '../../base/compare-bytes.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { freeBuffer } from '../../base/free-buffer.ts';
+import { requireMemory } from '../../base/require-memory.ts';
 import { KEY_BYTES, KEY_LENGTH, KEY_WORDS } from './index-format.ts';
 import { PACKED_BYTES, PACKED_HASH, PACKED_LENGTH, packKey, wordsFor } from './packed-key.ts';
 
@@ -12,6 +13,8 @@ const WORDS_MIN = 2 ** 12;
 const RESERVED_WORDS_MAX = 2 ** 26;
 /** Places are 32-bit integers with a sign. */
 const WORDS_MAX = 2 ** 31;
+/** Reserved memory counts only once it is written, so it is asked for in steps of 4 MiB. */
+const STEP_SHIFT = 20;
 
 /**
  * A hash set of user keys in flat memory, for building the key index. A key has a number (its order of first appearance) and a place (the
@@ -181,6 +184,7 @@ export class UserKeys {
     const count = wordsFor(length);
     const place = this.#used;
     const end = place + KEY_WORDS + count + (count & 1);
+    if (end >>> STEP_SHIFT !== place >>> STEP_SHIFT) requireMemory(4 << STEP_SHIFT, 4 * place);
     // At most two thirds of the slots are in use.
     if (end > this.words.length || this.count * 3 >= this.#slots.length * 2) this.#grow(end);
     const { words } = this;
@@ -210,6 +214,7 @@ export class UserKeys {
       });
     }
     if (end > this.words.length) {
+      requireMemory(4 * this.#used, 4 * this.#used);
       const larger = new Int32Array(powerOfTwo(end));
       larger.set(this.words.subarray(0, this.#used));
       freeBuffer(this.bytes);
@@ -220,6 +225,7 @@ export class UserKeys {
     const slots = Math.max(this.#slots.length, powerOfTwo((this.count + 1) * 1.5));
     const places = this.#places.subarray(0, this.count);
     this.forgetSlots();
+    requireMemory(4 * slots + places.byteLength, 4 * this.#used);
     this.#slots = new Int32Array(slots);
     if (slots > this.#places.length) (this.#places = new Int32Array(slots)).set(places);
     for (const place of places) this.#enter(place);

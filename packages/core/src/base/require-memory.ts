@@ -1,0 +1,35 @@
+import { EtcdOpsError } from './errors.ts';
+import { exposedGc } from './exposed-gc.ts';
+import { podLimits } from './pod-limits.ts';
+import { formatBytes } from './remedy/format-bytes.ts';
+import { holdRoom, rivalsOf } from './shared-room.ts';
+
+/** The rest of the limit is for all that does not ask. */
+const USABLE_SHARE = 0.9;
+/** A small table must not fail for the large one of another job. */
+const UNCHECKED_BYTES = 16 * 2 ** 20;
+
+/**
+ * Admits `bytes` more for a table that grows with the number of keys, and has `heldBytes` so far.
+ * @throws EtcdOpsError MEMORY_FULL near the memory limit of a pod.
+ */
+export function requireMemory(bytes: number, heldBytes: number): void {
+  const limit = podLimits()?.memory;
+  if (limit === undefined || bytes + heldBytes < UNCHECKED_BYTES) return;
+  using held = holdRoom();
+  held.holder.holdsMemory = true;
+  const fits = (): boolean => process.memoryUsage.rss() + bytes <= limit.bytes * USABLE_SHARE;
+  if (fits()) return;
+  // The tables of ended jobs count until they are collected.
+  exposedGc()();
+  if (fits()) return;
+  const crowdedBy = rivalsOf(held.holder).filter(({ holdsMemory }) => holdsMemory).length;
+  throw new EtcdOpsError('MEMORY_FULL', {
+    message: {
+      en: `The keys of this database need more memory than the container's limit of ${formatBytes(limit.bytes)}`,
+      zh: `该数据库的 key 所需的内存超过了容器的上限 ${formatBytes(limit.bytes)}`,
+    },
+    remedy: limit.advice,
+    facts: crowdedBy > 0 ? { crowdedBy } : { podLimitBytes: limit.bytes },
+  });
+}

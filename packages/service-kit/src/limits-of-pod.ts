@@ -1,0 +1,38 @@
+import type { LocalizedText, PodLimit, PodLimits } from '@etcd-ops/core';
+import type { BaseSettings } from './config/base-settings.ts';
+
+/** Logs count as ephemeral storage, and the kubelet keeps five files of 10 MiB by default. */
+const LOG_BYTES = 50 * 2 ** 20;
+
+type Settings = Pick<BaseSettings, 'spoolDir' | 'spoolSizeLimit' | 'ephemeralStorageLimit'>;
+
+/** Returns the limits that a manifest has told a service, each with the value of the chart that sets it. */
+export function limitsOfPod(
+  service: string,
+  { spoolDir: folder, spoolSizeLimit, ephemeralStorageLimit }: Settings,
+  memoryBytes = process.constrainedMemory(),
+): PodLimits | undefined {
+  const valueOf = (name: string): string => (service === 'operator' ? `operator.${name}` : `fleet.${name}.${service}`);
+  const limits = `${valueOf('resources')}.limits`;
+  const volumes: PodLimit[] = [];
+  if (spoolSizeLimit) volumes.push({ bytes: spoolSizeLimit, advice: raise(valueOf('spoolSize')) });
+  if (ephemeralStorageLimit) {
+    // For a container without a limit, the downward API reports what the node can allocate.
+    const { en, zh } = raise(`${limits}.ephemeral-storage`);
+    volumes.push({
+      bytes: Math.max(ephemeralStorageLimit - LOG_BYTES, ephemeralStorageLimit / 2),
+      advice: {
+        en: `${en} If it is not set, the limit is that of a LimitRange or of the node.`,
+        zh: `${zh}若未设置该值，则上限来自 LimitRange 或节点。`,
+      },
+    });
+  }
+  const [lowest] = volumes.toSorted((left, right) => left.bytes - right.bytes);
+  // Without a limit, Node reports 0 or the largest value of a cgroup.
+  const memory = memoryBytes > 0 ? { bytes: memoryBytes, advice: raise(`${limits}.memory`) } : undefined;
+  return lowest && { volume: { ...lowest, folder }, memory };
+}
+
+function raise(value: string): LocalizedText {
+  return { en: `Raise the chart's value ${value}.`, zh: `请调大 chart 的 ${value}。` };
+}
