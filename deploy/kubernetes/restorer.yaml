@@ -43,6 +43,10 @@ spec:
             - { name: ETCD_OPS_RESTORE_ROOTS, value: /restored }
             # An undelete unpacks a whole database, and the kubelet evicts a pod whose /tmp exceeds its limit.
             - { name: TMPDIR, value: /spool }
+            # The service refuses work for which the kubelet would evict it. Keep this equal to the sizeLimit of spool.
+            - { name: ETCD_OPS_SPOOL_SIZE_LIMIT, value: 64Gi }
+            - name: ETCD_OPS_EPHEMERAL_STORAGE_LIMIT
+              valueFrom: { resourceFieldRef: { resource: limits.ephemeral-storage, divisor: '1' } }
             # For `undelete --nats` and the console (docs/operations/undelete.md): one such mount and volume for each cluster, with endpoints, ...
             # - { name: ETCD_OPS_UNDELETE_AUTH_DIR, value: /writers }
           ports:
@@ -53,7 +57,8 @@ spec:
           readinessProbe: { httpGet: { path: /readyz, port: http }, periodSeconds: 5, timeoutSeconds: 5 }
           resources:
             requests: { cpu: 100m, memory: 128Mi }
-            limits: { memory: 768Mi }
+            # An undelete indexes all keys, and a database of 2 GB can hold over ten million.
+            limits: { memory: 3Gi }
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

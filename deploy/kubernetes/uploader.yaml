@@ -1,4 +1,4 @@
-# The spool holds one full snapshot at a time.
+# The spool holds each full snapshot until it is stored.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -39,6 +39,10 @@ spec:
             - configMapRef: { name: settings }
           env:
             - { name: ETCD_OPS_NATS_NKEY_FILE, value: /users/uploader/user.nk }
+            # The service refuses work for which the kubelet would evict it. Keep this equal to the sizeLimit of spool.
+            - { name: ETCD_OPS_SPOOL_SIZE_LIMIT, value: 64Gi }
+            - name: ETCD_OPS_EPHEMERAL_STORAGE_LIMIT
+              valueFrom: { resourceFieldRef: { resource: limits.ephemeral-storage, divisor: '1' } }
           ports:
             - { name: http, containerPort: 9100 }
           startupProbe: { httpGet: { path: /livez, port: http }, periodSeconds: 2, failureThreshold: 30 }

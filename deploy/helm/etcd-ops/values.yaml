@@ -117,6 +117,8 @@ fleet:
   replicas: {}
   # Of a service by its name: { uploader: { limits: { memory: 1Gi } } }
   resources: {}
+  # The limit of the temporary files of the uploader and of the restorer, on the disk of their node: { restorer: 128Gi }. Default: 64Gi.
+  spoolSize: {}
   # The volume into which the restorer writes restores that are requested over NATS. `helm uninstall` keeps it.
   restored: { size: 64Gi, className: '' }
   # API servers through which the restorers may undelete (--kube-target, and the console), by the cluster of the backups and a name. Each
@@ -162,6 +164,8 @@ operator: {}
   # enabled: true
   # replicas: 2
   # resources: { limits: { memory: 384Mi } }
+  # It unpacks one full snapshot there, to check the passwords of a restore.
+  # spoolSize: 9Gi
   # false: a backup can name only Services of its own namespace, and no address or outside host.
   # outsideEndpoints: true
   # The namespaces that it serves and has rights in, beside its own. They must exist. Default: all.

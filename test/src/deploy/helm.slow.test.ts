@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { findBinary, skipFor, tempDir } from '@etcd-ops/test-kit';
 import { afterAll, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
+import type { Pod } from './run-pods.ts';
 
 const DEPLOY = join(import.meta.dirname, '..', '..', '..', 'deploy');
 const CHART = join(DEPLOY, 'helm', 'etcd-ops');
@@ -20,7 +21,7 @@ interface Rendered {
   spec: { replicas?: number; template: { spec: PodSpec }; egress?: object[] };
 }
 interface PodSpec {
-  containers: { image: string; imagePullPolicy?: string; args: string[]; volumeMounts?: object[] }[];
+  containers: { name: string; image: string; imagePullPolicy?: string; args: string[]; volumeMounts?: object[] }[];
   volumes: { name: string; secret?: { secretName: string }; configMap?: { name: string } }[];
 }
 
@@ -392,14 +393,50 @@ test('an operator for named namespaces has its rights only there', NO_HELM, () =
   ]);
 });
 
-/** A pod without what a release sets itself. */
-test('the operator unpacks large snapshots only without a limit on its ephemeral storage', NO_HELM, () => {
-  const textOf = (operator: object): string =>
-    JSON.stringify(render({ store: { bucket: 'backups', existingSecret: 'mine' }, operator }));
-  expect(textOf({})).toContain('SCRATCH_BYTES_MAX","value":"8589934592"');
-  expect(textOf({ resources: { limits: { 'ephemeral-storage': '100Mi' } } })).not.toContain('SCRATCH_BYTES_MAX');
+test.for(['standard', 'small'])(
+  'each large spool of the profile %s has a limit that its service knows',
+  NO_HELM,
+  (profile) => {
+    const limitsWith = (fleet: object, operator: object) => {
+      const objects = render({
+        store: { bucket: 'backups', existingSecret: 'mine' },
+        fleet: { profile, ...fleet },
+        operator,
+      });
+      const pods = objects.filter(({ kind }) => kind === 'Deployment').map(podOf) as unknown as Pod['spec'][];
+      const known = pods.flatMap(({ containers, volumes }) =>
+        containers.flatMap(({ name, env, volumeMounts }) => {
+          const told = env!.find((one) => one.name === 'ETCD_OPS_SPOOL_SIZE_LIMIT')?.value;
+          const mount = volumeMounts!.find(({ mountPath }) => mountPath === '/spool');
+          if (mount === undefined) return [];
+          expect(volumes!.find((one) => one.name === mount.name)!.emptyDir!.sizeLimit).toBe(told ?? '64Mi');
+          return told === undefined ? [] : `${name} ${told}`;
+        }),
+      );
+      return known.toSorted();
+    };
+    expect(limitsWith({ spoolSize: null }, {})).toEqual(['operator 9Gi', 'restorer 64Gi', 'uploader 64Gi']);
+    expect(limitsWith({ spoolSize: { restorer: '1.5Ti' } }, { spoolSize: '20G' })).toEqual([
+      'operator 20G',
+      'restorer 1.5Ti',
+      'uploader 64Gi',
+    ]);
+  },
+);
+
+test("one service's limit of ephemeral storage does not become that of the small profile's pod", NO_HELM, () => {
+  const fleet = { profile: 'small', resources: { watcher: { limits: { 'ephemeral-storage': '100Mi' } } } };
+  const objects = render({ store: { bucket: 'backups', existingSecret: 'mine' }, fleet });
+  const { containers } = podOf(objects.find(({ metadata }) => metadata.name === 'services')!);
+  expect(Object.fromEntries(containers.map((one) => [one.name, one]))).toMatchObject({
+    watcher: { resources: fleet.resources.watcher },
+    restorer: {
+      resources: { limits: { 'ephemeral-storage': '64Gi', memory: '3Gi' }, requests: { 'ephemeral-storage': '0' } },
+    },
+  });
 });
 
+/** A pod without what a release sets itself. */
 function podOf({ spec }: Rendered): PodSpec {
   const { containers, ...rest } = spec.template.spec;
   return {

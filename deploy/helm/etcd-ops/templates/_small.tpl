@@ -8,6 +8,10 @@ The small profile: one Deployment whose pod has the containers of all .deploymen
 {{- $object := deepCopy (first .deployments) }}
 {{- $containers := list }}
 {{- $volumes := dict }}
+{{- $limitsStorage := false }}
+{{- range .deployments }}
+{{- if get (default dict (first .spec.template.spec.containers).resources.limits) "ephemeral-storage" }}{{ $limitsStorage = true }}{{ end }}
+{{- end }}
 {{- range $index, $deployment := .deployments }}
 {{- $pod := $deployment.spec.template.spec }}
 {{- $container := first $pod.containers }}
@@ -19,6 +23,11 @@ The small profile: one Deployment whose pod has the containers of all .deploymen
 {{- $_ := set $container.startupProbe "failureThreshold" 150 }}
 {{- if not (hasKey $.resources $container.name) }}{{ $_ := set $container.resources "requests" (dict "cpu" "20m" "memory" "80Mi") }}{{ end }}
 {{- range $volume := $pod.volumes }}
+{{- /* The kubelet holds the whole pod to the sum of the limits that are set (podEphemeralStorageLimitEviction), so each container brings its share. */}}
+{{- if and $limitsStorage (eq $volume.name "spool") (not (get (default dict $container.resources.limits) "ephemeral-storage")) }}
+{{- $limit := dig "requests" "ephemeral-storage" "" $container.resources | default $volume.emptyDir.sizeLimit }}
+{{- $_ := set $container "resources" (merge (deepCopy $container.resources) (dict "limits" (dict "ephemeral-storage" $limit) "requests" (dict "ephemeral-storage" "0"))) }}
+{{- end }}
 {{- if hasKey $volume "emptyDir" }}
 {{- $own := printf "%s-%s" $container.name $volume.name }}
 {{- range $container.volumeMounts }}{{ if eq .name $volume.name }}{{ $_ := set . "name" $own }}{{ end }}{{ end }}

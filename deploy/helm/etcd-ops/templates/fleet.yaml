@@ -76,6 +76,15 @@ data:
 {{- $container := first $pod.containers }}
 {{- if hasKey $values.replicas $name }}{{ $_ := set $object.spec "replicas" (get $values.replicas $name) }}{{ end }}
 {{- with get $values.resources $name }}{{ $_ := set $container "resources" . }}{{ end }}
+{{- with $size := get (default dict $values.spoolSize) $name }}
+{{- range $pod.volumes }}{{ if eq .name "spool" }}{{ $_ := set .emptyDir "sizeLimit" $size }}{{ end }}{{ end }}
+{{- range $container.env }}{{ if eq .name "ETCD_OPS_SPOOL_SIZE_LIMIT" }}{{ $_ := set . "value" $size }}{{ end }}{{ end }}
+{{- end }}
+{{- if eq $name "scheduler" }}
+{{- /* A new scheduler orders the work again that has failed at the old limits. */}}
+{{- $limits := list (default dict $values.spoolSize) $values.resources }}
+{{- include "etcd-ops.annotatePods" (dict "object" $object "name" "checksum/limits" "value" (toJson $limits | sha256sum)) }}
+{{- end }}
 {{- /* Variables are read at the start: a change replaces the pods. */}}
 {{- include "etcd-ops.annotatePods" (dict "object" $object "name" "checksum/settings" "value" (toYaml $environment | sha256sum)) }}
 {{- $_ := merge $object.spec.template.metadata.labels (include "etcd-ops.identityLabels" $settings | fromJson) }}

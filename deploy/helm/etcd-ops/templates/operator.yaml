@@ -2,6 +2,7 @@
 {{- if $settings.operator }}
 {{- $values := default dict .Values.operator }}
 {{- $account := ternary "etcd-ops-services" "" $settings.small }}
+{{- $spoolSize := $values.spoolSize | default "9Gi" }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -64,9 +65,12 @@ spec:
             - { name: ETCD_OPS_OPERATOR_IMAGE, value: {{ include "etcd-ops.image" . | quote }} }
             - { name: ETCD_OPS_OPERATOR_URL, value: "https://operator.{{ .Release.Namespace }}.svc:9443" }
             - { name: ETCD_OPS_OPERATOR_OUTSIDE_ENDPOINTS, value: "{{ dig "outsideEndpoints" true $values }}" }
-            {{- if not (get (default dict (default dict $values.resources).limits) "ephemeral-storage") }}
-            - { name: ETCD_OPS_OPERATOR_SCRATCH_BYTES_MAX, value: "{{ mul 8 1024 1024 1024 }}" }
-            {{- end }}
+            - { name: TMPDIR, value: /spool }
+            - { name: ETCD_OPS_SPOOL_SIZE_LIMIT, value: {{ quote $spoolSize }} }
+            - name: ETCD_OPS_EPHEMERAL_STORAGE_LIMIT
+              valueFrom: { resourceFieldRef: { resource: limits.ephemeral-storage, divisor: '1' } }
+            # The two limits above take its place.
+            - { name: ETCD_OPS_OPERATOR_SCRATCH_BYTES_MAX, value: "{{ mul 1024 1024 1024 1024 }}" }
             - name: ETCD_OPS_OPERATOR_ETCD_READERS
               value: {{ $account | default "etcd-ops-watcher,etcd-ops-uploader,etcd-ops-maintainer" }}
             - name: ETCD_OPS_OPERATOR_STORE_READERS
@@ -109,10 +113,10 @@ spec:
         - { name: nats-operator-ops, secret: { secretName: nats-operator-ops, defaultMode: 0440 } }
         - {{ include "etcd-ops.tokenVolume" . | fromYaml | toJson }}
         - { name: secrets, emptyDir: { medium: Memory, sizeLimit: 64Mi } }
-        # It holds one full snapshot while the passwords of a restore are checked.
-        - { name: tmp, emptyDir: { sizeLimit: 9Gi } }
+        - { name: tmp, emptyDir: { sizeLimit: 64Mi } }
         - { name: state, emptyDir: { sizeLimit: 1Mi } }
-        - { name: spool, emptyDir: { sizeLimit: 1Mi } }
+        # It holds one full snapshot while the passwords of a restore are checked.
+        - { name: spool, emptyDir: { sizeLimit: {{ quote $spoolSize }} } }
 ---
 # Jobs that restore a StatefulSet read their backups here.
 apiVersion: v1
