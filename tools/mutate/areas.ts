@@ -113,7 +113,10 @@ export const AREAS: Readonly<Record<string, Area>> = {
   },
   reserve: {
     files: [
-      ...inFolder('packages/core/src/base', 'disk-reserve scratch-room cache-folders pod-limits shared-room require-memory'),
+      ...inFolder(
+        'packages/core/src/base',
+        'disk-reserve scratch-room cache-folders pod-limits shared-room require-memory',
+      ),
       'packages/core/src/storage/local/local-room.ts',
       ...inFolder(
         'packages',

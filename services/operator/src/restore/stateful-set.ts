@@ -1,3 +1,4 @@
+import { parseBytes } from '@etcd-ops/texts/parse';
 import type { Metadata } from '../resources/fields.ts';
 
 /** The fields of Kubernetes objects that a restore reads, as they are in JSON. */
@@ -13,6 +14,7 @@ export interface Container {
   args?: string[];
   env?: { name: string; value?: string; valueFrom?: { fieldRef?: { fieldPath: string } } }[];
   envFrom?: object[];
+  resources?: { limits?: { memory?: string | undefined } };
   readinessProbe?: object;
   lifecycle?: { preStop?: object };
   volumeMounts?: { name: string; mountPath: string; subPath?: string; subPathExpr?: string }[];
@@ -81,4 +83,10 @@ export function corePath(namespace: string, plural: string): string {
 
 export function statefulSetPath(namespace: string, name: string): string {
   return `/apis/apps/v1/namespaces/${namespace}/statefulsets/${name}`;
+}
+
+export function bytesOfQuantity(quantity = ''): number | undefined {
+  // Kubernetes writes 1.1Gi in thousandths of a byte.
+  if (/^\d+m$/.test(quantity)) return Math.ceil(Number.parseInt(quantity, 10) / 1_000);
+  return /^\d+(?:[kKMGT]i?)?$/.test(quantity) ? parseBytes(quantity) : undefined;
 }

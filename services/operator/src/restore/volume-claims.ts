@@ -1,7 +1,6 @@
-import { parseBytes } from '@etcd-ops/texts/parse';
 import type { PlannedMember } from '../resources/etcd-task.ts';
 import type { TaskRun } from '../tasks/task-run.ts';
-import { corePath } from './stateful-set.ts';
+import { bytesOfQuantity, corePath } from './stateful-set.ts';
 
 interface Claim {
   spec?: { accessModes?: string[] };
@@ -14,10 +13,7 @@ export function claimsOf({ data, wal = data }: PlannedMember): string[] {
 
 /** Returns the nominal size of a claim, if it is bound. The disk of a local volume may be larger or smaller. */
 export async function capacityOf(run: TaskRun, claim: string): Promise<number | undefined> {
-  const quantity = (await fetchClaim(run, claim))?.status?.capacity?.storage ?? '';
-  // Kubernetes writes 1.1Gi in thousandths of a byte.
-  if (/^\d+m$/.test(quantity)) return Math.ceil(Number.parseInt(quantity, 10) / 1_000);
-  return /^\d+(?:[kKMGT]i?)?$/.test(quantity) ? parseBytes(quantity) : undefined;
+  return bytesOfQuantity((await fetchClaim(run, claim))?.status?.capacity?.storage);
 }
 
 /** Returns whether a Job can mount the volumes of a member beside its pod, on the same node. */

@@ -12,6 +12,7 @@ import type { JobSettings } from '../volume-job/job-settings.ts';
 import { NO_ROOM, parseReport, type VolumeReport } from '../volume-job/volume-report.ts';
 import { hashKeptPasswords } from './check-passwords.ts';
 import { etcdContainer, initialClusterOf } from './plan-members.ts';
+import { jobResources } from './job-resources.ts';
 import { asSentence, isQuotaUsedUp, isRefusedForGood, lastWarning, whyPodWaits } from './pod-trouble.ts';
 import { restoredRepository } from './source/restored-repository.ts';
 import { corePath, type Pod, type StatefulSet } from './stateful-set.ts';
@@ -37,7 +38,6 @@ const PATIENCE = { heldUpMs: 30_000, idleMs: 120_000 };
 /** A task that is given up before its plan removes no Jobs, whose pods would keep their claims from being deleted. */
 const MEASURE_TTL_SECONDS = 3_600;
 const REPORT_FILE = '/tmp/report';
-const RESOURCES = { requests: { cpu: '100m', memory: '128Mi' }, limits: { cpu: '2', memory: '1Gi' } };
 
 interface Job {
   metadata: Metadata;
@@ -226,7 +226,8 @@ export class VolumeJobs {
       securityContext: podSecurity,
     } = set.spec.template.spec;
     const options = volumeOptionsOf(task.spec);
-    const { resources = RESOURCES, podLabels, podAnnotations, ...placement } = options.jobs ?? {};
+    const usual = jobResources(etcdContainer(set, options), step === 'fill' ? status.plan?.databaseBytes : 0);
+    const { resources = usual, podLabels, podAnnotations, ...placement } = options.jobs ?? {};
     const etcdSecurity = etcdContainer(set, options).securityContext;
     const mounts = new Mounts(step === 'probe' ? 'none' : step === 'measure' && node !== undefined ? 'read' : 'write');
     const planned = status.plan?.folders?.flatMap((folder) => (folder.pod === member.pod ? folder.name : []));

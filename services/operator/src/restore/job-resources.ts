@@ -1,0 +1,14 @@
+import { bytesOfQuantity, type Container } from './stateful-set.ts';
+
+const MIB = 2 ** 20;
+const USUAL_MEMORY_BYTES = 1_024 * MIB;
+
+/**
+ * Returns the default resources of a Job that restores `databaseBytes`. To drop history, it holds all live keys, which
+ * take less than their database, and less than in etcd. etcd's own limit also passes the namespace's LimitRange.
+ */
+export function jobResources(etcd: Pick<Container, 'resources'>, databaseBytes = 0) {
+  const bytes = Math.min(databaseBytes, bytesOfQuantity(etcd.resources?.limits?.memory) ?? Infinity);
+  const memory = bytes > USUAL_MEMORY_BYTES ? `${Math.floor(bytes / MIB)}Mi` : '1Gi';
+  return { requests: { cpu: '100m', memory: '128Mi' }, limits: { cpu: '2', memory } };
+}
