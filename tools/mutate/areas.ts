@@ -247,7 +247,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
   hosts: {
     files: inFolder(
       'packages/actions/src/hosts',
-      'host-steps plan-rebuild apply-rebuild find-hosts known-backups host-record host-services replace-member build-data',
+      'host-steps plan-rebuild apply-rebuild find-hosts known-backups host-record host-services replace-member build-data inspect/read-disk',
     ),
     tests: ['packages/actions/src/hosts/*.test.ts', 'test/src/hosts/hosts.quick.test.ts'],
   },

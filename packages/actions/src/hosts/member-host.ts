@@ -1,4 +1,3 @@
-import { posix } from 'node:path';
 import { createSecureContext } from 'node:tls';
 import { EtcdOpsError, type MemberSpec, type Warning } from '@etcd-ops/core';
 import { readTlsFiles, type EtcdTlsAccess } from '@etcd-ops/etcd-client';
@@ -13,10 +12,9 @@ import { runScript, type HostShell, type ScriptOptions } from './host-shell.ts';
 import { hasExpired, type ClientTls } from './inspect/client-certificate.ts';
 import { programOf, type HostService } from './inspect/host-service.ts';
 import type { HostEtcd, HostFacts } from './inspect/inspect-host.ts';
-import { readDisk, type HostDisk } from './inspect/read-disk.ts';
+import { readDisk, stopFileOf, type HostDisk } from './inspect/read-disk.ts';
 import { findDuplicateManifests } from './inspect/read-pods.ts';
-import { DISABLE_FILE } from './inspect/read-units.ts';
-import { PARKED, readHostFiles } from './inspect/survey-host.ts';
+import { readHostFiles } from './inspect/survey-host.ts';
 import { getFromPort, type Port } from './reach/dial-from-host.ts';
 
 /** A host whose etcd can be stopped, given other data, and started. */
@@ -162,16 +160,19 @@ export async function probeLeader({ ports }: Pick<MemberHost, 'ports'>): Promise
   return /^etcd_server_has_leader 1$/m.test((await getFromPort(ports.client, '/metrics'))?.body ?? '');
 }
 
+/** The record of the host's other etcd gets a file of its own, so that its recovery can still be finished or undone. */
+const KEEP_OTHER_RECORD = `if [ -n "$other" ] && grep -qsF "$other" "$root${RECORD_FILE}"; then
+  put "$root${RECORD_FOLDER}/$other.json" <"$root${RECORD_FILE}"
+fi
+`;
+
 export async function writeRecord(host: MemberHost, record: HostRecord): Promise<void> {
-  const stopFile = ({ kind, id }: HostService): string =>
-    kind === 'pod'
-      ? `${posix.dirname(id)}${PARKED}/${posix.basename(id)}`
-      : `${host.shell.root ?? ''}/etc/systemd/system/${id}.d/${DISABLE_FILE}`;
+  const stopFile = (service: HostService): string => stopFileOf(host.shell, service);
   const kubernetes = host.facts.services.filter((one) => programOf(one).startsWith('kube-')).map(stopFile);
   const text = JSON.stringify({ ...record, stopFiles: { etcd: stopFile(host.etcd.service), kubernetes } });
   await host.change(
-    `printf %s "$text" | put "$root${RECORD_FILE}"; chmod a+rX "$root${RECORD_FOLDER}" "$root${RECORD_FILE}"`,
-    { text },
+    `${KEEP_OTHER_RECORD}printf %s "$text" | put "$root${RECORD_FILE}"; chmod a+rX "$root${RECORD_FOLDER}" "$root${RECORD_FILE}"`,
+    { text, other: host.disk.otherToken },
   );
 }
 

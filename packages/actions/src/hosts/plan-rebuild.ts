@@ -5,6 +5,7 @@ import {
   isEtcdOpsError,
   makeScratch,
   orError,
+  parseInitialCluster,
   readDiskSpace,
   requireIdentity,
   type Warning,
@@ -53,7 +54,8 @@ export async function planRebuild(request: RebuildRequest, context: HostsContext
   await using opened = new AsyncDisposableStack();
   const site = opened.use(new HostSite(request, context));
   const known = await readKnownBackups(context);
-  await site.enter(known.recorded?.members ?? [], new BlankHosts(known, request, context));
+  const given = request.initialCluster === undefined ? [] : parseInitialCluster(request.initialCluster);
+  await site.enter([...given, ...(known.recorded?.members ?? [])], new BlankHosts(known, request, context));
   const absent = await findHosts(site, known, request, context.confirmStopped);
   const ofManifests = checkManifests(site.hosts);
   await site.route(site.hosts.flatMap(({ running }) => running?.members ?? []));

@@ -1,8 +1,18 @@
+import { posix } from 'node:path';
 import { identityOfWal } from '@etcd-ops/core';
-import { parseRecord, RECORD_FILE, SNAPSHOT_FILE, type HostRecord } from '../host-record.ts';
+import {
+  newestRecord,
+  parseRecord,
+  RECORD_FILE,
+  RECORD_FOLDER,
+  SNAPSHOT_FILE,
+  type HostRecord,
+} from '../host-record.ts';
 import type { HostShell } from '../host-shell.ts';
+import type { HostService } from './host-service.ts';
 import type { HostEtcd } from './inspect-host.ts';
-import { fetchParts } from './survey-host.ts';
+import { DISABLE_FILE } from './read-units.ts';
+import { fetchParts, PARKED } from './survey-host.ts';
 
 export interface HostDisk {
   /** The ids in the member's WAL, or undefined if that cannot be read. */
@@ -20,7 +30,10 @@ export interface HostDisk {
   /** What the systemd unit executes. With a wrapper `script`, etcd's real flags are unknown. */
   program: 'binary' | 'script' | 'missing';
   version: string | undefined;
+  /** The last recovery of this etcd. */
   record: HostRecord | undefined;
+  /** The token of the host's last recovery, if that was of another etcd, such as the one for the events of Kubernetes. */
+  otherToken?: string | undefined;
 }
 
 /** `part KIND NAME` labels the output that follows it, for `fetchParts`. `near` is the data directory or its nearest existing parent. */
@@ -45,7 +58,8 @@ if [ -z "$program" ]; then :
 elif ! path=$(command -v "$program") || [ ! -x "$path" ]; then echo missing
 elif [ "$(head -c 2 "$path")" = '#!' ]; then echo script
 else "$path" --version || :; fi
-text record "$root${RECORD_FILE}"`;
+text record "$root${RECORD_FILE}"
+for file in "$root${RECORD_FOLDER}"/recovered-*.json; do text earlier "$file"; done`;
 
 /** Inspects a member's data directory on its host, and also reads the version of etcd and the record of the last recovery. */
 export async function readDisk(shell: HostShell, etcd: HostEtcd, signal: AbortSignal): Promise<HostDisk> {
@@ -53,7 +67,13 @@ export async function readDisk(shell: HostShell, etcd: HostEtcd, signal: AbortSi
   const values = { data: etcd.dataDir, wal: etcd.walDir, user, group, program: kind === 'unit' ? words[0] : '' };
   const parts = await fetchParts(shell, READ, { values, signal });
   const fact = (name: string): string => parts('disk').get(name)?.trim() ?? '';
-  const [record] = parts('record').values();
+  const recordsOf = (part: string): HostRecord[] =>
+    [...parts(part).values()].map((text) => parseRecord(text, shell.label));
+  const isOwn = ({ stopFiles, members }: HostRecord): boolean =>
+    stopFiles === undefined ||
+    stopFiles.etcd === stopFileOf(shell, etcd.service) ||
+    members.some(({ peerUrls }) => peerUrls.some((url) => etcd.peerUrls.includes(url)));
+  const [last] = recordsOf('record');
   const heads = [...parts('log').values()].map((hex) => Buffer.from(hex.replaceAll(/\s/g, ''), 'hex'));
   return {
     identity: heads.map(identityOfWal).find(Boolean),
@@ -66,6 +86,15 @@ export async function readDisk(shell: HostShell, etcd: HostEtcd, signal: AbortSi
     owner: fact('owner'),
     program: (['script', 'missing'] as const).find((one) => one === fact('program')) ?? 'binary',
     version: /: ?v?(3\.\d+\.\d+)/.exec(fact('program') || image)?.[1],
-    record: record === undefined ? undefined : parseRecord(record, shell.label),
+    ...(last === undefined || isOwn(last)
+      ? { record: last }
+      : { record: newestRecord(recordsOf('earlier').filter(isOwn)), otherToken: last.token }),
   };
+}
+
+/** Returns the file that exists while a recovery keeps a service stopped. */
+export function stopFileOf({ root = '' }: HostShell, { kind, id }: HostService): string {
+  return kind === 'pod'
+    ? `${posix.dirname(id)}${PARKED}/${posix.basename(id)}`
+    : `${root}/etc/systemd/system/${id}.d/${DISABLE_FILE}`;
 }
