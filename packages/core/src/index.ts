@@ -418,7 +418,13 @@ export {
 } from './repository/writers/recorded-cluster.ts';
 export { RepositoryClaim, type Kinship, type WriterFacts } from './repository/writers/repository-claim.ts';
 export { authDiffers, laterAuthChange, usersOf, type AuthState, type RestoredUsers } from './repository/auth-state.ts';
-export { BCRYPT_HASH, hashPassword, matchPassword, type PasswordMatch } from './formats/datadir/user-passwords.ts';
+export {
+  BCRYPT_HASH,
+  hashPassword,
+  matchPassword,
+  passwordHashOf,
+  type PasswordMatch,
+} from './formats/datadir/user-passwords.ts';
 export { recordUndone } from './operations/retention/record-undone.ts';
 export { areMostKeysLost, isOtherCluster, lostStates, openLosses, type LostState } from './repository/lost-state.ts';
 export { planRestoreFrom, resolveTime } from './repository/planning/resolve-time.ts';

@@ -1,4 +1,4 @@
-import { rm, writeFile } from 'node:fs/promises';
+import { rename, rm, writeFile } from 'node:fs/promises';
 import { missingServers, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { runCli } from '../fixture/index.ts';
@@ -37,6 +37,13 @@ test(
       stderr: expect.not.stringContaining('hunter2'),
     });
     expect(await restore(file, `app=${file}`)).toMatchObject({ exitCode: 0 });
+    const earlier = scratch.file('earlier');
+    await rename(member.dataDir, earlier);
+    expect(await restore(`typo=${earlier}`)).toMatchObject({
+      exitCode: 2,
+      stderr: expect.stringContaining('earlier has no user typo'),
+    });
+    expect(await restore(file, `app=${earlier}`)).toMatchObject({ exitCode: 0 });
     await member.restart();
     for (const login of ['root:新 word', 'app:新 word', 'other:old']) {
       expect(await etcd.etcdctl(`--user=${login}`, 'get', 'answer')).toContain('42');

@@ -48,9 +48,10 @@ export async function buildData(
     plan.restore!;
   const { timeline, revision } = restore.plan;
   const seen = Math.max(revision, liveRevision, site.record?.raisedTo ?? 0);
-  const raisedTo = inventory
+  const safe = inventory
     ? planSafeBump(inventory, { revision: seen, nowMs: Date.now() }).revision
     : seen + BUMP_OF_FILES;
+  const raisedTo = Math.max(safe, restore.bumped?.revision ?? 0);
   // During an upgrade, the cluster has the version of its oldest member.
   const [target] = hosts.flatMap(({ disk }) => targetOfVersion(disk.version ?? '') ?? []).toSorted();
   const dataDir = join(scratch, 'new');

@@ -32,3 +32,4 @@ export { inspectHost, type HostFacts } from './inspect/inspect-host.ts';
 export { describeHost, describeRebuild, planRebuild, rebuildWarnings, type RebuildPlan } from './plan-rebuild.ts';
 export { createConnector } from './reach/connect-host.ts';
 export { applyReplacement, planReplacement, type ReplacePlan } from './replace-member.ts';
+export { hostOfUrl } from './reach/destinations.ts';

@@ -4,7 +4,9 @@ import { clusterFlags, recoverFlags } from '../recover/recover-flags.ts';
 
 /** Checks that only `recover cluster` is given a restore point such as --time, and that `cluster` and `undo` have --ssh. */
 function checkFlagsOfAction(action: string | undefined, options: Readonly<Record<string, unknown>>): void {
-  const moment = Object.keys(clusterFlags).find((key) => (options[key] ?? false) !== false);
+  const [moment] =
+    Object.entries(clusterFlags).find(([key, { defaultValue }]) => (options[key] ?? defaultValue) !== defaultValue) ??
+    [];
   if (action !== 'cluster' && moment !== undefined) {
     const flag = `--${flagName(moment)}`;
     const message = { en: `recover ${action} takes no ${flag}`, zh: `recover ${action} 不接受 ${flag}` };

@@ -122,6 +122,13 @@ export const changeFlags = {
   }),
 } satisfies FlagsFor<Omit<RestoreChanges, 'leaseUnknownTtlSeconds'>>;
 
+export const keepPasswordFlag = texts({
+  section: 'change',
+  value: '[user=]file',
+  en: 'file or restored data directory with the present password of root, or of that user; it replaces the one in the backup',
+  zh: '保存 root（或所指用户）当前密码的文件或已恢复的数据目录；该密码将取代备份中的密码',
+});
+
 export type MomentOptions = OptionsOf<typeof momentFlags> & {
   /** What --before-delete without a value stands for when objects are selected. */
   beforeDeleteObjects?: Partial<SelectionWords>;

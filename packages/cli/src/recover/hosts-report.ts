@@ -74,9 +74,13 @@ function describeTargetState({
       },
     ];
   }
+  const prefixes = restore.wanted.onlyPrefix?.join(', ');
   const now = formatCount(liveRevision ?? 0);
   return [
     { en: `The cluster returns to ${state}.`, zh: `集群将回到 ${state}。` },
+    ...(prefixes === undefined
+      ? []
+      : [{ en: `It keeps only the keys that begin with ${prefixes}.`, zh: `只保留以 ${prefixes} 开头的 key。` }]),
     ...(liveRevision === undefined ? [] : [{ en: `It is now at revision ${now}.`, zh: `当前位于 revision ${now}。` }]),
   ];
 }
@@ -168,8 +172,8 @@ export function emitOutcome(plan: RebuildPlan, result: HostsResult, init: string
       (backups === 'continue'
         ? { en: 'Its backups go on.', zh: '其备份在继续。' }
         : {
-            en: `No daemon was known to run. To continue the backups, install etcd-ops on each host, and run there:\n    ${init}`,
-            zh: `未发现运行中的守护进程。要继续备份，请在每台主机上安装 etcd-ops 并运行：\n    ${init}`,
+            en: `No daemon was known to run. A fleet continues the backups if it has the endpoints of these hosts. Otherwise install etcd-ops on each host, and run there:\n    ${init}`,
+            zh: `未发现运行中的守护进程。多集群服务只要配置了这些主机的地址，就会继续备份。否则请在每台主机上安装 etcd-ops 并运行：\n    ${init}`,
           }),
     ...(hasOldData(plan)
       ? [

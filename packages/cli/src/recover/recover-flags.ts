@@ -4,7 +4,7 @@ import { etcdFlags } from '../options/etcd-options.ts';
 import { boolean, choice, count, directory, duration, file, type Flag, list, text } from '../options/flag.ts';
 import { outputFlags, progressFlags, yesFlags } from '../options/general-flags.ts';
 import { joinFlags } from '../options/join-options.ts';
-import { momentFlags, OLDER_WILL_DO } from '../options/moment-options.ts';
+import { changeFlags, keepPasswordFlag, momentFlags, OLDER_WILL_DO } from '../options/moment-options.ts';
 import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
 import { identityFlags, recipientFlags } from '../options/packing-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
@@ -21,7 +21,7 @@ function forQuorum<Value>({ section: _section, en, zh, ...flag }: Flag<Value>): 
  * cluster.
  */
 function forCluster<Value>({ en, zh, ...flag }: Flag<Value>): Flag<Value> {
-  return { ...flag, section: 'point', lineOnly: true, en: `cluster: ${en}`, zh: `cluster：${zh}` };
+  return { section: 'point', ...flag, lineOnly: true, en: `cluster: ${en}`, zh: `cluster：${zh}` };
 }
 
 export const clusterFlags = {
@@ -41,6 +41,18 @@ export const clusterFlags = {
   skipHashCheck: forCluster(
     boolean({ en: 'accept a file without its hash, such as a copied db', zh: '接受没有 hash 的文件，如拷贝的 db' }),
   ),
+  onlyPrefix: forCluster(changeFlags.onlyPrefix),
+  leases: forCluster(changeFlags.leases),
+  leaseUnknownTtl: forCluster(changeFlags.leaseUnknownTtl),
+  bumpRevision: forCluster(
+    count({
+      section: 'change',
+      value: 'revisions',
+      en: 'raise the revision by at least this number',
+      zh: '将 revision 至少提高该数值',
+    }),
+  ),
+  keepPassword: forCluster(keepPasswordFlag),
 };
 
 export const recoverFlags = {

@@ -15,12 +15,14 @@ import { showEvent } from '../members/member-events.ts';
 import { currentCall } from '../options/current-call.ts';
 import { flagName } from '../options/define-command.ts';
 import { etcdSpecOf } from '../options/etcd-spec.ts';
-import { wantedHistoryOf } from '../options/history-options.ts';
+import { flagWords } from '../options/flag-words.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { askYesOrNo, confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { withProgress } from '../output/progress-line.ts';
+import { readKeptPasswords } from '../restore/kept-passwords.ts';
 import { openBackups, wantedMomentOf } from '../restore/restore-source.ts';
+import { wantedChangesOf } from '../restore/state-changes.ts';
 import { saveRecoveryNote } from '../store/recovery-note.ts';
 import {
   describeConsequence,
@@ -34,7 +36,7 @@ import { initLine } from './new-hosts-report.ts';
 import { obtainRecoveryKey } from './recovery-key.ts';
 import { reportInterruption } from './report-interruption.ts';
 import { sshConnector } from './ssh-connector.ts';
-import type { RecoverOptions } from './recover-flags.ts';
+import { clusterFlags, type RecoverOptions } from './recover-flags.ts';
 
 export type HostsOptions = RecoverOptions & { ssh: string[] };
 
@@ -43,7 +45,7 @@ export type HostsOptions = RecoverOptions & { ssh: string[] };
  * data on the hosts. Progress is also saved on this machine (the "recovery note"), so that `status` can show an unfinished recovery.
  */
 export async function runRebuild(action: HostAction, options: HostsOptions): Promise<void> {
-  const { ssh, timeline, allowOlder, skipHashCheck, yes } = options;
+  const { ssh, timeline, allowOlder, skipHashCheck, keepPassword, bumpRevision = 0, yes } = options;
   const isJson = options.output === 'json';
   const to = wantedMomentOf(
     action === 'cluster' ? options : { allowOlder, ...(timeline !== undefined && { timeline }) },
@@ -51,7 +53,13 @@ export async function runRebuild(action: HostAction, options: HostsOptions): Pro
   const request = {
     ...options,
     action,
-    wanted: { to, allowOlder, skipHashCheck, ...wantedHistoryOf(options) },
+    wanted: {
+      to,
+      allowOlder,
+      skipHashCheck,
+      passwordHashes: keepPassword && (await readKeptPasswords(keepPassword)),
+      ...wantedChangesOf({ ...options, markCompacted: bumpRevision > 0 }),
+    },
     targetFlags: targetFlagsOf(options),
     fromDataDirs: options.fromDataDir,
     timeoutMs: options.timeout,
@@ -163,14 +171,17 @@ const TARGET_FLAGS = [
 ] as const;
 
 /**
- * Returns the flags that select the state to restore. A time is kept as typed, because `10m` resolves differently when the command is
- * repeated.
+ * Returns the flags that select and change the state to restore. A time is kept as typed, because `10m` resolves differently when the
+ * command is repeated.
  */
 function targetFlagsOf(options: HostsOptions): string[] {
   const words = TARGET_FLAGS.flatMap((key) => {
     const value = options[key] ?? false;
     return value === false ? [] : [`--${flagName(key)}`, ...(value === true ? [] : [String(value)])];
   });
+  const { onlyPrefix, leases, bumpRevision, keepPassword } = clusterFlags;
+  words.push(...flagWords(options, { onlyPrefix, leases, bumpRevision, keepPassword }));
+  if (options.leaseUnknownTtl !== undefined) words.push('--lease-unknown-ttl', `${options.leaseUnknownTtl / 1000}s`);
   if (options.time === undefined) return words;
   const typed = currentCall().given.findLast(({ named }) => named.key === 'time')?.text;
   return ['--time', typed ?? new Date(options.time).toISOString(), ...words];

@@ -1,11 +1,14 @@
 import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { hashPasswords } from '@etcd-ops/actions/restore';
-import { EtcdOpsError } from '@etcd-ops/core';
+import { BoltFile, EtcdOpsError, passwordHashOf } from '@etcd-ops/core';
 import { readPassword, type EtcdAuth } from '@etcd-ops/etcd-client';
+
+const DATABASE = 'member/snap/db';
 
 /**
  * Reads the files of `--keep-password [USER=]FILE`, and returns the hashes by user. A restore writes them over the password hashes in the
- * backup, so that a password that was changed since then keeps working.
+ * backup, so that a password that was changed since then keeps working. A data directory in place of a file gives its own hash.
  */
 export async function readKeptPasswords(values: readonly string[]): Promise<Record<string, string>> {
   const users = values.map((value) => {
@@ -28,7 +31,26 @@ export async function readKeptPasswords(values: readonly string[]): Promise<Reco
       remedy: { en: 'Write USER=FILE for each user but root.', zh: '除 root 外，每个用户请写成 USER=FILE。' },
     });
   }
-  return await hashPasswords(await Promise.all(users.map(readUser)));
+  const { stored = [], typed = [] } = Object.groupBy(users, ({ passwordFile }) =>
+    existsSync(join(passwordFile, DATABASE)) ? 'stored' : 'typed',
+  );
+  return {
+    ...Object.fromEntries(stored.map(({ username, passwordFile }) => [username, readHash(username, passwordFile)])),
+    ...(await hashPasswords(await Promise.all(typed.map(readUser)))),
+  };
+}
+
+function readHash(username: string, dataDir: string): string {
+  using file = BoltFile.open(join(dataDir, DATABASE));
+  const hash = passwordHashOf(file.bucket('authUsers')?.get(Buffer.from(username)));
+  if (hash !== undefined) return hash;
+  throw new EtcdOpsError('USAGE', {
+    message: {
+      en: `${dataDir} has no user ${username} with a password`,
+      zh: `${dataDir} 中没有带密码的用户 ${username}`,
+    },
+    remedy: { en: 'Give --keep-password a file with the password.', zh: '请为 --keep-password 指定保存密码的文件。' },
+  });
 }
 
 /** Reads a user's password and refuses stray whitespace. No login tests it, so a mistake would lock the user out after the restore. */

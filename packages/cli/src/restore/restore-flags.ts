@@ -1,11 +1,11 @@
 import { asOfFlags } from '../options/as-of-option.ts';
 import type { OptionsOf } from '../options/define-command.ts';
 import { destinationFlags } from '../options/destination-option.ts';
-import { etcdRelease, boolean, choice, count, directory, file, text, texts } from '../options/flag.ts';
+import { etcdRelease, boolean, choice, count, directory, file, text } from '../options/flag.ts';
 import { outputFlags, progressFlags } from '../options/general-flags.ts';
 import { joinFlags } from '../options/join-options.ts';
 import { memberFlags, ownerFlags } from '../options/member-options.ts';
-import { changeFlags, momentFlags } from '../options/moment-options.ts';
+import { changeFlags, keepPasswordFlag, momentFlags } from '../options/moment-options.ts';
 import { filesToFlags } from '../options/host-files-options.ts';
 import { identityFlags } from '../options/packing-options.ts';
 import { adoptingFlags } from '../options/layout-options.ts';
@@ -75,13 +75,7 @@ export const restoreFlags = {
   }),
   ...momentFlags,
   ...changeFlags,
-  keepPassword: texts({
-    section: 'change',
-    value: '[user=]file',
-    conflicts: ['files-to'],
-    en: 'file with the present password of root, or of that user; it replaces the one in the backup',
-    zh: '保存 root（或所指用户）当前密码的文件；该密码将取代备份中的密码',
-  }),
+  keepPassword: { ...keepPasswordFlag, conflicts: ['files-to'] },
   forMirror: text({
     section: 'change',
     value: 'name',

@@ -30,6 +30,11 @@ export async function matchPassword(user: Uint8Array | undefined, password: stri
   return (await (await import('bcryptjs')).compare(password, hash)) ? 'same' : 'other';
 }
 
+/** Returns the bcrypt hash in a value of the bucket `authUsers`, or undefined for a user without a password. */
+export function passwordHashOf(user: Uint8Array | undefined): string | undefined {
+  return (user && hashOf(user)) || undefined;
+}
+
 /**
  * Replaces password hashes in a restored database. `hashes` maps user names to bcrypt hashes. As in etcd, each change raises the auth
  * revision, which invalidates earlier tokens.

@@ -7,3 +7,4 @@ export {
   type RemoteProviderName,
   type StoreProvider,
 } from './providers.ts';
+export { flagsOfStore } from './flags-of-store.ts';

@@ -1,0 +1,26 @@
+import type { StoreSpec } from '../common/store-spec.ts';
+import { providerOf } from './providers.ts';
+
+/** Returns the values of the flags that read a configured store, by their names in camel case. Credentials are named only by their paths. */
+export function flagsOfStore(store: StoreSpec): Record<string, string | true> {
+  const place = { storageProvider: store.provider, bucket: store.bucket };
+  if (store.provider === 'Local') return place;
+  const settings: Readonly<Record<string, unknown>> = store;
+  const ofProvider = Object.entries(providerOf(store.provider).flags).map(([key, { setting, values }]) => {
+    const set = settings[setting];
+    return [key, values === undefined ? set : Object.keys(values).find((given) => values[given] === set)] as const;
+  });
+  const flags = Object.entries({
+    ...place,
+    ...Object.fromEntries(ofProvider),
+    storeInsecureSkipVerify: store.insecureSkipVerify === true || undefined,
+    storeFolder: store.prefix,
+    storeEndpoint: store.endpoint,
+    storeRegion: store.region,
+    storeCacert: store.caFile,
+    storeCredentialsDir: store.credentials?.directory,
+    storeCredentialsFile: store.credentials?.file,
+    storeProfile: store.credentials?.profile,
+  });
+  return Object.fromEntries(flags.flatMap(([key, value]) => (value === undefined ? [] : [[key, value]])));
+}
