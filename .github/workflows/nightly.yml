@@ -38,6 +38,7 @@ jobs:
           - bin/nightly first-day
           - bin/nightly no-bucket
           - bin/nightly no-power
+          - bin/nightly reply-hosts
           - bin/nightly new-hosts
           - bin/nightly blank-hosts
           - bin/nightly packages

@@ -148,8 +148,8 @@ export const AREAS: Readonly<Record<string, Area>> = {
     ],
   },
   restored: {
-    files: inFolder('services/restorer/src', 'find-restores old-restores host-steps interim-task'),
-    tests: ['services/restorer/src/{old-restores,host-steps,interim-task}.test.ts'],
+    files: inFolder('services/restorer/src', 'find-restores old-restores recover-step interim-task'),
+    tests: ['services/restorer/src/{old-restores,recover-step,interim-task}.test.ts'],
   },
   copying: {
     files: inFolder(

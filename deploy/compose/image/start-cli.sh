@@ -31,11 +31,14 @@ done
 echo 'IgnoreUnknown UseKeychain' >$folder/config
 if [ -d /ssh ]; then
   (cd /ssh && find -L . -type f ! -path ./config -exec cp --parents --no-preserve=mode -t $folder {} +)
-  [ ! -f /ssh/config ] || cat /ssh/config >>$folder/config
+  # The user's home has another path here.
+  [ ! -f /ssh/config ] || sed -E 's#([[:space:]="])/[^[:space:]"]*/\.ssh/#\1~/.ssh/#g' /ssh/config >>$folder/config
 elif [ -f /ssh ]; then
   cat /ssh >$folder/key
   echo "IdentityFile $folder/key" >>$folder/config
 fi
+# ssh takes the first value that it reads, so a `User` of the configuration wins, as it does outside.
+[ -z "${SSH_USER:-}" ] || printf '\nHost *\nUser "%s"\n' "$SSH_USER" >>$folder/config
 chmod -R go= $folder/*
 
 [ ! -S /ssh-agent ] || export SSH_AUTH_SOCK=/ssh-agent

@@ -72,6 +72,9 @@ describe('a request for a cluster of three', skipFor(missingServers()), () => {
         state: 'done',
         warnings: [],
         next: expect.stringContaining('start files'),
+        steps: [
+          expect.stringContaining('recover cluster --cluster-name test --revision 3 --timeline 1 --ssh m1.invalid,'),
+        ],
       });
       expect((Date.parse(String(summary!['expiresAt'])) - Date.now()) / 3_600_000).toBeCloseTo(72, 0);
       const folder = dirname((summary!['dataDirs'] as string[])[0]!);

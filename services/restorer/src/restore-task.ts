@@ -13,8 +13,8 @@ import {
   distinctWarnings,
 } from '@etcd-ops/core';
 import { z } from 'zod';
-import { HOST_DATA_DIR, hostSteps } from './host-steps.ts';
 import { withPinnedTargets, type Target } from './pinned-targets.ts';
+import { recoverStep, type RecoverStep, type RestorerAccess } from './recover-step.ts';
 import { errorOfFailure } from './request-errors.ts';
 import {
   assertTargetsAllowed,
@@ -32,12 +32,10 @@ const startTextsSchema = z.array(z.record(z.string().regex(/^etcd[\w.-]+$/), z.s
 
 export interface RestoreTaskOptions {
   roots: readonly string[];
-  /** What leads a user's command to the files of this restorer. */
-  shell?: string | undefined;
   /** Without it, or with 0, the restore never expires. */
   expiryMs?: number;
-  /** Opened only when a restore is necessary. */
-  openSource: () => Promise<RestoreSource>;
+  /** Opened only when a restore is necessary. Without `access`, the reply has no steps. */
+  openSource: () => Promise<RestoreSource & { access?: RestorerAccess }>;
   context: Pick<TaskContext, 'signal' | 'progress'>;
 }
 
@@ -97,12 +95,22 @@ async function finishRestore(
   return { summary };
 }
 
-function describeNext(task: RestoreTask, { members, hasOtherMembers }: TaskPlan, hasSteps: boolean): string {
+function describeNext(
+  task: RestoreTask,
+  { members, hasOtherMembers }: TaskPlan,
+  step: RecoverStep | undefined,
+): string {
   const { cluster, dataDirs, startFiles, startDataDir } = task;
   if (task.snapshotFile === true) {
     return `Next: give ${SNAPSHOT_NAME} to \`etcdutl snapshot restore\` on each host, or to the restore procedure of your distribution.`;
   }
-  const steps = [nextStep(dataDirs, startFiles !== undefined).en];
+  const steps =
+    step === undefined
+      ? [nextStep(dataDirs, startFiles !== undefined).en]
+      : [
+          step.advice,
+          'The rest applies only where etcd is neither a systemd unit nor a static pod: put each of dataDirs on its host, and start etcd.',
+        ];
   if (hasOtherMembers && members.initialCluster.length === 1) {
     steps.push(
       `This is a cluster of one member: copies on several hosts would be separate clusters. "allMembers":true restores the members of ${cluster}.`,
@@ -116,11 +124,7 @@ function describeNext(task: RestoreTask, { members, hasOtherMembers }: TaskPlan,
       `The start files expect the data at ${place}. A host that keeps its settings needs only the folder member.`,
     );
   }
-  steps.push(
-    hasSteps
-      ? `Where the systemd unit etcd has its data in ${startDataDir ?? HOST_DATA_DIR}, the commands in steps copy the data, give it to the user of etcd, and restart the members. Run them in order, and stop if one fails.`
-      : 'The files must belong to the user of etcd: with User=etcd, run chown -R etcd: on the data directory.',
-  );
+  steps.push('The files must belong to the user of etcd: with User=etcd, run chown -R etcd: on the data directory.');
   return steps.join(' ');
 }
 
@@ -132,8 +136,8 @@ function snapshotFileOf(task: RestoreTask, [first]: readonly Target[]): string |
 async function restoreInto(
   dataDirs: Target[],
   task: RestoreTask,
-  source: RestoreSource,
-  { context: { signal, progress }, shell, expiryMs = 0 }: RestoreTaskOptions,
+  { access, ...source }: RestoreSource & { access?: RestorerAccess },
+  { context: { signal, progress }, expiryMs = 0 }: RestoreTaskOptions,
 ): Promise<Record<string, unknown>> {
   progress({ phase: 'plan', bytesDone: 0 });
   await using planned = await planMoment(task, source, { signal });
@@ -146,10 +150,10 @@ async function restoreInto(
   }));
   const { beforeDelete, changes, plan } = planned;
   const missing = plan.warnings.find(({ id }) => id === 'changesNotStored');
-  const steps = hostSteps(task, taskPlan, shell);
   let expiresAt: string | undefined;
   const summaryOf = (report: Omit<RestoreAroundReport, 'phaseMs'>): Record<string, unknown> => {
     if (expiryMs > 0) expiresAt ??= new Date(Date.now() + expiryMs).toISOString();
+    const step = access && recoverStep(task, taskPlan, report.plan, access);
     const leases = writtenLeases(report.leases, changes.leases);
     return {
       ...(missing && { missing: missing.text }),
@@ -168,8 +172,8 @@ async function restoreInto(
       damaged: report.damaged,
       ...describeWarnings(distinctWarnings(report.warnings, taskPlan.warnings)),
       ...(startFiles.length > 0 && { startFiles, startNotes, startTexts }),
-      next: `${describeNext(task, taskPlan, steps !== undefined)} The restored files are on ${hostname()}.`,
-      ...(steps && { steps }),
+      next: `${describeNext(task, taskPlan, step)} The restored files are on ${hostname()}.`,
+      ...(step && { steps: [step.line] }),
       ...(expiresAt !== undefined && { expiresAt }),
     };
   };

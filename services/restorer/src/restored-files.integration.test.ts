@@ -1,7 +1,6 @@
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { userInfo } from 'node:os';
+import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { restoreRequestSchema } from '@etcd-ops/bus';
 import { rowsOfHistory, TestRepository, writeModelStore } from '@etcd-ops/core/testing';
@@ -85,46 +84,5 @@ test(
     const { oldRestores } = await listOldRestores({ restoreRoots, restoreShell: 'env' }, Date.now() + 2 * DAY_MS);
     for (const { command = 'true' } of oldRestores!.largest) await run('sh', ['-c', command]);
     expect(await expireAfter(4)).toEqual(['shared', 'used']);
-  },
-);
-
-test(
-  'the steps of a reply bring each member to its host, with the owner of the unit',
-  skipFor(missingServers()),
-  async ({ signal }) => {
-    await using dir = tempDir();
-    await using members = new AsyncDisposableStack();
-    const restore = await restorerIn(dir, signal);
-    const peers = (await freePorts(2)).map((port, index) => `http://127.0.0.${index + 2}:${port}`);
-    const initialCluster = peers.map((url, index) => `m${index}=${url}`).join();
-    const startDataDir = dir.file('host {name}');
-    const steps = (await restore('{name}', { allMembers: true, initialCluster, startDataDir }))['steps'] as string[];
-    expect(await restore('alone')).not.toHaveProperty('steps');
-
-    // The hosts are folders. The first still has its old data, and the second has lost the directory.
-    cpSync(dir.file('full'), dir.file('host m0/member/old'));
-    const user = userInfo().uid === 0 ? 'nobody' : userInfo().username;
-    const tools = {
-      ssh: 'HOST=$1 sh -c "$2"',
-      sudo: 'exec "$@"',
-      systemctl: `if [ $1 = show ]; then echo ${user}; else printf '%s %s,' $1 $HOST >>calls; fi`,
-    };
-    for (const [name, text] of Object.entries(tools)) {
-      writeFileSync(dir.file(name), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
-    }
-    const shell = (line: string) => run('sh', ['-c', `PATH=$PWD:$PATH; ${line}`], { cwd: dir.path });
-    for (const step of steps.slice(0, -2)) await shell(step);
-    // A step that is repeated must not put the restored data aside.
-    await expect(shell(steps[2]!)).rejects.toThrow('Command failed');
-    expect(readFileSync(dir.file('calls'), 'utf8')).toBe(
-      'stop 127.0.0.2,stop 127.0.0.3,start 127.0.0.2,start 127.0.0.3,',
-    );
-    expect((await shell(`find 'host m1' 'host m0/member' ! -user ${user}`)).stdout).toBe('');
-    expect(statSync(dir.file('host m1')).mode & 0o777).toBe(0o700);
-    expect(existsSync(dir.file(`host m0/${/restore-\w{8}/.exec(steps[2]!)![0]}/replaced/old`))).toBe(true);
-
-    members.use(await runEtcd(dir.file('host m0'), peers[0]!));
-    await servesKey(members.use(await runEtcd(dir.file('host m1'), peers[1]!)));
-    for (const step of steps.slice(-2)) await shell(step);
   },
 );

@@ -1,4 +1,4 @@
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { openLivePages } from '@etcd-ops/actions/live';
 import { findEtcds, rehearseRecovery } from '@etcd-ops/actions/verify';
 import { explainByVersions } from '@etcd-ops/actions/versions';
@@ -42,10 +42,9 @@ import { expireRestores } from './old-restores.ts';
 import { createProofMetrics, type ProofMetrics } from './proof-metrics.ts';
 import { ReadSessions } from './reads/read-sessions.ts';
 import { createDeletedApi, createReadsApi, createRollbackApi, createUndeleteApi } from './reads/reads-api.ts';
-import type { RestoreSource } from './restore-plan.ts';
 import { RestorePriority } from './restore-priority.ts';
 import { withOwnRoot } from './restore-roots.ts';
-import { findUnreportedRestore, runRestoreTask } from './restore-task.ts';
+import { findUnreportedRestore, runRestoreTask, type RestoreTaskOptions } from './restore-task.ts';
 import type { RestorerSettings } from './settings.ts';
 import { assertStillExpected } from './start-deadline.ts';
 import { sweepPartialRestores } from './sweep-restores.ts';
@@ -224,15 +223,24 @@ function createRestoreLoop(context: ServiceContext, settings: RestorerSettings, 
     async handler(task, taskContext) {
       using _running = priority.noteRestore();
       let store: ObjectStore | undefined;
-      const openSource = async (): Promise<RestoreSource> => {
+      const openSource: RestoreTaskOptions['openSource'] = async () => {
         assertStillExpected(task, { servingSinceMs, attempt: taskContext.attempt });
-        store = await context.openStore(storeOf(requireSpec(context, task.cluster, 'USAGE'), task.destination));
-        return { store, bus: context.bus, identities: await createIdentityLoader(context, settings)(task.cluster) };
+        const spec = requireSpec(context, task.cluster, 'USAGE');
+        store = await context.openStore(storeOf(spec, task.destination));
+        return {
+          store,
+          bus: context.bus,
+          identities: await createIdentityLoader(context, settings)(task.cluster),
+          access: {
+            spec,
+            identityFiles: settings.identityFile.map((path) => resolve(path)),
+            shell: settings.restoreShell,
+          },
+        };
       };
       try {
         const options = {
           roots: settings.restoreRoots,
-          shell: settings.restoreShell,
           expiryMs: settings.restoreExpiryHours * 3_600_000,
           openSource,
           context: taskContext,

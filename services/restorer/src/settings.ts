@@ -23,7 +23,7 @@ export const restorerSettings = z.object({
     .max(400)
     .optional()
     .describe(
-      'Printed before the advised commands that need the restored files, such as `docker compose exec -T restorer`.',
+      'Printed before the advised commands that need the restored files, such as `docker compose exec -T restorer`. With such a prefix of Compose, `summary.steps` uses the service `cli`.',
     ),
   identityFile: listSetting().describe(
     'Key files for encrypted backups, read anew for each task. Without them, encrypted backups are listed but not opened.',

@@ -10,6 +10,7 @@ import { runFirstDay } from './first-day.ts';
 import { startKubeadmSite } from './kubeadm-site.ts';
 import { Operator } from './operator.ts';
 import { runPowerFailure } from './power-failure.ts';
+import { runReplySteps } from './reply-steps.ts';
 import { runTotalLoss } from './total-loss.ts';
 
 const { values } = parseArgs({
@@ -38,6 +39,11 @@ if (values.days === 'bucket-outage') {
 if (values.days === 'power-failure') {
   await runPowerFailure(values.verbose);
   console.log('the last write and a compacted moment of the outage came back');
+  process.exit(0);
+}
+if (values.days === 'reply-steps') {
+  await runReplySteps();
+  console.log('the steps of each reply replaced the data of their own cluster');
   process.exit(0);
 }
 if (values.days === 'total-loss') {
