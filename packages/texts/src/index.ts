@@ -11,7 +11,7 @@ export { reasonText } from './system-errors.ts';
 export { formatCount, formatDuration, formatBytes, renderTable, formatNumberOf } from './table.ts';
 export { UsageError, type UsageProblem, ValueError } from './usage-error.ts';
 export { sentWarningsIn, warningTexts } from './warnings-zh.ts';
-export { shellCommand, shellLine, shellWord, visibleShellWord } from '@etcd-ops/core/remedy';
+export { shellCommand, shellLine, shellSequence, shellWord, visibleShellWord } from '@etcd-ops/core/remedy';
 export { formatTime, formatAgo, formatReached, formatAhead, formatLag, formatSpan, isInFuture } from './times.ts';
 export { shortened, visible } from './visible.ts';
 export {

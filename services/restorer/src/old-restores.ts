@@ -10,6 +10,8 @@ import { withPinnedTargets } from './pinned-targets.ts';
 import type { RestorerSettings } from './settings.ts';
 import { DEFAULT_FOLDER } from './sweep-restores.ts';
 
+/** `docker compose exec` would read the following commands of a pipe. */
+const NO_INPUT = '</dev/null';
 const OLD_MS = 24 * 3_600_000;
 const LISTED_MAX = 100;
 const EXPIRY_PAUSE_MS = 60_000;
@@ -28,7 +30,9 @@ export async function listOldRestores(
     .toSorted((left, right) => right.bytes - left.bytes)
     .slice(0, LISTED_MAX)
     .map(({ path, bytes, parts, isUsed }) =>
-      isUsed ? { path, bytes } : { path, bytes, command: `${restoreShell} rm -r ${shellLine(parts)}`.trim() },
+      isUsed
+        ? { path, bytes }
+        : { path, bytes, command: `${restoreShell} rm -r ${shellLine(parts)} ${restoreShell && NO_INPUT}`.trim() },
     );
   const bytes = old.reduce((sum, one) => sum + one.bytes, 0);
   return { oldRestores: { host: hostname(), count: old.length, bytes, largest } };

@@ -51,7 +51,7 @@ describe('a control plane of kubeadm', { ...skipFor(MISSING), timeout: NODE_TIME
 
   async function followRunbook(flags: string): Promise<void> {
     await step('mkdir -p /etc/kubernetes/stopped');
-    await step('while crictl');
+    await step('until running');
     await step('mv /var/lib/etcd/member');
     await shell(restoreCommand(flags));
     await step('mv /var/lib/etcd-restored/cp1');
@@ -121,7 +121,7 @@ describe('a control plane of kubeadm', { ...skipFor(MISSING), timeout: NODE_TIME
   test('returns after the loss of /etc/kubernetes', async () => {
     const fingerprint = 'cd /etc/kubernetes && find . -type f -printf "%m %u " -exec sha256sum {} \\; | sort';
     const files = await shell(fingerprint);
-    await shell(`rm -rf /etc/kubernetes\n${commandOf(RUNBOOK, 'while crictl')}`);
+    await shell(`rm -rf /etc/kubernetes\n${commandOf(RUNBOOK, 'until running')}`);
     await shell(`${commandOf('distributions', 'etcd-ops restore --files-to /')} ${BUCKET}`);
     expect(await shell(fingerprint)).toBe(files);
     await eventually(async () => void (await node.get('/api/v1/namespaces/default/pods/survivor')), WAIT);

@@ -61,13 +61,13 @@ export function commandsOf(kind: string, block: string): string[] {
   return lines
     .replaceAll(/\\\n\s*/g, '')
     .split('\n')
-    .map((line) => line.trim())
+    .map((line) => line.trim().replace(/ &&$/, ''))
     .filter((line) => line !== '' && !line.startsWith('#'));
 }
 
 /** All `export` lines of a page, for pages whose blocks build on each other. */
 export function exportsOf(repository: string, page: string): string[] {
-  return readFileSync(join(repository, page), 'utf8').match(/(?<=^ *(?:\$ )?)export .*$/gm) ?? [];
+  return readFileSync(join(repository, page), 'utf8').match(/(?<=^ *(?:\$ )?)export .*?(?=(?: &&)?$)/gm) ?? [];
 }
 
 /** Returns a page with the output of each command below it. A command without an outcome keeps what stands there. */

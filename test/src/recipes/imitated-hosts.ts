@@ -7,7 +7,7 @@ import { parse } from 'yaml';
 /** Programs of hosts with Kubernetes, reduced to what they do with etcd. */
 const IMITATIONS: Readonly<Record<string, string>> = {
   // Containers are processes of `Kubelet`.
-  crictl: 'case $1 in ps) cat /etc/kubernetes/running 2>/dev/null ;; exec) shift 2 && exec "$@" ;; esac',
+  crictl: 'case $1 in ps) cat /etc/kubernetes/running 2>/dev/null || : ;; exec) shift 2 && exec "$@" ;; esac',
   // `rsync -aS FOLDER/ root@10.0.0.N:/var/lib/...`
   rsync: 'n=${3#*@10.0.0.} to=/hosts/${n%%:*}/lib/${3#*:/var/lib/} && mkdir -p "$to" && cp -a "$2." "$to"',
   // k3s, and RKE2 with its code, call etcd's own library with these options and no others (k3s, pkg/etcd/etcd.go, Restore).

@@ -1,6 +1,16 @@
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { appendFileSync, copyFileSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  copyFileSync,
+  existsSync,
+  globSync,
+  mkdirSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { EtcdKeys } from '@etcd-ops/etcd-client';
 import { createAuthority, eventually, findBinary } from '@etcd-ops/test-kit';
@@ -245,7 +255,7 @@ async function restoreControlPlane(): Promise<void> {
   // A member that is stopped before it has started leaves no data for the runbook to move.
   await untilServing(ALL, ACCESS);
   await works(first, `${PUT} lost later`);
-  for (const beginning of ['mkdir', 'while crictl', 'mv /var/lib/etcd/member']) await next(beginning, three);
+  for (const beginning of ['mkdir', 'until running', 'mv /var/lib/etcd/member']) await next(beginning, three);
   for (const beginning of ['etcd-ops restore', 'mv /var/lib/etcd-restored', 'rsync', 'rsync']) await next(beginning);
   await next('mv /etc/kubernetes/stopped/etcd.yaml', three);
   await allServe();
@@ -257,13 +267,19 @@ async function restoreDistributions(revision: number): Promise<void> {
   await next('etcd-ops restore --files-to /');
   if (!existsSync(join(first.root, 'kubernetes/pki/etcd/ca.crt'))) throw new Error('the files did not come back');
   for (const name of ['k3s', 'rke2']) {
-    mkdirSync(join(second.root, `lib/rancher/${name}/server/db`), { recursive: true });
+    const db = join(second.root, `lib/rancher/${name}/server/db`);
+    mkdirSync(join(db, 'etcd/member'), { recursive: true });
+    const { ino } = statSync(db);
     await next('systemctl stop', [first, second]);
     await next('etcd-ops restore');
     await next(`${name} server`);
     await next('systemctl start');
     if ((await serves('http://127.0.0.1:2399')) <= revision) throw new Error('the revision was not raised');
-    await next('mv ', [second]);
+    await next('cd ', [second]);
+    if (statSync(db).ino !== ino) throw new Error('the folder was moved, which fails for a mounted disk');
+    if (!globSync('**/member', { cwd: db }).join().startsWith('lost-')) {
+      throw new Error('the old data was not set aside');
+    }
     await next('systemctl start', [second]);
     await works(first, `systemctl stop ${name}`);
     rmSync('/var/tmp/snapshot.db');

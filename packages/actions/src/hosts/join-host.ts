@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import type { MemberSpec } from '@etcd-ops/core';
-import { shellLine, shellWord, type LocalizedText } from '@etcd-ops/texts';
+import { shellLine, shellSequence, shellWord, type LocalizedText } from '@etcd-ops/texts';
 import { parseDocument, stringify } from 'yaml';
 import { initialClusterOf } from '../recover/old-members.ts';
 import { JOIN_MARK } from './host-functions.ts';
@@ -104,8 +104,11 @@ ExecStart=${command}
  * secrets.
  */
 export function kubeadmSteps({ name, peerUrls }: MemberSpec, healthyHost: MemberHost): LocalizedText {
-  const commands = `  kubectl --kubeconfig /etc/kubernetes/admin.conf delete node ${shellWord(name)} --ignore-not-found
-  kubeadm token create --print-join-command --certificate-key "$(kubeadm init phase upload-certs --upload-certs | tail -n 1)"`;
+  const commands = shellSequence([
+    `  kubectl --kubeconfig /etc/kubernetes/admin.conf delete node ${shellWord(name)} --ignore-not-found`,
+    '  uploaded=$(kubeadm init phase upload-certs --upload-certs)',
+    '  kubeadm token create --print-join-command --certificate-key "$(echo "$uploaded" | tail -n 1)"',
+  ]);
   const flags = shellLine(['--node-name', name, '--apiserver-advertise-address', hostOfUrl(peerUrls[0]!)]);
   return {
     en: `The host of ${name} is blank, so kubeadm has to set it up. As root on ${healthyHost.name}:\n${commands}\nThen, as root on ${name}, run the \`kubeadm join\` that this prints, and add:\n  ${flags}\nThis command waits for that.`,

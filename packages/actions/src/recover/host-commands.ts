@@ -1,5 +1,5 @@
 import type { MemberSpec } from '@etcd-ops/core';
-import { shellWord, type LocalizedText } from '@etcd-ops/texts';
+import { shellSequence, shellWord, type LocalizedText } from '@etcd-ops/texts';
 import { SWAP_FUNCTIONS } from '../hosts/host-functions.ts';
 import { assignments } from '../hosts/host-shell.ts';
 import { PARKED } from '../hosts/inspect/survey-host.ts';
@@ -109,7 +109,7 @@ ${isOnHosts ? '' : copy}on_host exchange
 }
 
 export function nextSteps(scripts: readonly string[]): LocalizedText {
-  const commands = scripts.map((path) => `  sh ${shellWord(path)}`).join('\n');
+  const commands = shellSequence(scripts.map((path) => `  sh ${shellWord(path)}`));
   return {
     en: `\nThese scripts put the data into place over ssh, and start etcd. The old data is moved aside, never deleted.\nThey read --wal-dir from the static pod or the unit; if it is set elsewhere, enter it as log= in each script. For each host:\n${commands}`,
     zh: `\n以下脚本通过 ssh 将数据放到位并启动 etcd。旧数据只移开，不删除。\n脚本从静态 Pod 或 unit 中读取 --wal-dir；若它设置在别处，请填入各脚本的 log=。请为每台主机执行：\n${commands}`,

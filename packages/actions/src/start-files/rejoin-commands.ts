@@ -1,4 +1,4 @@
-import { shellWord, type LocalizedText } from '@etcd-ops/texts';
+import { shellSequence, shellWord, type LocalizedText } from '@etcd-ops/texts';
 import type { MemberStart } from './member-start.ts';
 import { renderEnvironment } from './render.ts';
 
@@ -11,11 +11,12 @@ export function rejoinCommands(start: MemberStart, files: string | undefined): L
   // A member that never started has only its id for a name.
   const address = new URL(start.advertisePeerUrls[0]!).host;
   const settings = files ?? '/etc/etcd/etcd.env';
-  const lines = (hint: string): string => `  systemctl stop etcd  # ${hint}\n  ${moveAside(dataDir)}`;
+  const lines = (hint: string): string =>
+    `  # ${hint}\n  ${shellSequence(['systemctl stop etcd', moveAside(dataDir)], '\n  ')}`;
   const environment = files === undefined ? `\n\n${renderEnvironment(start).trimEnd()}\n` : '';
   return {
-    en: `On the host of ${name} (${address}):\n${lines('as a static pod: move its manifest away')}\n  # then start etcd with the settings in ${settings}${files === undefined ? ':' : ''}${environment}`,
-    zh: `在 ${name} 的主机（${address}）上执行：\n${lines('若为静态 Pod：移走其清单')}\n  # 然后用 ${settings} 中的设置启动 etcd${files === undefined ? '：' : ''}${environment}`,
+    en: `On the host of ${name} (${address}):\n${lines('as a static pod: move its manifest away, wait until it has ended, and run only the mv')}\n  # then start etcd with the settings in ${settings}${files === undefined ? ':' : ''}${environment}`,
+    zh: `在 ${name} 的主机（${address}）上执行：\n${lines('若为静态 Pod：移走其清单，等它结束后只执行 mv')}\n  # 然后用 ${settings} 中的设置启动 etcd${files === undefined ? '：' : ''}${environment}`,
   };
 }
 

@@ -1,6 +1,6 @@
 import { pauseSteps, policySteps, type ManualStep, type VolumeReport } from '@etcd-ops/actions/undelete';
 import { keepCommands } from '@etcd-ops/kubernetes/objects';
-import { renderTable, shellLine, type Language } from '@etcd-ops/texts';
+import { renderTable, shellLine, shellSequence, type Language } from '@etcd-ops/texts';
 import { VOLUME_TEXTS } from './volume-texts.ts';
 
 interface Naming {
@@ -56,7 +56,10 @@ export function volumeOutcomeLines(result: VolumeReport, naming: Naming): string
 }
 
 export function manualLines(steps: readonly ManualStep[], { language }: Naming): string[] {
-  return steps.flatMap(({ text, commands }) => [text[language], ...commands.map((words) => `  ${shellLine(words)}`)]);
+  return steps.flatMap(({ text, commands }) => [
+    text[language],
+    ...(commands.length === 0 ? [] : shellSequence(commands.map((words) => `  ${shellLine(words)}`)).split('\n')),
+  ]);
 }
 
 /** Lists the objects whose deletion has begun but not finished, and what the plan does about each. */

@@ -11,7 +11,7 @@ import {
   type VolumeReport,
 } from '@etcd-ops/actions/undelete';
 import { sentWarningsOn } from '@etcd-ops/core';
-import { shellLine } from '@etcd-ops/texts';
+import { shellLine, shellSequence } from '@etcd-ops/texts';
 import type { TaskSpec } from '../resources/etcd-task.ts';
 import type { LiveChange } from './live-change.ts';
 import { momentFields } from './moments.ts';
@@ -61,7 +61,7 @@ export function needWarnings(result: Parameters<typeof summarizeNeeds>[0] & Volu
     ...holders.map(({ name, finalizers }) => `${name} holds its namespace with the finalizer ${finalizers.join(', ')}`),
     ...missingReferences.map((name) => `${name} is needed, but does not exist`),
     ...[...pauseSteps(result), ...oldDiskSteps(result, []), ...policySteps(result)].map(({ text, commands }) =>
-      `${text.en} ${commands.map(shellLine).join('; ')}`.trim(),
+      `${text.en} ${shellSequence(commands.map(shellLine), ' ')}`.trim(),
     ),
   ];
 }

@@ -267,7 +267,7 @@ async function followPrinted(
 ): Promise<CliResult> {
   let result = printed;
   for (const line of printed.stdout.match(lines) ?? []) {
-    const { stdout } = await promisify(execFile)('sh', ['-c', `printf '%s\\n' ${line}`]);
+    const { stdout } = await promisify(execFile)('sh', ['-c', `printf '%s\\n' ${line.replace(/ &&$/, '')}`]);
     const [program, ...args] = stdout.trimEnd().split('\n');
     if (program === 'argocd') gitOps.isPaused = args.includes(app.name);
     else if (program === 'kubectl') await cluster.run(program, ...args);

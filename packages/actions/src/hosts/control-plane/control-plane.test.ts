@@ -87,7 +87,7 @@ const EXPIRED = makeThrowawayCertificate(Date.UTC(2020, 0)).certificate;
 const EMBEDDED = `    client-certificate-data: ${Buffer.from(EXPIRED).toString('base64')}\r\n`;
 
 test.for([
-  ['pki/apiserver.crt', EXPIRED, /^HOST_FAILED.*--files-host cp1.*certs renew all`, then `systemctl/],
+  ['pki/apiserver.crt', EXPIRED, /^HOST_FAILED.*--files-host cp1.*certs renew all && systemctl/],
   ['scheduler.conf', EMBEDDED, /^HOST_FAILED/],
   [
     'kubelet.conf',

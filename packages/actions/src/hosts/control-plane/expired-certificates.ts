@@ -1,5 +1,5 @@
 import { EtcdOpsError, Warning, type HostFilesEntry, type Surface } from '@etcd-ops/core';
-import { shellLine } from '@etcd-ops/texts';
+import { shellLine, shellSequence } from '@etcd-ops/texts';
 import { certificatesOf, hasExpired } from '../inspect/client-certificate.ts';
 import type { Placement } from './place-files.ts';
 
@@ -37,7 +37,8 @@ export function checkCertificates(
     'kubeadm certs renew all',
     ...(expired.includes(KUBELET) ? [renewKubelet(host, pemOf(KUBELET), texts.get(root + KUBELET)!)] : []),
     'systemctl daemon-reload && systemctl enable kubelet && systemctl restart kubelet',
-  ].map((command) => `\`${command}\``);
+  ];
+  const renew = `\`${shellSequence(commands, ' ')}\``;
   const hasAuthority = expired.some((path) => certificatesOf(pemOf(path)).every(({ ca }) => ca));
   const ofAuthority = hasAuthority
     ? {
@@ -56,8 +57,8 @@ export function checkCertificates(
       zh: `${host}：备份的 ${expired.join('、')} 中的证书已过期`,
     },
     remedy: (say) => ({
-      en: `Nothing was changed. As root on ${host}, with access to the backups and the recovery key, run ${[unpack(say), ...commands].join(', then ')}.${ofAuthority.en} Then repeat this command${last.en}.`,
-      zh: `未改动任何内容。请备好备份的访问权限和恢复密钥，以 root 身份在 ${host} 上依次运行 ${[unpack(say), ...commands].join('、')}。${ofAuthority.zh}然后重新执行本命令${last.zh}。`,
+      en: `Nothing was changed. As root on ${host}, with access to the backups and the recovery key, run ${unpack(say)}, and if that succeeds, ${renew}.${ofAuthority.en} Then repeat this command${last.en}.`,
+      zh: `未改动任何内容。请备好备份的访问权限和恢复密钥，以 root 身份在 ${host} 上运行 ${unpack(say)}，成功后再运行 ${renew}。${ofAuthority.zh}然后重新执行本命令${last.zh}。`,
     }),
   });
 }

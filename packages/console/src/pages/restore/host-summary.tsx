@@ -79,7 +79,7 @@ export function HostSummary(props: {
           </>
         )}
       </section>
-      {shown !== undefined && <SameCommand command={shown.commands.map(shellCommand).join('\n')} />}
+      {shown !== undefined && <SameCommand command={shown.commands.map(shellCommand).join('\n\n')} />}
     </aside>
   );
 }

@@ -1,5 +1,5 @@
 import type { UndeleteSummary } from '@etcd-ops/http-api';
-import { shellLine } from '@etcd-ops/texts';
+import { shellLine, shellSequence } from '@etcd-ops/texts';
 import type { ReactNode } from 'react';
 import type { ClusterPlace } from '../base/place.ts';
 import { readable } from '../keys/readable.ts';
@@ -57,7 +57,7 @@ export function PlanVolumes({ place, plan, route, request }: PlanVolumesProps): 
       {manualSteps.map(({ text, commands }) => (
         <div key={text.en} className="plan-warning plan-volumes">
           <p>{readable(texts.pick(text))}</p>
-          {commands.length > 0 && <CommandBlock command={commands.map(shellLine).join('\n')} />}
+          {commands.length > 0 && <CommandBlock command={shellSequence(commands.map(shellLine))} />}
         </div>
       ))}
       {pendingDeletions !== undefined && (

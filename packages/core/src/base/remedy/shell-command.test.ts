@@ -1,6 +1,6 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { shellCommand, shellLine } from './shell-command.ts';
+import { shellCommand, shellLine, shellSequence } from './shell-command.ts';
 
 test('a shell reads the same words', () => {
   const words = ['printf', '%s\\n', "it's $HOME", '--prefix', '', '`ls`\n;"x"', '欢迎', '--overwrite'];
@@ -18,4 +18,9 @@ test('stands in lines that one can read', () => {
   expect(shellCommand(['etcd-ops', 'undelete', '--namespace', 'shop'])).toBe(
     'etcd-ops undelete \\\n  --namespace shop',
   );
+});
+
+test('in a pipe, a step of a sequence eats no other, and a failed one stops the rest', () => {
+  const input = shellSequence(['while read -r _; do :; done', 'echo second', '(exit 7)', 'echo fourth']);
+  expect(spawnSync('sh', { input, encoding: 'utf8' })).toMatchObject({ status: 7, stdout: 'second\n' });
 });

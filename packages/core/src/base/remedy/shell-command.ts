@@ -26,3 +26,12 @@ export function shellLine(words: readonly string[]): string {
 export function shellCommand(words: readonly string[]): string {
   return words.map(shellWord).reduce((line, word) => `${line}${word.startsWith('--') ? ' \\\n  ' : ' '}${word}`);
 }
+
+/**
+ * Joins commands that depend on each other. A shell reads the whole list before it runs any, so none takes the others for its input. A
+ * failure stops the rest without `set -e`, which would close an interactive shell.
+ * @param gap What stands between two commands, beside the `&&`.
+ */
+export function shellSequence(lines: readonly string[], gap = '\n'): string {
+  return lines.join(` &&${gap}`);
+}
