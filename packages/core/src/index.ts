@@ -136,6 +136,7 @@ export {
   sleepForResponse,
   stretched,
 } from './base/response-timer.ts';
+export { flagsOfStore } from './storage/common/flags-of-store.ts';
 export {
   STORE_OPERATIONS,
   type RequestName,

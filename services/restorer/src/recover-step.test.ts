@@ -96,10 +96,10 @@ test.for(['', '/agent'])(
     const { stdout } = spawnSync('/bin/sh', {
       // Some shells read ahead, and the padding keeps the last line out of that buffer.
       input: `${imitations}\n${line}${'\n'.repeat(10_000)}echo ended with $?`,
-      env: { PATH: '', HOME: '/home/ada', SSH_AUTH_SOCK: agent },
+      env: { PATH: '', HOME: '/ada', SSH_AUTH_SOCK: agent },
       encoding: 'utf8',
     });
-    const mounts = `-v /home/ada/.ssh:/ssh:ro ${agent && '--volume=/agent:/ssh-agent '}`;
+    const mounts = `-v /ada/.ssh:/ssh:ro ${agent && '--volume=/agent:/ssh-agent '}`;
     expect(stdout).toContain(`compose -p fleet run --rm -T -u root -e SSH_USER=ada ${mounts}cli recover cluster `);
     expect(stdout).toMatch(/--yes\nended with 8\n$/);
     expect(JSON.stringify(line)).toBe(`"${line}"`);

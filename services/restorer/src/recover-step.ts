@@ -1,8 +1,7 @@
 import { hostOfUrl } from '@etcd-ops/actions/hosts';
 import { pickChanges } from '@etcd-ops/actions/restore';
 import { storeOf, type ClusterSpec, type RestoreTask } from '@etcd-ops/bus';
-import type { RestorePlan } from '@etcd-ops/core';
-import { flagsOfStore } from '@etcd-ops/core/providers';
+import { flagsOfStore, type RestorePlan } from '@etcd-ops/core';
 import { restoreFlagWords, shellLine } from '@etcd-ops/texts';
 import type { TaskPlan } from './restore-plan.ts';
 

@@ -1,5 +1,4 @@
-import type { StoreSpec } from '@etcd-ops/core';
-import { flagsOfStore } from '@etcd-ops/core/providers';
+import { flagsOfStore, type StoreSpec } from '@etcd-ops/core';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 
 /** A store's own server-side encryption is no flag here, because `copy` would apply --store-sse to its target. */

@@ -7,4 +7,3 @@ export {
   type RemoteProviderName,
   type StoreProvider,
 } from './providers.ts';
-export { flagsOfStore } from './flags-of-store.ts';

@@ -1,5 +1,5 @@
-import type { StoreSpec } from '../common/store-spec.ts';
-import { providerOf } from './providers.ts';
+import { providerOf } from '../providers/providers.ts';
+import type { StoreSpec } from './store-spec.ts';
 
 /** Returns the values of the flags that read a configured store, by their names in camel case. Credentials are named only by their paths. */
 export function flagsOfStore(store: StoreSpec): Record<string, string | true> {
