@@ -332,7 +332,8 @@ describe('the environment', () => {
         if (flag.kind !== 'value' || flag.choices === undefined) continue;
         const [first, second] = flag.choices;
         const environment = { [variableName(name)]: second };
-        expect((await optionsOf(command, argument, environment))[key], name).toBe(second);
+        const expected = flag.lineOnly === true ? flag.defaultValue : second;
+        expect((await optionsOf(command, argument, environment))[key], name).toBe(expected);
         expect((await optionsOf(command, [...argument, `--${name}=${first}`], environment))[key], name).toBe(first);
       }
     }
