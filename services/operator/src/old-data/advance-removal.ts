@@ -68,8 +68,9 @@ async function remove(run: TaskRun): Promise<number | undefined> {
   const isNamed = folders.some(({ name }) => JSON.stringify(set.spec.template.spec).includes(name));
   // Only a Job that has read a volume beside etcd shows that both have the same SELinux label.
   const hasStarted = wasStopped === true && set.spec.replicas !== 0;
-  if (isNamed || hasStarted || !isDeepStrictEqual(now, members))
+  if (isNamed || hasStarted || !isDeepStrictEqual(now, members)) {
     throw giveUp('The StatefulSet has changed since the plan.');
+  }
   const concerned = members.filter((member) => folders.some(({ pod }) => pod === member.pod));
   const jobs = new VolumeJobs(run);
   const state = await jobs.ensure('remove', set, await nodesOf(run, set, concerned));

@@ -118,8 +118,9 @@ export class VolumeJobs {
         jobs.set(member, job ?? (await api.create<Job>(this.#jobs, this.#jobOf(name, step, place, set))));
       } catch (error) {
         // The Jobs of the step before may still count against the quota.
-        if (!isKubernetesError(error, 400, 403, 422) || !(isQuotaUsedUp(error.message) || DISPENSABLE.has(step)))
+        if (!isKubernetesError(error, 400, 403, 422) || !(isQuotaUsedUp(error.message) || DISPENSABLE.has(step))) {
           throw error;
+        }
         reportBlocked(`The Job ${name} cannot be created`, asSentence(error.message));
         state.open++;
       }

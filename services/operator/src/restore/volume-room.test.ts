@@ -88,8 +88,9 @@ test.for<[string, seconds: number, (cluster: ModelCluster) => unknown]>([
   await runTo(cluster, 'Save');
   trouble(cluster);
   let waited = -1;
-  for (; cluster.task.status?.step === 'Save' && waited < 200; waited++, cluster.nowMs += 1_000)
+  for (; cluster.task.status?.step === 'Save' && waited < 200; waited++, cluster.nowMs += 1_000) {
     await cluster.reconcile();
+  }
   expect([cluster.task.status?.step, waited]).toEqual(['Stop', seconds]);
 });
 

@@ -181,8 +181,9 @@ test('only the named folders of restores are removed, also beside the log', asyn
   symlinkSync('member', onVolume('data/before-restore-0000000e'));
   const before = namesOnVolume();
   const old = ['before-restore-0000000a', 'before-restore-0000000b.part', 'restore-0000000c'];
-  for (const path of old.flatMap((name) => [`data/${name}/member`, `wal/${name}`]))
+  for (const path of old.flatMap((name) => [`data/${name}/member`, `wal/${name}`])) {
     mkdirSync(onVolume(path), { recursive: true });
+  }
   expect([await job({ jobStep: 'remove' }), namesOnVolume().length]).toMatchObject([
     { exitCode: 0 },
     before.length + 6,

@@ -322,8 +322,9 @@ export class ModelCluster {
         return /\/(?:pods|jobs)\//.test(path) ? (this.pods.get(nameIn(path)) ?? this.jobs.get(nameIn(path))) : {};
       }),
       create: remote((path: string, body: Job) => {
-        if (path.endsWith('/jobs') && this.obstacle === 'Jobs are refused')
+        if (path.endsWith('/jobs') && this.obstacle === 'Jobs are refused') {
           throw new KubernetesError(403, 'it is forbidden');
+        }
         if (path.endsWith('/jobs')) return this.#createJob(body);
         if (path.includes('/pods') && this.obstacle === 'pods are refused') throw new KubernetesError(403, 'a policy');
         if (this.pods.has(body.metadata.name)) throw new KubernetesError(409, 'it exists');
