@@ -18,6 +18,7 @@ export const NIGHTLY_FILES: Readonly<Record<string, string>> = {
   'console/kubernetes.e2e': 'console/live.e2e',
   'console/secured-etcd.e2e': 'console/live.e2e',
   'deploy/helm-install.e2e': 'operator/operator.e2e',
+  'fleet/second-machine.e2e': 'fleet/services.path',
   'fleet/three-nodes.e2e': 'fleet/grow-nats.e2e',
   'health/check-production.e2e': 'health/check.e2e',
   'health/problem-states.e2e': 'health/same-problems.e2e',

@@ -167,6 +167,17 @@ export class Documents<T> {
     return entries;
   }
 
+  /** Returns the readable entries below a prefix that has only a few. It needs no consumer, so it suits a frequent poll. */
+  async few(prefix: string): Promise<Stored<T>[]> {
+    const subject = `$KV.${this.#bucket}.`;
+    const entries = await this.#try(`Reading ${prefix}`, async (kv) => {
+      const { streams } = await this.#bus.jsm();
+      const { state } = await streams.info(bucketStream(this.#bucket), { subjects_filter: `${subject}${prefix}>` });
+      return await fetchAll(Object.keys(state.subjects ?? {}), (one) => kv.get(one.slice(subject.length)), BUS_READS);
+    });
+    return this.select(entries.filter((entry) => entry !== null));
+  }
+
   /**
    * Returns every readable entry below a prefix, with one consumer: a thousand clusters have ten thousand entries. Entries that this version
    * cannot read are left out.

@@ -30,6 +30,7 @@ export {
   NOTIFY_DURABLE,
   SENDER_KEY,
   OWNERS_BUCKET,
+  instancesPrefix,
   pageSubject,
   positionKey,
   PROGRESS_SUBJECTS,
@@ -41,6 +42,7 @@ export {
   watcherKey,
   WATCHERS_PREFIX,
   type TaskKind,
+  ANY_POOL,
 } from './names.ts';
 export {
   deletionWatches,
@@ -52,6 +54,7 @@ export {
   jobs,
   lastDone,
   mirrorReports,
+  instances,
   ownerNames,
   owners,
   positions,
@@ -74,6 +77,7 @@ export {
   SESSION_AGE_MS_MAX,
   WATCHER_SILENCE_MS,
   type StreamSize,
+  OWNER_TTL_MS,
 } from './topology.ts';
 export { observeStreams, type ObservedStream } from './observe-streams.ts';
 export { BUS_READS, retryRead } from './retry-read.ts';
@@ -132,6 +136,8 @@ export {
 export { viewAnswerSchema, viewRequestSchema, type ViewName, type ViewRequest } from './messages/api/view-api.ts';
 export { settingsAnswerSchema, settingsRequestSchema, type SettingsAnswer } from './messages/api/settings-api.ts';
 export { failureSchema, type Failure } from './messages/failure.ts';
+export { isLocalFailure, nameThisMachine, onThisMachine } from './local-failure.ts';
+export type { Instance, UnableMachine } from './messages/instance.ts';
 export { failureOf } from './tasks/failure-of.ts';
 export { type FullTask } from './messages/tasks/full-task.ts';
 export { diffAnswerSchema, diffRequestSchema, type DiffAnswer, type DiffRequest } from './messages/api/diff-api.ts';

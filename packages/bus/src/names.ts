@@ -154,6 +154,11 @@ export function watcherKey(watcher: string): string {
   return `${WATCHERS_PREFIX}${clusterToken(watcher)}`;
 }
 
+/** Prefix of the records of instances in the owners' bucket: those of one service, or of all. */
+export function instancesPrefix(service?: string): string {
+  return service === undefined ? 'instance.' : `instance.${service}.`;
+}
+
 /** Returns the NATS subject behind a key of the state bucket, for operations that the client's KV API lacks. */
 export function stateSubject(key: string): string {
   return `$KV.${STATE_BUCKET}.${key}`;

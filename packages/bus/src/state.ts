@@ -6,6 +6,7 @@ import { clusterSpecSchema, type ClusterSpec } from './messages/cluster-spec.ts'
 import { consoleUserSchema, type ConsoleUser } from './messages/console-user.ts';
 import { deletionWatchSchema, type DeletionWatch } from './messages/deletion-alarm.ts';
 import { endedSessionSchema, type EndedSession } from './messages/ended-session.ts';
+import { instanceSchema, type Instance } from './messages/instance.ts';
 import { jobSchema, type Job } from './messages/tasks/job.ts';
 import { lastDoneSchema, type LastDone } from './messages/tasks/last-done.ts';
 import { mirrorReportSchema, type MirrorReport } from './messages/mirror-report.ts';
@@ -22,6 +23,11 @@ export function clusterSpecs(bus: Bus): Documents<ClusterSpec> {
 /** The watcher that captures each cluster; keys by `clusterKey`. Entries expire OWNER_TTL_MS after their last renewal. */
 export function owners(bus: Bus): Documents<Owner> {
   return new Documents<Owner>(bus, OWNERS_BUCKET, ownerSchema);
+}
+
+/** The running instances of the services; keys below `instancesPrefix`. They expire like the owners, whose readers skip them. */
+export function instances(bus: Bus): Documents<Instance> {
+  return new Documents<Instance>(bus, OWNERS_BUCKET, instanceSchema);
 }
 
 const ownerNameSchema = ownerSchema.pick({ version: true, watcher: true });

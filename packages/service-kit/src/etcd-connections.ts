@@ -117,6 +117,18 @@ export class EtcdConnections implements AsyncDisposable {
     }
   }
 
+  /**
+   * Reads from etcd as one of the spec's users. It takes a new connection, because the shared one outlives its files.
+   * @throws EtcdOpsError ETCD_*
+   */
+  async tryAccess(spec: ClusterSpec, user: 'auth' | 'maintenanceAuth', signal: AbortSignal): Promise<void> {
+    const access = await this.accessOf(spec);
+    const auth = access[user];
+    const endpoints = this.fallbackEndpoints(spec) ?? access.endpoints;
+    await using cluster = await this.#connect({ ...access, endpoints, ...(auth && { auth, maintenanceAuth: auth }) });
+    await cluster.chooseForWatch({ signal });
+  }
+
   /** Returns the access to a cluster, with the Secrets that it refers to as local files. @throws EtcdOpsError SECRET_UNREADABLE */
   async accessOf(spec: ClusterSpec): Promise<EtcdAccess> {
     const access = etcdAccess(spec);

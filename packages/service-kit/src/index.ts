@@ -53,3 +53,4 @@ export { readSecret, type Secret } from './secrets/secret-files.ts';
 export { parseSecretPath, secretPath, secretsOf, type SecretUse } from './secrets/secret-reference.ts';
 export { backupOfCluster, clusterOfBackup, NAMESPACE_LABEL, writerSecretOf } from './declared-cluster.ts';
 export { requireSpec } from './require-spec.ts';
+export { withPeers } from './peers/with-peers.ts';

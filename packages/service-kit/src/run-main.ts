@@ -1,3 +1,4 @@
+import { hostname } from 'node:os';
 import { exitProcess, isEtcdOpsError, usePodLimits } from '@etcd-ops/core';
 import type { z } from 'zod';
 import { baseSettings, type BaseSettings } from './config/base-settings.ts';
@@ -117,7 +118,9 @@ async function runProcess(options: ProcessOptions): Promise<void> {
   await using buses = await connectBuses(common, { name, logger, redaction, signal });
   const { bus, ops } = buses;
   const { stateDir, spoolDir, secretsDir, secretsRefreshMs } = common;
-  const places = { stateDir, spoolDir, secretsDir, secretsRefreshMs };
+  // Pods that read Secrets all have the same files.
+  const machine = secretsDir === undefined ? hostname() : undefined;
+  const places = { machine, stateDir, spoolDir, secretsDir, secretsRefreshMs };
   await using context = await orCancelled(
     retry(() => createServiceContext({ bus, ops, logger, metrics, readsClusters, ...places }), {
       signal,

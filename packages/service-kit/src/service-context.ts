@@ -1,4 +1,4 @@
-import type { Bus, ClusterSpec } from '@etcd-ops/bus';
+import { nameThisMachine, type Bus, type ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError, makeDirectories, type ObjectStore } from '@etcd-ops/core';
 import { busSpecSource } from './bus-spec-source.ts';
 import { ClusterRegistry, type SpecSource } from './cluster-registry.ts';
@@ -7,6 +7,7 @@ import { EtcdConnections } from './etcd-connections.ts';
 import { SecretFiles } from './secrets/secret-files.ts';
 import type { Logger } from './logger.ts';
 import type { Metrics } from './metrics.ts';
+import type { Peers } from './peers/peers.ts';
 import { StoreBreakers } from './store-breakers.ts';
 import { StoreConnections } from './store-connections.ts';
 import { whenAborted } from './when-aborted.ts';
@@ -29,6 +30,10 @@ export interface ServiceContext extends AsyncDisposable {
   readonly requireStreamRoom?: (cluster: string, bytes: number) => Promise<void>;
   /** Returns why this daemon may not write to its store yet. It captures meanwhile, and its tasks wait. */
   readonly uploadHold?: (() => EtcdOpsError | undefined) | undefined;
+  /** The name of this machine, where others with their own files may share the work. */
+  readonly machine?: string | undefined;
+  /** The other instances of the service, as `withPeers` adds them. */
+  readonly peers?: Peers | undefined;
   /** The Secrets of Kubernetes that specs refer to. `etcd` and `openStore` read theirs by themselves. */
   readonly secrets: SecretFiles;
   /** Data that must survive the process. */
@@ -48,6 +53,7 @@ export interface ServiceContextOptions {
   /** Where Secrets of Kubernetes are kept as files. Without this directory, specs that refer to one cannot be used. */
   secretsDir?: string | undefined;
   secretsRefreshMs?: number;
+  machine?: string | undefined;
   clock?: Clock;
   /** Ends all requests to the stores, so that a silent one cannot hold up a stop. */
   storeSignal?: AbortSignal;
@@ -98,7 +104,10 @@ export async function createServiceContext(options: ServiceContextOptions): Prom
     if (change.kind === 'removed') etcd.forget(change.spec.name);
   });
   const stopMeasuring = measure(metrics, { core: bus, ops: options.ops ?? bus }, clusters);
+  const { machine } = options;
+  const named = machine === undefined ? undefined : nameThisMachine(machine);
   return {
+    machine,
     bus,
     ops: options.ops ?? bus,
     logger,
@@ -114,6 +123,7 @@ export async function createServiceContext(options: ServiceContextOptions): Prom
     stateDir: options.stateDir,
     spoolDir: options.spoolDir,
     async [Symbol.asyncDispose]() {
+      named?.[Symbol.dispose]();
       stopMeasuring();
       unsubscribe();
       stop.abort();

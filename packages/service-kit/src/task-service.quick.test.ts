@@ -1,7 +1,8 @@
-import { dispatchTask, type FullTask } from '@etcd-ops/bus';
-import { currentPace } from '@etcd-ops/core';
+import { dispatchTask, instances, instancesPrefix, lastDone, lastDoneKey, type FullTask } from '@etcd-ops/bus';
+import { currentPace, EtcdOpsError } from '@etcd-ops/core';
 import { eventually, missingServers, skipFor } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
+import { withPeers } from './peers/with-peers.ts';
 import { createTaskService } from './task-service.ts';
 import { ServiceFixture } from './testing/service-fixture.ts';
 
@@ -32,4 +33,35 @@ test('a task spares the disk of etcd, unless a recovery waits for it', skipFor(m
     await eventually(() => own.id in isPaced);
   }
   expect(isPaced).toEqual({ ordered: true, scheduled: true, urgent: false });
+});
+
+test.for([
+  ['succeeds on the second', 1, true],
+  ['fails after both have tried', 2, false],
+] as const)('a task that one machine lacks a file for %s', skipFor(missingServers()), async ([, refusals, ok]) => {
+  await using fixture = await ServiceFixture.start({ spec: { name: 'prod', endpoints: ['127.0.0.1:1'] } });
+  const { bus } = fixture;
+  const shared = await fixture.createContext('uploader');
+  const tried: string[] = [];
+  await using running = new AsyncDisposableStack();
+  for (const machine of ['one', 'two']) {
+    const handler = async (): Promise<undefined> => {
+      if (tried.push(machine) <= refusals) throw new EtcdOpsError('ETCD_TLS', { message: 'No file' });
+    };
+    const service = withPeers({ ...shared, machine }, { service: 'uploader' }, (context) =>
+      createTaskService({ name: 'uploader', context, kind: 'full', concurrencyMax: 1, attemptsMax: 1, handler }),
+    );
+    running.use(await fixture.run(service));
+  }
+  await eventually(async () => (await instances(bus).few(instancesPrefix())).length === 2);
+  await dispatchTask(bus, {
+    version: 1,
+    id: 't',
+    kind: 'full',
+    cluster: 'prod',
+    cause: 'request',
+    createdAt: new Date().toISOString(),
+  });
+  const done = await eventually(async () => (await lastDone(bus).get(lastDoneKey('full', 'prod'))) ?? false);
+  expect([tried.toSorted(), done.value.ok]).toEqual([['one', 'two'], ok]);
 });

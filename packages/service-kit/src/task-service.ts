@@ -1,4 +1,5 @@
 import {
+  ANY_POOL,
   clusterOfTask,
   runTasks,
   taskSubject,
@@ -76,6 +77,8 @@ export function createTaskService<K extends Task['kind']>(options: TaskServiceOp
   const { name, context, bus = context.bus, waitsForStores = true, ...taskOptions } = options;
   const capacity = capacityOf(options.kind, options.concurrencyMax);
   const stores = new TaskStores(context);
+  const { peers } = context;
+  peers?.noteQueue(options.kind, options.pool ?? ANY_POOL);
   const logger = context.logger.child({ service: name });
   const telemetry = new TaskTelemetry(logger, context.metrics, taskOptions.kind);
   let state: 'not started' | 'running' | 'stopped' = 'not started';
@@ -96,6 +99,8 @@ export function createTaskService<K extends Task['kind']>(options: TaskServiceOp
           storeOf: (task) => stores.nameOf(task),
           obstacleOf: (task) => (waitsForStores ? stores.outageOf(task) : undefined) ?? options.obstacleOf?.(task),
           confirmOutage: async (task, error) => waitsForStores && (await stores.confirmOutage(task, error)),
+          isForOthers: (task) => peers?.isForOthers(task) === true,
+          handsOver: async (task, error) => (await peers?.handsOver(task, error)) === true,
           signal,
           now: () => context.clock.now(),
           onEvent: (event) => telemetry.note(event),

@@ -14,6 +14,7 @@ import {
   keepSpec,
   requireSpec,
   settleRetention,
+  withPeers,
   type Logger,
   type Metrics,
   type Service,
@@ -41,10 +42,9 @@ export function createGarbageCollectorService(
 ): Service {
   const metrics = createGcMetrics(context.metrics);
   // Separate loops, so that a collection never waits for a copy.
-  return joinServices(NAME, [
-    createCollectLoop(context, settings, metrics),
-    createCopyLoop(context, settings, metrics),
-  ]);
+  return withPeers(context, { service: NAME, stores: 'all' }, (own) =>
+    joinServices(NAME, [createCollectLoop(own, settings, metrics), createCopyLoop(own, settings, metrics)]),
+  );
 }
 
 function createCollectLoop(context: ServiceContext, settings: GarbageCollectorSettings, metrics: GcMetrics): Service {

@@ -4,6 +4,7 @@ import {
   createTaskService,
   joinServices,
   requireSpec,
+  withPeers,
   type Metrics,
   type Service,
   type ServiceContext,
@@ -21,7 +22,9 @@ export function createMaintainerService(
   context: ServiceContext,
   settings: MaintainerSettings = maintainerSettings.parse({}),
 ): Service {
-  return joinServices(NAME, [createDefragLoop(context, settings), createWitnessLoop(context, settings)]);
+  return withPeers(context, { service: NAME, etcd: 'maintenanceAuth', stores: 'first' }, (own) =>
+    joinServices(NAME, [createDefragLoop(own, settings), createWitnessLoop(own, settings)]),
+  );
 }
 
 /** Processes `witness` tasks. A witness is a member's HashKV result, which is stored so that backups can later be verified against it. */

@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
 import { forecastRestore } from '@etcd-ops/actions/restore';
-import { failureOf, versionOfRestore, type RestoreRequest, type RestoreTask } from '@etcd-ops/bus';
+import { failureOf, isLocalFailure, versionOfRestore, type RestoreRequest, type RestoreTask } from '@etcd-ops/bus';
 import { stretched, type ErrorCode, EtcdOpsError, isEtcdOpsError, type Warning } from '@etcd-ops/core';
 import { checkedTask, planRequestedMoment, type RequestHost } from './plan-of-request.ts';
 import { needsRecordedMembers } from './request-members.ts';
@@ -47,6 +47,13 @@ export async function preflightRestore(
   const ended = new AbortController();
   const signal = AbortSignal.any([stop, ended.signal]);
 
+  const isForPeers = (error: unknown): boolean => context.peers?.isAlone === false && isLocalFailure(error);
+  // Most plans need no key, and the restorer that gets the task may have it.
+  const identitiesAtHand: RequestHost['identitiesAtHand'] = (cluster) =>
+    host.identitiesAtHand(cluster).catch((error: unknown) => {
+      if (!isForPeers(error)) throw error;
+      return undefined;
+    });
   const checkTargets = async (): Promise<void> => {
     if (!isHere) return;
     await assertTargetsAllowed(task, settings.restoreRoots);
@@ -56,7 +63,7 @@ export async function preflightRestore(
     if (hasMembers) await checkTargets();
     // A revision or a deletion may exist only in NATS, and would be refused. For other moments, it is enough that the worker waits.
     const flushMs = task.to.kind === 'latest' || task.to.kind === 'time' ? PLAN_MS_MAX / 2 : undefined;
-    await using planned = await planRequestedMoment(request, host, { signal, flushMs });
+    await using planned = await planRequestedMoment(request, { ...host, identitiesAtHand }, { signal, flushMs });
     if (!hasMembers) {
       task = await checkedTask(request, host, planned.recordedMembers ?? []);
       hasMembers = true;
@@ -87,7 +94,7 @@ export async function preflightRestore(
     return { task, warnings };
   } catch (error) {
     stop.throwIfAborted();
-    if (isHere && hasMembers && isEtcdOpsError(error) && OF_THIS_HOST.includes(error.code)) {
+    if (isHere && hasMembers && isEtcdOpsError(error) && (OF_THIS_HOST.includes(error.code) || isForPeers(error))) {
       return { task, warnings: [`It fails if it runs on ${hostname()}. ${error.message}`], mayFail: true };
     }
     if (isEtcdOpsError(error) && !error.retriable && (isHere || ON_EVERY_HOST.includes(error.code))) {

@@ -32,6 +32,7 @@ import { knownMirrors } from './known-mirrors.ts';
 import { refusedDeletions } from './refused-deletions.ts';
 import { standingAttempt } from './standing-attempt.ts';
 import { readable } from './readable.ts';
+import { readInstances, unableMachinesOf } from './unable-machines.ts';
 import { failuresOfReplicas } from './verify-replicas.ts';
 
 type ClusterStatus = StatusAnswer['clusters'][number];
@@ -76,10 +77,17 @@ async function readStatus(buses: Buses, clusters: readonly ClusterSpec[]): Promi
   const statuses: ClusterStatus[] = [];
   const [only, ...more] = clusters;
   const prefix = only === undefined || more.length > 0 ? 'mirror.' : mirrorsPrefix(only.name);
-  const reports = (await readable(mirrorReports(buses.bus).all(prefix))) ?? [];
+  const [reports = [], running] = await Promise.all([
+    readable(mirrorReports(buses.bus).all(prefix)),
+    readInstances(buses.bus),
+  ]);
   for (const spec of clusters) {
     const mirrors = knownMirrors(reports, spec.name, Date.now());
-    statuses.push({ ...(await readOne(buses, spec)), ...(mirrors.length === 0 ? {} : { mirrors }) });
+    statuses.push({
+      ...(await readOne(buses, spec)),
+      ...(mirrors.length === 0 ? {} : { mirrors }),
+      ...unableMachinesOf(spec.name, running),
+    });
   }
   return statuses;
 }

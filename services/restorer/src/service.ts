@@ -6,6 +6,7 @@ import {
   serveApi,
   storeOf,
   type ApiEndpoint,
+  type ClusterSpec,
   type ServeApiOptions,
   type TaskContext,
   type TaskOutcome,
@@ -25,6 +26,7 @@ import {
   joinServices,
   packingOf,
   requireSpec,
+  withPeers,
   type Service,
   type ServiceContext,
 } from '@etcd-ops/service-kit';
@@ -35,7 +37,7 @@ import { ClusterViews, type ClusterViewsOptions } from './console/cluster-views.
 import { createConsoleApi, createLiveApi, createViewsApi } from './console/console-api.ts';
 import { LiveClusters } from './console/live-clusters.ts';
 import { FailedMerges } from './failed-merges.ts';
-import { createIdentityLoader } from './identities-at-hand.ts';
+import { checkIdentities, createIdentityLoader } from './identities-at-hand.ts';
 import { runInterimTask } from './interim-task.ts';
 import { runMergeTask } from './merge-task.ts';
 import { expireRestores } from './old-restores.ts';
@@ -45,6 +47,7 @@ import { createDeletedApi, createReadsApi, createRollbackApi, createUndeleteApi 
 import { RestorePriority } from './restore-priority.ts';
 import { withOwnRoot } from './restore-roots.ts';
 import { findUnreportedRestore, runRestoreTask, type RestoreTaskOptions } from './restore-task.ts';
+import { serveWhileAble } from './serve-while-able.ts';
 import type { RestorerSettings } from './settings.ts';
 import { assertStillExpected } from './start-deadline.ts';
 import { sweepPartialRestores } from './sweep-restores.ts';
@@ -79,6 +82,12 @@ const READ_CACHE_AGE_MS = 24 * 3_600_000;
 
 /** Answers requests over NATS, restores into directories below its roots, verifies repositories and merges deltas. */
 export function createRestorerService(context: ServiceContext, settings: RestorerSettings): Service {
+  const check = (spec: ClusterSpec): Promise<boolean> => checkIdentities(spec, context, settings);
+  const needs = { service: 'restorer', stores: 'first', encrypts: true, check } as const;
+  return withPeers(context, needs, (own) => createRestorer(own, settings));
+}
+
+function createRestorer(context: ServiceContext, settings: RestorerSettings): Service {
   const metrics = createProofMetrics(context.metrics);
   const priority = new RestorePriority(context.clock);
   // Separate loops, so that a restore never waits for a proof.
@@ -145,12 +154,17 @@ export function createRestorerService(context: ServiceContext, settings: Restore
   };
 }
 
-function serve({ ops, logger }: ServiceContext, api: Omit<ServeApiOptions, 'version' | 'onError'>) {
-  return serveApi(ops, {
-    ...api,
-    version: etcdOpsVersion(),
-    onError: (endpoint, error) => logger.warn({ endpoint, error }, 'A request failed'),
-  });
+function serve(context: ServiceContext, api: Omit<ServeApiOptions, 'version' | 'onError'>) {
+  const { ops, logger } = context;
+  const start = () =>
+    serveApi(ops, {
+      ...api,
+      version: etcdOpsVersion(),
+      onError: (endpoint, error) => logger.warn({ endpoint, error }, 'A request failed'),
+    });
+  // Perhaps no other restorer has credentials that may write to etcd.
+  const writes = api.endpoints.some(({ name }) => name === 'undelete' || name === 'live');
+  return writes ? start() : serveWhileAble(context, start);
 }
 
 /** Serves the console's requests to running clusters, if there are credentials. It is a separate NATS service, as explained in `run`. */

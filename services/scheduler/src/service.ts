@@ -1,6 +1,13 @@
 import { queueDepths, type TaskKind, type TaskResult } from '@etcd-ops/bus';
 import { isEtcdOpsError } from '@etcd-ops/core';
-import { retry, runClusterJobs, type Service, type ServiceContext, type ServiceHealth } from '@etcd-ops/service-kit';
+import {
+  retry,
+  runClusterJobs,
+  withPeers,
+  type Service,
+  type ServiceContext,
+  type ServiceHealth,
+} from '@etcd-ops/service-kit';
 import { ChainGrowths, dueBase } from './chain-growth.ts';
 import { runClusterSchedule } from './cluster-schedule.ts';
 import { DestinationLags } from './destination-lags.ts';
@@ -8,6 +15,7 @@ import { needsTiebreaker } from './decisions.ts';
 import { followHistory } from './history-follower.ts';
 import { noteResult } from './history-metrics.ts';
 import { createSchedulerMetrics } from './metrics.ts';
+import { requireReceivers } from './notify/check-receivers.ts';
 import { runMonitoring, type Monitoring } from './problems/run-monitoring.ts';
 import { RecipientChanges } from './recipient-changes.ts';
 import { busPort, measuredPort } from './scheduler-port.ts';
@@ -23,7 +31,8 @@ export function createSchedulerService(
   settings: SchedulerSettings = schedulerSettings.parse({}),
   monitoring: Monitoring = {},
 ): Service {
-  return new SchedulerService(context, settings, monitoring);
+  const check = (): Promise<void> => requireReceivers(settings.schedulerNotifications ?? {});
+  return withPeers(context, { service: NAME, check }, (own) => new SchedulerService(own, settings, monitoring));
 }
 
 class SchedulerService implements Service {
@@ -107,9 +116,8 @@ class SchedulerService implements Service {
 
   async #notify(signal: AbortSignal): Promise<void> {
     const { schedulerNotifications: settings } = this.#settings;
-    const { bus, clock, metrics } = this.#context;
     const logger = this.#context.logger.child({ service: NAME });
-    await runMonitoring({ bus, clock, logger, metrics }, { ...this.#monitoring, settings }, signal);
+    await runMonitoring({ ...this.#context, logger }, { ...this.#monitoring, settings }, signal);
   }
 
   /** Requests another full if the last one does not match the deltas before it, to find out which side is wrong. */

@@ -7,6 +7,7 @@ import {
   packingOf,
   requireSpec,
   runTogether,
+  withPeers,
   type Service,
   type ServiceContext,
 } from '@etcd-ops/service-kit';
@@ -34,6 +35,11 @@ export interface UploaderOptions extends UploaderSettings {
 
 /** Stores full and delta snapshots. Stateless: any number of replicas, and a crash at any moment is harmless. */
 export function createUploaderService(context: ServiceContext, settings: UploaderOptions): Service {
+  const needs = { service: 'uploader', etcd: 'maintenanceAuth', stores: 'first', encrypts: true } as const;
+  return withPeers(context, needs, (own) => createUploader(own, settings));
+}
+
+function createUploader(context: ServiceContext, settings: UploaderOptions): Service {
   // Two loops, so that deltas never wait for a full.
   let loops: readonly Service[] = [];
   return {

@@ -12,6 +12,7 @@ import {
   Pace,
   retry,
   runClusterJobs,
+  withPeers,
   type Service,
   type ServiceContext,
   type ServiceHealth,
@@ -25,7 +26,8 @@ import { Fleet } from './fleet/fleet.ts';
 import type { WatcherSettings } from './settings.ts';
 import { createCaptureMetrics, expectCapture, type CaptureMetrics } from './metrics.ts';
 import { OpeningSlots } from './session/opening-slots.ts';
-import { contendForOwnership, type OwnerKey, type Spread } from './fleet/ownership.ts';
+import { contendForOwnership, type OwnerKey } from './fleet/ownership.ts';
+import { spreadOf } from './fleet/spread.ts';
 import { followFence } from './resume/follow-fence.ts';
 
 /** Pause between giving back two clusters, so that watchers below their share are counted in between. */
@@ -46,6 +48,12 @@ const POLL_PACE_MS = 8;
 
 /** Captures every change of the clusters that this process owns into their event streams. Any number of replicas. */
 export function createWatcherService(context: ServiceContext, settings: WatcherSettings): Service {
+  return withPeers(context, { service: 'watcher', etcd: 'auth', stores: 'first' }, (own) =>
+    createWatcher(own, settings),
+  );
+}
+
+function createWatcher(context: ServiceContext, settings: WatcherSettings): Service {
   const watcher = randomUUID();
   const captures = new Map<string, ClusterCapture>();
   return {
@@ -93,7 +101,7 @@ export function createWatcherService(context: ServiceContext, settings: WatcherS
             clock: context.clock,
             logger: context.logger.child({ cluster: spec.name }),
             signal: jobSignal,
-            spread: spreadOf(spec.name, { fleet, share, contendMs: settings.ownerContendMs }),
+            spread: spreadOf(spec.name, { fleet, share, peers: context.peers, contendMs: settings.ownerContendMs }),
             async whileOwned(ownedSignal, renewNow) {
               const shared = { context, settings, metrics, slots, later, authPace, pollPace, isLast };
               const capture = new ClusterCapture({ spec, claim, ...shared, onFailure: renewNow });
@@ -152,32 +160,10 @@ async function manageWithoutDeltas(
 ): Promise<void> {
   const { spec, claim, context, fleet, isLast } = job;
   await requestFirstFull(spec, context, signal);
-  const isOurs = (): boolean => fleet.isFirst(spec.name);
+  // The first watcher may be one that cannot reach the store.
+  const isOurs = (): boolean => fleet.isFirst(spec.name) || context.peers?.isRestricted(spec.name) === true;
   await Promise.all([claim.keep(signal, isOurs), followFence({ spec, context, claim, isOurs, signal })]);
   await claim.leave({ isLast: isLast() });
-}
-
-/** Watchers below their share take free clusters, those above it give clusters back. */
-function spreadOf(
-  cluster: string,
-  { fleet, share, contendMs }: { fleet: Fleet; share: FairShare; contendMs: number },
-): Spread {
-  return {
-    mayAcquire: () => {
-      const waitMs = fleet.waitMs(cluster);
-      if (waitMs === undefined) share.noteOwnedElsewhere(cluster);
-      return waitMs === 0 && share.mayAcquire(cluster);
-    },
-    acquired: () => share.acquired(cluster),
-    missed: () => share.missed(cluster),
-    released: () => share.released(cluster),
-    mustYield: () => share.mustYield(),
-    delayMs: () => {
-      const waitMs = fleet.waitMs(cluster);
-      return waitMs === 0 ? contendMs : waitMs;
-    },
-    onFree: (listener) => fleet.onFree(cluster, listener),
-  };
 }
 
 /** Stops exposing a cluster's metrics: another watcher measures it now, or it was removed. */

@@ -15,6 +15,7 @@ import { fleetAnswerSchema } from './api/fleet-api.ts';
 import { getAnswerSchema } from './api/get-api.ts';
 import { historyAnswerSchema } from './api/history-api.ts';
 import { jobAnswerSchema } from './api/job-api.ts';
+import { instanceSchema } from './instance.ts';
 import { jobSchema } from './tasks/job.ts';
 import { lastDoneSchema } from './tasks/last-done.ts';
 import { listAnswerSchema } from './api/list-api.ts';
@@ -61,6 +62,7 @@ const SCHEMAS: Record<string, z.ZodType> = {
   'fleet-answer': fleetAnswerSchema,
   'get-answer': getAnswerSchema,
   'history-answer': historyAnswerSchema,
+  instance: instanceSchema,
   job: jobSchema,
   'job-answer': jobAnswerSchema,
   'last-done': lastDoneSchema,

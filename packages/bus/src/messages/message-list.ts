@@ -11,6 +11,7 @@ import { fleetAnswerSchema, fleetRequestSchema } from './api/fleet-api.ts';
 import { getAnswerSchema, getRequestSchema } from './api/get-api.ts';
 import { historyAnswerSchema, historyRequestSchema } from './api/history-api.ts';
 import { jobAnswerSchema, jobRequestSchema } from './api/job-api.ts';
+import { instanceSchema } from './instance.ts';
 import { jobSchema } from './tasks/job.ts';
 import { lastDoneSchema } from './tasks/last-done.ts';
 import { listAnswerSchema, listRequestSchema } from './api/list-api.ts';
@@ -87,6 +88,7 @@ export const MESSAGES: readonly MessageDescription[] = [
   { title: 'Notification, to the webhook and the command of `notifications`', schema: notificationSchema },
   { title: 'Cluster, in `etcdops_clusters`', schema: clusterSpecSchema },
   { title: 'Owner, in `etcdops_owners`', schema: ownerSchema },
+  { title: 'Instance, `instance.<service>.<id>` in `etcdops_owners`', schema: instanceSchema },
   { title: 'Position, `position.<cluster>` in `etcdops_state`', schema: positionSchema },
   { title: 'Last done, `last.<kind>.<cluster>` in `etcdops_state`', schema: lastDoneSchema },
   { title: 'Mirror, `mirror.<cluster>.<name>` in `etcdops_state`', schema: mirrorReportSchema },

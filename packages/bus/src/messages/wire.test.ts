@@ -12,6 +12,7 @@ import { fleetAnswerSchema, fleetRequestSchema } from './api/fleet-api.ts';
 import { getAnswerSchema, getRequestSchema } from './api/get-api.ts';
 import { historyAnswerSchema, historyRequestSchema } from './api/history-api.ts';
 import { jobAnswerSchema, jobRequestSchema } from './api/job-api.ts';
+import { instanceSchema } from './instance.ts';
 import { jobSchema } from './tasks/job.ts';
 import { lastDoneSchema } from './tasks/last-done.ts';
 import { listAnswerSchema, listRequestSchema } from './api/list-api.ts';
@@ -54,12 +55,13 @@ const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   'diff-answer': { schema: diffAnswerSchema, hash: '09f1a79585915a74' },
   'diff-request': { schema: diffRequestSchema, hash: 'c6094bf1206ae68b' },
   'ended-session': { schema: endedSessionSchema, hash: '1894f2ead0066080' },
-  'fleet-answer': { schema: fleetAnswerSchema, hash: '4e606a2c999f436a' },
+  'fleet-answer': { schema: fleetAnswerSchema, hash: 'f8a5842c71e19472' },
   'fleet-request': { schema: fleetRequestSchema, hash: '143bfffc43ef6a4e' },
   'get-answer': { schema: getAnswerSchema, hash: '0a7640eef3f3592b' },
   'get-request': { schema: getRequestSchema, hash: '32f42e2ff1672f94' },
   'history-answer': { schema: historyAnswerSchema, hash: '9e3fae99b2d36700' },
   'history-request': { schema: historyRequestSchema, hash: 'dd7f624b4d7f1504' },
+  instance: { schema: instanceSchema, hash: '5d3758a4553fd169' },
   job: { schema: jobSchema, hash: 'a149329c2393a70f' },
   'job-answer': { schema: jobAnswerSchema, hash: 'f4a3b8bc4d6ae4bd' },
   'job-request': { schema: jobRequestSchema, hash: '6a7c60d75c9d3695' },
@@ -84,7 +86,7 @@ const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   'settings-request': { schema: settingsRequestSchema, hash: 'ad17a222ba96a20b' },
   'snapshot-answer': { schema: snapshotAnswerSchema, hash: '87d23fd2dad9d89b' },
   'snapshot-request': { schema: snapshotRequestSchema, hash: 'eb723afff573f903' },
-  'status-answer': { schema: statusAnswerSchema, hash: '23be50763e902dc0' },
+  'status-answer': { schema: statusAnswerSchema, hash: '528ac23840208f05' },
   'status-request': { schema: statusRequestSchema, hash: '480674214a9b5d6c' },
   task: { schema: taskSchema, hash: '3f22533aef706607' },
   'task-result': { schema: taskResultSchema, hash: '1f0d2b0bea4afc82' },

@@ -5,6 +5,7 @@ import {
   DEAD_SUBJECTS,
   DONE_SUBJECTS,
   HISTORY_STREAM,
+  instancesPrefix,
   JOBS_BUCKET,
   CLUSTERS_BUCKET,
   NOTIFY_DURABLE,
@@ -50,6 +51,16 @@ export function readsBucket(bucket: string): string[] {
 export function writesBucket(bucket: string, prefix?: string): string {
   return prefix === undefined ? `$KV.${bucket}.>` : `$KV.${bucket}.${prefix}.>`;
 }
+
+/** Permission to write the records of a service's instances. */
+export function writesInstances(service: string): string {
+  return `$KV.${OWNERS_BUCKET}.${instancesPrefix(service)}*`;
+}
+
+/** Permissions to read the records of instances one by one. */
+export const READS_INSTANCES = ['INFO', 'MSG.GET'].map(
+  (verb) => `${API}.STREAM.${verb}.${bucketStream(OWNERS_BUCKET)}`,
+);
 
 /** Permissions to pull and settle the tasks of one kind. A worker may recreate its own consumer, when that has lost track of tasks. */
 export function workerRights(kind: TaskKind): string[] {

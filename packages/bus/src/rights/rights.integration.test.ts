@@ -96,6 +96,7 @@ const ACTS: Readonly<Record<string, readonly string[]>> = {
   'pub $KV.etcdops_clusters.prod': ['operator'],
   'pub $KV.etcdops_state.apply.last': ['operator'],
   'pub $KV.etcdops_owners.prod': ['watcher'],
+  'pub $KV.etcdops_owners.instance.uploader.id': ['watcher', 'uploader'],
   'pub $KV.etcdops_state.position.prod': ['uploader'],
   'pub $KV.etcdops_state.last.full.prod': ['uploader'],
   'pub $KV.etcdops_state.last.gc.prod': ['garbage-collector'],

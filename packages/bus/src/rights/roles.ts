@@ -27,6 +27,8 @@ import {
   TRIMS_EVENTS,
   workerRights,
   writesBucket,
+  writesInstances,
+  READS_INSTANCES,
   READS_AUDIT,
 } from './js-api.ts';
 
@@ -86,6 +88,7 @@ export const ROLES: readonly Role[] = [
       ...SERVED_TO_CORE,
       ...LISTS_CONSUMERS,
       writesBucket(STATE_BUCKET, 'notify'),
+      writesInstances('scheduler'),
       ...readsBucket(OWNERS_BUCKET),
       ...readsBucket(CLUSTERS_BUCKET),
       ...readsBucket(STATE_BUCKET),
@@ -120,6 +123,8 @@ export const ROLES: readonly Role[] = [
       ...readsBucket(CLUSTERS_BUCKET),
       ...readsBucket(STATE_BUCKET),
       writesBucket(STATE_BUCKET, 'position'),
+      ...READS_INSTANCES,
+      writesInstances('uploader'),
       ...workerRights('full'),
       ...workerRights('delta'),
       ...(['full', 'delta'] as const).map(cancels),
@@ -144,6 +149,7 @@ export const ROLES: readonly Role[] = [
       ...(['full', 'delta', 'verify'] as const).map(cancels),
       ...workerRights('verify'),
       ...workerRights('merge'),
+      writesInstances('restorer'),
     ],
     subscribe: [inboxOf('restorer')],
   },
@@ -271,7 +277,13 @@ function worker(name: string, kinds: readonly TaskKind[], does: string): Role {
     name,
     account: 'CORE',
     does,
-    publish: [...readsBucket(CLUSTERS_BUCKET), ...readsBucket(STATE_BUCKET), ...kinds.flatMap(workerRights)],
+    publish: [
+      ...readsBucket(CLUSTERS_BUCKET),
+      ...readsBucket(STATE_BUCKET),
+      ...kinds.flatMap(workerRights),
+      ...READS_INSTANCES,
+      writesInstances(name),
+    ],
     subscribe: [inboxOf(name)],
   };
 }

@@ -1,5 +1,6 @@
 import { ERROR_CODES, tryParseJson, type ErrorCode, EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { z } from 'zod';
+import { onThisMachine } from '../local-failure.ts';
 import { failureSchema } from '../messages/failure.ts';
 
 /** Body of every error answer. The code is one of core's registry, or INTERNAL. */
@@ -28,7 +29,8 @@ export function statusOf(body: ApiErrorBody): number {
 }
 
 /** Only messages of our own errors are sent: the text of any other error might contain a secret. */
-export function errorBody(error: unknown): ApiErrorBody {
+export function errorBody(thrown: unknown): ApiErrorBody {
+  const error = onThisMachine(thrown);
   if (isEtcdOpsError(error)) return { error: { code: error.code, message: error.message, remedy: error.remedy } };
   return { error: { code: 'INTERNAL', message: 'Unexpected error; the log of the service has the details.' } };
 }

@@ -1,4 +1,5 @@
 import { isEtcdOpsError, type FailureFacts, generalRemedy } from '@etcd-ops/core';
+import { onThisMachine } from '../local-failure.ts';
 import type { Failure } from '../messages/failure.ts';
 
 const FACT_LENGTH_MAX = 1024;
@@ -7,7 +8,8 @@ const FACT_LENGTH_MAX = 1024;
  * Converts an error for records and notifications. Messages are copied only from our own errors; others may quote secrets, so only their
  * name is kept.
  */
-export function failureOf(error: unknown): Failure {
+export function failureOf(thrown: unknown): Failure {
+  const error = onThisMachine(thrown);
   if (isEtcdOpsError(error)) {
     const { code, message, remedy } = error;
     const facts = sendable(error.facts);

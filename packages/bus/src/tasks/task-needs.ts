@@ -12,6 +12,10 @@ export interface TaskNeeds<K extends Task['kind']> {
   obstacleOf?: (task: TaskOf<K>) => Obstacle | undefined;
   /** Whether the error was caused by an outage of the task's store. Such an attempt does not count. */
   confirmOutage?: (task: TaskOf<K>, error: unknown) => Promise<boolean>;
+  /** Whether to leave the task to another worker, whose machine has files that this one lacks. It MUST NOT ask a server. */
+  isForOthers?: (task: TaskOf<K>) => boolean;
+  /** Whether another worker is to try the task after this error. Such an attempt does not count. */
+  handsOver?: (task: TaskOf<K>, error: unknown) => Promise<boolean>;
   /** Estimates the size of the task. It MUST end within seconds. */
   measure?: (task: TaskOf<K>) => Promise<TaskSize>;
 }

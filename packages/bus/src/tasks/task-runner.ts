@@ -69,6 +69,8 @@ interface NextAttempt {
 
 /** Redelivery delay after a NATS error before the work started. It is not a failure of the task, so the delay is short. */
 const BUS_RETRY_MS = 1_000;
+/** A task that is left to others returns to this worker while they are busy, so it must not return at once. */
+const HAND_OVER_MS = 500;
 /** Redeliveries tolerated while the first worker may still be running: one hour at 30 s each. */
 const ORPHAN_REDELIVERIES_MAX = 120;
 /** A task of a later version is left to workers of that version for half an hour, the time allowed for an upgrade. */
@@ -119,6 +121,7 @@ export class TaskRunner<K extends Task['kind']> {
     const { slots, needs, stopSignal: stop, now, onEvent } = this.#options;
     let next = await this.#prepare(received);
     if (next === undefined) return;
+    if (needs.isForOthers?.(task) === true) return await this.#handOver(delivery, task);
     using claim = slots.claim(toSlotDemand(task, needs));
     if (claim.obstacle !== undefined) {
       void claim.decided.then(() => claim.obstacle && onWaiting());
@@ -204,6 +207,13 @@ export class TaskRunner<K extends Task['kind']> {
     this.#options.onEvent({ type: 'left', task });
   }
 
+  /** Returns a task to the queue for a worker on another machine. This delivery does not count as an attempt. */
+  async #handOver(delivery: TaskDelivery, task: TaskOf<K>): Promise<void> {
+    await this.#withRetries(delivery, () => this.#records.countReleased(task, this.#options.now()));
+    delivery.nak(HAND_OVER_MS);
+    this.#options.onEvent({ type: 'released', subject: delivery.subject });
+  }
+
   /** Retries an action while this worker keeps the task. */
   async #withRetries<T>({ subject }: TaskDelivery, action: () => Promise<T>): Promise<T> {
     const { abortSignal: signal, onEvent } = this.#options;
@@ -279,7 +289,8 @@ export class TaskRunner<K extends Task['kind']> {
         retryInMs: 0,
       });
       await this.release(delivery, task, latest);
-    } else await this.#fail(delivery, task, attempt, { earlier: latest, lastDone: before?.value, error });
+    } else if ((await needs.handsOver?.(task, error)) === true) await this.#handOver(delivery, task);
+    else await this.#fail(delivery, task, attempt, { earlier: latest, lastDone: before?.value, error });
   }
 
   /** A cancellation is no fault: it leaves no dead letter, and the cluster's last result of this kind stays. */

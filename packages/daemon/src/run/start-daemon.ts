@@ -1,3 +1,4 @@
+import { hostname } from 'node:os';
 import {
   connectBus,
   ensureTopology,
@@ -160,6 +161,7 @@ async function start(options: DaemonOptions): Promise<Daemon> {
     stateDir,
     spoolDir,
     storeSignal: leavingStores.signal,
+    machine: server === undefined && !isSingleBackup ? hostname() : undefined,
   });
   starting.use(context);
   // On a private server this includes clusters that were added at run time: no other process makes their last delta.

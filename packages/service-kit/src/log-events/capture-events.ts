@@ -91,6 +91,7 @@ export const CAPTURE_EVENTS = {
   'facts-not-stored': ['debug', 'Could not store the compact revision and size of the member'],
   'durability-unseen': ['debug', 'Could not check whether captured rows become durable'],
   'owner-other': ['info', 'Another watcher owns the cluster now'],
+  'owner-unable': ['info', 'Released the cluster to a watcher that has its files'],
   'owner-given-back': ['info', 'Released the cluster to a watcher with fewer clusters'],
   'owner-not-renewed': [
     'warn',

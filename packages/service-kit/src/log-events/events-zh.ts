@@ -56,6 +56,8 @@ export const EVENTS_ZH: Readonly<Record<string, string>> = {
   'store-breaker-opened': '存储不可达，其任务正在等待',
   'task-failed': '任务失败',
   'task-dead': '任务已放弃',
+  'task-handed-over': '任务因本机的原因失败，已交给其他实例',
+  'machine-unable': '本机无法为某个集群工作',
   'task-newer': '任务来自较新的版本，留给较新的进程处理',
   'task-bus-failed': '处理任务期间 NATS 出错',
   'task-consumer-made': '正在重建任务的 consumer',

@@ -30,6 +30,17 @@ export const TASK_EVENTS = {
     'The worker is alive, but may be disconnected from NATS.',
   ],
   'task-released': ['info', 'Task returned to the queue'],
+  'task-handed-over': [
+    'warn',
+    'Task left to another instance after a local failure',
+    'It fails only after each instance has tried it.',
+  ],
+  'machine-unable': [
+    'warn',
+    'This machine cannot serve a cluster',
+    'Other machines do that work if they can. Correct the file that the error names.',
+  ],
+  'machine-able': ['info', 'This machine can serve the cluster again'],
   'task-newer': [
     'error',
     'Task of a newer version left to a newer worker',

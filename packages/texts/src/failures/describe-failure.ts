@@ -38,12 +38,13 @@ export function describeFailure(error: EtcdOpsError, language: Language = 'en'):
 export function failureTexts(error: EtcdOpsError, say = PLAIN_SURFACE): FailureTexts {
   const { what, why, remedy } = MIRROR_ZH[error.facts['ofMirror'] ?? ''] ?? FAILURES_ZH[error.code];
   const system = systemReason(error);
-  const { ofCluster, messageZh, whyZh } = error.facts;
+  const { ofCluster, machine, messageZh, whyZh } = error.facts;
+  const where = machine === undefined ? '' : `在 ${machine} 上：`;
   const own = error.textsOn(say);
   return {
     message: {
       en: oneLine(own.message),
-      zh: `${ofCluster === undefined ? '' : `${ofCluster}：`}${messageZh ?? renderSentence(what, error.facts)}`,
+      zh: `${where}${ofCluster === undefined ? '' : `${ofCluster}：`}${messageZh ?? renderSentence(what, error.facts)}`,
     },
     why: {
       en: oneLine(reasonOf(error) ?? ERROR_CODES[error.code].cause),

@@ -38,6 +38,7 @@ import { firstPage } from '../first-page.ts';
 import { captureFailure, endedFailures, schedulesOf, standing } from '../read-status.ts';
 import { readable } from '../readable.ts';
 import { standingAttempt } from '../standing-attempt.ts';
+import { readInstances, unableMachinesOf } from '../unable-machines.ts';
 import type { OpenAlarms } from './open-alarms.ts';
 import type { RepositoryReadings } from './repository-readings.ts';
 
@@ -141,13 +142,18 @@ export class FleetReader {
 
   /** Builds all reports. `isShown` is false if no client has asked, and only the background repairs need them. */
   async #list(isShown: boolean): Promise<Listing> {
-    const [known, delivery] = await Promise.all([readAll(this.#buses), readable(readDelivery(this.#buses.bus))]);
+    const [known, delivery, running] = await Promise.all([
+      readAll(this.#buses),
+      readable(readDelivery(this.#buses.bus)),
+      readInstances(this.#buses.bus),
+    ]);
     const clusters = this.#specs().map((spec) => [spec, known.get(clusterKey(spec.name)) ?? emptyRecords()] as const);
     const watches = clusters.flatMap(([{ name }, { watch }]) => (watch === undefined ? [] : [[name, watch] as const]));
     const alarms = isShown ? await this.#alarms.of(new Map(watches), Date.now()) : undefined;
     const lines = clusters
       .map(([spec, facts]) => ({
         ...toClusterReport(spec, facts, alarms?.get(spec.name)),
+        ...unableMachinesOf(spec.name, running),
         ...(delivery && { undelivered: delivery.failures }),
         ...(delivery?.hasNoReceiver && { hasNoReceiver: delivery.hasNoReceiver }),
       }))

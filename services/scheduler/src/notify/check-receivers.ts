@@ -1,6 +1,6 @@
 import { access, constants } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
-import { describeError } from '@etcd-ops/core';
+import { describeError, EtcdOpsError } from '@etcd-ops/core';
 import { processEnvironment } from '@etcd-ops/service-kit';
 import { HEARTBEAT_CHANNEL } from './heartbeat.ts';
 import type { Notifications } from './notification-settings.ts';
@@ -22,6 +22,15 @@ export async function checkReceivers({
     await check()?.catch((error: unknown) => unusable.push({ channel, reason: describeError(error) }));
   }
   return unusable;
+}
+
+/** @throws EtcdOpsError CONFIG_INVALID, as a local failure, if this process cannot use a channel. */
+export async function requireReceivers(settings: Partial<Notifications>): Promise<void> {
+  const [unusable] = await checkReceivers(settings);
+  if (unusable === undefined) return;
+  const { channel, reason } = unusable;
+  const message = { en: reason, zh: `通知渠道 ${channel} 无法使用（${reason}）` };
+  throw new EtcdOpsError('CONFIG_INVALID', { message, facts: { localFile: channel } });
 }
 
 async function requireProgram(program: string): Promise<void> {

@@ -14,7 +14,8 @@ describe('the schedulers of a fleet', skipFor(missingServers()), () => {
     await using nats = await startNats();
     await using bus = await connectBus({ url: nats.url, name: 'test', ...PATIENT });
     await ensureTopology(bus);
-    const [first, second] = [new SenderLease(bus), new SenderLease(bus)];
+    let lacksFile = false;
+    const [first, second] = [new SenderLease(bus, () => lacksFile), new SenderLease(bus)];
     const holdersAfter = async (rounds: number, ...living: SenderLease[]): Promise<boolean[]> => {
       for (let round = 0; round < rounds; round++) for (const lease of living) await lease.contend();
       return living.map(({ term }) => term !== undefined);
@@ -23,6 +24,11 @@ describe('the schedulers of a fleet', skipFor(missingServers()), () => {
     expect(await holdersAfter(4, second)).toEqual([true]);
     expect(await holdersAfter(1, first, second)).toEqual([false, true]);
     await second.release();
+    expect(await holdersAfter(1, first, second)).toEqual([true, false]);
+    lacksFile = true;
+    expect(await holdersAfter(1, first, second)).toEqual([false, true]);
+    lacksFile = false;
+    expect(await holdersAfter(5, first)).toEqual([true]);
     expect(await holdersAfter(1, first, second)).toEqual([true, false]);
     await nats.kill();
     await eventually(() => !bus.connected);

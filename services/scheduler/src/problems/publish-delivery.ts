@@ -17,7 +17,12 @@ const TRANSIENT_MS = 90_000;
  * reconnect, when NATS may have lost the entry.
  */
 export async function publishDelivery(
-  { bus, clock, settings }: { bus: Bus; clock: Clock; settings?: Notifications | undefined },
+  {
+    bus,
+    clock,
+    settings,
+    machine,
+  }: { bus: Bus; clock: Clock; settings?: Notifications | undefined; machine?: string | undefined },
   monitor: Pick<ProblemMonitor, 'sender' | 'isActiveSender' | 'sendsProblems' | 'heartbeatRefusals'>,
   signal: AbortSignal,
 ): Promise<void> {
@@ -40,7 +45,11 @@ export async function publishDelivery(
       .filter(({ since, isPermanent }) => isPermanent || clock.now() - Date.parse(since) >= transientMs)
       .map(({ channel, since, reason }) => ({ channel, since, reason: reason.slice(0, MESSAGE_LENGTH_MAX) }))
       .concat(monitor.heartbeatRefusals, unusable)
-      .filter((one, index, all) => all.findIndex(({ channel }) => channel === one.channel) === index);
+      .filter((one, index, all) => all.findIndex(({ channel }) => channel === one.channel) === index)
+      .map((one) => {
+        const isOfFile = machine !== undefined && unusable.some(({ channel }) => channel === one.channel);
+        return isOfFile ? { ...one, reason: `On ${machine}: ${one.reason}`.slice(0, MESSAGE_LENGTH_MAX) } : one;
+      });
     const state = JSON.stringify([bus.disconnects, failures]);
     if (monitor.sender !== undefined && !monitor.isActiveSender) published = undefined;
     else if (state !== published && bus.connected) {

@@ -23,11 +23,18 @@ export interface Monitoring {
  * monitor from a daemon, it runs its own, and a lease in NATS elects the one scheduler that sends.
  */
 export async function runMonitoring(
-  { bus, clock, logger, metrics }: Pick<ServiceContext, 'bus' | 'clock' | 'logger' | 'metrics'>,
+  {
+    bus,
+    clock,
+    logger,
+    metrics,
+    machine,
+    peers,
+  }: Pick<ServiceContext, 'bus' | 'clock' | 'logger' | 'metrics' | 'machine' | 'peers'>,
   { settings, monitor: daemonMonitor, reach }: Monitoring & { settings: Notifications | undefined },
   signal: AbortSignal,
 ): Promise<void> {
-  const lease = new SenderLease(bus);
+  const lease = new SenderLease(bus, () => peers?.standsBack === true);
   const monitor =
     daemonMonitor ??
     new ProblemMonitor({
@@ -41,7 +48,7 @@ export async function runMonitoring(
     });
   signal.addEventListener('abort', monitor.addTo(metrics), { once: true });
   const work = daemonMonitor === undefined ? [monitor.run(signal)] : [];
-  work.push(publishDelivery({ bus, clock, settings }, monitor, signal));
+  work.push(publishDelivery({ bus, clock, settings, machine }, monitor, signal));
   const { sender } = monitor;
   if (settings !== undefined && sender !== undefined) {
     work.push(runNotifier({ bus, settings, sender, monitor, clock, logger, signal }));

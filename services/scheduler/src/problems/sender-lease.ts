@@ -10,13 +10,16 @@ const MISSED_RENEWALS_MAX = 4;
 /** Elects the scheduler that sends notifications. The holder stays while NATS is away, so that exactly one reports that. */
 export class SenderLease {
   readonly #bus: Bus;
+  readonly #standsBack: () => boolean;
   readonly #id = randomUUID();
   #revision: number | undefined;
   #missed = 0;
   #terms = 0;
   #isHeld = false;
 
-  constructor(bus: Bus) {
+  /** @param standsBack Whether this scheduler lacks a file of the receivers, which another one has. */
+  constructor(bus: Bus, standsBack = (): boolean => false) {
+    this.#standsBack = standsBack;
     this.#bus = bus;
   }
 
@@ -30,6 +33,7 @@ export class SenderLease {
   }
 
   async contend(): Promise<void> {
+    if (this.#standsBack()) return await this.release();
     const isHeld = await this.#tryAcquire().catch((error: unknown) => {
       this.#missed = 0;
       // After an error, the holder stays, and a scheduler that has never seen the lease sends, too. The NATS permissions of version 0.4

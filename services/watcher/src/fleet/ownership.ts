@@ -36,6 +36,8 @@ export interface Spread {
   released: () => void;
   /** Whether the owner should give the cluster back because others have fewer. */
   mustYield: () => boolean;
+  /** Whether the owner lacks a file for the cluster, which another watcher has. */
+  mustGiveUp?: () => boolean;
   /** Time until the next check; undefined where `onFree` announces it. */
   delayMs: () => number | undefined;
   /** Calls `listener` when the cluster may have become free. Returns a function that removes it. */
@@ -112,6 +114,11 @@ async function own(firstRevision: number, options: OwnershipOptions): Promise<vo
     if (ending.aborted) break;
     // The controller is replaced before the renewal, so that a `renewNow` during the renewal causes another one.
     if (pause.signal.aborted) pause = new AbortController();
+    if (options.spread?.mustGiveUp?.() === true) {
+      options.logger.info({}, 'Released the cluster to a watcher that has its files');
+      lost.abort();
+      break;
+    }
     if (options.spread?.mustYield() === true) {
       options.logger.info({}, 'Released the cluster to a watcher with fewer clusters');
       lost.abort();

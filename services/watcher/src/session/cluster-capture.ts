@@ -1,4 +1,4 @@
-import { failureOf, type CaptureFacts, type ClusterSpec, type EtcdFacts } from '@etcd-ops/bus';
+import { failureOf, onThisMachine, type CaptureFacts, type ClusterSpec, type EtcdFacts } from '@etcd-ops/bus';
 import { describeError, EtcdOpsError, isEtcdOpsError, monotonicMs, responseTimeout } from '@etcd-ops/core';
 import type { EtcdMember, MemberStatus } from '@etcd-ops/etcd-client';
 import { retryDelayMs, type Pace, type ServiceContext } from '@etcd-ops/service-kit';
@@ -305,7 +305,8 @@ export class ClusterCapture {
     } catch (thrown) {
       // The errors that follow the loss of the repository or the member are less specific than its reason.
       const error: unknown = lost.aborted && !signal.aborted ? lost.reason : thrown;
-      this.#setWatching(false, describeError(error));
+      this.#setWatching(false, describeError(onThisMachine(error)));
+      context.peers?.noteFailure(spec.name, error);
       this.#failure = { ...failureOf(error), at: new Date(context.clock.now()).toISOString() };
       this.#failedWith = this.#failure.code;
       this.#failingSince ??= this.#failure.at;

@@ -84,6 +84,8 @@ const RULES: Readonly<Record<ProblemId, Row>> = {
   'no-daemon': { delayMs: 45_000 },
   // After an outage of all hosts, the records have expired, and the hosts boot in any order.
   'standby-down': { per: 'host', delayMs: 2 * REBOOT, causes: ['member-down'] },
+  // Files are copied to one machine after another.
+  'machine-unable': { per: 'host', delayMs: MINUTE },
   'repository-disputed': { obscures: ['history'], delayMs: ELECTION },
   'nats-empty': { delayMs: MINUTE },
   'nats-degraded': { per: 'node', delayMs: REBOOT - NATS_NODE_MS },

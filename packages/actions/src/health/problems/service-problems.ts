@@ -154,6 +154,26 @@ export const SERVICE_PROBLEMS = {
     }),
   }),
 
+  /** The reason is not called `failure`, because the work succeeds elsewhere, and must not count as a fault of etcd or the store. */
+  'machine-unable': problemKind<{ host: string; services: string[]; reason?: Failure }>({
+    severity: 'warning',
+    page: 'compose-fleet.md#a-second-machine',
+    describe: ({ host, services, reason }) => {
+      const cause = reason && describeCause(reason).cause;
+      return {
+        message: {
+          en: `The machine ${host} cannot stand in (${services.join(', ')}), so another does its work.${cause ? ` ${cause.en}.` : ''}`,
+          zh: `机器 ${host} 无法接替工作（${services.join('、')}），其工作由另一台机器完成。${cause ? `${cause.zh}。` : ''}`,
+        },
+        advice: {
+          en: `Copy the current certificates, passwords and keys to ${host}, which then takes work again by itself. Ask again after a minute:`,
+          zh: `请把当前的证书、密码和密钥复制到 ${host}，之后它会自行恢复工作。一分钟后再次查询：`,
+        },
+        command: ['status'],
+      };
+    },
+  }),
+
   'repository-disputed': problemKind<Omit<Dispute, 'before'>>({
     severity: 'critical',
     page: 'restore.md#a-cloned-or-reverted-host',

@@ -22,13 +22,14 @@ export function reportFromStatus(
   status: StatusAnswer['clusters'][number],
   { pins, nowMs }: { pins: readonly string[] | undefined; nowMs: number },
 ): ClusterReport {
-  const { cluster, owner, position, last, mirrors, failures = [] } = status;
+  const { cluster, owner, position, last, mirrors, unableMachines, failures = [] } = status;
   // A restorer of an older version reports only the position, and no schedules.
   const durable = status.durable ?? (position && { ...position, at: position.updatedAt });
   const { schedules = { timezone: 'UTC', full: '@daily', deltaPeriodMs: 1, gcPeriodMs: 1 } } = status;
   const open = alarmsNotUndone(status.deletions?.alarms ?? [], nowMs);
   const deletions = summarizeAlarms(open.filter(({ pin }) => pin === undefined || pins?.includes(pin) !== false));
-  return buildReport({ cluster, owner, durable, last, mirrors, deletions, schedules, failures });
+  const report = buildReport({ cluster, owner, durable, last, mirrors, deletions, schedules, failures });
+  return { ...report, ...(unableMachines && { unableMachines }) };
 }
 
 type Optional<Fields> = { [Name in keyof Fields]?: Fields[Name] | undefined };

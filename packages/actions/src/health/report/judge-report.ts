@@ -19,6 +19,7 @@ export function judgeReport(report: ClusterReport, nowMs: number): HealthProblem
     ...judgeMirrors(report),
     ...judgeDelivery(report),
     ...judgeClocks(report),
+    ...judgeMachines(report),
   ];
 }
 
@@ -191,4 +192,12 @@ function judgeDelivery({ undelivered = [] }: ClusterReport): HealthProblem[] {
 
 function judgeClocks({ capture }: ClusterReport): HealthProblem[] {
   return capture?.clockSkew === undefined ? [] : [{ id: 'clocks-differ', facts: capture.clockSkew }];
+}
+
+function judgeMachines({ unableMachines = [] }: ClusterReport): HealthProblem[] {
+  return unableMachines.map(({ since, failure, ...facts }) => ({
+    id: 'machine-unable',
+    since,
+    facts: { ...facts, ...(failure && { reason: failure }) },
+  }));
 }

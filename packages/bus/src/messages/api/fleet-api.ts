@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { deletionAlarmSchema } from '../deletion-alarm.ts';
 import { failureSchema } from '../failure.ts';
+import { unableMachineSchema } from '../instance.ts';
 import { mirrorReportSchema } from '../mirror-report.ts';
 import { lastApplySchema } from '../last-apply.ts';
 import { deliverySchema } from '../notice.ts';
@@ -137,6 +138,8 @@ export const clusterReportSchema = z.object({
     .exactOptional(),
   /** The stores that are local folders, although their settings seem to mean a remote place. */
   mistakenFolders: z.array(z.object({ folder: z.string(), mistakenFor: z.string() })).exactOptional(),
+  /** The machines that cannot stand in for this cluster. Restorers up to 0.8 do not send them. */
+  unableMachines: z.array(unableMachineSchema).exactOptional(),
   /** Mirrors that reported within the last days. */
   mirrors: z.array(mirrorReportSchema).exactOptional(),
   deletions: openAlarmsSchema.exactOptional(),

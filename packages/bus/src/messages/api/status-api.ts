@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { standingAlarmsSchema } from '../deletion-alarm.ts';
 import { failureSchema } from '../failure.ts';
 import { lastDoneSchema } from '../tasks/last-done.ts';
+import { unableMachineSchema } from '../instance.ts';
 import { mirrorReportSchema } from '../mirror-report.ts';
 import { ownerSchema } from '../owner.ts';
 import { positionSchema } from '../position.ts';
@@ -88,6 +89,8 @@ export const statusAnswerSchema = z.object({
           }),
         )
         .exactOptional(),
+      /** The machines that cannot stand in for this cluster. Restorers up to 0.8 do not send them. */
+      unableMachines: z.array(unableMachineSchema).exactOptional(),
       /** Mirrors that reported within the last days. */
       mirrors: z.array(mirrorReportSchema).exactOptional(),
       deletions: standingAlarmsSchema.exactOptional(),

@@ -42,5 +42,10 @@ async function readFileOrPipe(path: string): ReturnType<typeof readBounded> {
 }
 
 export function invalidKeys(message: LocalizedText, remedy?: LocalizedText, cause?: unknown): EtcdOpsError {
-  return new EtcdOpsError('CONFIG_INVALID', { message, cause, ...(remedy === undefined ? {} : { remedy }) });
+  return new EtcdOpsError('CONFIG_INVALID', {
+    message,
+    cause,
+    facts: { localFile: 'keys' },
+    ...(remedy === undefined ? {} : { remedy }),
+  });
 }

@@ -20,6 +20,7 @@ export async function readStoreCertificates(path: string): Promise<string> {
           zh: `存储的 CA 证书 ${path} 无法使用：${cause.reason.zh}`,
         },
         remedy: cause.remedy,
+        facts: { localFile: 'certificates' },
       });
     }
     throw new EtcdOpsError('CONFIG_INVALID', {
@@ -31,6 +32,7 @@ export async function readStoreCertificates(path: string): Promise<string> {
         en: `Name a readable file of certificates (PEM) with ${say.option('store-cacert')}.`,
         zh: '请用 --store-cacert 指定可读的证书文件（PEM）。',
       }),
+      facts: { localFile: 'certificates' },
       cause,
     });
   }

@@ -1,0 +1,110 @@
+import { failureOf, isLocalFailure, type ClusterSpec, type Instance } from '@etcd-ops/bus';
+import { monotonicMs } from '@etcd-ops/core';
+import type { Clock } from '../clock.ts';
+import type { Logger } from '../logger.ts';
+
+export interface AccessChecksOptions {
+  /** Tries each thing that the service needs for a cluster. Each MUST end in time. With `false`, it lacks that thing on purpose. */
+  check: (spec: ClusterSpec) => Promise<unknown>[];
+  clock: Clock;
+  logger: Logger;
+}
+
+interface Checked {
+  spec: ClusterSpec;
+  atMs: number;
+  /** Another instance was unable when the check began. */
+  wasWanted: boolean;
+  hasPassed: boolean;
+  isLimited: boolean;
+  unable: Instance['unable'][number] | undefined;
+}
+
+/** A check costs a login at etcd and a request to the store, so a large fleet checks each cluster less often. */
+const PERIOD_MS = { inDoubt: 15_000, usual: 120_000, perCluster: 1_000 };
+const RUNNING_MAX = 8;
+
+/**
+ * Finds the clusters that this process cannot serve with the files of its machine. Only a check sets and clears that verdict. If failed
+ * work set it, a cause that checks cannot see would move the cluster back and forth.
+ */
+export class AccessChecks {
+  readonly #options: AccessChecksOptions;
+  readonly #checked = new Map<string, Checked>();
+  readonly #suspected = new Set<string>();
+  readonly #running = new Set<string>();
+
+  constructor(options: AccessChecksOptions) {
+    this.#options = options;
+  }
+
+  get unable(): Instance['unable'] {
+    return [...this.#checked.values()].flatMap(({ unable }) => unable ?? []);
+  }
+
+  /** The clusters that have passed a check since another instance became unable. An earlier one may predate the cause. */
+  get able(): string[] {
+    return [...this.#checked]
+      .filter(([, one]) => one.wasWanted && one.hasPassed && !one.isLimited)
+      .map(([cluster]) => cluster);
+  }
+
+  isUnable(cluster: string): boolean {
+    return this.#checked.get(cluster)?.unable !== undefined;
+  }
+
+  /** Brings the next check forward, after work has failed. */
+  suspect(cluster: string): void {
+    this.#suspected.add(cluster);
+  }
+
+  /**
+   * Runs the checks that are due. Calls may overlap, so that a silent server delays no other cluster.
+   * @param wanted The clusters that another instance cannot serve.
+   * @param isRoutine Whether to check those clusters, too, of which nothing bad is known.
+   */
+  async runDue(specs: readonly ClusterSpec[], wanted: ReadonlySet<string>, isRoutine: boolean): Promise<void> {
+    const names = new Set(specs.map(({ name }) => name));
+    for (const known of [this.#checked, this.#suspected]) {
+      for (const name of known.keys()) if (!names.has(name)) known.delete(name);
+    }
+    const isUrgent = (name: string): boolean => wanted.has(name) || this.#suspected.has(name) || this.isUnable(name);
+    const dueMs = (spec: ClusterSpec): number => {
+      const last = this.#checked.get(spec.name);
+      if (last !== undefined && !wanted.has(spec.name)) last.wasWanted = false;
+      if (!isUrgent(spec.name) && !isRoutine) return Infinity;
+      if (last?.spec !== spec || last.wasWanted !== wanted.has(spec.name)) return isUrgent(spec.name) ? -2 : -1;
+      const isInDoubt = this.#suspected.has(spec.name) || (isUrgent(spec.name) && !last.hasPassed);
+      return (
+        last.atMs + (isInDoubt ? PERIOD_MS.inDoubt : Math.max(PERIOD_MS.usual, specs.length * PERIOD_MS.perCluster))
+      );
+    };
+    const nowMs = monotonicMs(this.#options.clock);
+    const due = specs
+      .filter((spec) => !this.#running.has(spec.name) && dueMs(spec) <= nowMs)
+      .toSorted((left, right) => dueMs(left) - dueMs(right))
+      .slice(0, RUNNING_MAX - this.#running.size);
+    await Promise.all(due.map((spec) => this.#run(spec, wanted.has(spec.name))));
+  }
+
+  async #run(spec: ClusterSpec, wasWanted: boolean): Promise<void> {
+    const { check, clock, logger } = this.#options;
+    const cluster = spec.name;
+    this.#suspected.delete(cluster);
+    this.#running.add(cluster);
+    const results = await Promise.allSettled(check(spec));
+    const isLimited = results.some((result) => result.status === 'fulfilled' && result.value === false);
+    const failed = results.filter((result) => result.status === 'rejected');
+    this.#running.delete(cluster);
+    const error = failed.map(({ reason }): unknown => reason).find(isLocalFailure);
+    const hasPassed = failed.length === 0;
+    const before = this.#checked.get(cluster)?.unable;
+    // An outage says nothing about the files, so the verdict stays.
+    let unable = hasPassed ? undefined : before;
+    if (error !== undefined) {
+      unable = { cluster, since: before?.since ?? new Date(clock.now()).toISOString(), failure: failureOf(error) };
+      if (before === undefined) logger.warn({ cluster, error }, 'This machine cannot serve a cluster');
+    } else if (hasPassed && before !== undefined) logger.info({ cluster }, 'This machine can serve the cluster again');
+    this.#checked.set(cluster, { spec, atMs: monotonicMs(clock), wasWanted, hasPassed, isLimited, unable });
+  }
+}

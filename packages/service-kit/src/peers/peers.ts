@@ -1,0 +1,182 @@
+/**
+ * The instances of a service may run on machines with different files: certificates, passwords, credentials and keys. Each publishes what it
+ * cannot do, and leaves that work to its *peers*, the other instances.
+ *
+ * - Work is left only to a running peer that is not known to fail, too. Without one, it fails here and is reported as usual.
+ * - This only decides who tries. A stale record costs time, but never a change.
+ * - An instance without peers checks nothing. One of an older version, or with older rights on NATS, is no peer.
+ */
+import { hash, randomUUID } from 'node:crypto';
+import {
+  instancesPrefix,
+  isLocalFailure,
+  isNotPermitted,
+  OWNER_TTL_MS,
+  taskDurable,
+  taskSubject,
+  type ClusterSpec,
+  type Instance,
+  type instances,
+  type Task,
+} from '@etcd-ops/bus';
+import { monotonicMs, repeatEvery, withTimeout } from '@etcd-ops/core';
+import { whenAborted } from '../when-aborted.ts';
+import { AccessChecks, type AccessChecksOptions } from './access-checks.ts';
+import { RecipientsFiles } from './recipients-files.ts';
+
+export interface PeersOptions extends AccessChecksOptions {
+  service: string;
+  machine: string;
+  records: Pick<ReturnType<typeof instances>, 'put' | 'few' | 'delete'>;
+  specs: () => readonly ClusterSpec[];
+  /** Whether the service writes backups, for which it needs the current public keys. */
+  encrypts?: boolean | undefined;
+}
+
+const RENEW_MS = 4_000;
+/** NATS logs each refusal, and its rights change only with an upgrade. */
+const REFUSED_RENEW_MS = 600_000;
+const DEPART_MS = 1_000;
+const FAILURES_MAX = 50;
+const FAILED_TASKS = { max: 2_000, keptMs: 900_000 };
+
+export class Peers {
+  readonly #options: PeersOptions;
+  readonly #key: string;
+  readonly #checks: AccessChecks;
+  readonly #recipients = new RecipientsFiles();
+  readonly #queues: string[] = [];
+  /** When each task failed here, by its digest. */
+  readonly #failedTasks = new Map<string, number>();
+  #read: { atMs: number; others: Instance[] } = { atMs: 0, others: [] };
+  #isRefused = false;
+
+  constructor(options: PeersOptions) {
+    this.#options = options;
+    this.#key = instancesPrefix(options.service) + randomUUID();
+    const check = (spec: ClusterSpec): Promise<unknown>[] => [
+      ...options.check(spec),
+      ...(options.encrypts === true ? [this.#recipients.check(spec, this.#others)] : []),
+    ];
+    this.#checks = new AccessChecks({ ...options, check });
+  }
+
+  get isAlone(): boolean {
+    return this.#others.length === 0;
+  }
+
+  /** Whether to take no new work of a cluster: this instance cannot do it, and a peer may. */
+  avoids(cluster: string): boolean {
+    return this.#checks.isUnable(cluster) && this.#others.some((other) => !isUnable(other, cluster));
+  }
+
+  /** Whether to end running work. That needs a peer's proof, because an open connection may outlive a certificate that all have lost. */
+  givesUp(cluster: string): boolean {
+    return this.#checks.isUnable(cluster) && this.#others.some(({ able }) => able.includes(cluster));
+  }
+
+  /** As `givesUp`, for work that belongs to no single cluster. One peer must lack nothing, so that not all stand back. */
+  get standsBack(): boolean {
+    return this.#others.some(
+      ({ unable, able }) => unable.length === 0 && able.some((one) => this.#checks.isUnable(one)),
+    );
+  }
+
+  /** Whether some peer cannot serve the cluster, so that it must not be moved to even out the load. */
+  isRestricted(cluster: string): boolean {
+    return this.#others.some((other) => isUnable(other, cluster));
+  }
+
+  noteFailure(cluster: string, error: unknown): void {
+    if (isLocalFailure(error)) this.#checks.suspect(cluster);
+  }
+
+  noteQueue(kind: Task['kind'], pool: string): void {
+    this.#queues.push(taskDurable(kind, pool));
+  }
+
+  /** Whether a peer has a better chance with the task than this instance. */
+  isForOthers(task: Task): boolean {
+    if (this.isAlone) return false;
+    const untried = this.#untried(task);
+    if (this.#failedTasks.has(digestOf(task))) return untried.length > 0;
+    return this.#checks.isUnable(task.cluster) && untried.some((other) => !isUnable(other, task.cluster));
+  }
+
+  /** Notes the failure of a task, and returns whether a peer has yet to try it. That also covers causes which no check sees. */
+  async handsOver(task: Task, error: unknown): Promise<boolean> {
+    if (!isLocalFailure(error) || this.#isRefused) return false;
+    const { clock, logger } = this.#options;
+    this.#checks.suspect(task.cluster);
+    this.#failedTasks.set(digestOf(task), monotonicMs(clock));
+    if (!(await this.#exchange()) || this.#untried(task).length === 0) return false;
+    logger.warn(
+      { cluster: task.cluster, kind: task.kind, error },
+      'Task left to another instance after a local failure',
+    );
+    return true;
+  }
+
+  /** Renews the record and runs the checks until the signal is aborted. It never rejects. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { records, specs, machine, clock } = this.#options;
+    const step = async (): Promise<void> => {
+      if (!(await this.#exchange()) || this.isAlone || signal.aborted) return;
+      const wanted = new Set(this.#others.flatMap(({ unable }) => unable.map(({ cluster }) => cluster)));
+      for (const spec of specs()) if (this.#recipients.isOutdated(spec, this.#others)) this.#checks.suspect(spec.name);
+      const hasOtherMachine = this.#others.some((other) => other.machine !== machine);
+      void this.#checks.runDue(specs(), wanted, hasOtherMachine);
+    };
+    const everyMs = (): number => (this.#isRefused ? REFUSED_RENEW_MS : RENEW_MS);
+    // A silent NATS must not hold up the stop, and the record expires anyway.
+    await Promise.race([repeatEvery(step, { everyMs, atOnce: true, signal, clock }), whenAborted(signal)]);
+    if (!this.#isRefused) await withTimeout(records.delete(this.#key), DEPART_MS).catch(() => undefined);
+  }
+
+  get #others(): Instance[] {
+    return monotonicMs(this.#options.clock) - this.#read.atMs < OWNER_TTL_MS ? this.#read.others : [];
+  }
+
+  #untried(task: Task): Instance[] {
+    const [queue, digest] = [taskDurable(task.kind, task.pool), digestOf(task)];
+    return this.#others.filter(({ queues, failedTasks }) => queues.includes(queue) && !failedTasks.includes(digest));
+  }
+
+  /** Writes the own record and reads the others. Returns false if NATS fails, which the service reports by itself. */
+  async #exchange(): Promise<boolean> {
+    const { records, service, machine, clock } = this.#options;
+    for (const [digest, atMs] of this.#failedTasks) {
+      const isOld = monotonicMs(clock) - atMs > FAILED_TASKS.keptMs;
+      if (isOld || this.#failedTasks.size > FAILED_TASKS.max) this.#failedTasks.delete(digest);
+    }
+    try {
+      await records.put(this.#key, {
+        version: 1,
+        service,
+        machine,
+        unable: this.#checks.unable.map((one, index) =>
+          index < FAILURES_MAX ? one : { cluster: one.cluster, since: one.since },
+        ),
+        able: this.#checks.able,
+        queues: this.#queues,
+        failedTasks: [...this.#failedTasks.keys()],
+        recipients: this.#recipients.versions,
+      });
+      const others = (await records.few(instancesPrefix(service))).filter(({ key }) => key !== this.#key);
+      this.#read = { atMs: monotonicMs(clock), others: others.map(({ value }) => value) };
+      this.#isRefused = false;
+      return true;
+    } catch (error) {
+      this.#isRefused = isNotPermitted(error);
+      return false;
+    }
+  }
+}
+
+function isUnable({ unable }: Instance, cluster: string): boolean {
+  return unable.some((one) => one.cluster === cluster);
+}
+
+function digestOf(task: Task): string {
+  return hash('sha256', `${taskSubject(task)} ${task.id}`).slice(0, 16);
+}

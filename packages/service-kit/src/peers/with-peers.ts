@@ -1,0 +1,64 @@
+import { instances, type ClusterSpec } from '@etcd-ops/bus';
+import { clusterRecordKey, responseTimeout } from '@etcd-ops/core';
+import { orCancelled } from '../or-cancelled.ts';
+import type { ServiceContext } from '../service-context.ts';
+import type { Service } from '../service.ts';
+import { Peers } from './peers.ts';
+
+/** What a service needs from the files of its machine. */
+export interface LocalNeeds {
+  service: string;
+  /** The user as whom it works in etcd. */
+  etcd?: 'auth' | 'maintenanceAuth';
+  /** `all` includes the destinations. */
+  stores?: 'first' | 'all';
+  encrypts?: true;
+  /** Throws a local failure if something else is missing, and returns false if that is on purpose. */
+  check?: (spec: ClusterSpec) => Promise<unknown>;
+}
+
+const CHECK_TIMEOUT_MS = 20_000;
+
+/** Creates a service whose context has `peers`, if other machines may run it, too. */
+export function withPeers(
+  context: ServiceContext,
+  needs: LocalNeeds,
+  create: (context: ServiceContext) => Service,
+): Service {
+  const { machine, bus, clusters, clock, logger } = context;
+  if (machine === undefined) return create(context);
+  const ended = new AbortController();
+  const peers = new Peers({
+    service: needs.service,
+    encrypts: needs.encrypts,
+    machine,
+    records: instances(bus),
+    specs: () => clusters.all(),
+    check: (spec) => tryNeeds(context, needs, spec, AbortSignal.any([ended.signal, responseTimeout(CHECK_TIMEOUT_MS)])),
+    clock,
+    logger,
+  });
+  const service = create({ ...context, peers });
+  return {
+    name: service.name,
+    health: () => service.health(),
+    async run(signal) {
+      const working = service.run(signal).finally(() => ended.abort());
+      await Promise.all([working, peers.run(AbortSignal.any([signal, ended.signal]))]);
+    },
+  };
+}
+
+function tryNeeds(
+  context: ServiceContext,
+  needs: LocalNeeds,
+  spec: ClusterSpec,
+  signal: AbortSignal,
+): Promise<unknown>[] {
+  const places = [...(needs.stores ? [spec] : []), ...(needs.stores === 'all' ? (spec.destinations ?? []) : [])];
+  return [
+    ...(needs.etcd ? [context.etcd.tryAccess(spec, needs.etcd, signal)] : []),
+    ...places.map(async ({ store }) => await (await context.openStore(store)).stat(clusterRecordKey(spec.name))),
+    ...(needs.check ? [needs.check(spec)] : []),
+  ].map((attempt) => orCancelled<unknown>(attempt, signal));
+}
