@@ -46,8 +46,8 @@ ENV NODE_ENV=production \
     UV_THREADPOOL_SIZE=16 \
     ETCD_OPS_HTTP_PORT=9100 ETCD_OPS_STATE_DIR=/state ETCD_OPS_SPOOL_DIR=/spool
 # `recover --ssh` runs the client of OpenSSH. The image has no keys, and no service starts it.
-# The set-up of Compose makes its keys with age and OpenSSL.
-RUN apt-get update && apt-get install --yes --no-install-recommends openssh-client age openssl && rm -rf /var/lib/apt/lists/*
+# The set-up of Compose makes its keys with age and OpenSSL. The entry point makes tini process 1.
+RUN apt-get update && apt-get install --yes --no-install-recommends openssh-client age openssl tini && rm -rf /var/lib/apt/lists/*
 # New volumes take the owner of the directory that they are mounted on.
 RUN groupadd --gid 1000 node && useradd --uid 1000 --gid node --create-home node \
  && mkdir -p /state /spool /backups /restored /data /keys /nats /users \

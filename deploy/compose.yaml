@@ -56,6 +56,8 @@ x-as-root: &as-root
 x-service: &service
   <<: *etcd-ops
   restart: unless-stopped
+  # Failures and replies then name the machine that lacks or has a file, and not a container.
+  uts: host
   stop_grace_period: 40s
   mem_limit: ${SERVICE_MEMORY:-400m}
   # If `apply` fails, the services start with the configuration that NATS has, and `up --wait` fails afterwards.
@@ -144,7 +146,9 @@ services:
     volumes: ['nats-config:/nats:ro', 'nats-data:/data', '${ETCD_OPS_DEPLOY_DIR:-.}/tls:/tls:ro', *public]
     tmpfs: ['/tmp:size=16m,mode=1777']
     stop_grace_period: 10s
-    mem_limit: 512m
+    mem_limit: ${NATS_MEMORY:-512m}
+    # Go does not see the limit, and lets its heap double. NATS would be killed when the changes of many clusters wait.
+    environment: { GOMEMLIMIT: '${NATS_GOMEMLIMIT:-400MiB}' }
     healthcheck:
       # The wget of BusyBox ignores no_proxy, so -Y turns the proxy off.
       test: [CMD, sh, -c, *paced, wget, -Y, 'off', -q, --spider, 'http://127.0.0.1:8222/healthz?js-enabled-only=true']
@@ -214,8 +218,6 @@ services:
     <<: *service
     command: [service, restorer]
     deploy: { replicas: '${RESTORER_REPLICAS:-1}' }
-    # Replies then name the machine that has the restored files, and not a container.
-    uts: host
     environment:
       <<: *with-bucket
       ETCD_OPS_IDENTITY_FILE: ${ETCD_OPS_IDENTITY_FILE:-}
@@ -286,6 +288,7 @@ services:
   # The official tools, as who asks for restores and facts: docker compose run --rm nats-box nats micro ls
   nats-box:
     image: ${NATS_BOX_IMAGE:-natsio/nats-box:0.14.5}
+    init: true
     profiles: [tools]
     environment: { NATS_URL: *nats-url, NATS_CA: *nats-ca, NATS_NKEY: /users/operator-ops/user.nk }
     volumes: ['user-operator-ops:/users/operator-ops:ro', 'user-observer-ops:/users/observer-ops:ro', *public]

@@ -1,4 +1,6 @@
 #!/bin/sh
+# Node reaps only its own children, so as process 1 it would keep whatever a user's hook leaves behind. A pod has no other init.
+if [ $$ = 1 ] && command -v tini >/dev/null; then exec tini -- "$0" "$@"; fi
 # The health check asks the address in this file. /dev/shm is writable in a read-only container, and empty after a restart.
 case $1 in snapshot | up | mirror)
   file=/dev/shm/etcd-ops-http.$(uname -n).$ETCD_OPS_HTTP_PORT

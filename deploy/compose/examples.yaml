@@ -1,6 +1,7 @@
 # What the demonstration adds to deploy/compose.yaml. Paths start at the top folder of the checkout.
 x-restricted: &restricted
   read_only: true
+  init: true
   cap_drop: [ALL]
   security_opt: ['no-new-privileges:true']
   logging: { driver: json-file, options: { max-size: 10m, max-file: '3' } }
@@ -80,7 +81,6 @@ services:
     # It runs as root, and hands the keys over to the services' user.
     cap_add: [CHOWN, DAC_OVERRIDE, FOWNER]
     restart: unless-stopped
-    init: true
     stop_grace_period: 10s
     mem_limit: 256m
     tmpfs: ['/tmp:size=64m,mode=1777']

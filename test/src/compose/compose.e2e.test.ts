@@ -1,10 +1,11 @@
 import { callApi, listAnswerSchema, restoreAnswerSchema, type Bus } from '@etcd-ops/bus';
 import { eventually } from '@etcd-ops/test-kit';
 import { beforeAll, expect, test } from 'vitest';
-import { buildImage, buildS3Image, composeProject, type ComposeProject } from './compose-project.ts';
+import { buildImage, buildS3Image, composeProject, IMAGE, type ComposeProject } from './compose-project.ts';
 import { missingImage, whyNoCompose } from './docker.ts';
 import { isDone, WAIT } from './is-done.ts';
 import { isObserved } from './observed.ts';
+import { dockerOk } from './outside-servers.ts';
 
 const SERVICES = ['scheduler', 'watcher', 'uploader', 'garbage-collector', 'maintainer', 'restorer'];
 /** One member of each cluster. */
@@ -34,6 +35,13 @@ test(
     });
   },
 );
+
+test('the image brings its own init, as a pod has none', async (context) => {
+  if (reason !== undefined) return context.skip(reason);
+  const script = "console.log(process.getBuiltinModule('fs').readFileSync('/proc/1/comm','utf8'));process.exit()";
+  const options = `--env=NODE_OPTIONS=--import=data:text/javascript,${script}`;
+  expect(await dockerOk('run', '--rm', '--network=none', options, IMAGE, 'help')).toBe('tini');
+});
 
 interface Extras {
   observed: boolean;

@@ -15,7 +15,7 @@ const { services } = parse(readFileSync(join(ROOT, 'deploy/compose.yaml'), 'utf8
   merge: true,
   maxAliasCount: -1,
 }) as {
-  services: Record<string, { init?: boolean; healthcheck?: { test?: string[]; retries: number } }>;
+  services: Record<string, { healthcheck?: { test?: string[]; retries: number } }>;
 };
 const busybox = findBusyBox();
 
@@ -25,12 +25,6 @@ function findBusyBox(): string | undefined {
     .map((folder) => join(folder, 'busybox'))
     .find((path) => existsSync(path));
 }
-
-test("each container whose health check calls timeout has an init, because BusyBox's leaves an orphan", () => {
-  const names = Object.keys(services).filter((name) => services[name]!.healthcheck?.test?.join().includes('timeout '));
-  expect(names).toContain('nats');
-  expect(names.filter((name) => services[name]!.init !== true)).toEqual([]);
-});
 
 describe(
   "Compose's shell lines, with only the tools of BusyBox",

@@ -147,6 +147,11 @@ spec:
           command: [nats-server, '--config=/nats/{{ ternary "$(POD_NAME)" "nats-server" (gt $count 1) }}.conf']
           env:
             - { name: POD_NAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
+            {{- $resources := $values.resources | default (dict "requests" (dict "cpu" "50m" "memory" "128Mi") "limits" (dict "memory" "2Gi")) }}
+            {{- with get (default dict $resources.limits) "memory" | toString | regexFind "^[0-9.]+[MG]" }}
+            # Go does not see the limit, and lets its heap double while changes wait. This is about four fifths of the limit.
+            - { name: GOMEMLIMIT, value: {{ mulf (regexFind "[0-9.]+" .) (ternary 800 0.8 (hasSuffix "G" .)) | int }}MiB }
+            {{- end }}
           ports:
             - { name: client, containerPort: 4222 }
             - { name: routes, containerPort: 6222 }
@@ -156,7 +161,7 @@ spec:
           readinessProbe: { httpGet: { path: '/healthz?js-server-only=true', port: monitor }, periodSeconds: 5, timeoutSeconds: 5 }
           livenessProbe:
             { httpGet: { path: '/healthz?js-enabled-only=true', port: monitor }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
-          resources: {{ $values.resources | default (dict "requests" (dict "cpu" "50m" "memory" "128Mi") "limits" (dict "memory" "2Gi")) | toJson }}
+          resources: {{ $resources | toJson }}
           securityContext: *restricted
           volumeMounts:
             - { name: config, mountPath: /nats, readOnly: true }
