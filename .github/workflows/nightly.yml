@@ -88,3 +88,13 @@ jobs:
           path: .tools/test-logs
           include-hidden-files: true
           if-no-files-found: ignore
+
+  # This part mounts its folders into containers and uses their ports, so it runs beside the runner's engine.
+  compose:
+    name: bin/nightly compose
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with: { persist-credentials: false }
+      - run: bin/nightly compose

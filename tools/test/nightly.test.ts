@@ -17,7 +17,7 @@ test('bin/nightly has each drill of bin/chaos', () => {
 
 test('the nightly workflow runs each part of bin/nightly', () => {
   const workflow = read('.github/workflows/nightly.yml');
-  expect(capture(workflow, /- bin\/nightly (\S+)/g)).toEqual(capture(listParts(), /^(\S+)/gm));
+  expect(capture(workflow, /- (?:run: )?bin\/nightly (\S+)/g)).toEqual(capture(listParts(), /^(\S+)/gm));
 });
 
 test.each([
