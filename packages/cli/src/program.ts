@@ -1,5 +1,5 @@
 import { isCommand, loadCommand } from './commands/load-command.ts';
-import { languageOf, localize, shortened, visible, type LocalizedText } from '@etcd-ops/texts';
+import { languageOf, localize, shortened, showTimesIn, visible, type LocalizedText } from '@etcd-ops/texts';
 import { keysFromFile } from './options/saved-options.ts';
 import { setCurrentCall } from './options/current-call.ts';
 import type { Command } from './options/define-command.ts';
@@ -7,6 +7,7 @@ import { respell } from './options/etcdctl-spelling.ts';
 import { readCommandLine, type CommandLine } from './command-line/command-line.ts';
 import { beforeDashes, HELP_FLAGS } from './options/read-arguments.ts';
 import { secretMask } from './options/hide-secrets.ts';
+import { zoneOfReader } from './options/understood-time.ts';
 import { printNotices } from './output/print-notices.ts';
 import type { ServiceFolders } from './target/installed-service.ts';
 import type { Target, TargetHost } from './target/resolve-target.ts';
@@ -58,6 +59,7 @@ async function dispatch(args: readonly string[], context: ProgramContext): Promi
   if (line.kind === 'help') {
     return await printHelp([first, line.detail === 'all' ? '--help-all' : (line.action ?? '--help')], context);
   }
+  showTimesIn(zoneOfReader(line.used.values(), context.environment));
   setCurrentCall({ ...line, command: command.name });
   const said = note === undefined ? [] : [localize(note, languageOf(context.environment))];
   const mask = secretMask(args, context.environment);

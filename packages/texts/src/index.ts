@@ -12,6 +12,7 @@ export { formatCount, formatDuration, formatBytes, renderTable, formatNumberOf }
 export { UsageError, type UsageProblem, ValueError } from './usage-error.ts';
 export { sentWarningsIn, warningTexts } from './warnings-zh.ts';
 export { shellCommand, shellLine, shellSequence, shellWord, visibleShellWord } from '@etcd-ops/core/remedy';
+export { showTimesIn, withShownTimes } from './shown-zone.ts';
 export { formatTime, formatAgo, formatReached, formatAhead, formatLag, formatSpan, isInFuture } from './times.ts';
 export { shortened, visible } from './visible.ts';
 export {

@@ -1,9 +1,10 @@
 import { formatDuration } from './table.ts';
 import type { Language } from './language.ts';
+import { withShownTimes } from './shown-zone.ts';
 
-/** `2026-11-20T09:03:11.500Z` -> `2026-11-20 09:03:11Z`; anything but a time stays unchanged. */
+/** `2026-11-20T09:03:11.500Z` -> `2026-11-20 09:03:11Z`, or `2026-11-20 17:03:11+08:00` after `showTimesIn`; anything but a time stays unchanged. */
 export function formatTime(iso: string): string {
-  return iso.replace(/^(\d{4}-\d\d-\d\d)T(\d\d:\d\d:\d\d)(\.\d+)?Z$/, '$1 $2Z');
+  return withShownTimes(iso.replace(/^(\d{4}-\d\d-\d\d)T(\d\d:\d\d:\d\d)(\.\d+)?Z$/, '$1 $2Z'));
 }
 
 /**

@@ -2,6 +2,7 @@ import type { SentWarnings, Warning, WarningFacts, WarningId, Surface } from '@e
 import { PLAIN_SURFACE } from '@etcd-ops/core/remedy';
 import { plainRangeZh } from './counts.ts';
 import type { Language, LocalizedText } from './language.ts';
+import { withShownTimes } from './shown-zone.ts';
 
 const objects = ({ key, others }: { key: string; others: number }): string =>
   others === 0 ? key : `${key} 等 ${others + 1} 个对象`;
@@ -185,13 +186,13 @@ function chinese({ id, facts }: { id: string; facts: object }, say = PLAIN_SURFA
 }
 
 export function warningTexts(warning: Warning, say = PLAIN_SURFACE): LocalizedText {
-  return { en: warning.textOn(say), zh: chinese(warning, say) ?? warning.text };
+  return { en: withShownTimes(warning.textOn(say)), zh: withShownTimes(chinese(warning, say) ?? warning.text) };
 }
 
 /** Translates the warnings of an answer. Those of an older service have no ids, and a newer one may have others: they stay English. */
 export function sentWarningsIn(language: Language, { warnings, warningFacts = [] }: SentWarnings): string[] {
   return warnings.map((text, index) => {
     const known = warningFacts[index];
-    return { en: text, zh: (known && chinese(known)) ?? text }[language];
+    return withShownTimes({ en: text, zh: (known && chinese(known)) ?? text }[language]);
   });
 }

@@ -1,5 +1,5 @@
 import { cancelled, ERROR_CODES, EtcdOpsError, explainFullDisk, generalRemedy } from '@etcd-ops/core';
-import { UsageError, type Language, type UsageProblem } from '@etcd-ops/texts';
+import { UsageError, withShownTimes, type Language, type UsageProblem } from '@etcd-ops/texts';
 import { describeFailure, generalTexts, type FailureDescription } from '@etcd-ops/texts/failures';
 import { isCancelBySignal } from '../output/cancel-on-signal.ts';
 import { FAILURE_TEXTS } from './failure-texts.ts';
@@ -106,7 +106,7 @@ function originalText(error: EtcdOpsError): string {
 /** Returns the mistakes of a command line in one language. */
 function mistakesIn(problems: readonly UsageProblem[], language: Language): { message: string; remedy: string }[] {
   return problems.map(({ message, remedy = generalTexts('USAGE').remedy }) => ({
-    message: message[language],
+    message: withShownTimes(message[language]),
     remedy: remedy[language],
   }));
 }

@@ -1,4 +1,4 @@
-import { type LocalizedText, ownText, terminalLanguage, warningTexts } from '@etcd-ops/texts';
+import { type LocalizedText, ownText, terminalLanguage, warningTexts, withShownTimes } from '@etcd-ops/texts';
 import type { Warning } from '@etcd-ops/core';
 import { TERMINAL } from './reach-flags.ts';
 import { writeStderr } from './say.ts';
@@ -6,7 +6,9 @@ import { writeStderr } from './say.ts';
 /** Returns warnings about a restore point in the user's language. Only for text: in JSON they are always English. */
 export function ownWarnings(warnings: readonly (Warning | string)[]): string[] {
   const language = terminalLanguage();
-  return warnings.map((warning) => (typeof warning === 'string' ? warning : warningTexts(warning, TERMINAL)[language]));
+  return warnings.map((warning) =>
+    typeof warning === 'string' ? withShownTimes(warning) : warningTexts(warning, TERMINAL)[language],
+  );
 }
 
 /** Prints warnings to standard error, for a command whose output has no place for them. */

@@ -1,5 +1,5 @@
 import { readInventory, readRetentionRecords, requirePin, type PinRecord } from '@etcd-ops/core';
-import { UsageError } from '@etcd-ops/texts';
+import { showTimesIn, UsageError } from '@etcd-ops/texts';
 import { parseMomentWord, TimeError, withNewestRevision, type MomentWord } from '@etcd-ops/texts/parse';
 import { understoodTime } from '../options/understood-time.ts';
 import { say } from '../output/say.ts';
@@ -24,6 +24,7 @@ export async function readMomentWord(typed: string, options: MomentWordOptions):
     word = withNewestRevision(word, await newestRevision(options));
   }
   if (word.kind === 'snapshot' && options.nats === undefined) requirePin(await readPins(options), word.key);
+  if (word.kind === 'time') showTimesIn(word.zone);
   const note = word.kind === 'time' ? understoodTime(`"${typed}"`, word, options) : undefined;
   if (note !== undefined) say(note);
   return word;

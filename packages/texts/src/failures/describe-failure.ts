@@ -10,6 +10,7 @@ import { FAILURES_ZH } from './sentences-zh.ts';
 import type { Language, LocalizedText } from '../language.ts';
 import { MIRROR_ZH } from './mirror-sentences-zh.ts';
 import { oneLine } from '../one-line.ts';
+import { withShownTimes } from '../shown-zone.ts';
 import { quotedSystemErrorText, systemErrorText } from '../system-errors.ts';
 import { renderSentence } from './sentence.ts';
 
@@ -24,7 +25,11 @@ export interface FailureDescription {
 export type FailureTexts = Readonly<Record<keyof FailureDescription, LocalizedText>>;
 
 export function failureInLanguage({ message, why, remedy }: FailureTexts, language: Language): FailureDescription {
-  return { message: message[language], why: why[language], remedy: remedy[language] };
+  return {
+    message: withShownTimes(message[language]),
+    why: withShownTimes(why[language]),
+    remedy: withShownTimes(remedy[language]),
+  };
 }
 
 export function describeFailure(error: EtcdOpsError, language: Language = 'en'): FailureDescription {

@@ -5,6 +5,7 @@ export { describeMistakenFolder, intendedBucket, parsePlace, type Place } from '
 export { PROCESSES, SERVICES, type ServiceName } from './service-names.ts';
 export { parseMomentWord, parsePinName, withNewestRevision, type MomentWord } from './times/moment-word.ts';
 export { describeTime, parseTime, type TimeContext, type TypedTime } from './times/parse-time.ts';
+export { formatOffset, LOCAL_ZONE, namedZone, type Zone } from './times/zones.ts';
 export { TimeError } from './times/time-error.ts';
 export {
   parseDuration,

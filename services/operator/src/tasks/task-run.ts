@@ -15,6 +15,7 @@ import {
   type TaskType,
 } from '../resources/etcd-task.ts';
 import { GROUP, pathOf } from '../resources/fields.ts';
+import { withTypedZone } from './typed-zone.ts';
 
 /** Keeps a task from vanishing while it has stopped a StatefulSet or one of its pods. */
 export const FINALIZER = `${GROUP}/restore`;
@@ -183,7 +184,7 @@ export class TaskRun {
   async save(changes: TaskStatus): Promise<void> {
     const before = this.status;
     const merged: TaskStatus = { phase: 'Pending', ...before, type: typeOf(this.#task), ...changes };
-    merged.message &&= merged.message.slice(0, MESSAGE_LENGTH_MAX);
+    merged.message &&= withTypedZone(merged.message, this.#task.spec).slice(0, MESSAGE_LENGTH_MAX);
     const { generation } = this.#task.metadata;
     const nowMs = this.operator.context.clock.now();
     merged.conditions = buildConditions(findingsOf(merged), { before: before.conditions, generation, nowMs });

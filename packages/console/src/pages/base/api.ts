@@ -1,4 +1,6 @@
 import type { Problem } from '@etcd-ops/http-api';
+import { withShownTimes } from '@etcd-ops/texts';
+import { LOCAL_ZONE } from '@etcd-ops/texts/parse';
 import { BROWSER_LANGUAGE, preferences, TEXTS } from './preferences.ts';
 
 /** A failure described by the server. */
@@ -58,6 +60,10 @@ async function send(path: string, query: Query, body: object | undefined, method
 export async function failureOf(answer: Response): Promise<Error> {
   const problem = (await answer.json().catch(() => undefined)) as Partial<Problem> | null | undefined;
   if (typeof problem?.code === 'string' && typeof problem.remedy === 'string') {
+    // Times are typed in the zone of the browser, which the server does not know.
+    for (const part of ['title', 'detail', 'remedy'] as const) {
+      problem[part] &&= withShownTimes(problem[part], LOCAL_ZONE);
+    }
     return new ApiProblem(problem as Problem);
   }
   const { status } = answer;

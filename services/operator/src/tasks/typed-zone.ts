@@ -1,0 +1,10 @@
+import { withShownTimes } from '@etcd-ops/texts';
+import { namedZone } from '@etcd-ops/texts/parse';
+import type { EtcdTask } from '../resources/etcd-task.ts';
+
+/** Shows the times of a task's message with the offset of the time in its spec. */
+export function withTypedZone(message: string, { restore, rollback, undelete, pin }: EtcdTask['spec']): string {
+  const typed = (restore?.to ?? rollback?.to ?? undelete?.from ?? pin?.at)?.time ?? undelete?.since ?? pin?.until;
+  const [offset] = /[+-][01]\d:[0-5]\d$/.exec(typed ?? '') ?? [];
+  return offset === undefined ? message : withShownTimes(message, namedZone(offset));
+}
