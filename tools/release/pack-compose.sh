@@ -7,6 +7,8 @@ folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 sed "s#:-etcd-ops:local}#:-$1}#" compose.yaml >"$folder/compose.yaml"
 cp -r compose.second.yaml grafana prometheus "$folder"
+# Replies, problems and .env name pages of the manual by these paths.
+cp -r ../docs "$folder"
 cd "$folder"
 tar --create --sort=name --mtime="@${SOURCE_DATE_EPOCH:-0}" --owner=0 --group=0 --numeric-owner --mode=u=rwX,go=rX \
   --exclude=tests --use-compress-program='gzip --no-name' -- *

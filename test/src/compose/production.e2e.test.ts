@@ -26,6 +26,7 @@ test('the archive of a release sets up a fleet that restores the last write', { 
   await using folder = tempDir();
   const archive = execFileSync(join(ROOT, 'tools/release/pack-compose.sh'), [IMAGE]);
   execFileSync('tar', ['-xz', '-C', folder.path], { input: archive });
+  expect(readFileSync(folder.file('docs/operations/undelete.md'), 'utf8')).toContain('ETCD_OPS_UNDELETE_AUTH_DIR');
   const name = `etcd-ops-production-${process.pid}`;
   await using project = composeProject(name, folder.file('compose.yaml'));
   await using _etcd = { [Symbol.asyncDispose]: async () => void (await docker(['rm', '-f', name])) };
