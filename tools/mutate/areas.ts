@@ -148,8 +148,8 @@ export const AREAS: Readonly<Record<string, Area>> = {
     ],
   },
   restored: {
-    files: inFolder('services/restorer/src', 'find-restores old-restores recover-step interim-task'),
-    tests: ['services/restorer/src/{old-restores,recover-step,interim-task}.test.ts'],
+    files: inFolder('services/restorer/src', 'find-restores old-restores recover-step interim-task replies/proposals'),
+    tests: ['services/restorer/src/{old-restores,recover-step,interim-task,replies/proposals}.test.ts'],
   },
   copying: {
     files: inFolder(

@@ -8,6 +8,7 @@ export {
   bucketStream,
   clusterOfStream,
   JOBS_BUCKET,
+  apiSubject,
   clusterKey,
   clusterOfTask,
   clusterToken,
@@ -122,6 +123,7 @@ export {
   fleetAnswerSchema,
   fleetRequestSchema,
   type FleetAnswer,
+  type FleetRequest,
   type ClusterReport,
   type StoreLocation,
 } from './messages/api/fleet-api.ts';
@@ -172,7 +174,13 @@ export {
 } from './messages/deletion-alarm.ts';
 export { usageAnswerSchema, usageRequestSchema, type UsageRequest } from './messages/api/usage-api.ts';
 export { joinEntries, readPages, type PageOptions } from './services/read-pages.ts';
-export { jobAnswerSchema, jobRequestSchema, type JobAnswer } from './messages/api/job-api.ts';
+export {
+  cancelRequestSchema,
+  jobAnswerSchema,
+  jobRequestSchema,
+  type JobAnswer,
+  type JobRequest,
+} from './messages/api/job-api.ts';
 export { type Job } from './messages/tasks/job.ts';
 export { type LastDone } from './messages/tasks/last-done.ts';
 export { listAnswerSchema, listRequestSchema, type ListAnswer } from './messages/api/list-api.ts';
@@ -229,6 +237,7 @@ export {
   type StandingFailure,
   type StatusAnswer,
   type StatusRequest,
+  type Verdict,
 } from './messages/api/status-api.ts';
 export { taskResultSchema, type TaskResult } from './messages/tasks/task-result.ts';
 export { taskSchema, type Task, type TaskInput, type TaskOf } from './messages/tasks/task.ts';
@@ -258,10 +267,19 @@ export { type TaskEvent } from './tasks/task-events.ts';
 export type { TaskContext, TaskOutcome } from './tasks/task-handler.ts';
 
 export { awaitJob, OUTAGE_MS_MAX } from './services/await-job.ts';
+export { refusalSchema, type Correction, type Refusal } from './messages/api/refusal.ts';
+export { statusOf } from './services/api-error.ts';
+export { parseRequestText, requestCommand } from './services/request-text.ts';
 export { askFleetStatus } from './services/ask-status.ts';
 export { refuseUnanswered } from './services/refuse-unanswered.ts';
 export { callApi, isNotServed } from './services/call-api.ts';
-export { apiEndpoint, serveApi, type ApiEndpoint, type ServeApiOptions } from './services/serve-api.ts';
+export {
+  apiEndpoint,
+  serveApi,
+  type AnsweredRequest,
+  type ApiEndpoint,
+  type ServeApiOptions,
+} from './services/serve-api.ts';
 
 export {
   renderAccounts,

@@ -68,9 +68,10 @@ export function specOf({ clusters }: Pick<ServiceContext, 'clusters'>, cluster: 
       en: `There is no managed cluster ${JSON.stringify(cluster)}`,
       zh: `没有名为 ${JSON.stringify(cluster)} 的受管集群`,
     },
+    // The console and the operator pass this text on, so it names no other cluster.
     remedy: {
-      en: "`nats req etcdops.status '{}'` shows the managed clusters.",
-      zh: "`nats req etcdops.status '{}'` 可列出受管集群。",
+      en: 'Check the name. `etcd-ops status` shows the managed clusters.',
+      zh: '请检查名称。`etcd-ops status` 可列出受管集群。',
     },
   });
 }
@@ -87,13 +88,13 @@ function taskBase(spec: ClusterSpec, { clock }: ServiceContext, id: string = ran
  */
 export async function queue(
   task: TaskInput,
-  { bus, ops, signal, request }: { bus: Bus; ops: Bus; signal: AbortSignal; request?: Job['request'] },
+  { bus, ops, signal, ...noted }: { bus: Bus; ops: Bus; signal: AbortSignal } & Pick<Job, 'request' | 'zone'>,
 ): Promise<DispatchOutcome> {
   const { id, kind, cluster, pool = 'any', createdAt: acceptedAt } = task;
   const known = jobs(ops);
   const { startBefore } = kind === 'restore' ? task : {};
   const deadline = startBefore === undefined ? {} : { startBefore };
-  const job = { version: 1 as const, id, kind, cluster, pool, acceptedAt, ...deadline, ...(request && { request }) };
+  const job = { version: 1 as const, id, kind, cluster, pool, acceptedAt, ...deadline, ...noted };
   const attempt = async (): Promise<DispatchOutcome> => {
     await known.put(jobKey(id), job);
     // A request that was answered with a timeout must not be done later.

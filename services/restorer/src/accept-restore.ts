@@ -4,6 +4,7 @@ import {
   type JobAnswer,
   lastDone,
   lastDoneKey,
+  requestCommand,
   type RestoreAnswer,
   type RestoreRequest,
   type RestoreTask,
@@ -41,11 +42,13 @@ export function restoreTimeoutMs(request: RestoreRequest): number | undefined {
  * Clients poll its id, and expect the failure in the job, the history and the notifications.
  * A request with the id of an earlier one gets the state of that job.
  * @param signal Aborted when the time for the answer is over.
+ * @param zone The zone in which the time was typed, for the sentences of later replies.
  */
 export async function acceptRestore(
   request: RestoreRequest,
   host: RequestHost & { memory: Pick<ProgressMemory, 'of'> },
   signal: AbortSignal,
+  zone?: string,
 ): Promise<RestoreAnswer> {
   const { context, memory } = host;
   const { ops, clock, logger } = context;
@@ -69,7 +72,7 @@ export async function acceptRestore(
 
   const { id, cluster, to, dataDirs, refusal } = task;
   const repeatable = request.id === undefined ? undefined : { target: to, digest: digestOfRequest(request) };
-  await queue(task, { bus: ops, ops, signal, request: repeatable });
+  await queue(task, { bus: ops, ops, signal, ...(repeatable && { request: repeatable }), ...(zone && { zone }) });
   logger.info({ cluster, taskId: id, to, dataDirs }, 'A restore was requested');
   const accepted = { ...task, time: request.time };
   if (refusal !== undefined) return answerOf(accepted, { state: 'failed', host: hostname(), failure: refusal }, []);
@@ -92,7 +95,7 @@ function answerOf(
     ...(to.kind === 'time' && { time: time ?? new Date(to.timeMs).toISOString() }),
     state,
     ...(host && { host }),
-    follow: `nats req etcdops.job '${JSON.stringify({ id })}'`,
+    follow: requestCommand('job', { id }),
   };
   const { missing } = summary;
   if (state === 'done') return { ...answer, ...(typeof missing === 'string' && { warnings: [missing] }), summary };

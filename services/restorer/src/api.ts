@@ -22,11 +22,15 @@ import type { ServiceContext } from '@etcd-ops/service-kit';
 import type { ProgressMemory } from '@etcd-ops/service-kit/progress';
 import { acceptSnapshot, acceptVerify, specOf } from './accept-request.ts';
 import { acceptRestore, restoreTimeoutMs } from './accept-restore.ts';
+import type { ReadFleet } from './console/console-api.ts';
+import { findJob } from './find-jobs.ts';
 import type { IdentityLoader } from './identities-at-hand.ts';
 import { listOldRestores } from './old-restores.ts';
 import { answerPlan } from './plan-of-request.ts';
-import { isAccepted, readJob } from './read-job.ts';
+import { isAccepted } from './read-job.ts';
 import { answerStatus } from './read-status.ts';
+import { typedZoneOf } from './replies/reply-times.ts';
+import { readShortStatus } from './replies/short-status.ts';
 import type { RestorerSettings } from './settings.ts';
 
 /** The answer must fit into one message; the newest fulls matter most. */
@@ -55,13 +59,7 @@ function listRepository(inventory: Inventory): ListAnswer {
  * `etcdops.restore`, `.snapshot`, `.verify`, `.job`, `.list`, `.status` and `.plan`: requests are checked and answered at once, and the
  * work is queued.
  */
-export function createApi(
-  context: ServiceContext,
-  settings: ApiSettings,
-  memory: ProgressMemory,
-  identitiesAtHand: IdentityLoader,
-): ApiEndpoint[] {
-  const parts = { memory, identitiesAtHand };
+export function createApi(context: ServiceContext, settings: ApiSettings, parts: ApiParts): ApiEndpoint[] {
   return [...taskEndpoints(context, settings, parts), ...readEndpoints(context, settings, parts)];
 }
 
@@ -70,6 +68,7 @@ type ApiSettings = Pick<RestorerSettings, 'restoreRoots' | 'restorePool' | 'rest
 interface ApiParts {
   memory: ProgressMemory;
   identitiesAtHand: IdentityLoader;
+  readFleet: ReadFleet;
 }
 
 /** Maximum number of concurrent restore requests. Each request that waits for its result reads its job every two seconds. */
@@ -88,7 +87,8 @@ function taskEndpoints(context: ServiceContext, settings: ApiSettings, parts: Ap
       answer: restoreAnswerSchema,
       timeoutOf: restoreTimeoutMs,
       concurrentMax: RESTORE_REQUESTS_MAX,
-      handler: (request, { signal }) => acceptRestore(request, { context, settings, ...parts }, signal),
+      handler: (request, { signal, body }) =>
+        acceptRestore(request, { context, settings, ...parts }, signal, typedZoneOf(body)),
     }),
     apiEndpoint({
       name: 'snapshot',
@@ -116,17 +116,21 @@ function taskEndpoints(context: ServiceContext, settings: ApiSettings, parts: Ap
 function readEndpoints(
   context: ServiceContext,
   settings: ApiSettings,
-  { memory, identitiesAtHand }: ApiParts,
+  { memory, identitiesAtHand, readFleet }: ApiParts,
 ): ApiEndpoint[] {
   const { bus, ops, clusters, openStore } = context;
   let listing: ReturnType<typeof listOldRestores> | undefined;
+  const readOldRestores = () => {
+    listing ??= listOldRestores(settings, Date.now()).finally(() => (listing = undefined));
+    return withTimeout(listing, stretched(OLD_RESTORES_TIMEOUT_MS));
+  };
   return [
     apiEndpoint({
       name: 'job',
-      description: 'What became of a restore, snapshot or verification, by its id',
+      description: 'What became of a restore, snapshot or verification, by its id or its cluster',
       request: jobRequestSchema,
       answer: jobAnswerSchema,
-      handler: ({ id }, { signal }) => readJob(id, context, memory, signal),
+      handler: (request, { signal }) => findJob(request, context, memory, signal),
     }),
     apiEndpoint({
       name: 'list',
@@ -148,15 +152,20 @@ function readEndpoints(
     }),
     apiEndpoint({
       name: 'status',
-      description: 'How far clusters are captured and durable',
+      description: 'Whether all is well, and how far clusters are captured and durable',
       request: statusRequestSchema,
-      answer: statusAnswerSchema,
-      handler: async ({ cluster, ...page }) => {
+      answer: statusAnswerSchema.partial({ clusters: true }),
+      handler: async (request, { isPlain }) => {
+        const { cluster, after, short } = request;
         const specs = cluster === undefined ? clusters.all() : [specOf(context, cluster)];
-        const status = await answerStatus({ bus, ops }, specs, page);
-        if ((cluster ?? page.after) !== undefined) return status;
-        listing ??= listOldRestores(settings, Date.now()).finally(() => (listing = undefined));
-        return { ...status, ...(await withTimeout(listing, stretched(OLD_RESTORES_TIMEOUT_MS))) };
+        const judge = () => readShortStatus(specs, request, context, readFleet);
+        if (short === true) return await judge();
+        const [judged, status, old] = await Promise.all([
+          isPlain || after !== undefined ? undefined : judge(),
+          answerStatus({ bus, ops }, specs, request),
+          (cluster ?? after) === undefined ? readOldRestores() : undefined,
+        ]);
+        return { ...(judged && { verdict: judged.verdict, hint: judged.hint }), ...status, ...old };
       },
     }),
   ];

@@ -2,8 +2,8 @@ import {
   apiEndpoint,
   cancellationKey,
   cancellations,
+  cancelRequestSchema,
   jobAnswerSchema,
-  jobRequestSchema,
   type ApiEndpoint,
   type JobAnswer,
 } from '@etcd-ops/bus';
@@ -22,7 +22,7 @@ export function createCancelApi(context: Context, memory: ProgressMemory): ApiEn
   return apiEndpoint({
     name: 'cancel',
     description: 'Cancels a restore, snapshot or verification by its id; answers like `job`',
-    request: jobRequestSchema,
+    request: cancelRequestSchema,
     answer: jobAnswerSchema,
     handler: ({ id }, { signal }) => cancelJob(id, context, memory, signal),
   });

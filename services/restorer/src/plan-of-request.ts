@@ -11,6 +11,7 @@ import type { IdentityLoader } from './identities-at-hand.ts';
 import { needsRecordedMembers } from './request-members.ts';
 import { assertTargetsAllowed, planMoment, planTask, refuseTakenTargets, describeWatches } from './restore-plan.ts';
 import { settleRequest, taskOfRequest } from './restore-request.ts';
+import { assertBelowRoots } from './restore-roots.ts';
 import type { RestorerSettings } from './settings.ts';
 import { assertServed } from './start-deadline.ts';
 
@@ -38,7 +39,11 @@ export async function checkedTask(
   const root = roots[0] ?? (pool === restorePool ? undefined : '/restored');
   const task = taskOfRequest(request, request.id ?? randomUUID(), context.clock.now(), { recorded, root });
   if (pool === 'any' && (task.defaultRoot === undefined || pool === restorePool)) {
-    await assertTargetsAllowed(task, roots);
+    await assertTargetsAllowed(task, roots).catch(async (error: unknown) => {
+      // The paths of the task have the names of members added, so the refusal of the typed path is the clearer one.
+      if (request.dataDir !== undefined) await assertBelowRoots(request.dataDir, roots);
+      throw error;
+    });
   }
   if (pool !== restorePool) await assertServed(context.ops, pool);
   return task;

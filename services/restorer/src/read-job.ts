@@ -40,8 +40,8 @@ export async function readJob(
   const kind = TASK_KINDS.find((one) => one === job?.kind);
   if (job === undefined || kind === undefined) throw unknownIdError(id);
   const bus = kind === 'restore' ? context.ops : context.bus;
-  const { cluster, acceptedAt } = job;
-  const base = { id, kind, cluster, acceptedAt };
+  const { cluster, acceptedAt, zone } = job;
+  const base = { id, kind, cluster, acceptedAt, ...(zone && { zone }) };
   const progress = memory.of(id);
   const known = progress === undefined ? {} : { progress, ...(progress.host && { host: progress.host }) };
 

@@ -9,8 +9,8 @@ import {
 } from '@etcd-ops/core';
 
 const REMEDY = {
-  en: 'docs/internals/MESSAGES.md lists the fields of each request.',
-  zh: 'docs/internals/MESSAGES.md 列出了各请求的字段。',
+  en: 'Correct that, and send the request again.',
+  zh: '请更正后重新发送请求。',
 };
 
 export function usage(message: LocalizedText): EtcdOpsError {

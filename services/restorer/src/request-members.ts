@@ -42,7 +42,12 @@ export function membersOfRequest(request: RestoreRequest, id: string, { recorded
   const unique = request.id === undefined ? id : createHash('sha256').update(id).digest('hex');
   const shortId = unique.slice(0, ID_CHARACTERS);
   const { dataDir = root && join(root, `${fileName(request.cluster)}-${shortId}`, '{name}') } = request;
-  if (dataDir === undefined) throw noDirectory();
+  if (dataDir === undefined) {
+    throw usage({
+      en: 'There is no data directory to restore into, because this restorer has no restore roots (ETCD_OPS_RESTORE_ROOTS)',
+      zh: '没有可用于恢复的数据目录，因为此 restorer 未配置恢复根目录（ETCD_OPS_RESTORE_ROOTS）',
+    });
+  }
   const known =
     recorded !== undefined && needsRecordedMembers(request)
       ? membersFromBackups(recorded, request)
@@ -131,5 +136,8 @@ function dataDirsOf(request: RestoreRequest & { initialCluster: string }): Membe
 }
 
 function noDirectory(): Error {
-  return usage({ en: 'Name the data directory to restore into', zh: '请指定要恢复到的数据目录' });
+  return usage({
+    en: 'Name the data directory to restore into in dataDir, or give allMembers',
+    zh: '请在 dataDir 中指定要恢复到的数据目录，或给出 allMembers',
+  });
 }

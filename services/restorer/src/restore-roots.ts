@@ -44,7 +44,10 @@ export async function assertBelowRoots(target: string, roots: readonly string[])
       zh: `请指定其下的一个目录，如 ${join(target, 'm1')}。`,
     });
   }
-  throw refused(target, `it lies outside of the restore roots of ${hostname()}`);
+  throw refused(target, `it lies outside of the restore roots of ${hostname()}`, {
+    en: `Name a new directory below ${roots.join(' or ')}. A request builds the data there, and not on the hosts of etcd.`,
+    zh: `请指定 ${roots.join(' 或 ')} 之下的新目录。请求在那里生成数据，而不是在 etcd 的主机上。`,
+  });
 }
 
 /** Moves the default folder of a task below a root of this worker. The restorer that answered the request knew only its own roots. */

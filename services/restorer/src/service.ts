@@ -44,6 +44,8 @@ import { expireRestores } from './old-restores.ts';
 import { createProofMetrics, type ProofMetrics } from './proof-metrics.ts';
 import { ReadSessions } from './reads/read-sessions.ts';
 import { createDeletedApi, createReadsApi, createRollbackApi, createUndeleteApi } from './reads/reads-api.ts';
+import type { ReplyHost } from './replies/try-proposal.ts';
+import { wordReply } from './replies/word-reply.ts';
 import { RestorePriority } from './restore-priority.ts';
 import { withOwnRoot } from './restore-roots.ts';
 import { findUnreportedRestore, runRestoreTask, type RestoreTaskOptions } from './restore-task.ts';
@@ -104,12 +106,21 @@ function createRestorer(context: ServiceContext, settings: RestorerSettings): Se
       using _place = useTemporaryPlace({ folder, settings: ['ETCD_OPS_SCRATCH_DIR'] });
       using memory = new ProgressMemory(context.ops);
       await using reads = openReads(context, settings);
-      await using _api = await serve(context, {
+      const identitiesAtHand = createIdentityLoader(context, settings);
+      const host: ReplyHost = { context, settings, identitiesAtHand, endpoints: new Map() };
+      const { restoreRoots } = settings;
+      const { endpoints: ofConsole, readFleet } = createConsoleApi({
+        context,
+        restoreRoots,
+        identitiesAtHand,
+        stop: signal,
+      });
+      await using _api = await serve(host, {
         description: 'Restores, snapshots and facts of the managed clusters',
-        endpoints: createApi(context, settings, memory, createIdentityLoader(context, settings)),
+        endpoints: createApi(context, settings, { memory, identitiesAtHand, readFleet }),
       });
       // Subjects added in later versions get NATS services of their own. Older permissions refuse them, which ends the whole service.
-      await using _cancel = await serve(context, {
+      await using _cancel = await serve(host, {
         name: 'etcdops-cancel',
         description: 'Cancels jobs',
         endpoints: [createCancelApi(context, memory)],
@@ -117,7 +128,7 @@ function createRestorer(context: ServiceContext, settings: RestorerSettings): Se
       await using _reads =
         reads === undefined
           ? undefined
-          : await serve(context, {
+          : await serve(host, {
               name: 'etcdops-reads',
               description: 'Keys and values of backups, page by page',
               endpoints: readsApi(reads, context, settings),
@@ -125,26 +136,18 @@ function createRestorer(context: ServiceContext, settings: RestorerSettings): Se
       await using _deleted =
         reads === undefined
           ? undefined
-          : await serve(context, {
+          : await serve(host, {
               name: 'etcdops-deleted',
               description: 'What was deleted in the managed clusters',
               endpoints: [createDeletedApi(reads)],
             });
       await using views = reads === undefined ? undefined : new ClusterViews(viewsOptions(context, settings));
-      await using _console = await serve(context, {
+      await using _console = await serve(host, {
         name: 'etcdops-console',
         description: 'What the console shows of the managed clusters',
-        endpoints: [
-          ...createConsoleApi({
-            context,
-            restoreRoots: settings.restoreRoots,
-            identitiesAtHand: createIdentityLoader(context, settings),
-            stop: signal,
-          }),
-          ...(reads === undefined || views === undefined ? [] : createViewsApi(reads, views)),
-        ],
+        endpoints: [...ofConsole, ...(reads === undefined || views === undefined ? [] : createViewsApi(reads, views))],
       });
-      await using _live = await serveLive(reads, context, settings);
+      await using _live = await serveLive(reads, host, settings);
       using _refusals = explainSwitchedOff(context, settings);
       using _expiring = expireRestores(context, settings);
       using _sweeping = sweepPartialRestores(context, settings);
@@ -154,30 +157,32 @@ function createRestorer(context: ServiceContext, settings: RestorerSettings): Se
   };
 }
 
-function serve(context: ServiceContext, api: Omit<ServeApiOptions, 'version' | 'onError'>) {
-  const { ops, logger } = context;
+function serve(host: ReplyHost, api: Omit<ServeApiOptions, 'version' | 'onError'>) {
+  const { ops, logger } = host.context;
+  for (const endpoint of api.endpoints) host.endpoints.set(endpoint.name, endpoint);
   const start = () =>
     serveApi(ops, {
       ...api,
+      word: (reply, asked) => wordReply(reply, asked, host),
       version: etcdOpsVersion(),
       onError: (endpoint, error) => logger.warn({ endpoint, error }, 'A request failed'),
     });
   // Perhaps no other restorer has credentials that may write to etcd.
   const writes = api.endpoints.some(({ name }) => name === 'undelete' || name === 'live');
-  return writes ? start() : serveWhileAble(context, start);
+  return writes ? start() : serveWhileAble(host.context, start);
 }
 
 /** Serves the console's requests to running clusters, if there are credentials. It is a separate NATS service, as explained in `run`. */
 async function serveLive(
   reads: ReadSessions | undefined,
-  context: ServiceContext,
+  host: ReplyHost,
   { undeleteAuthDir: credentials }: RestorerSettings,
 ): Promise<AsyncDisposable | undefined> {
   if (reads === undefined || credentials === undefined) return undefined;
   await using opened = new AsyncDisposableStack();
-  const clusters = opened.use(new LiveClusters({ service: context, credentials, open: openLivePages }));
+  const clusters = opened.use(new LiveClusters({ service: host.context, credentials, open: openLivePages }));
   opened.use(
-    await serve(context, {
+    await serve(host, {
       name: 'etcdops-live',
       description: 'What the console shows and changes in running clusters',
       endpoints: [createLiveApi(reads, clusters)],

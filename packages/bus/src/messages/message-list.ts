@@ -10,8 +10,8 @@ import { endedSessionSchema } from './ended-session.ts';
 import { fleetAnswerSchema, fleetRequestSchema } from './api/fleet-api.ts';
 import { getAnswerSchema, getRequestSchema } from './api/get-api.ts';
 import { historyAnswerSchema, historyRequestSchema } from './api/history-api.ts';
-import { jobAnswerSchema, jobRequestSchema } from './api/job-api.ts';
 import { instanceSchema } from './instance.ts';
+import { cancelRequestSchema, jobAnswerSchema, jobRequestSchema } from './api/job-api.ts';
 import { jobSchema } from './tasks/job.ts';
 import { lastDoneSchema } from './tasks/last-done.ts';
 import { listAnswerSchema, listRequestSchema } from './api/list-api.ts';
@@ -51,7 +51,7 @@ export const MESSAGES: readonly MessageDescription[] = [
   { title: '`etcdops.verify`, answer', schema: verifyAnswerSchema },
   { title: '`etcdops.job`, request', schema: jobRequestSchema },
   { title: '`etcdops.job`, answer', schema: jobAnswerSchema },
-  { title: '`etcdops.cancel`, request', schema: jobRequestSchema },
+  { title: '`etcdops.cancel`, request', schema: cancelRequestSchema },
   { title: '`etcdops.list`, request', schema: listRequestSchema },
   { title: '`etcdops.list`, answer', schema: listAnswerSchema },
   { title: '`etcdops.plan`, request', schema: planRequestSchema },

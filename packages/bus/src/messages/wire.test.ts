@@ -11,8 +11,8 @@ import { endedSessionSchema } from './ended-session.ts';
 import { fleetAnswerSchema, fleetRequestSchema } from './api/fleet-api.ts';
 import { getAnswerSchema, getRequestSchema } from './api/get-api.ts';
 import { historyAnswerSchema, historyRequestSchema } from './api/history-api.ts';
-import { jobAnswerSchema, jobRequestSchema } from './api/job-api.ts';
 import { instanceSchema } from './instance.ts';
+import { cancelRequestSchema, jobAnswerSchema, jobRequestSchema } from './api/job-api.ts';
 import { jobSchema } from './tasks/job.ts';
 import { lastDoneSchema } from './tasks/last-done.ts';
 import { listAnswerSchema, listRequestSchema } from './api/list-api.ts';
@@ -45,6 +45,7 @@ import { viewAnswerSchema, viewRequestSchema } from './api/view-api.ts';
  */
 const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   attempt: { schema: attemptSchema, hash: '894fad1ec3d54c05' },
+  'cancel-request': { schema: cancelRequestSchema, hash: '6a7c60d75c9d3695' },
   'cluster-spec': { schema: clusterSpecSchema, hash: '43c627db53d9845d' },
   'console-action': { schema: consoleActionSchema, hash: '71637709606c951f' },
   'console-user': { schema: consoleUserSchema, hash: 'f6583f5c320c097c' },
@@ -62,9 +63,9 @@ const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   'history-answer': { schema: historyAnswerSchema, hash: '9e3fae99b2d36700' },
   'history-request': { schema: historyRequestSchema, hash: 'dd7f624b4d7f1504' },
   instance: { schema: instanceSchema, hash: '5d3758a4553fd169' },
-  job: { schema: jobSchema, hash: 'a149329c2393a70f' },
-  'job-answer': { schema: jobAnswerSchema, hash: 'f4a3b8bc4d6ae4bd' },
-  'job-request': { schema: jobRequestSchema, hash: '6a7c60d75c9d3695' },
+  job: { schema: jobSchema, hash: 'f8fcc0081cb1d6f2' },
+  'job-answer': { schema: jobAnswerSchema, hash: 'e889ec364a27a234' },
+  'job-request': { schema: jobRequestSchema, hash: 'b2e69ccebfe17573' },
   'last-done': { schema: lastDoneSchema, hash: '7a0899ec6d34efc0' },
   'list-answer': { schema: listAnswerSchema, hash: 'feb64f2f22d55623' },
   'list-request': { schema: listRequestSchema, hash: 'ad17a222ba96a20b' },
@@ -74,11 +75,11 @@ const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   owner: { schema: ownerSchema, hash: '923360088b45b482' },
   'pin-answer': { schema: pinAnswerSchema, hash: 'b4e02ed9fcb1f83d' },
   'pin-request': { schema: pinRequestSchema, hash: '3c5bceec5c5d3952' },
-  'plan-answer': { schema: planAnswerSchema, hash: '119f80ddd22d6250' },
+  'plan-answer': { schema: planAnswerSchema, hash: 'e5e4d27da9777e2a' },
   'plan-request': { schema: planRequestSchema, hash: '2f45c6609633edbb' },
   position: { schema: positionSchema, hash: '563b2ca8399fbaf2' },
   progress: { schema: progressSchema, hash: 'c925789461a8af3b' },
-  'restore-answer': { schema: restoreAnswerSchema, hash: 'c2e6daa15b915e37' },
+  'restore-answer': { schema: restoreAnswerSchema, hash: '396936743be57ace' },
   'restore-request': { schema: restoreRequestSchema, hash: '2f45c6609633edbb' },
   'rollback-answer': { schema: rollbackAnswerSchema, hash: 'a514bfa2a18b2f3a' },
   'rollback-request': { schema: rollbackRequestSchema, hash: '00dc51187b878908' },
@@ -86,8 +87,8 @@ const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   'settings-request': { schema: settingsRequestSchema, hash: 'ad17a222ba96a20b' },
   'snapshot-answer': { schema: snapshotAnswerSchema, hash: '87d23fd2dad9d89b' },
   'snapshot-request': { schema: snapshotRequestSchema, hash: 'eb723afff573f903' },
-  'status-answer': { schema: statusAnswerSchema, hash: '528ac23840208f05' },
-  'status-request': { schema: statusRequestSchema, hash: '480674214a9b5d6c' },
+  'status-answer': { schema: statusAnswerSchema, hash: '5afabd470a27d273' },
+  'status-request': { schema: statusRequestSchema, hash: 'f50b9acd7a8d14bb' },
   task: { schema: taskSchema, hash: '3f22533aef706607' },
   'task-result': { schema: taskResultSchema, hash: '1f0d2b0bea4afc82' },
   'undelete-answer': { schema: undeleteAnswerSchema, hash: 'c6a0d30d717fb7fd' },

@@ -1,18 +1,11 @@
 import { ERROR_CODES, tryParseJson, type ErrorCode, EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { z } from 'zod';
 import { onThisMachine } from '../local-failure.ts';
+import { refusalSchema } from '../messages/api/refusal.ts';
 import { failureSchema } from '../messages/failure.ts';
 
 /** Body of every error answer. The code is one of core's registry, or INTERNAL. */
-export const apiErrorSchema = z.object({
-  error: z.object({
-    code: z.string(),
-    message: z.string(),
-    remedy: z.string().exactOptional(),
-    /** What is wrong with which field of the request. */
-    issues: z.array(z.object({ path: z.string(), message: z.string() })).exactOptional(),
-  }),
-});
+export const apiErrorSchema = z.object({ error: refusalSchema });
 export type ApiErrorBody = z.infer<typeof apiErrorSchema>;
 
 /**

@@ -1,10 +1,11 @@
 import { EtcdOpsError, isEtcdOpsError, monotonicMs, retry, stretched } from '@etcd-ops/core';
-import { ErrorCode, NatsError, ServiceErrorCodeHeader, type Msg } from 'nats';
+import { ErrorCode, headers, NatsError, ServiceErrorCodeHeader, type Msg } from 'nats';
 import type { z } from 'zod';
 import { isNotPermitted, toBusError } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
 import { apiSubject } from '../names.ts';
 import { apiErrorSchema, errorOf, FACTS_HEADER } from './api-error.ts';
+import { PLAIN_HEADER } from './request-text.ts';
 
 const TIMEOUT_MS = 12_000;
 /** These endpoints only read what NATS has recorded, so a request may be repeated. */
@@ -45,9 +46,12 @@ async function callOnce<Answer>(
   options: CallOptions<Answer>,
 ): Promise<Answer> {
   const subject = apiSubject(endpoint);
+  const added = headers();
+  added.set(PLAIN_HEADER, '1');
   let message: Msg;
   try {
     message = await bus.nc.request(subject, JSON.stringify(request), {
+      headers: added,
       timeout: stretched(options.timeoutMs ?? TIMEOUT_MS),
     });
   } catch (error) {

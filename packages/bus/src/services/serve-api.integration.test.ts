@@ -137,7 +137,7 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
     expect(told.json()).toMatchObject({
       error: {
         code: 'USAGE',
-        remedy: expect.stringMatching(/the fields of etcdops\.restore.*nats micro info/) as string,
+        remedy: expect.stringMatching(/^The fields of etcdops\.restore are: do\b/) as string,
         issues: [{ message: expect.stringContaining('"d"') as string }],
       },
     });

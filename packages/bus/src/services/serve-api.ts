@@ -3,10 +3,12 @@ import { ErrorCode, headers, nanos, NatsError, type Service, type ServiceMsg } f
 import { z } from 'zod';
 import { toBusError } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
+import type { Failure } from '../messages/failure.ts';
 import { API_NAME } from '../names.ts';
 import { failureOf } from '../tasks/failure-of.ts';
 import { type ApiErrorBody, errorBody, FACTS_HEADER, statusOf } from './api-error.ts';
 import { invalidRequest } from './invalid-request.ts';
+import { parseRequestText, PLAIN_HEADER } from './request-text.ts';
 
 /** Statistics that the client library keeps per endpoint and shows in `nats micro stats`. */
 interface EndpointStats {
@@ -18,6 +20,23 @@ interface EndpointStats {
   last_error?: string;
 }
 
+interface ReceivedRequest {
+  subject: string;
+  /** The fields as they were sent, before the schema has read them. */
+  body: unknown;
+  /** The request has `PLAIN_HEADER`. */
+  isPlain: boolean;
+}
+
+/** A request whose answer or refusal is ready. */
+export interface AnsweredRequest {
+  endpoint: ApiEndpoint;
+  text: string;
+  elapsedMs: number;
+  /** What its handler has thrown. */
+  failure?: Failure | undefined;
+}
+
 export interface ApiEndpoint<Request = unknown, Answer = unknown> {
   /** Last token of the subject: `restore` in `etcdops.restore`. */
   name: string;
@@ -27,7 +46,7 @@ export interface ApiEndpoint<Request = unknown, Answer = unknown> {
   request: z.ZodType<Request>;
   answer: z.ZodType<Answer>;
   /** Must answer soon: long work is queued, and the answer contains its id. */
-  handler(request: Request, context: { signal: AbortSignal; subject: string }): Promise<Answer>;
+  handler(request: Request, context: ReceivedRequest & { signal: AbortSignal }): Promise<Answer>;
   /** For an endpoint that may have to read a lot; default: the timeout of the service. */
   timeoutMs?: number;
   /** Returns the timeout of a request that needs another one than the endpoint's. */
@@ -47,6 +66,8 @@ export interface ServeApiOptions {
   timeoutMs?: number;
   /** Maximum number of concurrent requests; default 64. */
   concurrentMax?: number;
+  /** Writes the JSON of an answer or a refusal for a person. If it fails, the plain one is sent. */
+  word?: (reply: Record<string, unknown>, request: AnsweredRequest) => Promise<string>;
   /** Receives the original error when the answer only says INTERNAL; for the log. */
   onError?: (endpoint: string, error: unknown) => void;
 }
@@ -124,23 +145,32 @@ async function answer(endpoint: ApiEndpoint, message: ServiceMsg, options: Answe
   limits.running++;
   let body: unknown;
   let failure: ApiErrorBody | undefined;
+  let thrown: Failure | undefined;
   const added = headers();
+  const isPlain = message.headers?.has(PLAIN_HEADER) === true;
+  const isTooMany = limits.running > limits.concurrentMax;
   try {
-    if (limits.running > limits.concurrentMax) throw tooMany(limits.concurrentMax);
-    const request = endpoint.request.safeParse(parseBody(message));
+    if (isTooMany) throw tooMany(limits.concurrentMax);
+    const received = { subject: message.subject, body: parseBody(message), isPlain };
+    const request = endpoint.request.safeParse(received.body);
     if (request.success) {
-      const asked = { ...options, subject: message.subject };
-      body = endpoint.answer.parse(await withDeadline(endpoint, request.data, asked));
-    } else failure = invalidRequest(request.error, endpoint, options.name);
+      body = endpoint.answer.parse(await withDeadline(endpoint, request.data, received, options));
+    } else failure = invalidRequest(request.error, endpoint);
   } catch (error) {
     failure = errorBody(error);
-    const { facts } = failureOf(error);
-    if (facts !== undefined) added.set(FACTS_HEADER, JSON.stringify(facts));
+    thrown = failureOf(error);
+    if (thrown.facts !== undefined) added.set(FACTS_HEADER, JSON.stringify(thrown.facts));
     options.onError?.(endpoint.name, error);
-  } finally {
-    limits.running--;
   }
-  if (!respond(message, body, failure, added)) {
+  const reply = (failure ?? body) as Record<string, unknown>;
+  const asked = { endpoint, text: message.string(), elapsedMs: performance.now() - begun, failure: thrown };
+  const word = isPlain || isTooMany ? undefined : options.word;
+  const worded = await word?.(reply, asked).catch((error: unknown) => {
+    options.onError?.(endpoint.name, error);
+    return undefined;
+  });
+  limits.running--;
+  if (!respond(message, worded ?? JSON.stringify(reply), failure, added)) {
     const tooLarge = new EtcdOpsError('LIMIT_EXCEEDED', {
       message: `The answer of ${endpoint.name} is larger than the NATS server accepts (max_payload)`,
       remedy: {
@@ -150,17 +180,17 @@ async function answer(endpoint: ApiEndpoint, message: ServiceMsg, options: Answe
     });
     failure = errorBody(tooLarge);
     options.onError?.(endpoint.name, tooLarge);
-    respond(message, undefined, failure);
+    respond(message, JSON.stringify(failure), failure);
   }
   noteAnswer(service, endpoint.name, { elapsedMs: performance.now() - begun, errorCode: failure?.error.code });
 }
 
 /** Returns false when the body is larger than the server allows. */
-function respond(message: ServiceMsg, body: unknown, failure: ApiErrorBody | undefined, added = headers()): boolean {
+function respond(message: ServiceMsg, text: string, failure: ApiErrorBody | undefined, added = headers()): boolean {
   try {
-    if (failure === undefined) message.respond(JSON.stringify(body));
+    if (failure === undefined) message.respond(text);
     else {
-      message.respondError(statusOf(failure), failure.error.code, Buffer.from(JSON.stringify(failure)), {
+      message.respondError(statusOf(failure), failure.error.code, Buffer.from(text), {
         headers: added,
       });
     }
@@ -174,9 +204,9 @@ function respond(message: ServiceMsg, body: unknown, failure: ApiErrorBody | und
 async function withDeadline(
   endpoint: ApiEndpoint,
   request: unknown,
-  options: AnswerOptions & { subject: string },
+  received: ReceivedRequest,
+  options: AnswerOptions,
 ): Promise<unknown> {
-  const { subject } = options;
   const timeoutMs = endpoint.timeoutOf?.(request) ?? endpoint.timeoutMs ?? options.timeoutMs ?? TIMEOUT_MS;
   const deadline = responseTimeout(timeoutMs);
   const signal = AbortSignal.any([options.signal, deadline]);
@@ -185,26 +215,22 @@ async function withDeadline(
   deadline.addEventListener('abort', onAbort, { once: true });
   try {
     // Turns a synchronous exception of the handler into a rejection.
-    return await Promise.race([Promise.resolve().then(() => endpoint.handler(request, { signal, subject })), late]);
+    return await Promise.race([Promise.resolve().then(() => endpoint.handler(request, { ...received, signal })), late]);
   } finally {
     deadline.removeEventListener('abort', onAbort);
   }
 }
 
 function parseBody(message: ServiceMsg): unknown {
-  if (message.data.length === 0) return {};
-  try {
-    return JSON.parse(message.string());
-  } catch (cause) {
-    throw new EtcdOpsError('USAGE', {
-      message: { en: 'The request is no JSON', zh: '请求不是 JSON' },
-      remedy: {
-        en: `Write it as \`nats req ${API_NAME}.status '{"cluster":"prod"}'\`: names and texts in double quotes.`,
-        zh: `请写成 \`nats req ${API_NAME}.status '{"cluster":"prod"}'\`：名称和文本都用双引号。`,
-      },
-      cause,
-    });
-  }
+  const body = parseRequestText(message.string());
+  if (body !== undefined) return body;
+  throw new EtcdOpsError('USAGE', {
+    message: { en: 'The request is no JSON', zh: '请求不是 JSON' },
+    remedy: {
+      en: 'Put names and texts in double quotes, and the whole request in single quotes.',
+      zh: '名称和文本请用双引号，整个请求请用单引号。',
+    },
+  });
 }
 
 function tooMany(concurrentMax: number): EtcdOpsError {

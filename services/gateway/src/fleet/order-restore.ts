@@ -34,12 +34,13 @@ export function restoreRequest(cluster: string, order: RestoreOrder): Omit<PlanR
 export function parseRestoreChanges({ changes = {} }: Pick<RestoreOrder, 'changes'>): RestoreChanges {
   const { data, error } = restoreChangesSchema.safeParse(changes);
   if (data !== undefined) return data;
+  const fields = Object.keys(restoreChangesSchema.shape).join(', ');
   const problems = issueTexts(error.issues, (path) => ['changes', ...path].join('.'));
   throw new EtcdOpsError('USAGE', {
     message: joinTexts(problems),
     remedy: {
-      en: 'docs/internals/MESSAGES.md lists the fields of a restore.',
-      zh: 'docs/internals/MESSAGES.md 列出了恢复请求的字段。',
+      en: `The fields of changes are: ${fields}.`,
+      zh: `changes 的字段有：${fields}。`,
     },
   });
 }

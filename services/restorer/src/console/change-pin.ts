@@ -28,7 +28,7 @@ interface PinContext {
  * @throws EtcdOpsError USAGE; STORE_NOT_FOUND naming the existing pins; errors of planning a restore to this point.
  */
 export async function changePin(request: PinRequest, { context, identities, signal }: PinContext): Promise<PinAnswer> {
-  const { cluster, release, name, reason = name, revision, timeline, until, tag } = request;
+  const { cluster, release, name, revision, timeline, until, tag } = request;
   const store = await context.openStore(specOf(context, cluster).store);
   if (release !== undefined) {
     const { id, record } = await removePin(store, { cluster, id: release, signal });
@@ -41,10 +41,7 @@ export async function changePin(request: PinRequest, { context, identities, sign
     if (made !== undefined) return { id: made.id, ...pinnedPosition(made), warnings: [] };
   }
   const nowMs = context.clock.now();
-  if (reason === undefined) throw usage({ en: 'A pin needs a reason', zh: '固定需要说明原因' });
-  if (until !== undefined && Date.parse(until) <= nowMs) {
-    throw usage({ en: `${until} has passed`, zh: `${until} 已经过去` });
-  }
+  const reason = reasonOfPin(request, nowMs);
   const onTimeline = timeline === undefined ? {} : { timeline };
   const target: RestoreTarget =
     revision === undefined ? { kind: 'latest', ...onTimeline } : { kind: 'revision', revision, ...onTimeline };
@@ -83,6 +80,15 @@ function pinnedPosition(
   record: { timeline: number; revision: number } | undefined,
 ): Pick<PinAnswer, 'timeline' | 'revision'> {
   return record === undefined ? {} : { timeline: record.timeline, revision: record.revision };
+}
+
+/** @throws EtcdOpsError USAGE for a new pin without a reason, or whose end has passed. */
+export function reasonOfPin({ name, reason = name, until }: PinRequest, nowMs: number): string {
+  if (reason === undefined) throw usage({ en: 'A pin needs a reason', zh: '固定需要说明原因' });
+  if (until !== undefined && Date.parse(until) <= nowMs) {
+    throw usage({ en: `${until} has passed`, zh: `${until} 已经过去` });
+  }
+  return reason;
 }
 
 function usage(message: LocalizedText): EtcdOpsError {

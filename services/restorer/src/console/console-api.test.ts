@@ -13,7 +13,10 @@ async function askTwice(call: 'write' | 'tree'): Promise<PromiseSettledResult<ob
     const late = Promise.withResolvers<object>();
     const clusters = { answer: () => late.promise } as unknown as LiveClusters;
     const { signal } = new AbortController();
-    const begun = createLiveApi(sessions, clusters).handler({ cluster: 'prod', call }, { signal, subject: 'live' });
+    const begun = createLiveApi(sessions, clusters).handler(
+      { cluster: 'prod', call },
+      { signal, body: {}, isPlain: true, subject: 'live' },
+    );
     await vi.advanceTimersByTimeAsync(3_000);
     const [id = '', number] = ((await begun) as { next: string }).next.split('.').slice(-2);
     late.resolve({ answer: 'done' });

@@ -13,6 +13,8 @@ import {
   viewAnswerSchema,
   viewRequestSchema,
   type ApiEndpoint,
+  type FleetAnswer,
+  type FleetRequest,
   type LiveRequest,
   type ViewRequest,
   clusterSpecSchema,
@@ -63,6 +65,9 @@ const compress = promisify(gzip);
 const PINS_TIMEOUT_MS = 10_000;
 const NODES_PAUSE_MS = 5_000;
 
+/** Answers `etcdops.fleet` within this process. */
+export type ReadFleet = (request: FleetRequest) => Promise<FleetAnswer>;
+
 interface ConsoleContext {
   context: ServiceContext;
   identitiesAtHand: IdentityLoader;
@@ -72,7 +77,10 @@ interface ConsoleContext {
 }
 
 /** `etcdops.fleet`, `.settings` and `.pin`: what a console needs besides the requests of the command line. */
-export function createConsoleApi({ context, identitiesAtHand, restoreRoots, stop }: ConsoleContext): ApiEndpoint[] {
+export function createConsoleApi({ context, identitiesAtHand, restoreRoots, stop }: ConsoleContext): {
+  endpoints: ApiEndpoint[];
+  readFleet: ReadFleet;
+} {
   const alarms = new OpenAlarms(async (cluster) => {
     const store = await context.openStore(specOf(context, cluster).store);
     const { pins } = await readRetentionRecords(store, cluster, { signal: responseTimeout(PINS_TIMEOUT_MS) });
@@ -92,17 +100,18 @@ export function createConsoleApi({ context, identitiesAtHand, restoreRoots, stop
   const nodes = new NodeWatch();
   const names = (): string[] => context.clusters.all().map(({ name }) => name);
   void repeatEvery(() => nodes.look(context, names()), { everyMs: NODES_PAUSE_MS, atOnce: true, signal: stop });
-  return [
+  const readFleet: ReadFleet = async ({ after, confirm }) => ({
+    ...(await fleet.page(after, confirm)),
+    ...(await applied.read()),
+    ...(nodes.degraded && { degradedNodes: nodes.degraded }),
+  });
+  const endpoints = [
     apiEndpoint({
       name: 'fleet',
       description: 'One line for each cluster',
       request: fleetRequestSchema,
       answer: fleetAnswerSchema,
-      handler: async ({ after, confirm }) => ({
-        ...(await fleet.page(after, confirm)),
-        ...(await applied.read()),
-        ...(nodes.degraded && { degradedNodes: nodes.degraded }),
-      }),
+      handler: readFleet,
     }),
     apiEndpoint({
       name: 'settings',
@@ -131,6 +140,7 @@ export function createConsoleApi({ context, identitiesAtHand, restoreRoots, stop
       },
     }),
   ];
+  return { endpoints, readFleet };
 }
 
 /**

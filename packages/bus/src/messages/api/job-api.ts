@@ -4,8 +4,16 @@ import { progressSchema } from '../tasks/progress.ts';
 import { isoTimeSchema, nameSchema } from '../tasks/task-base.ts';
 import { waitingForSchema } from '../tasks/waiting-for.ts';
 
-/** `etcdops.job` returns the state of a request by the id from its answer, and `etcdops.cancel` cancels it first. */
-export const jobRequestSchema = z.strictObject({ id: nameSchema });
+/** `etcdops.job` returns the state of a request, by the id from its answer or by its cluster. */
+export const jobRequestSchema = z.strictObject({
+  id: nameSchema.exactOptional(),
+  cluster: nameSchema.exactOptional(),
+  kind: z.enum(['restore', 'full', 'delta', 'verify']).exactOptional(),
+});
+export type JobRequest = z.infer<typeof jobRequestSchema>;
+
+/** `etcdops.cancel` takes only an id, because the newest job of a cluster may be somebody else's. It answers like `etcdops.job`. */
+export const cancelRequestSchema = z.strictObject({ id: nameSchema });
 
 export const jobAnswerSchema = z.object({
   id: nameSchema,
@@ -30,5 +38,11 @@ export const jobAnswerSchema = z.object({
   /** Facts that depend on the kind: revisions, bytes, directories. */
   summary: z.record(z.string(), z.unknown()).exactOptional(),
   failure: failureSchema.exactOptional(),
+  /** The zone in which the time of a restore was typed. */
+  zone: z.string().exactOptional(),
+  /** For a request by cluster: its other recent jobs, restores first. */
+  others: z
+    .array(z.object({ id: nameSchema, kind: nameSchema, acceptedAt: isoTimeSchema, state: z.string() }))
+    .exactOptional(),
 });
 export type JobAnswer = z.infer<typeof jobAnswerSchema>;

@@ -27,6 +27,8 @@ export const planAnswerSchema = z.object({
   expectedDbBytes: z.number().int().min(0),
   /** The members of the restored cluster; absent where the request names neither directories nor `allMembers`. */
   initialCluster: z.string().exactOptional(),
+  /** Names another restore of the cluster from the last hour, whose reply may have come too late. */
+  earlier: z.string().exactOptional(),
   ...restoreChosenShape,
   ...warningsShape,
 });

@@ -5,6 +5,7 @@ import { pathSchema, restoreOptionsShape } from '../restore-options.ts';
 import { keySchema, namespaceSchema, restoreTargetSchema } from '../restore-target.ts';
 import { isoTimeSchema, nameSchema, timelineSchema } from '../tasks/task-base.ts';
 import { typedDurationSchema, typedNumber, typedRevisionSchema, typedTimeSchema } from '../typed-values.ts';
+import { refusalSchema } from './refusal.ts';
 
 const { dataDirs, initialCluster, token, maxFetchers, bumpRevision, quotaBackendBytes, onlyPrefix } =
   restoreOptionsShape;
@@ -81,9 +82,11 @@ export const restoreAnswerSchema = z.object({
   /** As in `etcdops.job`. */
   host: z.string().exactOptional(),
   /** Why the state is `failed`, in the form of every error of the API. */
-  error: z.object({ code: z.string(), message: z.string(), remedy: z.string().exactOptional() }).exactOptional(),
+  error: refusalSchema.exactOptional(),
   /** Those of the plan. Once the job is done, `summary` has them all, and only that of missing changes is repeated here. */
   warnings: z.array(z.string()).exactOptional(),
+  /** Names another restore of the cluster from the last hour, whose reply may have come too late. */
+  earlier: z.string().exactOptional(),
   /** The command that shows the job. */
   follow: z.string().exactOptional(),
   summary: z.record(z.string(), z.unknown()).exactOptional(),

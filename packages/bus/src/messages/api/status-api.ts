@@ -15,6 +15,8 @@ export const statusRequestSchema = z.strictObject({
   limit: z.number().int().min(1).exactOptional(),
   /** `next` of the page before. */
   after: nameSchema.exactOptional(),
+  /** Asks only for the verdict and `lines`. */
+  short: z.boolean().exactOptional(),
 });
 export type StatusRequest = z.infer<typeof statusRequestSchema>;
 
@@ -56,7 +58,22 @@ export const oldRestoresSchema = z.object({
   ),
 });
 
+const verdictSchema = z.object({
+  /** The worst state of the services and the clusters. Only evidence makes it `well`. */
+  state: z.enum(['critical', 'warning', 'unknown', 'well']),
+  message: z.string(),
+  /** The most urgent ones. Those of one cause are joined. */
+  problems: z.array(z.object({ id: z.string(), severity: z.string(), message: z.string(), advice: z.string() })),
+});
+export type Verdict = z.infer<typeof verdictSchema>;
+
 export const statusAnswerSchema = z.object({
+  /** It is on the first page, and covers all pages. Restorers up to 0.8 send none. */
+  verdict: verdictSchema.exactOptional(),
+  /** The short form has a line for each cluster, in place of `clusters`. */
+  lines: z.array(z.string()).exactOptional(),
+  /** Names further requests for a person. */
+  hint: z.string().exactOptional(),
   /** The restores that have been on the disk for over a day. Only the first page for all clusters has them. */
   oldRestores: oldRestoresSchema.exactOptional(),
   /** Whether each service runs, by name. Services whose state could not be determined are absent. */

@@ -12,6 +12,8 @@ export const jobSchema = z.object({
   acceptedAt: isoTimeSchema,
   /** For a restore: when it expires unless a restorer of its pool has become available. */
   startBefore: isoTimeSchema.exactOptional(),
+  /** For a restore to a time: the name or the offset of the zone in which it was typed. */
+  zone: z.string().exactOptional(),
   /** For a restore with an id of the client: the moment that it means, and a digest by which a repetition is recognised. */
   request: z.object({ target: restoreTargetSchema, digest: z.string() }).exactOptional(),
 });

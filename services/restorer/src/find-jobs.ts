@@ -1,0 +1,85 @@
+import { jobs, requestCommand, type Job, type JobAnswer, type JobRequest } from '@etcd-ops/bus';
+import { EtcdOpsError } from '@etcd-ops/core';
+import type { ServiceContext } from '@etcd-ops/service-kit';
+import type { ProgressMemory } from '@etcd-ops/service-kit/progress';
+import { specOf } from './accept-request.ts';
+import { isPending, readJob } from './read-job.ts';
+import { usage } from './request-errors.ts';
+
+/** Reading the state of a job takes a consumer of the history. */
+const JOBS_MAX = 10;
+const EARLIER_MS = 3_600_000;
+
+/**
+ * Answers `etcdops.job`. Without an id, it takes the cluster's newest restore, one that goes on before one that has ended. A cluster
+ * without restores gets its newest other job.
+ * @throws EtcdOpsError USAGE; STORE_NOT_FOUND if there is no such job.
+ */
+export async function findJob(
+  { id, cluster, kind }: JobRequest,
+  context: ServiceContext,
+  memory: Pick<ProgressMemory, 'of'>,
+  signal: AbortSignal,
+): Promise<JobAnswer> {
+  if (id !== undefined) {
+    const job = await readJob(id, context, memory, signal);
+    if (job.cluster === (cluster ?? job.cluster) && job.kind === (kind ?? job.kind)) return job;
+    throw usage({ en: 'The job with this id is of another cluster or kind', zh: '该 ID 的任务属于其他集群或类型' });
+  }
+  if (cluster === undefined) {
+    throw usage({ en: 'Name the cluster of the job, or its id', zh: '请给出任务所属的集群或任务 ID' });
+  }
+  const recorded = (await jobsOf(cluster, context)).filter((job) => job.kind === (kind ?? job.kind));
+  const found = await Promise.all(recorded.slice(0, JOBS_MAX).map((job) => readJob(job.id, context, memory, signal)));
+  const chosen = found.find((job) => job.kind === found[0]!.kind && isPending(job)) ?? found[0];
+  if (chosen === undefined) throw noJob(specOf(context, cluster).name, kind);
+  const others = found.filter((job) => job !== chosen).map(outlineOf);
+  return { ...chosen, ...(others.length > 0 && { others }) };
+}
+
+/** Names the last restore of the past hour that has not failed, because its caller may have given up before the reply came. */
+export async function describeEarlierRestore(
+  cluster: unknown,
+  ownId: unknown,
+  context: ServiceContext,
+): Promise<string | undefined> {
+  const recorded = await jobsOf(cluster, context);
+  const before = recorded.slice(recorded.findIndex(({ id }) => id === ownId) + 1);
+  for (const { id, kind, acceptedAt } of before.slice(0, JOBS_MAX)) {
+    if (kind !== 'restore' || context.clock.now() - Date.parse(acceptedAt) > EARLIER_MS) break;
+    const job = await readJob(id, context, { of: () => undefined });
+    if (job.state !== 'done' && !isPending(job)) continue;
+    const state = job.state === 'done' ? 'is done' : 'goes on';
+    return `Another restore of this cluster was accepted at ${acceptedAt}, and ${state}. Before you repeat it, see \`${requestCommand('job', { id })}\`.`;
+  }
+  return undefined;
+}
+
+/** Returns the restores of a cluster and then its other jobs, each newest first. */
+async function jobsOf(cluster: unknown, { ops }: ServiceContext): Promise<Job[]> {
+  return (await jobs(ops).all())
+    .map(({ value }) => value)
+    .filter((job) => job.cluster === cluster)
+    .toSorted(
+      (left, right) =>
+        Number(right.kind === 'restore') - Number(left.kind === 'restore') ||
+        Date.parse(right.acceptedAt) - Date.parse(left.acceptedAt),
+    );
+}
+
+function outlineOf({ id, kind, acceptedAt, state }: JobAnswer): NonNullable<JobAnswer['others']>[number] {
+  return { id, kind, acceptedAt, state };
+}
+
+function noJob(cluster: string, kind: string | undefined): EtcdOpsError {
+  return new EtcdOpsError('STORE_NOT_FOUND', {
+    message: {
+      en: `No ${kind ?? 'job'} of ${cluster} was accepted within the last week`,
+      zh: `最近一周内没有受理过 ${cluster} 的此类任务`,
+    },
+    remedy: {
+      en: 'A restore becomes a job after its plan, which can take three minutes. Ask again after that time, before you repeat it.',
+      zh: '恢复请求在生成计划之后才成为任务，最长需要三分钟。请过了这段时间再查询一次，然后再重发请求。',
+    },
+  });
+}

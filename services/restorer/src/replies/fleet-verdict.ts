@@ -1,0 +1,97 @@
+import {
+  describeClusters,
+  describeProblem,
+  groupOf,
+  isWell,
+  judgeApply,
+  judgeCluster,
+  judgeNodes,
+  judgeServices,
+  kindOf,
+  restorableState,
+  type HealthProblem,
+} from '@etcd-ops/actions/health';
+import type { ClusterReport, FleetAnswer, Verdict } from '@etcd-ops/bus';
+import { formatTime, shellLine } from '@etcd-ops/texts';
+
+/** What is known of a fleet. A cluster without a report is unknown. */
+export type FleetFacts = Pick<FleetAnswer, 'clusters' | 'services' | 'lastApply' | 'degradedNodes'>;
+
+interface Finding {
+  problem: HealthProblem;
+  report?: ClusterReport | undefined;
+}
+
+const WORST_FIRST = ['critical', 'warning', 'unknown', 'well'] as const;
+const PROBLEMS_MAX = 5;
+const NAMES_LENGTH_MAX = 80;
+
+/** Sums up the judgement of health for these clusters and the services, and gives each cluster a line. */
+export function judgeFleet(
+  names: readonly string[],
+  fleet: FleetFacts,
+  nowMs: number,
+): { verdict: Verdict; lines: string[] } {
+  const reports = new Map(fleet.clusters.map((report) => [report.cluster, report]));
+  const clusters = names.map((name) => {
+    const report = reports.get(name);
+    const { problems, invariants } = judgeCluster({ report }, { nowMs });
+    const state = worstOf([...problems.map(severityOf), isWell(invariants) ? 'well' : 'unknown']);
+    return { name, report, problems, state };
+  });
+  const own = [
+    ...judgeServices(fleet.services ?? {}),
+    ...judgeApply(fleet.lastApply),
+    ...judgeNodes(fleet.degradedNodes),
+  ];
+  const states = clusters.map(({ state }) => state);
+  const state = worstOf([...own.map(severityOf), ...states, names.length === 0 ? 'unknown' : 'well']);
+  const findings: Finding[] = [
+    ...own.map((problem) => ({ problem })),
+    ...clusters.flatMap(({ problems, report }) => problems.map((problem) => ({ problem, report }))),
+  ].toSorted(
+    (left, right) => WORST_FIRST.indexOf(severityOf(left.problem)) - WORST_FIRST.indexOf(severityOf(right.problem)),
+  );
+  const groups = [...Map.groupBy(findings, ({ problem, report }) => groupOf(problem, report).key).values()];
+  const counts = WORST_FIRST.filter((one) => states.includes(one)).map(
+    (one) => `${states.filter((other) => other === one).length} ${one}`,
+  );
+  const sentences = [
+    state === 'well' && 'All is well.',
+    own.length > 0 && 'The fleet itself needs attention.',
+    names.length === 0 ? 'No cluster is managed.' : `Clusters: ${counts.join(', ')}.`,
+    states.includes('unknown') && 'Unknown means that the backups or etcd could not be checked yet.',
+    groups.length > PROBLEMS_MAX && `\`etcd-ops status\` shows all ${groups.length} problems.`,
+  ];
+  const message = sentences.filter((one) => one !== false).join(' ');
+  const lines = clusters.map((one) => `${one.name}: ${one.state}, ${describeBackups(one.report)}`);
+  return { verdict: { state, message, problems: groups.slice(0, PROBLEMS_MAX).map(describeGroup) }, lines };
+}
+
+function severityOf({ id }: HealthProblem): Verdict['state'] {
+  return kindOf(id).severity;
+}
+
+function worstOf(states: readonly Verdict['state'][]): Verdict['state'] {
+  return WORST_FIRST.find((one) => states.includes(one)) ?? 'unknown';
+}
+
+function describeGroup(group: Finding[]): Verdict['problems'][number] {
+  const names = [...new Set(group.flatMap(({ report }) => report?.cluster ?? []))];
+  const { id, severity, message, advice, command } = describeProblem(group[0]!.problem, {
+    language: 'en',
+    cluster: names[0],
+  });
+  const of = names.length > 1 ? describeClusters(names, { language: 'en', lengthMax: NAMES_LENGTH_MAX }) : names[0];
+  return {
+    id,
+    severity,
+    message: of === undefined ? message : `${of}: ${message}`,
+    advice: `${advice} ${shellLine(command)}`,
+  };
+}
+
+function describeBackups(report: ClusterReport | undefined): string {
+  const end = report && restorableState(report);
+  return end === undefined ? 'no backup is known' : `backed up to revision ${end.revision} of ${formatTime(end.at)}`;
+}

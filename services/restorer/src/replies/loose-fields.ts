@@ -1,0 +1,31 @@
+import { parseRequestText } from '@etcd-ops/bus';
+
+export type Fields = Record<string, unknown>;
+
+/** Nobody types a longer request, and the work on a refused one must stay small. */
+const TEXT_LENGTH_MAX = 8_192;
+const PAIR =
+  /["']?([\w-]+)["']?\s*[:=]\s*(?:"([^"\\]*)"|'([^'\\]*)'|([^\s,"'{}[\]=\\][^,"'{}[\]=\\]*))(?:,\s*|\s+|$)/gy;
+
+export function isFields(value: unknown): value is Fields {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+/**
+ * Reads the fields of a refused request, also from `prod`, `cluster=prod`, or the `{cluster:prod}` that a shell leaves of double quotes.
+ * Returns undefined unless all of the text is understood.
+ */
+export function readLooseFields(text: string): Fields | undefined {
+  if (text.length > TEXT_LENGTH_MAX) return undefined;
+  const json = parseRequestText(text) ?? parseRequestText(text.replaceAll(/[“”]/g, '"'));
+  if (isFields(json)) return json;
+  const inner = (typeof json === 'string' ? json : text)
+    .trim()
+    .replaceAll(/^'?\{|\}'?$/g, '')
+    .trim();
+  if (/^[\w.-]+$/.test(inner)) return { cluster: inner };
+  const pairs = [...inner.matchAll(PAIR)];
+  const fields = new Map(pairs.map(([, name, double, single, bare]) => [name!, double ?? single ?? bare!.trim()]));
+  const isWhole = pairs.map(([pair]) => pair).join('') === inner && fields.size === pairs.length;
+  return isWhole ? Object.fromEntries(fields) : undefined;
+}

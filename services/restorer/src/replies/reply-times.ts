@@ -1,0 +1,43 @@
+import { withShownTimes } from '@etcd-ops/texts';
+import { formatOffset, parseTime, TimeError, type TypedTime, type Zone } from '@etcd-ops/texts/parse';
+import { isFields, type Fields } from './loose-fields.ts';
+
+/** The fields of requests that may hold a time. */
+export const TIME_FIELDS = ['time', 'since', 'until', 'from', 'to'];
+
+/** The fields of replies that are sentences, and those that lead to them. Others may hold times for programs, or data of users. */
+const SENTENCES = new Set(['message', 'remedy', 'advice', 'note', 'warnings', 'missing', 'earlier', 'lines']);
+const PARTS = new Set(
+  'error correction failure failures waitingFor summary moment list report verdict problems clusters'.split(' '),
+);
+
+/** Returns the time that a field names. A number in `from` or `to` may be a revision, so it is none. */
+export function typedTimeOf(name: string, value: unknown): TypedTime | undefined {
+  if (!TIME_FIELDS.includes(name) || typeof value !== 'string') return undefined;
+  if (name !== 'time' && /^\d+$/.test(value)) return undefined;
+  try {
+    return parseTime(value, { nowMs: Date.now(), direction: name === 'until' ? 'future' : 'past' });
+  } catch (error) {
+    if (error instanceof TimeError) return undefined;
+    throw error;
+  }
+}
+
+/** Returns the zone in which the time of a request was typed, as a name or an offset. */
+export function typedZoneOf(body: unknown): string | undefined {
+  const [time] = isFields(body) ? TIME_FIELDS.flatMap((name) => typedTimeOf(name, body[name]) ?? []) : [];
+  if (time === undefined) return undefined;
+  const name = time.zone.name();
+  // This is ICU's name for a `TZ` that it cannot read, and `Intl` refuses it.
+  return name === undefined || name === 'Etc/Unknown' ? formatOffset(time.zone.offsetMs(time.timeMs)) : name;
+}
+
+/** Moves the times in the sentences of a reply into a zone. */
+export function withTimesIn(zone: Zone, reply: Fields): Fields {
+  const move = (name: string, value: unknown): unknown => {
+    if (Array.isArray(value)) return value.map((one) => move(name, one));
+    if (typeof value === 'string' && SENTENCES.has(name)) return withShownTimes(value, zone);
+    return PARTS.has(name) && isFields(value) ? withTimesIn(zone, value) : value;
+  };
+  return Object.fromEntries(Object.entries(reply).map(([name, value]) => [name, move(name, value)]));
+}

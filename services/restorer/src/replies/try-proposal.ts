@@ -1,0 +1,50 @@
+import assert from 'node:assert/strict';
+import { pinRequestSchema, restoreRequestSchema, verifyRequestSchema, type ApiEndpoint } from '@etcd-ops/bus';
+import { EtcdOpsError, orError } from '@etcd-ops/core';
+import { reasonOfPin } from '../console/change-pin.ts';
+import { answerPlan, type RequestHost } from '../plan-of-request.ts';
+import { preflightRestore } from '../preflight-restore.ts';
+import { scopeOfRequest } from '../restore-request.ts';
+import type { Proposal } from './proposals.ts';
+
+/** The restorer that words a reply, with the endpoints that it serves. */
+export interface ReplyHost extends RequestHost {
+  endpoints: Map<string, ApiEndpoint>;
+}
+
+/** These endpoints change nothing, the last two unless the request has `write`. */
+const READING = new Set('list plan job settings get history diff usage deleted undelete rollback'.split(' '));
+
+/** Returns why a request would be refused, as far as that can be seen without doing its work. */
+export async function tryProposal(
+  proposal: Proposal,
+  host: ReplyHost,
+  signal: AbortSignal,
+): Promise<{ obstacle: string | undefined }> {
+  const outcome = await orError(() => findObstacle(proposal, host, signal));
+  return { obstacle: outcome instanceof EtcdOpsError ? outcome.message : outcome };
+}
+
+async function findObstacle(
+  { endpoint: name, fields }: Proposal,
+  host: ReplyHost,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  assert(!('write' in fields), 'A trial must not write');
+  const endpoint = host.endpoints.get(name);
+  if (endpoint === undefined) return `This restorer does not serve ${name}`;
+  const { data: request, error } = endpoint.request.safeParse(fields);
+  if (error !== undefined) return `The request needs ${error.issues.map(({ path }) => path.join('.')).join(', ')}`;
+  if (name === 'restore') {
+    const { task, mayFail, warnings } = await preflightRestore(restoreRequestSchema.parse(fields), host, signal);
+    return mayFail === true ? warnings.join(' ') : task.refusal?.message;
+  }
+  if (name === 'verify') scopeOfRequest(verifyRequestSchema.parse(fields));
+  if (name === 'pin') reasonOfPin(pinRequestSchema.parse(fields), host.context.clock.now());
+  if (name === 'verify' || name === 'pin') {
+    const moment = Object.entries(fields).filter(([field]) => /^(?:cluster|revision|timeline|snapshot)$/.test(field));
+    await answerPlan(restoreRequestSchema.parse(Object.fromEntries(moment)), host, signal);
+  }
+  if (READING.has(name)) await endpoint.handler(request, { signal, subject: name, body: fields, isPlain: true });
+  return undefined;
+}

@@ -1,0 +1,32 @@
+import { refusalSchema, type AnsweredRequest } from '@etcd-ops/bus';
+import { monotonicMs, stretched, withTimeout } from '@etcd-ops/core';
+import { LOCAL_ZONE, namedZone } from '@etcd-ops/texts/parse';
+import { describeEarlierRestore } from '../find-jobs.ts';
+import { errorOfFailure, REQUEST_SURFACE } from '../request-errors.ts';
+import { correctRequest } from './correct-request.ts';
+import { readLooseFields, type Fields } from './loose-fields.ts';
+import { typedZoneOf, withTimesIn } from './reply-times.ts';
+import type { ReplyHost } from './try-proposal.ts';
+
+/** `nats req` waits five seconds for the whole reply, so the trials of a correction end this long after the request. */
+const REPLY_MS_MAX = 3_000;
+const EARLIER_MS_MAX = 500;
+
+/** Writes a reply for a person: a refusal gains its correction, a restore names the one before it, and sentences get the reader's zone. */
+export async function wordReply(answer: Fields, asked: AnsweredRequest, host: ReplyHost): Promise<string> {
+  const untilMs = monotonicMs() + stretched(REPLY_MS_MAX) - asked.elapsedMs;
+  const given = readLooseFields(asked.text);
+  const isOfRestore = ['restore', 'plan'].includes(asked.endpoint.name);
+  const refusal = refusalSchema.safeParse(answer['error']).data;
+  const corrected = refusal && (await correctRequest(refusal, asked, host, untilMs));
+  const cluster = (corrected?.correction?.request ?? given)?.['cluster'];
+  const search = () => describeEarlierRestore(cluster, answer['id'], host.context).catch(() => undefined);
+  const earlier = isOfRestore ? await withTimeout(search(), stretched(EARLIER_MS_MAX)) : undefined;
+  const withFields = isOfRestore && refusal?.remedy !== undefined && asked.failure !== undefined;
+  const { message, remedy } = withFields ? errorOfFailure(asked.failure!).textsOn(REQUEST_SURFACE) : (refusal ?? {});
+  const reply = { ...answer, ...(refusal && { error: { ...refusal, message, remedy, ...corrected } }), earlier };
+  const zone = typedZoneOf(given) ?? typedZoneOf(corrected?.correction?.request) ?? answer['zone'];
+  const shown = withTimesIn(typeof zone === 'string' ? namedZone(zone) : LOCAL_ZONE, reply);
+  // Scripts may read the released replies line by line, so only the short status has several lines.
+  return JSON.stringify(shown, undefined, 'lines' in answer ? 2 : undefined);
+}
