@@ -67,7 +67,10 @@ async function planWithoutBackup(run: TaskRun, found: Target): Promise<PlannedTa
     );
   }
   await serviceEndpoint(run, found);
-  const sentence = backup === undefined ? `${name} has no running backup that the operator knows of. ${NOT_SAVED}` : describeWriter(backup);
+  const sentence =
+    backup === undefined
+      ? `${name} has no running backup that the operator knows of. ${NOT_SAVED}`
+      : describeWriter(backup);
   return { target: 'OtherCluster', sentence, warnings: [] };
 }
 
