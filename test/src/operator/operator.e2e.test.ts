@@ -179,7 +179,14 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
       manifest('EtcdBackup', 'their-service', { etcd: { endpoints: ['etcd.shop.svc:2379'] }, store: own }),
       manifest('EtcdBackup', 'their-pod', { etcd: { endpoints: ['etcd-0.etcd.shop:2379'] }, store: own }),
       task('their-backup', { snapshot: {} }),
+      ...Object.entries({ 'by-default': undefined, 'by-identity': { name: 'identity' } }).map(([name, store]) =>
+        manifest('EtcdTask', name, {
+          restore: { statefulSetName: 'etcd', source: { repository: 'shop_etcd', store } },
+        }),
+      ),
     );
+    expect((await chart.untilPhase('rival/etcdtasks/by-default', 'Failed')).message).toContain('named rival_<name>');
+    await chart.until('rival/etcdtasks/by-identity', ({ message = '' }) => message.includes('identity of the pods'));
     await chart.untilReady('rival/etcdbackups/their-store', 'StoreUnavailable');
     await chart.untilReady('rival/etcdbackups/their-secret', 'SecretMissing');
     await chart.untilReady('rival/etcdbackups/their-service', 'EndpointNotAllowed');
@@ -214,6 +221,7 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
     await expect(create('EtcdTask', { backupName: 'a', snapshot: {}, prove: {} })).rejects.toThrow(
       'name exactly one of',
     );
+    await expect(create('EtcdTask', { restore: { statefulSetName: 'etcd' } })).rejects.toThrow('in backupName');
     await expect(create('EtcdBackup', { etcd, schedule: 'daily' })).rejects.toThrow('write five or six cron fields');
     const status = {
       namespace: 'rival',
