@@ -15,6 +15,7 @@ import { checkEndpoints } from './endpoints-of.ts';
 import { ConditionError } from './refusal.ts';
 import type { SecretGrants } from './secret-grants.ts';
 import { allows, storeIdentity, storeNameOf } from './store-of.ts';
+import { openUnregisteredStore } from './unregistered-store.ts';
 
 const CONCURRENCY_MAX = 8;
 /** Secrets are not watched, so each EtcdBackup is resynced after this time. A large fleet is resynced at three per second. */
@@ -176,7 +177,7 @@ export class BackupRegistrar {
     if (settings.operatorPreset !== 'recommended' || Object.keys(retention).length > 0) return spec;
     return await withRecommendedRetention(spec, {
       registered: (await clusterSpecs(context.bus).get(clusterKey(spec.name)))?.value,
-      openStore: () => context.openStore(spec.store),
+      openStore: () => openUnregisteredStore(spec.store, context),
       signal: AbortSignal.any([signal, responseTimeout(STORE_TIMEOUT_MS)]),
     });
   }

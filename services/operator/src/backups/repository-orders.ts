@@ -7,6 +7,7 @@ import type { Operator } from '../operator.ts';
 import { CONFIRM_RETENTION, type EtcdBackup } from '../resources/etcd-backup.ts';
 import { keyOf } from '../resources/fields.ts';
 import { allows, storeNameOf, storeSpecOf } from './store-of.ts';
+import { openUnregisteredStore } from './unregistered-store.ts';
 
 const CONCURRENCY_MAX = 2;
 
@@ -19,7 +20,7 @@ export async function runRepositoryOrders(operator: Operator): Promise<void> {
   const lastSeen = new Map<string, EtcdBackup>();
   const work = async (key: string): Promise<undefined> => {
     const backup = backups.get(splitResourceKey(key));
-    if (backup !== undefined) return void (await confirmRetention(backup, operator));
+    if (backup !== undefined) return await confirmRetention(backup, operator);
     const deleted = lastSeen.get(key);
     const store = deleted?.spec.suspend === true ? await openStoreOf(deleted, operator) : undefined;
     const cluster = clusterOfBackup(splitResourceKey(key));
@@ -48,7 +49,7 @@ function confirmationOf(backup: EtcdBackup | undefined): string | undefined {
 }
 
 /** The annotation names the end of one hold, so it confirms no later cut. */
-async function confirmRetention(backup: EtcdBackup, operator: Operator): Promise<void> {
+async function confirmRetention(backup: EtcdBackup, operator: Operator): Promise<undefined> {
   const { context, signal } = operator;
   const untilMs = Date.parse(confirmationOf(backup) ?? '');
   const store = untilMs > context.clock.now() ? await openStoreOf(backup, operator) : undefined;
@@ -66,5 +67,5 @@ async function confirmRetention(backup: EtcdBackup, operator: Operator): Promise
 async function openStoreOf(backup: EtcdBackup, { stores, settings, context }: Operator) {
   const store = stores.get(storeNameOf(backup, settings.operatorNamespace));
   if (store === undefined || !allows(store, backup.metadata.namespace)) return undefined;
-  return await context.openStore(storeSpecOf(store, settings.operatorNamespace));
+  return await openUnregisteredStore(storeSpecOf(store, settings.operatorNamespace), context);
 }

@@ -2,7 +2,8 @@ import { existsSync } from 'node:fs';
 import { Identities } from '@etcd-ops/core';
 import { parseSecretPath, secretPath } from '@etcd-ops/service-kit';
 import { TaskWaits, type TaskRun } from '../../tasks/task-run.ts';
-import { admitSource, sourceStoreName, TASK_SECRET, type Repository } from './source-access.ts';
+import { admitSource, sourceStoreName, type Repository } from './source-access.ts';
+import { UNREGISTERED_SECRET } from '../../backups/unregistered-store.ts';
 
 /**
  * Returns the repository that a restore reads: its source, or else that of its EtcdBackup. The key is always a Secret of the task's
@@ -23,7 +24,7 @@ export function restoredRepository(run: TaskRun): Repository {
 
 export async function readIdentities({ operator }: TaskRun, { identityFile }: Repository) {
   if (identityFile === undefined) return undefined;
-  const path = await operator.context.secrets.resolve(identityFile, TASK_SECRET);
+  const path = await operator.context.secrets.resolve(identityFile, UNREGISTERED_SECRET);
   if (existsSync(path)) return await Identities.fromFiles([path]);
   const { name, key } = parseSecretPath(identityFile)!;
   throw new TaskWaits(`The Secret ${name} has no value for the key ${key}.`);

@@ -1,6 +1,6 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError, type ObjectStore } from '@etcd-ops/core';
-import { backupOfCluster, clusterOfBackup, withLocalCredentials } from '@etcd-ops/service-kit';
+import { backupOfCluster, clusterOfBackup } from '@etcd-ops/service-kit';
 import { ConditionError } from '../../backups/refusal.ts';
 import { allows, storeNameOf, storeSpecOf } from '../../backups/store-of.ts';
 import type { Operator } from '../../operator.ts';
@@ -8,9 +8,7 @@ import type { EtcdStore } from '../../resources/etcd-store.ts';
 import type { EtcdTask } from '../../resources/etcd-task.ts';
 import { keyOf, objectNameSchema } from '../../resources/fields.ts';
 import { TaskFailure, TaskWaits } from '../../tasks/task-run.ts';
-
-/** No registered cluster refers to the Secrets of a task, so their files would otherwise go while they are in use. */
-export const TASK_SECRET = { keepMs: 3_600_000 };
+import { openUnregisteredStore } from '../../backups/unregistered-store.ts';
 
 /** A repository, and the key that opens its backups. */
 export type Repository = Pick<ClusterSpec, 'name' | 'store'> & { identityFile?: string | undefined };
@@ -58,7 +56,7 @@ export function mayRead(namespace: string, repository: string, store: EtcdStore,
 
 /** Opens a store through which nothing can be written, whatever its credentials allow. */
 export async function openReadOnly(spec: Repository['store'], context: Operator['context']): Promise<ObjectStore> {
-  const store = await context.openStore(await withLocalCredentials(spec, context.secrets, TASK_SECRET));
+  const store = await openUnregisteredStore(spec, context);
   const refuse = (): Promise<never> =>
     Promise.reject(new EtcdOpsError('STORE_CREDENTIALS', { message: 'A restore only reads its source' }));
   return {

@@ -4,7 +4,7 @@ import { ConditionError } from '../../backups/refusal.ts';
 import { TaskWaits, type TaskRun } from '../../tasks/task-run.ts';
 import { leadTo, type Target } from '../restore-target.ts';
 import { podEndpoints } from '../target-access.ts';
-import { TASK_SECRET } from './source-access.ts';
+import { UNREGISTERED_SECRET } from '../../backups/unregistered-store.ts';
 
 type EtcdAccess = Awaited<ReturnType<ServiceContext['etcd']['accessOf']>>;
 
@@ -21,7 +21,7 @@ export async function taskCredentials(run: TaskRun): Promise<Pick<EtcdAccess, 't
       return secret && [...secret.values].flatMap(([key, value]) => (value.length > 0 ? key : []));
     },
   };
-  const locate = (path: string) => context.secrets.resolve(path, TASK_SECRET);
+  const locate = (path: string) => context.secrets.resolve(path, UNREGISTERED_SECRET);
   try {
     const tls: Record<string, string> = {};
     for (const [file, path] of Object.entries((await resolveTls(declared)) ?? {})) {
