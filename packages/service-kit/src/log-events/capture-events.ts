@@ -51,6 +51,7 @@ export const CAPTURE_EVENTS = {
     'Backups continue, but a second cluster under the same name would not be noticed.',
   ],
   'writer-record-late': ['debug', 'Could not renew the writer record'],
+  'fence-not-reviewed': ['debug', 'Could not review the fence'],
   'stream-hole': [
     'error',
     'The event stream lost messages; capturing again from before the loss',
