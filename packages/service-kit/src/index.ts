@@ -36,7 +36,7 @@ export { cancelled, systemClock, type Clock } from './clock.ts';
 export { DivergenceCheck, type EtcdSample } from './fence/divergence-check.ts';
 export { compareStoredEnd, isEtcdReplaced, type StoredEnd } from './fence/stored-end.ts';
 export { endHeldRetentions, isSameRetention, parseRetention, retentionInForce, storesOf } from './held-retention.ts';
-export { keepSpec, recordSpec, settleRetention } from './kept-spec.ts';
+export { hasOutdatedRetention, keepSpec, recordSpec, settleRetention } from './kept-spec.ts';
 export { isShorter, parseRecordedSpec } from './weakened-settings.ts';
 export { RepositoryPresence } from './repository-presence.ts';
 export { Pace } from './pace.ts';

@@ -1,4 +1,4 @@
-import { clusterSpecSchema, type ClusterSpec, type LastDone } from '@etcd-ops/bus';
+import { clusterSpecs, clusterSpecSchema, type Bus, type ClusterSpec, type LastDone } from '@etcd-ops/bus';
 import {
   clusterRecordKey,
   decodeClusterRecord,
@@ -9,7 +9,7 @@ import {
 } from '@etcd-ops/core';
 import { ManualClock } from '@etcd-ops/core/testing';
 import { tempDir } from '@etcd-ops/test-kit';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { keepSpec, type KeptSpec } from './kept-spec.ts';
 import { createLogger } from './logger.ts';
 
@@ -119,4 +119,18 @@ test('a store that refuses is tried once, an unavailable one is tried again', as
   };
   expect(await keep(new EtcdOpsError('STORE_DENIED', { message: 'locked' }))).toHaveProperty('spec');
   expect(await keep(new EtcdOpsError('STORE_FAILED', { message: 'away' }))).toEqual({});
+});
+
+test('a task that began before an edit of the retention does not record its spec', async () => {
+  await using dir = tempDir();
+  const { store, asked } = counting(new LocalStore(dir.path));
+  const bus = { jsm: async () => ({ streams: { info: async () => ({ state: { last_seq: 2 } }) } }) } as unknown as Bus;
+  const before = spec('@daily');
+  const edited = { ...before, retention: { ...before.retention, keepWithinMs: 60_000 } };
+  using _current = vi.spyOn(Object.getPrototypeOf(clusterSpecs(bus)), 'get').mockResolvedValue({ value: edited });
+  const options = { store, bus, clock: new ManualClock(1_000), logger, signal };
+  await keepSpec(before, options);
+  expect(asked).toEqual([]);
+  await keepSpec(edited, options);
+  expect(asked).toEqual(['get']);
 });

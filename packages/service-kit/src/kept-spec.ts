@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { hostname } from 'node:os';
 import { isDeepStrictEqual } from 'node:util';
-import { readSpecSource, type Bus, type ClusterSpec, type LastDone } from '@etcd-ops/bus';
+import { clusterKey, clusterSpecs, readSpecSource, type Bus, type ClusterSpec, type LastDone } from '@etcd-ops/bus';
 import {
   clusterRecordKey,
   decodeClusterRecord,
@@ -16,7 +16,7 @@ import {
   type ObjectStore,
 } from '@etcd-ops/core';
 import type { Clock } from './clock.ts';
-import { continuesRecord, findHeldRetentions, retentionInForce, type SpecArrival } from './held-retention.ts';
+import { continuesRecord, findHeldRetentions, retentionInForce, storesOf, type SpecArrival } from './held-retention.ts';
 import type { Logger } from './logger.ts';
 import { findWeakenings } from './weakened-settings.ts';
 
@@ -62,6 +62,7 @@ export async function keepSpec(spec: ClusterSpec, options: KeepSpecOptions): Pro
   compared.set(spec.name, kept.spec);
   try {
     const source = bus && (await readSpecSource(bus));
+    if (bus !== undefined && (await hasOutdatedRetention(bus, spec))) return {};
     await recordSpec(store, spec, { atMs: clock.now(), source, isStale, isUnclaimed, logger, signal });
     return isStale ? {} : kept;
   } catch (error) {
@@ -71,6 +72,18 @@ export async function keepSpec(spec: ClusterSpec, options: KeepSpecOptions): Pro
     // A store that allows no replacement (WORM) keeps the first record: retrying with every delta would not help.
     return isEtcdOpsError(error) && !error.retriable ? kept : {};
   }
+}
+
+/**
+ * Returns whether NATS is known to have another retention by now. A task may have begun before an edit, and to record
+ * its spec would undo that edit, with its hold or its confirmation.
+ */
+export async function hasOutdatedRetention(bus: Bus, spec: ClusterSpec): Promise<boolean> {
+  const current = await clusterSpecs(bus)
+    .get(clusterKey(spec.name))
+    .catch(() => undefined);
+  const retentions = (of: ClusterSpec) => storesOf(of).map(({ retention }) => retention);
+  return current !== undefined && !isDeepStrictEqual(retentions(current.value), retentions(spec));
 }
 
 /**

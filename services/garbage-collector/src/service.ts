@@ -10,6 +10,7 @@ import {
 } from '@etcd-ops/core';
 import {
   createTaskService,
+  hasOutdatedRetention,
   joinServices,
   keepSpec,
   requireSpec,
@@ -134,7 +135,7 @@ class Collector {
   ): Promise<ClusterSpec['retention']> {
     const { bus, clock } = this.#context;
     const arrival = { atMs: clock.now(), source: await readSpecSource(bus), logger: this.#logger };
-    const dryRun = this.#settings.garbageCollectorDryRun;
+    const dryRun = this.#settings.garbageCollectorDryRun || (await hasOutdatedRetention(bus, spec));
     return await settleRetention(store, spec, { ...arrival, destination, dryRun, isUnclaimed: true, signal });
   }
 

@@ -1,6 +1,7 @@
 import { encodeClusterRecord, LocalStore, readClusterRecord } from '@etcd-ops/core';
 import { ServiceFixture } from '@etcd-ops/service-kit/testing';
 import { missingServers, skipFor } from '@etcd-ops/test-kit';
+import { clusterKey, clusterSpecs } from '@etcd-ops/bus';
 import { expect, test, vi } from 'vitest';
 import { RepositoryRepair } from './repository-repair.ts';
 
@@ -68,6 +69,8 @@ test(
         inventory: { cluster: 'test', timelines: [] },
         backups: { record, newestFull: { key: 'test/full' } },
       } as never);
+    const edited = { ...recorded, retention: { ...recorded.retention, keepLast: 4 } };
+    await clusterSpecs(fixture.bus).put(clusterKey('test'), edited);
     expect([
       await isRecorded(6),
       await isRecorded(4, { watching: false }),
