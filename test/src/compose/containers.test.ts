@@ -8,6 +8,8 @@ interface Container {
   image?: string;
   init?: boolean;
   uts?: string;
+  mem_limit?: string;
+  environment?: Record<string, string>;
   command?: string[];
 }
 
@@ -33,4 +35,11 @@ test('no probe of Kubernetes starts a process, because the pods of NATS and etcd
 test('each service knows the name of its machine', () => {
   const services = containers.filter(([, { command }]) => command?.[0] === 'service');
   expect(new Set(services.map(([, { uts }]) => uts))).toEqual(new Set(['host']));
+});
+
+test('NATS frees memory before it reaches its limit', () => {
+  const [, nats] = containers.find(([name]) => name === 'nats')!;
+  const limits = [nats.environment?.['GOMEMLIMIT'], nats.mem_limit];
+  const [soft, hard] = limits.map((text = '') => Number(/:-(\d+)m/i.exec(text)?.[1]));
+  expect(soft! / hard!).toBeLessThanOrEqual(0.8);
 });
