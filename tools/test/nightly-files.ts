@@ -35,6 +35,7 @@ export const NIGHTLY_FILES: Readonly<Record<string, string>> = {
   'packages/bootstrap.e2e': 'packages/npm-package.e2e',
   'real-node/chart.e2e': 'operator/operator.e2e',
   'real-node/kubeadm.e2e': 'deploy/control-plane.e2e',
+  'real-node/real-sizes.e2e': 'operator/operator.e2e',
   'releases/scripts/scripts.e2e': 'releases/releases.e2e',
   'restore/after-restore.e2e': 'recover/recover.e2e',
   'restore/busy-cluster.e2e': 'releases/releases.e2e',

@@ -100,8 +100,18 @@ export async function startNodeHost(): Promise<NodeHost> {
   await untilSaid(init, 'isolated');
   writeFileSync(LOCK_FILE, String(init.pid));
 
-  const bash = (script: string): string[] => entering(init.pid, ['bash', '-e', '-o', 'pipefail', '-c', script]);
-  const running = started.move();
+  return hostOf(init.pid, (path) => directory.file(path), started.move());
+}
+
+/** Returns the host of `bin/real-node up`, which stays up when the result is disposed of. */
+export function joinNodeHost(): NodeHost {
+  const pid = findRunningNode();
+  if (pid === undefined) throw new Error('No node is up. Start one with bin/real-node up.');
+  return hostOf(pid, (path) => join(`/proc/${pid}/root`, path), new AsyncDisposableStack());
+}
+
+function hostOf(pid: number, outside: NodeHost['outside'], running: AsyncDisposableStack): NodeHost {
+  const bash = (script: string): string[] => entering(pid, ['bash', '-e', '-o', 'pipefail', '-c', script]);
   return {
     shell: (script, { input, variables } = {}) =>
       new Promise((resolve, reject) => {
@@ -113,10 +123,10 @@ export async function startNodeHost(): Promise<NodeHost> {
         child.stdin!.on('error', () => undefined).end(input);
       }),
     serve: (script) => spawnGuarded('nsenter', bash(script), { env: NODE_ENVIRONMENT }),
-    outside: (path) => directory.file(path),
+    outside,
     write(path, content, mode) {
-      mkdirSync(dirname(directory.file(path)), { recursive: true });
-      writeFileSync(directory.file(path), content, { mode });
+      mkdirSync(dirname(outside(path)), { recursive: true });
+      writeFileSync(outside(path), content, { mode });
     },
     [Symbol.asyncDispose]: () => running.disposeAsync(),
   };

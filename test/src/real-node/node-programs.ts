@@ -3,7 +3,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { findBinary, findBuiltFile, missingBinary, programMain } from '@etcd-ops/test-kit';
 
 const OF_MACHINE = ['containerd', 'ctr', 'runc', 'iptables', 'conntrack', 'ip', 'unshare', 'nsenter', 'flock'];
-const FETCHED = ['kubeadm', 'kubelet', 'kube-proxy', 'kube-scheduler', 'coredns', 'helm', 'minio'];
+const FETCHED = ['kubeadm', 'kubelet', 'kube-proxy', 'kube-scheduler', 'coredns', 'helm', 'minio', 'mc'];
 /** Debian's folder, Fedora's, and that of the plugins' own releases. */
 const CNI_FOLDERS = ['/usr/lib/cni', '/usr/libexec/cni', '/opt/cni/bin'];
 /** These must have the version of kubeadm, also where a newer API server was built. */

@@ -140,7 +140,6 @@ export const VOLUME_FOLDERS = Array.from({ length: 40 }, (_, index) => `/var/vol
 
 /** Returns the objects that the cluster gets after `kubeadm init`. */
 export function clusterObjects(): object[] {
-  const onThisNode = { key: 'kubernetes.io/hostname', operator: 'In', values: [NODE_NAME] };
   return [
     {
       apiVersion: 'v1',
@@ -155,18 +154,24 @@ export function clusterObjects(): object[] {
       provisioner: 'kubernetes.io/no-provisioner',
       volumeBindingMode: 'WaitForFirstConsumer',
     },
-    // The kubelet applies fsGroup to a volume of the type `local`, but not to a `hostPath`.
-    ...VOLUME_FOLDERS.map((path) => ({
-      apiVersion: 'v1',
-      kind: 'PersistentVolume',
-      metadata: { name: path.split('/').at(-1) },
-      spec: {
-        storageClassName: 'local',
-        accessModes: ['ReadWriteOnce'],
-        capacity: { storage: '100Gi' },
-        local: { path },
-        nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [onThisNode] }] } },
-      },
-    })),
+    ...VOLUME_FOLDERS.map((path) => localVolume(path)),
   ];
+}
+
+/** The kubelet applies fsGroup to a volume of the type `local`, but not to a `hostPath`. */
+export function localVolume(path: string, spec?: object): object {
+  const onThisNode = { key: 'kubernetes.io/hostname', operator: 'In', values: [NODE_NAME] };
+  return {
+    apiVersion: 'v1',
+    kind: 'PersistentVolume',
+    metadata: { name: path.split('/').at(-1) },
+    spec: {
+      storageClassName: 'local',
+      accessModes: ['ReadWriteOnce'],
+      capacity: { storage: '100Gi' },
+      local: { path },
+      nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [onThisNode] }] } },
+      ...spec,
+    },
+  };
 }

@@ -10,8 +10,10 @@ const RESTRICTED = { 'pod-security.kubernetes.io/enforce': 'restricted' };
 /** A real node with the chart and its tenants. Resources are named `<namespace>/<plural>/<name>`. */
 export class Platform {
   readonly node: RealNode;
+  readonly #wait: typeof WAIT;
 
-  constructor(node: RealNode) {
+  constructor(node: RealNode, wait = WAIT) {
+    this.#wait = wait;
     this.node = node;
   }
 
@@ -31,11 +33,11 @@ export class Platform {
   }
 
   /** Installs the chart of this checkout, or of another. */
-  async install(checkout = '.'): Promise<void> {
+  async install(checkout = '.', flags = ''): Promise<void> {
     const command = filledIn(commandOf('helm', 'helm install'), { [CHART]: `"$CHECKOUT"/${CHART}` });
     // The chart of 0.3 has no preset.
     const known = checkout === '.' ? command : command.replace('--set preset=recommended ', '');
-    await this.node.shell(known, { variables: { ENDPOINT: STORE.endpoint, CHECKOUT: checkout } });
+    await this.node.shell(`${known} ${flags}`, { variables: { ENDPOINT: STORE.endpoint, CHECKOUT: checkout } });
     await this.helm('kubectl -n etcd-ops wait deployment');
     await this.helm('kubectl -n etcd-ops wait etcdstore');
   }
@@ -50,7 +52,7 @@ export class Platform {
   async addTenant(namespace: string): Promise<void> {
     await this.node.apply({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace, labels: RESTRICTED } });
     await this.node.shell(
-      `kubectl -n ${namespace} create rolebinding team --clusterrole=edit --user=${namespace}-team`,
+      `kubectl -n ${namespace} create rolebinding team --clusterrole=edit --user=${namespace}-team --dry-run=client -o json | kubectl apply -f -`,
     );
   }
 
@@ -70,7 +72,7 @@ export class Platform {
     await eventually(async () => {
       status = await this.statusOf(resource);
       return holds(status) || status.phase === 'Failed' || status.phase === 'Succeeded';
-    }, WAIT).catch(() => undefined);
+    }, this.#wait).catch(() => undefined);
     if (!holds(status)) throw new Error(`${resource} has the status ${JSON.stringify(status, undefined, 2)}`);
     return status;
   }
@@ -136,7 +138,18 @@ export class Platform {
 }
 
 export interface Pod {
-  metadata: { name: string; uid: string; labels: Record<string, string>; deletionTimestamp?: string };
+  metadata: {
+    name: string;
+    namespace: string;
+    uid: string;
+    labels: Record<string, string>;
+    deletionTimestamp?: string;
+  };
   spec: { priorityClassName?: string; containers: { image: string }[] };
-  status: { phase: string; conditions?: { type: string; status: string }[] };
+  status: {
+    phase: string;
+    podIP?: string;
+    containerStatuses?: { name: string; restartCount: number; state: { terminated?: { reason: string } } }[];
+    conditions?: { type: string; status: string }[];
+  };
 }

@@ -4,7 +4,7 @@ import { text } from 'node:stream/consumers';
 import { shellWord } from '@etcd-ops/core/remedy';
 import { eventually, programMain } from '@etcd-ops/test-kit';
 import { enforcePolicies } from './enforce-policies.ts';
-import { NODE_ADDRESS, NODE_NAME, OWN_FOLDER, startNodeHost, type NodeHost } from './node-host.ts';
+import { joinNodeHost, NODE_ADDRESS, NODE_NAME, OWN_FOLDER, startNodeHost, type NodeHost } from './node-host.ts';
 import { loadKubernetesImages, loadProductImage } from './node-images.ts';
 import { findFetched } from './node-programs.ts';
 import { clusterObjects, nodeSettings, POD_NETWORK_SETTINGS, VOLUME_FOLDERS } from './node-settings.ts';
@@ -21,7 +21,7 @@ export const NODE_TIMEOUT_MS = 3_600_000;
 
 export const API_SOCKET = `${OWN_FOLDER}/api.sock`;
 const REQUEST_TIMEOUT_MS = 30_000;
-const CLIENTS = ['kubeadm', 'kubelet', 'kube-proxy', 'kubectl', 'helm', 'crictl', 'minio'];
+const CLIENTS = ['kubeadm', 'kubelet', 'kube-proxy', 'kubectl', 'helm', 'crictl', 'minio', 'mc'];
 
 /** It restarts the kubelet with the flags of kubeadm's unit for systemd, which also starts it before its configuration exists. */
 const KUBELET_SERVICE = `until [ -f /var/lib/kubelet/config.yaml ]; do sleep 1; done
@@ -52,16 +52,7 @@ export interface RealNode extends NodeHost {
 export async function startRealNode(): Promise<RealNode> {
   await using started = new AsyncDisposableStack();
   const host = started.use(await startNodeHost());
-  const get = <Answer>(path: string): Promise<Answer> => getJson(host.outside(API_SOCKET), path);
-  const apply = async (...items: object[]): Promise<void> => {
-    const input = JSON.stringify({ apiVersion: 'v1', kind: 'List', items });
-    await host.shell('kubectl apply --server-side --force-conflicts -f -', { input });
-  };
-  const describe = (): Promise<string> =>
-    host.shell(`set +e; exec 2>&1
-      kubectl --request-timeout=20s get pods --all-namespaces -o wide
-      kubectl --request-timeout=20s events --all-namespaces --types=Warning | tail -n 30
-      tail -n 20 /var/log/kubelet.log; true`);
+  const { get, apply, describe } = withApi(host);
 
   install(host);
   await startStore(host);
@@ -85,6 +76,25 @@ export async function startRealNode(): Promise<RealNode> {
   }
   const running = started.move();
   return { ...host, get, apply, describe, [Symbol.asyncDispose]: () => running.disposeAsync() };
+}
+
+/** Returns the node of `bin/real-node up`, and leaves it running. */
+export function joinRealNode(): RealNode {
+  return withApi(joinNodeHost());
+}
+
+function withApi(host: NodeHost): RealNode {
+  const get = <Answer>(path: string): Promise<Answer> => getJson(host.outside(API_SOCKET), path);
+  const apply = async (...items: object[]): Promise<void> => {
+    const input = JSON.stringify({ apiVersion: 'v1', kind: 'List', items });
+    await host.shell('kubectl apply --server-side --force-conflicts -f -', { input });
+  };
+  const describe = (): Promise<string> =>
+    host.shell(`set +e; exec 2>&1
+      kubectl --request-timeout=20s get pods --all-namespaces -o wide
+      kubectl --request-timeout=20s events --all-namespaces --types=Warning | tail -n 30
+      tail -n 20 /var/log/kubelet.log; true`);
+  return { ...host, get, apply, describe };
 }
 
 function install(host: NodeHost): void {

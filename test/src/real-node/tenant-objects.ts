@@ -11,6 +11,8 @@ export interface TenantEtcd {
   podManagementPolicy?: 'Parallel' | 'OrderedReady';
   /** Further variables of the container. */
   variables?: Record<string, string>;
+  memory?: string;
+  storage?: string;
 }
 
 export function memberHosts({ namespace, name, replicas }: TenantEtcd): string[] {
@@ -56,7 +58,7 @@ export function tenantEtcd(etcd: TenantEtcd): object[] {
       ...Object.entries(settings).map(([key, value]) => ({ name: key, value })),
     ],
     readinessProbe: { httpGet: { path: '/readyz', port: 2381 }, periodSeconds: 5, timeoutSeconds: 5 },
-    resources: { requests: { cpu: '10m', memory: '64Mi' }, limits: { memory: '512Mi' } },
+    resources: { requests: { cpu: '10m', memory: '64Mi' }, limits: { memory: etcd.memory ?? '512Mi' } },
     securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
     volumeMounts: [
       { name: 'data', mountPath: '/var/lib/etcd' },
@@ -70,7 +72,7 @@ export function tenantEtcd(etcd: TenantEtcd): object[] {
     volumes: tlsSecret === undefined ? [] : [{ name: 'pki', secret: { secretName: tlsSecret } }],
   };
   const labels = { app: name };
-  const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
+  const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: etcd.storage ?? '1Gi' } } };
   return [
     {
       apiVersion: 'v1',
