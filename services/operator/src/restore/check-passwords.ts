@@ -1,5 +1,5 @@
 import { comparePasswords, hashPasswords } from '@etcd-ops/actions/restore';
-import { isEtcdOpsError, parseObjectKey, readManifest, type PasswordMatch } from '@etcd-ops/core';
+import { isEtcdOpsError, parseObjectKey, readManifest, sharingRoom, type PasswordMatch } from '@etcd-ops/core';
 import { describeThrown } from '../control/conditions.ts';
 import { taskCommand } from '../control/task-command.ts';
 import type { TaskPlan } from '../resources/etcd-task.ts';
@@ -8,7 +8,7 @@ import { readIdentities, restoredRepository } from './source/restored-repository
 import { openReadOnly } from './source/source-access.ts';
 import { taskCredentials } from './source/task-credentials.ts';
 
-/** Serialises the comparisons. Each downloads a full snapshot, and /tmp has space for only one. */
+/** Serialises the comparisons. Each downloads a full snapshot, and the spool may have space for only one. */
 let lastComparison: Promise<unknown> = Promise.resolve();
 
 export interface PasswordCheck {
@@ -37,7 +37,7 @@ export async function checkPasswords(run: TaskRun, full: string): Promise<Passwo
     const idle = `restore.keepPassword has no effect, because ${namedIn} names no user.`;
     return { kept: [], warnings: run.task.spec.restore!.keepPassword === true ? [idle] : [] };
   }
-  const comparison = lastComparison.then(async () => await compareWithFull(run, full));
+  const comparison = lastComparison.then(() => sharingRoom(() => compareWithFull(run, full), run.operator));
   lastComparison = comparison.catch(() => undefined);
   const { keepPassword } = run.task.spec.restore!;
   try {
@@ -51,7 +51,7 @@ export async function checkPasswords(run: TaskRun, full: string): Promise<Passwo
     if (error instanceof TaskWaits || (isEtcdOpsError(error) && error.retriable) || run.operator.signal.aborted) {
       throw error;
     }
-    // The restore may get around a damaged full, and needs no /tmp in this pod.
+    // The restore may get around a damaged full, and needs no room in this pod.
     const kept = keepPassword === true ? [...new Set(names)] : [];
     return { kept, warnings: [`The passwords of this state were not checked. ${describeThrown(error, run.surface)}`] };
   }

@@ -1,5 +1,5 @@
 import { callApi, listAnswerSchema } from '@etcd-ops/bus';
-import { isEtcdOpsError } from '@etcd-ops/core';
+import { isEtcdOpsError, sharingRoom } from '@etcd-ops/core';
 import { describeThrown } from '../control/conditions.ts';
 import { statefulSetNameOf, type PlannedMember, type TaskPlan } from '../resources/etcd-task.ts';
 import { momentFields, NOT_THE_PRESENT, planDespiteLoss, planMoment, storeWaitingChanges } from '../tasks/moments.ts';
@@ -61,7 +61,7 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
     sentence,
     warnings: targetWarnings,
   } = await (source === undefined ? planTarget : planSourceTarget)(run, { api: operator.api, set, members, pods });
-  const chosen = await (source === undefined ? planFromBackup : planFromSource)(run);
+  const chosen = await (source === undefined ? planFromBackup(run) : sharingRoom(() => planFromSource(run), operator));
   const { timeline, revision, latestObserved, database, warnings: backupWarnings, warningFacts } = chosen.answer;
   if (database?.overQuota === 'live-keys') {
     throw new TaskFailure(

@@ -46,6 +46,7 @@ async function stepsIn({ phase, recorded, answer, isOutdated = false, ...state }
     },
     cluster: () => ({ name: 'etcd', endpoints: [], snapshots: { deltaPeriodMs: 0 } }),
     takeTurn: () => note('take turn'),
+    save: () => note('tell'),
     begin: () => note('begin'),
     propose: ({ confirmation }: LiveAnswer) => note(`propose ${confirmation}`),
     finish: (end: string, _: string, result?: { keys: number }) => note(`${end} ${result?.keys ?? '-'}`),
@@ -62,10 +63,10 @@ async function stepsIn({ phase, recorded, answer, isOutdated = false, ...state }
 }
 
 const ROWS: Record<string, [Scenario, string]> = {
-  'is new': [{}, 'plan, propose new'],
-  'cannot be written': [{ answer: { obstacle: 'no' } }, 'plan, Failed -'],
-  'has nothing to write': [{ answer: { changes: [] } }, 'plan, Succeeded 0'],
-  'can write nothing of what is missing': [{ answer: { changes: [], failure: INCOMPLETE } }, 'plan, Failed -'],
+  'is new': [{}, 'tell, plan, propose new'],
+  'cannot be written': [{ answer: { obstacle: 'no' } }, 'tell, plan, Failed -'],
+  'has nothing to write': [{ answer: { changes: [] } }, 'tell, plan, Succeeded 0'],
+  'can write nothing of what is missing': [{ answer: { changes: [], failure: INCOMPLETE } }, 'tell, plan, Failed -'],
   'is not approved': [{ ...APPROVED, isApproved: false }, ''],
   'is approved': [APPROVED, 'take turn, begin, write approved, Succeeded 1'],
   'writes only a part': [{ ...RUNNING, answer: { failure: INCOMPLETE } }, 'write approved, Failed 1'],

@@ -49,6 +49,8 @@ export interface LiveChange {
  */
 export async function advanceLiveChange(run: TaskRun, change: LiveChange): Promise<undefined> {
   const { phase = 'Pending' } = run.status;
+  // With a large database, the plan takes minutes.
+  if (run.status.phase === undefined) await run.save({ message: 'Reading the backups for a plan.' });
   if (phase === 'Pending') return await plan(run, change, '');
   if (phase === 'Running') {
     if (await finishIfRecorded(run, change)) return undefined;
