@@ -17,7 +17,7 @@ export const OWN_FOLDER = '/var/test-node';
 
 /** A node takes most of a small machine, so a second one waits for this lock. The file also names the process of the node. */
 const LOCK_FILE = `/run/${CGROUP}.lock`;
-const LOCK_TIMEOUT_MS = 3_600_000;
+const LOCK_TIMEOUT_MS = 3 * 3_600_000;
 /** All pods together weigh as much as four busy processes. */
 const CPU_SHARES = 4096;
 const OUTPUT_BYTES_MAX = 64 * 1024 * 1024;

@@ -258,8 +258,8 @@ describe(`two tenants of ${DATABASE_MB} MB in the ${PROFILE} profile`, OPTIONS, 
     await shop.store('/who', 'production');
     expect(await failedFulls()).toBe(1);
 
-    // This has room for the work of one tenant at a time.
-    await resize(`${DATABASE_MB * 1.9}M`);
+    // An undelete unpacks its database twice, so this has room for one tenant at a time.
+    await resize(`${DATABASE_MB * 3}M`);
     await inBoth(async (tenant) => void (await tenant.run({ undelete: { prefix } })));
     expect(await shop.contentOf(prefix)).toEqual(before);
     await platform.until(shop.backup, (status) => !JSON.stringify(status).includes('fleet.spoolSize'));

@@ -17,7 +17,7 @@ export const STORE = {
   keys: `${OWN_FOLDER}/keys`,
 };
 /** It includes the wait for another node, and only limits how long a hung test delays the report. */
-export const NODE_TIMEOUT_MS = 3_600_000;
+export const NODE_TIMEOUT_MS = 3 * 3_600_000;
 
 export const API_SOCKET = `${OWN_FOLDER}/api.sock`;
 const REQUEST_TIMEOUT_MS = 30_000;
