@@ -21,7 +21,7 @@ import {
 import { PACKED_BYTES, PACKED_LENGTH, wordsFor } from './packed-key.ts';
 import { ScanBeside } from './scan-beside.ts';
 import { SCANNED_KEY, SCANNED_PAGE, SCANNED_SIZE, SCANNED_SUB, scannedMain } from './scan-rows.ts';
-import { sortKeys } from './sort-keys.ts';
+import { sortKeysYielding } from './sort-keys.ts';
 import { UserKeys } from './user-keys.ts';
 
 export interface BuildIndexOptions {
@@ -35,6 +35,8 @@ export interface BuildIndexOptions {
 const ROWS_MAX = 2 ** 32 - 65_536;
 /** Rows whose keys are looked up together: few enough that their slots, records and keys stay in the processor's cache. */
 const PREFETCHED_ROWS = 128;
+/** This many keys are written between two turns of the event loop. */
+const WRITTEN_KEYS = 100_000;
 
 /**
  * Reads all rows of a database file once and writes an index by user key to `path`, which must not exist. Memory: the bytes of each key
@@ -62,7 +64,7 @@ export async function buildIndex(
     options.onProgress?.(Math.min(bytesDone, file.fileBytes), file.fileBytes);
     await yielder.turn();
   }
-  writeKeys(output, keys, rows.count);
+  await writeKeys(output, keys, rows.count, yielder);
 }
 
 /** Links the rows of each key as they are read, newest to oldest. */
@@ -122,13 +124,19 @@ class RowsByKey {
 }
 
 /** Writes the keys in order, and the header last: a file without a header is not a valid index. */
-function writeKeys(output: AppendFile, keys: UserKeys, rowCount: number): void {
+async function writeKeys(output: AppendFile, keys: UserKeys, rowCount: number, yielder: Yielder): Promise<void> {
   const recordsOffset = output.offset;
   const bytesOffset = recordsOffset + keys.count * KEY_BYTES;
   keys.forgetSlots();
-  const order = sortKeys(keys);
+  const order = await sortKeysYielding(keys, yielder);
+  const inOrder = async (write: (number: number) => void): Promise<void> => {
+    for (let start = 0; start < order.length; start += WRITTEN_KEYS) {
+      order.subarray(start, start + WRITTEN_KEYS).forEach(write);
+      await yielder.turn();
+    }
+  };
   let keyOffset = bytesOffset;
-  order.forEach((number) => {
+  await inOrder((number) => {
     const place = keys.placeOf(number);
     const at = output.reserve(KEY_BYTES);
     const { view } = output;
@@ -136,7 +144,7 @@ function writeKeys(output: AppendFile, keys: UserKeys, rowCount: number): void {
     view.setFloat64(at, keyOffset, true);
     keyOffset += keys.lengthOf(number);
   });
-  order.forEach((number) => {
+  await inOrder((number) => {
     const offset = keys.offsetOf(number);
     output.append(keys.bytes, offset, offset + keys.lengthOf(number));
   });

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { Random } from '../../base/random.ts';
-import { sortKeys } from './sort-keys.ts';
+import { Yielder } from '../../base/yielding.ts';
+import { sortKeys, sortKeysYielding } from './sort-keys.ts';
 import { UserKeys } from './user-keys.ts';
 
 /** Zeros, because shorter keys are filled up with them; few letters, so that keys share long beginnings. */
@@ -26,4 +27,15 @@ test.each([
   expect(keys.count).toBe(seen.size);
   // Hexadecimal text sorts as the bytes do.
   expect(sorted).toEqual([...seen.keys()].toSorted());
+});
+
+test('other work runs while many keys are sorted', async () => {
+  const keys = new UserKeys();
+  const names = Array.from({ length: 120_000 }, (_, index) => `/key/${index}`);
+  for (const name of names) keys.findBytes(Buffer.from(name), 0, name.length);
+  let hasRun = false;
+  setImmediate(() => (hasRun = true));
+  const order = await sortKeysYielding(keys, new Yielder());
+  expect(hasRun).toBe(true);
+  expect(Array.from(order, (number) => names[number]).join()).toBe(names.toSorted().join());
 });

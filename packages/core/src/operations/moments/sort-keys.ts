@@ -1,4 +1,5 @@
 import { requireMemory } from '../../base/require-memory.ts';
+import type { Yielder } from '../../base/yielding.ts';
 import type { UserKeys } from './user-keys.ts';
 
 /** Keys are sorted by this many bytes at a time: half of a 64-bit number, whose other half is the number of the key. */
@@ -8,6 +9,7 @@ const INSERTION_SORT_MAX = 12;
 /** Position of the upper half of a 64-bit number in its two 32-bit words: depends on the byte order of the processor. */
 const UPPER = new Uint32Array(new BigUint64Array([1n]).buffer)[0] === 1 ? 1 : 0;
 const LOWER = 1 - UPPER;
+const STEP_KEYS = 100_000;
 
 /** The keys at [start, end) of the order. They have the same first `shared` bytes, if shorter keys are filled up with zeros. */
 interface Group {
@@ -21,6 +23,27 @@ interface Group {
  * what all of them share, is sorted by its next eight bytes, and falls into smaller groups. Sorting 64-bit numbers is native code.
  */
 export function sortKeys(keys: UserKeys): Uint32Array {
+  const steps = sortInSteps(keys);
+  for (let step = steps.next(); ; step = steps.next()) if (step.done === true) return step.value;
+}
+
+/** As `sortKeys`, but lets the event loop run. Millions of keys take longer than callers and probes wait for a service. */
+export async function sortKeysYielding(keys: UserKeys, yielder: Yielder): Promise<Uint32Array> {
+  const steps = sortInSteps(keys);
+  for (let step = steps.next(); ; step = steps.next()) {
+    if (step.done === true) return step.value;
+    await yielder.turn();
+  }
+}
+
+function* sortInSteps(keys: UserKeys): Generator<void, Uint32Array, void> {
+  let handled = 0;
+  const isStepOver = (count: number): boolean => {
+    handled += count;
+    if (handled < STEP_KEYS) return false;
+    handled = 0;
+    return true;
+  };
   // The three arrays below have this size together.
   requireMemory(16 * keys.count, 0);
   const order = new Uint32Array(keys.count);
@@ -33,6 +56,7 @@ export function sortKeys(keys: UserKeys): Uint32Array {
   const groups: Group[] = [{ start: 0, end: order.length, shared: 0 }];
   for (let group = groups.pop(); group !== undefined; group = groups.pop()) {
     const { start, end, shared } = group;
+    if (isStepOver(end - start)) yield;
     if (end - start <= INSERTION_SORT_MAX) {
       insertionSort(keys, order, group);
       continue;
@@ -43,6 +67,7 @@ export function sortKeys(keys: UserKeys): Uint32Array {
       continue;
     }
     for (let index = start; index < end; index++) {
+      if (isStepOver(1)) yield;
       const number = order[index]!;
       halves[index * 2 + UPPER] = keys.wordAt(number, depth);
       halves[index * 2 + LOWER] = number;
@@ -51,6 +76,7 @@ export function sortKeys(keys: UserKeys): Uint32Array {
     sorted.subarray(start, end).sort();
     for (let from = start, to = 0; from < end; from = to) {
       to = endOfEqual(halves, from, end);
+      if (isStepOver(to - from)) yield;
       if (to - from === 1) continue;
       for (let index = from; index < to; index++) {
         halves[index * 2 + UPPER] = secondWords[halves[index * 2 + LOWER]!]!;
