@@ -34,7 +34,7 @@ function write(scratch: ScratchDirectory, mib: number): void {
 
 /** Returns work that holds one scratch directory of each size. */
 function writing(...sizes: number[]) {
-  return vi.fn(async () => {
+  return vi.fn<() => Promise<void>>(async () => {
     await using held = new AsyncDisposableStack();
     for (const mib of sizes) write(held.use(await makeScratch(spool)), mib);
   });
@@ -88,7 +88,7 @@ test('tables that exceed the memory together take turns, and one that does alone
   let usedMib = 100;
   using _ = vi.spyOn(process.memoryUsage, 'rss').mockImplementation(() => usedMib * MIB);
   const taking = (mib: number) =>
-    vi.fn(async () => {
+    vi.fn<() => Promise<void>>(async () => {
       requireMemory(mib * MIB, 0);
       usedMib += mib;
       await new Promise(setImmediate);
