@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
 import { eventually, skipFor } from '@etcd-ops/test-kit';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
@@ -72,7 +73,10 @@ describe(`two tenants of ${DATABASE_MB} MB in the ${PROFILE} profile`, OPTIONS, 
     earlierLosses = await losses();
   });
 
-  afterEach(async () => expect((await losses()).filter((loss) => !earlierLosses.includes(loss))).toEqual([]));
+  afterEach(async () => {
+    const added = (await losses()).filter((loss) => !earlierLosses.includes(loss));
+    assert.deepEqual(added, []);
+  });
 
   afterAll(() => node?.[Symbol.asyncDispose](), WAIT.timeoutMs);
 
@@ -241,7 +245,7 @@ describe(`two tenants of ${DATABASE_MB} MB in the ${PROFILE} profile`, OPTIONS, 
       const log = await node.shell(
         `kubectl -n etcd-ops logs --container=uploader --tail=-1 -l 'app.kubernetes.io/component in (uploader,services)'`,
       );
-      return log.split('\n').filter((line) => /Task failed/.test(line) && /shop_etcd/.test(line)).length;
+      return log.split('\n').filter((line) => /task-failed.*shop_etcd.*SPOOL_FULL/.test(line)).length;
     };
     const [prefix, before] = ['/bulk/6/', await shop.contentOf('/bulk/6/')];
     await resize(`${DATABASE_MB / 2}M`);
