@@ -115,6 +115,24 @@ export class EtcdNode implements AsyncDisposable {
     await untilServing(this.endpoints, { tls: this.#tls, ...auth });
   }
 
+  /** Gives the pods the addresses of their members. */
+  async reportAddresses(): Promise<void> {
+    for (const [index, podIP] of MEMBER_HOSTS.entries()) {
+      await this.#change(`etcd-${index}`, '/status', (pod) => ({ ...pod, status: { ...pod.status, podIP } }));
+    }
+  }
+
+  /** Does all that an approved restore needs. */
+  async passRestore(): Promise<void> {
+    await this.passProbe();
+    await this.stopMembers();
+    for (const step of ['fill', 'swap'] as const) {
+      await Promise.all((await this.jobPods(step)).map((pod) => this.complete(pod)));
+    }
+    await this.startMembers();
+    await this.reportAddresses();
+  }
+
   /** Ends the pods once they are deleted. */
   async stopMembers(): Promise<void> {
     const pods = await this.#await('app=etcd', (pod) => pod.metadata.deletionTimestamp !== undefined);

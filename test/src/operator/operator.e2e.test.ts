@@ -6,6 +6,7 @@ import {
   createAuthority,
   eventually,
   findBinary,
+  NIGHTLY_ONLY,
   QUIET_SCHEDULE,
   skipFor,
   type CertificateFiles,
@@ -19,8 +20,15 @@ import { EtcdNode, MEMBER_HOSTS } from './etcd-node.ts';
 import { ACCOUNT, manifest, InstalledChart, OWN_NAMESPACE, pathOf, secret, WAIT } from './installed-chart.ts';
 
 const BACKUP = 'shop/etcdbackups/etcd';
-const PASSWORDS = ['first-password-of-root', 'second-password-of-root'] as const;
+const PASSWORDS = ['first-password-of-root', 'second-password-of-root', 'password-of-the-drill'] as const;
 const ROTATED = { accessKeyId: 'AKIDAFTERROTATION', secretAccessKey: 'second/secret+of-the-platform' };
+const READER = {
+  accessKeyId: 'AKIDOFTHEDRILL',
+  secretAccessKey: 'secret/of+the-drill',
+  denied: ['PutObject', 'CreateMultipartUpload', 'DeleteObject', 'DeleteObjects'],
+};
+const SOURCE = { store: { name: 'production' }, repository: 'shop_etcd', identity: { secretName: 'backup-key' } };
+const CREDENTIALS = { tls: { secretName: 'etcd-client' }, auth: { password: { secretName: 'etcd-root' } } };
 const missing = missingForChart() ?? (findBinary('etcd', '3.5') === undefined ? 'no etcd 3.5' : undefined);
 
 /** The tests follow one tenant through its life, so each needs those before it. */
@@ -28,6 +36,7 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
   let started: AsyncDisposableStack;
   let chart: InstalledChart;
   let node: EtcdNode;
+  let drill: EtcdNode;
   let client: CertificateFiles;
   let identity: string;
   let backup: object;
@@ -62,7 +71,7 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
   beforeSuite(async (owned) => {
     started = owned;
     chart = started.use(await InstalledChart.start());
-    await Promise.all(['shop', 'rival'].map((name) => chart.addTenant(name)));
+    await Promise.all(['shop', 'rival', 'drill'].map((name) => chart.addTenant(name)));
     await chart.clients.kubectl('label', 'namespace', 'shop', 'pod-security.kubernetes.io/enforce=restricted');
     const authority = createAuthority(chart.directory, 'shop');
     const subjectAltName = ['127.0.0.1', ...MEMBER_HOSTS].map((host) => `IP:${host}`).join(',');
@@ -274,6 +283,80 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
     await expect(chart.apply('shop', task('proof', { prove: { all: true } }))).rejects.toThrow(
       'a task cannot be changed',
     );
+  });
+
+  test('a rehearsal in another namespace needs no EtcdBackup, and only reads', async () => {
+    const subjectAltName = ['127.0.0.1', ...MEMBER_HOSTS].map((host) => `IP:${host}`).join(',');
+    const tls = createAuthority(chart.directory, 'drill').issue('drill-member', { subjectAltName });
+    drill = started.use(await EtcdNode.create(chart, 'drill', tls));
+    chart.s3.accounts.push(READER);
+    const revision = await node.put('/shop/who', 'production');
+    const { endpoint, region } = chart.s3;
+    await chart.apply(
+      'drill',
+      drill.statefulSet('Parallel'),
+      secret('etcd-client', {
+        'ca.crt': readFileSync(tls.caFile),
+        'tls.crt': readFileSync(tls.certFile),
+        'tls.key': readFileSync(tls.keyFile),
+      }),
+      secret('etcd-root', { password: PASSWORDS[2] }),
+      secret('backup-key', { identity }),
+      secret('reader', { accessKeyID: READER.accessKeyId, secretAccessKey: READER.secretAccessKey }),
+      manifest('EtcdStore', 'production', {
+        provider: 'S3',
+        bucket: 'backups',
+        endpoint,
+        region,
+        credentials: { secretName: 'reader' },
+      }),
+    );
+    await Promise.all([drill.startMembers(), untilStored(revision)]);
+    const restore = { statefulSetName: 'etcd', source: SOURCE, etcd: CREDENTIALS, keepPassword: true };
+    await chart.apply(
+      'drill',
+      manifest('EtcdTask', 'rehearsal', { restore }),
+      // The fleet has the key of these backups, and must not use it for this namespace.
+      manifest('EtcdTask', 'keyless', { restore: { ...restore, source: { ...SOURCE, identity: undefined } } }),
+    );
+    expect((await chart.untilPhase('drill/etcdtasks/keyless', 'Failed')).message).toContain('restore.source.identity');
+    expect((await chart.approve('drill/etcdtasks/rehearsal')).plan).toMatchObject({
+      revision,
+      source: { repository: 'shop_etcd', newestRevision: revision },
+      keptPasswords: ['root'],
+    });
+    drill.password = PASSWORDS[2];
+    await drill.passRestore();
+    expect((await chart.untilPhase('drill/etcdtasks/rehearsal', 'Succeeded')).message).toContain('members agree');
+    expect(await drill.get('/shop/who')).toBe('production');
+    const requests = chart.s3.seen.filter(({ headers }) => headers['authorization']?.includes(READER.accessKeyId));
+    expect(new Set(requests.map(({ method }) => method))).toEqual(new Set(['GET', 'HEAD']));
+    expect(await mayRead('restorer', 'drill', 'reader')).toBe(false);
+  });
+
+  test('staging is refreshed from a pin of production, and its own backups go on', skipFor(NIGHTLY_ONLY), async () => {
+    const own = 'drill/etcdbackups/etcd';
+    const etcd = { endpoints: drill.endpoints, ...CREDENTIALS };
+    await chart.apply('drill', manifest('EtcdBackup', 'etcd', { etcd, schedule: QUIET_SCHEDULE, deltaPeriod: '1s' }));
+    await chart.untilReady(own);
+    const last = await drill.put('/shop/price', 'of staging');
+    const restoreAs = async (name: string, fields: object) => {
+      await chart.apply('drill', task(name, { restore: { statefulSetName: 'etcd', keepPassword: true, ...fields } }));
+      await chart.approve(`drill/etcdtasks/${name}`);
+      await drill.passRestore();
+      return await chart.untilPhase(`drill/etcdtasks/${name}`, 'Succeeded');
+    };
+    const { pin } = (await chart.untilPhase(taskAt('early'), 'Succeeded')).result!;
+    const { result, raisedRevision } = await restoreAs('refresh', { source: SOURCE, to: { pin } });
+    expect(await drill.get('/shop/price')).toBe('42');
+    expect(raisedRevision).toBeGreaterThan(last);
+    const revision = await drill.put('/shop/who', 'staging');
+    await chart.until(own, ({ restorable }) => restorable?.toRevision === revision);
+    await chart.untilReady(own);
+
+    await restoreAs('back', { to: { pin: result!['pin'] } });
+    expect(await drill.get('/shop/price')).toBe('of staging');
+    await chart.kubectl('drill', 'delete', 'etcdbackup', 'etcd');
   });
 
   test('undelete writes only an approved plan, and only once', async () => {
@@ -495,7 +578,14 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
       ['resources', await chart.clients.kubectl('get', 'etcd-ops,events', '--all-namespaces', '--output=json')],
     ];
     const key = readFileSync(client.keyFile, 'utf8').split('\n')[1]!;
-    const values = [...PASSWORDS, ACCOUNT.secretAccessKey, ROTATED.secretAccessKey, identity, key];
+    const values = [
+      ...PASSWORDS,
+      ACCOUNT.secretAccessKey,
+      ROTATED.secretAccessKey,
+      READER.secretAccessKey,
+      identity,
+      key,
+    ];
     expect(
       findSecrets(
         values.map((value, index) => ({ name: `value ${index}`, value })),
