@@ -411,8 +411,8 @@ test.for([true, false])(
     await recordSpec(store, first, arrival(writer));
     const facts = () =>
       writerFacts(first, { writer, isAlone: false, seenAtMs: 0, cluster: { clusterId: '1', timeline: 1 } });
-    if (isAtWork)
-      await new RepositoryClaim({ store, facts, ttlMs: () => DAY_MS, clock: systemClock }).take('same-cluster');
+    const claim = new RepositoryClaim({ store, facts, ttlMs: () => DAY_MS, clock: systemClock });
+    if (isAtWork) await claim.take('same-cluster');
     for (const record of [settleRetention, recordSpec]) {
       await record(store, second, { ...arrival('b'), isUnclaimed: true });
       expect((await readClusterRecord(store, 'prod'))!.spec).toEqual(isAtWork ? first : second);

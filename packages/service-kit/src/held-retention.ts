@@ -142,7 +142,8 @@ function findHeld(
   }
 }
 
-function withoutDestination({ destination: _, ...hold }: HeldRetention): Hold {
+function withoutDestination(held: HeldRetention): Hold {
+  const { destination: _, ...hold } = held;
   return hold;
 }
 
