@@ -9,7 +9,7 @@ import { flagsOutOfScope } from './target/flag-scopes.ts';
 
 /** The command refuses these flags where they do not belong, and `init` may ask for the missing --ssh. */
 const WITHOUT_SCOPE =
-  /^(?:init sudoPasswordFile|mirror (?:deletionsBelow|repair)|recover (?:time|revision|snapshot|beforeDelete\w*|fromFile|skipHashCheck)|verify (?:againstCluster|record))$/;
+  /^(?:init sudoPasswordFile|mirror (?:deletionsBelow|repair)|recover (?:time|revision|snapshot|beforeDelete\w*|fromFile|skipHashCheck|onlyPrefix|lease\w+|bumpRevision|keepPassword)|verify (?:againstCluster|record))$/;
 
 function isNamed(command: Command, key: string, action = ''): boolean {
   const rules = [...(COMMAND_USES[command.name]?.({}, [action]).idle ?? []), ...flagsOutOfScope(command, {}, [action])];
