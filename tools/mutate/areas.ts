@@ -83,7 +83,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
     files: [
       ...inFolder('packages/bus/src/events', 'flush-events stream-facts'),
       'services/uploader/src/durable-step.ts',
-      ...inFolder('packages/cli/src', 'store/flush-captured store/request-flush target/find-capture'),
+      ...inFolder('packages/cli/src', 'store/flush-captured store/request-flush choose-cluster/find-capture'),
       ...inFolder(
         'packages/actions/src',
         'moment/resolve-moment moment/moment-doubts moment/daemon-records moment/unstored-changes undelete/flushed-backups',

@@ -9,9 +9,9 @@ import { beforeDashes, HELP_FLAGS } from './options/read-arguments.ts';
 import { secretMask } from './options/hide-secrets.ts';
 import { zoneOfReader } from './options/understood-time.ts';
 import { printNotices } from './output/print-notices.ts';
-import type { ServiceFolders } from './target/installed-service.ts';
-import type { Target, TargetHost } from './target/resolve-target.ts';
-import { serviceFolders } from './target/service-folders.ts';
+import type { ServiceFolders } from './choose-cluster/installed-service.ts';
+import type { Target, TargetHost } from './choose-cluster/resolve-target.ts';
+import { serviceFolders } from './choose-cluster/service-folders.ts';
 import { version } from './version.ts';
 
 export interface ProgramContext {
@@ -83,7 +83,7 @@ async function dispatch(args: readonly string[], context: ProgramContext): Promi
     const { explainFailure } = await import('./failure/explain-failure.ts');
     const { withBucket } = await import('./failure/with-bucket.ts');
     const { withCommands } = await import('./failure/with-commands.ts');
-    const { withFleetPaths } = await import('./target/with-fleet-paths.ts');
+    const { withFleetPaths } = await import('./choose-cluster/with-fleet-paths.ts');
     const { withCopy } = await import('./failure/with-copy.ts');
     const explained = withCopy(
       await withBucket(explainFailure(error, target.options), target.options),
@@ -109,11 +109,11 @@ function hostOf({ environment, stderr, service = serviceFolders(environment) }: 
 async function readCall(command: Command, args: readonly string[], host: TargetHost): Promise<CommandLine> {
   const line = await readCommandLine(command, args, host.environment);
   if (line.kind === 'help' || command.task === 'shell') return line;
-  const { followRecordOfHost, withDefaultConfig } = await import('./target/default-config.ts');
+  const { followRecordOfHost, withDefaultConfig } = await import('./choose-cluster/default-config.ts');
   let completed = await withDefaultConfig(command, args, line, host);
   followRecordOfHost(completed, host);
   if (completed.used.has('ssh') && (command.name === 'recover' || completed.options['recovery'] === true)) {
-    const { withoutForeignHosts } = await import('./target/saved-hosts.ts');
+    const { withoutForeignHosts } = await import('./choose-cluster/saved-hosts.ts');
     completed = await withoutForeignHosts(completed, host);
   }
   const { daemonStateDir, configPath } = completed;
@@ -126,10 +126,10 @@ async function readCall(command: Command, args: readonly string[], host: TargetH
   }
   const hasOffsiteFlags = [...completed.used.keys()].some((key) => key.startsWith('offsite'));
   if (command.name !== 'init' && (hasOffsiteFlags || completed.offsiteSettings !== undefined)) {
-    completed = await (await import('./target/with-offsite.ts')).withOffsite(command, completed);
+    completed = await (await import('./choose-cluster/with-offsite.ts')).withOffsite(command, completed);
   }
   if (completed.isOfWorkstation !== true) return completed;
-  const { withoutPlainText } = await import('./target/workstation-file.ts');
+  const { withoutPlainText } = await import('./choose-cluster/workstation-file.ts');
   return { ...completed, options: await withoutPlainText(command, completed.options) };
 }
 
@@ -141,7 +141,7 @@ async function targetOf(
 ): Promise<Target> {
   // Commands such as `version` and `completion` need no cluster, and must start as quickly as help.
   if (command.task === 'shell') return { options, [Symbol.asyncDispose]: async () => undefined };
-  const { resolveTarget } = await import('./target/resolve-target.ts');
+  const { resolveTarget } = await import('./choose-cluster/resolve-target.ts');
   return await resolveTarget(command, { options, words: wordsOf(line), used }, host);
 }
 

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { addAbortListener, once } from 'node:events';
 import { constants, existsSync, statSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
-import { SERVICE_FOLDERS } from '../target/service-folders.ts';
+import { SERVICE_FOLDERS } from '../choose-cluster/service-folders.ts';
 import type { InitContext } from './init-context.ts';
 import type { InitPlan } from './plan-init.ts';
 

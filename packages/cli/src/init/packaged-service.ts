@@ -5,8 +5,8 @@ import { EtcdOpsError, makeDirectories, writeFileAtomic } from '@etcd-ops/core';
 import { snapshotCommand } from '../commands/snapshot.ts';
 import { flagsOf } from '../options/flag-index.ts';
 import { variablesOf } from '../options/resolve-options.ts';
-import { readVariables } from '../target/installed-service.ts';
-import { SERVICE_FOLDERS } from '../target/service-folders.ts';
+import { readVariables } from '../choose-cluster/installed-service.ts';
+import { SERVICE_FOLDERS } from '../choose-cluster/service-folders.ts';
 import type { Settings } from './settings-draft.ts';
 
 export const UNIT = 'etcd-ops-snapshot.service';

@@ -1,7 +1,7 @@
 /**
  * Warns once of each "idle" flag: one on the command line that has no effect. The exit code stays. Such a flag is found in three ways:
  *
- * 1. Before the command runs, from its action and its other flags (`target/flag-scopes.ts` and `target/command-uses.ts`).
+ * 1. Before the command runs, from its action and its other flags (`choose-cluster/flag-scopes.ts` and `choose-cluster/command-uses.ts`).
  * 2. From what the command finds, as when `ensure --revision` has nothing to restore (`noteIdleFlags`).
  * 3. After it has succeeded, because it never read the option. This needs no rule, but a copy of the options counts as reading them all.
  *
