@@ -96,7 +96,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
       'packages/daemon/src/run/final-delta.test.ts',
       'packages/bus/src/events/*.test.ts',
       'services/uploader/src/*.test.ts',
-      'packages/cli/src/{store,target}/*.test.ts',
+      'packages/cli/src/{store,choose-cluster}/*.test.ts',
       'packages/actions/src/moment/*.test.ts',
     ],
   },

@@ -79,7 +79,7 @@ const FOLDERS: Readonly<Record<string, readonly string[]>> = {
     'rollback',
     'commands',
     'command-line',
-    'target',
+    'choose-cluster',
     'init',
   ],
   'services/watcher/src': ['leases', 'capture', 'resume', 'session', 'fleet'],
