@@ -199,7 +199,7 @@ groups:
         annotations:
           summary: 'A proof of {{ $labels.cluster }} failed'
           description: 'The backups differ from what the cluster held. Do not rely on the chain that the log and `etcd-ops list` name.'
-          runbook_url: docs/operations/retention.md#a-proof-failed
+          runbook_url: docs/operations/proofs.md#a-proof-failed
       - alert: EtcdOpsDamaged
         expr: |
           max by (cluster) (etcdops_last_verify_timestamp_seconds{verdict=~"failed|damaged"})
@@ -208,7 +208,7 @@ groups:
         annotations:
           summary: 'Backups of {{ $labels.cluster }} are damaged'
           description: 'The last verification found objects that changed after they were written. `etcd-ops verify` names them.'
-          runbook_url: docs/operations/retention.md#a-proof-failed
+          runbook_url: docs/operations/proofs.md#a-proof-failed
       - alert: EtcdOpsNotProven
         expr: |
           time() - max by (cluster) (etcdops_last_proof_timestamp_seconds{verdict="ok"}) > 691200
@@ -219,14 +219,14 @@ groups:
         annotations:
           summary: '{{ $labels.cluster }} was not proven for eight days'
           description: 'No chain was rebuilt and compared successfully with hashes of the cluster.'
-          runbook_url: docs/operations/retention.md#what-proof-means
+          runbook_url: docs/operations/proofs.md#what-proof-means
       - alert: EtcdOpsMembersDisagree
         expr: 'sum by (cluster) (increase(etcdops_witness_disagreements_total[1d])) > 0'
         labels: { severity: critical }
         annotations:
           summary: 'Members of {{ $labels.cluster }} hold different data'
           description: 'They gave different hashes for one revision: one of them is corrupt. Find it with `etcdctl endpoint hashkv --cluster` before you restore or compact anything.'
-          runbook_url: docs/operations/retention.md#a-proof-failed
+          runbook_url: docs/operations/proofs.md#a-proof-failed
   - name: etcd-ops-clusters
     rules:
       - alert: EtcdOpsNoLeader

@@ -27,8 +27,8 @@ put_stored /tenants/a/routes/web 10.1.0.1
 ctl put /tenants/a/limits 1
 ctl del /tenants/a/routes/web
 put_stored /tenants/a/routes/beta 10.1.0.2
-show retention 0 'etcd-ops verify --prove --against-cluster --record'
-show retention 0 'etcd-ops list'
+show proofs 0 'etcd-ops verify --prove --against-cluster --record'
+show proofs 0 'etcd-ops list'
 show rollback 0 'etcd-ops rollback --prefix /tenants/a/ --revision 7 --yes'
 show elsewhere 0 'etcd-ops undelete --prefix /tenants/a/ --revision 7 --to-prefix /old/a/ --yes'
 (

@@ -69,8 +69,8 @@ show kubernetes 0 'etcd-ops snapshot --once --preset recommended --with-files /e
 show kubernetes 0 'etcd-ops restore --files-to /var/tmp/files --identity-file files-key.txt'
 
 show retention 0 'etcd-ops gc plan --keep-daily 30 --keep-monthly 12 --point-in-time-window 7d'
-show retention 0 "etcd-ops verify --then 'etcdctl get /config/limits | grep -q .'"
-show retention 11 "etcd-ops verify --then 'etcdctl get /config/timeout | grep -q .'"
+show proofs 0 "etcd-ops verify --then 'etcdctl get /config/limits | grep -q .'"
+show proofs 11 "etcd-ops verify --then 'etcdctl get /config/timeout | grep -q .'"
 show ensure 0 'etcd-ops ensure --bucket /var/backups/etcd --cluster-name prod --data-dir /var/lib/etcd'
 
 # The cluster is restored to an earlier revision, and later replaced by an empty one.

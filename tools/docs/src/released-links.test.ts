@@ -32,16 +32,27 @@ const OF_LATER_RELEASES = [
   'operations/monitoring.md#health-of-the-clusters',
   'operations/monitoring.md#notifications',
   'operations/monitoring.md#seeing-it',
+  'operations/proofs.md#a-proof-failed',
+  'operations/proofs.md#what-proof-means',
   'operations/restore.md#a-fork-after-a-restore',
   'operations/restore.md#most-keys-are-gone',
-  'operations/retention.md#a-proof-failed',
   'operations/retention.md#what-is-kept',
-  'operations/retention.md#what-proof-means',
 ];
+
+/** The sections of other pages that the alert rules and problems of 0.8 name in retention.md. */
+const ONCE_IN_RETENTION = ['a-proof-failed', 'room-on-the-disk', 'test-the-backups-by-hand', 'what-proof-means'];
 
 test.for(OF_FIRST_RELEASE)('OPERATIONS.md#%s stands at a link to a runbook', (anchor) => {
   const page = readFileSync(join(import.meta.dirname, '../../../docs/OPERATIONS.md'), 'utf8');
   expect(page).toMatch(new RegExp(`<a id="${anchor}"></a>\\[[^\\]]+\\]\\(operations/\\w+\\.md#`));
+});
+
+test.for(ONCE_IN_RETENTION)('retention.md#%s stands at a link to that section', (anchor) => {
+  const address = runbookAddress(anchor).replace('operations/', '');
+  for (const folder of ['docs', 'docs/zh']) {
+    const page = readFileSync(join(import.meta.dirname, '../../..', folder, 'operations/retention.md'), 'utf8');
+    expect(page).toMatch(new RegExp(`<a id="${anchor}"></a>\\[[^\\]]+\\]\\(${address}\\)`));
+  }
 });
 
 test.for(OF_LATER_RELEASES)('%s is still a section', (address) => {

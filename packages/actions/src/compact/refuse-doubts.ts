@@ -18,8 +18,8 @@ export function refuseDoubts(
       zh: `${cluster} 的最新备份需要 ${hit.key}，而它已存疑；由它生成的全量备份会掩盖问题`,
     },
     remedy: (say) => ({
-      en: `Take a full of the running cluster (${say.command('snapshot', '--once', '--like-daemon')}); see "A proof failed" in docs/operations/retention.md.`,
-      zh: `请对运行中的集群做一次全量备份（${say.command('snapshot', '--once', '--like-daemon')}）；参见 docs/zh/operations/retention.md。`,
+      en: `Take a full of the running cluster (${say.command('snapshot', '--once', '--like-daemon')}); see "A proof failed" in docs/operations/proofs.md.`,
+      zh: `请对运行中的集群做一次全量备份（${say.command('snapshot', '--once', '--like-daemon')}）；参见 docs/zh/operations/proofs.md。`,
     }),
   });
 }

@@ -1,7 +1,7 @@
 import { formatBytes } from '@etcd-ops/texts';
 import { problemKind } from './problem-kind.ts';
 
-const PAGE = 'retention.md#room-on-the-disk';
+const PAGE = 'disk-space.md#room-on-the-disk';
 
 interface DiskFacts {
   host: string;

@@ -140,7 +140,7 @@ export const REPOSITORY_PROBLEMS = {
   'proof-failed': problemKind<{ reason?: LocalizedText | undefined }>({
     severity: 'warning',
     state: 'proof-failed',
-    page: 'retention.md#a-proof-failed',
+    page: 'proofs.md#a-proof-failed',
     describe: ({ reason }) => ({
       message: {
         en: `A test restore gave no working copy of the cluster${reason === undefined ? '' : `: ${reason.en.replace(/\.$/, '')}`}.`,
@@ -157,7 +157,7 @@ export const REPOSITORY_PROBLEMS = {
   'not-proven': problemKind<{ limitMs: number }>({
     severity: 'warning',
     state: 'not-proven',
-    page: 'retention.md#test-the-backups-by-hand',
+    page: 'proofs.md#test-the-backups-by-hand',
     describe: ({ limitMs }) => ({
       message: {
         en: `No test restore has proven the backups within the last ${formatSpan(limitMs, 'en')}.`,

@@ -32,7 +32,7 @@ export function listingFindings(inventory: Inventory, timeline?: number): Findin
       };
     }),
     ...groupDoubts(inventory.doubts ?? []).map(({ key, reason }): Finding => {
-      const remedy = 'Restores avoid it where they can. See "A proof failed" in docs/operations/retention.md.';
+      const remedy = 'Restores avoid it where they can. See "A proof failed" in docs/operations/proofs.md.';
       return { id: 'in-doubt', kind: 'failed', what: key, why: reason, remedy };
     }),
     ...gaps(inventory)

@@ -47,7 +47,7 @@ import { makeScratch } from '../../base/scratch-directory.ts';
 // - An object that cannot be read here, or that retention removed meanwhile, does not count as damaged.
 // - Only fulls that came from the cluster confirm a chain.
 
-const PROOF_REMEDY = 'Do not trust this chain alone. See "A proof failed" in docs/operations/retention.md.';
+const PROOF_REMEDY = 'Do not trust this chain alone. See "A proof failed" in docs/operations/proofs.md.';
 
 export interface VerifyOptions {
   store: ObjectStore;
