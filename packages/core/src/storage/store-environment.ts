@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { credentialsVariable } from './common/credentials-env.ts';
 import type { Environment } from './common/proxy-environment.ts';
 import type { RemoteProviderName } from './providers/providers.ts';
 
@@ -12,6 +13,8 @@ export interface StoreEnvironment {
   account?: string | undefined;
   profile?: string | undefined;
   caFile?: string | undefined;
+  /** The variable that holds or names the credentials. */
+  variable?: string | undefined;
   /** A file or folder of credentials. */
   path?: string | undefined;
   /** The access key, by the field names of a credentials file: `accessKeyID`, `secretAccessKey`. */
@@ -87,7 +90,8 @@ export async function readStoreEnvironment(
   profile?: string,
 ): Promise<StoreEnvironment> {
   const set = Object.entries(environment).filter(([, value = '']) => value.trim() !== '');
-  return await READERS[provider](Object.fromEntries(set), profile);
+  const variable = profile === undefined ? credentialsVariable(provider, environment) : undefined;
+  return { ...(await READERS[provider](Object.fromEntries(set), profile)), variable };
 }
 
 /**

@@ -59,7 +59,8 @@ export const STORE_ZH = {
     remedy: '请授予 docs/zh/operations/storage.md 所列的权限；对象锁（object lock）会阻止任何用户删除。',
   },
   STORE_CREDENTIALS: {
-    what: '存储凭证不可用',
+    what: ({ credentialsFrom }) =>
+      `存储凭证不可用${credentialsFrom === undefined ? '' : `（来自 ${credentialsFrom}）`}`,
     why: '没有凭证，或凭证错误、已吊销、已过期。',
     remedy: '请检查凭证目录、文件或 profile；文件更新后无需重启。',
   },

@@ -7,6 +7,7 @@ import { Semaphore } from '../common/semaphore.ts';
 import type { OpenStoreOptions } from '../common/store-meter.ts';
 import { Bandwidth } from './bandwidth.ts';
 import { aroundEachRequest } from './each-request.ts';
+import { namingCredentials } from './naming-credentials.ts';
 import { detectingTls } from './plain-to-tls.ts';
 import type { RemoteBucket } from './remote-bucket.ts';
 import { RemoteStore } from './remote-store.ts';
@@ -21,7 +22,8 @@ import { PART_BYTES_MIN, PARTS_IN_FLIGHT_MAX_DEFAULT, type RemoteStoreSpec } fro
 //    pieces (resumable-upload.ts).
 // 2. retrying-bucket.ts repeats a request until its deadline, which is later for the reads of a restore (outage-wait.ts).
 // 3. This file limits the requests in flight, and the rate of uploads.
-// 4. renewing-credentials.ts resolves refused credentials anew, and sends the request again with the new ones.
+// 4. renewing-credentials.ts resolves refused credentials anew, and sends the request again with the new ones. If the refusal stands,
+//    naming-credentials.ts adds their source to it.
 // 5. An adapter in s3/, oss/, azure/ or gcs/ sends the request, with the checksum that its service checks. remote-bucket.ts is its contract.
 //
 // What always holds:
@@ -48,7 +50,8 @@ export function remoteStoreOf(
 ): ObjectStore {
   const { clock = systemClock, random = Math.random, meter, firstAnswerMs = Infinity } = options;
   const { requestsInFlightMax = READS_AHEAD } = spec;
-  const limited = limitedBucket(detectingTls(renewingCredentials(bucket, clock), spec.endpoint), {
+  const authenticated = namingCredentials(renewingCredentials(bucket, clock), spec);
+  const limited = limitedBucket(detectingTls(authenticated, spec.endpoint), {
     clock,
     onRequest: options.onRequest,
     requestsInFlightMax,

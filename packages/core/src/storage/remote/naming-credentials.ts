@@ -1,0 +1,27 @@
+import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
+import { credentialsVariable } from '../common/credentials-env.ts';
+import { NoCredentialsError } from '../common/store-failures.ts';
+import type { RemoteStoreSpec } from '../common/store-spec.ts';
+import { aroundEachRequest } from './each-request.ts';
+import type { RemoteBucket } from './remote-bucket.ts';
+
+/** Adds to a refusal of the credentials where they come from, because that is where the new ones must go. */
+export function namingCredentials(inner: RemoteBucket, { provider, credentials }: RemoteStoreSpec): RemoteBucket {
+  const { directory, file, profile } = credentials ?? {};
+  const source = directory ?? file ?? (profile === undefined ? credentialsVariable(provider) : `profile ${profile}`);
+  return aroundEachRequest(inner, async (_, send) => {
+    try {
+      return await send();
+    } catch (error) {
+      if (error instanceof NoCredentialsError || !isEtcdOpsError(error, 'STORE_CREDENTIALS')) throw error;
+      const { code, message, remedy, facts, cause } = error;
+      if (source !== undefined && message.includes(source)) throw error;
+      throw EtcdOpsError.relayed(code, {
+        message: `${message}; they come from ${source ?? "the provider's default profile or the role of this machine"}`,
+        remedy,
+        facts: { ...facts, ...(source !== undefined && { credentialsFrom: source }) },
+        cause,
+      });
+    }
+  });
+}
