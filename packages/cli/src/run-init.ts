@@ -72,12 +72,18 @@ async function planAndApply(given: InitOptions): Promise<number | void> {
   const context: InitContext = {
     given,
     environment: { ...service?.variables, ...shell },
+    serviceVariables: service?.variables,
     draft: new SettingsDraft(path, earlier, scratch.path),
     ask: !given.yes && process.stdin.isTTY && process.stderr.isTTY ? TERMINAL : NON_INTERACTIVE,
     warnings: [],
     signal: cancel.signal,
   };
-  const plan = await planInit(context, service);
+  const { notTaken } = context.draft;
+  const plan = await planInit(context, service).catch((error: unknown) => {
+    if (given.output !== 'json') for (const note of notTaken) say(note);
+    throw error;
+  });
+  context.warnings.push(...notTaken);
   try {
     await warnOfSmallDisk(plan, context);
     const result = resultOf(plan, context);

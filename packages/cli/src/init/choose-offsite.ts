@@ -1,5 +1,4 @@
 import { statSync } from 'node:fs';
-import { resolve } from 'node:path';
 import type { DestinationSpec } from '@etcd-ops/bus';
 import { EtcdOpsError, KEY_NAMES, readReplicaReceipt, readStoreEnvironment } from '@etcd-ops/core';
 import { isInStore } from '@etcd-ops/daemon';
@@ -10,7 +9,9 @@ import type { ChosenCluster } from './choose-cluster.ts';
 import type { InitContext } from './init-context.ts';
 import { missingAnswer } from './questions.ts';
 import { askForKeys, askForServer, type ReachedStore } from './reach-store.ts';
+import { renewCredentials } from './renew-credentials.ts';
 import { adoptOffsite } from './shared-secrets.ts';
+import { takeCredentials } from './shell-credentials.ts';
 
 /**
  * Completes the settings of the off-site store. Its address comes from a flag, from the earlier file, or from the authenticated secrets of
@@ -90,23 +91,24 @@ async function chooseConnection(
   const options = await draft.options();
   const place = options.offsiteBucket === undefined ? undefined : offsitePlace(options.offsiteBucket);
   if (place === undefined || place.provider === 'Local') return true;
-  if (String(draft.earlier.get('offsiteBucket')) === options.offsiteBucket && draft.earlier.has('standby')) return true;
-  if (sharesConnection(options, place)) return false;
   // With one provider for both stores, the variables are those of the first.
   const found =
     place.provider === options.storageProvider ? undefined : await readStoreEnvironment(place.provider, environment);
+  if (found !== undefined && draft.earlier.has('offsiteBucket')) await renewCredentials(context, 'offsite', found);
+  if (String(draft.earlier.get('offsiteBucket')) === options.offsiteBucket && draft.earlier.has('standby')) return true;
+  if (sharesConnection(options, place)) return false;
   if (!isShared && !draft.has('offsiteEndpoint')) {
     draft.setDefault('offsiteEndpoint', found?.endpoint);
     draft.setDefault('offsiteRegion', found?.region);
   }
   if (draft.has('offsiteCredentialsFile')) return true;
   if (found?.path !== undefined && statSync(found.path, { throwIfNoEntry: false })?.isFile() === true) {
-    draft.set('offsiteCredentialsFile', resolve(found.path));
+    takeCredentials(draft, 'offsite', found);
     return true;
   }
   if (isHost && !isShared) await askForServer(context, place.provider, 'offsite');
   if (found?.keys !== undefined && !found.isTemporary) {
-    draft.setSecret('offsiteCredentialsFile', JSON.stringify(found.keys));
+    takeCredentials(draft, 'offsite', { ...found, path: undefined });
   } else await askForKeys(context, KEY_NAMES[place.provider], 'offsite');
   return draft.has('offsiteCredentialsFile');
 }

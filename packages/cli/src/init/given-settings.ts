@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { currentCall } from '../options/current-call.ts';
 import { flagsOf } from '../options/flag-index.ts';
 import { settingFlags } from '../options/init-options.ts';
 import { bucketUrl } from '../store/bucket-url.ts';
@@ -14,9 +15,9 @@ const BUCKET_URL_PARTS = new Set(['bucket', 'storageProvider', 'storeFolder']);
 export function takeGivenSettings({ given, draft }: InitContext): void {
   for (const { key, flag } of flagsOf({ flags: settingFlags })) {
     const value = given[key as keyof typeof settingFlags];
-    if (!(key in settingFlags) || BUCKET_URL_PARTS.has(key) || value === undefined || value === flag.defaultValue) {
-      continue;
-    }
+    if (!(key in settingFlags) || BUCKET_URL_PARTS.has(key) || value === undefined) continue;
+    // A default needs no entry, unless it is given in place of a saved value.
+    if (value === flag.defaultValue && !(draft.earlier.has(key) && currentCall().used?.has(key))) continue;
     // A flag with `completes` (shell completion of files or directories) holds a path.
     draft.set(
       key,
@@ -26,6 +27,11 @@ export function takeGivenSettings({ given, draft }: InitContext): void {
   if (given.bucket !== undefined) {
     for (const key of BUCKET_URL_PARTS) draft.values.delete(key);
     draft.set('bucket', bucketUrl({ ...given, bucket: given.bucket }));
+  } else if (given.storeFolder !== undefined && draft.has('bucket')) {
+    draft.notTaken.push({
+      en: 'The saved bucket stays, because --store-folder counts only with --bucket.',
+      zh: '已保存的 bucket 保持不变，因为 --store-folder 只有与 --bucket 一同给出才生效。',
+    });
   }
   if (given.offsiteKeep !== undefined) draft.set('offsiteKeep', durationText(given.offsiteKeep));
   if (given.offsiteBucket !== undefined) {
@@ -49,7 +55,7 @@ export function takeGivenSettings({ given, draft }: InitContext): void {
     ['heartbeatUrl', given.heartbeatUrl],
   ] as const;
   for (const [key, ofFlag] of secrets) {
-    const secret = ofFlag ?? draft.values.get(key)?.[0];
+    const secret = ofFlag ?? (given[`${key}File`] === undefined ? draft.get(key) : undefined);
     draft.values.delete(key);
     if (secret !== undefined) draft.setSecret(`${key}File`, secret);
   }

@@ -7,6 +7,8 @@ import type { SettingsDraft } from './settings-draft.ts';
 export interface InitContext {
   given: InitOptions;
   environment: Readonly<Record<string, string | undefined>>;
+  /** The variables in the service's snapshot.env, which `environment` has beneath those of the shell. */
+  serviceVariables?: Readonly<Record<string, string>> | undefined;
   draft: SettingsDraft;
   ask: Questions;
   /** Each warning names something that the set-up will lack, and its remedy. */

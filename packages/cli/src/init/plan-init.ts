@@ -69,6 +69,12 @@ export async function planInit(context: InitContext, installed: PackagedService 
       zh: `不会向 ${given.recoveryKeyFile} 写入密钥，因为只有集群的首次设置才会生成恢复密钥。`,
     });
   }
+  if (!given.encrypt && draft.has('encryptionRecipients', 'encryptionRecipientsFile')) {
+    draft.notTaken.push({
+      en: 'The backups stay encrypted, because --no-encrypt counts only for a new cluster.',
+      zh: '备份仍会加密，因为 --no-encrypt 只对新集群生效。',
+    });
+  }
   plan.offsite = await chooseOffsite(context, plan, secrets);
   if (reached.storeSpec.provider === 'Local' && plan.offsite === undefined) {
     const folder = draft.get('bucket')!;

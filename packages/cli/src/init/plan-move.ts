@@ -1,3 +1,4 @@
+import { existsSync, readFileSync } from 'node:fs';
 import { readConnectionFile } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { stateDirectory } from '@etcd-ops/daemon';
@@ -53,10 +54,20 @@ export async function planMove(
 }
 
 /** Names the file of settings if its connection reaches both stores, and otherwise each server. */
-function reachingFlags({ earlier, values, path }: SettingsDraft): string[] {
-  const ofSource = flagsOf(earlier, CONNECTION_KEY);
+function reachingFlags(draft: SettingsDraft): string[] {
+  const { values, path } = draft;
+  const ofSource = flagsOf(keepFormerCredentials(draft), CONNECTION_KEY);
   if (String(ofSource) === String(flagsOf(values, CONNECTION_KEY))) return ['--config', path];
   return [...flagsOf(values, /^(?:clusterName|identityFile)$/), ...ofSource, ...flagsOf(values, CONNECTION_KEY, 'to-')];
+}
+
+/** Returns the settings of the former store. If this run rewrites its credentials, they get a file of their own. */
+function keepFormerCredentials({ earlier, secrets }: SettingsDraft): Settings {
+  const [path = ''] = earlier.get('storeCredentialsFile') ?? [];
+  const text = secrets.has(path) && existsSync(path) ? readFileSync(path, 'utf8') : undefined;
+  if (text === undefined || text === secrets.get(path)) return earlier;
+  secrets.set(`${path}.former`, text);
+  return new Map([...earlier, ['storeCredentialsFile', [`${path}.former`]]]);
 }
 
 function flagsOf(settings: Settings, keys: RegExp, prefix = ''): string[] {

@@ -1,4 +1,3 @@
-import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import {
   EtcdOpsError,
@@ -16,6 +15,8 @@ import { storeSpec } from '../store/store-spec.ts';
 import { bucketUrl } from '../store/bucket-url.ts';
 import type { InitContext } from './init-context.ts';
 import { missingAnswer } from './questions.ts';
+import { renewCredentials } from './renew-credentials.ts';
+import { takeCredentials } from './shell-credentials.ts';
 
 export interface ReachedStore {
   store: ObjectStore;
@@ -28,6 +29,10 @@ export interface ReachedStore {
 const BUCKET_QUESTION = {
   en: 'Where do the backups go? Name s3://bucket, oss://, az://, gs:// or a folder.',
   zh: '备份存放在哪里？请填写 s3://bucket、oss://、az://、gs:// 或一个目录。',
+};
+const SUDO_REMEDY = {
+  en: 'Check the keys. sudo drops the variables of your shell: keep them with sudo --preserve-env=NAME, or give --store-credentials-file.',
+  zh: '请检查密钥。sudo 会丢弃 shell 的环境变量：请用 sudo --preserve-env=变量名 保留它们，或给出 --store-credentials-file。',
 };
 /** The stores in questions, by the prefix of their settings. */
 const STORES = { store: { en: 'the store', zh: '存储' }, offsite: { en: 'the off-site store', zh: '异地存储' } };
@@ -64,6 +69,9 @@ export async function reachStore(context: InitContext): Promise<ReachedStore> {
     draft.setDefault('storeEndpoint', found.endpoint);
     draft.setDefault('storeRegion', found.region);
   }
+  if (draft.earlier.has('bucket') && !draft.credentialSources.has('store')) {
+    await renewCredentials(context, 'store', await readStoreEnvironment(provider, context.environment));
+  }
   // A file of credentials may contain the endpoint or the region.
   if (!hasFiles && found.path === undefined) await askForServer(context, provider, 'store');
   if (
@@ -76,16 +84,22 @@ export async function reachStore(context: InitContext): Promise<ReachedStore> {
   try {
     return await listClusters(context);
   } catch (error) {
-    if (!isEtcdOpsError(error, 'STORE_CREDENTIALS') || context.environment['SUDO_USER'] === undefined) throw error;
-    throw new EtcdOpsError('STORE_CREDENTIALS', {
-      message: error.message,
-      facts: error.facts,
-      remedy: {
-        en: 'Check the keys. sudo drops the variables of your shell: keep them with sudo --preserve-env=NAME, or give --store-credentials-file.',
-        zh: '请检查密钥。sudo 会丢弃 shell 的环境变量：请用 sudo --preserve-env=变量名 保留它们，或给出 --store-credentials-file。',
-      },
-    });
+    throw isEtcdOpsError(error, 'STORE_CREDENTIALS') ? explainRefusal(error, context) : error;
   }
+}
+
+function explainRefusal(
+  { code, message, remedy, facts, cause }: EtcdOpsError,
+  { draft, environment }: InitContext,
+): EtcdOpsError {
+  // Keys that are not saved yet were read from a scratch file, whose name would not help.
+  const scratch = draft.secrets.has(draft.secretPath('storeCredentialsFile')) ? facts['credentialsFrom'] : undefined;
+  const source = draft.credentialSources.get('store') ?? 'stdin';
+  return EtcdOpsError.relayed(code, {
+    message: scratch === undefined ? message : message.replace(String(scratch), source),
+    facts: scratch === undefined ? facts : { ...facts, credentialsFrom: source },
+    ...(environment['SUDO_USER'] === undefined ? { remedy, cause } : { remedy: SUDO_REMEDY }),
+  });
 }
 
 /** Takes over the server-side encryption of the other hosts, because the bucket's policy may refuse each write without it. */
@@ -102,15 +116,12 @@ export async function adoptSse({ draft }: InitContext, reached: ReachedStore, re
 }
 
 function keepCredentials({ draft, warnings }: InitContext, found: StoreEnvironment): void {
-  if (found.path !== undefined) {
-    const isFolder = statSync(found.path, { throwIfNoEntry: false })?.isDirectory() === true;
-    draft.set(isFolder ? 'storeCredentialsDir' : 'storeCredentialsFile', resolve(found.path));
-  } else if (found.isTemporary) {
+  if (found.path === undefined && found.isTemporary) {
     warnings.push({
       en: 'The credentials of the store expire, so they are not kept. For lasting ones, give --store-credentials-file.',
       zh: '存储的凭证会过期，因此不予保存。如需长期凭证，请给出 --store-credentials-file。',
     });
-  } else if (found.keys !== undefined) draft.setSecret('storeCredentialsFile', JSON.stringify(found.keys));
+  } else if ((found.path ?? found.keys) !== undefined) takeCredentials(draft, 'store', found);
   else draft.setDefault('storeProfile', found.profile);
 }
 
@@ -120,6 +131,7 @@ async function keepSelectedProfile({ given, draft, environment }: InitContext): 
   const selected = file && (await readSelectedProfile(file, environment));
   if (selected) {
     draft.setSecret('storeCredentialsFile', JSON.stringify(selected));
+    draft.credentialSources.set('store', file);
   }
 }
 

@@ -12,6 +12,8 @@ import { bucketUrl } from '../store/bucket-url.ts';
 import { optionsOfStore } from '../store/options-of-store.ts';
 import { hasSharedKey, OFFSITE_SETTINGS } from './shared-secrets.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
+import type { StorePrefix } from './settings-draft.ts';
+import { credentialsPath } from './shell-credentials.ts';
 
 const EN = {
   labels: {
@@ -19,6 +21,7 @@ const EN = {
     etcd: 'etcd',
     container: 'container',
     backups: 'backups',
+    credentials: 'credentials',
     offsite: 'off site',
     keeps: 'keeps',
     keys: 'encrypted to',
@@ -33,6 +36,7 @@ const EN = {
     replaces: 'REPLACES',
   },
   members: (endpoints: string, names: string[]) => `${endpoints}, with the members ${names.join(', ')}`,
+  unsaved: 'none are saved; each command uses its variables or the role of this machine',
   isNew: 'new',
   joins: 'this host takes part',
   reads: 'this machine only reads them',
@@ -72,6 +76,7 @@ const TEXTS: Record<Language, typeof EN> = {
       etcd: 'etcd',
       container: '容器',
       backups: '备份',
+      credentials: '凭证',
       offsite: '异地副本',
       keeps: '保留',
       keys: '加密给',
@@ -86,6 +91,7 @@ const TEXTS: Record<Language, typeof EN> = {
       replaces: '将替换',
     },
     members: (endpoints, names) => `${endpoints}，成员有 ${names.join('、')}`,
+    unsaved: '未保存；各命令使用其环境变量或本机的角色',
     isNew: '新建',
     joins: '本机参与备份',
     reads: '本机只读取',
@@ -131,7 +137,7 @@ const LOCATION_SETTINGS = [
 
 /** Renders what `etcd-ops init` is going to set up. */
 export function renderPlan(
-  { name, draft, etcd, container, service, earlierStateDir }: InitPlan,
+  { name, draft, etcd, container, service, earlierStateDir, storeSpec }: InitPlan,
   result: InitResult,
   language: Language,
 ): string {
@@ -147,6 +153,9 @@ export function renderPlan(
   const receivers = (['notifyUrlFile', 'heartbeatUrlFile'] as const).map((key) =>
     etcd && draft.has(key) ? parseUrlFile(draft.readSecret(key)!, draft.get(key)!).host : undefined,
   );
+  const credentials = (of: StorePrefix): string | undefined =>
+    [draft.credentialSources.get(of), credentialsPath(draft, of)].filter(Boolean).join(' -> ') || undefined;
+  const profile = draft.has('storeProfile') ? `profile ${draft.get('storeProfile')}` : undefined;
   const offsitePlace = [result.offsiteBucket, draft.get('offsiteEndpoint')].filter(Boolean).join(' @ ');
   const hostRows = etcd && [
     [labels.etcd, texts.members(draft.values.get('endpoints')!.join(','), etcd.members.toSorted())],
@@ -166,9 +175,13 @@ export function renderPlan(
         labels.backups,
         `${result.bucket} (${etcd === undefined ? texts.reads : result.isNew ? texts.isNew : texts.joins})`,
       ],
+      ...(storeSpec.provider === 'Local'
+        ? []
+        : rows(labels.credentials, [credentials('store'), profile], texts.unsaved)),
       ...rows(labels.offsite, [
         result.offsiteBucket && texts.offsite(offsitePlace, draft.get('offsiteKeep') ?? OFFSITE_KEEP_DEFAULT),
       ]),
+      ...rows(labels.credentials, [result.offsiteBucket && credentials('offsite')]),
       ...(hostRows ?? []),
       [labels.file, draft.path],
       ...rows(labels.moves, [earlierStateDir && `${earlierStateDir} -> ${draft.get('stateDir')}`]),
@@ -226,6 +239,8 @@ export function renderOutcome(
       ? `${draft.earlier.has('standby') ? texts.restart : texts.noDaemon}\n    ${start}`
       : `${texts.next} ${line('etcd-ops', 'status', ...config)}`,
     result.role === 'host' && service === undefined && config.length === 0 && texts.orInstall,
+    // The success above must not pass for that of a change that was not made.
+    ...draft.notTaken.map((note) => renderWarning(note[language], language)),
   ]
     .filter((paragraph) => paragraph !== false)
     .join('\n\n');

@@ -1,12 +1,16 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { join, parse } from 'node:path';
+import { join, parse, relative } from 'node:path';
 import { decodeLines } from '@etcd-ops/core';
+import type { LocalizedText } from '@etcd-ops/texts';
 import { readCommandLine } from '../command-line/command-line.ts';
 import { snapshotCommand } from '../commands/snapshot.ts';
 import { flagName } from '../options/define-command.ts';
 import type { SnapshotOptions } from '../daemon/snapshot-flags.ts';
 
 export type SettingKey = keyof SnapshotOptions;
+
+/** The settings of the first store and of the off-site one begin with these words. */
+export type StorePrefix = 'store' | 'offsite';
 
 /** Unparsed settings of `etcd-ops snapshot` by option key, such as `maxBackups` -> `['7']`. */
 export type Settings = Map<string, readonly string[]>;
@@ -23,6 +27,10 @@ export class SettingsDraft {
   readonly values: Settings;
   /** The texts of private files, by their paths. */
   readonly secrets = new Map<string, string>();
+  /** Where this run has found the credentials of each store, such as AWS_ACCESS_KEY_ID. */
+  readonly credentialSources = new Map<StorePrefix, string>();
+  /** Each note names something that this run was given and does not save, and says why. */
+  readonly notTaken: LocalizedText[] = [];
   /** The keys on this machine are those of another cluster, and move to a file of their own. */
   hasNewKeyFile = false;
   readonly #scratch: string;
@@ -34,6 +42,13 @@ export class SettingsDraft {
     this.earlier = earlier;
     this.values = new Map(earlier);
     this.#scratch = scratch;
+  }
+
+  /** Returns a draft on which a change can be tried. */
+  copy(): SettingsDraft {
+    const copy = new SettingsDraft(this.path, this.values, this.#scratch);
+    for (const [path, text] of this.secrets) copy.secrets.set(path, text);
+    return copy;
   }
 
   has(...keys: SettingKey[]): boolean {
@@ -59,6 +74,11 @@ export class SettingsDraft {
   /** Returns the place of a setting's file in the private folder. */
   secretPath(key: string): string {
     return join(this.secretsFolder, flagName(key).replace(/-(?:file|dir)$/, ''));
+  }
+
+  /** Returns the place of the link to the original of a copy, which deploy/systemd/etcd-ops-files.service renews from there. */
+  originalLink(copy: string): string {
+    return join(this.secretsFolder, 'originals', relative(this.secretsFolder, copy));
   }
 
   /** Lets a setting name a private file with this text. */

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { chmod, chown, realpath, rm, symlink, writeFile } from 'node:fs/promises';
-import { dirname, join, relative } from 'node:path';
+import { dirname, join } from 'node:path';
 import { describeError, EtcdOpsError, makeDirectories, syncDirectory, writeFileAtomic } from '@etcd-ops/core';
 import { RECOVERY_KEY_LINK } from '../recover/recovery-key.ts';
 import { requestStateMove } from './choose-state-dir.ts';
@@ -9,9 +9,6 @@ import type { InitContext } from './init-context.ts';
 import type { InitPlan } from './plan-init.ts';
 import { recordDisks } from './record-disks.ts';
 import { renderSettings } from './settings-file.ts';
-
-/** This folder holds a link to the original of each copy that deploy/systemd/etcd-ops-files.service renews. */
-const ORIGINALS = 'originals';
 
 /**
  * Writes the files that `init` has planned. The recovery key comes first and the settings last, so that no backup is ever encrypted to a
@@ -83,17 +80,16 @@ async function writeSettings({ draft, service }: InitPlan): Promise<void> {
     if (service !== undefined) await chown(path, 0, service.gid);
     await chmod(path, service === undefined ? mode & 0o700 : mode);
   };
-  const linkOf = (copy: string): string => join(draft.secretsFolder, ORIGINALS, relative(draft.secretsFolder, copy));
   await makeDirectories(dirname(draft.path), 0o755);
   for (const [path, text] of draft.secrets) {
     await makeDirectories(dirname(path), 0o700);
-    await rm(linkOf(path), { force: true });
+    await rm(draft.originalLink(path), { force: true });
     // A running daemon may read the file at any moment.
     await writeFileAtomic(path, Buffer.from(text), { readerGid: service?.gid });
   }
   for (const { original, copy } of service?.copies ?? []) {
-    await makeDirectories(dirname(linkOf(copy)), 0o700);
-    await symlink(original, linkOf(copy));
+    await makeDirectories(dirname(draft.originalLink(copy)), 0o700);
+    await symlink(original, draft.originalLink(copy));
   }
   // An earlier run may have written some of them for a workstation, without the service's group.
   const named = [...draft.values.values()]

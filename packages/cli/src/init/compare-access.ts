@@ -1,0 +1,51 @@
+import { requireWritableStore } from '@etcd-ops/actions/check';
+import { isEtcdOpsError, orError, type EtcdOpsError, type StoreSpec } from '@etcd-ops/core';
+import { readStoredSpecs } from '@etcd-ops/daemon/stored-specs';
+import type { LocalizedText } from '@etcd-ops/texts';
+import { openGivenStore } from '../store/open-given-store.ts';
+
+interface Trial {
+  cluster: string;
+  /** Whether a small object may be written and removed. */
+  mayWrite: boolean;
+  signal: AbortSignal;
+}
+
+/** Returns whether the store has backups of the cluster, or why it cannot be read. */
+export async function findBackups(spec: StoreSpec, cluster: string): Promise<boolean | EtcdOpsError> {
+  return await orError(async () => {
+    await using store = await openGivenStore(spec);
+    const folder = (await readStoredSpecs(store)).find((one) => one.cluster === cluster);
+    return folder?.denial ?? folder !== undefined;
+  });
+}
+
+/** Returns what a store would no longer allow with the `offered` credentials in place of the `saved` ones, if anything. */
+export async function findLostAccess(
+  saved: StoreSpec,
+  offered: StoreSpec,
+  trial: Trial,
+): Promise<LocalizedText | undefined> {
+  const { cluster } = trial;
+  const found = await findBackups(offered, cluster);
+  if (isEtcdOpsError(found)) {
+    return {
+      en: `they cannot read ${offered.bucket} (${found.code})`,
+      zh: `它们无法读取 ${offered.bucket}（${found.code}）`,
+    };
+  }
+  // Credentials may name their own server or account, which can have a bucket of the same name.
+  if (!found && (await findBackups(saved, cluster)) === true) {
+    return { en: `they do not lead to the backups of ${cluster}`, zh: `用它们找不到 ${cluster} 的备份` };
+  }
+  if (!trial.mayWrite || (await canWrite(offered, trial)) || !(await canWrite(saved, trial))) return undefined;
+  return { en: `they cannot write to ${offered.bucket}`, zh: `它们无法写入 ${offered.bucket}` };
+}
+
+async function canWrite(spec: StoreSpec, { cluster, signal }: Trial): Promise<boolean> {
+  const outcome = await orError(async () => {
+    await using store = await openGivenStore(spec);
+    await requireWritableStore(store, { cluster, spec, signal });
+  });
+  return !isEtcdOpsError(outcome);
+}

@@ -1,0 +1,186 @@
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { isEtcdOpsError, orError } from '@etcd-ops/core';
+import { AzureServer, GcsServer, OssServer, S3Server, tempDir } from '@etcd-ops/test-kit';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { readCommandLine } from '../command-line/command-line.ts';
+import { loadCommand } from '../commands/load-command.ts';
+import { setCurrentCall } from '../options/current-call.ts';
+import type { InitOptions } from '../options/init-options.ts';
+import { chooseOffsite } from './choose-offsite.ts';
+import { takeGivenSettings } from './given-settings.ts';
+import { planMove } from './plan-move.ts';
+import { NON_INTERACTIVE } from './questions.ts';
+import { reachStore } from './reach-store.ts';
+import { SettingsDraft, type StorePrefix } from './settings-draft.ts';
+
+const account = (id: string) => ({ accessKeyId: id, secretAccessKey: `secret-of-${id}` });
+const fileOf = (id: string) => ({ accessKeyID: id, secretAccessKey: `secret-of-${id}` });
+const shellOf = (id: string) => ({ AWS_ACCESS_KEY_ID: id, AWS_SECRET_ACCESS_KEY: `secret-of-${id}` });
+
+let s3: S3Server;
+beforeAll(async () => {
+  const limited = [
+    { ...account('reader'), denied: ['PutObject'] },
+    { ...account('stranger'), denied: ['*'] },
+  ];
+  s3 = await S3Server.start({ accounts: [account('old'), account('new'), ...limited], buckets: ['backups', 'second'] });
+});
+afterAll(() => s3.close());
+
+interface Scene {
+  flags?: string;
+  shell?: Record<string, string>;
+  serviceVariables?: Record<string, string>;
+  saved?: object;
+  settings?: Record<string, string>;
+  of?: StorePrefix;
+  isOwnFile?: true;
+  answer?: boolean;
+}
+
+/** Plans the stores for a host that has saved the key `old`. */
+async function repeatInit(scene: Scene) {
+  const { flags = '--overwrite', shell = shellOf('new'), saved = fileOf('old'), of = 'store' } = scene;
+  await using dir = tempDir();
+  mkdirSync(dir.file('config.secrets'));
+  const file = dir.file(scene.isOwnFile ? 'own.json' : `config.secrets/${of}-credentials`);
+  writeFileSync(file, `${JSON.stringify(saved)}\n`);
+  const settings = {
+    ...(of === 'store' ? { bucket: 's3://backups' } : { bucket: dir.path, offsiteBucket: 's3://backups' }),
+    [`${of}Endpoint`]: s3.endpoint,
+    [`${of}CredentialsFile`]: file,
+    clusterName: 'test',
+    standby: 'true',
+    stateDir: dir.file('state'),
+    ...scene.settings,
+  };
+  const earlier = new Map(Object.entries(settings).map(([key, text]) => [key, [text]]));
+  const draft = new SettingsDraft(dir.file('config.yaml'), earlier, dir.path);
+  const line = await readCommandLine(await loadCommand('init'), flags.split(' '), {});
+  if (line.kind === 'help') throw new Error(`${flags} asks for help`);
+  setCurrentCall({ ...line, command: 'init' });
+  const context = {
+    given: line.options as InitOptions,
+    environment: shell,
+    serviceVariables: scene.serviceVariables,
+    draft,
+    ask: { ...NON_INTERACTIVE, yesOrNo: async () => scene.answer },
+    warnings: [],
+    signal: new AbortController().signal,
+  };
+  takeGivenSettings(context);
+  const reached = await orError(() => reachStore(context));
+  if (!isEtcdOpsError(reached)) {
+    await chooseOffsite(context, { ...reached, name: 'test' }, undefined);
+    await planMove(context, { name: 'test' }, false);
+    await reached.store.close?.();
+  }
+  expect(JSON.parse(readFileSync(file, 'utf8'))).toEqual(saved);
+  return {
+    ...context,
+    file,
+    failure: isEtcdOpsError(reached) ? reached.message : undefined,
+    key: JSON.parse(draft.readSecret(`${of}CredentialsFile`)!) as unknown,
+    replaced: draft.replaced(),
+    notes: draft.notTaken.map(({ en }) => en).join('\n'),
+  };
+}
+
+test.for<Scene>([
+  {},
+  { of: 'offsite' },
+  { flags: '--role host', answer: true },
+  { flags: '--yes', saved: fileOf('withdrawn') },
+])('a new key is planned as a replacement of the file that a daemon reads: %j', async (scene) => {
+  const { of = 'store' } = scene;
+  const { draft, file, ...plan } = await repeatInit(scene);
+  expect(plan).toMatchObject({
+    key: fileOf('new'),
+    replaced: [`${of}-credentials-file`],
+    notes: '',
+    failure: undefined,
+  });
+  expect(draft.get(`${of}CredentialsFile`)).toBe(file);
+});
+
+test.for<[string, Scene]>([
+  ['init again with --overwrite', { flags: '--yes' }],
+  ['init again with --overwrite', { flags: '--yes', of: 'offsite' }],
+  ['init again with --overwrite', { flags: '--role host', answer: false }],
+  ['cannot read backups (STORE_CREDENTIALS)', { shell: { ...shellOf('old'), AWS_SECRET_ACCESS_KEY: 'secret-of-o' } }],
+  ['cannot read backups (STORE_DENIED)', { shell: shellOf('stranger') }],
+  ['cannot write to backups', { shell: shellOf('reader') }],
+  ['cannot write to backups', { shell: shellOf('reader'), of: 'offsite' }],
+  ['they expire', { shell: { ...shellOf('new'), AWS_SESSION_TOKEN: 'token' } }],
+  ['another server', { shell: { ...shellOf('new'), AWS_ENDPOINT_URL: 'https://other.invalid' } }],
+  ['snapshot.env', { serviceVariables: shellOf('new') }],
+  ['write it into', { isOwnFile: true }],
+  ['write it into', { saved: { ...fileOf('old'), region: 'us-east-1' } }],
+])('the saved key stays, and init says "%s": %j', async ([reason, scene]) => {
+  const { notes, file, ...plan } = await repeatInit(scene);
+  expect(plan).toMatchObject({ key: fileOf('old'), replaced: [], failure: undefined });
+  expect(notes).toContain(`${file} stay in use. Those of AWS_ACCESS_KEY_ID differ`);
+  expect(notes).toContain(reason);
+  expect(notes).not.toContain('secret-of');
+});
+
+test.for<Scene>([{}, { isOwnFile: true }])('the same key gets no word: %j', async (scene) => {
+  expect(await repeatInit({ ...scene, shell: shellOf('old') })).toMatchObject({ replaced: [], notes: '' });
+});
+
+test('a key that only reads may replace one that cannot write either', async () => {
+  const { key } = await repeatInit({ saved: fileOf('withdrawn'), shell: shellOf('reader') });
+  expect(key).toEqual(fileOf('reader'));
+});
+
+test('the refusal of a withdrawn key names its file', async () => {
+  const { failure, file } = await repeatInit({ saved: fileOf('withdrawn'), shell: shellOf('withdrawn') });
+  expect(failure).toContain(`they come from ${file}`);
+});
+
+test('a move with a new key keeps the former one for the copy of the earlier backups', async () => {
+  const { key, draft, file, warnings } = await repeatInit({ flags: '--overwrite --bucket s3://second' });
+  expect([key, JSON.parse(draft.secrets.get(`${file}.former`)!)]).toEqual([fileOf('new'), fileOf('old')]);
+  expect(JSON.stringify(warnings)).toContain(`--store-credentials-file=${file}.former`);
+});
+
+test('OSS, Azure and Google get their new keys, too', async () => {
+  await using dir = tempDir();
+  await using oss = await OssServer.start({
+    accounts: [{ accessKeyId: 'new', accessKeySecret: 'b' }],
+    buckets: ['backups'],
+  });
+  await using azure = await AzureServer.start({});
+  await using gcs = await GcsServer.start();
+  writeFileSync(dir.file('google.json'), '{"private_key_id": "new"}');
+  const ofOss = await repeatInit({
+    settings: { bucket: 'oss://backups', storeEndpoint: oss.endpoint, storeRegion: 'cn-hangzhou' },
+    saved: { accessKeyID: 'old', accessKeySecret: 'a' },
+    shell: { OSS_ACCESS_KEY_ID: 'new', OSS_ACCESS_KEY_SECRET: 'b' },
+  });
+  const ofAzure = await repeatInit({
+    settings: { bucket: 'az://backups', storeEndpoint: azure.endpoint, storeAccount: 'account' },
+    saved: { storageAccount: 'account', storageKey: btoa('old') },
+    shell: { AZURE_STORAGE_KEY: btoa('new') },
+  });
+  const ofGoogle = await repeatInit({
+    settings: { bucket: 'gs://backups', storeEndpoint: gcs.endpoint },
+    saved: { private_key_id: 'old' },
+    shell: { GOOGLE_APPLICATION_CREDENTIALS: dir.file('google.json') },
+  });
+  expect([ofOss.key, ofAzure.key, ofGoogle.key]).toEqual([
+    { accessKeyID: 'new', accessKeySecret: 'b' },
+    { storageKey: btoa('new') },
+    { private_key_id: 'new' },
+  ]);
+});
+
+test.for([
+  ['--store-addressing auto', { storeAddressing: 'path' }, 'storeAddressing', 'auto'],
+  ['--yes', { storeAddressing: 'path' }, 'storeAddressing', 'path'],
+  ['--no-store-insecure-skip-verify', { storeInsecureSkipVerify: 'true' }, 'storeInsecureSkipVerify', 'false'],
+  ['--etcd-password-file /new', { etcdPassword: 'old' }, 'etcdPasswordFile', '/new'],
+  ['--notify-url-file /new', { notifyUrl: 'https://old.invalid' }, 'notifyUrlFile', '/new'],
+] as const)('init %s after %j gives %s the value %s', async ([flags, settings, key, value]) => {
+  expect((await repeatInit({ flags, settings, shell: shellOf('old') })).draft.get(key)).toBe(value);
+});

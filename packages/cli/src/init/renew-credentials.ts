@@ -1,0 +1,136 @@
+/**
+ * A repeated `init` may find other credentials in its shell than it has saved. They can be a new key, but also somebody's own, which
+ * merely happen to be set. So they replace the saved ones only with consent, and only if the store lets them read and write as before.
+ * Otherwise `init` goes on with the saved ones, and says why.
+ */
+import { resolve } from 'node:path';
+import { isEtcdOpsError, type StoreEnvironment, type StoreSpec } from '@etcd-ops/core';
+import { shellLine, type LocalizedText } from '@etcd-ops/texts';
+import { flagName } from '../options/define-command.ts';
+import { ANY_VALUE, withoutLogin } from '../options/flag-words.ts';
+import { offsiteSpec } from '../store/offsite-spec.ts';
+import { storeSpec } from '../store/store-spec.ts';
+import { findBackups, findLostAccess } from './compare-access.ts';
+import type { InitContext } from './init-context.ts';
+import type { SettingsDraft, StorePrefix } from './settings-draft.ts';
+import { credentialsPath, hasOtherCredentials, ownFileOf, sourceOf, takeCredentials } from './shell-credentials.ts';
+
+/** Compares a store's saved connection with what the shell has. A flag outranks both. */
+export async function renewCredentials(context: InitContext, of: StorePrefix, found: StoreEnvironment): Promise<void> {
+  const { draft, given } = context;
+  const isOtherServer = noteOtherSettings(context, of, found);
+  const named =
+    given[`${of}CredentialsFile`] ?? (of === 'store' ? (given.storeCredentialsDir ?? given.storeProfile) : undefined);
+  const profile = of === 'store' ? draft.get('storeProfile') : undefined;
+  const saved = credentialsPath(draft, of) ?? (profile && `profile ${profile}`);
+  if (named !== undefined || saved === undefined || !hasOtherCredentials(draft, of, found)) return;
+  // The default profile is nobody's order, so it matters only where it may have been the source.
+  if (found.variable === undefined && saved !== draft.secretPath(`${of}CredentialsFile`)) return;
+  const reason = isOtherServer
+    ? { en: 'they are meant for another server', zh: '它们属于另一台服务器' }
+    : (whyUnfit(context, of, found) ?? (await tryCredentials(context, of, found)));
+  if (reason === undefined) return takeCredentials(draft, of, found);
+  draft.notTaken.push({
+    en: `The credentials in ${saved} stay in use. Those of ${sourceOf(found)} differ, and are NOT saved: ${reason.en}.`,
+    zh: `仍使用 ${saved} 中的凭证。${sourceOf(found)} 的凭证与之不同，且未被保存：${reason.zh}。`,
+  });
+}
+
+/** Variables only fill in a server's settings, so each that differs gets a note. Returns whether they name another server. */
+function noteOtherSettings({ draft, given }: InitContext, of: StorePrefix, found: StoreEnvironment): boolean {
+  const isCaCopied = draft.get('storeCacert') === draft.secretPath('storeCacert');
+  const offered = [
+    [`${of}Endpoint`, found.endpoint],
+    [`${of}Region`, found.region],
+    ['storeAccount', of === 'store' ? found.account : undefined],
+    ['storeCacert', of === 'store' && !isCaCopied ? found.caFile && resolve(found.caFile) : undefined],
+  ] as const;
+  const differing = offered.filter(
+    ([key, value]) =>
+      value !== undefined &&
+      given[key] === undefined &&
+      (draft.get(key) ?? value).replace(/\/$/, '') !== value.replace(/\/$/, ''),
+  );
+  for (const [key, value] of differing) {
+    const flags = shellLine([`--${flagName(key)}`, withoutLogin(key, ANY_VALUE, value!), '--overwrite']);
+    draft.notTaken.push({
+      en: `The saved ${flagName(key)} stays, although this shell names another. To change it, add ${flags}.`,
+      zh: `已保存的 ${flagName(key)} 保持不变，尽管当前 shell 指定了另一个值。如需更改，请加上 ${flags}。`,
+    });
+  }
+  return differing.some(([key]) => /Endpoint|Account/.test(key));
+}
+
+/** Returns a reason against the shell's credentials that needs no request. */
+function whyUnfit(
+  { draft, environment, serviceVariables = {} }: InitContext,
+  of: StorePrefix,
+  { variable, path, keys, profile = 'default', isTemporary }: StoreEnvironment,
+): LocalizedText | undefined {
+  const fileFlag = `--${of}-credentials-file FILE`;
+  // The first key stays in that file after a rotation, and must not come back.
+  if (variable !== undefined && serviceVariables[variable] === environment[variable]) {
+    return {
+      en: `remove them from snapshot.env, or give them with ${fileFlag} --overwrite`,
+      zh: `请把它们从 snapshot.env 中删除，或用 ${fileFlag} --overwrite 给出`,
+    };
+  }
+  if (path !== undefined) return undefined;
+  if (isTemporary) return { en: 'they expire', zh: '它们会过期' };
+  if (variable === undefined || keys === undefined) {
+    return needs(`${of === 'store' ? shellLine(['--store-profile', profile]) : fileFlag} --overwrite`);
+  }
+  const own = ownFileOf(draft, of, keys);
+  if (own === undefined) return undefined;
+  return {
+    en: `to change the key, write it into ${own}, or add ${fileFlag} --overwrite`,
+    zh: `如需更换密钥，请把它写入 ${own}，或加上 ${fileFlag} --overwrite`,
+  };
+}
+
+/** Asks for consent, and tries the credentials on each store that would get them. Returns a reason against them. */
+async function tryCredentials(
+  { draft, given, ask, signal }: InitContext,
+  of: StorePrefix,
+  found: StoreEnvironment,
+): Promise<LocalizedText | undefined> {
+  const { clusterName: cluster } = await draft.options();
+  const saved = await storesOf(draft, of);
+  const question = {
+    en: `${sourceOf(found)} has other credentials than the saved ones. Use them from now on?`,
+    zh: `${sourceOf(found)} 的凭证与已保存的不同。是否从现在起改用它们？`,
+  };
+  const isWanted = given.overwrite || (!given.plan && (await ask.yesOrNo(question, false)) === true);
+  // If the saved ones fail, the plan shows the replacement, and then needs consent as any other.
+  if (!isWanted && !isEtcdOpsError(await findBackups(saved[0]!, cluster))) return needs('--overwrite');
+  const changed = draft.copy();
+  takeCredentials(changed, of, found);
+  for (const [index, offered] of (await storesOf(changed, of)).entries()) {
+    // Only a host writes to the off-site copy.
+    const isWritten = (of === 'store' && index === 0) || draft.earlier.has('standby');
+    const lost = await findLostAccess(saved[index]!, offered, {
+      cluster,
+      mayWrite: isWritten && isWanted && !given.plan,
+      signal,
+    });
+    if (lost !== undefined) return lost;
+  }
+  return undefined;
+}
+
+/** An off-site copy without credentials of its own may use those of the first store. */
+async function storesOf(draft: SettingsDraft, of: StorePrefix): Promise<StoreSpec[]> {
+  const options = await draft.options();
+  const copy = offsiteSpec(options)?.store;
+  if (of === 'offsite') return [copy!];
+  const isShared =
+    copy !== undefined &&
+    copy.provider !== 'Local' &&
+    copy.credentials !== undefined &&
+    !draft.has('offsiteCredentialsFile');
+  return [storeSpec(options), ...(isShared ? [copy] : [])];
+}
+
+function needs(flags: string): LocalizedText {
+  return { en: `to use them, run init again with ${flags}`, zh: `如需改用它们，请带上 ${flags} 再次运行 init` };
+}
