@@ -85,13 +85,18 @@ async function dispatch(args: readonly string[], context: ProgramContext): Promi
     const { withCommands } = await import('./failure/with-commands.ts');
     const { withFleetPaths } = await import('./choose-cluster/with-fleet-paths.ts');
     const { withCopy } = await import('./failure/with-copy.ts');
+    const { withDroppedSettings } = await import('./failure/with-note.ts');
     const explained = withCopy(
       await withBucket(explainFailure(error, target.options), target.options),
       command,
       target.options,
     );
     const call = { ...line, command, words: wordsOf(line), clusterName: target.options['clusterName'] };
-    throw withCommands(await withFleetPaths(explained, call, host), command, rest);
+    throw withCommands(
+      await withFleetPaths(withDroppedSettings(explained, line.failureNote), call, host),
+      command,
+      rest,
+    );
   }
   if (!exitCode && line.options['offsite'] !== undefined && line.isOfWorkstation !== true) {
     await (await import('./copy/copy-change.ts')).copyChange(command.name, target.options);

@@ -28,12 +28,12 @@ async function call(typed: string, environment = {}, file = FILE) {
   if (line.kind === 'help') throw new Error(`${typed} asks for help`);
   const told: string[] = [];
   const service = { settings: scratch.path, state: scratch.path };
-  const { options } = await withDefaultConfig(command, args, line, {
+  const { options, failureNote } = await withDefaultConfig(command, args, line, {
     environment,
     service,
     tell: ({ en }) => told.push(en),
   });
-  return { options, isRead: told.includes(`Settings from ${scratch.file('config.yaml')}`) };
+  return { options, told, failureNote, isRead: told.includes(`Settings from ${scratch.file('config.yaml')}`) };
 }
 
 test.each([
@@ -94,3 +94,35 @@ test('an account that the call adds does not cost it the key and the name of the
 test.each([' ', 'https://127.0.0.1:12379, '])('ETCDCTL_ENDPOINTS="%s" names no other cluster', async (value) => {
   expect((await call('members', { ETCDCTL_ENDPOINTS: value })).isRead).toBe(true);
 });
+
+const KEY = '--cluster-name prod --identity-file /secrets/identity';
+const LOGIN = '--store-credentials-file /secrets/store';
+const SERVER = '--store-endpoint https://s3.example.com';
+
+test.each([
+  ['restore --bucket s3://second', `${KEY} ${SERVER} ${LOGIN}`],
+  [`restore --bucket s3://second ${SERVER}/`, `${KEY} ${LOGIN}`],
+  ['restore --bucket s3://second --store-profile admin', `${KEY} ${SERVER}`],
+  ['restore --bucket s3://second --store-endpoint https://other.example.com', KEY],
+  ['restore --bucket oss://second', KEY],
+  ['restore --bucket /mnt/second', KEY],
+  [
+    'restore --bucket s3://far',
+    `${KEY} --store-endpoint https://far.example.com --store-credentials-file /secrets/far`,
+  ],
+  ['list --cluster-name other', `--storage-provider S3 --bucket backups --store-folder etcd ${SERVER} ${LOGIN}`],
+  ['status --state-dir /state', '--cluster-name prod'],
+])('`%s` says that it drops the file, and suggests %s', async (typed, expected) => {
+  const file = `${FILE}offsite-bucket: s3://far\noffsite-endpoint: https://far.example.com\noffsite-credentials-file: /secrets/far\n`;
+  const [note, flags] = (await call(typed, {}, file)).told.join().split('`');
+  expect(note).toMatch(/^Not used: \S+config\.yaml/);
+  expect(flags!.split(/ (?=--)/).toSorted()).toEqual(expected.split(/ (?=--)/).toSorted());
+  expect((await call(`${typed} ${flags}`, {}, file)).told.join()).not.toContain('`');
+});
+
+test.each(['list --bucket s3://second -o json', 'snapshot --bucket s3://second'])(
+  'a program reads the standard error of `%s`, so the note waits for a failure',
+  async (typed) => {
+    expect(await call(typed)).toMatchObject({ told: [], failureNote: { en: expect.stringContaining('config.yaml') } });
+  },
+);

@@ -7,7 +7,7 @@ import { isAbsolute, join } from 'node:path';
 import { followDiskRecord } from '@etcd-ops/core';
 import { UsageError } from '@etcd-ops/texts';
 import { readCommandLine, type CommandLine } from '../command-line/command-line.ts';
-import type { Command } from '../options/define-command.ts';
+import { flagName, type Command } from '../options/define-command.ts';
 import { readsConfigFile } from '../options/flag-index.ts';
 import type { FileValue } from '../options/resolve-options.ts';
 import { isForPrograms } from '../options/understood-time.ts';
@@ -43,7 +43,7 @@ export async function withDefaultConfig(
   command: Command,
   args: readonly string[],
   line: Line,
-  host: Host,
+  host: Host & { isTerminal?: boolean },
 ): Promise<Line> {
   const { options, used, argument, more } = line;
   if (!readsConfigFile(command) || used.has('config') || used.has('nats')) return line;
@@ -62,12 +62,32 @@ export async function withDefaultConfig(
   const saved = ((await readCommandLine(snapshotCommand, [], {}, file.values)) as Line).options;
   const endpoints = (options['endpoints'] as string[] | undefined) ?? etcdctlEndpoints(host.environment);
   const isOtherEtcd = uses.etcd !== undefined && endpoints !== undefined && !ownsEndpoints({ etcd: saved }, endpoints);
-  if (namesOtherBackups(line, saved) && !copiesIntoSaved(line, saved)) return line;
+  const withoutFile = async (correction?: string[]): Promise<Line> => {
+    const { droppedNote, missingFlags } = await import('./dropped-settings.ts');
+    const usable = Object.entries(command.flags).filter(
+      ([key]) => !isOverruled({ key, name: flagName(key) }, command, line),
+    );
+    const needsEtcd = uses.etcd !== undefined && uses.etcd !== 'if-named' && !isOtherEtcd;
+    const note = droppedNote(
+      path,
+      saved,
+      correction ?? missingFlags(Object.fromEntries(usable), line, saved, needsEtcd),
+    );
+    // Where a program reads standard error, only a failure has room for the note.
+    if (isForPrograms(options) || (uses.logs === true && host.isTerminal !== true))
+      return { ...line, failureNote: note };
+    host.tell(note);
+    return line;
+  };
+  if (namesOtherBackups(line, saved) && !copiesIntoSaved(line, saved)) return await withoutFile();
   if (!used.has('clusterName')) {
     // Only a command that compares etcd with its backups notices when the endpoints belong to another cluster.
     const isCompared = uses.repository === 'finds' && uses.etcd === 'of-backups';
-    if (uses.repository === 'named' || (isOtherEtcd && !isCompared) || (used.has('stateDir') && !used.has('bucket'))) {
-      return line;
+    if (uses.repository === 'named' && !used.has('bucket')) return line;
+    // The name is not suggested for another etcd, which would then be backed up into this cluster's repository.
+    if (isOtherEtcd && !isCompared) return await withoutFile([]);
+    if (uses.repository === 'named' || (used.has('stateDir') && !used.has('bucket'))) {
+      return await withoutFile(['--cluster-name', String(saved['clusterName'])]);
     }
   }
 
@@ -120,7 +140,7 @@ function copiesIntoSaved({ options, used }: Line, saved: Options): boolean {
 }
 
 /** Returns whether a given flag conflicts with a setting of the default file. The flag wins, because the user did not ask for that file. */
-function isOverruled({ key, name = '' }: FileValue, { flags }: Command, { used }: Line): boolean {
+function isOverruled({ key, name = '' }: Pick<FileValue, 'key' | 'name'>, { flags }: Command, { used }: Line): boolean {
   if (key === 'storeFolder' && used.has('bucket')) return true;
   return [...used.values()].some(
     ({ named }) => named.flag.conflicts?.includes(name) || flags[key]?.conflicts?.includes(named.name),

@@ -41,6 +41,8 @@ export type CommandLine =
       isOfInit?: boolean | undefined;
       isOfWorkstation?: boolean | undefined;
       configPath?: string | undefined;
+      /** Says that the file of `init` is not used, if that could not be said at once. */
+      failureNote?: LocalizedText;
       daemonStateDir?: string | undefined;
       offsiteSettings?: ConfigFile['offsiteSettings'];
       readonly options: Record<string, unknown>;

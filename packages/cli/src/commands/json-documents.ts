@@ -161,6 +161,7 @@ const copySchema = z.object({
   foreign: z.int(),
   warnings: z.array(z.string()),
   holdProblem: z.string().describe('why the source is not held').optional(),
+  restoreCommand: z.string().describe('restores a snapshot file from the copy').optional(),
   dryRun: z.boolean(),
   from: z.string(),
   to: z.string(),

@@ -8,6 +8,7 @@ import { verifyCommand } from '../commands/verify.ts';
 import { forkedBackups, keysIn, restorableIn, type ForkedBackups } from '../command-line/testing/forked-backups.ts';
 import { tryCommand, typeCommand } from '../command-line/testing/type-command.ts';
 import { copyCommand } from '../commands/copy.ts';
+import { restoreCommand } from './restore-command.ts';
 
 let backups: ForkedBackups;
 beforeAll(async () => {
@@ -85,3 +86,29 @@ test.for(['sound', 'cut short', 'found damaged'])(
     expect(await restorableIn(target)).toBe('2-32@1 22-26@2');
   },
 );
+
+test('the report ends with the command that restores from the copy, unless nothing is there', async () => {
+  const bucket = backups.scratch.file('way-back');
+  mkdirSync(bucket);
+  const line = ['--to-bucket', bucket, ...backups.flags];
+  expect(await typeCommand(copyCommand, '--dry-run', ...line)).not.toContain('restore');
+  expect(await typeCommand(copyCommand, ...line)).toContain(
+    `etcd-ops restore --config /dev/null --bucket ${bucket} --cluster-name test`,
+  );
+});
+
+test("that command has the target's connection, and shuts out the variables of the source", () => {
+  const target = {
+    provider: 'S3',
+    bucket: 'second',
+    prefix: 'etcd',
+    endpoint: 'https://far',
+    credentials: { file: '/far key' },
+  } as const;
+  expect(
+    restoreCommand(target, { clusterName: 'prod', identityFile: ['/key'] }, { ETCD_OPS_STORE_PROFILE: 'near' }),
+  ).toBe(
+    'env -u ETCD_OPS_STORE_PROFILE etcd-ops restore --config /dev/null --bucket s3://second/etcd --cluster-name prod ' +
+      "--store-endpoint https://far --store-credentials-file '/far key' --identity-file /key --to-file restored.db",
+  );
+});

@@ -12,6 +12,7 @@ import {
   type RetentionPolicy,
   type StoreSpec,
 } from '@etcd-ops/core';
+import { processEnvironment } from '@etcd-ops/service-kit';
 import type { UploadOptions } from '../options/repository-options.ts';
 import { identitiesOf } from '../options/packing-options.ts';
 import { repositoryOf } from '../options/target-options.ts';
@@ -28,9 +29,15 @@ import { openGivenStore } from '../store/open-given-store.ts';
 import { OFFSITE } from '../options/offsite-options.ts';
 import type { CopyOptions } from './copy-flags.ts';
 import { reachTarget } from './reach-target.ts';
+import { restoreCommand } from './restore-command.ts';
 
 /** Maximum number of objects that the report lists for each kind of problem. */
 const SHOWN_MAX = 20;
+const RESTORE = { en: 'To restore from the copy:', zh: '从该副本恢复：' };
+const RESTORE_WITHOUT_KEY = {
+  en: 'To restore from the copy (encrypted backups also need their key):',
+  zh: '从该副本恢复（加密的备份还需给出其密钥）：',
+};
 
 /**
  * Runs `etcd-ops copy`: copies a repository, or a part of it, into another store.
@@ -72,7 +79,9 @@ export async function runCopy(options: CopyOptions): Promise<void> {
   );
   line.clear();
   const places = { from: source.description, to: target.description };
-  emit(report, { ...places, durationMs: Math.round(performance.now() - startedMs) }, options);
+  const hasBackups = !dryRun && report.copied.objects + report.present.objects > 0;
+  const wayBack = hasBackups && { restoreCommand: restoreCommand(specs.target, options, processEnvironment()) };
+  emit(report, { ...places, ...wayBack, durationMs: Math.round(performance.now() - startedMs) }, options);
 }
 
 async function resolveStoreSpecs(options: CopyOptions): Promise<{ source: StoreSpec; target: StoreSpec }> {
@@ -120,11 +129,15 @@ function scopeOf({ snapshot, newest, since, allowOlder }: CopyOptions): CopyScop
 
 function emit(
   report: CopyReport,
-  facts: { from: string; to: string; durationMs: number },
-  { output, dryRun }: CopyOptions,
+  facts: { from: string; to: string; durationMs: number; restoreCommand?: string },
+  { output, dryRun, identityFile }: CopyOptions,
 ): void {
   if (output === 'json') emitJson({ ...facts, dryRun, ...report });
-  else emitText(render(report, facts, dryRun));
+  else {
+    const heading = ownText(identityFile === undefined ? RESTORE_WITHOUT_KEY : RESTORE);
+    const advice = facts.restoreCommand === undefined ? '' : `\n\n${heading}\n    ${facts.restoreCommand}`;
+    emitText(render(report, facts, dryRun) + advice);
+  }
   const { damaged, differing, cluster } = report;
   if (differing[0] !== undefined) throw otherObject(differing[0], facts.to);
   if (damaged.length === 0) return;

@@ -1,10 +1,10 @@
 import type { DestinationSpec } from '@etcd-ops/bus';
-import { describeStoreSpec, EtcdOpsError, isEtcdOpsError, type Surface } from '@etcd-ops/core';
+import { describeStoreSpec, isEtcdOpsError } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
-import { failureTexts } from '@etcd-ops/texts/failures';
 import type { Command } from '../options/define-command.ts';
 import type { ChosenStoreOptions } from '../store/chosen-store.ts';
 import type { Options } from '../store/places.ts';
+import { withNote } from './with-note.ts';
 
 const OF_LOST_BACKUPS =
   /^(?:STORE_(?!EXISTS)|NO_BACKUP|REPOSITORY_GONE|(?:OBJECT|MANIFEST)_DAMAGED|\w+_NOT_RESTORABLE)/;
@@ -14,12 +14,7 @@ export function withCopy(error: unknown, command: Command, options: Options): un
   const { offsite, destination } = options as ChosenStoreOptions;
   if (offsite === undefined || destination !== undefined || command.name === 'copy') return error;
   if (!isEtcdOpsError(error) || !OF_LOST_BACKUPS.test(error.code)) return error;
-  const { code, message, facts, cause, retriable } = error;
-  const remedy = (say: Surface): LocalizedText => {
-    const [given, copy] = [failureTexts(error, say).remedy, describeCopy(offsite)];
-    return { en: `${given.en} ${copy.en}`, zh: `${given.zh}${copy.zh}` };
-  };
-  return EtcdOpsError.relayed(code, { message, remedy, facts, cause, isFinal: !retriable });
+  return withNote(error, describeCopy(offsite));
 }
 
 export function describeCopy({ name, store }: DestinationSpec): LocalizedText {
