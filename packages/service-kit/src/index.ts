@@ -1,5 +1,6 @@
 export { baseSettings } from './config/base-settings.ts';
 export type { Service, ServiceHealth } from './service.ts';
+export { createIdentityLoader, type IdentityLoader } from './identity-loader.ts';
 export { runServices } from './run-services.ts';
 export { runMain } from './run-main.ts';
 export { type ConnectAs } from './connect-buses.ts';

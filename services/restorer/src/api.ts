@@ -18,13 +18,12 @@ import {
   type ListAnswer,
 } from '@etcd-ops/bus';
 import { readInventory, describeFulls, restorableRanges, stretched, withTimeout, type Inventory } from '@etcd-ops/core';
-import type { ServiceContext } from '@etcd-ops/service-kit';
+import type { IdentityLoader, ServiceContext } from '@etcd-ops/service-kit';
 import type { ProgressMemory } from '@etcd-ops/service-kit/progress';
 import { acceptSnapshot, acceptVerify, specOf } from './accept-request.ts';
 import { acceptRestore, restoreTimeoutMs } from './accept-restore.ts';
 import type { ReadFleet } from './console/console-api.ts';
 import { findJob } from './find-jobs.ts';
-import type { IdentityLoader } from './identities-at-hand.ts';
 import { listOldRestores } from './old-restores.ts';
 import { answerPlan } from './plan-of-request.ts';
 import { isAccepted } from './read-job.ts';

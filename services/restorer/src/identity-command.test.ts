@@ -1,6 +1,6 @@
 import { clusterSpecSchema, readTolerantly } from '@etcd-ops/bus';
 import { expect, test } from 'vitest';
-import { createIdentityLoader } from './identities-at-hand.ts';
+import { createIdentityLoader } from '@etcd-ops/service-kit';
 
 const IDENTITY = 'AGE-SECRET-KEY-1L2GNASPP0VMACJEXP50YHP0RKURAGRLDMRPNCXNS7AJ0HNSPPXMS6N72ET';
 const identityCommand = `echo ${IDENTITY}`;

@@ -4,10 +4,9 @@ import { describeChosen, forecastRestore, type PlannedRestore } from '@etcd-ops/
 import { explainByVersions } from '@etcd-ops/actions/versions';
 import { storeOf, type PlanAnswer, type RestoreRequest, type RestoreTask } from '@etcd-ops/bus';
 import { type RecordedMember, sendWarnings } from '@etcd-ops/core';
-import type { ServiceContext } from '@etcd-ops/service-kit';
+import type { IdentityLoader, ServiceContext } from '@etcd-ops/service-kit';
 import { READ_FLUSH_MS } from '@etcd-ops/actions/moment';
 import { specOf } from './accept-request.ts';
-import type { IdentityLoader } from './identities-at-hand.ts';
 import { needsRecordedMembers } from './request-members.ts';
 import { assertTargetsAllowed, planMoment, planTask, refuseTakenTargets, describeWatches } from './restore-plan.ts';
 import { settleRequest, taskOfRequest } from './restore-request.ts';

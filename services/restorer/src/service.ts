@@ -20,6 +20,7 @@ import {
   type Rehearsal,
 } from '@etcd-ops/core';
 import {
+  createIdentityLoader,
   createTaskService,
   estimateByLastFull,
   etcdOpsVersion,
@@ -37,7 +38,7 @@ import { ClusterViews, type ClusterViewsOptions } from './console/cluster-views.
 import { createConsoleApi, createLiveApi, createViewsApi } from './console/console-api.ts';
 import { LiveClusters } from './console/live-clusters.ts';
 import { FailedMerges } from './failed-merges.ts';
-import { checkIdentities, createIdentityLoader } from './identities-at-hand.ts';
+import { checkIdentities } from './identities-at-hand.ts';
 import { runInterimTask } from './interim-task.ts';
 import { runMergeTask } from './merge-task.ts';
 import { expireRestores } from './old-restores.ts';

@@ -5,6 +5,7 @@ import {
   proveStoredEdge,
   type BoltFile,
   type FullManifest,
+  type Identities,
   type ObjectStore,
   type ProofRecord,
 } from '@etcd-ops/core';
@@ -23,6 +24,7 @@ export interface StoredFull {
 export interface EdgeProofOptions {
   store: ObjectStore;
   spool: Spool;
+  identities?: (() => Promise<Identities | undefined>) | undefined;
   logger: Logger;
   metrics: UploaderMetrics;
   clock: Clock;
@@ -45,7 +47,7 @@ export interface EdgeSummary {
  */
 export async function proveEdgeOfFull(
   { key, manifest, file }: StoredFull,
-  { store, spool, logger, metrics, clock, context: { signal, progress } }: EdgeProofOptions,
+  { store, spool, identities, logger, metrics, clock, context: { signal, progress } }: EdgeProofOptions,
 ): Promise<EdgeSummary | undefined> {
   const { cluster, timeline, revision, storedBytes: bytes } = manifest;
   const createdAtMs = Date.parse(manifest.createdAt);
@@ -58,6 +60,7 @@ export async function proveEdgeOfFull(
       store,
       full,
       file,
+      identities: await identities?.(),
       spoolDir: scratch.path,
       worker,
       now: () => clock.now(),
@@ -73,7 +76,7 @@ export async function proveEdgeOfFull(
         'EDGE PROOF FAILED: this full snapshot and the deltas before it hold different rows; see "A proof failed" in the operations guide',
       );
     } else if (record.isUnreadable === true) {
-      // An uploader never has a private key. The proofs of chains compare these objects.
+      // An uploader may have no private key on purpose. The proofs of chains compare these objects.
       logger.debug(facts, 'Encrypted deltas get no edge proof');
     } else if (verdict === 'open') {
       logger.warn({ ...facts, problem }, 'The edge proof of this full snapshot is undecided');

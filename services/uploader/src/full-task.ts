@@ -17,6 +17,7 @@ import {
   manifestKey,
   monotonicMs,
   repositoryHead,
+  type Identities,
   type ObjectStore,
 } from '@etcd-ops/core';
 import { keepSpec, orCancelled, type Logger } from '@etcd-ops/service-kit';
@@ -41,6 +42,8 @@ export interface FullTaskOptions extends SpoolFullOptions {
   bus: Bus;
   deltaObjectBytesMax: number;
   metrics: UploaderMetrics;
+  /** Loads the keys with which the full is compared with earlier backups. It must not reject. */
+  identities?: (() => Promise<Identities | undefined>) | undefined;
   /** True for a one-off backup into a repository that another host writes. This host's configuration is then not stored. */
   isGuest?: boolean | undefined;
   /** Looks for accidental deletions in the revisions that `catchUp` extracts. */
@@ -117,7 +120,7 @@ async function storeFull(
   options: FullTaskOptions,
   { isWatched, forkedFrom, startedMs }: FullHistory & { startedMs: number },
 ): Promise<TaskOutcome> {
-  const { spec, bus, store, packing, clock, logger } = options;
+  const { spec, bus, store, packing, identities, clock, logger } = options;
   const cluster = spec.name;
   const { signal, progress } = options.context;
   const { anchor, source, spooled, checked } = full;
@@ -137,7 +140,7 @@ async function storeFull(
   if (!stale) await guardFull(anchored, { ...options, clusterId, signal });
   const before = await readFullBefore(store, cluster, { lastDone: options.context.lastDone, signal });
   const emptied = await findEmptiedStore(store, cluster, options.context);
-  const tracing = { store, cluster, logger, scratchDir: dirname(spooled.path), signal };
+  const tracing = { store, cluster, logger, identities, scratchDir: dirname(spooled.path), signal };
   const { origins, restored } = await findOrigins({ path: spooled.path, timeline }, before, tracing);
   const made = { task, spec, source, spooled, checked, timeline, origins, packing, finishedMs: full.finishedMs };
   const capturedBy = isWatched && !stale ? await orCancelled(fleetId(bus), signal) : undefined;

@@ -8,6 +8,7 @@ import {
   readInventory,
   responseTimeout,
   traceOrigin,
+  type Identities,
   type ObjectStore,
   type Origin,
 } from '@etcd-ops/core';
@@ -28,6 +29,7 @@ interface OriginOptions {
   store: ObjectStore;
   cluster: string;
   logger: Logger;
+  identities?: (() => Promise<Identities | undefined>) | undefined;
   /** Earlier fulls are unpacked here for the comparison. */
   scratchDir: string;
   signal: AbortSignal;
@@ -42,7 +44,7 @@ interface OriginOptions {
 export async function findOrigins(
   { path, timeline }: { path: string; timeline: number },
   before: FullBefore,
-  { store, cluster, logger, scratchDir, signal }: OriginOptions,
+  { store, cluster, logger, identities: loadIdentities, scratchDir, signal }: OriginOptions,
 ): Promise<FoundOrigins> {
   using file = BoltFile.open(path);
   const isContinued = before.timeline === timeline;
@@ -55,6 +57,7 @@ export async function findOrigins(
     origins: [...known, ...(restored === undefined ? [] : [restored])].slice(-ORIGINS_MAX),
     restored,
   });
+  const identities = await loadIdentities?.();
   const limited = AbortSignal.any([signal, responseTimeout(TRACE_MS_MAX)]);
   const failures: unknown[] = [];
   for (const trace of [traceOrigin, originByDigests]) {
@@ -64,7 +67,7 @@ export async function findOrigins(
         store,
         inventory,
         { file, timeline },
-        { scratchDir, signal: isExact ? limited : signal },
+        { identities, scratchDir, signal: isExact ? limited : signal },
       );
       if (origin !== undefined || isExact) return found(origin);
     } catch (error) {

@@ -11,7 +11,7 @@ import {
   type Service,
   type ServiceContext,
 } from '@etcd-ops/service-kit';
-import { useTemporaryPlace } from '@etcd-ops/core';
+import { useTemporaryPlace, type Identities } from '@etcd-ops/core';
 import { awaitDefragmentation } from './await-defragmentation.ts';
 import type { DeletionReview, ReviewOptions } from './deletions/deletion-review.ts';
 import { extendLateCut, flushTask, runDeltaTask, type DeltaTaskOptions } from './delta-task.ts';
@@ -31,6 +31,8 @@ export interface UploaderOptions extends UploaderSettings {
   isOnRequest?: boolean;
   /** Set for a one-off full snapshot into a repository that a daemon on another host writes to. */
   isGuest?: boolean;
+  /** Loads the private keys of a cluster, in a process that has them anyway. The uploaders of a fleet get none. */
+  identities?: (cluster: string) => Promise<Identities | undefined>;
 }
 
 /** Stores full and delta snapshots. Stateless: any number of replicas, and a crash at any moment is harmless. */
@@ -183,6 +185,8 @@ function createFullService(
           store,
           packing,
           review,
+          // A backup needs no private key, and the restorer reports one that cannot be read.
+          identities: async () => await settings.identities?.(spec.name).catch(() => undefined),
           etcd: cluster,
           spool,
           kept,

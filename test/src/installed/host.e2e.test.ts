@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { openStore, type ObjectStore } from '@etcd-ops/core';
+import { listProofs, openStore, type ObjectStore } from '@etcd-ops/core';
 import {
   createAuthority,
   missingServers,
@@ -116,6 +116,8 @@ describe(
     test('stores a change by its own period, and proves a further backup', async () => {
       await untilRestorable(store, 'prod', await keys.put('/shop/7/new', 'only in a delta'));
       await run('backup');
+      const edges = (await listProofs(store, 'prod')).filter(({ proof }) => proof === 'edge');
+      expect(new Set(edges.map(({ verdict }) => verdict))).toEqual(new Set(['ok']));
       expect(JSON.parse(await run('verify', '--prove', '-o', 'json'))).toMatchObject({
         verdict: 'sound',
         proofs: expect.arrayContaining([expect.objectContaining({ verdict: 'ok' })]),

@@ -13,6 +13,7 @@ import type { Monitoring, Notifications } from '@etcd-ops/scheduler';
 import {
   createMetrics,
   createServiceContext,
+  createIdentityLoader,
   loadServiceConfig,
   processEnvironment,
   runServices,
@@ -267,7 +268,12 @@ async function createServices(
   options: DaemonOptions,
 ): Promise<Service[]> {
   const { services = 'all', restoreRoots, identityFiles = [] } = options;
-  const settings = uploaderSettings.parse({});
+  const identities = createIdentityLoader(context, {
+    identityFile: identityFiles,
+    // A single backup must not wait for a key service, or ask for a PIN.
+    identityCommand: services === 'all' ? options.identityCommand : undefined,
+  });
+  const settings = { ...uploaderSettings.parse({}), identities };
   // `--once` is interactive: report the failure after one retry.
   const once = { taskAttemptsMax: ONCE_ATTEMPTS_MAX, isOnRequest: true };
   if (services === 'guest') return [createUploaderService(context, { ...settings, ...once, isGuest: true })];

@@ -23,10 +23,9 @@ import {
   valueQuerySchema,
   valueSearchQuerySchema,
 } from '@etcd-ops/actions/browse/schemas';
-import type { ServiceContext } from '@etcd-ops/service-kit';
+import type { IdentityLoader, ServiceContext } from '@etcd-ops/service-kit';
 import { LocalReads, RepositorySource } from '@etcd-ops/actions/browse';
 import type { z } from 'zod';
-import type { IdentityLoader } from '../identities-at-hand.ts';
 import { specOf } from '../accept-request.ts';
 
 export interface ClusterViewsOptions {

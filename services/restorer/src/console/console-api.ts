@@ -22,11 +22,10 @@ import {
   type SettingsAnswer,
 } from '@etcd-ops/bus';
 import { listingCacheOf, readRetentionRecords, repeatEvery, responseTimeout } from '@etcd-ops/core';
-import { isShorter, type ServiceContext } from '@etcd-ops/service-kit';
+import { isShorter, type IdentityLoader, type ServiceContext } from '@etcd-ops/service-kit';
 import { specOf } from '../accept-request.ts';
 import type { ReadPart } from '../reads/read-parts.ts';
 import type { ReadSessions } from '../reads/read-sessions.ts';
-import type { IdentityLoader } from '../identities-at-hand.ts';
 import { changePin } from './change-pin.ts';
 import type { ClusterViews } from './cluster-views.ts';
 import { isChange, type LiveClusters } from './live-clusters.ts';

@@ -8,9 +8,8 @@ import {
   type Identities,
   type ObjectStore,
 } from '@etcd-ops/core';
-import type { ServiceContext } from '@etcd-ops/service-kit';
+import type { IdentityLoader, ServiceContext } from '@etcd-ops/service-kit';
 import { acceptVerify, specOf } from '../accept-request.ts';
-import type { IdentityLoader } from '../identities-at-hand.ts';
 import { ChainProbe } from '../reconcile/chain-probe.ts';
 import { mayRepair, RepositoryRepair } from '../reconcile/repository-repair.ts';
 import type { RepositorySource } from './repository-readings.ts';

@@ -9,12 +9,11 @@ import {
   type RestorePlan,
   type RestoreTarget,
 } from '@etcd-ops/core';
-import type { ServiceContext } from '@etcd-ops/service-kit';
+import type { IdentityLoader, ServiceContext } from '@etcd-ops/service-kit';
 import { followRepository, type UndeleteBackups } from '@etcd-ops/actions/undelete';
 import type { BackupRepository, ReadPoint } from '@etcd-ops/actions/reads';
 import { listBackups, READ_FLUSH_MS, resolveMoment } from '@etcd-ops/actions/moment';
 import { specOf } from '../accept-request.ts';
-import type { IdentityLoader } from '../identities-at-hand.ts';
 import { targetOfRequest } from '../restore-request.ts';
 import type { OnProgress, OpenMoments, UsedMoment } from './open-moments.ts';
 

@@ -1,0 +1,22 @@
+import { Identities } from '@etcd-ops/core';
+import type { ServiceContext } from './service-context.ts';
+
+/**
+ * Loads the private age keys (identities) that decrypt a cluster's backups: those of this process, and the one in the cluster's spec.
+ * @throws EtcdOpsError CONFIG_INVALID or SECRET_UNREADABLE for an unreadable file, which must not look like a missing key.
+ */
+export type IdentityLoader = (cluster: string) => Promise<Identities | undefined>;
+
+export function createIdentityLoader(
+  { clusters, secrets }: Pick<ServiceContext, 'clusters' | 'secrets'>,
+  {
+    identityFile: own,
+    identityCommand: command,
+  }: { identityFile: readonly string[]; identityCommand?: string | undefined },
+): IdentityLoader {
+  return async (cluster) => {
+    const named = clusters.get(cluster)?.identityFile;
+    const files = named === undefined ? [...own] : [...own, await secrets.resolve(named)];
+    return files.length === 0 && command === undefined ? undefined : await Identities.from({ files, command });
+  };
+}
