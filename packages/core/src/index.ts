@@ -465,7 +465,7 @@ export {
   type Cutoff,
   type CutoffCollection,
 } from './operations/retention/plan-cutoff.ts';
-export { proofsOfFulls, verdictOfFull } from './repository/proofs/proofs-of-fulls.ts';
+export { hasUnreadableProof, proofsOfFulls, shownProofs, verdictOfFull } from './repository/proofs/proofs-of-fulls.ts';
 export { findDivergence } from './repository/planning/diverged-deltas.ts';
 export { findOverlaps } from './repository/planning/overlaps.ts';
 export { planRetention } from './operations/retention/plan-retention.ts';

@@ -106,6 +106,7 @@ export const fleetClusterSchema = z.object({
     })
     .exactOptional()
     .describe('The last restore that was compared with the cluster'),
+  isProofUnknown: z.literal(true).exactOptional().describe('There may be a proof that was not read'),
   behind: z.int().exactOptional().describe('Revisions that are not captured yet'),
   databaseBytes: z.number().exactOptional(),
   quotaBytes: z.number().exactOptional(),

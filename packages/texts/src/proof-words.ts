@@ -5,6 +5,6 @@ export const PROOF_WORDS = {
   ok: { en: 'passed', zh: '通过' },
   failed: { en: 'FAILED', zh: '失败' },
   open: { en: 'unconfirmed', zh: '未确认' },
-  unreadable: { en: 'unreadable', zh: '无法读取' },
+  unreadable: { en: 'unknown', zh: '未知' },
   none: { en: 'not tested', zh: '未测试' },
 } as const;

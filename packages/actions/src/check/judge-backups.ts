@@ -124,7 +124,13 @@ const OBSERVATIONS: Partial<
     return { level: skip, why };
   },
 
-  'backup.proof': ({ proven, sealed }, { nowMs }) => {
+  'backup.proof': ({ proven, sealed, hasUnreadableProof }, { nowMs }) => {
+    if (proven === undefined && hasUnreadableProof === true) {
+      return {
+        level: unproven,
+        why: { en: 'unknown, because the record of a proof cannot be read', zh: '未知，因为验证记录无法读取' },
+      };
+    }
     if (proven === undefined) {
       const needsKey =
         sealed === undefined

@@ -26,6 +26,7 @@ export {
   alarmsNotUndone,
   buildReport,
   MESSAGE_LENGTH_MAX,
+  isProofUnknown,
   newestProof,
   reportFromStatus,
   summarizeAlarms,

@@ -1,4 +1,13 @@
-import { chains, groupDoubts, proofsOfFulls, type Inventory, type ProofRecord, type Proofs } from '@etcd-ops/core';
+import {
+  chains,
+  groupDoubts,
+  hasUnreadableProof,
+  proofsOfFulls,
+  shownProofs,
+  type Inventory,
+  type ProofRecord,
+  type Proofs,
+} from '@etcd-ops/core';
 import {
   formatCount,
   formatDuration,
@@ -15,10 +24,13 @@ export function proofLines(inventory: Inventory, proofs: Proofs): string[] {
   if (timeline === undefined) return [];
   const to = Math.max(...chains(timeline).map((chain) => chain.to));
   const { proven, restoreMs } = proofs;
+  const unproven = hasUnreadableProof(proofs.listed)
+    ? { en: 'proof unknown (its record cannot be read)', zh: '验证结果未知（其记录无法读取）' }
+    : { en: 'never proven', zh: '从未验证' };
   const parts = [
     ownText({ en: `Restorable to revision ${formatCount(to)}`, zh: `可恢复到 revision ${formatCount(to)}` }),
     proven === undefined
-      ? ownText({ en: 'never proven', zh: '从未验证' })
+      ? ownText(unproven)
       : ownText({
           en: `proven to ${formatCount(proven.provenTo)} at ${formatTime(proven.record.provedAt)}`,
           zh: `${formatTime(proven.record.provedAt)} 已验证到 ${formatCount(proven.provenTo)}`,
@@ -43,7 +55,8 @@ export function proofLines(inventory: Inventory, proofs: Proofs): string[] {
 }
 
 /** Renders the newest proofs, oldest first like the fulls. Only a record that was read has the last two columns. */
-export function proofTable({ listed = [] }: Proofs, shownMax: number, terminalWidth?: number): string[] {
+export function proofTable(proofs: Proofs, shownMax: number, terminalWidth?: number): string[] {
+  const listed = shownProofs(proofs.listed);
   if (listed.length === 0) return [];
   const rows = listed
     .slice(0, shownMax)

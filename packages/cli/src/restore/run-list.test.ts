@@ -4,7 +4,8 @@ import { displayWidth } from '@etcd-ops/texts';
 import { parseTime } from '@etcd-ops/texts/parse';
 import { renderInventory } from './run-list.ts';
 import { forkedBackups } from '../command-line/testing/forked-backups.ts';
-import { typeCommand } from '../command-line/testing/type-command.ts';
+import { tryCommand, typeCommand } from '../command-line/testing/type-command.ts';
+import { checkCommand } from '../commands/check.ts';
 import { listCommand } from '../commands/list.ts';
 import { listSchema } from './list-document.ts';
 
@@ -115,15 +116,40 @@ test('lists every proof, and calls a full passed only after a confirmed test res
   const list = (...more: string[]) => typeCommand(listCommand, ...backups.flags, ...more);
 
   const table = await list('-o', 'table');
-  expect(table.split('Proofs')[0]!.match(/passed|FAILED|not tested|unreadable/g)).toEqual([
+  expect(table.split('Proofs')[0]!.match(/passed|FAILED|not tested|unknown/g)).toEqual([
     'passed',
     'FAILED',
     'not tested',
-    'unreadable',
+    'unknown',
   ]);
   expect(table).toContain('Proofs (the newest 5 of 7');
   expect((await list('-o', 'table', '--all')).match(/^2026-11-20/gm)).toHaveLength(7);
   const { all } = listSchema.parse(JSON.parse(await list('--all'))).proofs;
   expect(all.map(({ key }) => key)).toEqual(keys.toReversed());
   expect(all.at(-1)).toMatchObject({ verdict: 'unreadable', full: fulls[0]!.key });
+});
+
+test('a comparison without a key is no doubt, and a proof that cannot be read is unknown', async () => {
+  await using backups = await forkedBackups();
+  const { store } = backups.repository;
+  const first = (await backups.repository.inventory()).timelines.at(-1)!.fulls[0]!;
+  const counts = { from: 1, to: 2, durationMs: 1, deltas: 0, rows: 0, rowBytes: 0 };
+  const open = { version: 1, kind: 'proof', cluster: 'test', proof: 'edge', verdict: 'open', ...counts } as const;
+  const write = (second: number, more: object) => {
+    const provedAt = new Date(START_MS + second * 1_000).toISOString();
+    return writeProof(store, { ...open, timeline: first.timeline, full: first.key, provedAt, ...more }, first);
+  };
+  const list = (...more: string[]) => typeCommand(listCommand, ...backups.flags, ...more);
+  for (let second = 0; second < 7; second++) await write(second, { isUnreadable: true });
+  for (const more of [[], ['--all']]) {
+    expect(await list('-o', 'table', ...more)).not.toMatch(/comparison|unconfirmed|passed/);
+  }
+  expect(listSchema.parse(JSON.parse(await list())).proofs.all).toHaveLength(7);
+
+  await write(7, { problem: 'A delta is damaged' });
+  expect((await list('-o', 'table')).match(/unconfirmed|never proven/g)).toEqual(['unconfirmed', 'never proven']);
+  await store.put(await write(8, { proof: 'chain', verdict: 'ok' }), Buffer.from('{'));
+  expect(await list('-o', 'table')).toContain('proof unknown');
+  const { printed } = await tryCommand(checkCommand, '--no-etcd', ...backups.flags, '-o', 'table');
+  expect(printed).toMatch(/^WARN +proof +unknown/m);
 });

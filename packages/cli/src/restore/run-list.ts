@@ -69,7 +69,7 @@ export async function runList(
   const [proofs, beside, protection] =
     foreign === undefined
       ? await Promise.all([
-          readProofs(store, options.clusterName, { readsAll: all }),
+          readProofs(store, options.clusterName, { readsAll: all, readsOpenEdges: true }),
           mayHaveForeign(inventory) ? findForeign(store, options.clusterName, undefined) : undefined,
           readProtection(store, inventory, { nowMs: Date.now() }),
         ])

@@ -1,5 +1,6 @@
 import { groupOf, judgeCluster, judgeServices, type HealthProblem } from '@etcd-ops/actions/health';
 import type { ClusterReport } from '@etcd-ops/bus';
+import { EtcdOpsError } from '@etcd-ops/core';
 import { displayWidth, type Language } from '@etcd-ops/texts';
 import { SERVICES } from '@etcd-ops/texts/parse';
 import { expect, test } from 'vitest';
@@ -299,4 +300,25 @@ test('speaks Chinese as well, with the remedy for the very cause of a failure', 
   expect(text).toMatch(/下次备份清理 +2026-11-20 12:01:30Z（90 秒后）/);
   expect(text).toMatch(/错误 +增量备份，.*，已尝试 3 次：/);
   expect(text).not.toMatch(/\b(last|next|ago|nothing|none|full|delta)\b/);
+});
+
+const withReading = (more: object): ClusterReport => ({ ...REPORT, repository: { ...REPORT.repository!, ...more } });
+
+test.each([
+  ['the store has none', { backups: BACKUPS }, 'not yet'],
+  ['the services found none', { report: REPORT }, 'not yet'],
+  [
+    'the store refuses',
+    { report: REPORT, backups: new EtcdOpsError('STORE_DENIED', { message: 'refused' }) },
+    'unknown',
+  ],
+  ['its record is damaged', { backups: { ...BACKUPS, hasUnreadableProof: true } }, 'unknown'],
+  ['the services found it damaged', { report: withReading({ hasUnreadableProof: true }) }, 'unknown'],
+  [
+    'the services have no store',
+    { report: withReading({ problems: [{ id: 'store-unreadable', facts: {} }] }) },
+    'unknown',
+  ],
+])('the row of the proof when %s', (_, facts, words) => {
+  expect(render([{ ...shown({}), facts }])).toMatch(new RegExp(`^proven +${words}`, 'm'));
 });

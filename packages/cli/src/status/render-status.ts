@@ -3,6 +3,7 @@ import {
   isWell,
   unconfigured,
   liveHead,
+  isProofUnknown,
   observedEtcd,
   restorableMs,
   restorableState,
@@ -178,12 +179,17 @@ function summarize(cluster: ShownCluster, { nowMs, language }: RenderOptions): {
   const { repository, retention } = cluster.status;
   const { report } = cluster.facts;
   const reported = report?.proven?.verdict === 'failed' ? undefined : report?.proven;
+  const isUnknown = hasUnreadProofs(cluster.facts);
   const stored = repository?.proven && { at: repository.proven.provedAt, revision: repository.proven.to };
   const proven =
     stored ?? (reported?.revision === undefined ? undefined : { at: reported.at, revision: reported.revision });
   const writer = report === undefined ? repository?.writer : undefined;
   const missing = missingOf(cluster);
-  const notProven = report?.repository?.lacksKey === true ? texts.notProvable : texts.notProven;
+  const notProven = isUnknown
+    ? texts.unknown
+    : report?.repository?.lacksKey === true
+      ? texts.notProvable
+      : texts.notProven;
   const recoveryMs = repository?.recovery?.recoveryMs;
   const restoreMs = repository?.restoreMs ?? reported?.recoveryMs;
   const recovery =
@@ -194,11 +200,17 @@ function summarize(cluster: ShownCluster, { nowMs, language }: RenderOptions): {
       ...(missing === undefined ? [] : [[texts.rows.missing, warningTexts(missing, TERMINAL)[language]] as Row]),
       ...(writer === undefined ? [] : [[texts.rows.writer, texts.writer(writer.host, at(writer.renewedAt))] as Row]),
       [texts.rows.proven, proven === undefined ? notProven : texts.provenTo(at(proven.at), proven.revision)],
-      [texts.rows.recovery, recovery || texts.notMeasured],
+      [texts.rows.recovery, recovery || (isUnknown ? texts.unknown : texts.notMeasured)],
       ...describeMembers(cluster.facts, texts, nowMs),
       ...(retention === undefined ? [] : [[texts.rows.retention, summarizePolicy(retention)[language]] as Row]),
     ],
   };
+}
+
+/** This command's own reading of the store counts, because that of the services may be minutes old. */
+function hasUnreadProofs({ backups, report }: HealthFacts): boolean {
+  if (backups === undefined) return isProofUnknown(report);
+  return backups instanceof Error || backups.hasUnreadableProof === true;
 }
 
 /**

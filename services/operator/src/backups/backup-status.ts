@@ -1,4 +1,4 @@
-import { judgeHealth } from '@etcd-ops/actions/health';
+import { isProofUnknown, judgeHealth } from '@etcd-ops/actions/health';
 import type { ClusterReport } from '@etcd-ops/bus';
 import { clusterOfBackup } from '@etcd-ops/service-kit';
 import { buildConditions, timeOf, type Finding } from '../control/conditions.ts';
@@ -49,7 +49,10 @@ function proofOf(line: ClusterReport | undefined): Finding {
       message: `A restore gives the state that etcd had, up to revision ${revision}.`,
     };
   }
-  if (verdict === undefined) return { status: 'Unknown', reason: 'NoProof', message: 'No proof has been made.' };
+  if (verdict === undefined) {
+    const message = isProofUnknown(line) ? 'It is unknown whether a proof has been made.' : 'No proof has been made.';
+    return { status: 'Unknown', reason: 'NoProof', message };
+  }
   return {
     status: 'Unknown',
     reason: 'Inconclusive',

@@ -51,7 +51,7 @@ export const timelineSchema = z.object({
           }),
         )
         .exactOptional()
-        .describe('Its stored proofs, newest first'),
+        .describe('Its proofs, newest first, without comparisons that lacked a key'),
       isLeaving: z.literal(true).exactOptional().describe('Retention removes it next'),
     }),
   ),
@@ -84,6 +84,7 @@ export const timelineSchema = z.object({
     .exactOptional()
     .describe('Time from the start of the last test restore until an etcd on it took a write'),
   provedAt: timeSchema.exactOptional().describe('When a restore was last proven equal to the cluster'),
+  isProofUnknown: z.literal(true).exactOptional().describe('The record of a test restore cannot be read'),
 });
 export type Timeline = z.infer<typeof timelineSchema>;
 

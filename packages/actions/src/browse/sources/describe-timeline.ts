@@ -2,7 +2,9 @@ import {
   gaps,
   isLivePin,
   planRetention,
+  hasUnreadableProof,
   proofsOfFulls,
+  shownProofs,
   restorableRanges,
   seenMsOf,
   verdictOfFull,
@@ -29,7 +31,7 @@ export interface Retention {
 export function describeTimeline(inventory: Inventory, proofs: Proofs, retention?: Retention): Timeline {
   const ranges = restorableRanges(inventory);
   const newest = ranges.at(-1);
-  const proofsOf = proofsOfFulls(proofs.listed);
+  const proofsOf = proofsOfFulls(shownProofs(proofs.listed));
   const timeOf = timesIn(inventory);
   const pointAt = (timeline: number, revision: number): Point => ({
     timeline,
@@ -99,6 +101,7 @@ export function describeTimeline(inventory: Inventory, proofs: Proofs, retention
     ...(proofs.restoreMs === undefined ? {} : { restoreMs: proofs.restoreMs }),
     ...(proofs.recovery === undefined ? {} : { recoveryMs: proofs.recovery.recoveryMs }),
     ...(lastProven === undefined ? {} : { provedAt: lastProven.record.provedAt }),
+    ...(lastProven === undefined && hasUnreadableProof(proofs.listed) && { isProofUnknown: true }),
   };
 }
 

@@ -166,7 +166,7 @@ export class RepositorySource implements ClusterSource {
 
   async #proofs(): Promise<Proofs> {
     const { name, isTranslated } = this.#options;
-    return isTranslated ? NO_PROOFS : await readProofs(await this.#listed(POLLED), name);
+    return isTranslated ? NO_PROOFS : await readProofs(await this.#listed(POLLED), name, { readsOpenEdges: true });
   }
 
   async #inventory(ages = ASKED): Promise<Inventory> {

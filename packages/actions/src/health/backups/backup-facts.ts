@@ -4,6 +4,7 @@ import {
   capturedLater,
   describeLater,
   gaps,
+  hasUnreadableProof,
   lostStates,
   findStandbys,
   findDispute,
@@ -49,6 +50,8 @@ export interface BackupFacts {
   opens?: (NewestOpens & { hasIdentity: boolean }) | undefined;
   /** `to` is the last revision up to which the chain that begins with this full was proven against the cluster. */
   proven?: { full: string; to: number; timeMs: number } | undefined;
+  /** The record of a test restore cannot be read. */
+  hasUnreadableProof?: boolean;
   /**
    * Set when the newest full is encrypted. `sinceMs` is when the backups began. `decryptedMs` is when a test restore last decrypted them,
    * and `refusedMs` when one last could not.
@@ -124,6 +127,7 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
     later: later && describeLater(later),
     damaged: [...inventory.damaged, ...(chain?.damaged ?? [])],
     proven: proven && { full: proven.record.full, to: proven.provenTo, timeMs: Date.parse(proven.record.provedAt) },
+    hasUnreadableProof: hasUnreadableProof(proofs.listed),
     failedProof: failedProof(inventory, proofs),
     lost: lostStates(inventory),
     dispute: findDispute(inventory),

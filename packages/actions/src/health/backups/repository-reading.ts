@@ -62,6 +62,7 @@ export async function readRepositoryProblems(
     }
     const { lacksKey, sealed } = await reviewKey(store, backups.sealed, options);
     if (lacksKey) found.lacksKey = true;
+    if (backups.hasUnreadableProof === true) found.hasUnreadableProof = true;
     const { proven } = proofs;
     // After a restore, the revisions of an earlier timeline mean other states.
     if (proven !== undefined && proven.record.timeline === inventory.timelines.at(-1)?.timeline) {

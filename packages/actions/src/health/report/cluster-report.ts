@@ -178,3 +178,12 @@ export function newestProof({ proven: own, repository }: ClusterReport): Cluster
   const isDecided = own.verdict !== 'open' || own.revision !== undefined;
   return isDecided && Date.parse(own.at) >= Date.parse(recorded.at) ? own : recorded;
 }
+
+/** Returns whether the repository may hold a proof that the services have not read. */
+export function isProofUnknown({ repository }: Pick<ClusterReport, 'repository'> = {}): boolean {
+  return (
+    repository === undefined ||
+    repository.hasUnreadableProof === true ||
+    repository.problems.some(({ id }) => id === 'store-unreadable')
+  );
+}

@@ -98,6 +98,8 @@ const repositoryReadingSchema = z.object({
   isPlainText: z.literal(true).exactOptional(),
   /** The newest successful proof, which may have been recorded from another host. */
   proven: provenSchema.exactOptional(),
+  /** The record of a test restore cannot be read. */
+  hasUnreadableProof: z.literal(true).exactOptional(),
   problems: z.array(
     z.object({
       id: z.string().max(64),

@@ -21,3 +21,19 @@ export function verdictOfFull(proofs: readonly ListedProof[]): ListedProof['verd
   const restores = proofs.filter(({ proof }) => proof === 'chain');
   return (restores.find(({ verdict }) => verdict !== 'open') ?? restores[0])?.verdict ?? 'none';
 }
+
+/**
+ * Leaves out the comparisons that could not run for lack of a key, because they speak neither for nor against a backup. Only its record
+ * tells such a one from one that met a damaged delta, so an undecided comparison that was not read is left out, too.
+ */
+export function shownProofs(listed: readonly ListedProof[] = []): ListedProof[] {
+  return listed.filter(
+    ({ proof, verdict, record }) =>
+      proof !== 'edge' || verdict !== 'open' || (record !== undefined && record.isUnreadable !== true),
+  );
+}
+
+/** Returns whether the record of a test restore cannot be read. Nobody can then say that none has passed. */
+export function hasUnreadableProof(listed: readonly ListedProof[] = []): boolean {
+  return listed.some(({ proof, verdict }) => proof === 'chain' && verdict === 'unreadable');
+}

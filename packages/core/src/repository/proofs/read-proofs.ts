@@ -60,6 +60,8 @@ type Reading = { signal?: AbortSignal | undefined };
 /** Maximum number of chain proofs to read: records are small, but a remote store may be slow. */
 const CHAINS_READ_MAX = 16;
 const EDGES_READ_MAX = 200;
+/** Without a key, each full has an undecided edge proof. A damaged delta shows in the newest ones, which try it again. */
+const OPEN_EDGES_READ_MAX = 5;
 
 /** Lists all proofs by timeline, then by the revision of their full, oldest first; reads none. */
 export async function listProofs(store: ObjectStore, cluster: string, options: Reading = {}): Promise<ProofEntry[]> {
@@ -78,7 +80,7 @@ export async function listProofs(store: ObjectStore, cluster: string, options: R
 export async function readProofs(
   store: ObjectStore,
   cluster: string,
-  options: Reading & { readsAll?: boolean } = {},
+  options: Reading & { readsAll?: boolean; readsOpenEdges?: boolean } = {},
 ): Promise<Proofs> {
   const entries = (await listProofs(store, cluster, options)).toSorted(byTimeOfProof);
   const damaged: DamagedRecord[] = [];
@@ -105,8 +107,11 @@ export async function readProofs(
   const edges = await read(edgesRelevantToDoubts(entries).toSorted(byTimeOfProof));
   const provenChains = await findProvenChains(entries, wanted, { readOne, isOfClusterFull });
   const restoreMs = chains.find(({ record }) => record.restoreMs !== undefined)?.record.restoreMs;
+  const openEdges = entries
+    .filter(({ proof, verdict }) => options.readsOpenEdges === true && proof === 'edge' && verdict === 'open')
+    .slice(0, OPEN_EDGES_READ_MAX);
   const judged = await read(
-    entries.filter(({ key }) => options.readsAll === true || known.has(key)),
+    entries.filter((entry) => options.readsAll === true || known.has(entry.key) || openEdges.includes(entry)),
     async (record) => (record.proof === 'chain' ? await downgradeIfUnconfirmed(record, isOfClusterFull) : record),
   );
   const records = new Map(judged.map(({ key, record }) => [key, record]));
