@@ -16,7 +16,7 @@ export const verifyCommand = defineCommand({
       en: 'Reads every byte of the backups and checks it. With --prove it also restores them in scratch space, and compares the result with what the cluster held. Needs only the store.',
       zh: '读取并校验备份的每个字节。使用 --prove 时还会在临时目录中恢复，并与集群当时的内容比较。只需要存储。',
     },
-    flags: ['quick', 'prove', 'boot', 'newest'],
+    flags: ['quick', 'prove', 'boot', 'newest', 'record'],
     instead: [
       { command: 'check', en: 'for a quick check that monitoring can repeat', zh: '需要可供监控反复执行的快速检查' },
       { command: 'inspect', en: 'for one file or data directory', zh: '只检查单个文件或数据目录' },

@@ -90,11 +90,18 @@ export function reachFlags(advised: readonly string[] = [], call = currentCall()
   const isDaemon = (call.command === 'snapshot' && call.options['once'] !== true) || call.command === 'up';
   const isRepeated = command === 'recover' && call.command === command && call.argument === action;
   const taken = flagsOf({ flags: { ...TAKEN[command], ...(isRepeated ? REPEATED[action] : {}) } });
-  return call.given.flatMap(({ named: { name, key: option, flag }, spelling, text }) => {
-    if (!taken.some((one) => one.name === name) || flag.secret === 'whole' || advised.includes(`--${name}`)) return [];
-    if (isDaemon && !PORTABLE_FLAGS.test(name)) return [];
+  return givenFlags((name) => {
+    if (!taken.some((one) => one.name === name) || advised.includes(`--${name}`)) return false;
+    if (isDaemon && !PORTABLE_FLAGS.test(name)) return false;
     // `recover undo` needs no etcd user, and would fail with one whose password is left out.
-    if (command === 'recover' && action === 'undo' && /^etcd-(?:username|password-file)$/.test(name)) return [];
+    return !(command === 'recover' && action === 'undo' && /^etcd-(?:username|password-file)$/.test(name));
+  }, call);
+}
+
+/** Returns the wanted flags of a call's command line, without passwords. */
+export function givenFlags(isWanted: (name: string) => boolean, call = currentCall()): string[] {
+  return call.given.flatMap(({ named: { name, key: option, flag }, spelling, text }) => {
+    if (flag.secret === 'whole' || !isWanted(name)) return [];
     if (flag.kind === 'boolean') {
       return text === 'true' || spelling.startsWith('--no-') ? spelling : `${spelling}=${text}`;
     }

@@ -1,8 +1,10 @@
 import { listProofs } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
 import { forkedBackups, type ForkedBackups } from '../command-line/testing/forked-backups.ts';
-import { tryCommand } from '../command-line/testing/type-command.ts';
+import { readCall } from '../command-line/testing/read-call.ts';
+import { tryCommand, typeCommand } from '../command-line/testing/type-command.ts';
 import { verifyCommand } from '../commands/verify.ts';
+import { setCurrentCall } from '../options/current-call.ts';
 
 /** Returns the code of the failure, or `sound`. */
 async function verify({ flags }: ForkedBackups, ...line: string[]): Promise<unknown> {
@@ -41,3 +43,15 @@ test('a proof is stored only with --record', async () => {
   };
   expect([await storedBy(), await storedBy('--record')]).toEqual([0, 1]);
 });
+
+test.each(['--quick', '--revision 5', '--prove --timeline 2'])(
+  'verify %s prints the command that records',
+  async (flags) => {
+    await using backups = await forkedBackups();
+    const line = [...flags.split(' '), ...backups.flags, '-o', 'table'];
+    setCurrentCall(await readCall(['verify', ...line]));
+    const [, advised] = /^ {2}etcd-ops verify (.*)$/m.exec(await typeCommand(verifyCommand, ...line))!;
+    expect(await typeCommand(verifyCommand, ...advised!.split(' '))).not.toContain('--record');
+    expect(await listProofs(backups.repository.store, 'test')).not.toEqual([]);
+  },
+);

@@ -21,7 +21,7 @@ import {
   type VerifyScope,
 } from '@etcd-ops/core';
 import { EtcdCluster } from '@etcd-ops/etcd-client';
-import { formatNumberOf, terminalLanguage } from '@etcd-ops/texts';
+import { formatNumberOf, ownText, terminalLanguage } from '@etcd-ops/texts';
 import { accessFromFlags } from '../daemon/etcd-access.ts';
 import { adoptWithProgress } from '../layouts/adopted-repository.ts';
 import { readLayout, type ReadLayout } from '../layouts/read-layout.ts';
@@ -32,6 +32,7 @@ import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ProgressLine } from '../output/progress-line.ts';
 import { openRehearsal } from './open-rehearsal.ts';
+import { recordHint } from './record-hint.ts';
 import { renderReport, reportDocument } from './render-report.ts';
 import type { VerifyOptions } from './verify-flags.ts';
 
@@ -85,6 +86,8 @@ export async function runVerify(given: VerifyOptions): Promise<void> {
     );
     line.clear();
     emit(withDamage(report, adopted?.damaged ?? []), options);
+    const isRecordable = read.foreign === undefined && options.storeAsOf === undefined;
+    if (isRecordable && !options.record && options.output !== 'json') emitText(`\n${ownText(recordHint(options))}`);
   } finally {
     line.clear();
   }
