@@ -2,3 +2,4 @@ export { checkCluster, type CheckResult, type ServicesReport } from './check-clu
 export { CHECK_LEVELS, type CheckFinding } from './check-finding.ts';
 export { isOnlyHint } from './probe-problems.ts';
 export { requireWritableStore } from './writable-store.ts';
+export { withoutLead } from './own-advice.ts';

@@ -5,6 +5,7 @@ import type { BackupFacts } from '../health/backups/backup-facts.ts';
 import { credibleAgeMs, judgeRepository, type RepositoryContext } from '../health/backups/judge-repository.ts';
 import { kindOf, type HealthProblem, type ProblemId } from '../health/problems/problem.ts';
 import { fail, ok, skip, warn, type CheckFinding } from './check-finding.ts';
+import { withoutLead } from './own-advice.ts';
 import type { AlarmPin } from '../health/backups/alarm-pins.ts';
 
 /** The findings about backups by their id, in the order of the report. */
@@ -63,6 +64,7 @@ export function judgeBackups(facts: BackupFacts, context: RepositoryContext): Ch
       };
       const remedy: Remedy = (say) => {
         const [{ en, zh }, line] = [renderOn(advice, say), say.command(...command)];
+        if (command[0] === 'check') return { en: withoutLead(en), zh: withoutLead(zh) };
         return { en: `${en} ${line}.`, zh: `${zh}${line}。` };
       };
       return level({ ...about, why, remedy, code });

@@ -1,6 +1,9 @@
+import { judgeCluster } from '@etcd-ops/actions/health';
+import { sampleProblems } from '@etcd-ops/actions/health/testing';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test, vi } from 'vitest';
 import { runProgram } from '../program.ts';
+import { renderCheck } from './run-check.ts';
 
 test.each([
   [[], 'not asked without --endpoints'],
@@ -14,4 +17,17 @@ test.each([
   const words = ['check', '--recovery', '--ssh', 'no host', '--bucket', scratch.path, '-o', 'json', ...flags];
   await runProgram(words, { environment, stdout: output, stderr: output });
   expect(written.mock.calls.map(([text]) => String(text)).join('')).toContain(reason);
+});
+
+test.each([
+  ['en', 'needs only the backups.\n'],
+  ['zh', '只需要备份即可恢复。\n'],
+] as const)('check advises other commands, but not itself (%s)', (language, remedy) => {
+  const { invariants } = judgeCluster({}, { nowMs: 0 });
+  const result = { findings: [], problems: sampleProblems(), invariants, unconfigured: [], lacksKey: false };
+  const text = renderCheck('prod', result, language);
+  expect(text).not.toContain('etcd-ops check');
+  expect(text).not.toMatch(/[:：]\n {2}\S/);
+  expect(text).toContain(remedy);
+  expect(text).toContain('\n    etcd-ops undelete');
 });

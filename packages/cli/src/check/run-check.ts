@@ -4,6 +4,7 @@ import {
   CHECK_LEVELS,
   checkCluster,
   isOnlyHint,
+  withoutLead,
   type CheckFinding,
   type CheckResult,
   type ServicesReport,
@@ -127,7 +128,7 @@ function checkDocument(cluster: string, result: CheckResult): object {
 }
 
 /** Renders the result of `check`. The problems and their remedies come last, so that they stay on the screen after the long table. */
-function renderCheck(cluster: string, result: CheckResult, language: Language): string {
+export function renderCheck(cluster: string, result: CheckResult, language: Language): string {
   const { findings, problems } = result;
   const { columns, invariant, withHint } = TEXTS[language];
   const rows = findings.map((finding) => {
@@ -138,7 +139,9 @@ function renderCheck(cluster: string, result: CheckResult, language: Language): 
   const ofInvariants = invariantRows(result.invariants, language, { off: result.unconfigured });
   const table = `${renderTable(columns, rows)}\n\n${renderTable(['', invariant], ofInvariants)}`;
   if (problems.length === 0) return table;
-  const described = describeAll(cluster, result, language);
+  const described = describeAll(cluster, result, language).map((problem) =>
+    problem.command[1] === 'check' ? { ...problem, advice: withoutLead(problem.advice), command: [] } : problem,
+  );
   return `${table}\n\n${renderProblems(cluster, described, { nowMs: Date.now(), language })}`;
 }
 

@@ -10,14 +10,14 @@ export const checkCommand = defineCommand({
     zh: '检查 etcd、存储与备份是否正常，可用于监控',
   },
   description: {
-    en: 'Checks each endpoint of etcd, the store with its settings, and the backups: age, gaps, cluster, decryption, newest proof, deletions and replacements by others, protection by locks. Prints one line for each check: OK, SKIP (could not be checked), WARN or FAIL, with cause and remedy. Needs no daemon; writes and deletes one object of 64 bytes. Exit code of the first FAIL: 8 etcd, 9 store, 6 no recent backup, 11 a failed proof or backups of another cluster, 13 decryption, 12 disk space, 4 damaged objects.',
-    zh: '检查 etcd 的每个 endpoint（版本、告警、法定人数、成员、复制延迟、权限、时钟）、存储（列表、写入、读取、条件写入、删除；版本控制、对象锁、生命周期规则、时钟、剩余空间）以及备份（时效、缺口、是否属于该集群、提供的密钥能否解密、最近一次恢复验证、他人的删除与替换、锁定保护）。每项一行，标为 OK、SKIP（无法检查）、WARN 或 FAIL，并给出对象、原因和处理方法。有无守护进程均可运行；除一个随即删除的 64 字节探测对象外不做任何改动。退出码：没有 FAIL 时为 0；否则为第一个 FAIL 的退出码：8 etcd，9 存储，6 没有足够新的备份，11 验证失败或备份属于其他集群，13 密钥，12 磁盘空间，4 对象损坏。使用 --strict 时，警告也视为失败。',
+    en: 'Checks each endpoint of etcd, the store with its settings, and the backups: age, gaps, cluster, decryption, newest proof, deletions and replacements by others, protection by locks. Prints one line for each check: OK, SKIP (could not be checked), WARN or FAIL, with cause and remedy. Needs no daemon; writes and deletes one object of 64 bytes. Exit code of the first FAIL: 8 etcd, 9 store, 6 no recent backup, 11 a failed proof or backups of another cluster, 13 decryption, 12 disk space, 4 damaged objects. Without a FAIL it is 0, also beside a CRITICAL problem, unless --fail-on-critical is given.',
+    zh: '检查 etcd 的每个 endpoint（版本、告警、法定人数、成员、复制延迟、权限、时钟）、存储（列表、写入、读取、条件写入、删除；版本控制、对象锁、生命周期规则、时钟、剩余空间）以及备份（时效、缺口、是否属于该集群、提供的密钥能否解密、最近一次恢复验证、他人的删除与替换、锁定保护）。每项一行，标为 OK、SKIP（无法检查）、WARN 或 FAIL，并给出对象、原因和处理方法。有无守护进程均可运行；除一个随即删除的 64 字节探测对象外不做任何改动。退出码：没有 FAIL 时为 0；否则为第一个 FAIL 的退出码：8 etcd，9 存储，6 没有足够新的备份，11 验证失败或备份属于其他集群，13 密钥，12 磁盘空间，4 对象损坏。使用 --strict 时，警告也视为失败。没有 FAIL 的严重问题只在给出 --fail-on-critical 时才改变退出码。',
   },
   flags: checkFlags,
   help: {
     about: {
-      en: 'Checks etcd, the store and the backups, and prints one line for each check, with cause and remedy. The exit code is 0 unless a check fails. Needs no daemon.',
-      zh: '检查 etcd、存储与备份，每项一行，并给出原因和处理办法。没有失败项时退出码为 0。无需守护进程。',
+      en: 'Checks etcd, the store and the backups, and prints one line for each check, with cause and remedy. Only a FAIL changes the exit code; a stopped daemon needs --fail-on-critical.',
+      zh: '检查 etcd、存储与备份，每项一行，并给出原因和处理办法。只有 FAIL 会改变退出码；守护进程停止等问题需加 --fail-on-critical。',
     },
     flags: ['maxAge', 'maxDeltaAge', 'maxProofAge', 'etcd', 'fullProbe', 'recovery', 'strict', 'failOnCritical'],
     instead: [

@@ -16,8 +16,8 @@ export const statusCommand = defineCommand({
     instead: [
       {
         command: 'check',
-        en: 'for monitoring: its exit code tells of each failure',
-        zh: '用于监控：退出码反映每种故障',
+        en: 'for monitoring by exit code, with --fail-on-critical',
+        zh: '按退出码监控，请加 --fail-on-critical',
       },
       { command: 'members', en: 'to see each member of the cluster', zh: '想查看集群的每个成员' },
       { command: 'list', en: 'to see each backup', zh: '想查看每个备份' },

@@ -63,7 +63,8 @@ export function renderProblem(
 ): string {
   const texts = TEXTS[language];
   const head = texts.head(severityWord(severity, language), ageOf(since, nowMs, language), message);
-  return [head, `  ${advice}`, `    ${shellLine(command)}`, `  ${texts.manual(manual)}`].join('\n');
+  const steps = [`  ${advice}`, `    ${shellLine(command)}`].filter((line) => line.trim() !== '');
+  return [head, ...steps, `  ${texts.manual(manual)}`].join('\n');
 }
 
 export function severityWord(severity: DescribedProblem['severity'], language: Language): string {

@@ -20,8 +20,8 @@ export const DISK_PROBLEMS = {
         zh: `主机 ${host} 上 ${path} 所在的磁盘即将不够 etcd 使用，因此丢弃了 ${formatBytes(bytes)} 待存变更。`,
       },
       advice: {
-        en: 'They are captured again unless etcd has compacted them. Free space there, and test the store:',
-        zh: '若 etcd 尚未压缩这些变更，它们会被重新捕获。请腾出空间，并检查存储：',
+        en: 'They are captured again unless etcd has compacted them. Free space there. Then test the store:',
+        zh: '若 etcd 尚未压缩这些变更，它们会被重新捕获。请腾出空间。然后检查存储：',
       },
       command: ['check'],
     }),
@@ -36,8 +36,8 @@ export const DISK_PROBLEMS = {
         zh: `主机 ${host} 的私有 NATS 数据无法使用，已移至 ${path}。`,
       },
       advice: {
-        en: 'The daemon catches up from etcd by itself. Remove that folder if the backups have no new gap:',
-        zh: '守护进程会自动从 etcd 追赶。若备份没有新的缺口，请删除该目录：',
+        en: 'The daemon catches up from etcd by itself. Remove that folder if the backups have no new gap. To look for one:',
+        zh: '守护进程会自动从 etcd 追赶。若备份没有新的缺口，请删除该目录。查找缺口：',
       },
       command: ['check'],
     }),

@@ -147,8 +147,8 @@ export const INVARIANT_PROBLEMS = {
     describe: ({ what }) => ({
       message: LOSSES[what] ?? LOSSES['chain']!,
       advice: {
-        en: 'The daemon makes the present state restorable again, and this warning ends by itself. Find the cause, such as a lifecycle rule:',
-        zh: '守护进程会让当前状态重新可恢复，此警告随后自行结束。请查明原因，例如生命周期规则：',
+        en: 'The daemon makes the present state restorable again, and this warning ends by itself. Find the cause, such as a lifecycle rule. To test the store:',
+        zh: '守护进程会让当前状态重新可恢复，此警告随后自行结束。请查明原因，例如生命周期规则。检查存储：',
       },
       command: ['check'],
     }),
