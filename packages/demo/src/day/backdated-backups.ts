@@ -3,8 +3,10 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   BoltFile,
+  clusterRecordKey,
   DeltaEncoder,
   deltaKey,
+  encodeClusterRecord,
   encodeManifest,
   fullKey,
   LocalStore,
@@ -47,6 +49,16 @@ export class BackdatedBackups {
     const sha256 = createHash('sha256').update(bytes).digest('hex');
     const key = fullKey({ ...NAMED, revision, createdAtMs: fullMs, codec: 'none' });
     const at = new Date(fullMs).toISOString();
+    const clusterId = BigInt(header.cluster_id).toString(16);
+    // An uploader writes this record before its full, so a daemon would take its absence for a loss.
+    const record = encodeClusterRecord({
+      version: 1,
+      kind: 'cluster',
+      cluster: DEMO_CLUSTER,
+      clusterId,
+      createdAt: at,
+    });
+    await this.#store.put(clusterRecordKey(DEMO_CLUSTER), record, { ifAbsent: true });
     await this.#store.put(key, bytes);
     const manifest = encodeManifest({
       ...NAMED,
@@ -56,7 +68,7 @@ export class BackdatedBackups {
       compactRevision,
       lastRevisionDigest,
       lastRevisionRows,
-      clusterId: BigInt(header.cluster_id).toString(16),
+      clusterId,
       memberId: BigInt(header.member_id).toString(16),
       etcdVersion: this.#live.etcd.version,
       createdAt: at,

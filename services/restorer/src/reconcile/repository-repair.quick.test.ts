@@ -81,3 +81,29 @@ test(
     expect(await readClusterRecord(store, 'test')).toMatchObject({ heldRetentions: [{ retention: { keepLast: 5 } }] });
   },
 );
+
+test('a record that was not written yet is not lost', skipFor(missingServers()), async () => {
+  await using fixture = await ServiceFixture.start({ spec: { name: 'test', endpoints: ['127.0.0.1:1'] } });
+  const { store, spec } = fixture;
+  await store.put('test/full', Buffer.from('full'));
+  const context = await fixture.createContext('restorer');
+  const lossesBeside = async (cause: string, repair = new RepositoryRepair(context)) => {
+    await repair.reconcile({
+      spec,
+      store,
+      line: { capture: { watching: true }, last: {} },
+      reading: { invariants: {}, problems: [] },
+      inventory: { cluster: 'test', timelines: [{ timeline: 1, record: {}, fulls: [{ manifest: { cause } }] }] },
+      backups: { chain: {}, newestFull: { key: 'test/full' }, record: 'missing' },
+    } as never);
+    return (await readClusterRecord(store, 'test'))!.losses?.map(({ what }) => what);
+  };
+  expect(await lossesBeside('import')).toBeUndefined();
+  expect(await lossesBeside('schedule'), 'written after the reading').toBeUndefined();
+
+  const repair = new RepositoryRepair(context);
+  await store.delete(['test/cluster.json']);
+  expect(await lossesBeside('schedule', repair), 'deleted while no daemon ran').toEqual(['records']);
+  await store.delete(['test/cluster.json']);
+  expect(await lossesBeside('import', repair), 'deleted after it was seen').toEqual(['records']);
+});

@@ -15,6 +15,7 @@ import {
   clusterRecordKey,
   encodeClusterRecord,
   encodeTimelineRecord,
+  isOfCluster,
   monotonicMs,
   timelineRecordKey,
   type ClusterRecord,
@@ -61,7 +62,7 @@ export class RepositoryRepair {
   }
 
   /**
-   * Returns whether it has written to the store.
+   * Returns whether the store has changed since the reading.
    * @throws EtcdOpsError STORE_..., BUS_..., CANCELLED.
    */
   async reconcile(observed: Observed): Promise<boolean> {
@@ -87,12 +88,13 @@ export class RepositoryRepair {
     const chainLoss = isSettled ? await this.#orderFull(observed) : undefined;
     if (chainLoss !== undefined) this.#unrecorded = hasFull ? chainLoss : 'fulls';
     const timelineLoss = await this.#restoreTimelines(observed);
-    const recordLoss = this.#lossOfRecord(observed);
+    const isFirstRecord = await this.#ensureFirstRecord(observed);
+    const recordLoss = isFirstRecord ? undefined : this.#lossOfRecord(observed);
     const loss = this.#unrecorded ?? lossBeforeFull(observed, last) ?? recordLoss ?? timelineLoss;
     if (loss !== undefined) await this.#recordLoss(hasFull ? loss : 'fulls', observed);
     else if (typeof backups.record === 'object') this.#record = backups.record;
     this.#unrecorded = undefined;
-    return isRecorded || loss !== undefined;
+    return isRecorded || isFirstRecord || loss !== undefined;
   }
 
   /** The record makes `status` warn. For an idle cluster, only the collection that deletes would write it otherwise. */
@@ -171,6 +173,29 @@ export class RepositoryRepair {
   }
 
   /**
+   * Returns whether `cluster.json` was missing only because nobody had written it yet. An uploader writes it before each full, perhaps just
+   * after the reading. Imported backups may have none, and get it here.
+   */
+  async #ensureFirstRecord(observed: Observed): Promise<boolean> {
+    const { spec, store, inventory, backups, signal } = observed;
+    if (this.#record !== undefined || backups.record !== 'missing') return false;
+    if (typeof (await findClusterRecord(store, spec.name, signal)) === 'object') return true;
+    const fulls = inventory.timelines.flatMap((timeline) => timeline.fulls);
+    if (fulls.length === 0 || fulls.some(isOfCluster)) return false;
+    const record = encodeClusterRecord(await this.#newRecord(observed));
+    await store.put(clusterRecordKey(spec.name), record, { ifAbsent: true, signal });
+    return true;
+  }
+
+  async #newRecord({ spec, backups }: Observed): Promise<ClusterRecord> {
+    const { bus, clock } = this.#context;
+    const [cluster, at] = [spec.name, new Date(clock.now()).toISOString()];
+    const clusterId =
+      backups.newestFull?.clusterId ?? (await positions(bus).get(positionKey(cluster)))?.value.clusterId ?? '0';
+    return { version: 1, kind: 'cluster', cluster, clusterId, createdAt: at, spec, specAt: at };
+  }
+
+  /**
    * Infers what was lost if `cluster.json` is missing or new. A scheduled full may have recreated it before this reading. An emptied local
    * folder is no loss, because only a user can begin it anew.
    */
@@ -182,15 +207,14 @@ export class RepositoryRepair {
     return spec.store.provider === 'Local' ? undefined : 'fulls';
   }
 
-  async #recordLoss(what: Loss, { spec, store, backups, signal }: Observed): Promise<void> {
-    const { bus, clock, logger } = this.#context;
+  async #recordLoss(what: Loss, observed: Observed): Promise<void> {
+    const { spec, store, signal } = observed;
+    const { clock, logger } = this.#context;
     const [cluster, at] = [spec.name, new Date(clock.now()).toISOString()];
     logger.warn({ cluster, what }, 'Objects of the repository were deleted or damaged');
     const found = await findClusterRecord(store, cluster, signal);
     if (found === 'later-format') return;
-    const clusterId =
-      backups.newestFull?.clusterId ?? (await positions(bus).get(positionKey(cluster)))?.value.clusterId ?? '0';
-    const fresh = { version: 1, kind: 'cluster', cluster, clusterId, createdAt: at, spec, specAt: at } as const;
+    const fresh = await this.#newRecord(observed);
     // The earlier secrets are encrypted to the earlier recipients.
     const earlier = isDeepStrictEqual(this.#record?.spec?.['encryption'], spec.encryption) ? this.#record : undefined;
     const record: ClusterRecord = { ...fresh, ...earlier, spec, ...(typeof found === 'object' && found) };
