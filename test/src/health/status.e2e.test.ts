@@ -114,11 +114,15 @@ describe('status, and the commands that it prints', skipFor(missingProduction())
     await keys.deletePrefix('/shop/');
     await using tasks = await connectTasks(site.host('active'), 'prod');
     await tasks.untilStatus(({ deletions }) => deletions !== undefined);
-    expect(await succeed(site.shell('standby'), 'etcd-ops status')).toContain('add --identity-file');
+    const keyless = await succeed(site.shell('standby'), 'etcd-ops status');
+    expect(keyless).toContain('add --identity-file');
+    expect(keyless).not.toContain('/shop/');
     for (const name of SHELL_NAMES) {
       const shell = site.shell(name);
       const key = 'ETCD_OPS_IDENTITY_FILE' in shell.env ? '' : ` --identity-file ${site.identityFile}`;
-      const [command] = printedCommands(await succeed(shell, `etcd-ops status${key}`));
+      const output = await succeed(shell, `etcd-ops status${key}`);
+      expect(output, name).toContain('keys below /shop/');
+      const [command] = printedCommands(output);
       expect(command).toMatch(/^etcd-ops undelete /);
       await succeed(shell, `${command} ${name === SHELL_NAMES.at(-1) ? '--yes' : '--plan'}`);
     }

@@ -164,7 +164,8 @@ async function checkStore(
       readInventory(store, cluster, { signal }),
       readProofs(store, cluster, { signal }),
     ]);
-    const backups = await readBackupFacts(store, { inventory, proofs, decryption: { identities }, nowMs, signal });
+    const keys = { decryption: { identities }, naming: { identities: () => Promise.resolve(identities) } };
+    const backups = await readBackupFacts(store, { inventory, proofs, ...keys, nowMs, signal });
     const writers = await readWriters(store, cluster, inventory.writers ?? []);
     return { inventory, backups, writers, isUnattended: isUnattendedRepository(inventory, writers) };
   });

@@ -29,6 +29,7 @@ import {
 import { unstoredWarnings } from '@etcd-ops/actions/moment';
 import { readFastClockMs, stateDirectory } from '@etcd-ops/daemon';
 import { parseRecordedSpec } from '@etcd-ops/service-kit';
+import { identitiesOf } from '../options/packing-options.ts';
 import type { ChosenStoreOptions } from '../store/chosen-store.ts';
 import { storeSpec } from '../store/store-spec.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
@@ -102,7 +103,7 @@ export function hasBackups({ status }: RepositoryReading): boolean {
 
 /** Reads the status of a repository. An unreadable store is reported in the result, because the daemon's status is still useful. */
 export async function readRepository(
-  options: ChosenStoreOptions & Pick<StatusOptions, 'stateDir' | 'daemonStateDir'>,
+  options: ChosenStoreOptions & Pick<StatusOptions, 'stateDir' | 'daemonStateDir' | 'identityFile'>,
   /** Takes the place of the store that the options name. */
   spec?: StoreSpec,
 ): Promise<RepositoryReading> {
@@ -133,7 +134,13 @@ export async function readRepository(
     ...writerOf(running),
     ...(missing && { missing }),
   };
-  const backups = await orError(async () => await readBackupFacts(store, { inventory, proofs, nowMs: Date.now() }));
+  // A status needs no key, so it neither calls a key service nor fails for a file that it may not read.
+  const naming = {
+    identities: () => identitiesOf({ identityFile: options.identityFile ?? [] }).catch(() => undefined),
+  };
+  const backups = await orError(
+    async () => await readBackupFacts(store, { inventory, proofs, naming, nowMs: Date.now() }),
+  );
   const pins = (inventory.retention?.pins ?? []).map(({ record }) => record.id);
   const isEncrypted = inventory.timelines.some(({ fulls }) => fulls.at(-1)?.manifest.encryption !== undefined);
   const record = backups instanceof EtcdOpsError ? undefined : backups.record;

@@ -1,4 +1,4 @@
-import type { PinRecord } from '@etcd-ops/core';
+import type { LocalizedText, PinRecord } from '@etcd-ops/core';
 
 /** The pin of a deletion's alarm. `id` and `at` are those of the deletion. */
 export interface AlarmPin {
@@ -6,6 +6,8 @@ export interface AlarmPin {
   at: string;
   pin: string;
   pinnedUntil: string;
+  /** What was deleted, if the reader has looked that up. */
+  subject?: LocalizedText;
 }
 
 /** Returns the pins of alarms that have not expired, and whose keys are not back. */

@@ -32,6 +32,7 @@ import {
   recordedSettings,
   type FoundRecord,
 } from './recorded-facts.ts';
+import { DELETION_ALARM_MS } from '../health-limits.ts';
 import { alarmPins, type AlarmPin } from './alarm-pins.ts';
 import { findDifferingStandbys } from './shared-settings.ts';
 
@@ -85,6 +86,8 @@ export interface BackupFactsOptions {
   proofs: Proofs;
   /** Set to try the decryption of the newest backup. */
   decryption?: { identities: Identities | undefined };
+  /** Set to look up what the deletions of open alarms have removed. */
+  naming?: { identities: () => Promise<Identities | undefined> };
   /** Set by the services that write here. Their settings count instead of the recorded ones. */
   writer?: { recipients: readonly string[] | undefined; identities: Identities | undefined };
   nowMs: number;
@@ -97,7 +100,7 @@ export interface BackupFactsOptions {
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function readBackupFacts(store: ObjectStore, options: BackupFactsOptions): Promise<BackupFacts> {
-  const { inventory, proofs, decryption, writer, nowMs, signal } = options;
+  const { inventory, proofs, decryption, naming, writer, nowMs, signal } = options;
   const timeline = inventory.timelines.findLast(({ fulls }) => fulls.length > 0);
   const newest = timeline && newestSeen([timeline], nowMs);
   const { dated, future = [] } = timeline === undefined ? {} : splitByDate(timeline, nowMs);
@@ -139,6 +142,13 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
     alarmPins: alarmPins(inventory.retention?.pins ?? [], nowMs),
   };
   if (newest === undefined) return facts;
+  const open = facts.alarmPins.filter(({ at }) => nowMs - Date.parse(at) < DELETION_ALARM_MS);
+  if (naming !== undefined && open.length > 0) {
+    // It needs the tables of Kubernetes, which must not delay each status.
+    const { nameAlarms } = await import('../../deleted/name-alarms.ts');
+    const named = await nameAlarms(open, { store, inventory, identities: await naming.identities() });
+    facts.alarmPins = [...facts.alarmPins.filter((one) => !open.includes(one)), ...named];
+  }
   const { key, revision, bytes, manifest } = newest.full;
   facts.newestFull = { key, revision, bytes, timeMs: newest.timeMs, clusterId: manifest.clusterId };
   if (manifest.encryption !== undefined) {

@@ -11,12 +11,13 @@ import {
   shellLine,
   type LocalizedText,
 } from '@etcd-ops/texts';
+import type { AlarmPin } from '../backups/alarm-pins.ts';
 import { problemKind, type ProblemTexts } from './problem-kind.ts';
 
 /**
  * An alarm about a suspicious deletion. Read from the repository, it has little more than id and pin. Older restorers omit pin and command.
  */
-export type DeletionFacts = Partial<DeletionAlarm>;
+export type DeletionFacts = Partial<DeletionAlarm> & Pick<AlarmPin, 'subject'>;
 
 /** The state before a data loss. Only a process that has read the repository knows it. */
 interface Before {
@@ -31,6 +32,10 @@ interface Before {
 /** The command of an alarm begins with the program, and ends with this flag and the name of the cluster. */
 const NAME_FLAG = '--cluster-name';
 
+const SEE_IT: Remedy = (say) => ({
+  en: `${say.command('deleted')} shows what went. `,
+  zh: `${say.command('deleted')} 可显示被删除的内容。`,
+});
 const UNDO_IT = { en: 'To undo the deletion:', zh: '找回被删除的内容：' };
 const HISTORY_LOST = { en: 'etcd came back without its earlier data.', zh: 'etcd 重新启动后丢失了此前的数据。' };
 
@@ -69,9 +74,10 @@ export const DATA_PROBLEMS = {
     page: 'deleted.md#an-alarm-reports-a-deletion',
     describe: (alarm) => {
       const { id = '', what, name = '', keys = 0, command } = alarm;
-      const words = what === undefined ? undefined : deletionInWords({ ...alarm, what, name, keys });
+      const words = what === undefined ? alarm.subject : deletionInWords({ ...alarm, what, name, keys });
       const tenant = alarm.registryPrefix === undefined ? '' : ` (${alarm.registryPrefix})`;
-      const notes = [describeVolumes(alarm), ...describeAlarmState(alarm), describePin(alarm), UNDO_IT];
+      const lookUp = words === undefined ? [SEE_IT] : [];
+      const notes = [describeVolumes(alarm), ...describeAlarmState(alarm), describePin(alarm), ...lookUp, UNDO_IT];
       return {
         message:
           words === undefined

@@ -1,0 +1,41 @@
+import { isEtcdOpsError, responseTimeout } from '@etcd-ops/core';
+import { deletionInWords } from '@etcd-ops/texts';
+import { findDeletionAt, revisionOfId } from '@etcd-ops/undo/deletions';
+import type { AlarmPin } from '../health/backups/alarm-pins.ts';
+import type { BackupRepository } from '../reads/read-context.ts';
+import { nameDeletion } from './describe-deletion.ts';
+
+/** An alarm is shown without its name rather than late. */
+const NAMING_MS_MAX = 5_000;
+
+/** Adds to each alarm what was deleted, as far as it can be read here. Pins are not encrypted, so only the summaries of deletions say that. */
+export async function nameAlarms(
+  alarms: readonly AlarmPin[],
+  { store, inventory, identities }: BackupRepository,
+): Promise<AlarmPin[]> {
+  const signal = responseTimeout(NAMING_MS_MAX);
+  const subjectOf = async ({ id, pin }: AlarmPin): Promise<AlarmPin['subject']> => {
+    const pinned = inventory.retention?.pins.find(({ record }) => record.id === pin)?.record;
+    const timeline = inventory.timelines.find((one) => one.timeline === pinned?.timeline);
+    const revision = revisionOfId(id);
+    if (timeline === undefined || revision === undefined) return undefined;
+    const found = await findDeletionAt(store, inventory, revision, { timeline, identities, signal });
+    const deletion = found?.neighbours.find((one) => one.id === id);
+    if (found === undefined || deletion === undefined) return undefined;
+    const moreDeletions = found.accident.length - 1;
+    return deletionInWords({
+      ...nameDeletion(deletion),
+      keys: deletion.removals.length,
+      ...(moreDeletions > 0 && { moreDeletions }),
+    });
+  };
+  const named: AlarmPin[] = [];
+  for (const alarm of alarms.toReversed()) {
+    const subject = await subjectOf(alarm).catch((error: unknown) => {
+      if (!isEtcdOpsError(error) && !signal.aborted) throw error;
+      return undefined;
+    });
+    named.unshift({ ...alarm, ...(subject && { subject }) });
+  }
+  return named;
+}
