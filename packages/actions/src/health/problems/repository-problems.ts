@@ -99,8 +99,8 @@ export const REPOSITORY_PROBLEMS = {
         zh: `最新的全量备份属于集群 ${stored}，而 endpoint 上的是 ${live}。`,
       },
       advice: {
-        en: 'Check --endpoints and --cluster-name, and give each cluster a repository of its own. See whose backups these are:',
-        zh: '请检查 --endpoints 和 --cluster-name；每个集群应使用自己的仓库。查看这些备份的来源：',
+        en: 'This is expected after a restore, and ends with the next full snapshot, which a running daemon takes by itself. If nobody has restored etcd, check --endpoints and --cluster-name, and give each cluster a repository of its own. See whose backups these are:',
+        zh: '恢复之后出现此情况属于正常，运行中的守护进程会自动做一次全量备份，此问题随即结束。若无人恢复过 etcd，请检查 --endpoints 和 --cluster-name；每个集群应使用自己的仓库。查看这些备份的来源：',
       },
       command: ['info'],
     }),
