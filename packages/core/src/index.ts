@@ -444,7 +444,7 @@ export {
   type Dispute,
 } from './operations/retention/disputes.ts';
 export { holdObjects } from './operations/retention/hold.ts';
-export { keepLastState } from './operations/retention/keep-last-state.ts';
+export { keepLastState, keepStateBeforeRaise } from './operations/retention/keep-last-state.ts';
 export { findPin, isLivePin, requirePin, resolvePin } from './repository/find-pin.ts';
 export { createPin, removePin, requireFreeName } from './operations/retention/pin.ts';
 export {

@@ -14,6 +14,7 @@ import {
   encryptionOfPacking,
   fullKey,
   isEtcdOpsError,
+  keepStateBeforeRaise,
   manifestKey,
   monotonicMs,
   repositoryHead,
@@ -141,7 +142,7 @@ async function storeFull(
   const before = await readFullBefore(store, cluster, { lastDone: options.context.lastDone, signal });
   const emptied = await findEmptiedStore(store, cluster, options.context);
   const tracing = { store, cluster, logger, identities, scratchDir: dirname(spooled.path), signal };
-  const { origins, restored } = await findOrigins({ path: spooled.path, timeline }, before, tracing);
+  const { origins, restored, raisedTo } = await findOrigins({ path: spooled.path, timeline }, before, tracing);
   const made = { task, spec, source, spooled, checked, timeline, origins, packing, finishedMs: full.finishedMs };
   const capturedBy = isWatched && !stale ? await orCancelled(fleetId(bus), signal) : undefined;
   const { revision } = checked.info;
@@ -155,6 +156,10 @@ async function storeFull(
   });
   const facts = { cluster, clusterId, atMs: spooled.beganMs };
   await recordBeginning(store, { facts, timeline, revision, forkedFrom, isFirst: now === undefined, logger });
+  if (raisedTo !== undefined && restored?.isLossless !== true) {
+    const pin = await keepStateBeforeRaise(store, { cluster, timeline, raisedTo, nowMs: clock.now(), signal });
+    if (pin !== undefined) reportPin(logger, pin);
+  }
   // Runs before the full exists, so that a visible full implies a complete history up to it.
   const caughtUp = await catchUp(task, { spooled, checked, timeline, clusterId }, options);
   if (timeline > 1) {

@@ -23,6 +23,8 @@ export interface FoundOrigins {
   origins: Origin[] | undefined;
   /** Set when this is the first full after a restore. */
   restored?: Origin | undefined;
+  /** The revision at which that restore began, if it stayed in its timeline. It is known also where the origin is not. */
+  raisedTo?: number | undefined;
 }
 
 interface OriginOptions {
@@ -53,9 +55,11 @@ export async function findOrigins(
   const mayBeRestored = isContinued ? raised !== undefined && raised > (before.revision ?? 0) : timeline > 1;
   if (!mayBeRestored) return { origins: known };
   const inventory = await readInventory(store, cluster, { signal });
+  const raise = isContinued ? { raisedTo: raised } : {};
   const found = (restored: Origin | undefined): FoundOrigins => ({
     origins: [...known, ...(restored === undefined ? [] : [restored])].slice(-ORIGINS_MAX),
     restored,
+    ...raise,
   });
   const identities = await loadIdentities?.();
   const limited = AbortSignal.any([signal, responseTimeout(TRACE_MS_MAX)]);
@@ -79,5 +83,5 @@ export async function findOrigins(
     { cluster, reason: describeError(failures[0]) },
     'Could not find the state from which the cluster was restored',
   );
-  return { origins: isContinued ? known : undefined };
+  return { origins: isContinued ? known : undefined, ...raise };
 }

@@ -1,6 +1,6 @@
 import { rm } from 'node:fs/promises';
 import type { DeletedList } from '@etcd-ops/bus';
-import { decodeManifest, encodeManifest, manifestKey } from '@etcd-ops/core';
+import { decodeManifest, encodeManifest, manifestKey, readRetentionRecords } from '@etcd-ops/core';
 import { eventually, findBinary, missingBinary, missingServers, runEtcdutl, skipFor } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { runCli, runCliOk, startBackedUpEtcd, startCli, type BackedUpEtcd, type Repository } from '../fixture/index.ts';
@@ -179,5 +179,12 @@ test(
     expect(await isAlarmed(), 'after a second accident').toBe(true);
     await repair(cluster, restore(['--revision', String(whole)], 'before-the-second'));
     expect(await isAlarmed(), 'after a restore to the time before it').toBe(false);
+
+    // With the same token and a bump, no timeline begins.
+    const dropped = await keys.revision();
+    await repair(cluster, restore(['--revision', String(whole), '--safe-bump'], 'before-the-second'));
+    const { cluster: name, timeline } = (await repository.fulls()).at(-1)!.manifest;
+    const { pins } = await readRetentionRecords(repository.store, name);
+    expect(pins.at(-1)?.record).toMatchObject({ timeline, revision: dropped });
   },
 );

@@ -175,7 +175,10 @@ function adviseAfterLoss({
   const flags = `--revision ${before.revision} --timeline ${before.timeline}`;
   const restorable = { en: `The state before is restorable: ${flags}.`, zh: `此前的状态可以恢复：${flags}。` };
   const unpinned = isSameTimeline
-    ? { en: 'The alarm ends when retention removes that state.', zh: '保留策略清理该状态后，告警结束。' }
+    ? {
+        en: 'The alarm ends when retention removes that state. A pin delays that.',
+        zh: '保留策略清理该状态后，告警结束。固定点会推迟清理。',
+      }
     : { en: 'The daemon pins that state with its next delta.', zh: '守护进程写入下一个增量备份时会固定该状态。' };
   const end = (say: Surface): LocalizedText =>
     pin === undefined

@@ -6,7 +6,8 @@ import { readInventory } from '../../repository/read-inventory.ts';
 import { retentionRecordId, retentionRecordKey } from '../../repository/keys/retention-key.ts';
 import type { PinRecord } from '../../repository/retention-records.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
-import { createPin } from './pin.ts';
+import { createPin, type PinOptions } from './pin.ts';
+import { FORK_PIN_AGE_MS_MIN } from './superseded-pins.ts';
 
 export interface LastStateOptions {
   cluster: string;
@@ -25,6 +26,7 @@ const NOTHING: readonly ErrorCode[] = [
   'DELTA_DAMAGED',
   'OBJECT_DAMAGED',
   'MANIFEST_DAMAGED',
+  'PROOF_FAILED',
 ];
 
 /**
@@ -36,23 +38,63 @@ const NOTHING: readonly ErrorCode[] = [
  */
 export async function keepLastState(store: ObjectStore, options: LastStateOptions): Promise<PinRecord | undefined> {
   const { cluster, timeline, beganMs, signal } = options;
-  const tag = createHash('sha256').update(`${cluster}/${timeline}`).digest('hex').slice(0, 8);
+  const tag = tagOf(`${cluster}/${timeline}`);
   const id = retentionRecordId(beganMs, tag);
   if ((await store.stat(retentionRecordKey({ kind: 'pin', cluster, id }))) !== undefined) return undefined;
   const inventory = await readInventory(store, cluster, { signal });
   const last = restorableRanges(inventory).findLast((range) => range.timeline < timeline);
   if (last === undefined) return undefined;
+  return await pinIfRestorable(store, {
+    cluster,
+    target: { kind: 'revision', timeline: last.timeline, revision: last.to },
+    reason: `Last state before timeline ${timeline}: the cluster was replaced or restored`,
+    nowMs: beganMs,
+    tag,
+    endedBy: timeline,
+    signal,
+  });
+}
+
+/**
+ * Pins the last restorable state before a restore that raised the revision, and so stayed in its timeline. The pin expires instead of
+ * having `endedBy`, with which readers would report that the timeline has lost its data.
+ *
+ * @returns undefined when there is nothing to pin, or the pin already exists.
+ * @throws EtcdOpsError STORE_..., CANCELLED.
+ */
+export async function keepStateBeforeRaise(
+  store: ObjectStore,
+  {
+    cluster,
+    timeline,
+    raisedTo,
+    nowMs,
+    signal,
+  }: Pick<PinOptions, 'cluster' | 'nowMs' | 'signal'> & { timeline: number; raisedTo: number },
+): Promise<PinRecord | undefined> {
+  const tag = tagOf(`${cluster}/${timeline}/${raisedTo}`);
+  const inventory = await readInventory(store, cluster, { signal });
+  const last = restorableRanges(inventory).findLast((range) => range.timeline === timeline && range.from < raisedTo);
+  if (last === undefined || inventory.retention?.pins.some(({ record }) => record.id.endsWith(tag))) return undefined;
+  return await pinIfRestorable(store, {
+    cluster,
+    inventory,
+    target: { kind: 'revision', timeline, revision: Math.min(last.to, raisedTo - 1) },
+    reason: `Last state before revision ${raisedTo}: the cluster was restored`,
+    nowMs,
+    untilMs: nowMs + FORK_PIN_AGE_MS_MIN,
+    tag,
+    signal,
+  });
+}
+
+function tagOf(occasion: string): string {
+  return createHash('sha256').update(occasion).digest('hex').slice(0, 8);
+}
+
+async function pinIfRestorable(store: ObjectStore, options: PinOptions): Promise<PinRecord | undefined> {
   try {
-    const { record } = await createPin(store, {
-      cluster,
-      target: { kind: 'revision', timeline: last.timeline, revision: last.to },
-      reason: `Last state before timeline ${timeline}: the cluster was replaced or restored`,
-      nowMs: beganMs,
-      tag,
-      endedBy: timeline,
-      signal,
-    });
-    return record;
+    return (await createPin(store, options)).record;
   } catch (error) {
     if (NOTHING.some((code) => isEtcdOpsError(error, code))) return undefined;
     throw error;

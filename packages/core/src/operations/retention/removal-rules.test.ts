@@ -2,6 +2,7 @@ import { tempDir } from '@etcd-ops/local-servers';
 import fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { EtcdOpsError } from '../../base/errors.ts';
+import { lostStates } from '../../repository/lost-state.ts';
 import { readInventory } from '../../repository/read-inventory.ts';
 import { restorableRanges } from '../../repository/planning/coverage.ts';
 import type { RetentionRecords } from '../../repository/read-retention-records.ts';
@@ -9,7 +10,7 @@ import { deltaEntry, fullEntry, minute, putDelta, putFull } from '../../reposito
 import { LocalStore } from '../../storage/local/local-store.ts';
 import { applyCollection } from './apply-collection.ts';
 import { planCollection } from './collect.ts';
-import { keepLastState } from './keep-last-state.ts';
+import { keepLastState, keepStateBeforeRaise } from './keep-last-state.ts';
 import { retentionPolicyOf } from './policy.ts';
 import { removeObjects } from './remove-objects.ts';
 import type { RetentionDecision } from './retention-decision.ts';
@@ -123,6 +124,29 @@ test('the last state before each fork outlives any number of later backups', asy
     },
   );
   await fc.assert(property, { numRuns: 8 });
+});
+
+test('the state before each restore within a timeline stays for 30 days, and raises no alarm', async () => {
+  await using folder = tempDir();
+  const store = new LocalStore(folder.path);
+  const nowMs = Date.now();
+  const pin = (raisedTo: number, laterMs = 0) =>
+    keepStateBeforeRaise(store, { cluster: 'prod', timeline: 1, raisedTo, nowMs: nowMs + laterMs });
+  for (const revision of [10, 100, 200]) {
+    await putFull(store, { revision, compact: revision });
+    await putDelta(store, { first: revision + 1, last: revision + 3 });
+  }
+  const pins = [await pin(10), await pin(100), await pin(100, 1_000), await pin(200)];
+  expect(pins.map((one) => one?.revision)).toEqual([undefined, 13, undefined, 103]);
+  expect(lostStates(await readInventory(store, 'prod'))).toEqual([]);
+  const endsAfter = async (days: number): Promise<number[]> => {
+    const [policy, now] = [retentionPolicyOf({ maxBackups: 1 }), () => nowMs + days * 86_400_000];
+    const options = { store, cluster: 'prod', policy, orphanGraceMs: 0, graceMs: 0, now };
+    await applyCollection(await planCollection(options), options);
+    return restorableRanges(await readInventory(store, 'prod')).map(({ to }) => to);
+  };
+  expect(await endsAfter(29)).toEqual([13, 103, 203]);
+  expect(await endsAfter(31)).toEqual([203]);
 });
 
 test('a last state that the store did not pin is a failure', async () => {

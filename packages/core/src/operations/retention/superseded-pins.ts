@@ -4,7 +4,7 @@ import type { PinRecord } from '../../repository/retention-records.ts';
 
 /** Number of the newest automatic pins that are always kept. */
 const FORK_PINS_KEPT = 10;
-const FORK_PIN_AGE_MS_MIN = 30 * 86_400_000;
+export const FORK_PIN_AGE_MS_MIN = 30 * 86_400_000;
 
 /**
  * Returns the keys of the automatic pins that can be released. Whenever a cluster is restored or replaced (a fork), etcd-ops pins the last
