@@ -446,7 +446,7 @@ export {
 export { holdObjects } from './operations/retention/hold.ts';
 export { keepLastState, keepStateBeforeRaise } from './operations/retention/keep-last-state.ts';
 export { findPin, isLivePin, requirePin, resolvePin } from './repository/find-pin.ts';
-export { createPin, removePin, requireFreeName } from './operations/retention/pin.ts';
+export { createPin, removePin, removePins, requireFreeName } from './operations/retention/pin.ts';
 export {
   DELTA_RETENTIONS,
   describeDuration,

@@ -10,13 +10,14 @@ export const unpinCommand = defineCommand({
   task: 'maintain',
   summary: { en: 'remove a pin', zh: '取消固定' },
   description: {
-    en: 'Removes a pin, so that retention decides about its backups again. Removes no backup itself.',
-    zh: '取消一个 pin：此后其所保留的备份仅由保留策略决定。本命令不会删除任何备份。',
+    en: 'Removes pins, so that retention decides about their backups again. No command deletes one backup alone, because the deltas around it hold the same data. `gc apply --before` removes all before a moment.',
+    zh: '取消一个或多个 pin：此后其所保留的备份仅由保留策略决定。没有命令可以单独删除某一个备份，因为它前后的增量备份含有相同的数据。`gc apply --before` 可删除某时刻之前的全部备份。',
   },
   argument: {
     name: 'id',
     required: true,
-    en: 'the name or id of the pin as `list` shows it, or the last eight letters of the id',
+    more: 1000,
+    en: 'the name or id of each pin as `list` shows it, or the last eight letters of the id',
     zh: 'list 显示的 pin 名称或 id，或 id 的最后八位',
   },
   flags: { ...repositoryFlags, ...findingFlags, ...destinationFlags, ...outputFlags },
@@ -26,7 +27,7 @@ export const unpinCommand = defineCommand({
   },
   examples: [
     { command: 'etcd-ops unpin before-upgrade', en: 'by its name', zh: '按名称取消' },
-    { command: 'etcd-ops unpin 0123abcd', en: 'by the end of its id', zh: '按 id 的末尾取消' },
+    { command: 'etcd-ops unpin 0123abcd 4567cdef', en: 'two, by the ends of their ids', zh: '按 id 的末尾取消两个' },
     {
       command: 'etcd-ops unpin 0123abcd --bucket /var/backups/etcd --cluster-name prod',
       en: 'without a daemon',
@@ -34,8 +35,8 @@ export const unpinCommand = defineCommand({
     },
   ],
   exitCodes: [9],
-  run: async (options, id) => {
+  run: async (options, id, more) => {
     const { runUnpin } = await import('../retention/run-pin.ts');
-    await runUnpin(options, id ?? '');
+    await runUnpin(options, [id ?? '', ...more]);
   },
 });

@@ -35,8 +35,8 @@ export const TASK_STEPS: Readonly<Record<string, LocalizedText>> = {
     zh: '请先用 `age-keygen -o FILE` 生成新密钥。',
   },
   'gc plan': {
-    en: '`etcd-ops unpin NAME` leaves a named backup to the retention. To erase a value, delete it in etcd, unpin the backups that hold it, and run `etcd-ops backup` and `etcd-ops gc apply --before latest`. ',
-    zh: '`etcd-ops unpin NAME` 把命名备份交由保留策略处理。要彻底清除某个值，请在 etcd 中删除它，对含有它的备份执行 unpin，再运行 `etcd-ops backup` 和 `etcd-ops gc apply --before latest`。',
+    en: 'One backup cannot be deleted alone. `etcd-ops unpin NAME` leaves a named backup to the retention. To erase a value, delete it in etcd, unpin the backups that hold it, and run `etcd-ops backup` and `etcd-ops gc apply --before latest`. ',
+    zh: '无法单独删除某一个备份。`etcd-ops unpin NAME` 把命名备份交由保留策略处理。要彻底清除某个值，请在 etcd 中删除它，对含有它的备份执行 unpin，再运行 `etcd-ops backup` 和 `etcd-ops gc apply --before latest`。',
   },
 };
 

@@ -130,5 +130,12 @@ export const pinSchema = listedPinSchema.extend({
   warnings: z.array(z.string()),
 });
 
+const removedPinSchema = z.object({ timeline: z.int().optional(), revision: z.int().optional(), id: z.string() });
+
 /** Describes the output of `unpin -o json`. */
-export const unpinSchema = z.object({ timeline: z.int().optional(), revision: z.int().optional(), id: z.string() });
+export const unpinSchema = removedPinSchema.extend({
+  pins: z
+    .array(removedPinSchema)
+    .describe('each pin, if several were named; the other fields are of the first')
+    .optional(),
+});

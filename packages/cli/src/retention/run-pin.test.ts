@@ -14,7 +14,7 @@ afterAll(() => backups[Symbol.asyncDispose]());
 
 const pin = async (line: string) =>
   pinSchema.parse(JSON.parse(await typeCommand(pinCommand, ...line.split(' '), '--reason', 'test', ...backups.flags)));
-const unpin = (id: string): Promise<string> => typeCommand(unpinCommand, id, ...backups.flags);
+const unpin = (...ids: string[]): Promise<string> => typeCommand(unpinCommand, ...ids, ...backups.flags);
 const stored = async () => (await backups.repository.inventory()).retention!.pins.map(({ record }) => record);
 
 test.for([
@@ -44,6 +44,18 @@ test('unpin removes the one pin that is named, by its id or the whole last part 
   expect(await ids()).toEqual([...before, second.id]);
   await unpin(second.id);
   expect(await ids()).toEqual(before);
+});
+
+test('unpin removes several pins, or none if one is mistyped', async () => {
+  const before = await stored();
+  const [first, second] = [await pin('3 --name first'), await pin('4')];
+  await expect(unpin('first', 'secnod')).rejects.toThrow('has no pin secnod');
+  expect(await stored()).toHaveLength(before.length + 2);
+  expect(JSON.parse(await unpin('first', second.id, first.id))).toMatchObject({
+    id: first.id,
+    pins: [{ revision: 3 }, { revision: 4 }],
+  });
+  expect(await stored()).toEqual(before);
 });
 
 test('a name means the pinned revision of its own timeline, until it is released', async () => {

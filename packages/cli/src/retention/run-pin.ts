@@ -1,4 +1,12 @@
-import { createPin, EtcdOpsError, readClaimant, removePin, type RestoreTarget } from '@etcd-ops/core';
+import {
+  createPin,
+  EtcdOpsError,
+  readClaimant,
+  removePins,
+  type ObjectStore,
+  type PinRecord,
+  type RestoreTarget,
+} from '@etcd-ops/core';
 import type { IdentityOptions } from '../options/packing-options.ts';
 import { emitFacts, emitJson, emitText } from '../output/emit.ts';
 import { noteRows } from '../output/own-warnings.ts';
@@ -52,26 +60,37 @@ export async function runPin(options: PinOptions, point: string): Promise<void> 
 }
 
 /**
- * Runs `etcd-ops unpin`: removes a pin, so that retention applies again.
+ * Runs `etcd-ops unpin`: removes pins, so that retention applies again.
  * @throws EtcdOpsError STORE_NOT_FOUND listing the existing pins.
  */
-export async function runUnpin(options: ChosenStoreOptions & { output: 'table' | 'json' }, id: string): Promise<void> {
+export async function runUnpin(
+  options: ChosenStoreOptions & { output: 'table' | 'json' },
+  ids: readonly string[],
+): Promise<void> {
   const store = await openChosenStore(options);
-  const removed = await removePin(store, { cluster: options.clusterName, id });
-  const { record } = removed;
+  const removed = await removePins(store, { cluster: options.clusterName, ids });
   if (options.output === 'json') {
-    const facts = record === undefined ? {} : { timeline: record.timeline, revision: record.revision };
-    emitJson({ id: removed.id, ...facts });
+    const pins = removed.map(({ id, record }) => ({ id, timeline: record?.timeline, revision: record?.revision }));
+    emitJson({ ...pins[0], ...(ids.length > 1 && { pins }) });
     return;
   }
+  for (const { id, record } of removed) await reportRemoval(store, options.clusterName, id, record);
+}
+
+async function reportRemoval(
+  store: ObjectStore,
+  cluster: string,
+  id: string,
+  record: PinRecord | undefined,
+): Promise<void> {
   const what = record === undefined ? '' : `: revision ${formatCount(record.revision)} (${record.reason})`;
   emitText(
     ownText({
-      en: `The pin ${removed.id} was removed${what}. The retention policy applies again.`,
-      zh: `已解除固定 ${removed.id}${what}。保留策略重新生效。`,
+      en: `The pin ${id} was removed${what}. The retention policy applies again.`,
+      zh: `已解除固定 ${id}${what}。保留策略重新生效。`,
     }),
   );
-  const claimant = record?.dispute && (await readClaimant(store, options.clusterName, record.dispute.timeline));
+  const claimant = record?.dispute && (await readClaimant(store, cluster, record.dispute.timeline));
   if (claimant === undefined) return;
   emitText(
     ownText({

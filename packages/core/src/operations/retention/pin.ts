@@ -8,7 +8,7 @@ import { manifestKey } from '../../repository/keys/object-key.ts';
 import { releasePin } from '../../repository/pin-releases.ts';
 import { readInventory } from '../../repository/read-inventory.ts';
 import { planRestore, type RestorePlan, type RestoreTarget } from '../../repository/planning/plan-restore.ts';
-import { markedKeys, readRetentionRecords } from '../../repository/read-retention-records.ts';
+import { markedKeys, readRetentionRecords, type RetentionRecords } from '../../repository/read-retention-records.ts';
 import { planRestoreFrom } from '../../repository/planning/resolve-time.ts';
 import { retentionRecordId, retentionRecordKey } from '../../repository/keys/retention-key.ts';
 import { encodePin, type PinRecord } from '../../repository/retention-records.ts';
@@ -159,6 +159,11 @@ async function isStored(store: ObjectStore, plan: RestorePlan, signal: AbortSign
   return !(await fetchAll(keys, (key) => store.stat(key), { signal })).includes(undefined);
 }
 
+interface RemovedPin {
+  id: string;
+  record?: PinRecord;
+}
+
 /**
  * Removes a pin by its name, its id, or the last part of that.
  * @returns the record; undefined when it could not be read.
@@ -167,8 +172,22 @@ async function isStored(store: ObjectStore, plan: RestorePlan, signal: AbortSign
 export async function removePin(
   store: ObjectStore,
   { cluster, id, signal }: { cluster: string; id: string; signal?: AbortSignal | undefined },
-): Promise<{ id: string; record?: PinRecord }> {
-  const { pins, damaged } = await readRetentionRecords(store, cluster, { kinds: ['pin'], signal });
+): Promise<RemovedPin> {
+  return (await removePins(store, { cluster, ids: [id], signal }))[0]!;
+}
+
+/** As `removePin`, for several. It removes none unless each one exists. */
+export async function removePins(
+  store: ObjectStore,
+  { cluster, ids, signal }: { cluster: string; ids: readonly string[]; signal?: AbortSignal | undefined },
+): Promise<RemovedPin[]> {
+  const records = await readRetentionRecords(store, cluster, { kinds: ['pin'], signal });
+  const found = new Map(ids.map((id) => pinToRemove(records, cluster, id)).map((pin) => [pin.id, pin]));
+  for (const id of found.keys()) await releasePin(store, cluster, id);
+  return [...found.values()];
+}
+
+function pinToRemove({ pins, damaged }: RetentionRecords, cluster: string, id: string): RemovedPin {
   const keys = [...pins.map(({ key }) => key), ...damaged.filter(({ kind }) => kind === 'pin').map(({ key }) => key)];
   const idOf = (key: string): string => key.slice(key.lastIndexOf('/') + 1, -'.json'.length);
   const named = findPin(
@@ -187,7 +206,6 @@ export async function removePin(
     });
   }
   const key = found[0]!;
-  await releasePin(store, cluster, idOf(key));
   const record = pins.find((pin) => pin.key === key)?.record;
   return record === undefined ? { id: idOf(key) } : { id: idOf(key), record };
 }
