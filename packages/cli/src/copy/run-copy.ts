@@ -58,6 +58,7 @@ export async function runCopy(options: CopyOptions): Promise<void> {
   await using source = await openGivenStore(specs.source, options);
   await using target = await openGivenStore(specs.target);
   using line = new ProgressLine(process.stderr, options.progress);
+  line.begin('copy');
   const startedMs = performance.now();
   const report = await paced(async () =>
     (offsite === undefined ? copyRepository : replicate)({
@@ -74,7 +75,7 @@ export async function runCopy(options: CopyOptions): Promise<void> {
       signal: cancel.signal,
       bytesPerSecondMax: bandwidth,
       onProgress: ({ bytes, bytesTotal, objects, objectsTotal }) =>
-        line.update(`copy ${objects}/${objectsTotal}`, bytes, bytesTotal),
+        line.update('copy', bytes, bytesTotal, `${objects}/${objectsTotal}`),
     }),
   );
   line.clear();

@@ -68,3 +68,13 @@ describe('progress', () => {
     expect(told('none', true)).toEqual([]);
   });
 });
+
+test('a counter in the name of a phase does not restart the time of its rate', () => {
+  const written: string[] = [];
+  let now = 0;
+  const line = new ProgressLine({ write: (text) => written.push(text) }, 'plain', () => now);
+  line.begin('copy');
+  now = 10_000;
+  line.update('copy', 100_000, 200_000, '6/12');
+  expect(written).toEqual(['copy 6/12: 100 kB of 200 kB (50 %), 10 kB/s, 0:10 left\n']);
+});

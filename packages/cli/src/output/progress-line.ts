@@ -56,8 +56,8 @@ export class ProgressLine implements Disposable {
     this.#phaseBeganMs = this.#now();
   }
 
-  /** `bytesTotal` is 0 when unknown. */
-  update(phase: string, bytesDone: number, bytesTotal: number): void {
+  /** `bytesTotal` is 0 when unknown. A `counter` is shown behind the phase, and begins no new one. */
+  update(phase: string, bytesDone: number, bytesTotal: number, counter?: string): void {
     if (this.#style === 'none') return;
     if (phase === OUTAGE_PHASE) return this.#showOutage();
     this.#isInOutage = false;
@@ -66,7 +66,8 @@ export class ProgressLine implements Disposable {
     latest.set(this.#output, { line: this, atMs: now });
     if (now - this.#printedAtMs < PERIODS_MS[this.#style]) return;
     this.#printedAtMs = now;
-    const facts = progressFacts({ phase, bytesDone, bytesTotal, elapsedMs: now - this.#phaseBeganMs });
+    const shown = counter === undefined ? phase : `${phase} ${counter}`;
+    const facts = progressFacts({ phase: shown, bytesDone, bytesTotal, elapsedMs: now - this.#phaseBeganMs });
     if (this.#style === 'json') this.#output.write(`${JSON.stringify({ progress: facts })}\n`);
     else if (this.#style === 'plain') this.#output.write(`${progressText(facts)}\n`);
     else this.#output.write(CLEAR_LINE + progressText(facts).slice(0, (this.#output.columns ?? 80) - 1));
