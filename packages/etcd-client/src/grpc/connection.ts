@@ -228,7 +228,8 @@ export class EtcdConnection implements Disposable {
     if (answer.ok) return decodeToken(answer.message);
     // Credentials for a cluster whose auth is (still) off are no failure.
     if (answer.failure.details.includes('authentication is not enabled')) return undefined;
-    const error = etcdFailure({ ...this.#place(AUTHENTICATE), user: auth.username }, answer.failure);
+    const { username: user, passwordFile } = auth;
+    const error = etcdFailure({ ...this.#place(AUTHENTICATE), user, passwordFile }, answer.failure);
     if (error.code === 'ETCD_NO_LEADER') {
       throw new EtcdOpsError('ETCD_NO_LOGIN', { message: error.message, facts: error.facts });
     }

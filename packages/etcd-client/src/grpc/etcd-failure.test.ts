@@ -53,3 +53,12 @@ test('only token failures cause a new login', () => {
   ).toBe(false);
   expect(isTokenFailure({ code: status.PERMISSION_DENIED, details: 'etcdserver: permission denied' })).toBe(false);
 });
+
+test.each([
+  ['authentication failed, invalid user ID or password', '/etc/password', /password in \/etc\/password/],
+  ['authentication failed, invalid user ID or password', '/tmp/etcd-ops-secret-a1B2c3/password', /its password\.$/],
+  ['permission denied', '/etc/password', /role root/],
+])('"%s" with the file %s gets the advice %s', (text, passwordFile, advice) => {
+  const place = { endpoint: 'a:2379', call: 'Authenticate', user: 'backup', passwordFile };
+  expect(etcdFailure(place, { code: status.INVALID_ARGUMENT, details: `etcdserver: ${text}` }).remedy).toMatch(advice);
+});

@@ -1,5 +1,5 @@
 import { status } from '@grpc/grpc-js';
-import { EtcdOpsError, isTimedOut, type SpecificCode } from '@etcd-ops/core';
+import { EtcdOpsError, isTimedOut, type LocalizedText, type SpecificCode } from '@etcd-ops/core';
 
 /** Result of a call that ended with a status other than OK: gRPC's code and message. */
 export interface CallStatus {
@@ -21,6 +21,7 @@ export interface CallPlace {
   call: string;
   /** The user of the call; undefined without a credential. */
   user?: string;
+  passwordFile?: string | undefined;
   /** The right that etcd requires, such as `the role root`. */
   needs?: string;
 }
@@ -54,6 +55,9 @@ const TLS_TEXT =
  * translated to `of auth store` on the wire.
  */
 const TOKEN_TEXT = /invalid auth token|revision (in header|of auth store) is old|user name is empty/;
+const WRONG_PASSWORD = /authentication failed|user name not found/;
+/** The command line keeps a typed password in such a folder until it ends, so nobody can correct it there. */
+const TEMPORARY_FILE = /\/etcd-ops-(?:secret|init)-\w{6}\/[^/]+$/;
 
 /** Translates a failed call into the project's error codes; the message names the endpoint and the call. */
 export function etcdFailure(place: CallPlace, failure: CallStatus): EtcdOpsError {
@@ -68,8 +72,19 @@ export function etcdFailure(place: CallPlace, failure: CallStatus): EtcdOpsError
       needs: place.needs,
       ...(explanation === undefined ? {} : { etcdSaid: serverText }),
     },
+    ...(WRONG_PASSWORD.test(serverText) && { remedy: passwordRemedy(place) }),
     isFinal: code === 'ETCD_FAILED' && failure.code === status.INVALID_ARGUMENT,
   });
+}
+
+function passwordRemedy({ passwordFile }: CallPlace): LocalizedText {
+  if (passwordFile === undefined || TEMPORARY_FILE.test(passwordFile)) {
+    return { en: 'Check the name of the user, and its password.', zh: '请检查用户名及其密码。' };
+  }
+  return {
+    en: `Check the name of the user, and its password in ${passwordFile}; a changed file is picked up without a restart.`,
+    zh: `请检查用户名，以及 ${passwordFile} 中的密码；文件更新后无需重启。`,
+  };
 }
 
 /** Removes the timing of grpc-js's own components, which it appends to the message. */
@@ -82,7 +97,7 @@ function refusal({ user, needs }: CallPlace, serverText: string): string | undef
   if (/user name is empty/.test(serverText) && user === undefined) {
     return 'etcd asks for a login, and no credentials are given';
   }
-  if (/authentication failed|user name not found/.test(serverText)) {
+  if (WRONG_PASSWORD.test(serverText)) {
     return `etcd does not know the user ${user ?? ''} with this password`;
   }
   if (/permission denied/.test(serverText) && user !== undefined) {
