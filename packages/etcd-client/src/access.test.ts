@@ -7,6 +7,7 @@ test('the default scheme is http, or https with TLS files', () => {
   expect(parseEndpoint('a:2380', {})).toMatchObject({ secure: false });
   expect(parseEndpoint('a:2380', { caFile: 'ca.pem' })).toMatchObject({ target: 'a:2380', secure: true });
   expect(parseEndpoint('http://a:2380', { caFile: 'ca.pem' })).toMatchObject({ secure: false });
+  expect(parseEndpoint('https://[127.0.0.1]:2379', undefined).target).toBe('127.0.0.1:2379');
   expect(parseEndpoint('https://[::1]:2380/', undefined)).toMatchObject({ target: '[::1]:2380', secure: true });
   expect(parseEndpoint('http://a:80', undefined)).toMatchObject({ target: 'a:80' });
   expect(parseEndpoint('127.0.0.1:443', { insecureSkipVerify: true })).toMatchObject({

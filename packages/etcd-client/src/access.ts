@@ -1,4 +1,5 @@
 import { EtcdOpsError, type LocalizedText, type RecordedCluster } from '@etcd-ops/core';
+import { withoutIpv4Brackets } from '@etcd-ops/core/addresses';
 import { routeOf } from './routes.ts';
 
 export const CONNECT_TIMEOUT_DEFAULT_MS = 5_000;
@@ -60,7 +61,7 @@ export function parseEndpoint(endpoint: string, tls: EtcdTlsAccess | undefined):
   const hasScheme = endpoint.includes('://');
   let url: URL;
   try {
-    url = new URL(hasScheme ? endpoint : `${secureByDefault ? 'https' : 'http'}://${endpoint}`);
+    url = new URL(withoutIpv4Brackets(hasScheme ? endpoint : `${secureByDefault ? 'https' : 'http'}://${endpoint}`));
   } catch (error) {
     throw invalid(endpoint, { en: 'is not host:port or a URL', zh: '既不是 host:port，也不是 URL' }, error);
   }

@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import type { ClusterSpec, ClusterSpecInput } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
+import { withoutIpv4Brackets } from '@etcd-ops/core/addresses';
 import { type EtcdOptions, etcdAccessFlags } from './etcd-options.ts';
 import { fieldsOfOptions, optionsOfFields } from './spec-fields.ts';
 
@@ -10,7 +11,7 @@ export const ENDPOINTS_DEFAULT: readonly string[] = ['127.0.0.1:2379'];
 
 /** Normalises an endpoint, so that two spellings of one address compare equal. */
 export function addressOf(endpoint: string): string {
-  return endpoint
+  return withoutIpv4Brackets(endpoint)
     .toLowerCase()
     .replace(/^https?:\/\//, '')
     .replace(/^localhost(?=:|$)/, '127.0.0.1')

@@ -1,3 +1,4 @@
+import { withoutIpv4Brackets } from '@etcd-ops/core/addresses';
 import { ValueError } from '../usage-error.ts';
 
 /** Commas of every width, semicolons, blanks and line ends: an address cannot contain any of them. */
@@ -57,5 +58,5 @@ function endpointOf(written: string): string {
       zh: `${written} 不是有效的 endpoint；请写 host:port 或 http(s)://host:port，IPv6 地址加方括号，端口之后不能有其他内容。`,
     });
   }
-  return `${protocol === undefined ? '' : `${protocol}://`}${address}`;
+  return `${protocol === undefined ? '' : `${protocol}://`}${withoutIpv4Brackets(address)}`;
 }

@@ -1,4 +1,5 @@
 import { isIP } from 'node:net';
+import { withoutIpv4Brackets } from '@etcd-ops/core/addresses';
 import type { EtcdBackup } from '../resources/etcd-backup.ts';
 import type { OperatorSettings } from '../settings.ts';
 import { ConditionError } from './refusal.ts';
@@ -28,7 +29,7 @@ export async function resolveEndpoints(
   const { service, endpoints = [], tls } = etcd;
   const scheme = tls === undefined ? 'http' : 'https';
   if (service !== undefined) return [`${scheme}://${service.name}.${namespace}.svc:${service.port}`];
-  const urls = endpoints.map((endpoint) => {
+  const urls = endpoints.map(withoutIpv4Brackets).map((endpoint) => {
     const written = endpoint.includes('://') ? endpoint : `${scheme}://${endpoint}`;
     const url = URL.parse(written);
     if (url === null) throw new ConditionError('InvalidSpec', `etcd.endpoints: ${endpoint} is not host:port`);

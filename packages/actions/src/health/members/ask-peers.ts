@@ -2,6 +2,7 @@ import { connect } from 'node:net';
 import { bodyOf, getFromEtcd, routeOf, type EtcdTlsAccess } from '@etcd-ops/etcd-client';
 import { z } from 'zod';
 import { responseTimeout, ResponseTimer } from '@etcd-ops/core';
+import { withoutIpv4Brackets } from '@etcd-ops/core/addresses';
 
 const CONNECT_TIMEOUT_MS = 2_000;
 
@@ -31,7 +32,7 @@ export async function findListeningAddresses(urls: readonly string[], options?: 
 async function askAddress(url: string, { stayOpenMs = 0, dial = connect }: AskAddressOptions): Promise<PeerAnswer> {
   const route = routeOf(url);
   if (route !== undefined) return await route.probe();
-  const { hostname, port, protocol } = new URL(url.includes('://') ? url : `http://${url}`);
+  const { hostname, port, protocol } = new URL(withoutIpv4Brackets(url.includes('://') ? url : `http://${url}`));
   if (!protocol.startsWith('http')) return 'refuses';
   const host = hostname.replace(/^\[(.*)\]$/, '$1');
   return await new Promise((resolve) => {
