@@ -107,6 +107,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
   encrypting: {
     files: [
       ...inFolder('packages/cli/src/init', 'choose-keys choose-recipients key-file rotate-keys shared-secrets'),
+      ...inFolder('packages/cli/src/init', 'renew-credentials shell-credentials compare-access'),
       ...inFolder('packages/cli/src/store', 'host-secrets confirm-recipients choose-encryption outdated-keys'),
     ],
     tests: ['packages/cli/src/{init,store}/*.test.ts'],

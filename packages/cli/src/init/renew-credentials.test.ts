@@ -1,5 +1,6 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { isEtcdOpsError, orError } from '@etcd-ops/core';
+import { rowsOfHistory, TestRepository, writeModelStore } from '@etcd-ops/core/testing';
 import { AzureServer, GcsServer, OssServer, S3Server, tempDir } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { readCommandLine } from '../command-line/command-line.ts';
@@ -7,6 +8,7 @@ import { loadCommand } from '../commands/load-command.ts';
 import { setCurrentCall } from '../options/current-call.ts';
 import type { InitOptions } from '../options/init-options.ts';
 import { chooseOffsite } from './choose-offsite.ts';
+import { findLostAccess } from './compare-access.ts';
 import { takeGivenSettings } from './given-settings.ts';
 import { planMove } from './plan-move.ts';
 import { NON_INTERACTIVE } from './questions.ts';
@@ -111,6 +113,7 @@ test.for<[string, Scene]>([
   ['cannot read backups (STORE_DENIED)', { shell: shellOf('stranger') }],
   ['cannot write to backups', { shell: shellOf('reader') }],
   ['cannot write to backups', { shell: shellOf('reader'), of: 'offsite' }],
+  ['cannot read gone', { settings: { offsiteBucket: 's3://gone' } }],
   ['they expire', { shell: { ...shellOf('new'), AWS_SESSION_TOKEN: 'token' } }],
   ['another server', { shell: { ...shellOf('new'), AWS_ENDPOINT_URL: 'https://other.invalid' } }],
   ['snapshot.env', { serviceVariables: shellOf('new') }],
@@ -131,6 +134,26 @@ test.for<Scene>([{}, { isOwnFile: true }])('the same key gets no word: %j', asyn
 test('a key that only reads may replace one that cannot write either', async () => {
   const { key } = await repeatInit({ saved: fileOf('withdrawn'), shell: shellOf('reader') });
   expect(key).toEqual(fileOf('reader'));
+});
+
+test("keys of another server's bucket of the same name do not replace those that find the backups", async ({
+  signal,
+}) => {
+  await using dir = tempDir();
+  const [used, empty] = [
+    { provider: 'Local', bucket: dir.file('used') },
+    { provider: 'Local', bucket: dir.file('empty') },
+  ] as const;
+  mkdirSync(empty.bucket);
+  writeModelStore(dir.file('full'), rowsOfHistory([[{ key: 'a' }]]));
+  await new TestRepository(used.bucket).addFull(dir.file('full'));
+  const trial = { cluster: 'test', mayWrite: false, signal };
+  expect((await findLostAccess(used, empty, trial))?.en).toBe('they do not lead to the backups of test');
+  expect(await findLostAccess(used, used, trial)).toBeUndefined();
+});
+
+test('--plan tries no write', async () => {
+  expect((await repeatInit({ flags: '--overwrite --plan', shell: shellOf('reader') })).notes).toBe('');
 });
 
 test('the refusal of a withdrawn key names its file', async () => {

@@ -8,6 +8,7 @@ import { proxiedFetch } from './common/proxied-fetch.ts';
 import { tokenSource } from './gcs/gcs-tokens.ts';
 import { oidcRoleSource } from './oss/oss-role-credentials.ts';
 import { S3Bucket } from './s3/s3-bucket.ts';
+import { awsEnvironment } from './s3/s3-env.ts';
 import { ImitatedS3 } from './testing/imitated-s3.ts';
 
 let asked: string[];
@@ -92,4 +93,9 @@ test("Amazon's STS is asked through the proxy, although the bucket is reached di
   await expect(bucket.stat('a', {})).rejects.toThrow('Reading a failed');
   expect(new Set(asked)).toEqual(new Set(['CONNECT sts.invalid:443']));
   bucket.close();
+});
+
+test("the address of STS is among the variables from which a store's proxies are chosen", () => {
+  vi.stubEnv('AWS_ENDPOINT_URL_STS', 'https://sts.invalid');
+  expect(awsEnvironment()['AWS_ENDPOINT_URL_STS']).toBe('https://sts.invalid');
 });
