@@ -4,6 +4,7 @@ import { SelectionError } from '@etcd-ops/actions/selection';
 import { UsageError, visibleShellWord } from '@etcd-ops/texts';
 import { decodeClusterName, EtcdOpsError, isEtcdOpsError, isKeyPart, nearestName } from '@etcd-ops/core';
 import { isRepository } from '@etcd-ops/texts/parse';
+import { withRecoveryKey } from './outdated-key.ts';
 
 const NAMES_SHOWN_MAX = 8;
 
@@ -13,6 +14,7 @@ const NAMES_SHOWN_MAX = 8;
  */
 export function explainFailure(error: unknown, options: Readonly<Record<string, unknown>>): unknown {
   if (error instanceof SelectionError) return new UsageError([error.said]);
+  if (isEtcdOpsError(error, 'IDENTITY_MISSING')) return withRecoveryKey(error, options);
   const { bucket, clusterName, storageProvider } = options;
   const isLocal = typeof storageProvider === 'string' && storageProvider.toLowerCase() === 'local';
   if (!isEtcdOpsError(error, 'NO_BACKUP') || !isLocal) return error;

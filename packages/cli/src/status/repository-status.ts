@@ -5,6 +5,7 @@ import {
   etcdSilentMs,
   isLiveWriter,
   lostStates,
+  newestFullOf,
   orError,
   readInventory,
   readProofs,
@@ -85,6 +86,8 @@ export interface RepositoryReading {
   /** The location of the store, if it could be read. */
   place?: StoreSpec;
   isEncrypted?: boolean;
+  /** The fingerprints of the keys that open the newest full. */
+  recipients?: readonly string[] | undefined;
   hasHostFiles?: boolean;
   /** For how long etcd had not answered any running writer. It is infinite if there is none. */
   etcdSilentMs?: number;
@@ -156,6 +159,7 @@ export async function readRepository(
         ? await readReplicas(store, inventory, destinations)
         : undefined,
     isEncrypted,
+    recipients: newestFullOf(inventory)?.manifest.encryption?.recipients,
     hasHostFiles: inventory.timelines.some(({ fulls }) => fulls.some(({ hostFiles }) => hostFiles !== undefined)),
     etcdSilentMs: Math.min(...running.map(etcdSilentMs)),
     status: { repository },

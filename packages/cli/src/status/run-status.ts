@@ -65,6 +65,7 @@ import { renderOldRestores } from './render-old-restores.ts';
 import { renderStatus, type ShownCluster } from './render-status.ts';
 import { hasBackups, type RepositoryReading } from './repository-status.ts';
 import { withReceipts } from './replica-status.ts';
+import { outdatedKeyNotes } from '../failure/outdated-key.ts';
 import { describeCopy } from '../failure/with-copy.ts';
 import type { StatusOptions } from './status-flags.ts';
 
@@ -159,8 +160,11 @@ export async function runStatus(options: StatusOptions): Promise<void> {
   if (options.offsite !== undefined && options.output !== 'json' && !found.readings.some(hasBackups)) {
     say(describeCopy(options.offsite));
   }
-  for (const { cluster, place, isEncrypted } of found.readings) {
+  for (const { cluster, place, isEncrypted, recipients } of found.readings) {
     const notes = place !== undefined && isEncrypted === true ? exposedStateNotes(cluster, place, stateDir) : [];
+    if (cluster === options.clusterName && options.output !== 'json') {
+      notes.push(...(await outdatedKeyNotes(cluster, recipients, options)));
+    }
     for (const { en, zh } of notes) say({ en: `WARNING: ${en}`, zh: `警告：${zh}` });
   }
   if (asked instanceof EtcdOpsError && absence?.isFailure === true) {

@@ -130,11 +130,12 @@ function identityMissing(
     facts === undefined
       ? { en: '', zh: '' }
       : {
-          en: ` Its key file holds ${facts.recipients[0]} in the line "# public key".`,
-          zh: `该密钥文件的 "# public key" 一行中写有 ${facts.recipients[0]}。`,
+          en: ` Its key file holds ${to} in the line "# public key".`,
+          zh: `该密钥文件的 "# public key" 一行中写有 ${facts.recipients.join(' 或 ')}。`,
         };
   return new EtcdOpsError('IDENTITY_MISSING', {
     message: `${name} is encrypted to ${to}, and ${given}`,
+    facts: { encryptedTo: to },
     remedy: (say) => ({
       en: `Give the identity with ${say.option('identity-file')}, or ETCD_OPS_IDENTITY_FILE for services.${find.en}`,
       zh: `请用 --identity-file 给出密钥（identity）文件；服务请用 ETCD_OPS_IDENTITY_FILE。${find.zh}`,

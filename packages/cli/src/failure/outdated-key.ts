@@ -1,0 +1,52 @@
+import { EtcdOpsError, type Surface } from '@etcd-ops/core';
+import type { LocalizedText } from '@etcd-ops/texts';
+import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
+import type { SavedOptions } from '../options/saved-options.ts';
+import { TERMINAL } from '../output/reach-flags.ts';
+
+type KeyOptions = IdentityOptions & SavedOptions & { config?: string };
+
+/** A user of `init` holds the recovery key, and not the file of the daemons' key for which a missing identity would ask. */
+export function withRecoveryKey(error: EtcdOpsError, options: KeyOptions): EtcdOpsError {
+  if (error.facts['encryptedTo'] === undefined || !hasSavedKey(options)) return error;
+  const { code, message, facts, cause } = error;
+  const remedy = (say: Surface): LocalizedText => {
+    const { en, zh } = howToUpdate(say, options);
+    return {
+      en: `The key that init saved does not open it. Give the recovery key with ${say.option('identity-file')}. ${en}`,
+      zh: `init 保存的密钥无法打开它。请用 --identity-file 给出恢复密钥。${zh}`,
+    };
+  };
+  return EtcdOpsError.relayed(code, { message, remedy, facts, cause });
+}
+
+/** Returns a warning if the key that `init` saved is none of the `recipients` of the newest full, which are fingerprints. */
+export async function outdatedKeyNotes(
+  cluster: string,
+  recipients: readonly string[] | undefined,
+  options: KeyOptions,
+): Promise<LocalizedText[]> {
+  if (recipients === undefined || !hasSavedKey(options) || options.identityCommand !== undefined) return [];
+  // A status needs no key, so one that cannot be read must not stop it.
+  const key = await identitiesOf(options).catch(() => undefined);
+  if (key === undefined || recipients.some((one) => key.fingerprints.includes(one))) return [];
+  const { en, zh } = howToUpdate(TERMINAL, options);
+  return [
+    {
+      en: `The key of this machine is outdated: it does not open the newest backup of ${cluster}. ${en}`,
+      zh: `本机的密钥已过时，无法打开 ${cluster} 最新的备份。${zh}`,
+    },
+  ];
+}
+
+function hasSavedKey({ savedByInit }: SavedOptions): boolean {
+  return savedByInit?.includes('identityFile') === true;
+}
+
+function howToUpdate(say: Surface, { config }: KeyOptions): LocalizedText {
+  const init = say.command('init', '--identity-file', 'FILE', ...(config === undefined ? [] : ['--config', config]));
+  return {
+    en: `After a rotation, run ${init} with the new recovery key; on a host, the flag is --rotate-key.`,
+    zh: `密钥轮换后，请用新的恢复密钥运行 ${init}；在主机上请改用 --rotate-key。`,
+  };
+}
