@@ -80,7 +80,7 @@ async function dispatch(args: readonly string[], context: ProgramContext): Promi
       idleFlags?.reportUnread();
     }
   } catch (error) {
-    const { explainFailure } = await import('./failure/explain-failure.ts');
+    const { explainFailure, keepCleanUps } = await import('./failure/explain-failure.ts');
     const { withBucket } = await import('./failure/with-bucket.ts');
     const { withCommands } = await import('./failure/with-commands.ts');
     const { withFleetPaths } = await import('./choose-cluster/with-fleet-paths.ts');
@@ -92,11 +92,8 @@ async function dispatch(args: readonly string[], context: ProgramContext): Promi
       target.options,
     );
     const call = { ...line, command, words: wordsOf(line), clusterName: target.options['clusterName'] };
-    throw withCommands(
-      await withFleetPaths(withDroppedSettings(explained, line.failureNote), call, host),
-      command,
-      rest,
-    );
+    const withPaths = await withFleetPaths(withDroppedSettings(explained, line.failureNote), call, host);
+    throw keepCleanUps(error, withCommands(withPaths, command, rest));
   }
   if (!exitCode && line.options['offsite'] !== undefined && line.isOfWorkstation !== true) {
     await (await import('./copy/copy-change.ts')).copyChange(command.name, target.options);

@@ -11,6 +11,7 @@ export { freeBuffer } from './base/free-buffer.ts';
 export { currentPace, paced, startWorkTimer } from './base/disk-pace.ts';
 export { SyncBehind } from './base/file-copy/sync-behind.ts';
 export { RunSummer, type RunChecksums } from './base/run-checksums.ts';
+export { cleanUpFailures, firstFailure, noteCleanUps } from './base/first-failure.ts';
 export { writeFully } from './base/write-fully.ts';
 export {
   describeError,

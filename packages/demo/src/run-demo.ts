@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, firstFailure, isEtcdOpsError } from '@etcd-ops/core';
 import { findBinary, toolsDirectory } from '@etcd-ops/local-servers';
 import { CaptureMeter } from './capture-meter.ts';
 import { proveFork, type ForkResult } from './fork.ts';
@@ -53,7 +53,8 @@ export async function runDemo(options: DemoOptions): Promise<void> {
     printExamples(stage, daemon, narrator);
     await Promise.race([daemon.ended, interrupt.happened.catch(() => undefined)]);
     narrator.chapter({ en: 'Everything is stopped and removed.', zh: '所有进程均已停止，文件已删除。' });
-  } catch (error) {
+  } catch (thrown) {
+    const error = firstFailure(thrown);
     const isFailure = !isEtcdOpsError(error, 'CANCELLED');
     if (isFailure && options.keep === true) {
       const kept = stage.retain();

@@ -1,5 +1,5 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { isEtcdOpsError, monotonicMs } from '@etcd-ops/core';
+import { firstFailure, isEtcdOpsError, monotonicMs } from '@etcd-ops/core';
 import { systemClock, type Clock } from './clock.ts';
 import type { ClusterRegistry } from './cluster-registry.ts';
 import type { Logger } from './logger.ts';
@@ -62,7 +62,8 @@ async function keepRunning(
     try {
       await job(spec, signal);
       return;
-    } catch (error) {
+    } catch (thrown) {
+      const error = firstFailure(thrown);
       if (signal.aborted) {
         if (!isEtcdOpsError(error, 'CANCELLED')) {
           logger.warn({ cluster: spec.name, error }, 'The job of a cluster failed while it was stopping');

@@ -29,6 +29,15 @@ describe('createLogger', () => {
     });
   });
 
+  it('logs the failure of the work with that of its clean-up', () => {
+    const { logger, lines } = capture();
+    const error = new SuppressedError(new Error('EROFS'), new EtcdOpsError('STORE_FAILED', { message: 'no' }));
+    logger.warn({ error }, 'Task failed');
+    expect(JSON.parse(lines[0]!)).toMatchObject({
+      error: { code: 'STORE_FAILED', message: 'no', cleanUp: [{ message: 'EROFS' }] },
+    });
+  });
+
   it('names the event of a line, with and without facts, also in a child logger', () => {
     const { logger, lines } = capture();
     logger.info({ cluster: 'prod' }, 'Cluster added');

@@ -1,4 +1,4 @@
-import { isEtcdOpsError, tryParseJson } from '@etcd-ops/core';
+import { cleanUpFailures, firstFailure, isEtcdOpsError, tryParseJson } from '@etcd-ops/core';
 import type { Language } from '@etcd-ops/texts';
 import { failureLine, failureTexts } from '@etcd-ops/texts/failures';
 import {
@@ -80,22 +80,28 @@ function withEvents(warnings: RepeatedWarnings) {
 
 const CAUSES_MAX = 5;
 
+function serializeError(thrown: unknown): object {
+  const cleanUp = cleanUpFailures(thrown).map((one) => withCauses(one));
+  return { ...withCauses(thrown), ...(cleanUp.length > 0 && { cleanUp }) };
+}
+
 /** Operational errors have code, message and remedy; only bugs get a stack. */
-function serializeError(error: unknown, depth = 0): unknown {
+function withCauses(thrown: unknown, depth = 0): object {
+  const error = firstFailure(thrown);
   if (!(error instanceof Error)) {
     // A failure that was recorded, such as the outage that has ended a task, is a plain object.
     const { code, message = String(error), remedy } = (error ?? {}) as Record<string, unknown>;
     return { code, message, remedy };
   }
-  const cause =
-    error.cause === undefined || depth >= CAUSES_MAX ? {} : { cause: serializeError(error.cause, depth + 1) };
+  const cause = error.cause === undefined || depth >= CAUSES_MAX ? {} : { cause: withCauses(error.cause, depth + 1) };
   if (isEtcdOpsError(error)) return { code: error.code, message: error.message, remedy: error.remedy, ...cause };
   const code = 'code' in error && ['string', 'number'].includes(typeof error.code) ? { code: error.code } : {};
   return { type: error.name, message: error.message, ...code, stack: error.stack, ...cause };
 }
 
-function errorForPeople(error: unknown, language: Language): unknown {
-  const serialized = serializeError(error) as object;
+function errorForPeople(thrown: unknown, language: Language): unknown {
+  const error = firstFailure(thrown);
+  const serialized = serializeError(error);
   if (!isEtcdOpsError(error)) return serialized;
   return { ...serialized, message: failureLine(error)[language], remedy: failureTexts(error).remedy[language] };
 }

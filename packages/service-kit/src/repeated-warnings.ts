@@ -1,3 +1,5 @@
+import { firstFailure } from '@etcd-ops/core';
+
 const WINDOW_MS = 60_000;
 /** How many equal warnings are logged per window. It is enough to show every attempt of a task. */
 const LINES_MAX = 5;
@@ -13,7 +15,9 @@ export class RepeatedWarnings {
    */
   admit(message: string, facts: Readonly<Record<string, unknown>>, nowMs: number): number | undefined {
     if (facts['error'] === undefined && facts['reason'] === undefined) return 0;
-    const texts = Object.values(facts).map((value) => (value instanceof Error ? value.message : value));
+    const texts = Object.values(facts)
+      .map(firstFailure)
+      .map((value) => (value instanceof Error ? value.message : value));
     const key = [message, ...texts.filter((value) => typeof value === 'string')].join('\n');
     const window = this.#windows.get(key);
     if (window !== undefined && nowMs - window.sinceMs < WINDOW_MS) return ++window.count > LINES_MAX ? undefined : 0;

@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import { exitProcess, isEtcdOpsError, usePodLimits } from '@etcd-ops/core';
+import { exitProcess, firstFailure, isEtcdOpsError, usePodLimits } from '@etcd-ops/core';
 import type { z } from 'zod';
 import { baseSettings, type BaseSettings } from './config/base-settings.ts';
 import { loadServiceConfig, unknownVariables, type Environment } from './config/load-config.ts';
@@ -78,7 +78,8 @@ export async function runMain<Shape extends z.ZodRawShape>(options: MainOptions<
     });
     logger.info('Ended');
     exitProcess(0);
-  } catch (error) {
+  } catch (thrown) {
+    const error = firstFailure(thrown);
     if (stop.signal.aborted && isEtcdOpsError(error, 'CANCELLED')) exitProcess(0);
     logger.fatal({ error }, 'Failed');
     exitProcess(isEtcdOpsError(error) ? error.exitCode : 1);

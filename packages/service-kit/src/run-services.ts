@@ -1,4 +1,4 @@
-import { endsWithin, EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
+import { endsWithin, EtcdOpsError, firstFailure, isEtcdOpsError } from '@etcd-ops/core';
 import { startBufferCollector } from './buffer-collector.ts';
 import { startHeapCollector } from './heap-collector.ts';
 import type { Logger } from './logger.ts';
@@ -66,7 +66,8 @@ function start(
       await service.run(stop.signal);
       if (stop.signal.aborted) return;
       throw new Error(`The service ${service.name} ended unexpectedly`);
-    } catch (error) {
+    } catch (thrown) {
+      const error = firstFailure(thrown);
       // Cancellation during a drain is no failure.
       if (stop.signal.aborted && isEtcdOpsError(error, 'CANCELLED')) return;
       hooks.logger.error({ service: service.name, error }, 'Service failed');

@@ -1,5 +1,5 @@
 import type { Bus } from '@etcd-ops/bus';
-import { isEtcdOpsError, monotonicMs, retry, type RestoreTarget } from '@etcd-ops/core';
+import { firstFailure, isEtcdOpsError, monotonicMs, retry, type RestoreTarget } from '@etcd-ops/core';
 import {
   type Checkpoint,
   endNotStored,
@@ -156,7 +156,8 @@ export class Mirror implements Disposable {
           if (outcome === 'promoted') return outcome;
           if (outcome === 'wait') await this.#waitForOrders();
           await this.#resync.reload();
-        } catch (error) {
+        } catch (thrown) {
+          const error = firstFailure(thrown);
           if (signal.aborted) break;
           if (error instanceof OrdersChanged) {
             await this.#resync.reload();

@@ -2,6 +2,7 @@ import { storeInterim } from '@etcd-ops/actions/compact';
 import type { ClusterSpec, TaskContext, TaskOutcome } from '@etcd-ops/bus';
 import {
   describeError,
+  firstFailure,
   holdObjects,
   isEtcdOpsError,
   planRestore,
@@ -32,7 +33,8 @@ export interface InterimTaskOptions {
 export async function runInterimTask(options: InterimTaskOptions): Promise<TaskOutcome> {
   try {
     return { summary: await mergeChain(options) };
-  } catch (error) {
+  } catch (thrown) {
+    const error = firstFailure(thrown);
     if (isEtcdOpsError(error, 'CANCELLED')) throw error;
     const reason = describeError(error);
     options.logger.warn({ cluster: options.spec.name, reason }, 'Could not merge a long chain into an interim full');

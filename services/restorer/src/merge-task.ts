@@ -2,6 +2,7 @@ import type { ClusterSpec, TaskContext, TaskOutcome } from '@etcd-ops/bus';
 import {
   DamagedObjectError,
   describeError,
+  firstFailure,
   holdObjects,
   isEtcdOpsError,
   listingCacheOf,
@@ -135,7 +136,8 @@ async function mergeOne(
     const { key, inputs, inputBytes, bytes, rows, outcome } = merged;
     logger.info({ cluster, key, inputs, inputBytes, bytes, rows, outcome }, 'Deltas were merged');
     return merged;
-  } catch (error) {
+  } catch (thrown) {
+    const error = firstFailure(thrown);
     // Other windows can still be merged; this one stays as it is and can be restored.
     if (!WINDOW_ERROR_CODES.some((code) => isEtcdOpsError(error, code))) throw error;
     failed.note(job, error);

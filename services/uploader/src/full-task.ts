@@ -12,6 +12,7 @@ import {
   BoltFile,
   encodeManifest,
   encryptionOfPacking,
+  firstFailure,
   fullKey,
   isEtcdOpsError,
   keepStateBeforeRaise,
@@ -74,7 +75,8 @@ export async function runFullTask(task: FullTask, options: FullTaskOptions): Pro
   }
   try {
     return await takeFull(task, options, { isWatched, anchor });
-  } catch (error) {
+  } catch (thrown) {
+    const error = firstFailure(thrown);
     if (!isEtcdOpsError(error, 'CLUSTER_FORKED')) throw error;
     const refusal = await refusalOfForeignCluster({ ...options, clusterId: options.etcd.clusterId, signal });
     if (refusal !== undefined) throw refusal;
@@ -103,7 +105,8 @@ async function takeFull(task: FullTask, options: FullTaskOptions, history: FullH
   try {
     full = owned.use(await spoolFull(task, history.anchor, options));
     return await storeFull(task, full, options, { ...history, startedMs });
-  } catch (error) {
+  } catch (thrown) {
+    const error = firstFailure(thrown);
     if (isEtcdOpsError(error, 'SPOOL_FULL')) await kept.trim(0);
     // An outage of the store aborts the task, and is then the signal's reason.
     const { code } = failureSchema.safeParse(context.signal.reason).data ?? failureOf(error);

@@ -1,4 +1,11 @@
-import { describeShortage, EtcdOpsError, isDiskFull, isEtcdOpsError, type Shortage } from '@etcd-ops/core';
+import {
+  describeShortage,
+  EtcdOpsError,
+  firstFailure,
+  isDiskFull,
+  isEtcdOpsError,
+  type Shortage,
+} from '@etcd-ops/core';
 import { dirname } from 'node:path';
 
 const ADVICE = {
@@ -11,7 +18,8 @@ export function spoolRefusal(folder: string, shortage: Shortage): EtcdOpsError {
 }
 
 /** Returns the error for a failed write to the spool; other errors are returned unchanged. */
-export function spoolFailure(path: string, cause: unknown): unknown {
+export function spoolFailure(path: string, thrown: unknown): unknown {
+  const cause = firstFailure(thrown);
   if (isEtcdOpsError(cause) || !(cause instanceof Error) || !('syscall' in cause)) return cause;
   if (!isDiskFull(cause)) return new EtcdOpsError('DISK_FAILED', { message: `Writing ${path} failed`, cause });
   const folder = dirname(path);

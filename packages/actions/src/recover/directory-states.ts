@@ -4,6 +4,7 @@ import {
   BoltFile,
   EtcdOpsError,
   fileOfFull,
+  firstFailure,
   hashKV,
   isEtcdOpsError,
   makeScratch,
@@ -95,7 +96,8 @@ export class DirectoryStates implements AsyncDisposable {
       stored,
       isDatabaseDistrusted,
       signal,
-    }).catch((cause: unknown) => {
+    }).catch((thrown: unknown) => {
+      const cause = firstFailure(thrown);
       if (!isEtcdOpsError(cause, 'DISK_FAILED') && !(cause instanceof Error && 'syscall' in cause)) throw cause;
       throw new EtcdOpsError('DISK_FAILED', { ...DIRECTORY_TEXTS.noScratch(dataDir, dirname(scratchDir)), cause });
     });

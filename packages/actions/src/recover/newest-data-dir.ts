@@ -3,6 +3,7 @@ import {
   BoltFile,
   describeError,
   EtcdOpsError,
+  firstFailure,
   hashKV,
   inspectDataDir,
   isEtcdOpsError,
@@ -148,7 +149,8 @@ async function inspectCandidate(
   let state: DataDirState;
   try {
     state = await inspectDataDir({ dataDir, signal });
-  } catch (error) {
+  } catch (thrown) {
+    const error = firstFailure(thrown);
     if (isEtcdOpsError(error, 'CANCELLED')) throw error;
     // The directory usually belongs to the user of etcd.
     return TEXTS.unreadable(describeError(error));

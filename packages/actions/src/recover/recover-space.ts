@@ -1,4 +1,4 @@
-import { isEtcdOpsError, type EtcdOpsError, renderOn } from '@etcd-ops/core';
+import { firstFailure, isEtcdOpsError, type EtcdOpsError, renderOn } from '@etcd-ops/core';
 import { disarm, proveWrite } from '@etcd-ops/etcd-client';
 import { createLogger, systemClock } from '@etcd-ops/service-kit';
 import type { z } from 'zod';
@@ -133,7 +133,8 @@ async function defragment(
       signal,
       onProgress: (phase) => void session.tell('note', phase),
     });
-  } catch (error) {
+  } catch (thrown) {
+    const error = firstFailure(thrown);
     throw isEtcdOpsError(error, 'DEFRAG_REFUSED') && error.facts['isFull'] !== undefined ? stillFull(error) : error;
   }
 }

@@ -4,6 +4,7 @@ import {
   BoltFile,
   countDoubts,
   describeError,
+  firstFailure,
   isEtcdOpsError,
   listWalSegments,
   type ReplayedLog,
@@ -50,7 +51,8 @@ export async function readLogBeside(
     if (patchRelease !== undefined) notes.push(new Warning('logTxnsInDoubt', { count: patchRelease }));
     if (countDoubts(others) > 0) notes.push(new Warning('logOutcomesUnknown', { count: countDoubts(others) }));
     return { walDir, delta, notes };
-  } catch (error) {
+  } catch (thrown) {
+    const error = firstFailure(thrown);
     if (!isEtcdOpsError(error) || error.code === 'CANCELLED') throw error;
     return without(new Warning('logUnusable', { problem: describeError(error) }));
   }

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import {
   describeError,
+  firstFailure,
   isEtcdOpsError,
   makeScratch,
   restoreAround,
@@ -121,7 +122,8 @@ export async function awaitRead(
       // The served revision may be higher, because leases may already have expired.
       const { revision: served } = await member.linearizableRead({ signal });
       return served >= revision ? undefined : `serves revision ${served} instead of ${revision}`;
-    } catch (error) {
+    } catch (thrown) {
+      const error = firstFailure(thrown);
       if (!isEtcdOpsError(error) || error.code === 'CANCELLED') throw error;
       if (!etcd.running) return `did not start: ${await describeEnd(etcd)}`;
       if (error.code === 'ETCD_AUTH' || performance.now() > deadlineMs) {

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import {
   describeError,
+  firstFailure,
   isEtcdOpsError,
   monotonicMs,
   ResponseTimer,
@@ -57,7 +58,8 @@ export async function flushEvents(
     const capture = (await owners(bus).get(clusterKey(cluster)))?.value.capture;
     const cause = reason ?? (capture && whyUncaptured(capture));
     return cause === undefined ? undefined : { reason: cause, ...(capture && describeCapture(capture, stream)) };
-  } catch (error) {
+  } catch (thrown) {
+    const error = firstFailure(thrown);
     if (!isEtcdOpsError(error) || error.code === 'CANCELLED') throw error;
     return { reason: describeError(error) };
   }

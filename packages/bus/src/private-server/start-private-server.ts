@@ -1,4 +1,4 @@
-import { describeError, EtcdOpsError, makeDirectories, pollUntil, tryReadJson } from '@etcd-ops/core';
+import { describeError, EtcdOpsError, firstFailure, makeDirectories, pollUntil, tryReadJson } from '@etcd-ops/core';
 import { randomBytes } from 'node:crypto';
 import { chmod, mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
@@ -76,7 +76,8 @@ export async function startPrivateServer(options: PrivateServerOptions): Promise
     const file: ConnectionFile = { version: 1, url, token, pid, daemonPid: process.pid, ...(once && { once }) };
     await writePrivately(paths.connection, `${JSON.stringify(file)}\n`);
     return handle({ url, token, pid, child, lock, paths });
-  } catch (error) {
+  } catch (thrown) {
+    const error = firstFailure(thrown);
     if (child?.running === true) await child.terminate(STOP_TIMEOUT_MS);
     await lock?.release();
     if (error instanceof EtcdOpsError) throw error;

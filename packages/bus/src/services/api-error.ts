@@ -1,5 +1,6 @@
-import { ERROR_CODES, tryParseJson, type ErrorCode, EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
+import { ERROR_CODES, firstFailure, tryParseJson, type ErrorCode, EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { z } from 'zod';
+import { cleanUpNote } from '../clean-up-note.ts';
 import { onThisMachine } from '../local-failure.ts';
 import { refusalSchema } from '../messages/api/refusal.ts';
 import { failureSchema } from '../messages/failure.ts';
@@ -23,8 +24,10 @@ export function statusOf(body: ApiErrorBody): number {
 
 /** Only messages of our own errors are sent: the text of any other error might contain a secret. */
 export function errorBody(thrown: unknown): ApiErrorBody {
-  const error = onThisMachine(thrown);
-  if (isEtcdOpsError(error)) return { error: { code: error.code, message: error.message, remedy: error.remedy } };
+  const error = onThisMachine(firstFailure(thrown));
+  if (isEtcdOpsError(error)) {
+    return { error: { code: error.code, message: `${error.message}${cleanUpNote(thrown)}`, remedy: error.remedy } };
+  }
   return { error: { code: 'INTERNAL', message: 'Unexpected error; the log of the service has the details.' } };
 }
 

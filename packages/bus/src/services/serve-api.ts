@@ -1,4 +1,4 @@
-import { EtcdOpsError, responseTimeout, stretched } from '@etcd-ops/core';
+import { EtcdOpsError, firstFailure, responseTimeout, stretched } from '@etcd-ops/core';
 import { ErrorCode, headers, nanos, NatsError, type Service, type ServiceMsg } from 'nats';
 import { z } from 'zod';
 import { toBusError } from '../bus-error.ts';
@@ -156,7 +156,8 @@ async function answer(endpoint: ApiEndpoint, message: ServiceMsg, options: Answe
     if (request.success) {
       body = endpoint.answer.parse(await withDeadline(endpoint, request.data, received, options));
     } else failure = invalidRequest(request.error, endpoint);
-  } catch (error) {
+  } catch (caught) {
+    const error = firstFailure(caught);
     failure = errorBody(error);
     thrown = failureOf(error);
     if (thrown.facts !== undefined) added.set(FACTS_HEADER, JSON.stringify(thrown.facts));

@@ -1,4 +1,5 @@
-import { isEtcdOpsError, type FailureFacts, generalRemedy } from '@etcd-ops/core';
+import { firstFailure, isEtcdOpsError, type FailureFacts, generalRemedy } from '@etcd-ops/core';
+import { cleanUpNote } from '../clean-up-note.ts';
 import { onThisMachine } from '../local-failure.ts';
 import type { Failure } from '../messages/failure.ts';
 
@@ -9,15 +10,20 @@ const FACT_LENGTH_MAX = 1024;
  * name is kept.
  */
 export function failureOf(thrown: unknown): Failure {
-  const error = onThisMachine(thrown);
+  const error = onThisMachine(firstFailure(thrown));
+  const also = cleanUpNote(thrown);
   if (isEtcdOpsError(error)) {
     const { code, message, remedy } = error;
     const facts = sendable(error.facts);
-    const failure = { code, message: message.slice(0, 4096), ...(Object.keys(facts).length === 0 ? {} : { facts }) };
+    const failure = {
+      code,
+      message: `${message}${also}`.slice(0, 4096),
+      ...(Object.keys(facts).length === 0 ? {} : { facts }),
+    };
     return remedy === generalRemedy(code) ? failure : { ...failure, remedy: remedy.slice(0, 1024) };
   }
   const name = error instanceof Error ? error.name : typeof error;
-  return { code: 'INTERNAL', message: `Unexpected ${name}; the log of the worker has the details.` };
+  return { code: 'INTERNAL', message: `Unexpected ${name}${also}; the log of the worker has the details.` };
 }
 
 /** Truncates long texts and drops numbers that are not finite. JSON would turn those into null, which makes the whole record unreadable. */

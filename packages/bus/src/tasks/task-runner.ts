@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
-import { EtcdOpsError, isEtcdOpsError, monotonicMs } from '@etcd-ops/core';
+import { EtcdOpsError, firstFailure, isEtcdOpsError, monotonicMs } from '@etcd-ops/core';
 import { toBusError } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
 import type { Stored } from '../documents.ts';
@@ -250,7 +250,8 @@ export class TaskRunner<K extends Task['kind']> {
       const isRedelivered = attempt > 1 || delivery.deliveries > 1;
       const context = { signal, attempt, isRedelivered, progress, ...(lastDone === undefined ? {} : { lastDone }) };
       outcome = (await handler(task, context)) ?? {};
-    } catch (error) {
+    } catch (thrown) {
+      const error = firstFailure(thrown);
       this.#unreported.forget(task);
       claim[Symbol.dispose]();
       await this.#settleError(received, next, { error, outage: failureSchema.safeParse(claim.preempted.reason).data });

@@ -2,7 +2,16 @@ import { readdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { SelectionError } from '@etcd-ops/actions/selection';
 import { UsageError, visibleShellWord } from '@etcd-ops/texts';
-import { decodeClusterName, EtcdOpsError, isEtcdOpsError, isKeyPart, nearestName } from '@etcd-ops/core';
+import {
+  cleanUpFailures,
+  decodeClusterName,
+  EtcdOpsError,
+  firstFailure,
+  isEtcdOpsError,
+  isKeyPart,
+  nearestName,
+  noteCleanUps,
+} from '@etcd-ops/core';
 import { isRepository } from '@etcd-ops/texts/parse';
 import { withRecoveryKey } from './outdated-key.ts';
 
@@ -12,7 +21,8 @@ const NAMES_SHOWN_MAX = 8;
  * Adds details that only the command line has, because it knows the given flags. For example, the core reports that it found no backup, but
  * not that the folder is missing, or that another repository there has a similar name.
  */
-export function explainFailure(error: unknown, options: Readonly<Record<string, unknown>>): unknown {
+export function explainFailure(thrown: unknown, options: Readonly<Record<string, unknown>>): unknown {
+  const error = firstFailure(thrown);
   if (error instanceof SelectionError) return new UsageError([error.said]);
   if (isEtcdOpsError(error, 'IDENTITY_MISSING')) return withRecoveryKey(error, options);
   const { bucket, clusterName, storageProvider } = options;
@@ -20,6 +30,11 @@ export function explainFailure(error: unknown, options: Readonly<Record<string, 
   if (!isEtcdOpsError(error, 'NO_BACKUP') || !isLocal) return error;
   if (typeof bucket !== 'string' || typeof clusterName !== 'string') return error;
   return noBackup(error, { bucket, clusterName });
+}
+
+/** An explanation is a new error, which must still name what failed in the clean-up after the thrown one. */
+export function keepCleanUps(thrown: unknown, explained: unknown): unknown {
+  return noteCleanUps(explained, cleanUpFailures(thrown));
 }
 
 function noBackup(error: EtcdOpsError, { bucket, clusterName }: { bucket: string; clusterName: string }): EtcdOpsError {

@@ -10,6 +10,7 @@ interface FailureReportTexts {
   readonly step: (message: string) => string;
   readonly waits: (exitCode: number) => string;
   readonly mistakes: (count: number) => string;
+  readonly cleanUp: (failure: string) => string;
   readonly unexpected: string;
   readonly unexpectedRemedy: string;
 }
@@ -24,6 +25,7 @@ export const FAILURE_TEXTS: Readonly<Record<Language, FailureReportTexts>> = {
     step: (message) => `The next step is yours. ${message}`,
     waits: (exitCode) => `(the recovery waits for this step; exit code ${exitCode})`,
     mistakes: (count) => `${count} settings are wrong`,
+    cleanUp: (failure) => `The clean-up after the following error failed, too: ${failure}`,
     unexpected: 'An unexpected error occurred',
     unexpectedRemedy: 'Run it again; if it recurs, report these lines. Nothing that was stored has been changed.',
   },
@@ -36,6 +38,7 @@ export const FAILURE_TEXTS: Readonly<Record<Language, FailureReportTexts>> = {
     step: (message) => `下一步需要你来完成。${message}`,
     waits: (exitCode) => `(恢复正在等待这一步；退出码 ${exitCode})`,
     mistakes: (count) => `有 ${count} 处设置有误`,
+    cleanUp: (failure) => `下述错误发生后，清理也失败了：${failure}`,
     unexpected: '发生了 etcd-ops 未预料的错误',
     unexpectedRemedy: '请重试；若反复出现，请反馈以上内容。已保存的内容未被改动。',
   },

@@ -167,3 +167,16 @@ test('for programs a failure is one JSON document in every language', () => {
   });
   expect(document(new TypeError('x'), 'en')).toMatchObject({ error: { code: 'UNEXPECTED', exitCode: 1 } });
 });
+
+test('a failed clean-up is named, and leaves the report and the exit code of the work as they are', () => {
+  const work = new EtcdOpsError('DISK_FAILED', { message: '/data: it could not be written' });
+  const { lines } = told(work);
+  const both = new SuppressedError(new Error('EROFS: rmdir'), work);
+  expect(told(both)).toEqual({
+    exitCode: 12,
+    lines: ['etcd-ops: The clean-up after the following error failed, too: EROFS: rmdir', ...lines],
+  });
+  expect(JSON.parse(told(both, { language: 'en', format: 'json' }).lines[0]!)).toMatchObject({
+    error: { code: 'DISK_FAILED', message: work.message, cleanUp: ['EROFS: rmdir'] },
+  });
+});

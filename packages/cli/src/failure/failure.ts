@@ -1,4 +1,13 @@
-import { cancelled, ERROR_CODES, EtcdOpsError, explainFullDisk, generalRemedy } from '@etcd-ops/core';
+import {
+  cancelled,
+  cleanUpFailures,
+  describeError,
+  ERROR_CODES,
+  EtcdOpsError,
+  explainFullDisk,
+  firstFailure,
+  generalRemedy,
+} from '@etcd-ops/core';
 import { UsageError, withShownTimes, type Language, type UsageProblem } from '@etcd-ops/texts';
 import { describeFailure, generalTexts, type FailureDescription } from '@etcd-ops/texts/failures';
 import { isCancelBySignal } from '../output/cancel-on-signal.ts';
@@ -22,6 +31,8 @@ export interface FailureDocument extends FailureDescription {
   retriable: boolean;
   /** The mistakes in a command line or configuration file. */
   problems?: { message: string; remedy: string }[];
+  /** What failed in the clean-up afterwards. */
+  cleanUp?: string[];
   localized?: FailureDescription & { language: Language };
 }
 
@@ -31,14 +42,20 @@ export function reportFailure(
   output: { write(text: string): unknown },
   audience: FailureAudience = { language: 'en', format: 'text' },
 ): number {
-  const error = withKnownCause(thrown);
+  const error = withKnownCause(firstFailure(thrown));
+  const cleanUp = cleanUpFailures(thrown).map(describeError);
   if (audience.format === 'json') {
-    const document = failureDocument(error, audience.language);
+    const document: FailureDocument = {
+      ...failureDocument(error, audience.language),
+      ...(cleanUp.length > 0 && { cleanUp }),
+    };
     output.write(`${JSON.stringify({ error: document })}\n`);
     return document.exitCode;
   }
   const { language } = audience;
   const texts = FAILURE_TEXTS[language];
+  // These come first, so that the last line still has the exit code.
+  for (const failure of cleanUp) output.write(report(texts.cleanUp(failure), []));
   if (error instanceof UsageError) {
     output.write(usageText(error.problems, language));
     return ERROR_CODES.USAGE.exit;

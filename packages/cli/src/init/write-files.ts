@@ -1,7 +1,14 @@
 import { existsSync } from 'node:fs';
 import { chmod, chown, realpath, rm, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { describeError, EtcdOpsError, makeDirectories, syncDirectory, writeFileAtomic } from '@etcd-ops/core';
+import {
+  describeError,
+  EtcdOpsError,
+  firstFailure,
+  makeDirectories,
+  syncDirectory,
+  writeFileAtomic,
+} from '@etcd-ops/core';
 import { RECOVERY_KEY_LINK } from '../recover/recovery-key.ts';
 import { requestStateMove } from './choose-state-dir.ts';
 import { claimCluster, ClaimLost } from './claim-cluster.ts';
@@ -26,7 +33,8 @@ export async function writeFiles(plan: InitPlan, context: InitContext): Promise<
       context.warnings.push(...(await recordDisks(plan.draft.path, plan.etcd.members, plan.service)));
     }
     await linkRecoveryKey(plan, context);
-  } catch (error) {
+  } catch (thrown) {
+    const error = firstFailure(thrown);
     if (!(error instanceof Error && 'syscall' in error)) throw error;
     throw new EtcdOpsError('DISK_FAILED', {
       message: {

@@ -13,7 +13,7 @@ import {
   type ClusterReport,
   type StatusAnswer,
 } from '@etcd-ops/bus';
-import { EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, firstFailure } from '@etcd-ops/core';
 import { localDaemon, type NatsAccess } from '@etcd-ops/daemon';
 
 export interface ServicesAnswer {
@@ -52,7 +52,8 @@ export async function askServices(place: ServicesPlace): Promise<ServicesAnswer 
     // The clusters of a fleet may be unreachable from here, and there may be a thousand of them.
     const specs = nats === undefined ? await readSpecs(bus, status) : [];
     return { status, specs, ...(await fetchReports(bus, place, status).catch(() => undefined)) };
-  } catch (error) {
+  } catch (thrown) {
+    const error = firstFailure(thrown);
     if (error instanceof EtcdOpsError) return error;
     throw error;
   }

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Bus, connectBus, flushEvents, type FlushOptions, inboxPrefix } from '@etcd-ops/bus';
-import { isEtcdOpsError, type UnstoredChanges } from '@etcd-ops/core';
+import { firstFailure, isEtcdOpsError, type UnstoredChanges } from '@etcd-ops/core';
 import {
   inboxRole,
   localDaemon,
@@ -40,7 +40,8 @@ export async function requestFlush(
     }
     await using bus = await connectBus({ ...(await localDaemon(stateDir)), name: CLIENT_NAME });
     return await flushEvents(bus, cluster, flush);
-  } catch (error) {
+  } catch (thrown) {
+    const error = firstFailure(thrown);
     if (!isEtcdOpsError(error) || error.code === 'CANCELLED') throw error;
     return { reason: error.message, unreachable: stateDir ?? 'NATS' };
   }

@@ -1,4 +1,4 @@
-import { isEtcdOpsError, type EtcdOpsError } from '@etcd-ops/core';
+import { firstFailure, isEtcdOpsError, type EtcdOpsError } from '@etcd-ops/core';
 import { EtcdCluster, type EtcdAccess } from '@etcd-ops/etcd-client';
 import { LiveCluster, type OwnBackups } from '@etcd-ops/actions/live';
 import { accessFromFlags } from '../daemon/etcd-access.ts';
@@ -66,7 +66,8 @@ async function probeAccess(access: EtcdAccess, signal: AbortSignal): Promise<Etc
   try {
     await using _cluster = await EtcdCluster.connect(access, { signal });
     return undefined;
-  } catch (error) {
+  } catch (thrown) {
+    const error = firstFailure(thrown);
     if (isEtcdOpsError(error) && error.code !== 'CANCELLED') return error;
     throw error;
   }

@@ -1,4 +1,5 @@
 import { ERROR_CODES, type ErrorCode, generalRemedy } from './error-codes.ts';
+import { cleanUpFailures, firstFailure } from './first-failure.ts';
 import type { LocalizedText } from './localized-text.ts';
 import type { MirrorFailure } from './mirror-failures.ts';
 import { renderOn, type Remedy, type Surface } from './remedy/remedy.ts';
@@ -69,7 +70,10 @@ export class EtcdOpsError extends Error {
   constructor(code: ErrorCode, { facts, cause, isFinal = false, ...texts }: RelayedDetails) {
     const message = renderOn<string | LocalizedText>(texts.message);
     const remedy = renderOn(texts.remedy ?? generalRemedy(code));
-    super(typeof message === 'string' ? message : message.en, cause === undefined ? undefined : { cause });
+    super(
+      typeof message === 'string' ? message : message.en,
+      cause === undefined ? undefined : { cause: firstFailure(cause) },
+    );
     this.code = code;
     this.remedy = typeof remedy === 'string' ? remedy : remedy.en;
     // As facts, the Chinese texts and the suggested commands and options travel with the failure through records and messages.
@@ -133,15 +137,21 @@ export function isEtcdOpsError(error: unknown, code?: ErrorCode): error is EtcdO
 export async function orError<T>(work: () => Promise<T>): Promise<T | EtcdOpsError> {
   try {
     return await work();
-  } catch (error) {
+  } catch (thrown) {
+    const error = firstFailure(thrown);
     if (isEtcdOpsError(error) && error.code !== 'CANCELLED') return error;
     throw error;
   }
 }
 
-/** Returns the text of any thrown value, including its causes. */
-export function describeError(error: unknown): string {
+/** Returns the text of any thrown value, including its causes and the failures of its clean-up. */
+export function describeError(thrown: unknown): string {
+  return [thrown, ...cleanUpFailures(thrown)].map(withCauses).join('; the clean-up failed, too: ');
+}
+
+function withCauses(thrown: unknown): string {
+  const error = firstFailure(thrown);
   if (!(error instanceof Error)) return String(error);
-  const cause = error.cause === undefined ? '' : `: ${describeError(error.cause)}`;
+  const cause = error.cause === undefined ? '' : `: ${withCauses(error.cause)}`;
   return `${error.message}${cause}`;
 }

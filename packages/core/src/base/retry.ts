@@ -1,5 +1,6 @@
 import { cancelled, monotonicMs, systemClock, type Clock } from './clock.ts';
 import { isEtcdOpsError } from './errors.ts';
+import { firstFailure } from './first-failure.ts';
 import { isTimedOut } from './response-timer.ts';
 
 export interface RetryOptions {
@@ -57,7 +58,8 @@ export async function retry<Result>(
     if (isAborted(signal)) throw ended();
     try {
       return await attempt(signal, attemptNumber);
-    } catch (error) {
+    } catch (thrown) {
+      const error = firstFailure(thrown);
       if (isAborted(signal)) throw ended(error);
       lastFailure = error;
       if (!shouldRetry(error) || attemptNumber >= (options.attemptsMax ?? Infinity)) throw error;
@@ -79,7 +81,8 @@ function isAborted(signal: AbortSignal | undefined): boolean {
   return signal?.aborted === true;
 }
 
-export function isRetriable(error: unknown): boolean {
+export function isRetriable(thrown: unknown): boolean {
+  const error = firstFailure(thrown);
   return isEtcdOpsError(error) && error.retriable;
 }
 

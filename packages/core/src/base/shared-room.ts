@@ -4,6 +4,7 @@
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { isEtcdOpsError } from './errors.ts';
+import { firstFailure } from './first-failure.ts';
 import { podLimits } from './pod-limits.ts';
 import { pollUntil } from './waiting.ts';
 
@@ -44,7 +45,8 @@ export async function sharingRoom<Result>(
     try {
       if (attempt > 1) await awaitTurn(job, signal);
       return await jobs.run(job, work);
-    } catch (error) {
+    } catch (thrown) {
+      const error = firstFailure(thrown);
       if (attempt === ATTEMPTS_MAX || !isEtcdOpsError(error) || !('crowdedBy' in error.facts)) throw error;
     } finally {
       job.hasEnded = true;

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import type { WantedFull, TakenFull } from '@etcd-ops/actions/members';
 import { readConnectionFile, type ClusterSpec, type LastDone } from '@etcd-ops/bus';
-import { isEtcdOpsError, openStore, otherWriters, placeOfObject, readInventory } from '@etcd-ops/core';
+import { firstFailure, isEtcdOpsError, openStore, otherWriters, placeOfObject, readInventory } from '@etcd-ops/core';
 import { createLogger } from '@etcd-ops/service-kit';
 import { localDaemon } from '../run/local-daemon.ts';
 import type { NatsOptions } from '../run/nats-access.ts';
@@ -57,7 +57,8 @@ export async function backupFirst(
     try {
       const full = fullOf(await takeFullHere(once, healthyEndpoints), cluster);
       return { ...full, captured: await capturedHere(cluster, full.revision, once) };
-    } catch (error) {
+    } catch (thrown) {
+      const error = firstFailure(thrown);
       // The last state of a cluster without a quorum is restored from the repository, so it must be there.
       if (isStale || !isEtcdOpsError(error, 'REPOSITORY_IN_USE')) throw error;
       return await keepLocally(withEndpoints(once, healthyEndpoints), options);

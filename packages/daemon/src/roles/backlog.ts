@@ -1,4 +1,4 @@
-import { isEtcdOpsError, monotonicMs } from '@etcd-ops/core';
+import { firstFailure, isEtcdOpsError, monotonicMs } from '@etcd-ops/core';
 import { UnflushedMark } from '../run/unflushed-mark.ts';
 import { drainBacklog, type DrainOptions } from './drain-backlog.ts';
 
@@ -49,7 +49,8 @@ export class Backlog {
    */
   async dropReplaced(): Promise<void> {
     if (this.#mark.read() === undefined) return;
-    await drainBacklog({ ...this.#options, wroteLast: false, mayStore: false }).catch((error: unknown) => {
+    await drainBacklog({ ...this.#options, wroteLast: false, mayStore: false }).catch((thrown: unknown) => {
+      const error = firstFailure(thrown);
       if (!isEtcdOpsError(error) || error.code.startsWith('STORE_') || error.code === 'CANCELLED') throw error;
     });
   }

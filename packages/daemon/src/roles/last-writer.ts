@@ -4,6 +4,7 @@ import {
   answerWithin,
   encodeWriter,
   EtcdOpsError,
+  firstFailure,
   isEtcdOpsError,
   isLiveWriter,
   probeWriting,
@@ -85,7 +86,8 @@ export class LastWriterCheck {
       const entries = await answerWithin(listing, timeoutMs + OPENING_MS);
       if (entries !== undefined) return await this.#compareRecords(entries);
       throw new EtcdOpsError('STORE_UNREACHABLE', { message: `The store of ${cluster.name} does not answer` });
-    } catch (error) {
+    } catch (thrown) {
+      const error = firstFailure(thrown);
       if (signal.aborted || !isEtcdOpsError(error)) throw error;
       writers.noteOutage();
       this.doubt = error;

@@ -1,5 +1,5 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { isEtcdOpsError, type EtcdOpsError } from '@etcd-ops/core';
+import { firstFailure, isEtcdOpsError, type EtcdOpsError } from '@etcd-ops/core';
 import { EtcdCluster } from '@etcd-ops/etcd-client';
 import { etcdAccess } from '@etcd-ops/service-kit';
 
@@ -28,7 +28,8 @@ export async function checkEtcd(spec: ClusterSpec): Promise<EtcdOpsError | undef
     if (spec.snapshots.deltaPeriodMs > 0) await (await cluster.pickForWatch()).requireWholeKeySpace();
     await cluster.pickForSnapshot();
     return undefined;
-  } catch (error) {
+  } catch (thrown) {
+    const error = firstFailure(thrown);
     if (isEtcdOpsError(error) && error.retriable) return error;
     throw error;
   }

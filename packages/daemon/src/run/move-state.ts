@@ -5,6 +5,7 @@ import { lockIdleStateDir } from '@etcd-ops/bus';
 import {
   describeError,
   EtcdOpsError,
+  firstFailure,
   isEtcdOpsError,
   makeDirectories,
   syncDirectory,
@@ -48,7 +49,8 @@ export async function finishStateMove(stateDir: string, store: StoreSpec): Promi
     }
     for (const note of [MOVE_NOTE, COPIED_NOTE]) await rm(join(stateDir, note), { force: true });
     return stateDir;
-  } catch (cause) {
+  } catch (thrown) {
+    const cause = firstFailure(thrown);
     if (isEtcdOpsError(cause, 'STATE_DIR_LOCKED') && cause.facts['path'] === source) return source;
     if (isEtcdOpsError(cause)) throw cause;
     const message = {

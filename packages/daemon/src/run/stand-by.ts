@@ -1,6 +1,14 @@
 import { addAbortListener } from 'node:events';
 import { fleetId } from '@etcd-ops/bus';
-import { endWriter, isEtcdOpsError, probeWriting, repeatEvery, responseTimeout, systemClock } from '@etcd-ops/core';
+import {
+  endWriter,
+  firstFailure,
+  isEtcdOpsError,
+  probeWriting,
+  repeatEvery,
+  responseTimeout,
+  systemClock,
+} from '@etcd-ops/core';
 import { createMetrics, startHealthServer } from '@etcd-ops/service-kit';
 import { Candidate, type CandidateOptions } from '../roles/candidate.ts';
 import { nextRole, type Role, type Situation } from '../roles/daemon-roles.ts';
@@ -159,7 +167,8 @@ async function runDaemon(first: Role, candidate: Candidate, term: Term): Promise
   // Without the store nothing can be decided; the services report it.
   const everyMs = (): number => (now.isHeld ? pollPeriodMs / HOLDING_POLLS : pollPeriodMs);
   void repeatEvery(() => poll().catch(() => undefined), { everyMs, signal });
-  const isSignalled = await term.run(daemon).catch((error: unknown) => {
+  const isSignalled = await term.run(daemon).catch((thrown: unknown) => {
+    const error = firstFailure(thrown);
     // On a full disk, NATS may keep the services from ending in time, and the watcher from ending its record.
     if (!now.hasYielded || !isEtcdOpsError(error)) throw error;
     return false;

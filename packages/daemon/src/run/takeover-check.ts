@@ -3,6 +3,7 @@ import { readAccessWithRecord, findReachableEndpoints } from '@etcd-ops/actions/
 import type { ClusterSpec } from '@etcd-ops/bus';
 import {
   EtcdOpsError,
+  firstFailure,
   isEtcdOpsError,
   monotonicMs,
   orError,
@@ -55,7 +56,8 @@ export class TakeoverCheck {
   async findActiveHost(): Promise<string | undefined> {
     try {
       return await this.#findActiveHost();
-    } catch (error) {
+    } catch (thrown) {
+      const error = firstFailure(thrown);
       if (isEtcdOpsError(error) && error.code.startsWith('STORE_')) this.#options.writers.noteOutage();
       throw error;
     }

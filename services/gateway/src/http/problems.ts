@@ -1,7 +1,7 @@
 import { LiveChangeError } from '@etcd-ops/actions/live';
 import type { Language } from '@etcd-ops/texts';
 import { failureInLanguage, type FailureDescription } from '@etcd-ops/texts/failures';
-import { isEtcdOpsError, type EtcdOpsError } from '@etcd-ops/core';
+import { firstFailure, isEtcdOpsError, type EtcdOpsError } from '@etcd-ops/core';
 import type { Problem } from '@etcd-ops/http-api';
 import type { FastifyError } from 'fastify';
 import { HttpProblem } from './refusal.ts';
@@ -20,7 +20,8 @@ const STATUS_OF_EXIT: Readonly<Record<number, number>> = {
 };
 
 /** Returns problem details as in RFC 9457. */
-export function problemOf(error: unknown, language: Language, describe: DescribeFailure): Problem {
+export function problemOf(thrown: unknown, language: Language, describe: DescribeFailure): Problem {
+  const error = firstFailure(thrown);
   if (isEtcdOpsError(error)) {
     const status = error.code === 'ETCD_AUTH' ? 403 : (STATUS_OF_EXIT[error.exitCode] ?? 500);
     return problem(error.code, status, describe(language, error));

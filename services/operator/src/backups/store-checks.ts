@@ -1,4 +1,11 @@
-import { describeError, isEtcdOpsError, openStore, readRecipients, responseTimeout } from '@etcd-ops/core';
+import {
+  describeError,
+  firstFailure,
+  isEtcdOpsError,
+  openStore,
+  readRecipients,
+  responseTimeout,
+} from '@etcd-ops/core';
 import { withLocalCredentials } from '@etcd-ops/service-kit';
 import { conditionIn, buildConditions, describeThrown, timeOf, type Finding } from '../control/conditions.ts';
 import { splitResourceKey } from '../control/resource-cache.ts';
@@ -68,7 +75,8 @@ async function check(resource: EtcdStore, { settings, context, signal }: Operato
     limited = AbortSignal.any([signal, responseTimeout(TIMEOUT_MS)]);
     for await (const _ of store.list(PROBED_FOLDER, { signal: limited })) break;
     return { status: 'True', reason: 'Reachable', message: 'The bucket can be listed.' };
-  } catch (error) {
+  } catch (thrown) {
+    const error = firstFailure(thrown);
     signal.throwIfAborted();
     if (error instanceof ConditionError) return { status: 'False', reason: error.reason, message: error.message };
     if (limited?.aborted === true) {

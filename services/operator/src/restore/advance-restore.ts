@@ -1,7 +1,7 @@
 import { asideName } from '@etcd-ops/actions/restore';
 import { isDeepStrictEqual } from 'node:util';
 import { checkRestoredCluster } from '@etcd-ops/actions/verify';
-import { isEtcdOpsError } from '@etcd-ops/core';
+import { firstFailure, isEtcdOpsError } from '@etcd-ops/core';
 import { isKubernetesError } from '@etcd-ops/kubernetes/api';
 import { describeThrown, timeOf } from '../control/conditions.ts';
 import type { RESTORE_STEPS } from '../resources/etcd-task.ts';
@@ -85,7 +85,8 @@ export async function advanceRestore(run: TaskRun): Promise<number | undefined> 
   try {
     if (run.cancellation !== undefined) throw new TaskFailure(run.cancellation);
     return await STEPS[step](run);
-  } catch (error) {
+  } catch (thrown) {
+    const error = firstFailure(thrown);
     const isFinal = isEtcdOpsError(error) ? !error.retriable : isKubernetesError(error, 400, 403, 422);
     const mayWait = isBeforeStop || isKubernetesError(error, 409) || (step === 'Fill' && !(error instanceof TaskWaits));
     const isOverdue = !mayWait && stepMs(run) > STOP_MS_MAX;
@@ -340,7 +341,8 @@ async function examine(run: TaskRun): ReturnType<typeof checkRestoredCluster> {
       acceptsUnreached: stepMs(run) > UNREACHED_MS_MAX,
       signal,
     });
-  } catch (error) {
+  } catch (thrown) {
+    const error = firstFailure(thrown);
     if (signal.aborted || !(error instanceof TaskWaits || isEtcdOpsError(error))) throw error;
     return { state: 'waits', why: error instanceof TaskWaits ? error.message : describeThrown(error, run.surface) };
   }

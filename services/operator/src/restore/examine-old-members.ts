@@ -1,5 +1,5 @@
 import { assessCluster, readMembers } from '@etcd-ops/actions/health';
-import { isEtcdOpsError } from '@etcd-ops/core';
+import { firstFailure, isEtcdOpsError } from '@etcd-ops/core';
 import { describeThrown } from '../control/conditions.ts';
 import { taskCommand } from '../control/task-command.ts';
 import { TaskWaits, type TaskRun } from '../tasks/task-run.ts';
@@ -61,7 +61,8 @@ export async function examineOldMembers(run: TaskRun, set: StatefulSet): Promise
       isOwn && `Replace each missing member: ${taskCommand(backup, { replaceMember: { podName } })}.`,
       trouble,
     );
-  } catch (error) {
+  } catch (thrown) {
+    const error = firstFailure(thrown);
     if (error instanceof TaskWaits) {
       return { state: 'unchecked', why: error.message };
     }

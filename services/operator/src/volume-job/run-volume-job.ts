@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { discardFill, swapMember } from '@etcd-ops/actions/restore';
-import { describeError, EtcdOpsError, exitProcess, isDiskFull, isEtcdOpsError } from '@etcd-ops/core';
+import { describeError, EtcdOpsError, exitProcess, firstFailure, isDiskFull, isEtcdOpsError } from '@etcd-ops/core';
 import { listenForSignals, loadServiceConfig, processEnvironment } from '@etcd-ops/service-kit';
 import { fillVolume, probeBackups } from './fill-volume.ts';
 import { jobSettings, type JobSettings, inPlaceTarget } from './job-settings.ts';
@@ -32,7 +32,7 @@ export async function runJob(
     if (settings.jobReportFile !== undefined) await writeFile(settings.jobReportFile, lastLine).catch(() => undefined);
     return { exitCode: 0, lastLine };
   } catch (thrown) {
-    const error = asLackOfRoom(thrown) ?? thrown;
+    const error = asLackOfRoom(firstFailure(thrown)) ?? firstFailure(thrown);
     const known = isEtcdOpsError(error) ? error : undefined;
     const lastLine = `${known?.code ?? 'INTERNAL'}: ${describeError(error).replaceAll('\n', ' ')}`;
     return { exitCode: known?.exitCode ?? 1, lastLine };

@@ -27,6 +27,7 @@ import {
 import {
   describeError,
   EtcdOpsError,
+  firstFailure,
   isEtcdOpsError,
   type FinishedDelta,
   recordUndone,
@@ -93,7 +94,8 @@ export class DeletionReview {
     const { spec, context } = this.#options;
     try {
       await this.#review(facts);
-    } catch (error) {
+    } catch (thrown) {
+      const error = firstFailure(thrown);
       if (isEtcdOpsError(error, 'CANCELLED')) throw error;
       context.logger.warn(
         { cluster: spec.name, reason: describeError(error) },

@@ -3,6 +3,7 @@ import type { AlarmSettings, DeletionAlarm, DeletionWatch } from '@etcd-ops/bus'
 import {
   createPin,
   describeError,
+  firstFailure,
   isEtcdOpsError,
   orError,
   readRetentionRecords,
@@ -198,7 +199,8 @@ async function pinBefore(
       signal,
     });
     return { pin: record.id, pinnedUntil: record.until! };
-  } catch (error) {
+  } catch (thrown) {
+    const error = firstFailure(thrown);
     if (!isEtcdOpsError(error) || error.code === 'CANCELLED') throw error;
     logger.warn({ cluster, deletion: id, reason: describeError(error) }, 'Could not pin the state before a deletion');
     return {};

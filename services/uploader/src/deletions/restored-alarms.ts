@@ -1,5 +1,12 @@
 import { deletionWatches, deletionWatchKey, type Bus } from '@etcd-ops/bus';
-import { describeError, historyOfFile, isEtcdOpsError, recordUndone, type ObjectStore } from '@etcd-ops/core';
+import {
+  describeError,
+  firstFailure,
+  historyOfFile,
+  isEtcdOpsError,
+  recordUndone,
+  type ObjectStore,
+} from '@etcd-ops/core';
 import { hashOfKey } from '@etcd-ops/undo/deletions';
 import type { Logger } from '@etcd-ops/service-kit';
 import type { TrackedAlarm } from './accident.ts';
@@ -41,7 +48,8 @@ export async function endRestoredAlarms(
       if ((await documents.update(key, watch, stored.revision)) === undefined) continue;
       return await recordUndone(store, { cluster, deletions: endedSince(stored.value.alarms, watch.alarms), signal });
     }
-  } catch (error) {
+  } catch (thrown) {
+    const error = firstFailure(thrown);
     if (!isEtcdOpsError(error) || error.code === 'CANCELLED') throw error;
     logger.warn(
       { cluster, reason: describeError(error) },

@@ -1,5 +1,6 @@
 import {
   EtcdOpsError,
+  firstFailure,
   isEtcdOpsError,
   listWriters,
   readRepositoryNames,
@@ -35,7 +36,8 @@ export async function tryListRepository(tools: StoreTools): Promise<RepositoryNa
       async (store) => await readRepositoryNames(await withFreshEnd(store, spec.name, signal), spec.name, { signal }),
     );
     return await Promise.race([listing, detectOutage(opening, { context, spec, signal })]);
-  } catch (error) {
+  } catch (thrown) {
+    const error = firstFailure(thrown);
     if (tools.signal.aborted || !isEtcdOpsError(error)) throw error;
     return error;
   } finally {

@@ -2,6 +2,7 @@ import { lastDone, lastDoneKey, type ClusterSpec } from '@etcd-ops/bus';
 import {
   authDiffers,
   describeError,
+  firstFailure,
   isEtcdOpsError,
   monotonicMs,
   newestFullOf,
@@ -115,7 +116,8 @@ export async function followAuth(options: AuthFollowerOptions): Promise<void> {
       // A full that is running may have begun after the change.
       const isStored = async (): Promise<boolean> => !authFullIsDue(wanted, (await readRecorded(recorded, options))!);
       await requestFull({ bus, cause: 'auth-change', telemetry, clock, delayMs, isStored, signal });
-    } catch (error) {
+    } catch (thrown) {
+      const error = firstFailure(thrown);
       if (signal.aborted) return;
       // Outages are reported by the capture. A missing right does not appear by itself, but an operator may grant it.
       const missesRight = isEtcdOpsError(error, 'ETCD_AUTH');

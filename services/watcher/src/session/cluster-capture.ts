@@ -1,5 +1,12 @@
 import { failureOf, onThisMachine, type CaptureFacts, type ClusterSpec, type EtcdFacts } from '@etcd-ops/bus';
-import { describeError, EtcdOpsError, isEtcdOpsError, monotonicMs, responseTimeout } from '@etcd-ops/core';
+import {
+  describeError,
+  EtcdOpsError,
+  firstFailure,
+  isEtcdOpsError,
+  monotonicMs,
+  responseTimeout,
+} from '@etcd-ops/core';
 import type { EtcdMember, MemberStatus } from '@etcd-ops/etcd-client';
 import { retryDelayMs, type Pace, type ServiceContext } from '@etcd-ops/service-kit';
 import { followAuth } from './auth-follower.ts';
@@ -304,7 +311,7 @@ export class ClusterCapture {
       if (!signal.aborted) this.#logEnd(end);
     } catch (thrown) {
       // The errors that follow the loss of the repository or the member are less specific than its reason.
-      const error: unknown = lost.aborted && !signal.aborted ? lost.reason : thrown;
+      const error: unknown = lost.aborted && !signal.aborted ? lost.reason : firstFailure(thrown);
       this.#setWatching(false, describeError(onThisMachine(error)));
       context.peers?.noteFailure(spec.name, error);
       this.#failure = { ...failureOf(error), at: new Date(context.clock.now()).toISOString() };

@@ -1,6 +1,7 @@
 import { failureOf, type DeletionAlarm, type ClusterReport } from '@etcd-ops/bus';
 import {
   EtcdOpsError,
+  firstFailure,
   isEtcdOpsError,
   isTimedOut,
   readInventory,
@@ -72,7 +73,8 @@ export async function readRepositoryProblems(
     found.invariants = repositoryEvidence(backups);
     if (backups.chain?.recipients.length === 0) found.isPlainText = true;
     contents = { inventory, backups };
-  } catch (error) {
+  } catch (thrown) {
+    const error = firstFailure(thrown);
     // A store names its own failure, but the time may also run out between two of its calls.
     const isLate = isTimedOut(signal) && (!isEtcdOpsError(error) || error.code === 'CANCELLED');
     const cause = isLate ? new EtcdOpsError('STORE_FAILED', { message: 'The store did not answer in time' }) : error;

@@ -13,6 +13,7 @@ import { join } from 'node:path';
 import {
   computeMembership,
   EtcdOpsError,
+  firstFailure,
   isEtcdOpsError,
   type Membership,
   type MemberSpec,
@@ -95,7 +96,8 @@ export async function applyInPlace(
   });
   try {
     await swapMember(place);
-  } catch (error) {
+  } catch (thrown) {
+    const error = firstFailure(thrown);
     if (isEtcdOpsError(error, 'DATA_DIR_IN_USE')) {
       await discardFill(place);
     }

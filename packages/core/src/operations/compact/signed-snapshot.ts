@@ -1,6 +1,7 @@
 import { rename } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
+import { firstFailure } from '../../base/first-failure.ts';
 import { fileDigest } from '../../base/file-digest.ts';
 import { readReceiptIn, writeReceiptIn } from '../../formats/datadir/receipt.ts';
 import { systemErrorCode } from '../../storage/common/local-errors.ts';
@@ -50,7 +51,8 @@ export async function writeSignedSnapshot<Report>(
     await rename(builtPath, file.workPath);
     await file.publish();
     return result;
-  } catch (error) {
+  } catch (thrown) {
+    const error = firstFailure(thrown);
     if (isEtcdOpsError(error) || systemErrorCode(error) === '') throw error;
     throw new EtcdOpsError('DISK_FAILED', { message: `Cannot write ${path}`, cause: error });
   } finally {

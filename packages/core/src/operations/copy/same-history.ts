@@ -3,6 +3,7 @@
 // or is new gets a record of its own. Then the backups themselves have to show it.
 import { isDeepStrictEqual } from 'node:util';
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
+import { firstFailure } from '../../base/first-failure.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
 import { reachedMsOf } from '../../repository/full-times.ts';
 import type { TimelineInventory } from '../../repository/inventory.ts';
@@ -50,7 +51,8 @@ async function findMismatch(
   if (sharesBackup(ours, theirs) || isOneCapture(ours, theirs)) return undefined;
   try {
     return await compareRows(ours, theirs, options);
-  } catch (error) {
+  } catch (thrown) {
+    const error = firstFailure(thrown);
     if (!isEtcdOpsError(error) || error.retriable || error.code === 'CANCELLED') throw error;
     return { kind: 'unknown', cause: error };
   }

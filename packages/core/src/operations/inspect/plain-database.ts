@@ -2,6 +2,7 @@ import { createReadStream } from 'node:fs';
 import { stat, utimes } from 'node:fs/promises';
 import { pipeline } from 'node:stream/promises';
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
+import { firstFailure } from '../../base/first-failure.ts';
 import { newFileSink } from '../../base/new-file-sink.ts';
 import { decompressStream } from '../../formats/codec/codec-stream.ts';
 import { decryptStage } from '../../formats/encryption/age-stream.ts';
@@ -61,7 +62,8 @@ async function unpack(path: string, plain: string, options: PlainDatabaseOptions
     source.on('data', (chunk) => onProgress?.('unpack', (done += chunk.length), bytes));
     if (encryption === undefined) await pipeline(source, decompress, inside, sink, { signal });
     else await pipeline(source, decryptStage(path, identities), decompress, inside, sink, { signal });
-  } catch (error) {
+  } catch (thrown) {
+    const error = firstFailure(thrown);
     if (signal?.aborted === true) {
       throw new EtcdOpsError('CANCELLED', { message: 'The operation was cancelled', cause: error });
     }

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { isSyncedBehind } from '../../base/file-copy/sync-behind.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
+import { firstFailure } from '../../base/first-failure.ts';
 import { freeBuffer } from '../../base/free-buffer.ts';
 import { Yielder } from '../../base/yielding.ts';
 import type { Codec } from '../../formats/codec/codec.ts';
@@ -112,7 +113,8 @@ async function mergeIn(scratch: string, job: MergeJob, options: MergeOptions): P
   try {
     const known = { spoolDir, writtenSha256: facts.sha256 };
     await checkDeltaObject({ store, entry: stored, ...known, identities: options.identities, claims: [], signal });
-  } catch (error) {
+  } catch (thrown) {
+    const error = firstFailure(thrown);
     // Delete a damaged result, because it would replace its inputs. If the store keeps it locked, the damage is still what has to be reported.
     if (error instanceof DamagedObjectError) await store.delete([key]).catch(() => undefined);
     throw error;

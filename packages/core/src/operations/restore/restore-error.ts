@@ -1,4 +1,5 @@
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
+import { firstFailure } from '../../base/first-failure.ts';
 import { isDiskFull } from '../../base/scratch-directory.ts';
 import { WAL_START_BYTES } from '../../base/wal-room.ts';
 import type { DatabaseOutcome } from './history/keep-history.ts';
@@ -13,7 +14,8 @@ interface FailedRestore {
 }
 
 /** Converts an error during a restore: system errors are attributed to its directories. */
-export async function restoreError(error: unknown, { dataDirs, signal, forecast }: FailedRestore): Promise<unknown> {
+export async function restoreError(thrown: unknown, { dataDirs, signal, forecast }: FailedRestore): Promise<unknown> {
+  const error = firstFailure(thrown);
   if (signal?.aborted === true) {
     return new EtcdOpsError('CANCELLED', {
       message: 'The restore was cancelled; nothing was left behind',

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { monotonicMs } from '../../base/clock.ts';
 import { startWorkTimer } from '../../base/disk-pace.ts';
 import { describeError, EtcdOpsError } from '../../base/errors.ts';
+import { firstFailure } from '../../base/first-failure.ts';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import { checkBoltFile } from '../../formats/bolt/check.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
@@ -68,7 +69,8 @@ export async function proveChain(options: ProveChainOptions): Promise<ProofRecor
   let proven: ChainOutcome;
   try {
     proven = await rebuildAndCompare(plan, scratch.path, options);
-  } catch (error) {
+  } catch (thrown) {
+    const error = firstFailure(thrown);
     proven = await outcomeOfFailure(error, options);
   }
   const { report, restoreMs, ...outcome } = proven;

@@ -1,5 +1,6 @@
 import { monotonicMs } from '../../base/clock.ts';
 import { describeError } from '../../base/errors.ts';
+import { firstFailure } from '../../base/first-failure.ts';
 import type { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
 import type { LeaseRecord } from '../../formats/mvcc/lease-record.ts';
@@ -111,7 +112,8 @@ async function compareSpans(
       if (found !== undefined) return found;
     }
     return { verdict: 'ok' };
-  } catch (error) {
+  } catch (thrown) {
+    const error = firstFailure(thrown);
     if (isUnreadableHere(error)) {
       return { verdict: 'open', problem: `Not provable here: ${describeError(error)}`, isUnreadable: true };
     }

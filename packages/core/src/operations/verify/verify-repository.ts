@@ -1,4 +1,5 @@
 import { fetchAll } from '../../base/prefetch.ts';
+import { firstFailure } from '../../base/first-failure.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
 import { restorableRanges, type RestorableRange } from '../../repository/planning/coverage.ts';
 import { findDivergence } from '../../repository/planning/diverged-deltas.ts';
@@ -339,7 +340,8 @@ class Verification {
   async #checkObject({ key, timeline }: { key: string; timeline: number }, work: () => Promise<void>): Promise<void> {
     try {
       await work();
-    } catch (error) {
+    } catch (thrown) {
+      const error = firstFailure(thrown);
       if (isUnreadableHere(error)) {
         this.#addFinding(unreadableFinding(key, error));
       } else if (await this.#wasRemoved(error, timeline)) {

@@ -1,4 +1,5 @@
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
+import { firstFailure } from '../../base/first-failure.ts';
 import { explainDeadline } from './store-deadline.ts';
 
 const REMEDIES: Record<string, string> = {
@@ -25,7 +26,8 @@ export function isNotThere(error: unknown): boolean {
 }
 
 /** Converts the failure of a file operation on `key` to an error of the store contract. */
-export function storeError(action: string, key: string, error: unknown): EtcdOpsError {
+export function storeError(action: string, key: string, thrown: unknown): EtcdOpsError {
+  const error = firstFailure(thrown);
   if (isEtcdOpsError(error)) return error;
   const code = systemErrorCode(error);
   if (error instanceof Error && error.name === 'AbortError') {

@@ -1,4 +1,5 @@
 import { EtcdOpsError, isEtcdOpsError } from '../../../base/errors.ts';
+import { firstFailure } from '../../../base/first-failure.ts';
 import { makeScratch } from '../../../base/scratch-directory.ts';
 import type { Warning } from '../../../base/warnings.ts';
 import { withReadCache } from '../../../repository/read-cache.ts';
@@ -52,7 +53,8 @@ async function scan({ limits, sizes }: HistoryPlan, options: ForecastOptions): P
   await using scratch = await makeScratch(options.exact?.scratchDir);
   const settings = { verify, skipHashCheck, sha256: false, fetchersMax: undefined };
   await using chain = await openChain({ ...options, settings, sizes, spoolDir: scratch.path }).catch(
-    (cause: unknown) => {
+    (thrown: unknown) => {
+      const cause = firstFailure(thrown);
       if (isEtcdOpsError(cause) || !(cause instanceof Error && 'syscall' in cause)) throw cause;
       throw new EtcdOpsError('DISK_FAILED', { message: `The full cannot be unpacked in ${scratch.path}`, cause });
     },
