@@ -31,6 +31,7 @@ test.for([
   { release: '0.5', storesFiles: false },
   { release: '0.6', storesFiles: true },
   { release: '0.7', storesFiles: true },
+  { release: '0.8', storesFiles: true },
 ])(
   'the file of init $release still works, stores files of the host only on request, and survives a rotation',
   skipFor(missingServers()),
@@ -91,19 +92,22 @@ test.for([
   },
 );
 
-test('both stores of init 0.7 open with the recovery key, and the copy keeps a pin that the first store loses', async () => {
-  await using scratch = tempDir();
-  const { config } = placeFiles('0.7', scratch, 'http://etcd.invalid:2379');
-  execFileSync('tar', ['--no-same-owner', '-xzf', scratch.file('stores.tar.gz'), '-C', scratch.path]);
-  const colorIn = async (folder: string, ...moment: string[]): Promise<string> => {
-    const place = ['--bucket', scratch.file(folder), '--cluster-name', 'etcd'];
-    const key = ['--identity-file', scratch.file('etcd-recovery-key.txt')];
-    return (await runCliOk(['get', 'color', ...place, ...key, ...moment])).stdout;
-  };
-  expect(await colorIn('backups', '--snapshot', 'before-upgrade')).toMatch(/^red$/m);
+test.for(['0.7', '0.8'])(
+  'both stores of init %s open with the recovery key, and the copy keeps a pin that the first store loses',
+  async (release) => {
+    await using scratch = tempDir();
+    const { config } = placeFiles(release, scratch, 'http://etcd.invalid:2379');
+    execFileSync('tar', ['--no-same-owner', '-xzf', scratch.file('stores.tar.gz'), '-C', scratch.path]);
+    const colorIn = async (folder: string, ...moment: string[]): Promise<string> => {
+      const place = ['--bucket', scratch.file(folder), '--cluster-name', 'etcd'];
+      const key = ['--identity-file', scratch.file('etcd-recovery-key.txt')];
+      return (await runCliOk(['get', 'color', ...place, ...key, ...moment])).stdout;
+    };
+    expect(await colorIn('backups', '--snapshot', 'before-upgrade')).toMatch(/^red$/m);
 
-  rmSync(scratch.file('backups', 'etcd', 'pin'), { recursive: true });
-  await runCliOk(['copy', '--config', config]);
-  expect(await colorIn('offsite', '--snapshot', 'before-upgrade')).toMatch(/^red$/m);
-  expect(await colorIn('offsite')).toMatch(/^blue$/m);
-});
+    rmSync(scratch.file('backups', 'etcd', 'pin'), { recursive: true });
+    await runCliOk(['copy', '--config', config]);
+    expect(await colorIn('offsite', '--snapshot', 'before-upgrade')).toMatch(/^red$/m);
+    expect(await colorIn('offsite')).toMatch(/^blue$/m);
+  },
+);
