@@ -20,7 +20,7 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
 import { pack, type Pack } from 'tar-stream';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { packHostFiles, unpackHostFiles } from './archive.ts';
 import type { HostFile } from './host-file.ts';
 import { readHostFiles } from './read-host-files.ts';
@@ -88,6 +88,14 @@ test('a named link is kept and followed; folders named twice are read once', asy
   expect(files.map(({ type }) => type).slice(0, 2)).toEqual(['symlink', 'file']);
   expect(new Set(files.map(({ path }) => path.toString('latin1'))).size).toBe(files.length);
   expect(files).toHaveLength(11);
+});
+
+test('files from before the clock was set back are at rest', async () => {
+  const cert = join(home, 'tls.crt');
+  await writeFile(cert, 'certificate');
+  const earlierMs = Date.now() - 8 * 3_600_000;
+  using _clock = vi.spyOn(Date, 'now').mockReturnValue(earlierMs);
+  expect(await readHostFiles([cert])).toMatchObject([{ content: Buffer.from('certificate') }]);
 });
 
 test('files that change while they are read are read again, until they are at rest', async () => {

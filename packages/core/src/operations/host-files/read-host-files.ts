@@ -86,9 +86,15 @@ class Reader {
   async assertUnchanged(): Promise<void> {
     for (const { path, stats } of this.#seen.values()) {
       const now = await lstat(path, { bigint: true }).catch(() => undefined);
-      const isAtRest = now !== undefined && fingerprint(now) === stats && now.ctimeMs < this.#beganMs - STAMP_MS;
+      const isAtRest = now !== undefined && fingerprint(now) === stats && !this.#isRecent(now.ctimeMs);
       if (!isAtRest) throw new ChangedError(shown(path));
     }
+  }
+
+  /** A stamp in the future is from before the clock was set back. A change would replace it, so it can be trusted. */
+  #isRecent(stampMs: bigint): boolean {
+    const aheadMs = Number(stampMs) - Date.now();
+    return stampMs >= this.#beganMs - STAMP_MS && aheadMs <= STAMP_MS;
   }
 
   async #add(path: Buffer, stats: BigIntStats): Promise<void> {
