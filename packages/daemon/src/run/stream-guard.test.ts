@@ -1,4 +1,4 @@
-import { isEtcdOpsError, orError } from '@etcd-ops/core';
+import { EtcdOpsError, isEtcdOpsError, orError } from '@etcd-ops/core';
 import { fakeDisk } from '@etcd-ops/core/testing';
 import { expect, test } from 'vitest';
 import { dropSavesEtcd, StreamGuard } from './stream-guard.ts';
@@ -66,4 +66,24 @@ test.for([
   [0, 500, true],
 ] as const)('with %i MiB free, a drop of %i MiB saves etcd: %s', ([freeMib, waitingMib, expected]) => {
   expect(dropSavesEtcd(freeMib * MIB, waitingMib * MIB)).toBe(expected);
+});
+
+test.for(['the disk', 'NATS'])('a failure of %s is logged once a minute, and the guard goes on', async (failing) => {
+  const error = new EtcdOpsError('DISK_FAILED', { message: failing });
+  const stop = new AbortController();
+  let nowMs = 0;
+  const sleep = async (ms: number): Promise<void> => {
+    nowMs += ms;
+    if (nowMs > 90_000) stop.abort();
+  };
+  const warnings: unknown[] = [];
+  const context = {
+    clock: { now: () => nowMs, sleep },
+    logger: { warn: (facts: unknown) => warnings.push(facts) },
+    bus: { jsm: () => Promise.reject(error) },
+    clusters: { all: () => [{ name: 'prod' }] },
+  };
+  const readRoom = () => (failing === 'NATS' ? Promise.resolve({ freeBytes: 0 }) : Promise.reject(error));
+  await new StreamGuard(context as never, readRoom as never, () => 'unknown').run(stop.signal);
+  expect(warnings).toEqual([{ error }, { error }]);
 });

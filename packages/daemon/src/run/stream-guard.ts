@@ -13,6 +13,7 @@ import {
   EtcdOpsError,
   holdsEtcd,
   makeRoom,
+  monotonicMs,
   repeatEvery,
   WAL_FILE_BYTES,
   type DiskRoom,
@@ -33,6 +34,7 @@ const MARGIN_BYTES = 32 * 1024 * 1024;
 /** Changes get two delta periods, and at most this time, to be stored before they may be dropped. */
 const STORING_MS_MAX = 20_000;
 const POLL_MS = 500;
+const WARN_EVERY_MS = 60_000;
 
 interface Backlog {
   cluster: string;
@@ -53,6 +55,7 @@ export class StreamGuard {
   readonly #holdsEtcd: typeof holdsEtcd;
   /** The size of the frame that was refused, for each paused cluster. */
   readonly #refusedBytes = new Map<string, number>();
+  #warnedMs = -Infinity;
 
   constructor(context: ServiceContext, readRoom = makeRoom, isOfEtcd = holdsEtcd) {
     this.#context = context;
@@ -93,7 +96,16 @@ export class StreamGuard {
 
   async run(signal: AbortSignal): Promise<void> {
     const { clock } = this.#context;
-    await repeatEvery(() => this.relieveDisk(signal).catch(() => undefined), { everyMs: POLL_MS, clock, signal });
+    const poll = () => this.relieveDisk(signal).catch((error: unknown) => this.#warn(error, signal));
+    await repeatEvery(poll, { everyMs: POLL_MS, clock, signal });
+  }
+
+  #warn(error: unknown, signal: AbortSignal): void {
+    const { clock, logger } = this.#context;
+    const nowMs = monotonicMs(clock);
+    if (signal.aborted || nowMs - this.#warnedMs < WARN_EVERY_MS) return;
+    this.#warnedMs = nowMs;
+    logger.warn({ error }, 'Could not check or drop the changes that wait on this disk');
   }
 
   /** Drops the waiting changes of one cluster after the other, for as long as etcd needs their room. */
@@ -101,15 +113,18 @@ export class StreamGuard {
     const { bus, clusters, stateDir, clock, logger } = this.#context;
     const readFreeBytes = async (): Promise<number> => (await this.#readRoom(stateDir, 0)).freeBytes;
     if ((await readFreeBytes()) >= WAL_FILE_BYTES + MARGIN_BYTES || this.#holdsEtcd(stateDir) === 'no') return;
-    // The services report the failures of etcd and NATS.
-    const found = await Promise.all(clusters.all().map((spec) => this.#findBacklog(spec, signal).catch(() => [])));
+    const skip = (error: unknown): Backlog[] => {
+      this.#warn(error, signal);
+      return [];
+    };
+    const found = await Promise.all(clusters.all().map((spec) => this.#findBacklog(spec, signal).catch(skip)));
     let waitingBytes = found.flat().reduce((sum, { bytes }) => sum + bytes, 0);
     for (const { cluster, bytes, sequence } of found.flat()) {
       if (signal.aborted || !dropSavesEtcd(await readFreeBytes(), waitingBytes)) return;
       await trimEvents(bus, cluster, sequence);
       waitingBytes -= bytes;
-      await noteDrop(stateDir, { bytes, atMs: clock.now() });
       logger.error({ cluster, bytes }, 'The disk is almost full; dropped the changes that waited for the store');
+      await noteDrop(stateDir, { bytes, atMs: clock.now() });
     }
   }
 

@@ -32,6 +32,7 @@ export const EVENTS_ZH: Readonly<Record<string, string>> = {
   'state-outdated': '状态目录比仓库旧；守护进程将从备份重新开始',
   'standby-blind': '正在待命，但目前无法接管',
   'stepping-down': '另一个守护进程也在备份该集群；本进程停止备份并转为待命',
+  'disk-guard-failed': '无法检查或丢弃在此磁盘上等待的变更',
   'waiting-changes-dropped': '磁盘即将写满，已丢弃等待写入存储的变更',
   'member-disk-unknown': '无法测量本机某个成员的磁盘',
   'uploads-held': '本机是最后的写入者；继续捕获，暂缓上传',

@@ -200,6 +200,11 @@ export const PROCESS_EVENTS = {
     'etcd needs the room. They are captured again when the store works, unless etcd has compacted them.',
     'room-on-the-disk',
   ],
+  'disk-guard-failed': [
+    'warn',
+    'Could not check or drop the changes that wait on this disk',
+    'While this lasts, the daemon may not free room for etcd. It keeps trying.',
+  ],
   'draining-last-delta': ['info', 'Draining; storing the last delta'],
   'last-writes-unknown': ['debug', 'Could not confirm that the newest writes were captured'],
   'last-delta-stored': ['info', 'The last delta is stored'],
