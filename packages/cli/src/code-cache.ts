@@ -1,10 +1,14 @@
-import { mkdirSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Script } from 'node:vm';
 import type { CodePack, PackIndex } from './code-pack.ts';
 
 /** Number of bundles whose code is kept; the same as in `tools/build/bundle.ts`. */
 const BUNDLES_KEPT = 5;
+/** The disk may be etcd's, and the code of all commands would take over 200 MB for each bundle. */
+const BYTES_MAX = 64 * 1024 * 1024;
+/** A file of this name in NODE_COMPILE_CACHE lifts that limit. The tests need it, because they run all commands in turn. */
+const UNLIMITED = 'unlimited';
 
 export interface CompiledChunk {
   source: string;
@@ -45,7 +49,9 @@ export function keepCode(
     } finally {
       rmSync(part, { force: true });
     }
-    removeOld(dirname(dirname(path)));
+    const bundles = dirname(dirname(path));
+    removeOld(bundles);
+    if (!existsSync(join(dirname(bundles), UNLIMITED))) removeLeastUsed(bundles, path);
   } catch {
     // A read-only or full disk: the next run compiles again.
   }
@@ -56,4 +62,19 @@ function removeOld(bundles: string): void {
     .map((name) => ({ path: join(bundles, name), atMs: statSync(join(bundles, name)).mtimeMs }))
     .toSorted((left, right) => right.atMs - left.atMs);
   for (const { path } of byAge.slice(BUNDLES_KEPT)) rmSync(path, { recursive: true, force: true });
+}
+
+/** Most mounts note a read only once a day (`relatime`), which is enough to tell everyday commands from the others. */
+function removeLeastUsed(bundles: string, newest: string): void {
+  const others = readdirSync(bundles, { recursive: true, encoding: 'utf8' }).flatMap((name) => {
+    const path = join(bundles, name);
+    const stats = statSync(path, { throwIfNoEntry: false });
+    if (path === newest || stats?.isFile() !== true) return [];
+    return [{ path, size: stats.size, usedMs: Math.max(stats.atimeMs, stats.mtimeMs) }];
+  });
+  let bytes = statSync(newest).size;
+  for (const { path, size } of others.toSorted((left, right) => right.usedMs - left.usedMs)) {
+    bytes += size;
+    if (bytes > BYTES_MAX) rmSync(path, { force: true });
+  }
 }
