@@ -83,6 +83,10 @@ find "$tree/usr/share/man" -type f -exec gzip -9n {} +
 
 cp "$root/README.md" "$root/README.zh.md" "$doc"
 cp -R "$root/docs" "$doc/docs"
+# The manual links to alert rules, policies and examples. They are those of the npm package.
+for linked in $("$node_dir/node" -p 'require(process.argv[1]).files.join(" ")' "$root/package.json"); do
+  case $linked in deploy/* | SECURITY.md) (cd "$root" && cp -R --parents "$linked" "$doc") ;; esac
+done
 gzip -9nc "$root/CHANGELOG.md" >"$doc/changelog.gz"
 cp "$node_home/LICENSE" "$doc/LICENSE.node"
 { echo 'etcd-ops: Apache-2.0, see /usr/share/common-licenses/Apache-2.0. The files LICENSE.* cover the programs that it brings.' && echo && cat "$root/LICENSE"; } >"$doc/copyright"
