@@ -21,7 +21,7 @@ export const EXPECTED_FAILURES: Readonly<Record<string, ExpectedFailure>> = {
   'dependent-of-hidden-owner': {
     drill: 'kubernetes',
     round: /"accident":"definition".*"keys":"none".*"exitCode":8.*"isOwnerUnknown":true/,
-    finding: /\/widgets\/owned-\d+ is (?:left out without need: vanished|not named, and it is missing)$/,
+    finding: /\/widgets\/owned-\d+ is missing, like an owner that the report names as owner-unknown$/,
     reason:
       'Without keys, undelete leaves out what only may have been a dependent of a resource. Another resource that ' +
       'belongs to such an object vanishes again, sometimes only after undelete has read it back. The command ' +
@@ -38,7 +38,7 @@ export const EXPECTED_FAILURES: Readonly<Record<string, ExpectedFailure>> = {
   'alarm-beyond-hourly-limit': {
     drill: 'kubernetes',
     round: /"application":"late-kustomization"/,
-    finding: /^Error: no alarm was raised/,
+    finding: /^Error: no alarm was raised \(\w+ claims, [1-9]/,
     reason:
       'Beyond the hourly limit, a deletion of this kind gets neither an alarm nor a pin. The limit keeps a busy ' +
       'cluster from flooding the receivers, and the objects stay restorable for as long as retention keeps them.',

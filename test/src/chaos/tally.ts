@@ -1,33 +1,49 @@
 import { EXPECTED_FAILURES } from './expected-failures.ts';
 
-/** Counts the rounds of a drill as passed, failed and expected to fail. */
+/** Counts the rounds of a drill as passed, failed, expected to fail, and healed only by a person. */
 export class Tally {
-  readonly #drill: string;
+  readonly #gaps;
   passed = 0;
   failed = 0;
   expected = 0;
+  helped = 0;
 
   constructor(drill: string) {
-    this.#drill = drill;
+    this.#gaps = Object.entries(EXPECTED_FAILURES)
+      .filter(([, gap]) => gap.drill === drill)
+      .map(([name, gap]) => ({ name, gap, rounds: 0, hasOccurred: false }));
   }
 
   /** Counts a round, and returns its verdict for the report. */
-  count(round: string, findings: readonly string[]): string {
-    if (findings.length === 0) {
-      this.passed++;
-      return 'passed';
+  count(round: string, findings: readonly string[], { neededPerson = false } = {}): string {
+    const possible = this.#gaps.filter(({ gap }) => gap.round.test(round));
+    for (const entry of possible) {
+      entry.rounds++;
+      entry.hasOccurred ||= findings.some((one) => entry.gap.finding.test(one));
     }
-    const known = Object.entries(EXPECTED_FAILURES).find(
-      ([, gap]) => gap.drill === this.#drill && gap.round.test(round) && findings.every((one) => gap.finding.test(one)),
-    );
+    if (findings.length === 0) {
+      this[neededPerson ? 'helped' : 'passed']++;
+      return neededPerson ? 'needed a person' : 'passed';
+    }
+    const known = possible.find(({ gap }) => findings.every((one) => gap.finding.test(one)));
     this[known === undefined ? 'failed' : 'expected']++;
-    return known === undefined ? 'failed' : `expected to fail (${known[0]}): ${known[1].reason}`;
+    return known === undefined ? 'failed' : `expected to fail (${known.name}): ${known.gap.reason}`;
   }
 
-  /** Prints the counts. The process fails after an unexpected failure, or if no round was played. */
+  /** Returns a line for each expected failure that did not occur, and then the counts. */
+  summary(seed: number): string[] {
+    const { passed, failed, expected, helped } = this;
+    const absent = this.#gaps.filter(({ hasOccurred }) => !hasOccurred);
+    const byPerson = helped === 0 ? '' : `, ${helped} needed a person`;
+    return [
+      ...absent.map(({ name, rounds }) => `the expected failure ${name} did not occur; rounds of its kind: ${rounds}`),
+      `seed ${seed}: ${passed} passed, ${failed} failed, ${expected} expected to fail${byPerson}`,
+    ];
+  }
+
+  /** Prints the summary. The process fails after an unexpected failure, or if no round was played. */
   report(seed: number): void {
-    const { passed, failed, expected } = this;
-    process.stdout.write(`seed ${seed}: ${passed} passed, ${failed} failed, ${expected} expected to fail\n`);
-    process.exitCode = failed === 0 && passed + expected > 0 ? 0 : 1;
+    process.stdout.write(`${this.summary(seed).join('\n')}\n`);
+    process.exitCode = this.failed === 0 && this.passed + this.expected + this.helped > 0 ? 0 : 1;
   }
 }

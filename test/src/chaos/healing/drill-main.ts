@@ -14,7 +14,7 @@
  * - `status` shows no problem.
  *
  * At last a restore must have the hash of etcd. One thing may need a person: the NATS of a fleet after its disk was full. If `status` names
- * the restart, the drill does it, and the two minutes begin again.
+ * the restart, the drill does it, and the two minutes begin again. Such a round is counted apart, and not as passed.
  *
  * The second invariant is isolation: clusters that no fault touches stay within the budget, and raise no alert (isolation.ts). The budget is
  * in real time, so give each round of `--parallel` a core.
@@ -61,7 +61,7 @@ async function play(number: number): Promise<string[]> {
     const { end, seconds, findings, restarted, waits = '', claims, log } = await runRound(round);
     return [
       `${name} -> ${[...restarted.map((one) => `${one} exited`), end].join(' -> ')} after ${seconds} s`,
-      tally.count(name, findings),
+      tally.count(name, findings, { neededPerson: end === 'person' }),
       ...(waits === '' ? [] : [`untouched: ${waits}`]),
       ...(claims === undefined ? [] : [claims]),
       ...findings.map((finding) => `FOUND ${finding}`),

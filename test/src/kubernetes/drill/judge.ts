@@ -47,8 +47,11 @@ export function faultsOfUndelete(states: States, result: CliResult, excuses: rea
     const mention = mentions.find(({ key }) => isKeyOf(key, old));
     named++;
     if (old.object.kind === 'PersistentVolume' && lostVolumes.includes(old.object.metadata.name)) continue;
-    if (mention === undefined) faults.push(`${old.path} is not named, and ${difference}`);
-    else if (!isExcused(mention.reason)) faults.push(`${old.path} is left out without need: ${mention.reason}`);
+    if (mention !== undefined && isExcused(mention.reason)) continue;
+    if ((mention === undefined || mention.reason === 'vanished') && lacksNamedOwner(old, states, mentions)) {
+      faults.push(`${old.path} is missing, like an owner that the report names as owner-unknown`);
+    } else if (mention === undefined) faults.push(`${old.path} is not named, and ${difference}`);
+    else faults.push(`${old.path} is left out without need: ${mention.reason}`);
   }
   if (named > 0 && result.exitCode === 0) faults.push(`undelete ended with 0, although ${named} objects are not back`);
   if (named === 0 && result.exitCode !== 0 && excuses.length === 0) {
@@ -82,6 +85,19 @@ export function faultsOfManifests(states: States, { stderr }: CliResult): string
     if (isRetained && phaseOf(now) !== 'Bound') faults.push(`${path} does not bind its retained volume`);
   }
   return faults;
+}
+
+/** Returns whether an object is missing together with its owners, up to one that was left out as `owner-unknown`. */
+function lacksNamedOwner({ path, object }: Listed, states: States, mentions: readonly Mention[]): boolean {
+  if (states.after.has(path)) return false;
+  const references = (object.metadata['ownerReferences'] ?? []) as { uid: string }[];
+  return [...states.before.values()]
+    .filter((one) => !states.after.has(one.path) && references.some(({ uid }) => uid === one.object.metadata.uid))
+    .some(
+      (owner) =>
+        mentions.some(({ key, reason }) => reason === 'owner-unknown' && isKeyOf(key, owner)) ||
+        lacksNamedOwner(owner, states, mentions),
+    );
 }
 
 function isKeyOf(key: string, { plural, object: { metadata } }: Listed): boolean {
