@@ -128,7 +128,7 @@ export { LocalStore } from './storage/local/local-store.ts';
 export { cancelled, monotonicMs, pause, systemClock, type Clock } from './base/clock.ts';
 export { endsWithin, pollUntil, readUntil, repeatEvery, withTimeout } from './base/waiting.ts';
 export { WAL_FILE_BYTES, WAL_START_BYTES } from './base/wal-room.ts';
-export { isRetriable, retry, retryDelayMs, type RetryFailure } from './base/retry.ts';
+export { isRetriable, retry, retryDelayMs, type RetryFailure, type RetryOptions } from './base/retry.ts';
 export {
   answerWithin,
   isTimedOut,

@@ -3,7 +3,6 @@ import {
   awaitJob,
   callApi,
   OUTAGE_MS_MAX,
-  pinAnswerSchema,
   snapshotAnswerSchema,
   statusAnswerSchema,
   WAIT_RECORD_MS,
@@ -11,12 +10,12 @@ import {
   type ClusterSpec,
   type Failure,
   type LastDone,
-  type PinAnswer,
   type SnapshotAnswer,
   type SnapshotRequest,
 } from '@etcd-ops/bus';
 import { ERROR_CODES, EtcdOpsError, isEtcdOpsError, isRecovery, pause, type ErrorCode } from '@etcd-ops/core';
 import { failureLine } from '@etcd-ops/texts/failures';
+import { repeatWhileBusy } from './repeat-while-busy.ts';
 
 interface Waiting {
   progress?: { update(phase: string, bytesDone: number, bytesTotal: number): void };
@@ -37,8 +36,10 @@ export async function takeFull(
   { progress, signal }: Waiting,
 ): Promise<LastDone['summary']> {
   const startedMs = performance.now();
+  // An order that timed out may still be carried out, and its full would get no pin. A recovery does not wait for busy services.
+  const order = (): Promise<SnapshotAnswer> => askForFull(bus, cluster);
   for (;;) {
-    const { id, outcome } = await askForFull(bus, cluster);
+    const { id, outcome } = await (isRecovery() ? order() : repeatWhileBusy(order, { signal }));
     if (outcome === 'accepted') {
       return await awaitJob(bus, id, {
         signal,
@@ -62,15 +63,6 @@ export async function takeFull(
     }
     await pause(PAUSE_MS, signal);
   }
-}
-
-/** Lets the services pin the full that `takeFull` has returned. */
-export async function pinFull(
-  bus: Bus,
-  { revision, timeline }: LastDone['summary'],
-  pin: { cluster: string; name: string | undefined; reason: string; until?: string | undefined },
-): Promise<PinAnswer> {
-  return await callApi(bus, 'pin', { ...pin, revision, timeline }, { answer: pinAnswerSchema });
 }
 
 /**

@@ -111,7 +111,7 @@ async function askFleet(
   if (pin === undefined) return;
   const { name, reason, untilMs } = pin;
   const until = untilMs === undefined ? undefined : new Date(untilMs).toISOString();
-  const { id } = await pinFull(bus, result.summary, { cluster: cluster.name, name, reason, until });
+  const { id } = await pinFull(bus, result.summary, { cluster: cluster.name, name, reason, until }, waiting);
   result.pin = { id, name, until };
 }
 

@@ -22,7 +22,7 @@ import {
   taskStartSchema,
   taskStateSchema,
 } from '@etcd-ops/http-api';
-import { pinFull, takeFull } from '@etcd-ops/actions/backup';
+import { orderPin, pinFull, takeFull } from '@etcd-ops/actions/backup';
 import type { Reads } from '@etcd-ops/actions/browse';
 import type { ProgressMemory } from '@etcd-ops/service-kit/progress';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
@@ -130,7 +130,7 @@ function pinRoutes({ bus }: Pick<FleetRoutesOptions, 'bus'>): FastifyPluginAsync
         const { name } = request.body;
         request.auditFacts = { name };
         const full = await takeFull(bus, { name: cluster, timeouts: EARLIER_FULL }, { signal: closing.signal });
-        return await pinFull(bus, full, { cluster, name, reason: name });
+        return await pinFull(bus, full, { cluster, name, reason: name }, { signal: closing.signal });
       },
     );
     app.post(
@@ -142,7 +142,7 @@ function pinRoutes({ bus }: Pick<FleetRoutesOptions, 'bus'>): FastifyPluginAsync
       async (request) => {
         const { params, body } = request;
         request.auditFacts = body;
-        return await callApi(bus, 'pin', { ...params, ...body }, { answer: pinAnswerSchema });
+        return await orderPin(bus, { ...params, ...body }, { signal: closing.signal });
       },
     );
     app.delete(

@@ -115,7 +115,7 @@ test('tasks, pins and restores reach the restorers as they were ordered', async 
     'etcdops.snapshot': ['full', 'delta'].map((kind) => ({ cluster, kind })),
     'etcdops.verify': [{ cluster }],
     'etcdops.pin': [
-      { cluster, ...pin },
+      { cluster, ...pin, tag: expect.stringMatching(/^[0-9a-f]{8}$/) },
       { cluster, release: '0000000a' },
     ],
     'etcdops.plan': [restore],

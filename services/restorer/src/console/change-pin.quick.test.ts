@@ -32,6 +32,19 @@ test('a request pins the named point once, and releases only the named pin', ski
   expect(await pins()).toEqual(['3@1 for ever', '4@1 for ever', `4@2 ${UNTIL}`]);
   await change({ release: id });
   expect(await pins()).toEqual(['4@1 for ever', `4@2 ${UNTIL}`]);
+
+  // The request times out just after its pin was stored.
+  const timeout = new AbortController();
+  const store = await tools.context.openStore(fixture.spec.store);
+  const put = store.put.bind(store);
+  vi.spyOn(store, 'put').mockImplementation(async (key, ...rest) => {
+    const stored = await put(key, ...rest);
+    if (key.includes(tagged.tag)) timeout.abort();
+    return stored;
+  });
+  await changePin({ cluster: 'test', ...tagged, name: 'late' }, { ...tools, signal: timeout.signal });
+  expect(timeout.signal.aborted).toBe(true);
+  expect(await pins()).toContain('3@1 for ever');
 });
 
 test(

@@ -55,8 +55,8 @@ export async function changePin(request: PinRequest, { context, identities, sign
     name: name && checkedName(name),
     reason,
     nowMs,
-    ...(tag === undefined ? {} : { tag }),
-    signal,
+    // A timeout would withdraw the stored pin, which a repeated request may already have found by its tag.
+    ...(tag === undefined ? { signal } : { tag }),
     target,
     plan,
     inventory: backups.inventory,

@@ -1,3 +1,4 @@
+import { TAGGED_PIN_MS } from '@etcd-ops/actions/backup';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import {
@@ -129,6 +130,7 @@ export function createConsoleApi({ context, identitiesAtHand, restoreRoots, stop
       description: 'Keeps a restore point regardless of retention, or releases a pin',
       request: pinRequestSchema,
       answer: pinAnswerSchema,
+      timeoutOf: ({ tag }) => (tag === undefined ? undefined : TAGGED_PIN_MS),
       handler: async (request, { signal }) => {
         const identities = await identitiesAtHand(request.cluster);
         const answer = await changePin(request, { context, identities, signal });

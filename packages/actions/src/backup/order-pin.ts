@@ -1,0 +1,67 @@
+import { randomBytes } from 'node:crypto';
+import { callApi, pinAnswerSchema, type Bus, type LastDone, type PinAnswer } from '@etcd-ops/bus';
+import { EtcdOpsError, isEtcdOpsError, type RetryOptions } from '@etcd-ops/core';
+import { isBusy, repeatWhileBusy } from './repeat-while-busy.ts';
+
+/** Time that a restorer has for a pin with a tag. It lists the repository and plans a restore. */
+export const TAGGED_PIN_MS = 60_000;
+/** Lets the restorer's own timeout arrive first. */
+const REPLY_MS = 2_000;
+
+interface NewPin {
+  cluster: string;
+  name?: string | undefined;
+  reason: string;
+  until?: string | undefined;
+}
+type Waiting = Pick<RetryOptions, 'signal' | 'delayMs'>;
+
+/** Lets the services pin a revision. The request is repeated after a timeout, and its tag then finds the pin of the earlier attempt. */
+export async function orderPin(
+  bus: Bus,
+  pin: NewPin & { revision: unknown; timeline: unknown },
+  waiting: Waiting = {},
+): Promise<PinAnswer> {
+  const request = { ...pin, tag: randomBytes(4).toString('hex') };
+  let wasBusy = false;
+  const shouldRetry = (error: unknown): boolean => {
+    // The attempt that timed out may have taken the name just now.
+    const mayBeOwnName = wasBusy && isEtcdOpsError(error, 'USAGE');
+    wasBusy = isBusy(error);
+    return wasBusy || mayBeOwnName;
+  };
+  const options = { answer: pinAnswerSchema, timeoutMs: TAGGED_PIN_MS + REPLY_MS };
+  return await repeatWhileBusy(() => callApi(bus, 'pin', request, options), { ...waiting, shouldRetry });
+}
+
+/**
+ * Pins the full that `takeFull` has returned.
+ * @throws EtcdOpsError as the services do. After a passing failure, its remedy is the command that makes the pin.
+ */
+export async function pinFull(
+  bus: Bus,
+  { revision, timeline }: LastDone['summary'],
+  pin: NewPin,
+  waiting: Waiting = {},
+): Promise<PinAnswer> {
+  try {
+    return await orderPin(bus, { ...pin, revision, timeline }, waiting);
+  } catch (cause) {
+    if (!isEtcdOpsError(cause) || !cause.retriable) throw cause;
+    const { cluster, name, reason, until } = pin;
+    const point = `${String(revision)}@${String(timeline)}`;
+    const label = name === undefined ? ['--reason', reason] : ['--name', name];
+    const flags = [...label, ...(until === undefined ? [] : ['--until', until]), '--cluster-name', cluster];
+    throw new EtcdOpsError(cause.code, {
+      message: {
+        en: `The backup ${point} is stored, but its pin was not confirmed: ${cause.message}`,
+        zh: `备份 ${point} 已保存，但其固定未得到确认：${cause.message}`,
+      },
+      remedy: (say) => ({
+        en: `If the pin is missing, make it with ${say.command('pin', point, ...flags)}.`,
+        zh: `若缺少该固定点，请用 ${say.command('pin', point, ...flags)} 创建。`,
+      }),
+      cause,
+    });
+  }
+}
