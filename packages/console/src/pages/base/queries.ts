@@ -20,6 +20,9 @@ export function useTimeline(cluster: string): Repeated<Timeline> {
     queryKey: ['timeline', cluster],
     queryFn: async () => await ask<Timeline>(clusterPath(cluster, 'timeline')),
     refetchInterval: TIMELINE_POLL_MS,
+    refetchOnWindowFocus: true,
+    // Its newest backup stands for the present, so a later visit must not begin with this answer.
+    gcTime: 0,
   });
   return useRepeated(query);
 }

@@ -1,23 +1,30 @@
 import { useSyncExternalStore } from 'react';
 
 const SECOND_MS = 1_000;
+/** An older answer does not count as the present. This leaves room for the pause of a poll, and for a member that times out. */
+const PRESENT_MS = 20_000;
 
 let nowMs = Date.now();
 let timer: ReturnType<typeof setInterval> | undefined;
 const listeners = new Set<() => void>();
 
+function tick(): void {
+  nowMs = Date.now();
+  for (const one of listeners) one();
+}
+
 /** All ages on the page share one timer, so the page renders once a second. */
 function subscribe(listener: () => void): () => void {
   listeners.add(listener);
-  timer ??= setInterval(() => {
-    nowMs = Date.now();
-    for (const one of listeners) one();
-  }, SECOND_MS);
+  timer ??= setInterval(tick, SECOND_MS);
+  // Browsers slow down the timers of a hidden tab.
+  document.addEventListener('visibilitychange', tick);
   return () => {
     listeners.delete(listener);
     if (listeners.size > 0) return;
     clearInterval(timer);
     timer = undefined;
+    document.removeEventListener('visibilitychange', tick);
   };
 }
 
@@ -30,4 +37,9 @@ function read(): number {
 /** Returns the current time, updated every second, so that displayed ages stay correct. */
 export function useClock(): number {
   return useSyncExternalStore(subscribe, read);
+}
+
+/** Returns whether an answer of that time is too old to stand for the present. The caller renders again only when that changes. */
+export function useIsOld(answeredMs: number | undefined): boolean {
+  return useSyncExternalStore(subscribe, () => answeredMs !== undefined && read() - answeredMs > PRESENT_MS);
 }

@@ -1,9 +1,9 @@
 import type { ClusterDetails, Moment, Timeline } from '@etcd-ops/http-api';
-import { keepPreviousData, useQuery } from '@tanstack/react-query';
+import { keepPreviousData } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { ask, clusterPath } from '../base/api.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
-import { useRepeated, type Repeated } from '../base/use-repeated.ts';
+import { usePresent, type Present } from '../base/use-present.ts';
 import { Stale } from '../fleet/fleet-page.tsx';
 import { Failure, Waiting } from '../parts/failure.tsx';
 import { Health } from './health.tsx';
@@ -15,19 +15,16 @@ import { Tasks } from './tasks.tsx';
 
 const REFRESH_MS = 3_000;
 
-export function useClusterState(cluster: string, enabled = true): Repeated<ClusterDetails> {
+export function useClusterState(cluster: string, enabled = true): Present<ClusterDetails> {
   const { language } = usePreferences();
-  const query = useQuery({
+  return usePresent({
     queryKey: ['state', cluster, language],
     queryFn: async () => await ask<ClusterDetails>(clusterPath(cluster, 'state')),
     refetchInterval: REFRESH_MS,
     enabled,
-    // The problems of an earlier visit may be repaired by now.
-    gcTime: REFRESH_MS,
     // Keeps the old data visible while a change of language reloads it.
     placeholderData: keepPreviousData,
   });
-  return useRepeated(query);
 }
 
 /** Shows the state of the running cluster and its backup tasks, below the timeline. */

@@ -26,7 +26,7 @@ type Filter = (typeof FILTERS)[number];
 /** The fleet overview, which lists all clusters. Those that need attention come first. */
 export function FleetPage(): ReactNode {
   const texts = useFleetTexts();
-  const { data, error, refetch, dataUpdatedAt } = useFleet();
+  const { data, error, refetch, dataUpdatedAt, isOld } = useFleet();
   useEffect(() => {
     document.title = `${texts.clusters} – etcd-ops`;
   }, [texts]);
@@ -37,8 +37,8 @@ export function FleetPage(): ReactNode {
   const leads = problems.length > 0 && clusters.every(({ urgency }) => urgency !== 'bad');
   return (
     <main className="page fleet">
-      {error !== null && <Stale error={error} sinceMs={dataUpdatedAt} onRetry={() => void refetch()} />}
-      {!leads && <Headline clusters={clusters} nowMs={error === null ? Date.parse(asOf) : undefined} />}
+      {isOld && <Stale error={error} sinceMs={dataUpdatedAt} onRetry={() => void refetch()} />}
+      {!leads && <Headline clusters={clusters} nowMs={isOld ? undefined : Date.parse(asOf)} />}
       <Problems problems={[...problems, ...shared]} leads={leads} />
       {clusters.length === 0 ? <NoCluster /> : <Board clusters={clusters} shared={shared} asOf={asOf} />}
     </main>
@@ -52,12 +52,13 @@ function Headline({ clusters, nowMs }: { clusters: readonly FleetCluster[]; nowM
   const count = (wanted: Urgency): number => clusters.filter(({ urgency }) => urgency === wanted).length;
   const [bad, look] = [count('bad'), count('look')];
   const fresh = clusters.filter(({ restorableTo }) => (nowMs ?? NaN) - Date.parse(restorableTo ?? '') < FRESH_MS);
+  const unknown = clusters.filter(
+    ({ isUnconfirmed, invariants }) =>
+      nowMs === undefined || isUnconfirmed === true || invariants?.['etcd'] === 'unknown',
+  ).length;
+  const calm = unknown > 0 ? texts.notKnownOf(unknown, clusters.length) : texts.allFine(clusters.length);
   const title =
-    bad > 0
-      ? texts.needYou(bad, clusters.length)
-      : look > 0
-        ? texts.worthALook(look, clusters.length)
-        : texts.allFine(clusters.length);
+    bad > 0 ? texts.needYou(bad, clusters.length) : look > 0 ? texts.worthALook(look, clusters.length) : calm;
   return (
     <div className="lead">
       <h1>{title}</h1>
@@ -138,8 +139,16 @@ function NoCluster(): ReactNode {
   );
 }
 
-/** Shown above data that is no longer current. */
-export function Stale({ error, sinceMs, onRetry }: { error: Error; sinceMs: number; onRetry: () => void }): ReactNode {
+/** Shown above data that is no longer current. Without an error, the answer is overdue. */
+export function Stale({
+  error,
+  sinceMs,
+  onRetry,
+}: {
+  error: Error | null;
+  sinceMs: number;
+  onRetry: () => void;
+}): ReactNode {
   const texts = useFleetTexts();
   const { language } = usePreferences();
   const remedy = useNoAnswerRemedy();
@@ -154,7 +163,7 @@ export function Stale({ error, sinceMs, onRetry }: { error: Error; sinceMs: numb
         ) : (
           <>
             <strong>{texts.noAnswerSince(shortTime(sinceMs, language))}</strong> {texts.shownOfThen}{' '}
-            {!(error instanceof ApiProblem) && <Prose text={remedy} />}
+            {error !== null && !(error instanceof ApiProblem) && <Prose text={remedy} />}
           </>
         )}
       </span>

@@ -12,6 +12,8 @@ const EN = {
     all === 1
       ? 'Your cluster is worth a look'
       : `${look} of ${many(all, 'cluster')} ${look === 1 ? 'is' : 'are'} worth a look`,
+  notKnownOf: (unknown: number, all: number) =>
+    `The state of ${all === 1 ? 'your cluster' : `${grouped(unknown)} of ${many(all, 'cluster')}`} is not known`,
   allFine: (all: number) => (all === 1 ? 'Your cluster is fine' : `All ${grouped(all)} clusters are fine`),
   restorable: (fresh: number, all: number) =>
     all === 1
@@ -85,6 +87,7 @@ const ZH: FleetTexts = {
   clusters: '集群',
   needYou: (bad, all) => (all === 1 ? '集群需要处理' : `${all} 个集群中有 ${bad} 个需要处理`),
   worthALook: (look, all) => (all === 1 ? '集群值得留意' : `${all} 个集群中有 ${look} 个值得留意`),
+  notKnownOf: (unknown, all) => (all === 1 ? '集群状态未知' : `${all} 个集群中有 ${unknown} 个状态未知`),
   allFine: (all) => (all === 1 ? '集群一切正常' : `${all} 个集群全部正常`),
   restorable: (fresh, all) =>
     all === 1

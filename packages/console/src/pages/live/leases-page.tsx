@@ -1,11 +1,10 @@
 import type { LeaseAction, LiveLeases } from '@etcd-ops/http-api';
-import { useQuery } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 import { ask } from '../base/api.ts';
 import { hrefOf, type ClusterPlace } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { age, zonedTime } from '../base/times.ts';
-import { useRepeated } from '../base/use-repeated.ts';
+import { usePresent } from '../base/use-present.ts';
 import { readableKey } from '../keys/readable.ts';
 import { Failure, PendingPage } from '../parts/failure.tsx';
 import { Form } from '../parts/form.tsx';
@@ -29,12 +28,11 @@ export function LeasesPage({ place, canWrite }: { place: ClusterPlace; canWrite:
   const acting = useActing();
   const [granted, setGranted] = useState<string>();
   const [revoked, setRevoked] = useState<Lease>();
-  const query = useQuery({
+  const { data, error, refetch } = usePresent({
     queryKey: ['live-leases', cluster],
     queryFn: async () => await ask<LiveLeases>(livePath(cluster, '/leases')),
     refetchInterval: LIVE_MS,
   });
-  const { data, error, refetch } = useRepeated(query);
   const act = async (action: LeaseAction): Promise<void> => {
     const done = await acting.run(async () => await ask<{ id: string }>(livePath(cluster, '/leases'), {}, action));
     if (done !== undefined) setGranted(action.action === 'grant' ? done.id : undefined);

@@ -14,7 +14,7 @@ import { LiveValuePanes } from './live-value-pane.tsx';
 import { NoWrites } from './no-writes.tsx';
 import { NowStrip } from './now-strip.tsx';
 import { useLiveTexts } from './live-texts.ts';
-import { type Live } from './use-live.ts';
+import { useLive, type Live } from './use-live.ts';
 import { useWrites, type Writes } from './use-writes.ts';
 
 interface LiveKeysProps {
@@ -32,12 +32,13 @@ export function LiveKeysPage({ place, live, browsing, timeline, last }: LiveKeys
   const { cluster, key } = place;
   const { canWrite } = live;
   const writes = useWrites(cluster);
-  const [read, setRead] = useState(() => ({ revision: live.revision, atMs: Date.now() }));
+  const { dataUpdatedAt: atMs } = useLive(cluster);
+  const [read, setRead] = useState(() => ({ revision: live.revision, atMs }));
   const [newKey, setNewKey] = useState<NewKey>();
   const [prefixToDelete, setPrefixToDelete] = useState<string>();
   // What was written here appears in the tree at once.
   if (writes.revision > read.revision) setRead({ revision: writes.revision, atMs: Date.now() });
-  const refresh = (): void => setRead({ revision: Math.max(live.revision, writes.revision), atMs: Date.now() });
+  const refresh = (): void => setRead({ revision: Math.max(live.revision, writes.revision), atMs });
   const onKey = (chosen: string): void => {
     // Only a change of the URL warns of unsaved text by itself, and a new key is not in the URL.
     if (newKey !== undefined && !mayLeave()) return;

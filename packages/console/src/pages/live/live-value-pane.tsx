@@ -5,7 +5,7 @@ import { useState, type ReactNode } from 'react';
 import { ask } from '../base/api.ts';
 import { hrefOf, type ClusterPlace } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
-import { useRepeated, type Repeated } from '../base/use-repeated.ts';
+import { usePresent, type Present } from '../base/use-present.ts';
 import { DiffView, NowHead, ThenHead } from '../keys/diff-view.tsx';
 import { HiddenSecret } from '../keys/hidden-secret.tsx';
 import { PlainText } from '../keys/plain-text.tsx';
@@ -103,8 +103,8 @@ function useLiveValue(
   path: string,
   name: string,
   compared: number | undefined,
-): { latest: Repeated<LiveValue>; older: UseQueryResult<LiveValue> } {
-  const latest = useQuery({
+): { latest: Present<LiveValue>; older: UseQueryResult<LiveValue> } {
+  const latest = usePresent({
     queryKey: ['live-value', path, name],
     queryFn: async () => await ask<LiveValue>(path, { key: name }),
     refetchInterval: LIVE_MS,
@@ -115,7 +115,7 @@ function useLiveValue(
     enabled: compared !== undefined,
     staleTime: Infinity,
   });
-  return { latest: useRepeated(latest), older };
+  return { latest, older };
 }
 
 interface HeadProps {

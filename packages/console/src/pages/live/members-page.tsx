@@ -30,7 +30,7 @@ export function MembersPage({ place }: { place: ClusterPlace }): ReactNode {
   const { language } = usePreferences();
   const { cluster } = place;
   const clusterTexts = useClusterTexts();
-  const { data, error, refetch, dataUpdatedAt } = useMembers(cluster);
+  const { data, error, refetch, dataUpdatedAt, isOld } = useMembers(cluster);
   // The watcher of a fleet knows since when a member is silent, also if this page was not open then.
   const isFleet = useClusters().data?.some(({ source }) => source === 'fleet') === true;
   const { data: watched } = useClusterState(cluster, isFleet);
@@ -44,7 +44,7 @@ export function MembersPage({ place }: { place: ClusterPlace }): ReactNode {
   return (
     <main className="page">
       <h1>
-        {error !== null
+        {isOld
           ? clusterTexts.silentSince(shortTime(dataUpdatedAt, language))
           : silent === 0
             ? (problems.length === 0 ? texts.allAnswer : texts.answerWithProblem)(members.length)
@@ -58,9 +58,9 @@ export function MembersPage({ place }: { place: ClusterPlace }): ReactNode {
         </p>
       ))}
       <Asked atMs={dataUpdatedAt} />
-      <MemberTable members={members} silentSinceMs={error === null ? undefined : dataUpdatedAt} />
+      <MemberTable members={members} silentSinceMs={isOld ? dataUpdatedAt : undefined} />
       {unasked.length > 0 && <p className="quiet small">{texts.unasked(unasked.join(', '))}</p>}
-      <Sizes isOld={error !== null} members={members} alarms={alarms} quotaBytes={quotaBytes} />
+      <Sizes isOld={isOld} members={members} alarms={alarms} quotaBytes={quotaBytes} />
     </main>
   );
 }

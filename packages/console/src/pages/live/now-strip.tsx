@@ -1,16 +1,18 @@
 import type { Moment, Timeline } from '@etcd-ops/http-api';
+import { useQueryClient } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { ApiProblem } from '../base/api.ts';
 import { go, type ClusterPlace } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
+import { useOldestAnswer } from '../base/shown-answers.ts';
 import { age, shortTime } from '../base/times.ts';
-import { useClock } from '../base/use-clock.ts';
+import { useClock, useIsOld } from '../base/use-clock.ts';
 import { useClusterTexts } from '../cluster/cluster-texts.ts';
 import { Icon } from '../parts/icon.tsx';
-import { MomentSwitch } from '../parts/moment-switch.tsx';
+import { MomentSwitch, NowLabel } from '../parts/moment-switch.tsx';
 import { useMomentName } from '../parts/when-strip.tsx';
 import { useLiveTexts } from './live-texts.ts';
-import { useLive } from './use-live.ts';
+import { refreshLive, useLive } from './use-live.ts';
 
 /** The bar above pages of the running cluster. It shows the revision and age of the data, and a switch to the backups. */
 export function NowStrip(props: {
@@ -36,16 +38,24 @@ export function NowStrip(props: {
   const backup = timeline?.newest;
   const then = last?.id ?? (backup === undefined ? undefined : `${backup.revision}@${backup.timeline}`);
   const newer = shown === undefined ? 0 : newest - shown.revision;
+  const queries = useQueryClient();
+  const answersMs = useOldestAnswer();
+  // Members answer without a quorum, when the poll of the revision fails. Keys are current while no newer revision exists.
+  const polledMs = place.page === 'members' || dataUpdatedAt === 0 ? Infinity : dataUpdatedAt;
+  const oldestMs = Math.min(answersMs, polledMs, shown !== undefined && newer > 0 ? shown.atMs : Infinity);
+  const isOld = useIsOld(oldestMs) || (isSilent && polledMs < Infinity);
+  const dated = isOld ? texts.asOf(shortTime(oldestMs, language)) : undefined;
+  const onRefresh = props.onRefresh ?? (isOld ? () => refreshLive(queries) : undefined);
   return (
     <section className={isSilent ? 'when live silent' : 'when live'} aria-label={liveTexts.runningCluster}>
       {then === undefined ? (
         <p className="direction">
-          <span className="now-dot" />
-          {texts.now}
+          <NowLabel dated={dated} />
         </p>
       ) : (
         <MomentSwitch
           value="now"
+          dated={dated}
           then={last === undefined ? liveTexts.newestBackup : nameOf(last)}
           onThen={() => go({ ...place, page: place.page === 'usage' ? 'usage' : 'keys', at: then })}
         />
@@ -64,10 +74,10 @@ export function NowStrip(props: {
           </>
         )}
       </p>
-      {props.onRefresh !== undefined && (
+      {onRefresh !== undefined && (
         <p className="facts">
           {newer > 0 && <span>{liveTexts.newerRevisions(newer)}</span>}
-          <button type="button" className="button" onClick={props.onRefresh}>
+          <button type="button" className="button" onClick={onRefresh}>
             {liveTexts.refresh}
           </button>
         </p>

@@ -19,6 +19,9 @@ export function useLive(cluster: string): Repeated<LiveState> {
     queryKey: ['live', cluster],
     queryFn: async () => await ask<LiveState>(livePath(cluster)),
     refetchInterval: ({ state }) => (state.data?.state === 'none' ? askAgainMs(state.data) : LIVE_MS),
+    refetchOnWindowFocus: true,
+    // The keys are read at its revision, so a later visit must not begin with this answer.
+    gcTime: 0,
   });
   return useRepeated(query);
 }

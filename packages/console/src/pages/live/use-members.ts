@@ -1,14 +1,14 @@
 import type { LiveMembers } from '@etcd-ops/http-api';
-import { useQuery, useQueryClient } from '@tanstack/react-query';
+import { useQueryClient } from '@tanstack/react-query';
 import { ask } from '../base/api.ts';
-import { useRepeated, type Repeated } from '../base/use-repeated.ts';
+import { usePresent, type Present } from '../base/use-present.ts';
 import { withLastAnswers } from './last-answers.ts';
 import { LIVE_MS, livePath } from './use-live.ts';
 
 /** Polls the status of the running cluster's members. */
-export function useMembers(cluster: string, enabled = true): Repeated<LiveMembers> {
+export function useMembers(cluster: string, enabled = true): Present<LiveMembers> {
   const queries = useQueryClient();
-  const query = useQuery({
+  return usePresent({
     queryKey: ['live-members', cluster],
     queryFn: async ({ queryKey }): Promise<LiveMembers> => {
       const { data, dataUpdatedAt = 0 } = queries.getQueryState<LiveMembers>(queryKey) ?? {};
@@ -19,5 +19,4 @@ export function useMembers(cluster: string, enabled = true): Repeated<LiveMember
     refetchInterval: LIVE_MS,
     enabled,
   });
-  return useRepeated(query);
 }

@@ -1,8 +1,9 @@
 import type { LiveUsers, UserAction } from '@etcd-ops/http-api';
-import { useQuery, useQueryClient } from '@tanstack/react-query';
+import { useQueryClient } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 import { ask } from '../base/api.ts';
 import type { ClusterPlace } from '../base/place.ts';
+import { usePresent } from '../base/use-present.ts';
 import { Asked } from '../cluster/health.tsx';
 import { Failure, PendingPage } from '../parts/failure.tsx';
 import { Form } from '../parts/form.tsx';
@@ -24,7 +25,7 @@ export function UsersPage({ place, canWrite }: { place: ClusterPlace; canWrite: 
   const queries = useQueryClient();
   const acting = useActing();
   const [removed, setRemoved] = useState<UserAction & { action: 'delete-user' | 'delete-role' }>();
-  const { data, error, refetch, dataUpdatedAt } = useQuery({
+  const { data, error, refetch, dataUpdatedAt } = usePresent({
     queryKey: ['live-users', path],
     queryFn: async () => await ask<LiveUsers>(path),
   });

@@ -70,7 +70,7 @@ export function PendingPage(props: { title: string; error: Error | null; onRetry
   return (
     <main className="page">
       <h1>{title}</h1>
-      {error === null ? <Waiting>{texts.loading}</Waiting> : <Failure error={error} {...(onRetry && { onRetry })} />}
+      {error === null ? <Waiting>{texts.asking}</Waiting> : <Failure error={error} {...(onRetry && { onRetry })} />}
     </main>
   );
 }

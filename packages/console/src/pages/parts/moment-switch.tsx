@@ -8,23 +8,19 @@ export function MomentSwitch(props: {
   value: 'now' | 'then';
   /** Name of the moment. */
   then: string;
+  /** Replaces “Now” where the page shows an older state. */
+  dated?: string | undefined;
   onNow?: () => void;
   onThen?: () => void;
 }): ReactNode {
-  const { value, then, onNow, onThen } = props;
+  const { value, then, dated, onNow, onThen } = props;
   const texts = useTexts();
   return (
     <Segments
       label={texts.chosenMoment}
       value={value}
       choices={[
-        [
-          'now',
-          <>
-            <span className="now-dot" />
-            {texts.now}
-          </>,
-        ],
+        ['now', <NowLabel key="now" dated={dated} />],
         [
           'then',
           <>
@@ -37,5 +33,15 @@ export function MomentSwitch(props: {
         if (choice !== value) (choice === 'now' ? onNow : onThen)?.();
       }}
     />
+  );
+}
+
+export function NowLabel({ dated }: { dated: string | undefined }): ReactNode {
+  const texts = useTexts();
+  return (
+    <>
+      <span className={dated === undefined ? 'now-dot' : 'now-dot dated'} />
+      {dated ?? texts.now}
+    </>
   );
 }

@@ -75,7 +75,12 @@ export function StoredNowStrip(props: { place: Place; newest: Point; last: Momen
   const toThen = (): void => go(last === undefined ? { ...place, page: 'timeline' } : { ...place, at: last.id });
   return (
     <section className="when live" aria-label={texts.chosenMoment}>
-      <MomentSwitch value="now" then={last === undefined ? texts.chooseMoment : nameOf(last)} onThen={toThen} />
+      <MomentSwitch
+        value="now"
+        dated={texts.newest}
+        then={last === undefined ? texts.chooseMoment : nameOf(last)}
+        onThen={toThen}
+      />
       <p className="facts">
         <span>{texts.asStored}</span>
         {newest.time !== undefined && <span>{texts.ago(age(nowMs - Date.parse(newest.time), texts))}</span>}

@@ -20,13 +20,13 @@ export interface PresentMembers {
 export function usePresentMembers(cluster: string, enabled = true): PresentMembers {
   const { language } = usePreferences();
   const isWatched = useClusters().data?.find(({ name }) => name === cluster)?.source === 'fleet';
-  const { data: watched } = useClusterState(cluster, enabled && isWatched);
+  const { data: watched, isOld: isWatchedOld } = useClusterState(cluster, enabled && isWatched);
   // Without a quorum, the request for the state of the cluster fails, but its members can still be asked.
   const reach = useLive(cluster);
   const isReached = reach.data === undefined ? reach.error instanceof ApiProblem : reach.data.state !== 'none';
-  const { data: asked, error } = useMembers(cluster, enabled && isReached);
-  const live = error === null ? asked : undefined;
-  const members = live?.members ?? (error !== null || watched?.isSilent === true ? [] : watched?.members) ?? [];
+  const { data: asked, isOld } = useMembers(cluster, enabled && isReached);
+  const live = isOld ? undefined : asked;
+  const members = live?.members ?? (isOld || isWatchedOld || watched?.isSilent === true ? [] : watched?.members) ?? [];
   const reported = watched?.cluster.problems ?? [];
   // Prefer the watcher service's report of the same problem, so that every page shows the same repair command.
   const problems =

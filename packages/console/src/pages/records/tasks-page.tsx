@@ -1,10 +1,9 @@
 import type { FleetTasks } from '@etcd-ops/http-api';
-import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { ask } from '../base/api.ts';
 import { hrefOf } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
-import { useRepeated } from '../base/use-repeated.ts';
+import { usePresent } from '../base/use-present.ts';
 import { Task } from '../cluster/tasks.tsx';
 import { Stale } from '../fleet/fleet-page.tsx';
 import { PendingPage } from '../parts/failure.tsx';
@@ -18,18 +17,17 @@ export function TasksPage(): ReactNode {
   const texts = useRecordTexts();
   const common = useTexts();
   const { language } = usePreferences();
-  const query = useQuery({
+  const { data, error, refetch, dataUpdatedAt, isOld } = usePresent({
     queryKey: ['tasks', language],
     queryFn: async () => await ask<FleetTasks>('tasks'),
     refetchInterval: REFRESH_MS,
   });
-  const { data, error, refetch, dataUpdatedAt } = useRepeated(query);
   document.title = `${common.tasks} – etcd-ops`;
   if (data === undefined) return <PendingPage title={common.tasks} error={error} onRetry={() => void refetch()} />;
   const count = (wanted: string): number => data.tasks.filter(({ state }) => state === wanted).length;
   return (
     <main className="page records">
-      {error !== null && <Stale error={error} sinceMs={dataUpdatedAt} onRetry={() => void refetch()} />}
+      {isOld && <Stale error={error} sinceMs={dataUpdatedAt} onRetry={() => void refetch()} />}
       <div className="lead">
         <h1>{texts.tasksTitle(count('running'), count('failed'))}</h1>
         <p>{texts.tasksWhy}</p>

@@ -81,6 +81,7 @@ function RollbackPlan({ place, timeline, moment, select }: RollbackProps & { sel
     enabled: at !== undefined,
     placeholderData: keepPreviousData,
     staleTime: 0,
+    gcTime: 0,
   });
   // A rollback first pins the current state in the backups, so that it can be undone. If that is impossible, only the command is offered.
   const canApplyHere = live?.state === 'live' && live.canWrite && !isLimited && plan?.unpinnable === false;

@@ -96,7 +96,7 @@ function UndeletePlan({ place, timeline, moment, whole }: UndeleteProps & { whol
     enabled: at !== undefined && now !== undefined && (live !== undefined || liveError !== null),
     placeholderData: keepPreviousData,
     // A running cluster changes: its plan is made again whenever the page is opened. Stored moments stay as they are.
-    staleTime: isRunning || kubeTarget !== undefined ? 0 : Infinity,
+    ...(isRunning || kubeTarget !== undefined ? { gcTime: 0 } : { staleTime: Infinity }),
   });
   // Writing through an API server needs no access to etcd. The server then sends the confirmation token `plan.plan` only if it may write.
   const canWrite = kubeTarget !== undefined || (isRunning && live.canWrite);

@@ -6,6 +6,7 @@ import { ask, clusterPath, momentPath } from '../base/api.ts';
 import { go, hrefOf, type ClusterPlace } from '../base/place.ts';
 import { useTexts } from '../base/preferences.ts';
 import { useMoment, useNow } from '../base/queries.ts';
+import { useShownAnswer } from '../base/shown-answers.ts';
 import { Opened } from '../keys/opened.tsx';
 import { readableKey } from '../keys/readable.ts';
 import { Failure, NothingRestorable, Waiting } from '../parts/failure.tsx';
@@ -70,7 +71,8 @@ function Level({ place, timeline, path, hasObjects, shown }: LevelProps): ReactN
   const { cluster, since: sinceId, node } = place;
   const by = parseGrouping(place.by, hasObjects);
   const since = useMoment(cluster, sinceId).data;
-  const usage = useUsage(path, { by, node, since: sinceId });
+  const usage = useUsage(path, { by, node, since: sinceId }, shown === undefined);
+  useShownAnswer(shown === undefined && usage.dataUpdatedAt > 0 ? usage.dataUpdatedAt : undefined);
   const { data, error, refetch, isPlaceholderData } = usage;
   const newest = timeline?.newest;
   const shownTime = shown === undefined ? newest?.time : shown.time;
@@ -107,12 +109,13 @@ function Level({ place, timeline, path, hasObjects, shown }: LevelProps): ReactN
 function useUsage(
   path: string,
   query: { by: Grouping; node: string | undefined; since: string | undefined },
+  isLive: boolean,
 ): UseQueryResult<Usage> {
   const { since } = query;
   // The running cluster is measured again when the page is opened again, not while it is read.
   const [opened] = useState(() => Date.now());
   return useQuery({
-    queryKey: ['usage', path, since, opened, query],
+    queryKey: [isLive ? 'live-usage' : 'usage', path, since, opened, query],
     queryFn: async () => await ask<Usage>(path, query),
     // Keep the previous data during a load only if it is for the same revisions. Otherwise the headline would mislabel it.
     placeholderData: (last, before) =>
