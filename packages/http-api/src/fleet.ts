@@ -67,6 +67,11 @@ const clusterProblemSchema = healthProblemSchema.extend({
     .exactOptional()
     .describe('Problems with the same key can be shown as one, also across clusters'),
   deletion: openDeletionSchema.omit({ others: true }).exactOptional().describe('The alarm of the problem `deletion`'),
+  unpin: z
+    .object({ pin: z.string(), command: z.array(z.string()) })
+    .exactOptional()
+    .describe('The pin whose release acknowledges the deletion, and the command that releases it'),
+  hasVolumes: z.literal(true).exactOptional().describe('The advice is about disks that the deletion may endanger'),
 });
 export type ClusterProblem = z.infer<typeof clusterProblemSchema>;
 

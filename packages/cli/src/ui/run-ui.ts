@@ -135,6 +135,7 @@ async function openRepositorySource(options: UiOptions, { signal, opened }: Cont
     identities,
     isTranslated,
     flags: connectionFlags('backups', options),
+    storeFlags: connectionFlags('repository', options),
   });
 }
 

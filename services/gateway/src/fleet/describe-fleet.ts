@@ -97,10 +97,21 @@ export function describeServices(
 }
 
 /** Finds the alarm behind a deletion problem, whose facts are that alarm. Restorers up to 0.3 send only the newest one. */
-function alarmOf({ deletions }: ClusterReport, facts: object): Pick<ClusterProblem, 'deletion'> {
+function alarmOf(
+  { cluster, deletions }: ClusterReport,
+  facts: object,
+  flags: readonly string[],
+): Pick<ClusterProblem, 'deletion' | 'unpin' | 'hasVolumes'> {
   const alarms = deletions?.alarms?.filter((alarm) => alarm === facts) ?? [];
   const deletion = facts === deletions?.newest ? deletions.newest : summarizeAlarms(alarms)?.newest;
-  return deletion === undefined ? {} : { deletion };
+  if (deletion === undefined) return {};
+  const { pin, volumes = [], unreadClaims = 0 } = alarms[0] ?? {};
+  const reach = ['--cluster-name', cluster, ...fleetReach(flags)(['unpin'])];
+  return {
+    deletion,
+    ...(pin !== undefined && { unpin: { pin, command: ['etcd-ops', 'unpin', pin, ...reach] } }),
+    ...((volumes.some(({ now }) => now === undefined) || unreadClaims > 0) && { hasVolumes: true }),
+  };
 }
 
 /** Adds the open deletion alarm. It is separate from the state, because cluster and backups may be healthy after an accidental deletion. */
@@ -143,7 +154,7 @@ export function describeReport(
       lacksKey: report.repository?.lacksKey === true,
     }),
     group: groupOf(problem, report),
-    ...alarmOf(report, problem.facts),
+    ...alarmOf(report, problem.facts, flags),
   }));
   return {
     name,

@@ -72,6 +72,7 @@ export const timelineSchema = z.object({
         .object({ deletion: z.string(), time: timeSchema, isUndone: z.boolean().exactOptional() })
         .exactOptional()
         .describe('The deletion whose alarm made the pin, and when it began'),
+      unpinCommand: z.array(z.string()).exactOptional().describe('Releases the pin, where the console itself cannot'),
     }),
   ),
   retention: z

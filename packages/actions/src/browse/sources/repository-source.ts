@@ -45,6 +45,8 @@ export interface RepositorySourceOptions {
   /** True for a converted copy of another tool's backups. It is temporary, so its moments are not cached. */
   isTranslated: boolean;
   flags: readonly string[];
+  /** The flags with which `unpin` finds the repository. Without them, that command is not offered. */
+  storeFlags?: readonly string[];
   /** The retention rules, with which the timeline marks the fulls that are removed next. */
   retention?: Retention;
   /** Without it, no snapshot files are offered. */
@@ -92,6 +94,10 @@ export class RepositorySource implements ClusterSource {
   async timeline(): Promise<Timeline> {
     const [inventory, proofs] = await Promise.all([this.#inventory(POLLED), this.#proofs()]);
     const timeline = describeTimeline(inventory, proofs, this.#options.retention);
+    const { storeFlags } = this.#options;
+    if (storeFlags !== undefined) {
+      for (const pin of timeline.pins) pin.unpinCommand = ['etcd-ops', 'unpin', pin.id, ...storeFlags];
+    }
     const pins = timeline.pins
       .slice(-TIMED_PINS_MAX)
       .map(async (pin) => ({ ...pin, ...(await this.#timeOf(pin, inventory)) }));
