@@ -1,3 +1,4 @@
+import { createPin, LocalStore } from '@etcd-ops/core';
 import { listenLocally } from '@etcd-ops/gateway';
 import type { Timeline, TreePage } from '@etcd-ops/http-api';
 import { skipFor, missingServers, tempDir, type TempDir } from '@etcd-ops/test-kit';
@@ -16,8 +17,10 @@ import {
   typeByKeyboard,
 } from './check-pages.ts';
 import { consoleGateway } from './console-gateway.ts';
+import { runCopied } from './offered-commands.ts';
 import { missingBrowser, openBrowser } from './open-browser.ts';
 import { MARKUP, RIGHT_TO_LEFT, shopRepository, type ShopRepository } from './shop-repository.ts';
+import { startUi } from './start-ui.ts';
 
 const reason = missingServers() ?? missingBrowser();
 
@@ -88,6 +91,7 @@ describe('the console in a browser', skipFor(reason), () => {
     // Without access to the running cluster, the newest backup stands for now.
     await pressByKeyboard(page, page.getByRole('button', { name: 'Now', exact: true }));
     await page.getByText('As in the newest backup').waitFor();
+    await page.getByRole('button', { name: 'Newest', pressed: true }).waitFor();
     await pressByKeyboard(page, page.getByRole('button', { pressed: false, name: /^(?:\w+ )?\d\d:\d\d:\d\d$/ }));
     await page.getByRole('heading', { name: 'Deployment web-2' }).waitFor();
 
@@ -340,5 +344,26 @@ describe('the console in a browser', skipFor(reason), () => {
     await page.unroute(/\/timeline\?/);
     await pressByKeyboard(page, page.getByRole('button', { name: 'Try again' }));
     await page.getByRole('tree').waitFor();
+  });
+
+  test('without a daemon, calls nothing safe, takes no order, and has the command that acknowledges a deletion', async () => {
+    const { bucket, cluster, before } = shop;
+    const { record } = await createPin(new LocalStore(bucket), {
+      cluster,
+      target: { kind: 'revision', revision: before },
+      reason: 'alarm',
+      deletion: `${before + 1}-0000`,
+      nowMs: Date.now(),
+    });
+    await using ui = await startUi('--bucket', bucket, '--cluster-name', cluster);
+    const page = await ui.open(browser, '#/backups');
+    await page.getByRole('link', { name: 'See the keys', exact: true }).first().waitFor();
+    expect(await page.getByRole('button', { name: 'Back up now' }).count()).toBe(0);
+    await page.getByRole('link', { name: 'Overview' }).click();
+    await page.getByRole('heading', { level: 1, name: 'It is not known whether this cluster is safe' }).waitFor();
+    await page.getByRole('button', { name: 'It was intended…' }).click();
+    const command = await page.getByRole('dialog').locator('code').textContent();
+    expect(await page.getByRole('button', { name: 'Acknowledge and release' }).count()).toBe(0);
+    expect(await runCopied(command!, scratch)).toContain(`${record.id} was removed`);
   });
 });

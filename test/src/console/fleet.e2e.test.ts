@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
-import type { Fleet, Timeline } from '@etcd-ops/http-api';
+import type { ClusterDetails, Fleet, Timeline } from '@etcd-ops/http-api';
 import {
   skipFor,
   eventually,
@@ -11,7 +11,7 @@ import {
   tempDir,
   type TempDir,
 } from '@etcd-ops/test-kit';
-import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
+import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core';
 import { describe, expect, test } from 'vitest';
 import { beforeSuite, Keys, startCli } from '../fixture/index.ts';
 import { arrowTo, checkPage, pressByKeyboard, tabTo, imageForManual } from './check-pages.ts';
@@ -20,6 +20,7 @@ import { startUi, type RunningUi } from './start-ui.ts';
 
 const reason = missingServers() ?? missingBrowser();
 const WAIT = { timeoutMs: 120_000 };
+const tab = (page: Page, name: string): Locator => page.getByRole('navigation').getByRole('link', { name });
 
 describe('the console beside a daemon', skipFor(reason), () => {
   let scratch: TempDir;
@@ -77,16 +78,18 @@ describe('the console beside a daemon', skipFor(reason), () => {
     expect(await page.getByRole('searchbox').inputValue()).toBe('env=prod');
     await page.goForward();
     await page.getByRole('cell', { name: 'Answers' }).waitFor(WAIT_PAGE);
-    await pressByKeyboard(page, page.getByRole('button', { name: 'Back up now', disabled: false }));
-    await page.getByText('Started').waitFor();
+    await checkPage(page, 'cluster');
     await tabTo(page, page.getByLabel('Chosen moment').getByRole('textbox'));
     await page.keyboard.type('3');
     await page.keyboard.press('Enter');
+    await pressByKeyboard(page, page.getByRole('link', { name: 'Pin…' }));
+    await pressByKeyboard(page, page.getByRole('button', { name: 'Back up now', disabled: false }));
+    await page.getByText('Started').waitFor();
     await tabTo(page, page.getByLabel('Why keep it?'));
     await page.keyboard.type('before <b>the upgrade</b>');
     await page.keyboard.press('Enter');
     await page.getByText('before <b>the upgrade</b>').first().waitFor(WAIT_PAGE);
-    await checkPage(page, 'cluster');
+    await checkPage(page, 'backups');
 
     await pressByKeyboard(page, page.getByRole('link', { name: 'Restore', exact: true }));
     await page.getByText('revision 3').first().waitFor(WAIT_PAGE);
@@ -138,6 +141,7 @@ describe('the console beside a daemon', skipFor(reason), () => {
   test('states the retention, takes a backup under a name, and offers that name for a restore', async () => {
     const page = await open({ viewport: { width: 1440, height: 900 } });
     await page.getByRole('link', { name: 'shop', exact: true }).click(WAIT_PAGE);
+    await tab(page, 'Backups').click();
     await page.getByText(/^Retention keeps .*fulls/).waitFor(WAIT_PAGE);
     const backUp = async (name: string, answer: string): Promise<void> => {
       await page.getByLabel('Name of the backup').fill(name);
@@ -148,6 +152,16 @@ describe('the console beside a daemon', skipFor(reason), () => {
     await backUp('pre-upgrade', 'Stored and pinned as pre-upgrade');
     await page.getByRole('region', { name: 'Pins and retention' }).getByText('pre-upgrade').waitFor(WAIT_PAGE);
     await backUp('pre-upgrade', 'A pin has this name already.');
+
+    const row = page.getByRole('row', { name: /pre-upgrade/ }).first();
+    await row.getByRole('link', { name: 'See the keys' }).click();
+    await page.getByRole('treeitem', { name: /^c/ }).waitFor();
+    expect(page.url()).toContain('at=4%401');
+    await page.goBack();
+    await row.getByRole('link', { name: 'Restore…' }).click();
+    await page.getByRole('radio', { name: /^pre-upgrade/, checked: true }).waitFor();
+    await page.goBack();
+    await row.waitFor();
 
     await page.getByRole('link', { name: 'Restore', exact: true }).first().click();
     await page.getByRole('radio', { name: /^pre-upgrade/ }).click(WAIT_PAGE);
@@ -216,7 +230,7 @@ describe('the console beside a daemon', skipFor(reason), () => {
     await page.close();
   });
 
-  test('the list has the alarm of a deletion, with its keys and its plan, until its pin is released', async () => {
+  test('the list has the alarm of a deletion, with its keys and its plan, until it is acknowledged', async () => {
     const keys = Array.from({ length: 24 }, (_, index) => `/config/flag-${index}`);
     await new Keys(etcd).putAll(keys.map((key) => [key, 'on']));
     await etcd.etcdctl('del', '--prefix', '/config/');
@@ -234,10 +248,83 @@ describe('the console beside a daemon', skipFor(reason), () => {
     await page.getByRole('link', { name: 'Undelete…: shop' }).click();
     await page.getByRole('heading', { name: 'Undelete 24 keys below /config/' }).waitFor(WAIT_PAGE);
 
-    await page.getByRole('link', { name: 'Timeline' }).click();
-    const pin = page.getByRole('listitem').filter({ hasText: 'the state before the deletion' });
-    await pin.getByRole('button', { name: 'Release' }).click();
+    await tab(page, 'Overview').click();
+    const intended = page.getByRole('button', { name: 'It was intended…' });
+    const dialog = page.getByRole('dialog', { name: 'Acknowledge this deletion?' });
+    const confirm = dialog.getByRole('button', { name: 'Acknowledge and release' });
+    const pins = async (): Promise<Timeline['pins']> => (await ui.ask<Timeline>('clusters/shop/timeline')).pins;
+    const pin = await eventually(async () => (await pins()).find(({ alarm }) => alarm !== undefined) ?? false, WAIT);
+    const others = (await pins()).map(({ id }) => id).filter((id) => id !== pin.id);
+
+    // A viewer gets only the command.
+    const session = await ui.ask<object>('session');
+    await page.route(/\/session\?/, (route) => route.fulfill({ json: { ...session, rights: ['see'] } }));
+    await page.reload();
+    await intended.click();
+    await dialog.getByText(/^You cannot release it/).waitFor();
+    expect(await confirm.count()).toBe(0);
+    expect(await dialog.locator('code').textContent()).toContain(`etcd-ops unpin ${pin.id} --cluster-name shop --`);
+    await page.unrouteAll();
+    await page.reload();
+
+    await pressByKeyboard(page, intended);
+    await dialog.getByText(`releases the pin of revision ${pin.revision},`).waitFor();
+    await checkPage(page, 'acknowledge', { inOneTheme: true });
+    await dialog.getByRole('button', { name: 'Cancel' }).click();
+    expect(await pins()).toHaveLength(others.length + 1);
+    await intended.click();
+    await confirm.click();
     await eventually(async () => (await deletionOf()) === undefined, WAIT);
+    await page.getByRole('heading', { level: 1, name: /^All is well/ }).waitFor();
+    expect((await pins()).map(({ id }) => id)).toEqual(others);
+    expect((await ui.ask<{ actions: object[] }>('audit')).actions).toContainEqual(
+      expect.objectContaining({ about: { pin: pin.id }, outcome: 'ok' }),
+    );
+  });
+
+  test('a warning takes one line until it is opened, and then stays open', async () => {
+    const state = await ui.ask<ClusterDetails>('clusters/shop/state');
+    const page = await open({ viewport: { width: 390, height: 800 } });
+    let ids = ['second', 'third'];
+    await page.route(/\/shop\/state\?/, async (route) => {
+      const problems = ids.map((id) => ({
+        id,
+        severity: 'warning',
+        message: `The ${id} of ${ids.length} warnings is longer than a phone is wide.`,
+        advice: `Advice ${id}`,
+        command: ['etcd-ops', 'status'],
+        manual: '',
+      }));
+      await route.fulfill({ json: { ...state, cluster: { ...state.cluster, problems } } });
+    });
+    await page.getByRole('link', { name: 'shop', exact: true }).click();
+    await page.getByRole('heading', { level: 1, name: 'Backed up, with 2 warnings' }).waitFor();
+    expect((await page.getByRole('list', { name: 'Problems' }).boundingBox())!.height).toBeLessThan(100);
+    await page.getByRole('button', { name: /The second/ }).click();
+    ids = ['first', ...ids];
+    await page.reload();
+    await page.getByText('The second of 3').waitFor();
+    expect(await page.getByText(/^Advice/).allTextContents()).toEqual(['Advice second']);
+  });
+
+  test('an old answer is shown neither as now nor as safe', async () => {
+    const page = await ui.open(browser, '#/members?cluster=shop');
+    const answers = page.getByRole('cell', { name: 'Answers' });
+    const now = page.getByRole('button', { name: 'Now', exact: true });
+    await answers.waitFor();
+    await now.waitFor();
+    // Requests hang from here on. The clock keeps jumping, so that an answer that was under way ages, too.
+    await page.route(/\/api\//, () => undefined);
+    await page.evaluate('{ const { now } = Date, from = now(); Date.now = () => from + (now() - from) * 1000; }');
+    await page.getByRole('button', { name: /^As of/ }).waitFor();
+    await page.getByRole('heading', { level: 1, name: /^No answer; last seen/ }).waitFor();
+    expect([await now.count(), await answers.count()]).toEqual([0, 0]);
+
+    await tab(page, 'Overview').click();
+    await page.getByRole('heading', { level: 1, name: /^Checking this cluster|^It is not known/ }).waitFor();
+    await tab(page, 'Members').click();
+    await page.getByText('Waiting for the answer').waitFor();
+    expect(await answers.count()).toBe(0);
   });
 
   test('speaks Chinese, is dark, and fits a phone', async () => {

@@ -109,7 +109,8 @@ describe('`check` and the console, where the daemons have no private key', skipF
     await using ui = await startUi('--state-dir', first.stateDir);
     await using browser = await openBrowser();
     const page = await ui.open(browser, '', WIDE);
-    await page.getByRole('heading', { level: 1, name: /^Restorable to/ }).waitFor();
+    await page.getByRole('heading', { level: 1, name: /^All is well/ }).waitFor();
+    await page.getByText(/^Restorable to/).waitFor();
     await page.getByText(/^The backups are encrypted, and their content/).waitFor();
     await page.getByText(/^Nothing proven .*: no private key/).waitFor();
     expect(await page.getByRole('alert').count()).toBe(0);
@@ -117,9 +118,10 @@ describe('`check` and the console, where the daemons have no private key', skipF
     await Promise.all(others.map((host) => host.cutPower()));
     await page.getByRole('heading', { level: 1, name: /^etcd has no quorum/ }).waitFor({ timeout: 120_000 });
     expect(await page.locator('.button.main').allTextContents()).toEqual(['Copy the command']);
-    expect(await page.locator('.leading .command-line code').textContent()).toBe(
-      `etcd-ops recover quorum --cluster-name prod --state-dir ${first.stateDir}`,
-    );
+    // The console's own poll may report the outage before the daemon does.
+    await expect
+      .poll(() => page.locator('.leading .command-line code').textContent(), { timeout: 120_000 })
+      .toBe(`etcd-ops recover quorum --cluster-name prod --state-dir ${first.stateDir}`);
     await checkPage(page, 'keyless-wide', { inOneTheme: true });
     const chinese = await ui.open(browser, '', NARROW_CHINESE);
     await chinese.getByText(/^备份已加密，提供私钥/).waitFor();

@@ -113,6 +113,7 @@ describe('status, check, the console and the operator name the same problems', s
       await checkPage(page, 'problems-list', { inOneTheme: true });
       await page.getByRole('link', { name: 'What to do: prod' }).click();
       const problems = page.getByRole('list', { name: 'Problems' }).locator('> li');
+      for (const index of [1, 2]) await problems.nth(index).getByRole('button', { expanded: false }).click();
       await problems.nth(2).getByRole('button', { name: 'Copy' }).waitFor();
       expect(await problems.locator('.command-line code').allTextContents()).toEqual([
         'etcd-ops recover quorum --cluster-name prod',

@@ -30,6 +30,7 @@ const LIVE_PAGES: ReadonlySet<Page> = new Set(['watch', 'leases', 'users', 'memb
 const LivePages = lazily(async () => (await import('./live/live-pages.tsx')).LivePages);
 
 const StoredRestorePage = lazily(async () => (await import('./restore/stored-restore-page.tsx')).StoredRestorePage);
+const BackupsPage = lazily(async () => (await import('./backups/backups-page.tsx')).BackupsPage);
 const DeletedPage = lazily(async () => (await import('./deleted/deleted-page.tsx')).DeletedPage);
 const UsagePage = lazily(async () => (await import('./usage/usage-page.tsx')).UsagePage);
 
@@ -44,7 +45,7 @@ export function App(): ReactNode {
   const wanted = usePlace();
   const { data: session } = useSession();
   const only = useOnlyCluster(session?.hasFleet === true);
-  // The start page of a single cluster is its timeline.
+  // The start page of a single cluster is its overview, which has the address `timeline`.
   const place = wanted.page === 'timeline' ? { ...wanted, cluster: wanted.cluster ?? only } : wanted;
   // The list of a fleet does not need the names of its clusters first.
   const isList = ['fleet', 'tasks', 'audit'].includes(place.page) || place.cluster === undefined;
@@ -91,13 +92,13 @@ function FrameOfCluster({ place: wanted, clusters }: ClusterProps): ReactNode {
 /** Returns the wanted page, or a default one if the cluster lacks it. The source `etcd` is a running cluster without backups. */
 function pageOf(wanted: Page, source: Cluster['source'] | undefined): Page {
   if (source === 'etcd') {
-    return ['timeline', 'fleet', 'restore', 'deleted', 'undelete', 'rollback', 'tasks'].includes(wanted)
+    return ['timeline', 'backups', 'fleet', 'restore', 'deleted', 'undelete', 'rollback', 'tasks'].includes(wanted)
       ? 'keys'
       : wanted;
   }
   return wanted === 'fleet' ||
     wanted === 'tasks' ||
-    (['restore', 'deleted'].includes(wanted) && !canRestoreFrom(source))
+    (['backups', 'restore', 'deleted'].includes(wanted) && !canRestoreFrom(source))
     ? 'timeline'
     : wanted;
 }
@@ -167,7 +168,7 @@ function ClusterPages(props: { place: ClusterPlace; isFleet: boolean; canRestore
           <LivePages place={place} timeline={timeline} browsing={browsing} last={last.data} />
         </Suspense>
       )}
-      {page !== 'timeline' && page !== 'restore' && !isLive && moment.data !== undefined && (
+      {!['timeline', 'backups', 'restore'].includes(page) && !isLive && moment.data !== undefined && (
         <WhenStrip place={place} timeline={timeline} moment={moment.data} />
       )}
       {hasMoment && at === undefined && !isLive && !isUnknown && timeline?.newest !== undefined && (
@@ -225,6 +226,7 @@ function StoredPages(props: {
         ) : (
           <FindLoss place={place} timeline={timeline} />
         ))}
+      {page === 'backups' && <BackupsPage place={place} timeline={timeline} moment={moment} hasServices={isFleet} />}
       {page === 'audit' && <AuditPage />}
       {page === 'usage' && <UsagePage place={place} timeline={timeline} />}
       {page === 'rollback' && <RollbackPage place={place} timeline={timeline} moment={moment} />}

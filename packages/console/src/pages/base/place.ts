@@ -3,6 +3,7 @@ import { mayLeave, unsavedHash } from './unsaved.ts';
 
 const PAGES = [
   'timeline',
+  'backups',
   'keys',
   'usage',
   'deleted',

@@ -1,58 +1,155 @@
-import type { ClusterProblem, Moment, Timeline } from '@etcd-ops/http-api';
+import type { ClusterDetails, ClusterProblem, FleetCluster, Moment, Timeline } from '@etcd-ops/http-api';
+import { INVARIANT_IDS } from '@etcd-ops/texts';
 import type { ReactNode } from 'react';
+import { ReleasePin } from '../backups/release-pin.tsx';
 import { hrefOf, type ClusterPlace } from '../base/place.ts';
+import { useTexts } from '../base/preferences.ts';
+import { useTimeline } from '../base/queries.ts';
 import { placesOfDeletion } from '../fleet/deletion-places.ts';
+import { Stale } from '../fleet/fleet-page.tsx';
 import { isDown } from '../fleet/state-words.ts';
 import { useFleetTexts } from '../fleet/use-fleet-texts.ts';
+import { readable } from '../keys/readable.ts';
+import { Failure } from '../parts/failure.tsx';
 import { criticalFirst, oncePerCause } from '../problems/causes.ts';
 import { Problems } from '../problems/problems.tsx';
-import { TimelinePage } from '../timeline/timeline-page.tsx';
-import { BackUp } from './back-up.tsx';
-import { ClusterFacts, useClusterState } from './cluster-facts.tsx';
+import { TimelineBrowser } from '../timeline/timeline-browser.tsx';
+import { Health } from './health.tsx';
+import { Invariants } from './invariants.tsx';
+import { judgeSafety } from './judge-safety.ts';
+import { Mirrors } from './mirrors.tsx';
+import { Evidence, Verdict } from './safety-summary.tsx';
+import { useSafetyTexts } from './safety-texts.ts';
+import { Settings } from './settings.tsx';
+import { Tasks } from './tasks.tsx';
+import { useClusterState } from './use-cluster-state.ts';
+import { useSeenMembers, type SeenMembers } from './use-seen-members.ts';
 
-/** The start page of a cluster in a fleet: its problems, its backup timeline and its state. */
+/** The first page of a cluster in a fleet: whether it is safe, its problems, its timeline and its state. */
 export function ClusterPage(props: {
   place: ClusterPlace;
   timeline: Timeline | undefined;
   moment: Moment | undefined;
 }): ReactNode {
   const { place, timeline, moment } = props;
-  const texts = useFleetTexts();
-  const { data, error } = useClusterState(place.cluster);
+  const { cluster } = place;
+  const [texts, common] = [useSafetyTexts(), useTexts()];
+  const state = useClusterState(cluster);
+  const { data, error, isOld, dataUpdatedAt } = state;
+  const refetch = (): void => void state.refetch();
+  const seen = useSeenMembers(cluster, state);
+  const isUnread = useTimeline(cluster).error !== null;
+  const isEtcdInDoubt = seen.isUnknown || seen.problems.some(({ severity }) => severity === 'critical');
+  const report =
+    data === undefined || isOld ? undefined : withDoubts(data.cluster, { etcd: isEtcdInDoubt, chain: isUnread });
   // Show the timeline only after the problems have loaded, because they appear above it and would push it down.
   const isAnswered = data !== undefined || error !== null;
-  const all: ClusterProblem[] = [...(data?.cluster.problems ?? []), ...(data?.problems ?? [])];
-  const problems = oncePerCause(all)
-    // A daemon with a new state directory knows nothing of the backups that it continues.
-    .filter(({ id }) => id !== 'first-backup' || timeline?.newest === undefined)
-    .toSorted(criticalFirst);
-  const alarms = problems.flatMap(({ deletion }) => deletion ?? []);
-  const buttonsOf = ({ deletion }: ClusterProblem, isMain: boolean): ReactNode => {
-    if (deletion === undefined || data?.lacksKey === true) return undefined;
-    const { undelete, keys } = placesOfDeletion(place.cluster, deletion);
-    return (
-      <p className="problem-buttons">
-        <a className={isMain ? 'button main' : 'button'} href={hrefOf(undelete)}>
-          {texts.undelete}
-        </a>
-        <a className="button" href={hrefOf(keys)}>
-          {texts.seeThen}
-        </a>
-      </p>
-    );
-  };
+  const problems = data === undefined ? [] : problemsOf(data, seen, timeline);
+  const leads = problems[0]?.severity === 'critical';
+  const isAsking = !isOld && (!isAnswered || seen.isAsking);
+  const unknown = INVARIANT_IDS.filter((id) => report?.invariants?.[id] === 'unknown').map(
+    (id) => texts.invariants[id].subject,
+  );
+  const lacksKey = data?.lacksKey === true;
+  const buttonsOf = (problem: ClusterProblem, isMain: boolean): ReactNode =>
+    problem.deletion && <DeletionButtons cluster={cluster} problem={problem} isMain={isMain} lacksKey={lacksKey} />;
   return (
-    <TimelinePage
-      place={place}
-      moment={moment}
-      timeline={isAnswered ? timeline : undefined}
-      restorableTo={data?.cluster.restorableTo}
-      isDown={data !== undefined && isDown(data.cluster)}
-      alarms={alarms}
-      action={<BackUp key={place.cluster} cluster={place.cluster} pins={timeline?.pins ?? []} />}
-      lead={problems.length === 0 ? undefined : <Problems problems={problems} leads buttonsOf={buttonsOf} />}
-    >
-      {timeline !== undefined && <ClusterFacts cluster={place.cluster} timeline={timeline} moment={moment} />}
-    </TimelinePage>
+    <main className="page">
+      {data !== undefined && isOld && <Stale error={error} sinceMs={dataUpdatedAt} onRetry={refetch} />}
+      {!leads && (
+        <Verdict
+          safety={judgeSafety({ invariants: report?.invariants, problems: problems.length, isAsking })}
+          warnings={problems.length}
+          note={unknown.length === 0 ? undefined : texts.notChecked(unknown.join(common.comma))}
+        />
+      )}
+      {data === undefined && error !== null && <Failure error={error} onRetry={refetch} />}
+      <Problems cluster={cluster} problems={problems} leads={leads} buttonsOf={buttonsOf} lacksKey={lacksKey} />
+      {isAnswered && timeline !== undefined && (
+        <Evidence cluster={cluster} timeline={timeline} report={report} seen={seen} />
+      )}
+      {isAnswered && timeline?.newest !== undefined && (
+        <TimelineBrowser
+          place={place}
+          moment={moment}
+          timeline={timeline}
+          restorableTo={data?.cluster.restorableTo}
+          isDown={data !== undefined && isDown(data.cluster)}
+          alarms={problems.flatMap(({ deletion }) => deletion ?? [])}
+          hasMain={!leads}
+        />
+      )}
+      {data !== undefined && (timeline !== undefined || isUnread) && (
+        <div className="cluster-facts">
+          <Health details={data} seen={seen} />
+          <Invariants cluster={report} />
+          <Mirrors mirrors={data.mirrors} />
+          <Tasks cluster={cluster} tasks={data.tasks} onStart={refetch} />
+          <Settings cluster={cluster} />
+        </div>
+      )}
+    </main>
+  );
+}
+
+/** Makes those true invariants unknown that the console's own requests have put in doubt. */
+function withDoubts(report: FleetCluster, doubts: Record<string, boolean>): FleetCluster {
+  const invariants = { ...report.invariants };
+  for (const id of INVARIANT_IDS) if (doubts[id] === true && invariants[id] === 'yes') invariants[id] = 'unknown';
+  return { ...report, invariants };
+}
+
+function problemsOf(
+  { cluster, problems = [] }: ClusterDetails,
+  seen: SeenMembers,
+  timeline: Timeline | undefined,
+): ClusterProblem[] {
+  // The console may notice a fault of etcd a minute before the watcher does.
+  const unreported =
+    cluster.invariants?.['etcd'] === 'yes'
+      ? seen.problems.filter((own) => cluster.problems.every(({ id }) => id !== own.id))
+      : [];
+  return (
+    oncePerCause([...cluster.problems, ...unreported, ...problems])
+      // A daemon with a new state directory knows nothing of the backups that it continues.
+      .filter(({ id }) => id !== 'first-backup' || timeline?.newest === undefined)
+      .toSorted(criticalFirst)
+  );
+}
+
+function DeletionButtons(props: {
+  cluster: string;
+  problem: ClusterProblem;
+  isMain: boolean;
+  lacksKey: boolean;
+}): ReactNode {
+  const { cluster, problem, isMain, lacksKey } = props;
+  const { deletion, unpin, message } = problem;
+  const texts = useFleetTexts();
+  if (deletion === undefined) return null;
+  const { undelete, keys } = placesOfDeletion(cluster, deletion);
+  return (
+    <>
+      {!lacksKey && (
+        <>
+          <a className={isMain ? 'button main' : 'button'} href={hrefOf(undelete)}>
+            {texts.undelete}
+          </a>
+          <a className="button" href={hrefOf(keys)}>
+            {texts.seeThen}
+          </a>
+        </>
+      )}
+      {unpin !== undefined && (
+        <ReleasePin
+          key={unpin.pin}
+          cluster={cluster}
+          pin={{ id: unpin.pin, revision: deletion.revision }}
+          subject={readable(message)}
+          command={unpin.command}
+          purpose="acknowledge"
+        />
+      )}
+    </>
   );
 }

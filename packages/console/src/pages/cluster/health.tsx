@@ -4,29 +4,16 @@ import type { ReactNode } from 'react';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { age, shortTime } from '../base/times.ts';
 import { useClock } from '../base/use-clock.ts';
-import { withLastAnswers } from '../live/last-answers.ts';
-import { useLive } from '../live/use-live.ts';
-import { useMembers } from '../live/use-members.ts';
 import { Icon } from '../parts/icon.tsx';
 import { TableHead } from '../parts/table-head.tsx';
 import { useClusterTexts } from './cluster-texts.ts';
+import type { SeenMembers } from './use-seen-members.ts';
 
-/**
- * Shows the members, alarms and database size of a cluster.
- * @param isOld Whether the data is stale, because the console's server no longer answers.
- */
-export function Health({ details, isOld }: { details: ClusterDetails; isOld: boolean }): ReactNode {
+/** Shows the members, alarms and database size of a cluster. */
+export function Health({ details, seen }: { details: ClusterDetails; seen: SeenMembers }): ReactNode {
   const texts = useClusterTexts();
-  const { cluster, seenAt, isSilent = false } = details;
-  const { databaseBytes, quotaBytes } = cluster;
-  // `details` comes from the watcher service, which polls every minute or two. Prefer the console's own poll if it is newer.
-  const live = useMembers(cluster.name, useLive(cluster.name).data?.state === 'live');
-  const watchedMs = Date.parse(seenAt ?? '') || 0;
-  const isLive = live.data !== undefined && live.data.members.length > 0 && live.dataUpdatedAt > watchedMs;
-  const { members: seen, alarms } = isLive ? live.data! : details;
-  const members = withLastAnswers(seen, details);
-  const seenMs = isLive ? live.dataUpdatedAt : watchedMs;
-  const isUnknown = isLive ? live.error !== null : isSilent || isOld;
+  const { databaseBytes, quotaBytes } = details.cluster;
+  const { members, alarms, seenMs, isUnknown } = seen;
   return (
     <section aria-labelledby="health">
       <div className="section-head">
@@ -158,22 +145,25 @@ export function Sizes(props: SizesProps): ReactNode {
   // Both figures are those of the largest database, which reaches the quota first.
   const [largest] = members.toSorted((left, right) => (right.databaseBytes ?? -1) - (left.databaseBytes ?? -1));
   const { databaseBytes = props.databaseBytes, inUseBytes } = largest ?? {};
-  const freeBytes = databaseBytes === undefined || inUseBytes === undefined ? undefined : databaseBytes - inUseBytes;
+  const freeBytes = databaseBytes === undefined || inUseBytes === undefined ? 0 : databaseBytes - inUseBytes;
   return (
     <dl className="sizes">
       {databaseBytes !== undefined && (
         <div>
           <dt>{texts.database}</dt>
           <dd>
-            {formatBytes(databaseBytes)}
-            {quotaBytes !== undefined && ` / ${formatBytes(quotaBytes)}`}
+            {quotaBytes === undefined
+              ? formatBytes(databaseBytes)
+              : texts.ofQuota(formatBytes(databaseBytes), formatBytes(quotaBytes))}
           </dd>
         </div>
       )}
-      <div>
-        <dt>{texts.freeInside}</dt>
-        <dd>{freeBytes === undefined ? '–' : formatBytes(Math.max(0, freeBytes))}</dd>
-      </div>
+      {freeBytes > 0 && (
+        <div>
+          <dt>{texts.reclaimable}</dt>
+          <dd>{formatBytes(freeBytes)}</dd>
+        </div>
+      )}
       <div>
         <dt>{texts.alarms}</dt>
         <dd className={alarms.length > 0 ? 'late' : ''}>

@@ -1,9 +1,10 @@
 import type { Timeline, UndeleteSummary } from '@etcd-ops/http-api';
 import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
+import { ReleasePin } from '../backups/release-pin.tsx';
 import { ask, momentPath } from '../base/api.ts';
 import { hrefOf } from '../base/place.ts';
-import { usePreferences } from '../base/preferences.ts';
+import { usePreferences, useTexts } from '../base/preferences.ts';
 import { shortTime } from '../base/times.ts';
 import { useClock } from '../base/use-clock.ts';
 import { useLive } from '../live/use-live.ts';
@@ -22,9 +23,12 @@ const VOLUMES_MS = 60 * MINUTE_MS;
  */
 export function AlarmStrip({ cluster, timeline }: { cluster: string; timeline: Timeline }): ReactNode {
   const texts = useDeletedTexts();
+  const common = useTexts();
   const { language } = usePreferences();
-  const alarms = timeline.pins.flatMap(({ alarm, timeline: of }) =>
-    alarm === undefined || alarm.isUndone === true ? [] : [{ ...alarm, isEarlier: of !== timeline.newest?.timeline }],
+  const alarms = timeline.pins.flatMap(({ alarm, timeline: of, ...pin }) =>
+    alarm === undefined || alarm.isUndone === true
+      ? []
+      : [{ ...alarm, pin, isEarlier: of !== timeline.newest?.timeline }],
   );
   const sinceMs = Math.min(...alarms.map(({ time }) => Date.parse(time))) - MINUTE_MS;
   const query = alarms.length === 0 ? undefined : { since: new Date(sinceMs).toISOString(), limit: 1_000 };
@@ -36,15 +40,28 @@ export function AlarmStrip({ cluster, timeline }: { cluster: string; timeline: T
   );
   const open = [...accidents.values()].filter(({ state }) => state !== 'back');
   // Warn of alarms whose deletion is not in the list, unless they predate a restore, which may have removed it from the history.
-  const isUnread = alarms.some(({ isEarlier }, index) => !isEarlier && found[index] === undefined);
-  if (open.length === 0 && !isUnread) return null;
+  const unread = alarms.findIndex(({ isEarlier }, index) => !isEarlier && found[index] === undefined);
+  if (open.length === 0 && unread < 0) return null;
+  const acknowledge = (index: number, subject: string): ReactNode => {
+    const { pin } = alarms[index]!;
+    return (
+      <ReleasePin
+        key={pin.id}
+        cluster={cluster}
+        pin={pin}
+        subject={subject}
+        command={pin.unpinCommand}
+        purpose="acknowledge"
+      />
+    );
+  };
   return (
     <aside className="alarm-strip" aria-label={texts.alarm}>
       {open
         .toSorted((left, right) => right.revision - left.revision)
         .slice(0, SHOWN_MAX)
         .map((one) => (
-          <p key={one.id}>
+          <div key={one.id}>
             <strong>
               {texts.deleted(
                 wordsOf(one, language),
@@ -55,12 +72,17 @@ export function AlarmStrip({ cluster, timeline }: { cluster: string; timeline: T
             <a href={undoHref(cluster, data!.timeline, one)} aria-label={texts.undoWhat(wordsOf(one, language))}>
               {texts.undo}
             </a>
-          </p>
+            {acknowledge(
+              found.findIndex((part) => part !== undefined && accidentOrDeletion(part).id === one.id),
+              wordsOf(one, language),
+            )}
+          </div>
         ))}
-      <p>
+      <div>
         {open.length === 0 && <strong>{texts.alarmUnread}</strong>}
         <a href={hrefOf({ page: 'deleted', cluster })}>{texts.seeAll}</a>
-      </p>
+        {open.length === 0 && acknowledge(unread, common.alarmPin(alarms[unread]!.deletion))}
+      </div>
     </aside>
   );
 }

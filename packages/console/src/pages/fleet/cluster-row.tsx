@@ -86,7 +86,7 @@ export function ClusterRow(props: {
       </span>
       <Restorable cluster={cluster} />
       <span role="cell" className="cell c-proof">
-        {provenWords(proof, texts, language)}
+        {cluster.isProofUnknown ? texts.notKnown : provenWords(proof, texts, language)}
       </span>
       <span role="cell" className="cell c-behind">
         {behind === undefined ? <NotKnown /> : grouped(behind)}

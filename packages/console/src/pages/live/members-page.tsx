@@ -3,7 +3,7 @@ import type { ClusterPlace } from '../base/place.ts';
 import { usePreferences } from '../base/preferences.ts';
 import { useClusters } from '../base/queries.ts';
 import { shortTime } from '../base/times.ts';
-import { useClusterState } from '../cluster/cluster-facts.tsx';
+import { useClusterState } from '../cluster/use-cluster-state.ts';
 import { useClusterTexts } from '../cluster/cluster-texts.ts';
 import { MemberTable, Sizes, Asked } from '../cluster/health.tsx';
 import { Failure, PendingPage } from '../parts/failure.tsx';

@@ -15,7 +15,18 @@ import { Icon } from './icon.tsx';
 const OTHER_LANGUAGE = { en: 'zh', zh: 'en' } as const;
 
 /** The pages of an emergency come first, because a phone shows only the first few. */
-const TABS = ['timeline', 'deleted', 'restore', 'members', 'keys', 'usage', 'watch', 'leases', 'users'] as const;
+const TABS = [
+  'timeline',
+  'backups',
+  'deleted',
+  'restore',
+  'members',
+  'keys',
+  'usage',
+  'watch',
+  'leases',
+  'users',
+] as const;
 
 /** The current cluster and page, and links to the others. */
 export function TopBar(props: {
@@ -40,6 +51,7 @@ export function TopBar(props: {
   const canRestore = isFleet || source === 'repository';
   const isOffered = {
     timeline: source !== 'etcd',
+    backups: canRestore,
     deleted: canRestore,
     restore: canRestore,
     members: isLive,
@@ -49,10 +61,10 @@ export function TopBar(props: {
     leases: isLive,
     users: isLive,
   };
-  const names = { ...texts, deleted: deletedTexts.title, restore: restoreTexts.restore };
+  const names = { ...texts, timeline: texts.firstPage, deleted: deletedTexts.title, restore: restoreTexts.restore };
   const pages = TABS.filter((page) => isOffered[page]).map((page): Choice => ({
     name: names[page],
-    place: { page, cluster, at: page === 'deleted' ? undefined : at },
+    place: { page, cluster, at: page === 'deleted' || page === 'backups' ? undefined : at },
   }));
   // A fleet has the audit tab beside its list of clusters. A session from a link has none, because its only user reads the terminal.
   if (!isFleet && session?.user !== undefined) {

@@ -6,6 +6,7 @@ import { hrefOf } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { age } from '../base/times.ts';
 import { useClock } from '../base/use-clock.ts';
+import { useKept } from '../base/use-kept.ts';
 import { readable } from '../keys/readable.ts';
 import { CommandLine } from '../parts/command-line.tsx';
 import { Waiting } from '../parts/failure.tsx';
@@ -20,9 +21,10 @@ const EN = {
   problems: 'Problems',
   severities: { critical: 'Critical', warning: 'Warning' },
   began: (ago: string) => `Began ${ago}`,
+  details: 'Details and command',
   runbook: 'Runbook',
   affects: (count: string, store: string | undefined) =>
-    `${store === undefined ? 'One cause' : `The store ${store}`} affects ${count} clusters`,
+    `${store === undefined ? 'One cause' : `The store ${store}`} affects ${count} clusters.`,
   more: (count: string) => `and ${count} more`,
   example: (cluster: string) => `For example, in ${cluster}: `,
 };
@@ -30,8 +32,9 @@ const ZH: typeof EN = {
   problems: '问题',
   severities: { critical: '严重', warning: '警告' },
   began: (ago) => `始于 ${ago}`,
+  details: '详情与命令',
   runbook: '处理手册',
-  affects: (count, store) => `${store === undefined ? '同一原因' : `存储 ${store} `}影响了 ${count} 个集群`,
+  affects: (count, store) => `${store === undefined ? '同一原因' : `存储 ${store} `}影响了 ${count} 个集群。`,
   more: (count) => `及另外 ${count} 个`,
   example: (cluster) => `以 ${cluster} 为例：`,
 };
@@ -46,27 +49,43 @@ const NAMES_MAX = 12;
 
 interface ProblemsProps {
   problems: readonly (ClusterProblem | SharedProblem)[];
+  /** Needed on a page whose address may lack the cluster. */
+  cluster?: string;
   /** The first problem is the headline of the page, and has its main button. */
   leads?: boolean;
   /** Returns the buttons of a problem that the console can repair. Without any, its command is the repair. */
   buttonsOf?: (problem: ClusterProblem, isMain: boolean) => ReactNode;
+  /** Without the private key, no button repairs anything. */
+  lacksKey?: boolean;
 }
 
-/** Shows every problem of a cluster with its command and its runbook, the most urgent first. */
-export function Problems({ problems, leads = false, buttonsOf }: ProblemsProps): ReactNode {
+/** Lists problems, the most urgent first. Each takes one line until it is opened, except a critical one at the top. */
+export function Problems({ problems, cluster, leads = false, buttonsOf, lacksKey = false }: ProblemsProps): ReactNode {
   const texts = TEXTS[usePreferences().language];
+  const [toggled, setToggled] = useKept<Record<string, boolean>>('problems', {}, undefined, cluster);
   if (problems.length === 0) return null;
+  const kinds = problems.map(({ id, deletion }) => `${id} ${deletion?.revision ?? ''}`);
   return (
     <ul className="problems" aria-label={texts.problems}>
       {problems.map((problem, index) => {
-        const nth = problems.slice(0, index).filter(({ id }) => id === problem.id).length;
+        // The message is no key, because it changes with ages and with the language.
+        const key = `${kinds[index]} ${kinds.slice(0, index).filter((kind) => kind === kinds[index]).length}`;
         const isLead = leads && index === 0;
+        const buttons = buttonsOf?.(problem, isLead);
+        const needsCommand = buttons === undefined || lacksKey;
+        // The advice on a deletion can wait while its state is pinned, and no volume is at risk.
+        const isUrgent =
+          index === 0 && problem.severity === 'critical' && (needsCommand || problem.unpin === undefined);
+        const isOpen = toggled[key] ?? (isUrgent || problem.hasVolumes === true);
+        const Problem = isLead ? LeadingProblem : ProblemLine;
         return (
           <Problem
-            key={`${problem.id} ${nth}`}
+            key={key}
             problem={problem}
-            isLead={isLead}
-            buttons={buttonsOf?.(problem, isLead)}
+            buttons={buttons}
+            needsCommand={needsCommand}
+            isOpen={isOpen}
+            onToggle={() => setToggled({ ...toggled, [key]: !isOpen })}
           />
         );
       })}
@@ -74,11 +93,10 @@ export function Problems({ problems, leads = false, buttonsOf }: ProblemsProps):
   );
 }
 
-function AffectedClusters({ problem: { clusters, group } }: { problem: SharedProblem }): ReactNode {
+function AffectedClusters({ problem: { clusters } }: { problem: SharedProblem }): ReactNode {
   const texts = TEXTS[usePreferences().language];
   return (
     <p className="affected">
-      <strong role="status">{texts.affects(grouped(clusters.length), group?.store)}</strong>
       {clusters
         .toSorted()
         .slice(0, NAMES_MAX)
@@ -98,53 +116,110 @@ function splitHeadline(message: string): [headline: string, cause: string] {
   return [head ?? message, cause];
 }
 
-function Problem({
-  problem,
-  isLead,
-  buttons,
-}: {
+interface ProblemProps {
   problem: ClusterProblem | SharedProblem;
-  isLead: boolean;
   buttons: ReactNode;
-}): ReactNode {
-  const { severity, since, message, advice, manual } = problem;
+  /** Only its command repairs it. */
+  needsCommand: boolean;
+  isOpen: boolean;
+  onToggle: () => void;
+}
+
+function LeadingProblem({ problem, buttons, needsCommand, isOpen, onToggle }: ProblemProps): ReactNode {
+  const texts = TEXTS[usePreferences().language];
+  const [headline, cause] = splitHeadline(readable(problem.message));
+  return (
+    <li className={`leading ${URGENCIES[problem.severity]}`}>
+      <p className="problem-head">
+        <Severity problem={problem} />
+        <Began problem={problem} />
+      </p>
+      <h1 aria-live="polite">{headline}</h1>
+      {cause !== '' && (
+        <p>
+          <strong role="status">{cause}</strong>
+        </p>
+      )}
+      <div className="problem-buttons">
+        {buttons}
+        <button type="button" className="button bare" aria-expanded={isOpen} onClick={onToggle}>
+          <Icon sign={isOpen ? 'down' : 'right'} />
+          {texts.details}
+        </button>
+      </div>
+      {isOpen && <Advice problem={problem} isMain={needsCommand} />}
+    </li>
+  );
+}
+
+function ProblemLine({ problem, buttons, isOpen, onToggle }: ProblemProps): ReactNode {
+  const texts = TEXTS[usePreferences().language];
+  const message = readable(problem.message);
+  const isShared = 'clusters' in problem;
+  return (
+    <li>
+      <button type="button" className="problem-line" aria-expanded={isOpen} onClick={onToggle}>
+        <Severity problem={problem} />
+        <span className="message" aria-live="polite">
+          {isShared && <strong>{texts.affects(grouped(problem.clusters.length), problem.group?.store)}</strong>}
+          {isShared ? ` ${texts.example(problem.clusters[0]!)}${message}` : message}
+        </span>
+        <Icon sign={isOpen ? 'down' : 'right'} />
+      </button>
+      {isOpen && (
+        <div className="problem-body">
+          <Began problem={problem} />
+          {isShared && <AffectedClusters problem={problem} />}
+          {buttons !== undefined && <div className="problem-buttons">{buttons}</div>}
+          <Advice problem={problem} isMain={false} />
+        </div>
+      )}
+    </li>
+  );
+}
+
+function Severity({ problem: { severity } }: { problem: ClusterProblem }): ReactNode {
+  const texts = TEXTS[usePreferences().language];
+  return (
+    <span className={`state-word ${URGENCIES[severity]}`}>
+      <Icon sign={SIGNS[severity]} />
+      <span>{texts.severities[severity]}</span>
+    </span>
+  );
+}
+
+function Began({ problem: { since } }: { problem: ClusterProblem }): ReactNode {
   const texts = TEXTS[usePreferences().language];
   const common = useTexts();
   const nowMs = useClock();
+  if (since === undefined) return null;
+  return <span className="quiet">{texts.began(common.ago(age(nowMs - Date.parse(since), common)))}</span>;
+}
+
+function Advice({
+  problem: { advice, command, manual },
+  isMain,
+}: {
+  problem: ClusterProblem;
+  isMain: boolean;
+}): ReactNode {
+  const texts = TEXTS[usePreferences().language];
+  const common = useTexts();
   const [isOpen, setIsOpen] = useState(false);
-  const command = shellLine(problem.command);
-  const [headline, sentence] = isLead ? splitHeadline(readable(message)) : ['', readable(message)];
   return (
-    <li className={isLead ? `leading ${URGENCIES[severity]}` : undefined}>
-      <span className={`state-word ${URGENCIES[severity]}`}>
-        <Icon sign={SIGNS[severity]} />
-        {texts.severities[severity]}
-      </span>
-      <div>
-        {isLead && <h1 aria-live="polite">{headline}</h1>}
-        {'clusters' in problem && <AffectedClusters problem={problem} />}
-        <p>
-          {'clusters' in problem
-            ? texts.example(problem.clusters[0]!) + sentence
-            : sentence !== '' && <strong role="status">{sentence}</strong>}{' '}
-          {since !== undefined && (
-            <span className="quiet">{texts.began(common.ago(age(nowMs - Date.parse(since), common)))}</span>
-          )}
-        </p>
-        <p>
-          <Prose text={advice} />
-        </p>
-        {buttons}
-        <CommandLine command={command} isMain={isLead && buttons === undefined} />
-        <details onToggle={({ currentTarget }) => setIsOpen(currentTarget.open)}>
-          <summary>{texts.runbook}</summary>
-          {isOpen && (
-            <Suspense fallback={<Waiting>{common.loading}</Waiting>}>
-              <Runbook manual={manual} />
-            </Suspense>
-          )}
-        </details>
-      </div>
-    </li>
+    <>
+      <p>
+        <Prose text={advice} />
+      </p>
+      <CommandLine command={shellLine(command)} isMain={isMain} />
+      <details onToggle={({ currentTarget }) => setIsOpen(currentTarget.open)}>
+        <summary>{texts.runbook}</summary>
+        {isOpen && (
+          <Suspense fallback={<Waiting>{common.loading}</Waiting>}>
+            <Runbook manual={manual} />
+          </Suspense>
+        )}
+      </details>
+    </>
   );
 }

@@ -1,7 +1,7 @@
 import type { HealthProblem } from '@etcd-ops/http-api';
 import { ApiProblem } from '../base/api.ts';
 import { usePreferences } from '../base/preferences.ts';
-import { useClusterState } from '../cluster/cluster-facts.tsx';
+import { useClusterState } from '../cluster/use-cluster-state.ts';
 import { useClusters } from '../base/queries.ts';
 import { useLive } from '../live/use-live.ts';
 import { useMembers } from '../live/use-members.ts';

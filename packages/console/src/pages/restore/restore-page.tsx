@@ -4,7 +4,7 @@ import type { ClusterPlace } from '../base/place.ts';
 import { useClusters, useTimeline } from '../base/queries.ts';
 import { typedTime } from '../base/times.ts';
 import { forgetKept, useKept } from '../base/use-kept.ts';
-import { useClusterState } from '../cluster/cluster-facts.tsx';
+import { useClusterState } from '../cluster/use-cluster-state.ts';
 import { useSettings } from '../cluster/settings.tsx';
 import { Field } from '../live/field.tsx';
 import { PendingPage, Waiting } from '../parts/failure.tsx';

@@ -64,6 +64,11 @@ export function MomentPanel({ place, timeline, moment, choice, bursts, isDown, h
         )}
         {moment !== undefined && canRestore && <AtCommand cluster={place.cluster} momentId={moment.id} />}
       </div>
+      {source === 'fleet' && moment !== undefined && (
+        <a className="button bare" href={hrefOf({ ...place, page: 'backups' })}>
+          {texts.pinMoment}
+        </a>
+      )}
       {canRestore && (
         <a className={isDown ? 'button' : 'button bare'} href={hrefOf({ ...place, page: 'restore' })}>
           {restoreTexts.restore}…

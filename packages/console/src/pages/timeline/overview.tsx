@@ -98,10 +98,8 @@ function Signs(props: {
   const signs = signsOf(timeline, texts);
   return (
     <p className="signs">
-      <span>
-        {dayTime(whole.fromMs, language)}
-        {isLeaving && <em> {texts.leaving}</em>}
-      </span>
+      <span>{texts.backupsSince(dayTime(whole.fromMs, language))}</span>
+      {isLeaving && <em>{texts.leaving}</em>}
       {signs.map(([sign, words, { time, revision, timeline: of }]) => (
         <button
           key={`${sign}/${of}/${revision}/${words}`}

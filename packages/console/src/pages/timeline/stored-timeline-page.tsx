@@ -1,13 +1,19 @@
 import type { Moment, Timeline } from '@etcd-ops/http-api';
 import type { ReactNode } from 'react';
 import type { ClusterPlace } from '../base/place.ts';
+import { useTexts } from '../base/preferences.ts';
+import { useClusters } from '../base/queries.ts';
+import { Evidence, Verdict } from '../cluster/safety-summary.tsx';
+import { useSafetyTexts } from '../cluster/safety-texts.ts';
 import { AlarmStrip } from '../deleted/alarm-strip.tsx';
+import { Waiting } from '../parts/failure.tsx';
 import { Problems } from '../problems/problems.tsx';
 import { usePresentMembers } from '../problems/use-present-members.ts';
-import { TimelinePage } from './timeline-page.tsx';
+import { TimelineBrowser } from './timeline-browser.tsx';
+import { useReach } from './use-reach.ts';
 
 /**
- * The timeline page for a repository or file that the console reads directly. No service monitors that cluster, so problems come from
+ * The first page for a repository or file that the console reads directly. No service monitors that cluster, so problems come from
  * polling its members. Deletion alarms come from the pins (retention holds) that they left in the repository.
  */
 export function StoredTimelinePage(props: {
@@ -16,14 +22,37 @@ export function StoredTimelinePage(props: {
   moment: Moment | undefined;
 }): ReactNode {
   const { place, timeline } = props;
-  const { problems, outages } = usePresentMembers(place.cluster);
+  const { cluster } = place;
+  const [texts, common] = [useSafetyTexts(), useTexts()];
+  const { problems, outages } = usePresentMembers(cluster);
+  const isRepository = useClusters().data?.find(({ name }) => name === cluster)?.source === 'repository';
+  const leads = problems[0]?.severity === 'critical';
   return (
-    <TimelinePage
-      {...props}
-      isDown={outages.length > 0}
-      alarms={timeline?.pins.filter(({ alarm }) => alarm !== undefined) ?? []}
-      lead={problems.length === 0 ? undefined : <Problems problems={problems} leads />}
-      notice={timeline && <AlarmStrip cluster={place.cluster} timeline={timeline} />}
-    />
+    <main className="page">
+      {!leads && isRepository && <Verdict safety="unknown" warnings={problems.length} note={texts.onlyBackups} />}
+      {!leads && !isRepository && (timeline ? <FileHeadline timeline={timeline} /> : <h1>{common.firstPage}</h1>)}
+      <Problems cluster={cluster} problems={problems} leads={leads} />
+      {timeline ? <AlarmStrip cluster={cluster} timeline={timeline} /> : <Waiting>{common.loading}</Waiting>}
+      {timeline && isRepository && <Evidence cluster={cluster} timeline={timeline} />}
+      {timeline?.newest !== undefined && (
+        <TimelineBrowser
+          {...props}
+          timeline={timeline}
+          isDown={outages.length > 0}
+          alarms={timeline.pins.filter(({ alarm }) => alarm !== undefined)}
+          hasMain={!leads}
+        />
+      )}
+    </main>
+  );
+}
+
+function FileHeadline({ timeline }: { timeline: Timeline }): ReactNode {
+  const { title, note } = useReach(timeline);
+  return (
+    <div className="lead">
+      <h1>{title}</h1>
+      <p>{note}</p>
+    </div>
   );
 }

@@ -4,15 +4,15 @@ import { parsePinName } from '@etcd-ops/texts/parse';
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 import { useRoleLimit } from '../access/use-role-limit.tsx';
-import { ask, clusterPath } from '../base/api.ts';
+import { ApiProblem, ask, clusterPath } from '../base/api.ts';
 import { usePreferences } from '../base/preferences.ts';
 import { Failure } from '../parts/failure.tsx';
 import { Form } from '../parts/form.tsx';
-import { useClusterTexts } from './cluster-texts.ts';
+import { useBackupTexts } from './backup-texts.ts';
 
 /** Takes a full backup. With a name, it is pinned, as by `etcd-ops backup --name`. */
 export function BackUp({ cluster, pins }: { cluster: string; pins: Timeline['pins'] }): ReactNode {
-  const texts = useClusterTexts();
+  const texts = useBackupTexts();
   const { language } = usePreferences();
   const queries = useQueryClient();
   const { isLimited, note, noteId } = useRoleLimit('operate', cluster);
@@ -35,7 +35,11 @@ export function BackUp({ cluster, pins }: { cluster: string; pins: Timeline['pin
     setMistake(found);
     if (found === undefined) backup.mutate(name);
   };
-  const outcome = backup.isSuccess && (backup.variables === '' ? texts.asked : texts.backedUp(backup.variables));
+  // A proxy may end the request while the server goes on, so the pin itself shows the success, too.
+  const isCutOff = backup.isError && !(backup.error instanceof ApiProblem) && backup.variables !== '';
+  const isDone = backup.isSuccess || (isCutOff && pins.some(({ name }) => name === backup.variables));
+  const done = backup.variables ? texts.backedUp(backup.variables) : texts.started;
+  const outcome = isDone ? done : isCutOff && texts.mayGoOn;
   return (
     <div className="back-up">
       <Form className="pin-form" onSubmit={submit}>
@@ -55,7 +59,7 @@ export function BackUp({ cluster, pins }: { cluster: string; pins: Timeline['pin
         {mistake ?? (backup.isPending ? texts.backingUp : outcome)}
       </p>
       {note}
-      {backup.error !== null && <Failure error={backup.error} />}
+      {backup.error !== null && !isDone && <Failure error={backup.error} />}
     </div>
   );
 }

@@ -1,11 +1,9 @@
 import type { Activity, Moment, Timeline } from '@etcd-ops/http-api';
-import { formatDuration } from '@etcd-ops/texts';
 import { useState, type ReactNode } from 'react';
 import type { ClusterPlace } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
-import { age, clockTime, dayTime, longTime, shortTime, zoneName } from '../base/times.ts';
-import { useClock } from '../base/use-clock.ts';
-import { Failure, lacksKey, Waiting } from '../parts/failure.tsx';
+import { clockTime, dayTime, longTime, zoneName } from '../base/times.ts';
+import { Failure, lacksKey } from '../parts/failure.tsx';
 import { Segments } from '../parts/segments.tsx';
 import { Chart } from './chart.tsx';
 import { MomentPanel } from './moment-panel.tsx';
@@ -13,11 +11,10 @@ import { Overview } from './overview.tsx';
 import { useActivity } from './use-activity.ts';
 import { useChoice } from './use-choice.ts';
 import { RANGE_NAMES, viewOf, type RangeName, type View, rangeWith, RANGES } from './view.ts';
-import { BackupList } from './backup-list.tsx';
 
 interface TimelineProps {
   place: ClusterPlace;
-  timeline: Timeline | undefined;
+  timeline: Timeline;
   moment: Moment | undefined;
   /** The time up to which a fleet confirms that the backups are complete. In an idle cluster, it is later than the newest backup. */
   restorableTo?: string | undefined;
@@ -25,78 +22,15 @@ interface TimelineProps {
   isDown: boolean;
   /** The states before the deletions that are shown above the chart. */
   alarms: readonly { timeline: number; revision: number }[];
-  /** The problems, which take the headline and the main button. */
-  lead: ReactNode;
-  notice?: ReactNode;
-  /** It is shown below the headline. */
-  action?: ReactNode;
-  children?: ReactNode;
+  /** False while a problem has the main button of the page. */
+  hasMain: boolean;
 }
 
 const NO_BURSTS: Activity['bursts'] = [];
 
 /** Shows what can be restored, and lets the reader choose a moment. */
-export function TimelinePage(props: TimelineProps): ReactNode {
-  const { timeline, lead, notice, action, children } = props;
-  const texts = useTexts();
-  return (
-    <main className="page">
-      {lead ?? (timeline === undefined && <h1>{texts.timeline}</h1>)}
-      {notice}
-      {timeline === undefined ? <Waiting>{texts.loading}</Waiting> : <Headline {...props} timeline={timeline} />}
-      {timeline !== undefined && action}
-      {timeline?.newest !== undefined && <TimelineBrowser {...props} timeline={timeline} />}
-      {timeline !== undefined && <BackupList timeline={timeline} />}
-      {timeline !== undefined && children}
-    </main>
-  );
-}
-
-function Headline(props: TimelineProps & { timeline: Timeline }): ReactNode {
-  const { timeline, restorableTo, lead } = props;
-  const tag = lead === undefined ? 'h1' : 'h2';
-  const texts = useTexts();
-  const { language } = usePreferences();
-  const nowMs = useClock();
-  const { newest, ranges, gaps, provedAt, recoveryMs } = timeline;
-  const [first] = ranges;
-  if (newest === undefined || first === undefined) {
-    return (
-      <Lead tag={tag} title={texts.nothingRestorable}>
-        {texts.nothingRestorableWhy}
-      </Lead>
-    );
-  }
-  if (newest.time === undefined) {
-    const [from, to] = [first.from.toLocaleString(language), newest.revision.toLocaleString(language)];
-    return (
-      <Lead tag={tag} title={texts.fileHolds(from, to)}>
-        {texts.fileHoldsWhy}
-      </Lead>
-    );
-  }
-  // Rounded up, as by `etcd-ops list`: the second before it cannot be restored.
-  const since = shortTime(Math.ceil(Date.parse(first.fromTime ?? newest.time) / 1_000) * 1_000, language);
-  const proof = provedAt === undefined ? texts.neverProven : texts.provenAt(shortTime(Date.parse(provedAt), language));
-  return (
-    <Lead tag={tag} title={texts.restorableTo(texts.ago(age(nowMs - Date.parse(restorableTo ?? newest.time), texts)))}>
-      {texts.anySince(since, gaps.length)} {proof}
-      {recoveryMs !== undefined && ` ${texts.recoveryTook(formatDuration(recoveryMs))}`}
-    </Lead>
-  );
-}
-
-function Lead({ tag: Tag, title, children }: { tag: 'h1' | 'h2'; title: string; children: ReactNode }): ReactNode {
-  return (
-    <div className="lead">
-      <Tag>{title}</Tag>
-      <p>{children}</p>
-    </div>
-  );
-}
-
-function TimelineBrowser(props: TimelineProps & { timeline: Timeline }): ReactNode {
-  const { place, timeline, moment, restorableTo, isDown, alarms, lead } = props;
+export function TimelineBrowser(props: TimelineProps): ReactNode {
+  const { place, timeline, moment, restorableTo, isDown, alarms, hasMain } = props;
   const texts = useTexts();
   const { language } = usePreferences();
   const newestMs = Date.parse(timeline.newest?.time ?? '');
@@ -177,7 +111,7 @@ function TimelineBrowser(props: TimelineProps & { timeline: Timeline }): ReactNo
         choice={choice}
         bursts={bursts}
         isDown={isDown}
-        hasMain={lead === undefined}
+        hasMain={hasMain}
       />
     </section>
   );

@@ -10,12 +10,18 @@ import { Form } from '../parts/form.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { useMomentName } from '../parts/when-strip.tsx';
 import { pinWords } from '../timeline/overview.tsx';
-import { useClusterTexts } from './cluster-texts.ts';
+import { useBackupTexts } from './backup-texts.ts';
+import { ReleasePin } from './release-pin.tsx';
 
 /** Lists, adds and releases pins. A pin keeps one revision (a moment) restorable, regardless of retention. */
-export function Pins(props: { cluster: string; timeline: Timeline; moment: Moment | undefined }): ReactNode {
-  const { cluster, timeline, moment } = props;
-  const texts = useClusterTexts();
+export function Pins(props: {
+  cluster: string;
+  timeline: Timeline;
+  moment: Moment | undefined;
+  hasServices: boolean;
+}): ReactNode {
+  const { cluster, timeline, moment, hasServices } = props;
+  const texts = useBackupTexts();
   const common = useTexts();
   const { language } = usePreferences();
   const nameOf = useMomentName();
@@ -24,8 +30,7 @@ export function Pins(props: { cluster: string; timeline: Timeline; moment: Momen
   const [reason, setReason] = useState('');
   const [name, setName] = useState('');
   const change = useMutation({
-    mutationFn: async (order: { path: string; body?: object; method?: string }) =>
-      await ask(clusterPath(cluster, order.path), {}, order.body, order.method),
+    mutationFn: async (pin: object) => await ask(clusterPath(cluster, 'pins'), {}, pin),
     onSuccess: async () => {
       setReason('');
       setName('');
@@ -35,16 +40,13 @@ export function Pins(props: { cluster: string; timeline: Timeline; moment: Momen
   const pin = (): void => {
     if (moment === undefined) return;
     const { revision, timeline: of } = moment;
-    change.mutate({
-      path: 'pins',
-      body: { revision, timeline: of, reason: reason || name, ...(name !== '' && { name }) },
-    });
+    change.mutate({ revision, timeline: of, reason: reason || name, ...(name !== '' && { name }) });
   };
   return (
     <section aria-labelledby="pins">
       <h2 id="pins">{texts.pins}</h2>
       {timeline.retention && <p>{texts.keeps(timeline.retention[language])}</p>}
-      <RetentionNotice timeline={timeline} />
+      {hasServices && <RetentionNotice timeline={timeline} />}
       {timeline.pins.length === 0 && <p className="soft">{texts.noPins}</p>}
       <ul className="task-list">
         {timeline.pins.map((one) => (
@@ -52,23 +54,22 @@ export function Pins(props: { cluster: string; timeline: Timeline; moment: Momen
             <span>
               <Icon sign="flag" /> {nameOf(one)}: {pinWords(one, common)}
             </span>
-            <button
-              type="button"
-              className="button bare"
-              disabled={isLimited || change.isPending}
-              aria-describedby={noteId}
-              onClick={() => change.mutate({ path: `pins/${encodeURIComponent(one.id)}`, method: 'DELETE' })}
-            >
-              {texts.release}
-            </button>
+            <ReleasePin
+              cluster={cluster}
+              pin={one}
+              subject={pinWords(one, common)}
+              command={one.unpinCommand}
+              purpose="release"
+            />
           </li>
         ))}
       </ul>
-      {moment === undefined ? (
-        timeline.newest !== undefined && <p className="soft">{texts.chooseToPin}</p>
+      {moment === undefined || !hasServices ? (
+        hasServices && timeline.newest !== undefined && <p className="soft">{texts.chooseToPin}</p>
       ) : (
         <Form className="pin-form" onSubmit={pin}>
           <input
+            ref={reveal}
             aria-label={texts.pinName}
             placeholder={texts.pinName}
             value={name}
@@ -87,15 +88,20 @@ export function Pins(props: { cluster: string; timeline: Timeline; moment: Momen
           </button>
         </Form>
       )}
-      {note}
+      {hasServices && note}
       {change.error !== null && <Failure error={change.error} />}
     </section>
   );
 }
 
+/** The form is below the list of backups, and a reader who has chosen a moment comes for it. */
+function reveal(field: HTMLElement | null): void {
+  field?.scrollIntoView({ block: 'nearest' });
+}
+
 /** Says how many full snapshots retention removes next. */
 function RetentionNotice({ timeline }: { timeline: Timeline }): ReactNode {
-  const texts = useClusterTexts();
+  const texts = useBackupTexts();
   const { language } = usePreferences();
   const leaving = timeline.fulls.filter(({ isLeaving }) => isLeaving === true);
   const times = leaving.flatMap(({ time }) => (time === undefined ? [] : [Date.parse(time)]));

@@ -1,0 +1,99 @@
+import type { Timeline } from '@etcd-ops/http-api';
+import { formatBytes, PROOF_WORDS } from '@etcd-ops/texts';
+import { useState, type ReactNode } from 'react';
+import { hrefOf } from '../base/place.ts';
+import { usePreferences, useTexts } from '../base/preferences.ts';
+import { typedTime } from '../base/times.ts';
+import { Icon } from '../parts/icon.tsx';
+import { TableHead } from '../parts/table-head.tsx';
+import { pinWords } from '../timeline/overview.tsx';
+import { useBackupTexts } from './backup-texts.ts';
+
+/** Older rows are drawn on request, because there may be thousands. */
+const FIRST_ROWS = 12;
+
+interface ListProps {
+  cluster: string;
+  timeline: Timeline;
+}
+
+/** Lists the full snapshots with their pins and proofs, newest first. Each leads to its restore and to its keys. */
+export function BackupList({ cluster, timeline }: ListProps): ReactNode {
+  const texts = useBackupTexts();
+  const [showsAll, setShowsAll] = useState(false);
+  const { fulls } = timeline;
+  if (fulls.length === 0) return undefined;
+  const shown = fulls.toReversed().slice(0, showsAll ? undefined : FIRST_ROWS);
+  const verdicts = new Set<string>(shown.flatMap(({ proofs = [] }) => proofs.map(({ verdict }) => verdict)));
+  return (
+    <div className="backup-list">
+      <table className="facts-table stacked">
+        <TableHead columns={texts.columns} hasActions />
+        <tbody>
+          {shown.map((full) => (
+            <Row key={full.key ?? `${full.revision} ${full.time}`} cluster={cluster} timeline={timeline} full={full} />
+          ))}
+        </tbody>
+      </table>
+      {shown.length < fulls.length && (
+        <button type="button" className="button" onClick={() => setShowsAll(true)}>
+          {texts.older(fulls.length - shown.length)}
+        </button>
+      )}
+      {Object.entries(texts.verdicts).map(
+        ([verdict, meaning]) =>
+          verdicts.has(verdict) && (
+            <p key={verdict} className="soft">
+              {meaning}
+            </p>
+          ),
+      )}
+    </div>
+  );
+}
+
+function Row({ cluster, timeline: { pins, forks }, full }: ListProps & { full: Timeline['fulls'][number] }): ReactNode {
+  const { key, time, revision, timeline, bytes, isEncrypted, isLeaving, proofs } = full;
+  const [texts, common] = [useBackupTexts(), useTexts()];
+  const { language } = usePreferences();
+  const at = `${revision}@${timeline}`;
+  return (
+    <tr>
+      <th scope="row" title={key}>
+        {time === undefined ? '–' : typedTime(Date.parse(time))}
+      </th>
+      <td>
+        {texts.state(revision.toLocaleString(language), forks.length > 0 ? timeline : undefined)}
+        {isLeaving && <small className="tag">{texts.isLeaving}</small>}
+        {pins
+          .filter((pin) => pin.revision === revision && pin.timeline === timeline)
+          .map((pin) => (
+            <div key={pin.id}>
+              <Icon sign="flag" /> {pinWords(pin, common)}
+            </div>
+          ))}
+      </td>
+      <td>
+        {formatBytes(bytes)}
+        {isEncrypted && <small className="tag">{texts.encrypted}</small>}
+      </td>
+      <td className="long">
+        {proofs?.every(({ proof }) => proof !== 'chain') && <span className="soft">{texts.noTest}</span>}
+        {proofs?.map(({ proof, verdict, provedAt }) => (
+          <div key={proof + provedAt} className={verdict === 'failed' ? 'late' : undefined}>
+            {PROOF_WORDS[proof][language]} <strong>{PROOF_WORDS[verdict][language]}</strong>{' '}
+            <span className="quiet">{typedTime(Date.parse(provedAt))}</span>
+          </div>
+        ))}
+      </td>
+      <td className="row-actions">
+        <a className="button" href={hrefOf({ page: 'restore', cluster, at })}>
+          {texts.restore}
+        </a>
+        <a className="button" href={hrefOf({ page: 'keys', cluster, at })}>
+          {texts.seeKeys}
+        </a>
+      </td>
+    </tr>
+  );
+}

@@ -1,0 +1,34 @@
+import type { Moment, Timeline } from '@etcd-ops/http-api';
+import type { ReactNode } from 'react';
+import type { ClusterPlace } from '../base/place.ts';
+import { usePreferences } from '../base/preferences.ts';
+import { zonedTime } from '../base/times.ts';
+import { BackUp } from './back-up.tsx';
+import { BackupList } from './backup-list.tsx';
+import { useBackupTexts } from './backup-texts.ts';
+import { Pins } from './pins.tsx';
+
+/** The full backups of a cluster, with its pins and its retention. */
+export function BackupsPage(props: {
+  place: ClusterPlace;
+  timeline: Timeline;
+  moment: Moment | undefined;
+  /** A daemon or a fleet takes orders for backups and pins. */
+  hasServices: boolean;
+}): ReactNode {
+  const { place, timeline, moment, hasServices } = props;
+  const { cluster } = place;
+  const texts = useBackupTexts();
+  const { language } = usePreferences();
+  return (
+    <main className="page backups">
+      <div className="lead">
+        <h1>{texts.title(timeline.fulls.length)}</h1>
+        <p>{texts.about(zonedTime(Date.parse(timeline.asOf), language))}</p>
+        {hasServices && <BackUp cluster={cluster} pins={timeline.pins} />}
+      </div>
+      <BackupList cluster={cluster} timeline={timeline} />
+      <Pins cluster={cluster} timeline={timeline} moment={moment} hasServices={hasServices} />
+    </main>
+  );
+}

@@ -1,0 +1,49 @@
+import type { FleetCluster, Timeline, Urgency } from '@etcd-ops/http-api';
+
+export type Level = Urgency | 'unknown';
+export type Safety = 'well' | 'warned' | 'at-risk' | 'unknown' | 'asking';
+
+/** What is known of a cluster now. */
+export interface SafetyFacts {
+  /** Absent while there is no current answer. */
+  invariants: FleetCluster['invariants'];
+  problems: number;
+  /** A first answer is outstanding. */
+  isAsking: boolean;
+}
+
+/** Returns whether a recent state of the cluster can be restored. */
+export function backupLevel(invariants: FleetCluster['invariants'] = {}): Level {
+  const { chain, history, keys } = invariants;
+  if ([chain, history, keys].includes('no')) return 'bad';
+  return chain === 'yes' && history === 'yes' ? 'fine' : 'unknown';
+}
+
+/** Returns the headline of a cluster. `well` needs the evidence that `isWell` asks for in `status`: a lack of problems is not enough. */
+export function judgeSafety({ invariants = {}, problems, isAsking }: SafetyFacts): Safety {
+  if (Object.values(invariants).includes('no')) return 'at-risk';
+  if (isAsking) return 'asking';
+  if (backupLevel(invariants) !== 'fine' || invariants['etcd'] !== 'yes') return 'unknown';
+  return problems === 0 ? 'well' : 'warned';
+}
+
+export type TestResult = { outcome: 'passed' | 'failed'; at: string } | { outcome: 'open' | 'unreadable' | 'none' };
+
+/** Returns the result of the last test restore, from the services' report and from the proofs in the repository. */
+export function lastTest(
+  reported: FleetCluster['proof'],
+  { provedAt, fulls, isProofUnknown }: Pick<Timeline, 'provedAt' | 'fulls' | 'isProofUnknown'>,
+): TestResult {
+  const [stored] = fulls
+    .flatMap(({ proofs = [] }) => proofs.filter(({ proof }) => proof === 'chain'))
+    .toSorted((left, right) => Date.parse(right.provedAt) - Date.parse(left.provedAt));
+  // The listing of the repository may be minutes behind the report.
+  const isReportNewer = reported !== undefined && !(Date.parse(stored?.provedAt ?? '') > Date.parse(reported.at));
+  const last = isReportNewer ? reported : stored && { verdict: stored.verdict, at: stored.provedAt };
+  if (last?.verdict === 'failed') return { outcome: 'failed', at: last.at };
+  if (last?.verdict === 'unreadable') return { outcome: 'unreadable' };
+  const at = isReportNewer && (reported.verdict === 'ok' || reported.revision !== undefined) ? reported.at : provedAt;
+  if (at !== undefined) return { outcome: 'passed', at };
+  if (isProofUnknown) return { outcome: 'unreadable' };
+  return { outcome: last?.verdict === 'open' ? 'open' : 'none' };
+}

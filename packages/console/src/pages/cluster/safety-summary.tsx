@@ -1,0 +1,120 @@
+import type { FleetCluster, Timeline } from '@etcd-ops/http-api';
+import { formatDuration } from '@etcd-ops/texts';
+import type { ReactNode } from 'react';
+import { hrefOf } from '../base/place.ts';
+import { useTexts } from '../base/preferences.ts';
+import { age } from '../base/times.ts';
+import { useClock } from '../base/use-clock.ts';
+import { useReach } from '../timeline/use-reach.ts';
+import { useClusterTexts } from './cluster-texts.ts';
+import { backupLevel, lastTest, type Level, type Safety } from './judge-safety.ts';
+import { useSafetyTexts } from './safety-texts.ts';
+import { StateWord } from './state-word.tsx';
+import type { SeenMembers } from './use-seen-members.ts';
+
+const VERDICT_LEVELS = {
+  well: 'fine',
+  warned: 'look',
+  'at-risk': 'bad',
+  unknown: 'unknown',
+  asking: 'unknown',
+} as const;
+const TEST_LEVELS = { passed: 'fine', failed: 'bad', open: 'unknown', unreadable: 'unknown', none: 'unknown' } as const;
+
+/** The headline of a cluster without a critical problem. */
+export function Verdict({
+  safety,
+  warnings,
+  note,
+}: {
+  safety: Safety;
+  warnings: number;
+  note: string | undefined;
+}): ReactNode {
+  const texts = useSafetyTexts();
+  const level = VERDICT_LEVELS[safety];
+  return (
+    <div className={`verdict ${level}`}>
+      <h1 aria-live="polite">
+        <StateWord level={level}>{texts.verdicts(warnings)[safety]}</StateWord>
+      </h1>
+      {note !== undefined && <p className="soft">{note}</p>}
+    </div>
+  );
+}
+
+/** The evidence below the headline: how far the backups reach, their last test, and the members of etcd. */
+export function Evidence(props: {
+  cluster: string;
+  timeline: Timeline;
+  /** Absent without a current report of the services. */
+  report?: FleetCluster | undefined;
+  seen?: SeenMembers;
+}): ReactNode {
+  const { cluster, timeline, report, seen } = props;
+  const [texts, common] = [useSafetyTexts(), useTexts()];
+  const nowMs = useClock();
+  const reach = useReach(timeline, report?.restorableTo);
+  const test = lastTest(report?.proof, timeline);
+  const { recoveryMs } = timeline;
+  return (
+    <dl className="evidence">
+      <Tile
+        subject={<a href={hrefOf({ page: 'backups', cluster })}>{common.backups}</a>}
+        level={timeline.newest === undefined ? 'look' : backupLevel(report?.invariants)}
+        {...reach}
+      />
+      <Tile
+        subject={texts.test}
+        level={TEST_LEVELS[test.outcome]}
+        title={
+          'at' in test
+            ? texts.decided[test.outcome](common.ago(age(nowMs - Date.parse(test.at), common)))
+            : texts.undecided[test.outcome]
+        }
+        note={
+          test.outcome === 'passed' && recoveryMs !== undefined
+            ? texts.recoveryTook(formatDuration(recoveryMs))
+            : texts.testNotes[test.outcome]
+        }
+      />
+      {seen !== undefined && <MembersTile seen={seen} truth={report?.invariants?.['etcd']} />}
+    </dl>
+  );
+}
+
+function MembersTile({ seen, truth }: { seen: SeenMembers; truth: string | undefined }): ReactNode {
+  const { members, seenMs, isUnknown, isAsking } = seen;
+  const [texts, clusterTexts, common] = [useSafetyTexts(), useClusterTexts(), useTexts()];
+  const ago = common.ago(age(useClock() - seenMs, common));
+  const note = seenMs === 0 ? clusterTexts.notSeen : texts.lastAnswer(ago);
+  if (isUnknown || members.length === 0) {
+    return <Tile subject="etcd" level="unknown" title={texts.notKnown} note={note} />;
+  }
+  const answering = members.filter(({ answers }) => answers).length;
+  const ifAllAnswer = truth === 'yes' && !isAsking ? 'fine' : 'unknown';
+  const level = truth === 'no' ? 'bad' : answering < members.length ? 'look' : ifAllAnswer;
+  return <Tile subject="etcd" level={level} title={texts.answering(answering, members.length)} note={note} />;
+}
+
+function Tile({
+  subject,
+  level,
+  title,
+  note,
+}: {
+  subject: ReactNode;
+  level: Level;
+  title: string;
+  note: string;
+}): ReactNode {
+  return (
+    <div>
+      <dt>{subject}</dt>
+      <dd>
+        <StateWord level={level}>{title}</StateWord>
+        <p className="soft">{note}</p>
+      </dd>
+    </div>
+  );
+}

@@ -1,0 +1,80 @@
+import { textsHook } from '../base/preferences.ts';
+import { count } from '../base/texts-en.ts';
+
+const EN = {
+  verdicts: (warnings: number) => ({
+    well: 'All is well: etcd runs and is backed up',
+    warned: `Backed up, with ${count(warnings, 'warning')}`,
+    'at-risk': 'This cluster needs attention',
+    unknown: 'It is not known whether this cluster is safe',
+    asking: 'Checking this cluster…',
+  }),
+  notChecked: (subjects: string) => `Not known: ${subjects}.`,
+  onlyBackups: 'No daemon reports to this console, so it is not known whether backups go on.',
+  notKnown: 'Not known',
+  notSetUp: 'Not set up',
+  test: 'Test restore',
+  decided: { passed: (ago: string) => `Passed ${ago}`, failed: (ago: string) => `Failed ${ago}` },
+  undecided: { open: 'Not confirmed', unreadable: 'Unknown', none: 'None yet' },
+  testNotes: {
+    passed: 'The restored data was equal to that of etcd.',
+    failed: 'The list of backups shows which one failed.',
+    open: 'A backup was restored, but not yet checked against etcd.',
+    unreadable: 'The record of the last test could not be read.',
+    none: 'No test restore of these backups is recorded.',
+  },
+  recoveryTook: (duration: string) => `The restored etcd was ready in ${duration}.`,
+  answering: (answering: number, all: number) => `${answering} of ${count(all, 'member')} answered`,
+  lastAnswer: (ago: string) => `Last seen ${ago}.`,
+  checks: 'What is checked',
+  invariants: {
+    chain: { subject: 'Backup files', yes: 'Complete up to the newest change', no: 'Missing or damaged' },
+    history: { subject: 'Recent changes', yes: 'Backed up', no: 'Not backed up' },
+    keys: { subject: 'Encryption', yes: 'The configured keys fit the backups', no: 'The configured keys do not fit' },
+    records: {
+      subject: 'Restore elsewhere',
+      yes: 'A new machine finds backups and settings',
+      no: 'A new machine lacks the records for it',
+    },
+    etcd: { subject: 'etcd', yes: 'Has a quorum and free space', no: 'Lacks a quorum or space, or is damaged' },
+    alerts: { subject: 'Alerts', yes: 'No delivery has failed', no: 'Not delivered' },
+  },
+};
+
+const ZH: typeof EN = {
+  verdicts: (warnings) => ({
+    well: '一切正常：etcd 在运行，且已备份',
+    warned: `已备份，有 ${warnings} 条警告`,
+    'at-risk': '此集群需要处理',
+    unknown: '无法确定此集群是否安全',
+    asking: '正在检查此集群…',
+  }),
+  notChecked: (subjects) => `状态未知：${subjects}。`,
+  onlyBackups: '没有守护进程向此控制台报告，因此无法确定备份是否仍在进行。',
+  notKnown: '未知',
+  notSetUp: '未配置',
+  test: '试恢复',
+  decided: { passed: (ago) => `${ago}通过`, failed: (ago) => `${ago}失败` },
+  undecided: { open: '未确认', unreadable: '未知', none: '尚未进行' },
+  testNotes: {
+    passed: '恢复出的数据与 etcd 一致。',
+    failed: '备份列表会标出失败的备份。',
+    open: '备份已试恢复，但尚未与 etcd 核对。',
+    unreadable: '无法读取上次试恢复的记录。',
+    none: '这些备份还没有试恢复的记录。',
+  },
+  recoveryTook: (duration) => `恢复出的 etcd 在 ${duration} 内就绪。`,
+  answering: (answering, all) => `${all} 个成员中 ${answering} 个有响应`,
+  lastAnswer: (ago) => `最近一次响应在 ${ago}。`,
+  checks: '检查项',
+  invariants: {
+    chain: { subject: '备份文件', yes: '直到最新变更都完整', no: '缺失或损坏' },
+    history: { subject: '最近的变更', yes: '已备份', no: '未备份' },
+    keys: { subject: '加密', yes: '已配置的密钥与备份匹配', no: '已配置的密钥不匹配' },
+    records: { subject: '异机恢复', yes: '新机器能找到备份及其设置', no: '新机器缺少所需的记录' },
+    etcd: { subject: 'etcd', yes: '达到法定人数，空间充足', no: '不足法定人数、空间不足或已损坏' },
+    alerts: { subject: '告警通知', yes: '没有发送失败', no: '未能送达' },
+  },
+};
+
+export const useSafetyTexts = textsHook({ en: EN, zh: ZH });
