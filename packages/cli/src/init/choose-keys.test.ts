@@ -256,3 +256,14 @@ test('a rotation takes one unused key, may be repeated, and needs a host with re
   expect(rotated.filter((one) => real.includes(one))).toEqual([]);
   expect(recipientsOf(await rotate(path))).toEqual(rotated);
 });
+
+test('a move names the file of the recovery key only while backups are encrypted to it', async () => {
+  const { plan, fileOf, store } = await setUp();
+  const path = fileOf(recovery);
+  const move = async () => await createKeys(await plan('first', { recoveryKeyFile: path }, async () => {}), 'prod');
+  expect(await move()).toEqual({ path });
+  await plan('first', { rotateKey: fileOf(await Identities.generate()) }, (context) =>
+    rotateKeys(context, store, HOST),
+  );
+  expect(await move()).toBeUndefined();
+});

@@ -56,7 +56,11 @@ export async function createKeys({ given, draft }: InitContext, cluster: string)
   const userKey = await identitiesOf({ identityFile: given.identityFile ?? [] });
   const userRecipients = [...(given.encryptionRecipients ?? []), ...(userKey?.confirmed ?? [])];
   if (userRecipients.length === 0 && draft.has('encryptionRecipients', 'encryptionRecipientsFile')) {
-    return existsSync(path) ? { path } : undefined;
+    // After a rotation the file holds the earlier key, which the user must not take for the one to keep.
+    const found = existsSync(path) ? await orError(() => Identities.fromFiles([path])) : undefined;
+    if (found === undefined || isEtcdOpsError(found)) return undefined;
+    const used = await readOwnRecipients(draft);
+    return found.recipients.some((one) => used?.includes(one)) ? { path } : undefined;
   }
 
   adoptExistingKey(draft);
