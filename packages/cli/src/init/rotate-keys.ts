@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { checkRecipients, EtcdOpsError, Identities, readClusterRecord, type ObjectStore } from '@etcd-ops/core';
 import type { ChosenCluster } from './choose-cluster.ts';
 import type { InitContext } from './init-context.ts';
@@ -26,6 +27,15 @@ export async function rotateKeys(
       remedy: {
         en: 'On a workstation or a new host, give the new key with --identity-file. Otherwise follow docs/operations/encryption.md#rotate-a-key.',
         zh: '在工作站或新主机上，请用 --identity-file 给出新密钥；其他情况请按 docs/operations/encryption.md#rotate-a-key 操作。',
+      },
+    });
+  }
+  if (!existsSync(path)) {
+    throw new EtcdOpsError('CONFIG_INVALID', {
+      message: { en: `The new key ${path} does not exist`, zh: `新密钥 ${path} 不存在` },
+      remedy: {
+        en: 'Make it once with `age-keygen -o FILE`, from the package age, and give every host the same file.',
+        zh: '请用 `age-keygen -o FILE`（来自软件包 age）生成一次，并在每台主机上使用同一个文件。',
       },
     });
   }
