@@ -119,7 +119,8 @@ const STEPS: Record<InitStep, Step> = {
   secrets: {
     en: 'Storing what further hosts need',
     zh: '正在保存其他主机所需的信息',
-    isDue: (plan) => isHost(plan) && (hasSharedKey(plan.draft) || hasReceiver(plan.draft)),
+    isDue: (plan) =>
+      isHost(plan) && (hasSharedKey(plan.draft) || hasReceiver(plan.draft) || plan.removesWebhook === true),
     run: shareOrWarn,
   },
   'host-files': {
@@ -176,6 +177,13 @@ async function backUpWithRetries(plan: InitPlan, context: InitContext): Promise<
         context,
       );
     } catch (error) {
+      const lacksAccess = error instanceof CommandFailure && /\((?:ETCD|STORE)_/.test(error.message);
+      if (lacksAccess && plan.draft.earlier.has('standby')) {
+        context.warnings.push({
+          en: 'If a daemon runs, it has tried this backup with its earlier settings. Restart it, and run init again.',
+          zh: '若有守护进程在运行，这次备份是它用先前的设置尝试的。请重启它，然后再次运行 init。',
+        });
+      }
       const isInUse = error instanceof CommandFailure && /REPOSITORY_IN_USE|BACKUP_RUNNING/.test(error.message);
       if (!isInUse || tries === BACKUP_TRIES.count) throw error;
       await systemClock.sleep(Math.random() * BACKUP_TRIES.pauseMsMax, context.signal);

@@ -267,3 +267,17 @@ test('a move names the file of the recovery key only while backups are encrypted
   );
   expect(await move()).toBeUndefined();
 });
+
+test('a webhook that is set to none neither returns from the bucket nor is demanded', async () => {
+  const { join, real, withKey } = await setUp();
+  const kept = await join('first', { heartbeatUrl: 'none' }, real);
+  expect(kept.draft.readSecret('notifyUrlFile')).toBe(WEBHOOK);
+
+  const removed = await join('first', { notifyUrl: 'none' }, real);
+  expect(removed.draft.replaced()).toEqual(['notify-url-file']);
+  expect(removed.warnings.map(({ en }) => en)).toEqual([expect.stringContaining('Nobody is told')]);
+  const record = await withSharedSecrets({ ...BASE, hostsNotify: true }, removed);
+  for (const host of [await join('first', {}, real, record), await join('second', withKey, real, record)]) {
+    expect(host.draft.has('notifyUrlFile')).toBe(false);
+  }
+});

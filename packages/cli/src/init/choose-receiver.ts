@@ -3,6 +3,7 @@ import { terminalLanguage } from '@etcd-ops/texts';
 import { isMicrosoftWorkflow, isPagerDuty } from '@etcd-ops/scheduler';
 import type { ChosenCluster } from './choose-cluster.ts';
 import type { InitContext } from './init-context.ts';
+import { removeReceivers, removesReceiver } from './remove-receivers.ts';
 import type { SettingsDraft } from './settings-draft.ts';
 import { adoptReceivers, readHostsNotify, hasReceiver } from './shared-secrets.ts';
 import { flagName } from '../options/define-command.ts';
@@ -23,14 +24,20 @@ const ASK_JOINING_HOST = {
  * @throws EtcdOpsError USAGE when this host would be silent among hosts that notify.
  */
 export async function chooseReceiver(
-  { draft, ask, warnings }: InitContext,
+  context: InitContext,
   store: ObjectStore,
   { name, stored }: ChosenCluster,
   secrets: HostSecrets | undefined,
 ): Promise<void> {
+  const { given, draft, ask, warnings } = context;
   if (secrets !== undefined) adoptReceivers(draft, secrets);
+  const removed = removeReceivers(context);
+  const wantsNone = removesReceiver(given, 'notifyUrl');
   const otherHostsNotify = stored?.spec !== undefined && (await readHostsNotify(store, name));
-  const url = hasReceiver(draft) ? undefined : await ask.secret(otherHostsNotify ? ASK_JOINING_HOST : ASK_FIRST_HOST);
+  const url =
+    hasReceiver(draft) || wantsNone
+      ? undefined
+      : await ask.secret(otherHostsNotify ? ASK_JOINING_HOST : ASK_FIRST_HOST);
   if (url !== undefined) {
     draft.setSecret('notifyUrlFile', url);
     draft.setDefault('notifyLanguage', terminalLanguage());
@@ -52,7 +59,7 @@ export async function chooseReceiver(
     });
   }
   const ignored = (['notifyUrlFile', 'heartbeatUrlFile'] as const)
-    .filter((key) => secrets?.fields[key] !== undefined && !draft.has(key))
+    .filter((key) => secrets?.fields[key] !== undefined && !draft.has(key) && !removed.includes(key))
     .map((key) => `${URL.parse(secrets!.fields[key]!.trim())?.host ?? '?'} (--${flagName(key)})`);
   if (ignored.length > 0) {
     warnings.push({
@@ -61,7 +68,9 @@ export async function chooseReceiver(
     });
   }
   if (!hasReceiver(draft)) {
-    if (otherHostsNotify && ignored.length === 0) throw missingReceiver(draft, stored.spec?.encryption !== undefined);
+    if (otherHostsNotify && ignored.length === 0 && !wantsNone) {
+      throw missingReceiver(draft, stored.spec?.encryption !== undefined);
+    }
     warnings.push({
       en: 'Nobody is told of problems. Run init again with --notify-url.',
       zh: '出现问题时不会通知任何人。请带上 --notify-url 再次运行 init。',
@@ -89,8 +98,8 @@ function missingReceiver(draft: SettingsDraft, isEncrypted: boolean): EtcdOpsErr
     zh: '请用 --identity-file 给出恢复密钥：它会打开其他主机的 webhook 与守护进程的密钥，自身不会被保存。若改用 --notify-url，本机可以通知，但不能验证备份。',
   };
   const withUrl = {
-    en: `Give --notify-url, or write a notify-command into ${draft.path}.`,
-    zh: `请给出 --notify-url，或在 ${draft.path} 中写入 notify-command。`,
+    en: `Give --notify-url, or write a notify-command into ${draft.path}. To do without, give --notify-url none.`,
+    zh: `请给出 --notify-url，或在 ${draft.path} 中写入 notify-command。若不需要通知，请给出 --notify-url none。`,
   };
   return new EtcdOpsError('USAGE', {
     message: {

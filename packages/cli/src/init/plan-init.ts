@@ -15,6 +15,7 @@ import type { InitContext } from './init-context.ts';
 import { planService } from './install-service.ts';
 import { SERVICE_HTTP, type PackagedService } from './packaged-service.ts';
 import { adoptSse, reachStore, type ReachedStore } from './reach-store.ts';
+import { removeReceivers, removesReceiver } from './remove-receivers.ts';
 import { requireNatsServer } from './require-nats-server.ts';
 import { rotateKeys } from './rotate-keys.ts';
 import { HIDDEN, planCopies, type FileCopy } from './service-files.ts';
@@ -32,6 +33,8 @@ export interface InitPlan extends ChosenCluster, ReachedStore {
   hostFiles?: string[];
   /** Whether --rotate-key replaces the encryption keys. */
   isRotation: boolean;
+  /** Whether --notify-url none removes the webhook. */
+  removesWebhook?: boolean;
   /** This host has a key, but not one for the newest backup. */
   isLockedOut?: boolean;
   /** The state directory in the folder of the backups, which moves to this host. */
@@ -52,6 +55,7 @@ export interface InitPlan extends ChosenCluster, ReachedStore {
 export async function planInit(context: InitContext, installed: PackagedService | undefined): Promise<InitPlan> {
   const { given, draft, ask } = context;
   takeGivenSettings(context);
+  removeReceivers(context);
   const reached = await reachStore(context);
   const chosen = await chooseCluster(context, reached);
   if (chosen.etcd !== undefined) await requireNatsServer(context, installed !== undefined);
@@ -97,6 +101,7 @@ export async function planInit(context: InitContext, installed: PackagedService 
   if (!draft.earlier.has('standby')) await chooseSchedule(context, chosen);
   await warnOfV2Keys(context);
   await chooseReceiver(context, reached.store, chosen, secrets);
+  plan.removesWebhook = removesReceiver(given, 'notifyUrl');
   plan.hostFiles = await chooseHostFiles(context, reached.store, chosen);
   const options = await draft.options();
   // A wrong address of a receiver is refused before anything is written.

@@ -12,6 +12,7 @@ import { identitiesOf } from '../options/packing-options.ts';
 import type { SettingsDraft } from './settings-draft.ts';
 import { openHostSecrets, withMacs, type HostSecrets } from '../store/host-secrets.ts';
 import type { InitContext } from './init-context.ts';
+import { removesReceiver } from './remove-receivers.ts';
 
 const RECORD_BYTES_MAX = 1024 * 1024;
 /**
@@ -73,10 +74,10 @@ export async function shareWithHosts(store: ObjectStore, cluster: string, contex
 }
 
 export async function withSharedSecrets(record: ClusterRecord, context: InitContext): Promise<ClusterRecord> {
-  const { draft } = context;
+  const { draft, given } = context;
   return {
     ...record,
-    ...(hasReceiver(draft) && { hostsNotify: true }),
+    ...((hasReceiver(draft) || removesReceiver(given, 'notifyUrl')) && { hostsNotify: hasReceiver(draft) }),
     ...(draft.get('controlPlaneFiles') === 'true' && { filesRecipients: [...draft.values.get('filesRecipients')!] }),
     ...(hasSharedKey(draft) && { hostSecrets: await sealSecrets(record, context) }),
   };

@@ -87,8 +87,12 @@ export const initFlags = {
   }),
   ...settingFlags,
   etcdPassword,
-  notifyUrl,
-  heartbeatUrl,
+  notifyUrl: {
+    ...notifyUrl,
+    en: 'webhook for problems, or none; an address with a token belongs into --notify-url-file',
+    zh: '接收问题通知的 webhook，或 none；含令牌的地址请用 --notify-url-file',
+  },
+  heartbeatUrl: { ...heartbeatUrl, en: `${heartbeatUrl.en}, or none`, zh: `${heartbeatUrl.zh}，或 none` },
   encrypt: boolean({
     section: 'encryption',
     default: true,

@@ -1,0 +1,24 @@
+import type { InitOptions } from '../options/init-options.ts';
+import type { InitContext } from './init-context.ts';
+
+/** The settings that the value `none` removes, by the flag that takes it. */
+const RECEIVER_SETTINGS = {
+  notifyUrl: ['notifyUrlFile', 'notifySecretFile', 'notifyHeadersFile', 'notifyFormat'],
+  heartbeatUrl: ['heartbeatUrlFile'],
+} as const;
+
+export function removesReceiver(given: InitOptions, flag: keyof typeof RECEIVER_SETTINGS): boolean {
+  return given[flag] === 'none';
+}
+
+/** Takes the receivers that the user has set to `none` out of the draft, and returns the keys of their settings. */
+export function removeReceivers({ given, draft }: InitContext): string[] {
+  const keys = (['notifyUrl', 'heartbeatUrl'] as const)
+    .filter((flag) => removesReceiver(given, flag))
+    .flatMap((flag) => RECEIVER_SETTINGS[flag]);
+  for (const key of keys) {
+    draft.values.delete(key);
+    draft.secrets.delete(draft.secretPath(key));
+  }
+  return keys;
+}
