@@ -1,10 +1,9 @@
 import { languageOf } from '@etcd-ops/texts';
-import { loadCommand } from '../commands/load-command.ts';
+import { isCommand, loadCommand } from '../commands/load-command.ts';
 import { FIRST_PAGE, renderAllCommands, renderFirstPage } from '../help/program-pages.ts';
 import { type HelpOptions, renderFullHelp } from '../help/render-help.ts';
 import { renderShortHelp } from '../help/short-help.ts';
 import { isTopic, TOPIC_NAMES } from '../help/topic-list.ts';
-import { commandForWord } from '../options/near-misses.ts';
 import { version } from '../version.ts';
 
 const WIDTH_MIN = 50;
@@ -37,8 +36,10 @@ export async function helpPage(words: readonly string[], options: HelpOptions): 
     return renderAllCommands((await import('../commands/command-list.ts')).COMMANDS, options);
   }
   if (isTopic(name)) return (await import('../help/topics.ts')).renderTopic(name, options);
-  const meant = commandForWord(name);
-  if (meant !== undefined) return await helpPage(meant.replace(/^help /, '').split(' '), options);
+  if (!isCommand(name)) {
+    const meant = await (await import('./find-help.ts')).findHelp(names);
+    if (meant !== undefined) return await helpPage(isAllAsked ? [...meant, '--all'] : meant, options);
+  }
   const command = await loadCommand(name, ['all', ...TOPIC_NAMES]);
   return isAllAsked ? renderFullHelp(command, options) : renderShortHelp(command, action, options);
 }

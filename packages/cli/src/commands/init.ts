@@ -10,8 +10,8 @@ export const initCommand: Omit<CommandSpec<typeof initFlags>, 'run'> = {
   task: 'backup',
   summary: { en: 'set up backups on this host, or connect to them', zh: '在本机配置备份，或连接到已有的备份' },
   description: {
-    en: 'On a host of etcd, sets up encrypted backups and notifications, and proves the first backup by a restore. Elsewhere, it saves the address of the backups. Other commands then need no flags for the store or the key.',
-    zh: '在 etcd 主机上配置加密备份与通知，并通过一次恢复验证首个备份；在其他机器上则只记住备份的位置。此后其他命令无需再给出存储或密钥的参数。',
+    en: 'On a host of etcd, sets up encrypted backups and notifications, and proves the first backup by a restore. Elsewhere, it saves the address of the backups. Other commands then need no flags for the store or the key. For later changes, see `etcd-ops help changes`.',
+    zh: '在 etcd 主机上配置加密备份与通知，并通过一次恢复验证首个备份；在其他机器上则只记住备份的位置。此后其他命令无需再给出存储或密钥的参数。日后的修改见 `etcd-ops help changes`。',
   },
   flags: initFlags,
   help: {

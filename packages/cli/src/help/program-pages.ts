@@ -20,6 +20,11 @@ const NEXT_PAGES = [
     zh: '示例与常用参数',
   },
   {
+    command: { en: 'etcd-ops help changes', zh: 'etcd-ops help changes' },
+    en: 'change the schedule, retention, webhook, keys or store; pause; uninstall',
+    zh: '修改备份频率、保留时长、webhook、密钥或存储；暂停；卸载',
+  },
+  {
     command: { en: 'etcd-ops help all', zh: 'etcd-ops help all' },
     en: 'all commands and topics',
     zh: '全部子命令与主题',

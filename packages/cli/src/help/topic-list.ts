@@ -1,5 +1,12 @@
 import type { LocalizedText } from '@etcd-ops/texts';
-import type { Command } from '../options/define-command.ts';
+import type { Command, Example, Flags } from '../options/define-command.ts';
+
+export interface Topic {
+  readonly text: LocalizedText;
+  /** Values as they are typed, each with its meaning, or tasks with their steps. */
+  readonly forms?: readonly Example[];
+  readonly flags?: Flags;
+}
 
 /** The topics of `etcd-ops help TOPIC`. Their pages are in topics.ts, which loads all shared flags and is therefore loaded on demand. */
 export const TOPIC_SUMMARIES = {
@@ -22,6 +29,12 @@ export const TOPIC_SUMMARIES = {
     en: 'how to change a setting, pause, move, upgrade or uninstall',
     zh: '如何修改设置、暂停、迁移、升级或卸载',
   },
+  rotation: { en: 'how to replace a key, a password or a certificate', zh: '如何更换密钥、密码或证书' },
+  copies: { en: 'how to keep a second copy, and restore from it', zh: '如何保留第二份副本，并从中恢复' },
+  monitoring: { en: 'how to watch the backups: checks, metrics and alerts', zh: '如何监控备份：检查、指标与告警' },
+  maintenance: { en: 'how to defragment and compact etcd', zh: '如何对 etcd 做碎片整理与历史压缩' },
+  audit: { en: 'how to rehearse a restore, and show the evidence', zh: '如何演练恢复并出示证据' },
+  erasure: { en: 'how to remove a value from all backups', zh: '如何从所有备份中清除某个值' },
   'exit-codes': { en: 'what each exit code means', zh: '各退出码的含义' },
 } as const satisfies Record<string, LocalizedText>;
 
@@ -38,6 +51,8 @@ const FLAGS_OF_TOPICS: Partial<Record<TopicName, readonly string[]>> = {
   encryption: ['encryptionRecipients'],
   notifications: ['notifyUrl'],
   nats: ['nats'],
+  monitoring: ['metricsCompat'],
+  maintenance: ['defragSchedule'],
 };
 
 export function isTopic(name: string): name is TopicName {

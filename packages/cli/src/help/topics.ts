@@ -1,7 +1,7 @@
-import { type LocalizedText, wrap } from '@etcd-ops/texts';
+import { wrap } from '@etcd-ops/texts';
 import { notifyFlags } from '../options/alarm-options.ts';
 import { asOfFlags } from '../options/as-of-option.ts';
-import { type Example, flagName, type Flags } from '../options/define-command.ts';
+import { flagName } from '../options/define-command.ts';
 import { etcdFlags } from '../options/etcd-options.ts';
 import { configFlag } from '../options/general-flags.ts';
 import { keysFlags } from '../options/keys-options.ts';
@@ -15,21 +15,15 @@ import { scheduleFlags } from '../options/schedule-options.ts';
 import { writerFlags } from '../options/writer-options.ts';
 import { EXIT_CODES } from './exit-codes.ts';
 import { flagRow, type HelpOptions, page, section, table } from './render-help.ts';
+import { TASK_TOPICS } from './task-topics.ts';
 import { TEXTS } from './texts.ts';
-import type { TopicName } from './topic-list.ts';
-
-interface Topic {
-  readonly text: LocalizedText;
-  /** Values as they are typed, each with its meaning. */
-  readonly forms?: readonly Example[];
-  readonly flags?: Flags;
-}
+import { type Topic, TOPIC_NAMES, type TopicName } from './topic-list.ts';
 
 const TOPICS: Readonly<Record<TopicName, Topic>> = {
   storage: {
     text: {
-      en: '--bucket names the store, and --cluster-name the folder of one cluster in it. Beside a running daemon or the installed service, commands find both by themselves. Credentials come from the usual variables and files of each cloud, such as AWS_ACCESS_KEY_ID.',
-      zh: '--bucket 指定存储，--cluster-name 指定其中某个集群的目录。本机有运行中的守护进程或已安装的服务时，命令会自动找到二者。凭证取自各家云常用的环境变量与文件，如 AWS_ACCESS_KEY_ID。',
+      en: '--bucket names the store, and --cluster-name the folder of one cluster in it. Beside a running daemon or the installed service, commands find both by themselves. Credentials come from the usual variables and files of each cloud, such as AWS_ACCESS_KEY_ID. To replace them, see `etcd-ops help rotation`.',
+      zh: '--bucket 指定存储，--cluster-name 指定其中某个集群的目录。本机有运行中的守护进程或已安装的服务时，命令会自动找到二者。凭证取自各家云常用的环境变量与文件，如 AWS_ACCESS_KEY_ID。更换凭证见 `etcd-ops help rotation`。',
     },
     forms: [
       { command: '/var/backups/etcd', en: 'a folder on this host', zh: '本机目录' },
@@ -46,8 +40,8 @@ const TOPICS: Readonly<Record<TopicName, Topic>> = {
   },
   etcd: {
     text: {
-      en: 'The flags are those of etcdctl, and its variables work too: ETCDCTL_ENDPOINTS, ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY, ETCDCTL_USER and ETCDCTL_PASSWORD. Beside a running daemon or the installed service, commands take the endpoints and certificates from there.',
-      zh: '参数与 etcdctl 相同，其环境变量同样有效：ETCDCTL_ENDPOINTS、ETCDCTL_CACERT、ETCDCTL_CERT、ETCDCTL_KEY、ETCDCTL_USER 和 ETCDCTL_PASSWORD。本机有运行中的守护进程或已安装的服务时，命令会沿用其 endpoints 与证书。',
+      en: 'The flags are those of etcdctl, and its variables work too: ETCDCTL_ENDPOINTS, ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY, ETCDCTL_USER and ETCDCTL_PASSWORD. Beside a running daemon or the installed service, commands take the endpoints and certificates from there. To replace a password or a certificate, see `etcd-ops help rotation`.',
+      zh: '参数与 etcdctl 相同，其环境变量同样有效：ETCDCTL_ENDPOINTS、ETCDCTL_CACERT、ETCDCTL_CERT、ETCDCTL_KEY、ETCDCTL_USER 和 ETCDCTL_PASSWORD。本机有运行中的守护进程或已安装的服务时，命令会沿用其 endpoints 与证书。更换密码或证书见 `etcd-ops help rotation`。',
     },
     flags: { ...etcdFlags, ...writerFlags },
   },
@@ -75,8 +69,8 @@ const TOPICS: Readonly<Record<TopicName, Topic>> = {
   },
   keys: {
     text: {
-      en: 'get, history, diff, usage, deleted, undelete and rollback take keys as etcdctl does, and Kubernetes objects as kubectl does.',
-      zh: 'get、history、diff、usage、deleted、undelete 和 rollback 按 etcdctl 的写法接受 key，按 kubectl 的写法接受 Kubernetes 对象。',
+      en: 'get, history, diff, usage, deleted, undelete and rollback take keys as etcdctl does, and Kubernetes objects as kubectl does. For the keys that encrypt backups, see `etcd-ops help encryption`.',
+      zh: 'get、history、diff、usage、deleted、undelete 和 rollback 按 etcdctl 的写法接受 key，按 kubectl 的写法接受 Kubernetes 对象。用于加密备份的密钥见 `etcd-ops help encryption`。',
     },
     forms: [
       { command: '/app/limits', en: 'one key', zh: '单个 key' },
@@ -97,15 +91,15 @@ const TOPICS: Readonly<Record<TopicName, Topic>> = {
   },
   encryption: {
     text: {
-      en: 'Backups are encrypted with age. `age-keygen -o key.txt` makes a pair of keys: the daemon gets the public one (the recipient), and commands that read backups get the file (the identity). Keep a copy of that file elsewhere, because nothing can be restored without it. A daemon without the identity cannot prove its backups: give it --identity-file, or run `etcd-ops verify --prove --newest --record` daily on a host that has the file.',
-      zh: '备份使用 age 加密。`age-keygen -o key.txt` 生成一对密钥：守护进程使用公钥（recipient），读取备份的命令使用该文件（identity）。请在别处保存该文件的副本，没有它就无法恢复。没有私钥的守护进程无法验证备份：请为其给出 --identity-file，或每天在持有该文件的主机上运行 `etcd-ops verify --prove --newest --record`。',
+      en: 'Backups are encrypted with age. `age-keygen -o key.txt` makes a pair of keys: the daemon gets the public one (the recipient), and commands that read backups get the file (the identity). Keep a copy of that file elsewhere, because nothing can be restored without it. A daemon without the identity cannot prove its backups: give it --identity-file, or run `etcd-ops verify --prove --newest --record` daily on a host that has the file. To replace a key, see `etcd-ops help rotation`.',
+      zh: '备份使用 age 加密。`age-keygen -o key.txt` 生成一对密钥：守护进程使用公钥（recipient），读取备份的命令使用该文件（identity）。请在别处保存该文件的副本，没有它就无法恢复。没有私钥的守护进程无法验证备份：请为其给出 --identity-file，或每天在持有该文件的主机上运行 `etcd-ops verify --prove --newest --record`。更换密钥见 `etcd-ops help rotation`。',
     },
     flags: { ...packingFlags, ...identityFlags },
   },
   notifications: {
     text: {
-      en: 'A daemon sends each problem of `status` when it begins and when it ends, with the command that helps. A dead daemon sends nothing, so also give it a heartbeat address of Healthchecks or Uptime Kuma, which raise an alarm when the calls stop. `etcd-ops notify test` tries both. `up` takes these settings from `notifications` in its file, and a fleet from ETCD_OPS_SCHEDULER_NOTIFICATIONS.',
-      zh: '`status` 中的每个问题在开始和结束时，守护进程都会发送通知，并附上处理命令。已停止的守护进程无法发送通知，因此请同时给出 Healthchecks 或 Uptime Kuma 的心跳地址：调用停止时它们会告警。`etcd-ops notify test` 可测试二者。`up` 从配置文件的 `notifications` 读取这些设置，多集群部署则从 ETCD_OPS_SCHEDULER_NOTIFICATIONS 读取。',
+      en: 'A daemon sends each problem of `status` when it begins and when it ends, with the command that helps. A dead daemon sends nothing, so also give it a heartbeat address of Healthchecks or Uptime Kuma, which raise an alarm when the calls stop. `etcd-ops notify test` tries both. `etcd-ops help changes` shows how to add or remove them. `up` takes these settings from `notifications` in its file, and a fleet from ETCD_OPS_SCHEDULER_NOTIFICATIONS.',
+      zh: '`status` 中的每个问题在开始和结束时，守护进程都会发送通知，并附上处理命令。已停止的守护进程无法发送通知，因此请同时给出 Healthchecks 或 Uptime Kuma 的心跳地址：调用停止时它们会告警。`etcd-ops notify test` 可测试二者，添加或移除的方法见 `etcd-ops help changes`。`up` 从配置文件的 `notifications` 读取这些设置，多集群部署则从 ETCD_OPS_SCHEDULER_NOTIFICATIONS 读取。',
     },
     flags: notifyFlags,
   },
@@ -132,39 +126,7 @@ const TOPICS: Readonly<Record<TopicName, Topic>> = {
     ],
     flags: { config: configFlag },
   },
-  changes: {
-    text: {
-      en: 'These steps are for the service of `init`. Do them as root on every host, because a standby takes over from a stopped daemon. docs/operations/changes.md has the details, also for fleets.',
-      zh: '以下步骤适用于 `init` 配置的服务。请以 root 身份在每台主机上执行，因为备用守护进程会接管已停止的那个。详细步骤及多集群部署的做法见 docs/zh/operations/changes.md。',
-    },
-    forms: [
-      {
-        command: 'change',
-        en: 'Edit /etc/etcd-ops/config.yaml, and run `systemctl restart etcd-ops-snapshot`. Without root, the file is ~/.config/etcd-ops/config.yaml.',
-        zh: '修改设置：编辑 /etc/etcd-ops/config.yaml，然后运行 `systemctl restart etcd-ops-snapshot`。非 root 用户的文件是 ~/.config/etcd-ops/config.yaml。',
-      },
-      {
-        command: 'pause',
-        en: 'Run `systemctl stop etcd-ops-snapshot`, or end a daemon that you started by hand. It catches up when you start it again.',
-        zh: '暂停：运行 `systemctl stop etcd-ops-snapshot`，或结束手动启动的守护进程。再次启动后它会补上进度。',
-      },
-      {
-        command: 'move',
-        en: 'Stop the daemon, and run `etcd-ops init --bucket s3://new --overwrite`. It prints the command that copies the earlier backups.',
-        zh: '迁移：停止守护进程，运行 `etcd-ops init --bucket s3://new --overwrite`。它会给出复制较早备份的命令。',
-      },
-      {
-        command: 'upgrade',
-        en: 'Install the new package, which restarts the service. Before you upgrade etcd itself, run `etcd-ops backup --name before-upgrade`.',
-        zh: '升级：安装新的软件包，服务随之重启。升级 etcd 本身之前，请运行 `etcd-ops backup --name before-upgrade`。',
-      },
-      {
-        command: 'uninstall',
-        en: 'Run `systemctl disable --now etcd-ops-snapshot`. Then remove the package, or /etc/systemd/system/etcd-ops-* and the user etcd-ops. The backups stay, so keep the recovery key.',
-        zh: '卸载：运行 `systemctl disable --now etcd-ops-snapshot`，然后删除软件包，或删除 /etc/systemd/system/etcd-ops-* 与用户 etcd-ops。备份仍会保留，请保管好恢复密钥。',
-      },
-    ],
-  },
+  ...TASK_TOPICS,
   'exit-codes': {
     text: {
       en: 'Exit code 0 means that all that was asked for has happened. Every failure prints its cause and what to do on standard error.',
@@ -173,6 +135,11 @@ const TOPICS: Readonly<Record<TopicName, Topic>> = {
     forms: Object.entries(EXIT_CODES).map(([code, meaning]) => ({ command: code, ...meaning })),
   },
 };
+
+/** Returns the first topic that lists a flag, whose name is given without the dashes. */
+export function topicOfFlag(name: string): TopicName | undefined {
+  return TOPIC_NAMES.find((topic) => Object.keys(TOPICS[topic].flags ?? {}).some((key) => flagName(key) === name));
+}
 
 /** Renders the page of `etcd-ops help TOPIC`. */
 export function renderTopic(name: TopicName, options: HelpOptions): string {

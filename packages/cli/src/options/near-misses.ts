@@ -1,31 +1,54 @@
 import { type LocalizedText, shellLine } from '@etcd-ops/texts';
 
-/** Words that people try for a task, by the command that does it. */
+/** Words that people try for a task, and names of the manual's pages, by the command or topic for it. */
 const TASK_WORDS: Readonly<Record<string, string>> = {
   'help changes':
-    'change changes edit set config configure reconfigure reload restart pause resume suspend stop disable maintenance move relocate upgrade update uninstall remove',
-  'help settings': 'configuration settings',
-  'help retention': 'retention schedule keep',
-  'help encryption': 'encrypt decrypt encryption',
-  'help notifications': 'alert alerts webhook notifications',
-  'help storage': 'bucket store storage',
-  init: 'install start enable',
+    'change changes edit set config configure reconfigure reload restart pause resume suspend stop disable move relocate upgrade update uninstall remove leave decommission retire systemd operations',
+  'help settings': 'configuration settings environment env variable yaml',
+  'help retention': 'retention schedule keep cron frequency interval policy retain full delta chain concept glossary',
+  'help encryption': 'encrypt decrypt encryption age identity recipient compress compression security',
+  'help notifications':
+    'alert alerts webhook notifications heartbeat slack teams discord pagerduty dingtalk feishu wecom chat email',
+  'help storage': 'bucket store storage s3 minio aws oss azure gcs google nfs repository',
+  'help etcd': 'tls ssl auth authentication login connect endpoint user',
+  'help time': 'moment duration date pitr point-in-time',
+  'help keys': 'naming',
+  'help exit-codes': 'exit error failure',
+  'help rotation': 'rotation renew password credential certificate certs token keygen recovery-key secret',
+  'help copies': 'copies offsite off-site second replica replication',
+  'help monitoring': 'monitoring monitor metric prometheus grafana nagios zabbix observability healthcheck log logging',
+  'help maintenance': 'maintenance maintain defrag defragmentation compaction',
+  'help audit': 'audit auditor report evidence compliance proof rehearse rehearsal drill rto rpo',
+  'help erasure': 'erasure erase wipe redact scrub leak gdpr',
+  init: 'install installation start enable workstation production kubernetes k8s kubeadm k3s rke2 distribution backup-distributions',
   'init --rotate-key FILE': 'rotate rotate-key rotate-keys rekey',
+  demo: 'tutorial quickstart readme example',
+  snapshot: 'daemon standby ha failover compose docker',
+  apply: 'compose-fleet',
+  service: 'operator scale',
+  at: 'kubectl k9s helm past',
+  deleted: 'deletion',
+  pin: 'hold',
+  protect: 'lock immutable ransomware',
+  restore: 'elsewhere clone cluster-lost snapshot-file',
+  import: 'migration gardener migrate',
   backup: 'save create take',
   list: 'ls show backups snapshots pins',
-  status: 'health state',
-  check: 'doctor diagnose',
-  verify: 'test validate prove',
-  'gc plan': 'prune purge clean cleanup forget expire delete rm erase',
+  status: 'health state problem warning fault troubleshoot runbook alarm',
+  check: 'doctor diagnose disk',
+  verify: 'test validate prove verification integrity',
+  'gc plan': 'prune purge clean cleanup forget expire delete rm',
   rollback: 'undo revert',
-  recover: 'repair fix',
-  'recover space': 'defragment shrink',
+  recover: 'repair fix recovery disaster control-plane-lost members-split',
+  'recover member': 'member-lost data-damaged corrupt corruption',
+  'recover quorum': 'quorum',
+  'recover space': 'defragment shrink space nospace quota database-full',
   'restore --to-file FILE': 'download dump',
   'cluster list': 'clusters',
   copy: 'cp sync replicate',
   diff: 'compare',
   usage: 'du size',
-  ui: 'console web dashboard',
+  ui: 'console web dashboard sso',
 };
 
 /** The further steps of tasks that the suggested command does not finish alone. */
@@ -45,6 +68,12 @@ export const FLAG_WORDS: readonly (readonly [word: RegExp, meant: readonly strin
   [/^--(?:at|as-of|when|date)$/, ['--time', '--snapshot']],
   [/^--(?:to|target|dest)$/, ['--to-endpoints', '--to-bucket', '--to-file']],
 ];
+
+/** Returns a word, and then what its other grammatical forms may be, such as `rotate` for `rotating`. */
+export function formsOf(word: string): string[] {
+  const stem = /^(.{3,}?)(?:s|es|ed|ing)$/.exec(word)?.[1];
+  return stem === undefined ? [word, `${word}s`] : [word, stem, `${stem}e`];
+}
 
 /** Returns the command for a word that names a task, such as `gc plan` for `prune`. */
 export function commandForWord(word: string): string | undefined {

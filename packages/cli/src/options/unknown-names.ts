@@ -2,7 +2,7 @@ import { nearestName } from '@etcd-ops/core';
 import { type LocalizedText, UsageError, type UsageProblem } from '@etcd-ops/texts';
 import type { Command } from './define-command.ts';
 import { flagsByName, flagsOf, type NamedFlag, spellings } from './flag-index.ts';
-import { commandForWord, FLAG_WORDS, TASK_STEPS } from './near-misses.ts';
+import { commandForWord, FLAG_WORDS, formsOf, TASK_STEPS } from './near-misses.ts';
 import { variablesOf } from './resolve-options.ts';
 
 /** Returns the error for an unknown command, which suggests the most similar one. */
@@ -18,7 +18,7 @@ export function unknownCommand(name: string, names: readonly string[]): UsageErr
       },
     ]);
   }
-  const meant = commandForWord(name);
+  const meant = formsOf(name).map(commandForWord).find(Boolean);
   const nearest = meant === undefined ? nearestName(name, names) : `\`etcd-ops ${meant}\``;
   const suggestion = nearest === undefined ? NO_SUGGESTION : didYouMean(nearest);
   const steps = TASK_STEPS[meant ?? ''] ?? NO_SUGGESTION;
@@ -42,8 +42,9 @@ export function unknownFlag(spelling: string, command: Command, commands: readon
   // Other tools use one dash, camel case or underscores.
   const nearest = meant?.join(' / ') || nearestName(`--${kebab(spelling.replace(/^-+/, ''))}`, known);
   const owners = commands.filter((other) => flagsByName(flagsOf(other)).has(spelling.replace(/^-+/, '')));
-  const isSetting = command.name === 'init' && owners.some(({ name }) => name === 'snapshot');
-  const suggestion = nearest !== undefined ? didYouMean(nearest) : isSetting ? IN_FILE : belongsTo(owners);
+  const isOwn = known.includes(spelling.replace(/^-+/, '--'));
+  const isSetting = command.name === 'init' && !isOwn && owners.some(({ name }) => name === 'snapshot');
+  const suggestion = isSetting ? IN_FILE : nearest !== undefined ? didYouMean(nearest) : belongsTo(owners);
   return {
     message: {
       en: `There is no flag ${spelling} on etcd-ops ${command.name}`,

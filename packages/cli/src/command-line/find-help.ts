@@ -1,0 +1,39 @@
+import { isCommand } from '../commands/load-command.ts';
+import { isTopic } from '../help/topic-list.ts';
+import { topicOfFlag } from '../help/topics.ts';
+import { flagsByName, flagsOf } from '../options/flag-index.ts';
+import { commandForWord, formsOf } from '../options/near-misses.ts';
+
+/**
+ * Returns the arguments of `help` for words that name no command and no topic: a task, a setting or a page of the manual. The first known
+ * word decides, and whole words come before their parts.
+ */
+export async function findHelp(typed: readonly string[]): Promise<string[] | undefined> {
+  const words = typed.map((word) => word.toLowerCase().replaceAll(/^.*\/|\.md(?:#.*)?$/g, ''));
+  return (
+    words.flatMap(formsOf).map(pageOfWord).find(Boolean) ??
+    (await pageOfFlag(words[0]!)) ??
+    words
+      .flatMap((word) => word.split('-'))
+      .flatMap(formsOf)
+      .map(pageOfWord)
+      .find(Boolean)
+  );
+}
+
+function pageOfWord(word: string): string[] | undefined {
+  if (isTopic(word) || isCommand(word)) return [word];
+  const call = commandForWord(word);
+  // The short page of `init` has no room for this flag.
+  if (call?.includes('--rotate-key')) return ['rotation'];
+  if (call?.includes('--')) return [...call.split(' ', 1), '--all'];
+  return call?.replace(/^help /, '').split(' ');
+}
+
+async function pageOfFlag(name: string): Promise<string[] | undefined> {
+  const topic = topicOfFlag(name);
+  if (topic !== undefined) return [topic];
+  const { COMMANDS } = await import('../commands/command-list.ts');
+  const owner = COMMANDS.find((command) => flagsByName(flagsOf(command)).has(name));
+  return owner && [owner.name, '--all'];
+}
