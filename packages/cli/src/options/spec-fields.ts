@@ -4,6 +4,9 @@ import { SPEC_DEFAULTS } from '@etcd-ops/texts/parse';
 import { flagName, type Flags } from './define-command.ts';
 import type { Flag, SpecField } from './flag.ts';
 
+/** Other settings are turned off with these words, so people try them for a schedule, too. */
+const NEVER = /^(?:never|off|none|false)$/i;
+
 type Values = Record<string, unknown>;
 
 /** Gives a flag its field in a cluster's spec, and the default of that field. */
@@ -35,7 +38,7 @@ export function fieldsOfOptions(flags: Flags, options: object): Partial<ClusterS
     const { field, off, kind, defaultValue } = flag;
     const value = (options as Values)[key];
     if (field === undefined || value === undefined || (kind === 'boolean' && value === defaultValue)) continue;
-    if (off !== undefined && value === off.value) {
+    if (off !== undefined && (value === off.value || (off.value === 'never' && NEVER.test(String(value))))) {
       set(off.field, off.to);
       continue;
     }
