@@ -12,9 +12,9 @@ import {
 } from '@etcd-ops/core';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test, vi } from 'vitest';
-import { endHeldRetentions, retentionInForce } from './held-retention.ts';
+import { isShorter } from './compare-retentions.ts';
+import { endHeldRetentions, endRetentionWarnings, retentionInForce } from './held-retention.ts';
 import { recordSpec, settleRetention } from './kept-spec.ts';
-import { isShorter } from './weakened-settings.ts';
 import { writerFacts } from './writer-facts.ts';
 
 const DAY_MS = 86_400_000;
@@ -360,6 +360,70 @@ test.for<[string, [held: object, outdated: object, edited: object], string]>([
   const record = (await readClusterRecord(store, 'prod'))!;
   expect(record.heldRetentions ?? []).toHaveLength(expected === 'is gone' ? 0 : 2);
   expect(standingRetentions(record, 0)).toHaveLength(expected === 'stands' ? 2 : 0);
+});
+
+test.for<[string, [fleet: string, schedule: string, retention: object][], boolean]>([
+  [
+    'a standby that keeps 30 days in place of 7 fulls',
+    [
+      ['a', '@daily', { maxBackups: 7 }],
+      ['b', '@daily', { keepDaily: 30 }],
+    ],
+    false,
+  ],
+  [
+    'one that keeps 6 days',
+    [
+      ['a', '@daily', { maxBackups: 7 }],
+      ['b', '@daily', { keepDaily: 6 }],
+    ],
+    true,
+  ],
+  [
+    'a daemon after single backups of unknown ages',
+    [
+      ['a', '*/20 * * * *', { maxBackups: 30 }],
+      ['b', '@daily', windowOf(7, 7)],
+    ],
+    true,
+  ],
+  [
+    'an edit to 30 days while 100 fulls are held',
+    [
+      ['a', '@daily', { maxBackups: 100 }],
+      ['b', '@daily', { maxBackups: 7 }],
+      ['b', '@daily', { keepDaily: 30 }],
+    ],
+    true,
+  ],
+  [
+    'two outdated hosts with hourly fulls',
+    [
+      ['a', '@daily', { maxBackups: 100 }],
+      ['b', '@hourly', { keepDaily: 30 }],
+      ['c', '@hourly', { keepDaily: 31 }],
+    ],
+    true,
+  ],
+])('the hold after %s', async ([, arrivals, isHeld]) => {
+  await using dir = tempDir();
+  const store = await begin(dir.path);
+  for (const [fleet, schedule, retention] of arrivals) {
+    await recordSpec(store, specOf({ retention, snapshots: { schedule } }), arrival(fleet));
+  }
+  expect(standingRetentions((await readClusterRecord(store, 'prod'))!, 0)).toHaveLength(isHeld ? 1 : 0);
+});
+
+test('the end of the warnings of retention ends no hold, and no warning of encryption', async () => {
+  await using dir = tempDir();
+  const store = await begin(dir.path);
+  await recordSpec(store, { ...keepingInEach(10, 20), encryption: { recipientsFile: '/keys' } }, arrival('a'));
+  await recordSpec(store, keepingInEach(1), arrival('b'));
+  expect(await endRetentionWarnings(store, 'prod', 0)).toBe(true);
+  expect(await endRetentionWarnings(store, 'prod', 0)).toBe(false);
+  const record = (await readClusterRecord(store, 'prod'))!;
+  expect(record.weakened).toMatchObject([{ what: 'encryption' }]);
+  expect(standingRetentions(record, 0)).toHaveLength(1);
 });
 
 const HALF_YEAR = { keepWithinMs: 180 * DAY_MS };

@@ -10,14 +10,16 @@ import {
   readClusterRecord,
   retentionPolicyOf,
   standingRetentions,
+  standingWeakenings,
   storePlace,
   type ClusterRecord,
   type HeldRetention,
   type ObjectStore,
 } from '@etcd-ops/core';
+import { isSameRetention, isShorter, type Schedules } from './compare-retentions.ts';
 import { parseSchedule } from './schedules/parse-schedule.ts';
 import { usualIntervalMs } from './schedules/schedule.ts';
-import { isShorter, parseRecordedSpec } from './weakened-settings.ts';
+import { parseRecordedSpec, schedulesOf } from './weakened-settings.ts';
 
 type Retention = ClusterSpec['retention'];
 type RetainedStore = Pick<ClusterSpec, 'store' | 'retention'> & { destination?: string };
@@ -52,10 +54,13 @@ interface Change {
   held: Retention | undefined;
   /** The recorded one, together with a hold that still stands. */
   inForce: Retention;
+  /** A hold still stands. Its fulls may be of an earlier schedule than the recorded one. */
+  isHeld: boolean;
   /** The settings come from the same NATS as the recorded ones. */
   isEdit: boolean;
   /** A duration has been lowered to less than the time between two fulls. */
   isBelowInterval: boolean;
+  schedules: Schedules | undefined;
 }
 
 /** The first case that applies decides what becomes of the hold. */
@@ -65,20 +70,22 @@ const CASES: Record<string, { applies: (change: Change) => boolean; hold: 'begin
     hold: 'stays',
   },
   shorterWithoutOrder: {
-    applies: ({ arriving, inForce, isEdit }) => !isEdit && needsOrder(arriving, inForce),
+    applies: ({ arriving, inForce, isEdit, isHeld, schedules }) =>
+      !isEdit && isShorter(arriving, inForce, isHeld ? {} : { schedules }),
     hold: 'begins',
   },
   cutBelowInterval: {
-    applies: ({ arriving, recorded, isBelowInterval }) => isBelowInterval && needsOrder(arriving, recorded),
+    applies: ({ arriving, recorded, isBelowInterval }) => isBelowInterval && isShorter(arriving, recorded),
     hold: 'begins',
   },
   keepsAllThatIsHeld: {
-    applies: ({ arriving, held }) => held === undefined || !isShorter(arriving, held),
+    applies: ({ arriving, held }) => held === undefined || !isShorter(arriving, held, { windowReplacesCount: false }),
     hold: 'none',
   },
   // A first window drops the deltas of older fulls, but whoever adds one means to keep more.
   shortensNothing: {
-    applies: ({ arriving, recorded }) => !isShorter(arriving, recorded, { windowReplacesCount: true }),
+    applies: ({ arriving, recorded, schedules }) =>
+      !isShorter(arriving, recorded, { schedules, windowReplacesCount: true }),
     hold: 'stays',
   },
   shorterByOrder: {
@@ -119,7 +126,9 @@ function findHeld(
     recorded: recorded.retention,
     held: hold && parseRetention(hold.retention),
     inForce: retentionInForce(record, recorded, atMs),
+    isHeld: listed !== undefined && standingRetentions(record, atMs).includes(listed),
     isEdit: continuesRecord(record, source),
+    schedules: knownSchedules(record, spec),
     isBelowInterval: loweredDurations(store.retention, recorded.retention).some(
       (ms) => ms < fullIntervalMs(spec, atMs),
     ),
@@ -190,13 +199,24 @@ export async function endHeldRetentions(
   await store.put(clusterRecordKey(cluster), encodeClusterRecord({ ...record, heldRetentions, weakened }));
 }
 
+/**
+ * Ends the warnings of a shorter retention and of a removed destination. What is held stays held, with its own warning.
+ * Returns whether there was any.
+ * @throws EtcdOpsError STORE_..., MANIFEST_DAMAGED
+ */
+export async function endRetentionWarnings(store: ObjectStore, cluster: string, nowMs: number): Promise<boolean> {
+  const record = await readClusterRecord(store, cluster);
+  if (record === undefined) return false;
+  const standing = standingWeakenings(record, nowMs);
+  const weakened = standing.filter(({ what }) => what !== 'retention' && what !== 'destinations');
+  if (weakened.length === standing.length) return false;
+  await store.put(clusterRecordKey(cluster), encodeClusterRecord({ ...record, weakened }));
+  return true;
+}
+
 /** Returns the first store of a cluster, and then its destinations. */
 export function storesOf({ store, retention, destinations = [] }: ClusterSpec): RetainedStore[] {
   return [{ store, retention }, ...destinations.map((one) => ({ ...one, destination: one.name }))];
-}
-
-export function isSameRetention(left: Retention, right: Retention): boolean {
-  return isDeepStrictEqual(retentionPolicyOf(left), retentionPolicyOf(right));
 }
 
 /** A hold that has ended stays in the record, or else the older record in a destination would begin it again. */
@@ -214,9 +234,11 @@ function findRecorded(record: ClusterRecord, { store, destination }: RetainedSto
   );
 }
 
-/** A single backup records the default number of fulls, which the window of a later daemon may replace. */
-function needsOrder(retention: Retention, earlier: Retention): boolean {
-  return isShorter(retention, earlier, { windowReplacesCount: isSameRetention(earlier, parseRetention({})) });
+/** A single backup records the default schedule, however seldom it runs. So that one says nothing of how old the fulls are. */
+function knownSchedules(record: ClusterRecord, spec: ClusterSpec): Schedules | undefined {
+  const before = parseRecordedSpec(record.spec);
+  const { schedule: byDefault } = clusterSpecSchema.shape.snapshots.parse({});
+  return before === undefined || before.snapshots.schedule === byDefault ? undefined : schedulesOf(spec, before);
 }
 
 /** Rules that this version cannot read may keep anything. */

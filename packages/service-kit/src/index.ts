@@ -36,9 +36,16 @@ export { etcdAccess } from './etcd-connections.ts';
 export { cancelled, systemClock, type Clock } from './clock.ts';
 export { DivergenceCheck, type EtcdSample } from './fence/divergence-check.ts';
 export { compareStoredEnd, isEtcdReplaced, type StoredEnd } from './fence/stored-end.ts';
-export { endHeldRetentions, isSameRetention, parseRetention, retentionInForce, storesOf } from './held-retention.ts';
+export {
+  endHeldRetentions,
+  endRetentionWarnings,
+  parseRetention,
+  retentionInForce,
+  storesOf,
+} from './held-retention.ts';
 export { hasOutdatedRetention, keepSpec, recordSpec, settleRetention } from './kept-spec.ts';
-export { isShorter, parseRecordedSpec } from './weakened-settings.ts';
+export { isSameRetention, isShorter } from './compare-retentions.ts';
+export { parseRecordedSpec } from './weakened-settings.ts';
 export { RepositoryPresence } from './repository-presence.ts';
 export { Pace } from './pace.ts';
 export { isRetriable, retry, retryDelayMs } from './retry.ts';

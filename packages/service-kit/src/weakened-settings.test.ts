@@ -6,10 +6,12 @@ import {
   LocalStore,
   readClusterRecord,
   standingWeakenings,
+  type ClusterRecord,
 } from '@etcd-ops/core';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { recordSpec } from './kept-spec.ts';
+import { findWeakenings } from './weakened-settings.ts';
 
 const DAY_MS = 86_400_000;
 const [one, two] = await Promise.all([Identities.generate(), Identities.generate()]);
@@ -28,6 +30,7 @@ test.for<[string, object[], string[]]>([
   ['a key more', [to(one), to(two, one)], []],
   ['fewer fulls', [{}, keep({ maxBackups: 3 })], ['retention']],
   ['days in place of months', [keep({ keepMonthly: 6 }), keep({ keepDaily: 7 })], ['retention']],
+  ['days in place of fewer fulls', [keep({ maxBackups: 7 }), keep({ keepDaily: 30 })], []],
   ['a limit in place of none', [keep({ policy: 'KeepAlways' }), days(7)], ['retention']],
   ['a window in place of the default', [{}, days(7)], []],
   ['a window that is partly back', [days(7), days(1), days(3)], ['retention']],
@@ -52,4 +55,30 @@ test.for<[string, object[], string[]]>([
   const record = (await readClusterRecord(store, 'prod'))!;
   expect(standingWeakenings(record, 1_000).map(({ what }) => what)).toEqual(expected);
   expect(standingWeakenings(record, 8 * DAY_MS)).toEqual([]);
+});
+
+test.for<[string, { before: object; now: object; atMs?: number }, string[]]>([
+  ['the ordered key', { before: to(one), now: to(two) }, []],
+  ['a host that missed it', { before: to(two), now: to(one) }, ['recipients']],
+  ['no key', { before: to(one), now: {} }, ['encryption']],
+  [
+    'the ordered key with fewer fulls',
+    { before: to(one), now: { ...to(two), ...keep({ maxBackups: 3 }) } },
+    ['retention'],
+  ],
+  ['the loss of a later key', { before: to(one, two), now: to(two), atMs: DAY_MS }, ['recipients']],
+])('what is weaker after the order to rotate: %s', ([, { before, now, atMs = 1 }, expected]) => {
+  const base = { version: 1, name: 'prod', endpoints: ['a:2379'], store: { provider: 'Local', bucket: '/first' } };
+  const at = new Date(0).toISOString();
+  const record: ClusterRecord = {
+    version: 1,
+    kind: 'cluster',
+    cluster: 'prod',
+    clusterId: '1',
+    createdAt: at,
+    spec: { ...base, ...before },
+    rotation: { at, recipients: [...two.recipients] },
+  };
+  const found = findWeakenings(record, clusterSpecSchema.parse({ ...base, ...now }), { atMs, host: 'cp1' });
+  expect(found.map(({ what }) => what)).toEqual(expected);
 });

@@ -1,25 +1,25 @@
+import { isDeepStrictEqual } from 'node:util';
 import { clusterSpecSchema, readTolerantly, type ClusterSpec } from '@etcd-ops/bus';
-import {
-  retentionPolicyOf,
-  standingWeakenings,
-  storePlace,
-  type ClusterRecord,
-  type RetentionRule,
-  type Weakening,
-} from '@etcd-ops/core';
+import { standingWeakenings, storePlace, type ClusterRecord, type Weakening } from '@etcd-ops/core';
+import { isShorter, type Schedules } from './compare-retentions.ts';
+
+/** After this time, the recipients of a rotation may be those of an outdated file. */
+const ROTATION_MS = 86_400_000;
 
 const IS_WEAKER: Record<string, (spec: ClusterSpec, before: ClusterSpec) => boolean> = {
   encryption: (spec, before) => spec.encryption === undefined && before.encryption !== undefined,
   recipients: (spec, before) => spec.encryption !== undefined && lacksRecipient(spec, before),
-  retention: keepsLess,
-  destinations: ({ store, retention, destinations = [] }, { destinations: before = [] }) =>
-    before.some((old) => {
-      const kept = [{ store, retention }, ...destinations].find(
-        (one) => storePlace(one.store) === storePlace(old.store),
-      );
-      return kept === undefined || keepsLess(kept, old);
+  retention: (spec, before) => isShorter(spec.retention, before.retention, { schedules: schedulesOf(spec, before) }),
+  destinations: (spec, before) =>
+    (before.destinations ?? []).some((old) => {
+      const kept = [spec, ...(spec.destinations ?? [])].find((one) => storePlace(one.store) === storePlace(old.store));
+      return kept === undefined || isShorter(kept.retention, old.retention, { schedules: schedulesOf(spec, before) });
     }),
 };
+
+export function schedulesOf(spec: ClusterSpec, before: ClusterSpec): Schedules {
+  return { before: before.snapshots, now: spec.snapshots };
+}
 
 /**
  * Compares a new spec with the one stored beside the backups, and returns how it protects them less: encryption was turned off, a recipient
@@ -33,6 +33,7 @@ export function findWeakenings(
 ): Weakening[] {
   const standing = standingWeakenings(record, atMs);
   return Object.entries(IS_WEAKER).flatMap(([what, isWeaker]) => {
+    if (what === 'recipients' && isOrderedRotation(record, spec, atMs)) return [];
     const isBelow = (recorded: unknown): boolean => {
       const before = parseRecordedSpec(recorded);
       return before !== undefined && isWeaker(spec, before);
@@ -59,27 +60,8 @@ export function parseRecordedSpec(recorded: unknown): ClusterSpec | undefined {
   }
 }
 
-function keepsLess(spec: Pick<ClusterSpec, 'retention'>, recorded: Pick<ClusterSpec, 'retention'>): boolean {
-  return isShorter(spec.retention, recorded.retention, { windowReplacesCount: true });
-}
-
-/** Returns whether a retention may remove what an earlier one kept. A longer window may stand in for a number of fulls. */
-export function isShorter(
-  retention: ClusterSpec['retention'],
-  earlier: ClusterSpec['retention'],
-  { windowReplacesCount = false } = {},
-): boolean {
-  const [now, before] = [retentionPolicyOf(retention), retentionPolicyOf(earlier)];
-  if (now.rules.some(({ kind }) => kind === 'always')) return false;
-  if (now.windowMs < before.windowMs) return true;
-  const lost = before.rules.filter((rule) => !now.rules.some((one) => covers(one, rule)));
-  if (windowReplacesCount && now.windowMs > before.windowMs) return lost.some(({ kind }) => kind !== 'last');
-  return lost.length > 0 || (before.deltaRetention === 'with-base' && now.deltaRetention !== 'with-base');
-}
-
-function covers(rule: RetentionRule, other: RetentionRule): boolean {
-  if (rule.kind === 'last' && other.kind === 'last') return rule.count >= other.count;
-  if (rule.kind === 'each' && other.kind === 'each') return rule.period === other.period && rule.count >= other.count;
-  if (rule.kind === 'within' && other.kind === 'within') return rule.durationMs >= other.durationMs;
-  return rule.kind === other.kind;
+/** Returns whether `init --rotate-key` has just ordered these recipients. */
+function isOrderedRotation({ rotation }: ClusterRecord, { encryption }: ClusterSpec, atMs: number): boolean {
+  if (rotation === undefined || atMs - Date.parse(rotation.at) >= ROTATION_MS) return false;
+  return isDeepStrictEqual(new Set(rotation.recipients), new Set(encryption?.recipients));
 }

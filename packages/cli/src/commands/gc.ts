@@ -61,8 +61,8 @@ export const gcCommand = defineCommand({
       confirm: {
         summary: { en: 'allow a shorter retention that is held back', zh: '允许被暂缓的更短保留策略生效' },
         about: {
-          en: 'A shorter retention that comes with another host or a new NATS waits for a week. This shows both retentions, and lets the daemon apply the shorter one now.',
-          zh: '随另一台主机或新的 NATS 而来的更短保留策略会暂缓一周。本命令显示前后两种策略，并允许守护进程现在就应用较短的那个。',
+          en: 'A shorter retention that comes with another host or a new NATS waits for a week. This shows both retentions, and lets the daemon apply the shorter one now. It also ends the warning after your own edit.',
+          zh: '随另一台主机或新的 NATS 而来的更短保留策略会暂缓一周。本命令显示前后两种策略，并允许守护进程现在就应用较短的那个。它也会结束你自己修改后出现的警告。',
         },
         flags: ['yes'],
       },

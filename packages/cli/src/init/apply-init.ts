@@ -21,6 +21,7 @@ import { installService } from './install-service.ts';
 import { CommandFailure, runOwnCommand } from './own-command.ts';
 import { configureService, serviceFailure, startService } from './packaged-service.ts';
 import type { InitPlan } from './plan-init.ts';
+import { recordRotation, rotationNotice } from './rotate-keys.ts';
 import { parseSettings } from './settings-draft.ts';
 import { hasReceiver, hasSharedKey, shareWithHosts } from './shared-secrets.ts';
 import { writeFiles } from './write-files.ts';
@@ -76,6 +77,8 @@ const STEPS: Record<InitStep, Step> = {
     run: async (plan, context) => {
       const { service, draft, storeSpec: spec } = plan;
       await writeFiles(plan, context);
+      // A locked bucket refuses this record, which costs at most a warning.
+      if (plan.isRotation) await orError(() => recordRotation(plan.store, plan.name, draft));
       for (const [key, receipt] of plan.takeover ?? []) await writeReceipt(plan.store, key, receipt, context.signal);
       if (draft.has('sealedFiles')) {
         // An unreadable control-plane file must not keep the backups of etcd from starting. The step `host-files` reports this failure.
@@ -100,7 +103,9 @@ const STEPS: Record<InitStep, Step> = {
     zh: '正在发送测试通知',
     isDue: (plan) => isHost(plan) && plan.draft.has('notifyUrlFile', 'notifyCommand', 'heartbeatUrlFile'),
     run: async (plan, context) => {
-      await runOwnCommand(['notify', 'test'], plan, context);
+      const { notifyLanguage } = await parseSettings(plan.draft.values);
+      const notice = plan.isRotation ? ['--text', rotationNotice(plan.name, notifyLanguage)] : [];
+      await runOwnCommand(['notify', 'test', ...notice], plan, context);
       await confirmDelivery(context);
     },
   },

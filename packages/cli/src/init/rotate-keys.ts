@@ -1,9 +1,22 @@
 import { existsSync } from 'node:fs';
-import { checkRecipients, EtcdOpsError, Identities, readClusterRecord, type ObjectStore } from '@etcd-ops/core';
+import { hostname } from 'node:os';
+import {
+  checkRecipients,
+  clusterRecordKey,
+  encodeClusterRecord,
+  EtcdOpsError,
+  Identities,
+  readClusterRecord,
+  type ObjectStore,
+} from '@etcd-ops/core';
+import type { Language } from '@etcd-ops/texts';
 import type { ChosenCluster } from './choose-cluster.ts';
 import type { InitContext } from './init-context.ts';
 import { deriveDaemonKey, openHostSecrets } from '../store/host-secrets.ts';
 import { updateKeyFile } from './key-file.ts';
+import type { SettingsDraft } from './settings-draft.ts';
+
+const KEYS_REPLACED = 2;
 
 /**
  * Plans `init --rotate-key`. Backups are encrypted to two age keys: the user's recovery key, and a key that the daemons hold. Both are
@@ -12,7 +25,7 @@ import { updateKeyFile } from './key-file.ts';
  * @throws EtcdOpsError USAGE, CONFIG_INVALID.
  */
 export async function rotateKeys(
-  { given, draft }: InitContext,
+  { given, draft, warnings }: InitContext,
   store: ObjectStore,
   { name, etcd }: ChosenCluster,
 ): Promise<void> {
@@ -54,9 +67,35 @@ export async function rotateKeys(
   const recipients = [...daemonKey.recipients, ...recoveryKey.recipients, ...(given.encryptionRecipients ?? [])];
   const confirmed = (await checkRecipients(recipients)).texts;
   draft.set('encryptionRecipients', confirmed);
+  const dropped = earlier.filter((one) => !confirmed.includes(one));
+  if (dropped.length > (isRepeated ? 0 : KEYS_REPLACED)) {
+    warnings.push({
+      en: `New backups no longer open with ${dropped.join(', ')}. If one of these is an escrow key that should stay, repeat this with --encryption-recipients.`,
+      zh: `新的备份不再能用 ${dropped.join('、')} 打开。若其中有应当保留的托管密钥，请带上 --encryption-recipients 重新运行。`,
+    });
+  }
   // A host that had no key must not drop the earlier keys that another host has shared.
   const secrets = draft.has('identityFile')
     ? undefined
     : await openHostSecrets(await readClusterRecord(store, name), { cluster: name, key: recoveryKey });
   await updateKeyFile(draft, { cluster: name, added: [secrets?.keys, daemonKey], confirmed, recoveryKey });
+}
+
+/**
+ * Records that the new recipients are ordered, so that no daemon warns of the loss of the old ones.
+ * @throws EtcdOpsError of the store.
+ */
+export async function recordRotation(store: ObjectStore, cluster: string, draft: SettingsDraft): Promise<void> {
+  const record = await readClusterRecord(store, cluster);
+  if (record === undefined) return;
+  const rotation = { at: new Date().toISOString(), recipients: [...draft.values.get('encryptionRecipients')!] };
+  await store.put(clusterRecordKey(cluster), encodeClusterRecord({ ...record, rotation }));
+}
+
+/** Returns the notice that the receivers get in place of the test message. */
+export function rotationNotice(cluster: string, language: Language = 'en'): string {
+  return {
+    en: `${cluster}: The keys of the backups were rotated on ${hostname()} with init --rotate-key. New backups need the new recovery key.`,
+    zh: `${cluster}：已在 ${hostname()} 上用 init --rotate-key 轮换加密密钥。新的备份需要新的恢复密钥。`,
+  }[language];
 }

@@ -1,6 +1,6 @@
 import { notifyFlags } from '../options/alarm-options.ts';
 import type { OptionsOf } from '../options/define-command.ts';
-import { file } from '../options/flag.ts';
+import { file, text } from '../options/flag.ts';
 import { outputFlags } from '../options/general-flags.ts';
 
 export const notifyCommandFlags = {
@@ -10,6 +10,7 @@ export const notifyCommandFlags = {
     en: 'take the receivers from this file of `up`',
     zh: '从 `up` 的配置文件读取接收方',
   }),
+  text: text({ notInFile: true, en: 'send this text in place of the test message', zh: '发送这段文字，代替测试消息' }),
   ...notifyFlags,
   ...outputFlags,
 };

@@ -29,7 +29,11 @@ export async function runNotify(options: NotifyCommandOptions): Promise<void> {
   for (const warning of await readUrlWarnings(settings)) {
     say(warning);
   }
-  const channels = await sendTestNotification(settings, { clock: systemClock, signal: cancel.signal });
+  const channels = await sendTestNotification(settings, {
+    clock: systemClock,
+    signal: cancel.signal,
+    text: options.text,
+  });
   const on = hasReceiver(settings) ? eventsWanted(settings) : [];
   const refused = channels.filter(({ isDelivered }) => !isDelivered);
   if (options.output === 'json') emitJson({ channels, on });

@@ -2,6 +2,7 @@ import type { ClusterSpec } from '@etcd-ops/bus';
 import { readClusterRecord, standingRetentions, type ObjectStore } from '@etcd-ops/core';
 import {
   endHeldRetentions,
+  endRetentionWarnings,
   isSameRetention,
   parseRecordedSpec,
   retentionInForce,
@@ -16,6 +17,10 @@ import { summarizePolicy } from '@etcd-ops/texts/retention';
 import type { GcOptions } from './gc-flags.ts';
 
 const NONE_WAITS = { en: 'No shorter retention waits for a confirmation.', zh: '没有等待确认的更短保留策略。' };
+const WARNING_ENDED = {
+  en: 'Confirmed. The change is in force already, and its warning has ended.',
+  zh: '已确认。该改动已经生效，其警告已结束。',
+};
 const CONFIRMED = {
   en: 'Confirmed. The next garbage collection removes the other backups.',
   zh: '已确认。下一次垃圾回收将删除其余的备份。',
@@ -51,10 +56,13 @@ export async function runGcConfirm(options: GcOptions): Promise<void> {
       waiting.map(({ held }) => held),
     );
   }
+  // That deletes nothing, so it needs no question.
+  const hadWarning = only === undefined && (await endRetentionWarnings(store, cluster, Date.now()));
   if (options.output === 'json') {
     return emitJson({ cluster, confirmed: waiting.map(({ destination, retention }) => ({ destination, retention })) });
   }
-  emitText([...(options.yes ? changes : []), waiting.length > 0 ? CONFIRMED : NONE_WAITS].map(ownText).join('\n'));
+  const otherwise = hadWarning ? WARNING_ENDED : NONE_WAITS;
+  emitText([...(options.yes ? changes : []), waiting.length > 0 ? CONFIRMED : otherwise].map(ownText).join('\n'));
 }
 
 /** Takes `gc apply` with the daemon's shorter retention as its confirmation, because the daemon would take the marks back. */

@@ -54,6 +54,8 @@ export const clusterRecordSchema = lazily(() =>
     hostsNotify: z.boolean().exactOptional(),
     /** Set by `init` on a host that backs up the files of its control plane, so that further hosts do, too. */
     filesRecipients: z.array(z.string()).exactOptional(),
+    /** The recipients that `init --rotate-key` last ordered. A change to them weakens nothing. */
+    rotation: z.object({ at: timeField(), recipients: z.array(z.string()) }).exactOptional(),
     /** Where `spec` protects less than the configuration `before`. `what` is `encryption`, `recipients`, `retention` or `destinations`. */
     weakened: z
       .array(

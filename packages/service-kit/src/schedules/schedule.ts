@@ -48,3 +48,16 @@ export function usualIntervalMs(schedule: Schedule, afterMs: number): number {
   }
   return intervals.toSorted((left, right) => left - right)[intervals.length >> 1] ?? 0;
 }
+
+const MEAN_SAMPLE = { ticksMax: 500, spanMsMax: 364 * 86_400_000 };
+
+/** Returns the mean time between the next ticks, in which nights and weekends without one count. It is 0 without ticks. */
+export function meanIntervalMs(schedule: Schedule, afterMs: number): number {
+  const ticks: number[] = [];
+  const spanMs = (): number => ticks.at(-1)! - ticks[0]!;
+  for (let tick = schedule.next(afterMs); tick !== undefined; tick = schedule.next(tick)) {
+    ticks.push(tick);
+    if (ticks.length > MEAN_SAMPLE.ticksMax || spanMs() >= MEAN_SAMPLE.spanMsMax) break;
+  }
+  return ticks.length < 2 ? 0 : spanMs() / (ticks.length - 1);
+}

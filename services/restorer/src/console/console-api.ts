@@ -23,7 +23,7 @@ import {
   type SettingsAnswer,
 } from '@etcd-ops/bus';
 import { listingCacheOf, readRetentionRecords, repeatEvery, responseTimeout } from '@etcd-ops/core';
-import { isShorter, type IdentityLoader, type ServiceContext } from '@etcd-ops/service-kit';
+import { isSameRetention, type IdentityLoader, type ServiceContext } from '@etcd-ops/service-kit';
 import { specOf } from '../accept-request.ts';
 import type { ReadPart } from '../reads/read-parts.ts';
 import type { ReadSessions } from '../reads/read-sessions.ts';
@@ -87,9 +87,9 @@ export function createConsoleApi({ context, identitiesAtHand, restoreRoots, stop
     return pins.map(({ record }) => record.id);
   });
   const repositories = new RepositoryReadings(() => new RepositoryReader(context, identitiesAtHand, stop), stop);
-  // A reading records a shorter retention, and an idle cluster would get its warning ten minutes late.
+  // A reading records a changed retention. The warning of an idle cluster would otherwise begin or end ten minutes late.
   const unsubscribe = context.clusters.subscribe((change) => {
-    if (change.kind === 'changed' && isShorter(change.spec.retention, change.previous.retention)) {
+    if (change.kind === 'changed' && !isSameRetention(change.spec.retention, change.previous.retention)) {
       repositories.forget(change.spec.name);
     }
   });

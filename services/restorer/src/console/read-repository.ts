@@ -1,9 +1,12 @@
+import { isDeepStrictEqual } from 'node:util';
 import { readFingerprints, readRepositoryProblems, type RepositoryReading } from '@etcd-ops/actions/health';
 import type { ClusterSpec, ClusterReport } from '@etcd-ops/bus';
 import {
   listingCacheOf,
   listProofs,
   monotonicMs,
+  orError,
+  readClusterRecord,
   responseTimeout,
   type Identities,
   type ObjectStore,
@@ -23,6 +26,7 @@ const DAMAGED_LISTING_MS = 10 * 60_000;
 const ORDER_AGAIN_MS = 6 * 3_600_000;
 /** Tolerance for the time of a proof. A proof is dated by the clock of another host, and stored a little later. */
 const PROOF_DELAY_MS = 5 * 60_000;
+const WAITING = new Set(['nothing-proven', 'settings-weakened', 'gap', 'backups-lost']);
 
 /**
  * Inspects the repository of one cluster for problems, and repairs what it can. `RepositoryReadings` decides when. A reading (`read`)
@@ -37,7 +41,7 @@ export class RepositoryReader implements RepositorySource {
   readonly #orderedMs = new Map<boolean, number>();
   #repair: { store: string; repair: RepositoryRepair } | undefined;
   /** It is set while the last reading has left nothing to repair. */
-  #healthy: { settings: string; probe: ChainProbe } | undefined;
+  #healthy: { settings: string; probe: ChainProbe; record: unknown } | undefined;
   /** True if repairs were not allowed at the last reading. Once they are, a new reading is forced, because a loss may be unrecorded. */
   #isRepairDeferred = false;
   /** How old the whole listing may be at the next reading. */
@@ -53,7 +57,7 @@ export class RepositoryReader implements RepositorySource {
     try {
       const spec = specOf(this.#context, report.cluster);
       const signal = AbortSignal.any([this.#stop, responseTimeout(READING_TIMEOUT_MS)]);
-      if (recent !== undefined && (await this.#awaitsOnlyProof(spec, recent, signal))) return recent;
+      if (recent !== undefined && (await this.#isStillWaiting(spec, recent, signal))) return recent;
       const { reading, contents } = await this.#readWhole(spec, report, signal);
       if (contents === undefined) return reading;
       const store = await this.#context.openStore(spec.store);
@@ -121,22 +125,29 @@ export class RepositoryReader implements RepositorySource {
     this.#listingAgeMs = found.reading.problems.some(({ id }) => id === 'damaged') ? DAMAGED_LISTING_MS : Infinity;
     if (found.contents !== undefined && isIntact(found.reading)) {
       const probe = new ChainProbe(found.contents.inventory, listed!.state);
-      this.#healthy = { settings: settingsOf(spec, recipients), probe };
+      this.#healthy = { settings: settingsOf(spec, recipients), probe, record: found.contents.backups.record };
     }
     return found;
   }
 
   /**
-   * Returns whether the repository is only waiting for its first proof. That may last for months, so it must not cause a complete read each
-   * minute.
+   * Returns whether the repository still waits for nothing but its first proof, or for `gc confirm`. That may last for days or months,
+   * so it must not cause a complete read each minute.
    */
-  async #awaitsOnlyProof(
-    spec: ClusterSpec,
-    { problems, at }: RepositoryReading,
-    signal: AbortSignal,
-  ): Promise<boolean> {
-    const isOnlyProblem = problems.every(({ id }) => id === 'nothing-proven' || id === 'gap');
-    if (!isOnlyProblem || this.#healthy === undefined || spec.identityFile !== undefined) return false;
+  async #isStillWaiting(spec: ClusterSpec, { problems, at }: RepositoryReading, signal: AbortSignal): Promise<boolean> {
+    const ids = new Set(problems.map(({ id }) => id));
+    const healthy = this.#healthy;
+    if (healthy === undefined || [...ids].some((id) => !WAITING.has(id))) return false;
+    if (ids.has('settings-weakened')) {
+      const store = await this.#context.openStore(spec.store);
+      const record = await orError(() => readClusterRecord(store, spec.name, { signal }));
+      if (!isDeepStrictEqual(record, healthy.record)) return false;
+    }
+    return !ids.has('nothing-proven') || (await this.#lacksProof(spec, at, signal));
+  }
+
+  async #lacksProof(spec: ClusterSpec, at: string, signal: AbortSignal): Promise<boolean> {
+    if (spec.identityFile !== undefined) return false;
     const proofs = await listProofs(await this.#context.openStore(spec.store), spec.name, { signal }).catch(
       () => undefined,
     );

@@ -38,7 +38,7 @@ test('a loss is recorded once, also late, but never over a later format', skipFo
 });
 
 test(
-  'a shorter retention is recorded ahead of its collection, unless it may be temporary',
+  'a changed retention is recorded ahead of its collection, unless it may be temporary',
   skipFor(missingServers()),
   async () => {
     await using fixture = await ServiceFixture.start({
@@ -72,13 +72,14 @@ test(
     const edited = { ...recorded, retention: { ...recorded.retention, keepLast: 4 } };
     await clusterSpecs(fixture.bus).put(clusterKey('test'), edited);
     expect([
-      await isRecorded(6),
+      await isRecorded(5),
       await isRecorded(4, { watching: false }),
       await isRecorded(4, { allowStale: true }),
     ]).toEqual([false, false, false]);
     expect(await readClusterRecord(store, 'test')).toEqual(record);
     expect(await isRecorded(4)).toBe(true);
     expect(await readClusterRecord(store, 'test')).toMatchObject({ heldRetentions: [{ retention: { keepLast: 5 } }] });
+    expect(await isRecorded(6)).toBe(true);
   },
 );
 

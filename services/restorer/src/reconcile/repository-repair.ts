@@ -23,7 +23,7 @@ import {
   type TimelineInventory,
   type TimelineRecord,
 } from '@etcd-ops/core';
-import { isShorter, keepSpec, parseRecordedSpec, type ServiceContext } from '@etcd-ops/service-kit';
+import { isSameRetention, keepSpec, parseRecordedSpec, type ServiceContext } from '@etcd-ops/service-kit';
 
 /** Backoff between the full snapshots that a repair requests. It doubles while they do not help, as when the store deletes each one. */
 const FULL_PAUSE_MS = { first: 60_000, max: 6 * 3_600_000 };
@@ -81,7 +81,7 @@ export class RepositoryRepair {
     }
     this.#recipientsDiffer = recipientsDiffer;
     const last = (await lastDone(this.#context.bus).get(lastDoneKey('full', spec.name)))?.value;
-    const isRecorded = await this.#recordShorterRetention(observed);
+    const isRecorded = await this.#recordRetention(observed);
     if (!this.#hadFull && last?.summary['store'] !== store.description) return isRecorded;
     // The scheduler repeats a full that has failed, and one that has just ended may be missing from the listing.
     const isSettled = last?.ok !== false && last?.finishedAt === line.last['full']?.at;
@@ -97,12 +97,12 @@ export class RepositoryRepair {
     return isRecorded || isFirstRecord || loss !== undefined;
   }
 
-  /** The record makes `status` warn. For an idle cluster, only the collection that deletes would write it otherwise. */
-  async #recordShorterRetention({ spec, store, line, backups: { record }, signal }: Observed): Promise<boolean> {
+  /** `status` takes the retention and its warning from the record. For an idle cluster, only the collection that deletes would write it otherwise. */
+  async #recordRetention({ spec, store, line, backups: { record }, signal }: Observed): Promise<boolean> {
     const recorded = typeof record === 'object' ? parseRecordedSpec(record.spec) : undefined;
     // The settings of a single backup may be temporary.
     if (recorded === undefined || line.capture?.watching !== true || spec.snapshots.allowStale === true) return false;
-    if (!isShorter(spec.retention, recorded.retention)) return false;
+    if (isSameRetention(spec.retention, recorded.retention)) return false;
     const { bus, clock, logger } = this.#context;
     await keepSpec(spec, { store, bus, clock, logger, signal });
     return true;

@@ -7,6 +7,7 @@ import { createChannels } from './deliver.ts';
 import { DeliveryError } from './delivery-error.ts';
 import { callHeartbeat } from './heartbeat.ts';
 import type { Notifications } from './notification-settings.ts';
+import { TEXT_LENGTH_MAX } from './wording.ts';
 
 export interface TestedChannel {
   channel: string;
@@ -20,13 +21,14 @@ export interface TestedChannel {
  */
 export async function sendTestNotification(
   settings: Notifications,
-  { clock, signal }: { clock: Clock; signal: AbortSignal },
+  { clock, signal, text: given }: { clock: Clock; signal: AbortSignal; text?: string | undefined },
 ): Promise<TestedChannel[]> {
   const id = randomBytes(16).toString('hex');
-  const text = {
+  const usual = {
     en: `This is a test of the notifications, sent from ${hostname()}. Nothing has happened.`,
     zh: `这是一条测试通知，来自 ${hostname()}。没有发生任何问题。`,
   }[settings.language ?? 'en'];
+  const text = given?.slice(0, TEXT_LENGTH_MAX) || usual;
   const at = new Date(clock.now()).toISOString();
   const notification: Notification = { version: 1, id, happenings: [{ id: `test/${id}`, what: 'test', at, text }] };
   const tested: TestedChannel[] = [];

@@ -7,6 +7,7 @@ import {
   type HeldRetention,
   type LostState,
   type Remedy,
+  type Weakening,
 } from '@etcd-ops/core';
 import { formatNumberOf, isInFuture, type Invariants } from '@etcd-ops/texts';
 import { parseRecordedSpec, parseRetention, storesOf } from '@etcd-ops/service-kit';
@@ -103,12 +104,15 @@ function judgeRecord({ record }: BackupFacts, nowMs: number): HealthProblem[] {
   return [
     ...losses.map(({ what, at }): HealthProblem => ({ id: 'backups-lost', since: at, facts: { what } })),
     ...held.slice(0, 1).map((one) => problemOfHold(one, record)),
-    ...weakened.map(({ what, at, host }): HealthProblem => ({
-      id: 'settings-weakened',
-      since: at,
-      facts: { what, host },
-    })),
+    ...weakened.map((one) => problemOfWeakening(one, record)),
   ];
+}
+
+function problemOfWeakening({ what, at, host, before }: Weakening, record: ClusterRecord): HealthProblem {
+  const from = parseRecordedSpec(before)?.retention;
+  const to = parseRecordedSpec(record.spec)?.retention;
+  const facts = { what, host, ...(what === 'retention' && from && to && { retentions: { from, to } }) };
+  return { id: 'settings-weakened', since: at, facts };
 }
 
 function problemOfHold(held: HeldRetention, record: ClusterRecord): HealthProblem {

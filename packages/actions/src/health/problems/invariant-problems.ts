@@ -52,8 +52,8 @@ const WEAKENINGS: Readonly<Record<string, LocalizedText>> = {
   encryption: { en: 'stores backups without encryption now', zh: '现在保存的备份不再加密' },
   recipients: { en: 'no longer encrypts to a key that earlier backups have', zh: '不再为此前备份所用的某个密钥加密' },
   retention: {
-    en: 'keeps backups for less time than before, so its retention deletes older ones',
-    zh: '保留备份的时间比以前短，因此较早的备份会被删除',
+    en: 'keeps backups for less time than before, or fewer of them',
+    zh: '保留备份的时间比以前短，或数量比以前少',
   },
   destinations: {
     en: 'no longer copies the backups to a destination, or keeps them there for less time',
@@ -78,6 +78,13 @@ type WeakenedFacts = {
   isEdit?: boolean;
 };
 
+function describeBoth(retentions: WeakenedFacts['retentions']): LocalizedText {
+  if (retentions === undefined) return { en: '', zh: '' };
+  const from = summarizePolicy(retentions.from);
+  const to = summarizePolicy(retentions.to);
+  return { en: ` Recorded: ${from.en}. New: ${to.en}.`, zh: `已记录：${from.zh}。新策略：${to.zh}。` };
+}
+
 function describeHeldRetention({ host, destination, retentions, isEdit }: WeakenedFacts, until: string): ProblemTexts {
   const place = destination ? { en: ` for ${destination}`, zh: `对 ${destination} ` } : { en: '', zh: '' };
   const cause = isEdit
@@ -89,12 +96,7 @@ function describeHeldRetention({ host, destination, retentions, isEdit }: Weaken
         en: `The host ${host} came with a shorter retention${place.en}.`,
         zh: `主机 ${host} ${place.zh}使用了更短的保留策略。`,
       };
-  const from = retentions && summarizePolicy(retentions.from);
-  const to = retentions && summarizePolicy(retentions.to);
-  const values =
-    from && to
-      ? { en: ` Recorded: ${from.en}. New: ${to.en}.`, zh: `已记录：${from.zh}。新策略：${to.zh}。` }
-      : { en: '', zh: '' };
+  const values = describeBoth(retentions);
   return {
     message: {
       en: `${cause.en}${values.en} The recorded one holds until ${until}, and then older backups are removed.`,
@@ -197,8 +199,17 @@ export const INVARIANT_PROBLEMS = {
         en: 'protects the backups less than before',
         zh: '对备份的保护比以前弱',
       };
+      const both = describeBoth(facts.retentions);
+      const message = { en: `The host ${host} ${en}.${both.en}`, zh: `主机 ${host} ${zh}。${both.zh}` };
+      if (what === 'retention' || what === 'destinations') {
+        const advice = {
+          en: 'If that was not meant, correct the settings there. Otherwise this warning ends after a day, or with:',
+          zh: '若非有意为之，请修正该主机的设置；否则此警告一天后结束，也可立即结束：',
+        };
+        return { message, advice, command: ['gc', 'confirm'] };
+      }
       return {
-        message: { en: `The host ${host} ${en}.`, zh: `主机 ${host} ${zh}。` },
+        message,
         advice: {
           en: 'If that was not meant, correct the settings there. Otherwise this warning ends by itself. See what is stored:',
           zh: '若非有意为之，请修正该主机的设置；否则此警告会自行结束。查看已保存的内容：',

@@ -1,0 +1,113 @@
+// Rules of one kind compare by their amounts. Rules of different kinds, such as the newest 7 fulls and one of each of 30 days,
+// compare only under a schedule: by how far back they reach, and how far apart their fulls lie.
+import { isDeepStrictEqual } from 'node:util';
+import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
+import { retentionPolicyOf, type RetentionPolicy, type RetentionRule } from '@etcd-ops/core';
+import { parseSchedule } from './schedules/parse-schedule.ts';
+import { meanIntervalMs } from './schedules/schedule.ts';
+
+type Retention = ClusterSpec['retention'];
+
+const DAY_MS = 86_400_000;
+const PERIOD_MS = { hour: DAY_MS / 24, day: DAY_MS, week: 7 * DAY_MS, month: 30 * DAY_MS, year: 365 * DAY_MS };
+
+/** The backups were taken with the settings `before`, and further ones are taken with those of `now`. */
+export interface Schedules {
+  before: ClusterSpec['snapshots'];
+  now: ClusterSpec['snapshots'];
+}
+
+/** A restorable state every `stepMs`, back to the age `reachMs`. A step of 0 means every revision. */
+interface Span {
+  stepMs: number;
+  reachMs: number;
+}
+
+export function isSameRetention(left: Retention, right: Retention): boolean {
+  return isDeepStrictEqual(retentionPolicyOf(left), retentionPolicyOf(right));
+}
+
+/**
+ * Returns whether a retention may remove what an earlier one kept. Without `schedules`, no rule stands in for one of another kind.
+ * With `windowReplacesCount`, a longer window stands in for any number of fulls. That is the default after the default retention,
+ * which a single backup records although nobody has chosen it.
+ */
+export function isShorter(
+  retention: Retention,
+  earlier: Retention,
+  {
+    schedules,
+    windowReplacesCount = isSameRetention(earlier, clusterSpecSchema.shape.retention.parse({})),
+  }: { schedules?: Schedules | undefined; windowReplacesCount?: boolean } = {},
+): boolean {
+  const now = retentionPolicyOf(retention);
+  const before = retentionPolicyOf(earlier);
+  if (now.rules.some(({ kind }) => kind === 'always')) return false;
+  const isCountReplaced = windowReplacesCount && now.windowMs > before.windowMs;
+  const lostRules = before.rules.filter(
+    (rule) => !now.rules.some((one) => covers(one, rule)) && !(isCountReplaced && rule.kind === 'last'),
+  );
+  const losesDeltas = !isCountReplaced && before.deltaRetention === 'with-base' && now.deltaRetention !== 'with-base';
+  if (lostRules.length === 0 && !losesDeltas && now.windowMs >= before.windowMs) return false;
+  if (schedules === undefined) return true;
+  return !reachesAsFar(now, { ...before, rules: losesDeltas ? before.rules : lostRules }, schedules);
+}
+
+function covers(rule: RetentionRule, other: RetentionRule): boolean {
+  if (rule.kind === 'last' && other.kind === 'last') return rule.count >= other.count;
+  if (rule.kind === 'each' && other.kind === 'each') return rule.period === other.period && rule.count >= other.count;
+  if (rule.kind === 'within' && other.kind === 'within') return rule.durationMs >= other.durationMs;
+  return rule.kind === other.kind;
+}
+
+function reachesAsFar(now: RetentionPolicy, before: RetentionPolicy, schedules: Schedules): boolean {
+  const intervalMs = intervalOf(schedules.before);
+  // More frequent fulls use up a count sooner.
+  const shorterIntervalMs = Math.min(intervalMs, intervalOf(schedules.now));
+  if (shorterIntervalMs === 0) return false;
+  const hasDeltas = schedules.before.deltaPeriodMs > 0;
+  const spansOf = ({ rules, windowMs, deltaRetention }: RetentionPolicy, ofRule: (rule: RetentionRule) => Span[]) => [
+    { stepMs: 0, reachMs: windowMs },
+    ...rules
+      .flatMap(ofRule)
+      .map((span) => (hasDeltas && deltaRetention === 'with-base' ? { ...span, stepMs: 0 } : span)),
+  ];
+  const kept = spansOf(now, (rule) => spansOfRule(rule, shorterIntervalMs, 'least'));
+  return spansOf(before, (rule) => spansOfRule(rule, intervalMs, 'most')).every(({ stepMs, reachMs }) =>
+    kept.some((one) => one.stepMs <= stepMs && one.reachMs >= reachMs),
+  );
+}
+
+/** A rule of the calendar reaches least far at the beginning of a period, and most far at its end. */
+function spansOfRule(rule: RetentionRule, intervalMs: number, bound: 'least' | 'most'): Span[] {
+  const ofEach = (periodMs: number, count: number): Span => {
+    const stepMs = Math.max(periodMs, intervalMs);
+    return { stepMs, reachMs: (count - (bound === 'least' && periodMs > intervalMs ? 2 : 1)) * stepMs };
+  };
+  switch (rule.kind) {
+    case 'always':
+      return [{ stepMs: 0, reachMs: Infinity }];
+    case 'last':
+      return [ofEach(intervalMs, rule.count)];
+    case 'each':
+      return [ofEach(PERIOD_MS[rule.period], rule.count)];
+    case 'within':
+      return [{ stepMs: intervalMs, reachMs: rule.durationMs }];
+    case 'exponential':
+      // These are the ages of `exponentialKeeps`.
+      return [
+        { periodMs: PERIOD_MS.hour, least: 0, most: 1 },
+        { periodMs: PERIOD_MS.day, least: 6, most: 8 },
+        { periodMs: PERIOD_MS.week, least: 28, most: 36 },
+      ].map((days) => ({ stepMs: Math.max(days.periodMs, intervalMs), reachMs: days[bound] * DAY_MS }));
+  }
+}
+
+/** With UTC and a fixed start, neither summer time nor the date changes a verdict. It is 0 for a schedule of a later version. */
+function intervalOf({ schedule }: ClusterSpec['snapshots']): number {
+  try {
+    return meanIntervalMs(parseSchedule(schedule, 'UTC'), Date.UTC(2025, 0));
+  } catch {
+    return 0;
+  }
+}
