@@ -1,5 +1,5 @@
 #!/bin/sh
-# The long form of the damage tests: damaged databases, logs, deltas, archives and documents, seed after seed until the time is over.
+# The long form of the damage tests: damaged databases, logs, deltas, archives, documents and compressed objects, seed after seed until the time is over.
 # tools/test/fuzz.sh --minutes 60 --seed 7. Ends at the first failure and names its seed, which repeats it: ETCD_OPS_TEST_SEED=7 bin/test damage.
 set -eu
 
@@ -41,7 +41,8 @@ end=$(($(date +%s) + minutes * 60))
 while [ "$(date +%s)" -lt "$end" ]; do
   ETCD_OPS_TEST_SEED=$seed
   "$node_dir/node" node_modules/vitest/vitest.mjs run --project quick packages/core/src/formats/bolt/damage packages/core/src/formats/datadir/raft-files.mutation \
-    packages/core/src/formats/delta/delta-damage packages/core/src/repository/documents packages/core/src/operations/layouts/packed-snapshot ||
+    packages/core/src/formats/delta/delta-damage packages/core/src/repository/documents packages/core/src/operations/layouts/packed-snapshot \
+    packages/kubernetes/src/objects/compression-damage ||
     { say "seed $seed failed; ETCD_OPS_TEST_SEED=$seed repeats it" && exit 1; }
   rounds=$((rounds + 1))
   seed=$((seed + 1))

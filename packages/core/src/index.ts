@@ -557,6 +557,7 @@ export { noticesKey, noticesNumber, noticesPrefix } from './repository/keys/noti
 export { outermostSummaries, summaryKey, type SummaryEntry } from './repository/keys/summary-key.ts';
 export type { KeySpan } from './formats/mvcc/live-rows.ts';
 export { lazily } from './base/lazily.ts';
+export { crc32c } from './base/crc32c.ts';
 export { compareBytes } from './base/compare-bytes.ts';
 export { isStoredPlain } from './operations/restore/fetch-full.ts';
 export { originSchema, ORIGINS_MAX, type Origin } from './repository/full-manifest.ts';

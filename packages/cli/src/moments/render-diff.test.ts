@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { compressed } from '@etcd-ops/kubernetes/testing';
 import { diffValues } from './render-diff.ts';
 
 test.each([
@@ -53,4 +54,10 @@ test('one changed line of a long value is shown as one change', async () => {
   const lines = Array.from({ length: 5_000 }, (_, index) => `line ${index}`);
   const changed = await diffValues(Buffer.from(lines.join('\n')), Buffer.from(lines.with(2_500, 'new').join('\n')));
   expect(changed.filter((line) => !line.startsWith('  '))).toEqual(['- line 2500', '+ new']);
+});
+
+test('compressed objects are compared by their fields, and a damaged one names the cause', async () => {
+  const [old, fresh] = [1, 2].map((size) => compressed(Buffer.from(`{"kind":"A","apiVersion":"v1","size":${size}}`)));
+  expect(await diffValues(old, fresh)).toEqual(expect.arrayContaining(['- size: 1', '+ size: 2']));
+  expect((await diffValues(undefined, fresh!.subarray(0, -1)))[0]).toMatch(/checksum does not match/);
 });

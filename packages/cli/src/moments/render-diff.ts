@@ -3,8 +3,8 @@ import { asText } from '@etcd-ops/core';
 import { forTerminal } from './shown-bytes.ts';
 import { withoutManagers } from './shown-object.ts';
 
-/** How an API server stores built-in objects, and custom ones as JSON or CBOR. */
-const OBJECT_STARTS = ['k8s\0', '{"apiVersion":"', '{"kind":"', '\u00d9\u00d9\u00f7'].map((start) =>
+/** How an API server stores built-in objects, compressed ones, and custom ones as JSON or CBOR. */
+const OBJECT_STARTS = ['k8s\0', '\0k8s', '{"apiVersion":"', '{"kind":"', '\u00d9\u00d9\u00f7'].map((start) =>
   Buffer.from(start, 'latin1'),
 );
 
@@ -33,6 +33,7 @@ async function objectLines(value: Uint8Array | undefined): Promise<string[] | un
     import('../output/render-object.ts'),
   ]);
   const stored = readStoredObject(value);
+  if (stored.form === 'unreadable' && stored.isCompressed === true) return [`(${stored.problem})`, ...linesOf(value)];
   return 'object' in stored ? renderYaml(withoutManagers(stored.object)).trimEnd().split('\n') : undefined;
 }
 

@@ -1,4 +1,5 @@
 import { isCbor } from '../objects/cbor.ts';
+import { isCompressed } from '../objects/compression.ts';
 import { decryptValue, encryptValue, type EncryptionKey } from './ciphers.ts';
 import type { ObjectLocation } from '../objects/object-key.ts';
 import { resourceNamed } from '../objects/resources.ts';
@@ -16,6 +17,7 @@ export interface EncryptionRule {
 }
 
 export interface Decrypted {
+  /** It may still be compressed. */
   plain: Buffer;
   key: EncryptionKey;
 }
@@ -79,5 +81,7 @@ export class EncryptionConfig {
 }
 
 function looksLikeObject(plain: Buffer): boolean {
-  return isCbor(plain) || PLAIN_STARTS.some((start) => start.equals(plain.subarray(0, start.length)));
+  return (
+    isCbor(plain) || isCompressed(plain) || PLAIN_STARTS.some((start) => start.equals(plain.subarray(0, start.length)))
+  );
 }

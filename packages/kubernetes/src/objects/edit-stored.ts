@@ -1,3 +1,4 @@
+import { withoutCompression } from './compression.ts';
 import { readEnvelope } from './envelope.ts';
 import { messageOfKind, messageType } from './field-types.ts';
 import { formatJson } from './json-text.ts';
@@ -216,7 +217,8 @@ function textOf(content: Uint8Array | undefined): string {
 
 type Edit = (message: Uint8Array) => Uint8Array;
 
-function editObject(value: Uint8Array, edit: Edit): Buffer {
+function editObject(stored: Uint8Array, edit: Edit): Buffer {
+  const value = withoutCompression(stored);
   return Buffer.concat([value.subarray(0, MAGIC_BYTES), editField(value.subarray(MAGIC_BYTES), OBJECT, edit)]);
 }
 

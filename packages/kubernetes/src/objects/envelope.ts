@@ -1,4 +1,5 @@
 import { ProtoScanner } from '@etcd-ops/core';
+import { withoutCompression } from './compression.ts';
 
 /** Begins every value that an API server stores as protobuf (k8s.io/apimachinery, runtime/serializer/protobuf). */
 const MAGIC = Buffer.from('k8s\0');
@@ -16,7 +17,8 @@ export interface Envelope {
  * Decodes the protobuf envelope of a Kubernetes object, or returns undefined for any other value.
  * @throws EtcdOpsError for damaged ones.
  */
-export function readEnvelope(value: Uint8Array): Envelope | undefined {
+export function readEnvelope(stored: Uint8Array): Envelope | undefined {
+  const value = withoutCompression(stored);
   if (!MAGIC.every((byte, index) => value[index] === byte)) return undefined;
   const envelope: Envelope = { apiVersion: '', kind: '', message: new Uint8Array() };
   const outer = new ProtoScanner(value.subarray(MAGIC.length));

@@ -1,5 +1,6 @@
 export { awaitedBy, beginDeletion, timestampOf } from './begin-deletion.ts';
 export { cleanManifest, TOKEN_SECRET } from './clean-manifest.ts';
+export { isCompressed, withoutCompression } from './compression.ts';
 export { isDefaultAccount } from './default-account.ts';
 export { definitionKeyOf, DEFINITIONS_PATH, isCustom, resourcesPrefixOf, versionsOf } from './definitions.ts';
 export {

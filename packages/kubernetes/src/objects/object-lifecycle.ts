@@ -1,4 +1,5 @@
 import { ProtoScanner } from '@etcd-ops/core';
+import { withoutCompression } from './compression.ts';
 import { readEnvelope } from './envelope.ts';
 import { factsOf } from './object-facts.ts';
 import { readStoredObject } from './read-stored-object.ts';
@@ -36,10 +37,10 @@ export function readLifecycle(value: Uint8Array): ObjectLifecycle | undefined {
 
 /** Quick enough for every write of a day: JSON and CBOR are decoded only if they contain the name of the field. */
 export function hasDeletionTimestamp(value: Uint8Array): boolean {
-  const bytes = Buffer.from(value.buffer, value.byteOffset, value.length);
+  const bytes = withoutCompression(value);
   // Protobuf values begin with `k8s\0` and contain no field names, so they are always scanned.
   const mayHave = bytes[3] === 0 || bytes.includes('deletionTimestamp');
-  return mayHave && readLifecycle(value)?.isBeingDeleted === true;
+  return mayHave && readLifecycle(bytes)?.isBeingDeleted === true;
 }
 
 /** Returns the owners of an object for people: `Deployment web`. */

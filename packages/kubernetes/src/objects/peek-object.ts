@@ -1,6 +1,10 @@
-/** Tests of stored values that allocate nothing, because they run for every captured row. Values are `bytes` from `start` to `end`. */
+/**
+ * Tests of stored values that run for every captured row, and so allocate only for compressed values. Values are `bytes` from `start` to
+ * `end`.
+ */
+import { FRAME_MAGIC, withoutCompression } from './compression.ts';
 
-export type ObjectForm = 'protobuf' | 'encrypted' | 'text';
+export type ObjectForm = 'protobuf' | 'encrypted' | 'compressed' | 'text';
 
 const CBOR = Buffer.of(0xd9, 0xd9, 0xf7);
 const PROTOBUF = Buffer.from('k8s\0');
@@ -25,6 +29,7 @@ export function objectFormOf(bytes: Buffer, start: number, end: number): ObjectF
     if (beginsWith(bytes, start, end, PROTOBUF)) return 'protobuf';
     return beginsWith(bytes, start, end, ENCRYPTED) ? 'encrypted' : undefined;
   }
+  if (first === FRAME_MAGIC[0]) return beginsWith(bytes, start, end, FRAME_MAGIC) ? 'compressed' : undefined;
   if (first === CBOR[0]) return beginsWith(bytes, start, end, CBOR) ? 'text' : undefined;
   return beginsWith(bytes, start, end, CUSTOM_JSON) || beginsWith(bytes, start, end, BUILT_IN_JSON)
     ? 'text'
@@ -33,6 +38,10 @@ export function objectFormOf(bytes: Buffer, start: number, end: number): ObjectF
 
 /** False when the object certainly has no deletionTimestamp. */
 export function mayBeMarked(bytes: Buffer, start: number, end: number, form: ObjectForm): boolean {
+  if (form === 'compressed') {
+    const plain = withoutCompression(bytes.subarray(start, end));
+    return mayBeMarked(plain, 0, plain.length, beginsWith(plain, 0, plain.length, PROTOBUF) ? 'protobuf' : 'text');
+  }
   if (form !== 'protobuf') return form === 'text' && bytes.subarray(start, end).includes(FIELD_NAME);
   let [at, limit, depth] = [start + PROTOBUF.length, end, 0];
   // Kubernetes writes fields in ascending order, and all of these have tags of one byte.

@@ -1,4 +1,5 @@
 import { describeError, ProtoScanner } from '@etcd-ops/core';
+import { decompress } from './compression.ts';
 import { isCbor, parseCbor } from './cbor.ts';
 import { decodeFields } from './decode-fields.ts';
 import { readEnvelope, type Envelope } from './envelope.ts';
@@ -19,6 +20,11 @@ const KEY_ID_TAG = (2 << 3) | 2;
 export function readStoredObject(value: Uint8Array): StoredObject {
   const encryption = readEncryption(value);
   if (encryption !== undefined) return { form: 'encrypted', encryption };
+  const plain = decompress(value);
+  return Buffer.isBuffer(plain) ? readPlainObject(plain) : { form: 'unreadable', ...plain, isCompressed: true };
+}
+
+function readPlainObject(value: Uint8Array): StoredObject {
   if (value.length > VALUE_BYTES_MAX) {
     return { form: 'unreadable', problem: `it has ${value.length} bytes, more than ${VALUE_BYTES_MAX}` };
   }

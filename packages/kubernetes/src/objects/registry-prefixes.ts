@@ -1,3 +1,5 @@
+import { isCompressed } from './compression.ts';
+
 /** Default of kube-apiserver's `--etcd-prefix`. */
 export const REGISTRY_PREFIX = '/registry';
 
@@ -23,5 +25,6 @@ const FIRST_BYTES: ReadonlySet<number | undefined> = new Set([0x6b, 0xd9, 0x7b])
 
 /** Whether the value of a {@link NAMESPACE_KEY} was written by an API server. */
 export function isStoredNamespace(value: Uint8Array): boolean {
+  if (isCompressed(value)) return true;
   return FIRST_BYTES.has(value[0]) && STORED_NAMESPACE.test(Buffer.from(value).toString('latin1'));
 }

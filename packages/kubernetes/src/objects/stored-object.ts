@@ -17,7 +17,14 @@ export type StoredObject =
     }
   | { form: 'encrypted'; encryption: EncryptionAtRest }
   /** Neither; or damaged, or beyond a limit. */
-  | { form: 'unreadable'; problem: string; apiVersion?: string | undefined; kind?: string | undefined };
+  | {
+      form: 'unreadable';
+      problem: string;
+      apiVersion?: string | undefined;
+      kind?: string | undefined;
+      /** The problem lies in its compression, so nothing is known of the object. */
+      isCompressed?: true;
+    };
 
 /** What an API server writes before a ciphertext. Only its own configuration opens it. */
 export interface EncryptionAtRest {

@@ -7,6 +7,7 @@ import {
   readStoredObject,
   releaseNameOf,
   textIn,
+  withoutCompression,
   type ObjectLifecycle,
   type StoredObject,
 } from '@etcd-ops/kubernetes/objects';
@@ -30,13 +31,13 @@ const OF_DISPOSABLE = [AUTOMANAGED, ...FINISHED_PHASES].map((text) => Buffer.fro
 
 /** Returns undefined for an encrypted or unreadable value. Decodes all of an object only if it may be disposable or part of a release. */
 export function readObjectLife(value: Uint8Array): ObjectLife | undefined {
-  const lifecycle = readLifecycle(value);
+  const bytes = withoutCompression(value);
+  const lifecycle = readLifecycle(bytes);
   if (lifecycle === undefined) return undefined;
-  const bytes = Buffer.from(value.buffer, value.byteOffset, value.length);
   const mayBeDisposable = !lifecycle.hasController && OF_DISPOSABLE.some((part) => bytes.includes(part));
-  if (mayBeDisposable && isDisposable(readStoredObject(value))) return { ...lifecycle, isDisposable: true };
+  if (mayBeDisposable && isDisposable(readStoredObject(bytes))) return { ...lifecycle, isDisposable: true };
   if (!bytes.includes(HELM) || !OF_HELM.some((part) => bytes.includes(part))) return lifecycle;
-  const stored = readStoredObject(value);
+  const stored = readStoredObject(bytes);
   const isBeingDeleted = lifecycle.isBeingDeleted || isUninstalling(stored);
   return { ...lifecycle, isBeingDeleted, releaseName: releaseNameOf(stored), isHook: isDeleteHook(stored) };
 }

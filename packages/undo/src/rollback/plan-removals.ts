@@ -68,8 +68,10 @@ export function judgeNewObjects(
 function reasonToStay({ location, stored }: NewObject, { isRelease }: RemovalOptions): LeftOutReason | undefined {
   if (location.kind === 'Namespace' && IMMORTAL_NAMESPACES.has(location.name)) return 'protected';
   if (stored.form === 'encrypted') return isPlainData(location) ? undefined : 'encrypted';
-  // An object of a kind that this version cannot decode may have finalizers. Other bytes are no object at all.
-  if (stored.form === 'unreadable') return stored.apiVersion === undefined ? undefined : 'api-version';
+  // An object whose kind or compression this version cannot decode may have finalizers. Other bytes are no object at all.
+  if (stored.form === 'unreadable') {
+    return stored.apiVersion === undefined && stored.isCompressed !== true ? undefined : 'api-version';
+  }
   return isRelease === true && isKeptByHelm(stored.object) ? 'kept' : undefined;
 }
 

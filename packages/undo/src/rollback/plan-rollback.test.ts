@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { EncryptionConfig, encryptValue } from '@etcd-ops/kubernetes/encryption';
 import type { JsonObject } from '@etcd-ops/kubernetes/objects';
+import { compressed, frameOf } from '@etcd-ops/kubernetes/testing';
 import { collectKeys } from '../undelete/collect-keys.ts';
 import { OPTIONS, ownedBy } from '../undelete/testing/saved-objects.ts';
 import { bytesOf, momentOf, storeOf, type Objects } from '../undelete/testing/plan-against.ts';
@@ -57,6 +58,15 @@ test('a revert is an update: the generation rises, and status and finalizers sta
     { [WEB]: widgetOf(2, { generation: 5, finalizers: ['a.io/b'] }, { ready: 0 }) },
   );
   expect(plan.written(WEB)).toMatchObject(widgetOf(1, { generation: 6, finalizers: ['a.io/b'] }, { ready: 0 }));
+});
+
+test('compressed objects are reverted and deleted, but one of an unknown algorithm may have finalizers', async () => {
+  const [NEW, LATER] = ['deployments/shop/new', 'deployments/shop/later'];
+  const sized = (size: number, path = WEB): Buffer => compressed(bytesOf(path, widgetOf(size, {}, {})));
+  const live = { [WEB]: sized(2), [NEW]: sized(1, NEW), [LATER]: frameOf(2, Buffer.of(1)) };
+  const plan = await planOf({ [WEB]: sized(1) }, live);
+  expect(plan.outcome).toEqual({ [WEB]: 'revert', [NEW]: 'delete', [LATER]: 'api-version' });
+  expect(plan.written(WEB)).toMatchObject({ spec: { size: 1 } });
 });
 
 test('another status or finalizer is no difference', async () => {

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { EncryptionConfig, encryptValue, type EncryptionKey, type Transformer } from '@etcd-ops/kubernetes/encryption';
 import type { JsonObject } from '@etcd-ops/kubernetes/objects';
+import { compressed } from '@etcd-ops/kubernetes/testing';
 import { ownedBy } from './testing/saved-objects.ts';
 import { bytesOf, planAgainst, type Objects } from './testing/plan-against.ts';
 
@@ -15,7 +16,7 @@ const SHOP = { 'namespaces/shop': { kind: 'Namespace' } };
 const SECRET = { kind: 'Secret' };
 const selected = /shop/;
 
-function sealed(key: EncryptionKey, path: string, object: JsonObject = SECRET): Objects {
+function sealed(key: EncryptionKey, path: string, object: JsonObject | Buffer = SECRET): Objects {
   return { [path]: encryptValue(key, Buffer.from(`/registry/${path}`), bytesOf(path, object)) };
 }
 
@@ -127,4 +128,25 @@ test('a Secret that returns without its owner is encrypted anew, although the ke
   const { written } = await planAgainst(owned, SHOP, { encryption, orphans: true });
   const plain = encryption.open(Buffer.from(`/registry/${PASSWORD}`), written(PASSWORD));
   expect(JSON.parse(String(plain)).metadata).toEqual({ name: 'password', uid: `uid of ${PASSWORD}` });
+});
+
+describe('a compressed Secret', () => {
+  const plain = bytesOf(PASSWORD, SECRET);
+  const frame = compressed(plain);
+
+  test('returns without compression, which every API server reads, and is then present', async () => {
+    expect((await planAgainst({ [PASSWORD]: frame }, SHOP)).written(PASSWORD)).toEqual(plain);
+    expect((await planAgainst({ [PASSWORD]: frame }, { ...SHOP, [PASSWORD]: plain })).present).toHaveLength(1);
+  });
+
+  test('is read beneath its encryption', async () => {
+    const { written } = await planAgainst(sealed(OLD, PASSWORD, frame), SHOP, { encryption: configOf([OLD]) });
+    expect(written(PASSWORD)).toEqual(saved[PASSWORD]);
+  });
+
+  test('is left out with the cause if it is damaged', async () => {
+    const damaged = sealed(OLD, PASSWORD, frame.subarray(0, -1));
+    const { outcome } = await planAgainst(damaged, SHOP, { encryption: configOf([OLD]) });
+    expect(outcome[PASSWORD]).toMatch(/checksum does not match/);
+  });
 });

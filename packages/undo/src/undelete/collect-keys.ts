@@ -3,7 +3,7 @@ import type { EncryptionConfig } from '@etcd-ops/kubernetes/encryption';
 import { isBeingDeleted, isUninstalling } from '@etcd-ops/kubernetes/objects';
 import { relatedKeys } from './collect-related.ts';
 import type { PlanShare } from './plan-memory.ts';
-import { decodeKey, type KeyRole, type DecodedKey } from './decode-key.ts';
+import { decodeKey, plainValue, type DecodedKey, type KeyRole } from './decode-key.ts';
 import { nameOfKey } from './undelete-types.ts';
 
 /** Limit for the selected keys and values, which are all held in memory. */
@@ -51,10 +51,12 @@ export async function collectKeys(
       encryption,
     );
   const add = async (found: KeyValue, role?: KeyRole): Promise<void> => {
-    bytes += found.key.length + found.value.length;
-    if (bytes > PAST_BYTES_MAX) throw tooMuch();
     const one = read(found);
-    const valueMemory = found.value.length * (one.stored === undefined ? 1 : OBJECT_MEMORY_FACTOR);
+    // A compressed object is held and written at its full size.
+    const valueBytes = (one.stored === undefined ? one.value : plainValue(one)).length;
+    bytes += found.key.length + valueBytes;
+    if (bytes > PAST_BYTES_MAX) throw tooMuch();
+    const valueMemory = valueBytes * (one.stored === undefined ? 1 : OBJECT_MEMORY_FACTOR);
     memory?.take(KEY_MEMORY + found.key.length + valueMemory);
     const isKept = keepsDeleting && one.stored !== undefined && isBeingDeleted(one.stored);
     const version = isKept ? one : await beforeDeletion(one, moment, read);

@@ -1,5 +1,11 @@
 import type { Decrypted, EncryptionConfig } from '@etcd-ops/kubernetes/encryption';
-import { locateIn, readStoredObject, type ObjectLocation, type StoredObject } from '@etcd-ops/kubernetes/objects';
+import {
+  locateIn,
+  readStoredObject,
+  withoutCompression,
+  type ObjectLocation,
+  type StoredObject,
+} from '@etcd-ops/kubernetes/objects';
 import { nameOfKey, type SavedKey } from './undelete-types.ts';
 
 /** A value below the registry, decoded. */
@@ -59,9 +65,9 @@ export function openValue(key: Buffer | string, value: Buffer, encryption: Encry
     : { stored: readStoredObject(decrypted.plain), decrypted };
 }
 
-/** The bytes of the object, unless it is still encrypted. */
+/** The bytes of the object, unless it is still encrypted. They are not compressed, because API servers before 1.38 could not read that. */
 export function plainValue({ value, decrypted }: Pick<SavedObject, 'value' | 'decrypted'>): Buffer {
-  return decrypted?.plain ?? value;
+  return withoutCompression(decrypted?.plain ?? value);
 }
 
 /** Edits the plain bytes of a readable object, and encrypts them as they were. */

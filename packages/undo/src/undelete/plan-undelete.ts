@@ -1,4 +1,10 @@
-import { factsOf, isBeingDeleted, readStoredObject, removeOwnerReferences } from '@etcd-ops/kubernetes/objects';
+import {
+  factsOf,
+  isBeingDeleted,
+  readStoredObject,
+  removeOwnerReferences,
+  withoutCompression,
+} from '@etcd-ops/kubernetes/objects';
 import { chooseSealing, seal, type Sealing } from './choose-encryption.ts';
 import { judgeClaim, volumeKeyOf, wasBound } from './claim-volumes.ts';
 import { encryptionOf, type ClusterEvidence } from './cluster-evidence.ts';
@@ -154,7 +160,8 @@ class Planner {
 
   #judge(saved: SavedObject, today: LiveKey | undefined): Wanted | LeftOutCause | 'present' {
     const { evidence, options, compare = compareWithLive } = this.#input;
-    if (today?.value.equals(saved.value) === true && !isBeingDeleted(saved.stored)) return 'present';
+    const isSame = today !== undefined && withoutCompression(today.value).equals(withoutCompression(saved.value));
+    if (isSame && !isBeingDeleted(saved.stored)) return 'present';
     const unwanted = this.#reasonToSkip(saved, today);
     if (unwanted !== undefined) return { reason: unwanted };
     const isNamed = options.namesEach === true && saved.role === undefined;
@@ -182,7 +189,7 @@ class Planner {
     if (risk !== undefined) return risk;
     const { plain } = compared;
     const { location } = saved;
-    const stored = plain === plainValue(saved) ? saved.stored : readStoredObject(plain);
+    const stored = plain.equals(plainValue(saved)) ? saved.stored : readStoredObject(plain);
     // An API server serves a kind a moment after it has seen its definition. A snapshot follows its content.
     const delay = Number(place.isNew) + Number(snapshotContentKeyOf(saved) !== undefined);
     const earliest = stored.form === 'encrypted' ? earliestEncrypted(location) : delay;

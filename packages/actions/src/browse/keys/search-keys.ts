@@ -1,4 +1,5 @@
 import { keyAfter, keyBytes, keyText, monotonicMs, type KeyValue, type Moment } from '@etcd-ops/core';
+import { withoutCompression } from '@etcd-ops/kubernetes/objects';
 import type { SearchPage, SearchQuery, ValueSearchQuery } from '../schemas/moments.ts';
 import { isSecretKey, isSecretValue } from './secret-keys.ts';
 import { readValue } from './show-value.ts';
@@ -38,7 +39,7 @@ export async function searchValues(moment: Pick<Moment, 'range'>, query: ValueSe
   const excerpts: NonNullable<SearchPage['excerpts']> = [];
   const matches = (pair: KeyValue): boolean => {
     if (!query.secrets && isSecretKey(pair.key)) return false;
-    const text = Buffer.from(pair.value).toString();
+    const text = withoutCompression(pair.value).toString();
     const found = wanted.exec(text);
     if (found === null) return false;
     // Secrets get no excerpt. The value is checked as well as the key, because a copy of a Secret may be stored under any key.

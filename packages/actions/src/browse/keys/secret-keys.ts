@@ -1,3 +1,5 @@
+import { withoutCompression } from '@etcd-ops/kubernetes/objects';
+
 /**
  * API servers store Secrets under `<--etcd-prefix>/secrets/`. Any prefix counts, because neither backups nor etcd tell which one is right;
  * keys of other programs with such a folder are likely secrets, too.
@@ -14,7 +16,7 @@ const JSON_SECRET = /"kind"\s*:\s*"Secret"/;
 
 /** Returns whether a value is a Secret, or JSON that contains one: a copy may have any key. */
 export function isSecretValue(value: Uint8Array): boolean {
-  const bytes = Buffer.from(value.buffer, value.byteOffset, value.length);
+  const bytes = withoutCompression(value);
   if (bytes.subarray(0, STORED_SECRET.length).equals(STORED_SECRET)) return true;
   return bytes.includes('"Secret"') && JSON_SECRET.test(bytes.toString('latin1'));
 }

@@ -1,5 +1,8 @@
 import type { HistoryEntry, KeyValue } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
+import { compressed } from '@etcd-ops/kubernetes/testing';
+import { searchValues } from './search-keys.ts';
+import { isSecretValue } from './secret-keys.ts';
 import { describeHistory } from './describe-history.ts';
 import { readValue } from './show-value.ts';
 
@@ -36,4 +39,19 @@ test('a long history comes in pages, of which the oldest version has its changes
   });
   const last = await describeHistory(versionsOf(texts), { timeline: 1, before: 4, limit: 2 });
   expect(last).toMatchObject({ older: 0, versions: [{ revision: 3 }, { action: 'created' }] });
+});
+
+test('a compressed object is shown and searched, and a compressed Secret stays secret under any key', async () => {
+  const pairs = ['ConfigMap', 'Secret'].map((kind) => ({
+    ...pairOf(''),
+    key: Buffer.from(kind),
+    value: compressed(Buffer.from(JSON.stringify({ kind, apiVersion: 'v1', data: { a: 'needle'.repeat(50) } }))),
+  }));
+  expect(readValue(pairs[0]!).shown.yaml).toContain('kind: ConfigMap');
+  expect(pairs.map(({ value }) => isSecretValue(value))).toEqual([false, true]);
+  async function* range() {
+    yield* pairs;
+  }
+  const found = await searchValues({ range }, { text: 'needle', limit: 9, secrets: false });
+  expect(found.keys).toEqual(['ConfigMap']);
 });

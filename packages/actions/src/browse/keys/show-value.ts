@@ -1,6 +1,6 @@
 import { asText, type KeyValue } from '@etcd-ops/core';
 import type { ShownValue } from '../schemas/values.ts';
-import { formatJson, parseJson, readStoredObject, type JsonValue } from '@etcd-ops/kubernetes/objects';
+import { formatJson, isCompressed, parseJson, readStoredObject, type JsonValue } from '@etcd-ops/kubernetes/objects';
 import { formatYaml, withWrittenNumbers } from './written-json.ts';
 
 const TEXT_BYTES_MAX = 1_000_000;
@@ -63,14 +63,18 @@ interface Form {
 function detectEncoding(value: Uint8Array): Form {
   if (value.length > TEXT_BYTES_MAX) return {};
   const head = Buffer.from(value.subarray(0, OBJECT_PREFIX.length)).toString('latin1');
-  if (head.startsWith('k8s') || head.startsWith('{') || head.startsWith(CBOR_PREFIX)) {
+  if (head.startsWith('k8s') || head.startsWith('{') || head.startsWith(CBOR_PREFIX) || isCompressed(value)) {
     const object = readStoredObject(Buffer.from(value));
     if (object.form === 'encrypted') {
       const { provider, keyName } = object.encryption;
       return { stored: 'encrypted', encryption: `${provider}, ${keyName}` };
     }
     if ('object' in object) {
-      return { stored: object.form === 'cbor' ? 'binary' : object.form, kind: object.kind, fields: object.object };
+      return {
+        stored: object.form === 'cbor' || isCompressed(value) ? 'binary' : object.form,
+        kind: object.kind,
+        fields: object.object,
+      };
     }
   }
   if (!/^\s*[[{]/.test(Buffer.from(value.subarray(0, 64)).toString('latin1'))) return {};

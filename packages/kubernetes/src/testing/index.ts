@@ -1,0 +1,1 @@
+export { compressed, frameOf } from './frames.ts';
