@@ -93,3 +93,18 @@ describe('CBOR', () => {
     fc.assert(property, { seed: 1, numRuns: 500 });
   });
 });
+
+test.for([
+  ['aescbc', 'aescbckey-2026-12-10T22:54:38Z'],
+  ['aescbc', 'team:a:fifteen-letters:'],
+  ['aescbc', 'key1'],
+  ['secretbox', 'secretboxkey-2026-12-10T22:54:38+08:00'],
+  ['aesgcm', 'key1'],
+] as const)('a value of %s names the key %s, also where its nonce looks like more of the name', ([provider, name]) => {
+  const values = ['', ':', 'a:', '12:34:'].map((nonce) => `k8s:enc:${provider}:v1:${name}:${nonce.padEnd(48, '\0')}`);
+  expect(new Set(values.map((value) => readEncryption(Buffer.from(value))?.keyName))).toEqual(new Set([name]));
+});
+
+test('the name of a KMS v1 plugin may hold colons', () => {
+  expect(readEncryption(Buffer.from('k8s:enc:kms:v1:vault:eu:\0:a:'))?.keyName).toBe('vault:eu');
+});

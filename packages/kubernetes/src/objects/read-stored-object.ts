@@ -13,6 +13,10 @@ const OPENING_BRACE = 0x7b;
 const ENCRYPTED = /^k8s:enc:([^:]+):([^:]+):([^:]*):/;
 /** Longer than provider, version and key name can be. */
 const ENCRYPTION_HEADER_MAX = 1024;
+const [SPACE, COLON, TILDE] = [0x20, 0x3a, 0x7e];
+const AES_BLOCK_BYTES = 16;
+/** k3s and RKE2 end the name of a rotated key with its time, as in `aescbckey-2026-12-10T22:54:38Z`. */
+const REST_OF_TIME = /^\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)$/;
 /** EncryptedObject.keyID, in clear text (k8s.io/apiserver, kmsv2/v2/api.proto). */
 const KEY_ID_TAG = (2 << 3) | 2;
 
@@ -45,13 +49,31 @@ function readPlainObject(value: Uint8Array): StoredObject {
 
 /** Reads the header of a value that is encrypted at rest, or returns undefined for a plain one. */
 export function readEncryption(value: Uint8Array): EncryptionAtRest | undefined {
-  if (value[0] !== 0x6b || value[3] !== 0x3a) return undefined;
+  if (value[0] !== 0x6b || value[3] !== COLON) return undefined;
   const head = Buffer.from(value.buffer, value.byteOffset, Math.min(value.length, ENCRYPTION_HEADER_MAX));
-  const [header = '', provider, version, keyName] = ENCRYPTED.exec(head.toString()) ?? [];
-  if (provider === undefined || version === undefined || keyName === undefined) return undefined;
-  const keyId =
-    provider === 'kms' && version === 'v2' ? readKeyId(value.subarray(Buffer.byteLength(header))) : undefined;
+  const [header = '', provider, version, start] = ENCRYPTED.exec(head.toString()) ?? [];
+  if (provider === undefined || version === undefined || start === undefined) return undefined;
+  const rest = value.subarray(Buffer.byteLength(header));
+  const keyName = version === 'v1' ? start + restOfKeyName(provider, rest) : start;
+  const keyId = provider === 'kms' && version === 'v2' ? readKeyId(rest) : undefined;
   return keyId === undefined ? { provider, version, keyName } : { provider, version, keyName, keyId };
+}
+
+/**
+ * Returns what a key's name has from its first colon on. A colon also ends the name, and the random bytes behind it may look like more of
+ * it, so each provider needs another sign. Source of the layouts: k8s.io/apiserver, pkg/storage/value/encrypt.
+ */
+function restOfKeyName(provider: string, rest: Uint8Array): string {
+  const isEnd = (colon: number): boolean => {
+    if (provider === 'aescbc') return (rest.length - colon - 1) % AES_BLOCK_BYTES === 0;
+    // KMS v1 goes on with the high byte of a short length, which is no text.
+    return provider === 'kms' || REST_OF_TIME.test(String.fromCodePoint(...rest.subarray(0, colon)));
+  };
+  let end: number | undefined;
+  for (let at = 0; at < ENCRYPTION_HEADER_MAX && rest[at]! >= SPACE && rest[at]! <= TILDE; at++) {
+    if (rest[at] === COLON && isEnd(at)) end = at;
+  }
+  return end === undefined ? '' : `:${String.fromCodePoint(...rest.subarray(0, end))}`;
 }
 
 function readKeyId(message: Uint8Array): string | undefined {

@@ -31,7 +31,10 @@ export interface EncryptionAtRest {
   /** `aescbc`, `aesgcm`, `secretbox`, `kms`. */
   provider: string;
   version: string;
-  /** Name of the key or of the KMS plugin in the EncryptionConfiguration. */
+  /**
+   * Name of the key or of the KMS plugin in the EncryptionConfiguration. A value of aesgcm or secretbox does not show where a name with
+   * colons ends, so such a name is cut at the first one, unless it ends with a time.
+   */
   keyName: string;
   /** For KMS v2, this is the plugin's id of the key, which changes with each rotation. */
   keyId?: string;

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { EncryptionConfig, encryptValue, type EncryptionKey, type Transformer } from '@etcd-ops/kubernetes/encryption';
 import type { JsonObject } from '@etcd-ops/kubernetes/objects';
 import { compressed } from '@etcd-ops/kubernetes/testing';
+import { keyNameOf } from './cluster-evidence.ts';
 import { ownedBy } from './testing/saved-objects.ts';
 import { bytesOf, planAgainst, type Objects } from './testing/plan-against.ts';
 
@@ -49,6 +50,20 @@ describe('without the keys', () => {
     expect(await stepsOf(rotated, 'encryption-key=key2')).toBe(0);
     expect(await stepsOf(rotated, 'encryption-key=key1')).toBe(1);
     expect(await stepsOf(SHOP, 'encryption-key')).toBe(1);
+  });
+
+  test.for(['key-2026-12-10T22:54:38Z', 'team:a'])('%s is accepted whole, and up to its first colon', async (name) => {
+    const stepsOf = async (given: string) =>
+      (await planAgainst(sealed(keyOf(name, 1), PASSWORD), SHOP, { accept: [`encryption-key=${given}`] })).steps.length;
+    const given = [name, name.split(':')[0]!, name.slice(0, -1), `${name}:b`];
+    expect(await Promise.all(given.map(stepsOf))).toEqual([1, 1, 0, 0]);
+  });
+
+  test('a key of the same hour proves nothing, and the whole name is advised', async () => {
+    const [first, second] = [keyOf('key-2026-12-10T22:54:38Z', 1), keyOf('key-2026-12-10T22:58:00Z', 2)];
+    const kept = { ...SHOP, ...sealed(second, KEEP) };
+    const { leftOut } = await planAgainst({ ...kept, ...sealed(first, PASSWORD) }, kept, { selected });
+    expect(leftOut.map(({ detail }) => keyNameOf(detail!))).toEqual([first.name]);
   });
 
   test('KMS v2 is judged by its key id', async () => {

@@ -1,7 +1,9 @@
 import type { EncryptionConfig, EncryptionKey } from '@etcd-ops/kubernetes/encryption';
-import { encryptionOf, keyNameOf, PLAIN, type ClusterEvidence, type LiveForms } from './cluster-evidence.ts';
+import { encryptionOf, hasKeyName, PLAIN, type ClusterEvidence, type LiveForms } from './cluster-evidence.ts';
 import type { SavedObject } from './decode-key.ts';
 import type { UndeleteOptions } from './undelete-types.ts';
+
+const NAMED_KEY = 'encryption-key=';
 
 /** How a restored object is encrypted at rest: with this key, not at all (`plain`), or with the backup's ciphertext (`as-it-is`). */
 export type Sealing = EncryptionKey | 'plain' | 'as-it-is';
@@ -29,7 +31,7 @@ export function chooseSealing(
   const isReadable = form === PLAIN ? live?.encryptions.has(PLAIN) !== false : live?.unchanged.has(form) === true;
   // `--accept encryption-key` without a name applies only to kinds without live objects. Otherwise the key was probably rotated.
   const isAccepted =
-    accept.includes(`encryption-key=${keyNameOf(form)}`) ||
+    accept.some((risk) => risk.startsWith(NAMED_KEY) && hasKeyName(saved.value, risk.slice(NAMED_KEY.length))) ||
     (accept.includes('encryption-key') && formsOfKind === undefined);
   if (!isReadable && !isAccepted) return undefined;
   return form === PLAIN ? PLAIN : (saved.decrypted?.key ?? 'as-it-is');

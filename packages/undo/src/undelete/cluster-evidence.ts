@@ -52,6 +52,14 @@ export function encryptionOf(value: Uint8Array): string {
 
 /** Returns what `--accept encryption-key=...` calls the key of a form: its name, or the key id of KMS v2. */
 export function keyNameOf(form: string): string {
-  const [provider = '', , name = provider, ...id] = form.split(':');
-  return id.length > 0 ? id.join(':') : name;
+  // The name of a KMS v2 plugin has no colon.
+  return form.replace(/^kms:v2:[^:]*:|^[^:]*:[^:]*:/, '');
+}
+
+/** Returns whether `--accept encryption-key=<name>` means the key of a value. A name may be cut at a colon, as release 0.8 advised. */
+export function hasKeyName(value: Buffer, name: string): boolean {
+  const encryption = readEncryption(value);
+  if (encryption?.version !== 'v1') return name === keyNameOf(encryptionOf(value));
+  const header = Buffer.from(`k8s:enc:${encryption.provider}:v1:${name}:`);
+  return header.equals(value.subarray(0, header.length));
 }

@@ -18,7 +18,7 @@
  * although it was not selected. A container is a namespace or a CustomResourceDefinition.
  */
 export { volumeKeyOf } from './claim-volumes.ts';
-export { keyNameOf, NO_EVIDENCE } from './cluster-evidence.ts';
+export { encryptionOf, keyNameOf, NO_EVIDENCE } from './cluster-evidence.ts';
 export { findDependentRanges } from './collect-dependents.ts';
 export { collectKeys, type RangeSelection } from './collect-keys.ts';
 export { findHolders, namespaceOf, reachesBeyond, type StoredKind } from './held-namespace.ts';

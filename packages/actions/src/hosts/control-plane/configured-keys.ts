@@ -1,4 +1,10 @@
-import { readEncryptionRules, type EncryptionRule } from '@etcd-ops/kubernetes/encryption';
+import {
+  encryptValue,
+  readEncryptionRules,
+  type EncryptionKey,
+  type EncryptionRule,
+} from '@etcd-ops/kubernetes/encryption';
+import { encryptionOf } from '@etcd-ops/undo/undelete';
 import { parseDocument } from 'yaml';
 import type { PlannedRestore } from '../../restore/plan-restore.ts';
 import { flagsOfWords } from '../../start-files/member-config.ts';
@@ -54,7 +60,10 @@ function canRead(rules: readonly EncryptionRule[], form: string): boolean {
   }
   return rules
     .flatMap(({ transformers }) => transformers)
-    .some((one) =>
-      typeof one === 'string' ? form.startsWith(`${one}:`) : form === `${one.provider}:v1:${one.name.split(':')[0]}`,
-    );
+    .some((one) => (typeof one === 'string' ? form.startsWith(`${one}:`) : form === formOf(one)));
+}
+
+/** A value does not always show the whole name of its key, so the form is read from a sample. */
+function formOf(key: EncryptionKey): string {
+  return encryptionOf(encryptValue(key, Buffer.of(), Buffer.of()));
 }

@@ -159,13 +159,13 @@ describe('on a host', skipFor(missingHostPrograms()), () => {
         resources: [{ resources: ['secrets'], providers: [{ aescbc: { keys } }] }],
       });
     };
-    const path = shell.write('keys.yaml', `\uFEFF${configOf('new')}\r\n`);
+    const path = shell.write('keys.yaml', `\uFEFF${configOf('key:new')}\r\n`);
     const services = readManifest('api.yaml', manifest(['kube-apiserver', `--encryption-provider-config=${path}`]));
     const host = { shell, facts: { services } };
-    const blank = { ...host, restoredFiles: { texts: new Map([[path, configOf('old', 'new')]]) } };
+    const blank = { ...host, restoredFiles: { texts: new Map([[path, configOf('key:old', 'key:new')]]) } };
     const readable = async (...hosts: (typeof host)[]) => {
       const found = await readConfiguredKeys(hosts);
-      return found?.kind === 'configuration' && ['aescbc:v1:old', 'aescbc:v1:new', 'plain'].map(found.reads);
+      return found?.kind === 'configuration' && ['aescbc:v1:key:old', 'aescbc:v1:key:new', 'plain'].map(found.reads);
     };
     expect(await readable(blank)).toEqual([true, true, false]);
     expect(await readable(blank, host)).toEqual([false, true, false]);
