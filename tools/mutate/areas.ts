@@ -288,6 +288,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
       ...inFolder(
         'packages/undo/src',
         'undelete/write-steps undelete/compare-live undelete/plan-volumes rollback/plan-rollback rollback/plan-removals',
+        'undelete/choose-encryption',
       ),
     ],
     tests: [

@@ -144,7 +144,12 @@ async function targetOf(
   // Commands such as `version` and `completion` need no cluster, and must start as quickly as help.
   if (command.task === 'shell') return { options, [Symbol.asyncDispose]: async () => undefined };
   const { resolveTarget } = await import('./choose-cluster/resolve-target.ts');
-  return await resolveTarget(command, { options, words: wordsOf(line), used }, host);
+  const target = await resolveTarget(command, { options, words: wordsOf(line), used }, host);
+  // `get`, `diff` and `history` decrypt only on request, because scripts rely on their stored bytes.
+  if (line.isOfInit !== true || !['at', 'undelete', 'rollback'].includes(command.name)) return target;
+  const { readFoundKeys } = await import('./choose-cluster/api-server-keys.ts');
+  const foundKeys = await readFoundKeys({ ...line, used, options: target.options }, host);
+  return { ...target, options: { ...target.options, foundKeys } };
 }
 
 function wordsOf({ argument, more }: { argument: string | undefined; more: readonly string[] }): string[] {

@@ -21,6 +21,7 @@
  * - Scripts, names and keys travel through pipes. Keys of the hosts are never written to this machine.
  */
 export { applyRebuild } from './apply-rebuild.ts';
+export { findEncryptionConfig } from './control-plane/find-encryption-config.ts';
 export { findControlPlaneFiles } from './control-plane/find-files.ts';
 export { keptFilesFolder } from './control-plane/write-files.ts';
 export { isRecent, parseRecord, readRecoveredIds, type HostRecord } from './host-record.ts';

@@ -13,7 +13,10 @@ const REMEDY: LocalizedText = {
  * @returns undefined without files.
  * @throws UsageError naming the file, and the line or field.
  */
-export async function readEncryptionConfig(paths: readonly string[] = []): Promise<EncryptionConfig | undefined> {
+export async function readEncryptionConfig(
+  paths: readonly string[] = [],
+  { isFound = false } = {},
+): Promise<EncryptionConfig | undefined> {
   if (paths.length === 0) return undefined;
   const { EncryptionConfig, readEncryptionRules } = await import('@etcd-ops/kubernetes/encryption');
   const files = [];
@@ -22,7 +25,7 @@ export async function readEncryptionConfig(paths: readonly string[] = []): Promi
     if ('fault' in rules) throw invalid(path, describeFault(rules));
     files.push(rules);
   }
-  return new EncryptionConfig(files);
+  return new EncryptionConfig(files, isFound ? paths[0] : undefined);
 }
 
 async function readDocument(path: string): Promise<unknown> {

@@ -6,7 +6,7 @@ import { cancelled, makeScratch } from '@etcd-ops/core';
 import { newestRenewalMs, serveMoment, StoredObjects, type ApiServer } from '@etcd-ops/kubernetes/serve';
 import { processEnvironment } from '@etcd-ops/service-kit';
 import { inEachLanguage, terminalLanguage, UsageError, type LocalizedText } from '@etcd-ops/texts';
-import { openDecryption } from '../moments/open-decryption.ts';
+import { openApiServerKeys } from '../moments/open-decryption.ts';
 import { openReadContext } from '../moments/read-context.ts';
 import { given, momentFields } from '../moments/remote-reads.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
@@ -26,7 +26,7 @@ import { runChild } from './run-child.ts';
 export async function runAt(flags: AtOptions, word: string | undefined, program: readonly string[]): Promise<number> {
   const api = apiOfProgram(program);
   const options = await withMomentWord(flags, word);
-  const encryption = (await openDecryption(options))?.config;
+  const encryption = await openApiServerKeys(options);
 
   // A signal cancels only the preparation. After that it is for the program, and the servers stay until the program has ended.
   using preparing = new DisposableStack();

@@ -2,7 +2,8 @@ import { statSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { readEvictionHard } from '@etcd-ops/actions/health';
-import { diskRecordPath, mountAt, readMounts, writeFileAtomic, type DiskRecord } from '@etcd-ops/core';
+import { findEncryptionConfig } from '@etcd-ops/actions/hosts';
+import { diskRecordPath, hostPath, mountAt, readMounts, writeFileAtomic, type DiskRecord } from '@etcd-ops/core';
 import { findLocalMembers } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/texts';
 
@@ -11,15 +12,23 @@ interface Account {
   gid: number;
 }
 
-/** Records where the members of this host keep their data. Returns a warning for each disk that the service cannot measure. */
+/**
+ * Records where the members of this host keep their data, and its API server its keys. Returns a warning for each disk that the service
+ * cannot measure.
+ */
 export async function recordDisks(
   configPath: string,
   names: readonly string[],
   service: Account | undefined,
 ): Promise<LocalizedText[]> {
-  const record: DiskRecord = { members: await findLocalMembers(names), evictionHard: await readEvictionHard() };
+  const keys = await findEncryptionConfig({ root: hostPath('/').slice(0, -1) }).catch(() => undefined);
+  const record: DiskRecord = {
+    members: await findLocalMembers(names),
+    evictionHard: await readEvictionHard(),
+    encryptionConfig: keys?.path,
+  };
   const [path, text] = [diskRecordPath(configPath), `${JSON.stringify(record, undefined, 2)}\n`];
-  if (record.members === undefined && record.evictionHard === undefined) await rm(path, { force: true });
+  if (Object.values(record).every((field) => field === undefined)) await rm(path, { force: true });
   else await writeFileAtomic(path, Buffer.from(text), { readerGid: service?.gid });
   if (service === undefined) return [];
   const mounts = readMounts();

@@ -1,4 +1,5 @@
-import type { EncryptionAtRestOptions } from '../options/kubernetes-options.ts';
+import type { EncryptionConfig } from '@etcd-ops/kubernetes/encryption';
+import type { EncryptionAtRestOptions, FoundKeysOptions } from '../options/kubernetes-options.ts';
 import type { DecryptedValues } from './decrypted-values.ts';
 
 /**
@@ -11,4 +12,11 @@ export async function openDecryption({
   if (encryptionConfig.length === 0) return undefined;
   const { DecryptedValues } = await import('./decrypted-values.ts');
   return await DecryptedValues.open(encryptionConfig);
+}
+
+/** Returns the keys of `--encryption-config`, or else those that were found on this host. */
+export async function openApiServerKeys(
+  options: EncryptionAtRestOptions & FoundKeysOptions,
+): Promise<EncryptionConfig | undefined> {
+  return (await openDecryption(options))?.config ?? options.foundKeys;
 }

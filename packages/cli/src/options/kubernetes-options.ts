@@ -1,3 +1,4 @@
+import type { EncryptionConfig } from '@etcd-ops/kubernetes/encryption';
 import type { REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import type { OptionsOf } from './define-command.ts';
 import { boolean, files, list, text } from './flag.ts';
@@ -62,3 +63,8 @@ export const encryptionAtRestFlags = {
 };
 
 export type EncryptionAtRestOptions = Partial<OptionsOf<typeof encryptionAtRestFlags>>;
+
+export interface FoundKeysOptions {
+  /** This is no flag. It has the keys of this host's API server, if the call may use them and names no others. */
+  foundKeys?: EncryptionConfig | undefined;
+}

@@ -1,4 +1,3 @@
-import { readEncryptionConfig } from '@etcd-ops/actions/selection';
 import {
   applyRollback,
   assertAllowed,
@@ -18,6 +17,7 @@ import { namesFile } from '../moments/database-file.ts';
 import { backupsOfFlags } from '../moments/flag-backups.ts';
 import { historyOfFlags } from '../moments/read-context.ts';
 import { checkKubeconfigFlags, openApiServer } from '../moments/open-api-server.ts';
+import { openApiServerKeys } from '../moments/open-decryption.ts';
 import { openSource } from '../moments/open-source.ts';
 import { momentFields } from '../moments/remote-reads.ts';
 import { settleWords } from '../moments/selection-words.ts';
@@ -131,7 +131,7 @@ async function openContext({
   if (options.nats !== undefined) {
     return { context: { ...shared, restorers: await openRestorers(options, opened) }, target: options.clusterName };
   }
-  const encryption = await readEncryptionConfig(options.encryptionConfig);
+  const encryption = await openApiServerKeys(options);
   const backups = backupsOfFlags(options, opened, signal);
   const api = await openApiServer(options, { opened, signal });
   if (api !== undefined) return { context: { ...shared, backups, api, encryption }, target: api.server };

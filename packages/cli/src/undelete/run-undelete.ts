@@ -1,4 +1,3 @@
-import { readEncryptionConfig } from '@etcd-ops/actions/selection';
 import {
   applyUndelete,
   assertNoKubeTarget,
@@ -17,6 +16,7 @@ import { refusePastTarget } from '../at/past-target.ts';
 import { writerAccess } from '../daemon/writer-access.ts';
 import { backupsOfFlags } from '../moments/flag-backups.ts';
 import { checkKubeconfigFlags, openApiServer } from '../moments/open-api-server.ts';
+import { openApiServerKeys } from '../moments/open-decryption.ts';
 import { historyOfFlags } from '../moments/read-context.ts';
 import { settleWords } from '../moments/selection-words.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
@@ -86,7 +86,7 @@ async function openContext({
     const restorers = await openRestorers(options, opened);
     return { context: { ...shared, restorers }, target: options.kubeTarget ?? options.clusterName };
   }
-  const encryption = await readEncryptionConfig(options.encryptionConfig);
+  const encryption = await openApiServerKeys(options);
   const local = { ...shared, encryption, backups: backupsOfFlags(options, opened, signal) };
   const api = await openApiServer(options, { opened, signal });
   if (api !== undefined) return { context: { ...local, target: { kind: 'api-server', api } }, target: api.server };
@@ -132,7 +132,7 @@ async function printManifests(
       },
     });
   }
-  const encryption = await readEncryptionConfig(options.encryptionConfig);
+  const encryption = await openApiServerKeys(options);
   const backups = backupsOfFlags(options, opened, signal);
   const { moment, keys, generated } = await readManifests(request, { backups, encryption, signal });
   await checkRegistry(moment, true);

@@ -22,6 +22,8 @@ export interface DiskRecord {
   members?: MemberFolders[] | undefined;
   /** The kubelet's setting of that name. */
   evictionHard?: Record<string, string> | undefined;
+  /** The path of the API server's EncryptionConfiguration. */
+  encryptionConfig?: string | undefined;
 }
 
 export function diskRecordPath(configPath: string): string {
@@ -39,6 +41,7 @@ export function readDiskRecord(path: string): DiskRecord {
       .object({
         members: z.array(z.object(member)).optional(),
         evictionHard: z.record(z.string(), z.string()).optional(),
+        encryptionConfig: z.string().optional(),
       })
       .parse(value);
   } catch {

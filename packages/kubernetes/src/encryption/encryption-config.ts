@@ -34,8 +34,11 @@ export class EncryptionConfig {
   readonly #keys = new Map<string, EncryptionKey>();
   /** The transformer for new writes, by `resource.group`, such as `secrets.` or `*.apps`. */
   readonly #writers = new Map<string, Transformer>();
+  /** The path of a file that was found on the host, and for which no user vouches. */
+  readonly foundAt: string | undefined;
 
-  constructor(files: readonly (readonly EncryptionRule[])[]) {
+  constructor(files: readonly (readonly EncryptionRule[])[], foundAt?: string) {
+    this.foundAt = foundAt;
     for (const [index, rules] of files.entries()) {
       for (const { resources, transformers } of rules) {
         const [writer = 'plain'] = transformers.map((one) => this.#intern(one));
@@ -44,6 +47,11 @@ export class EncryptionConfig {
         for (const name of names) if (!this.#writers.has(name)) this.#writers.set(name, writer);
       }
     }
+  }
+
+  /** It is false if the files name only `identity` and KMS plugins. */
+  get hasKeys(): boolean {
+    return this.#keys.size > 0;
   }
 
   #intern(transformer: Transformer): Transformer {

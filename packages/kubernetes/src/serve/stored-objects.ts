@@ -66,6 +66,7 @@ export class StoredObjects {
   }
 
   #describeEncryption({ provider, keyName }: { provider: string; keyName: string }): LocalizedText {
+    const file = this.#encryption?.foundAt;
     const remedy =
       provider === 'kms'
         ? {
@@ -77,7 +78,12 @@ export class StoredObjects {
               en: 'give etcd-ops the key with --encryption-config',
               zh: '请用 --encryption-config 向 etcd-ops 提供密钥',
             }
-          : { en: 'no key of --encryption-config decrypts it', zh: '--encryption-config 中没有能解密它的密钥' };
+          : file === undefined
+            ? { en: 'no key of --encryption-config decrypts it', zh: '--encryption-config 中没有能解密它的密钥' }
+            : {
+                en: `no key of ${file} decrypts it, so give the file of that time with --encryption-config`,
+                zh: `${file} 中没有能解密它的密钥，请用 --encryption-config 提供当时的文件`,
+              };
     return {
       en: `is encrypted at rest (${provider}, key ${keyName}): ${remedy.en}`,
       zh: `已静态加密（${provider}，密钥 ${keyName}）：${remedy.zh}`,

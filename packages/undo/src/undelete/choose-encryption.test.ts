@@ -165,3 +165,36 @@ describe('a compressed Secret', () => {
     expect(outcome[PASSWORD]).toMatch(/checksum does not match/);
   });
 });
+
+describe('with a file that was only found', () => {
+  const plain = { [PASSWORD]: bytesOf(PASSWORD, SECRET) };
+
+  test.for([
+    {
+      when: 'a rotation is complete',
+      keys: [NEW, OLD],
+      old: saved,
+      live: sealed(NEW, KEEP),
+      wanted: sealed(NEW, PASSWORD),
+    },
+    { when: 'no object has the new key', keys: [NEW, OLD], old: saved, live: {}, wanted: saved },
+    { when: 'the file lacks the key in use', keys: [NAMESAKE], old: saved, live: sealed(OLD, KEEP), wanted: saved },
+    { when: 'the cluster has never used the file', keys: [NEW], old: plain, live: {}, wanted: plain },
+    { when: 'encryption was turned off', keys: ['plain' as const, OLD], old: saved, live: {}, wanted: plain },
+  ])('a Secret gets only a form that the cluster reads, if $when', async ({ keys, old, live, wanted }) => {
+    const encryption = new EncryptionConfig([[{ resources: ['secrets'], transformers: keys }]], '/keys.yaml');
+    const plan = await planAgainst(old, { ...SHOP, ...live }, { selected, encryption });
+    expect(plan.written(PASSWORD)).toEqual(wanted[PASSWORD]);
+  });
+});
+
+test('the last Secret is left out where a KMS has taken over, because no object shows what is still read', async () => {
+  const plan = await planAgainst(saved, SHOP, { selected, encryption: configOf(['kms', OLD]) });
+  expect(plan.outcome).toEqual({ [PASSWORD]: 'encryption-key aesgcm:v1:key1' });
+});
+
+test('a found file that no longer encrypts a kind does not lend it the key of another', async () => {
+  const encryption = new EncryptionConfig([[{ resources: ['namespaces'], transformers: [OLD] }]], '/keys.yaml');
+  const { written } = await planAgainst(saved, SHOP, { selected, encryption });
+  expect(written(PASSWORD)).toEqual(bytesOf(PASSWORD, SECRET));
+});

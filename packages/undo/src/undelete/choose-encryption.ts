@@ -48,7 +48,7 @@ function configuredSealing(
 ): Sealing | undefined {
   // The provider with which the EncryptionConfiguration writes this kind. Only the API server can encrypt with KMS.
   const writer = encryption.writerOf(saved.location);
-  if (live === undefined) return writer === 'kms' ? undefined : writer;
+  if (live === undefined) return unprovenSealing(saved, encryption);
   if (writer === PLAIN ? live.encryptions.has(PLAIN) : writer !== 'kms' && live.keys.has(writer)) {
     return writer as Sealing;
   }
@@ -58,7 +58,16 @@ function configuredSealing(
   if (plainRevision === undefined || live.encryptions.size > 1) return undefined;
   // All existing objects are plain. If one is newer than our ciphertext, encryption was turned off; otherwise it was turned on after them.
   if (saved.decrypted === undefined || plainRevision > saved.modRevision) return PLAIN;
-  return writer === 'kms' ? undefined : writer;
+  return unprovenSealing(saved, encryption);
+}
+
+/** Chooses the encryption where no live object shows which key the API server has. */
+function unprovenSealing(saved: SavedObject, encryption: EncryptionConfig): Sealing | undefined {
+  const writer = encryption.writerOf(saved.location);
+  if (writer === 'kms') return undefined;
+  if (writer === PLAIN || encryption.foundAt === undefined) return writer;
+  // The API server may not have loaded the newest key of a file that was only found. It did have the object's own, and the file still has.
+  return saved.decrypted?.key;
 }
 
 /** Returns the bytes to write for the plain bytes of an object. */

@@ -13,6 +13,8 @@ export interface ControlPlaneFiles {
   isRecovering: boolean;
 }
 
+/** The EncryptionConfiguration of k3s and RKE2, below the server's folder. */
+export const RANCHER_KEYS = 'cred/encryption-config.json';
 const KUBEADM_PATTERNS = [
   '/etc/kubernetes/{pki,ssl,*.conf,*.yaml,*.env}',
   '/var/lib/kubelet/{pki,config.yaml,instance-config.yaml,kubeadm-flags.env}',
@@ -35,14 +37,9 @@ export async function findControlPlaneFiles(
   root = '',
   shell: HostShell = { ...localShell(), root },
 ): Promise<ControlPlaneFiles | undefined> {
-  const expand = (patterns: readonly string[]): string[] =>
-    globSync(
-      patterns.map((pattern) => pattern.slice(1)),
-      { cwd: root || '/' },
-    ).map((path) => `${root}/${path}`);
   const { way, services: all } = await inspectHost(shell);
   if (way === 'k3s' || way === 'rke2') {
-    const ofRancher = findRancherFiles(way, root, expand);
+    const ofRancher = findRancherFiles(way, root);
     return ofRancher && { paths: normalize(ofRancher), isRecovering: false };
   }
   const services = all.filter(({ isIdle }) => !isIdle);
@@ -52,7 +49,7 @@ export async function findControlPlaneFiles(
   const ofKubelet = (await fetchParts(shell, KUBELET_FILES, {}))('path').keys();
   const named = [...namedPaths(services, readText), ...ofKubelet, ...services.flatMap(definitionsOf)];
   const paths = [
-    ...expand(KUBEADM_PATTERNS),
+    ...expand(root, KUBEADM_PATTERNS),
     ...named.filter((path) => isFile(path) && !SYSTEM_FILES.test(path.slice(root.length))),
   ];
   const missing = new Set(
@@ -65,13 +62,21 @@ export async function findControlPlaneFiles(
  * Lists the files of k3s or RKE2 to back up. Their CAs and keys are inside etcd, encrypted with the token. Source:
  * https://docs.k3s.io/datastore/backup-restore
  */
-function findRancherFiles(
+function findRancherFiles(way: 'k3s' | 'rke2', root: string): string[] | undefined {
+  const { files, server } = readRancherSettings(way, root);
+  if (!existsSync(`${root}${server}/token`)) {
+    return undefined;
+  }
+  return [...files, ...expand(root, [`${server}/{token,${RANCHER_KEYS}}`, '/etc/rancher/node/password'])];
+}
+
+/** Returns the files that configure k3s or RKE2, their joined text, and the server's folder without `root`. */
+export function readRancherSettings(
   way: 'k3s' | 'rke2',
   root: string,
-  expand: (patterns: string[]) => string[],
-): string[] | undefined {
+): { files: string[]; text: string; server: string } {
   const settings = new Set(
-    expand([
+    expand(root, [
       `/etc/rancher/${way}/{config.yaml,config.yaml.d/*.{yaml,yml},registries.yaml,audit-policy.yaml}`,
       `/etc/systemd/system/${way}{,-server}.service{,.env,.d/*.conf}`,
       `/etc/{default,sysconfig}/${way}{,-server}`,
@@ -84,12 +89,16 @@ function findRancherFiles(
       if (isFile(path) && !SYSTEM_FILES.test(path.slice(root.length)) && !isProgram(path)) settings.add(path);
     }
   }
-  const configured = /^[^#\n]*data[-_]dir["'\s\\:=]+(\/[^\s"']+)/im.exec([...settings].map(readText).join('\n'))?.[1];
-  const server = `${configured ?? `/var/lib/rancher/${way}`}/server`;
-  if (!existsSync(`${root}${server}/token`)) {
-    return undefined;
-  }
-  return [...settings, ...expand([`${server}/{token,cred/encryption-config.json}`, '/etc/rancher/node/password'])];
+  const text = [...settings].map(readText).join('\n');
+  const configured = /^[^#\n]*data[-_]dir["'\s\\:=]+(\/[^\s"']+)/im.exec(text)?.[1];
+  return { files: [...settings], text, server: `${configured ?? `/var/lib/rancher/${way}`}/server` };
+}
+
+function expand(root: string, patterns: readonly string[]): string[] {
+  return globSync(
+    patterns.map((pattern) => pattern.slice(1)),
+    { cwd: root || '/' },
+  ).map((path) => `${root}/${path}`);
 }
 
 /** Returns a pod's manifest, or a unit's files, which `systemctl cat` names in comments, and the files that its variables name. */

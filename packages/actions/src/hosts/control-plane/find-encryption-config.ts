@@ -1,0 +1,87 @@
+import { statSync } from 'node:fs';
+import { flagsOfWords } from '../../start-files/member-config.ts';
+import { localShell, type HostShell } from '../host-shell.ts';
+import { TRACES } from '../inspect/distributions.ts';
+import { programOf } from '../inspect/host-service.ts';
+import { inspectHost, type HostFacts } from '../inspect/inspect-host.ts';
+import { fetchParts, FIND_FUNCTIONS } from '../inspect/survey-host.ts';
+import { RANCHER_KEYS, readRancherSettings } from './find-files.ts';
+
+const FLAG = 'encryption-provider-config';
+/** k3s and RKE2 pass a user's own file on with `kube-apiserver-arg`. */
+const PASSED_FLAG = /^[^#\n]*encryption-provider-config=(\/[^\s"',\]]+)/m;
+const COMMAND_LINES = String.raw`${FIND_FUNCTIONS}processes kube-apiserver | while read -r process; do
+  part words "$process"; tr '\0' '\n' <"$process/cmdline" || :
+done 2>/dev/null`;
+
+interface Search {
+  /** It is prepended to all system paths. */
+  root?: string | undefined;
+  /** The result of an earlier search by root, for a user who may not read the API server's settings. */
+  recorded?: string | undefined;
+  shell?: HostShell;
+}
+
+/**
+ * Finds the path of the EncryptionConfiguration of this host's API server, and the endpoints of this host's etcd. The file may be missing,
+ * or closed to this user.
+ * @throws EtcdOpsError HOST_FAILED.
+ */
+export async function findEncryptionConfig({
+  root = '',
+  recorded,
+  shell = { ...localShell(), root },
+}: Search): Promise<{ path: string; endpoints: string[] } | undefined> {
+  const host = await inspectHost(shell);
+  const path = await findPath(host, { root, recorded, shell });
+  const endpoints = [...(host.client?.endpoints ?? []), ...(host.etcd?.clientUrls ?? [])];
+  return path === undefined ? undefined : { path, endpoints };
+}
+
+async function findPath(
+  { way, services }: HostFacts,
+  { root, recorded, shell }: Required<Search> & { root: string },
+): Promise<string | undefined> {
+  const servers = services.filter((service) => programOf(service) === 'kube-apiserver' && !service.isIdle);
+  if (servers.length > 0 && way !== 'k3s' && way !== 'rke2') {
+    return agreedPath(
+      servers.map((server) => {
+        const named = flagIn(server.words);
+        return named && server.onHost(named);
+      }),
+    );
+  }
+  // Their data folder is closed, so other users than root see only a trace.
+  const rancher = [
+    way,
+    ...[...TRACES].flatMap(([path, name]) => (stateOf(root + path) === 'present' ? name : [])),
+  ].find((name) => name === 'k3s' || name === 'rke2');
+  if (rancher !== undefined) {
+    const { text, server } = readRancherSettings(rancher, root);
+    const path = root + (PASSED_FLAG.exec(text)?.[1] ?? `${server}/${RANCHER_KEYS}`);
+    return { present: path, closed: recorded ?? path, missing: recorded }[stateOf(path)];
+  }
+  if (recorded !== undefined) return recorded;
+  const running = (await fetchParts(shell, COMMAND_LINES, {}))('words');
+  const path = agreedPath([...running.values()].map((line) => flagIn(line.split('\n'))));
+  // The path of a process may be one inside its container.
+  return path === undefined || stateOf(root + path) === 'missing' ? undefined : root + path;
+}
+
+function flagIn(words: readonly string[]): string | undefined {
+  return flagsOfWords(words.slice(1)).get(FLAG) || undefined;
+}
+
+/** API servers with different files may serve different clusters. */
+function agreedPath(paths: readonly (string | undefined)[]): string | undefined {
+  return new Set(paths).size === 1 ? paths[0] : undefined;
+}
+
+function stateOf(path: string): 'present' | 'closed' | 'missing' {
+  try {
+    statSync(path);
+    return 'present';
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'EACCES' ? 'closed' : 'missing';
+  }
+}

@@ -1,0 +1,82 @@
+import { readEncryptionConfig } from '@etcd-ops/actions/selection';
+import { currentDiskRecord } from '@etcd-ops/core';
+import type { EncryptionConfig } from '@etcd-ops/kubernetes/encryption';
+import { UsageError, type LocalizedText } from '@etcd-ops/texts';
+import { readCommandLine, type CommandLine } from '../command-line/command-line.ts';
+import { readConfigFile } from '../command-line/config-file.ts';
+import { snapshotCommand } from '../commands/snapshot.ts';
+import { isForPrograms } from '../options/understood-time.ts';
+import type { Options } from './command-uses.ts';
+import { namesOtherBackups } from './default-config.ts';
+import { ownsEndpoints } from './known-cluster.ts';
+import type { Host } from './list-known.ts';
+import { isReadable } from './service-folders.ts';
+
+type Line = Extract<CommandLine, { kind: 'run' }>;
+
+/**
+ * Reads the keys of this host's API server for a call about the cluster that `init` has set up here. The file is searched for each time,
+ * because a rotation may move it. Nobody has asked for it, so a fault in it gives a note and no failure.
+ * @param line Its options are complete, as `resolveTarget` returns them.
+ */
+export async function readFoundKeys(line: Line, { environment, tell }: Host): Promise<EncryptionConfig | undefined> {
+  const { options, configPath, isOfInit, isOfWorkstation } = line;
+  if (configPath === undefined || isOfInit !== true || isOfWorkstation === true) return undefined;
+  if ((options['encryptionConfig'] ?? options['nats']) !== undefined) return undefined;
+  const { findEncryptionConfig } = await import('@etcd-ops/actions/hosts');
+  const search = { root: environment['ETCD_OPS_SYSTEM_ROOT'], recorded: currentDiskRecord().encryptionConfig };
+  const found = await findEncryptionConfig(search).catch(() => undefined);
+  const saved = found && (await readSaved(configPath).catch(() => undefined));
+  if (found === undefined || saved === undefined) return undefined;
+  // A control-plane host may also back up the etcd of an application.
+  const isOfHost = found.endpoints.some((endpoint) => ownsEndpoints({ etcd: saved }, [endpoint]));
+  if (!isOfHost && saved['controlPlaneFiles'] !== true) return undefined;
+
+  const { path } = found;
+  const keys = mayMeanOtherCluster(line, saved) ? otherCluster(path) : await readKeys(path);
+  const note = (text: LocalizedText): void => (isForPrograms(options) ? undefined : tell(text));
+  if ('en' in keys) {
+    note({ en: `The API server's keys are not used. ${keys.en}`, zh: `未使用 API server 的密钥。${keys.zh}` });
+    return undefined;
+  }
+  if (!keys.hasKeys) return undefined;
+  note({ en: `Keys of the API server from ${path}`, zh: `API server 的密钥取自 ${path}` });
+  return keys;
+}
+
+async function readSaved(configPath: string): Promise<Options> {
+  const { values } = await readConfigFile(configPath, snapshotCommand);
+  return ((await readCommandLine(snapshotCommand, [], {}, values)) as Line).options;
+}
+
+function mayMeanOtherCluster(line: Line, saved: Options): boolean {
+  const { endpoints = [], allowOtherCluster } = line.options;
+  return (
+    allowOtherCluster === true ||
+    namesOtherBackups(line, saved) ||
+    !ownsEndpoints({ etcd: saved }, endpoints as string[])
+  );
+}
+
+function otherCluster(path: string): LocalizedText {
+  return {
+    en: `This command may mean another cluster. If they fit, give --encryption-config ${path}`,
+    zh: `此命令可能指向另一个集群。若密钥适用，请给出 --encryption-config ${path}`,
+  };
+}
+
+/** Returns the keys, or why they cannot be had. */
+async function readKeys(path: string): Promise<EncryptionConfig | LocalizedText> {
+  try {
+    return (await readEncryptionConfig([path], { isFound: true }))!;
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    const { en, zh } = error.problems[0]!.message;
+    return isReadable(path) || process.getuid?.() === 0
+      ? { en, zh }
+      : {
+          en: `${en}. For encrypted objects, use sudo, or give a copy with --encryption-config.`,
+          zh: `${zh}。如需读取加密的对象，请使用 sudo，或用 --encryption-config 提供其副本。`,
+        };
+  }
+}
