@@ -27,7 +27,7 @@ export function objectPrinter(format: 'yaml' | 'json', tell: (text: LocalizedTex
       if (stored.form === 'unreadable') {
         tell({
           en: `${keyText(pair.key)} holds no Kubernetes object: ${stored.problem}`,
-          zh: `${keyText(pair.key)} 的值不是 Kubernetes 对象：${stored.problem}`,
+          zh: `${keyText(pair.key)} 的值不是 Kubernetes 对象：${stored.frameProblem?.zh ?? stored.problem}`,
         });
         return [];
       }

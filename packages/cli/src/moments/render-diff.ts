@@ -1,5 +1,6 @@
 import { diffLines, linesOfText } from '@etcd-ops/actions/reads';
 import { asText } from '@etcd-ops/core';
+import { terminalLanguage } from '@etcd-ops/texts';
 import { forTerminal } from './shown-bytes.ts';
 import { withoutManagers } from './shown-object.ts';
 
@@ -33,7 +34,9 @@ async function objectLines(value: Uint8Array | undefined): Promise<string[] | un
     import('../output/render-object.ts'),
   ]);
   const stored = readStoredObject(value);
-  if (stored.form === 'unreadable' && stored.isCompressed === true) return [`(${stored.problem})`, ...linesOf(value)];
+  if (stored.form === 'unreadable' && stored.frameProblem !== undefined) {
+    return [`(${stored.frameProblem[terminalLanguage()]})`, ...linesOf(value)];
+  }
   return 'object' in stored ? renderYaml(withoutManagers(stored.object)).trimEnd().split('\n') : undefined;
 }
 

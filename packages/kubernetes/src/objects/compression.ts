@@ -4,7 +4,7 @@
  * nothing here writes one. Source: k8s.io/apiserver v0.38.0, pkg/storage/value/compression/format.go.
  */
 import { inflateRawSync, type InflateRaw } from 'node:zlib';
-import { crc32c } from '@etcd-ops/core';
+import { crc32c, type LocalizedText } from '@etcd-ops/core';
 
 export const FRAME_MAGIC = Buffer.from('\0k8s');
 const [ALGORITHM_AT, CHECKSUM_AT, BODY_AT] = [4, 5, 9];
@@ -20,19 +20,23 @@ export function isCompressed(value: Uint8Array): boolean {
 }
 
 /** Returns the content of a frame, or why it cannot be read. Any other value is returned as it is. */
-export function decompress(value: Uint8Array): Buffer | { problem: string } {
+export function decompress(value: Uint8Array): Buffer | LocalizedText {
   const frame = asBuffer(value);
   if (!isCompressed(frame)) return frame;
-  if (frame.length < BODY_AT) return refusal('ends inside its header');
+  if (frame.length < BODY_AT) return refusal({ en: 'ends inside its header', zh: '在头部中截断' });
   const body = frame.subarray(BODY_AT);
   if (frame.readUInt32LE(CHECKSUM_AT) !== crc32c(body, crc32c(frame.subarray(0, CHECKSUM_AT)))) {
-    return refusal('is damaged: its checksum does not match');
+    return refusal({ en: 'is damaged: its checksum does not match', zh: '已损坏：校验和不符' });
   }
   const algorithm = frame[ALGORITHM_AT];
-  if (algorithm !== STORED && algorithm !== DEFLATE) return refusal(`has the unknown algorithm ${algorithm}`);
+  if (algorithm !== STORED && algorithm !== DEFLATE) {
+    return refusal({ en: `has the unknown algorithm ${algorithm}`, zh: `使用了未知的算法 ${algorithm}` });
+  }
   const content = algorithm === STORED ? body : inflate(body);
   // An API server opens only one frame, whereas a value may pass here several times.
-  return Buffer.isBuffer(content) && isCompressed(content) ? refusal('holds another compressed value') : content;
+  return Buffer.isBuffer(content) && isCompressed(content)
+    ? refusal({ en: 'holds another compressed value', zh: '内又嵌套了压缩值' })
+    : content;
 }
 
 /** Like {@link decompress}, but a frame that cannot be read stays as it is. `readStoredObject` names its problem. */
@@ -42,12 +46,15 @@ export function withoutCompression(value: Uint8Array): Buffer {
 }
 
 /** The body has the length of the content as a varint without padding, and then raw DEFLATE. */
-function inflate(body: Buffer): Buffer | { problem: string } {
+function inflate(body: Buffer): Buffer | LocalizedText {
   const last = body.subarray(0, VARINT_BYTES_MAX).findIndex((byte) => byte < 0x80);
-  if (last === -1 || body[last] === 0) return refusal('declares no valid length');
+  if (last === -1 || body[last] === 0) return refusal({ en: 'declares no valid length', zh: '声明的长度无效' });
   const length = body.subarray(0, last + 1).reduceRight((sum, byte) => sum * 128 + (byte & 0x7f), 0);
   if (length > INFLATED_BYTES_MAX) {
-    return refusal(`declares ${length} bytes, more than the limit of ${INFLATED_BYTES_MAX}`);
+    return refusal({
+      en: `declares ${length} bytes, more than the limit of ${INFLATED_BYTES_MAX}`,
+      zh: `声明的长度为 ${length} 字节，超过上限 ${INFLATED_BYTES_MAX}`,
+    });
   }
   const stream = body.subarray(last + 1);
   // The result is a view of its chunk, so the default chunk would hold 16 KiB for each object.
@@ -55,16 +62,22 @@ function inflate(body: Buffer): Buffer | { problem: string } {
   try {
     // Node's types lack the result of `info`.
     const { buffer, engine } = inflateRawSync(stream, options) as unknown as { buffer: Buffer; engine: InflateRaw };
-    if (buffer.length < length) return refusal(`holds fewer than its declared ${length} bytes`);
-    return engine.bytesWritten === stream.length ? buffer : refusal('has bytes after its end');
+    if (buffer.length < length) {
+      return refusal({ en: `holds fewer than its declared ${length} bytes`, zh: `不足所声明的 ${length} 字节` });
+    }
+    return engine.bytesWritten === stream.length
+      ? buffer
+      : refusal({ en: 'has bytes after its end', zh: '末尾有多余的字节' });
   } catch (error) {
     const isLonger = (error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE';
-    return refusal(isLonger ? `holds more than its declared ${length} bytes` : 'has a damaged DEFLATE stream');
+    return isLonger
+      ? refusal({ en: `holds more than its declared ${length} bytes`, zh: `超过所声明的 ${length} 字节` })
+      : refusal({ en: 'has a damaged DEFLATE stream', zh: '的 DEFLATE 数据已损坏' });
   }
 }
 
-function refusal(cause: string): { problem: string } {
-  return { problem: `its compressed value ${cause}` };
+function refusal({ en, zh }: LocalizedText): LocalizedText {
+  return { en: `its compressed value ${en}`, zh: `其压缩值${zh}` };
 }
 
 function asBuffer(value: Uint8Array): Buffer {

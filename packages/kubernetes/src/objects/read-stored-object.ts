@@ -25,7 +25,9 @@ export function readStoredObject(value: Uint8Array): StoredObject {
   const encryption = readEncryption(value);
   if (encryption !== undefined) return { form: 'encrypted', encryption };
   const plain = decompress(value);
-  return Buffer.isBuffer(plain) ? readPlainObject(plain) : { form: 'unreadable', ...plain, isCompressed: true };
+  return Buffer.isBuffer(plain)
+    ? readPlainObject(plain)
+    : { form: 'unreadable', problem: plain.en, frameProblem: plain };
 }
 
 function readPlainObject(value: Uint8Array): StoredObject {

@@ -1,3 +1,5 @@
+import type { LocalizedText } from '@etcd-ops/core';
+
 /** JSON as an API server shows it. Whole numbers beyond 2^53 are bigint. */
 export type JsonValue = string | number | bigint | boolean | null | JsonValue[] | JsonObject;
 export interface JsonObject {
@@ -22,8 +24,8 @@ export type StoredObject =
       problem: string;
       apiVersion?: string | undefined;
       kind?: string | undefined;
-      /** The problem lies in its compression, so nothing is known of the object. */
-      isCompressed?: true;
+      /** It is set if the problem lies in the compression, so that nothing is known of the object. */
+      frameProblem?: LocalizedText;
     };
 
 /** What an API server writes before a ciphertext. Only its own configuration opens it. */

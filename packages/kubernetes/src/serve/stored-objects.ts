@@ -52,7 +52,13 @@ export class StoredObjects {
     const plain = readEncryption(value) === undefined ? value : (this.#encryption?.open(key, value) ?? value);
     const stored = readStoredObject(plain);
     if (stored.form === 'unreadable') {
-      return { path, problem: { en: `cannot be read: ${stored.problem}`, zh: `无法读取：${stored.problem}` } };
+      return {
+        path,
+        problem: {
+          en: `cannot be read: ${stored.problem}`,
+          zh: `无法读取：${stored.frameProblem?.zh ?? stored.problem}`,
+        },
+      };
     }
     if (stored.form === 'encrypted') return { path, problem: this.#describeEncryption(stored.encryption) };
     const { object } = stored;

@@ -70,7 +70,7 @@ function reasonToStay({ location, stored }: NewObject, { isRelease }: RemovalOpt
   if (stored.form === 'encrypted') return isPlainData(location) ? undefined : 'encrypted';
   // An object whose kind or compression this version cannot decode may have finalizers. Other bytes are no object at all.
   if (stored.form === 'unreadable') {
-    return stored.apiVersion === undefined && stored.isCompressed !== true ? undefined : 'api-version';
+    return stored.apiVersion === undefined && stored.frameProblem === undefined ? undefined : 'api-version';
   }
   return isRelease === true && isKeptByHelm(stored.object) ? 'kept' : undefined;
 }
