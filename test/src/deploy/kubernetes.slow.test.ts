@@ -9,7 +9,7 @@ const FOLDER = join(import.meta.dirname, '..', '..', '..', 'deploy', 'kubernetes
 const OTHERS = ['kustomization.yaml', 'clusters.yaml'];
 const OPERATOR = 'prometheus-operator';
 /** Applied by themselves. */
-const APART = ['etcd-with-ensure.yaml', 'control-plane.yaml', 'gateway.yaml'];
+const APART = ['etcd-with-ensure.yaml', 'control-plane.yaml', 'talos.yaml', 'gateway.yaml'];
 
 interface Container {
   name: string;
@@ -142,6 +142,17 @@ test('the ensure example finds the store with only the secret of the services: i
       '--store-credentials-dir=/store',
     ]),
   );
+});
+
+test('the example for Talos has the flags of the one for kubeadm, and each of its paths is mounted', () => {
+  const [talos, kubeadm] = ['talos.yaml', 'control-plane.yaml'].map(
+    (name) => pods.find(({ file }) => file === name)!.spec.containers[0]!,
+  );
+  const withoutPaths = ({ args = [] }: Container): string[] => args.map((word) => word.replace(/=\/.*/, ''));
+  expect(withoutPaths(talos!)).toEqual(withoutPaths(kubeadm!));
+  const isMounted = (word: string): boolean =>
+    talos!.volumeMounts!.some(({ mountPath }) => `${word}/`.includes(`=${mountPath}/`));
+  expect(talos!.args!.filter((word) => word.includes('=/') && !isMounted(word))).toEqual([]);
 });
 
 test('the ensure example raises the revision, so that watchers notice the restore', () => {

@@ -284,7 +284,20 @@ async function restoreDistributions(revision: number): Promise<void> {
     await works(first, `systemctl stop ${name}`);
     rmSync('/var/tmp/snapshot.db');
   }
+  await repackForK0s();
   await rehearseDistributions(revision);
+}
+
+async function repackForK0s(): Promise<void> {
+  await works(
+    first,
+    'mkdir -p k0s/pki && cd k0s && touch pki/ca.crt etcd-snapshot.db && tar -czf ../k0s_backup.tar.gz *',
+  );
+  for (const beginning of ['mkdir', 'etcd-ops restore', '(umask']) await next(beginning);
+  // k0s refuses the entry `./`, and needs each folder before its files.
+  const entries = await works(first, 'tar -xvzf k0s_backup_new.tar.gz -C k0s');
+  if (entries !== 'etcd-snapshot.db\npki/\npki/ca.crt\n') throw new Error(`k0s: the archive has ${entries}`);
+  await works(first, 'etcdutl snapshot status k0s/etcd-snapshot.db');
 }
 
 /** Distributions whose machines are not imitated: only what they do with the snapshot file and etcd. */
