@@ -162,7 +162,7 @@ describe('a compressed Secret', () => {
   test('is left out with the cause if it is damaged', async () => {
     const damaged = sealed(OLD, PASSWORD, frame.subarray(0, -1));
     const { outcome } = await planAgainst(damaged, SHOP, { encryption: configOf([OLD]) });
-    expect(outcome[PASSWORD]).toMatch(/checksum does not match/);
+    expect(outcome[PASSWORD]).toMatch(/^no-object .*checksum does not match/);
   });
 });
 

@@ -22,6 +22,8 @@ export function firstRisk(saved: SavedObject, circumstances: Circumstances): Lef
   const { accept } = circumstances;
   const { stored } = saved;
   if (stored.form !== 'encrypted' && !accept.includes('api-version')) {
+    // The reason `api-version` would advise the user to write a value that breaks the listing of its kind.
+    if ('frameProblem' in stored) return { reason: 'no-object', detail: stored.problem };
     const { apiVersion } = stored;
     if (apiVersion === undefined || !canServerDecode(saved, apiVersion, circumstances)) {
       return { reason: 'api-version', detail: apiVersion ?? ('problem' in stored ? stored.problem : undefined) };
