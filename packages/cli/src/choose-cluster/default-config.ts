@@ -74,8 +74,9 @@ export async function withDefaultConfig(
       correction ?? missingFlags(Object.fromEntries(usable), line, saved, needsEtcd),
     );
     // Where a program reads standard error, only a failure has room for the note.
-    if (isForPrograms(options) || (uses.logs === true && host.isTerminal !== true))
+    if (isForPrograms(options) || (uses.logs === true && host.isTerminal !== true)) {
       return { ...line, failureNote: note };
+    }
     host.tell(note);
     return line;
   };

@@ -47,13 +47,16 @@ export function missingFlags(flags: Flags, line: Line, saved: Options, needsEtcd
   return flagWords(offered, Object.fromEntries(Object.entries(flags).filter(([key]) => !used.has(key))));
 }
 
+function withoutSlash(address: unknown): string {
+  return String(address).replace(/\/$/, '');
+}
+
 function connectionFor({ options, used }: Line, saved: Options): Options {
   const offsite = offsiteSpec(saved as RepositoryOptions)?.store;
   const copy = offsite && optionsOfStore(offsite);
   const known: Options = copy !== undefined && isSameStore(copy, options) ? copy : saved;
   const isSameServer = ['storeEndpoint', 'storeAccount'].every(
-    (key) =>
-      options[key] === undefined || String(options[key]).replace(/\/$/, '') === String(known[key]).replace(/\/$/, ''),
+    (key) => options[key] === undefined || withoutSlash(options[key]) === withoutSlash(known[key]),
   );
   const namesProvider = used.has('bucket') || used.has('storageProvider');
   if (!isSameServer || (namesProvider && options['storageProvider'] !== known['storageProvider'])) return {};

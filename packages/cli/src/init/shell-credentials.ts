@@ -21,11 +21,8 @@ export function credentialsPath(draft: SettingsDraft, of: StorePrefix): string |
 /** Saves the path that the shell names, or else a copy of its keys. */
 export function takeCredentials(draft: SettingsDraft, of: StorePrefix, found: StoreEnvironment): void {
   if (found.path === undefined) draft.setSecret(`${of}CredentialsFile`, JSON.stringify(found.keys));
-  else
-    draft.set(
-      of === 'store' && isFolder(found.path) ? 'storeCredentialsDir' : `${of}CredentialsFile`,
-      resolve(found.path),
-    );
+  else if (of === 'store' && isFolder(found.path)) draft.set('storeCredentialsDir', resolve(found.path));
+  else draft.set(`${of}CredentialsFile`, resolve(found.path));
   draft.credentialSources.set(of, sourceOf(found));
 }
 

@@ -59,6 +59,6 @@ test.each([
   ['authentication failed, invalid user ID or password', '/tmp/etcd-ops-secret-a1B2c3/password', /its password\.$/],
   ['permission denied', '/etc/password', /role root/],
 ])('"%s" with the file %s gets the advice %s', (text, passwordFile, advice) => {
-  const place = { endpoint: 'a:2379', call: 'Authenticate', user: 'backup', passwordFile };
-  expect(etcdFailure(place, { code: status.INVALID_ARGUMENT, details: `etcdserver: ${text}` }).remedy).toMatch(advice);
+  const login = { ...place, user: 'backup', passwordFile };
+  expect(etcdFailure(login, { code: status.INVALID_ARGUMENT, details: `etcdserver: ${text}` }).remedy).toMatch(advice);
 });
