@@ -63,6 +63,7 @@ export function noMember(what: string, failures: readonly unknown[]): EtcdOpsErr
   return EtcdOpsError.relayed(code, {
     message: `etcd: ${what}${details === '' ? '' : ` (${details})`}`,
     facts: mostSpecific?.facts ?? known[0]?.facts ?? {},
+    ...(mostSpecific && { remedy: mostSpecific.remedy }),
     cause: mostSpecific ?? failures[0],
   });
 }

@@ -1,5 +1,6 @@
 import { status } from '@grpc/grpc-js';
 import { expect, test } from 'vitest';
+import { noMember } from '../ask-members.ts';
 import { etcdFailure, isTokenFailure } from './etcd-failure.ts';
 
 const place = { endpoint: 'http://a:1', call: 'Range' };
@@ -60,5 +61,6 @@ test.each([
   ['permission denied', '/etc/password', /role root/],
 ])('"%s" with the file %s gets the advice %s', (text, passwordFile, advice) => {
   const login = { ...place, user: 'backup', passwordFile };
-  expect(etcdFailure(login, { code: status.INVALID_ARGUMENT, details: `etcdserver: ${text}` }).remedy).toMatch(advice);
+  const failure = etcdFailure(login, { code: status.INVALID_ARGUMENT, details: `etcdserver: ${text}` });
+  expect(noMember('no member answers', [failure]).remedy).toMatch(advice);
 });
