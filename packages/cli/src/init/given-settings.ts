@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { schemeOf } from '@etcd-ops/core/providers';
 import { currentCall } from '../options/current-call.ts';
 import { flagsOf } from '../options/flag-index.ts';
 import { settingFlags } from '../options/init-options.ts';
@@ -10,6 +11,7 @@ import { durationText } from './inherited-settings.ts';
 
 /** These options are saved together as one URL, such as `s3://bucket/folder`. */
 const BUCKET_URL_PARTS = new Set(['bucket', 'storageProvider', 'storeFolder']);
+const REMOTE_SCHEMES = new Set<string | undefined>((['S3', 'OSS', 'ABS', 'GCS'] as const).map(schemeOf));
 
 /** Copies the flags of `init` into the draft of its configuration file. Paths become absolute, and each secret moves into a file. */
 export function takeGivenSettings({ given, draft }: InitContext): void {
@@ -27,6 +29,7 @@ export function takeGivenSettings({ given, draft }: InitContext): void {
   if (given.bucket !== undefined) {
     for (const key of BUCKET_URL_PARTS) draft.values.delete(key);
     draft.set('bucket', bucketUrl({ ...given, bucket: given.bucket }));
+    dropFormerConnection({ given, draft });
   } else if (given.storeFolder !== undefined && draft.has('bucket')) {
     draft.notTaken.push({
       en: 'The saved bucket stays, because --store-folder counts only with --bucket.',
@@ -58,5 +61,16 @@ export function takeGivenSettings({ given, draft }: InitContext): void {
     const secret = ofFlag ?? (given[`${key}File`] === undefined ? draft.get(key) : undefined);
     draft.values.delete(key);
     if (secret !== undefined) draft.setSecret(`${key}File`, secret);
+  }
+}
+
+/** The address and the credentials of an earlier store do not fit one of another provider, and must not be sent there. */
+function dropFormerConnection({ given, draft }: Pick<InitContext, 'given' | 'draft'>): void {
+  const [before, now] = [draft.earlier, draft.values].map((of) => /^\w+:\/\//.exec(of.get('bucket')?.[0] ?? '')?.[0]);
+  // In a file that was written by hand, another spelling may name the same provider.
+  if (before === now || !REMOTE_SCHEMES.has(before)) return;
+  for (const { key, flag } of flagsOf({ flags: settingFlags })) {
+    const value = given[key as keyof typeof settingFlags];
+    if (key.startsWith('store') && (value === undefined || value === flag.defaultValue)) draft.values.delete(key);
   }
 }
