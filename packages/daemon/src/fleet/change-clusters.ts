@@ -13,7 +13,7 @@ import type { LocalizedText } from '@etcd-ops/texts';
 import { explainEdit } from './apply/field-consequences.ts';
 import { StoreInspector } from './apply/inspect-stores.ts';
 import { reserveFleet } from './apply/reconcile-fleet.ts';
-import { requireNoLoss, requireRoom } from './apply/refusals.ts';
+import { requireNatsRoom, requireNoLoss } from './apply/refusals.ts';
 import { planWithinRoom } from './apply/reserve-streams.ts';
 import { editSpec } from './edit-spec.ts';
 import { etcdWarnings, sharedEndpoints } from './cluster-warnings.ts';
@@ -98,7 +98,7 @@ async function checkRoom(bus: Bus, clusters: readonly ClusterSpec[]): Promise<vo
   try {
     const plan = await planWithinRoom({ core: bus }, { clusters, isPruned: () => false });
     requireNoLoss(plan);
-    requireRoom(plan);
+    requireNatsRoom(plan);
   } catch (error) {
     // A user who may only read can still make a dry run.
     if (!isNotPermitted(error)) throw error;

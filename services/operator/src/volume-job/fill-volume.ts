@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { applyClusterRestore, fillMember, isFilled, planClusterRestore } from '@etcd-ops/actions/restore';
 import { Identities, parseInitialCluster, readInventory, type ObjectStore } from '@etcd-ops/core';
 import { type JobSettings, inPlaceTarget } from './job-settings.ts';
-import { requireRoom } from './measure-volume.ts';
+import { requireVolumeRoom } from './measure-volume.ts';
 import { WRITTEN } from './needed-room.ts';
 
 /** Restores one member beside its old data, which it does not touch. It may run again at any time before the swap. */
@@ -22,7 +22,7 @@ export async function fillVolume(settings: JobSettings, store: ObjectStore, sign
     };
     // The approved plan has the warnings, and etcd is down meanwhile.
     await applyClusterRestore({ ...planned, keyEvidence: { kind: 'none' } }, place, { signal });
-    await requireRoom(inPlaceTarget(settings), WRITTEN);
+    await requireVolumeRoom(inPlaceTarget(settings), WRITTEN);
   });
 }
 

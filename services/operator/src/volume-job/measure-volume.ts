@@ -38,7 +38,7 @@ export async function measureVolume(member: InPlace, names?: readonly string[]):
 }
 
 /** @throws LackOfRoom unless each disk of the member has room for that database, and for the start of etcd. */
-export async function requireRoom(member: InPlace, database: NewDatabase): Promise<void> {
+export async function requireVolumeRoom(member: InPlace, database: NewDatabase): Promise<void> {
   for (const onDisk of Map.groupBy(await readDisks(member), ({ disk }) => disk).values()) {
     const [needed, { freeBytes }] = [neededRoom(onDisk, database), onDisk[0]!];
     if (freeBytes < needed) {

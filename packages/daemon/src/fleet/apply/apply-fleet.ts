@@ -23,7 +23,7 @@ import { StoreInspector } from './inspect-stores.ts';
 import { isWrite, type FleetPlan } from './plan-fleet.ts';
 import { findUnregistered, ignoredSettings, natsWarnings, type Unregistered } from './plan-warnings.ts';
 import { changesOf, reconcileFleet, type ClusterChanges } from './reconcile-fleet.ts';
-import { requireNoLoss, requireRoom } from './refusals.ts';
+import { requireNatsRoom, requireNoLoss } from './refusals.ts';
 import { planWithinRoom } from './reserve-streams.ts';
 
 export interface ApplyFleetOptions extends NatsOptions, OpsOptions {
@@ -85,7 +85,7 @@ export async function applyFleet(
   if (options.plan) {
     const plan = await planWithinRoom({ core, ops }, desired);
     await review(plan, plan.isRoomUnknown === true ? [ROOM_UNKNOWN] : []);
-    requireRoom(plan);
+    requireNatsRoom(plan);
     return changesOf(plan.clusters);
   }
   // The streams of an earlier version may differ in more than their size.

@@ -12,7 +12,7 @@ import { clusterKey, clusterSpecs, ensureEventStream, releaseRemovedStreams, typ
 import { EtcdOpsError } from '@etcd-ops/core';
 import { observeFleet, type Accounts, type DesiredFleet } from './observe-fleet.ts';
 import { isWrite, planFleet, type ClusterStep, type FleetPlan } from './plan-fleet.ts';
-import { requireRoom } from './refusals.ts';
+import { requireNatsRoom } from './refusals.ts';
 import { planWithinRoom, reserveStreams } from './reserve-streams.ts';
 
 const ROUNDS_MAX = 6;
@@ -78,7 +78,7 @@ export async function reserveFleet(
   let plan: FleetPlan = await planWithinRoom(accounts, desired);
   for (let round = 1; ; round++) {
     await review?.(plan);
-    requireRoom(plan);
+    requireNatsRoom(plan);
     const refused = await reserveStreams(accounts, plan);
     if (refused === undefined) return plan;
     if (round === ROUNDS_MAX) throw keepsChanging('NATS');

@@ -15,7 +15,7 @@ export class NatsCapacityError extends EtcdOpsError {
  * Refuses a plan whose streams need more storage than JetStream can reserve.
  * @throws NatsCapacityError with a size that fits.
  */
-export function requireRoom({ shortage, neededBytes, clusters }: FleetPlan): void {
+export function requireNatsRoom({ shortage, neededBytes, clusters }: FleetPlan): void {
   if (shortage === undefined) return;
   const [needed, room] = [formatBytes(neededBytes), formatBytes(shortage.roomBytes)];
   const count = clusters.filter(({ after }) => after !== undefined).length;
