@@ -15,7 +15,7 @@ resources:
 images:
   - name: registry.example.com/etcd-ops
     newName: registry.example.com/etcd-ops
-    newTag: 0.8.0
+    newTag: 0.9.0
 
 # 4. NATS 2.10 or newer, with the accounts that `etcd-ops nats-config --dir nats` writes (deploy/nats/README.md). NATS_REPLICAS: 3 on three nodes.
 patches:

@@ -35,7 +35,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       initContainers:
         - name: ensure
-          image: registry.example.com/etcd-ops:0.8.0
+          image: registry.example.com/etcd-ops:0.9.0
           # If objects are lost and an older state is acceptable, add --allow-older for that one start (docs/operations/restore.md).
           args:
             - ensure
