@@ -166,8 +166,8 @@ export const TASK_TOPICS = {
       },
       {
         command: 'alert rules',
-        en: 'The sources have them in deploy/prometheus/alerts.yml, and dashboards for Grafana in deploy/grafana.',
-        zh: '告警规则在源码的 deploy/prometheus/alerts.yml 中，Grafana 仪表盘在 deploy/grafana 中。',
+        en: 'Beside the folder docs of your package, they are in deploy/prometheus/alerts.yml. Dashboards for Grafana are in deploy/grafana.',
+        zh: '告警规则在软件包中与 docs 并列的 deploy/prometheus/alerts.yml 中，Grafana 仪表盘在 deploy/grafana 中。',
       },
       {
         command: 'chat, pager',
