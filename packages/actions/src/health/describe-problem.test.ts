@@ -39,3 +39,11 @@ test('the command of an alarm names the cluster once, and gets the flags that le
     'nats://a',
   ]);
 });
+
+test.each([
+  [3, 'members'],
+  [1, 'recover'],
+])('an unknown quorum with %i of 3 answers leads to %s', (answering, advised) => {
+  const facts = { voters: 3, answering, members: [] };
+  expect(describeProblem({ id: 'quorum-unknown', facts }, { language: 'en' }).command[1]).toBe(advised);
+});

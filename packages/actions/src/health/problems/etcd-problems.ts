@@ -33,6 +33,15 @@ function asProblem({ message, command: { lead, words } }: ReturnType<typeof diag
   return { message, advice: { en: `${lead.en}:`, zh: `${lead.zh}：` }, command: words };
 }
 
+/** Only a read proves a quorum, and a member that refuses one may still tell its status. */
+const ALL_ANSWER = {
+  advice: {
+    en: 'No member is missing, but none has served a read. If etcd now demands a login, give the daemon --etcd-username and --etcd-password-file. See the cause:',
+    zh: '没有成员缺席，但都未能完成读取。若 etcd 现在要求登录，请为守护进程给出 --etcd-username 和 --etcd-password-file。查看原因：',
+  },
+  command: ['members'],
+};
+
 const ALERTED = {
   en: 'A daemon has announced an outage of etcd, and the members cannot be asked from here.',
   zh: '守护进程已通告 etcd 中断，而本机无法查询各成员。',
@@ -153,6 +162,7 @@ export const ETCD_PROBLEMS = {
               zh: `请检查没有响应的主机。若多数成员已无法恢复，以下命令可重建集群；仍有法定人数时它会拒绝执行${WITH_SSH.zh}：`,
             },
             command: ['recover', 'quorum'],
+            ...(facts.voters > 0 && facts.answering === facts.voters && ALL_ANSWER),
           },
   }),
 
