@@ -38,7 +38,8 @@ export function fieldsOfOptions(flags: Flags, options: object): Partial<ClusterS
     const { field, off, kind, defaultValue } = flag;
     const value = (options as Values)[key];
     if (field === undefined || value === undefined || (kind === 'boolean' && value === defaultValue)) continue;
-    if (off !== undefined && (value === off.value || (off.value === 'never' && NEVER.test(String(value))))) {
+    const meant = typeof value === 'string' && NEVER.test(value) ? 'never' : value;
+    if (off !== undefined && meant === off.value) {
       set(off.field, off.to);
       continue;
     }
