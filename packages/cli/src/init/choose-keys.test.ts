@@ -281,3 +281,15 @@ test('a webhook that is set to none neither returns from the bucket nor is deman
     expect(host.draft.has('notifyUrlFile')).toBe(false);
   }
 });
+
+test.for([
+  ['--notify-url', 'notifyUrlFile'],
+  ['--heartbeat-url', 'heartbeatUrlFile'],
+] as const)('a malformed %s is refused under that name, and not quoted', async ([flag, key]) => {
+  const { first, store } = await setUp();
+  first.draft.setSecret(key, 'alerts.example/token');
+  await expect(chooseReceiver(first, store, HOST, undefined)).rejects.toMatchObject({
+    code: 'CONFIG_INVALID',
+    message: `${flag} holds no URL of http or https`,
+  });
+});

@@ -1,6 +1,6 @@
 import { EtcdOpsError, type ObjectStore } from '@etcd-ops/core';
 import { terminalLanguage } from '@etcd-ops/texts';
-import { isMicrosoftWorkflow, isPagerDuty } from '@etcd-ops/scheduler';
+import { isMicrosoftWorkflow, isPagerDuty, parseUrlFile } from '@etcd-ops/scheduler';
 import type { ChosenCluster } from './choose-cluster.ts';
 import type { InitContext } from './init-context.ts';
 import { removeReceivers, removesReceiver } from './remove-receivers.ts';
@@ -49,6 +49,7 @@ export async function chooseReceiver(
       draft.setSecret('notifySecretFile', key);
     }
   }
+  checkUnsavedUrls(draft);
   // A flow that gets our JSON already must keep getting it.
   const isNew = !otherHostsNotify && !draft.earlier.has('notifyUrlFile') && !draft.earlier.has('notifyUrl');
   if (isNew && !draft.has('notifyFormat') && namesWorkflow(draft)) {
@@ -108,4 +109,12 @@ function missingReceiver(draft: SettingsDraft, isEncrypted: boolean): EtcdOpsErr
     },
     remedy: isEncrypted && !draft.has('identityFile', 'identityCommand') ? withKey : withUrl,
   });
+}
+
+/** Later checks read these URLs from scratch files, whose names mean nothing to the user. */
+function checkUnsavedUrls(draft: SettingsDraft): void {
+  for (const key of ['notifyUrl', 'heartbeatUrl'] as const) {
+    const text = draft.secrets.get(draft.get(`${key}File`) ?? '');
+    if (text !== undefined) parseUrlFile(text, `--${flagName(key)}`);
+  }
 }
