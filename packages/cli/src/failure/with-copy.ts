@@ -14,7 +14,12 @@ export function withCopy(error: unknown, command: Command, options: Options): un
   const { offsite, destination } = options as ChosenStoreOptions;
   if (offsite === undefined || destination !== undefined || command.name === 'copy') return error;
   if (!isEtcdOpsError(error) || !OF_LOST_BACKUPS.test(error.code)) return error;
-  return withNote(error, describeCopy(offsite));
+  const copy = describeCopy(offsite);
+  if (!error.code.endsWith('_DAMAGED')) return withNote(error, copy);
+  return withNote(error, {
+    en: `${copy.en} To repair the damage from there, see \`etcd-ops help copies\`.`,
+    zh: `${copy.zh}要用副本修复损坏，见 \`etcd-ops help copies\`。`,
+  });
 }
 
 export function describeCopy({ name, store }: DestinationSpec): LocalizedText {

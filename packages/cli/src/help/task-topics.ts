@@ -88,9 +88,19 @@ export const TASK_TOPICS = {
         zh: '恢复密钥：用 `age-keygen -o new-key.txt`（来自软件包 age）生成一把新密钥。在每台主机上运行 `etcd-ops init --rotate-key new-key.txt`，在每台工作站上运行 `etcd-ops init --identity-file new-key.txt`。请为较早的备份保留旧密钥。',
       },
       {
+        command: 'second key',
+        en: 'To let a colleague open new backups, run `etcd-ops init --encryption-recipients OURS,THEIRS --overwrite` with the public keys of both. `age-keygen -y FILE` prints a public key.',
+        zh: '第二把密钥：要让同事也能打开新的备份，请用双方的公钥运行 `etcd-ops init --encryption-recipients OURS,THEIRS --overwrite`。`age-keygen -y FILE` 可输出公钥。',
+      },
+      {
         command: 'store key',
         en: 'Run `etcd-ops init --store-credentials-file FILE --overwrite`. If the old key came from variables, set the new ones instead, and run `etcd-ops init --overwrite`; sudo needs --preserve-env for them. Withdraw the old key last.',
         zh: '存储的访问密钥：运行 `etcd-ops init --store-credentials-file FILE --overwrite`。若旧密钥来自环境变量，也可设置新的变量后运行 `etcd-ops init --overwrite`；sudo 需要加上 --preserve-env。最后再吊销旧密钥。',
+      },
+      {
+        command: 'off-site key',
+        en: 'Run `etcd-ops init --offsite-credentials-file FILE --overwrite`.',
+        zh: '异地存储的访问密钥：运行 `etcd-ops init --offsite-credentials-file FILE --overwrite`。',
       },
       {
         command: 'password',
@@ -134,6 +144,11 @@ export const TASK_TOPICS = {
         command: 'restore',
         en: 'Run `etcd-ops restore --destination offsite-copy --data-dir restored`.',
         zh: '恢复：运行 `etcd-ops restore --destination offsite-copy --data-dir restored`。',
+      },
+      {
+        command: 'repair',
+        en: '`copy` replaces no object, not even a damaged one. If `etcd-ops verify --destination offsite-copy` passes, move the damaged object out of the first store. Then run `etcd-ops copy --destination offsite-copy --to-bucket /var/backups/etcd` with the address of that store, and `etcd-ops verify`.',
+        zh: '修复：`copy` 不会替换任何对象，即使它已损坏。若 `etcd-ops verify --destination offsite-copy` 通过，请把损坏的对象移出第一个存储，再用该存储的地址运行 `etcd-ops copy --destination offsite-copy --to-bucket /var/backups/etcd`，最后运行 `etcd-ops verify`。',
       },
       {
         command: 'end',
