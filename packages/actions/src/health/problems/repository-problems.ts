@@ -160,8 +160,8 @@ export const REPOSITORY_PROBLEMS = {
     page: 'proofs.md#test-the-backups-by-hand',
     describe: ({ limitMs }) => ({
       message: {
-        en: `No test restore has proven the backups within the last ${formatSpan(limitMs, 'en')}.`,
-        zh: `最近 ${formatSpan(limitMs, 'zh')}内没有通过恢复验证的备份。`,
+        en: `No test restore is known to have proven the backups within the last ${formatSpan(limitMs, 'en')}.`,
+        zh: `最近 ${formatSpan(limitMs, 'zh')}内没有已知通过恢复验证的备份。`,
       },
       advice: { en: 'Prove the newest backups now:', zh: '请立即验证最新的备份：' },
       command: PROVE,
