@@ -52,8 +52,8 @@ const WEAKENINGS: Readonly<Record<string, LocalizedText>> = {
   encryption: { en: 'stores backups without encryption now', zh: '现在保存的备份不再加密' },
   recipients: { en: 'no longer encrypts to a key that earlier backups have', zh: '不再为此前备份所用的某个密钥加密' },
   retention: {
-    en: 'keeps backups for less time than before, or fewer of them',
-    zh: '保留备份的时间比以前短，或数量比以前少',
+    en: 'keeps backups for less time than before, so its retention deletes older ones',
+    zh: '保留备份的时间比以前短，因此较早的备份会被删除',
   },
   destinations: {
     en: 'no longer copies the backups to a destination, or keeps them there for less time',
