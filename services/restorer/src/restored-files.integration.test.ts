@@ -16,7 +16,8 @@ const run = promisify(execFile);
 
 async function restorerIn(dir: ReturnType<typeof tempDir>, signal: AbortSignal) {
   const repository = new TestRepository(dir.file('bucket'));
-  writeModelStore(dir.file('full'), rowsOfHistory([[{ key: 'a' }], [{ key: 'b' }]]));
+  // A real etcd opens this database, and bbolt refuses a file as small as the model's usual pages make it.
+  writeModelStore(dir.file('full'), rowsOfHistory([[{ key: 'a' }], [{ key: 'b' }]]), { pageSize: 4096 });
   await repository.addFull(dir.file('full'));
   mkdirSync(dir.file('root'));
   return async (name: string, fields: object = {}, expiryMs = 3 * DAY_MS) => {
