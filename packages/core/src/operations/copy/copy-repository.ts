@@ -26,7 +26,7 @@ import { planCopy, type CopyItem, type CopyPlan, type CopyPlanOptions, type Copy
 import type { CopyScope } from './copy-scope.ts';
 import { promiseOfCopy } from './promise-of-copy.ts';
 import { renewClusterRecord } from './renew-cluster-record.ts';
-import { requireSameHistory, type HistoryOptions } from './same-history.ts';
+import { isLateRecordOfSameHistory, requireSameHistory, type HistoryOptions } from './same-history.ts';
 import { Warning } from '../../base/warnings.ts';
 
 // A copy adds to one repository what another has and it lacks.
@@ -142,7 +142,7 @@ export async function copyRepository(options: CopyOptions): Promise<CopyReport> 
     ...(hold?.problem === undefined ? {} : { holdProblem: hold.problem }),
   };
   if (dryRun) return { ...report, differing: plan.stages.flat().flatMap(({ key, differs }) => (differs ? key : [])) };
-  const run = new CopyRun(plan, report, { ...options, clock, doubts });
+  const run = new CopyRun(plan, report, { ...options, clock, doubts, sides });
   await copyAroundDamage(run, sides, planning);
   await recordDamage(source, sides.source.inventory, report.damaged, signal);
   const promise = promiseOfCopy(sides, plan);
@@ -210,7 +210,7 @@ async function readSide(
   return { inventory, objects };
 }
 
-type RunOptions = CopyOptions & { clock: Clock; doubts: readonly Doubt[] };
+type RunOptions = CopyOptions & { clock: Clock; doubts: readonly Doubt[]; sides: CopySides };
 
 class CopyRun {
   #plan: CopyPlan;
@@ -298,7 +298,11 @@ class CopyRun {
       if (known !== undefined && item.kind === 'delta' && item.key.endsWith('.age')) {
         throw damagedObject(item.key, known.reason);
       }
-      const made = await copyObject(item, options);
+      const made = await copyObject(item, options).catch(async (error: unknown) => {
+        const isTaken = isEtcdOpsError(error, 'STORE_EXISTS');
+        if (isTaken && (await isLateRecordOfSameHistory(item.key, this.#options.sides, this.#options))) return false;
+        throw error;
+      });
       const counted = made ? this.#report.copied : this.#report.present;
       counted.objects++;
       counted.bytes += item.bytes;

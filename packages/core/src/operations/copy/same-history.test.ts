@@ -1,3 +1,4 @@
+import { renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { faultyStore } from '../../storage/testing/faulty-store.ts';
@@ -64,6 +65,23 @@ test.for<[string, Begun, RegExp]>([
     expect(outcome instanceof Error ? outcome.message : ['joined', ...outcome.differing].join()).toMatch(expected);
     expect((await target.inventory()).timelines[0]!.fulls).toHaveLength(outcome instanceof Error ? 1 : 2);
   }
+});
+
+test.for<[string, Begun, RegExp]>([
+  ['the same rows', { revision: 20 }, /^joined$/],
+  ['a twin', { revision: 20, divergesAt: 10 }, /other content/],
+  ['another id', { revision: 20, clusterId: '2' }, /other content/],
+])('a store that gets its timeline record during the copy, with %s', async ([, begun, expected]) => {
+  await using stores = await TwoStores.make();
+  const { store: source } = await begin(join(stores.directory, 'old'), minute(0), { revision: 10 });
+  const { store: target } = await begin(join(stores.directory, 'anew'), minute(1), begun);
+  const path = join(stores.directory, 'anew', timelineRecordKey('test', 1));
+  const aside = join(stores.directory, 'aside');
+  renameSync(path, aside);
+  const outcome = await orError(() =>
+    copyRepository({ source, target, cluster: 'test', onListed: () => renameSync(aside, path) }),
+  );
+  expect(outcome instanceof Error ? outcome.message : ['joined', ...outcome.differing].join()).toMatch(expected);
 });
 
 const PUT = { key: 'k0', value: Buffer.from('new') };

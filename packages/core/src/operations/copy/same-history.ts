@@ -2,6 +2,7 @@
 // all clusters with the same settings have the same one. Equal timeline records prove it, but a store that was emptied
 // or is new gets a record of its own. Then the backups themselves have to show it.
 import { isDeepStrictEqual } from 'node:util';
+import { DOCUMENT_BYTES_MAX } from '../../base/checked-json.ts';
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
 import { firstFailure } from '../../base/first-failure.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
@@ -9,6 +10,7 @@ import { reachedMsOf } from '../../repository/full-times.ts';
 import type { TimelineInventory } from '../../repository/inventory.ts';
 import { timelineRecordKey } from '../../repository/keys/object-key.ts';
 import { endOf } from '../../repository/planning/lineage.ts';
+import { decodeTimelineRecord } from '../../repository/repository-records.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { chainTo } from '../moments/history-plan.ts';
 import type { StoredHistoryEntry } from '../moments/key-history.ts';
@@ -39,6 +41,26 @@ export async function requireSameHistory({ source, target }: CopySides, options:
     const mismatch = await findMismatch(ours, theirs, options);
     if (mismatch !== undefined) throw refusal(mismatch, key, options);
   }
+}
+
+/**
+ * Returns whether a timeline record that has appeared in the target during a copy is of the same history. A daemon writes
+ * one just after a move. The `sides` are those from before the copy, because the copied backups would prove anything.
+ */
+export async function isLateRecordOfSameHistory(
+  key: string,
+  sides: CopySides,
+  options: HistoryOptions,
+): Promise<boolean> {
+  const [ours, theirs] = [sides.source, sides.target].map(({ inventory }) =>
+    inventory.timelines.find(({ timeline }) => timelineRecordKey(options.cluster, timeline) === key),
+  );
+  if (ours === undefined || theirs === undefined || theirs.fulls.length === 0) return false;
+  const { target, signal } = options;
+  const record = decodeTimelineRecord(
+    await target.get(key, { bytesMax: DOCUMENT_BYTES_MAX, ...(signal && { signal }) }),
+  );
+  return (await findMismatch(ours, { ...theirs, record }, options)) === undefined;
 }
 
 async function findMismatch(
