@@ -35,7 +35,7 @@ export async function readHostDisk(stateDir: string, givenReserve?: number): Pro
   try {
     const [stats, reserveBytes] = [await readDiskSpace(existing), givenReserve ?? configuredReserve()];
     return {
-      ...roomOf(stats),
+      ...roomOf(stats, existing),
       path,
       totalBytes: stats.totalBytes,
       spooledBytes: allocatedBytes(join(path, 'spool')),

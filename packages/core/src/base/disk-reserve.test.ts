@@ -42,8 +42,8 @@ test.for([
   ['routine', 'scratch', 30, 3],
   ['routine', 'stored', 1_900, 190],
   ['routine', 'stored', 133, 5],
-  ['routine', 'stored', 65, 1],
-  ['routine', 'stored', 64, 0],
+  ['routine', 'stored', 129, 1],
+  ['routine', 'stored', 128, 0],
   ['repair', 'scratch', 1_900, 1_772],
   ['repair', 'snapshot', 300, 172],
   ['repair', 'stored', 300, 172],
@@ -52,6 +52,19 @@ test.for([
   ['restore', 'stored', 300, 172],
 ] as const)('for %s, a %s file gets of %i MiB at most %i', ([purpose, kind, freeMib, mib]) => {
   expect(largestMib(freeMib, { purpose, kind })).toBe(mib);
+});
+
+test.for([
+  [20_480, { etcd: { data: '8:1' } }, 128],
+  [20_480, { hidesProcesses: true }, 128],
+  [300, { etcd: { data: '8:1' } }, 128],
+  [300, { hidesProcesses: true }, 75],
+] as const)('on a disk of %i MiB of the host %j, many small objects leave %i MiB', ([totalMib, host, leftMib]) => {
+  using _host = fakeHost(host);
+  const space = { freeBytes: 150 * MIB, totalBytes: totalMib * MIB, isInMemory: false };
+  const write = { folder: '/', bytes: MIB / 8, kind: 'stored', purpose: 'routine', heldBytes: () => 0 } as const;
+  while (judgeWrite(space, write).shortage === undefined) space.freeBytes -= write.bytes;
+  expect(space.freeBytes / MIB).toBe(leftMib);
 });
 
 test('the limit stays the same while our files grow', () => {

@@ -5,7 +5,7 @@
  * | work                    | may take                                                                          |
  * | ----------------------- | --------------------------------------------------------------------------------- |
  * | temporary files         | together a tenth of the free space, but not the room of etcd's last WAL file      |
- * | an object of a store    | a tenth of the free space, down to two WAL files, or down to one if it is small   |
+ * | an object of a store    | a tenth of the free space, but not the space of two WAL files                     |
  * | a repair                | all but two WAL files                                                             |
  * | any, where etcd is not  | all but a margin                                                                  |
  * | the files of a restore  | all                                                                               |
@@ -26,11 +26,9 @@ const MIB = 1024 * 1024;
  */
 const RESERVE_SHARE = 0.1;
 const RESERVE_BYTES_MAX = 2_048 * MIB;
-/** The room for one WAL file and the growth of the database meanwhile. A tiny disk keeps a share of its size instead. */
+/** The space for one WAL file and the growth of the database meanwhile. */
 const WAL_ROOM = { bytes: 64 * MIB, shareMax: 0.125 };
 const SHARE_OF_FREE = 0.1;
-/** The delta of a quiet cluster is smaller than this. */
-const SMALL_OBJECT_BYTES = MIB;
 /** On a disk without etcd, this much stays free for a daemon's NATS and for records. */
 const MARGIN_BYTES = 16 * MIB;
 /** Files in memory count for no process, so the kernel would kill others for them. */
@@ -72,20 +70,22 @@ export interface Shortage extends DiskRoom {
  * @throws EtcdOpsError CONFIG_INVALID; errors of `statfs`.
  */
 export async function readDiskRoom(directory: string): Promise<DiskRoom> {
-  return roomOf(await readDiskSpace(directory));
+  return roomOf(await readDiskSpace(directory), directory);
 }
 
 /** The reserve of a small disk has room for two WAL files. A snapshot may take that of one, because it is soon gone. */
-export function roomOf(space: DiskSpace, kind?: Write['kind']): DiskRoom {
+export function roomOf(space: DiskSpace, folder: string, kind?: Write['kind']): DiskRoom {
   const { freeBytes, totalBytes } = space;
   if (totalBytes === 0) return { freeBytes, reserveBytes: 0 };
-  const least = walRoom(space, kind === 'snapshot' ? 1 : 2);
+  const least = walRoom(space, folder) * (kind === 'snapshot' ? 1 : 2);
   const usual = Math.floor(Math.min(Math.max(least, totalBytes * RESERVE_SHARE), RESERVE_BYTES_MAX));
   return { freeBytes, reserveBytes: configuredReserve() ?? usual };
 }
 
-function walRoom({ totalBytes }: DiskSpace, files: number): number {
-  return files * Math.min(WAL_ROOM.bytes, totalBytes * WAL_ROOM.shareMax);
+/** A tiny disk keeps a share of its size instead of a WAL file, unless etcd is known to use it. */
+function walRoom({ totalBytes }: DiskSpace, folder: string): number {
+  const shareBytes = totalBytes * WAL_ROOM.shareMax;
+  return shareBytes < WAL_ROOM.bytes && holdsEtcd(folder) !== 'yes' ? shareBytes : WAL_ROOM.bytes;
 }
 
 /** Returns whether so little of the reserve is left that an etcd on this disk may soon fail. */
@@ -101,9 +101,9 @@ export async function makeRoom(directory: string, bytes: number): Promise<DiskRo
 
 /** Applies the rule. After a write that passes, at least `leftBytes` more would. */
 export function judgeWrite(space: DiskSpace, write: Write): { leftBytes: number; shortage?: Shortage } {
-  const { bytes, kind, purpose } = write;
+  const { folder, bytes, kind, purpose } = write;
   if (purpose === 'restore' && kind !== 'stored') return { leftBytes: Infinity };
-  const { reserveBytes } = roomOf(space, kind);
+  const { reserveBytes } = roomOf(space, folder, kind);
   const isDefault = configuredReserve() === undefined;
   const sparesMemory = isDefault && space.isInMemory && kind !== 'stored';
   const leftBytes = space.freeBytes - reserveBytes - bytes;
@@ -128,13 +128,12 @@ export function judgeWrite(space: DiskSpace, write: Write): { leftBytes: number;
 function usableInReserve(space: DiskSpace, { folder, kind, purpose }: Write): number {
   const { freeBytes } = space;
   const tenth = freeBytes * SHARE_OF_FREE;
-  const downTo = (walFiles: number): number => freeBytes - walRoom(space, walFiles);
+  const aboveTwoWalFiles = freeBytes - 2 * walRoom(space, folder);
   // Where no WAL file fits even without us, a refusal would gain etcd nothing.
   const temporary = freeBytes < WAL_FILE_BYTES ? tenth : Math.min(tenth, freeBytes - WAL_FILE_BYTES);
-  const stored = Math.max(Math.min(tenth, downTo(2)), Math.min(SMALL_OBJECT_BYTES, downTo(1)));
   return Math.max(
-    kind === 'stored' ? stored : temporary,
-    purpose === 'routine' ? 0 : downTo(2),
+    kind === 'stored' ? Math.min(tenth, aboveTwoWalFiles) : temporary,
+    purpose === 'routine' ? 0 : aboveTwoWalFiles,
     holdsEtcd(folder) === 'no' ? freeBytes - Math.min(MARGIN_BYTES, tenth) : 0,
   );
 }

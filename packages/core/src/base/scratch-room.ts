@@ -79,7 +79,7 @@ export class ScratchRoom implements Disposable {
   require(bytes: number): void {
     const folder = dirname(this.#path);
     let space = readDiskSpaceSync(folder);
-    const lackingBytes = bytes + roomOf(space, this.#kind).reserveBytes - space.freeBytes;
+    const lackingBytes = bytes + roomOf(space, folder, this.#kind).reserveBytes - space.freeBytes;
     if (evictCaches(folder, lackingBytes)) space = readDiskSpaceSync(folder);
     const others = [...rooms].filter((room) => room !== this && room.#device === this.#device);
     const promisedBytes = others.reduce((sum, room) => sum + room.#promisedBytes, 0);

@@ -19,8 +19,6 @@ interface Scene {
   holdsEtcd?: 'yes' | 'no';
   ageMs?: number;
   deltaPeriodMs?: number;
-  /** A stream of this test is long only if many clusters share the allowance. */
-  clusters?: number;
   /** Runs while etcd is asked. */
   meanwhile?: (name: string) => Promise<void>;
 }
@@ -56,13 +54,7 @@ describe('on a disk that etcd is about to fill', skipFor(missingServers()), () =
   /** Gives each scene a cluster with three messages up to revision 5, and returns how many the guard leaves of them. */
   async function relieve(...scenes: Scene[]): Promise<number[]> {
     const { bus } = fixture;
-    const {
-      lacksBytes = 1_000,
-      holdsEtcd = 'unknown',
-      ageMs = 3_600_000,
-      deltaPeriodMs = 1_000,
-      clusters: size = 1_000,
-    } = scenes[0]!;
+    const { lacksBytes = 1_000, holdsEtcd = 'unknown', ageMs = 3_600_000, deltaPeriodMs = 1_000 } = scenes[0]!;
     const specs = scenes.map((scene) => ({ ...scene, name: `c${++streams}`, snapshots: { deltaPeriodMs } }));
     for (const { name } of specs) {
       await ensureEventStream(bus, name, { bytesMax: 8 * MIB });
@@ -83,7 +75,7 @@ describe('on a disk that etcd is about to fill', skipFor(missingServers()), () =
     const clock = new ManualClock(Date.parse((await streamFacts(bus, specs[0]!.name)).firstStoredAt) + ageMs);
     const stateDir = fixture.dir.file(`state-${streams}`);
     mkdirSync(stateDir);
-    const context = { bus, stateDir, clock, logger, etcd: { borrow }, clusters: { size, all: () => specs } };
+    const context = { bus, stateDir, clock, logger, etcd: { borrow }, clusters: { all: () => specs } };
     // One drop makes enough room.
     const readRoom = async () => ({
       freeBytes: (await count()).includes(1) ? 900 * MIB : WAL_FILE_BYTES - lacksBytes,
@@ -119,7 +111,6 @@ describe('on a disk that etcd is about to fill', skipFor(missingServers()), () =
     ['etcd has room for a WAL file', { lacksBytes: -MIB }],
     ['their room would not make a WAL file', { lacksBytes: 30_000 }],
     ['etcd has another disk', { holdsEtcd: 'no' }],
-    ['they are few', { clusters: 1 }],
     ['their second delta period has not ended', { ageMs: 1_999 }],
     ['they have not waited for 20 s of a long period', { ageMs: 19_999, deltaPeriodMs: 60_000 }],
   ])('waiting changes stay if %s', async ([, scene]) => {

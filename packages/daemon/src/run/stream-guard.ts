@@ -2,8 +2,9 @@
  * Keeps the changes that wait in the private NATS from filling a disk that may be etcd's own. As the disk fills:
  *
  * 1. Caches are removed.
- * 2. At the reserve, the capture pauses. A short stream always flows, because it does not grow while the store works.
- * 3. When etcd is about to lack its next WAL file, the waiting changes are dropped, but only if that gives it one.
+ * 2. At the reserve, the capture pauses. A short stream goes on, because it does not grow while the store works.
+ * 3. Just above the space of one WAL file, a short stream pauses, too.
+ * 4. When etcd is about to lack its next WAL file, the waiting changes are dropped, but only if that gives it one.
  *
  * The watcher then catches up from etcd or from a full. What etcd has compacted meanwhile is reported as a gap.
  */
@@ -27,8 +28,10 @@ const SHORT_BYTES = 8 * 1024 * 1024;
 const RESUME_BYTES = 16 * 1024 * 1024;
 /** On a disk that is known to hold no etcd, this replaces the default reserve. */
 const WITHOUT_ETCD_BYTES = 64 * 1024 * 1024;
-/** A write that fails stops the stream until NATS is restarted, so even a short stream leaves this much. */
-const LAST_BYTES = 1024 * 1024;
+/** A short stream leaves this much. It is more than a WAL file, so that changes are not captured only to be dropped. */
+const FLOOR_BYTES = WAL_FILE_BYTES + SHORT_BYTES;
+/** A write that fails stops the stream until NATS is restarted, so a disk without etcd has a floor, too. */
+const FLOOR_WITHOUT_ETCD_BYTES = 1024 * 1024;
 /** Others may write this much between two polls. */
 const MARGIN_BYTES = 32 * 1024 * 1024;
 /** Changes get two delta periods, and at most this time, to be stored before they may be dropped. */
@@ -71,13 +74,12 @@ export class StreamGuard {
     const neededBytes = frameBytes + (refusedBytes === undefined ? 0 : RESUME_BYTES);
     // The guard of the private server reports a state directory that is gone.
     const room = await this.#readRoom(stateDir, neededBytes).catch(() => undefined);
+    const hasNoEtcd = (): boolean => this.#holdsEtcd(stateDir) === 'no';
     const fits =
       room === undefined ||
       room.freeBytes - neededBytes >= room.reserveBytes ||
-      (room.freeBytes - neededBytes >= WITHOUT_ETCD_BYTES &&
-        configuredReserve() === undefined &&
-        this.#holdsEtcd(stateDir) === 'no') ||
-      (room.freeBytes - frameBytes >= (frameBytes < SHORT_BYTES ? LAST_BYTES : WAL_FILE_BYTES) &&
+      (room.freeBytes - neededBytes >= WITHOUT_ETCD_BYTES && configuredReserve() === undefined && hasNoEtcd()) ||
+      (room.freeBytes - frameBytes >= (hasNoEtcd() ? FLOOR_WITHOUT_ETCD_BYTES : FLOOR_BYTES) &&
         this.#isShort(await streamFacts(bus, cluster)));
     if (fits) return void this.#refusedBytes.delete(cluster);
     this.#refusedBytes.set(cluster, frameBytes);
@@ -133,7 +135,7 @@ export class StreamGuard {
     const { bus, etcd, clock } = this.#context;
     const facts = await streamFacts(bus, spec.name);
     const storingMs = Math.min(2 * spec.snapshots.deltaPeriodMs, STORING_MS_MAX);
-    if (this.#isShort(facts) || Date.parse(facts.firstStoredAt) > clock.now() - storingMs) return [];
+    if (facts.messages <= 1 || Date.parse(facts.firstStoredAt) > clock.now() - storingMs) return [];
     await using loan = await etcd.borrow(spec, { signal });
     const last = await lastEvent(bus, spec.name);
     const { head } = await loan.cluster.chooseForWatch({ signal });

@@ -16,13 +16,17 @@ export async function mountDisk(path: string, size = SIZE): Promise<AsyncDisposa
   return { [Symbol.asyncDispose]: async () => void (await run('umount', ['--lazy', path])) };
 }
 
+export async function resizeDisk(path: string, size = SIZE): Promise<void> {
+  await run('mount', ['-o', `remount,${size}`, path]);
+}
+
 /** Keeps such a disk full for a time, like another program that takes whatever becomes free. */
 export async function fillDisk(path: string, ms: number): Promise<void> {
   const { blocks, bfree, bsize } = await statfs(path);
-  await run('mount', ['-o', `remount,size=${(blocks - bfree) * bsize + FILLER.length}`, path]);
+  await resizeDisk(path, `size=${(blocks - bfree) * bsize + FILLER.length}`);
   for (const endMs = Date.now() + ms; Date.now() < endMs; await delay(250)) {
     await appendFile(join(path, 'filler'), FILLER).catch(() => undefined);
   }
   await rm(join(path, 'filler'));
-  await run('mount', ['-o', `remount,${SIZE}`, path]);
+  await resizeDisk(path);
 }

@@ -7,11 +7,15 @@
  * meanwhile, and each must work or name the flag for another disk.
  *
  * When the store and the room are back, a restore must have the keys of etcd, and `status` must report the gap.
+ *
+ * In every third round, the store is a folder on that disk, and only its small deltas fill it. They must leave the
+ * space of two WAL files, and etcd must then live through two more of those files.
  */
 import { parseArgs } from 'node:util';
 import { Random } from '@etcd-ops/core';
 import { oldestAndNewestNats } from '@etcd-ops/test-kit';
 import { chaosSeed } from '../world/chaos-env.ts';
+import { runOwnStoreRound } from './own-store.ts';
 import { runRound, type Round } from './run-round.ts';
 
 const { values } = parseArgs({
@@ -24,12 +28,13 @@ const { values } = parseArgs({
 const seed = values.seed === undefined ? chaosSeed() % 100_000 : Number(values.seed);
 for (let number = Number(values.round); number < Number(values.round) + Number(values.rounds); number++) {
   const random = new Random(seed * 10_000 + number);
+  const isOwnStore = number % 3 === 0;
   const round: Round = {
     diskMib: random.integer(480, 700),
-    store: random.pick(['is away', 'refuses writes'] as const),
-    hasNeighbour: number % 2 === 1,
+    store: isOwnStore ? 'shares the disk' : random.pick(['is away', 'refuses writes'] as const),
+    hasNeighbour: !isOwnStore && number % 2 === 1,
     natsVersion: random.pick(oldestAndNewestNats()),
   };
   console.log(`seed ${seed}, round ${number}: ${JSON.stringify(round)}`);
-  console.log(`    ${await runRound(round)}`);
+  console.log(`    ${await (isOwnStore ? runOwnStoreRound(round) : runRound(round))}`);
 }

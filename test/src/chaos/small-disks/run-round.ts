@@ -17,7 +17,7 @@ import { after, churn, refuseWrites, SHORT_WAL_FLAGS } from './churn.ts';
 
 export interface Round {
   diskMib: number;
-  store: 'is away' | 'refuses writes';
+  store: 'is away' | 'refuses writes' | 'shares the disk';
   hasNeighbour: boolean;
   natsVersion: string;
 }
@@ -26,7 +26,7 @@ const MIB = 2 ** 20;
 /** Under this load, etcd has up to four WAL files and a small database. */
 const ETCD_MIB = 320;
 const NEIGHBOUR_STEP_MIB = 20;
-const PATIENCE = { timeoutMs: 300_000, intervalMs: 3_000 };
+export const PATIENCE = { timeoutMs: 300_000, intervalMs: 3_000 };
 const READS = [
   ['get', 'round'],
   ['history', 'round'],

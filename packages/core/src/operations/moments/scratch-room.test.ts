@@ -93,13 +93,13 @@ test.for([
   [500_000, 2_048],
 ] as const)('a disk of %d MiB has a reserve of %d', ([blocks, reserve]) => {
   vi.stubEnv('ETCD_OPS_DISK_RESERVE_BYTES', '');
-  expect(roomOf({ totalBytes: blocks * MIB, freeBytes: 0, isInMemory: false }).reserveBytes).toBe(reserve * MIB);
+  expect(roomOf({ totalBytes: blocks * MIB, freeBytes: 0, isInMemory: false }, '/').reserveBytes).toBe(reserve * MIB);
 });
 
 test('a snapshot has a smaller reserve only on a small disk', () => {
   vi.stubEnv('ETCD_OPS_DISK_RESERVE_BYTES', '');
   const reserves = [200, 600, 10_000].map((blocks) =>
-    roomOf({ totalBytes: blocks * MIB, freeBytes: 0, isInMemory: false }, 'snapshot'),
+    roomOf({ totalBytes: blocks * MIB, freeBytes: 0, isInMemory: false }, '/', 'snapshot'),
   );
   expect(reserves.map(({ reserveBytes }) => reserveBytes / MIB)).toEqual([25, 64, 1_000]);
 });

@@ -24,7 +24,8 @@ interface Target {
  */
 export async function requireObjectRoom({ key, folder }: Target, bytes: number, writtenBytes = 0): Promise<number> {
   let space = await readDiskSpace(folder);
-  if (evictCaches(folder, bytes + roomOf(space).reserveBytes - space.freeBytes)) space = await readDiskSpace(folder);
+  const lackingBytes = bytes + roomOf(space, folder).reserveBytes - space.freeBytes;
+  if (evictCaches(folder, lackingBytes)) space = await readDiskSpace(folder);
   const write = { folder, bytes, kind: 'stored', purpose: currentPurpose(), heldBytes: () => writtenBytes } as const;
   const { leftBytes, shortage } = judgeWrite(space, write);
   if (shortage === undefined) return leftBytes;
