@@ -30,7 +30,8 @@ export function isSameRetention(left: Retention, right: Retention): boolean {
 /**
  * Returns whether a retention may remove what an earlier one kept. Without `schedules`, no rule stands in for one of another kind.
  * With `windowReplacesCount`, a longer window stands in for any number of fulls. That is the default after the default retention,
- * which a single backup records although nobody has chosen it.
+ * which a single backup records although nobody has chosen it. With `ignoresCount`, a number of fulls stands in for no other rule,
+ * because backups on request use it up.
  */
 export function isShorter(
   retention: Retention,
@@ -38,7 +39,8 @@ export function isShorter(
   {
     schedules,
     windowReplacesCount = isSameRetention(earlier, clusterSpecSchema.shape.retention.parse({})),
-  }: { schedules?: Schedules | undefined; windowReplacesCount?: boolean } = {},
+    ignoresCount = false,
+  }: { schedules?: Schedules; windowReplacesCount?: boolean; ignoresCount?: boolean } = {},
 ): boolean {
   const now = retentionPolicyOf(retention);
   const before = retentionPolicyOf(earlier);
@@ -50,7 +52,8 @@ export function isShorter(
   const losesDeltas = !isCountReplaced && before.deltaRetention === 'with-base' && now.deltaRetention !== 'with-base';
   if (lostRules.length === 0 && !losesDeltas && now.windowMs >= before.windowMs) return false;
   if (schedules === undefined) return true;
-  return !reachesAsFar(now, { ...before, rules: losesDeltas ? before.rules : lostRules }, schedules);
+  const rules = now.rules.filter(({ kind }) => !ignoresCount || kind !== 'last');
+  return !reachesAsFar({ ...now, rules }, { ...before, rules: losesDeltas ? before.rules : lostRules }, schedules);
 }
 
 function covers(rule: RetentionRule, other: RetentionRule): boolean {

@@ -9,6 +9,7 @@ import {
   retentionPolicyOf,
   standingRetentions,
   systemClock,
+  type HeldRetention,
 } from '@etcd-ops/core';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test, vi } from 'vitest';
@@ -349,7 +350,9 @@ test.for<[string, [held: object, outdated: object, edited: object], string]>([
   ['adds a first window', [{}, { maxBackups: 2 }, windowOf(1, 2)], 'stands'],
   ['adds a rule', [{ keepDaily: 9 }, { keepDaily: 2 }, { keepDaily: 2, keepMonthly: 1 }], 'stands'],
   ['raises both', [windowOf(30, 100), windowOf(7, 7), windowOf(30, 100)], 'is gone'],
-  ['raises the count and lowers the window', [windowOf(30, 100), windowOf(7, 7), windowOf(3, 100)], 'has ended'],
+  ['raises the count and lowers the window', [windowOf(30, 100), windowOf(7, 7), windowOf(3, 100)], 'stands'],
+  ['replaces a count by days', [{ maxBackups: 100 }, { maxBackups: 7 }, { keepDaily: 30 }], 'stands'],
+  ['only lowers the window', [windowOf(30, 100), windowOf(7, 7), windowOf(3, 7)], 'has ended'],
 ])('the holds of both stores after an edit that %s', async ([, retentions, expected]) => {
   await using dir = tempDir();
   const store = await begin(dir.path);
@@ -362,56 +365,56 @@ test.for<[string, [held: object, outdated: object, edited: object], string]>([
   expect(standingRetentions(record, 0)).toHaveLength(expected === 'stands' ? 2 : 0);
 });
 
-test.for<[string, [fleet: string, schedule: string, retention: object][], boolean]>([
-  [
-    'a standby that keeps 30 days in place of 7 fulls',
-    [
-      ['a', '@daily', { maxBackups: 7 }],
-      ['b', '@daily', { keepDaily: 30 }],
-    ],
-    false,
-  ],
-  [
-    'one that keeps 6 days',
-    [
-      ['a', '@daily', { maxBackups: 7 }],
-      ['b', '@daily', { keepDaily: 6 }],
-    ],
-    true,
-  ],
-  [
-    'a daemon after single backups of unknown ages',
-    [
-      ['a', '*/20 * * * *', { maxBackups: 30 }],
-      ['b', '@daily', windowOf(7, 7)],
-    ],
-    true,
-  ],
-  [
-    'an edit to 30 days while 100 fulls are held',
-    [
-      ['a', '@daily', { maxBackups: 100 }],
-      ['b', '@daily', { maxBackups: 7 }],
-      ['b', '@daily', { keepDaily: 30 }],
-    ],
-    true,
-  ],
-  [
-    'two outdated hosts with hourly fulls',
-    [
-      ['a', '@daily', { maxBackups: 100 }],
-      ['b', '@hourly', { keepDaily: 30 }],
-      ['c', '@hourly', { keepDaily: 31 }],
-    ],
-    true,
-  ],
-])('the hold after %s', async ([, arrivals, isHeld]) => {
+const SCHEDULES = ['*/20 * * * *', '@daily', '@weekly'];
+
+type Arrival = [fleet: string, schedule: string, retention: object];
+
+async function holdsAfter(...arrivals: Arrival[]) {
   await using dir = tempDir();
   const store = await begin(dir.path);
   for (const [fleet, schedule, retention] of arrivals) {
     await recordSpec(store, specOf({ retention, snapshots: { schedule } }), arrival(fleet));
   }
-  expect(standingRetentions((await readClusterRecord(store, 'prod'))!, 0)).toHaveLength(isHeld ? 1 : 0);
+  const record = (await readClusterRecord(store, 'prod'))!;
+  const warns = (hold: HeldRetention): string => (hold.isLonger === true ? 'silent' : 'warns');
+  return { holds: standingRetentions(record, 0).map(warns), isWeakened: record.weakened !== undefined };
+}
+
+test.for<[object, object, number]>([
+  [windowOf(7, 7), { maxBackups: 8 }, 1],
+  [windowOf(7, 7), { maxBackups: 500 }, 1],
+  [{ keepDaily: 7 }, { keepLast: 7 }, 1],
+  [{ maxBackups: 7 }, { keepDaily: 30 }, 1],
+  [windowOf(7, 7), windowOf(30, 7), 0],
+  [{ keepDaily: 7 }, { keepDaily: 7, keepLast: 2 }, 0],
+])('after %j, another host with %j leaves %i holds under every schedule', async ([recorded, arriving, count]) => {
+  for (const schedule of SCHEDULES) {
+    expect((await holdsAfter(['a', schedule, recorded], ['b', schedule, arriving])).holds).toHaveLength(count);
+  }
+});
+
+test.for<[string, Arrival, Arrival, string]>([
+  ['30 days for 7 fulls', ['a', '@daily', { maxBackups: 7 }], ['b', '@daily', { keepDaily: 30 }], 'silent'],
+  ['6 days for 7 fulls', ['a', '@daily', { maxBackups: 7 }], ['b', '@daily', { keepDaily: 6 }], 'warns'],
+  ['8 fulls for a week', ['a', '@daily', windowOf(7, 7)], ['b', '@daily', { maxBackups: 8 }], 'warns'],
+  ['7 fulls for 7 days', ['a', '@daily', { keepDaily: 7 }], ['b', '@daily', { keepLast: 7 }], 'warns'],
+  ['a week for single backups', ['a', '*/20 * * * *', { maxBackups: 30 }], ['b', '@daily', windowOf(7, 7)], 'warns'],
+])('the hold after a host that keeps %s', async ([, recorded, arriving, expected]) => {
+  expect((await holdsAfter(recorded, arriving)).holds).toEqual([expected]);
+});
+
+test('a second outdated host does not silence the warning of a hold', async () => {
+  const { holds } = await holdsAfter(
+    ['a', '@daily', { maxBackups: 100 }],
+    ['b', '@hourly', { keepDaily: 30 }],
+    ['c', '@hourly', { keepDaily: 31 }],
+  );
+  expect(holds).toEqual(['warns']);
+});
+
+test('an edit to a longer retention of another kind neither waits nor warns', async () => {
+  const found = await holdsAfter(['a', '@daily', { maxBackups: 7 }], ['a', '@daily', { keepDaily: 30 }]);
+  expect(found).toEqual({ holds: [], isWeakened: false });
 });
 
 test('the end of the warnings of retention ends no hold, and no warning of encryption', async () => {
@@ -429,17 +432,16 @@ test('the end of the warnings of retention ends no hold, and no warning of encry
 const HALF_YEAR = { keepWithinMs: 180 * DAY_MS };
 const MINUTE = { keepWithinMs: 60_000 };
 
-test.for<[string, boolean, object[], string?]>([
+test.for<[string, boolean, object[]]>([
   ['a minute for a month', true, [HALF_YEAR, MINUTE]],
   ['that beside other rules', true, [HALF_YEAR, { ...MINUTE, keepLast: 3, pointInTimeWindowMs: DAY_MS }]],
   ['that in the place of the default', true, [{}, MINUTE]],
   ['a window of a minute', true, [{ pointInTimeWindowMs: 7 * DAY_MS }, { pointInTimeWindowMs: 60_000 }]],
   ['a second wrong value', true, [HALF_YEAR, MINUTE, { keepWithinMs: 120_000 }]],
   ['a lower wrong value', true, [HALF_YEAR, MINUTE, { keepWithinMs: 1_000 }]],
-  ['a day of weekly fulls', true, [HALF_YEAR, { keepWithinMs: DAY_MS }], '@weekly'],
+  ['less than a day', true, [HALF_YEAR, { keepWithinMs: DAY_MS - 1 }]],
   ['the old value again', false, [HALF_YEAR, MINUTE, HALF_YEAR]],
-  ['a day of daily fulls', false, [HALF_YEAR, { keepWithinMs: DAY_MS }]],
-  ['a day of fulls on workdays', false, [HALF_YEAR, { keepWithinMs: DAY_MS }], '0 3 * * 1-5'],
+  ['a day', false, [HALF_YEAR, { keepWithinMs: DAY_MS }]],
   ['one full', false, [HALF_YEAR, { keepLast: 1 }]],
   ['a rule that only adds', false, [{ keepLast: 3 }, { keepLast: 3, ...MINUTE }]],
   [
@@ -450,7 +452,11 @@ test.for<[string, boolean, object[], string?]>([
       { keepLast: 2, ...MINUTE },
     ],
   ],
-])('an edit to %s: held is %s', async ([, isHeld, edits, schedule = '@daily']) => {
+])('an edit to %s: held is %s', async ([, isHeld, edits]) => {
+  for (const schedule of SCHEDULES) await expectHoldAfterEdits(edits, schedule, isHeld);
+});
+
+async function expectHoldAfterEdits(edits: object[], schedule: string, isHeld: boolean): Promise<void> {
   await using dir = tempDir();
   const store = await begin(dir.path);
   const specs = edits.map((retention) => specOf({ retention, snapshots: { schedule } }));
@@ -463,7 +469,7 @@ test.for<[string, boolean, object[], string?]>([
     isHeld ? [{ isEdit: true }] : [],
   );
   expect(await settleRetention(store, last, arrival('a', { day: 7 }))).toEqual(last.retention);
-});
+}
 
 test.for([true, false])(
   'a collection leaves the record alone while another writer is at work: %s',

@@ -1,6 +1,7 @@
 // A shorter retention deletes backups, so it needs an order: an edit that shortens it in the NATS that supplied the recorded
 // settings, or a confirmation. Any other one may come from an outdated file, so the recorded retention is held for a week.
-// So it is after an edit that cuts a duration below the interval of fulls, which is more often a wrong unit than an order.
+// So it is after an edit that cuts a duration below a day, which is more often a wrong unit than an order.
+// The schedule decides none of this, because backups on request add full snapshots that no schedule shows.
 import { isDeepStrictEqual } from 'node:util';
 import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
 import {
@@ -16,16 +17,15 @@ import {
   type HeldRetention,
   type ObjectStore,
 } from '@etcd-ops/core';
-import { isSameRetention, isShorter, type Schedules } from './compare-retentions.ts';
-import { parseSchedule } from './schedules/parse-schedule.ts';
-import { usualIntervalMs } from './schedules/schedule.ts';
+import { isSameRetention, isShorter } from './compare-retentions.ts';
 import { parseRecordedSpec, schedulesOf } from './weakened-settings.ts';
 
 type Retention = ClusterSpec['retention'];
 type RetainedStore = Pick<ClusterSpec, 'store' | 'retention'> & { destination?: string };
 type Hold = Omit<HeldRetention, 'destination'>;
 
-const HELD_MS = 7 * 86_400_000;
+const DAY_MS = 86_400_000;
+const HELD_MS = 7 * DAY_MS;
 const AMOUNTS = [
   'keepLast',
   'keepHourly',
@@ -54,13 +54,8 @@ interface Change {
   held: Retention | undefined;
   /** The recorded one, together with a hold that still stands. */
   inForce: Retention;
-  /** A hold still stands. Its fulls may be of an earlier schedule than the recorded one. */
-  isHeld: boolean;
   /** The settings come from the same NATS as the recorded ones. */
   isEdit: boolean;
-  /** A duration has been lowered to less than the time between two fulls. */
-  isBelowInterval: boolean;
-  schedules: Schedules | undefined;
 }
 
 /** The first case that applies decides what becomes of the hold. */
@@ -70,22 +65,20 @@ const CASES: Record<string, { applies: (change: Change) => boolean; hold: 'begin
     hold: 'stays',
   },
   shorterWithoutOrder: {
-    applies: ({ arriving, inForce, isEdit, isHeld, schedules }) =>
-      !isEdit && isShorter(arriving, inForce, isHeld ? {} : { schedules }),
+    applies: ({ arriving, inForce, isEdit }) => !isEdit && isShorter(arriving, inForce),
     hold: 'begins',
   },
-  cutBelowInterval: {
-    applies: ({ arriving, recorded, isBelowInterval }) => isBelowInterval && isShorter(arriving, recorded),
+  cutBelowDay: {
+    applies: ({ arriving, recorded }) => cutsBelowDay(arriving, recorded) && isShorter(arriving, recorded),
     hold: 'begins',
   },
   keepsAllThatIsHeld: {
     applies: ({ arriving, held }) => held === undefined || !isShorter(arriving, held, { windowReplacesCount: false }),
     hold: 'none',
   },
-  // A first window drops the deltas of older fulls, but whoever adds one means to keep more.
-  shortensNothing: {
-    applies: ({ arriving, recorded, schedules }) =>
-      !isShorter(arriving, recorded, { schedules, windowReplacesCount: true }),
+  // An edit that keeps more in any respect may be an incomplete correction, so it confirms nothing.
+  keepsSomethingMore: {
+    applies: ({ arriving, recorded }) => isShorter(recorded, arriving, { windowReplacesCount: false }),
     hold: 'stays',
   },
   shorterByOrder: {
@@ -126,12 +119,7 @@ function findHeld(
     recorded: recorded.retention,
     held: hold && parseRetention(hold.retention),
     inForce: retentionInForce(record, recorded, atMs),
-    isHeld: listed !== undefined && standingRetentions(record, atMs).includes(listed),
     isEdit: continuesRecord(record, source),
-    schedules: knownSchedules(record, spec),
-    isBelowInterval: loweredDurations(store.retention, recorded.retention).some(
-      (ms) => ms < fullIntervalMs(spec, atMs),
-    ),
   };
   switch (Object.values(CASES).find(({ applies }) => applies(change))!.hold) {
     case 'begins':
@@ -140,7 +128,7 @@ function findHeld(
         host,
         at: new Date(atMs).toISOString(),
         until: new Date(atMs + HELD_MS).toISOString(),
-        ...(change.isEdit && { isEdit: true }),
+        ...(change.isEdit ? { isEdit: true } : reachesAsFar(change, record, spec) && { isLonger: true }),
       };
     case 'stays':
       return hold;
@@ -156,16 +144,12 @@ function withoutDestination(held: HeldRetention): Hold {
   return hold;
 }
 
-/** Returns the durations that are new or lower. A number of fulls has no unit that could be mistaken. */
-function loweredDurations(arriving: Retention, recorded: Retention): number[] {
-  return (['keepWithinMs', 'pointInTimeWindowMs'] as const).flatMap((key) => {
+/** Returns whether a duration is new or lower, and less than a day. A number of fulls has no unit that could be mistaken. */
+function cutsBelowDay(arriving: Retention, recorded: Retention): boolean {
+  return (['keepWithinMs', 'pointInTimeWindowMs'] as const).some((key) => {
     const ms = arriving[key] ?? 0;
-    return ms > 0 && ms < (recorded[key] || Infinity) ? ms : [];
+    return ms > 0 && ms < Math.min(recorded[key] || Infinity, DAY_MS);
   });
-}
-
-function fullIntervalMs({ snapshots, timezone }: ClusterSpec, atMs: number): number {
-  return usualIntervalMs(parseSchedule(snapshots.schedule, timezone), atMs);
 }
 
 /** Returns the retention that applies to the first store or a destination: its own, together with a held one. */
@@ -234,11 +218,16 @@ function findRecorded(record: ClusterRecord, { store, destination }: RetainedSto
   );
 }
 
-/** A single backup records the default schedule, however seldom it runs. So that one says nothing of how old the fulls are. */
-function knownSchedules(record: ClusterRecord, spec: ClusterSpec): Schedules | undefined {
+/**
+ * Returns whether a hold needs no warning, because the new rules reach at least as far back under the schedule. The recorded schedule says
+ * nothing of the fulls of an earlier hold. Neither does the default one, which a single backup records however seldom it runs.
+ */
+function reachesAsFar({ arriving, recorded, inForce }: Change, record: ClusterRecord, spec: ClusterSpec): boolean {
   const before = parseRecordedSpec(record.spec);
   const { schedule: byDefault } = clusterSpecSchema.shape.snapshots.parse({});
-  return before === undefined || before.snapshots.schedule === byDefault ? undefined : schedulesOf(spec, before);
+  if (before === undefined || before.snapshots.schedule === byDefault) return false;
+  if (!isSameRetention(recorded, inForce)) return false;
+  return !isShorter(arriving, recorded, { schedules: schedulesOf(spec, before), ignoresCount: true });
 }
 
 /** Rules that this version cannot read may keep anything. */

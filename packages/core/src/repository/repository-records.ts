@@ -41,8 +41,10 @@ export const clusterRecordSchema = lazily(() =>
           host: z.string(),
           at: timeField(),
           until: timeField(),
-          /** An edit has cut a duration below the interval of fulls. */
+          /** An edit has cut a duration below a day. */
           isEdit: z.boolean().exactOptional(),
+          /** The new rules are of another kind, and reach as far back under the schedule. So no warning is raised. */
+          isLonger: z.boolean().exactOptional(),
         }),
       )
       .exactOptional(),

@@ -36,19 +36,6 @@ export function dueTick(schedule: Schedule, afterMs: number, atMs: number): numb
   return tick !== undefined && tick > afterMs ? tick : undefined;
 }
 
-const INTERVALS_SAMPLED = 7;
-
-/** Returns the median time between the next ticks, which a weekend or summer time does not change. It is 0 without ticks. */
-export function usualIntervalMs(schedule: Schedule, afterMs: number): number {
-  const intervals: number[] = [];
-  for (let tick = schedule.next(afterMs); tick !== undefined && intervals.length < INTERVALS_SAMPLED;) {
-    const next = schedule.next(tick);
-    if (next !== undefined) intervals.push(next - tick);
-    tick = next;
-  }
-  return intervals.toSorted((left, right) => left - right)[intervals.length >> 1] ?? 0;
-}
-
 const MEAN_SAMPLE = { ticksMax: 500, spanMsMax: 364 * 86_400_000 };
 
 /** Returns the mean time between the next ticks, in which nights and weekends without one count. It is 0 without ticks. */

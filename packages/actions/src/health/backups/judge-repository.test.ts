@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { judgeProofs } from './judge-repository.ts';
+import { judgeProofs, judgeRecord } from './judge-repository.ts';
 
 test.for([
   [7, []],
@@ -8,4 +8,14 @@ test.for([
   const nowMs = Date.UTC(2026, 10, 20);
   const problems = judgeProofs({ proven: { timeMs: nowMs + minutes * 60_000 }, failedProof: undefined }, { nowMs });
   expect(problems.map(({ id }) => id)).toEqual(ids);
+});
+
+test.for([
+  [{}, ['settings-weakened']],
+  [{ isLonger: true }, []],
+] as const)('a retention that waits with %j has the problems %j', ([fields, ids]) => {
+  const [at, until] = [new Date(0).toISOString(), new Date(2).toISOString()];
+  const heldRetentions = [{ retention: { maxBackups: 7 }, host: 'cp2', at, until, ...fields }];
+  const record = { version: 1, kind: 'cluster', cluster: 'prod', clusterId: '1', createdAt: at } as const;
+  expect(judgeRecord({ record: { ...record, heldRetentions } }, 1).map(({ id }) => id)).toEqual(ids);
 });

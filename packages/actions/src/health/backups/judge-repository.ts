@@ -92,14 +92,16 @@ function lockedOut({ chain, recipients = chain?.recipients.at(-1) ?? [] }: Backu
   return recipients.filter((one) => chain?.recipients.some((ofObject) => !ofObject.includes(one)));
 }
 
-function judgeRecord({ record }: BackupFacts, nowMs: number): HealthProblem[] {
+export function judgeRecord({ record }: Pick<BackupFacts, 'record'>, nowMs: number): HealthProblem[] {
   if (typeof record !== 'object') {
     return record === undefined || record === 'later-format' ? [] : [{ id: 'record-missing', facts: {} }];
   }
   const losses = (record.losses ?? []).filter(
     ({ what, at }) => nowMs - Date.parse(at) < LOSS_MS[what === 'records' ? what : 'backups'],
   );
-  const held = standingRetentions(record, nowMs).toSorted((left, right) => left.until.localeCompare(right.until));
+  const held = standingRetentions(record, nowMs)
+    .filter(({ isLonger }) => isLonger !== true)
+    .toSorted((left, right) => left.until.localeCompare(right.until));
   const weakened = standingWeakenings(record, nowMs).filter(({ what }) => what !== 'retention' || held.length === 0);
   return [
     ...losses.map(({ what, at }): HealthProblem => ({ id: 'backups-lost', since: at, facts: { what } })),

@@ -74,7 +74,7 @@ type WeakenedFacts = {
   heldUntil?: string;
   destination?: string;
   retentions?: { from: PolicySettings; to: PolicySettings };
-  /** An edit has cut a duration below the interval of fulls. */
+  /** An edit has cut a duration below a day. */
   isEdit?: boolean;
 };
 
@@ -89,8 +89,8 @@ function describeHeldRetention({ host, destination, retentions, isEdit }: Weaken
   const place = destination ? { en: ` for ${destination}`, zh: `对 ${destination} ` } : { en: '', zh: '' };
   const cause = isEdit
     ? {
-        en: `The retention${place.en} was cut below the time between two fulls (m means minutes, and mo months).`,
-        zh: `${place.zh}设置的保留时间被缩短到小于全量备份的间隔（m 表示分钟，mo 表示月）。`,
+        en: `The retention${place.en} was cut to a very short time (m means minutes, and mo months).`,
+        zh: `${place.zh}设置的保留时间被缩得很短（m 表示分钟，mo 表示月）。`,
       }
     : {
         en: `The host ${host} came with a shorter retention${place.en}.`,
