@@ -1,3 +1,4 @@
+import { symlinkSync } from 'node:fs';
 import { relative } from 'node:path';
 import { fakeDisk, fakeHost, type FakeHostOptions } from '@etcd-ops/core/testing';
 import { expect, test } from 'vitest';
@@ -10,6 +11,8 @@ const MOUNTS = { ssd: '8:2', wal: '8:3', 'closed/db': '8:4' };
 
 interface Scene extends FakeHostOptions {
   flag?: string;
+  /** The target of a symbolic link named `link`. Below a closed folder, no target can be seen to exist. */
+  link?: string;
   record?: { data: string; wal?: string; name?: string; clientPorts?: string[] };
 }
 
@@ -28,6 +31,14 @@ test.for<[string, Scene, object]>([
     { wal: { freeBytes: 5 } },
   ],
   ['no folder above its mount', onClosed, { kind: 'unmeasurable' }],
+  [
+    'no disk of a link into a closed folder',
+    { etcd: { data: '8:4' }, flag: 'link', link: 'closed/db/etcd' },
+    { kind: 'unmeasurable' },
+  ],
+  ['the target of a link', { flag: 'link', link: 'ssd' }, measured(2)],
+  ['no loop of links', { flag: 'link', link: 'link' }, guessed(2)],
+  ['no guess beside the locks of a closed disk', { etcd: { data: '8:4' } }, { ...guessed(4), kind: 'unmeasurable' }],
   ['another mount of that disk', { ...onClosed, mounts: { ...MOUNTS, bound: '8:4' } }, measured(6)],
   ['the locks of a WAL, as a guess', {}, guessed(2)],
   ['our own directory, as a guess', { etcd: { data: '8:3' } }, guessed(4)],
@@ -36,12 +47,14 @@ test.for<[string, Scene, object]>([
   ['no folder above a missing directory', { ...onRoot, flag: 'full/missing' }, guessed(4)],
   ['no record of another member', { record: { data: 'ssd', name: 'm2' } }, guessed(2)],
   ['no record of another port', { record: { data: 'ssd', clientPorts: ['1'] } }, guessed(2)],
-])('the room of a member comes from %s', async ([, { flag, record, ...options }, expected]) => {
+])('the room of a member comes from %s', async ([, { flag, link, record, ...options }, expected]) => {
   await using member = await serveMemberPages();
   using host = fakeHost({ mounts: MOUNTS, etcd: { data: '8:2' }, hidesProcesses: true, ...options });
   for (const folder of ['ssd', 'full', 'old', 'closed/etcd/m1']) host.write(`${folder}/member/wal/0.tmp`, '');
+  if (link !== undefined) symlinkSync(link, host.path('link'));
   using _disk = fakeDisk((path) => {
-    const name = relative(host.path(''), path);
+    const name = relative(host.path(''), path === host.path('link') ? host.path(link!) : path);
+    if (path === '/') return 7;
     if (name in FREE) return FREE[name]!;
     throw Object.assign(new Error(path), { code: name.startsWith('closed/') ? 'EACCES' : 'ENOENT' });
   });

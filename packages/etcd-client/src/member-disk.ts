@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { dirname, isAbsolute, join } from 'node:path';
 import {
   currentDiskRecord,
@@ -26,8 +27,8 @@ interface FolderRoom {
 export type MemberDisk =
   /** `wal` is set if the WAL has a file system of its own. */
   | { kind: 'measured'; data: FolderRoom; wal?: { path: string; freeBytes: number | undefined } }
-  /** The data directory is known, but its disk lies below a closed folder or reports no size. */
-  | { kind: 'unmeasurable'; path: string }
+  /** The disk of the data directory, or one that seems to hold a WAL, lies below a closed folder or reports no size. */
+  | { kind: 'unmeasurable'; path: string; guess?: FolderRoom | undefined }
   /** `guess` is the fullest disk on which the data may lie. */
   | { kind: 'not-found'; guess: FolderRoom | undefined };
 
@@ -50,8 +51,11 @@ export async function readMemberDisk(
     (member) => (member.name ?? name) === name && member.clientPorts.includes(local.port),
   );
   const [ofFlags, locks] = [foldersOfFlags(await readMemberFlags(endpoint, tls)), readEtcdLocks()];
-  // Flags are never outdated, but they may name the paths of a container.
-  const named = [...ofFlags, ...recorded].find((folders) => isInUse(folders, mounts, locks));
+  // Flags are never outdated, but they may name the paths of a container. Below a closed folder, they may lead through an unseen link.
+  const isVisible = ofFlags.some(({ dataDir }) => existsSync(dataDir));
+  const named = (isVisible ? [...ofFlags, ...recorded] : [...recorded, ...ofFlags]).find((folders) =>
+    isInUse(folders, mounts, locks),
+  );
   if (named !== undefined) return await measure(named, mounts);
 
   const likely = [
@@ -66,8 +70,11 @@ export async function readMemberDisk(
   const locked = (locks?.likelyWals ?? [])
     .flatMap((device) => pointsOf(device, mounts).slice(0, 1))
     .filter((point) => !isWithin(point, '/run'));
-  const guesses = [...(await readRooms(likely, mounts)).slice(0, 1), ...(await readRooms(locked, mounts))];
-  return { kind: 'not-found', guess: guesses.toSorted((left, right) => left.freeBytes - right.freeBytes)[0] };
+  const ofLocked = await readRooms(locked, mounts);
+  const guesses = [...(await readRooms(likely, mounts)).slice(0, 1), ...ofLocked];
+  const [guess] = guesses.toSorted((left, right) => left.freeBytes - right.freeBytes);
+  const closed = locked.find((point) => !ofLocked.some(({ path }) => path === point));
+  return closed === undefined ? { kind: 'not-found', guess } : { kind: 'unmeasurable', path: closed, guess };
 }
 
 function foldersOfFlags(flags: ReadonlyMap<string, string>): EtcdFolders[] {

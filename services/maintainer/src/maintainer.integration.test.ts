@@ -17,6 +17,7 @@ import {
   lastDoneKey,
   type LastDone,
 } from '@etcd-ops/bus';
+import { fakeDisk } from '@etcd-ops/core/testing';
 import { countOpenCalls, EtcdCluster, openEtcd3, readMemberDisk } from '@etcd-ops/etcd-client';
 import {
   createLogger,
@@ -237,17 +238,25 @@ it('processes a task of the scheduler with the settings of the spec, also after 
     drainTimeoutMs: 60_000,
   });
   ended.catch(() => undefined);
-  await dispatchTask(bus, {
-    version: 1,
-    id: 'd1',
-    kind: 'defrag',
-    cluster: 'prod',
-    cause: 'request',
-    createdAt: new Date().toISOString(),
-  });
-  const done = await eventually(
-    async (): Promise<LastDone | false> => (await lastDone(bus).get(lastDoneKey('defrag', 'prod')))?.value ?? false,
-  );
+  const run = async (id: string, cause: 'schedule' | 'request'): Promise<LastDone> => {
+    const task = {
+      version: 1,
+      id,
+      kind: 'defrag',
+      cluster: 'prod',
+      cause,
+      createdAt: new Date().toISOString(),
+    } as const;
+    await eventually(async () => (await dispatchTask(bus, task)) !== 'busy');
+    return await eventually(async () => {
+      const last = (await lastDone(bus).get(lastDoneKey('defrag', 'prod')))?.value;
+      return last?.taskId === id && last;
+    });
+  };
+  // Only a request may use a disk that reports no size.
+  using _disk = fakeDisk(() => 1, { sizeBytes: 0 });
+  expect(await run('d0', 'schedule')).toMatchObject({ ok: false, summary: { failure: { code: 'DEFRAG_REFUSED' } } });
+  const done = await run('d1', 'request');
   expect(done).toMatchObject({ ok: true, taskId: 'd1' });
   expect((done.summary as unknown as DefragReport).members).toMatchObject([{ outcome: 'defragmented' }]);
   expect(await metrics.text()).toMatch(/etcdops_defrag_reclaimed_bytes_total{cluster="prod"} [1-9]/);

@@ -8,6 +8,8 @@ export interface DefragLimits {
   reclaimRatioMin: number;
   /** Maximum lag in raft entries of a healthy member. */
   lagEntriesMax: number;
+  /** Set for a run that no user has asked for. etcd may crash when its disk fills, so a local disk of unknown size is not risked. */
+  skipsUnmeasurableDisks?: boolean;
 }
 
 /** Once the quota is exceeded, any free space helps; but below this the alarm would return at once. */
@@ -16,6 +18,7 @@ export const NOSPACE_RECLAIM_BYTES_MIN = 1024 * 1024;
 export type DefragStep =
   | { kind: 'finished'; left: LeftAlone[] }
   | { kind: 'no-room'; skipped: LackOfRoom[] }
+  | { kind: 'unmeasurable'; name: string; path: string }
   | { kind: 'refuse'; reasons: string[]; isFull?: boolean }
   | { kind: 'defragment'; member: MemberView; reclaimBytes: number }
   | { kind: 'move-leader'; from: MemberView; to: MemberView };
@@ -36,11 +39,14 @@ export function nextDefragStep(view: ClusterView, done: ReadonlySet<bigint>, lim
   const isFull = hasNoSpace(view);
   const open = view.members.filter((member) => !done.has(member.id));
   const fragmented = open.filter((member) => skipReason(member, isFull, limits) === undefined);
-  const wanted = fragmented.filter((member) => lackOfRoom(member, view) === undefined);
+  const unmeasurablePath = ({ disk }: MemberView): string | undefined =>
+    limits.skipsUnmeasurableDisks === true && disk?.kind === 'unmeasurable' ? disk.path : undefined;
+  const wanted = fragmented.filter((member) => (lackOfRoom(member, view) ?? unmeasurablePath(member)) === undefined);
   if (wanted.length === 0) {
-    if (fragmented.length > 0) {
-      return { kind: 'no-room', skipped: fragmented.map((member) => lackOfRoom(member, view)!) };
-    }
+    const skipped = fragmented.flatMap((member) => lackOfRoom(member, view) ?? []);
+    if (skipped.length > 0) return { kind: 'no-room', skipped };
+    const [local] = fragmented;
+    if (local !== undefined) return { kind: 'unmeasurable', name: local.name, path: unmeasurablePath(local)! };
     if (isFull && done.size === 0) return { kind: 'refuse', reasons: [noSpaceReason(view)], isFull };
     return {
       kind: 'finished',

@@ -138,3 +138,18 @@ test('the disk of a member is measured before each step, and a lack of room fail
   await defragment(etcd, { skipDiskCheck: true });
   expect(etcd.calls.join(', ')).toBe(IN_TURN);
 });
+
+test('a scheduled run says how to measure the disk that it has skipped, and is not retried', async () => {
+  using etcd = new ModelEtcd([{}, loose, {}]);
+  await using member = await withLocalMember();
+  member.flags = ['--data-dir=/', '--wal-dir=/'];
+  using _disk = fakeDisk(() => 1, { sizeBytes: 0 });
+  const limits = { reclaimBytesMin: 2 * MIB, reclaimRatioMin: 0.2, lagEntriesMax: 1_000, skipsUnmeasurableDisks: true };
+  await expect(defragment(etcd, { limits })).rejects.toMatchObject({
+    code: 'DEFRAG_REFUSED',
+    message: expect.stringMatching(/skipped m2.* at \/ cannot be measured/),
+    remedy: expect.stringContaining('bind-mount'),
+    retriable: false,
+  });
+  expect(etcd.calls).toEqual([]);
+});

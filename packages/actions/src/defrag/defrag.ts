@@ -6,7 +6,7 @@ import { MemberReader } from '../health/members/read-members.ts';
 import { hasNoSpace, observeCluster, type ClusterView, type MemberView } from './cluster-view.ts';
 import { healthProblems, nextDefragStep, shown, type DefragLimits } from './defrag-plan.ts';
 import { defragmentMember, memberHarmed } from './defragment-member.ts';
-import { skippedForRoom } from './disk-room.ts';
+import { skippedAsUnmeasurable, skippedForRoom } from './disk-room.ts';
 
 export interface DefragOptions {
   limits: DefragLimits;
@@ -59,7 +59,7 @@ const SNAPSHOT_TIMEOUT_MS = 900_000;
 /**
  * Defragments members one at a time where it pays, and stops at the first sign of trouble.
  * @throws EtcdOpsError DEFRAG_REFUSED before or between members, naming what was done so far (with the fact `isFull` where NOSPACE
- * is raised and nothing can be freed); ETCD_* of the call that failed; CANCELLED. A lack of room, and any
+ * is raised and nothing can be freed); ETCD_* of the call that failed; CANCELLED. A skipped member, and any
  * failure from a member's defragmentation until it is well again, are not retriable.
  */
 export async function defragCluster(cluster: EtcdCluster | EtcdAccess, options: DefragOptions): Promise<DefragReport> {
@@ -105,6 +105,8 @@ class DefragRun {
       switch (step.kind) {
         case 'no-room':
           throw skippedForRoom(step.skipped, this.#soFar());
+        case 'unmeasurable':
+          throw skippedAsUnmeasurable(step, this.#soFar());
         case 'refuse':
           throw this.#refused(step.reasons, step.isFull);
         case 'finished':

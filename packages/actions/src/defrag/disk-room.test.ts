@@ -32,6 +32,22 @@ test.for<[string, number, (number | undefined)[], bigint[], string]>([
   expect([...names, ...(step.kind === 'defragment' ? [step.member.name] : [])].join(' ')).toBe(expected);
 });
 
+test.for<[string, boolean, bigint[], string]>([
+  ['a scheduled run defragments the remote members', true, [], 'defragment m3'],
+  ['it skips the local one', true, [1n, 3n], 'unmeasurable m2'],
+  ['it ends well if that one has nothing to gain', true, [1n, 2n, 3n], 'finished'],
+  ['a request defragments it', false, [1n, 3n], 'defragment m2'],
+])('beside a disk that cannot be measured, %s', async ([, skipsUnmeasurableDisks, done, expected]) => {
+  using etcd = new ModelEtcd([1, 2, 3].map(() => ({ dbBytes: 40 * MB, dbInUseBytes: 18 * MB })));
+  using reader = new MemberReader(etcd.context.access);
+  const view = await observeCluster(reader);
+  view.members[1]!.disk = { kind: 'unmeasurable', path: '/data' };
+  view.members[2]!.disk = { kind: 'not-found', guess: undefined };
+  const step = nextDefragStep(view, new Set(done), { ...LIMITS, skipsUnmeasurableDisks });
+  const name = step.kind === 'defragment' ? step.member.name : step.kind === 'unmeasurable' ? step.name : '';
+  expect(`${step.kind} ${name}`.trim()).toBe(expected);
+});
+
 test('the failure names the disk that was measured, and is not retried', () => {
   const error = skippedForRoom(
     [{ name: 'm2', measured: 'm1', neededBytes: 50 * MB, ...roomOf(12), isGuess: false }],
@@ -48,6 +64,7 @@ test.for<[string, MemberDisk, boolean, string]>([
   ['at the quota, on a smaller disk', { kind: 'measured', data: roomOf(19) }, true, 'needs 20 MB'],
   ['with the log elsewhere', { kind: 'measured', data: roomOf(20), wal: roomOf(1) }, false, 'fits'],
   ['on a disk that is guessed', { kind: 'not-found', guess: roomOf(37) }, false, 'which is a guess'],
+  ['beside a closed disk', { kind: 'unmeasurable', path: '/data', guess: roomOf(37) }, false, 'which is a guess'],
   ['on a disk that cannot be measured', { kind: 'unmeasurable', path: '/data' }, false, 'fits'],
 ])('a copy of 18 MB %s', async ([, disk, isFull, expected]) => {
   using etcd = new ModelEtcd([{ dbBytes: 40 * MB, dbInUseBytes: 18 * MB }]);

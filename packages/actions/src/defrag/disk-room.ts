@@ -1,6 +1,6 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import { formatBytes } from '@etcd-ops/texts';
-import { defragBytes } from '../health/member-disks.ts';
+import { defragBytes, HOW_TO_MEASURE } from '../health/member-disks.ts';
 import { hasNoSpace, type ClusterView, type MemberView } from './cluster-view.ts';
 
 export interface LackOfRoom {
@@ -31,9 +31,7 @@ export function lackOfRoom(member: MemberView, view: ClusterView): LackOfRoom | 
 
 function roomOf({ name: measured, disk }: MemberView) {
   if (disk?.kind === 'measured') return { ...disk.data, measured, isGuess: false, hasWal: disk.wal === undefined };
-  return disk?.kind === 'not-found'
-    ? disk.guess && { ...disk.guess, measured, isGuess: true, hasWal: true }
-    : undefined;
+  return disk?.guess && { ...disk.guess, measured, isGuess: true, hasWal: true };
 }
 
 /** The end of a run that has skipped these members. Another attempt would find the same disks. */
@@ -56,6 +54,21 @@ export function skippedForRoom(skipped: readonly LackOfRoom[], soFar: string): E
     remedy: (say) => ({
       en: `Make room there, and check the other hosts, whose disks cannot be seen from here. Then run ${say.command('recover', 'space')}. If you know that the copy fits, run ${say.command('recover', 'space', '--skip-disk-check')}; a member whose disk runs out may crash.`,
       zh: `请在该主机上腾出空间，并检查其他主机（从这里看不到它们的磁盘）。然后运行 ${say.command('recover', 'space')}。若确知放得下副本，可运行 ${say.command('recover', 'space', '--skip-disk-check')}；磁盘写满的成员可能崩溃。`,
+    }),
+    isFinal: true,
+  });
+}
+
+/** The end of a scheduled run that has skipped a member of this host, because the free space at `path` is unknown. */
+export function skippedAsUnmeasurable({ name, path }: { name: string; path: string }, soFar: string): EtcdOpsError {
+  return new EtcdOpsError('DEFRAG_REFUSED', {
+    message: {
+      en: `The scheduled defragmentation skipped ${name}, because the free space on its disk at ${path} cannot be measured; ${soFar}`,
+      zh: `定时碎片整理跳过了 ${name}，因为无法测量其磁盘 ${path} 的可用空间`,
+    },
+    remedy: (say) => ({
+      en: `${HOW_TO_MEASURE.en} Until then, check that the disk can hold a second copy of the database, and run ${say.command('recover', 'space', '--defragment')}.`,
+      zh: `${HOW_TO_MEASURE.zh}在此之前，请确认该磁盘放得下数据库的第二份副本，再运行 ${say.command('recover', 'space', '--defragment')}。`,
     }),
     isFinal: true,
   });

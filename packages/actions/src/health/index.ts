@@ -57,7 +57,7 @@ export { currentEtcd, failedTaskProblem, restorableMs, restorableState } from '.
 export { describeCause, type ClusterState } from './problems/problem-kind.ts';
 export { describeNearlyFull, judgeDisk, readHostDisk, type HostDisk } from './host-disk.ts';
 export { readEvictionHard } from './kubelet-eviction.ts';
-export { judgeMemberDisks, type JudgedDisks } from './member-disks.ts';
+export { HOW_TO_MEASURE, judgeMemberDisks, type JudgedDisks } from './member-disks.ts';
 export { DISK_PROBLEMS } from './problems/disk-problems.ts';
 export { ETCD_PROBLEMS } from './problems/etcd-problems.ts';
 export { kindOf, PROBLEM_IDS, type HealthProblem } from './problems/problem.ts';

@@ -9,6 +9,12 @@ import type { HealthProblem } from './problems/problem.ts';
 /** A defragmentation fills pages to nine tenths (`defragdb` in backend.go). */
 const FILL_SHARE = 0.9;
 
+/** Any mount of a file system reports its free space (statfs(2)), so an empty folder reveals nothing of etcd's data. */
+export const HOW_TO_MEASURE: LocalizedText = {
+  en: 'To make the disk measurable, bind-mount an empty folder of it where the service may enter, such as /mnt/etcd-disk, and add that to /etc/fstab.',
+  zh: '要使该磁盘可被测量，请把其上的一个空目录绑定挂载到服务可以进入的位置（如 /mnt/etcd-disk），并写入 /etc/fstab。',
+};
+
 export interface JudgedDisks {
   problems: HealthProblem[];
   /** Each names a disk that cannot be measured. */
@@ -72,7 +78,15 @@ function unmeasuredNotes(name: string, disk: MemberDisk): LocalizedText[] {
       },
     ];
   }
-  if (disk.kind === 'unmeasurable') return [unmeasurableNote(disk.path)];
+  if (disk.kind === 'unmeasurable') {
+    const { en, zh } = unmeasurableNote(disk.path);
+    return [
+      {
+        en: `${en} The scheduled defragmentation skips ${name}. ${HOW_TO_MEASURE.en}`,
+        zh: `${zh}定时碎片整理会跳过 ${name}。${HOW_TO_MEASURE.zh}`,
+      },
+    ];
+  }
   return disk.wal !== undefined && disk.wal.freeBytes === undefined ? [unmeasurableNote(disk.wal.path)] : [];
 }
 

@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { readEvictionHard } from '@etcd-ops/actions/health';
+import { HOW_TO_MEASURE, readEvictionHard } from '@etcd-ops/actions/health';
 import { findEncryptionConfig } from '@etcd-ops/actions/hosts';
 import { diskRecordPath, hostPath, mountAt, readMounts, writeFileAtomic, type DiskRecord } from '@etcd-ops/core';
 import { findLocalMembers } from '@etcd-ops/etcd-client';
@@ -36,8 +36,8 @@ export async function recordDisks(
   return [...new Set(folders.flatMap((folder) => mountAt(folder, mounts) ?? []))]
     .filter(({ device }) => !mounts.some((one) => one.device === device && mayReach(one.point, service)))
     .map(({ point }) => ({
-      en: `The service cannot measure etcd's disk at ${point}, because a folder above it is closed. So it defragments without a check for room. Bind an empty folder of that disk to an open place, such as /mnt/etcd-disk, in /etc/fstab.`,
-      zh: `服务无法测量 ${point} 处 etcd 的磁盘，因为它无权进入上层目录，所以碎片整理前不会检查空间。请在 /etc/fstab 中把该磁盘上的一个空目录绑定挂载到可访问的位置，如 /mnt/etcd-disk。`,
+      en: `The service cannot measure etcd's disk at ${point}, because a folder above it is closed. If the database lies there, the scheduled defragmentation skips that member. ${HOW_TO_MEASURE.en}`,
+      zh: `服务无法测量 ${point} 处 etcd 的磁盘，因为它无权进入上层目录。若数据库位于该磁盘，定时碎片整理会跳过该成员。${HOW_TO_MEASURE.zh}`,
     }));
 }
 

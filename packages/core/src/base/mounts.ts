@@ -1,9 +1,11 @@
 // Reads what Linux tells of file systems in /proc and /sys. That works below closed folders, and never waits for a share that hangs.
-import { readdirSync, readFileSync, realpathSync } from 'node:fs';
+import { readdirSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 
 /** These lie on other file systems or on a pool of disks, which their device number does not reveal. */
 const LAYERED_TYPES = new Set(['overlay', 'fuse.fuse-overlayfs', 'fuseblk', 'ecryptfs', 'zfs', 'btrfs', 'bcachefs']);
+/** This ends a loop of links. */
+const LINKS_MAX = 8;
 
 export interface Mount {
   id: string;
@@ -68,13 +70,24 @@ export function mountOfOpenFile({ fd }: { fd: number }, mounts: readonly Mount[]
   return mounts.find((mount) => mount.id === id);
 }
 
-/** Resolves the links of a path, as far as it exists and may be entered. */
-export function resolveLinks(path: string): string {
+/** Resolves the links of a path, as far as they can be read. A link is also followed into a folder that is closed or missing. */
+export function resolveLinks(path: string, linksLeft = LINKS_MAX): string {
   try {
     return realpathSync.native(path);
   } catch {
     const parent = dirname(resolve(path));
-    return parent === path ? path : join(resolveLinks(parent), basename(path));
+    if (parent === path) return path;
+    const resolved = join(resolveLinks(parent, linksLeft), basename(path));
+    const target = linksLeft > 0 ? readLink(resolved) : undefined;
+    return target === undefined ? resolved : resolveLinks(resolve(dirname(resolved), target), linksLeft - 1);
+  }
+}
+
+function readLink(path: string): string | undefined {
+  try {
+    return readlinkSync(path);
+  } catch {
+    return undefined;
   }
 }
 
