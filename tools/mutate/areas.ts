@@ -74,8 +74,9 @@ export const AREAS: Readonly<Record<string, Area>> = {
       ...inFolder(
         'packages/daemon/src/roles',
         'daemon-roles last-writer handover rival-watch judge-backlog drain-backlog',
+        'compare-backlog discard-backlog',
       ),
-      ...inFolder('packages/daemon/src/run', 'private-store lasting-daemon'),
+      ...inFolder('packages/daemon/src/run', 'private-store set-aside lasting-daemon'),
     ],
     tests: ['packages/daemon/src/roles/*.test.ts', 'packages/daemon/src/run/{private-store,lasting-daemon}.test.ts'],
   },

@@ -146,6 +146,7 @@ export async function runSnapshot(options: SnapshotOptions, withCompanion = ALON
     stateDir,
     http,
     logger,
+    identities: () => identitiesAtStart(options, logger),
     hasExternalNats: nats !== undefined,
     addMetrics: addToStandby,
     start,

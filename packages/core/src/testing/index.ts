@@ -5,6 +5,7 @@ export { Scratch } from '../formats/bolt/testing/scratch.ts';
 export { checkRaftFiles } from '../formats/datadir/testing/check-raft-files.ts';
 export { encodeModelLog } from '../formats/datadir/testing/model-log.ts';
 export { readWal } from '../formats/datadir/testing/wal-reader.ts';
+export { sampleIdentities, sampleRecipients } from '../formats/encryption/testing/encryption-samples.ts';
 export { rowsOfHistory, writeModelStore, type ModelRow, type Operation } from '../formats/mvcc/testing/model-store.ts';
 export { TestRepository } from '../operations/restore/testing/repository-of.ts';
 export { faultyStore, type FaultyStore, type StoreFault } from '../storage/testing/faulty-store.ts';

@@ -1,4 +1,4 @@
-import { positionKey, positions, removeEventStream, type Bus, type ClusterSpec } from '@etcd-ops/bus';
+import type { ClusterSpec } from '@etcd-ops/bus';
 import { decodeClusterName, openStore, storePlace, type ObjectStore } from '@etcd-ops/core';
 import { compareStoredEnd, ownProcess, type ServiceContext } from '@etcd-ops/service-kit';
 import { FenceFiles } from './fence-files.ts';
@@ -62,23 +62,4 @@ export async function reviewCluster(spec: ClusterSpec, files: FenceFiles, signal
     .then((end) => reviewFence(fencing, { store, cluster: spec.name, files, end, nowMs: Date.now() }))
     .catch(() => undefined);
   await store.close?.();
-}
-
-/**
- * Removes the events and the position of each cluster whose state was found outdated. While the store was away, a reverted host may have
- * captured other rows for revisions that the repository already has.
- */
-export async function dropOutdatedEvents(bus: Bus, stateDir: string, clusters: readonly ClusterSpec[]): Promise<void> {
-  for (const spec of clusters) {
-    const files = new FenceFiles(stateDir, spec);
-    if ((await files.readState())?.isOutdated !== true) continue;
-    await dropEvents(bus, spec.name);
-    await files.updateState({ isOutdated: false });
-  }
-}
-
-/** Removes the events and the position of a cluster, so that its capture resumes from the repository. */
-export async function dropEvents(bus: Bus, cluster: string): Promise<void> {
-  await removeEventStream(bus, cluster);
-  await positions(bus).delete(positionKey(cluster));
 }

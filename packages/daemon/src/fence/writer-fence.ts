@@ -8,7 +8,7 @@
  * 1. A record that this process wrote admits the write.
  * 2. Any other record that is alive is watched until its renewal is overdue. If it changes, this daemon is *fenced* until `reviewFence` ends that.
  *    A host under a new name also watches a record that has ended, because its original may have been shut down for the copy.
- * 3. A count above the saved one shows an *outdated* state directory. Its events are dropped, and capture resumes from the repository.
+ * 3. A count above the saved one shows an *outdated* state directory. Its events are discarded, and capture resumes from the repository.
  *
  * Writers with different ids are kept apart by `RepositoryClaim`, and `DivergenceCheck` fences one that waits beside another history.
  */

@@ -44,10 +44,10 @@ export class Backlog {
   }
 
   /**
-   * Drops the changes that another host has replaced in the backups, because this host's next daemon would store them.
+   * Discards the changes that another host has replaced in the backups, because this host's next daemon would store them.
    * @throws EtcdOpsError STORE_..., CANCELLED. That daemon reports a fault of the state directory.
    */
-  async dropReplaced(): Promise<void> {
+  async discardReplaced(): Promise<void> {
     if (this.#mark.read() === undefined) return;
     await drainBacklog({ ...this.#options, wroteLast: false, mayStore: false }).catch((thrown: unknown) => {
       const error = firstFailure(thrown);

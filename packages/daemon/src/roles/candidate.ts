@@ -6,10 +6,11 @@ import { noteFastClock } from '../run/fast-clock.ts';
 import { TakeoverCheck, type TakeoverOptions } from '../run/takeover-check.ts';
 import { Backlog } from './backlog.ts';
 import type { Situation } from './daemon-roles.ts';
+import type { DiscardOptions } from './discard-backlog.ts';
 import { Handover } from './handover.ts';
 import { LastWriterCheck } from './last-writer.ts';
 
-export interface CandidateOptions extends TakeoverOptions {
+export interface CandidateOptions extends TakeoverOptions, Pick<DiscardOptions, 'identities'> {
   stateDir: string;
   logger: Logger;
   /** An existing NATS has no fence, so its daemon neither captures nor stores before it has taken over. */

@@ -1,22 +1,24 @@
 import { hostname } from 'node:os';
 import { dirname } from 'node:path';
-import { EventWriter, fleetId, positionKey, positions } from '@etcd-ops/bus';
-import { restorableRanges, RowBlockBuilder, systemClock } from '@etcd-ops/core';
-import { rowsOfHistory } from '@etcd-ops/core/testing';
+import { fleetId } from '@etcd-ops/bus';
+import { restorableRanges, systemClock } from '@etcd-ops/core';
 import { createLogger } from '@etcd-ops/service-kit';
 import { missingServers, skipFor } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { storedSite } from '../fence/testing/stored-site.ts';
-import { applyClusters } from '../run/apply-clusters.ts';
 import { openPrivateBus } from '../run/private-store.ts';
+import { readSetAsideProblems } from '../run/set-aside.ts';
 import { WriterPoll } from '../run/writer-poll.ts';
 import { drainBacklog, mayAdd } from './drain-backlog.ts';
+import { captureBacklog, rowsOf } from './testing/backlog.ts';
 
 const logger = createLogger({ level: 'silent', name: 'test' });
 
 /** The revisions 3 to 5 wait, and etcd is lost. The backups of both timelines end at 2. */
 interface Scene {
   timeline?: number;
+  /** It is 0 for a host that was lost before its first delta. */
+  uploaded?: number;
   wroteLast?: boolean;
   mayStore?: boolean;
   host?: string;
@@ -26,47 +28,32 @@ interface Scene {
   isReverted?: boolean;
 }
 
-function rowsOf(first: number, last: number, value = 'own') {
-  const history = Array.from({ length: last - 1 }, () => [{ key: 'a', value: Buffer.from(value) }]);
-  return rowsOfHistory(history).filter(({ main }) => main >= first);
-}
-
 test.for<[string, string, Scene]>([
   ['the last writer', 'drained 5', { wroteLast: true }],
-  ['a reverted host', 'fails 2', { wroteLast: true, isReverted: true }],
+  ['a reverted host', 'fails, set aside 2', { wroteLast: true, isReverted: true }],
   ['a successor that stored a part', 'drained 5', { stored: [3, 4] }],
   ['a successor that stored all', 'drained 5', { stored: [3, 5], mayStore: false }],
-  ['a successor with other rows', 'drained 3', { stored: [3, 3, 'other'] }],
+  ['a successor that stored more', 'drained 9', { stored: [3, 9] }],
+  ['a successor with other rows at all revisions', 'set aside 9', { stored: [3, 9, 'other'] }],
+  ['other rows, and no recorded position', 'set aside 9', { stored: [3, 9, 'other'], uploaded: 0 }],
+  ['a part, and no recorded position', 'drained 5', { stored: [3, 4], uploaded: 0 }],
+  ['other rows, before a takeover', 'set aside 5', { stored: [3, 5, 'other'], mayStore: false }],
+  ['a successor with other rows', 'set aside 3', { stored: [3, 3, 'other'] }],
   ['rows that cannot be compared', 'kept 2', { stored: [5, 6] }],
-  ['other rows behind a gap', 'drained 2', { stored: [5, 5, 'other'] }],
+  ['other rows behind a gap', 'set aside 2', { stored: [5, 5, 'other'] }],
   ['a successor at work', 'kept 2', { isOtherActive: true }],
   ['a successor on the next timeline', 'drained 5', { timeline: 1, isOtherActive: true }],
   ['a host that is about to take over', 'kept 2', { mayStore: false }],
   ['the state of another host', 'kept 2', { host: 'original' }],
   ['a lost timeline', 'kept undefined', { timeline: 3 }],
 ])('the backlog with %s: %s', skipFor(missingServers()), async ([, expected, scene], { signal }) => {
-  const { timeline = 2, wroteLast = false, mayStore = true, host = hostname(), stored } = scene;
+  const { timeline = 2, uploaded = 2, wroteLast = false, mayStore = true, host = hostname(), stored } = scene;
   await using site = await storedSite();
   const { repository, spec: cluster, files } = site;
   const stateDir = dirname(files.fencePath);
   {
     await using own = await openPrivateBus({ stateDir, logger });
-    await applyClusters(own.bus, [cluster], () => false);
-    const [{ writer: events }, rows] = [await EventWriter.open(own.bus, 'test'), new RowBlockBuilder()];
-    for (const { main, sub, tombstone, value } of rowsOf(3, 5)) rows.append(main, sub, tombstone, value);
-    const common = { timeline, clusterId: 1n, observedMs: Date.now(), digest: null };
-    await events.publish({ ...common, kind: 'start', cause: 'resume', revision: 2 });
-    await events.publish({
-      ...common,
-      kind: 'rows',
-      first: 3,
-      last: 5,
-      rowBlock: rows.take(),
-      leases: [],
-      digestRows: 1,
-    });
-    const position = { timeline, revision: 2, digest: null, sequence: 1, updatedAt: new Date().toISOString() };
-    await positions(own.bus).create(positionKey('test'), { version: 1, ...position });
+    await captureBacklog(own.bus, cluster, { timeline, uploaded });
     const writer = await fleetId(own.bus);
     await repository.addWriter({ writer, host, endpoints: [], state: 'ended', renewal: { count: 2, nonce: 'n' } });
     await files.saveState({ writer, count: scene.isReverted === true ? 1 : 2 });
@@ -79,7 +66,9 @@ test.for<[string, string, Scene]>([
   // Changes that must not be stored are gone by the next attempt, even of a host that then counts as the last writer.
   if (isDrained !== false) expect(await drainBacklog({ ...options, wroteLast: true, mayStore: false })).toBe(true);
   const end = restorableRanges(await repository.inventory()).find((range) => range.timeline === timeline)?.to;
-  expect(`${isDrained instanceof Error ? 'fails' : isDrained === true ? 'drained' : 'kept'} ${end}`).toBe(expected);
+  const isSetAside = (await readSetAsideProblems(stateDir)).length > 0;
+  const fate = isSetAside ? 'set aside' : isDrained === false ? 'kept' : 'drained';
+  expect(`${isDrained instanceof Error ? 'fails, ' : ''}${fate} ${end}`).toBe(expected);
 });
 
 test.for([

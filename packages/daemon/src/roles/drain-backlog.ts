@@ -1,37 +1,21 @@
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import {
-  fleetId,
-  isStreamMissing,
-  positionKey,
-  positions,
-  streamFacts,
-  type Bus,
-  type ClusterSpec,
-} from '@etcd-ops/bus';
+import { fleetId } from '@etcd-ops/bus';
 import { isEtcdOpsError } from '@etcd-ops/core';
-import {
-  compareStoredEnd,
-  createMetrics,
-  createServiceContext,
-  type Logger,
-  type StoredEnd,
-} from '@etcd-ops/service-kit';
+import { compareStoredEnd, createMetrics, createServiceContext, type StoredEnd } from '@etcd-ops/service-kit';
 import { storeEventStream } from '@etcd-ops/uploader';
-import { dropEvents, dropOutdatedEvents, withFences } from '../fence/daemon-fences.ts';
+import { withFences } from '../fence/daemon-fences.ts';
 import { applyClusters } from '../run/apply-clusters.ts';
 import { openPrivateBus } from '../run/private-store.ts';
 import type { WriterPoll } from '../run/writer-poll.ts';
-import { judgeBacklog, type BacklogVerdict } from './judge-backlog.ts';
+import { discardBacklog, discardOutdatedBacklog, type DiscardOptions } from './discard-backlog.ts';
+import { hasWaiting, isReplaced, judgeBacklog, type BacklogVerdict } from './judge-backlog.ts';
 
-export interface DrainOptions {
-  cluster: ClusterSpec;
-  stateDir: string;
+export interface DrainOptions extends DiscardOptions {
   writers: WriterPoll;
-  logger: Logger;
   /** If another host has written since, the changes are first compared with the backups. */
   wroteLast: boolean;
-  /** Without it, changes are only dropped if the backups have replaced them. A daemon that takes over stores the others itself. */
+  /** Without it, changes are only discarded if the backups have replaced them. A daemon that takes over stores the others itself. */
   mayStore: boolean;
   signal: AbortSignal;
 }
@@ -46,15 +30,14 @@ export async function drainBacklog(options: DrainOptions): Promise<boolean> {
   const cluster = spec.name;
   await using own = await openPrivateBus({ stateDir, logger });
   const { bus } = own;
-  await dropOutdatedEvents(bus, stateDir, [spec]);
+  await discardOutdatedBacklog(bus, options);
   if (!(await hasWaiting(bus, cluster))) return true;
   const writer = await fleetId(bus);
   const verdict = wroteLast
     ? undefined
     : await judgeBacklog({ bus, store: await writers.openStore(), cluster, signal });
-  if (verdict === 'stored' || verdict === 'contradicts') {
-    if (verdict === 'contradicts') logger.warn({ cluster }, 'Dropped waiting changes that contradict the backups');
-    await dropEvents(bus, cluster);
+  if (isReplaced(verdict)) {
+    await discardBacklog(bus, options);
     return true;
   }
   if (!mayStore || (verdict !== undefined && !mayAdd(verdict, await readEvidence(writer, options)))) return false;
@@ -63,7 +46,7 @@ export async function drainBacklog(options: DrainOptions): Promise<boolean> {
   const directories = { stateDir, spoolDir: join(stateDir, 'spool') };
   const metrics = createMetrics('etcd-ops');
   await using context = await createServiceContext({ ...directories, bus, logger, metrics, storeSignal: signal });
-  // The fence saves its finding of an outdated state, so the next attempt drops the events.
+  // The fence saves its finding of an outdated state, so the next attempt discards the events.
   const fenced = withFences(context, { writer, signal, onOutdated: () => undefined });
   const { changed, summary } = await storeEventStream(fenced, spec, signal);
   if (changed === true) {
@@ -104,14 +87,4 @@ async function readEvidence(own: string, { cluster, writers, signal }: DrainOpti
     isOtherActive: writers.active(entries.filter(({ writer }) => writer !== own)) !== undefined,
     etcd,
   };
-}
-
-async function hasWaiting(bus: Bus, cluster: string): Promise<boolean> {
-  try {
-    const { messages, lastSequence } = await streamFacts(bus, cluster);
-    return messages > 0 && (await positions(bus).get(positionKey(cluster)))?.value.sequence !== lastSequence;
-  } catch (error) {
-    if (isStreamMissing(error)) return false;
-    throw error;
-  }
 }

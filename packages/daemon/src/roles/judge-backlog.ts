@@ -1,4 +1,13 @@
-import { lastEvent, positionKey, positions, readEvents, streamFacts, type Bus } from '@etcd-ops/bus';
+import {
+  isStreamMissing,
+  lastEvent,
+  positionKey,
+  positions,
+  readEvents,
+  streamFacts,
+  type Bus,
+  type EventRead,
+} from '@etcd-ops/bus';
 import {
   digestFits,
   readDeltaEnd,
@@ -11,13 +20,13 @@ import {
 /**
  * How the changes that wait in a private NATS relate to the backups, to which another host may have written since:
  *
- * - `stored`: the backups have these revisions.
+ * - `covered`: the backups have these revision numbers, with the same or with other changes.
  * - `contradicts`: the backups have other changes at one of them.
  * - `fills`: they belong into a gap, or to the end of an earlier timeline.
  * - `extends`: they follow the newest state.
  * - `unknown`: the state before them is not restorable, or they cannot be compared.
  */
-export type BacklogVerdict = 'stored' | 'contradicts' | 'fills' | 'extends' | 'unknown';
+export type BacklogVerdict = 'covered' | 'contradicts' | 'fills' | 'extends' | 'unknown';
 
 interface Backlog {
   bus: Bus;
@@ -26,17 +35,34 @@ interface Backlog {
   signal: AbortSignal;
 }
 
+/** Returns whether the event stream has messages that are not recorded as uploaded. */
+export async function hasWaiting(bus: Bus, cluster: string): Promise<boolean> {
+  try {
+    const { messages, lastSequence } = await streamFacts(bus, cluster);
+    return messages > 0 && (await positions(bus).get(positionKey(cluster)))?.value.sequence !== lastSequence;
+  } catch (error) {
+    if (isStreamMissing(error)) return false;
+    throw error;
+  }
+}
+
+/** Returns whether the backups have no place for the changes, so that an upload could only repeat or contradict them. */
+export function isReplaced(verdict: BacklogVerdict | undefined): boolean {
+  return verdict === 'covered' || verdict === 'contradicts';
+}
+
 /** It needs neither etcd nor a key. @throws EtcdOpsError BUS_..., STORE_..., CANCELLED. */
 export async function judgeBacklog(backlog: Backlog): Promise<BacklogVerdict> {
   const { bus, store, cluster, signal } = backlog;
-  const [position, end] = [(await positions(bus).get(positionKey(cluster)))?.value, await lastEvent(bus, cluster)];
+  const position = await readPosition(backlog);
+  const end = await lastEvent(bus, cluster);
   if (position === undefined || end?.timeline !== position.timeline) return 'unknown';
   const { timeline, revision } = position;
   const inventory = await readInventory(store, cluster, { signal });
   const ranges = restorableRanges(inventory);
   const base = ranges.find((range) => range.timeline === timeline && range.from <= revision && revision <= range.to);
   if (base === undefined) return 'unknown';
-  if (base.to >= end.last) return 'stored';
+  if (base.to >= end.last) return 'covered';
   const { deltas } = inventory.timelines.find((one) => one.timeline === timeline)!;
   const overlapping = deltas.filter(({ first, last }) => last > revision && first <= end.last);
   if (overlapping.length > 0) {
@@ -49,10 +75,21 @@ export async function judgeBacklog(backlog: Backlog): Promise<BacklogVerdict> {
   return newest.timeline > timeline || newest.to >= end.last ? 'fills' : 'extends';
 }
 
-async function digestInStream({ bus, cluster, signal }: Backlog, revision: number): Promise<string | undefined> {
+/** Returns the state that the backlog follows. No position is recorded before the first upload, and the stream then begins with one. */
+async function readPosition(backlog: Backlog): Promise<{ timeline: number; revision: number } | undefined> {
+  const recorded = await positions(backlog.bus).get(positionKey(backlog.cluster));
+  if (recorded !== undefined) return recorded.value;
+  for await (const event of readStream(backlog)) return event.kind === 'start' ? event : undefined;
+  return undefined;
+}
+
+async function* readStream({ bus, cluster, signal }: Backlog): AsyncGenerator<EventRead> {
   const facts = await streamFacts(bus, cluster);
-  const range = { from: facts.firstSequence, to: facts.lastSequence, facts, signal };
-  for await (const event of readEvents(bus, cluster, range)) {
+  yield* readEvents(bus, cluster, { from: facts.firstSequence, to: facts.lastSequence, facts, signal });
+}
+
+async function digestInStream(backlog: Backlog, revision: number): Promise<string | undefined> {
+  for await (const event of readStream(backlog)) {
     if (event.kind !== 'rows' || event.rows === undefined || event.last < revision) continue;
     const [rows, digest] = [event.rows, new RevisionDigest()];
     for (let row = rows.firstRowAbove(revision - 1); row < rows.firstRowAbove(revision); row++) {

@@ -4,31 +4,33 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { fleetId, privateStorePath, removePrivateStore } from '@etcd-ops/bus';
 import { makeDirectories, writeFileAtomic } from '@etcd-ops/core';
-import type { Logger } from '@etcd-ops/service-kit';
 import type { FenceFiles } from '../fence/fence-files.ts';
 import { openPrivateBus } from '../run/private-store.ts';
 import { UnflushedMark } from '../run/unflushed-mark.ts';
+import { discardBacklog, type DiscardOptions } from './discard-backlog.ts';
 
 /** The file with the writer id of the daemon that ran here last. Its record is still valid after a crash, but is no reason to wait. */
 const FILE = 'writer-id';
 const WRITER_ID = /^[0-9a-f]{16}$/;
 
-interface Host {
-  cluster: { name: string };
-  stateDir: string;
+interface Host extends DiscardOptions {
   fenceFiles: FenceFiles;
-  logger: Logger;
 }
 
 /**
  * Returns the id under which this host wrote last, or an empty text. A fenced host gives it up with its events, because both may be
  * copies.
  */
-export async function recallWriterId({ cluster, stateDir, fenceFiles, logger }: Host): Promise<string> {
+export async function recallWriterId(host: Host): Promise<string> {
+  const { cluster, stateDir, fenceFiles, logger } = host;
   const path = join(stateDir, FILE);
   // A directory that cannot be made is reported by the daemon that needs it.
   await makeDirectories(stateDir, 0o700).catch(() => undefined);
   if ((await fenceFiles.readRefusal()) !== undefined) {
+    if (existsSync(privateStorePath(stateDir))) {
+      await using own = await openPrivateBus({ stateDir, logger });
+      await discardBacklog(own.bus, host);
+    }
     await removePrivateStore(stateDir);
     await rm(path, { force: true });
     await new UnflushedMark(stateDir, cluster.name).clear();

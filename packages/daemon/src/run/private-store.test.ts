@@ -6,7 +6,8 @@ import { fakeDisk } from '@etcd-ops/core/testing';
 import { createLogger } from '@etcd-ops/service-kit';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { onUsableStore, readSetAsideProblems } from './private-store.ts';
+import { onUsableStore } from './private-store.ts';
+import { readSetAsideProblems } from './set-aside.ts';
 
 const logger = createLogger({ level: 'silent', name: 'test' });
 

@@ -3,10 +3,8 @@
  * copy of some changes. The daemon then begins with an empty one, and catches up from the backups and from etcd.
  */
 import { existsSync } from 'node:fs';
-import { readdir, rename, rm } from 'node:fs/promises';
-import { hostname } from 'node:os';
-import { basename, dirname, join } from 'node:path';
-import type { HealthProblem } from '@etcd-ops/actions/health';
+import { rename, rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import {
   connectBus,
   ensureTopology,
@@ -20,6 +18,7 @@ import {
 } from '@etcd-ops/bus';
 import { isEtcdOpsError, readDiskSpace, retry, writeFileAtomic } from '@etcd-ops/core';
 import type { Logger } from '@etcd-ops/service-kit';
+import { setAsidePath } from './set-aside.ts';
 
 export interface PrivateBus extends AsyncDisposable {
   server: PrivateServer;
@@ -37,8 +36,6 @@ interface Options {
 const ROOM_BYTES_MIN = 16 * 1024 * 1024;
 const PROBE_BYTES = 1024 * 1024;
 const STARTS = { attemptsMax: 3, delayMs: 200 };
-const SET_ASIDE = '.set-aside-';
-const REPORT_MS = 86_400_000;
 
 /** A disk that cannot be measured is given the benefit of the doubt. */
 export async function hasRoomForNats(stateDir: string): Promise<boolean> {
@@ -67,7 +64,7 @@ export async function onUsableStore<Result>(options: Options, open: () => Promis
       error = thrown;
     }
   }
-  const path = `${store}${SET_ASIDE}${Date.now()}`;
+  const path = setAsidePath(stateDir);
   await move(stateDir, store, path);
   try {
     const opened = await open();
@@ -78,17 +75,6 @@ export async function onUsableStore<Result>(options: Options, open: () => Promis
     await move(stateDir, path, store);
     throw error;
   }
-}
-
-/** Returns a problem for a day after a store was set aside, or until somebody has removed it. */
-export async function readSetAsideProblems(stateDir: string, nowMs = Date.now()): Promise<HealthProblem[]> {
-  const store = privateStorePath(stateDir);
-  const prefix = basename(store) + SET_ASIDE;
-  return (await readdir(dirname(store)).catch(() => []))
-    .filter((name) => name.startsWith(prefix) && nowMs - Number(name.slice(prefix.length)) < REPORT_MS)
-    .toSorted()
-    .slice(-1)
-    .map((name) => ({ id: 'nats-set-aside', facts: { host: hostname(), path: join(dirname(store), name) } }));
 }
 
 export async function startPrivateBus({ stateDir, once }: { stateDir: string; once: boolean }): Promise<PrivateBus> {

@@ -69,7 +69,11 @@ async function waitForTurn(
 ): Promise<{ role: Role; candidate: Candidate } | undefined> {
   using cancel = term.cancelOnSignal();
   using _listener = addAbortListener(cancel.signal, () => over.abort());
-  const candidate = new Candidate({ ...term, own: await recallWriterId(term) });
+  const own = await recallWriterId(term).catch((error: unknown) => {
+    if (!cancel.signal.aborted) throw error;
+    return '';
+  });
+  const candidate = new Candidate({ ...term, own });
   const role = await standBy(candidate, term);
   // The signal may also arrive during the last poll, or while the health server closes.
   return cancel.signal.aborted ? undefined : { role, candidate };
@@ -100,7 +104,7 @@ async function standBy(candidate: Candidate, term: Term): Promise<Role> {
     }
     if (role === 'active') {
       try {
-        if (!wroteLast) await backlog?.dropReplaced();
+        if (!wroteLast) await backlog?.discardReplaced();
         logTakeover(term);
         return role;
       } catch (error) {

@@ -8,7 +8,7 @@ import {
   type BusOptions,
   type ClusterSpec,
 } from '@etcd-ops/bus';
-import { responseTimeout, withTimeout } from '@etcd-ops/core';
+import { Identities, responseTimeout, withTimeout } from '@etcd-ops/core';
 import type { Monitoring, Notifications } from '@etcd-ops/scheduler';
 import {
   createMetrics,
@@ -27,9 +27,10 @@ import {
 } from '@etcd-ops/service-kit';
 import { createUploaderService, uploaderSettings } from '@etcd-ops/uploader';
 import { createWatcherService, watcherSettings } from '@etcd-ops/watcher';
-import { dropOutdatedEvents, reviewCluster, withFences } from '../fence/daemon-fences.ts';
+import { reviewCluster, withFences } from '../fence/daemon-fences.ts';
 import { FenceFiles } from '../fence/fence-files.ts';
 import type { ClusterChanges } from '../fleet/apply/reconcile-fleet.ts';
+import { discardOutdatedBacklog, discardReplacedBacklog } from '../roles/discard-backlog.ts';
 import { applyClusters } from './apply-clusters.ts';
 import { createFinalDelta } from './final-delta.ts';
 import { createLastWrites } from './last-writes.ts';
@@ -43,6 +44,8 @@ const DRAIN_TIMEOUT_MS = 30_000;
 /** A stop waits this long for the stores. That covers the last delta, and leaves the services time to end. */
 const STORE_WAIT_MS = 20_000;
 const REVIEW_TIMEOUT_MS = 30_000;
+/** This is short, because nothing is captured until then. */
+const BACKLOG_TIMEOUT_MS = 5_000;
 const ONCE_ATTEMPTS_MAX = 2;
 
 /**
@@ -135,7 +138,7 @@ async function start(options: DaemonOptions): Promise<Daemon> {
   // A single backup has no later review, and a daemon would begin with failed tasks.
   const reviewing = responseTimeout(REVIEW_TIMEOUT_MS);
   for (const spec of options.clusters) await reviewCluster(spec, new FenceFiles(stateDir, spec), reviewing);
-  if (server !== undefined) await dropOutdatedEvents(bus, stateDir, options.clusters);
+  if (server !== undefined) await discardBacklogs(bus, options);
   // A private server holds only our clusters; an existing one may also hold those of other daemons.
   const ours = new Set<string>();
   let current: string[] = [];
@@ -325,4 +328,16 @@ async function createServices(
       options.monitoring,
     ),
   ];
+}
+
+/** Discards the changes in the private NATS that must not be uploaded. With `uploadHold`, the election has looked for a successor. */
+async function discardBacklogs(bus: Bus, options: DaemonOptions): Promise<void> {
+  const { stateDir, logger, identityFiles: files = [], identityCommand: command } = options;
+  const discard = async (cluster: ClusterSpec): Promise<void> => {
+    const backlog = { cluster, stateDir, logger, identities: () => Identities.from({ files, command }) };
+    await discardOutdatedBacklog(bus, backlog);
+    if (options.uploadHold !== undefined) return;
+    await discardReplacedBacklog(bus, backlog, responseTimeout(BACKLOG_TIMEOUT_MS));
+  };
+  await Promise.all(options.clusters.map(discard));
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { HealthProblem } from '@etcd-ops/actions/health';
 import { tryReadJson, writeFileAtomic } from '@etcd-ops/core';
 import { z } from 'zod';
-import { readSetAsideProblems } from './private-store.ts';
+import { readSetAsideProblems } from './set-aside.ts';
 
 const DROP_FILE = 'last-drop.json';
 /** This is long enough for the alert. A lasting loss then shows as a gap. */
@@ -16,7 +16,7 @@ export async function noteDrop(stateDir: string, drop: z.infer<typeof dropSchema
   await writeFileAtomic(join(stateDir, DROP_FILE), Buffer.from(JSON.stringify(drop))).catch(() => undefined);
 }
 
-/** Returns the problems of a recent drop of waiting changes, and of a private NATS store that was set aside. */
+/** Returns the problems of a recent drop of waiting changes, and of data of the private NATS that was set aside. */
 export async function readStateProblems(stateDir: string, nowMs = Date.now()): Promise<HealthProblem[]> {
   const drop = dropSchema.safeParse(await tryReadJson(join(stateDir, DROP_FILE))).data;
   const problems = await readSetAsideProblems(stateDir, nowMs);

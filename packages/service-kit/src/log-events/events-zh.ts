@@ -37,7 +37,7 @@ export const EVENTS_ZH: Readonly<Record<string, string>> = {
   'member-disk-unknown': '无法测量本机某个成员的磁盘',
   'uploads-held': '本机是最后的写入者；继续捕获，暂缓上传',
   'backlog-failed': '无法保存在本机等待的变更',
-  'backlog-contradicts': '已丢弃与备份矛盾的待存变更',
+  'backlog-contradicts': '在备份中找不到已捕获的变更，已将其移到一旁',
   yielding: '本机无法捕获，让位给能够捕获的备用主机',
   'nats-set-aside': '私有 NATS 服务器的数据无法使用，已移到一旁',
   'daemon-restarted': '守护进程失去了它的 NATS 服务器，正在重启',

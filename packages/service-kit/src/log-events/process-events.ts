@@ -175,8 +175,9 @@ export const PROCESS_EVENTS = {
   'backlog-failed': ['warn', 'Could not store the changes that wait here', 'The daemon keeps trying.'],
   'backlog-contradicts': [
     'warn',
-    'Dropped waiting changes that contradict the backups',
-    'Another host has stored other changes at their revisions, so one of the two etcds is a clone or was restored.',
+    'Set aside captured changes that were not found in the backups',
+    'They lie in `path`. Another host has stored other changes at their revisions, so one of the two etcds is a clone or was restored. With `error`, they could not be compared.',
+    'changes-that-are-set-aside',
   ],
   yielding: [
     'warn',

@@ -1,5 +1,5 @@
 import { formatBytes } from '@etcd-ops/texts';
-import { problemKind } from './problem-kind.ts';
+import { problemKind, type ProblemTexts } from './problem-kind.ts';
 
 const PAGE = 'disk-space.md#room-on-the-disk';
 
@@ -7,6 +7,39 @@ interface DiskFacts {
   host: string;
   path: string;
   freeBytes: number;
+}
+
+interface SetAsideFacts extends Omit<DiskFacts, 'freeBytes'> {
+  /** The folder has changes that were not found in the backups, and not a whole store that was unusable. */
+  isBacklog?: boolean;
+}
+
+function describeSetAsideStore({ host, path }: SetAsideFacts): ProblemTexts {
+  return {
+    message: {
+      en: `The private NATS store on ${host} was unusable, and is set aside in ${path}.`,
+      zh: `主机 ${host} 的私有 NATS 数据无法使用，已移至 ${path}。`,
+    },
+    advice: {
+      en: 'The daemon catches up from etcd by itself. Remove that folder if the backups have no new gap. To look for one:',
+      zh: '守护进程会自动从 etcd 追赶。若备份没有新的缺口，请删除该目录。查找缺口：',
+    },
+    command: ['check'],
+  };
+}
+
+function describeSetAsideBacklog({ host, path }: SetAsideFacts): ProblemTexts {
+  return {
+    message: {
+      en: `Changes that ${host} had captured differ from the backups, or could not be compared with them. They are set aside in ${path}.`,
+      zh: `主机 ${host} 捕获的变更与备份不同，或无法与备份比较，已移至 ${path}。`,
+    },
+    advice: {
+      en: 'If etcd was restored since, that folder may hold the only copy of those writes. Otherwise remove it. To test the backups:',
+      zh: '若 etcd 此后被恢复过，该目录可能是这些写入的唯一副本；否则请删除该目录。检查备份：',
+    },
+    command: ['check'],
+  };
 }
 
 /** The problems of the disks that hold a daemon's state directory or etcd's data. Only their own host can see them. */
@@ -27,20 +60,10 @@ export const DISK_PROBLEMS = {
     }),
   }),
 
-  'nats-set-aside': problemKind<Omit<DiskFacts, 'freeBytes'>>({
+  'nats-set-aside': problemKind<SetAsideFacts>({
     severity: 'warning',
     page: 'faults.md#a-damaged-state-directory',
-    describe: ({ host, path }) => ({
-      message: {
-        en: `The private NATS store on ${host} was unusable, and is set aside in ${path}.`,
-        zh: `主机 ${host} 的私有 NATS 数据无法使用，已移至 ${path}。`,
-      },
-      advice: {
-        en: 'The daemon catches up from etcd by itself. Remove that folder if the backups have no new gap. To look for one:',
-        zh: '守护进程会自动从 etcd 追赶。若备份没有新的缺口，请删除该目录。查找缺口：',
-      },
-      command: ['check'],
-    }),
+    describe: (facts) => (facts.isBacklog === true ? describeSetAsideBacklog(facts) : describeSetAsideStore(facts)),
   }),
 
   'disk-full': problemKind<DiskFacts>({

@@ -1,0 +1,85 @@
+import { isAlarming, positionKey, positions, readEvents, streamFacts, type Bus } from '@etcd-ops/bus';
+import {
+  lazily,
+  openStoredDelta,
+  readInventory,
+  type DeltaEntry,
+  type Identities,
+  type ObjectStore,
+  type OpenDeltaOptions,
+  type RowBlock,
+} from '@etcd-ops/core';
+
+export interface BacklogComparison {
+  bus: Bus;
+  cluster: string;
+  /** It is called only if the event stream has rows that are not recorded as uploaded. */
+  openStore: () => Promise<ObjectStore>;
+  /** Loads the keys for encrypted deltas. */
+  identities?: (() => Promise<Identities | undefined>) | undefined;
+  signal?: AbortSignal | undefined;
+}
+
+type Row = [key: Buffer, value: Buffer];
+
+/**
+ * Returns whether each row that waits in the event stream is in the stored deltas, byte for byte. Equal revision numbers prove nothing,
+ * because a restored etcd gives the same numbers to other changes.
+ * @throws EtcdOpsError BUS_..., STORE_..., IDENTITY_MISSING, DELTA_DAMAGED, OBJECT_DAMAGED, CANCELLED.
+ */
+export async function isBacklogStored(options: BacklogComparison): Promise<boolean> {
+  const { bus, cluster, signal } = options;
+  const uploaded = (await positions(bus).get(positionKey(cluster)))?.value ?? { timeline: 0, revision: 0 };
+  const facts = await streamFacts(bus, cluster);
+  const readBackups = lazily(async () => {
+    const [store, identities] = [await options.openStore(), await options.identities?.()];
+    return { store, identities, inventory: await readInventory(store, cluster, { signal }) };
+  });
+  let stored: { timeline: number; rows: AsyncGenerator<Row> } | undefined;
+  let hasUnreadMessages = false;
+  const events = readEvents(bus, cluster, {
+    from: facts.firstSequence,
+    to: facts.lastSequence,
+    facts,
+    onSkipped: (skipped) => void (hasUnreadMessages ||= isAlarming(skipped)),
+    ...(signal && { signal }),
+  });
+  for await (const { timeline, rows } of events) {
+    if (rows === undefined || timeline < uploaded.timeline) continue;
+    const first = rows.firstRowAbove(timeline === uploaded.timeline ? uploaded.revision : 0);
+    if (first === rows.rowCount) continue;
+    if (stored?.timeline !== timeline) {
+      const { store, identities, inventory } = await readBackups();
+      const deltas = inventory.timelines.find((one) => one.timeline === timeline)?.deltas ?? [];
+      stored = { timeline, rows: readStoredRows(store, deltas, rows.main(first), { identities, signal }) };
+    }
+    for (const [key, value] of rowsFrom(rows, first)) {
+      const next = await stored.rows.next();
+      if (next.done === true || !next.value[0].equals(key) || !next.value[1].equals(value)) return false;
+    }
+  }
+  return !hasUnreadMessages;
+}
+
+/** Yields the stored rows from a revision on, up to the first gap. Deltas may overlap, as merged ones do. */
+async function* readStoredRows(
+  store: ObjectStore,
+  deltas: readonly DeltaEntry[],
+  revision: number,
+  options: OpenDeltaOptions,
+): AsyncGenerator<Row> {
+  let fromRevision = revision;
+  for (const delta of deltas.toSorted((left, right) => left.first - right.first)) {
+    if (delta.last < fromRevision) continue;
+    if (delta.first > fromRevision) return;
+    const reader = await openStoredDelta(store, delta, options);
+    for await (const block of reader.rowBlocks({ fromRevision, signal: options.signal })) {
+      yield* rowsFrom(block, block.firstRowAbove(fromRevision - 1));
+    }
+    fromRevision = delta.last + 1;
+  }
+}
+
+function* rowsFrom(block: RowBlock, first: number): Generator<Row> {
+  for (let row = first; row < block.rowCount; row++) yield [block.key(row), block.value(row)];
+}

@@ -1,0 +1,56 @@
+/**
+ * Folders beside the store of the private NATS, with data that the daemon no longer uses and never deletes: a whole store that was
+ * unusable, or the event stream of one cluster whose changes were not found in the backups.
+ */
+import { copyFile, link, readdir } from 'node:fs/promises';
+import { hostname } from 'node:os';
+import { basename, dirname, join } from 'node:path';
+import type { HealthProblem } from '@etcd-ops/actions/health';
+import { eventsStream, privateStorePath } from '@etcd-ops/bus';
+import { isWithin, makeDirectories, syncDirectory } from '@etcd-ops/core';
+
+const SET_ASIDE = '.set-aside-';
+const OF_BACKLOG = '-backlog';
+const REPORT_MS = 86_400_000;
+/** nats-server can rebuild a stream from its settings and its blocks of messages (`recoverMsgs` in server/filestore.go). */
+const STREAM_FILES = [
+  { folder: '.', name: /^meta\./ },
+  { folder: 'msgs', name: /\.blk$/ },
+];
+
+export function setAsidePath(stateDir: string): string {
+  return `${privateStorePath(stateDir)}${SET_ASIDE}${Date.now()}`;
+}
+
+/**
+ * Keeps the files of a cluster's event stream in a new folder, which nats-server can open as a store, and returns its path. Hard links
+ * take no space on a disk that may be etcd's. They outlast the deletion of the stream, which only unlinks its files.
+ */
+export async function setAsideEvents(stateDir: string, cluster: string): Promise<string> {
+  const path = setAsidePath(stateDir) + OF_BACKLOG;
+  for (const { folder, name } of STREAM_FILES) {
+    const inStore = join('jetstream', '$G', 'streams', eventsStream(cluster), folder);
+    const [from, to] = [join(privateStorePath(stateDir), inStore), join(path, inStore)];
+    const files = (await readdir(from)).filter((file) => name.test(file));
+    await makeDirectories(to, 0o700);
+    for (const file of files) {
+      await link(join(from, file), join(to, file)).catch(() => copyFile(join(from, file), join(to, file)));
+    }
+    for (let made = to; isWithin(made, dirname(path)); made = dirname(made)) await syncDirectory(made);
+  }
+  return path;
+}
+
+/** Returns a problem for a day after data was set aside, or until the user has removed it. A backlog is named before a store. */
+export async function readSetAsideProblems(stateDir: string, nowMs = Date.now()): Promise<HealthProblem[]> {
+  const store = privateStorePath(stateDir);
+  const prefix = basename(store) + SET_ASIDE;
+  const names = (await readdir(dirname(store)).catch(() => []))
+    .filter((name) => name.startsWith(prefix) && nowMs - Number.parseInt(name.slice(prefix.length), 10) < REPORT_MS)
+    .toSorted();
+  const backlog = names.findLast((name) => name.endsWith(OF_BACKLOG));
+  const name = backlog ?? names.at(-1);
+  if (name === undefined) return [];
+  const facts = { host: hostname(), path: join(dirname(store), name) };
+  return [{ id: 'nats-set-aside', facts: backlog === undefined ? facts : { ...facts, isBacklog: true } }];
+}
