@@ -27,8 +27,8 @@ export async function repeatFailed(first: Attempt, runAlone: RunAlone): Promise<
 }
 
 async function repeat(file: FileResult, failedFiles: number, runAlone: RunAlone): Promise<Repeated> {
-  if (file.failures.some(({ mayBeOfData }) => mayBeOfData)) {
-    return { verdict: 'failed', why: 'was not repeated, because its error may show wrong or lost data' };
+  if (!file.failures.every(({ isOfEnvironment }) => isOfEnvironment)) {
+    return { verdict: 'failed', why: 'was not repeated, because its error does not come from the environment' };
   }
   if (failedFiles > UNSTEADY_FILES_MAX) {
     return { verdict: 'failed', why: `was not repeated, because more than ${UNSTEADY_FILES_MAX} files failed` };

@@ -177,8 +177,7 @@ it('prints a command that repeats only the failed test, whatever its name', asyn
 describe('a slow file that fails only once', () => {
   const files = {
     'a.e2e.test.ts': `it('chosen', () => {
-      const exitCode = countRun() === 1 ? 5 : 0;
-      expect(exitCode, 'it gave up\\nafter 3 s').toBe(0);
+      if (countRun() === 1) throw Object.assign(new Error('it gave up\\nafter 3 s'), { code: 'ECONNREFUSED' });
     });
     it('other', () => {});`,
   };
@@ -189,7 +188,9 @@ describe('a slow file that fails only once', () => {
       'chosen',
       'e2e',
     ]);
-    expect(result.stdout).toMatch(/^unsteady: a\.e2e\.test\.ts > chosen: AssertionError: it gave up\n {2}after 3 s/m);
+    expect(result.stdout).toMatch(
+      /^unsteady: a\.e2e\.test\.ts > chosen: Error \[ECONNREFUSED\]: it gave up\n {2}after 3 s/m,
+    );
     expect(result).toMatchObject({ exitCode: 0, totals: '2 passed, 0 failed, 0 skipped' });
     expect([read('runs'), read('beside')]).toEqual(['xxx', 'x']);
   });
@@ -199,14 +200,23 @@ describe('a slow file that fails only once', () => {
     expect([exitCode, read('runs')]).toEqual([1, 'x']);
   });
 
-  it('is red if it has lost a write, even behind another error', async () => {
-    const { exitCode, stdout } = await run({
-      'a.e2e.test.ts': `it('restores', () => {
-        using server = { [Symbol.dispose]() { throw new Error('It timed out'); } };
-        expect(countRun() === 1 ? ['a'] : ['a', 'b']).toEqual(['a', 'b']);
-      });`,
+  const refused = `Object.assign(new Error('connect ECONNREFUSED'), { code: 'ECONNREFUSED' })`;
+
+  it.for([
+    ['an assertion that quotes a refused connection', `expect(1, 'connect ECONNREFUSED').toBe(0);`],
+    [
+      'an assertion behind a refused connection',
+      `using _ = { [Symbol.dispose]() { throw ${refused}; } }; expect(1).toBe(0);`,
+    ],
+    [
+      'an unhandled refused connection',
+      `void Promise.reject(${refused}); await new Promise((end) => setTimeout(end, 50));`,
+    ],
+    ['the crash of its worker', `process.kill(process.pid, 'SIGKILL');`],
+  ])('is red after %s', async ([, fault]) => {
+    const { exitCode } = await run({
+      'a.e2e.test.ts': `it('restores', async () => { if (countRun() === 1) { ${fault} } });`,
     });
-    expect(stdout).toContain('may show wrong or lost data');
     expect([exitCode, read('runs')]).toEqual([1, 'x']);
   });
 });

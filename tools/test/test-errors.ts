@@ -9,7 +9,7 @@ export interface ReportedError {
 }
 
 /** Returns an error and all that it wraps: its cause, the parts of an `AggregateError`, and both halves of a `SuppressedError`. */
-export function withCauses(first: ReportedError): ReportedError[] {
+function withCauses(first: ReportedError): ReportedError[] {
   const found = new Set([first]);
   for (const { cause, errors, error, suppressed } of found) {
     for (const inner of [cause, errors, error, suppressed].flat()) {
@@ -21,7 +21,7 @@ export function withCauses(first: ReportedError): ReportedError[] {
 }
 
 /** Returns the lines of a stack that lie in our own files. */
-export function ownFrames({ stack = '' }: ReportedError): string[] {
+function ownFrames({ stack = '' }: ReportedError): string[] {
   return stack.split('\n').filter((line) => /^\s+at .*:\d+:\d+\)?$/.test(line) && !/node_modules|\bnode:/.test(line));
 }
 

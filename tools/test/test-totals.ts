@@ -23,7 +23,8 @@ export interface TestFailure {
   readonly test?: string | undefined;
   /** All its errors, with their differences, stacks and causes. */
   readonly error: string;
-  readonly mayBeOfData: boolean;
+  /** Whether all its errors come from the environment, so that its file may be repeated. */
+  readonly isOfEnvironment: boolean;
   /** The folder with the logs of its processes. */
   readonly logs?: string | undefined;
   /** The machine's load average of one minute, when its file ended. */

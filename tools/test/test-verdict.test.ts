@@ -5,10 +5,12 @@ import { judge } from './test-verdict.ts';
 
 const SLOW = 'a.e2e.test.ts';
 const good = (path = SLOW): FileResult => ({ path, ms: 1, passed: 3, skips: [], failures: [] });
-const bad = (path = SLOW, mayBeOfData = false): FileResult => ({
+const bad = (path = SLOW, isOfEnvironment = true): FileResult => ({
   ...good(path),
   passed: 2,
-  failures: [{ test: 'restores', error: 'Error: it has ended with 5:\nno uploader answered', mayBeOfData, load: 7 }],
+  failures: [
+    { test: 'restores', error: 'Error: it has ended with 5:\nno uploader answered', isOfEnvironment, load: 7 },
+  ],
 });
 const skipping = (reason: string, path?: string): FileResult => ({ ...good(path), skips: [{ test: 'x', reason }] });
 
@@ -111,9 +113,9 @@ describe('a failed file', () => {
     ['it is a unit test', 0, run(bad('a.test.ts'))],
     ['it is a quick test with servers', 0, run(bad('a.quick.test.ts'))],
     [
-      'one of its errors may be of data',
+      'one of its errors does not come from the environment',
       0,
-      run({ ...bad(), failures: [...bad().failures, ...bad(SLOW, true).failures] }),
+      run({ ...bad(), failures: [...bad().failures, ...bad(SLOW, false).failures] }),
     ],
     ['the run did not reach its end', 0, { ...run(bad()), state: 'running' }],
     ['a worker has crashed beside it', 2, { ...run(bad()), troubles: ['a worker has crashed'] }],

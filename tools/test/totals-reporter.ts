@@ -1,9 +1,9 @@
 import { loadavg } from 'node:os';
 import { relative } from 'node:path';
 import type { Reporter, SerializedError, TestCase, TestModule, TestRunEndReason, TestState, Vitest } from 'vitest/node';
+import { isEnvironmentError } from './environment-errors.ts';
 import { wholeError } from './test-errors.ts';
 import { emptyTotals, readHangs, writeTotals, type FileResult, type TestFailure } from './test-totals.ts';
-import { mayBeOfData } from './wrong-data.ts';
 
 declare module 'vitest' {
   interface TaskMeta {
@@ -46,7 +46,11 @@ export class TotalsReporter implements Reporter {
     );
     const files = modules.map((module) => {
       const result = this.#ended.get(module.id) ?? this.#resultOf(module);
-      const others = (errorsByFile.get(module) ?? []).map((error) => failureOf(result.path, [error]));
+      // An unhandled error is a crash, whatever its code.
+      const others = (errorsByFile.get(module) ?? []).map((error) => ({
+        ...failureOf([error]),
+        isOfEnvironment: false,
+      }));
       return { ...result, failures: [...result.failures, ...others] };
     });
     const troubles = [
@@ -63,11 +67,11 @@ export class TotalsReporter implements Reporter {
     // A test is pending when its worker crashed.
     const failures: TestFailure[] = [...tests('failed'), ...tests('pending')].map((test) => ({
       test: test.fullName,
-      ...failureOf(path, test.result().errors ?? [], test.meta().logs),
+      ...failureOf(test.result().errors ?? [], test.meta().logs),
     }));
     const errors = [module, ...module.children.allSuites()].flatMap((suite) => suite.errors());
     if (errors.length > 0 || (failures.length === 0 && !module.ok())) {
-      failures.push(failureOf(path, errors, module.meta().logs));
+      failures.push(failureOf(errors, module.meta().logs));
     }
     const skips = tests('skipped')
       .filter((test) => this.#isWanted(test))
@@ -98,10 +102,10 @@ function skipReason(test: TestCase): string {
   return test.options.mode === 'todo' ? 'to do' : (test.meta().skipReason ?? 'no reason given');
 }
 
-function failureOf(path: string, errors: readonly SerializedError[], logs?: string): TestFailure {
+function failureOf(errors: readonly SerializedError[], logs?: string): TestFailure {
   return {
     error: errors.map(wholeError).join('\n') || 'It did not reach its end.',
-    mayBeOfData: errors.some((error) => mayBeOfData(path, error)),
+    isOfEnvironment: errors.length > 0 && errors.every(isEnvironmentError),
     logs,
     load: loadavg()[0]!,
   };

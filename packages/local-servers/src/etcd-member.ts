@@ -1,10 +1,12 @@
 import { mkdir } from 'node:fs/promises';
 import { request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { compareVersions } from './binaries.ts';
 import { eventually } from './eventually.ts';
 import { spawnGuarded, type GuardedProcess } from './guarded-process.ts';
+import { ServerStartError } from './server-start-error.ts';
 
 /** Ports and paths of a member, fixed before its start, so that a restored directory can contain its peer URLs. */
 export interface EtcdMemberPlan {
@@ -51,6 +53,7 @@ export class LocalEtcdMember {
   readonly version: string;
   readonly #settings: MemberSettings;
   #process: GuardedProcess | undefined;
+  #hadData = false;
 
   constructor(settings: MemberSettings) {
     const { plan } = settings;
@@ -77,6 +80,7 @@ export class LocalEtcdMember {
 
   /** Starts the process without waiting for a leader (other members may be missing yet). */
   async spawn(flags: readonly string[] = []): Promise<void> {
+    this.#hadData = existsSync(join(this.dataDir, 'member'));
     await mkdir(this.dataDir, { recursive: true, mode: 0o700 });
     // Remove the environment's settings for other etcds (ETCD_*, also ETCD_OPS_*), because etcd warns about each unknown one.
     const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('ETCD')));
@@ -97,9 +101,10 @@ export class LocalEtcdMember {
         if (outcome === 'dead') throw new Error('it ended');
       });
     } catch (error) {
-      throw new Error(`etcd ${this.version} "${this.name}" is not ready:\n${this.log().slice(-4_000)}`, {
-        cause: error,
-      });
+      const message = `etcd ${this.version} "${this.name}" is not ready:\n${this.log().slice(-4_000)}`;
+      // An etcd that does not start on existing data may show a wrong restore.
+      const mayBeOfData = this.#hadData && !this.log().includes('address already in use');
+      throw mayBeOfData ? new Error(message, { cause: error }) : new ServerStartError(message, { cause: error });
     }
   }
 

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { connect, credsAuthenticator, nkeyAuthenticator, type ConnectionOptions } from 'nats';
-import { eventually, spawnGuarded, type GuardedProcess, type TempDir } from '@etcd-ops/local-servers';
+import { eventually, ServerStartError, spawnGuarded, type GuardedProcess, type TempDir } from '@etcd-ops/local-servers';
 
 const START_MS_MAX = 60_000;
 
@@ -81,8 +81,10 @@ export class NatsProcess implements TestNats {
     const endedOrAnswers = async (): Promise<void> => {
       if (this.#process?.running === true) await this.answers();
     };
-    await eventually(endedOrAnswers, { timeoutMs: START_MS_MAX });
-    if (this.#process?.running !== true) throw new Error(`nats-server ended: ${this.log()}`);
+    await eventually(endedOrAnswers, { timeoutMs: START_MS_MAX }).catch((cause: unknown) => {
+      throw new ServerStartError('nats-server does not answer', { cause });
+    });
+    if (this.#process?.running !== true) throw new ServerStartError(`nats-server ended: ${this.log()}`);
   }
 
   /** Returns before the server answers. Two faults that overlap may both call this, and a second process would hide the first from later ones. */

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { eventually, toolsDirectory, type GuardedProcess } from '@etcd-ops/local-servers';
+import { eventually, ServerStartError, toolsDirectory, type GuardedProcess } from '@etcd-ops/local-servers';
 
 /** Returns the path of a file of a fetched or built program. The emulators tell no version, so `findBinary` cannot find them. */
 export function findBuiltFile(...path: string[]): string | undefined {
@@ -22,8 +22,8 @@ export async function whenPrepared(
       },
       { timeoutMs: 180_000 },
     );
-  } catch (error) {
+  } catch (cause) {
     await stop();
-    throw error;
+    throw new ServerStartError('The emulator did not start', { cause });
   }
 }

@@ -1,4 +1,5 @@
 import { execFile } from 'node:child_process';
+import { writeFile } from 'node:fs/promises';
 import { expect, test } from 'vitest';
 import { etcdVersions, eventually, missingBinary, startEtcd } from './index.ts';
 
@@ -19,6 +20,15 @@ test.each(versions)('etcd %s starts, serves, restarts with its data and ends', a
   expect(await etcd.etcdctl('get', 'a', '--print-value-only')).toBe('1\n');
   await etcd.stop();
   expect(etcd.members[0]!.running).toBe(false);
+});
+
+test('an etcd that does not start blames its environment only if it had no data', async (context) => {
+  if (versions.length === 0) context.skip(missingBinary('etcd'));
+  await expect(startEtcd({ extraFlags: ['--unknown'] })).rejects.toHaveProperty('code', 'SERVER_NOT_STARTED');
+  await using etcd = await startEtcd();
+  await etcd.stop();
+  await writeFile(`${etcd.dataDir}/member/snap/db`, Buffer.alloc(32_768, 1));
+  await expect(etcd.restart()).rejects.not.toHaveProperty('code');
 });
 
 test('three members form one cluster', async (context) => {

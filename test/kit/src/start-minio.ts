@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import {
   eventually,
+  ServerStartError,
   freePorts,
   MissingBinaryError,
   spawnGuarded,
@@ -83,9 +84,9 @@ export async function startMinio(): Promise<LocalMinio> {
       },
       { timeoutMs: 90_000 },
     );
-  } catch (error) {
+  } catch (cause) {
     await stop();
-    throw error;
+    throw new ServerStartError('MinIO did not start', { cause });
   }
   const addUser = async (name: string, policy: string): Promise<MinioUser> => {
     const user = await writeUser(directory, name);

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { eventually, findBinary, freePorts, missingBinary, tempDir } from '@etcd-ops/local-servers';
+import { eventually, ServerStartError, findBinary, freePorts, missingBinary, tempDir } from '@etcd-ops/local-servers';
 import { jetstreamConfig, NatsProcess, type NatsAccess, type TestNats } from './nats-process.ts';
 
 /** How long a node may be missing before it is restarted, and how often that is done. */
@@ -101,7 +101,9 @@ async function becomeMembers(servers: readonly NatsProcess[], monitorPorts: read
     };
     const isWell = await eventually(areAll, { timeoutMs: HEARD_MS_MAX }).catch(() => false);
     if (isWell) return;
-    if (restarts === RESTARTS_MAX) throw new Error(`A nats-server is not heard by the others: ${lost[0]?.log()}`);
+    if (restarts === RESTARTS_MAX) {
+      throw new ServerStartError(`A nats-server is not heard by the others: ${lost[0]?.log()}`);
+    }
     for (const server of lost) {
       await server.stop();
       await server.launch();

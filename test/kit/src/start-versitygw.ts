@@ -3,6 +3,7 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import {
   eventually,
+  ServerStartError,
   findBinary,
   freePorts,
   missingBinary,
@@ -55,9 +56,9 @@ export async function startVersitygw(
       },
       { timeoutMs: 60_000 },
     );
-  } catch (error) {
+  } catch (cause) {
     await stop();
-    throw error;
+    throw new ServerStartError('versitygw did not start', { cause });
   }
   return {
     endpoint: `http${tls === undefined ? '' : 's'}://127.0.0.1:${port}`,

@@ -3,6 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import {
   eventually,
+  ServerStartError,
   freePorts,
   MissingBinaryError,
   spawnGuarded,
@@ -68,7 +69,7 @@ export async function startHostedStore(name: HostedStoreName): Promise<HostedSto
     await eventually(() => mc('mb', '--ignore-existing', 'store/ready'), patience);
     await eventually(() => mc('cp', import.meta.filename, 'store/ready/object'), patience);
   } catch (cause) {
-    throw new Error(`${name} did not start:\n${logs.map((log) => log()).join('\n')}`, { cause });
+    throw new ServerStartError(`${name} did not start:\n${logs.map((log) => log()).join('\n')}`, { cause });
   }
   const kept = owned.move();
   return { endpoint: `http://${address}`, credentialsFile, mc, [Symbol.asyncDispose]: () => kept.disposeAsync() };
