@@ -1,9 +1,10 @@
 import { asText } from '@etcd-ops/core';
-import type { JsonObject } from '@etcd-ops/kubernetes/objects';
+import { releaseRecordOf, type JsonObject } from '@etcd-ops/kubernetes/objects';
 import { contentOf, ownerNamesOf, type RollbackStep } from '@etcd-ops/undo/rollback';
 import { openValue, type UndeleteOptions } from '@etcd-ops/undo/undelete';
 import { isSecretKey, isSecretValue } from '../browse/keys/secret-keys.ts';
 import { diffLines, linesOfText } from '../reads/diff-lines.ts';
+import { hideValues, quotesSecret } from './hide-secrets.ts';
 
 const CONTEXT_LINES = 2;
 const LINES_MAX = 60;
@@ -12,8 +13,8 @@ const LINE_LENGTH_MAX = 240;
 const UNSAFE = /(?!\t)[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 
 /**
- * Returns the diff from a key's live value (`today`) to the value that the rollback writes, with a few lines of context. For a Secret it
- * shows only which entries change. Returns undefined if the values cannot or must not be shown.
+ * Returns the diff from a key's live value (`today`) to the value that the rollback writes, with a few lines of context. For a Secret, and
+ * for an object that contains one, it shows only which entries change. Returns undefined if the values cannot or must not be shown.
  */
 export async function diffOfStep(
   step: RollbackStep,
@@ -28,7 +29,9 @@ export async function diffOfStep(
       const text = asText(one);
       return text === undefined ? [`(${one.length} bytes, no text)`] : linesOfText(text);
     });
-    return excerptOf(diffLines(now!, then!));
+    return [now!, then!].some((lines) => quotesSecret(lines.join('\n')))
+      ? undefined
+      : excerptOf(diffLines(now!, then!));
   }
   const { stringify } = await import('yaml');
   const [now, then] = values.map((one): JsonObject | undefined => {
@@ -44,19 +47,15 @@ export async function diffOfStep(
     return content;
   });
   if (now === undefined || then === undefined) return undefined;
-  if (object.kind === 'Secret') hideData(now, then);
   const linesOf = (content: JsonObject): string[] =>
     stringify(content, { lineWidth: 0, sortMapEntries: true, aliasDuplicateObjects: false }).trimEnd().split('\n');
-  return excerptOf(diffLines(linesOf(now), linesOf(then)));
-}
-
-function hideData(now: JsonObject, then: JsonObject): void {
-  const [left, right] = [now, then].map(({ data = {} }) => data as JsonObject) as [JsonObject, JsonObject];
-  for (const name of new Set([...Object.keys(left), ...Object.keys(right)])) {
-    const isSame = left[name] === right[name];
-    if (name in left) left[name] = isSame ? '(hidden)' : '(hidden, present value)';
-    if (name in right) right[name] = isSame ? '(hidden)' : '(hidden, old value)';
-  }
+  // The record of a Helm release has the manifests of its Secrets, also if Helm keeps it in a ConfigMap.
+  const hasSecret =
+    object.kind === 'Secret' ||
+    releaseRecordOf(object) !== undefined ||
+    [now, then].some((content) => content['kind'] === 'Secret' || quotesSecret(linesOf(content).join('\n')));
+  const [left, right] = hasSecret ? hideValues(now, then) : [now, then];
+  return excerptOf(diffLines(linesOf(left), linesOf(right)));
 }
 
 function excerptOf(lines: readonly string[]): string[] | undefined {

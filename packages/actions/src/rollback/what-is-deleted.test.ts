@@ -153,7 +153,16 @@ describe.for(WAYS)('through %s', (way) => {
 
   test('a plan shows what changes, but no value of a Secret', async () => {
     const holding = (value: string): JsonObject => ({
-      metadata: { annotations: { 'kubectl.kubernetes.io/last-applied-configuration': value } },
+      metadata: {
+        annotations: {
+          'kubectl.kubernetes.io/last-applied-configuration': value,
+          'kapp.k14s.io/original': value,
+          same: 'MARKED',
+        },
+        labels: { copy: value },
+      },
+      stringData: { changed: value },
+      unknown: { [value]: [value] },
       data: { changed: value, same: 'MARKED', [value.length]: value },
     });
     const world = new World(way, {
@@ -164,19 +173,45 @@ describe.for(WAYS)('through %s', (way) => {
     world.objects.create({ 'secrets/shop/a': holding('MARKED newer'), 'configmaps/shop/a': {} });
     const { result } = await planRollback({ namespace: ['shop'], revision, diffs: 9 }, world.rollbackContext);
     const shown = JSON.stringify(result);
-    expect([/a: shown/, /changed: \(hidden, old value/, /MARKED/].map((text) => text.test(shown))).toEqual([
-      true,
-      true,
-      false,
-    ]);
+    expect(shown).not.toContain('MARKED');
+    for (const line of [
+      'a: shown',
+      'changed: (hidden, old value',
+      'original: (hidden, present value',
+      'same: (hidden)',
+    ]) {
+      expect(shown).toContain(line);
+    }
+  });
+
+  test('a plan shows no value of a Secret inside another object, but shows a reference to one', async () => {
+    const holding = (value: string): Record<string, JsonObject> => {
+      const secret = { kind: 'Secret', stringData: { password: `MARKED ${value}` } };
+      return {
+        'configmaps/shop/json': { data: { manifest: JSON.stringify(JSON.stringify(secret)) } },
+        'configmaps/shop/yaml': { data: { manifest: `kind: Secret\ndata:\n  password: MARKED ${value}\n` } },
+        'configmaps/shop/sh.helm.release.v1.web.v1': { data: { release: `MARKED ${value}` } },
+        'deployments/shop/nested': { spec: { manifests: [secret] } },
+        'deployments/shop/refers': { spec: { source: { kind: 'Secret', name: `shown ${value}` } } },
+      };
+    };
+    const world = new World(way, holding('old'));
+    const revision = await world.backUp();
+    for (const [path, fields] of Object.entries(holding('new'))) world.objects.patch(path, fields);
+    const { result } = await planRollback({ namespace: ['shop'], revision, diffs: 9 }, world.rollbackContext);
+    expect(result.changes.filter(({ diff }) => diff !== undefined)).toHaveLength(5);
+    expect(JSON.stringify(result)).toContain('shown old');
+    expect(JSON.stringify(result)).not.toContain('MARKED');
   });
 });
 
 test('a plan shows no value of a key that is, was or lies among Secrets', async () => {
   const secret = '{"kind":"Secret","data":"MARKED"}';
   const world = new World();
+  world.etcd.set({ 'app/yaml': 'kind: Secret\ndata: MARKED' });
   world.etcd.set({ 'app/secrets/a': 'MARKED', 'app/was': secret, 'app/is': 'other', 'app/plain': 'shown\u001B' });
   const revision = await world.backUp();
+  world.etcd.set({ 'app/yaml': 'other' });
   world.etcd.set({ 'app/secrets/a': 'MARKED 2', 'app/was': 'other', 'app/is': secret, 'app/plain': 'other' });
   const { result } = await planRollback({ prefix: 'app/', revision, diffs: 9 }, world.rollbackContext);
   expect(result.changes.flatMap(({ key, diff }) => (diff === undefined ? [] : key))).toEqual(['app/plain']);

@@ -280,3 +280,8 @@ describe('owners and manifests', () => {
     expect(cleanManifest(namespace)).toEqual({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop' } });
   });
 });
+
+test('the problem of damaged JSON quotes none of its text', () => {
+  const stored = readStoredObject(Buffer.from('{"kind":"Secret","data":{"password":SESAME}}'));
+  expect(stored).toMatchObject({ form: 'unreadable', problem: 'it is not valid JSON' });
+});

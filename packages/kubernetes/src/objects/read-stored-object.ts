@@ -42,7 +42,8 @@ function readPlainObject(value: Uint8Array): StoredObject {
   } catch (error) {
     return {
       form: 'unreadable',
-      problem: describeError(error),
+      // The message of `JSON.parse` quotes the text around the fault, which may be the value of a Secret.
+      problem: error instanceof SyntaxError ? 'it is not valid JSON' : describeError(error),
       apiVersion: envelope?.apiVersion,
       kind: envelope?.kind,
     };

@@ -1,0 +1,42 @@
+// Plans end up in the logs of pipelines. Tools copy a Secret's data into annotations of their own choice, so a plan shows only the values
+// that are known to be harmless.
+import { isDeepStrictEqual } from 'node:util';
+import type { JsonObject, JsonValue } from '@etcd-ops/kubernetes/objects';
+
+const HARMLESS_FIELDS = new Set([
+  'apiVersion',
+  'kind',
+  'immutable',
+  'metadata.name',
+  'metadata.namespace',
+  'metadata.ownerReferences',
+  'metadata.deletionTimestamp',
+]);
+/** The names of the entries in these fields are shown. Any other field is hidden as a whole. */
+const LISTED_FIELDS = new Set(['data', 'stringData', 'metadata', 'metadata.annotations', 'metadata.labels']);
+
+/** Returns both versions of an object with placeholders for their values. A placeholder shows only whether its value changes. */
+export function hideValues(now: JsonObject, then: JsonObject): [JsonObject, JsonObject] {
+  return [hideEntries(now, then, '(hidden, present value)'), hideEntries(then, now, '(hidden, old value)')];
+}
+
+function hideEntries(own: JsonObject, other: JsonObject, ifChanged: string, prefix = ''): JsonObject {
+  const hide = (name: string, value: JsonValue): JsonValue => {
+    const [path, counterpart] = [prefix + name, other[name]];
+    if (HARMLESS_FIELDS.has(path)) return value;
+    if (LISTED_FIELDS.has(path) && isMap(value)) {
+      return hideEntries(value, isMap(counterpart) ? counterpart : {}, ifChanged, `${path}.`);
+    }
+    return isDeepStrictEqual(value, counterpart) ? '(hidden)' : ifChanged;
+  };
+  return Object.fromEntries(Object.entries(own).map(([name, value]) => [name, hide(name, value)]));
+}
+
+function isMap(value: JsonValue | undefined): value is JsonObject {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+/** Returns whether a text has the manifest of a Secret, as YAML or JSON, and however it is quoted. A reference to a Secret has no data. */
+export function quotesSecret(text: string): boolean {
+  return /kind[\\"' ]*:[\\"'\s]*Secret\b/.test(text) && /(?:(?:\b|\\n)data|stringData)[\\"' ]*:/.test(text);
+}
