@@ -15,7 +15,7 @@ import { storeSpec } from '../store/store-spec.ts';
 import { bucketUrl } from '../store/bucket-url.ts';
 import type { InitContext } from './init-context.ts';
 import { missingAnswer } from './questions.ts';
-import { renewCredentials } from './renew-credentials.ts';
+import { mayAddCredentials, renewCredentials } from './renew-credentials.ts';
 import { takeCredentials } from './shell-credentials.ts';
 
 export interface ReachedStore {
@@ -59,7 +59,7 @@ export async function reachStore(context: InitContext): Promise<ReachedStore> {
 
   const found = await readStoreEnvironment(provider, context.environment, storeProfile);
   const hasFiles = draft.has('storeCredentialsDir', 'storeCredentialsFile');
-  if (!hasFiles) keepCredentials(context, found);
+  if (!hasFiles && (await mayAddCredentials(context, found))) keepCredentials(context, found);
   if (provider === 'S3' && hasFiles) {
     await keepSelectedProfile(context);
   }

@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { isEtcdOpsError, orError } from '@etcd-ops/core';
 import { rowsOfHistory, TestRepository, writeModelStore } from '@etcd-ops/core/testing';
 import { AzureServer, GcsServer, OssServer, S3Server, tempDir } from '@etcd-ops/test-kit';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { readCommandLine } from '../command-line/command-line.ts';
 import { loadCommand } from '../commands/load-command.ts';
 import { setCurrentCall } from '../options/current-call.ts';
@@ -13,6 +13,7 @@ import { takeGivenSettings } from './given-settings.ts';
 import { planMove } from './plan-move.ts';
 import { NON_INTERACTIVE } from './questions.ts';
 import { reachStore } from './reach-store.ts';
+import { removeReceivers } from './remove-receivers.ts';
 import { SettingsDraft, type StorePrefix } from './settings-draft.ts';
 
 const account = (id: string) => ({ accessKeyId: id, secretAccessKey: `secret-of-${id}` });
@@ -37,6 +38,8 @@ interface Scene {
   settings?: Record<string, string>;
   of?: StorePrefix;
   isOwnFile?: true;
+  /** No credentials are saved. */
+  hasRole?: true;
   answer?: boolean;
 }
 
@@ -47,10 +50,13 @@ async function repeatInit(scene: Scene) {
   mkdirSync(dir.file('config.secrets'));
   const file = dir.file(scene.isOwnFile ? 'own.json' : `config.secrets/${of}-credentials`);
   writeFileSync(file, `${JSON.stringify(saved)}\n`);
+  const webhook = dir.file('config.secrets/notify-url');
+  writeFileSync(webhook, 'https://old.invalid\n');
   const settings = {
+    notifyUrlFile: webhook,
     ...(of === 'store' ? { bucket: 's3://backups' } : { bucket: dir.path, offsiteBucket: 's3://backups' }),
     [`${of}Endpoint`]: s3.endpoint,
-    [`${of}CredentialsFile`]: file,
+    ...(scene.hasRole ? {} : { [`${of}CredentialsFile`]: file }),
     clusterName: 'test',
     standby: 'true',
     stateDir: dir.file('state'),
@@ -71,6 +77,7 @@ async function repeatInit(scene: Scene) {
     signal: new AbortController().signal,
   };
   takeGivenSettings(context);
+  removeReceivers(context);
   const reached = await orError(() => reachStore(context));
   if (!isEtcdOpsError(reached)) {
     await chooseOffsite(context, { ...reached, name: 'test' }, undefined);
@@ -82,7 +89,7 @@ async function repeatInit(scene: Scene) {
     ...context,
     file,
     failure: isEtcdOpsError(reached) ? reached.message : undefined,
-    key: JSON.parse(draft.readSecret(`${of}CredentialsFile`)!) as unknown,
+    key: JSON.parse(draft.readSecret(`${of}CredentialsFile`) ?? 'null') as unknown,
     replaced: draft.replaced(),
     notes: draft.notTaken.map(({ en }) => en).join('\n'),
   };
@@ -93,6 +100,7 @@ test.for<Scene>([
   { of: 'offsite' },
   { flags: '--role host', answer: true },
   { flags: '--yes', saved: fileOf('withdrawn') },
+  { flags: '--overwrite --role host --bucket s3://backups --cluster-name test --notify-url https://old.invalid' },
 ])('a new key is planned as a replacement of the file that a daemon reads: %j', async (scene) => {
   const { of = 'store' } = scene;
   const { draft, file, ...plan } = await repeatInit(scene);
@@ -125,6 +133,47 @@ test.for<[string, Scene]>([
   expect(notes).toContain(`${file} stay in use. Those of AWS_ACCESS_KEY_ID differ`);
   expect(notes).toContain(reason);
   expect(notes).not.toContain('secret-of');
+});
+
+const NEW_WEBHOOK = '--overwrite --notify-url https://new.invalid';
+
+test.for<Scene>([
+  { flags: NEW_WEBHOOK },
+  { flags: NEW_WEBHOOK, of: 'offsite' },
+  { flags: NEW_WEBHOOK, answer: false },
+  { flags: `${NEW_WEBHOOK} --plan`, answer: true },
+  { flags: NEW_WEBHOOK, saved: fileOf('withdrawn') },
+  { flags: `${NEW_WEBHOOK} --bucket s3://backups` },
+  { flags: '--overwrite --notify-url none' },
+  { flags: '--overwrite --heartbeat-url https://added.invalid' },
+  { flags: '--overwrite --keep-last 9' },
+  { flags: '--overwrite --offsite-bucket s3://second' },
+  { flags: '--overwrite --rotate-key /new-key.txt' },
+  { flags: '--overwrite --identity-file /new-key.txt' },
+  { flags: '--overwrite --control-plane-files' },
+  { flags: '--overwrite --role workstation' },
+])('--overwrite for another change keeps the saved key: %j', async (scene) => {
+  const { key, notes } = await repeatInit(scene);
+  expect(key).toEqual(scene.saved ?? fileOf('old'));
+  expect(notes).toContain('run init again with --overwrite and no other change');
+});
+
+test.for<Scene>([
+  { flags: NEW_WEBHOOK, answer: true },
+  { flags: NEW_WEBHOOK, answer: true, of: 'offsite' },
+  { flags: `${NEW_WEBHOOK} --bucket s3://second` },
+  { flags: `${NEW_WEBHOOK} --offsite-bucket s3://second`, of: 'offsite' },
+  { flags: NEW_WEBHOOK, answer: true, hasRole: true },
+  { hasRole: true },
+])('the new key is taken after the question, for another store, or as the only change: %j', async (scene) => {
+  expect(await repeatInit(scene)).toMatchObject({ key: fileOf('new'), notes: '' });
+});
+
+test('another change saves no key on a host that needs none', async () => {
+  for (const [name, value] of Object.entries(shellOf('new'))) vi.stubEnv(name, value);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const { key, notes } = await repeatInit({ flags: NEW_WEBHOOK, hasRole: true });
+  expect([key, notes]).toEqual([null, expect.stringContaining('are NOT saved')]);
 });
 
 test.for<Scene>([{}, { isOwnFile: true }])('the same key gets no word: %j', async (scene) => {

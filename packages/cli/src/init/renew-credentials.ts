@@ -1,6 +1,7 @@
 /**
  * A repeated `init` may find other credentials in its shell than it has saved. They can be a new key, but also somebody's own, which
  * merely happen to be set. So they replace the saved ones only with consent, and only if the store lets them read and write as before.
+ * Every change of a setting needs --overwrite, so that flag is consent only if the call changes nothing else, or changes the store itself.
  * Otherwise `init` goes on with the saved ones, and says why.
  */
 import { resolve } from 'node:path';
@@ -12,8 +13,15 @@ import { offsiteSpec } from '../store/offsite-spec.ts';
 import { storeSpec } from '../store/store-spec.ts';
 import { findBackups, findLostAccess } from './compare-access.ts';
 import type { InitContext } from './init-context.ts';
+import { findRequestedChanges } from './requested-changes.ts';
 import type { SettingsDraft, StorePrefix } from './settings-draft.ts';
 import { credentialsPath, hasOtherCredentials, ownFileOf, sourceOf, takeCredentials } from './shell-credentials.ts';
+
+/** The flags that name another store. */
+const STORE_FLAGS = {
+  store: ['bucket', 'store-endpoint', 'store-account'],
+  offsite: ['offsite-bucket', 'offsite-endpoint'],
+};
 
 /** Compares a store's saved connection with what the shell has. A flag outranks both. */
 export async function renewCredentials(context: InitContext, of: StorePrefix, found: StoreEnvironment): Promise<void> {
@@ -34,6 +42,30 @@ export async function renewCredentials(context: InitContext, of: StorePrefix, fo
     en: `The credentials in ${saved} stay in use. Those of ${sourceOf(found)} differ, and are NOT saved: ${reason.en}.`,
     zh: `仍使用 ${saved} 中的凭证。${sourceOf(found)} 的凭证与之不同，且未被保存：${reason.zh}。`,
   });
+}
+
+/**
+ * Returns whether a store without saved credentials may get those of the shell. The daemon of a host that was set up without any uses a
+ * role of the cloud, which they would replace.
+ */
+export async function mayAddCredentials(context: InitContext, found: StoreEnvironment): Promise<boolean> {
+  const { draft, environment, serviceVariables = {} } = context;
+  const { variable, path, keys, profile, isTemporary } = found;
+  const isOfService = variable !== undefined && serviceVariables[variable] === environment[variable];
+  const hasLasting = path !== undefined || (!isTemporary && (keys ?? profile) !== undefined);
+  if (!draft.earlier.has('standby') || draft.has('storeProfile') || isOfService || !hasLasting) return true;
+  const unrelated = findUnrelatedChanges(context, 'store');
+  const question = {
+    en: `This host has no saved credentials. Use those of ${sourceOf(found)} from now on?`,
+    zh: `本机没有已保存的凭证。是否从现在起使用 ${sourceOf(found)} 的凭证？`,
+  };
+  if (unrelated.length === 0 || (await isConfirmed(context, question))) return true;
+  const reason = needsOwnCall(unrelated);
+  draft.notTaken.push({
+    en: `The credentials of ${sourceOf(found)} are NOT saved: ${reason.en}.`,
+    zh: `${sourceOf(found)} 的凭证未被保存：${reason.zh}。`,
+  });
+  return false;
 }
 
 /** Variables only fill in a server's settings, so each that differs gets a note. Returns whether they name another server. */
@@ -90,17 +122,20 @@ function whyUnfit(
 
 /** Asks for consent, and tries the credentials on each store that would get them. Returns a reason against them. */
 async function tryCredentials(
-  { draft, given, ask, signal }: InitContext,
+  context: InitContext,
   of: StorePrefix,
   found: StoreEnvironment,
 ): Promise<LocalizedText | undefined> {
+  const { draft, given, signal } = context;
   const { clusterName: cluster } = await draft.options();
   const saved = await storesOf(draft, of);
   const question = {
     en: `${sourceOf(found)} has other credentials than the saved ones. Use them from now on?`,
     zh: `${sourceOf(found)} 的凭证与已保存的不同。是否从现在起改用它们？`,
   };
-  const isWanted = given.overwrite || (!given.plan && (await ask.yesOrNo(question, false)) === true);
+  const unrelated = findUnrelatedChanges(context, of);
+  const isWanted = (given.overwrite && unrelated.length === 0) || (await isConfirmed(context, question));
+  if (!isWanted && unrelated.length > 0) return needsOwnCall(unrelated);
   // If the saved ones fail, the plan shows the replacement, and then needs consent as any other.
   if (!isWanted && !isEtcdOpsError(await findBackups(saved[0]!, cluster))) return needs('--overwrite');
   const changed = draft.copy();
@@ -118,6 +153,16 @@ async function tryCredentials(
   return undefined;
 }
 
+/** Returns the flags that change something else than this store's credentials. Another store needs other credentials, so it has none. */
+function findUnrelatedChanges(context: InitContext, of: StorePrefix): string[] {
+  const changes = findRequestedChanges(context);
+  return changes.some((name) => STORE_FLAGS[of].includes(name)) ? [] : changes;
+}
+
+async function isConfirmed({ given, ask }: InitContext, question: LocalizedText): Promise<boolean> {
+  return !given.plan && (await ask.yesOrNo(question, false)) === true;
+}
+
 /** An off-site copy without credentials of its own may use those of the first store. */
 async function storesOf(draft: SettingsDraft, of: StorePrefix): Promise<StoreSpec[]> {
   const options = await draft.options();
@@ -133,4 +178,11 @@ async function storesOf(draft: SettingsDraft, of: StorePrefix): Promise<StoreSpe
 
 function needs(flags: string): LocalizedText {
   return { en: `to use them, run init again with ${flags}`, zh: `如需改用它们，请带上 ${flags} 再次运行 init` };
+}
+
+function needsOwnCall(changes: readonly string[]): LocalizedText {
+  return {
+    en: `this call also changes ${changes.join(', ')}; to use them, run init again with --overwrite and no other change`,
+    zh: `本次调用还更改了 ${changes.join('、')}；如需改用它们，请带上 --overwrite 再次运行 init，且不做其他更改`,
+  };
 }

@@ -51,6 +51,11 @@ export class SettingsDraft {
     return copy;
   }
 
+  /** Returns a draft with only the earlier settings. */
+  withoutChanges(): SettingsDraft {
+    return new SettingsDraft(this.path, this.earlier, this.#scratch);
+  }
+
   has(...keys: SettingKey[]): boolean {
     return keys.some((key) => this.values.has(key));
   }
