@@ -170,6 +170,8 @@ test("clusters are added, edited and removed while a daemon runs; file and opera
   await eventually(() => restarted.errors().includes('"changed":["second"]'), WAIT);
   const taken = await cluster('edit', '--cluster-name', 'second', '--set', 'labels.env=prod', '--dry-run');
   expect(taken.stderr).toContain('second comes from a file');
+  const lifted = await cluster('edit', '--cluster-name', 'second', '--set', 'takeOver=f1', '--dry-run');
+  expect([lifted.exitCode, lifted.stderr]).toEqual([0, expect.not.stringContaining('comes from a file')]);
   write('@weekly');
   await eventually(() => restarted.errors().includes('"removed":["second"]'), WAIT);
 });

@@ -1,4 +1,6 @@
 import { readFileSync } from 'node:fs';
+import { failureOf } from '@etcd-ops/bus';
+import { EtcdOpsError } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
 import { describeProblem } from './describe-problem.ts';
 import { sampleProblems } from './testing/sample-problems.ts';
@@ -46,4 +48,15 @@ test.each([
 ])('an unknown quorum with %i of 3 answers leads to %s', (answering, advised) => {
   const facts = { voters: 3, answering, members: [] };
   expect(describeProblem({ id: 'quorum-unknown', facts }, { language: 'en' }).command[1]).toBe(advised);
+});
+
+test('a command that names its cluster gets no second --cluster-name', () => {
+  const refusal = new EtcdOpsError('REPOSITORY_IN_USE', {
+    message: 'It is fenced',
+    remedy: (say) => `Run ${say.command('cluster', 'edit', '--cluster-name', 'prod')} or ${say.command('list')}.`,
+  });
+  const problem = { id: 'not-captured', facts: { failure: { of: 'capture', ...failureOf(refusal) } } } as const;
+  expect(describeProblem(problem, { language: 'en', cluster: 'prod' }).advice).toContain(
+    '`etcd-ops cluster edit --cluster-name prod` or `etcd-ops list --cluster-name prod`',
+  );
 });

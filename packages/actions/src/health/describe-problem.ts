@@ -66,7 +66,10 @@ export function describeProblem({ id, since, facts }: HealthProblem, options: De
   const { severity, page, describe } = kindOf(id);
   const { message, advice, command } = describe(facts);
   const name = cluster === undefined ? [] : ['--cluster-name', cluster];
-  const flagsFor = (words: readonly string[]): string[] => [...name, ...(options.flags?.(words) ?? [])];
+  const flagsFor = (words: readonly string[]): string[] => [
+    ...(words.includes('--cluster-name') ? [] : name),
+    ...(options.flags?.(words) ?? []),
+  ];
   const needsKey = options.lacksKey === true && id !== 'nothing-proven' && NEEDS_KEY.test(command.join(' '));
   return {
     id,

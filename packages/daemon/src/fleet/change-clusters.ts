@@ -134,7 +134,8 @@ export async function editCluster(bus: Bus, name: string, options: EditOptions):
     ...sharedEndpoints(spec, others),
     ...(await etcdWarnings(spec, options)),
     ...(await explainEdit({ before: stored.spec, after: spec, stores: new StoreInspector() })),
-    ...fileWarning(stored.spec),
+    // `takeOver` lifts one fence, and need not outlast the failover.
+    ...(changesOnlyTakeOver(stored.spec, spec) ? [] : fileWarning(stored.spec)),
     ...unknownWarning(stored),
   ];
   const change = { cluster: name, action: 'edited' as const, backups: describeRepository(spec), warnings };
@@ -147,6 +148,10 @@ export async function editCluster(bus: Bus, name: string, options: EditOptions):
   const written = await clusterSpecs(bus).update(clusterKey(name), spec, stored.revision, before);
   if (written === undefined) throw changedMeanwhile(name);
   return { ...change, revision: written };
+}
+
+function changesOnlyTakeOver(before: ClusterSpec, after: ClusterSpec): boolean {
+  return after.takeOver !== undefined && isDeepStrictEqual({ ...before, takeOver: after.takeOver }, after);
 }
 
 function ownerOf({ spec: { managedBy } }: StoredSpec): Pick<ClusterSpec, 'managedBy'> {
@@ -194,8 +199,8 @@ function fileWarning({ name, managedBy }: ClusterSpec): LocalizedText[] {
   if (managedBy === 'operator') return [];
   return [
     {
-      en: `${name} comes from a file: change it there, too, because the next \`apply\` of the file, or the next start of its daemon, overwrites this change`,
-      zh: `${name} 来自配置文件：请同时修改该文件，否则下次 \`apply\` 或其守护进程重启时会覆盖这次更改`,
+      en: `${name} comes from a file, or from the flags of its daemon: change it there, too, because the next \`apply\` of the file, or the next start of its daemon, overwrites this change`,
+      zh: `${name} 来自配置文件或其守护进程的参数：请同时在那里修改，否则下次 \`apply\` 或其守护进程重启时会覆盖这次更改`,
     },
   ];
 }

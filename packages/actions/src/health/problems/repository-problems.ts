@@ -99,8 +99,8 @@ export const REPOSITORY_PROBLEMS = {
         zh: `最新的全量备份属于集群 ${stored}，而 endpoint 上的是 ${live}。`,
       },
       advice: {
-        en: 'This is expected after a restore, and ends with the next full snapshot, which a running daemon takes by itself. If nobody has restored etcd, check --endpoints and --cluster-name, and give each cluster a repository of its own. See whose backups these are:',
-        zh: '恢复之后出现此情况属于正常，运行中的守护进程会自动做一次全量备份，此问题随即结束。若无人恢复过 etcd，请检查 --endpoints 和 --cluster-name；每个集群应使用自己的仓库。查看这些备份的来源：',
+        en: 'This is expected after a restore, until the next full snapshot is stored. A daemon that reports REPOSITORY_IN_USE stores no snapshot, so follow the advice of that error first. If etcd was not restored, check --endpoints and --cluster-name, and give each cluster a repository of its own. See whose backups these are:',
+        zh: '恢复之后、下一次全量备份存入之前，出现此情况属于正常。报告 REPOSITORY_IN_USE 的守护进程不会存入备份，请先按该错误的建议处理。若 etcd 未曾恢复，请检查 --endpoints 和 --cluster-name；每个集群应使用自己的仓库。查看这些备份的来源：',
       },
       command: ['info'],
     }),

@@ -46,8 +46,8 @@ function remedyOfFence(cluster: string, { id, wasDisplaced }: FenceRecord): Reme
           zh: `本集群先在此备份，后被另一个集群取代。若另一个是副本，请停止它的备份，再收回仓库：${order}。`,
         }
       : {
-          en: `The two have different histories, so this one stays out even while the other pauses. Give it a name of its own, such as ${cluster}-2. If it replaces the other, stop the other's backups, and give the order: ${order}.`,
-          zh: `两者的历史不同，因此即使对方暂停，本集群也不会接管。请为它另起名称，如 ${cluster}-2。若它要取代对方，请先停止对方的备份，再下达指令：${order}。`,
+          en: `The two clusters have diverged histories, so this cluster is not backed up, even after the other daemon stops. To back up both, give this cluster a name of its own, such as ${cluster}-2. If it replaces the other cluster, stop the other daemon, and run ${order}.`,
+          zh: `两个集群的历史已分叉，因此即使另一个守护进程停止，本集群也不会被备份。若两者都要备份，请为本集群另起名称，如 ${cluster}-2。若本集群要取代另一个集群，请先停止另一个守护进程，再运行 ${order}。`,
         };
   };
 }
