@@ -62,3 +62,4 @@ export { parseSecretPath, secretPath, secretsOf, type SecretUse } from './secret
 export { backupOfCluster, clusterOfBackup, NAMESPACE_LABEL, writerSecretOf } from './declared-cluster.ts';
 export { requireSpec } from './require-spec.ts';
 export { withPeers } from './peers/with-peers.ts';
+export { WriterWait } from './writer-wait.ts';

@@ -3,6 +3,7 @@ import { monotonicMs } from '@etcd-ops/core';
 import type { ServiceContext } from './service-context.ts';
 import { isOutage, type StoreBreaker } from './store-breaker.ts';
 import { bucketName } from './store-breakers.ts';
+import { WriterWait } from './writer-wait.ts';
 
 type Context = Pick<ServiceContext, 'clusters' | 'breakers' | 'clock' | 'uploadHold'>;
 
@@ -26,10 +27,12 @@ export class TaskStores {
   }
 
   outageOf(task: Task): Obstacle | undefined {
-    // A defragmentation waits, too, because another daemon may be the active one. A restore only reads.
-    const isHeld = task.kind === 'defrag' || (task.kind !== 'restore' && this.#storesOf(task).length > 0);
-    const hold = isHeld ? this.#context.uploadHold?.() : undefined;
-    if (hold !== undefined) return { reason: 'store', message: `${hold.message}.`, failure: failureOf(hold) };
+    // A restore only reads. A defragmentation waits, too, because another daemon may be the active one.
+    const hold = task.kind === 'restore' ? undefined : this.#context.uploadHold?.();
+    if (hold instanceof WriterWait) return { reason: 'store', message: `${hold.message}.` };
+    if (hold !== undefined && (task.kind === 'defrag' || this.#storesOf(task).length > 0)) {
+      return { reason: 'store', message: `${hold.message}.`, failure: failureOf(hold) };
+    }
     for (const spec of this.#storesOf(task)) {
       const outage = this.#context.breakers.of(spec, task.cluster).outage();
       if (outage === undefined) continue;

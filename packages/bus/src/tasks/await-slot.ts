@@ -47,7 +47,7 @@ export async function awaitSlot(
   const granted = new AbortController();
   void claim.granted.then(() => granted.abort());
   const signal = AbortSignal.any([granted.signal, stop, cancel]);
-  let recorded: { reason: string; sinceMs: number; atMs: number } | undefined;
+  let recorded: { reason: string; isFault: boolean; sinceMs: number; atMs: number } | undefined;
   let offeredMs = monotonicMs();
   try {
     for (;;) {
@@ -61,14 +61,19 @@ export async function awaitSlot(
         return 'granted';
       }
       const { reason, message, failure } = obstacle;
+      const isFault = failure !== undefined;
       if (reason !== recorded?.reason) onEvent({ type: 'waiting', task, reason, message });
-      if (reason !== recorded?.reason || monotonicMs() - recorded.atMs >= WAIT_RECORD_MS) {
+      if (
+        reason !== recorded?.reason ||
+        isFault !== recorded.isFault ||
+        monotonicMs() - recorded.atMs >= WAIT_RECORD_MS
+      ) {
         // If NATS fails here, the next round tries again. Handing the task back without this record would cost an attempt.
         const since = await records
           .recordWaiting(task, obstacle, { isFirst: recorded === undefined, nowMs: now() })
           .catch(() => undefined);
         if (since === undefined) continue;
-        recorded = { reason, sinceMs: Date.parse(since), atMs: monotonicMs() };
+        recorded = { reason, isFault, sinceMs: Date.parse(since), atMs: monotonicMs() };
       }
       if (failure !== undefined && isRequested(task) && now() - recorded.sinceMs > REQUEST_OUTAGE_MS_MAX) {
         return failure;

@@ -13,7 +13,7 @@ import {
   type Clock,
   type WriterEntry,
 } from '@etcd-ops/core';
-import { ownProcess } from '@etcd-ops/service-kit';
+import { ownProcess, WriterWait } from '@etcd-ops/service-kit';
 import type { FenceFiles } from '../fence/fence-files.ts';
 import type { WriterPoll } from '../run/writer-poll.ts';
 import type { Situation } from './daemon-roles.ts';
@@ -113,16 +113,7 @@ export class LastWriterCheck {
       );
     }
     if (!writers.mayBeSilenced(mine.record, { mayHaveRestarted: isRenamed })) return 'this';
-    this.doubt = new EtcdOpsError('STORE_BUSY', {
-      message: {
-        en: 'The store is back, and the uploads wait until it is certain that no other daemon writes there',
-        zh: '存储已恢复；上传将等到确认没有其他守护进程写入后再继续',
-      },
-      remedy: {
-        en: 'They go on by themselves within two minutes. Changes are captured meanwhile.',
-        zh: '上传会在两分钟内自动继续，其间仍在捕获变更。',
-      },
-    });
+    this.doubt = new WriterWait();
     return 'unconfirmed';
   }
 }

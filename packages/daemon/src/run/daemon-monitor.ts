@@ -17,6 +17,7 @@ import type { Metrics } from '@etcd-ops/service-kit';
 import { FenceFiles } from '../fence/fence-files.ts';
 import { announceStandby } from './announce-standby.ts';
 import { attendFences } from './attend-fences.ts';
+import { markingExpectedDelay } from './expected-delay.ts';
 import { HostProblems } from './host-problems.ts';
 import { readHostFilesFailures } from './host-files-alert.ts';
 import { startLastingDaemon } from './lasting-daemon.ts';
@@ -63,6 +64,7 @@ export class DaemonMonitor implements AsyncDisposable {
   readonly #quotas = new QuotaCache();
   #store: Promise<ObjectStore> | undefined;
   #daemon: Daemon | undefined;
+  #markExpected = (observation: Observation): Observation => observation;
   #failure: unknown;
 
   constructor(options: DaemonMonitorOptions) {
@@ -91,7 +93,7 @@ export class DaemonMonitor implements AsyncDisposable {
       observe: async (confirm) => {
         const role = { isStandby: this.#daemon === undefined && isStandby };
         const observed = await (this.#ofHost?.addTo(() => this.#observe(confirm), role) ?? this.#observe(confirm));
-        return await this.#disk.addTo(observed, this.#stop.signal);
+        return await this.#disk.addTo(this.#markExpected(observed), this.#stop.signal);
       },
       // Identifies the current role as the sender of alerts: the running daemon, or 'standby'. Undefined while this host is no sender.
       term: () => this.#daemon ?? (sendsAsStandby() ? 'standby' : undefined),
@@ -132,11 +134,13 @@ export class DaemonMonitor implements AsyncDisposable {
       throw error;
     });
     this.#daemon = daemon;
+    this.#markExpected = markingExpectedDelay(options.uploadHold, systemClock);
     this.#failure = undefined;
     void daemon.ended
       .catch((error: unknown) => void (this.#failure = error))
       .finally(() => {
         this.#daemon = undefined;
+        this.#markExpected = (observation) => observation;
         this.#standby?.noteAttended();
       });
     return daemon;

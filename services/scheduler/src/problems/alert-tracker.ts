@@ -67,7 +67,9 @@ export class AlertTracker {
     );
     this.#absentSinceMs = new Map(absent.map(({ key }) => [key, this.#absentSinceMs.get(key) ?? nowMs]));
     const isInhibited = (one: Finding): boolean =>
-      this.#isLateByStep(one.problem) || inhibitingKeys(one).some((key) => present.has(key) || firing.has(key));
+      one.isExpected === true ||
+      this.#isLateByStep(one.problem) ||
+      inhibitingKeys(one).some((key) => present.has(key) || firing.has(key));
     // The pending time of an inhibited alert begins when its cause is resolved.
     for (const active of this.#seen.values()) if (isInhibited(active)) active.firstMs = nowMs;
     this.#noteFlapping(this.present().filter((one) => !isInhibited(one)));

@@ -41,6 +41,8 @@ export interface Finding {
   lacksKey?: boolean | undefined;
   /** A standby has found it, which may reach fewer members than other daemons do. */
   isOfStandby?: boolean;
+  /** A wait of the daemon explains it, and will end by itself. Its alert does not fire meanwhile. */
+  isExpected?: boolean;
 }
 
 /** The observed state of all clusters at one moment. */

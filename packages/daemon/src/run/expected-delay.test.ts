@@ -1,0 +1,26 @@
+import { EtcdOpsError } from '@etcd-ops/core';
+import { ManualClock } from '@etcd-ops/core/testing';
+import { partialObservation } from '@etcd-ops/scheduler';
+import { WriterWait } from '@etcd-ops/service-kit';
+import { expect, test } from 'vitest';
+import { markingExpectedDelay } from './expected-delay.ts';
+
+const OBSERVED = partialObservation([
+  { cluster: 'prod', problem: { id: 'not-stored', facts: {} } },
+  { cluster: 'prod', problem: { id: 'etcd-unreachable', facts: {} } },
+]);
+
+test.for<[string, EtcdOpsError | undefined, number, string[]]>([
+  ['at the end of the longest wait', new WriterWait(), 105, ['not-stored']],
+  ['when the wait goes on and on', new WriterWait(), 181, []],
+  ['while the store itself is busy', new EtcdOpsError('STORE_BUSY', { message: 'HTTP 503' }), 0, []],
+  ['without a hold', undefined, 0, []],
+])('the expected problems %s', ([, hold, seconds, expected]) => {
+  const clock = new ManualClock(0);
+  const mark = markingExpectedDelay(() => hold, clock);
+  mark(OBSERVED);
+  clock.skip(seconds * 1_000);
+  const { findings } = mark(OBSERVED);
+  expect(findings).toMatchObject(OBSERVED.findings);
+  expect(findings.flatMap(({ problem, isExpected }) => (isExpected === true ? problem.id : []))).toEqual(expected);
+});

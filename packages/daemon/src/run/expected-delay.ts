@@ -1,0 +1,27 @@
+import { ruleOf, UNSTORED_MS } from '@etcd-ops/actions/health';
+import { monotonicMs, type Clock } from '@etcd-ops/core';
+import type { Observation } from '@etcd-ops/scheduler';
+import { WriterWait, type ServiceContext } from '@etcd-ops/service-kit';
+
+/**
+ * Returns a function that marks the problems which the daemon's own `WriterWait` explains. After a long power failure the backups are late
+ * from the start, and would raise an alert before that wait ends. A store that keeps failing begins the wait anew, so the marks end after
+ * the time that is allowed for a slow store.
+ */
+export function markingExpectedDelay(
+  uploadHold: ServiceContext['uploadHold'],
+  clock: Clock,
+): (observation: Observation) => Observation {
+  let beganMs: number | undefined;
+  return (observation) => {
+    if (!(uploadHold?.() instanceof WriterWait)) return observation;
+    beganMs ??= monotonicMs(clock);
+    if (monotonicMs(clock) - beganMs > UNSTORED_MS) return observation;
+    const findings = observation.findings.map((finding) => {
+      const { problem } = finding;
+      const needsUpload = ruleOf(problem).group === 'storing' || ['copy-late', 'full-old'].includes(problem.id);
+      return needsUpload ? { ...finding, isExpected: true } : finding;
+    });
+    return { ...observation, findings };
+  };
+}
