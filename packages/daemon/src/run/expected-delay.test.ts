@@ -24,3 +24,13 @@ test.for<[string, EtcdOpsError | undefined, number, string[]]>([
   expect(findings).toMatchObject(OBSERVED.findings);
   expect(findings.flatMap(({ problem, isExpected }) => (isExpected === true ? problem.id : []))).toEqual(expected);
 });
+
+test('the alert of a failed task is not resolved before the tasks run again', () => {
+  const resolves = (hold: EtcdOpsError | undefined, id: string): boolean => {
+    const mark = markingExpectedDelay(() => hold, new ManualClock(0));
+    return mark({ ...OBSERVED, wouldShow: () => true }).wouldShow({ cluster: 'prod', id });
+  };
+  expect(resolves(new WriterWait(), 'backup-fails')).toBe(false);
+  expect(resolves(new WriterWait(), 'etcd-unreachable')).toBe(true);
+  expect(resolves(undefined, 'backup-fails')).toBe(true);
+});

@@ -22,6 +22,9 @@ export function markingExpectedDelay(
       const needsUpload = ruleOf(problem).group === 'storing' || ['copy-late', 'full-old'].includes(problem.id);
       return needsUpload ? { ...finding, isExpected: true } : finding;
     });
-    return { ...observation, findings };
+    // No task runs during the wait, so it is unknown whether an earlier failure has ended.
+    const wouldShow: Observation['wouldShow'] = (alert) =>
+      !['backup-fails', 'task-fails'].includes(alert.id) && observation.wouldShow(alert);
+    return { ...observation, findings, wouldShow };
   };
 }
