@@ -116,6 +116,8 @@ export interface Inventory {
   writers?: ListedWriter[];
   /** The records of the daemons that run with --standby, if any. */
   standbys?: ListedWriter[];
+  /** When a replica stored the receipt of its last complete copy, by the clock of its store. */
+  receivedAtMs?: number;
   /** Summaries of deletions, if any, sorted by key. */
   summaries?: SummaryEntry[];
 }

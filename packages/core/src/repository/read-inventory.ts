@@ -34,7 +34,7 @@ import type {
 } from './inventory.ts';
 import { unusableRecord } from './unusable-record.ts';
 import { STANDBY_ID_PREFIX } from './writers/writer-record.ts';
-import { isReceiptKey } from './copy-receipt.ts';
+import { isReceiptKey, receiptKey } from './copy-receipt.ts';
 
 /** What a listing shows of fulls and of the files beside them. */
 interface ListedHostFiles {
@@ -61,6 +61,7 @@ interface Listing {
   summaries: SummaryEntry[];
   foreign: string[];
   displaced: Set<string>;
+  receivedAtMs?: number;
 }
 
 /**
@@ -117,6 +118,7 @@ export async function readInventory(
     ...(listing.displaced.size > 0 && { displaced: [...listing.displaced] }),
     ...(unavailable.length > 0 && { unavailable }),
     ...Object.groupBy(listing.writers, ({ writer }) => (writer.startsWith(STANDBY_ID_PREFIX) ? 'standbys' : 'writers')),
+    ...(listing.receivedAtMs !== undefined && { receivedAtMs: listing.receivedAtMs }),
     ...(listing.summaries.length === 0 ? {} : { summaries: listing.summaries }),
     damaged: [...found.damaged, ...damagedRecords].toSorted(compareKeys),
     ...(strayHostFiles.length === 0 ? {} : { strayHostFiles }),
@@ -152,6 +154,7 @@ export async function listCluster(
     foreign: [],
     displaced: new Set(),
   };
+  const receivedKey = receiptKey(cluster);
   const isIgnored = onListed === undefined ? isWitnessOrFacts : undefined;
   for await (const found of store.list(clusterPrefix(cluster), {
     isIgnored,
@@ -160,7 +163,8 @@ export async function listCluster(
   })) {
     onListed?.(found);
     const parsed = parseObjectKey(found.key);
-    if (parsed === undefined) addUnparsed(listing, found.key);
+    if (found.key === receivedKey) listing.receivedAtMs = found.modifiedAtMs;
+    else if (parsed === undefined) addUnparsed(listing, found.key);
     else if (parsed.kind === 'full') listing.fulls.set(found.key, { ...found, ...parsed });
     else if (parsed.kind === 'manifest') listing.manifests.set(parsed.fullKey, found);
     else if (parsed.kind === 'delta') listing.deltas.push({ ...found, ...parsed });
