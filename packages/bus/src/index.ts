@@ -221,7 +221,12 @@ export { COMMAND_ONLY_OPTIONS } from './messages/command-only-options.ts';
 export { type RestoreTarget } from './messages/restore-target.ts';
 export { restoreChangesSchema, type RestoreChanges } from './messages/restore-changes.ts';
 export { restoreOptionsShape } from './messages/restore-options.ts';
-export { databaseOutcomeSchema, type RestoreChosen } from './messages/restore-chosen.ts';
+export {
+  backupFreshnessSchema,
+  databaseOutcomeSchema,
+  type BackupFreshness,
+  type RestoreChosen,
+} from './messages/restore-chosen.ts';
 export { restoreTaskSchema, versionOfRestore, type RestoreTask } from './messages/tasks/restore-task.ts';
 export {
   snapshotAnswerSchema,

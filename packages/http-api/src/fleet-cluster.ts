@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { memberSchema } from '@etcd-ops/actions/live/schemas';
+import { backupFreshnessSchema } from '@etcd-ops/bus';
 import { clusterPathSchema } from './common.ts';
 import { revisionSchema, timeSchema, warningsShape } from '@etcd-ops/actions/browse/schemas';
 import { describedFailureSchema, fleetClusterSchema, serviceProblemsSchema } from './fleet.ts';
@@ -135,6 +136,7 @@ export const restorePlanSchema = z.object({
   revision: revisionSchema,
   timeline: z.int(),
   time: timeSchema.exactOptional(),
+  freshness: backupFreshnessSchema.exactOptional(),
   deltas: z.int(),
   bytesToFetch: z.number(),
   databaseBytes: z.number().describe('Of each member'),

@@ -10,6 +10,7 @@ export { dataDirWords, restoreCommandWords, restoreFlagWords } from './restore-c
 export { reasonText } from './system-errors.ts';
 export { formatCount, formatDuration, formatBytes, renderTable, formatNumberOf } from './table.ts';
 export { UsageError, type UsageProblem, ValueError } from './usage-error.ts';
+export { describeFreshness } from './freshness.ts';
 export { sentWarningsIn, warningTexts } from './warnings-zh.ts';
 export { shellCommand, shellLine, shellSequence, shellWord, visibleShellWord } from '@etcd-ops/core/remedy';
 export { showTimesIn, withShownTimes } from './shown-zone.ts';

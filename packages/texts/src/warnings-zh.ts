@@ -26,7 +26,7 @@ const backupsEnd = ({ revision, endAt }: { revision: number; endAt?: string }): 
 const howToStore = ({ hosts = [] }: { hosts?: string[] }): string =>
   hosts.length === 0
     ? '请保留 NATS 的数据，让 etcd-ops 的各项服务运行'
-    : `请保留 ${hosts.join('、')} 上的状态目录，在那里运行 etcd-ops 服务（无需 etcd）`;
+    : `请保留 ${hosts.join('、')} 上的状态目录，在恢复后的 etcd 接受写入之前启动该主机及其 etcd-ops 服务（该服务无需 etcd）`;
 
 const megabytes = (bytes: number): string =>
   `${(bytes / 1e6).toLocaleString('en-US', { maximumFractionDigits: bytes < 1e6 ? 3 : 1 })} MB`;
@@ -75,11 +75,9 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>, say: 
     return `${missing}尚未写入存储（${reason}）。要取回它们，${howToStore(facts)}，排除 ${say.command('status')} 报告的 uploader 或存储故障，然后重新执行。`;
   },
   writerUnreachable: ({ cluster, place, reason, heard }) =>
-    `${cluster} 最新的变更可能仍在 ${place} 中等待，因而不在此结果中（${reason}）。守护进程或多集群服务恢复运行后会保存它们。${heard === undefined ? '' : `${heard.host} 上的守护进程最后一次活动是在 ${heard.at}。`}`,
+    `${cluster} 最新的变更可能仍在 ${place} 中等待，因而不在此结果中（${reason}）。守护进程或多集群服务恢复运行后会保存它们，因此请在恢复后的 etcd 接受写入之前启动它。${heard === undefined ? '' : `${heard.host} 上的守护进程最后一次活动是在 ${heard.at}。`}`,
   writerSilent: (facts) =>
     `${facts.heard.host} 上的守护进程最后一次活动是在 ${facts.heard.at}，${backupsEnd(facts)}。之后的变更可能仍在等待，因而不在此结果中。要取回它们，${howToStore(facts)}，然后重新执行。此后，只有 etcd 自己的数据可能包含更多变更。`,
-  writerNotAsked: (facts) =>
-    `${facts.heard.host} 上的守护进程最后一次活动是在 ${facts.heard.at}${facts.reached.revision > facts.revision ? `，当时 etcd 位于 revision ${facts.reached.revision}` : ''}。若你预期的状态比这更新，${howToStore(facts)}，然后重新执行。`,
   writerWithoutEtcd: (facts) =>
     `${facts.heard.host} 上的守护进程最后一次得到 etcd 的应答是在 ${facts.heard.at}，早于它自己的重启；${backupsEnd(facts)}。若 etcd 在该守护进程停止期间接受过写入，这些写入只存在于 etcd 自己的数据中。`,
   timeInFuture: ({ time }) =>

@@ -148,7 +148,7 @@ async function restoreInto(
     directory,
     files: Object.keys(startTexts[index]!),
   }));
-  const { beforeDelete, changes, plan } = planned;
+  const { beforeDelete, changes, freshness, plan } = planned;
   const missing = plan.warnings.find(({ id }) => id === 'changesNotStored');
   let expiresAt: string | undefined;
   const summaryOf = (report: Omit<RestoreAroundReport, 'phaseMs'>): Record<string, unknown> => {
@@ -167,7 +167,7 @@ async function restoreInto(
       databaseBytes: report.databaseBytes,
       dataDirs: task.dataDirs.map(({ dataDir }) => dataDir),
       leases: { ...leases, unknown: leases.unknown.map((id) => BigInt.asUintN(64, id).toString(16)) },
-      ...describeChosen({ ...report, beforeDelete }),
+      ...describeChosen({ ...report, beforeDelete, freshness }),
       ...describeWatches(planned),
       damaged: report.damaged,
       ...describeWarnings(distinctWarnings(report.warnings, taskPlan.warnings)),

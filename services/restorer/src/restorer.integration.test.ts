@@ -42,6 +42,7 @@ describe('restorer', () => {
       revision: 4,
       cutFull: true,
       deltas: [],
+      freshness: { backupsEnd: { revision: 6 } },
     });
 
     const heard: Progress[] = [];
@@ -62,6 +63,7 @@ describe('restorer', () => {
     );
     subscription.unsubscribe();
     expect(done).toMatchObject({ taskId: id, ok: true, summary: { revision: 4, deltas: 0, dataDirs: [plan.dataDir] } });
+    expect(done.summary).toMatchObject({ freshness: { backupsEnd: { revision: 6 } } });
     expect(heard.map(({ taskId, cluster }) => [taskId, cluster])).toEqual(heard.map(() => [id, CLUSTER]));
     expect(heard.map(({ phase }) => phase)).toEqual(expect.arrayContaining(['plan', 'full', 'publish']));
 

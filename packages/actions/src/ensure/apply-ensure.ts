@@ -18,7 +18,7 @@ import { v2Warnings } from '../restore/applications/v2-warning.ts';
 import { applyClusterRestore } from '../restore/apply-restore.ts';
 import { describeRestore, isNote } from '../restore/describe-restore.ts';
 import { giveMembersTo, missingParents, type Owner } from '../restore/owner.ts';
-import { planClusterRestore } from '../restore/plan-restore.ts';
+import { planClusterRestore, type PlannedRestore } from '../restore/plan-restore.ts';
 import { asFlags } from '../restore/member-warnings.ts';
 import { staleWatchesWarning } from '../restore/stale-watches.ts';
 import type { EnsureResult } from './ensure-result.ts';
@@ -26,7 +26,10 @@ import { olderStateWarnings, wantedMoment } from './one-of-several.ts';
 import { inventoryOf, type EnsureContext, type EnsureRestore, type EnsureStep } from './plan-ensure.ts';
 
 /** The plan, and what a restore has done. */
-export type Ensured = EnsureStep & { movedTo: string[]; report?: RestoreAroundReport };
+export type Ensured = EnsureStep & { movedTo: string[]; report?: RestoreAroundReport } & Pick<
+    PlannedRestore,
+    'freshness'
+  >;
 
 /**
  * Carries out the plan of `etcd-ops ensure`, which checks a member's data directory before etcd starts. Restores the member into its data
@@ -44,7 +47,7 @@ export async function applyEnsure(plan: EnsureStep, context: EnsureContext): Pro
   const old = await skimLog(join(dataDir, 'member'), walDir, context.signal);
   const moved = plan.moveAside ? await moveBoth({ dataDir, walDir, stamp }) : [];
   try {
-    const report = await restore(plan, old.term, context);
+    const { report, freshness } = await restore(plan, old.term, context);
     report.warnings.push(...v2Warnings(old.v2Keys, { dataDir: moved[0]?.to ?? dataDir, walDir: moved[1]?.to }));
     await giveMembersTo(owner, plan.members.members, parents);
     const planned = plan.warnings.filter((warning) => warning instanceof Warning);
@@ -54,7 +57,7 @@ export async function applyEnsure(plan: EnsureStep, context: EnsureContext): Pro
       ...olderStateWarnings(report, plan.newest),
       ...distinctWarnings(planned, report.warnings),
     ];
-    return { ...plan, movedTo: moved.map(({ to }) => to), report, warnings };
+    return { ...plan, movedTo: moved.map(({ to }) => to), report, ...(freshness && { freshness }), warnings };
   } catch (error) {
     // Moves the previous data back, however broken: a failed restore changes nothing.
     for (const one of moved.toReversed()) await one.undo();
@@ -78,7 +81,8 @@ async function restore(
   const raftTerm = place.initialCluster.length === 1 ? raisedTerm(Date.now(), oldTerm) : undefined;
   const report = await applyClusterRestore(planned, { ...place, raftTerm }, { signal, onProgress });
   const stale = wanted.to.kind === 'latest' ? undefined : staleWatchesWarning(planned, asFlags);
-  return stale === undefined ? report : { ...report, warnings: [...report.warnings, stale] };
+  if (stale !== undefined) report.warnings.push(stale);
+  return { report, freshness: planned.freshness };
 }
 
 /** Returns the owner of the replaced directory, so that the new one gets the same owner. Only root can change owners. */
@@ -91,7 +95,7 @@ function ownerOf(dataDir: string): Owner | undefined {
 
 /** Converts the outcome of `ensure` to its JSON result. */
 export function ensureResult(ensured: Ensured): EnsureResult {
-  const { action, dataDir, state, movedTo, report, warnings } = ensured;
+  const { action, dataDir, state, movedTo, report, freshness, warnings } = ensured;
   const { reason, origin, salvaged, newest } = ensured.action === 'restored' ? ensured : {};
   const source = salvaged?.salvage.state?.source.kind;
   return {
@@ -100,7 +104,7 @@ export function ensureResult(ensured: Ensured): EnsureResult {
     found: describeState(state),
     reason: reason?.en,
     movedTo,
-    restored: report && { ...describeRestore(report), origin },
+    restored: report && { ...describeRestore(report), origin, freshness },
     salvaged: salvaged && {
       isUsed: salvaged.state !== undefined,
       revision: salvaged.salvage.state?.info.revision,

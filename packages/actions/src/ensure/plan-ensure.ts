@@ -277,7 +277,7 @@ async function planRestoring(wanted: EnsureRestore, states: DirectoryStates, sig
     ...wanted,
     ...(wantsNewest && loss !== undefined && { request: { ...request, timeline: plan.timeline } }),
     ...(salvaged && { salvaged }),
-    warnings: [...notes, ...plan.warnings.filter(({ id }) => id !== 'writerNotAsked')],
+    warnings: [...notes, ...plan.warnings],
     origin: backups.kind === 'repository' ? originOf(plan, writers) : undefined,
   };
 }

@@ -1,6 +1,7 @@
 import type { Identities } from '@etcd-ops/core';
 import type { EtcdAccess } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/texts';
+import { backupFreshnessSchema } from '@etcd-ops/bus';
 import { z } from 'zod';
 import type { MemberContext } from '../members/member-context.ts';
 import type { BackupsContext } from '../recover/compare-with-backups.ts';
@@ -77,6 +78,7 @@ export const hostsResultSchema = z.object({
   replaced: z.array(z.string()).describe('recorded members that hosts at new addresses stand in for'),
   revision: z.int().optional().describe('of the restored state'),
   raisedTo: z.int().optional(),
+  freshness: backupFreshnessSchema.optional(),
   otherApiServers: z
     .array(z.string())
     .optional()

@@ -60,21 +60,16 @@ export async function readDaemonRecords(
  * not do, because a cluster that was restored to the end of its backups continues their timeline.
  */
 export function compareWithEnd({ writers, standbys }: DaemonRecords, end: RestorableRange, nowMs: number): AfterEnd {
-  const ofTimeline = writers
-    .map((entry) => asOfTimeline(entry, end.timeline))
-    .filter(({ record }) => record.state !== 'claims' && record.timeline === end.timeline)
-    .flatMap((entry) => describeWriter(entry, nowMs) ?? [])
-    .toSorted((left, right) => right.seenMs - left.seenMs);
+  const ofTimeline = writersOfTimeline(writers, end.timeline);
   const [last] = ofTimeline;
   if (last === undefined) return { hosts: [] };
-  const { record, state, seen, heard } = last;
+  const { record, seen, heard } = last;
+  const state = stateOf(last, nowMs);
   const limitMs = storingMs(record.deltaPeriodMs ?? DELTA_PERIOD_MS);
   const isDue = state !== 'running' || nowMs - last.heardMs + last.silentMs > limitMs;
-  const ofStandbys = standbys
-    .flatMap((standby) => standby.seen ?? [])
-    .filter(({ clusterId, at }) => clusterId === record.clusterId && Date.parse(at) > last.seenMs)
-    .filter(({ at }) => state !== 'running' || nowMs - Date.parse(at) > limitMs)
-    .map(({ revision, at }) => ({ revision, at }));
+  const ofStandbys = seenAfter(last, standbys).filter(
+    ({ at }) => state !== 'running' || nowMs - Date.parse(at) > limitMs,
+  );
   const [reached] = [...(isDue ? [seen] : []), ...ofStandbys, ...(record.due ? [record.due] : [])]
     .filter(({ revision }) => revision > end.to)
     .toSorted((left, right) => right.revision - left.revision);
@@ -83,11 +78,37 @@ export function compareWithEnd({ writers, standbys }: DaemonRecords, end: Restor
       (one) =>
         one === last ||
         one.seen.revision > end.to ||
-        (one.state === 'silent' && one.heardMs + one.record.ttlMs > (end.toTimeMs ?? 0)),
+        (stateOf(one, nowMs) === 'silent' && one.heardMs + one.record.ttlMs > (end.toTimeMs ?? 0)),
     )
     // Only a daemon with a private NATS counts its renewals.
     .flatMap((one) => (one.record.renewal === undefined ? [] : one.record.host));
   return { reached, hosts: [...new Set(hosts)], last: { state, heard, seen } };
+}
+
+/** Returns the last response of etcd that a daemon has recorded for a timeline. A renewal of a record is no such response. */
+export function findLastSeen({ writers, standbys }: DaemonRecords, timeline: number): SeenRevision | undefined {
+  const [last] = writersOfTimeline(writers, timeline);
+  // A standby does not know the timeline of what it sees, so it counts only for the newest one.
+  const isNewest = writers.every(({ record }) => record.timeline <= timeline);
+  return last && (seenAfter(last, isNewest ? standbys : [])[0] ?? last.seen);
+}
+
+/** Returns the writers of a timeline, beginning with the one to which etcd responded last. */
+function writersOfTimeline(writers: readonly WriterEntry[], timeline: number): Writer[] {
+  return writers
+    .map((entry) => asOfTimeline(entry, timeline))
+    .filter(({ record }) => record.state !== 'claims' && record.timeline === timeline)
+    .flatMap((entry) => describeWriter(entry) ?? [])
+    .toSorted((left, right) => right.seenMs - left.seenMs);
+}
+
+/** Returns what standbys have seen of the same cluster later than a writer, newest first. */
+function seenAfter({ record, seenMs }: Writer, standbys: readonly StandbyRecord[]): SeenRevision[] {
+  return standbys
+    .flatMap((standby) => standby.seen ?? [])
+    .filter(({ clusterId, at }) => clusterId === record.clusterId && Date.parse(at) > seenMs)
+    .map(({ revision, at }) => ({ revision, at }))
+    .toSorted((left, right) => Date.parse(right.at) - Date.parse(left.at));
 }
 
 /** Presents a writer that has gone on to another timeline as one that has ended on this one. */
@@ -100,8 +121,10 @@ function asOfTimeline(entry: WriterEntry, timeline: number): WriterEntry {
   };
 }
 
+type Writer = NonNullable<ReturnType<typeof describeWriter>>;
+
 /** Returns undefined for a writer that records no revision, as one without deltas. */
-function describeWriter(entry: WriterEntry, nowMs: number) {
+function describeWriter(entry: WriterEntry) {
   const { record } = entry;
   const seen = record.headRevision === undefined ? record.due : { revision: record.headRevision, at: record.seenAt };
   if (seen === undefined) return undefined;
@@ -109,17 +132,17 @@ function describeWriter(entry: WriterEntry, nowMs: number) {
   // Services keep their listings, so the listed time may be that of an earlier renewal.
   const heardMs = Math.max(entry.modifiedAtMs, Date.parse(seen.at) + (record.silentMs ?? 0));
   return {
+    entry: { ...entry, modifiedAtMs: heardMs },
     record,
     seen,
     seenMs: Date.parse(seen.at) - aheadMs,
     silentMs: Math.max(0, etcdSilentMs(entry)),
     heardMs,
     heard: { host: record.host, at: new Date(heardMs).toISOString() },
-    state: stateOf({ ...entry, modifiedAtMs: heardMs }, nowMs),
   };
 }
 
-function stateOf(entry: WriterEntry, nowMs: number): WriterState {
+function stateOf({ entry }: Writer, nowMs: number): WriterState {
   const { state, isRemoved, silentMs, due } = entry.record;
   if (isRemoved === true) return 'ended';
   if (state === 'writes' && (!isLiveWriter(entry, nowMs) || renewalDueMs(entry) < nowMs)) return 'silent';

@@ -7,6 +7,4 @@ export interface ListedBackups {
   identities?: Identities | undefined;
   /** What the flush before the listing has left in NATS. */
   unstored?: UnstoredChanges | undefined;
-  /** No daemon or fleet could be asked for a flush, as on a workstation. Only restores set this. */
-  isUnasked?: boolean | undefined;
 }

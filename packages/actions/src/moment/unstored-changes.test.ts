@@ -1,4 +1,3 @@
-import { hostname } from 'node:os';
 import { readInventory, renewStandby, type StandbyRecord, type WriterRecord } from '@etcd-ops/core';
 import { TestRepository } from '@etcd-ops/core/testing';
 import { tempDir } from '@etcd-ops/test-kit';
@@ -14,7 +13,7 @@ const START_MS = Date.now() + 3_600_000;
 const at = (seconds: number): string => new Date(START_MS + seconds * 1_000).toISOString();
 
 /** The backups end at revision 5. Unless the scene says otherwise, the daemon on cp1 saw that revision at second 0. */
-interface Scene extends Pick<ListedBackups, 'unstored' | 'isUnasked'> {
+interface Scene extends Pick<ListedBackups, 'unstored'> {
   writer?: Partial<Record<keyof WriterRecord, unknown>>;
   other?: Partial<WriterRecord>;
   standby?: Partial<NonNullable<StandbyRecord['seen']>>;
@@ -22,7 +21,7 @@ interface Scene extends Pick<ListedBackups, 'unstored' | 'isUnasked'> {
   to?: WantedMoment;
 }
 
-async function backupsOf(folder: string, { writer, other, standby, unstored, isUnasked }: Scene) {
+async function backupsOf(folder: string, { writer, other, standby, unstored }: Scene) {
   const { store } = await sampleBackups(folder, 'sound');
   const usual = {
     endpoints: [],
@@ -40,7 +39,7 @@ async function backupsOf(folder: string, { writer, other, standby, unstored, isU
     const record = { version: 1, kind: 'standby', host: 'cp3', member: '3', ttlMs: 1, seen } as const;
     await renewStandby(store, 'test', record, new AbortController().signal);
   }
-  return { store, inventory: await readInventory(store, 'test'), unstored, isUnasked };
+  return { store, inventory: await readInventory(store, 'test'), unstored };
 }
 
 async function doubtsOf(scene: Scene) {
@@ -63,7 +62,6 @@ test.for<[string, Scene]>([
   ['a daemon that is a few seconds ahead', { writer: AHEAD }],
   ['a long period of deltas', { writer: { ...AHEAD, deltaPeriodMs: 300_000 }, second: 60 }],
   ['a clean stop', { writer: { state: 'ended' }, second: 9_000 }],
-  ['a clean stop on this host', { writer: { state: 'ended', host: hostname() }, isUnasked: true }],
   ['a due revision that is stored', { writer: { due: { revision: 5, at: at(0) } } }],
   ['the record of an early version', { writer: { silentMs: undefined } }],
   ['a daemon that has outlived its etcd', { writer: { silentMs: 900_000 }, second: 910 }],
@@ -82,7 +80,6 @@ test.for<[string, Scene]>([
   ['a standby of another cluster', { writer: { state: 'ended' }, standby: { clusterId: '2' } }],
   ['a standby from before a restore', { writer: { state: 'ended' }, standby: { at: at(-5) } }],
   ['a failed last flush before a takeover', { unstored: { ...LEFT, leftAt: at(-5) } }],
-  ['a late record of a daemon that has answered', { writer: { host: hostname() }, second: 90, isUnasked: false }],
 ])('%s leaves no doubt', async ([, scene]) => {
   expect(await doubtsOf(scene)).toEqual([]);
 });
@@ -111,10 +108,7 @@ test.for<[string, Scene, number, string[]?]>([
 
 test.for<[string, Scene]>([
   ['writerSilent', { second: 66 }],
-  ['writerSilent', { second: 66, isUnasked: false }],
   ['writerSilent', { second: 66, to: time(1) }],
-  ['writerNotAsked', { second: 1, isUnasked: true }],
-  ['writerNotAsked', { writer: { state: 'ended' }, isUnasked: true }],
   ['writerUnreachable', { unstored: { ...LEFT, leftAt: at(5) } }],
   ['writerWithoutEtcd', { writer: { silentMs: undefined, due: { revision: 5, at: at(0) } } }],
   ['changesNotStored', { writer: DUE }],
@@ -126,6 +120,15 @@ test.for<[string, Scene]>([
     expect(text).toContain(at(0));
   }
 });
+
+test.for<Scene>([{ second: 66 }, { writer: DUE }, { unstored: { ...LEFT, leftAt: at(5) } }])(
+  'a lost host is to be started before the restored etcd takes writes (%#)',
+  async (scene) => {
+    const { en, zh } = warningTexts((await doubtsOf(scene))[0]!);
+    expect(en).toMatch(/start .*before a restored etcd takes writes/);
+    expect(zh).toContain('接受写入之前启动');
+  },
+);
 
 test('a pause is a doubt although no later revision is known', async () => {
   expect(String(await doubtsOf({ unstored: { ...STORED, isPaused: true } }))).toContain('has paused (no room)');

@@ -1,4 +1,3 @@
-import { hostname } from 'node:os';
 import {
   EtcdOpsError,
   isEtcdOpsError,
@@ -12,15 +11,15 @@ import type { WantedMoment } from '../restore/restore-request.ts';
 import { compareWithEnd, type DaemonRecords } from './daemon-records.ts';
 import type { ListedBackups } from './listed-backups.ts';
 
-type Lack = Warning<'changesNotStored' | 'writerUnreachable' | 'writerSilent' | 'writerNotAsked' | 'writerWithoutEtcd'>;
+type Lack = Warning<'changesNotStored' | 'writerUnreachable' | 'writerSilent' | 'writerWithoutEtcd'>;
 
 /**
- * Says what the listed backups lack at their end, by the result of the flush and the records of the daemons. Where that
- * is unknown, it says when the daemon was last heard. After a failed flush they lack nothing if the delta has arrived
- * since, if a full snapshot has the changes, or if only TTLs of leases were waiting.
+ * Warns of changes that are known or likely to be missing at the end of the backups, by the result of the flush and the
+ * records of the daemons. Nothing is missing after a failed flush if the delta has arrived since, if a full snapshot has
+ * the changes, or if only TTLs of leases were waiting.
  */
 export function unstoredWarnings(
-  { inventory, unstored, isUnasked }: Pick<ListedBackups, 'inventory' | 'unstored' | 'isUnasked'>,
+  { inventory, unstored }: Pick<ListedBackups, 'inventory' | 'unstored'>,
   records: DaemonRecords = { writers: [], standbys: [] },
   nowMs = Date.now(),
 ): Lack[] {
@@ -48,13 +47,9 @@ export function unstoredWarnings(
   }
   if (lacks.length > 0 || last === undefined) return lacks;
   const { state, heard, seen } = last;
-  // After an outage of the store, the daemon of this host answers a flush before it renews its record.
-  const hasAnswered = isUnasked === false && hosts[0] === hostname();
-  if (state === 'silent' && !hasAnswered) return [new Warning('writerSilent', { ...end, heard })];
+  if (state === 'silent') return [new Warning('writerSilent', { ...end, heard })];
   if (state === 'restarted') return [new Warning('writerWithoutEtcd', { ...end, heard: { ...heard, at: seen.at } })];
-  // A daemon that has stopped cleanly may have started again without the store. On its own host, a mark would show that.
-  const mayHaveMore = state === 'running' || hosts.some((host) => host !== hostname());
-  return mayHaveMore && isUnasked === true ? [new Warning('writerNotAsked', { ...end, heard, reached: seen })] : [];
+  return [];
 }
 
 /** Says what the end of an earlier timeline lacks. That is the state to restore after etcd has come back empty. */
@@ -80,7 +75,7 @@ function describeEnd({ timeline, to: revision, toTimeMs }: RestorableRange) {
 
 /** Gives the refusal of a moment beyond the backups the remedy that gets the missing changes. */
 export function explainByUnstored(error: unknown, warnings: readonly Warning[]): unknown {
-  const warning = warnings.find(({ id }) => id !== 'writerNotAsked' && id !== 'writerWithoutEtcd');
+  const warning = warnings.find(({ id }) => id !== 'writerWithoutEtcd');
   if (warning === undefined || !isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE')) return error;
   const { code, message, facts } = error;
   return EtcdOpsError.relayed(code, { message, facts, remedy: (say) => warningTexts(warning, say) });

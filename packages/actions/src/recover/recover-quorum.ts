@@ -6,6 +6,7 @@ import {
   makeDirectories,
   parseInitialCluster,
   writeFileAtomic,
+  type BuiltReport,
   type RestoreAroundReport,
   RESTORED_TERM,
 } from '@etcd-ops/core';
@@ -105,7 +106,10 @@ async function restoreHere(plan: PlanOf<'here'>, context: QuorumContext): Promis
     initialCluster,
     token,
     raftTerm: RESTORED_TERM,
-    receipt: { id: token, resultOf: describeRestore },
+    receipt: {
+      id: token,
+      resultOf: (built: BuiltReport) => ({ ...describeRestore(built), freshness: restore.freshness }),
+    },
   };
   const made =
     finished === undefined
@@ -134,13 +138,22 @@ export async function previewQuorumRecovery(
 }
 
 function onHostsResult(plan: PlanOf<'on-hosts'>, isPlan: boolean, record = plan.record): OnHostsResult {
-  const { cluster, timeline, revision, latestObserved, bumped } = plan.newest;
+  const { cluster, timeline, revision, latestObserved, freshness, bumped } = plan.newest;
   const members = plan.members.map(({ name }) => ({
     name,
     pool: plan.pools.get(name)!,
     dataDir: madeFor(record, name),
   }));
-  return { isPlan, cluster, timeline, revision, latestObserved, bumped: record.requested?.bump ?? bumped, members };
+  return {
+    isPlan,
+    cluster,
+    timeline,
+    revision,
+    latestObserved,
+    freshness,
+    bumped: record.requested?.bump ?? bumped,
+    members,
+  };
 }
 
 async function restoreOnHosts(plan: PlanOf<'on-hosts'>, context: QuorumContext): Promise<MadeCluster> {

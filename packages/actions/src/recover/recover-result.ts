@@ -1,3 +1,4 @@
+import { backupFreshnessSchema } from '@etcd-ops/bus';
 import { z } from 'zod';
 import { backupResultSchema } from '../members/members-result.ts';
 
@@ -43,6 +44,7 @@ export const onHostsResultSchema = z.object({
   timeline: z.int(),
   revision: z.int(),
   latestObserved: z.string().optional(),
+  freshness: backupFreshnessSchema.optional(),
   bumped: z.object({ by: z.int(), revision: z.int() }).optional(),
   members: z.array(z.object({ name: z.string(), pool: z.string(), dataDir: z.string() })),
 });

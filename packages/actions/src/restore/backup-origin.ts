@@ -58,7 +58,7 @@ export function originOf(
   return { clusterId, ...names, endpoints, host, lastSeen };
 }
 
-/** Returns a text such as `cluster cdf818194e3a8c32, members a and b, last seen 2026-12-20 10:56:17Z from the host db-1`. */
+/** Returns a text such as `cluster cdf818194e3a8c32, members a and b, backed up by the host db-1, last seen 2026-12-20 10:56:17Z`. */
 export function describeOrigin(
   { clusterId, members = [], host, lastSeen }: BackupOrigin,
   language: Language = 'en',
@@ -70,10 +70,10 @@ export function describeOrigin(
       : { en: `cluster ${clusterId}`, zh: `集群 ${clusterId}` },
   ];
   if (members.length > 0) parts.push({ en: `members ${members.join(', ')}`, zh: `成员 ${members.join('、')}` });
+  if (host !== undefined) parts.push({ en: `backed up by the host ${host}`, zh: `由主机 ${host} 备份` });
   if (lastSeen !== undefined) {
     const time = formatTime(lastSeen);
-    const from = host === undefined ? { en: '', zh: '' } : { en: ` from the host ${host}`, zh: `（主机 ${host}）` };
-    parts.push({ en: `last seen ${time}${from.en}`, zh: `最后见于 ${time}${from.zh}` });
+    parts.push({ en: `last seen ${time}`, zh: `最后见于 ${time}` });
   }
   return parts.map((part) => part[language]).join(COMMA[language]);
 }

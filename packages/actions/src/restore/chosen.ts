@@ -1,4 +1,4 @@
-import type { RestoreChosen } from '@etcd-ops/bus';
+import type { BackupFreshness, RestoreChosen } from '@etcd-ops/bus';
 import type { DatabaseOutcome, SafeBump } from '@etcd-ops/core';
 import type { BeforeDelete } from '@etcd-ops/undo/deletions';
 
@@ -12,7 +12,9 @@ export function describeChosen({
   bumped,
   safeBump,
   database,
+  freshness,
 }: {
+  freshness?: BackupFreshness | undefined;
   database?: DatabaseOutcome | undefined;
   latestObservedMs?: number | undefined;
   beforeDelete?: BeforeDelete | undefined;
@@ -21,6 +23,7 @@ export function describeChosen({
 }): RestoreChosen {
   return {
     ...(latestObservedMs === undefined ? {} : { latestObserved: new Date(latestObservedMs).toISOString() }),
+    ...(freshness === undefined ? {} : { freshness }),
     ...(beforeDelete === undefined ? {} : { beforeDelete }),
     ...(database === undefined ? {} : { database }),
     ...(bumped === undefined ? {} : { bumped }),

@@ -15,10 +15,11 @@ import type { ForecastRestore } from './forecast-restore.ts';
 
 /** Converts a restore plan to its JSON document. */
 export function describeRestorePlan(planned: ForecastRestore, members: MemberPlan['members']): RestorePlanDocument {
-  const { plan, origin, beforeDelete, bumped, safeBump } = planned;
+  const { plan, origin, freshness, beforeDelete, bumped, safeBump } = planned;
   return {
     cluster: plan.cluster,
     origin,
+    freshness,
     timeline: plan.timeline,
     revision: plan.revision,
     latestObserved: isoTime(plan.latestObservedMs),
@@ -40,7 +41,7 @@ export function describeRestorePlan(planned: ForecastRestore, members: MemberPla
 /** Returns the report for JSON, with ids in hex. Without the plan, the document lacks what only the plan knows. */
 export function describeRestore(
   report: BuiltReport & Partial<RestoreAroundReport>,
-  planned?: Pick<PlannedRestore, 'origin' | 'beforeDelete' | 'changes'>,
+  planned?: Pick<PlannedRestore, 'origin' | 'freshness' | 'beforeDelete' | 'changes'>,
 ): RestoreResultDocument {
   const { plan: _, safeBump, latestObservedMs, ...rest } = report;
   const leases = writtenLeases(report.leases, planned?.changes.leases);
@@ -53,6 +54,7 @@ export function describeRestore(
     leases: { ...leases, unknown: leases.unknown.map((id) => BigInt.asUintN(64, id).toString(16)) },
     ...describeWarnings(report.warnings),
     origin: planned?.origin,
+    freshness: planned?.freshness,
     beforeDelete: planned?.beforeDelete,
   };
 }
@@ -62,7 +64,6 @@ const NOTES: readonly WarningId[] = [
   'raftTermFalls',
   'writerUnreachable',
   'writerSilent',
-  'writerNotAsked',
   'writerWithoutEtcd',
   'encryptionKeysUnchecked',
   'encryptionKeysUnread',

@@ -5,7 +5,7 @@ import type { PlannedRestore } from './plan-restore.ts';
 
 export interface ForecastRestore extends Pick<
   PlannedRestore,
-  'plan' | 'origin' | 'beforeDelete' | 'bumped' | 'safeBump'
+  'plan' | 'origin' | 'freshness' | 'beforeDelete' | 'bumped' | 'safeBump'
 > {
   /** Absent when the backups could not be read for it; a warning then says why. */
   database: DatabaseOutcome | undefined;

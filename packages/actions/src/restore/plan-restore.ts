@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import type { BackupFreshness } from '@etcd-ops/bus';
 import {
   checkRestoreOptions,
   distinctWarnings,
@@ -34,6 +35,7 @@ import { resolveMoment } from '../moment/resolve-moment.ts';
 import { isBeforeDelete, settleMoment } from '../moment/settle-moment.ts';
 import { refuseHiddenNewer } from '../versions/refuse-hidden-newer.ts';
 import { adoptRepository } from './adopted-repository.ts';
+import { measureFreshness, readCopyTime } from './backup-freshness.ts';
 import { originOf, type BackupOrigin } from './backup-origin.ts';
 import { formerNameLines } from './former-name.ts';
 import { refuseOpenLoss } from './open-loss.ts';
@@ -50,6 +52,8 @@ interface RestoreSource extends AsyncDisposable {
   beforeDelete: BeforeDelete | undefined;
   /** Origin of the data; absent for a file and for backups of other tools. */
   origin?: BackupOrigin;
+  /** How current the backups of the restored timeline are; absent for a file. */
+  freshness?: BackupFreshness;
   /** The voters that the cluster had last in the restored timeline, or else has now. */
   recordedMembers?: RecordedMember[] | undefined;
   /** All that was captured; it shows how far the cluster went. Absent for a file. */
@@ -124,7 +128,7 @@ async function planFromRepository(
 ): Promise<RestoreSource> {
   const { store, inventory, identities } = backups;
   if (to.kind === 'latest' && to.timeline === undefined) refuseOpenLoss(inventory);
-  const daemons = await readDaemonRecords(backups, signal);
+  const [daemons, copiedAt] = await Promise.all([readDaemonRecords(backups, signal), readCopyTime(backups, signal)]);
   const { writers } = daemons;
   const resolving = { allowOlder, records: daemons, nowMs, signal };
   const { restoreTo, beforeDelete, plan: found } = await resolveMoment(backups, to, resolving);
@@ -142,6 +146,7 @@ async function planFromRepository(
     plan,
     beforeDelete,
     origin: originOf(plan, writers),
+    freshness: { ...measureFreshness(inventory, plan, daemons), ...(copiedAt !== undefined && { copiedAt }) },
     recordedMembers: recorded && recordedVoters(recorded),
     captured: inventory,
     readSettings: () => readClusterFacts(store, inventory, plan, { signal }),
@@ -173,6 +178,7 @@ async function planFromForeign(
     return {
       plan: { ...plan, warnings: [...plan.warnings, new Warning('plannedByNames', {})] },
       beforeDelete: undefined,
+      freshness: measureFreshness(captured, plan),
       run: () => Promise.reject(new Error('a preview is only shown')),
       [Symbol.asyncDispose]: nothing,
     };
@@ -189,6 +195,7 @@ async function planFromForeign(
     return {
       plan,
       beforeDelete,
+      freshness: measureFreshness(captured, plan),
       captured,
       forecast: (options) => forecastDatabase({ ...options, store, inventory, plan }),
       objects: { store },

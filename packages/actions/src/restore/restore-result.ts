@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { databaseOutcomeSchema } from '@etcd-ops/bus';
+import { backupFreshnessSchema, databaseOutcomeSchema } from '@etcd-ops/bus';
 
 /** The cluster from which the backup was taken. */
 const origin = z.object({
@@ -53,6 +53,7 @@ const stateShape = {
   timeline: z.int(),
   revision: z.int(),
   latestObserved: z.string().optional(),
+  freshness: backupFreshnessSchema.optional(),
   beforeDelete: beforeDelete.optional(),
   bumped: z.object({ by: z.int(), revision: z.int() }).optional(),
   safeBump: safeBump.optional(),

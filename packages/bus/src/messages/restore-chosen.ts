@@ -17,10 +17,22 @@ export const databaseOutcomeSchema = z.object({
   overQuota: z.string().optional().describe('history or live-keys: etcd will refuse writes'),
 });
 
+/** How current the backups of the restored timeline are. */
+export const backupFreshnessSchema = z.object({
+  backupsEnd: z.object({ revision: revisionSchema, at: z.string().nullable().describe('null: unknown') }),
+  etcdLastSeen: z
+    .object({ revision: revisionSchema, at: z.string() })
+    .nullable()
+    .describe("etcd's last recorded response; null: unknown"),
+  copiedAt: z.string().exactOptional().describe('only for a copy: when it was made'),
+});
+export type BackupFreshness = z.infer<typeof backupFreshnessSchema>;
+
 /** What the planner decided that the request did not specify, such as the size of a revision bump. Plans and results both report it. */
 export const restoreChosenShape = {
   /** Time by which the revision had certainly been reached; absent when it was not recorded. */
   latestObserved: isoTimeSchema.exactOptional(),
+  freshness: backupFreshnessSchema.exactOptional(),
   /** The deletion found for `beforeDelete`. */
   beforeDelete: z
     .object({

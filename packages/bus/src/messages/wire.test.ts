@@ -75,7 +75,7 @@ const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   owner: { schema: ownerSchema, hash: '923360088b45b482' },
   'pin-answer': { schema: pinAnswerSchema, hash: 'b4e02ed9fcb1f83d' },
   'pin-request': { schema: pinRequestSchema, hash: '3c5bceec5c5d3952' },
-  'plan-answer': { schema: planAnswerSchema, hash: 'e5e4d27da9777e2a' },
+  'plan-answer': { schema: planAnswerSchema, hash: 'e650210bf9dc39dd' },
   'plan-request': { schema: planRequestSchema, hash: '2f45c6609633edbb' },
   position: { schema: positionSchema, hash: '563b2ca8399fbaf2' },
   progress: { schema: progressSchema, hash: 'c925789461a8af3b' },

@@ -3,7 +3,7 @@ import { Warning, type DataDirFacts } from '@etcd-ops/core';
 import { formatCount, ownText, type LocalizedText } from '@etcd-ops/texts';
 import { emitFacts, emitJson, type FactRow } from '../output/emit.ts';
 import { noteRows } from '../output/own-warnings.ts';
-import { changeRows, describeObserved, originRows } from '../restore/report.ts';
+import { changeRows, describeObserved, freshnessRows, originRows } from '../restore/report.ts';
 
 const ACTION_TEXTS: Readonly<Record<Ensured['action'], LocalizedText>> = {
   left: { en: 'intact; left unchanged', zh: '完好，未做改动' },
@@ -46,6 +46,7 @@ function restoredRows(ensured: Ensured): FactRow[] {
     ...originRows(ensured.origin),
     ['revision', { en: `${revision} of timeline ${timeline}`, zh: `时间线 ${timeline} 的 ${revision}` }],
     [{ en: 'as of', zh: '对应时间' }, describeObserved(report.latestObservedMs)],
+    ...freshnessRows(ensured),
     ...changeRows(report),
   ];
 }

@@ -18,14 +18,7 @@ export function sayWarnings(warnings: readonly Warning[]): void {
 
 /** Returns warnings as the last rows of a table of names and values. */
 export function noteRows(warnings: readonly (Warning | string)[]): string[][] {
-  return warnings.map((warning) => {
-    // Every restore on a workstation has this row, so it must not look like a warning.
-    const isUsual = typeof warning !== 'string' && warning.id === 'writerNotAsked';
-    return [
-      ownText(isUsual ? { en: 'daemon', zh: '守护进程' } : { en: 'note', zh: '注意' }),
-      ...ownWarnings([warning]),
-    ];
-  });
+  return ownWarnings(warnings).map((warning) => [ownText({ en: 'note', zh: '注意' }), warning]);
 }
 
 /** Keeps only the English text of each warning, because JSON output is not translated. */

@@ -1,5 +1,5 @@
 import { describeHost, STEPS, type HostsResult, type RebuildPlan, type ReplacePlan } from '@etcd-ops/actions/hosts';
-import { formatBytes, formatCount, formatTime, ownText, type LocalizedText } from '@etcd-ops/texts';
+import { describeFreshness, formatBytes, formatCount, formatTime, ownText, type LocalizedText } from '@etcd-ops/texts';
 import { planLines } from '../members/plan-lines.ts';
 import { emitTable, emitText } from '../output/emit.ts';
 import { keptFilesLines, newHostsLines } from './new-hosts-report.ts';
@@ -66,11 +66,14 @@ function describeTargetState({
   const { revision, latestObservedMs } = restore.plan;
   const time = latestObservedMs === undefined ? '' : ` (${formatTime(new Date(latestObservedMs).toISOString())})`;
   const state = `revision ${formatCount(revision)}${time}`;
+  const line = restore.freshness && describeFreshness(restore.freshness, Date.now());
+  const freshness = line === undefined ? [] : [{ en: `${line.en}.`, zh: `${line.zh}。` }];
   if (action === 'quorum') {
     return [
+      ...freshness,
       {
-        en: `The backups end at ${state}. A disk that has more is used instead.`,
-        zh: `备份止于 ${state}。若某个磁盘的数据更新，则使用该磁盘。`,
+        en: `A disk that has more than ${state} is used instead of the backups.`,
+        zh: `若某个磁盘的数据比 ${state} 更新，则使用该磁盘而非备份。`,
       },
     ];
   }
@@ -78,6 +81,7 @@ function describeTargetState({
   const now = formatCount(liveRevision ?? 0);
   return [
     { en: `The cluster returns to ${state}.`, zh: `集群将回到 ${state}。` },
+    ...freshness,
     ...(prefixes === undefined
       ? []
       : [{ en: `It keeps only the keys that begin with ${prefixes}.`, zh: `只保留以 ${prefixes} 开头的 key。` }]),

@@ -16,7 +16,7 @@ import { emitFacts, emitJson } from '../output/emit.ts';
 import { sayWarnings } from '../output/own-warnings.ts';
 import { withProgress } from '../output/progress-line.ts';
 import { say } from '../output/say.ts';
-import { emitFinished, emitPlan, emitReport } from '../restore/report.ts';
+import { emitFinished, emitPlan, emitReport, freshnessRows } from '../restore/report.ts';
 import { planMemberStarts, writeFiles } from '../restore/start-files.ts';
 import { runRecovery } from './run-recover.ts';
 import type { RecoverOptions } from './recover-flags.ts';
@@ -107,6 +107,7 @@ function emitOnHosts(result: OnHostsResult, { output }: RecoverOptions): void {
   const same = (text: string) => ({ en: text, zh: text });
   emitFacts(same(cluster), [
     [same('revision'), `${formatCount(revision)}${latestObserved === undefined ? '' : ` (${latestObserved})`}`],
+    ...freshnessRows(result),
     ...(bumped === undefined ? [] : [[{ en: 'raised to', zh: '提升至' }, formatCount(bumped.revision)] as const]),
     ...members.map(({ name, dataDir }) => [same(name), dataDir] as const),
   ]);

@@ -9,6 +9,7 @@ import {
   type PlannedRestore,
 } from '@etcd-ops/actions/restore';
 import type { StartFiles } from '@etcd-ops/actions/start-files';
+import type { BackupFreshness } from '@etcd-ops/bus';
 import {
   type DatabaseOutcome,
   type RestoreAroundReport,
@@ -21,6 +22,7 @@ import {
 } from '@etcd-ops/core';
 import type { BeforeDelete } from '@etcd-ops/undo/deletions';
 import {
+  describeFreshness,
   formatBytes,
   formatCount,
   formatDuration,
@@ -67,6 +69,7 @@ export function emitPlan(
   const size = formatBytes(plan.expectedDbBytes);
   emitFacts({ en: 'plan', zh: '计划' }, [
     ...stateRows(plan),
+    ...freshnessRows(planned),
     ...originRows(planned.origin),
     ...changeRows(planned, { verbose }),
     [{ en: 'full', zh: '全量备份' }, `${plan.full.key}${cut}`],
@@ -119,6 +122,7 @@ export function emitReport(
   ];
   emitFacts({ en: 'restored', zh: '恢复结果' }, [
     ...stateRows(report),
+    ...freshnessRows(planned),
     ...originRows(planned.origin),
     ...changeRows({ ...report, beforeDelete: planned.beforeDelete }, { verbose }),
     usersRow(report.users),
@@ -146,6 +150,7 @@ export function emitFile(
   }
   emitFacts({ en: 'written', zh: '写入结果' }, [
     ...stateRows(report),
+    ...freshnessRows(planned),
     ...changeRows({ ...report, beforeDelete: planned.beforeDelete }),
     [{ en: 'file', zh: '文件' }, file.path],
     [{ en: 'size', zh: '大小' }, formatBytes(file.bytes)],
@@ -168,6 +173,7 @@ export function emitFinished(
   const { revision, members } = finished as Pick<RestoreAroundReport, 'revision' | 'members'>;
   emitFacts({ en: 'restored before', zh: '此前已恢复' }, [
     [REVISION, formatCount(revision)],
+    ...freshnessRows(finished),
     ...memberRows(members, startFiles),
   ]);
 }
@@ -270,11 +276,16 @@ function sourceOf({ cluster, full: { key }, deltas }: RestoreAroundReport): Loca
   return deltas === 0 ? key : { en: `${key} and the log beside it`, zh: `${key} 及其旁边的日志` };
 }
 
-/** Rows that describe the origin of the restored data. */
+/** Returns the row that says how current the backups are. */
+export function freshnessRows({ freshness }: { freshness?: BackupFreshness | undefined }): FactRow[] {
+  return freshness === undefined ? [] : [[{ en: 'freshness', zh: '时效' }, describeFreshness(freshness, Date.now())]];
+}
+
+/** Rows that describe the origin of the restored data. When etcd was last seen is left to `freshnessRows`. */
 export function originRows(origin: BackupOrigin | undefined): string[][] {
-  return origin === undefined
-    ? []
-    : [[ownText({ en: 'data of', zh: '数据来自' }), describeOrigin(origin, terminalLanguage())]];
+  if (origin === undefined) return [];
+  const { lastSeen: _, ...shown } = origin;
+  return [[ownText({ en: 'data of', zh: '数据来自' }), describeOrigin(shown, terminalLanguage())]];
 }
 
 /** Rows that describe changes made during the restore, and with `verbose` how a bump was computed. */

@@ -8,7 +8,6 @@ import type { EtcdTarget, RestoreTarget } from '@etcd-ops/core';
 import type { BeforeDelete } from '@etcd-ops/undo/deletions';
 import { orOtherLayout } from '../layouts/other-layout.ts';
 import { readFlushedLayout } from '../layouts/read-layout.ts';
-import { canFlush } from '../store/flush-captured.ts';
 import type { AdoptingOptions } from '../options/layout-options.ts';
 import type { ChangeOptions, MomentOptions } from '../options/moment-options.ts';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
@@ -90,12 +89,5 @@ export async function openBackups(
 ): Promise<Exclude<RestoreBackups, { kind: 'file' }>> {
   const { store, inventory, foreign, unstored } = await readFlushedLayout(options, { upTo, signal });
   if (foreign !== undefined) return { kind: 'foreign', store, repository: foreign, tempDir: options.tempDir };
-  return {
-    kind: 'repository',
-    store,
-    inventory,
-    unstored,
-    isUnasked: !canFlush(options),
-    identities: await identitiesOf(options),
-  };
+  return { kind: 'repository', store, inventory, unstored, identities: await identitiesOf(options) };
 }

@@ -15,6 +15,24 @@ interface Plan {
   warnings: string[];
 }
 
+test.for(['--plan', '--to-file', '--data-dir'])('restore %s says how current the backups are', async (flag) => {
+  await using backups = await forkedBackups();
+  const seenAt = '2999-01-02T03:04:05.000Z';
+  await backups.repository.addWriter({ host: 'cp1', endpoints: [], timeline: 2, headRevision: 1, seenAt });
+  const restore = (name: string, ...more: string[]) => {
+    const target = flag === '--plan' ? [] : [backups.scratch.file(name)];
+    return typeCommand(restoreCommand, flag, ...target, ...backups.flags.slice(0, -2), ...more);
+  };
+  const { revision, freshness } = JSON.parse(await restore('json', '-o', 'json')) as Plan & { freshness: unknown };
+  expect(freshness).toMatchObject({ backupsEnd: { revision }, etcdLastSeen: { revision: 1, at: seenAt } });
+  const lines = (await restore('table')).split('\n');
+  expect(lines.filter((line) => line.includes('last seen'))).toEqual([
+    expect.stringMatching(
+      /^freshness +The backups end at .*; etcd was last seen at 2999-01-02 03:04:05Z, at revision 1$/,
+    ),
+  ]);
+});
+
 test.each([[[]], [['--skip-hash-check']]])(
   'after a restore from a file with %j, the flags named for the other members work',
   async (flags) => {

@@ -83,5 +83,5 @@ test('only a restore of the old timeline says what that lacks', async () => {
   expect(await plan('--timeline', '1')).toContain('had reached revision 900');
   const newest = await plan();
   expect(newest).not.toContain('MISSING');
-  expect(newest).toMatch(/^daemon +The daemon on cp1 was last heard/m);
+  expect(newest).not.toContain('state directory');
 });

@@ -1,5 +1,3 @@
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import type { FlushOptions } from '@etcd-ops/bus';
 import { readInventory, type UnstoredChanges, type ObjectStore } from '@etcd-ops/core';
 import type { GrowingBackups } from '@etcd-ops/actions/moment';
@@ -16,11 +14,6 @@ export async function flushCaptured(
 ): Promise<UnstoredChanges | undefined> {
   // The client of NATS takes longer to load than a small restore takes.
   return capturedBy && (await (await import('./request-flush.ts')).requestFlush(capturedBy, clusterName, flush));
-}
-
-/** Whether `flushCaptured` has a NATS to ask. A workstation and a standby have none. */
-export function canFlush({ capturedBy: { nats, stateDir } = {} }: Parameters<typeof flushCaptured>[0]): boolean {
-  return nats !== undefined || (stateDir !== undefined && existsSync(join(stateDir, 'nats.json')));
 }
 
 /** Returns the repository that the flags name, for `resolveMoment`. Its `store` must be in our own format. */

@@ -70,7 +70,7 @@ const backupsEnd = ({ revision, endAt }: EndFacts): string =>
 const howToStore = ({ hosts = [] }: EndFacts): string =>
   hosts.length === 0
     ? 'keep the data of NATS, have the services of etcd-ops run'
-    : `keep the state directory on ${hosts.join(' and ')}, have the service of etcd-ops run there (it needs no etcd)`;
+    : `keep the state directory on ${hosts.join(' and ')}, start ${hosts.length === 1 ? 'that host' : 'those hosts'} and the service of etcd-ops there before a restored etcd takes writes (the service needs no etcd)`;
 
 const WITHOUT_LOG =
   'if this etcd was killed, the writes of its last moments are in its log alone, and they are missing here. To have them, restore from `member/snap/db` in a copy of the whole `member` directory, with the log of a separate --wal-dir as `member/wal`.';
@@ -115,11 +115,9 @@ const TEXTS = {
     return `THE NEWEST CHANGES ${missing} not in the store (${reason}). To get them, ${howToStore(facts)}, repair what ${say.command('status')} reports of the uploader or the store, and repeat this.`;
   },
   writerUnreachable: (facts: EndFacts & { cluster: string; place: string; reason: string; heard?: Heard }) =>
-    `The newest changes of ${facts.cluster} may still wait in ${facts.place}, and are then missing here (${facts.reason}). A daemon or fleet stores them once it runs again.${facts.heard === undefined ? '' : ` The daemon on ${facts.heard.host} was last heard at ${facts.heard.at}.`}`,
+    `The newest changes of ${facts.cluster} may still wait in ${facts.place}, and are then missing here (${facts.reason}). A daemon or fleet stores them once it runs again, so start it before a restored etcd takes writes.${facts.heard === undefined ? '' : ` The daemon on ${facts.heard.host} was last heard at ${facts.heard.at}.`}`,
   writerSilent: (facts: EndFacts & { heard: Heard }) =>
     `The daemon on ${facts.heard.host} was last heard at ${facts.heard.at}, and ${backupsEnd(facts)}. Later changes may still wait, and are then missing here. To get them, ${howToStore(facts)}, and repeat this. Once that is done, only etcd's own data can have more.`,
-  writerNotAsked: (facts: EndFacts & { heard: Heard; reached: SeenRevision }) =>
-    `The daemon on ${facts.heard.host} was last heard at ${facts.heard.at}${facts.reached.revision > facts.revision ? `, with etcd at revision ${facts.reached.revision}` : ''}. If you expect a later state, ${howToStore(facts)}, and repeat this.`,
   writerWithoutEtcd: (facts: EndFacts & { heard: Heard }) =>
     `The daemon on ${facts.heard.host} last heard etcd at ${facts.heard.at}, before its own restart, and ${backupsEnd(facts)}. If etcd took writes while that daemon was down, only etcd's own data has them.`,
   timeInFuture: ({ time }: { time: string }) =>

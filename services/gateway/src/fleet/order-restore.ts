@@ -75,7 +75,7 @@ export function summarizePlan(
   plan: PlanAnswer,
   expectedMs: number | undefined,
 ): Omit<RestorePlan, 'command' | 'token'> {
-  const { revision, timeline, deltas, bytesToFetch, expectedDbBytes, latestObserved, bumped } = plan;
+  const { revision, timeline, deltas, bytesToFetch, expectedDbBytes, latestObserved, freshness, bumped } = plan;
   // These two warnings advise on fields of a NATS request, which the page's own form for members replaces.
   const isShown = (_: unknown, index: number): boolean =>
     !['otherMembers', 'sameRevisionForOthers'].includes(plan.warningFacts?.[index]?.id ?? '');
@@ -89,6 +89,7 @@ export function summarizePlan(
     warnings: plan.warnings.filter(isShown),
     warningFacts: plan.warningFacts?.filter(isShown),
     ...(latestObserved === undefined ? {} : { time: latestObserved }),
+    ...(freshness === undefined ? {} : { freshness }),
     ...(expectedMs === undefined ? {} : { estimatedSeconds: Math.ceil(expectedMs / 1_000) }),
     ...(bumped === undefined ? {} : { continuesAt: bumped.revision }),
   };

@@ -1,5 +1,6 @@
 import { callApi, listAnswerSchema } from '@etcd-ops/bus';
 import { isEtcdOpsError, sharingRoom } from '@etcd-ops/core';
+import { describeFreshness } from '@etcd-ops/texts';
 import { describeThrown } from '../control/conditions.ts';
 import { statefulSetNameOf, type PlannedMember, type TaskPlan } from '../resources/etcd-task.ts';
 import { momentFields, NOT_THE_PRESENT, planDespiteLoss, planMoment, storeWaitingChanges } from '../tasks/moments.ts';
@@ -62,7 +63,15 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
     warnings: targetWarnings,
   } = await (source === undefined ? planTarget : planSourceTarget)(run, { api: operator.api, set, members, pods });
   const chosen = await (source === undefined ? planFromBackup(run) : sharingRoom(() => planFromSource(run), operator));
-  const { timeline, revision, latestObserved, database, warnings: backupWarnings, warningFacts } = chosen.answer;
+  const {
+    timeline,
+    revision,
+    latestObserved,
+    freshness,
+    database,
+    warnings: backupWarnings,
+    warningFacts,
+  } = chosen.answer;
   if (database?.overQuota === 'live-keys') {
     throw new TaskFailure(
       `The keys of revision ${revision} exceed the quota of etcd, which would refuse all writes. Restore it by command.`,
@@ -84,12 +93,13 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
   ];
   const owners = pauseFirst(set);
   const reached = latestObserved === undefined ? '' : `, reached by ${latestObserved}`;
+  const ofBackups = freshness === undefined ? '' : ` ${describeFreshness(freshness).en}.`;
   const effect =
     chosen.source === undefined
       ? `${sentence} All later changes are undone`
       : `${chosen.source.sentence} ${sentence} All keys and users are replaced`;
   return {
-    summary: `Replaces the data of ${name} by revision ${revision} of timeline ${timeline}${reached}. ${effect}, and etcd is down meanwhile. ${room.sentence}${lockout === undefined ? '' : ` ${passwordWarnings[0]}`}`,
+    summary: `Replaces the data of ${name} by revision ${revision} of timeline ${timeline}${reached}.${ofBackups} ${effect}, and etcd is down meanwhile. ${room.sentence}${lockout === undefined ? '' : ` ${passwordWarnings[0]}`}`,
     timeline,
     revision,
     source: chosen.source?.facts,

@@ -1,5 +1,5 @@
 import type { RestorePlan } from '@etcd-ops/http-api';
-import { formatBytes } from '@etcd-ops/texts';
+import { describeFreshness, formatBytes } from '@etcd-ops/texts';
 import type { ReactNode } from 'react';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { age } from '../base/times.ts';
@@ -22,6 +22,7 @@ export function PlanFacts(props: {
   const { revision, deltas, bytesToFetch, databaseBytes, estimatedSeconds, continuesAt, warnings } = plan;
   const rows = [
     [texts.moment, `${nameOf(plan)}${common.comma}${common.revision(revision.toLocaleString(language))}`],
+    ...(plan.freshness === undefined ? [] : [[texts.freshness, describeFreshness(plan.freshness)[language]]]),
     [texts.read, texts.objects(deltas, formatBytes(bytesToFetch))],
     [texts.write, write(formatBytes(databaseBytes))],
     ...(plan.quotaBytes === undefined ? [] : [[texts.quota, formatBytes(plan.quotaBytes)]]),
