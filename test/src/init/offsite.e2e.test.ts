@@ -1,4 +1,4 @@
-import { rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { encodeClusterRecord, readClusterRecord } from '@etcd-ops/core';
 import { missingServers, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
@@ -43,6 +43,25 @@ test('the off-site store and the recovery key alone bring a pin back', skipFor(m
   await keys.put('version', 'new');
   await succeed(host, 'snapshot', '--once');
   expect((await host.run(['status'])).stdout).toMatch(/destination offsite-copy +copy done/);
+
+  const checkCopy = async () => {
+    const { stdout } = await host.run(['check', '-o', 'json']);
+    const { findings } = JSON.parse(stdout) as { findings: { id: string; level: string }[] };
+    return findings.filter(({ id }) => id === 'offsite.copy').map(({ level }) => level);
+  };
+  expect(await checkCopy()).toEqual(['ok']);
+  expect((await other.run(['check', '--no-etcd', ...first.flags])).stdout).toMatch(/^SKIP +off-site copy/m);
+  const saved = readFileSync(configOf(host), 'utf8');
+  writeFileSync(configOf(host), saved.replace('s3://backups', 's3://backups/empty'));
+  expect(await checkCopy()).toEqual(['warn']);
+  await succeed(host, 'check');
+  const strict = await host.run(['check', '--strict']);
+  expect(strict.stderr).toContain('it has no backups');
+  expect(strict.stderr).not.toContain('also copied');
+  expect(strict.exitCode).toBe(6);
+  writeFileSync(configOf(host), saved);
+  expect(await succeed(host, 'restore', '--plan', '--destination', 'offsite-copy')).toContain('this copy was made at');
+  expect(await succeed(host, 'restore', '--plan')).toMatch(/etcd was last seen at .*, at revision 3$/m);
 
   // A changed record redirects neither a further host nor a reader.
   const record = (await readClusterRecord(first.store, 'prod'))!;

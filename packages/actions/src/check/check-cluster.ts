@@ -23,6 +23,7 @@ import { judgeCluster, judgeServices, liveHead } from '../health/judge-health.ts
 import type { LiveHead } from '../health/backups/judge-repository.ts';
 import { mostUrgentFirst, type HealthProblem } from '../health/problems/problem.ts';
 import { skip, type CheckFinding } from './check-finding.ts';
+import { checkOffsite, untestedDestinations, type OffsiteStore } from './check-offsite.ts';
 import { tryReadRecordedCluster } from '../health/members/reach-cluster.ts';
 import { readRemoteFacts } from '../health/backups/remote-facts.ts';
 import { readHostRecovery } from '../health/unfinished-recovery.ts';
@@ -51,6 +52,7 @@ export interface CheckRequest {
   lacksEndpoints?: boolean;
   store: ObjectStore;
   storeSpec: StoreSpec;
+  offsite?: OffsiteStore | undefined;
   identities: Identities | undefined;
   /** Whether a small object may be written and removed. */
   probe: boolean;
@@ -101,6 +103,7 @@ export async function checkCluster(request: CheckRequest): Promise<CheckResult> 
   const findings = [
     ...(etcd === undefined ? [skip(request.lacksEndpoints === true ? NO_ENDPOINTS : NOT_ASKED)] : judgeEtcd(etcd)),
     ...stored.findings,
+    ...(await checkCopies(request, stored)),
     ...(request.moreFindings ?? []),
   ];
   const { backups } = stored;
@@ -146,15 +149,28 @@ function isUnattendedRepository({ timelines }: Inventory, entries: readonly Writ
   return hadDaemon && !writing.some((entry) => isLiveWriter(entry, Date.now()));
 }
 
-async function checkStore(
-  request: CheckRequest,
-  live: LiveHead | undefined,
-): Promise<{
+interface CheckedStore {
   findings: CheckFinding[];
   backups: BackupFacts | EtcdOpsError;
+  inventory?: Inventory | undefined;
   writers?: WriterEntry[] | undefined;
   isUnattended?: boolean | undefined;
-}> {
+}
+
+async function checkCopies(request: CheckRequest, { backups, inventory }: CheckedStore): Promise<CheckFinding[]> {
+  const { cluster, store, offsite, identities, signal } = request;
+  // A past state of the first store cannot be compared with the present copy.
+  if (store.asOfMs !== undefined) return [];
+  const context = { cluster, first: inventory && { store, inventory }, identities, nowMs: Date.now(), signal };
+  // A copy records the destinations of its source, but has no writer.
+  const isSource = inventory?.writers !== undefined && !(backups instanceof EtcdOpsError);
+  return [
+    ...(offsite === undefined ? [] : [await checkOffsite(offsite, context)]),
+    ...(isSource ? untestedDestinations(backups, offsite) : []),
+  ];
+}
+
+async function checkStore(request: CheckRequest, live: LiveHead | undefined): Promise<CheckedStore> {
   const { cluster, store, storeSpec: spec, identities, probe, fullProbe, changes, limits, signal } = request;
   const facts = await readStoreFacts(store, { cluster, spec, probe, fullProbe, signal });
   if (facts.list !== true) return { findings: [...judgeStore(facts), unknownBackups(facts.list)], backups: facts.list };
@@ -181,5 +197,5 @@ async function checkStore(
     ...(inventory === undefined ? [] : judgeProtection(await readProtection(store, inventory, scope), nowMs)),
     ...(records === undefined ? [] : judgeDeletions(alarmPins(records.pins, nowMs))),
   ];
-  return { findings, backups, writers, isUnattended };
+  return { findings, backups, inventory, writers, isUnattended };
 }

@@ -22,7 +22,12 @@ export const LOSS_MS = { backups: DAY_MS, records: 15 * MINUTE_MS };
 /** Age at which a mirror's report is stale. It reports every five seconds. */
 export const MIRROR_SILENT_MS = MINUTE_MS;
 /** How long a backup may wait to be copied to another store, in addition to three copy periods. */
-export const UNCOPIED_MS = 5 * MINUTE_MS;
+const UNCOPIED_MS = 5 * MINUTE_MS;
+
+/** Returns how long a backup may wait for its copy to a destination that is updated once in each period. */
+export function copyLimitMs(periodMs: number): number {
+  return UNCOPIED_MS + 3 * periodMs;
+}
 /** How long garbage collection may lag behind a full snapshot, in addition to three of its periods. Large fleets queue it. */
 export const UNCOLLECTED_MS = 15 * MINUTE_MS;
 /** How long a reader of old backups may delay their deletion: `ms`, or only `withFullsMs` once `fulls` expired snapshots are waiting. */

@@ -88,4 +88,4 @@ export { findListeningAddresses } from './members/ask-peers.ts';
 export { describeRecovery, type RecoveryFacts } from './problems/recovery-problems.ts';
 export { readHostRecovery, recoveryFactsOf, withRecovery } from './unfinished-recovery.ts';
 export { judgeRepository } from './backups/judge-repository.ts';
-export { UNCOPIED_MS, UNSTORED_MS } from './health-limits.ts';
+export { copyLimitMs, UNSTORED_MS } from './health-limits.ts';

@@ -7,6 +7,7 @@ import { identityFlags } from '../options/packing-options.ts';
 import { findingFlags, natsOpsFlags } from '../options/nats-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
 import { sshFlags } from '../options/ssh-options.ts';
+import type { ChosenStoreOptions } from '../store/chosen-store.ts';
 
 export const checkFlags = {
   maxAge: duration({
@@ -69,4 +70,5 @@ export const checkFlags = {
   ...outputFlags,
 };
 
-export type CheckOptions = OptionsOf<typeof checkFlags>;
+export type CheckOptions = OptionsOf<typeof checkFlags> &
+  Pick<ChosenStoreOptions, 'offsite'> & { isOfWorkstation?: boolean };

@@ -7,6 +7,7 @@ import {
   withoutLead,
   type CheckFinding,
   type CheckResult,
+  type OffsiteStore,
   type ServicesReport,
 } from '@etcd-ops/actions/check';
 import type { DescribedProblem } from '@etcd-ops/actions/health';
@@ -81,6 +82,7 @@ async function check(options: CheckOptions, signal: AbortSignal): Promise<CheckR
     lacksEndpoints: options.etcd && etcd === undefined,
     store,
     storeSpec: spec,
+    offsite: offsiteStore(options),
     identities,
     moreFindings: ofRecovery,
     probe: options.probe && isPresent,
@@ -96,6 +98,14 @@ async function check(options: CheckOptions, signal: AbortSignal): Promise<CheckR
     findIdleDaemon: () => findWaitingStandby(stateDir),
     signal,
   });
+}
+
+function offsiteStore({ offsite, isOfWorkstation = false }: CheckOptions): OffsiteStore | undefined {
+  if (offsite === undefined) return undefined;
+  const { store } = offsite;
+  // A workstation gets the path of an off-site folder from the hosts, and need not mount it.
+  if (isOfWorkstation && store.provider === 'Local' && !existsSync(store.bucket)) return undefined;
+  return { ...offsite, open: () => openGivenStore(store), mayLackAccess: isOfWorkstation };
 }
 
 /** The client of NATS is loaded only where a daemon or fleet may answer. */
@@ -181,6 +191,6 @@ function failureOf(findings: readonly CheckFinding[], { strict, clusterName }: C
       zh: `${clusterName} 的检查未通过：${what.zh}：${why.zh}${others === 0 ? '' : `（另有 ${others} 项）`}`,
     },
     remedy: remedy!,
-    facts: id === 'backup.changes' ? { versions: 'changed' } : {},
+    facts: id === 'backup.changes' ? { versions: 'changed' } : id === 'offsite.copy' ? { failedStore: 'offsite' } : {},
   });
 }

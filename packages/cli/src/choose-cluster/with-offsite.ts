@@ -19,6 +19,7 @@ export async function withOffsite(command: Command, line: Line): Promise<Line> {
   const offsite = offsiteSpec(saved.options as RepositoryOptions);
   if (offsite === undefined) return line;
   const options: Line['options'] = { ...line.options, offsite };
+  if (command.name === 'check') options['isOfWorkstation'] = line.isOfWorkstation;
   if (command.name !== 'gc' || options['destination'] !== offsite.name) return { ...line, options };
 
   // The saved retention is that of the first store, and would remove most of the copy.

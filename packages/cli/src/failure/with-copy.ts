@@ -14,6 +14,7 @@ export function withCopy(error: unknown, command: Command, options: Options): un
   const { offsite, destination } = options as ChosenStoreOptions;
   if (offsite === undefined || destination !== undefined || command.name === 'copy') return error;
   if (!isEtcdOpsError(error) || !OF_LOST_BACKUPS.test(error.code)) return error;
+  if (error.facts['failedStore'] === 'offsite') return error;
   const copy = describeCopy(offsite);
   if (!error.code.endsWith('_DAMAGED')) return withNote(error, copy);
   return withNote(error, {

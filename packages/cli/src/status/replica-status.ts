@@ -1,4 +1,4 @@
-import { UNCOPIED_MS, type HealthProblem } from '@etcd-ops/actions/health';
+import { copyLimitMs, type HealthProblem } from '@etcd-ops/actions/health';
 import type { DestinationSpec, StatusAnswer } from '@etcd-ops/bus';
 import { describeStoreSpec, orError, readReceipt, receiptKey, type Inventory, type ObjectStore } from '@etcd-ops/core';
 
@@ -36,7 +36,7 @@ export async function readReplicas(
       }),
     });
     const [sinceMs = Infinity] = uncopied;
-    if (Date.now() - sinceMs > UNCOPIED_MS + 3 * periodMs) {
+    if (Date.now() - sinceMs > copyLimitMs(periodMs)) {
       status.problems.push({ id: 'copy-late', since: new Date(sinceMs).toISOString(), facts: { destination: name } });
     }
   }

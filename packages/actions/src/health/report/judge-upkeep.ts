@@ -1,6 +1,6 @@
 import type { ClusterReport } from '@etcd-ops/bus';
 import { parseSchedule } from '@etcd-ops/service-kit/schedules';
-import { BLOCKED, CERTIFICATE_MS, MIRROR_SILENT_MS, UNCOLLECTED_MS, UNCOPIED_MS } from '../health-limits.ts';
+import { BLOCKED, CERTIFICATE_MS, copyLimitMs, MIRROR_SILENT_MS, UNCOLLECTED_MS } from '../health-limits.ts';
 import type { HealthProblem } from '../problems/problem.ts';
 
 /**
@@ -53,7 +53,7 @@ function judgeCopies(report: ClusterReport, nowMs: number): HealthProblem[] {
   return destinations.flatMap(({ name, periodMs, copiedAt }): HealthProblem[] => {
     if (failures.some(({ of }) => of === `copy.${name}` || of === `copy ${name}`)) return [];
     const storedMs = Math.min(firstFullAfter(report, copiedAt), firstDeltaAfter(report, copiedAt));
-    const since = lateSince(report, storedMs, nowMs - UNCOPIED_MS - 3 * periodMs);
+    const since = lateSince(report, storedMs, nowMs - copyLimitMs(periodMs));
     return since === undefined ? [] : [{ id: 'copy-late', since, facts: { destination: name } }];
   });
 }

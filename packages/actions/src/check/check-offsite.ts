@@ -1,0 +1,166 @@
+import type { DestinationSpec } from '@etcd-ops/bus';
+import {
+  EtcdOpsError,
+  orError,
+  readInventory,
+  readProofs,
+  requireOwnReplica,
+  restorableRanges,
+  type Identities,
+  type Inventory,
+  type ObjectStore,
+  type OpenedStore,
+  type Remedy,
+} from '@etcd-ops/core';
+import { parseRecordedSpec } from '@etcd-ops/service-kit';
+import { formatCount, revisionOfTimeline, type LocalizedText } from '@etcd-ops/texts';
+import { readBackupFacts, type BackupFacts } from '../health/backups/backup-facts.ts';
+import { copyLimitMs } from '../health/health-limits.ts';
+import { findingOfFailure, ok, skip, warn, type CheckFinding } from './check-finding.ts';
+import { judgeBackups } from './judge-backups.ts';
+
+/** The off-site store that the settings of this machine name. */
+export interface OffsiteStore extends Pick<DestinationSpec, 'name' | 'periodMs'> {
+  open: () => Promise<OpenedStore>;
+  /** Set on a workstation, which gets the address of the store, but need not have credentials for it. */
+  mayLackAccess?: boolean | undefined;
+}
+
+interface OffsiteContext {
+  cluster: string;
+  /** The first store, if it could be read. */
+  first: { store: ObjectStore; inventory: Inventory } | undefined;
+  identities: Identities | undefined;
+  nowMs: number;
+  signal: AbortSignal;
+}
+
+const ABOUT = { id: 'offsite.copy', what: { en: 'off-site copy', zh: '异地副本' } };
+
+/**
+ * Tests that the off-site store can be read, is undamaged, and has all that should have been copied by now. It writes nothing there. A fault
+ * is a warning, because the first store still has the backups, and so it changes the exit code only with --strict.
+ * @throws EtcdOpsError CANCELLED.
+ */
+export async function checkOffsite(offsite: OffsiteStore, context: OffsiteContext): Promise<CheckFinding> {
+  const found = await orError(async () => {
+    await using store = await offsite.open();
+    return await judgeCopy(store, offsite, context);
+  });
+  if (!(found instanceof EtcdOpsError)) return found;
+  const { why, code } = findingOfFailure(found);
+  if (offsite.mayLackAccess === true && (code === 'STORE_CREDENTIALS' || code === 'STORE_DENIED')) {
+    return skip({
+      ...ABOUT,
+      why: { en: `not tested from this workstation: ${why.en}`, zh: `未在本工作站上检查：${why.zh}` },
+    });
+  }
+  // The usual remedies name the flags of the first store.
+  const remedy = {
+    en: 'Check the off-site store, and its address and credentials in the settings (--offsite-bucket, --offsite-credentials-file).',
+    zh: '请检查异地存储，以及设置中它的地址和凭证（--offsite-bucket、--offsite-credentials-file）。',
+  };
+  return warn({ ...ABOUT, ...(code === 'STORE_EXISTS' ? findingOfFailure(found) : { why, remedy, code }) });
+}
+
+/** Names the destinations that the first store records, but that were not tested. The store is not trusted with their addresses. */
+export function untestedDestinations({ record }: BackupFacts, tested: OffsiteStore | undefined): CheckFinding[] {
+  const recorded = typeof record === 'object' ? parseRecordedSpec(record.spec)?.destinations : undefined;
+  return (recorded ?? [])
+    .filter(({ name }) => name !== tested?.name)
+    .map(({ name }) => {
+      const why = {
+        en: `${name} was not tested, because this machine is not set up to read it; run check with its --bucket`,
+        zh: `本机未设置对 ${name} 的访问，因此未检查；请用它的 --bucket 运行 check`,
+      };
+      return skip({ ...ABOUT, why });
+    });
+}
+
+async function judgeCopy(
+  store: ObjectStore,
+  { name, periodMs }: OffsiteStore,
+  { cluster, first, identities, nowMs, signal }: OffsiteContext,
+): Promise<CheckFinding> {
+  const receipts =
+    first && (await requireOwnReplica({ source: first.store, target: store, cluster, destination: name, signal }));
+  const [inventory, proofs] = await Promise.all([
+    readInventory(store, cluster, { signal }),
+    readProofs(store, cluster, { signal }),
+  ]);
+  const facts = await readBackupFacts(store, { inventory, proofs, decryption: { identities }, nowMs, signal });
+  const at = ({ en, zh }: LocalizedText): LocalizedText => ({
+    en: `${store.description}: ${en}`,
+    zh: `${store.description}：${zh}`,
+  });
+  // A copy has gaps until it is complete. If it never completes, it becomes overdue.
+  const settled = isCopyComplete(inventory) ? facts : { ...facts, later: undefined, gaps: [] };
+  const damage = findDamage(settled, nowMs);
+  if (damage !== undefined) return warn({ ...ABOUT, why: at(damage.why), remedy: repair(name), code: damage.code! });
+
+  const due = first && newestStoredBefore(first.inventory, nowMs - copyLimitMs(periodMs));
+  const end = restorableRanges(inventory).at(-1);
+  if (end === undefined) {
+    const isFirstCopyPending = receipts !== undefined && (due ?? receipts.sent ?? receipts.received) === undefined;
+    return isFirstCopyPending
+      ? skip({ ...ABOUT, why: at({ en: 'the first copy has not been made yet', zh: '尚未进行首次复制' }) })
+      : warn({ ...ABOUT, why: at({ en: 'it has no backups', zh: '其中没有备份' }), remedy: COPY, code: 'NO_BACKUP' });
+  }
+  if (due !== undefined && (due.timeline - end.timeline || due.revision - end.to) > 0) {
+    const [has, needs] = [revisionOfTimeline(end.to, end.timeline), revisionOfTimeline(due.revision, due.timeline)];
+    const why = at({
+      en: `it ends at revision ${has.en}, and revision ${needs.en} should have been copied by now`,
+      zh: `止于 revision ${has.zh}，而 revision ${needs.zh}本应已复制`,
+    });
+    return warn({ ...ABOUT, why, remedy: COPY, code: 'BACKUP_STALE' });
+  }
+  const revision = formatCount(end.to);
+  return ok({
+    ...ABOUT,
+    why: at({ en: `has backups up to revision ${revision}`, zh: `备份直到 revision ${revision}` }),
+  });
+}
+
+/** Applies the checks of the first store that are about the stored objects. */
+function findDamage(facts: BackupFacts, nowMs: number): CheckFinding | undefined {
+  // Without a usable full snapshot, the checks would report only that there is no backup.
+  const [object] = facts.newestFull === undefined ? facts.damaged : [];
+  if (object !== undefined) {
+    const why = { en: `${object.key} is damaged: ${object.reason}`, zh: `${object.key} 已损坏：${object.reason}` };
+    return { ...ABOUT, level: 'fail', why, code: 'OBJECT_DAMAGED' };
+  }
+  return judgeBackups(facts, { nowMs }).find(
+    ({ id, level }) =>
+      (id === 'backup.whole' && level === 'warn') ||
+      (['backup.whole', 'backup.key', 'backup.proof'].includes(id) && level === 'fail'),
+  );
+}
+
+/** A copy writes its receipt last, so a newer backup belongs to a copy that is still running or was interrupted. */
+function isCopyComplete({ timelines, receivedAtMs }: Inventory): boolean {
+  return timelines.every(({ fulls, deltas }) =>
+    [...fulls, ...deltas].every(({ modifiedAtMs }) => modifiedAtMs <= (receivedAtMs ?? 0)),
+  );
+}
+
+function newestStoredBefore(inventory: Inventory, timeMs: number): { timeline: number; revision: number } | undefined {
+  const timelines = inventory.timelines.map((timeline) => ({
+    ...timeline,
+    fulls: timeline.fulls.filter(({ modifiedAtMs }) => modifiedAtMs < timeMs),
+    deltas: timeline.deltas.filter(({ modifiedAtMs }) => modifiedAtMs < timeMs),
+  }));
+  const range = restorableRanges({ ...inventory, timelines }).at(-1);
+  return range && { timeline: range.timeline, revision: range.to };
+}
+
+const COPY: Remedy = (say) => ({
+  en: `${say.command('copy')} copies the missing backups now, or reports why it cannot.`,
+  zh: `${say.command('copy')} 可立即复制缺少的备份，或报告无法复制的原因。`,
+});
+
+function repair(destination: string): Remedy {
+  return (say) => ({
+    en: `${say.command('verify', '--destination', destination)} lists the damage. Delete damaged objects in the off-site store, and run ${say.command('copy')}.`,
+    zh: `${say.command('verify', '--destination', destination)} 可列出损坏之处。请在异地存储中删除损坏的对象，然后运行 ${say.command('copy')}。`,
+  });
+}
