@@ -125,9 +125,9 @@ export function describeRebuild(plan: RebuildPlan, isDone = false): HostsResult 
     replaced: standIns.replaced.map(({ name }) => name),
     otherApiServers,
     v2Keys: v2?.names,
-    freshness: plan.restore?.freshness,
     ...describeWarnings(rebuildWarnings(plan, isDone)),
     ...(record.action !== 'undo' && { revision: record.state?.revision, raisedTo: record.raisedTo }),
+    freshness: plan.restore?.freshness,
   };
 }
 

@@ -19,10 +19,10 @@ export function describeRestorePlan(planned: ForecastRestore, members: MemberPla
   return {
     cluster: plan.cluster,
     origin,
-    freshness,
     timeline: plan.timeline,
     revision: plan.revision,
     latestObserved: isoTime(plan.latestObservedMs),
+    freshness,
     full: plan.full.key,
     cutFull: plan.cutFull,
     deltas: plan.deltas.map(({ key }) => key),
