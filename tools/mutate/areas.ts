@@ -88,6 +88,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
       ...inFolder(
         'packages/actions/src',
         'moment/resolve-moment moment/moment-doubts moment/daemon-records moment/unstored-changes undelete/flushed-backups',
+        'restore/backup-freshness',
       ),
       'services/watcher/src/resume/seen-head.ts',
       ...inFolder('packages/daemon/src/run', 'final-delta unflushed-mark'),
@@ -99,6 +100,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
       'services/uploader/src/*.test.ts',
       'packages/cli/src/{store,choose-cluster}/*.test.ts',
       'packages/actions/src/moment/*.test.ts',
+      'packages/actions/src/restore/backup-freshness.test.ts',
     ],
   },
   ranges: {

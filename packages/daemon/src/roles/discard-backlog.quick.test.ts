@@ -1,15 +1,25 @@
-import { cpSync, existsSync } from 'node:fs';
+import fs, { cpSync, existsSync, readdirSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { dirname } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { fleetId, isStreamMissing, lastEvent, privateStorePath, streamFacts } from '@etcd-ops/bus';
+import {
+  eventsStream,
+  fleetId,
+  isStreamMissing,
+  lastEvent,
+  positionKey,
+  positions,
+  privateStorePath,
+  streamFacts,
+} from '@etcd-ops/bus';
 import { encryptBuffer } from '@etcd-ops/core';
 import { sampleIdentities, sampleRecipients } from '@etcd-ops/core/testing';
 import { createLogger } from '@etcd-ops/service-kit';
 import { missingServers, skipFor, tempDir } from '@etcd-ops/test-kit';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { storedSite } from '../fence/testing/stored-site.ts';
 import { openPrivateBus } from '../run/private-store.ts';
-import { readSetAsideProblems } from '../run/set-aside.ts';
+import { readSetAsideProblems, setAsideEvents } from '../run/set-aside.ts';
 import { discardBacklog, discardOutdatedBacklog, discardReplacedBacklog } from './discard-backlog.ts';
 import { hasWaiting } from './judge-backlog.ts';
 import { captureBacklog, rowsOf } from './testing/backlog.ts';
@@ -49,6 +59,7 @@ describe('a backlog that is discarded', skipFor(missingServers()), () => {
   test.for<[string, boolean, Scene]>([
     ['a delta with these rows and more', false, { deltas: [rowsOf(2, 9)] }],
     ['overlapping deltas with these rows', false, { deltas: [rowsOf(2, 2), rowsOf(3, 3), rowsOf(3, 4), rowsOf(4, 6)] }],
+    ['a delta for each row', false, { deltas: [rowsOf(3, 3), rowsOf(4, 4), rowsOf(5, 5)] }],
     ['these rows encrypted, with the key', false, { deltas: [rowsOf(3, 9)], encryption: 'with the key' }],
     ['the rows that were not uploaded before', false, { deltas: [rowsOf(4, 5)], uploaded: 3 }],
     ['no delta, if all was uploaded before', false, { uploaded: 5 }],
@@ -66,6 +77,36 @@ describe('a backlog that is discarded', skipFor(missingServers()), () => {
     await expect(streamFacts(own.bus, 'test')).rejects.toSatisfy(isStreamMissing);
     await discardBacklog(own.bus, site.options);
     expect(await site.readSetAside()).toMatchObject(isSetAside ? [{ isBacklog: true }] : []);
+  });
+
+  test.for([
+    [1, 1],
+    [3, 0],
+  ])('beside a position at revision 9 of timeline %i leaves %i folders', async ([timeline, count]) => {
+    await using site = await siteOf({ uploaded: 9 });
+    await using own = await openPrivateBus(site.options);
+    const { value, revision } = (await positions(own.bus).get(positionKey('test')))!;
+    await positions(own.bus).update(positionKey('test'), { ...value, timeline: timeline! }, revision);
+    await discardBacklog(own.bus, site.options);
+    expect(await site.readSetAside()).toHaveLength(count!);
+  });
+
+  test('is set aside if messages behind a hole cannot be compared', async () => {
+    await using site = await siteOf({ deltas: [rowsOf(3, 9)] });
+    await using own = await openPrivateBus(site.options);
+    await (await own.bus.jsm()).streams.deleteMessage(eventsStream('test'), 2);
+    await discardBacklog(own.bus, site.options);
+    expect(await site.readSetAside()).toHaveLength(1);
+  });
+
+  test('is copied on a file system without hard links', async () => {
+    await using site = await siteOf({});
+    await using restoring = new AsyncDisposableStack();
+    restoring.defer(syncBuiltinESMExports);
+    restoring.use(vi.spyOn(fs.promises, 'link').mockRejectedValue(new Error('EPERM')));
+    syncBuiltinESMExports();
+    const path = await setAsideEvents(site.options.stateDir, 'test');
+    expect(readdirSync(path, { recursive: true })).toContainEqual(expect.stringMatching(/1\.blk$/));
   });
 
   test('stays in the stream if the daemon stops meanwhile', async () => {

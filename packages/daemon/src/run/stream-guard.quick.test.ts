@@ -1,5 +1,5 @@
 import { mkdirSync } from 'node:fs';
-import { ensureEventStream, EventWriter, lastEvent, streamFacts, type ClusterSpec } from '@etcd-ops/bus';
+import { ensureEventStream, EventWriter, lastEvent, streamFacts, trimEvents, type ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError, RowBlockBuilder, WAL_FILE_BYTES } from '@etcd-ops/core';
 import { ManualClock } from '@etcd-ops/core/testing';
 import { ServiceFixture, testLogger } from '@etcd-ops/service-kit/testing';
@@ -18,6 +18,7 @@ interface Scene {
   lacksBytes?: number;
   holdsEtcd?: 'yes' | 'no';
   ageMs?: number;
+  isDrained?: boolean;
   deltaPeriodMs?: number;
   /** Runs while etcd is asked. */
   meanwhile?: (name: string) => Promise<void>;
@@ -54,11 +55,18 @@ describe('on a disk that etcd is about to fill', skipFor(missingServers()), () =
   /** Gives each scene a cluster with three messages up to revision 5, and returns how many the guard leaves of them. */
   async function relieve(...scenes: Scene[]): Promise<number[]> {
     const { bus } = fixture;
-    const { lacksBytes = 1_000, holdsEtcd = 'unknown', ageMs = 3_600_000, deltaPeriodMs = 1_000 } = scenes[0]!;
+    const {
+      lacksBytes = 1_000,
+      holdsEtcd = 'unknown',
+      isDrained = false,
+      ageMs = 3_600_000,
+      deltaPeriodMs = 1_000,
+    } = scenes[0]!;
     const specs = scenes.map((scene) => ({ ...scene, name: `c${++streams}`, snapshots: { deltaPeriodMs } }));
     for (const { name } of specs) {
       await ensureEventStream(bus, name, { bytesMax: 8 * MIB });
       await capture(name, 2, 4);
+      if (isDrained) await trimEvents(bus, name, 3);
     }
     const count = () => Promise.all(specs.map(async ({ name }) => (await streamFacts(bus, name)).messages));
     const unread = new Set<string>();
@@ -78,7 +86,7 @@ describe('on a disk that etcd is about to fill', skipFor(missingServers()), () =
     const context = { bus, stateDir, clock, logger, etcd: { borrow }, clusters: { all: () => specs } };
     // One drop makes enough room.
     const readRoom = async () => ({
-      freeBytes: (await count()).includes(1) ? 900 * MIB : WAL_FILE_BYTES - lacksBytes,
+      freeBytes: (await count()).includes(1) && !isDrained ? 900 * MIB : WAL_FILE_BYTES - lacksBytes,
       reserveBytes: 1_000 * MIB,
     });
     const poll = () =>
@@ -89,7 +97,10 @@ describe('on a disk that etcd is about to fill', skipFor(missingServers()), () =
     const left = await count();
     const told = async (laterMs: number) =>
       (await readStateProblems(stateDir, clock.now() + laterMs)).map(({ id }) => id);
-    expect([await told(0), await told(600_000)]).toEqual([left.some((one) => one < 3) ? ['changes-dropped'] : [], []]);
+    expect([await told(0), await told(600_000)]).toEqual([
+      !isDrained && left.some((one) => one < 3) ? ['changes-dropped'] : [],
+      [],
+    ]);
     return left;
   }
 
@@ -119,6 +130,10 @@ describe('on a disk that etcd is about to fill', skipFor(missingServers()), () =
 
   test('changes that were not compared with etcd stay', async () => {
     expect(await relieve({ meanwhile: (name) => capture(name, 6, 8) })).toEqual([2]);
+  });
+
+  test('the last message of a drained stream is not reported as dropped', async () => {
+    expect(await relieve({ isDrained: true })).toEqual([1]);
   });
 
   test('a lost cluster is passed over, and no more is dropped than the disk needs', async () => {
