@@ -176,7 +176,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
       'packages/actions/src/defrag/*.test.ts',
       'packages/etcd-client/src/{member-disk,local-member}.test.ts',
       'packages/cli/src/init/record-disks.test.ts',
-      'packages/core/src/base/etcd-disk.test.ts',
+      'packages/core/src/base/{etcd-disk,mounts}.test.ts',
       'services/maintainer/src/{defrag-window,running-full.quick}.test.ts',
     ],
   },

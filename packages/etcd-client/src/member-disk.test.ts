@@ -1,7 +1,9 @@
-import { symlinkSync } from 'node:fs';
+import fs, { symlinkSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { relative } from 'node:path';
+import { resolveLinks } from '@etcd-ops/core';
 import { fakeDisk, fakeHost, type FakeHostOptions } from '@etcd-ops/core/testing';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { addRoute } from './routes.ts';
 import { readMemberDisk } from './member-disk.ts';
 import { serveMemberPages } from './testing/member-pages.ts';
@@ -11,7 +13,7 @@ const MOUNTS = { ssd: '8:2', wal: '8:3', 'closed/db': '8:4' };
 
 interface Scene extends FakeHostOptions {
   flag?: string;
-  /** The target of a symbolic link named `link`. Below a closed folder, no target can be seen to exist. */
+  /** The target of a symbolic link named `link`. */
   link?: string;
   record?: { data: string; wal?: string; name?: string; clientPorts?: string[] };
 }
@@ -19,6 +21,22 @@ interface Scene extends FakeHostOptions {
 const measured = (freeBytes: number) => ({ kind: 'measured', data: { freeBytes } });
 const guessed = (freeBytes: number) => ({ kind: 'not-found', guess: { freeBytes } });
 const [onRoot, onClosed] = [{ etcd: { data: '8:1' } }, { etcd: { data: '8:4' }, record: { data: 'closed/db' } }];
+
+/** Lets a folder named `unseen` lie below a closed one, also for root. */
+function refuseUnseen(): Disposable {
+  const { statSync } = fs;
+  const spy = vi.spyOn(fs, 'statSync').mockImplementation((path, options) => {
+    if (!resolveLinks(String(path)).includes('/unseen')) return statSync(path, options);
+    throw Object.assign(new Error(String(path)), { code: 'EACCES' });
+  });
+  syncBuiltinESMExports();
+  return {
+    [Symbol.dispose]() {
+      spy.mockRestore();
+      syncBuiltinESMExports();
+    },
+  };
+}
 
 test.for<[string, Scene, object]>([
   ['its flag, and not our own directory', { flag: 'ssd' }, measured(2)],
@@ -33,8 +51,14 @@ test.for<[string, Scene, object]>([
   ['no folder above its mount', onClosed, { kind: 'unmeasurable' }],
   [
     'no disk of a link into a closed folder',
-    { etcd: { data: '8:4' }, flag: 'link', link: 'closed/db/etcd' },
-    { kind: 'unmeasurable' },
+    { etcd: { data: '8:4' }, flag: 'link', link: 'closed/db/unseen' },
+    { kind: 'unmeasurable', path: expect.stringMatching(/link$/) },
+  ],
+  ['its flag before the record', { ...onRoot, flag: 'full', record: { data: 'old' } }, measured(0)],
+  [
+    'the record before a flag that may hide a link',
+    { ...onRoot, flag: 'closed/unseen', record: { data: 'old' } },
+    measured(9),
   ],
   ['the target of a link', { flag: 'link', link: 'ssd' }, measured(2)],
   ['no loop of links', { flag: 'link', link: 'link' }, guessed(2)],
@@ -52,6 +76,7 @@ test.for<[string, Scene, object]>([
   using host = fakeHost({ mounts: MOUNTS, etcd: { data: '8:2' }, hidesProcesses: true, ...options });
   for (const folder of ['ssd', 'full', 'old', 'closed/etcd/m1']) host.write(`${folder}/member/wal/0.tmp`, '');
   if (link !== undefined) symlinkSync(link, host.path('link'));
+  using _closed = refuseUnseen();
   using _disk = fakeDisk((path) => {
     const name = relative(host.path(''), path === host.path('link') ? host.path(link!) : path);
     if (path === '/') return 7;
