@@ -176,7 +176,7 @@ export const PROCESS_EVENTS = {
   'backlog-contradicts': [
     'warn',
     'Set aside captured changes that were not found in the backups',
-    'They lie in `path`. Another host has stored other changes at their revisions, so one of the two etcds is a clone or was restored. With `error`, they could not be compared.',
+    'They lie in `path`. Usually etcd was restored, or this host was cloned or reverted. With `error`, they could not be compared.',
     'changes-that-are-set-aside',
   ],
   yielding: [

@@ -31,12 +31,12 @@ function describeSetAsideStore({ host, path }: SetAsideFacts): ProblemTexts {
 function describeSetAsideBacklog({ host, path }: SetAsideFacts): ProblemTexts {
   return {
     message: {
-      en: `Changes that ${host} had captured differ from the backups, or could not be compared with them. They are set aside in ${path}.`,
-      zh: `主机 ${host} 捕获的变更与备份不同，或无法与备份比较，已移至 ${path}。`,
+      en: `Changes that ${host} had captured were not found in the backups, or could not be compared with them. They are set aside in ${path}.`,
+      zh: `主机 ${host} 捕获的变更在备份中找不到，或无法与备份比较，已移至 ${path}。`,
     },
     advice: {
-      en: 'If etcd was restored since, that folder may hold the only copy of those writes. Otherwise remove it. To test the backups:',
-      zh: '若 etcd 此后被恢复过，该目录可能是这些写入的唯一副本；否则请删除该目录。检查备份：',
+      en: 'If etcd was restored since, that folder may hold the only copy of those writes. Otherwise they are captured from etcd again, so remove the folder if the backups have no new gap. To test the backups:',
+      zh: '若 etcd 此后被恢复过，该目录可能是这些写入的唯一副本；否则会从 etcd 重新捕获它们，若备份没有新的缺口，请删除该目录。检查备份：',
     },
     command: ['check'],
   };
