@@ -1,6 +1,7 @@
-import { isAlarming, positionKey, positions, readEvents, streamFacts, type Bus } from '@etcd-ops/bus';
+import { isAlarming, positionKey, positions, readEvents, streamFacts, type Bus, type ClusterSpec } from '@etcd-ops/bus';
 import {
   lazily,
+  openStore,
   openStoredDelta,
   readInventory,
   type DeltaEntry,
@@ -11,10 +12,8 @@ import {
 } from '@etcd-ops/core';
 
 export interface BacklogComparison {
-  bus: Bus;
-  cluster: string;
-  /** It is called only if the event stream has rows that are not recorded as uploaded. */
-  openStore: () => Promise<ObjectStore>;
+  /** Its store is opened only if the event stream has rows that are not recorded as uploaded. */
+  cluster: ClusterSpec;
   /** Loads the keys for encrypted deltas. */
   identities?: (() => Promise<Identities | undefined>) | undefined;
   signal?: AbortSignal | undefined;
@@ -27,12 +26,15 @@ type Row = [key: Buffer, value: Buffer];
  * because a restored etcd gives the same numbers to other changes.
  * @throws EtcdOpsError BUS_..., STORE_..., IDENTITY_MISSING, DELTA_DAMAGED, OBJECT_DAMAGED, CANCELLED.
  */
-export async function isBacklogStored(options: BacklogComparison): Promise<boolean> {
-  const { bus, cluster, signal } = options;
+export async function isBacklogStored(bus: Bus, options: BacklogComparison): Promise<boolean> {
+  const { signal } = options;
+  const cluster = options.cluster.name;
   const uploaded = (await positions(bus).get(positionKey(cluster)))?.value ?? { timeline: 0, revision: 0 };
   const facts = await streamFacts(bus, cluster);
+  await using closing = new AsyncDisposableStack();
   const readBackups = lazily(async () => {
-    const [store, identities] = [await options.openStore(), await options.identities?.()];
+    const store = closing.use(await openStore(options.cluster.store));
+    const identities = await options.identities?.();
     return { store, identities, inventory: await readInventory(store, cluster, { signal }) };
   });
   let stored: { timeline: number; rows: AsyncGenerator<Row> } | undefined;
@@ -61,7 +63,7 @@ export async function isBacklogStored(options: BacklogComparison): Promise<boole
   return !hasUnreadMessages;
 }
 
-/** Yields the stored rows from a revision on, up to the first gap. Deltas may overlap, as merged ones do. */
+/** Yields the stored rows from a revision on, up to the first gap. The inventory sorts deltas by their first revision, and they may overlap. */
 async function* readStoredRows(
   store: ObjectStore,
   deltas: readonly DeltaEntry[],
@@ -69,7 +71,7 @@ async function* readStoredRows(
   options: OpenDeltaOptions,
 ): AsyncGenerator<Row> {
   let fromRevision = revision;
-  for (const delta of deltas.toSorted((left, right) => left.first - right.first)) {
+  for (const delta of deltas) {
     if (delta.last < fromRevision) continue;
     if (delta.first > fromRevision) return;
     const reader = await openStoredDelta(store, delta, options);

@@ -2,24 +2,15 @@
  * The one way in which a daemon gives up the event stream of its private NATS. The stream may hold the only copy of acknowledged
  * writes. So its rows are deleted only if the backups have the same rows, and are set aside in every other case.
  */
-import {
-  fleetId,
-  isStreamMissing,
-  positionKey,
-  positions,
-  removeEventStream,
-  type Bus,
-  type ClusterSpec,
-} from '@etcd-ops/bus';
-import { listWriters, openStore, type ObjectStore } from '@etcd-ops/core';
+import { fleetId, isStreamMissing, positionKey, positions, removeEventStream, type Bus } from '@etcd-ops/bus';
+import { listWriters, openStore } from '@etcd-ops/core';
 import type { Logger } from '@etcd-ops/service-kit';
 import { FenceFiles } from '../fence/fence-files.ts';
 import { setAsideEvents } from '../run/set-aside.ts';
 import { isBacklogStored, type BacklogComparison } from './compare-backlog.ts';
 import { hasWaiting, isReplaced, judgeBacklog } from './judge-backlog.ts';
 
-export interface DiscardOptions extends Pick<BacklogComparison, 'identities' | 'signal'> {
-  cluster: ClusterSpec;
+export interface DiscardOptions extends BacklogComparison {
   stateDir: string;
   logger: Logger;
 }
@@ -31,7 +22,7 @@ export interface DiscardOptions extends Pick<BacklogComparison, 'identities' | '
 export async function discardBacklog(bus: Bus, options: DiscardOptions): Promise<void> {
   const { stateDir, logger, signal } = options;
   const cluster = options.cluster.name;
-  const found = await compareWithBackups(bus, options).then(
+  const found = await isBacklogStored(bus, options).then(
     (isStored) => (isStored ? undefined : {}),
     (error: unknown) => {
       if (signal?.aborted === true) throw error;
@@ -66,22 +57,11 @@ export async function discardReplacedBacklog(bus: Bus, options: DiscardOptions, 
   if (!(await hasWaiting(bus, cluster))) return;
   const own = await fleetId(bus);
   const judge = async (): Promise<boolean> => {
-    await using closing = new AsyncDisposableStack();
-    const store = closing.adopt(await openStore(options.cluster.store), closeStore);
+    await using store = await openStore(options.cluster.store);
     const writers = await listWriters(store, cluster, { signal: deadline });
     const ownMs = writers.find(({ writer }) => writer === own)?.modifiedAtMs ?? 0;
     const hasSuccessor = writers.some(({ writer, modifiedAtMs }) => writer !== own && modifiedAtMs >= ownMs);
     return hasSuccessor && isReplaced(await judgeBacklog({ bus, store, cluster, signal: deadline }));
   };
   if (await judge().catch(() => false)) await discardBacklog(bus, options);
-}
-
-async function compareWithBackups(bus: Bus, { cluster, identities, signal }: DiscardOptions): Promise<boolean> {
-  await using closing = new AsyncDisposableStack();
-  const open = async (): Promise<ObjectStore> => closing.adopt(await openStore(cluster.store), closeStore);
-  return await isBacklogStored({ bus, cluster: cluster.name, openStore: open, identities, signal });
-}
-
-async function closeStore(store: ObjectStore): Promise<void> {
-  await store.close?.();
 }
