@@ -29,6 +29,7 @@ catalog:
   '@noble/ciphers': 2.4.0
   '@peculiar/asn1-schema': 3.3.0
   '@peculiar/asn1-x509': 3.3.0
+  '@prometheus-io/client': 0.16.1
   '@scure/base': 2.4.0
   '@smithy/core': 3.41.0
   '@tanstack/react-query': 5.108.4
@@ -62,7 +63,6 @@ catalog:
   oxlint: 1.94.0
   pino: 10.4.0
   playwright-core: 1.65.2
-  prom-client: 15.1.3
   react-dom: 19.3.1
   react: 19.3.1
   rolldown: 1.2.19

@@ -135,5 +135,6 @@ it('a process is sampled only from its first scrape on, which has all its CPU ti
   const seconds = process.cpuUsage().user / 1e6;
   const text = await metrics.text();
   expect(text).toContain('nodejs_eventloop_lag_p99_seconds');
+  expect(text).not.toContain('nodejs_eventloop_utilization');
   expect(Number(/^process_cpu_user_seconds_total (.*)$/m.exec(text)![1])).toBeGreaterThanOrEqual(seconds);
 });

@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import { collectDefaultMetrics, Gauge, Histogram, Registry, type Counter as PromCounter } from 'prom-client';
+import { SLEEP_MS_MAX } from '@etcd-ops/core';
+import { collectDefaultMetrics, Gauge, Histogram, Registry, type Counter as PromCounter } from '@prometheus-io/client';
 import { Series } from './series.ts';
 import { etcdOpsVersion } from './version.ts';
 
@@ -244,7 +245,9 @@ const FIRST_SAMPLES_MS = 30;
 /** That sampling is most of the CPU time of an idle service, so it waits for the first scrape. */
 async function startProcessMetrics(registry: Registry): Promise<void> {
   const { user, system } = process.cpuUsage();
-  collectDefaultMetrics({ register: registry });
+  // The library cannot leave out the utilization of the event loop, which is not among our metrics, so its timer is put off.
+  collectDefaultMetrics({ register: registry, eventLoopUtilizationTimeout: SLEEP_MS_MAX });
+  for (const kind of ['summary', 'histogram']) registry.removeSingleMetric(`nodejs_eventloop_utilization_${kind}`);
   // These counters begin at their registration.
   for (const [name, micros] of Object.entries({ cpu: user + system, cpu_user: user, cpu_system: system })) {
     (registry.getSingleMetric(`process_${name}_seconds_total`) as PromCounter).inc(micros / 1e6);

@@ -1,4 +1,4 @@
-import type { Metric, MetricObjectWithValues, MetricValue, Registry } from 'prom-client';
+import type { Metric, MetricObjectWithValues, MetricValue, Registry } from '@prometheus-io/client';
 
 type LabelMap = Readonly<Record<string, string>>;
 
@@ -25,7 +25,7 @@ export interface SeriesOptions {
 const PIECE_LENGTH = 64 * 1024;
 
 /**
- * A counter or gauge in prom-client's registry that keeps one number per series, nothing for expected series at zero, and writes its text
+ * A counter or gauge in the library's registry that keeps one number per series, nothing for expected series at zero, and writes its text
  * in pieces. The library keeps two objects and a text for each, and builds all lines before it sends the first: with 1,000 clusters, that
  * takes 20 to 60 MB a process and three times the CPU, and delays capture.
  */
