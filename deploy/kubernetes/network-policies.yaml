@@ -14,19 +14,17 @@ spec:
       ports:
         - { port: 9100, protocol: TCP }
   egress:
-    - to:
-        - namespaceSelector:
-            matchLabels: { kubernetes.io/metadata.name: kube-system }
-      ports:
+    # DNS is open to all addresses, because no selector matches a name server on the node, such as NodeLocal DNSCache.
+    - ports:
         - { port: 53, protocol: UDP }
         - { port: 53, protocol: TCP }
-    # DNS servers at an address of the node are not covered by pod selectors: uncomment the one that /etc/resolv.conf of a pod shows.
-    # - to:
-    #     - ipBlock: { cidr: 169.254.20.10/32 } # NodeLocal DNSCache
-    #     - ipBlock: { cidr: 169.254.169.254/32 } # Cloud DNS of GKE
-    #   ports:
-    #     - { port: 53, protocol: UDP }
-    #     - { port: 53, protocol: TCP }
+    # The name servers of OpenShift listen on another port.
+    - to:
+        - namespaceSelector:
+            matchLabels: { kubernetes.io/metadata.name: openshift-dns }
+      ports:
+        - { port: 5353, protocol: UDP }
+        - { port: 5353, protocol: TCP }
     - to:
         - namespaceSelector:
             matchLabels: { kubernetes.io/metadata.name: nats }
@@ -66,10 +64,13 @@ spec:
   egress:
     - ports:
         - { port: 443, protocol: TCP }
-    # Store credentials from the node instead of a secret: uncomment their source. Roles by token (IRSA, RRSA) need port 443 only.
-    # - to:
-    #     - ipBlock: { cidr: 169.254.170.23/32 } # EKS Pod Identity
-    #     - ipBlock: { cidr: 169.254.169.254/32 } # role of the machine, AWS
-    #     - ipBlock: { cidr: 100.100.100.200/32 } # role of the machine, Alibaba Cloud
-    #   ports:
+    # The agent of EKS Pod Identity answers only to a pod's own token. Roles by token (IRSA, RRSA) need port 443 only.
+    - to:
+        - ipBlock: { cidr: 169.254.170.23/32 }
+        - ipBlock: { cidr: 'fd00:ec2::23/128' }
+      ports:
+        - { port: 80, protocol: TCP }
+    # For the role of the machine, for GKE, and for EKS Pod Identity under Cilium, whose ipBlock matches no address of the node:
+    # - ports:
     #     - { port: 80, protocol: TCP }
+    #     - { port: 988, protocol: TCP }

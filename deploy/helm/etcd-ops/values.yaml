@@ -129,6 +129,7 @@ fleet:
   # The role must trust all service accounts whose name begins with etcd-ops.
   serviceAccountAnnotations: {}
   # The services may reach DNS, NATS, etcd's ports 2379 and 2380, port 443 and the port of store.endpoint.
+  # With store.podIdentity, they may also reach the ports 80 and 988, from which they get their credentials.
   networkPolicies:
     enabled: true
     # Further rules for all services, such as for an etcd on another port: [{ ports: [{ port: 2479 }] }]

@@ -301,11 +301,20 @@ test('pods with their own identity get what AKS and GKE need for it', NO_HELM, (
   for (const { spec } of pods) {
     expect(spec.template).toMatchObject({ metadata: { labels: { 'azure.workload.identity/use': 'true' } } });
   }
-  const policy = render({ store: { ...store, provider: 'GCS' } }).find(({ metadata }) => metadata.name === 'to-store')!;
-  expect(policy.spec.egress).toContainEqual({
-    to: [{ ipBlock: { cidr: '169.254.169.254/32' } }],
-    ports: [{ port: 80, protocol: 'TCP' }],
-  });
+});
+
+test.for([
+  ['S3', { podIdentity: true }, true],
+  ['OSS', { podIdentity: true }, true],
+  ['GCS', { podIdentity: true }, true],
+  ['S3', { existingSecret: 'mine' }, false],
+] as const)('with %s and %j, the ports of metadata servers are open: %s', NO_HELM, ([provider, access, isOpen]) => {
+  const objects = render({ store: { provider, bucket: 'backups', ...access } });
+  const { egress } = objects.find(({ metadata }) => metadata.name === 'to-store')!.spec;
+  const toAnyAddress = egress!.flatMap((rule: { to?: object; ports?: { port: number }[] }) =>
+    rule.to === undefined ? rule.ports!.map(({ port }) => port) : [],
+  );
+  expect(toAnyAddress).toEqual(isOpen ? [443, 80, 988] : [443]);
 });
 
 test('each pod gets the placement, labels, annotations and digest of the values', NO_HELM, () => {

@@ -36,6 +36,7 @@ interface Manifest {
     template?: { metadata: { labels: Record<string, string> }; spec: PodSpec };
     selector?: unknown;
     podSelector?: Selector;
+    egress?: object[];
     jobLabel?: string;
   };
 }
@@ -191,6 +192,21 @@ test('network policies and disruption budgets select the intended pods', () => {
     const met = labelled.filter(([, labels]) => matches(manifest.spec!.selector as Selector, labels));
     expect(met.map(([name]) => name)).toEqual([manifest.metadata.name]);
   }
+});
+
+test('network policies allow the name servers of nodes and of OpenShift, and EKS Pod Identity', () => {
+  const egressOf = (name: string) =>
+    ofKind('NetworkPolicy').find(({ manifest }) => manifest.metadata.name === name)!.manifest.spec!.egress;
+  const dns = (port: number) => ['UDP', 'TCP'].map((protocol) => ({ port, protocol }));
+  expect(egressOf('everybody')).toContainEqual({ ports: dns(53) });
+  expect(egressOf('everybody')).toContainEqual({
+    to: [{ namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': 'openshift-dns' } } }],
+    ports: dns(5353),
+  });
+  expect(egressOf('to-store')).toContainEqual({
+    to: expect.arrayContaining([{ ipBlock: { cidr: '169.254.170.23/32' } }]),
+    ports: [{ port: 80, protocol: 'TCP' }],
+  });
 });
 
 function ofKind(kind: string): Found[] {

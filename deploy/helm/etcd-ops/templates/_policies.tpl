@@ -20,12 +20,11 @@
 {{- if and (eq .object.metadata.name "to-store") .top.Values.envFromSecret }}{{ $pods = append $pods "scheduler" }}{{ end }}
 {{- $_ := set $selector "values" $pods }}
 {{- end }}
-{{- if and (eq .object.metadata.name "to-store") (eq (default "" $settings.store.provider) "GCS") (not $settings.store.credentials) }}
-{{- /* The metadata server of GKE, with and without Dataplane V2. Source: "About Workload Identity Federation for GKE". */}}
-{{- range $cidr, $port := dict "169.254.169.254/32" 80 "169.254.169.252/32" 988 }}
-{{- $rule := dict "to" (list (dict "ipBlock" (dict "cidr" $cidr))) "ports" (list (dict "port" $port "protocol" "TCP")) }}
+{{- if and (eq .object.metadata.name "to-store") .top.Values.store.podIdentity }}
+{{- /* Credentials come from port 80 of the node or of a metadata server, and on GKE also from 988 ("About Workload Identity Federation for
+GKE"). The rule names no address, because Cilium's ipBlock matches none of the node (cilium/cilium, issue 34387). */}}
+{{- $rule := dict "ports" (list (dict "port" 80 "protocol" "TCP") (dict "port" 988 "protocol" "TCP")) }}
 {{- $_ := set $spec "egress" (append $spec.egress $rule) }}
-{{- end }}
 {{- end }}
 {{- if and (eq .object.metadata.name "to-store") $settings.store.endpoint }}
 {{- $endpoint := regexFind "^(https?://)?[^/]+" $settings.store.endpoint }}
