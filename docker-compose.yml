@@ -13,6 +13,6 @@
 name: etcd-ops
 
 include:
-  - path: [deploy/compose.yaml, deploy/compose/examples.yaml]
+  - path: [deploy/compose.yaml, deploy/compose/compose.examples.yaml]
     project_directory: .
     env_file: deploy/compose/examples.env

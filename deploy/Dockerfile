@@ -1,12 +1,18 @@
 # One image for all services and the command line: `etcd-ops service watcher`, `etcd-ops restore ...`.
 # Only features of Dockerfile 1.2, so that every builder takes it.
-ARG NODE_IMAGE=node:24-bookworm-slim
+# Each of these arguments may name another image. Their defaults are stages, because Dependabot reads only literal FROM lines.
+ARG NODE_IMAGE=default-node
+ARG NATS_IMAGE=default-nats
+ARG BASE_IMAGE=default-base
+ARG ETCD_IMAGE=default-etcd
+
+FROM node:24-bookworm-slim AS default-node
 # For `snapshot` and `up`, which start a NATS server of their own.
-ARG NATS_IMAGE=nats:2.15-alpine
+FROM nats:2.15-alpine AS default-nats
 # Of the same release of Debian as Node's: it gets the program `node` alone, without npm and its libraries.
-ARG BASE_IMAGE=debian:bookworm-slim
+FROM debian:bookworm-slim AS default-base
 # For `at -- etcdctl` and `verify --boot`.
-ARG ETCD_IMAGE=quay.io/coreos/etcd:v3.5.16
+FROM quay.io/coreos/etcd:v3.5.37 AS default-etcd
 
 FROM ${NATS_IMAGE} AS nats
 

@@ -287,7 +287,7 @@ services:
 
   # The official tools, as who asks for restores and facts: docker compose run --rm nats-box nats micro ls
   nats-box:
-    image: ${NATS_BOX_IMAGE:-natsio/nats-box:0.14.5}
+    image: ${NATS_BOX_IMAGE:-natsio/nats-box:0.19.5}
     init: true
     profiles: [tools]
     environment: { NATS_URL: *nats-url, NATS_CA: *nats-ca, NATS_NKEY: /users/operator-ops/user.nk }
@@ -295,7 +295,7 @@ services:
 
   prometheus:
     <<: *restricted
-    image: ${PROMETHEUS_IMAGE:-prom/prometheus:v2.55.1}
+    image: ${PROMETHEUS_IMAGE:-prom/prometheus:v3.14.0}
     profiles: [observe]
     restart: unless-stopped
     ports: ['127.0.0.1:${ETCD_OPS_PROMETHEUS_PORT-9090}:9090']
@@ -310,14 +310,20 @@ services:
       start_period: 5m
 
   grafana:
-    image: ${GRAFANA_IMAGE:-grafana/grafana:11.3.1}
+    image: ${GRAFANA_IMAGE:-grafana/grafana:13.1.5}
     <<: *restricted
     profiles: [observe]
     restart: unless-stopped
     tmpfs: ['/tmp:size=64m,mode=1777']
     depends_on: { prometheus: { condition: service_healthy } }
-    # Docker hands its proxy to each container, and Grafana would look for Prometheus there.
-    environment: { NO_PROXY: '*', no_proxy: '*', GF_AUTH_ANONYMOUS_ENABLED: 'true', GF_USERS_DEFAULT_THEME: system }
+    environment:
+      # Docker hands its proxy to each container, and Grafana would look for Prometheus there.
+      NO_PROXY: '*'
+      no_proxy: '*'
+      GF_AUTH_ANONYMOUS_ENABLED: 'true'
+      GF_USERS_DEFAULT_THEME: system
+      # An update of a bundled data source fails on a read-only file system, and leaves it unloaded (grafana/grafana, issue 132528).
+      GF_PLUGINS_PREINSTALL_DISABLED: 'true'
     ports: ['127.0.0.1:${ETCD_OPS_GRAFANA_PORT-3000}:3000']
     volumes:
       - ${ETCD_OPS_DEPLOY_DIR:-.}/grafana/provisioning:/etc/grafana/provisioning:ro

@@ -64,7 +64,7 @@ spec:
             - { name: tmp, mountPath: /tmp }
       containers:
         - name: etcd
-          image: quay.io/coreos/etcd:v3.5.16
+          image: quay.io/coreos/etcd:v3.5.37
           command:
             - etcd
             - --name=etcd-0

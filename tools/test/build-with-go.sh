@@ -6,11 +6,11 @@
 etcd_versions='3.6.16 3.7.3'
 # A real S3 server: Versity's gateway over a folder.
 versitygw_version=1.8.0
-# The official command line of NATS, with which people ask.
-nats_version=0.1.5
+# The official command line of NATS, in the version that the image nats-box of deploy/compose.yaml has.
+nats_version=0.4.0
 # Of the tag's source: what the proxy gives is held against it, and its own go.sum vouches for the rest.
-nats_sum='h1:9i7UZyDhodsP8ztIcJJP27j5nJCbndKlgJGED50mMSc='
-nats_mod_sum='h1:/wMPLC+QbQe/6TyJamLAfZUTMBpmF4UDyOeVtvRwwdQ='
+nats_sum='h1:TVNhf1cV1xKS21OknR/7jBvO1PP4yynRqI9Si31AEk8='
+nats_mod_sum='h1:6NPu8au6h6p/9z55H6cltGu1CpeznjCxcIj1tYPkxqo='
 # gardener's tool, which restores what we export, and whose backups we restore.
 etcdbrctl_version=0.43.0
 # Of the tag's source: what the proxy gives is held against it.

@@ -2,6 +2,7 @@ import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually, NIGHTLY_ONLY, skipFor, tempDir } from '@etcd-ops/test-kit';
 import { beforeAll, describe, expect, test } from 'vitest';
+import { ETCD_IMAGE } from '../deploy/pinned-images.ts';
 import { buildImage, IMAGE } from './compose-project.ts';
 import { docker, ROOT, whyNoCompose } from './docker.ts';
 
@@ -47,7 +48,7 @@ function application({ etcd, variables }: (typeof LAYOUTS)[number]) {
     healthcheck: { test: ['CMD', 'true'] },
     networks: etcd.networks,
   };
-  const services = { etcd: { image: 'quay.io/coreos/etcd:v3.5.16', ...etcd }, client };
+  const services = { etcd: { image: ETCD_IMAGE, ...etcd }, client };
   writeFileSync(
     folder.file('docker-compose.yml'),
     JSON.stringify({ services, volumes: { data: {} }, networks: { own: {} } }),

@@ -1,6 +1,7 @@
 import { callApi, listAnswerSchema, restoreAnswerSchema, type Bus } from '@etcd-ops/bus';
 import { eventually } from '@etcd-ops/test-kit';
 import { beforeAll, expect, test } from 'vitest';
+import { pinnedImage } from '../deploy/pinned-images.ts';
 import { buildImage, buildS3Image, composeProject, IMAGE, type ComposeProject } from './compose-project.ts';
 import { missingImage, whyNoCompose } from './docker.ts';
 import { isDone, WAIT } from './is-done.ts';
@@ -11,7 +12,7 @@ const SERVICES = ['scheduler', 'watcher', 'uploader', 'garbage-collector', 'main
 /** One member of each cluster. */
 const MEMBERS = ['etcd-lone', 'etcd-2'];
 const SCALED_UP = 'up --wait --wait-timeout 120 --no-recreate --scale watcher=3 --scale uploader=3'.split(' ');
-const PROMETHEUS_IMAGE = 'prom/prometheus:v2.55.1';
+const PROMETHEUS_IMAGE = pinnedImage('prom/prometheus');
 const BUILD_LIMIT_MS = 400_000;
 const LIMIT_MS = 600_000;
 

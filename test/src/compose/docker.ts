@@ -1,6 +1,7 @@
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { ETCD_IMAGE, pinnedImage } from '../deploy/pinned-images.ts';
 
 export const ROOT = join(import.meta.dirname, '..', '..', '..');
 const OUTPUT_BYTES_MAX = 64 * 1024 * 1024;
@@ -38,12 +39,7 @@ export function docker(
  * Images that docker-compose.yml pulls from registries. The tools are not needed here, and those of the profile `observe` only where it is
  * tested.
  */
-const BASE_IMAGES = [
-  'node:24-bookworm-slim',
-  'debian:bookworm-slim',
-  'nats:2.15-alpine',
-  'quay.io/coreos/etcd:v3.5.16',
-];
+const BASE_IMAGES = [...['node', 'debian', 'nats'].map(pinnedImage), ETCD_IMAGE];
 const PULL_TIMEOUT_MS = 30_000;
 
 /** Returns why the compose file cannot be tested here; undefined when it can. */

@@ -2,11 +2,11 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { freePorts } from '@etcd-ops/test-kit';
+import { ETCD_IMAGE } from '../deploy/pinned-images.ts';
 import { S3_IMAGE } from './compose-project.ts';
 import { docker } from './docker.ts';
 
 export const MEMBERS = ['m0', 'm1', 'm2'];
-const ETCD_IMAGE = 'quay.io/coreos/etcd:v3.5.16';
 
 /** Runs docker, and returns what it prints. */
 export async function dockerOk(...args: string[]): Promise<string> {

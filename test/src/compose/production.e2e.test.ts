@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
+import { ETCD_IMAGE } from '../deploy/pinned-images.ts';
 import { NEVER } from '../fixture/index.ts';
 import { buildImage, composeProject, IMAGE } from './compose-project.ts';
 import { docker, ROOT, whyNoCompose } from './docker.ts';
@@ -16,8 +17,7 @@ clusters:
   - { name: prod, endpoints: ['http://etcd:2379'] }
   - { name: down, endpoints: ['http://etcd:1'] }
 `;
-const ETCD =
-  'quay.io/coreos/etcd:v3.5.16 etcd --listen-client-urls=http://0.0.0.0:2379 --advertise-client-urls=http://etcd:2379';
+const ETCD = `${ETCD_IMAGE} etcd --listen-client-urls=http://0.0.0.0:2379 --advertise-client-urls=http://etcd:2379`;
 const UP_MS = 200_000;
 
 test('the archive of a release sets up a fleet that restores the last write', { timeout: 900_000 }, async (context) => {

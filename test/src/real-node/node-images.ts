@@ -3,13 +3,13 @@ import { existsSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { etcdVersions, findBinary, oldestAndNewestNats, programMain } from '@etcd-ops/test-kit';
+import { ETCD_IMAGE } from '../deploy/pinned-images.ts';
 import { IMPORT_IMAGES, loadImage, type Image } from './load-image.ts';
 import { ROOT, type NodeHost } from './node-host.ts';
 import { findFetched, findOnMachine, kubernetesVersion, versionOf } from './node-programs.ts';
 
 /** The names are those of the manual and the examples, so that their commands run unchanged. */
 export const PRODUCT_IMAGE = imageNameOf(ROOT);
-export const EXAMPLE_ETCD_IMAGE = 'quay.io/coreos/etcd:v3.5.16';
 /** It only sleeps, as the sandbox of each pod and as a workload of tests. */
 export const PAUSE_IMAGE = 'registry.k8s.io/pause:test';
 const PRODUCT_USER = 1000;
@@ -42,7 +42,7 @@ export async function loadKubernetesImages(host: NodeHost): Promise<void> {
       programs: inPath([findFetched('coredns')!]),
       config: { Entrypoint: ['coredns'] },
     },
-    etcdImage(EXAMPLE_ETCD_IMAGE, '3.5'),
+    etcdImage(ETCD_IMAGE, '3.5'),
   ];
   for (const image of images) await loadImage(host, image);
 }

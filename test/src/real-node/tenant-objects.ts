@@ -1,4 +1,4 @@
-import { EXAMPLE_ETCD_IMAGE } from './node-images.ts';
+import { ETCD_IMAGE } from '../deploy/pinned-images.ts';
 
 const PKI = '/etc/etcd/pki';
 
@@ -51,7 +51,7 @@ export function tenantEtcd(etcd: TenantEtcd): object[] {
   };
   const container = {
     name: 'etcd',
-    image: EXAMPLE_ETCD_IMAGE,
+    image: ETCD_IMAGE,
     command: ['etcd'],
     env: [
       { name: 'POD', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } },

@@ -4,6 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Bus } from '@etcd-ops/bus';
 import { freePorts, tempDir } from '@etcd-ops/test-kit';
+import { ETCD_IMAGE, pinnedImage } from '../../deploy/pinned-images.ts';
 import { Keys } from '../../fixture/keys.ts';
 import { composeProject, IMAGE, type ComposeProject } from '../compose-project.ts';
 import { ROOT } from '../docker.ts';
@@ -44,12 +45,12 @@ const OUTSIDE = `services:
   # A long chain would get a new full.
   scheduler: { environment: { ETCD_OPS_SCHEDULER_CHAIN_BYTES_MIN: '4000000000' } }
   etcd:
-    image: quay.io/coreos/etcd:v3.5.16
+    image: ${ETCD_IMAGE}
     command: etcd --listen-client-urls=http://0.0.0.0:2379 --advertise-client-urls=http://etcd:2379 --unsafe-no-fsync --snapshot-count=100 --quota-backend-bytes=4000000000
     environment: { NO_PROXY: '*', no_proxy: '*' }
     ports: ['127.0.0.1::2379']
   receiver:
-    image: node:24-bookworm-slim
+    image: ${pinnedImage('node')}
     init: true
     entrypoint: [node, -e, "http.createServer((request, response) => request.resume().on('end', () => response.end())).listen(8080)"]
 `;

@@ -1,4 +1,5 @@
 # What the demonstration adds to deploy/compose.yaml. Paths start at the top folder of the checkout.
+# Dependabot reads only files whose name has `compose` in it.
 x-restricted: &restricted
   read_only: true
   init: true
@@ -8,7 +9,7 @@ x-restricted: &restricted
 
 x-etcd: &etcd
   <<: *restricted
-  image: ${ETCD_IMAGE:-quay.io/coreos/etcd:v3.5.16}
+  image: ${ETCD_IMAGE:-quay.io/coreos/etcd:v3.5.37}
   restart: unless-stopped
   cap_add: [DAC_OVERRIDE]
   # Docker hands its proxy to each container, and the members would look for each other there.
