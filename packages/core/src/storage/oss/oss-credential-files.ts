@@ -65,11 +65,11 @@ export function credentialProfile(path: string, wanted: string | undefined): Oss
         access_key_id: accessKeyId = '',
         access_key_secret: accessKeySecret = '',
         sts_token: token,
-        region_id: region,
+        region_id: defaultRegion,
       } = profile;
       const securityToken = profile.mode === 'StsToken' ? token : undefined;
       if (accessKeyId === '' || accessKeySecret === '') throw unusable(name, 'the profile holds no key');
-      return withoutEmpty({ accessKeyId, accessKeySecret, securityToken, region });
+      return withoutEmpty({ accessKeyId, accessKeySecret, securityToken, defaultRegion });
     },
   };
 }
@@ -78,7 +78,7 @@ type Found = { [Field in keyof OssCredentials]?: OssCredentials[Field] | undefin
 
 /** Trims the values and omits empty ones. */
 export function withoutEmpty(found: Found & { accessKeyId: string; accessKeySecret: string }): OssCredentials {
-  const { accessKeyId, accessKeySecret, securityToken, endpoint, region, expiresAtMs } = found;
+  const { accessKeyId, accessKeySecret, securityToken, endpoint, region, defaultRegion, expiresAtMs } = found;
   const text = (field: string, value: string | undefined): object =>
     value === undefined || value.trim() === '' ? {} : { [field]: value.trim() };
   return {
@@ -87,6 +87,7 @@ export function withoutEmpty(found: Found & { accessKeyId: string; accessKeySecr
     ...text('securityToken', securityToken),
     ...text('endpoint', endpoint),
     ...text('region', region),
+    ...text('defaultRegion', defaultRegion),
     ...(expiresAtMs === undefined ? {} : { expiresAtMs }),
   };
 }

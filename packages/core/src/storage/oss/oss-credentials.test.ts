@@ -133,9 +133,9 @@ describe('files', () => {
       const env = { ...alone, ALIBABA_CLOUD_CONFIG_FILE: directory.file('config.json') };
       return await read(ossCredentialSources(named === undefined ? undefined : { profile: named }, env));
     };
-    expect(await at('plain')).toEqual({ ...key, region: 'cn-beijing' });
-    expect(await at('session')).toEqual({ ...key, region: 'cn-beijing', securityToken: 'token' });
-    expect(await at('machine', 'plain')).toEqual({ ...key, region: 'cn-beijing' });
+    expect(await at('plain')).toEqual({ ...key, defaultRegion: 'cn-beijing' });
+    expect(await at('session')).toEqual({ ...key, defaultRegion: 'cn-beijing', securityToken: 'token' });
+    expect(await at('machine', 'plain')).toEqual({ ...key, defaultRegion: 'cn-beijing' });
     await expect(at('machine')).rejects.toMatchObject({ code: 'STORE_CREDENTIALS' });
     await expect(at('plain', 'machine')).rejects.toThrow(/profile machine/);
     await expect(at('plain', 'unknown')).rejects.toThrow(/profile unknown/);

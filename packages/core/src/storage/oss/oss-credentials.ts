@@ -11,6 +11,8 @@ export interface OssCredentials {
   /** Endpoint and region for the key, if its source has them. */
   endpoint?: string;
   region?: string;
+  /** The region of a profile, which is for all services of the cloud, and so may not be that of the bucket. */
+  defaultRegion?: string;
 }
 
 /** One possible source of a key. */
@@ -106,6 +108,14 @@ export class OssCredentialChain {
 }
 
 function isSame(left: OssCredentials, right: OssCredentials): boolean {
-  const fields = ['accessKeyId', 'accessKeySecret', 'securityToken', 'expiresAtMs', 'endpoint', 'region'] as const;
+  const fields = [
+    'accessKeyId',
+    'accessKeySecret',
+    'securityToken',
+    'expiresAtMs',
+    'endpoint',
+    'region',
+    'defaultRegion',
+  ] as const;
   return fields.every((field) => left[field] === right[field]);
 }

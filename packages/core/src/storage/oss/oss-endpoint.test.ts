@@ -33,6 +33,15 @@ it("accepts a configured region, with or without the product's prefix", () => {
   expect(parseOssEndpoint('oss-accelerate.aliyuncs.com', { bucket, region: 'cn-beijing' }).region).toBe('cn-beijing');
 });
 
+it.for([
+  ['oss-cn-beijing.aliyuncs.com', undefined, 'cn-beijing'],
+  ['oss-cn-beijing.aliyuncs.com', 'cn-beijing-finance-1', 'cn-beijing-finance-1'],
+  ['oss-accelerate.aliyuncs.com', undefined, 'cn-hangzhou'],
+  [undefined, undefined, 'cn-hangzhou'],
+] as const)('beside a default region, %s with the region %s is signed for %s', ([given, region, signed]) => {
+  expect(parseOssEndpoint(given, { bucket, region, defaultRegion: 'cn-hangzhou' }).region).toBe(signed);
+});
+
 it('uses a custom domain for the bucket when configured', () => {
   const url = 'https://backups.example.com';
   expect(parseOssEndpoint(url, { bucket, addressing: 'cname' })).toEqual({

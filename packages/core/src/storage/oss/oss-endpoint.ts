@@ -11,6 +11,14 @@ export interface OssEndpoint {
   addressing: OssAddressing;
 }
 
+interface EndpointSettings {
+  bucket: string;
+  region?: string | undefined;
+  /** It counts only if neither `region` nor the endpoint's name gives one. */
+  defaultRegion?: string | undefined;
+  addressing?: OssAddressing | undefined;
+}
+
 const REGION_OF_HOST = /^(?:[^.]+\.)?oss-([a-z]{2}-[a-z0-9-]+?)(?:-internal)?\.aliyuncs\.com$/;
 
 /**
@@ -20,13 +28,9 @@ const REGION_OF_HOST = /^(?:[^.]+\.)?oss-([a-z]{2}-[a-z0-9-]+?)(?:-internal)?\.a
  */
 export function parseOssEndpoint(
   given: string | undefined,
-  {
-    bucket,
-    region,
-    addressing,
-  }: { bucket: string; region?: string | undefined; addressing?: OssAddressing | undefined },
+  { bucket, region, defaultRegion, addressing }: EndpointSettings,
 ): OssEndpoint {
-  const plainRegion = region?.replace(/^oss-/, '');
+  const plainRegion = (region ?? defaultRegion)?.replace(/^oss-/, '');
   if (given === undefined) {
     if (plainRegion === undefined) {
       throw new EtcdOpsError('CONFIG_INVALID', {
@@ -48,7 +52,7 @@ export function parseOssEndpoint(
   const found = REGION_OF_HOST.exec(url.hostname)?.[1];
   return {
     url: url.origin,
-    region: plainRegion ?? found,
+    region: region === undefined ? (found ?? plainRegion) : plainRegion,
     addressing: addressing ?? (isAddress ? 'path' : 'virtual'),
   };
 }

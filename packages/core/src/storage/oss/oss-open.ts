@@ -26,7 +26,8 @@ export async function openOssBucket(
   const locate = (found: OssCredentials): OssEndpoint =>
     parseOssEndpoint(spec.endpoint ?? found.endpoint ?? fromEnvironment.endpoint, {
       bucket,
-      region: spec.region ?? found.region ?? fromEnvironment.region,
+      region: spec.region ?? found.region,
+      defaultRegion: found.defaultRegion ?? fromEnvironment.region,
       addressing: spec.addressing,
     });
   const proxyEnv = proxyEnvironment(locate(credentials).url, env);
