@@ -80,6 +80,13 @@ const CASES: [string, Partial<StoreFacts>, string, CheckLevel, RegExp][] = [
     'ok',
     /compliance for 30 days/,
   ],
+  [
+    'a default event hold',
+    { bucket: bucket({ objectLock: { enabled: true, defaultDays: 30, hasDefaultHold: true } }) },
+    'store.lock',
+    'warn',
+    /event hold/,
+  ],
   ['a rule that deletes all', rule({ expireAfterDays: 7 }), 'store.lifecycle', 'fail', /deletes objects after 7 days/],
   [
     'a rule that deletes what is above',

@@ -280,8 +280,23 @@ function judgeLock({
   defaultMode,
   defaultDays,
   isDefaultUnknown,
+  hasDefaultHold,
 }: NonNullable<BucketFacts['objectLock']>): CheckFinding {
   const about = { id: 'store.lock', what: { en: 'object lock', zh: '对象锁定' } };
+  if (hasDefaultHold === true) {
+    return warn({
+      ...about,
+      why: {
+        en: 'the bucket puts an event hold on each new object, and etcd-ops releases none, so retention frees no space and the bucket grows for ever',
+        zh: '存储桶会给每个新对象加上事件保留（event hold），而 etcd-ops 不会解除它，因此保留策略无法释放空间，存储桶会一直增长',
+      },
+      remedy: {
+        en: "Replace the bucket's default event hold with a fixed retention period, and release the holds of existing objects.",
+        zh: '请把存储桶默认的事件保留改为固定的锁定期，并解除已有对象上的事件保留。',
+      },
+      code: 'STORE_UNSAFE',
+    });
+  }
   if (!enabled) return ok({ ...about, why: { en: 'off', zh: '未开启' } });
   if (isDefaultUnknown === true) {
     return ok({

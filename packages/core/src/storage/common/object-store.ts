@@ -111,6 +111,8 @@ export interface BucketFacts {
     defaultDays?: number;
     /** The store does not tell whether new objects are locked by default. */
     isDefaultUnknown?: boolean;
+    /** New objects get an event hold, which lasts until it is released. */
+    hasDefaultHold?: boolean;
   };
   lifecycle?: LifecycleRule[];
   /** Difference between the store's clock and ours; positive when the store is ahead. */

@@ -31,6 +31,7 @@ export interface GcsBucketResource {
   versioning?: { enabled?: boolean };
   retentionPolicy?: { retentionPeriod?: string; isLocked?: boolean };
   objectRetention?: { mode?: string };
+  defaultEventBasedHold?: boolean;
   lifecycle?: { rule?: GcsRule[] };
 }
 
@@ -119,7 +120,8 @@ export function lockOfPolicy(lock: ObjectLock, bucket: GcsBucketResource | undef
   return { ...lock, mode, ofBucket: bucket?.objectRetention?.mode !== 'Enabled' };
 }
 
-export function factsOf({ versioning, retentionPolicy, objectRetention, lifecycle }: GcsBucketResource): BucketFacts {
+export function factsOf(bucket: GcsBucketResource): BucketFacts {
+  const { versioning, retentionPolicy, objectRetention, defaultEventBasedHold, lifecycle } = bucket;
   const policy = retentionPolicy && {
     defaultMode: retentionPolicy.isLocked === true ? ('compliance' as const) : ('governance' as const),
     defaultDays: Math.ceil(Number(retentionPolicy.retentionPeriod) / 86_400),
@@ -127,7 +129,11 @@ export function factsOf({ versioning, retentionPolicy, objectRetention, lifecycl
   return {
     unreadable: [],
     versioning: versioning?.enabled === true ? 'on' : 'off',
-    objectLock: { enabled: policy !== undefined || objectRetention?.mode === 'Enabled', ...policy },
+    objectLock: {
+      enabled: policy !== undefined || objectRetention?.mode === 'Enabled',
+      ...policy,
+      ...(defaultEventBasedHold === true && { hasDefaultHold: true }),
+    },
     lifecycle: (lifecycle?.rule ?? []).flatMap(rulesOf),
   };
 }

@@ -38,3 +38,10 @@ test('rules include sizes and dates, and of several transitions the one to an ar
     { id: 'moves', prefix: '', bytesBelow: 5, moveAfterDays: 90, storageClass: 'GLACIER' },
   ]);
 });
+
+test('a default event hold is noticed', async () => {
+  const Rule = { DefaultRetention: { Mode: 'COMPLIANCE', DefaultEventHold: { Days: 30 } } };
+  const send = async () => ({ ObjectLockConfiguration: { ObjectLockEnabled: 'Enabled', Rule } });
+  const { objectLock } = await readBucketFacts(async (_, work) => await work({ send } as unknown as S3Client, 'b', {}));
+  expect(objectLock).toEqual({ enabled: true, defaultMode: 'compliance', hasDefaultHold: true });
+});

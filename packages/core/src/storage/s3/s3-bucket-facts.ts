@@ -61,7 +61,7 @@ async function readObjectLock(client: S3Client, Bucket: string, options: { abort
     async () => await client.send(new GetObjectLockConfigurationCommand({ Bucket }), options),
   );
   const { ObjectLockEnabled, Rule } = answer?.ObjectLockConfiguration ?? {};
-  const { Mode, Days, Years } = Rule?.DefaultRetention ?? {};
+  const { Mode, Days, Years, DefaultEventHold } = Rule?.DefaultRetention ?? {};
   const days = Days ?? (Years === undefined ? undefined : Years * 365);
   return {
     enabled: ObjectLockEnabled === 'Enabled',
@@ -69,6 +69,7 @@ async function readObjectLock(client: S3Client, Bucket: string, options: { abort
       ? {}
       : { defaultMode: Mode === 'COMPLIANCE' ? ('compliance' as const) : ('governance' as const) }),
     ...(days === undefined ? {} : { defaultDays: days }),
+    ...(DefaultEventHold === undefined ? {} : { hasDefaultHold: true }),
   };
 }
 
