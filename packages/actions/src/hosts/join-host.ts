@@ -60,8 +60,9 @@ export function joinSettings(
     ['initial-cluster-state', 'existing'],
     ...discovery.map((flag): [string, string] => [flag, '']),
   ]);
-  const config =
-    configText === undefined ? undefined : parseDocument(configText, { version: '1.1', uniqueKeys: false });
+  // Like etcd, a silent parser ignores all that follows the first document.
+  const options = { version: '1.1', uniqueKeys: false, logLevel: 'silent' } as const;
+  const config = configText === undefined ? undefined : parseDocument(configText, options);
   for (const [key, value] of changes) config?.set(key, value);
   const added = config
     ? [['config-file', posix.join(flags.get('data-dir') ?? `${name}.etcd`, JOIN_CONFIG)] as const]

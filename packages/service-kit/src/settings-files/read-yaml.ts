@@ -1,8 +1,11 @@
 import {
+  Composer,
+  isScalar,
   Lexer,
   LineCounter,
   parseDocument,
   Parser,
+  YAMLParseError,
   type Document,
   type DocumentOptions,
   type ParseOptions,
@@ -27,7 +30,10 @@ export interface ReadYaml {
 /** Settings are less than ten levels deep. The library builds a document recursively, so far more would overflow the stack. */
 const DEPTH_MAX = 100;
 
-/** Parses all YAML that users write. */
+/**
+ * Parses all YAML that users write. Empty documents, as after a last `---`, are skipped. A second document is a fault, unless `logLevel` is
+ * `silent`.
+ */
 export function readYaml(source: string, options: ParseOptions & DocumentOptions & SchemaOptions): ReadYaml {
   const lines = new LineCounter();
   const text = ordinaryYaml(source);
@@ -36,8 +42,12 @@ export function readYaml(source: string, options: ParseOptions & DocumentOptions
     const problem = { en: `it is nested more than ${DEPTH_MAX} levels deep`, zh: `嵌套超过 ${DEPTH_MAX} 层` };
     return { document: parseDocument(''), lines, faults: [{ line: deepLine, code: 'TOO_DEEP', problem }] };
   }
-  // Pretty errors quote their line, which takes seconds if a long line has thousands of them.
-  const document = parseDocument(text, { ...options, lineCounter: lines, prettyErrors: false });
+  const all = [...new Composer(options).compose(new Parser(lines.addNewLine).parse(text), true, text.length)];
+  const [document = all[0]!, second] = all.filter((one) => !isEmpty(one));
+  if (second !== undefined && options.logLevel !== 'silent') {
+    const [start, end] = second.range;
+    document.errors.push(new YAMLParseError([start, end], 'MULTIPLE_DOCS', 'a second document begins here'));
+  }
   const written = text.split('\n');
   const faults = new Map<number, YamlFault>();
   for (const { code, message, pos } of document.errors) {
@@ -45,6 +55,10 @@ export function readYaml(source: string, options: ParseOptions & DocumentOptions
     if (!faults.has(line)) faults.set(line, { line, code, problem: faultText(message, written[line - 1] ?? '') });
   }
   return { document, lines, faults: [...faults.values()] };
+}
+
+function isEmpty({ contents, errors }: Document.Parsed): boolean {
+  return errors.length === 0 && (contents === null || (isScalar(contents) && contents.range[0] === contents.range[1]));
 }
 
 function firstLineTooDeep(text: string): number | undefined {

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { parse } from 'yaml';
+import { parseDocument } from 'yaml';
 import { z } from 'zod';
 import { programOf, type HostService } from './host-service.ts';
 import { PARKED, type Parts } from './survey-host.ts';
@@ -65,10 +65,11 @@ export function readManifest(id: string, text: string): HostService[] {
   return containersOf({ kind: 'pod', id, text, isDisabled: true, isIdle: false });
 }
 
-/** Returns undefined for a text that the kubelet would skip, too. */
+/** Reads the first document, as the kubelet does. Returns undefined for a text that the kubelet would skip, too. */
 export function parseManifest(text: string): unknown {
   try {
-    return parse(text.replace(/\n---\s*$/, '\n'), { uniqueKeys: false, merge: true, logLevel: 'error' });
+    const document = parseDocument(text, { uniqueKeys: false, merge: true, logLevel: 'silent' });
+    return document.errors.length === 0 ? document.toJS() : undefined;
   } catch {
     return undefined;
   }
