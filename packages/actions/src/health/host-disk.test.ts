@@ -42,9 +42,32 @@ test.for<[string, Record<string, string>, number, Record<string, string>?]>([
   ['its own threshold', { ...NODE, [CONFIG]: OWN }, 7],
   ['merged defaults', { ...NODE, [CONFIG]: `${OWN}mergeDefaultEvictionSettings: true` }, 15],
   ['eviction turned off', { ...NODE, [CONFIG]: '{"evictionHard":{"nodefs.available":"100%"}}' }, 0],
+  ['a last separator', { ...NODE, [CONFIG]: `${OWN}---\n` }, 7],
+  ['a value that is no size', { ...NODE, [CONFIG]: 'evictionHard:\n  nodefs.available: seven' }, 10],
   ['a damaged file', { ...NODE, [CONFIG]: 'evictionHard: {' }, 15],
 ])('the eviction threshold with %s', async ([, files, evictionPercent, mounts = {}]) => {
   using host = fakeHost({ files, mounts });
+  using _disk = fakeDisk(() => GB, { sizeBytes: 50 * GB });
+  expect(await readHostDisk(host.path('state'))).toMatchObject({ evictionPercent });
+});
+
+test.for([
+  ['- "eviction-hard=memory.available<500Mi, nodefs.available<7%"', 7],
+  ['kubelet-arg: [eviction-hard=nodefs.available<7%]', 7],
+  ['kubelet-arg: ["eviction-hard=nodefs.available<7%", "eviction-soft=nodefs.available<30%"]', 7],
+  ['kubelet-arg: ["eviction-soft=nodefs.available<30%", "eviction-hard=nodefs.available<7%"]', 7],
+  ['- eviction-hard=nodefs.available < 7% # nodefs.available<30%', 7],
+  ['- eviction-hard=memory.available<500Mi,\r\n  nodefs.available<7%\r\n', 7],
+  ['- eviction-hard=memory.available<500Mi\n- eviction-hard=nodefs.available<7%', 7],
+  [String.raw`ARGS="--eviction-hard=\"memory.available<500Mi,nodefs.available<7%\" --v=2"`, 7],
+  [String.raw`ARGS=--eviction-hard nodefs.available\<7%`, 7],
+  [String.raw`{"kubelet-arg": ["eviction-hard=nodefs.available\u003c7%"]}`, 7],
+  ['- eviction-hard=nodefs.available<some', 5],
+  ['ARGS=--eviction-hard=$THRESHOLDS', 5],
+  ['- eviction-hard=memory.available<500Mi', 0],
+  ['- "eviction-hard="', 0],
+] as const)('the flag %j gives %i percent', async ([text, evictionPercent]) => {
+  using host = fakeHost({ files: { ...K3S, 'etc/rancher/k3s/config.yaml': text } });
   using _disk = fakeDisk(() => GB, { sizeBytes: 50 * GB });
   expect(await readHostDisk(host.path('state'))).toMatchObject({ evictionPercent });
 });

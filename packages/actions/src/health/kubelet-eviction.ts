@@ -22,15 +22,20 @@ const FLAG_FILES = [
 ];
 /** The first is that of Kubespray, whose kubelet ignores the one that kubeadm has left. */
 const CONFIG_FILES = ['/etc/kubernetes/kubelet-config.yaml', '/var/lib/kubelet/config.yaml'];
+/** Matches the flag and the rest of its line, up to a comment or the soft thresholds. A comma or a backslash continues the line. */
+const EVICTION_FLAG = /^[^#\r\n]*?eviction-hard[= ]((?:,\s*|\\\r?\n|(?!eviction-soft)[^#\r\n])*)/gm;
+/** The kubelet trims the signal and its value. Source: `LangleSeparatedMapStringString` in k8s.io/component-base. */
+const THRESHOLD = /\b([a-z]+\.[a-zA-Z]+)\s*(?:\\?<|\\u003c)\s*([\w.%]*)/g;
 
 /** Returns the percentage of a path's disk that a kubelet wants free. It is 0 if no kubelet uses that disk. */
 export async function readEvictionPercent(path: string, totalBytes: number): Promise<number> {
   if (!KUBELET_FOLDERS.some(exists) || totalBytes === 0) return 0;
   const defaults = RANCHER_HOMES.some(exists) ? RANCHER_DEFAULTS : DEFAULTS;
   const thresholds: Thresholds = (await readEvictionHard()) ?? currentDiskRecord().evictionHard ?? defaults;
-  const percentFor = (folders: string[], signal: string): number =>
+  // An unreadable value must not look like a kubelet that evicts nothing.
+  const percentFor = (folders: string[], signal: keyof typeof DEFAULTS): number =>
     folders.some((folder) => exists(folder) && isSameFileSystem(hostPath(folder), path))
-      ? percentOf(thresholds[signal] ?? '0', totalBytes)
+      ? (percentOf(thresholds[signal] ?? '0', totalBytes) ?? percentOf(defaults[signal], totalBytes)!)
       : 0;
   return Math.max(percentFor(KUBELET_FOLDERS, 'nodefs.available'), percentFor(IMAGE_FOLDERS, 'imagefs.available'));
 }
@@ -38,16 +43,18 @@ export async function readEvictionPercent(path: string, totalBytes: number): Pro
 /** Returns the thresholds that the kubelet's files set, which often only root may read. A flag outranks the configuration. */
 export async function readEvictionHard(): Promise<Thresholds | undefined> {
   const flags = FLAG_FILES.map((path) => readHostFile(path) ?? '').join('\n');
-  const list = /^[^#\n]*eviction-hard[= ]["']?([^\s"']*)/m.exec(flags)?.[1];
-  if (list !== undefined) {
-    return Object.fromEntries([...list.matchAll(/([\w.]+)<([^,]+)/g)].map(([, signal, value]) => [signal!, value!]));
+  const lists = [...flags.matchAll(EVICTION_FLAG)].map(([, list]) => list!);
+  const named = lists.flatMap((list) => [...list.matchAll(THRESHOLD)]);
+  // An empty flag turns eviction off.
+  if (named.length > 0 || lists.some((list) => /^[\\"']*(?:[\s\]]|$)/.test(list))) {
+    return Object.fromEntries(named.map(([, signal, value]) => [signal!, value!]));
   }
   const text = CONFIG_FILES.map((path) => readHostFile(path)).find((one) => one !== undefined);
   if (text?.includes('evictionHard') !== true) return undefined;
-  const { isMap, parseDocument } = await import('yaml');
-  const document = parseDocument(text);
+  const [{ isMap }, { readYaml }] = await Promise.all([import('yaml'), import('@etcd-ops/service-kit/settings-files')]);
+  const { document, faults } = readYaml(text, { uniqueKeys: false, logLevel: 'silent' });
   const given = document.get('evictionHard');
-  if (document.errors.length > 0 || !isMap(given)) return undefined;
+  if (faults.length > 0 || !isMap(given)) return undefined;
   return {
     // Without this, the kubelet has no threshold for a signal that is not named.
     ...(document.get('mergeDefaultEvictionSettings') === true && DEFAULTS),
@@ -59,12 +66,12 @@ function exists(path: string): boolean {
   return existsSync(hostPath(path));
 }
 
-/** The kubelet takes 100 % for no threshold, and does not start with a value that is no quantity. */
-function percentOf(threshold: string, totalBytes: number): number {
-  if (/^\d\d?(?:\.\d+)?%$/.test(threshold)) return Number(threshold.slice(0, -1));
+/** Returns undefined for a value that is neither a percentage nor a size. The kubelet takes 100 % for no threshold. */
+function percentOf(threshold: string, totalBytes: number): number | undefined {
+  if (/^(?:\d+\.?\d*|\.\d+)%$/.test(threshold)) return Number(threshold.slice(0, -1)) % 100;
   try {
     return (100 * parseBytes(threshold)) / totalBytes;
   } catch {
-    return 0;
+    return undefined;
   }
 }
