@@ -42,19 +42,21 @@ test('a listing whose keys do not arrive fails instead of hanging', async () => 
   await listed;
 });
 
-test('a listing has the keys that only the leader knows, lacks deleted ones, and fails without a leader', async () => {
+test('a listing has the keys that only the leader knows, lacks deleted ones, and fails when only a follower answers', async () => {
   const operations: Record<string, string> = { listed: 'PUT', fresh: 'PUT', deleted: 'DEL', expired: '' };
   const get = async (key: string) => (operations[key] ? { key, operation: operations[key] } : null);
   const subjects = Object.fromEntries(Object.keys(operations).map((key) => [`$KV.etcdops_owners.${key}`, 1]));
-  const cluster = { leader: 'n1' };
+  const cluster = { leader: 'n1', replicas: [{ name: 'n2' }, { name: 'n3' }] };
   const bus = {
-    requestTimeoutMs: 2_000,
+    requestTimeoutMs: 1,
     js: { views: { kv: async () => ({ get, keys: async () => ['listed'] }) } },
     jsm: async () => ({
       streams: { info: async () => ({ config: { num_replicas: 3 }, cluster, state: { subjects } }) },
     }),
   } as unknown as Bus;
   expect(await owners(bus).keys()).toEqual(['fresh', 'listed']);
-  cluster.leader = '';
-  await expect(owners(bus).keys()).rejects.toMatchObject({ code: 'BUS_UNREACHABLE' });
+  for (const leader of ['', 'n2']) {
+    cluster.leader = leader;
+    await expect(owners(bus).keys()).rejects.toMatchObject({ code: 'BUS_UNREACHABLE' });
+  }
 });

@@ -3,6 +3,7 @@ import { headers, type JetStreamClient, type KV, type KvEntry } from 'nats';
 import type { z } from 'zod';
 import { API_ERROR, isApiError, isDefiniteRefusal, toBusError } from './bus-error.ts';
 import type { Bus } from './connection.ts';
+import { leaderInfo } from './leader-info.ts';
 import { readTolerantly, withUnknown, type Read, type UnknownField } from './messages/read-tolerantly.ts';
 import { bucketStream } from './names.ts';
 import { BUS_READS } from './retry-read.ts';
@@ -116,13 +117,8 @@ export class Documents<T> {
     const listed = new Set(await this.#keysOfReplica(prefix));
     const subject = `$KV.${this.#bucket}.`;
     const missed = await this.#try('Listing keys', async (kv) => {
-      const { streams } = await this.#bus.jsm();
-      const { config, cluster, state } = await streams.info(bucketStream(this.#bucket), {
-        subjects_filter: `${subject}${prefix}>`,
-      });
+      const { config, state } = await leaderInfo(this.#bus, bucketStream(this.#bucket), `${subject}${prefix}>`);
       if (config.num_replicas === 1) return [];
-      // A replica answers only while there is no leader. Source: `jsStreamInfoRequest` in nats-server's server/jetstream_api.go.
-      if (!cluster?.leader) throw new Error('the bucket has no leader');
       // Deleted keys have subjects, too.
       const written = Object.keys(state.subjects ?? {}).map((one) => one.slice(subject.length));
       return await fetchAll(

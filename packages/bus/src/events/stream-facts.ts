@@ -1,10 +1,8 @@
-import { readUntil, stretched } from '@etcd-ops/core';
-import type { StreamInfo, StreamState } from 'nats';
+import type { StreamState } from 'nats';
 import { toBusError } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
+import { leaderInfo } from '../leader-info.ts';
 import { eventsStream } from '../names.ts';
-
-const ASK_AGAIN_MS = 100;
 
 export interface StreamFacts {
   messages: number;
@@ -21,31 +19,14 @@ export interface StreamFacts {
 
 /** Reads the state of a cluster's event stream from the leader. */
 export async function streamFacts(bus: Bus, cluster: string): Promise<StreamFacts> {
-  const jsm = await bus.jsm();
   try {
-    const polling = { everyMs: ASK_AGAIN_MS, timeoutMs: stretched(bus.requestTimeoutMs) };
-    const info = await readUntil(
-      () => jsm.streams.info(eventsStream(cluster)),
-      (one) => !isOfFollower(one),
-      polling,
-    );
-    if (isOfFollower(info)) throw new Error('its leader did not answer');
-    const { state, config } = info;
+    const { state, config } = await leaderInfo(bus, eventsStream(cluster));
     const { messages, bytes, last_seq: lastSequence, last_ts: lastStoredAt, first_ts: firstStoredAt } = state;
     const firstSequence = firstSequenceOf(state);
     return { messages, bytes, firstSequence, lastSequence, bytesMax: config.max_bytes, lastStoredAt, firstStoredAt };
   } catch (error) {
     throw toBusError(error, `Asking for the event stream of ${cluster}`);
   }
-}
-
-/**
- * A follower answers with its own, older state while it knows no leader, and for ten seconds after its start if it was the stream's first
- * leader. A server that knows the leader leaves itself out of `replicas`. Sources: `jsStreamInfoRequest` in server/jetstream_api.go and
- * `clusterInfo` in server/jetstream_cluster.go of nats-server 2.10.
- */
-function isOfFollower({ config, cluster: { leader, replicas = [] } = {} }: StreamInfo): boolean {
-  return config.num_replicas > 1 && (!leader || replicas.some(({ name }) => name === leader));
 }
 
 /**

@@ -1,0 +1,26 @@
+import { readUntil, stretched } from '@etcd-ops/core';
+import type { StreamInfo } from 'nats';
+import type { Bus } from './connection.ts';
+
+const ASK_AGAIN_MS = 100;
+
+/** Returns the state of a stream as its leader has it, with the counts of the `subjects` that match. Throws if only followers answer. */
+export async function leaderInfo(bus: Bus, stream: string, subjects?: string): Promise<StreamInfo> {
+  const { streams } = await bus.jsm();
+  const info = await readUntil(
+    () => streams.info(stream, subjects === undefined ? undefined : { subjects_filter: subjects }),
+    (one) => !isOfFollower(one),
+    { everyMs: ASK_AGAIN_MS, timeoutMs: stretched(bus.requestTimeoutMs) },
+  );
+  if (isOfFollower(info)) throw new Error('its leader did not answer');
+  return info;
+}
+
+/**
+ * A follower answers with its own, older state while it knows no leader, and for ten seconds after its start if it was the stream's first
+ * leader. A server that knows the leader leaves itself out of `replicas`. Sources: `jsStreamInfoRequest` in server/jetstream_api.go and
+ * `clusterInfo` in server/jetstream_cluster.go of nats-server 2.10.
+ */
+function isOfFollower({ config, cluster: { leader, replicas = [] } = {} }: StreamInfo): boolean {
+  return config.num_replicas > 1 && (!leader || replicas.some(({ name }) => name === leader));
+}
