@@ -18,7 +18,8 @@ export function completionCommand(commands: () => readonly Command[]): RunnableC
     flags: {},
     help: { flags: [] },
     examples: [
-      { command: 'source <(etcd-ops completion bash)', en: 'bash, this session', zh: 'bash，当前会话' },
+      // The bash 3.2 of macOS silently ignores `source <(...)`.
+      { command: 'eval "$(etcd-ops completion bash)"', en: 'bash, this session', zh: 'bash，当前会话' },
       { command: 'etcd-ops completion zsh > "${fpath[1]}/_etcd-ops"', en: 'zsh, for good', zh: 'zsh，长期生效' },
       {
         command: 'etcd-ops completion fish > ~/.config/fish/completions/etcd-ops.fish',

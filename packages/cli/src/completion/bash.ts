@@ -4,7 +4,7 @@ import { completedFlags, helpWords, longSpellings } from './completed-flags.ts';
 
 /** Returns the completion script for bash. It works with bash 3.2, as on macOS, and needs no bash-completion package. */
 export function bashCompletion(commands: readonly Command[]): string {
-  return `# bash completion of etcd-ops; load it with: source <(etcd-ops completion bash)
+  return `# bash completion of etcd-ops; load it with: eval "$(etcd-ops completion bash)"
 _etcd_ops() {
   local word=\${COMP_WORDS[COMP_CWORD]} previous= command= index
   [ "$COMP_CWORD" -gt 0 ] && previous=\${COMP_WORDS[COMP_CWORD-1]}
