@@ -1,27 +1,63 @@
 import { isDeepStrictEqual } from 'node:util';
-import { tryParseJson } from '@etcd-ops/core';
+import { tryParseJson, type HistoryEntry } from '@etcd-ops/core';
 import { fieldAt, textIn } from './object-facts.ts';
 import type { JsonObject, JsonValue } from './stored-object.ts';
 
+/** An entry that is this much older than the capture of a write does not stand for it. This allows for lag and for clocks that differ. */
+const CAPTURE_DELAY_MS_MAX = 300_000;
+
+/** What is known of a write apart from its object. */
+interface WriteFacts extends Pick<HistoryEntry, 'reachedMs' | 'isTimeClose'> {
+  /** The uid of the last earlier version of the key, also if that version was deleted. */
+  earlierUid: string | undefined;
+}
+
 /**
  * Returns the field managers that the API server recorded for a write, such as `kubectl-edit` or `kube-controller-manager (scale)`. Empty when the
- * records do not tell: a write that only removes fields, or sets a deletionTimestamp, may leave no trace.
+ * records do not tell: a write that only removes fields, or sets a deletionTimestamp, may leave no trace. Undelete and rollback write old
+ * `managedFields` entries back, which name earlier writers, so an entry counts only if it can be as new as the write.
  * Source: k8s.io/apimachinery, pkg/util/managedfields/internal/managedfieldsupdater.go and scalehandler.go.
  * @param before Undefined for the write that created the object.
  */
-export function managersOf(before: JsonObject | undefined, after: JsonObject): string[] {
-  const known = new Set(entriesOf(before).map(identityOf));
-  const entries = entriesOf(after);
-  // Undelete and rollback write old `managedFields` entries back. Those name earlier writers, not the author of this write.
-  if (before === undefined ? entries.length > 1 : entries.some((entry) => isOlder(entry, entriesOf(before)))) return [];
+export function managersOf(before: JsonObject | undefined, after: JsonObject, write: WriteFacts): string[] {
+  const [known, entries] = [entriesOf(before), entriesOf(after)];
+  if (before === undefined) {
+    // The API server gives each new object a new uid.
+    const isOld = write.earlierUid !== undefined && write.earlierUid === uidOf(after);
+    return isOld || entries.length > 1 || entries.some((entry) => precedes(entry, write))
+      ? []
+      : entries.map(managerName);
+  }
+  if (entries.some((entry) => isOlder(entry, known))) return [];
+  const isNewest = (entry: JsonObject): boolean => !known.some((other) => timeOf(entry) < timeOf(other));
   // An entry with a new time identifies the writer. A manager that only loses fields to another one keeps its old time.
-  const renewed = entries.filter((entry) => !known.has(identityOf(entry)));
-  if (renewed.length > 0) return [...new Set(renewed.map(managerName))];
+  const identities = new Set(known.map(identityOf));
+  const renewed = entries.filter((entry) => !identities.has(identityOf(entry)));
+  if (renewed.length > 0) return renewed.every(isNewest) ? [...new Set(renewed.map(managerName))] : [];
   // No entry has a new time: times have whole seconds, and entries of the subresource `scale` have none. So look for the one manager that
   // owns a changed field.
-  const owners = new Set(entries.filter((entry) => ownsChange(entry['fieldsV1'], before, after)).map(managerName));
-  if (owners.size === 0 && before !== undefined && isScaledToZero(before, after)) return ['unknown (scale)'];
-  return owners.size === 1 ? [...owners] : [];
+  const owns = (entry: JsonObject): boolean => ownsChange(entry['fieldsV1'], before, after);
+  const [owner, ...others] = entries.filter(owns);
+  if (owner === undefined) return isScaledToZero(before, after) ? ['unknown (scale)'] : [];
+  const isOwner = (entry: JsonObject): boolean => managerName(entry) === managerName(owner);
+  // A field that returns to a manager whose time stays was written back.
+  const hasReturned = owner['time'] !== undefined && !known.filter(owns).every(isOwner);
+  return others.every(isOwner) && isNewest(owner) && !precedes(owner, write) && !hasReturned
+    ? [managerName(owner)]
+    : [];
+}
+
+export function uidOf(object: JsonObject): string | undefined {
+  return textIn(fieldAt(object, 'metadata', 'uid')) || undefined;
+}
+
+/** Returns NaN for an entry without a time, which is neither older nor newer than anything. */
+function timeOf(entry: JsonObject): number {
+  return Date.parse(textIn(entry['time']));
+}
+
+function precedes(entry: JsonObject, { reachedMs = 0, isTimeClose }: WriteFacts): boolean {
+  return isTimeClose && timeOf(entry) < reachedMs - CAPTURE_DELAY_MS_MAX;
 }
 
 /**

@@ -12,7 +12,7 @@ export {
   type OldPart,
 } from './edit-stored.ts';
 export { fieldChanges } from './field-changes.ts';
-export { managersOf } from './field-managers.ts';
+export { managersOf, uidOf } from './field-managers.ts';
 export { gitOpsOwnerOf, type GitOpsOwner } from './gitops-owner.ts';
 export {
   isDeleteHook,

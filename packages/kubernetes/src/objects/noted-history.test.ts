@@ -60,6 +60,41 @@ test('scaling to zero has no name, and records that were written back blame nobo
   expect(notes.map((note) => note?.managers)).toEqual([['helm'], ['unknown (scale)'], undefined]);
 });
 
+const owner = (manager: string, second: number, fieldsV1: object) => ({
+  manager,
+  time: `2026-11-20T06:00:0${second}Z`,
+  fieldsV1,
+});
+const CREATED = owner('kubectl-create', 1, { ...REPLICAS, 'f:metadata': { 'f:labels': {} } });
+const WITHOUT_REPLICAS = { ...CREATED, fieldsV1: { 'f:metadata': { 'f:labels': {} } } };
+
+test.for<[string, object[]]>([
+  ['had lost the field', [WITHOUT_REPLICAS, owner('kubectl-patch', 5, REPLICAS)]],
+  ['had lost it within the same second', [WITHOUT_REPLICAS, owner('kubectl-patch', 1, REPLICAS)]],
+  ['had lost all its fields', [owner('kubectl-replace', 5, REPLICAS)]],
+  ['follows our own write through the API server', [owner('etcd-ops', 5, REPLICAS)]],
+])('a manager whose entry is written back is not named, if it %s', async ([, between]) => {
+  const notes = await notesOf([
+    deployment(1, 3, 'a', [CREATED]),
+    deployment(2, 9, 'a', between),
+    deployment(3, 3, 'a', [CREATED]),
+  ]);
+  expect(notes.map((note) => note?.managers?.length)).toEqual([1, 1, undefined]);
+});
+
+test('an undeleted object does not name its creator, and a new one of the same name does', async () => {
+  const created = (uid: string, afterSeconds: number): HistoryEntry => ({
+    ...entry(1, { metadata: { uid, managedFields: [CREATED] } }),
+    reachedMs: Date.parse(CREATED.time) + afterSeconds * 1_000,
+  });
+  const deleted = { revision: 2, key, put: undefined, storedBytes: 0, isTimeClose: true };
+  const lastManagers = async (...entries: HistoryEntry[]) => (await notesOf(entries)).at(-1)?.managers;
+  expect(await lastManagers(created('a', 0), deleted, created('a', 5))).toBeUndefined();
+  expect(await lastManagers(created('a', 0), deleted, created('b', 5))).toEqual(['kubectl-create']);
+  expect(await lastManagers(created('a', 3_600))).toBeUndefined();
+  expect(await lastManagers({ ...created('a', 3_600), isTimeClose: false })).toEqual(['kubectl-create']);
+});
+
 test('the note of a Secret has no value', async () => {
   const secret = (version: number, password: string) =>
     entry(version, { kind: 'Secret', metadata: {}, data: { password } });

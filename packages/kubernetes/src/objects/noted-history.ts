@@ -1,6 +1,6 @@
 import type { HistoryEntry } from '@etcd-ops/core';
 import { fieldChanges, type FieldChange } from './field-changes.ts';
-import { managersOf } from './field-managers.ts';
+import { managersOf, uidOf } from './field-managers.ts';
 import { objectFormOf } from './peek-object.ts';
 import type { JsonObject } from './stored-object.ts';
 
@@ -9,6 +9,8 @@ const FIELDS_MAX = 10;
  * Size limit of the cache of previous values. When it is exceeded, the cache is cleared, and the next change of each object gets no note.
  */
 const HELD_BYTES_MAX = 256 * 1024 * 1024;
+/** The uids of this many keys are remembered, to recognize an object that was undeleted. */
+const UIDS_MAX = 100_000;
 /** Metadata fields that change as a side effect of other changes. */
 const BYPRODUCTS =
   /^metadata\.(?:generation$|resourceVersion$|annotations\.kubectl\.kubernetes\.io\/last-applied-conf)/;
@@ -41,6 +43,7 @@ export async function* notedHistory(
   options: NoteOptions = {},
 ): AsyncGenerator<NotedEntry, void, undefined> {
   const values = new LastObjects(options.decrypt);
+  const uids = new Map<string, string | undefined>();
   let { earlier } = options;
   for await (const entry of entries) {
     const { key, put } = entry;
@@ -63,8 +66,12 @@ export async function* notedHistory(
       const stored = value && readStoredObject(value);
       return stored !== undefined && 'object' in stored ? stored.object : undefined;
     });
+    const name = key.toString('latin1');
+    const write = { ...entry, earlierUid: uids.get(name) };
+    if (uids.size >= UIDS_MAX) uids.clear();
+    uids.set(name, fresh && uidOf(fresh));
     if (fresh === undefined || (old === undefined && put.version > 1)) yield entry;
-    else yield { ...entry, note: noteOf(managersOf(old, fresh), old && changedFields(old, fresh)) };
+    else yield { ...entry, note: noteOf(managersOf(old, fresh, write), old && changedFields(old, fresh)) };
   }
 }
 

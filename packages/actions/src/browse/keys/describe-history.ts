@@ -1,6 +1,13 @@
 import type { HistoryEntry } from '@etcd-ops/core';
 import type { History } from '../schemas/values.ts';
-import { changedFields, fieldChanges, managersOf, type JsonObject, type JsonValue } from '@etcd-ops/kubernetes/objects';
+import {
+  changedFields,
+  fieldChanges,
+  managersOf,
+  uidOf,
+  type JsonObject,
+  type JsonValue,
+} from '@etcd-ops/kubernetes/objects';
 import { isoTime } from '../sources/cluster-source.ts';
 import { readValue } from './show-value.ts';
 
@@ -32,6 +39,7 @@ export async function describeHistory(
   const versions: History['versions'] = [];
   let previous: JsonValue | undefined;
   let isSecret = false;
+  let earlierUid: string | undefined;
   for (const { revision, put, storedBytes, reachedMs, isTimeClose, timeline: earlier } of kept) {
     const { fields, shown } = put === undefined ? { fields: undefined } : readValue(put);
     isSecret ||= shown?.kind === 'Secret';
@@ -40,7 +48,11 @@ export async function describeHistory(
       isChange ? objectOf(previous) : undefined,
       shown?.kind === undefined ? undefined : objectOf(fields),
     ];
-    const managers = object === undefined || (isChange && old === undefined) ? [] : managersOf(old, object);
+    const managers =
+      object === undefined || (isChange && old === undefined)
+        ? []
+        : managersOf(old, object, { reachedMs, isTimeClose, earlierUid });
+    if (object !== undefined) earlierUid = uidOf(object);
     // `changedFields` leaves out the values of a Secret. They may be shown here, because its history needs the right to read it.
     const comparesAllFields = old === undefined || object === undefined || isSecret;
     const changes =
