@@ -91,3 +91,32 @@ test('a receiver that wants only failed tasks hears of an unreachable store, and
     happenings: [{ what: 'failure', cluster: 'far', problem: { id: 'backup-fails' } }],
   });
 });
+
+test.for([
+  ['after the start fires as usual', 1_000, 1],
+  ['before the start fires only when no attempt has replaced it for a long time', -300_000, 16],
+] as const)('a task that failed %s', async ([, failedMs, minutes]) => {
+  const startMs = Date.UTC(2027, 0);
+  let nowMs = startMs;
+  const at = new Date(startMs + failedMs).toISOString();
+  const failure = { of: 'copy.offsite', code: 'DELTA_CORRUPT', message: 'It is damaged', at };
+  const notificationLog = new NotificationLog({});
+  const stop = new AbortController();
+  let firedMs = Infinity;
+  const sleep = async (ms: number): Promise<void> => {
+    await nextTurn();
+    nowMs += ms;
+    if (notificationLog.alerts.size > 0) firedMs = Math.min(firedMs, nowMs);
+    if (firedMs <= nowMs || nowMs > startMs + 3_600_000) stop.abort();
+  };
+  await new ProblemMonitor({
+    settings: notificationsSchema.parse({ command: ['true'] }),
+    observe: async () => partialObservation([{ cluster: 'prod', problem: { id: 'task-fails', facts: { failure } } }]),
+    term: () => 1,
+    notificationLog,
+    reach: { flags: () => [] },
+    logger: createLogger({ level: 'error', name: 'test' }),
+    clock: { now: () => nowMs, sleep },
+  }).run(stop.signal);
+  expect(Math.round((firedMs - startMs) / 60_000)).toBe(minutes);
+});

@@ -39,6 +39,8 @@ const RELAXED_PAUSE_MS = { ...PAUSE_MS, each: 120, max: 120_000 };
 const STEP_MS = 1_000;
 /** A scrape gets the last observation if the next one takes longer. */
 const SCRAPE_WAIT_MS = 2_000;
+/** A restart often follows a fix. So a task that failed before it gets this long for another attempt, before its alert is pending. */
+const RETRY_WAIT_MS = 900_000;
 
 export interface MonitorOptions {
   settings: Notifications | undefined;
@@ -59,6 +61,7 @@ export class ProblemMonitor {
   readonly wording: Wording;
   readonly #options: MonitorOptions;
   readonly #announcer: Announcer | undefined;
+  readonly #started: { wallMs: number; monotonicMs: number };
   #latest = partialObservation([]);
   #observedMs = -Infinity;
   #observing: Promise<void> | undefined;
@@ -70,6 +73,7 @@ export class ProblemMonitor {
   constructor(options: MonitorOptions) {
     const { settings, reach, notificationLog, clock, logger } = options;
     this.#options = options;
+    this.#started = { wallMs: clock.now(), monotonicMs: monotonicMs(clock) };
     this.wording = { ...reach, language: settings?.language ?? 'en' };
     if (settings === undefined || !hasReceiver(settings)) return;
     this.sender = new Sender({ settings, clock, logger });
@@ -216,7 +220,16 @@ export class ProblemMonitor {
       ({ problem: { facts } }) =>
         this.sendsProblems || ('failure' in facts && facts.failure !== undefined && isStoreOutage(facts.failure)),
     );
-    this.#announcer?.note({ ...observation, findings });
+    const marked = findings.map((finding) => (this.#awaitsRetry(finding) ? { ...finding, isExpected: true } : finding));
+    this.#announcer?.note({ ...observation, findings: marked });
+  }
+
+  #awaitsRetry({ problem }: Finding): boolean {
+    return (
+      problem.id === 'task-fails' &&
+      Date.parse(problem.facts.failure.at ?? '') < this.#started.wallMs &&
+      monotonicMs(this.#options.clock) - this.#started.monotonicMs < RETRY_WAIT_MS
+    );
   }
 
   #noteFailure(error: unknown): void {
