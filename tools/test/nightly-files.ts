@@ -17,6 +17,7 @@ export const NIGHTLY_FILES: Readonly<Record<string, string>> = {
   'console/dex.e2e': 'console/sign-in.e2e',
   'console/kubernetes.e2e': 'console/live.e2e',
   'console/secured-etcd.e2e': 'console/live.e2e',
+  'console/store-outage.e2e': 'console/fleet.e2e',
   'deploy/helm-install.e2e': 'operator/operator.e2e',
   'fleet/second-machine.e2e': 'fleet/services.path',
   'fleet/three-nodes.e2e': 'fleet/grow-nats.e2e',

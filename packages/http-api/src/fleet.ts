@@ -103,6 +103,7 @@ export const fleetClusterSchema = z.object({
     .exactOptional()
     .describe('In the list of clusters: the newest open alarm. It makes `urgency` bad, whatever the state'),
   restorableTo: timeSchema.exactOptional().describe('Every change before it is stored; absent: nothing is'),
+  isCapturing: z.boolean().exactOptional().describe('The changes of etcd reach NATS now; absent: not known'),
   proof: z
     .object({
       at: timeSchema,

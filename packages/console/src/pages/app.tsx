@@ -178,12 +178,17 @@ function ClusterPages(props: { place: ClusterPlace; isFleet: boolean; canRestore
       {timeline === undefined && page !== 'timeline' && !(isFleet && page === 'restore') && !isLive && !isUnknown ? (
         <PendingPage title={cluster} error={error} onRetry={() => void refetch()} />
       ) : (
-        error !== null && !isLive && <Failure error={error} onRetry={() => void refetch()} />
+        // The first page of a fleet's cluster shows it below its verdict.
+        error !== null &&
+        !isLive &&
+        !(isFleet && page === 'timeline') && <Failure error={error} onRetry={() => void refetch()} />
       )}
-      {/* Pages that open a moment show its failure themselves. Without an answer from the server, the timeline does. */}
-      {moment.error !== null && !hasMoment && (page !== 'timeline' || moment.error instanceof ApiProblem) && (
-        <Failure error={moment.error} onRetry={() => void moment.refetch()} />
-      )}
+      {/* Pages that open a moment show its failure themselves. If the timeline fails too, it does. */}
+      {moment.error !== null &&
+        !hasMoment &&
+        (page !== 'timeline' || (moment.error instanceof ApiProblem && error === null)) && (
+          <Failure error={moment.error} onRetry={() => void moment.refetch()} />
+        )}
       <StoredPages
         place={place}
         timeline={timeline}

@@ -51,3 +51,23 @@ test('members are not shown as answering when the answer is old, or the capture 
   expect(lost.isSilent).toBe(true);
   expect(lost.cluster).not.toHaveProperty('behind');
 });
+
+test.for<[string, object | undefined, number, boolean | undefined]>([
+  ['a watcher that keeps up', {}, 10_000, true],
+  ['a paused watcher', { watching: false }, 10_000, false],
+  ['a watcher that lags', { lagMs: 600_000 }, 10_000, false],
+  ['a watcher that no longer reports', { at: iso(600) }, 10_000, undefined],
+  ['no report', undefined, 10_000, undefined],
+  ['no deltas', undefined, 0, false],
+])('whether changes are captured, with %s', ([, facts, deltaPeriodMs, isCapturing]) => {
+  const schedules = { timezone: 'UTC', full: '0 * * * *', deltaPeriodMs, gcPeriodMs: 60_000 };
+  const capture = facts && { capture: { at: iso(2), watching: true, ...facts } };
+  const line: ClusterReport = { cluster: 'prod', last: {}, schedules, failures: [], ...capture };
+  const describe = () => ({ message: '', why: '', remedy: '' });
+  const { cluster } = describeDetails(line, {
+    atMs: NOW,
+    running: [],
+    wording: { describe, language: 'en', flags: [] },
+  });
+  expect(cluster.isCapturing).toBe(isCapturing);
+});

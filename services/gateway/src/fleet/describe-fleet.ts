@@ -7,6 +7,7 @@ import {
   describeProblem,
   groupOf,
   isAlmostFull,
+  isCapturing,
   isProtected,
   judgeCluster,
   unconfigured,
@@ -140,6 +141,7 @@ export function describeReport(
   const { problems, invariants } = judgeCluster({ report }, { nowMs });
   const { state, since, counts, failure } = clusterState(problems, report, nowMs);
   const restorableTo = restorableMs(report);
+  const capturing = isCapturing(report, nowMs);
   // The last known head says nothing about a cluster that is out of reach.
   const isUnseen =
     state === 'no-answer' || (capture?.watching === false && currentEtcd(capture, nowMs)?.verdict?.quorum !== 'yes');
@@ -170,6 +172,7 @@ export function describeReport(
     ...(counts === undefined ? {} : { counts }),
     ...(failure === undefined ? {} : { failure: describeStanding(failure, describe) }),
     ...(restorableTo === undefined ? {} : { restorableTo: new Date(restorableTo).toISOString() }),
+    ...(capturing === undefined ? {} : { isCapturing: capturing }),
     ...(proven === undefined ? {} : { proof: proofOf(proven) }),
     ...(revision === undefined || headRevision === undefined ? {} : { behind: Math.max(0, headRevision - revision) }),
     ...(bytes === undefined ? {} : { databaseBytes: bytes }),

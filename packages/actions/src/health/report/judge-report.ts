@@ -84,6 +84,16 @@ function storedUntilMs({ capture, last }: ClusterReport, durable: ClusterReport[
   return Math.max(...times.map((time) => Date.parse(time)));
 }
 
+/**
+ * Returns whether the changes of etcd reach NATS now, where they outlast an outage of the store. Returns undefined without a current report
+ * of the watcher.
+ */
+export function isCapturing({ capture, schedules }: ClusterReport, nowMs: number): boolean | undefined {
+  if (schedules.deltaPeriodMs === 0) return false;
+  if (capture === undefined || nowMs - Date.parse(capture.at) > WATCHER_SILENT_MS) return undefined;
+  return capture.watching && (capture.lagMs ?? 0) <= CAPTURE_LAG_MS;
+}
+
 function judgeCapture(report: ClusterReport, nowMs: number): HealthProblem[] {
   const { capture, schedules, watcher, failures } = report;
   // Without deltas, no watcher captures.

@@ -2,6 +2,7 @@ import type { ClusterDetails, ClusterProblem, FleetCluster, Moment, Timeline } f
 import { INVARIANT_IDS } from '@etcd-ops/texts';
 import type { ReactNode } from 'react';
 import { ReleasePin } from '../backups/release-pin.tsx';
+import { ApiProblem } from '../base/api.ts';
 import { hrefOf, type ClusterPlace } from '../base/place.ts';
 import { useTexts } from '../base/preferences.ts';
 import { useTimeline } from '../base/queries.ts';
@@ -18,12 +19,15 @@ import { Health } from './health.tsx';
 import { Invariants } from './invariants.tsx';
 import { judgeSafety } from './judge-safety.ts';
 import { Mirrors } from './mirrors.tsx';
-import { Evidence, Verdict } from './safety-summary.tsx';
+import { BacklogNote, Evidence, Verdict } from './safety-summary.tsx';
 import { useSafetyTexts } from './safety-texts.ts';
 import { Settings } from './settings.tsx';
 import { Tasks } from './tasks.tsx';
 import { useClusterState } from './use-cluster-state.ts';
 import { useSeenMembers, type SeenMembers } from './use-seen-members.ts';
+
+/** The problems with which the services report that backups do not reach the store. */
+const UPLOAD_PROBLEMS = new Set(['store-unreadable', 'not-stored', 'backup-fails']);
 
 /** The first page of a cluster in a fleet: whether it is safe, its problems, its timeline and its state. */
 export function ClusterPage(props: {
@@ -38,7 +42,8 @@ export function ClusterPage(props: {
   const { data, error, isOld, dataUpdatedAt } = state;
   const refetch = (): void => void state.refetch();
   const seen = useSeenMembers(cluster, state);
-  const isUnread = useTimeline(cluster).error !== null;
+  const stored = useTimeline(cluster);
+  const isUnread = stored.error !== null;
   const isEtcdInDoubt = seen.isUnknown || seen.problems.some(({ severity }) => severity === 'critical');
   const report =
     data === undefined || isOld ? undefined : withDoubts(data.cluster, { etcd: isEtcdInDoubt, chain: isUnread });
@@ -51,6 +56,10 @@ export function ClusterPage(props: {
     (id) => texts.invariants[id].subject,
   );
   const lacksKey = data?.lacksKey === true;
+  const isStoreDown = stored.error instanceof ApiProblem && stored.error.problem.code.startsWith('STORE_');
+  const uploadProblems = problems.filter(({ id }) => UPLOAD_PROBLEMS.has(id));
+  // A problem that names the store as its cause has the same error, and also a command.
+  const isReported = uploadProblems.some(({ group }) => group?.store !== undefined);
   const buttonsOf = (problem: ClusterProblem, isMain: boolean): ReactNode =>
     problem.deletion && <DeletionButtons cluster={cluster} problem={problem} isMain={isMain} lacksKey={lacksKey} />;
   return (
@@ -65,7 +74,12 @@ export function ClusterPage(props: {
       )}
       {data === undefined && error !== null && <Failure error={error} onRetry={refetch} />}
       <Problems cluster={cluster} problems={problems} leads={leads} buttonsOf={buttonsOf} lacksKey={lacksKey} />
-      {isAnswered && timeline !== undefined && (
+      {isAnswered && (isStoreDown || uploadProblems.length > 0) && <BacklogNote isCapturing={report?.isCapturing} />}
+      {isAnswered && stored.error !== null && !(isReported && isStoreDown) && (
+        <Failure error={stored.error} onRetry={() => void stored.refetch()} />
+      )}
+      {/* A listing from before the first backup says nothing of a store that can no longer be read. */}
+      {isAnswered && timeline !== undefined && !(isUnread && timeline.newest === undefined) && (
         <Evidence cluster={cluster} timeline={timeline} report={report} seen={seen} />
       )}
       {isAnswered && timeline?.newest !== undefined && (
@@ -77,6 +91,7 @@ export function ClusterPage(props: {
           isDown={data !== undefined && isDown(data.cluster)}
           alarms={problems.flatMap(({ deletion }) => deletion ?? [])}
           hasMain={!leads}
+          isFailureShown={isUnread || isReported}
         />
       )}
       {data !== undefined && (timeline !== undefined || isUnread) && (

@@ -19,6 +19,7 @@ const VERDICT_LEVELS = {
   unknown: 'unknown',
   asking: 'unknown',
 } as const;
+const BACKLOG_LEVELS = { safe: 'look', unsafe: 'bad', unknown: 'unknown' } as const;
 const TEST_LEVELS = { passed: 'fine', failed: 'bad', open: 'unknown', unreadable: 'unknown', none: 'unknown' } as const;
 
 /** The headline of a cluster without a critical problem. */
@@ -39,6 +40,19 @@ export function Verdict({
         <StateWord level={level}>{texts.verdicts(warnings)[safety]}</StateWord>
       </h1>
       {note !== undefined && <p className="soft">{note}</p>}
+    </div>
+  );
+}
+
+/** Says whether the changes that cannot be uploaded are kept. */
+export function BacklogNote({ isCapturing }: { isCapturing: boolean | undefined }): ReactNode {
+  const state = isCapturing === undefined ? 'unknown' : isCapturing ? 'safe' : 'unsafe';
+  const { title, note } = useSafetyTexts().backlog[state];
+  const level = BACKLOG_LEVELS[state];
+  return (
+    <div className={`verdict ${level}`} role="status">
+      <StateWord level={level}>{title}</StateWord>
+      <p className="soft">{note}</p>
     </div>
   );
 }

@@ -11,6 +11,20 @@ const EN = {
   }),
   notChecked: (subjects: string) => `Not known: ${subjects}.`,
   onlyBackups: 'No daemon reports to this console, so it is not known whether backups go on.',
+  backlog: {
+    safe: {
+      title: 'New changes are safe on the backup host',
+      note: 'They are still captured, and stay on its disk until they can be uploaded. Keep that disk: a restore from the store has only the uploaded changes.',
+    },
+    unsafe: {
+      title: 'New changes are not safe on the backup host',
+      note: 'The capture is off, paused or behind. Changes that it has not captured exist only in etcd.',
+    },
+    unknown: {
+      title: 'It is not known whether new changes are safe on the backup host',
+      note: 'There is no current report of the capture.',
+    },
+  },
   notKnown: 'Not known',
   notSetUp: 'Not set up',
   test: 'Test restore',
@@ -51,6 +65,17 @@ const ZH: typeof EN = {
   }),
   notChecked: (subjects) => `状态未知：${subjects}。`,
   onlyBackups: '没有守护进程向此控制台报告，因此无法确定备份是否仍在进行。',
+  backlog: {
+    safe: {
+      title: '新的变更已安全保存在备份主机上',
+      note: '变更仍在被捕获，并会留在该主机的磁盘上，直到能够上传。请保留该磁盘：从存储恢复只能得到已上传的变更。',
+    },
+    unsafe: {
+      title: '新的变更没有保存到备份主机上',
+      note: '捕获已关闭、已暂停或已落后。尚未捕获的变更只存在于 etcd 中。',
+    },
+    unknown: { title: '无法确定新的变更是否已保存在备份主机上', note: '没有捕获的最新报告。' },
+  },
   notKnown: '未知',
   notSetUp: '未配置',
   test: '试恢复',

@@ -2,7 +2,7 @@ import type { Moment, Timeline } from '@etcd-ops/http-api';
 import type { ReactNode } from 'react';
 import type { ClusterPlace } from '../base/place.ts';
 import { useTexts } from '../base/preferences.ts';
-import { useClusters } from '../base/queries.ts';
+import { useClusters, useTimeline } from '../base/queries.ts';
 import { Evidence, Verdict } from '../cluster/safety-summary.tsx';
 import { useSafetyTexts } from '../cluster/safety-texts.ts';
 import { AlarmStrip } from '../deleted/alarm-strip.tsx';
@@ -26,6 +26,7 @@ export function StoredTimelinePage(props: {
   const [texts, common] = [useSafetyTexts(), useTexts()];
   const { problems, outages } = usePresentMembers(cluster);
   const isRepository = useClusters().data?.find(({ name }) => name === cluster)?.source === 'repository';
+  const isUnread = useTimeline(cluster).error !== null;
   const leads = problems[0]?.severity === 'critical';
   return (
     <main className="page">
@@ -41,6 +42,7 @@ export function StoredTimelinePage(props: {
           isDown={outages.length > 0}
           alarms={timeline.pins.filter(({ alarm }) => alarm !== undefined)}
           hasMain={!leads}
+          isFailureShown={isUnread}
         />
       )}
     </main>

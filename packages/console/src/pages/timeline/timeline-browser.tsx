@@ -24,13 +24,15 @@ interface TimelineProps {
   alarms: readonly { timeline: number; revision: number }[];
   /** False while a problem has the main button of the page. */
   hasMain: boolean;
+  /** The page already shows that the store fails, so the browser does not repeat it. */
+  isFailureShown: boolean;
 }
 
 const NO_BURSTS: Activity['bursts'] = [];
 
 /** Shows what can be restored, and lets the reader choose a moment. */
 export function TimelineBrowser(props: TimelineProps): ReactNode {
-  const { place, timeline, moment, restorableTo, isDown, alarms, hasMain } = props;
+  const { place, timeline, moment, restorableTo, isDown, alarms, hasMain, isFailureShown } = props;
   const texts = useTexts();
   const { language } = usePreferences();
   const newestMs = Date.parse(timeline.newest?.time ?? '');
@@ -100,7 +102,9 @@ export function TimelineBrowser(props: TimelineProps): ReactNode {
             onTime={choose}
             onSeeKeys={choice.seeKeys}
           />
-          {activity.error !== null && <Failure error={activity.error} onRetry={() => void activity.refetch()} />}
+          {activity.error !== null && !isFailureShown && (
+            <Failure error={activity.error} onRetry={() => void activity.refetch()} />
+          )}
           <Overview timeline={timeline} view={view} onShow={show} onChoose={choice.byId} />
         </>
       )}
