@@ -32,6 +32,19 @@ describe('progress', () => {
     expect(written).toEqual([expect.stringContaining(text), expect.stringContaining(text)]);
   });
 
+  test.each([
+    ['plain', false, []],
+    ['auto', true, ['\r\u001B[Kfinish ...']],
+    ['json', false, ['{"progress":{"phase":"finish","bytesDone":0,"bytesTotal":0,"bytesPerSecond":0}}\n']],
+  ] as const)('as %s shows people no amount and no rate for a phase without bytes', (mode, isTTY, expected) => {
+    const written: string[] = [];
+    let now = 0;
+    const line = new ProgressLine({ isTTY, write: (text) => written.push(text) }, mode, () => now);
+    now = 5_000;
+    line.update('finish', 0, 0);
+    expect(written).toEqual(expected);
+  });
+
   test('is cleared before a log line', () => {
     const written: string[] = [];
     const line = new ProgressLine({ isTTY: true, write: (text) => written.push(text) });

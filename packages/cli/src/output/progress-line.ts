@@ -14,6 +14,8 @@ const JSON_PERIOD_MS = 1_000;
 const PLAIN_PERIOD_MS = 2_000;
 /** Before this time has passed, rate and ETA are too inaccurate to show. */
 const ETA_AFTER_MS = 500;
+/** With fewer bytes of an unknown total, amount and rate say nothing about the work. */
+const SHOWN_BYTES_MIN = 100;
 const CLEAR_LINE = '\r\u001B[K';
 const OUTAGE_MINUTES = OUTAGE_RETRIES.deadlineMs / 60_000;
 const OUTAGE_TEXT = {
@@ -64,13 +66,16 @@ export class ProgressLine implements Disposable {
     if (phase !== this.#phase) this.begin(phase);
     const now = this.#now();
     latest.set(this.#output, { line: this, atMs: now });
+    const isEmpty = bytesDone < SHOWN_BYTES_MIN && bytesTotal === 0;
     if (now - this.#printedAtMs < PERIODS_MS[this.#style]) return;
+    if (isEmpty && this.#style === 'plain' && counter === undefined) return;
     this.#printedAtMs = now;
     const shown = counter === undefined ? phase : `${phase} ${counter}`;
     const facts = progressFacts({ phase: shown, bytesDone, bytesTotal, elapsedMs: now - this.#phaseBeganMs });
+    const text = isEmpty ? `${shown} ...` : progressText(facts);
     if (this.#style === 'json') this.#output.write(`${JSON.stringify({ progress: facts })}\n`);
-    else if (this.#style === 'plain') this.#output.write(`${progressText(facts)}\n`);
-    else this.#output.write(CLEAR_LINE + progressText(facts).slice(0, (this.#output.columns ?? 80) - 1));
+    else if (this.#style === 'plain') this.#output.write(`${text}\n`);
+    else this.#output.write(CLEAR_LINE + text.slice(0, (this.#output.columns ?? 80) - 1));
   }
 
   #showOutage(): void {

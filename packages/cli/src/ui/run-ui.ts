@@ -122,7 +122,8 @@ async function openRepositorySource(options: UiOptions, { signal, opened }: Cont
   const layout = await readLayout(options, signal, async (store) =>
     readInventory(await listingCacheOf(store, name).view({ others: 0 }, signal), name, { signal }),
   );
-  const repository = opened.use(await openRepository(options, signal, layout));
+  // The pages show their own progress.
+  const repository = opened.use(await openRepository({ ...options, progress: 'none' }, signal, layout));
   const { store, inventory, identities, isTranslated } = repository;
   // Reports a misspelt cluster name in the terminal, where it was typed.
   if (inventory.timelines.every(({ fulls }) => fulls.length === 0)) throw noBackup(inventory);
