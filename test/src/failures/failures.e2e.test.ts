@@ -441,7 +441,7 @@ describe('without any server', () => {
   test('all usage errors are reported at once', async () => {
     const result = await runCli(['restore', '--bukket', 'x', '--revision', 'nine', '--max-fetchers=many']);
     expect(result.exitCode).toBe(2);
-    expect(result.stderr).toContain('3 settings are wrong');
+    expect(result.stderr).toContain('There are 3 mistakes');
     expect(result.stderr).toContain('Did you mean --bucket?');
   });
 

@@ -54,8 +54,8 @@ export async function applySpaceRecovery(plan: SpacePlan, context: MemberContext
     await session.tell('done', { en: `compacted to revision ${compactedTo}`, zh: `已压缩到 revision ${compactedTo}` });
     if (compactedTo < revision) {
       await session.tell('note', {
-        en: 'the changes after it are not captured yet, so etcd keeps their history; if space is still missing, run this again later',
-        zh: '此后的变更尚未捕获，其历史保留在 etcd 中；若空间仍然不足，请稍后再次执行',
+        en: 'the later revisions are in no delta yet, so etcd keeps their history; if space is still missing, run this again after a daemon has stored them',
+        zh: '此后的 revision 还不在任何增量备份中，其历史保留在 etcd 中；若空间仍然不足，请在守护进程保存它们之后再次执行',
       });
     }
     result.backup = { key, revision };

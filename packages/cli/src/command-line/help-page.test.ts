@@ -68,6 +68,9 @@ test.each([
   { line: 'make-mirror', says: 'Type etcd-ops mirror' },
   { line: 'migrate', says: 'Type etcd-ops v2 migrate' },
   { line: 'rotate-key', says: '`age-keygen -o FILE`' },
+  { line: 'key rotate', says: '`etcd-ops help rotation`' },
+  { line: 'backup --tag friday', says: 'Did you mean --name?' },
+  { line: 'diff --from 10m --to now', says: 'are arguments, as in `etcd-ops diff 10m latest`' },
   { line: 'get a --at 10m', says: 'Did you mean --time / --snapshot?' },
   { line: 'mirror --to http://b:2379', says: 'Did you mean --to-endpoints?' },
 ])('$line is refused with: $says', async ({ line, says }) => {

@@ -62,7 +62,7 @@ test('several usage mistakes are reported together', () => {
   );
   expect(exitCode).toBe(2);
   expect(lines).toEqual([
-    'etcd-ops: 2 settings are wrong',
+    'etcd-ops: There are 2 mistakes in the arguments or settings',
     '  - a',
     '    do: Do b.',
     '  - c',
@@ -130,7 +130,7 @@ test("usage mistakes are reported in the user's language", () => {
     '  处理：请做乙。',
     '  (USAGE，退出码 2)',
   ]);
-  expect(told(new UsageError([problem, problem]), CHINESE).lines[0]).toBe('etcd-ops: 有 2 处设置有误');
+  expect(told(new UsageError([problem, problem]), CHINESE).lines[0]).toBe('etcd-ops: 参数或设置中有 2 处错误');
 });
 
 test('for programs a failure is one JSON document in every language', () => {

@@ -69,6 +69,19 @@ export const FLAG_WORDS: readonly (readonly [word: RegExp, meant: readonly strin
   [/^--(?:to|target|dest)$/, ['--to-endpoints', '--to-bucket', '--to-file']],
 ];
 
+/** Flags whose meaning depends on the command, and what to write there instead. */
+export const FLAG_HINTS: readonly (readonly [command: string, word: RegExp, hint: LocalizedText])[] = [
+  ['backup', /^--(?:tag|label)$/, { en: 'Did you mean --name? ', zh: '是否想写 --name？' }],
+  [
+    'diff',
+    /^--(?:from|to|since|until|time)$/,
+    {
+      en: 'The points in time are arguments, as in `etcd-ops diff 10m latest`. ',
+      zh: '时间点应写成位置参数，如 `etcd-ops diff 10m latest`。',
+    },
+  ],
+];
+
 /** Returns a word, and then what its other grammatical forms may be, such as `rotate` for `rotating`. */
 export function formsOf(word: string): string[] {
   const stem = /^(.{3,}?)(?:s|es|ed|ing)$/.exec(word)?.[1];

@@ -2,7 +2,7 @@ import { nearestName } from '@etcd-ops/core';
 import { type LocalizedText, UsageError, type UsageProblem } from '@etcd-ops/texts';
 import type { Command } from './define-command.ts';
 import { flagsByName, flagsOf, type NamedFlag, spellings } from './flag-index.ts';
-import { commandForWord, FLAG_WORDS, formsOf, TASK_STEPS } from './near-misses.ts';
+import { commandForWord, FLAG_HINTS, FLAG_WORDS, formsOf, TASK_STEPS } from './near-misses.ts';
 import { variablesOf } from './resolve-options.ts';
 
 /** Returns the error for an unknown command, which suggests the most similar one. */
@@ -18,7 +18,8 @@ export function unknownCommand(name: string, names: readonly string[]): UsageErr
       },
     ]);
   }
-  const meant = formsOf(name).map(commandForWord).find(Boolean);
+  // In restic, `key` is the command for encryption keys. In `help key`, the word means a key of etcd.
+  const meant = name === 'key' ? 'help rotation' : formsOf(name).map(commandForWord).find(Boolean);
   const nearest = meant === undefined ? nearestName(name, names) : `\`etcd-ops ${meant}\``;
   const suggestion = nearest === undefined ? NO_SUGGESTION : didYouMean(nearest);
   const steps = TASK_STEPS[meant ?? ''] ?? NO_SUGGESTION;
@@ -44,7 +45,8 @@ export function unknownFlag(spelling: string, command: Command, commands: readon
   const owners = commands.filter((other) => flagsByName(flagsOf(other)).has(spelling.replace(/^-+/, '')));
   const isOwn = known.includes(spelling.replace(/^-+/, '--'));
   const isSetting = command.name === 'init' && !isOwn && owners.some(({ name }) => name === 'snapshot');
-  const suggestion = isSetting ? IN_FILE : nearest !== undefined ? didYouMean(nearest) : belongsTo(owners);
+  const hint = FLAG_HINTS.find(([name, word]) => name === command.name && word.test(spelling))?.[2];
+  const suggestion = isSetting ? IN_FILE : (hint ?? (nearest === undefined ? belongsTo(owners) : didYouMean(nearest)));
   return {
     message: {
       en: `There is no flag ${spelling} on etcd-ops ${command.name}`,

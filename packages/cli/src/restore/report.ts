@@ -218,7 +218,7 @@ const QUOTA_SOURCES: Record<DatabaseOutcome['quotaSource'], LocalizedText> = {
 
 /** What decided how much revision history the restored database keeps. */
 const KEPT_BY: Record<DatabaseOutcome['keptBy'], LocalizedText> = {
-  all: { en: 'all that the backups hold', zh: '备份中的全部历史' },
+  all: { en: 'all that the chosen full snapshot and its deltas hold', zh: '所选全量备份及其增量中的全部历史' },
   cluster: { en: 'as the cluster had it', zh: '与集群当时一致' },
   size: { en: "as much as fits the size of the cluster's file", zh: '以集群数据库文件的大小为限' },
   quota: { en: 'as much as fits the quota', zh: '以配额为限' },

@@ -1,6 +1,6 @@
 import { groupOf, judgeCluster, judgeServices, type HealthProblem } from '@etcd-ops/actions/health';
 import type { ClusterReport } from '@etcd-ops/bus';
-import { EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, Warning } from '@etcd-ops/core';
 import { displayWidth, type Language } from '@etcd-ops/texts';
 import { SERVICES } from '@etcd-ops/texts/parse';
 import { expect, test } from 'vitest';
@@ -254,6 +254,16 @@ test('a failed task does not imply missing backups when the repository was not r
   const rows = rowsOf({ last: { full: failed, delta: failed } });
   const said = 'FAILED 2026-11-20 11:59:51Z (9 s ago); before that: see `etcd-ops list`';
   expect([rows.get('last full'), rows.get('last delta')]).toEqual([said, said]);
+});
+
+test('changes are called not stored only when that is known', () => {
+  const end = { timeline: 1, revision: 2_000 };
+  const labelOf = (missing: Warning): string | undefined => {
+    const { status } = shown({ repository: { ...WELL, missing } });
+    return /^(not stored|unconfirmed) /m.exec(render([{ status, facts: { backups: BACKUPS } }]))?.[1];
+  };
+  expect(labelOf(new Warning('writerSilent', { ...end, heard: { host: 'ops1', at: iso(63) } }))).toBe('unconfirmed');
+  expect(labelOf(new Warning('changesNotStored', { ...end, reason: 'a timeout' }))).toBe('not stored');
 });
 
 test('a failed full does not hide the previous one', () => {

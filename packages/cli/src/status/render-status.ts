@@ -185,6 +185,8 @@ function summarize(cluster: ShownCluster, { nowMs, language }: RenderOptions): {
     stored ?? (reported?.revision === undefined ? undefined : { at: reported.at, revision: reported.revision });
   const writer = report === undefined ? repository?.writer : undefined;
   const missing = missingOf(cluster);
+  // The other warnings only say that the daemon has not confirmed the end of the backups.
+  const missingLabel = missing?.id === 'changesNotStored' ? texts.rows.missing : texts.rows.maybeMissing;
   const notProven = isUnknown
     ? texts.unknown
     : report?.repository?.lacksKey === true
@@ -197,7 +199,7 @@ function summarize(cluster: ShownCluster, { nowMs, language }: RenderOptions): {
   return {
     restorable: [texts.rows.restorable, describeRestorable(cluster, texts, at)],
     others: [
-      ...(missing === undefined ? [] : [[texts.rows.missing, warningTexts(missing, TERMINAL)[language]] as Row]),
+      ...(missing === undefined ? [] : [[missingLabel, warningTexts(missing, TERMINAL)[language]] as Row]),
       ...(writer === undefined ? [] : [[texts.rows.writer, texts.writer(writer.host, at(writer.renewedAt))] as Row]),
       [texts.rows.proven, proven === undefined ? notProven : texts.provenTo(at(proven.at), proven.revision)],
       [texts.rows.recovery, recovery || (isUnknown ? texts.unknown : texts.notMeasured)],

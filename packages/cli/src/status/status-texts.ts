@@ -46,6 +46,7 @@ const EN = {
   rows: {
     restorable: 'restorable',
     missing: 'not stored',
+    maybeMissing: 'unconfirmed',
     writer: 'written by',
     proven: 'proven',
     recovery: 'recovery',
@@ -169,6 +170,7 @@ const ZH: StatusTexts = {
   rows: {
     restorable: '可恢复',
     missing: '尚未保存',
+    maybeMissing: '未确认',
     writer: '写入方',
     proven: '已验证',
     recovery: '恢复耗时',

@@ -42,6 +42,16 @@ test('undelete keeps a volume and writes objects each only after a yes of its ow
   expect([failure, JSON.parse(printed)]).toMatchObject([undefined, { written: 0, volumes: [{ state: 'bound' }] }]);
 });
 
+test('an undelete that finds only a changed object succeeds, and says last that it was not reverted', async () => {
+  const world = new World('api-server', { [EDITED]: { data: { value: 'old' } } });
+  const undelete = `undelete -n shop configmap/edited --yes --revision ${await world.backUp()}`;
+  world.objects.patch(EDITED, { data: { value: 'new' } });
+  const { failure, printed } = await (await commandsIn(world))(undelete);
+  expect(failure).toBeUndefined();
+  expect(printed).toMatch(/^The requested state is revision \d+, written at /m);
+  expect(printed).toMatch(/1 key with a newer value was NOT reverted; --overwrite does that\.\n$/);
+});
+
 test('rollback asks for another cluster and for each guarded deletion, which --yes does not answer', async () => {
   const world = new World('api-server');
   const { objects, etcd } = world;

@@ -111,22 +111,28 @@ export function renderPlan(result: UndeleteResult, style: ReportStyle): string {
     guessedTtlLines(returns, report),
     ...guardParagraphs(result, report),
     [texts.total(returns.length, present, leftOut.length)],
+    // Without anything to write, no outcome follows that could say it.
+    returns.length === 0 ? stayChangedLines(result, report) : [],
   ]);
 }
 
 export function renderOutcome(result: UndeleteResult, style: ReportStyle): string {
   const report = reportOf(result, style);
   const { texts } = report;
-  const { written = 0, verified, leftOut } = result;
+  const { written = 0, verified } = result;
   const rows = failureRows(result, report);
-  const changed = leftOut.filter(({ reason }) => reason === 'changed').length;
   return paragraphs([
     [verified === undefined ? texts.written(written) : texts.verified(written, verified)],
     tableLines([texts.headings.key, texts.headings.because], rows, report),
     volumeOutcomeLines(result, report),
     managerLines(result, report),
-    changed === 0 ? [] : [texts.stayChanged(changed)],
+    stayChangedLines(result, report),
   ]);
+}
+
+function stayChangedLines({ leftOut }: UndeleteResult, { texts }: Report): string[] {
+  const changed = leftOut.filter(({ reason }) => reason === 'changed').length;
+  return changed === 0 ? [] : [texts.stayChanged(changed)];
 }
 
 export function managerLines({ withoutManagers = [] }: SharedResult, { texts }: Report): string[] {

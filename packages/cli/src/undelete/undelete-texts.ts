@@ -13,7 +13,7 @@ const EN = {
   justNow: 'a time after the newest backup',
   snapshotEnd: (revision: string) =>
     `As the snapshot has it, at revision ${revision}. What was written after it cannot come back.`,
-  named: (when: string, revision: string) => `As of ${when}, revision ${revision}: the moment that was named.`,
+  named: (when: string, revision: string) => `The requested state is revision ${revision}, written at ${when}.`,
   before: (when: string, revision: string, what: string) => `As of ${when}, revision ${revision}: just before ${what}.`,
   deletion: {
     transaction: (count, first) =>
@@ -124,7 +124,7 @@ const ZH: typeof EN = {
   noTime: '未记录的时间',
   justNow: '最新备份之后的时间',
   snapshotEnd: (revision) => `恢复到快照中的状态，revision ${revision}。快照之后写入的内容无法找回。`,
-  named: (when, revision) => `恢复到 ${when}，revision ${revision}：所指定的时刻。`,
+  named: (when, revision) => `所指定的状态是 revision ${revision}，写入于 ${when}。`,
   before: (when, revision, what) => `恢复到 ${when}，revision ${revision}：紧接着，${what}。`,
   deletion: {
     transaction: (count, first) =>

@@ -34,7 +34,7 @@ export const ERROR_CODES = {
   },
   TIME_NOT_RESTORABLE: {
     exit: 5,
-    cause: 'No restorable revision is known to be older than that time.',
+    cause: 'The backups have no restorable state for that point in time.',
     remedy: '`list` shows the restorable times.',
     retriable: false,
   },

@@ -236,7 +236,7 @@ test('resolves a time with the times in a delta', async () => {
   ]).toEqual([10, 10, 13, 13, 17, 17, 20, 20]);
   await expect(resolveTime(store, inventory, minute(9.9))).rejects.toMatchObject({
     code: 'TIME_NOT_RESTORABLE',
-    message: expect.stringContaining('the earliest known time is 2026-11-20T06:10:00.000Z'),
+    message: expect.stringContaining('The backups begin at 2026-11-20T06:10:00.000Z'),
   });
   const plan = await planRestoreFrom(store, inventory, { kind: 'time', timeMs: minute(16) });
   expect(plan).toMatchObject({ revision: 13, latestObservedMs: minute(13), warnings: [] });

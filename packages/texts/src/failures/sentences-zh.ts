@@ -37,8 +37,10 @@ const REPOSITORY = {
     },
   },
   TIME_NOT_RESTORABLE: {
-    what: ({ time }) => (time === undefined ? '该时间无法恢复' : `无法恢复到 ${time} 时的状态`),
-    why: '没有已知早于该时间且可恢复的 revision。',
+    what: ({ time, beginsAt }) =>
+      (beginsAt === undefined ? '' : `备份始于 ${beginsAt}，`) +
+      (time === undefined ? '该时间无法恢复' : `无法恢复到 ${time} 时的状态`),
+    why: '备份中没有该时间点的可恢复状态。',
     remedy: restorable,
   },
   NEWEST_NOT_RESTORABLE: {

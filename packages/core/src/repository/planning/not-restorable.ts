@@ -130,11 +130,12 @@ export function timeNotRestorable(
   message: string,
   timelines: readonly TimelineInventory[],
   time?: string,
+  beginsAt?: string,
 ): EtcdOpsError {
   return new EtcdOpsError('TIME_NOT_RESTORABLE', {
     message,
     remedy: `Restorable: ${describeRanges(timelines.flatMap(rangesOf))}.`,
-    facts: { time, ranges: shortRanges(timelines.flatMap(rangesOf)) },
+    facts: { time, beginsAt, ranges: shortRanges(timelines.flatMap(rangesOf)) },
   });
 }
 

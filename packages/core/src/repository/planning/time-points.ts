@@ -60,12 +60,12 @@ export function resolveTimeByPoints(
   }
   const points = timelines.flatMap((timeline) => timePoints(timeline, seen.get(timeline.timeline) ?? []));
   const earliest = points.reduce((first, point) => Math.min(first, point.timeMs), Infinity);
-  const known = earliest === Infinity ? 'no time is known at all' : `the earliest known time is ${iso(earliest)}`;
-  throw timeNotRestorable(
-    `No restorable revision is known to be as old as ${iso(timeMs)}: ${known}`,
-    timelines,
-    iso(timeMs),
-  );
+  const time = iso(timeMs);
+  if (earliest <= timeMs || earliest === Infinity) {
+    throw timeNotRestorable(`No restorable revision is known to be as old as ${time}`, timelines, time);
+  }
+  const beginsAt = iso(earliest);
+  throw timeNotRestorable(`The backups begin at ${beginsAt}, which is after ${time}`, timelines, time, beginsAt);
 }
 
 /** Timelines that had begun at a time; later ones cannot be meant. */
