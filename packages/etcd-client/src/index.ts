@@ -5,6 +5,7 @@ export { EtcdCluster } from './etcd-cluster.ts';
 export { EtcdKeys } from './etcd-keys.ts';
 export { EtcdMember, type HashKv, type MemberStatus } from './etcd-member.ts';
 export { type MissingRight } from './rights-check.ts';
+export { FLOW_CONTROL_WINDOW_BYTES } from './grpc/channel-options.ts';
 export { type CallOptions } from './grpc/connection.ts';
 export { changeMembers, disarm, proveWrite } from './member-changes.ts';
 export { findCompactRevision } from './compact-revision.ts';

@@ -56,6 +56,10 @@ export class SegmentQueue {
     return this.#waitingBytes;
   }
 
+  get isTailOpen(): boolean {
+    return this.#tailOpen;
+  }
+
   get openCount(): number {
     return this.#segments.length;
   }

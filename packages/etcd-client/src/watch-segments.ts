@@ -60,6 +60,11 @@ export class SegmentedWatch {
     else void this.#open();
   }
 
+  /** True once the segments have been delivered, and only the tail is left. */
+  get isAtTail(): boolean {
+    return this.#queue.isTailOpen;
+  }
+
   /** From the next response on, nothing is delivered or requested, and no segment is opened. */
   pause(): void {
     this.#paused = true;
@@ -84,6 +89,8 @@ export class SegmentedWatch {
       this.#call = this.#connection.stream(WATCH_METHOD, token, {
         ...REQUIRE_LEADER,
         partBytes: this.#options.partBytes,
+        windowBytes: this.#options.windowBytes,
+        admit: this.#options.admit,
         onMessage: (message, isPart) => this.#onMessage(message, isPart),
         onEnd: (outcome) => this.#onEnd(outcome),
       });
@@ -113,7 +120,7 @@ export class SegmentedWatch {
     const { createTimeoutMs = this.#connection.requestTimeoutMs } = this.#options;
     const bytesBefore = call.receivedBytes;
     this.#silenceTimer = new ResponseTimer(() => {
-      if (call.receivedBytes > bytesBefore) this.#limitSilence(call);
+      if (call.receivedBytes > bytesBefore || call.awaitsAdmission) this.#limitSilence(call);
       else call.fail(unanswered(`no answer for ${stretched(createTimeoutMs)} ms`));
     }, createTimeoutMs);
   }

@@ -195,6 +195,34 @@ describe.each(distinctEtcdVersions())('a watch on etcd %s', (version) => {
   });
 });
 
+test('an open watch follows a smaller window, and reads no response before it is admitted', async (context) => {
+  if (etcdVersions().length === 0) context.skip('no etcd');
+  await using etcd = await startEtcd();
+  await using proxy = await faultProxy(etcd.endpoint);
+  using member = new EtcdMember(proxy.url, { endpoints: [] });
+  const rows = new WatchRows();
+  const admission = Promise.withResolvers<void>();
+  const windows = [FLOW_CONTROL_WINDOW_BYTES, 64 * 1024];
+  const watch = member.watch({
+    startRevision: 1,
+    sink: rows,
+    windowBytes: () => windows.shift() ?? 64 * 1024,
+    admit: (bytes) => (bytes > 100_000 ? admission.promise : undefined),
+  });
+  // The window is read again after the first ping.
+  await eventually(() => windows.length === 0);
+  await member.linearizableRead();
+  using client = disposable(await openEtcd3({ endpoints: etcd.endpoints }));
+  const value = Buffer.alloc(200_000, 'x');
+  for (let index = 0; index < 20; index++) await client.kv.put({ key: Buffer.from(`k${index}`), value });
+  expect(rows.batches).toBe(0);
+  expect(proxy.bytesDown).toBeLessThan(200_000);
+  admission.resolve();
+  await reaches(rows, (await member.linearizableRead()).revision);
+  watch.cancel();
+  expectSameRows(rows, await rowsOfSnapshot(member));
+});
+
 test('a silent member, and a sink that throws', async (context) => {
   useRealTimeouts();
   if (etcdVersions().length === 0) context.skip('no etcd');

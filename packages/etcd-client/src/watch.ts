@@ -3,7 +3,7 @@ import { isEtcdOpsError, ResponseTimer, stretched } from '@etcd-ops/core';
 import { REQUIRE_LEADER, type EtcdConnection } from './grpc/connection.ts';
 import type { CallToken } from './grpc/member-logins.ts';
 import { unanswered, type CallStatus } from './grpc/etcd-failure.ts';
-import type { MessageCall } from './grpc/message-call.ts';
+import type { MessageCall, MessageCallOptions } from './grpc/message-call.ts';
 import { endOfFailure, endOfStream, reportEnd, WATCH_METHOD, type WatchEnd } from './watch-end.ts';
 import { encodeWatchCreate, encodeWatchProgress, type WatchRange } from './wire/requests.ts';
 import type { ResponseHeader } from './wire/responses.ts';
@@ -22,7 +22,7 @@ export interface WatchSink extends RowSink {
 /** A response has up to a thousand revisions of any size. In parts of this size it takes little memory, and a pause takes effect inside it. */
 export const WATCH_PART_BYTES = 512 * 1024;
 
-export interface WatchOptions {
+export interface WatchOptions extends Pick<MessageCallOptions, 'windowBytes' | 'admit'> {
   /** The first revision to deliver, at least 1. etcd also accepts one above the store's revision, without an error. */
   startRevision: number;
   /** Default: all keys. */
@@ -109,6 +109,8 @@ export class Watch {
       range,
       fragment = false,
       partBytes,
+      windowBytes,
+      admit,
       createTimeoutMs = this.#connection.requestTimeoutMs,
     } = this.#options;
     try {
@@ -118,6 +120,8 @@ export class Watch {
       const call = this.#connection.stream(WATCH_METHOD, token, {
         ...REQUIRE_LEADER,
         partBytes,
+        windowBytes,
+        admit,
         onMessage: (message, isPart) => this.#onMessage(call, message, isPart),
         onEnd: (outcome) => this.#onEnd(call, outcome),
       });

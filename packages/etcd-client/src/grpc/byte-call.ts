@@ -21,6 +21,8 @@ export interface ByteCallOptions extends CallHead {
   connectTimeoutMs: number;
   /** The only message of the call, without gRPC's prefix; undefined: messages follow by `send`. */
   request: Buffer | undefined;
+  /** Returns how much the server may send ahead of a reader that pauses. It is asked again with each ping. */
+  windowBytes?: (() => number) | undefined;
   /** Receives the bytes of the answer, including gRPC's prefixes, split at any position. They are valid until the next call. */
   onData(chunk: Buffer): void;
   /** Called once, after the last byte; code 0 is success. */
@@ -37,6 +39,7 @@ export class ByteCall {
   readonly #session: ClientHttp2Session;
   readonly #stream: ClientHttp2Stream;
   readonly #connectTimer: ResponseTimer;
+  #windowBytes: number;
   #pingTimer: Disposable | undefined;
   #status: CallStatus | undefined;
   #allRead = false;
@@ -51,9 +54,10 @@ export class ByteCall {
     const { address, tls, request } = options;
     this.#socket = address.secure ? openTls(address, tls) : openTcp(address);
     this.#connectTimer = new ResponseTimer(() => this.#connectTimedOut(), options.connectTimeoutMs);
+    this.#windowBytes = options.windowBytes?.() ?? FLOW_CONTROL_WINDOW_BYTES;
     this.#session = connect(`${address.secure ? 'https' : 'http'}://${address.target}`, {
       createConnection: () => this.#socket,
-      settings: { initialWindowSize: FLOW_CONTROL_WINDOW_BYTES, enablePush: false },
+      settings: { initialWindowSize: this.#windowBytes, enablePush: false },
     });
     this.#followSession(address.secure ? 'secureConnect' : 'connect');
     this.#stream = this.#session.request(headersOf(options));
@@ -175,9 +179,17 @@ export class ByteCall {
       this.#session.ping((error) => {
         if (this.#ended || error !== null) return;
         this.#pingTimer?.[Symbol.dispose]();
+        this.#resizeWindow();
         this.#pingLater();
       });
     }, KEEPALIVE_TIME_MS);
+  }
+
+  /** A new initial window size also applies to streams that are open (RFC 9113, section 6.9.2). */
+  #resizeWindow(): void {
+    const initialWindowSize = this.#options.windowBytes?.() ?? this.#windowBytes;
+    if (initialWindowSize !== this.#windowBytes) this.#session.settings({ initialWindowSize });
+    this.#windowBytes = initialWindowSize;
   }
 
   #end(outcome: CallStatus): void {

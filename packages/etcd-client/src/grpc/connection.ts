@@ -58,7 +58,10 @@ interface UnaryOptions extends CallOptions {
   requireLeader?: boolean;
 }
 
-type StreamOptions = Pick<MessageCallOptions, 'onMessage' | 'onEnd' | 'requireLeader' | 'partBytes'>;
+type StreamOptions = Pick<
+  MessageCallOptions,
+  'onMessage' | 'onEnd' | 'requireLeader' | 'partBytes' | 'windowBytes' | 'admit'
+>;
 
 /** Opens the TLS files shared by the connections to all members of a cluster; undefined when no endpoint uses TLS. */
 export function openTlsFiles(endpoints: readonly string[], { tls }: EtcdAccess): TlsFiles | undefined {

@@ -16,6 +16,8 @@ export interface MessageCallOptions extends Omit<ByteCallOptions, 'request' | 'o
    * one. The size limit then applies to a field, not to the message.
    */
   partBytes?: number | undefined;
+  /** Is called with the size of each message before any of it is buffered. If it returns a promise, reading waits for that. */
+  admit?: ((messageBytes: number) => Promise<void> | undefined) | undefined;
 }
 
 /**
@@ -44,6 +46,7 @@ export class MessageCall {
   #delivered = 0;
   #buffer: Buffer = NOTHING;
   #wanted = false;
+  #awaitsAdmission = false;
   #reading = false;
   #paused = false;
   #ended = false;
@@ -66,6 +69,11 @@ export class MessageCall {
   /** Grows while a large message is arriving. */
   get receivedBytes(): number {
     return this.#receivedBytes;
+  }
+
+  /** True while `admit` holds back a message, so that the server is not to blame for the silence. */
+  get awaitsAdmission(): boolean {
+    return this.#awaitsAdmission;
   }
 
   send(message: Buffer): void {
@@ -102,7 +110,7 @@ export class MessageCall {
     this.#reading = true;
     try {
       while (!this.#ended && this.#position < this.#chunk.length) {
-        if (!this.#wanted) return this.#pause();
+        if (!this.#wanted || this.#awaitsAdmission) return this.#pause();
         const message = this.#next();
         if (message === undefined) continue;
         this.#wanted = false;
@@ -125,7 +133,7 @@ export class MessageCall {
   /** Parses on in the chunk; returns a message or a part when one is complete. */
   #next(): Buffer | undefined {
     if (this.#prefixBytes < PREFIX_BYTES) {
-      if (!this.#prefix(this.#chunk[this.#position++]!)) return undefined;
+      if (!this.#prefix(this.#chunk[this.#position++]!) || !this.#isAdmitted()) return undefined;
     }
     if (this.#delivered > 0) this.#dropPart();
     const chunk = this.#chunk;
@@ -145,6 +153,18 @@ export class MessageCall {
     this.#gathered = 0;
     this.#prefixBytes = 0;
     return this.#buffer.subarray(0, this.#length);
+  }
+
+  #isAdmitted(): boolean {
+    const admission = this.#length > 0 ? this.#options.admit?.(this.#length) : undefined;
+    if (admission === undefined) return true;
+    this.#awaitsAdmission = true;
+    this.#free();
+    void admission.then(() => {
+      this.#awaitsAdmission = false;
+      return this.readNext();
+    });
+    return false;
   }
 
   #part(): Buffer | undefined {
