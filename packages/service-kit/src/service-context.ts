@@ -36,6 +36,8 @@ export interface ServiceContext extends AsyncDisposable {
   readonly peers?: Peers | undefined;
   /** The Secrets of Kubernetes that specs refer to. `etcd` and `openStore` read theirs by themselves. */
   readonly secrets: SecretFiles;
+  /** The memory that a service may plan with. It is undefined if the process has no limit. */
+  readonly memoryBytes?: number | undefined;
   /** Data that must survive the process. */
   readonly stateDir: string;
   /** Temporary files of transfers. */
@@ -55,6 +57,8 @@ export interface ServiceContextOptions {
   secretsRefreshMs?: number;
   machine?: string | undefined;
   clock?: Clock;
+  /** The share of the memory limit that each service may plan with. The default of 1 is for a process with one service. */
+  memoryShare?: number;
   /** Ends all requests to the stores, so that a silent one cannot hold up a stop. */
   storeSignal?: AbortSignal;
   /** If false, the context reads no cluster specs. The default is true. */
@@ -71,7 +75,7 @@ const NO_CLUSTERS: SpecSource = {
  * @throws EtcdOpsError DISK_FAILED, or the bus's when the first reading of the clusters fails.
  */
 export async function createServiceContext(options: ServiceContextOptions): Promise<ServiceContext> {
-  const { bus, logger, metrics, clock = systemClock, readsClusters = true } = options;
+  const { bus, logger, metrics, clock = systemClock, readsClusters = true, memoryShare = 1 } = options;
   for (const directory of [options.stateDir, options.spoolDir]) {
     await makeDirectories(directory, 0o700).catch((cause: unknown) => {
       throw new EtcdOpsError('DISK_FAILED', { message: `Cannot make the directory ${directory}`, cause });
@@ -106,6 +110,8 @@ export async function createServiceContext(options: ServiceContextOptions): Prom
   const stopMeasuring = measure(metrics, { core: bus, ops: options.ops ?? bus }, clusters);
   const { machine } = options;
   const named = machine === undefined ? undefined : nameThisMachine(machine);
+  // Without a limit, Node reports 0 or the largest value of a cgroup.
+  const memoryLimit = process.constrainedMemory();
   return {
     machine,
     bus,
@@ -120,6 +126,7 @@ export async function createServiceContext(options: ServiceContextOptions): Prom
     breakers,
     successesOf: (store) => stores.successesOf(store),
     secrets,
+    memoryBytes: memoryLimit > 0 && memoryLimit <= Number.MAX_SAFE_INTEGER ? memoryShare * memoryLimit : undefined,
     stateDir: options.stateDir,
     spoolDir: options.spoolDir,
     async [Symbol.asyncDispose]() {

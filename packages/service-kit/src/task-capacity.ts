@@ -41,7 +41,7 @@ const DEFAULTS: Readonly<Record<TaskKind, Capacity>> = {
   witness: { ...slots(80), intake: { tasks: 64, patienceMs: 1_000 } },
 };
 
-/** The tasks of a kind may use `share` of the container's memory limit. One task needs `min` MiB plus twice its size, up to `max` MiB. */
+/** The tasks of a kind may use `share` of their service's memory. One task needs `min` MiB plus twice its size, up to `max` MiB. */
 const MEMORY: Partial<Record<TaskKind, { share: number; min: number; max: number }>> = {
   delta: { share: 0.3, min: 1, max: 32 },
   full: { share: 0.4, min: 3, max: 48 },
@@ -51,17 +51,15 @@ const MEMORY: Partial<Record<TaskKind, { share: number; min: number; max: number
 };
 
 /** Returns how many tasks of a kind one instance runs. A configured limit counts all tasks, whatever their size. */
-export function capacityOf(kind: TaskKind, configured: number | undefined): Capacity {
+export function capacityOf(kind: TaskKind, configured: number | undefined, memoryBytes: number | undefined): Capacity {
   const usual = DEFAULTS[kind];
   if (configured !== undefined) {
     return { concurrencyMax: configured, reserved: 1, intake: { ...usual.intake, tasks: configured } };
   }
   const need = MEMORY[kind];
-  const memoryLimit = process.constrainedMemory();
-  // Without a limit, Node reports 0 or the largest value of a cgroup.
-  if (need === undefined || memoryLimit === 0 || memoryLimit > Number.MAX_SAFE_INTEGER) return usual;
+  if (need === undefined || memoryBytes === undefined) return usual;
   const needOf = (bytes: number): number => Math.min(need.min * MIB + 2 * bytes, need.max * MIB);
-  return { ...usual, memory: { bytesMax: need.share * memoryLimit, needOf } };
+  return { ...usual, memory: { bytesMax: need.share * memoryBytes, needOf } };
 }
 
 function slots(concurrencyMax: number) {

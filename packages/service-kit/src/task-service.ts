@@ -75,7 +75,7 @@ export function createTaskMetrics(metrics: Metrics) {
 /** A service that processes tasks of one kind, with the log lines, metrics and health that all such services have. */
 export function createTaskService<K extends Task['kind']>(options: TaskServiceOptions<K>): Service {
   const { name, context, bus = context.bus, waitsForStores = true, ...taskOptions } = options;
-  const capacity = capacityOf(options.kind, options.concurrencyMax);
+  const capacity = capacityOf(options.kind, options.concurrencyMax, context.memoryBytes);
   const stores = new TaskStores(context);
   const { peers } = context;
   peers?.noteQueue(options.kind, options.pool ?? ANY_POOL);

@@ -165,6 +165,8 @@ async function start(options: DaemonOptions): Promise<Daemon> {
     stateDir,
     spoolDir,
     storeSignal: leavingStores.signal,
+    // The watcher, the uploader and the restorer together plan with nearly twice the memory that each is given.
+    memoryShare: 0.4,
     machine: server === undefined && !isSingleBackup ? hostname() : undefined,
   });
   starting.use(context);
