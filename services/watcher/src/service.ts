@@ -18,6 +18,7 @@ import {
   type ServiceHealth,
 } from '@etcd-ops/service-kit';
 import { randomUUID } from 'node:crypto';
+import { MemoryBudget } from './capture/memory-budget.ts';
 import { readRepositoryPoint } from './resume/captured-points.ts';
 import { ClusterCapture } from './session/cluster-capture.ts';
 import { FairShare } from './fleet/fair-share.ts';
@@ -74,6 +75,7 @@ function createWatcher(context: ServiceContext, settings: WatcherSettings): Serv
         unownedMsMax: UNOWNED_MS_MAX,
       });
       const slots = new OpeningSlots({ slots: OPENING_MAX, lentMsMax: OPENING_MS_MAX });
+      const budget = new MemoryBudget({ limitBytes: context.memoryBytes, clusterCount: () => captures.size });
       const later = new Pace({ periodMs: LATER_PERIOD_MS, clock });
       const authPace = new Pace({ periodMs: AUTH_PACE_MS, clock });
       const pollPace = new Pace({ periodMs: POLL_PACE_MS, clock });
@@ -103,7 +105,7 @@ function createWatcher(context: ServiceContext, settings: WatcherSettings): Serv
             signal: jobSignal,
             spread: spreadOf(spec.name, { fleet, share, peers: context.peers, contendMs: settings.ownerContendMs }),
             async whileOwned(ownedSignal, renewNow) {
-              const shared = { context, settings, metrics, slots, later, authPace, pollPace, isLast };
+              const shared = { context, settings, metrics, slots, budget, later, authPace, pollPace, isLast };
               const capture = new ClusterCapture({ spec, claim, ...shared, onFailure: renewNow });
               captures.set(spec.name, capture);
               expectCapture(metrics, spec.name);

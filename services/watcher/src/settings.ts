@@ -23,7 +23,7 @@ export const watcherSettings = z.object({
     'In a steady flow, one frame is sent in this time, with everything that arrives meanwhile. After some seconds the interval is at least 50, or four times a value below 5.',
   ),
   gatheredBytesMax: integerSetting({ min: KIB, max: 1024 * MIB, default: 8 * MIB }).describe(
-    'Rows gathered in memory before the watch is paused.',
+    'Rows of one cluster that are gathered in memory before its watch is paused. All clusters together stay within a quarter of the memory limit.',
   ),
   fragmentRowBytesMin: integerSetting({ min: 0, max: 1024 * MIB, default: 4 * KIB }).describe(
     'Accepted, and without effect: etcd is asked for fragments only after it has refused to send a response whole.',

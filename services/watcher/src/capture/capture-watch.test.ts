@@ -6,6 +6,7 @@ import { createLogger, createMetrics, systemClock, type Clock, type ServiceConte
 import { describe, expect, it } from 'vitest';
 import { beginHistory } from '../resume/begin-history.ts';
 import { CaptureWatch } from './capture-watch.ts';
+import { MemoryBudget } from './memory-budget.ts';
 import { resumeCapture } from '../resume/resume-capture.ts';
 import type { LeaseTracker } from '../leases/lease-tracker.ts';
 import { createCaptureMetrics } from '../metrics.ts';
@@ -63,6 +64,7 @@ function openWatch(
     memory,
     stalledMsMax: 10_000,
     ...(segments === undefined ? {} : { segments: { headRevision: segments.headRevision, limits } }),
+    budget: new MemoryBudget({ limitBytes: undefined, clusterCount: () => 1 }),
     limits: { frameBytesTarget: 1_000, gatheredBytesMax: 100_000 },
     leases: { tombstone() {}, observe() {} } as unknown as LeaseTracker,
     now: Date.now,

@@ -12,8 +12,10 @@ import {
 import type { CaptureMemory } from './capture-memory.ts';
 import { FrameGatherer, type FrameLimits } from './frame-gatherer.ts';
 import type { LeaseTracker } from '../leases/lease-tracker.ts';
+import type { MemoryBudget } from './memory-budget.ts';
 import { OverlapCheck } from './overlap-check.ts';
 import { RevisionAssembler } from './revision-assembler.ts';
+import { WatchMemory } from './watch-memory.ts';
 
 export interface CaptureWatchOptions {
   member: EtcdMember;
@@ -22,6 +24,7 @@ export interface CaptureWatchOptions {
   /** The digest recorded for the anchor. */
   recorded: string | null;
   limits: FrameLimits;
+  budget: MemoryBudget;
   memory: Pick<CaptureMemory, 'needsFragments'>;
   /** If set, past revisions are fetched with several short watches (segments), which costs etcd less than one long one. */
   segments?: { headRevision: Revision; limits: SegmentLimits };
@@ -36,16 +39,17 @@ export interface CaptureWatchOptions {
 /**
  * Why the watcher itself cancelled a watch:
  * - `stalled`, `behind`: it was paused for too long or lags too far, so the next session chooses how to catch up.
+ * - `memory`: its event stream is full, and other clusters need the memory that its rows held.
  * - `hole`: the event stream has lost messages, so the next session resumes before them.
  * - `fragments`: the large response has arrived, so the next watch needs no fragments.
  */
-export type CancelReason = 'stalled' | 'behind' | 'hole' | 'fragments';
+export type CancelReason = 'stalled' | 'behind' | 'memory' | 'hole' | 'fragments';
 
 /**
  * One etcd watch over the whole key space. Each event (row) passes the `overlap` check of the anchor. The `assembler` groups rows into
  * whole revisions, and the `gatherer` batches those into frames, which are published to NATS.
  */
-export class CaptureWatch implements WatchSink {
+export class CaptureWatch implements WatchSink, Disposable {
   readonly member: EtcdMember;
   readonly overlap: OverlapCheck;
   readonly assembler: RevisionAssembler;
@@ -55,6 +59,7 @@ export class CaptureWatch implements WatchSink {
   readonly #leases: LeaseTracker;
   readonly #watch: Watch | SegmentedWatch;
   readonly #memory: CaptureWatchOptions['memory'];
+  readonly #buffers: WatchMemory;
   readonly #isFragmented: boolean;
   readonly #stalledMsMax: number;
   #stallTimer: NodeJS.Timeout | undefined;
@@ -69,20 +74,42 @@ export class CaptureWatch implements WatchSink {
   rowBytes = 0;
 
   constructor(options: CaptureWatchOptions) {
-    const { member, anchor, recorded, limits, memory, segments, now, signal } = options;
+    const { member, anchor, recorded, limits, budget, memory, segments, now, signal } = options;
     this.member = member;
     this.#stalledMsMax = options.stalledMsMax;
     this.#leases = options.leases;
     this.#memory = memory;
     this.#isFragmented = memory.needsFragments;
     this.overlap = new OverlapCheck(anchor, recorded);
+    const onPressure = (paused: boolean): void => {
+      this.#limitPause(paused);
+      options.onPressure(paused);
+    };
     this.gatherer = new FrameGatherer({
       ...limits,
       now,
-      onPressure: (pause) => this.#setPaused(pause, options.onPressure),
+      onPressure: (pause) => {
+        if (pause) this.#watch.pause();
+        else this.#watch.resume();
+        onPressure(pause);
+      },
+    });
+    this.#buffers = new WatchMemory({
+      budget,
+      gatherer: this.gatherer,
+      gatheredBytesMax: limits.gatheredBytesMax,
+      segmentsBytes: () => (segments !== undefined && this.#isInSegments ? segments.limits.bytesMax : 0),
+      onPressure,
     });
     this.assembler = new RevisionAssembler(anchor, this.gatherer);
-    const common = { startRevision: anchor, partBytes: WATCH_PART_BYTES, signal, sink: this };
+    const common = {
+      startRevision: anchor,
+      partBytes: WATCH_PART_BYTES,
+      windowBytes: budget.windowBytes,
+      admit: (responseBytes: number) => this.#buffers.admit(responseBytes),
+      signal,
+      sink: this,
+    };
     this.#watch =
       segments === undefined || this.#isFragmented
         ? member.watch({ ...common, fragment: this.#isFragmented })
@@ -99,9 +126,39 @@ export class CaptureWatch implements WatchSink {
     return this.#givenUp;
   }
 
+  /** True while other clusters hold the memory that the next response needs. */
+  get awaitsMemory(): boolean {
+    return this.#buffers.isQueued;
+  }
+
   cancel(): void {
     clearTimeout(this.#stallTimer);
     this.#watch.cancel();
+  }
+
+  /** Cancels the watch and gives back its memory. Nothing more may be published from it. */
+  [Symbol.dispose](): void {
+    this.cancel();
+    this.#buffers[Symbol.dispose]();
+  }
+
+  /** Notes that NATS has acknowledged the frame that was taken last. */
+  acknowledged(): void {
+    this.gatherer.acknowledged();
+    this.#buffers.release();
+  }
+
+  /**
+   * Gives the memory of rows that cannot be published now to clusters that wait for it. The next watch fetches these rows again. If etcd
+   * has ended the watch, it may no longer have them, so they stay.
+   */
+  async yieldMemory(): Promise<void> {
+    const wasEndedByEtcd = this.#end !== undefined && this.#givenUp === undefined;
+    if (!this.#buffers.delaysOthers || wasEndedByEtcd) return;
+    this.giveUp('memory');
+    await this.closed;
+    this.gatherer.discard();
+    this.#buffers.release();
   }
 
   /** Ends the watch. Delivered revisions are still published, and the next watch catches up in the way that suits best then. */
@@ -143,6 +200,7 @@ export class CaptureWatch implements WatchSink {
     this.overlap.endBatch(complete);
     this.assembler.endBatch(complete);
     this.gatherer.endBatch();
+    if (complete) this.#buffers.responseEnded();
     if (this.assembler.hole !== undefined) this.#watch.cancel();
     const hasMoved = complete && this.assembler.lastCompleted > this.overlap.anchor;
     // Fragments were on only for a response that was too large, which has now arrived. With them, a large deletion keeps etcd busy for
@@ -154,14 +212,16 @@ export class CaptureWatch implements WatchSink {
     this.headRevision = Math.max(this.headRevision, headerRevision);
   }
 
-  #setPaused(pause: boolean, onPressure: (paused: boolean) => void): void {
+  get #isInSegments(): boolean {
+    return this.#end === undefined && 'isAtTail' in this.#watch && !this.#watch.isAtTail;
+  }
+
+  /** While a watch is paused, etcd keeps its events in memory. */
+  #limitPause(paused: boolean): void {
     clearTimeout(this.#stallTimer);
-    if (pause) {
-      this.#watch.pause();
-      // While a watch is paused, etcd keeps its events in memory.
-      if (this.#end === undefined) this.#stallTimer = setTimeout(() => this.giveUp('stalled'), this.#stalledMsMax);
-    } else this.#watch.resume();
-    onPressure(pause);
+    if (paused && this.#end === undefined) {
+      this.#stallTimer = setTimeout(() => this.giveUp('stalled'), this.#stalledMsMax);
+    }
   }
 
   #close(end: WatchEnd): WatchEnd {
@@ -170,6 +230,7 @@ export class CaptureWatch implements WatchSink {
       this.#memory.needsFragments = isTooLargeToSend(end);
       clearTimeout(this.#stallTimer);
       this.assembler.cut();
+      this.#buffers.watchEnded();
       this.gatherer.wake();
     }
     return end;

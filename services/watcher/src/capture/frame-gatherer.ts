@@ -1,4 +1,4 @@
-import { RevisionDigest, RowBlock, RowBlockBuilder, type ByteSlice, type Revision } from '@etcd-ops/core';
+import { freeBuffer, RevisionDigest, RowBlock, RowBlockBuilder, type ByteSlice, type Revision } from '@etcd-ops/core';
 import type { RevisionTarget } from './revision-assembler.ts';
 
 /** Whole revisions that are sent as one message. */
@@ -42,6 +42,8 @@ export class FrameGatherer implements RevisionTarget {
   #observedMs = 0;
   #gatheredAtMs = 0;
   #closedBytes = 0;
+  /** The size of the frame that was taken and is not acknowledged yet. */
+  #takenBytes = 0;
   #paused = false;
   #wake: (() => void) | undefined;
 
@@ -54,6 +56,15 @@ export class FrameGatherer implements RevisionTarget {
   /** Bytes held in memory. */
   get gatheredBytes(): number {
     return this.#closedBytes + this.#builder.byteLength;
+  }
+
+  /** The size of all rows that NATS has not acknowledged, including the frame in flight. */
+  get unpublishedBytes(): number {
+    return this.#takenBytes + this.#closedBytes + (this.#builder.rowCount > 0 ? this.#builder.byteLength : 0);
+  }
+
+  get hasPartialRevision(): boolean {
+    return this.#partRow >= 0;
   }
 
   get readable(): boolean {
@@ -111,11 +122,29 @@ export class FrameGatherer implements RevisionTarget {
     if (this.#closed.length === 0 && this.readable) this.#close();
     const frame = this.#closed.shift();
     if (frame === undefined) return undefined;
-    this.#closedBytes -= frame.rowBlock.length;
+    this.#takenBytes = frame.rowBlock.length;
+    this.#closedBytes -= this.#takenBytes;
     if (this.#paused && (!this.readable || this.gatheredBytes < this.#limits.gatheredBytesMax / 2)) {
       this.#setPaused(false);
     }
     return frame;
+  }
+
+  /** Notes that NATS has acknowledged the frame that was taken last. */
+  acknowledged(): void {
+    this.#takenBytes = 0;
+  }
+
+  /** Discards all rows that wait. The watch must have ended, because later rows would follow a hole. */
+  discard(): void {
+    const inFlightBytes = this.#takenBytes;
+    for (let frame = this.take(); frame !== undefined; frame = this.take()) freeBuffer(frame.rowBlock);
+    this.#takenBytes = inFlightBytes;
+    this.freeIfEmpty();
+  }
+
+  freeIfEmpty(): void {
+    this.#builder.freeIfEmpty();
   }
 
   /** Resolves at the next `wake`; check for work before calling it. Only one waiter at a time. */

@@ -4,6 +4,7 @@ import type { EtcdMember, WatchEnd, WatchOptions, WatchSink } from '@etcd-ops/et
 import { createLogger, createMetrics, systemClock, type Clock } from '@etcd-ops/service-kit';
 import { eventually } from '@etcd-ops/test-kit';
 import { describe, expect, it } from 'vitest';
+import { MemoryBudget } from './memory-budget.ts';
 import { CaptureWatch } from './capture-watch.ts';
 import type { DeltaTrigger } from './delta-trigger.ts';
 import { FramePublisher } from './frame-publisher.ts';
@@ -68,6 +69,7 @@ function fixture(
     member,
     anchor: 5,
     recorded: null,
+    budget: new MemoryBudget({ limitBytes: undefined, clusterCount: () => 1 }),
     limits: { frameBytesTarget: 1_000, gatheredBytesMax: 100_000 },
     memory: { needsFragments: false },
     stalledMsMax: 10_000,

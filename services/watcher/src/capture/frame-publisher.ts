@@ -14,6 +14,8 @@ import { LINGER_MS_DEFAULT } from '../settings.ts';
 /** This many frames of a burst are sent at the short interval. That keeps their times exact, because a frame has only one time. */
 const BURST_FRAMES = 200;
 const BUSY_LINGER_MS = 50;
+/** A stream that stays full for this long is not merely between a delta and its trim. */
+const YIELD_AFTER_BLOCKED_MS = 1_000;
 
 /** Returns how long to batch rows under load, because fewer frames cost less CPU. A linger time below the default stays short. */
 export function busyLingerOf(lingerMs: number): number {
@@ -117,7 +119,8 @@ export class FramePublisher {
       this.#noteTaken();
       const records = leases.take(leaseRecordsPerFrameMax);
       if (frame !== undefined || records.length > 0) {
-        await this.#publish(frame ?? this.#frameWithoutRows(), records);
+        await this.#publish(frame ?? this.#frameWithoutRows(), records, watch);
+        watch.acknowledged();
       } else if (this.#awaitsLeaseTtls) {
         await watch.gatherer.wait();
       } else if (watch.end !== undefined) {
@@ -157,7 +160,7 @@ export class FramePublisher {
     return undefined;
   }
 
-  async #publish(frame: Frame, leases: LeaseRecord[]): Promise<void> {
+  async #publish(frame: Frame, leases: LeaseRecord[], watch: CaptureWatch): Promise<void> {
     const { writer, telemetry, trigger, signal, admit, requireRoom } = this.#options;
     if (!this.#isAdmitted) await admit?.();
     this.#isAdmitted = true;
@@ -169,7 +172,7 @@ export class FramePublisher {
     const learned = { leases, leasesAskedTo, observedMs, digest, digestRows };
     const stored = writer.publish(
       { kind: 'rows', timeline, clusterId, first, last, rowBlock, ...learned },
-      { signal, onBlocked: (blocked) => this.#logBlocked(blocked) },
+      { signal, onBlocked: (blocked) => this.#onBlocked(blocked, watch) },
     );
     // The message has been built, and its acknowledgement may take long.
     freeBuffer(rowBlock);
@@ -188,11 +191,12 @@ export class FramePublisher {
     trigger.published(rowBytes, sequence);
   }
 
-  #logBlocked({ reason, blockedMs }: Blocked): void {
+  #onBlocked({ reason, blockedMs }: Blocked, watch: CaptureWatch): void {
     this.#options.telemetry.logger.warn(
       { reason, blockedMs },
       'The event stream is full: capture waits until deltas are stored',
     );
+    if (blockedMs >= YIELD_AFTER_BLOCKED_MS) void watch.yieldMemory();
   }
 
   /** Returns a frame with an empty range of revisions, to carry lease records alone. */

@@ -12,7 +12,7 @@ const REPORTED_FORKS = new WeakMap<SessionTools['telemetry'], string>();
 
 type AnnounceTools = Tools<'writer' | 'context' | 'telemetry' | 'leases'>;
 type CatchUpTools = AnnounceTools & Tools<'member' | 'spec' | 'settings' | 'signal' | 'onWaiting'>;
-type ResumeTools = CatchUpTools & Tools<'memory' | 'takeHead' | 'openWatch' | 'claim'>;
+type ResumeTools = CatchUpTools & Tools<'memory' | 'budget' | 'takeHead' | 'openWatch' | 'claim'>;
 
 /**
  * Opens the watch at the last captured revision L. If the cluster does not continue from there, returns the new history to begin. That is a
@@ -51,13 +51,19 @@ async function watchFrom(
   point: ResumePoint,
   { clusterId, headRevision, version }: ObservedHead,
   way: CatchUpStrategy,
-  tools: AnnounceTools & Tools<'settings' | 'signal' | 'openWatch'>,
+  tools: AnnounceTools & Tools<'settings' | 'signal' | 'openWatch' | 'onWaiting'>,
 ): Promise<OpenWatch | NewHistory> {
-  const { context, settings, telemetry, signal } = tools;
+  const { context, settings, telemetry, onWaiting, signal } = tools;
   const { timeline, revision, digest, source } = point;
   const segments = way.way === 'segments' ? { headRevision, segmentsMax: way.segmentsMax } : undefined;
   const watch = tools.openWatch(revision, digest, segments);
-  const settled = await settleAnchor(watch, digest, { ...settings, clock: context.clock, headRevision, signal });
+  const settled = await settleAnchor(watch, digest, {
+    ...settings,
+    clock: context.clock,
+    headRevision,
+    onWaiting,
+    signal,
+  });
   if (settled.decision === 'fork') return fork(point, settled.evidence, tools);
   if (settled.decision === 'gap') {
     return { cause: 'gap', timeline, after: revision, compacted: settled.compactRevision ?? revision };
@@ -90,7 +96,7 @@ async function watchFrom(
 async function chooseWayFrom(
   { revision }: ResumePoint,
   { headRevision, dbBytes, behindBefore }: ObservedHead & { behindBefore: number | undefined },
-  { member, memory, settings, signal }: Tools<'member' | 'memory' | 'settings' | 'signal'>,
+  { member, memory, budget, settings, signal }: Tools<'member' | 'memory' | 'budget' | 'settings' | 'signal'>,
 ): Promise<CatchUpStrategy> {
   const facts = {
     revisionsBehind: headRevision - revision,
@@ -102,7 +108,7 @@ async function chooseWayFrom(
   let way = chooseCatchUpStrategy(facts, settings);
   // No backlog is larger than the database.
   if (way.way !== 'snapshot' && (dbBytes ?? Infinity) > settings.plainBytesMax) {
-    for await (const sampled of sampleBacklog(member, { after: revision, headRevision, signal })) {
+    for await (const sampled of sampleBacklog(member, { after: revision, headRevision, budget, signal })) {
       facts.revisionBytes = Math.max(sampled, facts.revisionBytes ?? settings.revisionBytesGuess);
       way = chooseCatchUpStrategy(facts, settings);
       if (way.way === 'snapshot') break;

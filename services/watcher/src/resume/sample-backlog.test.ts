@@ -1,6 +1,7 @@
 import { ByteSlice } from '@etcd-ops/core';
 import type { Watch, WatchOptions } from '@etcd-ops/etcd-client';
 import { expect, test } from 'vitest';
+import { MemoryBudget } from '../capture/memory-budget.ts';
 import { sampleBacklog } from './sample-backlog.ts';
 
 const HEAD = 5_000;
@@ -18,8 +19,9 @@ async function sample(after: number, bytesOf: (distance: number) => number | 'co
     return { closed: Promise.resolve({ kind: 'aborted' }) } as Watch;
   };
   const signal = new AbortController().signal;
+  const budget = new MemoryBudget({ limitBytes: undefined, clusterCount: () => 1 });
   const means: number[] = [];
-  for await (const mean of sampleBacklog({ watch }, { after, headRevision: HEAD, signal })) means.push(mean);
+  for await (const mean of sampleBacklog({ watch }, { after, headRevision: HEAD, budget, signal })) means.push(mean);
   return means;
 }
 

@@ -1,5 +1,8 @@
+import { addAbortListener } from 'node:events';
 import { responseTimeout, type Revision } from '@etcd-ops/core';
 import { WATCH_PART_BYTES, type EtcdMember, type WatchSink } from '@etcd-ops/etcd-client';
+import type { MemoryBudget } from '../capture/memory-budget.ts';
+import { ASSEMBLY_BYTES_MAX } from '../capture/watch-memory.ts';
 
 /** The number of revisions in one sample. */
 const SAMPLE_REVISIONS = 16;
@@ -10,17 +13,22 @@ const SAMPLE_REVISIONS = 16;
 const DISTANCES = [SAMPLE_REVISIONS, 128, 1_000];
 const TIMEOUT_MS = 5_000;
 
+interface SampleOptions {
+  budget: MemoryBudget;
+  signal: AbortSignal;
+}
+
 /**
  * Yields the mean size of revisions at some places of a backlog, the newest first. The burst that has left a capture
  * behind is often unlike all that it has seen before. A sample that fails ends the series.
  */
 export async function* sampleBacklog(
   member: Pick<EtcdMember, 'watch'>,
-  { after, headRevision, signal }: { after: Revision; headRevision: Revision; signal: AbortSignal },
+  { after, headRevision, ...options }: SampleOptions & { after: Revision; headRevision: Revision },
 ): AsyncGenerator<number> {
   for (const distance of DISTANCES) {
     if (headRevision - distance <= after) return;
-    const sizes = await readSizes(member, headRevision - distance, signal);
+    const sizes = await readSizes(member, headRevision - distance, options);
     if (sizes === undefined) return;
     // One large object among small ones says little about the rest.
     yield (sizes.reduce((sum, size) => sum + size) - Math.max(...sizes)) / (sizes.length - 1);
@@ -31,8 +39,11 @@ export async function* sampleBacklog(
 async function readSizes(
   member: Pick<EtcdMember, 'watch'>,
   startRevision: Revision,
-  signal: AbortSignal,
+  { budget, signal }: SampleOptions,
 ): Promise<number[] | undefined> {
+  using reservation = budget.reserve();
+  using _stop = addAbortListener(signal, () => reservation[Symbol.dispose]());
+  await reservation.request(ASSEMBLY_BYTES_MAX);
   const sizes = Array.from({ length: SAMPLE_REVISIONS }, () => 0);
   const complete = new AbortController();
   const sink: WatchSink = {
@@ -45,6 +56,7 @@ async function readSizes(
     progress: () => undefined,
   };
   const limited = AbortSignal.any([signal, complete.signal, responseTimeout(TIMEOUT_MS)]);
-  await member.watch({ startRevision, sink, partBytes: WATCH_PART_BYTES, signal: limited }).closed;
+  const { windowBytes } = budget;
+  await member.watch({ startRevision, sink, partBytes: WATCH_PART_BYTES, windowBytes, signal: limited }).closed;
   return complete.signal.aborted ? sizes : undefined;
 }

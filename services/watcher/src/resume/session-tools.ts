@@ -4,6 +4,7 @@ import type { EtcdMember, ResponseHeader } from '@etcd-ops/etcd-client';
 import type { Pace, ServiceContext } from '@etcd-ops/service-kit';
 import type { CaptureMemory } from '../capture/capture-memory.ts';
 import type { CaptureWatch } from '../capture/capture-watch.ts';
+import type { MemoryBudget } from '../capture/memory-budget.ts';
 import type { WatcherSettings } from '../settings.ts';
 import type { PublishedPoint } from '../capture/frame-publisher.ts';
 import type { ClusterClaim } from './cluster-claim.ts';
@@ -17,6 +18,7 @@ export interface SessionTools {
   settings: WatcherSettings;
   telemetry: CaptureTelemetry;
   memory: CaptureMemory;
+  budget: MemoryBudget;
   /** This installation's right to write to the repository. */
   claim: ClusterClaim;
   /** Paces work that can wait until other captures have started. */

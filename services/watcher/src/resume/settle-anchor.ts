@@ -14,6 +14,7 @@ export interface AnchorLimits {
 
 export interface AnchorOptions extends AnchorLimits {
   clock: Clock;
+  onWaiting?: (what: string) => void;
   signal: AbortSignal;
 }
 
@@ -78,10 +79,19 @@ export async function learnAnchor(
 
 async function awaitFirstAnswer(
   watch: CaptureWatch,
-  { clock, anchorWaitMs, signal }: AnchorOptions,
+  { clock, anchorWaitMs, onWaiting, signal }: AnchorOptions,
 ): Promise<{ answer: FirstAnswer; compactRevision?: Revision }> {
   const waiting = new AbortController();
-  const timer = sleepForResponse(clock, anchorWaitMs, AbortSignal.any([signal, waiting.signal])).then(
+  const ended = AbortSignal.any([signal, waiting.signal]);
+  const sleep = async (): Promise<void> => {
+    await sleepForResponse(clock, anchorWaitMs, ended);
+    // etcd has answered, so the wait for memory does not count as its silence.
+    while (watch.awaitsMemory) {
+      onWaiting?.('catching up after other clusters, which use the memory of this watcher');
+      await sleepForResponse(clock, anchorWaitMs, ended);
+    }
+  };
+  const timer = sleep().then(
     () => 'nothing' as const,
     () => 'nothing' as const,
   );

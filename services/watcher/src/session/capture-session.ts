@@ -15,6 +15,7 @@ import { awaitStore } from '../resume/absent-store.ts';
 import { beginHistory } from '../resume/begin-history.ts';
 import type { CaptureMemory } from '../capture/capture-memory.ts';
 import { CaptureWatch } from '../capture/capture-watch.ts';
+import type { MemoryBudget } from '../capture/memory-budget.ts';
 import { readRepositoryPoint } from '../resume/captured-points.ts';
 import type { WatcherSettings } from '../settings.ts';
 import { DeltaTrigger } from '../capture/delta-trigger.ts';
@@ -38,6 +39,7 @@ export interface SessionOptions {
   telemetry: CaptureTelemetry;
   /** Hints from previous sessions. */
   memory: CaptureMemory;
+  budget: MemoryBudget;
   claim: ClusterClaim;
   member: EtcdMember;
   /** Header of the linearizable read that chose the member. */
@@ -68,7 +70,7 @@ export async function runCaptureSession(options: SessionOptions): Promise<Publis
   let watch: CaptureWatch | undefined;
   const leases = createLeaseTracker(options, () => watch?.gatherer.wake());
   const openWatch: SessionTools['openWatch'] = (anchor, recorded, segments) => {
-    watch?.cancel();
+    watch?.[Symbol.dispose]();
     watch = createWatch(options, leases, { anchor, recorded, segments });
     return watch;
   };
@@ -103,7 +105,7 @@ export async function runCaptureSession(options: SessionOptions): Promise<Publis
       next = { cause: 'gap', timeline: open.point.timeline, after: revision, ...gap };
     }
   } finally {
-    watch?.cancel();
+    watch?.[Symbol.dispose]();
     leaveLeases({ ...options, leases });
     stopFlushTimer();
     await side.end();
@@ -245,7 +247,7 @@ async function readVersion(member: EtcdMember): Promise<string> {
 }
 
 function createWatch(
-  { member, settings, memory, context, telemetry, signal }: SessionOptions,
+  { member, settings, memory, budget, context, telemetry, signal }: SessionOptions,
   leases: LeaseTracker,
   { anchor, recorded, segments }: { anchor: number; recorded: string | null; segments: WatchInSegments | undefined },
 ): CaptureWatch {
@@ -256,6 +258,7 @@ function createWatch(
     anchor,
     recorded,
     limits: settings,
+    budget,
     memory,
     ...(segments === undefined
       ? {}

@@ -13,6 +13,7 @@ import { followAuth } from './auth-follower.ts';
 import { ClusterPoll } from './cluster-poll.ts';
 import { HealthFollower } from './health-follower.ts';
 import { CaptureMemory } from '../capture/capture-memory.ts';
+import type { MemoryBudget } from '../capture/memory-budget.ts';
 import { runCaptureSession } from './capture-session.ts';
 import type { WatcherSettings } from '../settings.ts';
 import type { PublishEnd } from '../capture/frame-publisher.ts';
@@ -33,6 +34,7 @@ export interface ClusterCaptureOptions {
   metrics: CaptureMetrics;
   /** Limits how many captures of this process start at the same time. */
   slots: OpeningSlots;
+  budget: MemoryBudget;
   /** This and the next two are process-wide rate limits: for deferred work, for status requests, and for the other polls. */
   later: Pace;
   authPace: Pace;
@@ -265,7 +267,7 @@ export class ClusterCapture {
   }
 
   async #runSession(signal: AbortSignal): Promise<void> {
-    const { spec, context, settings, slots, later, claim } = this.#options;
+    const { spec, context, settings, slots, budget, later, claim } = this.#options;
     const { logger, metrics, cluster } = this.#telemetry;
     metrics.sessions.add({ cluster });
     const leave = new AbortController();
@@ -290,6 +292,7 @@ export class ClusterCapture {
         settings,
         telemetry: this.#telemetry,
         memory: this.#memory,
+        budget,
         claim,
         member,
         head,

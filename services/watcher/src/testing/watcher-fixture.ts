@@ -46,8 +46,9 @@ export class WatcherFixture extends ServiceFixture {
   async startWatcher(
     settings: Readonly<Record<string, number>> = {},
     patience: Pick<BusOptions, 'requestTimeoutMs'> = PATIENT,
+    limits: Pick<ServiceContext, 'memoryBytes'> = {},
   ): Promise<Watcher> {
-    return Watcher.start(this.nats.url, settings, patience);
+    return Watcher.start(this.nats.url, settings, { ...patience, ...limits });
   }
 
   /** The uploader is another service: it runs as its own process, as in the image. */
@@ -127,7 +128,7 @@ export class Watcher implements AsyncDisposable {
   static async start(
     url: string,
     settings: Readonly<Record<string, number>>,
-    patience: Pick<BusOptions, 'requestTimeoutMs'>,
+    { memoryBytes, ...patience }: Pick<BusOptions, 'requestTimeoutMs'> & Pick<ServiceContext, 'memoryBytes'>,
   ): Promise<Watcher> {
     await using stack = new AsyncDisposableStack();
     const dir = stack.use(tempDir());
@@ -152,7 +153,7 @@ export class Watcher implements AsyncDisposable {
       spoolDir: dir.file('spool'),
     };
     const context = stack.use(await createServiceContext(options));
-    const watcher = new Watcher(context, settings, { log, stack: stack.move() });
+    const watcher = new Watcher({ ...context, memoryBytes }, settings, { log, stack: stack.move() });
     return watcher;
   }
 

@@ -72,14 +72,19 @@ export class RowBlockBuilder {
       block.writeUInt32LE(this.#entries[row]!, offset);
     }
     this.#data.copy(block, offset, 0, this.#used);
-    if (this.#data.length > DATA_BYTES_KEPT && this.#used * KEPT_SHARE < this.#data.length) {
-      freeBuffer(this.#data);
-      this.#data = Buffer.alloc(0);
-      this.#entries = new Uint32Array(0);
-    }
+    const isOversized = this.#data.length > DATA_BYTES_KEPT && this.#used * KEPT_SHARE < this.#data.length;
     this.#count = 0;
     this.#used = 0;
+    if (isOversized) this.freeIfEmpty();
     return block;
+  }
+
+  /** Frees the buffers that an empty builder keeps for its next block. */
+  freeIfEmpty(): void {
+    if (this.#count > 0) return;
+    freeBuffer(this.#data);
+    this.#data = Buffer.alloc(0);
+    this.#entries = new Uint32Array(0);
   }
 
   /** Makes room for a row and writes its key; returns the position of the value in `#data`. */
