@@ -1,8 +1,8 @@
 // The long run of the Compose fleet, on a real engine and with the limits that we ship. It has three parts:
 //   levels    Periods and health checks are sped up. Each kind of task must keep succeeding, and nothing may grow with time.
 //   backlog   The uploader stands still until the event stream is full. NATS is killed, and the stream must then drain.
-//   backlogs  The same with 40 smaller streams, for each of which NATS keeps a block in memory.
-// After each, no container may have crashed, and a restore must have etcd's own hash.
+//   backlogs  The watcher of 100 clusters returns when each is 10 MiB behind. Then all their smaller streams fill up and drain.
+// After each, no container may have crashed, and the restore of each cluster must have etcd's own hash.
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { parseArgs } from 'node:util';
@@ -21,17 +21,21 @@ type ClusterStatus = StatusAnswer['clusters'][number];
 const MIB = 1024 * 1024;
 /** The default of `eventBytesMax`. */
 const STREAM_MIB = 1024;
+const BEHIND_MIB = 10;
 const SAMPLES = 40;
 const WAIT = { timeoutMs: 900_000, intervalMs: 2_000 };
 
 const { values, positionals } = parseArgs({
-  options: { minutes: { type: 'string', default: '40' } },
+  options: { minutes: { type: 'string', default: '40' }, clusters: { type: 'string', default: '100' } },
   allowPositionals: true,
 });
 const PARTS: Readonly<Record<string, [settings: string, run: (fleet: Fleet) => Promise<void>]>> = {
   levels: [SPED_UP, runLevels],
   backlog: [withDeltasOnly(1, STREAM_MIB), (fleet) => runBacklog(fleet, STREAM_MIB)],
-  backlogs: [withDeltasOnly(40, 20), (fleet) => runBacklog(fleet, 20)],
+  backlogs: [
+    withDeltasOnly(Number(values.clusters), 20),
+    (fleet) => runCatchUp(fleet).then(() => runBacklog(fleet, 20)),
+  ],
 };
 
 // A build that takes too long keeps its layers, so the second one continues it.
@@ -42,8 +46,8 @@ for (const name of positionals.length > 0 ? positionals : Object.keys(PARTS)) {
   await fleet.project.explaining(async () => {
     await untilAll(fleet, ({ cluster, last }) => cluster === 'down' || last['full']?.ok === true);
     await run(fleet);
-    await assertExactRestore(fleet);
-    await assertNoCrash(fleet);
+    await assertExactRestores(fleet);
+    await reportMemory(fleet, 'restored');
   });
   console.log(`passed: ${name}`);
 }
@@ -75,31 +79,60 @@ async function runLevels(fleet: Fleet): Promise<void> {
   }
 }
 
+async function runCatchUp(fleet: Fleet): Promise<void> {
+  const watcher = fleet.containers.get('watcher')!;
+  const fulls = await readFulls(fleet);
+  await reportMemory(fleet, 'idle');
+  await dockerOk('stop', watcher);
+  for (let write = 0; write * 3_000 < BEHIND_MIB * MIB; write++) {
+    await fleet.keys.put(`/key/${write % 1_000}`, randomBytes(3_000));
+  }
+  const startedMs = monotonicMs();
+  await dockerOk('start', watcher);
+  await untilStored(fleet);
+  await reportMemory(fleet, `caught up after ${Math.round((monotonicMs() - startedMs) / 1_000)} s`);
+  assert.deepEqual(await readFulls(fleet), fulls, 'A later full would hide a lost change');
+}
+
 async function runBacklog(fleet: Fleet, streamMib: number): Promise<void> {
   const [nats, uploader] = [fleet.containers.get('nats')!, fleet.containers.get('uploader')!];
   const isFull = ({ events }: ClusterStatus): boolean => events!.bytes > (streamMib - 2) * MIB;
-  const report = async (moment: string): Promise<void> => {
-    await assertNoCrash(fleet);
-    const peak = await dockerOk('exec', nats, 'sh', '-c', 'grep VmHWM "/proc/$(pidof nats-server)/status"');
-    console.log(`${moment}: NATS has ${peak.replace(/\s+/, ' ')}`);
-  };
-  const readFulls = async (): Promise<unknown> => (await readStatus(fleet)).map(({ last }) => last['full']);
-  const fulls = await readFulls();
+  const fulls = await readFulls(fleet);
   await dockerOk('stop', uploader);
   // The last writes do not fit, so the watcher has to pause and catch up.
   for (let mib = 0; mib < streamMib * 1.03; mib++) {
     await fleet.keys.putAll(Array.from({ length: 16 }, (_, key) => [`/large/${key}`, randomBytes(MIB / 16)] as const));
   }
   await untilAll(fleet, isFull);
-  await report('full');
+  await reportMemory(fleet, 'full');
 
   await dockerOk('restart', '-t', '0', nats);
   await untilAll(fleet, isFull);
   await dockerOk('start', uploader);
+  await untilStored(fleet);
+  await reportMemory(fleet, 'drained');
+  assert.deepEqual(await readFulls(fleet), fulls, 'A later full would hide a lost change');
+}
+
+/** Prints the peak RSS of each running container since its start. The cgroup's own peak would include the page cache. */
+async function reportMemory(fleet: Fleet, moment: string): Promise<void> {
+  await assertNoCrash(fleet);
+  const peaks: string[] = [];
+  for (const [name, container] of fleet.containers) {
+    if ((await fleet.project.inspect(container)).State.Status !== 'running') continue;
+    const lines = await dockerOk('exec', container, 'sh', '-c', 'grep -h VmHWM /proc/[0-9]*/status || true');
+    peaks.push(`${name} ${Math.round(Math.max(...lines.match(/\d+/g)!.map(Number)) / 1_024)}`);
+  }
+  console.log(`${moment}; peak RSS in MiB: ${peaks.join(', ')}`);
+}
+
+async function readFulls(fleet: Fleet): Promise<unknown> {
+  return (await readStatus(fleet)).map(({ last }) => last['full']);
+}
+
+async function untilStored(fleet: Fleet): Promise<void> {
   const revision = await fleet.keys.revision();
   await untilAll(fleet, ({ durable, events }) => durable?.revision === revision && events!.bytes < 8 * MIB);
-  await report('drained');
-  assert.deepEqual(await readFulls(), fulls, 'A later full would hide a lost change');
 }
 
 async function readStatus({ operator }: Fleet): Promise<ClusterStatus[]> {
@@ -113,18 +146,28 @@ async function untilAll(fleet: Fleet, holds: (status: ClusterStatus) => boolean)
   }, WAIT);
 }
 
-async function assertExactRestore({ project, operator, keys }: Fleet): Promise<void> {
-  const { hash, revision, compactRevision } = await keys.hashKV();
-  const request = { cluster: CLUSTER, revision, dataDir: '/restored/last' };
-  const { id } = await callApi(operator, 'restore', request, { answer: restoreAnswerSchema, timeoutMs: 60_000 });
+/** Requests all restores at once, as after the loss of a site. */
+async function assertExactRestores(fleet: Fleet): Promise<void> {
+  const { hash, revision, compactRevision } = await fleet.keys.hashKV();
+  const clusters = (await readStatus(fleet)).map(({ cluster }) => cluster).filter((cluster) => cluster !== 'down');
+  const compacted = compactRevision > 0 ? [`--compact-revision=${compactRevision}`] : [];
+  for (const dataDir of await Promise.all(clusters.map((cluster) => restore(fleet, cluster, revision)))) {
+    const printed = await fleet.project.exec('restorer', 'etcd-ops', 'hash', dataDir, ...compacted, '-o', 'json');
+    assert.partialDeepStrictEqual(JSON.parse(printed), { hash, revision });
+  }
+  console.log(`${clusters.length} restores have the hash of etcd`);
+}
+
+async function restore({ operator }: Fleet, cluster: string, revision: number): Promise<string> {
+  const request = { cluster, revision, dataDir: `/restored/${cluster}` };
+  const { timeoutMs } = WAIT;
+  const { id } = await callApi(operator, 'restore', request, { answer: restoreAnswerSchema, timeoutMs });
   const job = await eventually(async () => {
-    const answer = await callApi(operator, 'job', { id }, { answer: jobAnswerSchema });
+    const answer = await callApi(operator, 'job', { id }, { answer: jobAnswerSchema, timeoutMs });
     return ['done', 'failed'].includes(answer.state) && answer;
   }, WAIT);
   assert.equal(job.state, 'done', JSON.stringify(job));
-  const compacted = compactRevision > 0 ? [`--compact-revision=${compactRevision}`] : [];
-  const command = ['run', '--rm', '-T', 'cli', 'hash', request.dataDir, ...compacted, '-o', 'json'];
-  assert.partialDeepStrictEqual(JSON.parse(await project.run(command, WAIT.timeoutMs)), { hash, revision });
+  return request.dataDir;
 }
 
 async function assertNoCrash({ containers }: Fleet): Promise<void> {
