@@ -320,6 +320,7 @@ export { allocatedBytes, registerCache } from './base/cache-folders.ts';
 export { readDiskSpace } from './base/disk-space.ts';
 export { describeShortage, isLackOfRoom, tellsLackOfRoom } from './base/room-refusal.ts';
 export { bytesBelowLimit, usePodLimits, type PodLimit, type PodLimits } from './base/pod-limits.ts';
+export { Semaphore } from './base/semaphore.ts';
 export { sharingRoom } from './base/shared-room.ts';
 export { registerSpool, ScratchRoom } from './base/scratch-room.ts';
 export { systemFolderFor, useTemporaryPlace } from './base/temporary-folder.ts';

@@ -12,6 +12,8 @@ import { streamFacts, type StreamFacts } from './stream-facts.ts';
 /** Up to this many messages, single requests are faster than creating a consumer. */
 const DIRECT_MESSAGES_MAX = 16;
 const DIRECT_IN_FLIGHT = 16;
+/** A single request always returns the payload, so headers are read that way only from a stream of up to this size. */
+const DIRECT_HEADERS_STREAM_BYTES_MAX = 128 * 1024;
 /** Maximum bytes of one pull; a single message always fits. A whole batch is in memory at a time, and twice while it arrives. */
 const BATCH_BYTES = 2 * 1024 * 1024;
 /** Maximum bytes that the server counts for a message beside its payload. */
@@ -43,7 +45,8 @@ export async function* storedMessages(
   const from = Math.max(options.from, facts.firstSequence);
   if (from > options.from && options.from <= to) yield missing(options.from, Math.min(from - 1, to));
   if (from > to) return;
-  if (to - from < DIRECT_MESSAGES_MAX) {
+  const skipsPayloads = options.headersOnly === true && facts.bytes > DIRECT_HEADERS_STREAM_BYTES_MAX;
+  if (to - from < DIRECT_MESSAGES_MAX && !skipsPayloads) {
     yield* messagesOneByOne(bus, cluster, { ...options, from, to });
     return;
   }

@@ -58,6 +58,19 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
     ]);
   });
 
+  test('a short stream of large messages is opened and checked without reading their rows', async (context) => {
+    await using server = await natsOrSkip(context, version);
+    await using bus = await connectTo(server);
+    await ensureEventStream(bus, CLUSTER, { bytesMax: 64 * 1024 * 1024 });
+    const { writer } = await EventWriter.open(bus, CLUSTER);
+    await writer.publish(startEvent(10));
+    for (const revision of [11, 12, 13]) await writer.publish(rowsEvent(revision, revision, { bytes: 300_000 }));
+    const { inBytes } = bus.nc.stats();
+    expect((await EventWriter.open(bus, CLUSTER)).last).toMatchObject({ last: 13 });
+    expect(isReached(await connectStream(bus, CLUSTER, undefined), { timeline: 1, revision: 13 })).toBe(true);
+    expect(bus.nc.stats().inBytes - inBytes).toBeLessThan(100_000);
+  });
+
   test('a message whose first part was trimmed is a hole, unless its rows are stored', async (context) => {
     await using server = await natsOrSkip(context, version, { config: 'max_payload: 65536' });
     await using bus = await connectTo(server);

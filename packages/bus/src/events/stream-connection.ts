@@ -1,4 +1,4 @@
-import type { Revision } from '@etcd-ops/core';
+import { Semaphore, type Revision } from '@etcd-ops/core';
 import type { Bus } from '../connection.ts';
 import type { Expectation } from './accept-event.ts';
 import { decodeHeaders } from './event-codec.ts';
@@ -8,6 +8,12 @@ import { messageAtLeader } from './stored-message.ts';
 import { storedMessages } from './stored-range.ts';
 import { StreamFollower, wholeEvents, type LastEvent } from './stream-follower.ts';
 import { hasNoHole, streamFacts, type StreamFacts } from './stream-facts.ts';
+
+/**
+ * After a reconnect, all clusters of a watcher read one message of up to 1 MB each. NATS closes a connection on which 64 MB wait
+ * (`max_pending`), so only a few read at a time.
+ */
+const WHOLE_READS = new Semaphore(8);
 
 /** Position up to which a history is known from outside the stream. */
 export interface KnownPoint {
@@ -58,7 +64,7 @@ export async function connectStream(
   const { firstSequence, lastSequence: to, messages } = facts;
   if (messages === 0) return {};
   const seen = all === undefined ? options.earlier?.seen : undefined;
-  const isContinued = seen !== undefined && (await isStillThere(bus, cluster, { seen, known, facts }));
+  const isContinued = seen !== undefined && (await isStillThere(bus, cluster, { seen, known, facts }, options.signal));
   const from = isContinued ? seen.last.sequence + 1 : firstSequence;
   let reader: StreamFollower | undefined;
   let first: EventHeaders | undefined;
@@ -97,13 +103,15 @@ async function isStillThere(
   bus: Bus,
   cluster: string,
   { seen, known, facts }: { seen: SeenStream; known: KnownPoint | undefined; facts: StreamFacts },
+  signal: AbortSignal | undefined,
 ): Promise<boolean> {
   const { known: before, last, expected } = seen;
   if (known === undefined || known.timeline !== before.timeline || known.revision < before.revision) return false;
   if (known.timeline === expected.timeline && known.revision >= expected.revision) return false;
   const isSameFront = facts.firstSequence === seen.firstSequence && facts.lastSequence >= last.sequence;
   if (!isSameFront || !hasNoHole(facts)) return false;
-  const stored = await messageAtLeader(bus, cluster, last.sequence);
+  await WHOLE_READS.acquire(signal);
+  const stored = await messageAtLeader(bus, cluster, last.sequence).finally(() => WHOLE_READS.release());
   try {
     const found = decodeHeaders(stored?.headers);
     return (

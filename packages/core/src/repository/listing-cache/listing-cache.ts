@@ -7,7 +7,7 @@
 // So an old object may be gone although it is shown. Retention, pins, holds and restores MUST list the store itself.
 import { collect } from '../../base/collect.ts';
 import type { ObjectInfo, ObjectStore } from '../../storage/common/object-store.ts';
-import { Semaphore } from '../../storage/common/semaphore.ts';
+import { Semaphore } from '../../base/semaphore.ts';
 import { witnessPrefix } from '../keys/evidence-key.ts';
 import { noticesPrefix } from '../keys/notices-key.ts';
 import {

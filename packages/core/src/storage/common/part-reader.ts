@@ -3,7 +3,7 @@ import { cancelled } from '../../base/clock.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { throwIfAborted } from './local-errors.ts';
 import type { StreamWriteOptions } from './object-store.ts';
-import { Semaphore } from './semaphore.ts';
+import { Semaphore } from '../../base/semaphore.ts';
 import { readFully } from '../../base/read-fully.ts';
 
 export interface Part {

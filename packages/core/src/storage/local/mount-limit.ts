@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { Semaphore } from '../common/semaphore.ts';
+import { Semaphore } from '../../base/semaphore.ts';
 import type { OpenStoreOptions } from '../common/store-meter.ts';
 
 /** Runs work that has at most one call to the file system in flight. */

@@ -3,7 +3,7 @@ import { systemClock, type Clock } from '../../base/clock.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { READS_AHEAD } from '../../base/prefetch.ts';
 import type { ObjectStore } from '../common/object-store.ts';
-import { Semaphore } from '../common/semaphore.ts';
+import { Semaphore } from '../../base/semaphore.ts';
 import type { OpenStoreOptions } from '../common/store-meter.ts';
 import { Bandwidth } from './bandwidth.ts';
 import { aroundEachRequest } from './each-request.ts';

@@ -3,7 +3,7 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import { collect } from '../../base/collect.ts';
 import type { ObjectStore } from '../common/object-store.ts';
 import { currentVersion, versionAt, type ObjectVersion } from '../common/object-versions.ts';
-import { Semaphore } from '../common/semaphore.ts';
+import { Semaphore } from '../../base/semaphore.ts';
 import { tryBehaviour } from '../probe/probe-store.ts';
 
 export interface VersionsUnderTest {

@@ -1,4 +1,4 @@
-import { cancelled } from '../../base/clock.ts';
+import { cancelled } from './clock.ts';
 
 /** Limits the number of concurrent holders; others wait in first-come, first-served order. */
 export class Semaphore {
