@@ -29,6 +29,8 @@ export interface Blocked {
   reason: string;
   /** Time since this message was first refused. */
   blockedMs: number;
+  /** True if the stream already has the first parts of the message. They cannot be trimmed before a whole message follows. */
+  isPartlyStored: boolean;
 }
 
 export interface PublishOptions {
@@ -156,6 +158,20 @@ export class EventWriter {
   }
 
   /**
+   * Resolves when the stream has room for a message of this size, or has been emptied as far as a trim can.
+   * @throws EtcdOpsError of the bus, CANCELLED
+   */
+  async awaitRoom(payloadBytes: number, { signal, onBlocked }: PublishOptions): Promise<void> {
+    const begun = performance.now();
+    for (;;) {
+      const { bytes, bytesMax, messages } = await streamFacts(this.#bus, this.#cluster);
+      if (bytesMax <= 0 || messages <= 1 || bytes + payloadBytes + HEADER_BYTES_MAX <= bytesMax) return;
+      onBlocked?.({ reason: 'maximum bytes exceeded', blockedMs: performance.now() - begun, isPartlyStored: false });
+      await systemClock.sleep(BLOCKED_PAUSE_MS_MAX, signal);
+    }
+  }
+
+  /**
    * Sets the position from which readers continue, instead of the one derived from the end of the stream. Needed when the messages there
    * lie behind a hole and never count (see `connectStream`). undefined: readers know nothing yet.
    */
@@ -197,7 +213,8 @@ export class EventWriter {
         }
         if (!isApiError(error, API_ERROR.storeFailed) || isDiskRefusal(error)) throw this.#outcome(error);
         // The stream is full: retry the same message until a trim makes room. The expected sequence prevents duplicates.
-        options.onBlocked?.({ reason: apiErrorText(error), blockedMs: performance.now() - begun });
+        const blockedMs = performance.now() - begun;
+        options.onBlocked?.({ reason: apiErrorText(error), blockedMs, isPartlyStored: headers.part > 1 });
         await systemClock.sleep(
           Math.min(BLOCKED_PAUSE_MS * 2 ** Math.min(attempt, 10), BLOCKED_PAUSE_MS_MAX),
           options.signal,

@@ -131,33 +131,29 @@ export class CaptureWatch implements WatchSink, Disposable {
     return this.#buffers.isQueued;
   }
 
+  /**
+   * True if other clusters wait for the memory of this watch, and the next watch can fetch its rows again. If etcd has ended the watch, it
+   * may no longer have them.
+   */
+  get shouldYieldMemory(): boolean {
+    return this.#buffers.delaysOthers && (this.#end === undefined || this.#givenUp !== undefined);
+  }
+
   cancel(): void {
     clearTimeout(this.#stallTimer);
     this.#watch.cancel();
   }
 
-  /** Cancels the watch and gives back its memory. Nothing more may be published from it. */
+  /** Cancels the watch, discards its rows and gives back its memory. */
   [Symbol.dispose](): void {
     this.cancel();
+    this.gatherer.discard();
     this.#buffers[Symbol.dispose]();
   }
 
   /** Notes that NATS has acknowledged the frame that was taken last. */
   acknowledged(): void {
     this.gatherer.acknowledged();
-    this.#buffers.release();
-  }
-
-  /**
-   * Gives the memory of rows that cannot be published now to clusters that wait for it. The next watch fetches these rows again. If etcd
-   * has ended the watch, it may no longer have them, so they stay.
-   */
-  async yieldMemory(): Promise<void> {
-    const wasEndedByEtcd = this.#end !== undefined && this.#givenUp === undefined;
-    if (!this.#buffers.delaysOthers || wasEndedByEtcd) return;
-    this.giveUp('memory');
-    await this.closed;
-    this.gatherer.discard();
     this.#buffers.release();
   }
 

@@ -40,6 +40,7 @@ export class FrameGatherer implements RevisionTarget {
   /** The index of the first row of the revision that is still incomplete, or -1 if there is none. */
   #partRow = -1;
   #observedMs = 0;
+  #discardedObservedMs: number | undefined;
   #gatheredAtMs = 0;
   #closedBytes = 0;
   /** The size of the frame that was taken and is not acknowledged yet. */
@@ -76,9 +77,9 @@ export class FrameGatherer implements RevisionTarget {
     return this.#closed.length > 0;
   }
 
-  /** When the oldest waiting revision was observed; undefined when none waits. */
+  /** When the oldest waiting or discarded revision was observed; undefined when there is none. */
   get oldestObservedMs(): number | undefined {
-    return this.#closed[0]?.observedMs ?? (this.#last === 0 ? undefined : this.#observedMs);
+    return this.#closed[0]?.observedMs ?? (this.#last === 0 ? this.#discardedObservedMs : this.#observedMs);
   }
 
   row(main: Revision, sub: number, tombstone: boolean, value: ByteSlice): void {
@@ -137,9 +138,10 @@ export class FrameGatherer implements RevisionTarget {
 
   /** Discards all rows that wait. The watch must have ended, because later rows would follow a hole. */
   discard(): void {
-    const inFlightBytes = this.#takenBytes;
+    this.abandon();
+    this.#discardedObservedMs = this.oldestObservedMs ?? this.#observedMs;
     for (let frame = this.take(); frame !== undefined; frame = this.take()) freeBuffer(frame.rowBlock);
-    this.#takenBytes = inFlightBytes;
+    this.#takenBytes = 0;
     this.freeIfEmpty();
   }
 

@@ -76,6 +76,10 @@ export interface PublishedPoint {
  */
 export class FramePublisher {
   readonly #options: PublisherOptions;
+  /** Ends the wait for a full stream when other clusters need the memory. */
+  readonly #yielding = new AbortController();
+  readonly #publishSignal: AbortSignal;
+  #frameBytes = 0;
   #point: PublishedPoint;
   #takenAtMs = -Infinity;
   /** A leaky bucket: each frame adds `busyLingerMs`. Frames slow down once this is `BURST_FRAMES` intervals ahead of the clock. */
@@ -85,6 +89,7 @@ export class FramePublisher {
   constructor(options: PublisherOptions, point: PublishedPoint) {
     this.#options = options;
     this.#point = point;
+    this.#publishSignal = AbortSignal.any([options.signal, this.#yielding.signal]);
   }
 
   get point(): PublishedPoint {
@@ -101,6 +106,9 @@ export class FramePublisher {
     signal.addEventListener('abort', wake, { once: true });
     try {
       return await this.#run(watch);
+    } catch (error) {
+      if (!this.#yielding.signal.aborted) throw error;
+      return await this.#yieldMemory(watch);
     } finally {
       signal.removeEventListener('abort', wake);
     }
@@ -132,6 +140,14 @@ export class FramePublisher {
     }
   }
 
+  /** Waits without any rows in memory until the stream has room. An earlier restart would make etcd send the same rows in vain. */
+  async #yieldMemory(watch: CaptureWatch): Promise<PublishEnd> {
+    const { writer, stopping: signal = this.#options.signal } = this.#options;
+    watch[Symbol.dispose]();
+    await writer.awaitRoom(this.#frameBytes, { signal, onBlocked: (blocked) => this.#logBlocked(blocked) });
+    return { kind: 'given-up', reason: 'memory' };
+  }
+
   get #awaitsLeaseTtls(): boolean {
     const { leases, stopping, signal } = this.#options;
     return stopping?.aborted === true && !signal.aborted && leases.pendingCount > 0;
@@ -161,18 +177,19 @@ export class FramePublisher {
   }
 
   async #publish(frame: Frame, leases: LeaseRecord[], watch: CaptureWatch): Promise<void> {
-    const { writer, telemetry, trigger, signal, admit, requireRoom } = this.#options;
+    const { writer, telemetry, trigger, admit, requireRoom } = this.#options;
     if (!this.#isAdmitted) await admit?.();
     this.#isAdmitted = true;
     const { timeline, clusterId } = this.#point;
     const { first, last, rowBlock, observedMs, digest, digestRows } = frame;
     const rowBytes = rowBlock.length;
+    this.#frameBytes = rowBytes;
     const leasesAskedTo = this.#options.leases.askedTo(last);
     if (requireRoom !== undefined) await requireRoom(rowBytes);
     const learned = { leases, leasesAskedTo, observedMs, digest, digestRows };
     const stored = writer.publish(
       { kind: 'rows', timeline, clusterId, first, last, rowBlock, ...learned },
-      { signal, onBlocked: (blocked) => this.#onBlocked(blocked, watch) },
+      { signal: this.#publishSignal, onBlocked: (blocked) => this.#onBlocked(blocked, watch) },
     );
     // The message has been built, and its acknowledgement may take long.
     freeBuffer(rowBlock);
@@ -191,12 +208,17 @@ export class FramePublisher {
     trigger.published(rowBytes, sequence);
   }
 
-  #onBlocked({ reason, blockedMs }: Blocked, watch: CaptureWatch): void {
+  #onBlocked(blocked: Blocked, watch: CaptureWatch): void {
+    this.#logBlocked(blocked);
+    const mayGiveUp = blocked.blockedMs >= YIELD_AFTER_BLOCKED_MS && !blocked.isPartlyStored;
+    if (mayGiveUp && watch.shouldYieldMemory) this.#yielding.abort();
+  }
+
+  #logBlocked({ reason, blockedMs }: Blocked): void {
     this.#options.telemetry.logger.warn(
       { reason, blockedMs },
       'The event stream is full: capture waits until deltas are stored',
     );
-    if (blockedMs >= YIELD_AFTER_BLOCKED_MS) void watch.yieldMemory();
   }
 
   /** Returns a frame with an empty range of revisions, to carry lease records alone. */

@@ -60,20 +60,21 @@ test('clusters with full streams stay within the budget, leave memory to a healt
   await using busy = await startEtcd();
   await using proxy = await faultProxy(busy.endpoint);
   await using fixture = await WatcherFixture.open(healthy);
-  await addTwins(fixture, proxy.url, MIB);
+  await addTwins(fixture, proxy.url, 2 * MIB);
   await using watcher = await fixture.startWatcher({}, undefined, { memoryBytes: 20 * MIB });
   await untilAllWatch(watcher);
-  await burst(busy, 100, { valueBytes: 100_000 });
+  // The five frames in flight alone would exceed the 4 MiB for buffers.
+  await burst(busy, 12, { valueBytes: 900_000, writers: 1 });
   const isBlocked = (name: string) => watcher.log.some((line) => line.includes(name) && line.includes('is full'));
   await eventually(() => TWINS.every(isBlocked));
 
   await burst(healthy, 1, { valueBytes: 1_000_000 });
   await eventually(async () => (await fixture.capturedRevision()) === 2);
-  // Without a budget, each of the five watches would have taken all 10 MB.
-  expect(proxy.bytesDown).toBeLessThan(25 * MIB);
+  // Without a budget, each of the five watches would have taken all 11 MB.
+  expect(proxy.bytesDown).toBeLessThan(35 * MIB);
 
   for (const name of TWINS) await ensureEventStream(fixture.bus, name, { bytesMax: 64 * MIB });
-  await eventually(async () => (await watcher.metric('watcher_captured_revision')) === 2 + 101 * TWINS.length);
-  for (const name of TWINS) expect((await capturedRows(fixture.bus, name)).size).toBe(100);
+  await eventually(async () => (await watcher.metric('watcher_captured_revision')) === 2 + 13 * TWINS.length);
+  for (const name of TWINS) expect((await capturedRows(fixture.bus, name)).size).toBe(12);
   expect(await watcher.metric('watcher_starts_total', { cause: 'gap' })).toBe(0);
 });

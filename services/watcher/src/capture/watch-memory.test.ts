@@ -143,19 +143,23 @@ test.each(['holds rows', 'is queued'])(
 );
 
 test.each([
-  ['no cluster waits', false, undefined, 2],
-  ['another cluster waits', true, undefined, 0],
-  ['another cluster waits, but etcd has ended the watch', true, { kind: 'canceled', reason: 'compacted' }, 2],
-] as const)('the rows for a full stream, if %s', async (_, isContended, end, keptFrames) => {
+  ['no other cluster waits', false, undefined, false],
+  ['another cluster waits', true, undefined, true],
+  ['another cluster waits, but etcd has ended the watch', true, { kind: 'canceled', reason: 'compacted' }, false],
+] as const)('whether a watch gives up its rows if %s', async (_, isContended, end, shouldYield) => {
   const budget = budgetOf(5);
   const blocked = openWatch(budget);
   for (let sent = 0; sent < 3; sent++) await blocked.send(MIB);
-  blocked.watch.gatherer.take();
   if (end !== undefined) blocked.end(end);
-  const other = openWatch(budget);
-  if (isContended) await other.send(MIB);
-  await blocked.watch.yieldMemory();
-  await setImmediate();
-  expect(Math.round(blocked.watch.gatherer.unpublishedBytes / MIB)).toBe(1 + keptFrames);
-  expect([blocked.watch.givenUp, other.received()]).toEqual(keptFrames === 0 ? ['memory', 1] : [undefined, 0]);
+  if (isContended) await openWatch(budget).send(MIB);
+  expect(blocked.watch.shouldYieldMemory).toBe(shouldYield);
+});
+
+test('discarded rows still count as lag', async () => {
+  const { watch, send } = openWatch(budgetOf(5));
+  await send(MIB);
+  const { oldestObservedMs } = watch.gatherer;
+  watch[Symbol.dispose]();
+  expect(oldestObservedMs).toBeGreaterThan(0);
+  expect(watch.gatherer).toMatchObject({ oldestObservedMs, unpublishedBytes: 0, readable: false });
 });
