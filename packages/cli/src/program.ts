@@ -1,5 +1,13 @@
 import { isCommand, loadCommand } from './commands/load-command.ts';
-import { languageOf, localize, shortened, showTimesIn, visible, type LocalizedText } from '@etcd-ops/texts';
+import {
+  languageOf,
+  localize,
+  shortened,
+  showTimesIn,
+  visible,
+  type LocalizedText,
+  withCommandPrefix,
+} from '@etcd-ops/texts';
 import { keysFromFile } from './options/saved-options.ts';
 import { setCurrentCall } from './options/current-call.ts';
 import type { Command } from './options/define-command.ts';
@@ -38,7 +46,8 @@ export async function runProgram(args: readonly string[], context: ProgramContex
     const mask = secretMask(args, context.environment);
     const format = formatOf(beforeDashes(args), context.environment);
     // The mask comes first, because it would miss a secret that was cut or escaped.
-    const shown = (line: string): string => visible(format === 'json' ? line : shortened(line, FAILURE_LINE_MAX));
+    const shown = (line: string): string =>
+      visible(format === 'json' ? line : withCommandPrefix(shortened(line, FAILURE_LINE_MAX)));
     const output = { write: (text: string) => context.stderr.write(mask(text).split('\n').map(shown).join('\n')) };
     return reportFailure(error, output, { language, format });
   }
@@ -63,7 +72,9 @@ async function dispatch(args: readonly string[], context: ProgramContext): Promi
   setCurrentCall({ ...line, command: command.name });
   const said = note === undefined ? [] : [localize(note, languageOf(context.environment))];
   const mask = secretMask(args, context.environment);
-  for (const message of [...said, ...line.notes]) context.stderr.write(`etcd-ops: ${visible(mask(message))}\n`);
+  for (const message of [...said, ...line.notes]) {
+    context.stderr.write(`etcd-ops: ${visible(withCommandPrefix(mask(message)))}\n`);
+  }
   using _ = printNotices();
   await using target = await targetOf(command, line, host);
   let exitCode;
@@ -103,7 +114,7 @@ async function dispatch(args: readonly string[], context: ProgramContext): Promi
 
 function hostOf({ environment, stderr, service = serviceFolders(environment) }: ProgramContext): TargetHost {
   const tell = (note: LocalizedText): void =>
-    void stderr.write(`etcd-ops: ${visible(note[languageOf(environment)])}\n`);
+    void stderr.write(`etcd-ops: ${visible(withCommandPrefix(note[languageOf(environment)]))}\n`);
   return { environment, service, tell, stderr, isTerminal: stderr.isTTY === true };
 }
 

@@ -22,6 +22,7 @@ export const sessionSchema = z.object({
   ways: z.array(z.enum(['link', 'password', 'oidc'])).describe('How to sign in'),
   provider: z.string().exactOptional().describe('Name of the OpenID Connect provider'),
   endsAt: timeSchema.exactOptional().describe('When the session ends in any case'),
+  commandPrefix: z.string().exactOptional().describe('The words that replace `etcd-ops` in advised commands'),
   hasFleet: z.literal(true).exactOptional().describe('This server shows a fleet: `/fleet` lists its clusters'),
 });
 export type SessionFacts = z.infer<typeof sessionSchema>;

@@ -7,7 +7,7 @@ import type { ServiceContext } from '@etcd-ops/service-kit';
 import { shellLine } from '@etcd-ops/texts';
 import { findRestores, type FoundRestore } from './find-restores.ts';
 import { withPinnedTargets } from './pinned-targets.ts';
-import type { RestorerSettings } from './settings.ts';
+import { restorerShell, type RestorerSettings } from './settings.ts';
 import { DEFAULT_FOLDER } from './sweep-restores.ts';
 
 /** `docker compose exec` would read the following commands of a pipe. */
@@ -18,11 +18,12 @@ const EXPIRY_PAUSE_MS = 60_000;
 
 /** Lists the restores that are older than a day, for `status`. */
 export async function listOldRestores(
-  { restoreRoots, restoreShell = '' }: Pick<RestorerSettings, 'restoreRoots' | 'restoreShell'>,
+  settings: Pick<RestorerSettings, 'restoreRoots' | 'restoreShell'>,
   nowMs: number,
 ): Promise<Pick<StatusAnswer, 'oldRestores'>> {
+  const restoreShell = restorerShell(settings);
   const old: FoundRestore[] = [];
-  for await (const found of findRestores(restoreRoots)) {
+  for await (const found of findRestores(settings.restoreRoots)) {
     if (nowMs - found.restoredAt.getTime() > OLD_MS) old.push(found);
   }
   if (old.length === 0) return {};

@@ -1,4 +1,5 @@
 import { concurrencySetting, integerSetting, listSetting } from '@etcd-ops/service-kit';
+import { composeCall } from '@etcd-ops/texts';
 import { z } from 'zod';
 
 /** Settings with the same description share a line in docs/SETTINGS.md. */
@@ -23,8 +24,11 @@ export const restorerSettings = z.object({
     .max(400)
     .optional()
     .describe(
-      'Printed before the advised commands that need the restored files, such as `docker compose exec -T restorer`. With such a prefix of Compose, `summary.steps` uses the service `cli`.',
+      'Printed before the advised commands that need the restored files, such as `docker compose exec -T restorer`. Under Compose, it follows from `ETCD_OPS_COMMAND_PREFIX`.',
     ),
+  restoreHostsWithoutSsh: listSetting().describe(
+    'Hosts of members that SSH cannot reach, such as containers. The reply to a restore of their cluster has no `summary.steps`.',
+  ),
   identityFile: listSetting().describe(
     'Key files for encrypted backups, read anew for each task. Without them, encrypted backups are listed but not opened.',
   ),
@@ -88,3 +92,9 @@ export const restorerSettings = z.object({
 });
 
 export type RestorerSettings = z.output<typeof restorerSettings>;
+
+/** Returns the words that lead a user's command to the files of this restorer, or an empty string if it needs none. */
+export function restorerShell({ restoreShell }: Pick<RestorerSettings, 'restoreShell'>): string {
+  const compose = composeCall();
+  return restoreShell ?? (compose === undefined ? '' : `${compose} exec -T restorer`);
+}

@@ -1,7 +1,7 @@
 import { createInterface } from 'node:readline/promises';
 import type { Readable, Writable } from 'node:stream';
 import { EtcdOpsError } from '@etcd-ops/core';
-import { type LocalizedText, ownText, visible } from '@etcd-ops/texts';
+import { type LocalizedText, ownText, visible, withCommandPrefix } from '@etcd-ops/texts';
 
 export interface ConfirmOptions {
   /** Describes what will happen, as a sentence: `3 fulls and 12 deltas of prod are deleted.` */
@@ -71,7 +71,9 @@ async function ask(question: string, terminal: { input: Readable; output: Writab
   try {
     const ended = new AbortController();
     prompt.once('close', () => ended.abort());
-    return (await prompt.question(visible(question), { signal: ended.signal }).catch(() => '')).trim();
+    return (
+      await prompt.question(visible(withCommandPrefix(question)), { signal: ended.signal }).catch(() => '')
+    ).trim();
   } finally {
     prompt.close();
   }

@@ -1,4 +1,4 @@
-import { ownText, renderTable, visible, type LocalizedText } from '@etcd-ops/texts';
+import { ownText, renderTable, visible, type LocalizedText, withCommandPrefix } from '@etcd-ops/texts';
 
 /**
  * Prints data for programs: one JSON document on standard output. Ids are already hex strings; any remaining bigint becomes decimal text.
@@ -10,7 +10,7 @@ export function emitJson(data: unknown): void {
 }
 
 export function emitText(text: string): void {
-  process.stdout.write(`${visible(text)}\n`);
+  process.stdout.write(`${visible(withCommandPrefix(text))}\n`);
 }
 
 export type FactRow = readonly (string | LocalizedText)[];

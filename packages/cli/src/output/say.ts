@@ -1,8 +1,8 @@
-import { type LocalizedText, terminalLanguage, visible } from '@etcd-ops/texts';
+import { type LocalizedText, terminalLanguage, visible, withCommandPrefix } from '@etcd-ops/texts';
 
 /** Writes to standard error with control characters escaped, because names in the text may come from a cluster or a file. */
 export function writeStderr(text: string): void {
-  process.stderr.write(visible(text));
+  process.stderr.write(visible(withCommandPrefix(text)));
 }
 
 /** Prints a line to standard error in the user's language. */

@@ -3,8 +3,8 @@ import type { z } from 'zod';
 
 const ENVIRONMENT_PREFIX = 'ETCD_OPS_';
 
-/** Variables with other readers: the launcher's tools, the reserve of the disk, the tests' servers. */
-const FOREIGN_PREFIXES = ['TOOLS_', 'SYSTEM_ROOT', 'DISK_RESERVE_BYTES', 'TEST_', 'BENCH_', 'DEMO_'];
+/** Variables with other readers: the launcher's tools, the reserve of the disk, the advised commands, the tests' servers. */
+const FOREIGN_PREFIXES = ['TOOLS_', 'SYSTEM_ROOT', 'DISK_RESERVE_BYTES', 'COMMAND_PREFIX', 'TEST_', 'BENCH_', 'DEMO_'];
 /** A service's own settings begin with its name, so that one environment file can serve the whole fleet without warnings. */
 const SERVICE_PREFIXES = [
   'SCHEDULER_',

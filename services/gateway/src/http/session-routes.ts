@@ -1,4 +1,5 @@
 import { rightSchema, sessionQuerySchema, sessionSchema, type SessionFacts } from '@etcd-ops/http-api';
+import { commandPrefix } from '@etcd-ops/texts';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
 import { ANONYMOUS, type Session } from '../access/session.ts';
 import type { FleetLines } from '../fleet/fleet-lines.ts';
@@ -11,6 +12,7 @@ export function describeSession(session: Session, ways: Access['ways'], cluster?
     isSignedIn: session !== ANONYMOUS,
     ...ways,
     rights: rightSchema.options.filter((right) => session.can(right, cluster)),
+    ...(session !== ANONYMOUS && commandPrefix() !== '' && { commandPrefix: commandPrefix() }),
     ...(user === undefined ? {} : { user }),
     ...(endsAtMs === undefined ? {} : { endsAt: new Date(endsAtMs).toISOString() }),
   };

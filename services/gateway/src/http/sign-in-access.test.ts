@@ -2,7 +2,7 @@ import { stat } from 'node:fs/promises';
 import type { Problem, SessionFacts } from '@etcd-ops/http-api';
 import { freePorts, tempDir } from '@etcd-ops/test-kit';
 import type { Reads } from '@etcd-ops/actions/browse';
-import { expect, test } from 'vitest';
+import { expect, test, onTestFinished, vi } from 'vitest';
 import { accessConfigSchema, type AccessConfig } from '../access/access-config.ts';
 import { FileUsers } from '../access/file-users.ts';
 import { hashPassword } from '../access/password-hash.ts';
@@ -52,6 +52,15 @@ async function serve(config: Partial<AccessConfig> = {}) {
 
 const cookieOf = (answer: { headers: Record<string, unknown> }): string =>
   String(answer.headers['set-cookie']).split(';')[0]!;
+
+test("only a signed-in user gets the deployment's command prefix", async () => {
+  const commandPrefix = 'docker compose run --rm cli';
+  vi.stubEnv('ETCD_OPS_COMMAND_PREFIX', commandPrefix);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  await using server = await serve();
+  expect((await server.ask('GET')).json<SessionFacts>()).not.toHaveProperty('commandPrefix');
+  expect((await server.signIn()).json<SessionFacts>()).toMatchObject({ commandPrefix });
+});
 
 test('signs in and out, with nothing secret in the audit', async () => {
   await using server = await serve();

@@ -1,15 +1,10 @@
 import { withShownTimes } from '@etcd-ops/texts';
 import { formatOffset, parseTime, TimeError, type TypedTime, type Zone } from '@etcd-ops/texts/parse';
 import { isFields, type Fields } from './loose-fields.ts';
+import { rewriteFields, SENTENCES } from './reply-texts.ts';
 
 /** The fields of requests that may hold a time. */
 export const TIME_FIELDS = ['time', 'since', 'until', 'from', 'to'];
-
-/** The fields of replies that are sentences, and those that lead to them. Others may hold times for programs, or data of users. */
-const SENTENCES = new Set(['message', 'remedy', 'advice', 'note', 'warnings', 'missing', 'earlier', 'lines']);
-const PARTS = new Set(
-  'error correction failure failures waitingFor summary moment list report verdict problems clusters'.split(' '),
-);
 
 /** Returns the time that a field names. A number in `from` or `to` may be a revision, so it is none. */
 export function typedTimeOf(name: string, value: unknown): TypedTime | undefined {
@@ -34,10 +29,5 @@ export function typedZoneOf(body: unknown): string | undefined {
 
 /** Moves the times in the sentences of a reply into a zone. */
 export function withTimesIn(zone: Zone, reply: Fields): Fields {
-  const move = (name: string, value: unknown): unknown => {
-    if (Array.isArray(value)) return value.map((one) => move(name, one));
-    if (typeof value === 'string' && SENTENCES.has(name)) return withShownTimes(value, zone);
-    return PARTS.has(name) && isFields(value) ? withTimesIn(zone, value) : value;
-  };
-  return Object.fromEntries(Object.entries(reply).map(([name, value]) => [name, move(name, value)]));
+  return rewriteFields(reply, SENTENCES, (text) => withShownTimes(text, zone));
 }

@@ -5,6 +5,7 @@ import { describeEarlierRestore } from '../find-jobs.ts';
 import { errorOfFailure, REQUEST_SURFACE } from '../request-errors.ts';
 import { correctRequest } from './correct-request.ts';
 import { readLooseFields, type Fields } from './loose-fields.ts';
+import { withPrefixedCommands } from './reply-texts.ts';
 import { typedZoneOf, withTimesIn } from './reply-times.ts';
 import type { ReplyHost } from './try-proposal.ts';
 
@@ -12,7 +13,10 @@ import type { ReplyHost } from './try-proposal.ts';
 const REPLY_MS_MAX = 3_000;
 const EARLIER_MS_MAX = 500;
 
-/** Writes a reply for a person: a refusal gains its correction, a restore names the one before it, and sentences get the reader's zone. */
+/**
+ * Writes a reply for a person: a refusal gains its correction, a restore names the one before it, sentences get the reader's zone, and
+ * commands get the deployment's prefix.
+ */
 export async function wordReply(answer: Fields, asked: AnsweredRequest, host: ReplyHost): Promise<string> {
   const untilMs = monotonicMs() + stretched(REPLY_MS_MAX) - asked.elapsedMs;
   const given = readLooseFields(asked.text);
@@ -28,5 +32,5 @@ export async function wordReply(answer: Fields, asked: AnsweredRequest, host: Re
   const zone = typedZoneOf(given) ?? typedZoneOf(corrected?.correction?.request) ?? answer['zone'];
   const shown = withTimesIn(typeof zone === 'string' ? namedZone(zone) : LOCAL_ZONE, reply);
   // Scripts may read the released replies line by line, so only the short status has several lines.
-  return JSON.stringify(shown, undefined, 'lines' in answer ? 2 : undefined);
+  return JSON.stringify(withPrefixedCommands(shown), undefined, 'lines' in answer ? 2 : undefined);
 }

@@ -1,5 +1,5 @@
 import type { NotifiedEvent } from '@etcd-ops/bus';
-import type { Language } from '@etcd-ops/texts';
+import { withCommandPrefix, type Language, commandPrefix } from '@etcd-ops/texts';
 import type { ChatFormat } from './chat-formats.ts';
 
 /** A chat is read by people: beyond this many messages, events are only counted. */
@@ -11,7 +11,7 @@ const REST_BYTES = 120;
 
 /** Returns the texts of the messages for some events, each within the size that the service takes. Deletions come first. */
 export function chatMessages(events: readonly NotifiedEvent[], format: ChatFormat, language: Language): string[] {
-  const bytesMax = format.textBytesMax - REST_BYTES;
+  const bytesMax = format.textBytesMax - REST_BYTES - Buffer.byteLength(commandPrefix());
   const ordered = events.toSorted(
     (left, right) => Number(right.what === 'deletion') - Number(left.what === 'deletion'),
   );
@@ -23,8 +23,11 @@ export function chatMessages(events: readonly NotifiedEvent[], format: ChatForma
     else if (messages.length < MESSAGES_MAX) messages.push(line);
     else {
       const rest = ordered.length - index;
-      const count = { en: `${rest} more: see etcd-ops status.`, zh: `另有 ${rest} 条，请查看 etcd-ops status。` };
-      return messages.with(messages.length - 1, `${messages.at(-1)}\n\n${count[language]}`);
+      const count = {
+        en: `${rest} more: see \`etcd-ops status\`.`,
+        zh: `另有 ${rest} 条，请查看 \`etcd-ops status\`。`,
+      };
+      return messages.with(messages.length - 1, `${messages.at(-1)}\n\n${withCommandPrefix(count[language])}`);
     }
   }
   return messages;

@@ -11,7 +11,7 @@ import {
 } from '@etcd-ops/bus';
 import { describeProblem, failedTaskProblem, type HealthProblem } from '@etcd-ops/actions/health';
 import { tryParseJson } from '@etcd-ops/core';
-import { formatTime, type LocalizedText } from '@etcd-ops/texts';
+import { formatTime, type LocalizedText, withCommandPrefix } from '@etcd-ops/texts';
 import {
   alarmsOf,
   chainProofs,
@@ -163,9 +163,9 @@ function proofsThatFailed(result: TaskResult): LocalizedText[] {
 export function renderEvent({ text, problem, ...event }: LocalizedEvent, wording: Wording): NotifiedEvent {
   const { cluster } = event;
   const head = text[wording.language];
-  if (problem === undefined) return { ...event, text: head.slice(0, TEXT_LENGTH_MAX) };
+  if (problem === undefined) return { ...event, text: withCommandPrefix(head).slice(0, TEXT_LENGTH_MAX) };
   const { id, command, manual, severity, message } = describeProblem(problem, { ...wording, cluster });
-  const whole = `${head} ${renderProblem(problem, cluster, wording)}`.slice(0, TEXT_LENGTH_MAX);
+  const whole = withCommandPrefix(`${head} ${renderProblem(problem, cluster, wording)}`).slice(0, TEXT_LENGTH_MAX);
   const opened = isUserRequest(event) ? {} : ({ key: alertKey({ cluster, problem }), state: 'open' } as const);
   return { ...event, text: whole, problem: { id, command, manual, severity, message, ...opened } };
 }

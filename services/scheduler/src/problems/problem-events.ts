@@ -1,6 +1,6 @@
 import { describeClusters, describeProblem } from '@etcd-ops/actions/health';
 import type { LoggedAlert, NotifiedEvent } from '@etcd-ops/bus';
-import { formatTime, type Language } from '@etcd-ops/texts';
+import { formatTime, type Language, withCommandPrefix } from '@etcd-ops/texts';
 import { TEXT_LENGTH_MAX, renderProblem, type Wording } from '../notify/wording.ts';
 import { OUTAGE_IDS } from './causes.ts';
 import type { ActiveAlert } from './alert-tracker.ts';
@@ -93,7 +93,7 @@ function eventOf(
     what,
     at,
     ...(cluster === undefined ? {} : { cluster }),
-    text: text.slice(0, TEXT_LENGTH_MAX),
+    text: withCommandPrefix(text).slice(0, TEXT_LENGTH_MAX),
     problem: { id, command, manual, key, ...(group && { group: group.key }), state, severity, message },
   };
 }

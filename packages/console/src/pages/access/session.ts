@@ -1,4 +1,5 @@
 import type { SessionFacts } from '@etcd-ops/http-api';
+import { withCommandPrefix } from '@etcd-ops/texts';
 import { useQuery, useQueryClient, type UseQueryResult } from '@tanstack/react-query';
 import { ask } from '../base/api.ts';
 import { forgetUnsaved, mayLeave } from '../base/unsaved.ts';
@@ -22,6 +23,11 @@ export const SESSION_QUERIES = { queryKey: [KEY] };
 /** Returns the cached session without sending a request. */
 export function useKnownSession(): SessionFacts | undefined {
   return useQueryClient().getQueryData<SessionFacts>([KEY, undefined]);
+}
+
+/** Returns a text whose commands can be pasted in the deployment of this console. */
+export function usePrefixedCommands(text: string): string {
+  return withCommandPrefix(text, useKnownSession()?.commandPrefix ?? '');
 }
 
 export async function signIn(user: string, password: string): Promise<SessionFacts> {

@@ -1,5 +1,6 @@
 import type { FleetCluster, Urgency } from '@etcd-ops/http-api';
 import { useEffect, type ReactNode } from 'react';
+import { usePrefixedCommands } from '../access/session.ts';
 import { ApiProblem } from '../base/api.ts';
 import { grouped } from '../base/grouped.ts';
 import { adjust, usePlace } from '../base/place.ts';
@@ -129,11 +130,12 @@ function Board(props: {
 
 function NoCluster(): ReactNode {
   const texts = useFleetTexts();
+  const command = usePrefixedCommands(ADD_COMMAND);
   return (
     <section className="fleet-empty">
       <p>{texts.noClusterWhy}</p>
       <p>
-        <code>{ADD_COMMAND}</code> <CopyButton text={ADD_COMMAND} />
+        <code>{command}</code> <CopyButton text={command} />
       </p>
     </section>
   );

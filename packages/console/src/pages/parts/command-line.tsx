@@ -1,31 +1,34 @@
 import { Fragment, type ReactNode } from 'react';
+import { usePrefixedCommands } from '../access/session.ts';
 import { CopyButton } from './copy-button.tsx';
 
 /** A command of one line, with its Copy button beside it at every width. It wraps between its words. */
 export function CommandLine({ command, isMain = false }: { command: string; isMain?: boolean }): ReactNode {
+  const shown = usePrefixedCommands(command);
   return (
     <div className="command-line">
       <code>
-        {command.split(' ').map((word, index) => (
+        {shown.split(' ').map((word, index) => (
           <Fragment key={index}>
             {index > 0 && ' '}
             <span>{word}</span>
           </Fragment>
         ))}
       </code>
-      <CopyButton text={command} isMain={isMain} />
+      <CopyButton text={shown} isMain={isMain} />
     </div>
   );
 }
 
 /** A command of several lines, with its Copy button below it. */
 export function CommandBlock({ command }: { command: string }): ReactNode {
+  const shown = usePrefixedCommands(command);
   return (
     <>
       <pre className="command" tabIndex={0}>
-        {command}
+        {shown}
       </pre>
-      <CopyButton text={command} />
+      <CopyButton text={shown} />
     </>
   );
 }

@@ -1,4 +1,5 @@
 import { Fragment, type ReactNode } from 'react';
+import { usePrefixedCommands } from '../access/session.ts';
 import { usePreferences } from '../base/preferences.ts';
 import { shortTime } from '../base/times.ts';
 
@@ -18,7 +19,7 @@ export function Prose({ text }: { text: string }): ReactNode {
         piece
       ),
     );
-  return text
+  return usePrefixedCommands(text)
     .split(COMMAND)
     .map((part, index) =>
       index % 2 === 1 ? <code key={index}>{part}</code> : <Fragment key={index}>{withTimes(part)}</Fragment>,

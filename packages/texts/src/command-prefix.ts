@@ -1,0 +1,55 @@
+import { commandPrefix } from './prefix-env.ts';
+
+/** The commands that work wherever the deployment's prefix leads. The others, such as `init` and `ui`, belong on a host. */
+const PREFIXED_COMMANDS =
+  'apply at backup check cluster compact copy deleted diff export fleet gc get hash help history import info inspect list members ' +
+  'merge mirror notify pin protect recover restore rollback service setup status ui-user undelete unpin usage verify version';
+
+/** Without flags, `snapshot` means the daemon of a host. */
+const PROGRAM = `etcd-ops (?:${PREFIXED_COMMANDS.replaceAll(' ', '|')}|snapshot(?= -))|nats req`;
+/** A command begins a line, a quotation in backquotes, a column or the text after a colon. Elsewhere, `etcd-ops` names the product. */
+const BEFORE = '(?<=^ ?|  |`|&& |(?<!etcd-ops): |：)';
+/** The arguments are matched, too, because a quoted key among them may look like a command. */
+const ARGUMENTS = String.raw`(?:'[^'\n]*'|\\\n|:(?! )|[^'\n:：&\x60])*`;
+/** A text in quotes is a name or a key of the user, and stays as it is. */
+const COMMANDS = new RegExp(String.raw`"[^"\n]*"|(?<= )'[^'\n]*'|${BEFORE}(${PROGRAM})(?![\w-])(${ARGUMENTS})`, 'gm');
+
+const COMPOSE_CLI = /^(.*\bcompose\b.*?) run (.*)\bcli$/;
+const USES_SSH = / --ssh\b| --recovery\b|^etcd-ops recover (?:cluster|member|quorum|undo)\b/;
+/**
+ * With these options, the service `cli` borrows the user's name, SSH keys and agent (deploy/compose/image/start-cli.sh). There are no
+ * double quotes, so that a command can be copied out of JSON.
+ */
+const SSH_OPTIONS =
+  '-u root -e SSH_USER=$(id -un) -v ~/.ssh:/ssh:ro ${SSH_AUTH_SOCK:+--volume=$SSH_AUTH_SOCK:/ssh-agent}';
+
+/** Returns the call of Compose, such as `docker compose -p prod`, if the prefix runs the service `cli` of deploy/compose.yaml. */
+export function composeCall(prefix = commandPrefix()): string | undefined {
+  return COMPOSE_CLI.exec(prefix)?.[1];
+}
+
+/**
+ * Rewrites the commands in a text so that they can be pasted in this deployment. Texts are written with `etcd-ops`, because they cross
+ * processes and are stored. They get the prefix where they are shown.
+ */
+export function withCommandPrefix(text: string, prefix = commandPrefix()): string {
+  if (prefix === '') return text;
+  return text.replaceAll(COMMANDS, (found, program: string | undefined, rest: string) =>
+    program === undefined ? found : prefixCommand(program, rest, prefix),
+  );
+}
+
+function prefixCommand(program: string, rest: string, prefix: string): string {
+  const [, compose, runOptions] = COMPOSE_CLI.exec(prefix) ?? [];
+  const command = program + rest;
+  const words = command.slice('etcd-ops '.length);
+  if (compose === undefined) {
+    return program === 'nats req' || program === 'etcd-ops service' ? command : `${prefix} ${words}`;
+  }
+  if (program === 'nats req') return `${compose} run ${runOptions}nats-box ${command}`;
+  // Without --no-deps, `up` would also apply a clusters.yaml that is being edited.
+  if (program === 'etcd-ops service') return `${compose} up --wait --no-deps${rest}`;
+  // Only the service `apply` has the flags that name the fleet's file.
+  if (words === 'apply') return `${compose} run ${runOptions}apply`;
+  return USES_SSH.test(command) ? `${compose} run ${runOptions}${SSH_OPTIONS} cli ${words}` : `${prefix} ${words}`;
+}

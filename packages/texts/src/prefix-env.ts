@@ -1,0 +1,4 @@
+/** Returns the words that replace `etcd-ops` in advised commands, or an empty string if the deployment has set none. */
+export function commandPrefix(): string {
+  return process.env['ETCD_OPS_COMMAND_PREFIX']?.trim() ?? '';
+}
