@@ -12,6 +12,7 @@ interface Scene {
   authEnabled?: boolean;
   deltas?: object[];
   shell?: string;
+  hostsWithoutSsh?: string[];
   task?: Partial<RestoreTask>;
   spec?: object;
 }
@@ -28,7 +29,7 @@ function lineOf(scene: Scene): string | undefined {
   const plan = { ...scene, members: { members, initialCluster: Array.from({ length: size }) } };
   const restored = { revision: 7, timeline: 2, deltas, full: { key: 'the-full', manifest: { authEnabled } } };
   const spec = { store: { provider: 'Local', bucket: '/backups' }, destinations: [FAR], ...scene.spec };
-  const access = { spec: spec as unknown as ClusterSpec, identityFiles: ['/key.txt'], shell: scene.shell };
+  const access = { ...scene, spec: spec as unknown as ClusterSpec, identityFiles: ['/key.txt'] };
   return recoverStep(task as RestoreTask, plan as unknown as TaskPlan, restored as RestorePlan, access)?.line;
 }
 
@@ -37,6 +38,8 @@ test.for<[Scene, boolean]>([
   [{ hosts: ['localhost.invalid', 'not-localhost'] }, true],
   [{ hosts: ['a.invalid'], hasOtherMembers: true }, false],
   [{ size: 3 }, false],
+  [{ hostsWithoutSsh: ['b.invalid'] }, false],
+  [{ hostsWithoutSsh: ['c.invalid'] }, true],
   [{ task: { snapshotFile: true } }, false],
   ...['a.invalid', 'localhost', '127.0.0.1', '0.0.0.0', '[::1]', '[::]', '-option', ''].map(
     (host): [Scene, boolean] => [{ hosts: ['a.invalid', host] }, false],

@@ -1,19 +1,14 @@
+import { hostname } from 'node:os';
 import { hostOfUrl } from '@etcd-ops/actions/hosts';
 import { pickChanges } from '@etcd-ops/actions/restore';
 import { storeOf, type ClusterSpec, type RestoreTask } from '@etcd-ops/bus';
 import { flagsOfStore, type RestorePlan } from '@etcd-ops/core';
-import { restoreFlagWords, shellLine } from '@etcd-ops/texts';
+import { restoreFlagWords, shellLine, commandPrefix, withCommandPrefix } from '@etcd-ops/texts';
 import type { TaskPlan } from './restore-plan.ts';
 
 /** From the reader's machine, such an address would lead to another etcd. ssh would take a dash for an option. */
 const UNUSABLE_HOST = /^(?:localhost|127\.0\.0\.1|0\.0\.0\.0|::1?|-.*|)$/;
 const COMPOSE_SHELL = /^(.*\bcompose\b.*) exec .*\brestorer$/;
-/**
- * The container of a restorer has no SSH keys. The service `cli` has the same volumes and variables, and borrows the user's name, keys and
- * agent (deploy/compose/image/start-cli.sh). There are no double quotes, so that the line can be copied out of JSON.
- */
-const RUN_CLI =
-  'run --rm -T -u root -e SSH_USER=$(id -un) -v ~/.ssh:/ssh:ro ${SSH_AUTH_SOCK:+--volume=$SSH_AUTH_SOCK:/ssh-agent} cli';
 
 /** What a command on the restorer's machine needs to read the same backups. */
 export interface RestorerAccess {
@@ -21,6 +16,7 @@ export interface RestorerAccess {
   identityFiles: readonly string[];
   /** What leads a user's command to the files of this restorer. */
   shell?: string | undefined;
+  hostsWithoutSsh?: readonly string[];
 }
 
 export interface RecoverStep {
@@ -41,7 +37,9 @@ export function recoverStep(
 ): RecoverStep | undefined {
   const hosts = members.map(({ spec }) => hostOfUrl(spec.peerUrls[0] ?? ''));
   const isWhole = new Set(hosts).size === initialCluster.length && !(hasOtherMembers && members.length === 1);
-  if (!isWhole || task.snapshotFile === true || hosts.some((host) => UNUSABLE_HOST.test(host))) return undefined;
+  const isUnusable = (host: string): boolean =>
+    UNUSABLE_HOST.test(host) || access.hostsWithoutSsh?.includes(host) === true;
+  if (!isWhole || task.snapshotFile === true || hosts.some(isUnusable)) return undefined;
   const words = [
     ...stateWords(task, restored),
     ...['--ssh', hosts.join(',')],
@@ -51,17 +49,20 @@ export function recoverStep(
   ];
   const { shell = '' } = access;
   const compose = COMPOSE_SHELL.exec(shell)?.[1];
-  const program = compose === undefined ? `${shell} etcd-ops`.trim() : `${compose} ${RUN_CLI}`;
+  // The container of a restorer has no SSH keys. The service `cli` has the same volumes and environment variables.
+  const ownPrefix = shell === '' ? commandPrefix() : `${shell} etcd-ops`;
+  const prefix = compose === undefined ? ownPrefix : `${compose} run --rm -T cli`;
+  const place = compose === undefined ? "with the restorer's environment variables" : 'in the folder of the fleet';
   const advice = [
-    compose === undefined
-      ? "Next: run the command in steps on the restorer's machine, with the variables that give the restorer its credentials."
-      : "Next: run the command in steps on the restorer's machine, in the folder of the fleet.",
-    'Without a question, it stops etcd on the hosts, gives it this state with a raised revision, and starts it. The old data stays there.',
-    'Exit code 0 means that the cluster takes writes. With --plan for --yes, it changes nothing.',
-    `It needs \`ssh ${hosts[0]} sudo true\` to work without a question, for each host; for another login, write user@ before each.`,
-    ...(compose === undefined ? [] : ['In the commands that it suggests, replace etcd-ops by its words up to cli.']),
+    `Next: run the command in steps on ${hostname()}, ${place}.`,
+    `Without asking, it restarts etcd over SSH with the data of revision ${restored.revision}, and discards all later writes.`,
+    // The bump must cover the writes up to the time of the recovery, so it cannot be known now (`planSafeBump`).
+    'It calculates its own revision bump when it runs, and prints the result.',
+    'To preview it, replace --yes with --plan.',
+    'Manual: docs/operations/fleet.md#bring-a-restore-to-the-hosts',
   ];
-  return { line: `${program} recover cluster ${shellLine(words)} --yes </dev/null`, advice: advice.join(' ') };
+  const line = withCommandPrefix(`etcd-ops recover cluster ${shellLine(words)} --yes </dev/null`, prefix);
+  return { line, advice: advice.join(' ') };
 }
 
 function stateWords(task: RestoreTask, { revision, timeline, full, deltas }: RestorePlan): string[] {

@@ -14,7 +14,7 @@ import {
 } from '@etcd-ops/core';
 import { z } from 'zod';
 import { withPinnedTargets, type Target } from './pinned-targets.ts';
-import { recoverStep, type RecoverStep, type RestorerAccess } from './recover-step.ts';
+import { recoverStep, type RestorerAccess } from './recover-step.ts';
 import { errorOfFailure } from './request-errors.ts';
 import {
   assertTargetsAllowed,
@@ -95,22 +95,13 @@ async function finishRestore(
   return { summary };
 }
 
-function describeNext(
-  task: RestoreTask,
-  { members, hasOtherMembers }: TaskPlan,
-  step: RecoverStep | undefined,
-): string {
+/** Says how to start etcd on the restored files, for a reply without steps. */
+function describeNext(task: RestoreTask, { members, hasOtherMembers }: TaskPlan): string {
   const { cluster, dataDirs, startFiles, startDataDir } = task;
   if (task.snapshotFile === true) {
     return `Next: give ${SNAPSHOT_NAME} to \`etcdutl snapshot restore\` on each host, or to the restore procedure of your distribution.`;
   }
-  const steps =
-    step === undefined
-      ? [nextStep(dataDirs, startFiles !== undefined).en]
-      : [
-          step.advice,
-          'The rest applies only where etcd is neither a systemd unit nor a static pod: put each of dataDirs on its host, and start etcd.',
-        ];
+  const steps = [nextStep(dataDirs, startFiles !== undefined).en];
   if (hasOtherMembers && members.initialCluster.length === 1) {
     steps.push(
       `This is a cluster of one member: copies on several hosts would be separate clusters. "allMembers":true restores the members of ${cluster}.`,
@@ -172,7 +163,7 @@ async function restoreInto(
       damaged: report.damaged,
       ...describeWarnings(distinctWarnings(report.warnings, taskPlan.warnings)),
       ...(startFiles.length > 0 && { startFiles, startNotes, startTexts }),
-      next: `${describeNext(task, taskPlan, step)} The restored files are on ${hostname()}.`,
+      next: step?.advice ?? `${describeNext(task, taskPlan)} The restored files are on ${hostname()}.`,
       ...(step && { steps: [step.line] }),
       ...(expiresAt !== undefined && { expiresAt }),
     };

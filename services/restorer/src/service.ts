@@ -51,7 +51,7 @@ import { RestorePriority } from './restore-priority.ts';
 import { withOwnRoot } from './restore-roots.ts';
 import { findUnreportedRestore, runRestoreTask, type RestoreTaskOptions } from './restore-task.ts';
 import { serveWhileAble } from './serve-while-able.ts';
-import type { RestorerSettings } from './settings.ts';
+import { restorerShell, type RestorerSettings } from './settings.ts';
 import { assertStillExpected } from './start-deadline.ts';
 import { sweepPartialRestores } from './sweep-restores.ts';
 import { explainSwitchedOff } from './switched-off.ts';
@@ -254,7 +254,8 @@ function createRestoreLoop(context: ServiceContext, settings: RestorerSettings, 
           access: {
             spec,
             identityFiles: settings.identityFile.map((path) => resolve(path)),
-            shell: settings.restoreShell,
+            shell: restorerShell(settings),
+            hostsWithoutSsh: settings.restoreHostsWithoutSsh,
           },
         };
       };
