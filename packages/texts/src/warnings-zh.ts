@@ -56,6 +56,10 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>, say: 
     `存疑：该计划需要 ${objects(facts)}，但它未通过验证（${facts.reason}）。详见 \`verify --prove\`。`,
   moreCaptured: (facts) =>
     `备份中还有更新的内容：${later(facts)}${facts.unusable === '' ? '' : `：${facts.unusable}`}。`,
+  clusterRunning: ({ cluster, revision }) =>
+    `集群 ${cluster} 正在运行。用此恢复替换其数据，会丢弃 revision ${revision} 之后的所有写入。`,
+  clusterStateUnknown: ({ cluster, revision }) =>
+    `无法确定集群 ${cluster} 是否仍在接受写入。用此恢复替换其数据，会丢弃 revision ${revision} 之后的任何写入。`,
   newerHidden: ({ timeline, revision }, say) =>
     `还有更新的备份：bucket 的历史版本中，已被删除的备份到达时间线 ${timeline} 的 revision ${revision}。读取方法见 ${say.command('check')}。`,
   changesNotStored: (facts, say) => {

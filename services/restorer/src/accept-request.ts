@@ -7,7 +7,6 @@ import {
   type Bus,
   type ClusterSpec,
   type DispatchOutcome,
-  type Job,
   type SnapshotAnswer,
   type SnapshotRequest,
   type TaskInput,
@@ -19,7 +18,7 @@ import type { ServiceContext } from '@etcd-ops/service-kit';
 import { scopeOfRequest } from './restore-request.ts';
 
 /** NATS does not answer while its nodes elect a new leader. Retrying saves the caller from repeating the request. */
-const ELECTION_RETRY = { deadlineMs: 6_000, delayMsMax: 500 };
+export const ELECTION_RETRY = { deadlineMs: 6_000, delayMsMax: 500 };
 
 /** Handles `etcdops.snapshot`: queues a full, or a delta of all events captured so far. */
 export async function acceptSnapshot(
@@ -88,13 +87,11 @@ function taskBase(spec: ClusterSpec, { clock }: ServiceContext, id: string = ran
  */
 export async function queue(
   task: TaskInput,
-  { bus, ops, signal, ...noted }: { bus: Bus; ops: Bus; signal: AbortSignal } & Pick<Job, 'request' | 'zone'>,
+  { bus, ops, signal }: { bus: Bus; ops: Bus; signal: AbortSignal },
 ): Promise<DispatchOutcome> {
   const { id, kind, cluster, pool = 'any', createdAt: acceptedAt } = task;
   const known = jobs(ops);
-  const { startBefore } = kind === 'restore' ? task : {};
-  const deadline = startBefore === undefined ? {} : { startBefore };
-  const job = { version: 1 as const, id, kind, cluster, pool, acceptedAt, ...deadline, ...noted };
+  const job = { version: 1 as const, id, kind, cluster, pool, acceptedAt };
   const attempt = async (): Promise<DispatchOutcome> => {
     await known.put(jobKey(id), job);
     // A request that was answered with a timeout must not be done later.
@@ -104,8 +101,6 @@ export async function queue(
   const outcome = await retry(attempt, { ...ELECTION_RETRY, signal });
   // Ids are unique: an earlier attempt queued it, and its answer was lost.
   if (outcome === 'accepted' || outcome === 'duplicate') return 'accepted';
-  // Each restore has a subject of its own, so only the same request can occupy it.
-  if (kind === 'restore') return 'accepted';
   await known.delete(jobKey(id)).catch(() => false);
   return outcome;
 }

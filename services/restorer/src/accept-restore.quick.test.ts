@@ -9,14 +9,17 @@ import {
   planAnswerSchema,
   restoreAnswerSchema,
   restoreRequestSchema,
+  clusterKey,
+  owners,
 } from '@etcd-ops/bus';
-import { computeMembership, EtcdOpsError, inspectDataDir, parseInitialCluster } from '@etcd-ops/core';
+import { computeMembership, EtcdOpsError, inspectDataDir, parseInitialCluster, orError } from '@etcd-ops/core';
 import { ManualClock, rowsOfHistory, TestRepository, writeModelStore } from '@etcd-ops/core/testing';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { eventually, missingServers, skipFor, useRealTimeouts } from '@etcd-ops/test-kit';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { acceptRestore, awaitEnd } from './accept-restore.ts';
 import { preflightRestore } from './preflight-restore.ts';
+import { readJob } from './read-job.ts';
 import { sweepOnce } from './sweep-restores.ts';
 import { RestorerFixture } from './testing/restorer-fixture.ts';
 
@@ -70,8 +73,11 @@ describe('a request for a cluster of three', skipFor(missingServers()), () => {
     for (const { state, summary } of await Promise.all([1, 2].map(() => send({ allMembers: true, wait: true })))) {
       expect({ state, ...summary }).toMatchObject({
         state: 'done',
-        warnings: [],
-        next: expect.stringContaining('start files'),
+        // No watcher runs, so the state of the cluster is unknown.
+        warnings: [expect.stringMatching(/^It is unknown whether the cluster test/)],
+        next: expect.stringMatching(
+          /^It is unknown whether .* Next: run the command in steps .* the data of revision 3,/,
+        ),
         steps: [
           expect.stringContaining('recover cluster --cluster-name test --revision 3 --timeline 1 --ssh m1.invalid,'),
         ],
@@ -133,6 +139,88 @@ describe('a request for a cluster of three', skipFor(missingServers()), () => {
       expect(reply).toMatchObject(result);
     }
     await expect(send({ ...request, revision: 2 })).rejects.toMatchObject({ code: 'USAGE' });
+  });
+
+  describe('after an earlier restore, etcdops.job', () => {
+    const newest = () => callApi(fixture.bus, 'job', { cluster: 'test' }, { answer: jobAnswerSchema });
+    const byId = (id: string) => callApi(fixture.bus, 'job', { id }, { answer: jobAnswerSchema });
+    const broken = new EtcdOpsError('STORE_FAILED', { message: 'The bucket is unreachable' });
+    let earlierId: string;
+    /** Sends a request whose store does not answer until the test lets it. */
+    const hold = async (fields: object) => {
+      const [opened, store] = [Promise.withResolvers<void>(), Promise.withResolvers<typeof fixture.store>()];
+      const openStore = () => (opened.resolve(), store.promise);
+      const host = hostOf({ openStore });
+      const reply = orError(() => accept({ allMembers: true, ...fields }, host));
+      await opened.promise;
+      return { reply, store, host };
+    };
+    beforeEach(async () => {
+      ({ id: earlierId } = await send({ allMembers: true, wait: true }));
+      await eventually(async () => (await newest()).id === earlierId);
+    });
+
+    test('finds a request that is being planned, and follows it under the same id', async ({ signal }) => {
+      const { reply, store } = await hold({});
+      const planning = await newest();
+      expect(planning).toMatchObject({ state: 'waiting', waitingFor: { reason: 'plan' } });
+      store.resolve(fixture.store);
+      expect(await reply).toMatchObject({ id: planning.id });
+      expect(await awaitJob(fixture.bus, planning.id, { signal })).toMatchObject({ revision: 3 });
+    });
+
+    test('gives the reason of a refusal, and the id can be used again', async () => {
+      const id = randomUUID();
+      const { reply, store } = await hold({ id });
+      store.reject(broken);
+      expect(await reply).toBe(broken);
+      expect(await newest()).toMatchObject({ id, state: 'failed', failure: { code: 'STORE_FAILED' } });
+      expect(await send({ id, allMembers: true, revision: 2, wait: true })).toMatchObject({ id, state: 'done' });
+    });
+
+    test.for<[string, () => object]>([
+      ['not valid', () => ({ allMembers: 'yes' })],
+      ['not valid', () => ({ id: earlierId, allMember: true })],
+      ['Name the data directory', () => ({})],
+      ['Name one of revision', () => ({ id: randomUUID(), allMembers: true, revision: 2, snapshot: 'a' })],
+      ['belongs to another request', () => ({ id: earlierId, allMembers: true, revision: 2 })],
+    ])('finds a request that is refused with "%s" (%#)', async ([message, fields]) => {
+      await expect(send(fields())).rejects.toThrow(message);
+      expect(await newest()).toMatchObject({ state: 'failed', failure: { message: expect.stringContaining(message) } });
+      expect(await byId(earlierId)).toMatchObject({ state: 'done' });
+    });
+
+    test('shows the job of a restorer that stalls before its plan as failed, and that job never runs', async () => {
+      const id = randomUUID();
+      const { reply, store, host } = await hold({ id });
+      const laterMs = Date.now() + 3_600_000;
+      host.context.clock.now = () => laterMs;
+      const failed = { state: 'failed', failure: { message: expect.stringContaining('nothing was restored') } };
+      expect(await readJob(id, host.context, host.memory)).toMatchObject(failed);
+      store.resolve(fixture.store);
+      expect(await reply).toMatchObject({ code: 'BUS_FAILED' });
+      expect(await byId(id)).toMatchObject(failed);
+    });
+
+    test('keeps the result of an id when another restorer fails to plan the same request', async () => {
+      const id = randomUUID();
+      const { reply, store } = await hold({ id });
+      expect(await send({ id, allMembers: true, wait: true })).toMatchObject({ state: 'done' });
+      store.reject(broken);
+      await reply;
+      expect(await newest()).toMatchObject({ id, state: 'done' });
+    });
+
+    test('begins with a warning while the cluster is running, also for a restore that ended before', async () => {
+      const since = new Date().toISOString();
+      const owner = { version: 1, watcher: 'one', since, capture: { at: since, watching: true } } as const;
+      await owners(context.bus).put(clusterKey('test'), owner);
+      const running = expect.stringMatching(/^The cluster test is running\. .* after revision 3\./);
+      const summary = { next: running, warnings: [running] };
+      expect(await newest()).toMatchObject({ summary });
+      expect(await send({ allMembers: true, wait: true })).toMatchObject({ warnings: [running], summary });
+      await owners(context.bus).delete(clusterKey('test'));
+    });
   });
 
   test('only the worker judges its disk, and takes its own root for a default directory', async ({ signal }) => {

@@ -11,13 +11,15 @@ import {
 } from '@etcd-ops/bus';
 import { isEtcdOpsError, monotonicMs, stretched, type Clock } from '@etcd-ops/core';
 import type { ProgressMemory } from '@etcd-ops/service-kit/progress';
-import { queue } from './accept-request.ts';
+import { specOf } from './accept-request.ts';
 import type { RequestHost } from './plan-of-request.ts';
 import { MEMBERS_MS_MAX, preflightRestore } from './preflight-restore.ts';
 import { isPending, readJob } from './read-job.ts';
-import { digestOfRequest, findFirstJob } from './repeated-restore.ts';
+import { findFirstJob } from './repeated-restore.ts';
 import { errorOfFailure, REQUEST_SURFACE } from './request-errors.ts';
 import { needsRecordedMembers } from './request-members.ts';
+import { recordRefusal, RestoreRecord } from './restore-record.ts';
+import { warnOfRunningCluster } from './running-cluster.ts';
 import { findSharedTargets } from './shared-targets.ts';
 
 /** The rights of a restorer let it answer for five minutes (`allow_responses`), and NATS drops a later reply. */
@@ -38,8 +40,8 @@ export function restoreTimeoutMs(request: RestoreRequest): number | undefined {
 }
 
 /**
- * Handles `etcdops.restore`: plans the restore and queues it. A restore whose plan fails is queued, too, with the failure in `refusal`.
- * Clients poll its id, and expect the failure in the job, the history and the notifications.
+ * Handles `etcdops.restore`: records the job, plans the restore and queues it. A restore whose plan fails is queued, too, with the failure
+ * in `refusal`. Clients poll its id, and expect the failure in the job, the history and the notifications.
  * A request with the id of an earlier one gets the state of that job.
  * @param signal Aborted when the time for the answer is over.
  * @param zone The zone in which the time was typed, for the sentences of later replies.
@@ -51,40 +53,59 @@ export async function acceptRestore(
   zone?: string,
 ): Promise<RestoreAnswer> {
   const { context, memory } = host;
-  const { ops, clock, logger } = context;
+  const { clock, logger } = context;
   const beganMs = monotonicMs(clock);
   const follow = (id: string, waitMs: number): Promise<JobState> =>
     awaitEnd(() => readJob(id, context, memory, signal), { clock, untilMs: beganMs + waitMs, signal });
+  const answer = async (accepted: Accepted, state: JobState, warnings: string[]): Promise<RestoreAnswer> => {
+    const { job, warning } = await warnOfRunningCluster(state, request.cluster, context);
+    const reply = answerOf(accepted, job, warnings);
+    return warning === undefined ? reply : { ...reply, warnings: [warning, ...(reply.warnings ?? [])] };
+  };
   const answerRepetition = async (): Promise<RestoreAnswer | undefined> => {
     const first = await findFirstJob(request, context, signal);
     if (first === undefined) return undefined;
     const job = await (request.wait === true
       ? follow(first.id, WAIT_MS_MAX)
       : readJob(first.id, context, memory, signal));
-    return answerOf({ ...first, to: first.request.target }, job, request.wait === true ? [NOT_AWAITED] : []);
+    return await answer({ ...first, to: first.request.target }, job, request.wait === true ? [NOT_AWAITED] : []);
   };
-  const repeated = await answerRepetition();
+  const record = new RestoreRecord(request, context);
+  const repeated = await answerRepetition().catch(async (error: unknown) => {
+    if (isEtcdOpsError(error, 'USAGE')) await recordRefusal(request, error.message, context);
+    throw error;
+  });
   if (repeated !== undefined) return repeated;
-  const { task, warnings, mayFail } = await preflightAfterFirstFull(request, host, signal);
-  // The same request may have reached another restorer meanwhile. If both still queue it, NATS drops the second task by its id.
-  const overtaken = await answerRepetition();
-  if (overtaken !== undefined) return overtaken;
+  specOf(context, request.cluster);
+  let checked: Awaited<ReturnType<typeof preflightRestore>>;
+  try {
+    await record.begin(request, zone, signal);
+    checked = await preflightAfterFirstFull(request, host, record, signal);
+    // The same request may have reached another restorer meanwhile. If both still queue it, NATS drops the second task by its id.
+    const overtaken = await answerRepetition();
+    if (overtaken !== undefined) return overtaken;
+    await record.queue(checked.task, signal);
+  } catch (error) {
+    await record.refuse(error, signal);
+    throw error;
+  }
 
+  const { task, warnings, mayFail } = checked;
   const { id, cluster, to, dataDirs, refusal } = task;
-  const repeatable = request.id === undefined ? undefined : { target: to, digest: digestOfRequest(request) };
-  await queue(task, { bus: ops, ops, signal, ...(repeatable && { request: repeatable }), ...(zone && { zone }) });
   logger.info({ cluster, taskId: id, to, dataDirs }, 'A restore was requested');
   const accepted = { ...task, time: request.time };
   if (refusal !== undefined) return answerOf(accepted, { state: 'failed', host: hostname(), failure: refusal }, []);
-  if (request.wait === true) return answerOf(accepted, await follow(id, WAIT_MS_MAX), [...warnings, NOT_AWAITED]);
+  if (request.wait === true) return await answer(accepted, await follow(id, WAIT_MS_MAX), [...warnings, NOT_AWAITED]);
   const shared = await findSharedTargets(task, context);
   const job = mayFail === true ? await follow(id, stretched(VERDICT_MS_MAX)) : ({ state: 'waiting' } as const);
-  return answerOf(accepted, job, [...shared, ...warnings]);
+  return await answer(accepted, job, [...shared, ...warnings]);
 }
+
+type Accepted = Pick<RestoreTask, 'id' | 'to' | 'startBefore'> & { time?: string | undefined };
 
 /** @param warnings They are shown only while the job has no result. */
 function answerOf(
-  { id, to, startBefore, time }: Pick<RestoreTask, 'id' | 'to' | 'startBefore'> & { time?: string | undefined },
+  { id, to, startBefore, time }: Accepted,
   { state, host, summary = {}, failure }: JobState,
   warnings: string[],
 ): RestoreAnswer {
@@ -107,15 +128,17 @@ function answerOf(
 async function preflightAfterFirstFull(
   request: RestoreRequest,
   host: RequestHost,
+  record: RestoreRecord,
   signal: AbortSignal,
 ): ReturnType<typeof preflightRestore> {
   const { bus, clock } = host.context;
   const untilMs = monotonicMs(clock) + (request.wait === true ? FIRST_FULL_MS_MAX : 0);
   for (let hasFullEnded = false; ;) {
-    const checked = await preflightRestore(request, host, signal);
+    const checked = await preflightRestore(request, host, signal, record.id);
     if (checked.task.refusal?.code !== 'NO_BACKUP' || hasFullEnded || monotonicMs(clock) >= untilMs) return checked;
     hasFullEnded = (await lastDone(bus).get(lastDoneKey('full', request.cluster))) !== undefined;
     if (!hasFullEnded) await clock.sleep(POLL_MS_MAX, signal);
+    await record.renew(signal);
   }
 }
 

@@ -28,8 +28,11 @@ import { listOldRestores } from './old-restores.ts';
 import { answerPlan } from './plan-of-request.ts';
 import { isAccepted } from './read-job.ts';
 import { answerStatus } from './read-status.ts';
+import { readLooseFields } from './replies/loose-fields.ts';
 import { typedZoneOf } from './replies/reply-times.ts';
 import { readShortStatus } from './replies/short-status.ts';
+import { recordRefusal } from './restore-record.ts';
+import { warnOfRunningCluster } from './running-cluster.ts';
 import type { RestorerSettings } from './settings.ts';
 
 /** The answer must fit into one message; the newest fulls matter most. */
@@ -88,6 +91,7 @@ function taskEndpoints(context: ServiceContext, settings: ApiSettings, parts: Ap
       concurrentMax: RESTORE_REQUESTS_MAX,
       handler: (request, { signal, body }) =>
         acceptRestore(request, { context, settings, ...parts }, signal, typedZoneOf(body)),
+      onInvalid: (text, { message }) => recordRefusal(readLooseFields(text), message, context),
     }),
     apiEndpoint({
       name: 'snapshot',
@@ -129,7 +133,10 @@ function readEndpoints(
       description: 'What became of a restore, snapshot or verification, by its id or its cluster',
       request: jobRequestSchema,
       answer: jobAnswerSchema,
-      handler: (request, { signal }) => findJob(request, context, memory, signal),
+      handler: async (request, { signal }) => {
+        const found = await findJob(request, context, memory, signal);
+        return (await warnOfRunningCluster(found, found.cluster, context)).job;
+      },
     }),
     apiEndpoint({
       name: 'list',

@@ -8,6 +8,7 @@ import { usage } from './request-errors.ts';
 
 /** Reading the state of a job takes a consumer of the history. */
 const JOBS_MAX = 10;
+const REFUSALS_MAX = 3;
 const EARLIER_MS = 3_600_000;
 
 /**
@@ -29,7 +30,10 @@ export async function findJob(
   if (cluster === undefined) {
     throw usage({ en: 'Name the cluster of the job, or its id', zh: '请给出任务所属的集群或任务 ID' });
   }
-  const recorded = (await jobsOf(cluster, context)).filter((job) => job.kind === (kind ?? job.kind));
+  const recorded = (await jobsOf(cluster, context))
+    .filter((job) => job.kind === (kind ?? job.kind))
+    // A series of refused requests must not hide a restore that is still running.
+    .filter(({ refusal }, index) => refusal === undefined || index < REFUSALS_MAX);
   const found = await Promise.all(recorded.slice(0, JOBS_MAX).map((job) => readJob(job.id, context, memory, signal)));
   const chosen = found.find((job) => job.kind === found[0]!.kind && isPending(job)) ?? found[0];
   if (chosen === undefined) throw noJob(specOf(context, cluster).name, kind);
@@ -44,7 +48,9 @@ export async function describeEarlierRestore(
   context: ServiceContext,
 ): Promise<string | undefined> {
   const recorded = await jobsOf(cluster, context);
-  const before = recorded.slice(recorded.findIndex(({ id }) => id === ownId) + 1);
+  const before = recorded
+    .slice(recorded.findIndex(({ id }) => id === ownId) + 1)
+    .filter(({ refusal }) => refusal === undefined);
   for (const { id, kind, acceptedAt } of before.slice(0, JOBS_MAX)) {
     if (kind !== 'restore' || context.clock.now() - Date.parse(acceptedAt) > EARLIER_MS) break;
     const job = await readJob(id, context, { of: () => undefined });
@@ -78,8 +84,8 @@ function noJob(cluster: string, kind: string | undefined): EtcdOpsError {
       zh: `最近一周内没有受理过 ${cluster} 的此类任务`,
     },
     remedy: {
-      en: 'A restore becomes a job after its plan, which can take three minutes. Ask again after that time, before you repeat it.',
-      zh: '恢复请求在生成计划之后才成为任务，最长需要三分钟。请过了这段时间再查询一次，然后再重发请求。',
+      en: 'If you have sent a request, no restorer has recorded it. Send it again.',
+      zh: '如果您发送过请求，则没有 restorer 记录到它。请重新发送。',
     },
   });
 }

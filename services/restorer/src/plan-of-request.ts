@@ -31,12 +31,13 @@ export async function checkedTask(
   request: RestoreRequest,
   { context, settings: { restoreRoots: roots, restorePool } }: RequestHost,
   recorded?: readonly RecordedMember[],
+  id = request.id ?? randomUUID(),
 ): Promise<RestoreTask> {
   storeOf(specOf(context, request.cluster), request.destination);
   const { pool = 'any' } = request;
   // A restorer of another pool has its own roots and checks them itself. It also replaces the root of a default directory.
   const root = roots[0] ?? (pool === restorePool ? undefined : '/restored');
-  const task = taskOfRequest(request, request.id ?? randomUUID(), context.clock.now(), { recorded, root });
+  const task = taskOfRequest(request, id, context.clock.now(), { recorded, root });
   if (pool === 'any' && (task.defaultRoot === undefined || pool === restorePool)) {
     await assertTargetsAllowed(task, roots).catch(async (error: unknown) => {
       // The paths of the task have the names of members added, so the refusal of the typed path is the clearer one.

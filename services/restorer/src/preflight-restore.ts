@@ -31,15 +31,17 @@ const OF_THIS_HOST: readonly ErrorCode[] = ['TARGET_OCCUPIED', 'TARGET_REFUSED',
  * Plans a restore before it is queued, so that the first reply can report mistakes. An error that the worker would certainly meet is put
  * into the task as its `refusal`. If planning cannot finish, as in an outage of the store, the task gets only a warning.
  * `mayFail` is set if this host could not run the task, so that the reply should wait briefly for the worker's verdict.
+ * @param id The id of the recorded job. A trial has none.
  * @throws EtcdOpsError as `checkedTask`, and the store's failure if the members cannot be read.
  */
 export async function preflightRestore(
   request: RestoreRequest,
   host: RequestHost,
   stop: AbortSignal,
+  id?: string,
 ): Promise<{ task: RestoreTask; warnings: string[]; mayFail?: boolean }> {
   const { context, settings } = host;
-  let task = await checkedTask(request, host);
+  let task = await checkedTask(request, host, undefined, id);
   let hasMembers = !needsRecordedMembers(request);
   let warnings: string[] = [];
   // Only a restorer of the task's pool sees the target directories.
@@ -65,7 +67,7 @@ export async function preflightRestore(
     const flushMs = task.to.kind === 'latest' || task.to.kind === 'time' ? PLAN_MS_MAX / 2 : undefined;
     await using planned = await planRequestedMoment(request, { ...host, identitiesAtHand }, { signal, flushMs });
     if (!hasMembers) {
-      task = await checkedTask(request, host, planned.recordedMembers ?? []);
+      task = await checkedTask(request, host, planned.recordedMembers ?? [], id);
       hasMembers = true;
       await checkTargets();
     }

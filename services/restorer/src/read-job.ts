@@ -3,6 +3,7 @@ import {
   attempts,
   cancellationKey,
   cancellations,
+  failureOf,
   findResult,
   isCancelledJob,
   jobKey,
@@ -24,6 +25,17 @@ import type { ServiceContext } from '@etcd-ops/service-kit';
 import type { ProgressMemory } from '@etcd-ops/service-kit/progress';
 import { checkExpiry } from './start-deadline.ts';
 
+/** Returns the failure of a restore whose restorer did not finish the plan. */
+export function notQueued(): EtcdOpsError {
+  return new EtcdOpsError('BUS_FAILED', {
+    message: {
+      en: 'The restorer stopped or timed out before it had queued the restore; nothing was restored',
+      zh: 'restorer 在恢复任务排队之前已停止或超时；没有恢复任何内容',
+    },
+    remedy: { en: 'Send the request again.', zh: '请重新发送请求。' },
+  });
+}
+
 /**
  * Returns the state of a job, which is a client's request for a restore, snapshot or verification. It is derived from the task history, the
  * queue, the record of attempts and the progress messages. `unknown` means that the task is neither queued nor recorded as ended. Restores
@@ -39,8 +51,28 @@ export async function readJob(
   const job = (await jobs(context.ops).get(jobKey(id)))?.value;
   const kind = TASK_KINDS.find((one) => one === job?.kind);
   if (job === undefined || kind === undefined) throw unknownIdError(id);
+  const answer = await readTask(job, kind, context, memory, signal);
+  if (answer.state !== 'unknown') return answer;
+  const { refusal, queueBefore, acceptedAt } = job;
+  if (refusal !== undefined) return { ...answer, state: 'failed', failure: refusal };
+  if (queueBefore === undefined) return answer;
+  if (context.clock.now() > Date.parse(queueBefore)) {
+    return { ...answer, state: 'failed', failure: failureOf(notQueued()) };
+  }
+  const message = `A restorer is planning the restore. The job fails unless it is queued by ${queueBefore}.`;
+  return { ...answer, state: 'waiting', waitingFor: { reason: 'plan', message, since: acceptedAt } };
+}
+
+/** Returns the state of a job's task, which is `unknown` if there is no task. */
+async function readTask(
+  job: Job,
+  kind: TaskKind,
+  context: Pick<ServiceContext, 'bus' | 'ops' | 'clock'>,
+  memory: Pick<ProgressMemory, 'of'>,
+  signal?: AbortSignal,
+): Promise<JobAnswer> {
   const bus = kind === 'restore' ? context.ops : context.bus;
-  const { cluster, acceptedAt, zone } = job;
+  const { id, cluster, acceptedAt, zone } = job;
   const base = { id, kind, cluster, acceptedAt, ...(zone && { zone }) };
   const progress = memory.of(id);
   const known = progress === undefined ? {} : { progress, ...(progress.host && { host: progress.host }) };
@@ -54,12 +86,12 @@ export async function readJob(
     attempts(bus).get(attemptKey(address)),
     cancellations(bus).get(cancellationKey(address)),
   ]);
+  const pending = { ...base, ...known, ...(cancellation && { cancelRequestedAt: cancellation.value.requestedAt }) };
   if (queued?.id !== id) {
     // It may have ended between the two reads.
     const late = await readEnd(bus, job, kind, signal);
-    return { ...base, ...known, ...(late ?? { state: 'unknown', attempts: 0 }) };
+    return late === undefined ? { ...pending, state: 'unknown', attempts: 0 } : { ...base, ...known, ...late };
   }
-  const pending = { ...base, ...known, ...(cancellation && { cancelRequestedAt: cancellation.value.requestedAt }) };
   const recorded =
     attempt?.value.taskId === id ? recordedState(attempt.value, progress, context.clock.now()) : undefined;
   if (recorded !== undefined) return { ...pending, ...recorded };
@@ -87,14 +119,17 @@ function waitingForWorker(since: string): NonNullable<JobAnswer['waitingFor']> {
   return { reason: 'worker', message: 'No worker has reported on it yet.', since };
 }
 
-/** Whether a request with the id that its client chose is already queued or done. */
+/** Whether a request with the id that its client chose is already queued or done. One that was refused without a task may be repeated. */
 export async function isAccepted(
   { id }: { id?: string },
   context: Pick<ServiceContext, 'bus' | 'ops' | 'clock'>,
   signal: AbortSignal,
 ): Promise<boolean> {
-  if (id === undefined || (await jobs(context.ops).get(jobKey(id))) === undefined) return false;
-  return (await readJob(id, context, { of: () => undefined }, signal)).state !== 'unknown';
+  const job = id === undefined ? undefined : (await jobs(context.ops).get(jobKey(id)))?.value;
+  if (job === undefined) return false;
+  const kind = TASK_KINDS.find((one) => one === job.kind);
+  if (kind === undefined) throw unknownIdError(job.id);
+  return (await readTask(job, kind, context, { of: () => undefined }, signal)).state !== 'unknown';
 }
 
 type Ended = Pick<JobAnswer, 'state' | 'host' | 'attempts' | 'finishedAt' | 'summary' | 'failure'>;

@@ -76,7 +76,10 @@ describe('the six services as processes', skipFor(missingServers()), () => {
     await tasks.captured(revision);
     const newest = { cluster: repository.cluster, allMembers: true, wait: true };
     const reply = await callApi(bus, 'restore', newest, { answer: restoreAnswerSchema, timeoutMs: 60_000 });
-    expect(reply).toMatchObject({ state: 'done', summary: { revision, warnings: [] } });
+    expect(reply).toMatchObject({
+      state: 'done',
+      summary: { revision, warnings: [expect.stringContaining('is running')] },
+    });
 
     const ends = await Promise.all(services.map((service) => service.stop()));
     expect(ends.map(({ exitCode }) => exitCode)).toEqual(SERVICES.map(() => 0));

@@ -63,7 +63,7 @@ const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   'history-answer': { schema: historyAnswerSchema, hash: '9e3fae99b2d36700' },
   'history-request': { schema: historyRequestSchema, hash: 'dd7f624b4d7f1504' },
   instance: { schema: instanceSchema, hash: '5d3758a4553fd169' },
-  job: { schema: jobSchema, hash: 'f8fcc0081cb1d6f2' },
+  job: { schema: jobSchema, hash: 'bcc06e6784d463c6' },
   'job-answer': { schema: jobAnswerSchema, hash: 'e889ec364a27a234' },
   'job-request': { schema: jobRequestSchema, hash: 'b2e69ccebfe17573' },
   'last-done': { schema: lastDoneSchema, hash: '7a0899ec6d34efc0' },

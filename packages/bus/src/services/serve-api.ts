@@ -47,6 +47,8 @@ export interface ApiEndpoint<Request = unknown, Answer = unknown> {
   answer: z.ZodType<Answer>;
   /** Must answer soon: long work is queued, and the answer contains its id. */
   handler(request: Request, context: ReceivedRequest & { signal: AbortSignal }): Promise<Answer>;
+  /** Is called before the reply to a request that is no JSON or does not fit the schema, which the handler never sees. */
+  onInvalid?(text: string, refusal: ApiErrorBody['error']): Promise<void>;
   /** For an endpoint that may have to read a lot; default: the timeout of the service. */
   timeoutMs?: number;
   /** Returns the timeout of a request that needs another one than the endpoint's. */
@@ -148,12 +150,14 @@ async function answer(endpoint: ApiEndpoint, message: ServiceMsg, options: Answe
   let thrown: Failure | undefined;
   const added = headers();
   const isPlain = message.headers?.has(PLAIN_HEADER) === true;
+  let isValid = false;
   const isTooMany = limits.running > limits.concurrentMax;
   try {
     if (isTooMany) throw tooMany(limits.concurrentMax);
     const received = { subject: message.subject, body: parseBody(message), isPlain };
     const request = endpoint.request.safeParse(received.body);
     if (request.success) {
+      isValid = true;
       body = endpoint.answer.parse(await withDeadline(endpoint, request.data, received, options));
     } else failure = invalidRequest(request.error, endpoint);
   } catch (caught) {
@@ -162,6 +166,11 @@ async function answer(endpoint: ApiEndpoint, message: ServiceMsg, options: Answe
     thrown = failureOf(error);
     if (thrown.facts !== undefined) added.set(FACTS_HEADER, JSON.stringify(thrown.facts));
     options.onError?.(endpoint.name, error);
+  }
+  if (failure !== undefined && !isValid && !isTooMany) {
+    await endpoint
+      .onInvalid?.(message.string(), failure.error)
+      .catch((error: unknown) => options.onError?.(endpoint.name, error));
   }
   const reply = (failure ?? body) as Record<string, unknown>;
   const asked = { endpoint, text: message.string(), elapsedMs: performance.now() - begun, failure: thrown };

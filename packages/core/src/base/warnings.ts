@@ -94,6 +94,10 @@ const TEXTS = {
     description,
   }: LaterFacts & { description: string; laterTimeline?: number; gapFirst?: number; gapLast?: number }) =>
     `More was captured than this: ${description}.`,
+  clusterRunning: ({ cluster, revision }: { cluster: string; revision: number }) =>
+    `The cluster ${cluster} is running. Replacing its data with this restore discards all its writes after revision ${revision}.`,
+  clusterStateUnknown: ({ cluster, revision }: { cluster: string; revision: number }) =>
+    `It is unknown whether the cluster ${cluster} still takes writes. Replacing its data with this restore discards any writes after revision ${revision}.`,
   newerHidden: ({ timeline, revision }: { timeline: number; revision: number }, say: Surface) =>
     `More was captured than this: deleted backups in the versions of the bucket reach revision ${revision} of timeline ${timeline}. ${say.command('check')} tells how to read them.`,
   changesNotStored: (facts: UnstoredChanges & EndFacts, say: Surface) => {

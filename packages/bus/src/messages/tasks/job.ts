@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { failureSchema } from '../failure.ts';
 import { restoreTargetSchema } from '../restore-target.ts';
 import { isoTimeSchema, nameSchema } from './task-base.ts';
 
@@ -14,6 +15,10 @@ export const jobSchema = z.object({
   startBefore: isoTimeSchema.exactOptional(),
   /** For a restore to a time: the name or the offset of the zone in which it was typed. */
   zone: z.string().exactOptional(),
+  /** For a restore that is being planned: its task is queued by this time, or never. */
+  queueBefore: isoTimeSchema.exactOptional(),
+  /** For a restore that was refused without a task: the reason. */
+  refusal: failureSchema.exactOptional(),
   /** For a restore with an id of the client: the moment that it means, and a digest by which a repetition is recognised. */
   request: z.object({ target: restoreTargetSchema, digest: z.string() }).exactOptional(),
 });

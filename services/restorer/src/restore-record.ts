@@ -1,0 +1,124 @@
+import { randomUUID } from 'node:crypto';
+import {
+  dispatchTask,
+  failureOf,
+  jobKey,
+  jobs,
+  restoreRequestSchema,
+  type Job,
+  type RestoreRequest,
+  type RestoreTask,
+} from '@etcd-ops/bus';
+import { retry, stretched } from '@etcd-ops/core';
+import type { ServiceContext } from '@etcd-ops/service-kit';
+import { ELECTION_RETRY } from './accept-request.ts';
+import { MEMBERS_MS_MAX } from './preflight-restore.ts';
+import { isAccepted, notQueued } from './read-job.ts';
+import { digestOfRequest } from './repeated-restore.ts';
+import { usage } from './request-errors.ts';
+import type { Fields } from './replies/loose-fields.ts';
+import { targetOfRequest } from './restore-request.ts';
+
+/** The time for one plan, and for queueing its task. */
+const PLAN_MS_MAX = MEMBERS_MS_MAX + 20_000;
+
+/**
+ * The job of a restore request, from its arrival until its task is queued. Without this record, `etcdops.job` would answer with an older
+ * restore while the request is being planned, and after it was refused.
+ *
+ * Two restorers may plan the same id at once. So the record is written by compare-and-set, and only a queued task overwrites it.
+ */
+export class RestoreRecord {
+  readonly #context: ServiceContext;
+  readonly #job: Job;
+  #revision: number | undefined;
+  #queueBeforeMs = 0;
+
+  constructor(
+    { id = randomUUID(), cluster, pool = 'any' }: Pick<RestoreRequest, 'id' | 'cluster' | 'pool'>,
+    context: ServiceContext,
+  ) {
+    this.#context = context;
+    this.#job = {
+      version: 1,
+      id,
+      kind: 'restore',
+      cluster,
+      pool,
+      acceptedAt: new Date(context.clock.now()).toISOString(),
+    };
+  }
+
+  get id(): string {
+    return this.#job.id;
+  }
+
+  /**
+   * Records that the request is being planned. It replaces the record of an earlier request with this id whose task was never queued.
+   * @throws EtcdOpsError USAGE if the request names more than one point in time.
+   */
+  async begin(request: RestoreRequest, zone: string | undefined, signal: AbortSignal): Promise<void> {
+    if (request.id !== undefined) {
+      const earlier = await jobs(this.#context.ops).get(jobKey(this.id));
+      if (!(await isAccepted(request, this.#context, signal))) this.#revision = earlier?.revision;
+      this.#job.request = { target: targetOfRequest(request), digest: digestOfRequest(request) };
+    }
+    if (zone !== undefined) this.#job.zone = zone;
+    await this.renew(signal);
+  }
+
+  /** Gives the request the time for another plan. */
+  async renew(signal: AbortSignal): Promise<void> {
+    // oxlint-disable-next-line etcd-ops/no-wall-clock-deadline -- Other restorers read this expiry date.
+    this.#queueBeforeMs = this.#context.clock.now() + stretched(PLAN_MS_MAX);
+    const queueBefore = new Date(this.#queueBeforeMs).toISOString();
+    await retry(() => this.#write({ queueBefore }), { ...ELECTION_RETRY, signal });
+  }
+
+  /** Queues the task. Each restore has a subject of its own, so a task that is already there belongs to the same request. */
+  async queue(task: RestoreTask, signal: AbortSignal): Promise<void> {
+    const { ops, clock, logger } = this.#context;
+    const dispatch = async (): Promise<unknown> => {
+      // A request that was answered with a timeout, or whose job is shown as failed, must not be done later.
+      signal.throwIfAborted();
+      if (clock.now() > this.#queueBeforeMs) throw notQueued();
+      return await dispatchTask(ops, task);
+    };
+    await retry(dispatch, { ...ELECTION_RETRY, signal });
+    const { id, startBefore } = task;
+    // The task decides the state of the job from now on, so a failure here must not turn into a refusal.
+    await jobs(ops)
+      .put(jobKey(id), { ...this.#job, ...(startBefore && { startBefore }) })
+      .catch((error: unknown) => logger.warn({ endpoint: 'restore', error }, 'A request failed'));
+  }
+
+  /** Records why no task was queued. If NATS is unreachable, the job fails when its time for the plan is over. */
+  async refuse(error: unknown, signal?: AbortSignal): Promise<void> {
+    const refusal = failureOf(signal?.aborted === true ? notQueued() : error);
+    await this.#write({ refusal }).catch(() => undefined);
+  }
+
+  async #write(state: Pick<Job, 'queueBefore' | 'refusal'>): Promise<void> {
+    const [records, key, job] = [jobs(this.#context.ops), jobKey(this.id), { ...this.#job, ...state }];
+    const written = this.#revision === undefined ? records.create(key, job) : records.update(key, job, this.#revision);
+    this.#revision = (await written) ?? this.#revision;
+  }
+}
+
+/**
+ * Records the refusal of a request that is not planned, if it names a managed cluster. It gets a new id if its own belongs to another job.
+ * @param fields The fields of the request, which may be invalid.
+ */
+export async function recordRefusal(
+  fields: Fields | undefined,
+  message: string,
+  context: ServiceContext,
+): Promise<void> {
+  const cluster = fields?.['cluster'];
+  if (typeof cluster !== 'string' || context.clusters.get(cluster) === undefined) return;
+  const ownId = restoreRequestSchema.shape.id.safeParse(fields?.['id']).data;
+  const isFree = ownId !== undefined && (await jobs(context.ops).get(jobKey(ownId))) === undefined;
+  await new RestoreRecord({ cluster, ...(isFree && { id: ownId }) }, context).refuse(
+    usage({ en: message, zh: message }),
+  );
+}

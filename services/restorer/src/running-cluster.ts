@@ -1,0 +1,61 @@
+import { currentEtcd } from '@etcd-ops/actions/health';
+import { clusterKey, owners, type CaptureFacts, type JobAnswer } from '@etcd-ops/bus';
+import { Warning } from '@etcd-ops/core';
+import type { ServiceContext } from '@etcd-ops/service-kit';
+import { z } from 'zod';
+import { readable } from './readable.ts';
+
+/** The parts of a restore's summary that are read here. */
+const summarySchema = z.object({
+  revision: z.number(),
+  next: z.string(),
+  warnings: z.array(z.string()),
+  warningFacts: z.array(z.unknown()).default([]),
+  steps: z.array(z.string()).optional(),
+  startFiles: z.array(z.unknown()).optional(),
+});
+
+/**
+ * Judges a cluster by the report of its watcher. It is `down` only if each member refuses connections, which shows that its host is
+ * reachable and runs no etcd. After a timeout or a routing error, the cluster may still serve other clients.
+ */
+export function clusterLiveness(capture: CaptureFacts | undefined, nowMs: number): 'running' | 'down' | 'unknown' {
+  if (capture === undefined) return 'unknown';
+  const { watching, failure, etcd } = capture;
+  if (watching) return currentEtcd(capture, nowMs)?.verdict?.quorum === 'no' ? 'unknown' : 'running';
+  if (etcd?.silentSince === undefined || failure === undefined) return 'unknown';
+  // The message has the error of each endpoint (packages/etcd-client/src/ask-members.ts).
+  const errors = failure.message.split('; ');
+  const isRefused = errors.length >= etcd.members.length && errors.every((error) => error.includes('ECONNREFUSED'));
+  return isRefused ? 'down' : 'unknown';
+}
+
+/**
+ * Puts a warning first in `next` and `warnings` of a finished restore that is meant to replace a cluster, unless that cluster is down. The
+ * cluster is judged for each reply, because a job can be read for a week.
+ * @returns The job, and the text of the warning if there is one.
+ */
+export async function warnOfRunningCluster<Job extends Pick<JobAnswer, 'state' | 'summary'>>(
+  job: Job,
+  cluster: string,
+  { bus, clock }: Pick<ServiceContext, 'bus' | 'clock'>,
+): Promise<{ job: Job; warning?: string }> {
+  const summary = summarySchema.safeParse(job.summary).data;
+  if (job.state !== 'done' || summary === undefined || (summary.steps ?? summary.startFiles) === undefined) {
+    return { job };
+  }
+  const owner = await readable(owners(bus).get(clusterKey(cluster)));
+  const liveness = clusterLiveness(owner?.value.capture, clock.now());
+  if (liveness === 'down') return { job };
+  const { revision, next, warnings, warningFacts } = summary;
+  const { id, facts, text } = new Warning(liveness === 'running' ? 'clusterRunning' : 'clusterStateUnknown', {
+    cluster,
+    revision,
+  });
+  const warned = {
+    next: `${text} ${next}`,
+    warnings: [text, ...warnings],
+    warningFacts: [{ id, facts }, ...warningFacts],
+  };
+  return { job: { ...job, summary: { ...job.summary, ...warned } }, warning: text };
+}
