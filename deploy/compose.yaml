@@ -4,6 +4,7 @@
 #   docker compose run --rm setup          # writes those two files, and a key for the backups
 #   docker compose up --wait
 #   docker compose run --rm cli status
+#   docker compose run --rm nats-box nats req --raw etcdops.status '{"short":true}'   # fetches the image that requests restores
 #
 # The secrets of NATS are made at the first start and live in volumes of their own: each service sees its own alone.
 name: etcd-ops-fleet
@@ -31,7 +32,13 @@ x-environment: &environment
   <<: *locale
   ETCD_OPS_NATS_URL: &nats-url nats://${FLEET_NATS_SERVER:-nats:4222}
   ETCD_OPS_NATS_CA_FILE: &nats-ca ${FLEET_NATS_TLS:+/public/nats-ca.crt}
+  # Alerts, replies, the console and the command line write this instead of `etcd-ops` in the commands that they advise.
+  ETCD_OPS_COMMAND_PREFIX: ${ETCD_OPS_COMMAND_PREFIX:-docker compose run --rm cli}
   ETCD_OPS_LOG_LEVEL: ${ETCD_OPS_LOG_LEVEL:-info}
+
+x-notifications: &notifications
+  <<: *locale
+  ETCD_OPS_SCHEDULER_NOTIFICATIONS: ${ETCD_OPS_SCHEDULER_NOTIFICATIONS:-}
 
 # These have names of their own, because the AWS_ variables of your shell would take precedence over .env.
 x-with-bucket: &with-bucket
@@ -75,6 +82,15 @@ x-service: &service
       - '?exclude=clusters'
     timeout: 70s
 
+# Compose can only test whether a variable is empty, and would take `no` for yes. So a shell sets WRITE_ACCESS, and only for a yes.
+x-may-write: &may-write
+  - sh
+  - -c
+  - |
+    case $$(echo "$$CONSOLE_WRITES" | tr A-Z a-z) in yes | y | true | on | enabled | 1) export "$$WRITE_ACCESS" ;; esac
+    exec etcd-ops "$$@"
+  - etcd-ops
+
 services:
   setup:
     <<: *as-root
@@ -100,9 +116,10 @@ services:
   prepare:
     <<: *as-root
     entrypoint: [sh, /app/compose/prepare.sh]
-    environment: &notifications
-      <<: *locale
-      ETCD_OPS_SCHEDULER_NOTIFICATIONS: ${ETCD_OPS_SCHEDULER_NOTIFICATIONS:-}
+    environment:
+      <<: *notifications
+      CONSOLE_WRITES: &console-writes ${ETCD_OPS_CONSOLE_WRITES:-no}
+      NATS_TLS: ${FLEET_NATS_TLS:-}
     volumes: ['${ETCD_OPS_FLEET_DIR:-./fleet}:/fleet']
 
   # Rights and secrets; those of the first start stay.
@@ -216,6 +233,7 @@ services:
 
   restorer:
     <<: *service
+    entrypoint: *may-write
     command: [service, restorer]
     deploy: { replicas: '${RESTORER_REPLICAS:-1}' }
     environment:
@@ -226,9 +244,9 @@ services:
       ETCD_OPS_NATS_OPS_NKEY_FILE: /users/restorer-ops/user.nk
       ETCD_OPS_RESTORE_ROOTS: /restored
       ETCD_OPS_RESTORE_EXPIRY_HOURS: ${ETCD_OPS_RESTORE_EXPIRY_HOURS:-0}
-      ETCD_OPS_RESTORE_SHELL: docker compose exec -T restorer
-      # Unset by default: then nothing writes to the clusters.
-      ETCD_OPS_UNDELETE_AUTH_DIR: ${ETCD_OPS_CONSOLE_WRITES:+/keys/writers}
+      # By default, nothing writes to the clusters.
+      CONSOLE_WRITES: *console-writes
+      WRITE_ACCESS: ETCD_OPS_UNDELETE_AUTH_DIR=/keys/writers
     volumes:
       - *keys
       - user-restorer:/users/restorer:ro
@@ -243,12 +261,14 @@ services:
   gateway:
     <<: *service
     profiles: [console]
+    entrypoint: *may-write
     command: [service, gateway]
     environment:
       <<: *environment
       ETCD_OPS_NATS_NKEY_FILE: /users/gateway/user.nk
       ETCD_OPS_GATEWAY_ACCESS_FILE: /public/console.yaml
-      ETCD_OPS_GATEWAY_WRITER_NKEY_FILE: ${ETCD_OPS_CONSOLE_WRITES:+/users/gateway-writer/user.nk}
+      CONSOLE_WRITES: *console-writes
+      WRITE_ACCESS: ETCD_OPS_GATEWAY_WRITER_NKEY_FILE=/users/gateway-writer/user.nk
     ports: ['127.0.0.1:${ETCD_OPS_CONSOLE_PORT-8080}:8080']
     volumes:
       - user-gateway:/users/gateway:ro
@@ -272,6 +292,8 @@ services:
       <<: [*operator, *notifications]
       ETCD_OPS_IDENTITY_FILE: ${ETCD_OPS_IDENTITY_FILE:-}
       TMPDIR: /spool
+      # `snapshot --once`, which some problems advise, needs a state directory that it can write to.
+      ETCD_OPS_STATE_DIR: /spool/state
       # The home folder is read-only, and `get` and `diff` keep an index.
       XDG_CACHE_HOME: /spool/cache
     volumes:

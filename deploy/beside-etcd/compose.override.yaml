@@ -10,6 +10,7 @@ x-etcd-ops: &etcd-ops
     ETCD_OPS_ENDPOINTS: http://etcd:2379
     ETCD_OPS_BUCKET: /backups
     ETCD_OPS_CLUSTER_NAME: etcd
+    ETCD_OPS_COMMAND_PREFIX: docker compose exec backup etcd-ops
     TZ: ${TZ:-UTC}
 
 services:

@@ -23,6 +23,9 @@ x-etcd: &etcd
     retries: 30
     start_period: 5m
 
+# Only `nats-config` builds or pulls our image. The other services would each ask a registry for it first, and print an error.
+x-built: &built { pull_policy: never }
+
 services:
   etcd-lone:
     <<: *etcd
@@ -97,17 +100,20 @@ services:
   nats-config:
     build: { context: ., dockerfile: deploy/Dockerfile }
 
+  setup: *built
+
   # The examples need no set-up.
-  prepare: { entrypoint: ['true'] }
+  prepare: { <<: *built, entrypoint: ['true'] }
 
   # Without --prune, the clusters that you have added stay.
   apply:
+    <<: *built
     entrypoint: [sh, /app/compose/start-apply.sh, --config=/config/clusters.yaml --console]
     command: [apply, --config=/config/clusters.yaml, --console, --wait=10m]
     volumes: [&config './deploy/compose:/config:ro', &s3-keys 's3-keys:/s3:ro']
 
   apply-s3:
-    <<: *restricted
+    <<: [*restricted, *built]
     image: ${ETCD_OPS_IMAGE:-etcd-ops:local}
     profiles: [s3]
     command: [apply, --config=/config/clusters-s3.yaml, --wait=10m]
@@ -120,20 +126,26 @@ services:
     volumes: [*config, *s3-keys, 'user-operator:/users/operator:ro', 'user-operator-ops:/users/operator-ops:ro']
 
   scheduler:
+    <<: *built
     # `up --wait` accepts the end of a job only where a service depends on it.
     depends_on: { apply-s3: { condition: service_completed_successfully, required: false } }
 
-  watcher: { volumes: [*s3-keys] }
-  uploader: { volumes: [*s3-keys] }
-  garbage-collector: { volumes: [*s3-keys] }
-  maintainer: { volumes: [*s3-keys] }
-  cli: { volumes: [*s3-keys] }
+  watcher: { <<: *built, volumes: [*s3-keys] }
+  uploader: { <<: *built, volumes: [*s3-keys] }
+  garbage-collector: { <<: *built, volumes: [*s3-keys] }
+  maintainer: { <<: *built, volumes: [*s3-keys] }
+  cli: { <<: *built, volumes: [*s3-keys] }
 
   restorer:
-    environment: { ETCD_OPS_UNDELETE_AUTH_DIR: '${ETCD_OPS_CONSOLE_WRITES:+/writers}' }
+    <<: *built
+    environment:
+      WRITE_ACCESS: ETCD_OPS_UNDELETE_AUTH_DIR=/writers
+      # The example members are containers, so `recover cluster --ssh` cannot replace their data.
+      ETCD_OPS_RESTORE_HOSTS_WITHOUT_SSH: etcd-1,etcd-2,etcd-3
     volumes: [*s3-keys, './deploy/compose/writers:/writers:ro']
 
   gateway:
+    <<: *built
     environment: { ETCD_OPS_GATEWAY_ACCESS_FILE: /config/console.yaml }
     volumes: [*config]
 

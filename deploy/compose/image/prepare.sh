@@ -19,4 +19,15 @@ case $ETCD_OPS_SCHEDULER_NOTIFICATIONS in
     fi
     ;;
 esac
+case $(echo "${CONSOLE_WRITES:-no}" | tr A-Z a-z) in
+  yes | y | true | on | enabled | 1 | no | n | false | off | disabled | 0) ;;
+  *) refuse 'ETCD_OPS_CONSOLE_WRITES must be yes or no. Writes are off until you correct it in .env.' \
+    'ETCD_OPS_CONSOLE_WRITES 必须是 yes 或 no。在 .env 中更正之前，写入保持关闭。' ;;
+esac
+case $(echo "${NATS_TLS:-}" | tr A-Z a-z) in
+  no | n | false | off | disabled | 0)
+    refuse 'Any value of FLEET_NATS_TLS turns TLS on. To turn it off, delete that line in .env.' \
+      'FLEET_NATS_TLS 的任何值都会开启 TLS。要关闭 TLS，请删除 .env 中的该行。'
+    ;;
+esac
 require_zone

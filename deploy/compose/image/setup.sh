@@ -80,6 +80,9 @@ elif [ -z "$NATS_SERVER" ]; then
       '请在 .env 中设置时区，如 TZ=Asia/Shanghai。否则您输入的时间将按 UTC 解读。'
   say 'Your settings are in .env and fleet/clusters.yaml. Start with: docker compose up --wait' \
     '设置位于 .env 和 fleet/clusters.yaml。启动命令：docker compose up --wait'
+  request="docker compose run --rm nats-box nats req --raw etcdops.status '{\"short\":true}'"
+  say "Then fetch and test the image that requests restores, before you need it: $request" \
+    "然后拉取并测试用于请求恢复的镜像，以免急用时才下载：$request"
 fi
 
 # The services read by their group. On the host, its number may be another user's, whom the mode of this folder keeps out.

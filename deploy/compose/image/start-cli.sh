@@ -7,6 +7,8 @@ PATH=/fleet/bin:$PATH:/opt/etcd
 folder=/home/node/.ssh
 . /app/compose/say.sh
 require_zone
+# The commands in the manual, in logs and in JSON begin with the name of the program.
+[ "${1:-}" != etcd-ops ] || shift
 
 if [ ! -e /ssh ] && [ ! -e /ssh-agent ]; then
   mounts='-u root -v ~/.ssh:/ssh:ro -v "$SSH_AUTH_SOCK":/ssh-agent'

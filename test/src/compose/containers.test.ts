@@ -1,5 +1,7 @@
-import { globSync, readFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { ROOT } from './docker.ts';
@@ -11,6 +13,8 @@ interface Container {
   mem_limit?: string;
   environment?: Record<string, string>;
   command?: string[];
+  entrypoint?: string[];
+  pull_policy?: string;
 }
 
 const texts = globSync(['docker-compose.yml', 'deploy/**/*.{yaml,yml,tpl}'], { cwd: ROOT }).map((path) =>
@@ -42,4 +46,29 @@ test('NATS frees memory before it reaches its limit', () => {
   const limits = [nats.environment?.['GOMEMLIMIT'], nats.mem_limit];
   const [soft, hard] = limits.map((text = '') => Number(/:-(\d+)m/i.exec(text)?.[1]));
   expect(soft! / hard!).toBeLessThanOrEqual(0.8);
+});
+
+test.for([
+  ['restorer', 'ETCD_OPS_UNDELETE_AUTH_DIR'],
+  ['gateway', 'ETCD_OPS_GATEWAY_WRITER_NKEY_FILE'],
+] as const)('only a yes in ETCD_OPS_CONSOLE_WRITES gives the %s its %s', async ([service, variable]) => {
+  await using bin = tempDir();
+  writeFileSync(bin.file('etcd-ops'), `#!/bin/sh\necho "$* $${variable}"`, { mode: 0o755 });
+  const [, { entrypoint = [], command = [], environment }] = containers.find(([name]) => name === service)!;
+  const [shell, ...words] = [...entrypoint, ...command].map((word) => word.replaceAll('$$', () => '$'));
+  const mayWrite = (value: string): boolean => {
+    const env = { ...environment, PATH: `${bin.path}:/usr/bin:/bin`, CONSOLE_WRITES: value };
+    return execFileSync(shell!, words, { env, encoding: 'utf8' }).startsWith(`service ${service} /`);
+  };
+  const yes = ['yes', 'YES', '1', 'true', 'on'];
+  expect([...yes, 'no', 'No', '0', 'false', 'off', '', 'never'].filter(mayWrite)).toEqual(yes);
+});
+
+test('in the demonstration, only the service that builds our image may pull it', () => {
+  const text = readFileSync(join(ROOT, 'deploy/compose/examples.yaml'), 'utf8');
+  const { services } = parse(text, { merge: true }) as { services: Record<string, Container> };
+  const ours = containers.filter(
+    ([name, { image }]) => image!.includes('etcd-ops:local') && !['backup', 'restore'].includes(name),
+  );
+  expect(ours.map(([name]) => name).filter((name) => services[name]?.pull_policy !== 'never')).toEqual(['nats-config']);
 });
