@@ -17,6 +17,7 @@ const HEAD = `# Settings of the services
 Variables of services that run as their own process (\`etcd-ops service NAME\`). Defaults are in brackets. Empty variables count as unset; all invalid ones are reported together, with their limits, and the service does not start.
 Of these, \`snapshot\` and \`up\` read the limits of chains, the renewal of the writer record and the scratch directory; their other settings are [flags](COMMANDS.md) or fields of the [fleet file](operations/fleet.md#many-clusters-up). Schedules, retention and stores belong to each cluster.
 All of them, and every command, also read \`ETCD_OPS_DISK_RESERVE_BYTES\`: the [space that backups leave free](operations/disk-space.md#room-on-the-disk) on a local disk.
+They also read \`ETCD_OPS_COMMAND_PREFIX\`: the words that replace \`etcd-ops\` in [the commands that they advise](operations/compose-fleet.md#commands-in-alerts-and-replies).
 `;
 
 export const SERVICE_SETTINGS: readonly (readonly [string, z.ZodObject])[] = [
