@@ -1,16 +1,30 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { withPrefixedCommands } from './reply-texts.ts';
 
-test("the commands of a reply get the deployment's prefix, and the data of users does not", () => {
+const FOLLOW = `nats req etcdops.job '{"id":"a"}'`;
+const COMMAND = `nats req etcdops.list '{}'`;
+const REPLY = {
+  follow: FOLLOW,
+  error: { remedy: 'See `etcd-ops list`.', correction: { command: COMMAND } },
+  verdict: { problems: [{ advice: 'Ask again: etcd-ops status' }] },
+  pairs: [{ key: 'etcd-ops status', message: 'etcd-ops status' }],
+};
+
+test("sentences get the deployment's prefix, while the fields for scripts and the data of users stay", () => {
   vi.stubEnv('ETCD_OPS_COMMAND_PREFIX', 'docker compose run --rm cli');
   onTestFinished(() => void vi.unstubAllEnvs());
-  const reply = (nats: string, program: string) => ({
-    follow: `${nats} req etcdops.job '{"id":"a"}'`,
-    error: { remedy: `See \`${program} list\`.`, correction: { command: `${nats} req etcdops.list '{}'` } },
-    verdict: { problems: [{ advice: `Ask again: ${program} status` }] },
-    pairs: [{ key: 'etcd-ops status', message: 'etcd-ops status' }],
+  expect(withPrefixedCommands(REPLY)).toEqual({
+    paste: `docker compose run --rm nats-box ${FOLLOW}`,
+    follow: FOLLOW,
+    error: {
+      remedy: 'See `docker compose run --rm cli list`.',
+      correction: { paste: `docker compose run --rm nats-box ${COMMAND}`, command: COMMAND },
+    },
+    verdict: { problems: [{ advice: 'Ask again: docker compose run --rm cli status' }] },
+    pairs: REPLY.pairs,
   });
-  expect(withPrefixedCommands(reply('nats', 'etcd-ops'))).toEqual(
-    reply('docker compose run --rm nats-box nats', 'docker compose run --rm cli'),
-  );
+});
+
+test('a reply is unchanged without a prefix', () => {
+  expect(withPrefixedCommands(REPLY)).toEqual(REPLY);
 });

@@ -3,8 +3,8 @@ import { isFields, type Fields } from './loose-fields.ts';
 
 /** The fields of replies that are sentences. Others may hold times for programs, or data of users. */
 export const SENTENCES = ['message', 'remedy', 'advice', 'note', 'warnings', 'missing', 'earlier', 'lines'];
-/** The fields that may advise a command. */
-const WITH_COMMANDS = [...SENTENCES, 'command', 'follow', 'hint', 'notes', 'startNotes', 'staleWatches'];
+/** The fields whose sentences may advise a command. */
+const WITH_COMMANDS = [...SENTENCES, 'hint', 'notes', 'startNotes', 'staleWatches'];
 /** The fields that lead to those above. */
 const PARTS = new Set(
   'error correction failure failures waitingFor summary moment list report undo verdict problems clusters'.split(' '),
@@ -22,5 +22,16 @@ export function rewriteFields(reply: Fields, names: readonly string[], rewrite: 
 
 /** Gives the commands in a reply the prefix of the deployment. */
 export function withPrefixedCommands(reply: Fields): Fields {
-  return rewriteFields(reply, WITH_COMMANDS, (text) => withCommandPrefix(text));
+  return withPaste(rewriteFields(reply, WITH_COMMANDS, (text) => withCommandPrefix(text)));
+}
+
+/** Scripts run `command` and `follow` with a prefix of their own, so these stay as they are. The field `paste` before them has ours. */
+function withPaste(part: Fields): Fields {
+  const fields = Object.entries(part).flatMap(([name, value]): [string, unknown][] => {
+    if (PARTS.has(name) && isFields(value)) return [[name, withPaste(value)]];
+    const isCommand = typeof value === 'string' && (name === 'command' || name === 'follow');
+    const paste = isCommand ? withCommandPrefix(value) : value;
+    return Object.entries({ ...(paste !== value && { paste }), [name]: value });
+  });
+  return Object.fromEntries(fields);
 }
