@@ -8,6 +8,7 @@ import {
   StorageServiceError,
   type StorageAnswer,
 } from './storage-answer.ts';
+import { customerKeyOf, requireCustomerKey } from './s3-customer-key.ts';
 import { keyOf, type S3Context, type S3Route } from './s3-object-routes.ts';
 import { checksumHeaders } from './s3-payload.ts';
 import type { S3Upload } from './s3-state.ts';
@@ -28,7 +29,8 @@ function createUpload({ request, bucket, nowMs }: S3Context): StorageAnswer {
   const key = keyOf(request);
   const uploadId = randomBytes(24).toString('base64url');
   const encryption = request.headers['x-amz-server-side-encryption'];
-  bucket.uploads.set(uploadId, { uploadId, key, startedAtMs: nowMs, encryption, parts: new Map() });
+  const customerKey = customerKeyOf(request);
+  bucket.uploads.set(uploadId, { uploadId, key, startedAtMs: nowMs, encryption, customerKey, parts: new Map() });
   return xmlAnswer('InitiateMultipartUploadResult', [
     element('Bucket', bucket.name),
     element('Key', key),
@@ -39,6 +41,7 @@ function createUpload({ request, bucket, nowMs }: S3Context): StorageAnswer {
 function uploadPart(context: S3Context): StorageAnswer {
   const { request, nowMs } = context;
   const upload = uploadOf(context);
+  requireCustomerKey(request, upload);
   const partNumber = Number(request.query.get('partNumber'));
   if (!Number.isInteger(partNumber) || partNumber < 1 || partNumber > PART_NUMBER_MAX) {
     throw new StorageServiceError(
@@ -55,7 +58,7 @@ function uploadPart(context: S3Context): StorageAnswer {
 
 function completeUpload(context: S3Context): StorageAnswer {
   const { request, bucket, nowMs } = context;
-  const upload = uploadOf(context);
+  const upload = readableUploadOf(context);
   const listed = elementsOf(request.body.toString(), 'Part').map((part) => ({
     partNumber: Number(elementsOf(part, 'PartNumber')[0]),
     etag: unescapeXml(elementsOf(part, 'ETag')[0] ?? ''),
@@ -83,8 +86,14 @@ function completeUpload(context: S3Context): StorageAnswer {
   const body = Buffer.concat(parts.map((part) => part.body));
   const sums = Buffer.concat(parts.map((part) => md5(part.body)));
   const etag = `"${md5(sums).toString('hex')}-${parts.length}"`;
-  const { encryption } = upload;
-  bucket.write(upload.key, { body, etag, modifiedAtMs: nowMs, ...(encryption === undefined ? {} : { encryption }) });
+  const { encryption, customerKey } = upload;
+  bucket.write(upload.key, {
+    body,
+    etag,
+    modifiedAtMs: nowMs,
+    customerKey,
+    ...(encryption === undefined ? {} : { encryption }),
+  });
   bucket.uploads.delete(upload.uploadId);
   return xmlAnswer('CompleteMultipartUploadResult', [
     element('Bucket', bucket.name),
@@ -100,7 +109,7 @@ function abortUpload(context: S3Context): StorageAnswer {
 
 function listParts(context: S3Context): StorageAnswer {
   const { request, bucket } = context;
-  const { key, uploadId, parts } = uploadOf(context);
+  const { key, uploadId, parts } = readableUploadOf(context);
   const pageMax = Math.min(PAGE_MAX, Number(request.query.get('max-parts') ?? PAGE_MAX));
   const marker = Number(request.query.get('part-number-marker') ?? 0);
   const left = [...parts].filter(([partNumber]) => partNumber > marker).sort(([one], [other]) => one - other);
@@ -122,6 +131,14 @@ function uploadOf({ request, bucket }: S3Context): S3Upload {
   const upload = bucket.uploads.get(request.query.get('uploadId') ?? '');
   if (upload !== undefined && upload.key === keyOf(request)) return upload;
   throw new StorageServiceError(404, 'NoSuchUpload', 'The specified multipart upload does not exist.');
+}
+
+/** Checksums are stored encrypted, so an upload that has any needs its SSE-C key here (S3 API reference, CompleteMultipartUpload and ListParts). */
+function readableUploadOf(context: S3Context): S3Upload {
+  const upload = uploadOf(context);
+  const hasChecksums = [...upload.parts.values()].some(({ checksums }) => Object.keys(checksums).length > 0);
+  if (hasChecksums) requireCustomerKey(context.request, upload);
+  return upload;
 }
 
 function md5(body: Uint8Array): Buffer {

@@ -7,6 +7,7 @@ import {
   StorageServiceError,
   type StorageAnswer,
 } from './storage-answer.ts';
+import { customerKeyOf, requireCustomerKey } from './s3-customer-key.ts';
 import { checksumHeaders } from './s3-payload.ts';
 import type { S3Request } from './s3-request.ts';
 import type { S3Bucket, S3Object } from './s3-state.ts';
@@ -45,6 +46,7 @@ function putObject(context: S3Context): StorageAnswer {
   const written = bucket.write(keyOf(request), {
     body: request.body,
     modifiedAtMs: nowMs,
+    customerKey: customerKeyOf(request),
     ...(encryption === undefined ? {} : { encryption }),
   });
   return emptyAnswer(200, { etag: written.etag, ...checksumHeaders(request) });
@@ -133,6 +135,7 @@ function currentOf(request: S3Request, bucket: S3Bucket): S3Object {
   if (object === undefined) {
     throw new StorageServiceError(404, 'NoSuchKey', 'The specified key does not exist.', { Key: keyOf(request) });
   }
+  requireCustomerKey(request, object);
   const expected = request.headers['if-match'];
   if (expected === undefined || expected === object.etag) return object;
   throw new StorageServiceError(

@@ -7,6 +7,7 @@ export interface S3Object {
   modifiedAtMs: number;
   lock?: { retainUntilMs: number; mode: 'GOVERNANCE' | 'COMPLIANCE'; legalHold: boolean };
   encryption?: string;
+  customerKey?: string | undefined;
 }
 
 export interface S3Upload {
@@ -14,6 +15,7 @@ export interface S3Upload {
   key: string;
   startedAtMs: number;
   encryption?: string | undefined;
+  customerKey?: string | undefined;
   parts: Map<number, { body: Buffer; etag: string; checksums: Record<string, string>; modifiedAtMs: number }>;
 }
 

@@ -10,13 +10,18 @@ import { proxyEnvironment, type Environment } from '../common/proxy-environment.
 import type { S3StoreSpec } from '../common/store-spec.ts';
 import { TrustingAgent } from '../common/trusting-agent.ts';
 
-/** Requests for the data or metadata of an object. S3 refuses each of them without the key with which the object was written. */
+/**
+ * S3 refuses these requests without the key with which the object is written. The last two need it only for an upload with checksums
+ * (S3 API reference, CompleteMultipartUpload and ListParts).
+ */
 const COMMANDS = [
   'PutObjectCommand',
   'GetObjectCommand',
   'HeadObjectCommand',
   'CreateMultipartUploadCommand',
   'UploadPartCommand',
+  'CompleteMultipartUploadCommand',
+  'ListPartsCommand',
 ];
 
 /** Encrypts and reads objects with a key that is sent with each request (SSE-C). The SDK adds the key's MD5. */

@@ -260,14 +260,14 @@ describe('a bucket', () => {
   test("encrypts with the user's own key, which is sent with each request and appears in no message", async () => {
     const sseCustomerKey = '0123456789abcdef0123456789abcdef';
     await fixture.writeCredentials({ ...KEYS, sseCustomerKey, sseCustomerAlgorithm: 'AES256' });
-    const store = await fixture.open({ prefix: 'sse-c' });
+    const store = await fixture.open({ prefix: 'sse-c', checksums: 'crc32' });
     await store.put('small', Buffer.from('x'));
     await store.putStream('large', oneChunk(Buffer.alloc(6 * 1024 * 1024)), { bytesMax: 8 * 1024 * 1024 });
     expect((await store.get('small')).toString()).toBe('x');
     const name = 'x-amz-server-side-encryption-customer-key';
     const requests = fixture.server.seen.filter(({ url }) => url.includes('sse-c/'));
     const without = requests.filter(({ headers }) => headers[name] !== Buffer.from(sseCustomerKey).toString('base64'));
-    expect(without.map(({ operation }) => operation)).toEqual(['CompleteMultipartUpload']);
+    expect(without.map(({ operation }) => operation)).toEqual([]);
     const message = `The key ${sseCustomerKey} is not that of the object`;
     fixture.server.faults.add({ effect: { kind: 'refuse', status: 400, code: 'InvalidRequest', message } });
     const error: unknown = await store.get('small').catch((thrown: unknown) => thrown);
