@@ -176,6 +176,7 @@ export {
   describeStoreSpec,
   placeOfObject,
   resolveStorePaths,
+  PART_BYTES_MIN,
   storePlace,
   storeSpecSchema,
   type StoreSpec,

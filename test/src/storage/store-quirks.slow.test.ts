@@ -28,7 +28,7 @@ async function openWith(quirk: Quirk, owned: AsyncDisposableStack) {
   const store = await openStore(spec);
   owned.defer(async () => await store.close?.());
   const probe = () => requireWritableStore(store, { cluster: 'prod', spec, signal: new AbortController().signal });
-  return { store, probe, bucket: s3.bucket };
+  return { store, probe, bucket: s3.bucket, server: s3.server };
 }
 
 const ENTRY = /<Contents>.*?<\/Contents>/g;
@@ -51,6 +51,28 @@ test.for<[string, Quirk, string]>([
   const { probe, bucket } = await openWith(quirk, owned);
   await expect(probe()).rejects.toThrow(reason);
   expect(bucket.keys()).toEqual([]);
+});
+
+test.for(['CreateMultipartUpload', 'UploadPart', 'CompleteMultipartUpload'])(
+  'the probe refuses a store that fails %s, and leaves nothing there',
+  async (operation) => {
+    await using owned = new AsyncDisposableStack();
+    const { probe, bucket, server } = await openWith((body) => body, owned);
+    await probe();
+    expect(server.seen.map((request) => request.operation)).toContain(operation);
+    expect(bucket.keys()).toEqual([]);
+
+    server.faults.add({ operation, times: Infinity, effect: { kind: 'refuse', status: 400, code: 'InvalidArgument' } });
+    await expect(probe()).rejects.toThrow(/multipart upload.*InvalidArgument/);
+    expect([...bucket.keys(), ...bucket.uploads.keys()]).toEqual([]);
+  },
+);
+
+test('the probe accepts a bucket with Object Lock', async () => {
+  await using owned = new AsyncDisposableStack();
+  const { probe, bucket } = await openWith((body) => body, owned);
+  bucket.defaultLock = { days: 1, mode: 'COMPLIANCE' };
+  await expect(probe()).resolves.toBeInstanceOf(Array);
 });
 
 test('the probe accepts a store that lists backwards, and warns of versions that stay', async () => {

@@ -12,6 +12,8 @@ export interface ProbeFacts {
   list?: boolean | EtcdOpsError;
   /** Whether a second conditional put was refused and changed nothing. */
   conditional?: boolean | EtcdOpsError;
+  /** The result of a multipart upload, as for `read`. */
+  multipart?: 'same' | 'other' | EtcdOpsError;
   remove?: true | EtcdOpsError;
   /** The object that could not be deleted has a lock. */
   isLocked?: boolean;
@@ -88,7 +90,7 @@ function notProbed(reason: 'locked-today' | undefined): CheckFinding {
   });
 }
 
-function judgeProbe({ key, write, read, list, conditional, remove, isLocked }: ProbeFacts): CheckFinding[] {
+function judgeProbe({ key, write, read, list, conditional, multipart, remove, isLocked }: ProbeFacts): CheckFinding[] {
   if (write !== true) {
     return [
       failure(
@@ -110,6 +112,7 @@ function judgeProbe({ key, write, read, list, conditional, remove, isLocked }: P
     ...(read === undefined ? [] : [judgeRead(read)]),
     ...(list === undefined ? [] : [judgeSeen(list)]),
     ...(conditional === undefined ? [] : [judgeConditional(conditional)]),
+    ...(multipart === undefined ? [] : [judgeMultipart(multipart)]),
     ...(remove === undefined ? [] : [judgeRemove(remove, { key, isLocked })]),
   ];
 }
@@ -127,6 +130,12 @@ function judgeRead(read: NonNullable<ProbeFacts['read']>): CheckFinding {
     },
     code: 'STORE_UNSAFE',
   });
+}
+
+function judgeMultipart(multipart: NonNullable<ProbeFacts['multipart']>): CheckFinding {
+  const about = { id: 'store.multipart', what: { en: 'multipart upload', zh: '分段上传' } };
+  if (typeof multipart === 'string') return { ...judgeRead(multipart), ...about };
+  return failure({ ...about, why: { en: 'a large object cannot be stored', zh: '无法存入大对象' } }, multipart);
 }
 
 function judgeSeen(list: boolean | EtcdOpsError): CheckFinding {

@@ -1,9 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import { dirname } from 'node:path';
+import { Readable } from 'node:stream';
 import {
   clusterPrefix,
   isLockedNow,
   orError,
+  PART_BYTES_MIN,
   probeStore,
   readDiskRoom,
   type ObjectInfo,
@@ -21,6 +23,8 @@ export interface InspectOptions {
   probe: boolean;
   /** Whether every behaviour of the store is tried, too. It needs `probe`. */
   fullProbe?: boolean | undefined;
+  /** Whether the probe also makes a multipart upload, as a full snapshot does. That sends one whole part, by default 5 MiB. */
+  multipart?: boolean;
   signal: AbortSignal;
 }
 
@@ -40,6 +44,9 @@ export async function readStoreFacts(
   // In a bucket, the probe has its own folder, which is cheap to list. On a disk, that folder would stay behind.
   const key = probePrefix(cluster) + randomBytes(8).toString('hex') + (spec.provider === 'Local' ? '' : '/object');
   const probed = probe && !hasLockedProbe ? await tryObject(store, key) : undefined;
+  if (options.multipart === true && probed?.write === true && spec.provider !== 'Local') {
+    probed.multipart = await tryMultipart(store, `${key}-parts`, { partBytes: spec.partBytes, signal });
+  }
   return {
     ...facts,
     list: true,
@@ -110,6 +117,25 @@ async function tryObject(store: ObjectStore, key: string): Promise<ProbeFacts> {
     if (probe.remove !== true) probe.isLocked = await isLockedNow(store, key, Date.now());
   }
   return probe;
+}
+
+/** Uploads an object of two parts, reads the bytes at their border, and removes the object. A failed upload removes its own parts. */
+async function tryMultipart(
+  store: ObjectStore,
+  key: string,
+  { partBytes = PART_BYTES_MIN, signal }: { partBytes: number | undefined; signal: AbortSignal },
+): Promise<NonNullable<ProbeFacts['multipart']>> {
+  const border = randomBytes(64);
+  const chunks = [Buffer.alloc(partBytes - border.length / 2), border];
+  try {
+    return await orError(async () => {
+      await store.putStream(key, Readable.from(chunks), { bytesMax: partBytes + border.length, signal });
+      return (await store.get(key, { offset: -border.length, signal })).equals(border) ? 'same' : 'other';
+    });
+  } finally {
+    // The small probe reports a refused deletion, and a later check removes what a lock has kept.
+    await store.delete([key]).catch(() => undefined);
+  }
 }
 
 /** Reads an object in each way that a restore does: whole, a piece, the rest after a break, its end, and its size. */

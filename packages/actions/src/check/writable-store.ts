@@ -4,14 +4,14 @@ import { judgeStore } from './judge-store.ts';
 import { readStoreFacts, type InspectOptions } from './store-facts.ts';
 
 /**
- * Writes, reads and removes a small object, as `check` does. Returns the warnings, each with its remedy.
+ * Writes, reads and removes a small object, as `check` does, and then a multipart upload. Returns the warnings, each with its remedy.
  * @throws EtcdOpsError with the code of the first probe that fails.
  */
 export async function requireWritableStore(
   store: ObjectStore,
-  options: Omit<InspectOptions, 'probe'>,
+  options: Omit<InspectOptions, 'probe' | 'multipart'>,
 ): Promise<LocalizedText[]> {
-  const findings = judgeStore(await readStoreFacts(store, { ...options, probe: true }));
+  const findings = judgeStore(await readStoreFacts(store, { ...options, probe: true, multipart: true }));
   const failed = findings.find(({ level }) => level === 'fail');
   if (failed === undefined) {
     return findings
