@@ -18,7 +18,7 @@ export { warnOfV2Keys } from './run/v2-keys.ts';
 export { runService } from './run/run-service.ts';
 export { createHostFilesMetrics, HostFilesAlert, readHostFilesFailures } from './run/host-files-alert.ts';
 export { checkSpec } from './fleet/edit-spec.ts';
-export { connectFleet, readReplicas } from './fleet/fleet-bus.ts';
+export { connectFleet, daemonDirectory, readReplicas } from './fleet/fleet-bus.ts';
 export { hasLabels, labelsOf } from './fleet/labels.ts';
 export { readFleetSpec, type ListedSpec, type StoredSpec, readSpecs } from './fleet/read-specs.ts';
 export { finishStateMove } from './run/move-state.ts';

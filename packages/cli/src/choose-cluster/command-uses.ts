@@ -1,5 +1,6 @@
 import type { IdleFlags } from '../options/idle-flags.ts';
 import { namesMomentOfFile } from '../options/keys-options.ts';
+import type { SavedOptions } from '../options/saved-options.ts';
 import type { SectionName } from '../options/sections.ts';
 import type { Options } from '../store/places.ts';
 import { PIN_WORD } from '../options/mirror-options.ts';
@@ -276,10 +277,15 @@ function ui(options: Options): Uses {
   // A console for other people shows a running cluster only if its own flags say so.
   const etcd = when(!isOn(options, 'accessFile'), 'if-named' as const);
   if (isOn(options, 'fromFile', 'dataDir')) return { etcd };
-  // A daemon cannot serve these, so the backups are read directly.
-  const isDirect =
-    isOn(options, 'destination', 'identityFile', 'identityCommand', 'storeAsOf') || options['layout'] !== 'auto';
-  return { repository: 'finds', etcd, fleet: when(!isDirect || isOn(options, 'stateDir'), 'all-clusters') };
+  return { repository: 'finds', etcd, fleet: when(!bypassesDaemon(options), 'all-clusters') };
+}
+
+/** Returns whether `ui` is asked for something that a daemon cannot serve. A key that `init` saved is the daemon's own key. */
+export function bypassesDaemon(options: Options): boolean {
+  const saved = options['savedByInit'] as SavedOptions['savedByInit'];
+  const keys = ['identityFile', 'identityCommand'].filter((key) => saved?.includes(key) !== true);
+  const isDirect = isOn(options, 'destination', 'storeAsOf', ...keys) || options['layout'] !== 'auto';
+  return isDirect && !isOn(options, 'stateDir');
 }
 
 const MAINTAINS_BACKUPS = { repository: 'finds', tendsBackups: true } as const;

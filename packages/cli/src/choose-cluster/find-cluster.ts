@@ -213,7 +213,8 @@ async function knownFor({ options, isSet }: Call, host: Host, scope: { withFleet
     options['stateDir'] === host.environment['ETCD_OPS_STATE_DIR'] && fleetOfEnvironment(host) !== undefined;
   const stateDir = isOverruled ? undefined : (options['stateDir'] as string | undefined);
   if (!scope.withFleet || (!isSet('nats') && stateDir === undefined)) {
-    return await listKnown(host, { ...scope, stateDir });
+    // The settings name the daemon's directory, also for a shell in which that daemon has not registered.
+    return await listKnown(host, { ...scope, stateDir: stateDir ?? (options['daemonStateDir'] as string | undefined) });
   }
   return { clusters: await askFleet(isSet('nats') ? { options } : { stateDir }), isComplete: true };
 }

@@ -10,6 +10,7 @@ import {
 import { isEtcdOpsError } from '@etcd-ops/core';
 import { FleetLines, RemoteReads, type FleetConnection } from '@etcd-ops/gateway';
 import { processEnvironment } from '@etcd-ops/service-kit';
+import { bypassesDaemon } from '../choose-cluster/command-uses.ts';
 import { momentCacheOf } from '../moments/cache-env.ts';
 import { connectionFlags } from '../options/connection-flags.ts';
 import type { CacheOptions } from '../options/keys-options.ts';
@@ -17,13 +18,13 @@ import type { IdentityOptions } from '../options/packing-options.ts';
 import type { RemoteReadOptions } from '../options/nats-options.ts';
 import { type RepositoryOptions, repositoryFlags } from '../options/repository-options.ts';
 import {
+  daemonDirectory,
   inboxRole,
   localDaemon,
   natsAccess,
   registeredDaemons,
   requestOptions,
   readFleetSpec,
-  stateDirectory,
 } from '@etcd-ops/daemon';
 import { DaemonClusters, refuseUnknownClusters } from '@etcd-ops/daemon/console';
 import { natsReachOf } from './nats-reach.ts';
@@ -58,8 +59,11 @@ export interface OpenedFleet {
 export async function openFleet(options: FleetOptions, opened: AsyncDisposableStack): Promise<OpenedFleet | undefined> {
   const asked = requestOptions(options);
   const named = natsAccess(asked);
-  const stateDir = named === undefined ? await daemonDirectory(options) : undefined;
-  if (named === undefined && stateDir === undefined) return undefined;
+  const stateDir = named === undefined && !bypassesDaemon({ ...options }) ? await daemonDirectory(options) : undefined;
+  // A daemon that was named must answer. Without one in the default place, the console shows the backups alone.
+  const isExpected =
+    options.stateDir !== undefined || (stateDir !== undefined && (await readConnectionFile(stateDir)) !== undefined);
+  if (named === undefined && !isExpected) return undefined;
   // This call throws an error that explains why the daemon cannot be reached.
   if (named === undefined) await localDaemon(stateDir!);
   const role = inboxRole(asked, 'gateway');
@@ -121,16 +125,4 @@ function clustersOfDaemon(options: FleetOptions, { bus, stateDir }: { bus: Bus; 
 function daemonFlags({ storageProvider, bucket }: FleetOptions, stateDir: string): string[] {
   const isInside = storageProvider === 'Local' && resolve(stateDir).startsWith(`${resolve(bucket)}/`);
   return isInside ? ['--bucket', resolve(bucket)] : ['--state-dir', resolve(stateDir)];
-}
-
-/** Returns the state directory of a running daemon: that of `up` beside the repositories, or that of `snapshot` for the cluster. */
-async function daemonDirectory(options: FleetOptions): Promise<string | undefined> {
-  const { stateDir, identityFile = [], destination, layout = 'auto' } = options;
-  if (stateDir !== undefined) return stateDir;
-  if (destination !== undefined || layout !== 'auto' || identityFile.length > 0) return undefined;
-  if (options.storeAsOf !== undefined || options.identityCommand !== undefined) return undefined;
-  for (const directory of [stateDirectory({ ...options, clusterName: 'up' }), stateDirectory(options)]) {
-    if ((await readConnectionFile(directory)) !== undefined) return directory;
-  }
-  return undefined;
 }

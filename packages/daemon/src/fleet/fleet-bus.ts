@@ -25,11 +25,12 @@ export async function connectFleet(options: FleetBusOptions): Promise<Bus> {
 /**
  * Finds the local daemon's state directory. `etcd-ops up` keeps its own under the name `up`; `etcd-ops snapshot` uses the cluster's name.
  */
-async function daemonDirectory({ stateDir, storageProvider, bucket, clusterName }: FleetBusOptions): Promise<string> {
+export async function daemonDirectory(options: FleetBusOptions): Promise<string> {
+  const { stateDir, storageProvider, bucket, clusterName } = options;
   if (stateDir !== undefined) return stateDir;
   const ofUp = stateDirectory({ storageProvider, bucket, clusterName: 'up' });
   if (clusterName === undefined || (await readConnectionFile(ofUp)) !== undefined) return ofUp;
-  return stateDirectory({ storageProvider, bucket, clusterName });
+  return stateDirectory({ ...options, clusterName });
 }
 
 /**
