@@ -95,10 +95,10 @@ async function dispatch(args: readonly string[], context: ProgramContext): Promi
     const { withBucket } = await import('./failure/with-bucket.ts');
     const { withCommands } = await import('./failure/with-commands.ts');
     const { withFleetPaths } = await import('./choose-cluster/with-fleet-paths.ts');
-    const { withCopy } = await import('./failure/with-copy.ts');
+    const { withCopy, withFlagsOfCopy } = await import('./failure/with-copy.ts');
     const { withDroppedSettings } = await import('./failure/with-note.ts');
     const explained = withCopy(
-      await withBucket(explainFailure(error, target.options), target.options),
+      await withBucket(await withFlagsOfCopy(explainFailure(error, target.options), target.options), target.options),
       command,
       target.options,
     );

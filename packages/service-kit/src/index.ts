@@ -63,3 +63,4 @@ export { backupOfCluster, clusterOfBackup, NAMESPACE_LABEL, writerSecretOf } fro
 export { requireSpec } from './require-spec.ts';
 export { withPeers } from './peers/with-peers.ts';
 export { WriterWait } from './writer-wait.ts';
+export { withOffsiteFlags } from './offsite-failure.ts';

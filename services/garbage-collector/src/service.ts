@@ -15,6 +15,7 @@ import {
   keepSpec,
   requireSpec,
   settleRetention,
+  withOffsiteFlags,
   withPeers,
   type Logger,
   type Metrics,
@@ -86,27 +87,31 @@ function createCopyLoop(context: ServiceContext, settings: GarbageCollectorSetti
       const destination = spec?.destinations?.find((one) => one.name === name);
       // The destination was removed from the spec, or the cluster from the fleet, while the task waited.
       if (spec === undefined || destination === undefined) return { changed: false };
-      const [source, target] = [await context.openStore(spec.store), await context.openStore(destination.store)];
-      const collector = collectors.get(name) ?? new Collector(context, settings, metrics);
-      collectors.set(name, collector);
-      const { bus, clock } = context;
-      const { lastDone, signal } = taskContext;
-      // The destination is recorded before it is used, so that its removal is noticed even if no backup follows.
-      const keep = { store: source, bus, lastDone, clock, logger, signal };
-      const kept = settings.garbageCollectorDryRun ? {} : await keepSpec(spec, { ...keep, isUnclaimed: true });
-      const retention = await collector.settleRetention(spec, keep, { name, store: target });
-      const collect = (): Promise<CollectReport> => collector.run({ ...spec, retention }, target, signal);
-      const { summary } = await runCopyTask({
-        spec,
-        destination: { ...destination, retention },
-        source,
-        target,
-        collect,
-        clock,
-        logger,
-        context: taskContext,
-      });
-      return { summary: { ...summary, ...kept } };
+      try {
+        const [source, target] = [await context.openStore(spec.store), await context.openStore(destination.store)];
+        const collector = collectors.get(name) ?? new Collector(context, settings, metrics);
+        collectors.set(name, collector);
+        const { bus, clock } = context;
+        const { lastDone, signal } = taskContext;
+        // The destination is recorded before it is used, so that its removal is noticed even if no backup follows.
+        const keep = { store: source, bus, lastDone, clock, logger, signal };
+        const kept = settings.garbageCollectorDryRun ? {} : await keepSpec(spec, { ...keep, isUnclaimed: true });
+        const retention = await collector.settleRetention(spec, keep, { name, store: target });
+        const collect = (): Promise<CollectReport> => collector.run({ ...spec, retention }, target, signal);
+        const { summary } = await runCopyTask({
+          spec,
+          destination: { ...destination, retention },
+          source,
+          target,
+          collect,
+          clock,
+          logger,
+          context: taskContext,
+        });
+        return { summary: { ...summary, ...kept } };
+      } catch (error) {
+        throw withOffsiteFlags(error, destination);
+      }
     },
   });
 }

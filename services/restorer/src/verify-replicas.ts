@@ -7,6 +7,7 @@ import {
   type VerifyTask,
 } from '@etcd-ops/bus';
 import { EtcdOpsError, orError, requireOwnReplica, type ObjectStore } from '@etcd-ops/core';
+import { withOffsiteFlags } from '@etcd-ops/service-kit';
 import { z } from 'zod';
 import { runVerifyTask, type VerifyTaskOptions } from './verify-task.ts';
 
@@ -30,7 +31,8 @@ export async function verifyReplicas(
     context: { signal },
   } = options;
   const replicas: Results = {};
-  for (const { name: destination, store } of spec.destinations?.filter(({ replica }) => replica) ?? []) {
+  for (const copy of spec.destinations?.filter(({ replica }) => replica) ?? []) {
+    const { name: destination, store } = copy;
     const outcome = await orError(async () => {
       const target = await openStore(store);
       const { received } = await requireOwnReplica({ source, target, cluster: spec.name, destination, signal });
@@ -40,7 +42,10 @@ export async function verifyReplicas(
       return received && (await runVerifyTask({ ...task, scope: { kind: 'newest' } }, there));
     });
     if (outcome instanceof EtcdOpsError && signal.aborted) throw outcome;
-    replicas[destination] = resultOf(destination, outcome instanceof EtcdOpsError ? outcome : outcome?.summary);
+    replicas[destination] = resultOf(
+      destination,
+      outcome instanceof EtcdOpsError ? withOffsiteFlags(outcome, copy) : outcome?.summary,
+    );
   }
   return Object.keys(replicas).length === 0 ? {} : { replicas };
 }

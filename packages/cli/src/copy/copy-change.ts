@@ -1,5 +1,6 @@
 import { EtcdOpsError, orError, replicate, retentionPolicyOf } from '@etcd-ops/core';
 import { failureLine } from '@etcd-ops/texts/failures';
+import { withFlagsOfCopy } from '../failure/with-copy.ts';
 import { identitiesOf } from '../options/packing-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { say } from '../output/say.ts';
@@ -47,6 +48,6 @@ export async function copyChange(command: string, given: Options): Promise<void>
       zh: '警告：目前只有第一存储有这项变更。守护进程或 copy 命令之后会把它发送到异地存储。',
     });
   }
-  if (isBackup) throw outcome;
+  if (isBackup) throw await withFlagsOfCopy(outcome, given);
   say(failureLine(outcome));
 }

@@ -23,6 +23,12 @@ export function withCopy(error: unknown, command: Command, options: Options): un
   });
 }
 
+/** Names the off-site flags in an error of the off-site store. The code for that is loaded only where there is such a store. */
+export async function withFlagsOfCopy(error: unknown, options: Options): Promise<unknown> {
+  const { offsite } = options as ChosenStoreOptions;
+  return offsite === undefined ? error : (await import('@etcd-ops/service-kit')).withOffsiteFlags(error, offsite);
+}
+
 export function describeCopy({ name, store }: DestinationSpec): LocalizedText {
   const place = describeStoreSpec(store);
   return {

@@ -7,6 +7,7 @@ import type { ObjectStore } from './common/object-store.ts';
 import type { OpenStoreOptions } from './common/store-meter.ts';
 import type { RemoteStoreSpec, SpecOf, StoreSpec } from './common/store-spec.ts';
 import type { Adapter } from './remote/adapter.ts';
+import { namingStore } from './remote/naming-store.ts';
 
 /** The code of each provider of `@etcd-ops/store-providers`. */
 const ADAPTERS: { [Name in RemoteProviderName]: () => Promise<Adapter<SpecOf<Name>>> } = {
@@ -45,7 +46,7 @@ async function openPlain(spec: StoreSpec, options: OpenStoreOptions): Promise<Ob
     return new LocalStore(spec.bucket, { keepsReserve: true, ...(limit && { limit }) });
   }
   const [adapter, { remoteStoreOf }] = await Promise.all([loadAdapter(spec), import('./remote/open-remote.ts')]);
-  return remoteStoreOf(await adapter.open(spec), spec, options);
+  return remoteStoreOf(await namingStore(spec, () => adapter.open(spec)), spec, options);
 }
 
 async function loadAdapter({ provider }: RemoteStoreSpec): Promise<Adapter<RemoteStoreSpec>> {

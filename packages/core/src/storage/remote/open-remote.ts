@@ -8,6 +8,7 @@ import type { OpenStoreOptions } from '../common/store-meter.ts';
 import { Bandwidth } from './bandwidth.ts';
 import { aroundEachRequest } from './each-request.ts';
 import { namingCredentials } from './naming-credentials.ts';
+import { namingStore } from './naming-store.ts';
 import { detectingTls } from './plain-to-tls.ts';
 import type { RemoteBucket } from './remote-bucket.ts';
 import { RemoteStore } from './remote-store.ts';
@@ -20,7 +21,8 @@ import { PART_BYTES_MIN, PARTS_IN_FLIGHT_MAX_DEFAULT, type RemoteStoreSpec } fro
 // 1. remote-store.ts is the ObjectStore. It applies the prefix, and splits a call into requests: pages (remote-list.ts), resumed reads
 //    (remote-read.ts), parallel ones (read-pieces.ts), and parts (multipart-upload.ts) or, for a store that takes bytes only in order,
 //    pieces (resumable-upload.ts).
-// 2. retrying-bucket.ts repeats a request until its deadline, which is later for the reads of a restore (outage-wait.ts).
+// 2. retrying-bucket.ts repeats a request until its deadline, which is later for the reads of a restore (outage-wait.ts). naming-store.ts
+//    then adds the store to the failure.
 // 3. This file limits the requests in flight, and the rate of uploads.
 // 4. renewing-credentials.ts resolves refused credentials anew, and sends the request again with the new ones. If the refusal stands,
 //    naming-credentials.ts adds their source to it.
@@ -66,7 +68,8 @@ export function remoteStoreOf(
     onRetry: (request) => meter?.retried(request),
   });
   const { prefix = '' } = spec;
-  return new RemoteStore(untilAborted(retrying, options.signal), {
+  const named = aroundEachRequest(retrying, (_, send) => namingStore(spec, send));
+  return new RemoteStore(untilAborted(named, options.signal), {
     prefix: prefix === '' || prefix.endsWith('/') ? prefix : `${prefix}/`,
     partBytes: spec.partBytes ?? PART_BYTES_MIN,
     partsInFlightMax: spec.partsInFlightMax ?? PARTS_IN_FLIGHT_MAX_DEFAULT,

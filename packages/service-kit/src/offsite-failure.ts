@@ -1,0 +1,42 @@
+import type { DestinationSpec } from '@etcd-ops/bus';
+import { EtcdOpsError, firstFailure, isEtcdOpsError, storePlace, type Surface } from '@etcd-ops/core';
+import { inEachLanguage, type LocalizedText } from '@etcd-ops/texts';
+import { failureTexts } from '@etcd-ops/texts/failures';
+
+/** The name of the destination that the --offsite flags describe. Other destinations are set in a file, and have no flags. */
+const OFFSITE = 'offsite-copy';
+const GIVE_CREDENTIALS = {
+  en: 'Give working credentials for the off-site store with --offsite-credentials-file.',
+  zh: '请用 --offsite-credentials-file 给出异地存储可用的凭证。',
+};
+const OWN_SETTINGS = {
+  en: ' The off-site store is set with --offsite-bucket, --offsite-endpoint and --offsite-credentials-file.',
+  zh: '异地存储由 --offsite-bucket、--offsite-endpoint 与 --offsite-credentials-file 设置。',
+};
+
+/** Rewrites the remedy of a failure of the off-site store to name its flags. Any other failure is returned as it is. */
+export function withOffsiteFlags<Thrown>(
+  thrown: Thrown,
+  destination: Pick<DestinationSpec, 'name' | 'replica' | 'store'> | undefined,
+): Thrown | EtcdOpsError {
+  const error = firstFailure(thrown);
+  if (destination?.name !== OFFSITE || destination.replica !== true || !isEtcdOpsError(error)) return thrown;
+  const { code, message, facts, cause, retriable } = error;
+  if (facts['store'] !== storePlace(destination.store) || facts['failedStore'] !== undefined) return thrown;
+  const remedy = (say: Surface): LocalizedText => {
+    // The usual remedies for credentials name variables and profiles, which serve the first store.
+    if (code === 'STORE_CREDENTIALS') return GIVE_CREDENTIALS;
+    const given = failureTexts(error, say).remedy;
+    const renamed = inEachLanguage((language) =>
+      given[language].replaceAll(/--(?:store-(?=endpoint|region|cacert|addressing)|(?=bucket))/g, '--offsite-'),
+    );
+    return renamed.en === given.en ? inEachLanguage((language) => given[language] + OWN_SETTINGS[language]) : renamed;
+  };
+  return EtcdOpsError.relayed(code, {
+    message,
+    remedy,
+    facts: { ...facts, failedStore: 'offsite' },
+    cause,
+    isFinal: !retriable,
+  });
+}
