@@ -11,8 +11,9 @@ import {
 } from '@etcd-ops/core';
 import type { StoredConfiguration } from '@etcd-ops/daemon/stored-specs';
 import { failureLine } from '@etcd-ops/texts/failures';
+import { withNote } from '../failure/with-note.ts';
 import { awaitFirstBackup, hasBackup } from './first-backup.ts';
-import { findEtcd, tryEtcd, type RunningEtcd } from './find-etcd.ts';
+import { describeDetected, findEtcd, tryEtcd, type RunningEtcd } from './find-etcd.ts';
 import type { InitContext } from './init-context.ts';
 import { missingAnswer } from './questions.ts';
 import type { ReachedStore } from './reach-store.ts';
@@ -49,6 +50,7 @@ export async function chooseCluster(context: InitContext, reached: ReachedStore)
   const named = draft.get('clusterName');
   const hasBackups = reached.clusters.some(({ cluster }) => named === undefined || cluster === named);
   if (role === 'workstation') return await chooseStoredCluster(context, reached);
+  const isDetected = !draft.has('endpoints');
   const found =
     role === 'host' && draft.has('endpoints') ? undefined : await findEtcd(context, role === undefined && hasBackups);
   const runtime = found?.way ?? 'none';
@@ -67,7 +69,9 @@ export async function chooseCluster(context: InitContext, reached: ReachedStore)
   }
   const etcd = await tryEtcd(context);
   if (etcd instanceof EtcdOpsError) {
-    if (role === 'host' || !hasBackups || !ETCD_DOWN_CODES.has(etcd.code)) throw etcd;
+    if (role === 'host' || !hasBackups || !ETCD_DOWN_CODES.has(etcd.code)) {
+      throw withNote(etcd, isDetected && found !== undefined ? describeDetected(found) : undefined);
+    }
     const { en, zh } = failureLine(etcd);
     warnings.push({
       en: `This host takes no backups yet: ${en}. \`etcd-ops status\` names the repair; afterwards, run init again.`,

@@ -4,7 +4,7 @@ import { v2Warning } from '@etcd-ops/actions/restore';
 import { EtcdOpsError, isEtcdOpsError, orError } from '@etcd-ops/core';
 import { EtcdCluster } from '@etcd-ops/etcd-client';
 import { etcdAccess } from '@etcd-ops/service-kit';
-import { warningTexts } from '@etcd-ops/texts';
+import { warningTexts, type LocalizedText } from '@etcd-ops/texts';
 import { failureTexts } from '@etcd-ops/texts/failures';
 import { clusterFromOptions } from '../daemon/cluster-from-options.ts';
 import { sharesAddress } from '../store/recorded-etcd.ts';
@@ -32,6 +32,7 @@ interface FoundEtcd {
   way: HostFacts['way'];
   client?: HostFacts['client'];
   container?: string;
+  etcd?: HostFacts['etcd'];
 }
 
 /**
@@ -50,6 +51,16 @@ export async function findEtcd(context: InitContext, mayOnlyRead = false): Promi
     draft.setDefault('key', tls?.keyFile);
   }
   return facts;
+}
+
+/** Says where the address and the TLS files of etcd came from, because the etcd of this machine may have nothing to do with the backups. */
+export function describeDetected({ way, client, container, etcd }: FoundEtcd): LocalizedText | undefined {
+  if (client === undefined) return undefined;
+  const source = `${way} ${container ?? etcd?.service.id.replace(/^\/proc\//, '') ?? ''}`.trim();
+  return {
+    en: `The address and the TLS files were taken from the etcd that runs on this machine (${source}). To only read the backups here, add --role workstation. To back up another etcd, give --endpoints.`,
+    zh: `地址与 TLS 文件取自本机运行的 etcd（${source}）。若本机只需读取备份，请加上 --role workstation；若要备份其他 etcd，请给出 --endpoints。`,
+  };
 }
 
 async function inspectMachine(context: InitContext, mayOnlyRead: boolean): Promise<FoundEtcd> {
