@@ -122,9 +122,11 @@ function hostOf({ environment, stderr, service = serviceFolders(environment) }: 
 async function readCall(command: Command, args: readonly string[], host: TargetHost): Promise<CommandLine> {
   const line = await readCommandLine(command, args, host.environment);
   if (line.kind === 'help' || command.task === 'shell') return line;
-  const { followRecordOfHost, withDefaultConfig } = await import('./choose-cluster/default-config.ts');
+  const { followNetworkOfService, followRecordOfHost, withDefaultConfig } =
+    await import('./choose-cluster/default-config.ts');
   let completed = await withDefaultConfig(command, args, line, host);
   followRecordOfHost(completed, host);
+  followNetworkOfService(completed, host);
   if (completed.used.has('ssh') && (command.name === 'recover' || completed.options['recovery'] === true)) {
     const { withoutForeignHosts } = await import('./choose-cluster/saved-hosts.ts');
     completed = await withoutForeignHosts(completed, host);

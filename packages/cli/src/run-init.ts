@@ -13,6 +13,7 @@
  * - The plan changes nothing, and each of its questions has a flag.
  * - Of hosts that start together, one claims the cluster (`init/claim-cluster.ts`). The others plan again, and join it.
  * - No private key is removed, not even by a rotation, and no setting is replaced without consent.
+ * - The steps run with the environment variables of the daemon (`init/daemon-environment.ts`).
  * - The file has no secret, and names private files instead.
  * - A machine with a key or a fingerprint encrypts only to recipients that these confirm (`store/confirm-recipients.ts`).
  * - No host joins silently without a receiver where the others have one, because it may be the only one that survives.
@@ -21,8 +22,8 @@
  */
 import { mkdtempDisposable } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { EtcdOpsError, systemFolderFor } from '@etcd-ops/core';
-import { processEnvironment } from '@etcd-ops/service-kit';
+import { EtcdOpsError, isEtcdOpsError, systemFolderFor } from '@etcd-ops/core';
+import { processEnvironment, withOffsiteFlags } from '@etcd-ops/service-kit';
 import { terminalLanguage } from '@etcd-ops/texts';
 import type { InitOptions } from './options/init-options.ts';
 import { cancelOnSignal } from './output/cancel-on-signal.ts';
@@ -31,11 +32,16 @@ import { say, writeStderr } from './output/say.ts';
 import { defaultConfigPaths } from './choose-cluster/default-config.ts';
 import { SERVICE_FOLDERS } from './choose-cluster/service-folders.ts';
 import { applyInit, dueSteps } from './init/apply-init.ts';
+import { chooseVariables } from './init/choose-variables.ts';
+import { describeShellOnly, plannedEnvironment } from './init/daemon-environment.ts';
+import { withNote } from './failure/with-note.ts';
+import { offsiteSpec } from './store/offsite-spec.ts';
+import { isNetworkVariable, replaceVariables } from './store/store-env.ts';
 import { ClaimLost } from './init/claim-cluster.ts';
 import type { InitContext } from './init/init-context.ts';
 import type { InitResult } from './commands/init-result.ts';
 import { CommandFailure } from './init/own-command.ts';
-import { findPackagedService } from './init/packaged-service.ts';
+import { findPackagedService, readUnitEnvironment } from './init/packaged-service.ts';
 import { planInit, type InitPlan } from './init/plan-init.ts';
 import { declined, missingAnswer, NON_INTERACTIVE, TERMINAL } from './init/questions.ts';
 import { rehearseSsh } from './init/rehearse-ssh.ts';
@@ -60,11 +66,12 @@ export async function runInit(given: InitOptions): Promise<number | void> {
 async function planAndApply(given: InitOptions): Promise<number | void> {
   using cancel = cancelOnSignal();
   await using scratch = await mkdtempDisposable(join(systemFolderFor('small files'), 'etcd-ops-init-'));
-  const shell = processEnvironment();
+  const shell = { ...processEnvironment() };
   const { user, system } = defaultConfigPaths({ environment: shell, service: SERVICE_FOLDERS });
   const isRoot = process.getuid?.() === 0;
   const path = resolve(given.config ?? (isRoot ? system : (user ?? system)));
   const service = isRoot && path === system ? findPackagedService() : undefined;
+  const hasService = given.role !== 'workstation' && (service !== undefined || (isRoot && given.installService));
   const earlier = new Map([
     ...(await readSettings(service?.variables['ETCD_OPS_CONFIG'] || path)),
     ...(service?.settings ?? []),
@@ -73,15 +80,25 @@ async function planAndApply(given: InitOptions): Promise<number | void> {
     given,
     environment: { ...service?.variables, ...shell },
     serviceVariables: service?.variables,
+    unitEnvironment: hasService ? readUnitEnvironment() : {},
     draft: new SettingsDraft(path, earlier, scratch.path),
     ask: !given.yes && process.stdin.isTTY && process.stderr.isTTY ? TERMINAL : NON_INTERACTIVE,
     warnings: [],
     signal: cancel.signal,
   };
   const { notTaken } = context.draft;
-  const plan = await planInit(context, service).catch((error: unknown) => {
+  chooseVariables(context);
+  using _network = replaceVariables(plannedEnvironment(context), isNetworkVariable);
+  const plan = await planInit(context, service).catch(async (error: unknown) => {
     if (given.output !== 'json') for (const note of notTaken) say(note);
-    throw error;
+    // The mistake may be in the settings themselves.
+    throw withOffsiteFlags(
+      error,
+      await context.draft
+        .options()
+        .then(offsiteSpec)
+        .catch(() => undefined),
+    );
   });
   context.warnings.push(...notTaken);
   try {
@@ -107,8 +124,13 @@ async function planAndApply(given: InitOptions): Promise<number | void> {
     if (!given.plan) show(`\n${renderOutcome(plan, result, { language, config })}`);
     if (given.output === 'json') emitJson({ ...result, ssh, warnings: context.warnings.map(({ en }) => en) });
   } catch (error) {
-    if (!(error instanceof CommandFailure)) throw error;
+    const note = plan.service && describeShellOnly(context);
+    if (!(error instanceof CommandFailure)) {
+      const isOfAccess = isEtcdOpsError(error) && /^(?:STORE_|HOST_FAILED)/.test(error.code);
+      throw withNote(withOffsiteFlags(error, plan.offsite), isOfAccess ? note : undefined);
+    }
     writeStderr(error.message);
+    if (note !== undefined && /\((?:STORE_|NOTIFICATION_|IDENTITY_COMMAND_)/.test(error.message)) say(note);
     say({
       en: `The set-up is not complete. Its settings are in ${path}, and init continues with them.`,
       zh: `设置尚未完成。已有的设置保存在 ${path}，再次运行 init 即可继续。`,
@@ -132,6 +154,7 @@ function resultOf(plan: InitPlan, { given, draft, warnings }: InitContext): Init
     recipients: [...(draft.values.get('encryptionRecipients') ?? [])],
     recoveryKeyFile: plan.recoveryKey?.path,
     controlPlaneFiles: plan.hostFiles ?? [],
+    variables: plan.service && [...draft.variables.keys()],
     replaced: draft.replaced(),
     steps: dueSteps(plan),
     warnings: warnings.map(({ en }) => en),

@@ -64,6 +64,7 @@ export type { BucketFacts, LifecycleRule, ObjectInfo, ObjectStore } from './stor
 export { decryptBuffer, encryptBuffer } from './formats/encryption/age-buffer.ts';
 export { readSourceFacts } from './formats/encryption/age-source.ts';
 export { decryptStage, encryptStage, type ByteStage } from './formats/encryption/age-stream.ts';
+export { commandWords } from './formats/encryption/command-words.ts';
 export { findIdentities } from './formats/encryption/find-identities.ts';
 export { CONFIRMED_COMMENT, Identities } from './formats/encryption/identities.ts';
 export {

@@ -1,3 +1,5 @@
+import type { Failure } from '@etcd-ops/bus';
+
 /** Health of a service. `detail` is one line for people and never holds a secret. */
 export interface ServiceHealth {
   /** False: only a restart helps. */
@@ -7,6 +9,10 @@ export interface ServiceHealth {
   /** As `ready`, whatever the state of the clusters that it serves. Default: `ready`. */
   readyWithoutClusters?: boolean;
   detail: string;
+  /** A standby sets it until it has tried to reach the store and etcd. */
+  isStarting?: true;
+  /** The error that keeps a standby from taking over. */
+  failure?: Failure;
 }
 
 /**

@@ -30,6 +30,7 @@ export { STEPS, type HostAction } from './host-steps.ts';
 export { hostsResultSchema, type HostsContext, type HostsResult } from './hosts-request.ts';
 export { type EtcdContainer, inspectContainers } from './inspect/inspect-containers.ts';
 export { inspectHost, type HostFacts } from './inspect/inspect-host.ts';
+export { parseAssignments } from './inspect/read-units.ts';
 export { describeHost, describeRebuild, planRebuild, rebuildWarnings, type RebuildPlan } from './plan-rebuild.ts';
 export { createConnector } from './reach/connect-host.ts';
 export { applyReplacement, planReplacement, type ReplacePlan } from './replace-member.ts';

@@ -3,7 +3,7 @@
  * Those only fill in where a cluster is, after the options are checked. This file may hold any setting, such as recipients, retention or
  * receivers. It outranks etcdctl's variables and all daemons, and it also serves the commands that create a repository.
  */
-import { isAbsolute, join } from 'node:path';
+import { isAbsolute, join, resolve } from 'node:path';
 import { followDiskRecord } from '@etcd-ops/core';
 import { UsageError } from '@etcd-ops/texts';
 import { readCommandLine, type CommandLine } from '../command-line/command-line.ts';
@@ -11,9 +11,11 @@ import { flagName, type Command } from '../options/define-command.ts';
 import { readsConfigFile } from '../options/flag-index.ts';
 import type { FileValue } from '../options/resolve-options.ts';
 import { isForPrograms } from '../options/understood-time.ts';
+import { offerNetworkVariables } from '../store/store-env.ts';
 import { COMMAND_USES, type Options } from './command-uses.ts';
 import { etcdctlEndpoints, isSameStore, ownsEndpoints } from './known-cluster.ts';
 import type { Host } from './list-known.ts';
+import { readVariables } from './read-variables.ts';
 import { isReadable } from './service-folders.ts';
 
 type Line = Extract<CommandLine, { kind: 'run' }>;
@@ -114,6 +116,15 @@ export async function withDefaultConfig(
 /** The record of the disks describes the host, so it also serves a call for which the default file has no settings. */
 export function followRecordOfHost({ configPath }: Line, host: Host): void {
   followDiskRecord(configPath ?? Object.values(defaultConfigPaths(host)).find(isReadable));
+}
+
+/** A call that uses the settings of the installed service also gets its proxy and CAs, without which the store may be unreachable. */
+export function followNetworkOfService({ configPath, options }: Line, host: Host): void {
+  // A folder needs no proxy, and that of the webhook may not reach the API server.
+  if (options['kubeconfig'] !== undefined && options['storageProvider'] === 'Local') return;
+  const file = join(host.service.settings, 'snapshot.env');
+  const isOfService = configPath !== undefined && resolve(configPath) === defaultConfigPaths(host).system;
+  if (isOfService && isReadable(file)) offerNetworkVariables(readVariables(file));
 }
 
 export function namesOtherBackups({ options, used }: Line, saved: Options): boolean {

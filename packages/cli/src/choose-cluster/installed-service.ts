@@ -1,8 +1,5 @@
-import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { parseEnvironmentFile } from '@etcd-ops/core';
 import { readFleetFile, stateDirectory } from '@etcd-ops/daemon';
-import { providerOf, REMOTE_PROVIDER_NAMES } from '@etcd-ops/core/providers';
 import { readCommandLine } from '../command-line/command-line.ts';
 import { snapshotCommand } from '../commands/snapshot.ts';
 import { etcdctlOptions } from '../daemon/etcdctl-variables.ts';
@@ -13,15 +10,14 @@ import { repositoryFlags, type RepositoryOptions } from '../options/repository-o
 import type { Options } from './command-uses.ts';
 import { knownBySpec, type KnownCluster } from './known-cluster.ts';
 import { holdsRepository } from '../store/places.ts';
+import { isCloudVariable } from '../store/store-env.ts';
+import { readVariables } from './read-variables.ts';
 
 /** The folders of the units in deploy/systemd. */
 export interface ServiceFolders {
   settings: string;
   state: string;
 }
-
-/** Only these are taken from the environment of a service: credentials of stores. */
-const STORE_VARIABLES = REMOTE_PROVIDER_NAMES.flatMap((name) => providerOf(name).variables);
 
 /**
  * Returns the cluster of etcd-ops-snapshot.service, whether or not it runs. The package installs its file on every host, so with a local
@@ -74,19 +70,8 @@ export async function clustersOfUpService({ settings, state }: ServiceFolders): 
   return fleet.clusters.map((spec) => knownBySpec(spec, about));
 }
 
-/** Reads an EnvironmentFile of systemd; one that is missing sets nothing. */
-export function readVariables(path: string): Record<string, string> {
-  try {
-    return Object.fromEntries(parseEnvironmentFile(readFileSync(path, 'utf8')));
-  } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return {};
-    throw error;
-  }
-}
-
 function storeVariables(environment: Record<string, string>): Record<string, string> {
-  const isOfStore = (name: string): boolean => STORE_VARIABLES.some((start) => name.startsWith(start));
-  return Object.fromEntries(Object.entries(environment).filter(([name]) => isOfStore(name)));
+  return Object.fromEntries(Object.entries(environment).filter(([name]) => isCloudVariable(name)));
 }
 
 /** Relative paths of a service begin at its working directory. */

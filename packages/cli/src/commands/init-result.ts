@@ -13,6 +13,10 @@ export const initResultSchema = z.object({
   recipients: z.array(z.string()).describe('the public keys that this host encrypts to'),
   recoveryKeyFile: z.string().optional().describe('the key that has to be moved to a safe place'),
   controlPlaneFiles: z.array(z.string()).describe('the files and folders of Kubernetes that this host backs up'),
+  variables: z
+    .array(z.string())
+    .optional()
+    .describe('the names of the environment variables that are saved for the service'),
   replaced: z.array(z.string()).describe('earlier settings that get another value'),
   steps: z
     .array(

@@ -1,25 +1,20 @@
 import { requireWritableStore } from '@etcd-ops/actions/check';
-import {
-  isEtcdOpsError,
-  orError,
-  pollUntil,
-  readInventory,
-  responseTimeout,
-  restorableRanges,
-  systemClock,
-  writeReceipt,
-} from '@etcd-ops/core';
+import { isEtcdOpsError, orError, systemClock, writeReceipt } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { failureLine } from '@etcd-ops/texts/failures';
 import { tell } from '../output/say.ts';
+import { openGivenStore } from '../store/open-given-store.ts';
+import { isNetworkVariable, replaceVariables } from '../store/store-env.ts';
 import { awaitHostFiles } from './await-host-files.ts';
+import { startAndAwaitBackup } from './await-service.ts';
+import { daemonEnvironment, isConnectionVariable } from './daemon-environment.ts';
 import { runSealFiles } from '../daemon/run-seal-files.ts';
 import { confirmDelivery } from './confirm-delivery.ts';
 import type { InitContext } from './init-context.ts';
 import type { InitStep } from '../commands/init-result.ts';
 import { installService } from './install-service.ts';
 import { CommandFailure, runOwnCommand } from './own-command.ts';
-import { configureService, serviceFailure, startService } from './packaged-service.ts';
+import { configureService } from './packaged-service.ts';
 import type { InitPlan } from './plan-init.ts';
 import { recordRotation, rotationNotice } from './rotate-keys.ts';
 import { parseSettings } from './settings-draft.ts';
@@ -28,9 +23,6 @@ import { writeFiles } from './write-files.ts';
 import { warnOfExposedState } from './choose-state-dir.ts';
 import { probeOffsite } from './claim-offsite.ts';
 
-const POLL_MS = 2_000;
-/** The first start may have to fetch a nats-server. */
-const START_MS_MAX = 180_000;
 const PROOF = ['verify', '--prove', '--newest', '--against-cluster', '--progress', 'none'];
 const BACKUP_TRIES = { count: 4, pauseMsMax: 15_000 };
 
@@ -88,7 +80,7 @@ const STEPS: Record<InitStep, Step> = {
         const [folder, copy] = [spec, plan.offsite?.store].map((one) =>
           one?.provider === 'Local' ? one.bucket : undefined,
         );
-        await configureService(service, draft.path, { folder, copy });
+        await configureService(service, draft, { folder, copy });
       }
     },
   },
@@ -162,6 +154,12 @@ export function dueSteps(plan: InitPlan): InitStep[] {
  * @throws CommandFailure; EtcdOpsError of the store, DISK_FAILED, HOST_FAILED.
  */
 export async function applyInit(plan: InitPlan, context: InitContext): Promise<void> {
+  // The proxy and the CAs are the daemon's since the plan began, and the copies of its CA files do not exist yet.
+  const isReplaced = (name: string): boolean => isConnectionVariable(name) && !isNetworkVariable(name);
+  using _variables = replaceVariables(daemonEnvironment(plan, context), isReplaced);
+  // The store of the plan keeps the credentials that it has found in this shell.
+  await plan.store.close?.();
+  plan.store = await openGivenStore(plan.storeSpec);
   for (const step of dueSteps(plan).map((name) => STEPS[name])) {
     if (context.given.output !== 'json') tell({ en: `${step.en} ...`, zh: `${step.zh}……` });
     await step.run(plan, context);
@@ -209,31 +207,4 @@ async function shareOrWarn({ store, name }: InitPlan, context: InitContext): Pro
     en: `Further hosts cannot learn the webhook and the key from the bucket: ${en}. Give them --notify-url, and --identity-file with a copy of this host's key.`,
     zh: `其他主机无法从 bucket 得知 webhook 与密钥：${zh}。请为它们给出 --notify-url，并用 --identity-file 给出本机密钥的副本。`,
   });
-}
-
-/** Waits until the service says that it is ready, and the bucket has what etcd held when this command began. */
-async function startAndAwaitBackup({ draft, store, name, etcd }: InitPlan, { signal }: InitContext): Promise<void> {
-  const { http, etcdSnapshotTimeout } = await parseSettings(draft.values);
-  const requireRunning = startService();
-  const awaitService = async (timeoutMs: number, otherwise: LocalizedText, condition: () => Promise<boolean>) => {
-    const probe = (): Promise<boolean> => {
-      requireRunning();
-      return condition();
-    };
-    const polling = { everyMs: POLL_MS, pausesFirst: true, timeoutMs, signal };
-    if (!(await pollUntil(probe, polling))) throw serviceFailure(otherwise);
-  };
-  const url = `http://${http.replace(/^(?:0\.0\.0\.0|\[::\])?:/, '127.0.0.1:')}/readyz`;
-  const isReady = async (): Promise<boolean> =>
-    (await fetch(url, { signal: responseTimeout(POLL_MS) }).catch(() => undefined))?.ok === true;
-  await awaitService(START_MS_MAX, { en: 'has not become ready', zh: '未能就绪' }, isReady);
-  await awaitService(
-    etcdSnapshotTimeout,
-    { en: 'has stored no current backup', zh: '未能存入最新的备份' },
-    async () => {
-      const inventory = await readInventory(store, name, { signal });
-      const isOfCluster = inventory.timelines.at(-1)?.fulls.at(-1)?.manifest.clusterId === etcd!.clusterId.toString(16);
-      return isOfCluster && (restorableRanges(inventory).at(-1)?.to ?? 0) >= etcd!.revision && (await isReady());
-    },
-  );
 }

@@ -1,4 +1,5 @@
 import { statSync } from 'node:fs';
+import { resolve } from 'node:path';
 import type { DestinationSpec } from '@etcd-ops/bus';
 import { EtcdOpsError, KEY_NAMES, readReplicaReceipt, readStoreEnvironment } from '@etcd-ops/core';
 import { isInStore } from '@etcd-ops/daemon';
@@ -7,11 +8,12 @@ import type { HostSecrets } from '../store/host-secrets.ts';
 import { offsitePlace, offsiteSpec, requireOffsiteBucket, sharesConnection } from '../store/offsite-spec.ts';
 import type { ChosenCluster } from './choose-cluster.ts';
 import type { InitContext } from './init-context.ts';
-import { missingAnswer } from './questions.ts';
+import { missingAnswer, NON_INTERACTIVE } from './questions.ts';
 import { askForKeys, askForServer, type ReachedStore } from './reach-store.ts';
 import { renewCredentials } from './renew-credentials.ts';
 import { adoptOffsite } from './shared-secrets.ts';
-import { takeCredentials } from './shell-credentials.ts';
+import type { SettingsDraft } from './settings-draft.ts';
+import { takeCredentials, textOf } from './shell-credentials.ts';
 
 /**
  * Completes the settings of the off-site store. Its address comes from a flag, from the earlier file, or from the authenticated secrets of
@@ -46,8 +48,9 @@ export async function chooseOffsite(
   }
   requireOffsiteBucket(await draft.options());
   const isShared = shared?.['offsiteBucket'] === draft.get('offsiteBucket');
-  const isComplete = await chooseConnection(context, { isShared, isHost: etcd !== undefined });
-  if (!isComplete && isShared && shared?.['offsiteHasKeys'] !== undefined) {
+  const hasOwnKeys = isShared && shared?.['offsiteHasKeys'] !== undefined;
+  const isComplete = await chooseConnection(context, { isShared, hasOwnKeys, isHost: etcd !== undefined });
+  if (!isComplete && hasOwnKeys) {
     const bucket = draft.get('offsiteBucket')!;
     const message = {
       en: `The off-site store ${bucket} has credentials of its own`,
@@ -85,30 +88,41 @@ export async function chooseOffsite(
 /** Saves what this shell knows of a new store, or asks for it. Returns false if the store is left without credentials of its own. */
 async function chooseConnection(
   context: InitContext,
-  { isShared, isHost }: { isShared: boolean; isHost: boolean },
+  { isShared, hasOwnKeys, isHost }: Record<'isShared' | 'hasOwnKeys' | 'isHost', boolean>,
 ): Promise<boolean> {
   const { draft, environment } = context;
   const options = await draft.options();
   const place = options.offsiteBucket === undefined ? undefined : offsitePlace(options.offsiteBucket);
   if (place === undefined || place.provider === 'Local') return true;
-  // With one provider for both stores, the variables are those of the first.
-  const found =
-    place.provider === options.storageProvider ? undefined : await readStoreEnvironment(place.provider, environment);
-  if (found !== undefined && draft.earlier.has('offsiteBucket')) await renewCredentials(context, 'offsite', found);
+  const ofShell = await readStoreEnvironment(place.provider, environment);
+  // With one provider for both stores, the variables describe the first.
+  const found = place.provider === options.storageProvider ? undefined : ofShell;
+  const renewal = found ?? (hadSameKeys(draft) ? { ...ofShell, endpoint: undefined, region: undefined } : undefined);
+  if (renewal !== undefined && draft.earlier.has('offsiteBucket')) await renewCredentials(context, 'offsite', renewal);
   if (String(draft.earlier.get('offsiteBucket')) === options.offsiteBucket && draft.earlier.has('standby')) return true;
   if (sharesConnection(options, place)) return false;
   if (!isShared && !draft.has('offsiteEndpoint')) {
     draft.setDefault('offsiteEndpoint', found?.endpoint);
     draft.setDefault('offsiteRegion', found?.region);
   }
+  draft.setDefault('offsiteCacert', ofShell.caFile && resolve(ofShell.caFile));
   if (draft.has('offsiteCredentialsFile')) return true;
   if (found?.path !== undefined && statSync(found.path, { throwIfNoEntry: false })?.isFile() === true) {
     takeCredentials(draft, 'offsite', found);
     return true;
   }
   if (isHost && !isShared) await askForServer(context, place.provider, 'offsite');
-  if (found?.keys !== undefined && !found.isTemporary) {
-    takeCredentials(draft, 'offsite', { ...found, path: undefined });
+  // A script is not asked. The SDK would use the keys of the first store's variables here, too, and the daemon does not get those.
+  const usesSameKeys = isHost && context.ask === NON_INTERACTIVE && (hasOwnKeys || !isShared);
+  const source = usesSameKeys ? ofShell : found;
+  if (source?.keys !== undefined && !source.isTemporary) {
+    takeCredentials(draft, 'offsite', { ...source, path: undefined });
   } else await askForKeys(context, KEY_NAMES[place.provider], 'offsite');
   return draft.has('offsiteCredentialsFile');
+}
+
+/** Returns whether both stores have had one access key, which is then rotated for both. */
+function hadSameKeys({ earlier }: SettingsDraft): boolean {
+  const [first, second] = ['store', 'offsite'].map((of) => textOf(earlier.get(`${of}CredentialsFile`)?.[0] ?? ''));
+  return first !== '' && first === second;
 }

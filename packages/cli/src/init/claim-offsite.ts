@@ -15,6 +15,8 @@ import { isSamePlace } from '@etcd-ops/daemon/stored-specs';
 import { formatTime, shellWord } from '@etcd-ops/texts';
 import { identitiesOf } from '../options/packing-options.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
+import { replaceVariables } from '../store/store-env.ts';
+import { isEndpointVariable, plannedEnvironment } from './daemon-environment.ts';
 import { hasBackup } from './first-backup.ts';
 import type { InitContext } from './init-context.ts';
 import type { ChosenCluster } from './choose-cluster.ts';
@@ -54,6 +56,8 @@ export async function planTakeover(
     receipts.set(receiptKey(cluster), { ...asCopy, sequence: asCopy.sequence + 1, host: hostname(), isPromoted: true });
   }
   if (offsite === undefined) return receipts;
+  // The shell's endpoint may be that of the first store.
+  using _variables = replaceVariables(plannedEnvironment(context), isEndpointVariable);
   await using target = await openGivenStore(offsite.store);
   if (!(await hasBackup(target, cluster, signal))) return receipts;
   const found = await readReceipts({ source, target, cluster, signal, destination: offsite.name });

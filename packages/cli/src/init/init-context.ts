@@ -9,6 +9,8 @@ export interface InitContext {
   environment: Readonly<Record<string, string | undefined>>;
   /** The variables in the service's snapshot.env, which `environment` has beneath those of the shell. */
   serviceVariables?: Readonly<Record<string, string>> | undefined;
+  /** All variables that systemd gives the service before this run. It is empty without a service. */
+  unitEnvironment?: Readonly<Record<string, string>>;
   draft: SettingsDraft;
   ask: Questions;
   /** Each warning names something that the set-up will lack, and its remedy. */

@@ -7,15 +7,20 @@ import type { LocalizedText } from '@etcd-ops/texts';
 import { defaultConfigPaths } from '../choose-cluster/default-config.ts';
 import { SERVICE_FOLDERS } from '../choose-cluster/service-folders.ts';
 import type { InitContext } from './init-context.ts';
-import { findPackagedService, runProgram, serviceFailure, UNIT, type PackagedService } from './packaged-service.ts';
+import {
+  findPackagedService,
+  runProgram,
+  SEARCH_PATH,
+  serviceFailure,
+  UNIT,
+  type PackagedService,
+} from './packaged-service.ts';
 import { HIDDEN } from './service-files.ts';
 
 const UNIT_FOLDER = '/etc/systemd/system';
 const UNIT_NAMES = /^etcd-ops-(?:snapshot|.*files)\.(?:service|timer)$/;
 const HEADING =
   '# `etcd-ops init --install-service` wrote this file, and replaces it. Make changes with `systemctl edit`.\n';
-/** Where systemd finds a command without a path: systemd.service(5), "Command lines". */
-const SEARCH_PATH = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin'];
 const USER = 'etcd-ops';
 /** The service's user does not exist during the plan. It will be able to read what the user nobody can. */
 const NOBODY = { uid: 65_534, gid: 65_534 };

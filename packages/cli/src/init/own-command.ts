@@ -2,13 +2,12 @@ import { spawn } from 'node:child_process';
 import { addAbortListener, once } from 'node:events';
 import { constants, existsSync, statSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
+import { findNatsServer } from '@etcd-ops/bus';
 import { SERVICE_FOLDERS } from '../choose-cluster/service-folders.ts';
+import { daemonEnvironment, LAUNCHER_VARIABLES } from './daemon-environment.ts';
 import type { InitContext } from './init-context.ts';
+import { readUnitEnvironment } from './packaged-service.ts';
 import type { InitPlan } from './plan-init.ts';
-
-/** Only the locale, the paths of programs, the use of the disk and the tests' factor are passed on. Others would hide a mistake in the file. */
-const LAUNCHER_VARIABLES =
-  /^(?:PATH|LANG|LANGUAGE|LC_\w+|ETCD_OPS_(?:TOOLS_DIR|SYSTEM_ROOT|NATS_SERVER|DISK_RESERVE_BYTES|SPOOL_DIR|TEST_TIMEOUT_FACTOR))$/;
 
 /** A command has failed, and the message is all that it printed. */
 export class CommandFailure extends Error {
@@ -21,26 +20,16 @@ export class CommandFailure extends Error {
 }
 
 /**
- * Runs an etcd-ops command, such as `list`, in a child process to test the configuration file that `init` wrote. The child gets no other
- * settings, and runs as the user of the systemd service if there is one. So what succeeds here works for the daemon, too.
+ * Runs an etcd-ops command, such as `list`, in a child process to test the configuration file that `init` wrote. The child gets the
+ * environment of the daemon, and runs as the user of the systemd service if there is one. So what succeeds here works for the daemon, too.
  * @throws CommandFailure.
  */
-export async function runOwnCommand(
-  words: readonly string[],
-  { draft, service }: InitPlan,
-  { environment, signal }: InitContext,
-): Promise<void> {
-  const isKept = ([name]: [string, unknown]): boolean =>
-    LAUNCHER_VARIABLES.test(name) || !/^(?:ETCD_OPS|ETCDCTL)_/.test(name);
-  const launcherVariables = Object.entries(environment).filter(
-    ([name, value = '']) => LAUNCHER_VARIABLES.test(name) || (name === 'TMPDIR' && isOpenTo(service?.uid, value)),
-  );
-  const variables =
-    service === undefined
-      ? Object.entries(environment)
-      : [...launcherVariables, ...Object.entries({ ...service.variables, HOME: SERVICE_FOLDERS.state })];
+export async function runOwnCommand(words: readonly string[], plan: InitPlan, context: InitContext): Promise<void> {
+  const [{ draft, service }, { environment, signal }] = [plan, context];
+  const env =
+    service === undefined ? daemonEnvironment(plan, context) : await environmentAsService(service.uid, environment);
   const child = spawn(process.execPath, [process.argv[1]!, ...words, '--config', draft.path], {
-    env: Object.fromEntries(variables.filter(isKept)),
+    env,
     stdio: ['ignore', 'pipe', 'pipe'],
     ...(service && { uid: service.uid, gid: service.gid, cwd: SERVICE_FOLDERS.state }),
   });
@@ -52,8 +41,23 @@ export async function runOwnCommand(
   throw new CommandFailure(output + errors.replaceAll('--temp-dir', variable), child.exitCode ?? 1);
 }
 
+/** The child starts without the launcher, which would find a nats-server, and perhaps before systemd has created the service's cache. */
+async function environmentAsService(uid: number, shell: InitContext['environment']): Promise<NodeJS.ProcessEnv> {
+  const { XDG_CACHE_HOME: _, NODE_COMPILE_CACHE: __, ...ofUnit } = readUnitEnvironment();
+  const ofLauncher = Object.entries(shell).filter(
+    ([name, value = '']) => LAUNCHER_VARIABLES.test(name) || (name === 'TMPDIR' && isOpenTo(uid, value)),
+  );
+  const language = ofLauncher.filter(([name]) => name.startsWith('L'));
+  return {
+    ...Object.fromEntries(ofLauncher),
+    ETCD_OPS_NATS_SERVER: await findNatsServer(shell).catch(() => undefined),
+    ...ofUnit,
+    ...Object.fromEntries(language),
+  };
+}
+
 /** The TMPDIR of root may be a private folder, as with pam_tmpdir. */
-function isOpenTo(uid: number | undefined, folder: string): boolean {
+function isOpenTo(uid: number, folder: string): boolean {
   if (!existsSync(folder)) return false;
   const found = statSync(folder);
   return found.uid === uid || (found.mode & constants.S_IWOTH) !== 0;

@@ -1,18 +1,21 @@
 import { spawnSync } from 'node:child_process';
 import { chownSync, existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { EtcdOpsError, makeDirectories, writeFileAtomic } from '@etcd-ops/core';
+import { parseAssignments } from '@etcd-ops/actions/hosts';
+import { EtcdOpsError, makeDirectories, tryParseJson, writeFileAtomic } from '@etcd-ops/core';
 import { snapshotCommand } from '../commands/snapshot.ts';
 import { flagsOf } from '../options/flag-index.ts';
 import { variablesOf } from '../options/resolve-options.ts';
-import { readVariables } from '../choose-cluster/installed-service.ts';
+import { readVariables } from '../choose-cluster/read-variables.ts';
 import { SERVICE_FOLDERS } from '../choose-cluster/service-folders.ts';
-import type { Settings } from './settings-draft.ts';
+import type { Settings, SettingsDraft } from './settings-draft.ts';
 
 export const UNIT = 'etcd-ops-snapshot.service';
 /** The daemon's pods on a Kubernetes control plane listen on the same port. */
 export const SERVICE_HTTP = '127.0.0.1:9379';
-const VARIABLES_FILE = join(SERVICE_FOLDERS.settings, 'snapshot.env');
+export const VARIABLES_FILE = join(SERVICE_FOLDERS.settings, 'snapshot.env');
+/** Where systemd finds a command without a path: systemd.service(5), "Command lines". */
+export const SEARCH_PATH = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin'];
 /**
  * Returns the lines for snapshot.env that point the service to the configuration file. They also clear ETCD_OPS_BUCKET, which the unit
  * sets, because a variable would override the file.
@@ -53,10 +56,25 @@ export function findPackagedService(): PackagedService | undefined {
   return { uid, gid, variables, settings };
 }
 
-/** Lets the service read the file of settings instead of its variables, and write to the folders of the backups and of their copy. */
+/** Returns the variables that systemd gives the service, also those of drop-ins. Their order is that of systemd.exec(5). */
+export function readUnitEnvironment(): Record<string, string> {
+  // Both queries give nothing for a unit that is not installed yet.
+  const ask = (...words: string[]): string => spawnSync('systemctl', words, { encoding: 'utf8' }).stdout ?? '';
+  const show = (name: string): string => ask('show', '--value', '--property', name, UNIT);
+  const files = [...show('EnvironmentFiles').matchAll(/^(\/.*) \(ignore_errors=\w+\)$/gm)].map(([, path]) => path!);
+  return {
+    PATH: [...SEARCH_PATH, '/sbin', '/bin'].join(':'),
+    ...parseAssignments(ask('show-environment')),
+    HOME: SERVICE_FOLDERS.state,
+    ...parseAssignments(show('Environment')),
+    ...Object.fromEntries([VARIABLES_FILE, ...files].flatMap((path) => Object.entries(readVariables(path)))),
+  };
+}
+
+/** Lets the service read the file of settings instead of its variables, gives it the variables of the draft, and lets it write to the folders of the backups and of their copy. */
 export async function configureService(
   { uid, gid }: PackagedService,
-  config: string,
+  { path: config, variables }: SettingsDraft,
   { folder, copy }: Record<'folder' | 'copy', string | undefined>,
 ): Promise<void> {
   const moved = new Set(flagsOf(snapshotCommand).flatMap(variablesOf));
@@ -64,9 +82,12 @@ export async function configureService(
     ? readFileSync(VARIABLES_FILE, 'utf8').replace(configPointer(config), '')
     : '';
   const rest = earlier.replaceAll(/^[ \t]*(\w+)[ \t]*=/gm, (line, name: string) =>
-    moved.has(name) ? `#${line}` : line,
+    moved.has(name) || variables.has(name.toUpperCase()) ? `#${line}` : line,
   );
-  await writeFileAtomic(VARIABLES_FILE, Buffer.from(rest + configPointer(config)));
+  const added = [...variables].map(([name, value]) => `${name}=${environmentValue(value)}\n`).join('');
+  const text = rest.replace(/(?<=[^\n])$/, '\n') + added + configPointer(config);
+  // Only root may read the new file, because the URL of a proxy can have a password.
+  await writeFileAtomic(VARIABLES_FILE, Buffer.from(text));
   for (const path of [SERVICE_FOLDERS.state, folder, copy].filter((one) => one !== undefined)) {
     await makeDirectories(resolve(path, '..'), 0o755);
     if ((await makeDirectories(path, 0o700)) !== undefined) chownSync(path, uid, gid);
@@ -84,6 +105,11 @@ export async function configureService(
       : ['[Unit]', 'After=remote-fs.target', '[Service]', `ReadWritePaths=${quoted(`-${copy}`)}`]),
   ];
   await writeFileAtomic(join(dropIns, 'backups.conf'), Buffer.from(`${lines.join('\n')}\n`));
+}
+
+/** Quotes a value for an EnvironmentFile, where it needs quotes: systemd.exec(5). */
+function environmentValue(value: string): string {
+  return /[\s"'\\]/.test(value) ? `"${value.replaceAll(/["\\`$]/g, '\\$&')}"` : value;
 }
 
 /** Quotes and backslashes are escaped as in JSON, and % begins a specifier: systemd.syntax(7), systemd.unit(5). */
@@ -108,12 +134,18 @@ export function serviceFailure(what: { en: string; zh: string }): EtcdOpsError {
   });
   return new EtcdOpsError('HOST_FAILED', {
     message: { en: `${UNIT} ${what.en}`, zh: `${UNIT} ${what.zh}` },
-    cause: new Error(journal.error?.message ?? journal.stdout.trim()),
+    cause: new Error(journal.error?.message ?? journal.stdout.trim().split('\n').map(sentenceOf).join('\n')),
     remedy: {
-      en: `Mend what \`journalctl -u ${UNIT}\` names, and run init again.`,
+      en: `Fix what \`journalctl -u ${UNIT}\` names, and run init again.`,
       zh: `请处理 \`journalctl -u ${UNIT}\` 指出的问题，然后再次运行 init。`,
     },
   });
+}
+
+/** Returns a line of the journal without the fields and stack traces of its JSON. */
+function sentenceOf(line: string): string {
+  const { msg, error } = (tryParseJson(line) ?? {}) as { msg?: string; error?: { message?: string } };
+  return msg === undefined ? line : `${[msg, error?.message].filter(Boolean).join(': ')}.`;
 }
 
 function readUnitProperty(name: string): string {

@@ -6,6 +6,8 @@ import { chooseCluster, type ChosenCluster } from './choose-cluster.ts';
 import { chooseHostFiles, planSealedFiles } from './choose-host-files.ts';
 import { createKeys, obtainKey, warnIfLockedOut, type RecoveryKey } from './choose-keys.ts';
 import { chooseReceiver } from './choose-receiver.ts';
+import { chooseRegionVariables } from './choose-variables.ts';
+import { plannedEnvironment, warnOfUnsavedVariables } from './daemon-environment.ts';
 import { warnOfV2Keys } from './find-etcd.ts';
 import { refuseEphemeralPaths } from './ephemeral-paths.ts';
 import { leaveFormerCluster } from './former-cluster.ts';
@@ -18,14 +20,14 @@ import { adoptSse, reachStore, type ReachedStore } from './reach-store.ts';
 import { removeReceivers, removesReceiver } from './remove-receivers.ts';
 import { requireNatsServer } from './require-nats-server.ts';
 import { rotateKeys } from './rotate-keys.ts';
-import { HIDDEN, planCopies, type FileCopy } from './service-files.ts';
+import { planCopies, type FileCopy } from './service-files.ts';
+import { locateIdentityCommand, refuseHiddenPaths } from './service-paths.ts';
 import type { SettingsDraft } from './settings-draft.ts';
 import type { HostSecrets } from '../store/host-secrets.ts';
 import { chooseStateDir } from './choose-state-dir.ts';
 import { chooseOffsite } from './choose-offsite.ts';
 import { planTakeover } from './claim-offsite.ts';
 import { planMove } from './plan-move.ts';
-import { missingAnswer } from './questions.ts';
 
 export interface InitPlan extends ChosenCluster, ReachedStore {
   draft: SettingsDraft;
@@ -107,13 +109,12 @@ export async function planInit(context: InitContext, installed: PackagedService 
   // A wrong address of a receiver is refused before anything is written.
   await notificationsFromOptions(options);
   const packaged = await planService(context, installed);
-  if (packaged === undefined) return { ...plan, earlierStateDir: await chooseStateDir(context, plan) };
-  const { provider, bucket } = plan.offsite?.store ?? {};
-  if (provider === 'Local' && HIDDEN.test(`${bucket}/`)) {
-    throw missingAnswer(
-      { en: `systemd hides ${bucket} from the service`, zh: `systemd 不允许服务访问 ${bucket}` },
-      '--offsite-bucket /mnt/...',
-    );
+  chooseRegionVariables(context, [plan.storeSpec, plan.offsite?.store]);
+  const environment = plannedEnvironment(context);
+  locateIdentityCommand(context, packaged === undefined ? context.environment['PATH'] : environment['PATH']);
+  if (packaged === undefined) {
+    warnOfUnsavedVariables(context);
+    return { ...plan, earlierStateDir: await chooseStateDir(context, plan) };
   }
   if (plan.hostFiles.length > 0) {
     planSealedFiles(draft);
@@ -121,7 +122,8 @@ export async function planInit(context: InitContext, installed: PackagedService 
   draft.setDefault('http', SERVICE_HTTP);
   const question = { en: 'Start the service now, and with each boot?', zh: '是否现在启动服务，并随系统启动？' };
   const isStarted = given.startService && (given.plan || (await ask.yesOrNo(question, true)) !== false);
-  plan.service = { ...packaged, isStarted, copies: planCopies(draft, packaged) };
+  plan.service = { ...packaged, isStarted, copies: planCopies(draft, packaged, environment) };
+  refuseHiddenPaths(context, plan);
   return { ...plan, earlierStateDir: await chooseStateDir(context, plan) };
 }
 

@@ -3,7 +3,7 @@ import { renderTable, shellLine, type Language } from '@etcd-ops/texts';
 import { parseUrlFile } from '@etcd-ops/scheduler';
 import { flagName } from '../options/define-command.ts';
 import type { InitResult } from '../commands/init-result.ts';
-import { UNIT } from './packaged-service.ts';
+import { UNIT, VARIABLES_FILE } from './packaged-service.ts';
 import type { InitPlan } from './plan-init.ts';
 import { recipientsFingerprint } from '../store/confirm-recipients.ts';
 import { flagWords } from '../options/flag-words.ts';
@@ -32,6 +32,7 @@ const EN = {
     file: 'settings',
     moves: 'moves',
     copies: 'copies',
+    variables: 'environment',
     service: 'service',
     replaces: 'REPLACES',
   },
@@ -87,6 +88,7 @@ const TEXTS: Record<Language, typeof EN> = {
       file: '设置',
       moves: '移动',
       copies: '复制',
+      variables: '环境变量',
       service: '服务',
       replaces: '将替换',
     },
@@ -156,6 +158,7 @@ export function renderPlan(
   const credentials = (of: StorePrefix): string | undefined =>
     [draft.credentialSources.get(of), credentialsPath(draft, of)].filter(Boolean).join(' -> ') || undefined;
   const profile = draft.has('storeProfile') ? `profile ${draft.get('storeProfile')}` : undefined;
+  const { variables = [] } = result;
   const offsitePlace = [result.offsiteBucket, draft.get('offsiteEndpoint')].filter(Boolean).join(' @ ');
   const hostRows = etcd && [
     [labels.etcd, texts.members(draft.values.get('endpoints')!.join(','), etcd.members.toSorted())],
@@ -186,6 +189,8 @@ export function renderPlan(
       [labels.file, draft.path],
       ...rows(labels.moves, [earlierStateDir && `${earlierStateDir} -> ${draft.get('stateDir')}`]),
       ...rows(labels.copies, service?.copies.map(({ original }) => original) ?? []),
+      // Only the names are shown, because the URL of a proxy can have a password.
+      ...rows(labels.variables, [variables.length > 0 ? `${variables.join(', ')} -> ${VARIABLES_FILE}` : undefined]),
       ...rows(labels.service, [
         service && `${UNIT} ${texts.starts(service.isStarted)}`,
         service?.unitSource && texts.installs,

@@ -154,7 +154,7 @@ async function tryCredentials(
 }
 
 /** Returns the flags that change something else than this store's credentials. Another store needs other credentials, so it has none. */
-function findUnrelatedChanges(context: InitContext, of: StorePrefix): string[] {
+export function findUnrelatedChanges(context: InitContext, of: StorePrefix): string[] {
   const changes = findRequestedChanges(context);
   return changes.some((name) => STORE_FLAGS[of].includes(name)) ? [] : changes;
 }
@@ -180,7 +180,7 @@ function needs(flags: string): LocalizedText {
   return { en: `to use them, run init again with ${flags}`, zh: `如需改用它们，请带上 ${flags} 再次运行 init` };
 }
 
-function needsOwnCall(changes: readonly string[]): LocalizedText {
+export function needsOwnCall(changes: readonly string[]): LocalizedText {
   return {
     en: `this call also changes ${changes.join(', ')}; to use them, run init again with --overwrite and no other change`,
     zh: `本次调用还更改了 ${changes.join('、')}；如需改用它们，请带上 --overwrite 再次运行 init，且不做其他更改`,

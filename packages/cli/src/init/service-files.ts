@@ -3,6 +3,7 @@ import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'n
 import { join } from 'node:path';
 import { decodeLines } from '@etcd-ops/core';
 import { snapshotCommand } from '../commands/snapshot.ts';
+import { CA_VARIABLES } from '../store/store-env.ts';
 import type { SettingsDraft } from './settings-draft.ts';
 
 /**
@@ -17,8 +18,15 @@ export interface FileCopy {
   copy: string;
 }
 
-/** Plans a private copy of each file that the service's user cannot read, such as kubeadm's keys, and points the settings at it. */
-export function planCopies(draft: SettingsDraft, user: { uid: number; gid: number }): FileCopy[] {
+/**
+ * Plans a private copy of each file that the service's user cannot read, such as kubeadm's keys, and points the settings and variables at it.
+ * @param environment The variables that the service will have.
+ */
+export function planCopies(
+  draft: SettingsDraft,
+  user: { uid: number; gid: number },
+  environment: Readonly<Record<string, string | undefined>>,
+): FileCopy[] {
   const copies: FileCopy[] = [];
   const isReadable = (path: string): boolean =>
     !HIDDEN.test(path) &&
@@ -28,22 +36,32 @@ export function planCopies(draft: SettingsDraft, user: { uid: number; gid: numbe
   const isPairUnreadable = [draft.get('cert'), draft.get('key')].some(
     (path) => path !== undefined && !isReadable(path),
   );
-  for (const [key, [path = '']] of draft.values) {
-    const isInputPath = snapshotCommand.flags[key]?.value === 'file' || key === 'storeCredentialsDir';
-    if (!isInputPath || path.startsWith(`${draft.secretsFolder}/`) || !existsSync(path)) continue;
+  /** Returns the place of the copy, if one is needed. */
+  const planCopy = (key: string, path: string): string | undefined => {
+    if (path.startsWith(`${draft.secretsFolder}/`) || !existsSync(path)) return undefined;
     // For a single file, the list has one empty name, so that `join(path, name)` is the file itself.
     const names = statSync(path).isDirectory()
-      ? readdirSync(path).filter((name) => statSync(join(path, name)).isFile())
+      ? readdirSync(path).filter((name) => statSync(join(path, name), { throwIfNoEntry: false })?.isFile())
       : [''];
     const isOfUnreadablePair = isPairUnreadable && (key === 'cert' || key === 'key');
-    if (!isOfUnreadablePair && isReadable(path) && names.every((name) => isReadable(join(path, name)))) continue;
+    if (!isOfUnreadablePair && isReadable(path) && names.every((name) => isReadable(join(path, name))))
+      return undefined;
     const place = names[0] === '' ? draft.secretPath(key) : `${draft.secretPath(key)}.d`;
     for (const name of names) {
       const [original, copy] = [join(path, name), join(place, name)];
       draft.secrets.set(copy, decodeLines(readFileSync(original)));
       if (!HIDDEN.test(original)) copies.push({ original, copy });
     }
-    draft.set(key, place);
+    return place;
+  };
+  for (const [key, [path = '']] of draft.values) {
+    const isInputPath = snapshotCommand.flags[key]?.value === 'file' || key === 'storeCredentialsDir';
+    const place = isInputPath ? planCopy(key, path) : undefined;
+    if (place !== undefined) draft.set(key, place);
+  }
+  for (const name of CA_VARIABLES) {
+    const place = planCopy(name.toLowerCase().replaceAll('_', '-'), environment[name] ?? '');
+    if (place !== undefined) draft.variables.set(name, place);
   }
   return copies;
 }

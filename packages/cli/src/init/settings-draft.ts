@@ -27,6 +27,8 @@ export class SettingsDraft {
   readonly values: Settings;
   /** The texts of private files, by their paths. */
   readonly secrets = new Map<string, string>();
+  /** The environment variables of this shell that the daemon needs, and does not have yet. */
+  readonly variables = new Map<string, string>();
   /** Where this run has found the credentials of each store, such as AWS_ACCESS_KEY_ID. */
   readonly credentialSources = new Map<StorePrefix, string>();
   /** Each note names something that this run was given and does not save, and says why. */

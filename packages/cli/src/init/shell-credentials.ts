@@ -61,7 +61,8 @@ function isFolder(path: string): boolean {
   return existsSync(path) && statSync(path).isDirectory();
 }
 
-function textOf(path: string): string {
+/** Returns the text of a file, or of all files in a folder. */
+export function textOf(path: string): string {
   try {
     const files = isFolder(path)
       ? readdirSync(path)

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { privateStorePath } from '@etcd-ops/bus';
+import { failureOf, privateStorePath } from '@etcd-ops/bus';
 import { describeError, type EtcdOpsError } from '@etcd-ops/core';
 import type { Logger, ServiceHealth } from '@etcd-ops/service-kit';
 import { noteFastClock } from '../run/fast-clock.ts';
@@ -21,7 +21,7 @@ export interface CandidateOptions extends TakeoverOptions, Pick<DiscardOptions, 
 
 /** Gathers the `Situation` of a daemon that is not active, and reports each change of it. */
 export class Candidate {
-  health: ServiceHealth = { live: true, ready: true, detail: 'looking for another daemon' };
+  health: ServiceHealth = { live: true, ready: true, detail: 'looking for another daemon', isStarting: true };
   readonly backlog: Backlog | undefined;
   readonly #options: CandidateOptions;
   readonly #lastWriter: LastWriterCheck | undefined;
@@ -74,7 +74,7 @@ export class Candidate {
       logger.warn({ cluster: cluster.name, error }, 'Standing by, but could not take over now');
     }
     this.#vacantPolls = 0;
-    this.health = { live: true, ready: false, detail };
+    this.health = { live: true, ready: false, detail, failure: failureOf(error) };
   }
 
   #noteHost(host: string | undefined): void {

@@ -24,7 +24,7 @@ export function readUnits(parts: Parts): HostService[] {
       (line) => parts('environment').get(line.replace(/ \(ignore_errors=\w+\)$/, '')) ?? '',
     );
     const variables = {
-      ...variablesOf(splitWords(one('Environment') ?? '')),
+      ...parseAssignments(one('Environment') ?? ''),
       ...Object.fromEntries(files.flatMap(parseEnvironmentFile)),
     };
     const text = (parts('unit-text').get(name) ?? '')
@@ -47,6 +47,11 @@ export function readUnits(parts: Parts): HostService[] {
     });
   }
   return [...units.values()];
+}
+
+/** Reads environment variables as `systemctl` prints them: separated by blanks or lines, and quoted as for a shell. */
+export function parseAssignments(text: string): Record<string, string> {
+  return variablesOf(splitWords(text.replaceAll(/^(\w+)=\$'/gm, "$1='")));
 }
 
 /** Reads `NAME=value`. The last one of a name counts. */

@@ -1,5 +1,7 @@
+import { readFileSync } from 'node:fs';
 import { Agent, type AgentOptions } from 'node:https';
 import { createSecureContext, getCACertificates, type SecureContext } from 'node:tls';
+import { setVariables } from './machine-env.ts';
 
 let sharedContext: SecureContext | undefined;
 
@@ -27,8 +29,19 @@ export class TrustingAgent extends Agent {
 }
 
 function createContext(further: readonly string[]): SecureContext {
-  const all = [...getCACertificates('default'), ...getCACertificates('system'), ...further];
+  const all = [...getCACertificates('default'), ...getCACertificates('system'), ...readExtraCas(), ...further];
   // Most certificates are in both lists, with lines of different lengths.
   const distinct = new Map(all.map((pem) => [pem.replaceAll(/\s/g, ''), pem]));
   return createSecureContext({ ca: [...distinct.values()] });
+}
+
+/** Node reads NODE_EXTRA_CA_CERTS only at its start, but a command may take that variable from the installed service later. */
+function readExtraCas(): string[] {
+  const path = setVariables()['NODE_EXTRA_CA_CERTS'];
+  try {
+    return path === undefined ? [] : [readFileSync(path, 'utf8')];
+  } catch {
+    // Node goes on without such a file, too.
+    return [];
+  }
 }

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { readVariables } from './installed-service.ts';
+import { readVariables } from './read-variables.ts';
 
 test('the variables of a service have the values that systemd gives it', async () => {
   await using scratch = tempDir();

@@ -1,0 +1,12 @@
+import { readFileSync } from 'node:fs';
+import { parseEnvironmentFile } from '@etcd-ops/core';
+
+/** Reads an EnvironmentFile of systemd; one that is missing sets nothing. */
+export function readVariables(path: string): Record<string, string> {
+  try {
+    return Object.fromEntries(parseEnvironmentFile(readFileSync(path, 'utf8')));
+  } catch (error) {
+    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return {};
+    throw error;
+  }
+}

@@ -1,0 +1,143 @@
+import { describeCause } from '@etcd-ops/actions/health';
+import { failureOf, type Failure } from '@etcd-ops/bus';
+import {
+  ERROR_CODES,
+  EtcdOpsError,
+  isEtcdOpsError,
+  monotonicMs,
+  orError,
+  pollUntil,
+  readInventory,
+  renderOn,
+  responseTimeout,
+  restorableRanges,
+  type ErrorCode,
+} from '@etcd-ops/core';
+import { natsAccess, ORIGINAL_BOOT_MS, stateDirectory } from '@etcd-ops/daemon';
+import type { ServiceHealth } from '@etcd-ops/service-kit';
+import type { LocalizedText } from '@etcd-ops/texts';
+import { SERVICE_FOLDERS } from '../choose-cluster/service-folders.ts';
+import { tell } from '../output/say.ts';
+import { askServices, type ServicesPlace } from '../status/ask-services.ts';
+import type { InitContext } from './init-context.ts';
+import { serviceFailure, startService, UNIT } from './packaged-service.ts';
+import type { InitPlan } from './plan-init.ts';
+import { parseSettings } from './settings-draft.ts';
+
+const POLL_MS = 2_000;
+const PROGRESS_MS = 10_000;
+/** The first start may have to fetch a nats-server. */
+const START_MS_MAX = 180_000;
+/** An error is lasting after this time. Even a denial may pass, because new permissions take some seconds to apply. */
+const LASTING_MS = { retriable: 60_000, final: 30_000 };
+
+const PHASES = {
+  starting: { en: 'the service is starting', zh: '服务正在启动' },
+  storing: { en: 'the service runs, and no current backup is stored yet', zh: '服务已在运行，尚未存入最新的备份' },
+};
+
+/** A failure of the service, with the time of its latest occurrence. */
+interface SeenFailure extends Failure {
+  atMs: number;
+}
+
+/**
+ * Starts the service, and waits until it is ready and the bucket has what etcd held when this command began.
+ * @throws EtcdOpsError HOST_FAILED if the service ends, reports a lasting error, or takes too long.
+ */
+export async function startAndAwaitBackup(plan: InitPlan, { given, signal }: InitContext): Promise<void> {
+  const options = await parseSettings(plan.draft.values);
+  const url = `http://${options.http.replace(/^(?:0\.0\.0\.0|\[::\])?:/, '127.0.0.1:')}/readyz`;
+  const stateDir = options.stateDir ?? stateDirectory(options, SERVICE_FOLDERS.state);
+  const place = { nats: natsAccess(options), stateDir, cluster: plan.name };
+  const requireRunning = startService();
+  const [startedAtMs, beganMs] = [Date.now(), monotonicMs()];
+  const lasting = new LastingFailure();
+  let [shownMs, wasReady] = [beganMs, false];
+  let failure: SeenFailure | undefined;
+  const giveUp = (what: LocalizedText): EtcdOpsError => (failure ? cannotBackUp(failure) : serviceFailure(what));
+
+  const probe = async (): Promise<boolean> => {
+    requireRunning();
+    const services = await readHealth(url);
+    const isReady = services?.every(({ live, ready, isStarting }) => live && ready && !isStarting) === true;
+    const isStored = isReady && (await orError(() => hasCurrentBackup(plan, signal)));
+    if (isStored === true) return true;
+    wasReady ||= isReady;
+    const current = isEtcdOpsError(isStored) ? failureOf(isStored) : services?.find(({ failure }) => failure)?.failure;
+    failure = current ? { ...current, atMs: Date.now() } : services && (await askForFailure(place, startedAtMs));
+    if (lasting.note(failure, monotonicMs())) throw cannotBackUp(failure!);
+
+    const waitedMs = monotonicMs() - beganMs;
+    if (!wasReady && waitedMs > START_MS_MAX) throw giveUp({ en: 'has not become ready', zh: '未能就绪' });
+    if (given.output !== 'json' && monotonicMs() - shownMs >= PROGRESS_MS) {
+      shownMs = monotonicMs();
+      showProgress(waitedMs, failure === undefined ? PHASES[wasReady ? 'storing' : 'starting'] : retrying(failure));
+    }
+    return false;
+  };
+  const timeoutMs = START_MS_MAX + options.etcdSnapshotTimeout;
+  if (await pollUntil(probe, { everyMs: POLL_MS, pausesFirst: true, timeoutMs, signal })) return;
+  throw giveUp({ en: 'has stored no current backup', zh: '未能存入最新的备份' });
+}
+
+/** Decides whether the failures that the service reports are more than a passing error. */
+export class LastingFailure {
+  #first: { atMs: number; seenMs: number } | undefined;
+
+  /** Takes what one poll has found at the monotonic time `nowMs`, and returns whether it is lasting. */
+  note(failure: SeenFailure | undefined, nowMs: number): boolean {
+    this.#first = failure && (this.#first ?? { atMs: failure.atMs, seenMs: nowMs });
+    if (failure === undefined || this.#first === undefined) return false;
+    const { code, atMs } = failure;
+    // A daemon that may be a clone waits for its original, and then takes over.
+    if (code === 'REPOSITORY_IN_USE') return nowMs - this.#first.seenMs >= ORIGINAL_BOOT_MS + LASTING_MS.final;
+    const isFinal = Object.hasOwn(ERROR_CODES, code) && !ERROR_CODES[code as ErrorCode].retriable;
+    // A task's failure is reported until its retry succeeds, which takes long for a large snapshot. So it must occur again.
+    return isFinal ? nowMs - this.#first.seenMs >= LASTING_MS.final : atMs - this.#first.atMs >= LASTING_MS.retriable;
+  }
+}
+
+async function readHealth(url: string): Promise<ServiceHealth[] | undefined> {
+  try {
+    const answer = await fetch(url, { signal: responseTimeout(POLL_MS) });
+    return ((await answer.json()) as { services?: ServiceHealth[] }).services;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Returns the newest failure of the capture or of an upload since the start. A standby does not answer this request. */
+async function askForFailure(place: ServicesPlace, startedAtMs: number): Promise<SeenFailure | undefined> {
+  const answer = await askServices(place);
+  return (isEtcdOpsError(answer) ? [] : (answer.status.clusters[0]?.failures ?? []))
+    .map((failure) => ({ ...failure, atMs: Date.parse(failure.at) }))
+    .find(({ of, atMs }) => ['capture', 'full', 'delta'].includes(of) && atMs >= startedAtMs);
+}
+
+async function hasCurrentBackup({ store, name, etcd }: InitPlan, signal: AbortSignal): Promise<boolean> {
+  const inventory = await readInventory(store, name, { signal });
+  const isOfCluster = inventory.timelines.at(-1)?.fulls.at(-1)?.manifest.clusterId === etcd!.clusterId.toString(16);
+  return isOfCluster && (restorableRanges(inventory).at(-1)?.to ?? 0) >= etcd!.revision;
+}
+
+function showProgress(waitedMs: number, { en, zh }: LocalizedText): void {
+  const seconds = Math.round(waitedMs / 1000);
+  tell({ en: `  ${seconds} s: ${en}`, zh: `  ${seconds} 秒：${zh}` });
+}
+
+function retrying(failure: Failure): LocalizedText {
+  const { en, zh } = describeCause(failure).cause;
+  return { en: `the service retries after an error: ${en}`, zh: `服务出错后正在重试：${zh}` };
+}
+
+function cannotBackUp(failure: Failure): EtcdOpsError {
+  const { cause, remedy } = describeCause(failure);
+  const advice = renderOn(remedy);
+  return new EtcdOpsError('HOST_FAILED', {
+    message: { en: `${UNIT} cannot back up etcd: ${cause.en}`, zh: `${UNIT} 无法备份 etcd：${cause.zh}` },
+    cause: new Error(`The error persists. The service keeps retrying, and \`journalctl -u ${UNIT}\` has the details.`),
+    facts: { whyZh: `该错误持续存在。服务仍在重试，详情见 \`journalctl -u ${UNIT}\`。` },
+    remedy: { en: `${advice.en} Then run init again.`, zh: `${advice.zh}然后再次运行 init。` },
+  });
+}

@@ -1,0 +1,86 @@
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import type { StoreSpec } from '@etcd-ops/core';
+import { CA_VARIABLES, PROXY_VARIABLES } from '../store/store-env.ts';
+import type { InitContext } from './init-context.ts';
+import { VARIABLES_FILE } from './packaged-service.ts';
+import { findUnrelatedChanges, needsOwnCall } from './renew-credentials.ts';
+import { textOf } from './shell-credentials.ts';
+
+/** These have no flag. All but the first keep an SDK from asking the metadata service of its cloud for credentials. */
+const SWITCHES = [
+  'ETCD_OPS_DISK_RESERVE_BYTES',
+  'AWS_EC2_METADATA_DISABLED',
+  'ALIBABA_CLOUD_ECS_METADATA_DISABLED',
+  'AZURE_TOKEN_CREDENTIALS',
+  'METADATA_SERVER_DETECTION',
+];
+const REGION_VARIABLES: Partial<Record<StoreSpec['provider'], string[]>> = {
+  S3: ['AWS_REGION', 'AWS_DEFAULT_REGION'],
+  OSS: ['OSS_REGION', 'ALIBABA_CLOUD_REGION_ID'],
+};
+
+/**
+ * Adds the variables of this shell that the daemon needs to the draft. They may be somebody's own, so the rule for credentials applies: a
+ * service that is set up gets none from a call that changes something else, and a saved value is replaced only with --overwrite.
+ */
+export function chooseVariables(context: InitContext): void {
+  const { given, draft, environment, unitEnvironment = {} } = context;
+  const unrelated = findOtherChanges(context);
+  const isNew = (name: string): boolean => valueOf(name, unitEnvironment) === undefined;
+  const differing = [...readShellVariables(environment)].filter(([name, value]) => {
+    const saved = valueOf(name, unitEnvironment);
+    // The service may have a copy of a CA file.
+    return saved === undefined || (CA_VARIABLES.includes(name) ? textOf(saved) !== textOf(value) : saved !== value);
+  });
+  for (const [name, value] of differing) {
+    if (unrelated.length === 0 && (isNew(name) || given.overwrite)) draft.variables.set(name, value);
+  }
+  const left = differing.map(([name]) => name).filter((name) => !draft.variables.has(name));
+  if (left.length === 0) return;
+  const reason =
+    unrelated.length > 0
+      ? needsOwnCall(unrelated)
+      : { en: 'to use them, run init again with --overwrite', zh: '如需改用它们，请带上 --overwrite 再次运行 init' };
+  draft.notTaken.push({
+    en: `These environment variables of this shell differ from the service's, and are NOT saved in ${VARIABLES_FILE}: ${left.join(', ')}; ${reason.en}.`,
+    zh: `当前 shell 的以下环境变量与服务的不同，且未被保存到 ${VARIABLES_FILE}：${left.join('、')}；${reason.zh}。`,
+  });
+}
+
+/** A store with an endpoint gets no saved region, because it may refuse that of the shell. Its client still falls back to these variables. */
+export function chooseRegionVariables(context: InitContext, stores: readonly (StoreSpec | undefined)[]): void {
+  const { draft, environment, unitEnvironment = {} } = context;
+  const open = stores.filter(
+    (store) => store !== undefined && store.provider !== 'Local' && store.region === undefined,
+  );
+  for (const name of findOtherChanges(context).length > 0
+    ? []
+    : open.flatMap((store) => REGION_VARIABLES[store!.provider] ?? [])) {
+    const value = valueOf(name, environment);
+    if (value !== undefined && valueOf(name, unitEnvironment) === undefined) draft.variables.set(name, value);
+  }
+}
+
+/** The first set-up of the service has no earlier state to protect. */
+function findOtherChanges(context: InitContext): string[] {
+  return context.unitEnvironment?.['ETCD_OPS_CONFIG'] ? findUnrelatedChanges(context, 'store') : [];
+}
+
+function readShellVariables(environment: InitContext['environment']): Map<string, string> {
+  const hasProxy = ['HTTP_PROXY', 'HTTPS_PROXY'].some((name) => valueOf(name, environment) !== undefined);
+  const found = new Map<string, string>();
+  for (const name of [...(hasProxy ? PROXY_VARIABLES : []), ...CA_VARIABLES, ...SWITCHES]) {
+    const value = valueOf(name, environment);
+    if (value === undefined) continue;
+    if (!CA_VARIABLES.includes(name)) found.set(name, value);
+    else if (existsSync(value)) found.set(name, resolve(value));
+  }
+  return found;
+}
+
+/** For a proxy, the lower-case variable takes precedence, as in the clients of the stores. */
+function valueOf(name: string, environment: InitContext['environment']): string | undefined {
+  const lowerCase = PROXY_VARIABLES.includes(name) ? environment[name.toLowerCase()] : undefined;
+  return (lowerCase || environment[name])?.trim() || undefined;
+}

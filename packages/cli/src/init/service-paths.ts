@@ -1,0 +1,69 @@
+import { accessSync, constants } from 'node:fs';
+import { delimiter, resolve } from 'node:path';
+import type { DestinationSpec } from '@etcd-ops/bus';
+import { commandWords, type StoreSpec } from '@etcd-ops/core';
+import { shellLine } from '@etcd-ops/texts';
+import type { InitContext } from './init-context.ts';
+import type { PackagedService } from './packaged-service.ts';
+import { missingAnswer } from './questions.ts';
+import { HIDDEN } from './service-files.ts';
+
+/**
+ * Saves the absolute path of the program of --identity-command where the daemon would not find it, because it has another working directory
+ * and another PATH.
+ */
+export function locateIdentityCommand(
+  { given, draft, environment }: InitContext,
+  pathOfDaemon: string | undefined,
+): void {
+  if (given.identityCommand === undefined || draft.get('identityCommand') !== given.identityCommand) return;
+  const [program, ...args] = commandWords(given.identityCommand);
+  const findIn = (path = ''): string | undefined =>
+    path
+      .split(delimiter)
+      .map((folder) => resolve(folder, program))
+      .find(isExecutable);
+  const isRelative = program.includes('/') && !program.startsWith('/');
+  const found = isRelative ? resolve(program) : findIn(environment['PATH']);
+  if (found !== undefined && (isRelative || found !== findIn(pathOfDaemon))) {
+    draft.set('identityCommand', shellLine([found, ...args]));
+  }
+}
+
+/**
+ * Refuses folders and programs that the sandbox of the service hides. They cannot be copied, and the checks run outside of that sandbox.
+ * @throws EtcdOpsError USAGE
+ */
+export function refuseHiddenPaths(
+  { draft }: InitContext,
+  {
+    storeSpec,
+    offsite,
+    service,
+  }: { storeSpec: StoreSpec; offsite?: DestinationSpec | undefined; service?: PackagedService | undefined },
+): void {
+  // A service that already has such a setting may have a drop-in that allows it.
+  const isNew = (key: string): boolean =>
+    service?.unitSource !== undefined || String(draft.earlier.get(key)) !== String(draft.values.get(key));
+  const command = draft.get('identityCommand');
+  const paths = {
+    '--bucket /var/backups/...': storeSpec.provider === 'Local' && isNew('bucket') ? [storeSpec.bucket] : [],
+    '--offsite-bucket /mnt/...': offsite?.store.provider === 'Local' ? [offsite.store.bucket] : [],
+    '--identity-command /usr/local/bin/...':
+      command !== undefined && isNew('identityCommand') ? commandWords(command) : [],
+  };
+  for (const [flag, words] of Object.entries(paths)) {
+    const path = words.find((word) => HIDDEN.test(`${word}/`) && !/^\/dev\/(?:null|std)/.test(word));
+    if (path === undefined) continue;
+    throw missingAnswer({ en: `systemd hides ${path} from the service`, zh: `systemd 不允许服务访问 ${path}` }, flag);
+  }
+}
+
+function isExecutable(path: string): boolean {
+  try {
+    accessSync(path, constants.X_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}
