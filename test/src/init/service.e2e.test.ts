@@ -92,10 +92,24 @@ describe('the service that init sets up behind a proxy', skipFor(missing), () =>
     expect(await succeed('cluster list')).toContain('etcd');
     const lines = [
       ...['backup', 'check', 'list', 'info', 'history version', 'diff latest live', 'deleted', 'usage', 'members'],
-      ...['verify', 'pin latest', 'gc plan', 'merge', 'compact', 'copy', 'notify test', 'restore', 'snapshot --once'],
+      ...[
+        'verify',
+        'pin latest --name kept',
+        'unpin kept',
+        'gc plan',
+        'merge',
+        'compact',
+        'copy',
+        'notify test',
+        'restore',
+        'snapshot --once',
+      ],
       ...['undelete version --revision 2 --plan', 'rollback version --revision 2 --plan', 'recover space --plan'],
     ];
-    for (const line of lines) await succeed(line);
+    for (const line of lines) {
+      const { exitCode, stderr } = await site.host.run(line.split(' '));
+      expect.soft(exitCode, `${line}: ${stderr}`).toBe(0);
+    }
   }, 600_000);
 
   test('is shown by the console', skipFor(missingBrowser()), async () => {
@@ -176,12 +190,12 @@ test('init names an unrelated etcd whose TLS files it cannot read', skipFor(miss
   await using owned = new AsyncDisposableStack();
   const { host } = await startSite(owned);
   // Only its command line counts, so this etcd listens nowhere.
-  symlinkSync(process.execPath, host.file('opt', 'etcd'));
-  writeFileSync(join(host.home, 'idle.js'), 'console.log("runs"); setInterval(() => {}, 1000);');
+  symlinkSync('/bin/sh', host.file('opt', 'etcd'));
+  writeFileSync(join(host.home, 'idle.sh'), 'echo runs; while sleep 1; do :; done');
   const [port] = await freePorts(1);
   const flags = [`--listen-client-urls=https://127.0.0.1:${port}`, `--advertise-client-urls=https://127.0.0.1:${port}`];
   const files = ['trusted-ca', 'cert', 'key'].map((kind) => `--${kind}-file=/opt/missing/${kind}.pem`);
-  await using etcd = host.startProgram(`NODE_OPTIONS= exec /opt/etcd idle.js ${[...flags, ...files].join(' ')}`);
+  await using etcd = host.startProgram(`exec /opt/etcd idle.sh ${[...flags, ...files].join(' ')}`);
   await etcd.printed('runs');
   const { stderr } = await host.run(['init', '--yes', '--bucket', '/var/lib/backups']);
   expect(stderr).toMatch(/\/opt\/missing[^]*runs on this machine \(process \d+\).*--role workstation/);

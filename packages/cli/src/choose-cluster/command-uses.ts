@@ -1,9 +1,9 @@
 import type { IdleFlags } from '../options/idle-flags.ts';
 import { namesMomentOfFile } from '../options/keys-options.ts';
-import type { SavedOptions } from '../options/saved-options.ts';
 import type { SectionName } from '../options/sections.ts';
 import type { Options } from '../store/places.ts';
 import { PIN_WORD } from '../options/mirror-options.ts';
+import { bypassesDaemon } from '../ui/bypasses-daemon.ts';
 
 export type { Options };
 
@@ -278,14 +278,6 @@ function ui(options: Options): Uses {
   const etcd = when(!isOn(options, 'accessFile'), 'if-named' as const);
   if (isOn(options, 'fromFile', 'dataDir')) return { etcd };
   return { repository: 'finds', etcd, fleet: when(!bypassesDaemon(options), 'all-clusters') };
-}
-
-/** Returns whether `ui` is asked for something that a daemon cannot serve. A key that `init` saved is the daemon's own key. */
-export function bypassesDaemon(options: Options): boolean {
-  const saved = options['savedByInit'] as SavedOptions['savedByInit'];
-  const keys = ['identityFile', 'identityCommand'].filter((key) => saved?.includes(key) !== true);
-  const isDirect = isOn(options, 'destination', 'storeAsOf', ...keys) || options['layout'] !== 'auto';
-  return isDirect && !isOn(options, 'stateDir');
 }
 
 const MAINTAINS_BACKUPS = { repository: 'finds', tendsBackups: true } as const;

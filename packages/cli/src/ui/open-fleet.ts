@@ -10,7 +10,6 @@ import {
 import { isEtcdOpsError } from '@etcd-ops/core';
 import { FleetLines, RemoteReads, type FleetConnection } from '@etcd-ops/gateway';
 import { processEnvironment } from '@etcd-ops/service-kit';
-import { bypassesDaemon } from '../choose-cluster/command-uses.ts';
 import { momentCacheOf } from '../moments/cache-env.ts';
 import { connectionFlags } from '../options/connection-flags.ts';
 import type { CacheOptions } from '../options/keys-options.ts';
@@ -27,6 +26,7 @@ import {
   readFleetSpec,
 } from '@etcd-ops/daemon';
 import { DaemonClusters, refuseUnknownClusters } from '@etcd-ops/daemon/console';
+import { bypassesDaemon } from './bypasses-daemon.ts';
 import { natsReachOf } from './nats-reach.ts';
 import { mayWrite, type LiveOptions } from './open-live.ts';
 import { clusterAccess } from './cluster-access.ts';
