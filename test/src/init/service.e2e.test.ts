@@ -108,7 +108,8 @@ describe('the service that init sets up behind a proxy', skipFor(missing), () =>
     ];
     for (const line of lines) {
       const { exitCode, stderr } = await site.host.run(line.split(' '));
-      expect.soft(exitCode, `${line}: ${stderr}`).toBe(0);
+      // The exit code 3 says that the command has found nothing to do.
+      expect.soft([0, 3], `${line}: ${stderr}`).toContain(exitCode);
     }
   }, 600_000);
 
@@ -167,6 +168,23 @@ test(
     expect(exitCode).toBe(12);
   },
 );
+
+test.for([
+  ['a passing', 1, 0],
+  ['a lasting', Infinity, 12],
+] as const)('init meets %s denial of the first snapshot', skipFor(missing), async ([, times, expected]) => {
+  await using owned = new AsyncDisposableStack();
+  const { host, init, shell, first } = await startSite(owned);
+  first.server.faults.add({
+    matches: ({ method, key = '' }) => method === 'PUT' && key.includes('/full/'),
+    times,
+    effect: { kind: 'refuse', status: 403, code: 'AccessDenied' },
+  });
+  const { exitCode, stderr } = await host.run(init, shell);
+  expect(exitCode, stderr).toBe(expected);
+  expect(first.server.faults.left).toBe(times - 1);
+  expect(/cannot back up etcd: .*access denied/.test(stderr), stderr).toBe(expected !== 0);
+});
 
 test('init gives the service a path for --identity-command, and refuses hidden ones', skipFor(missing), async () => {
   await using owned = new AsyncDisposableStack();

@@ -59,7 +59,7 @@ test.for(['CreateMultipartUpload', 'UploadPart', 'CompleteMultipartUpload'])(
     await using owned = new AsyncDisposableStack();
     const { probe, bucket, server } = await openWith((body) => body, owned);
     await probe();
-    expect(server.seen.map((request) => request.operation)).toContain(operation);
+    expect(server.seen.map((one) => one.operation)).toContain(operation);
     expect(bucket.keys()).toEqual([]);
 
     server.faults.add({ operation, times: Infinity, effect: { kind: 'refuse', status: 400, code: 'InvalidArgument' } });

@@ -64,9 +64,10 @@ export async function startAndAwaitBackup(plan: InitPlan, { given, signal }: Ini
     const isStored = isReady && (await orError(() => hasCurrentBackup(plan, signal)));
     if (isStored === true) return true;
     wasReady ||= isReady;
-    const current = isEtcdOpsError(isStored) ? failureOf(isStored) : services?.find(({ failure }) => failure)?.failure;
+    const current = isEtcdOpsError(isStored) ? failureOf(isStored) : services?.find((one) => one.failure)?.failure;
     failure = current ? { ...current, atMs: Date.now() } : services && (await askForFailure(place, startedAtMs));
-    if (lasting.note(failure, monotonicMs())) throw cannotBackUp(failure!);
+    // A service that has not answered in time may still have its error.
+    if (services !== undefined && lasting.note(failure)) throw cannotBackUp(failure!);
 
     const waitedMs = monotonicMs() - beganMs;
     if (!wasReady && waitedMs > START_MS_MAX) throw giveUp({ en: 'has not become ready', zh: '未能就绪' });
@@ -81,21 +82,25 @@ export async function startAndAwaitBackup(plan: InitPlan, { given, signal }: Ini
   throw giveUp({ en: 'has stored no current backup', zh: '未能存入最新的备份' });
 }
 
-/** Decides whether the failures that the service reports are more than a passing error. */
+/**
+ * Decides whether the failures that the service reports are more than a passing error. A task's failure is reported until its retry
+ * succeeds, which takes long for a large snapshot. So a failure is lasting only once it has occurred again.
+ */
 export class LastingFailure {
-  #first: { atMs: number; seenMs: number } | undefined;
+  #firstMs: number | undefined;
 
-  /** Takes what one poll has found at the monotonic time `nowMs`, and returns whether it is lasting. */
-  note(failure: SeenFailure | undefined, nowMs: number): boolean {
-    this.#first = failure && (this.#first ?? { atMs: failure.atMs, seenMs: nowMs });
-    if (failure === undefined || this.#first === undefined) return false;
-    const { code, atMs } = failure;
-    // A daemon that may be a clone waits for its original, and then takes over.
-    if (code === 'REPOSITORY_IN_USE') return nowMs - this.#first.seenMs >= ORIGINAL_BOOT_MS + LASTING_MS.final;
-    const isFinal = Object.hasOwn(ERROR_CODES, code) && !ERROR_CODES[code as ErrorCode].retriable;
-    // A task's failure is reported until its retry succeeds, which takes long for a large snapshot. So it must occur again.
-    return isFinal ? nowMs - this.#first.seenMs >= LASTING_MS.final : atMs - this.#first.atMs >= LASTING_MS.retriable;
+  /** Takes what one poll has found, and returns whether it is lasting. */
+  note(failure: SeenFailure | undefined): boolean {
+    this.#firstMs = failure && (this.#firstMs ?? failure.atMs);
+    return failure !== undefined && failure.atMs - this.#firstMs! >= lastingMs(failure.code);
   }
+}
+
+function lastingMs(code: string): number {
+  // A daemon that may be a clone waits for its original, and then takes over.
+  if (code === 'REPOSITORY_IN_USE') return ORIGINAL_BOOT_MS + LASTING_MS.final;
+  const isFinal = Object.hasOwn(ERROR_CODES, code) && !ERROR_CODES[code as ErrorCode].retriable;
+  return LASTING_MS[isFinal ? 'final' : 'retriable'];
 }
 
 async function readHealth(url: string): Promise<ServiceHealth[] | undefined> {

@@ -44,8 +44,9 @@ export function planCopies(
       ? readdirSync(path).filter((name) => statSync(join(path, name), { throwIfNoEntry: false })?.isFile())
       : [''];
     const isOfUnreadablePair = isPairUnreadable && (key === 'cert' || key === 'key');
-    if (!isOfUnreadablePair && isReadable(path) && names.every((name) => isReadable(join(path, name))))
+    if (!isOfUnreadablePair && isReadable(path) && names.every((name) => isReadable(join(path, name)))) {
       return undefined;
+    }
     const place = names[0] === '' ? draft.secretPath(key) : `${draft.secretPath(key)}.d`;
     for (const name of names) {
       const [original, copy] = [join(path, name), join(place, name)];
