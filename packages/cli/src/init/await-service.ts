@@ -92,6 +92,7 @@ export class LastingFailure {
   /** Takes what one poll has found, and returns whether it is lasting. */
   note(failure: SeenFailure | undefined): boolean {
     this.#firstMs = failure && (this.#firstMs ?? failure.atMs);
+    // oxlint-disable-next-line etcd-ops/no-wall-clock-deadline -- The service records its failures with the time of day.
     return failure !== undefined && failure.atMs - this.#firstMs! >= lastingMs(failure.code);
   }
 }
