@@ -576,7 +576,7 @@ export {
 export { forkOriginOf } from './repository/origins.ts';
 export { chainTo } from './operations/moments/history-plan.ts';
 export { openLineage, revisionAtTime } from './operations/moments/open-lineage.ts';
-export { originByDigests, raisedTo, traceOrigin } from './operations/moments/trace-origin.ts';
+export { originByDigests, raisedTo, traceOrigin, untracedBump } from './operations/moments/trace-origin.ts';
 export { isOfCluster } from './repository/full-of-cluster.ts';
 export { holdScope } from './operations/verify/hold-scope.ts';
 export { isDamagedRecord } from './repository/unusable-record.ts';

@@ -8,6 +8,7 @@ import {
   readInventory,
   responseTimeout,
   traceOrigin,
+  untracedBump,
   type Identities,
   type ObjectStore,
   type Origin,
@@ -23,7 +24,7 @@ export interface FoundOrigins {
   origins: Origin[] | undefined;
   /** Set when this is the first full after a restore. */
   restored?: Origin | undefined;
-  /** The revision at which that restore began, if it stayed in its timeline. It is known also where the origin is not. */
+  /** The revision at which that restore began, if it stayed in its timeline. */
   raisedTo?: number | undefined;
 }
 
@@ -83,5 +84,5 @@ export async function findOrigins(
     { cluster, reason: describeError(failures[0]) },
     'Could not find the state from which the cluster was restored',
   );
-  return { origins: isContinued ? known : undefined, ...raise };
+  return isContinued ? found(untracedBump({ file, timeline }, raised!)) : { origins: undefined };
 }

@@ -23,7 +23,10 @@ export const originSchema = lazily(() =>
   z.object({
     /** An earlier timeline, or that of the full where the capture went on in it. */
     timeline: timelineField(),
-    /** The restored revision. It is above the end of that timeline if the cluster had more than was captured. */
+    /**
+     * The restored revision. It is above the end of that timeline if the cluster had more than was captured. It is 0 if a bump has
+     * brought in data that shares no history with that timeline.
+     */
     revision: countField(),
     /** The revision at which the restored cluster began. After a bump it is higher, and those in between never existed. */
     startsAt: countField(),

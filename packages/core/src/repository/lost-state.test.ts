@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import type { Origin } from './full-manifest.ts';
 import type { Inventory } from './inventory.ts';
 import { areMostKeysLost, lostStates, openLosses } from './lost-state.ts';
 import type { PinRecord } from './retention-records.ts';
@@ -179,4 +180,44 @@ test('a loss that a restore has repaired does not return with the next loss', ()
   });
   const fulls = [old, later(2, 1, 0, 1_000), later(2, 6_000_000, 300, 2_000), later(3, 1, 0, 3_000)];
   expect(lostStates(pinned(inventoryOf(fulls, []), old, 2))).toEqual([]);
+});
+
+/** Each of these timelines began with an empty etcd of a new cluster id. */
+const emptyIn = (timeline: number): SampleFull => ({
+  revision: 1,
+  timeline,
+  manifest: { keys: 0, clusterId: `b${timeline}`, raftIndex: 4, origins: [] },
+});
+function bumpIn(timeline: number, source: Origin['source'], keys = 300): SampleFull {
+  const revision = timeline * 6_000_000;
+  const origins = [{ timeline, revision: 0, startsAt: revision, ...(source && { source }) }];
+  return { revision, timeline, manifest: { keys, clusterId: `b${timeline}`, raftIndex: 4, origins } };
+}
+const first = { timeline: 1, revision: 400 };
+
+test.for<[string, SampleFull[], string[]]>([
+  ['its last state', [emptyIn(2), bumpIn(2, first)], []],
+  ['an earlier state', [emptyIn(2), bumpIn(2, { ...first, revision: 390 })], []],
+  ['its last state, in which most keys were deleted', [emptyIn(2), bumpIn(2, first, 3)], []],
+  ['a state with few keys', [emptyIn(2), bumpIn(2, { ...first, revision: 5 }, 3)], ['keys 1']],
+  ['a member that may have deleted them', [emptyIn(2), bumpIn(2, { ...first, isLowerBound: true }, 3)], ['keys 1']],
+  ['other data', [emptyIn(2), bumpIn(2, undefined)], ['cluster 1']],
+  ['its last state, after two empty ones', [emptyIn(2), emptyIn(3), bumpIn(3, first)], []],
+  ['its last state, after three', [emptyIn(2), emptyIn(3), emptyIn(4), bumpIn(4, first)], []],
+  ['its last state, twice', [emptyIn(2), bumpIn(2, first), emptyIn(3), bumpIn(3, first)], []],
+  ['the recovered state', [emptyIn(2), bumpIn(2, first), emptyIn(3), bumpIn(3, { timeline: 2, revision: 12e6 })], []],
+  ['its last state, and is lost again', [emptyIn(2), bumpIn(2, first), emptyIn(3)], ['keys 2']],
+  [
+    'the state of another cluster',
+    [full(400, 300, anew, 'b'), bumpIn(3, { timeline: 2, revision: 400 })],
+    ['cluster 1'],
+  ],
+])('a lost cluster gets a new id, and by a bump %s', ([, later, alarms]) => {
+  const inventory = inventoryOf([full(400, 300), ...later], []);
+  const pins = inventory.timelines.slice(0, -1).map(({ timeline, fulls }) => {
+    const { key, revision } = fulls.at(-1)!;
+    return { key, modifiedAtMs: 0, record: { timeline, revision, full: key, endedBy: timeline + 1 } as PinRecord };
+  });
+  const lost = lostStates({ ...inventory, retention: { pins, holds: [], marks: [], damaged: [] } });
+  expect(lost.map(({ what, before }) => `${what} ${before.timeline}`)).toEqual(alarms);
 });

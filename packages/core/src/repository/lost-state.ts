@@ -1,10 +1,10 @@
 import { restorableRanges } from './planning/coverage.ts';
-import type { FullManifest, Origin } from './full-manifest.ts';
+import type { FullManifest } from './full-manifest.ts';
 import { isOfCluster } from './full-of-cluster.ts';
 import type { FullEntry, Inventory, TimelineInventory } from './inventory.ts';
 import { newestFullOf } from './newest-full.ts';
 import { endOf } from './planning/lineage.ts';
-import { forkOriginOf } from './origins.ts';
+import { forkOriginOf, lastRestoredState, type RestoredState } from './origins.ts';
 import type { PinRecord } from './retention-records.ts';
 
 /** A loss that an operator should know about before the backups of the old state are removed. */
@@ -130,15 +130,18 @@ function wasRestored({ raftIndex, revision }: FullManifest): boolean {
   return raftIndex !== undefined && raftIndex + 1 < revision;
 }
 
-/** Returns the restore that followed the end of a timeline, or the one from it that the newest full descends from. */
-function restoreAfter({ timelines }: Inventory, end: TimelineEnd, newest: FullEntry): Origin | undefined {
-  const originOf = (wanted: number | undefined): Origin | undefined => {
+/**
+ * Returns the state of an ended timeline, or of an earlier one, that the newest full descends from. Without one, it returns the state
+ * that was restored into the next timeline.
+ */
+function restoreAfter({ timelines }: Inventory, end: TimelineEnd, newest: FullEntry): RestoredState | undefined {
+  const restoredInto = (wanted: number | undefined): RestoredState | undefined => {
     const found = timelines.find(({ timeline }) => timeline === wanted);
-    return found && forkOriginOf(found);
+    return found && lastRestoredState(found);
   };
-  let origin = originOf(newest.timeline);
-  while (origin !== undefined && origin.timeline > end.timeline) origin = originOf(origin.timeline);
-  return origin?.timeline === end.timeline ? origin : originOf(end.endedBy);
+  let state = restoredInto(newest.timeline);
+  while (state !== undefined && state.timeline > end.timeline) state = restoredInto(state.timeline);
+  return state ?? restoredInto(end.endedBy);
 }
 
 /** The last state of a timeline, and the id of its pin. */

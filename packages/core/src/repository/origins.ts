@@ -22,16 +22,31 @@ export function forkOriginOf(timeline: TimelineInventory): Origin | undefined {
   return originsOf(timeline).find((origin) => origin.timeline < timeline.timeline);
 }
 
+/** A state of an earlier timeline that a restore has brought back. */
+export type RestoredState = Pick<Origin, 'timeline' | 'revision' | 'isLossless'>;
+
+/** Returns the state of an earlier timeline that was last restored into this one: by the fork that began it, or by a later bump. */
+export function lastRestoredState(timeline: TimelineInventory): RestoredState | undefined {
+  const { source } =
+    originsOf(timeline).findLast((origin) => (origin.source?.timeline ?? Infinity) < timeline.timeline) ?? {};
+  // A source has no flag for it. An exact one has lost nothing up to its revision, which callers compare with the end of its timeline.
+  return source === undefined
+    ? forkOriginOf(timeline)
+    : { ...source, ...(!source.isLowerBound && { isLossless: true }) };
+}
+
 /**
- * Returns the restore whose revision bump led to the lowest revision that a full can restore. Versions before 0.4 recorded none, so in
- * their backups a bump is inferred from the size of the jump.
+ * Returns the restore whose revision bump led to the lowest revision that a full can restore. Versions before 0.4 recorded none, and
+ * versions up to 0.9 none for data from elsewhere. In their backups, a bump is inferred from the size of the jump.
  * @param after The restorable revision before that full.
  */
 export function raiseBefore(timeline: TimelineInventory, full: FullEntry, after: number): Origin | undefined {
-  const { compactRevision: startsAt, origins } = full.manifest;
+  const { compactRevision: startsAt, origins, raftIndex = Infinity } = full.manifest;
   const known = originsOf(timeline).find((one) => one.timeline === timeline.timeline && one.startsAt === startsAt);
-  if (known !== undefined || origins !== undefined || startsAt <= after) return known;
+  if (known !== undefined || startsAt <= after) return known;
   const by = startsAt - after;
+  // Each revision takes a raft entry, so only a shorter raft log shows that the revisions of the jump were not written.
+  if (origins !== undefined && raftIndex >= by) return undefined;
   const isBump = (by >= SAFE_BUMP_MIN && startsAt % SAFE_BUMP_STEP === 0) || by % ROUND_BUMP_STEP === 0;
   return isBump ? { timeline: timeline.timeline, revision: after, startsAt, isLowerBound: true } : undefined;
 }

@@ -142,6 +142,55 @@ test.each([
   expect(await gapsAfter(restored(refilled, 5))).toEqual({ source: undefined, gaps: 1 });
 });
 
+const puts = (keys: string, valueBytes = 1) => rowsOfHistory(keys.split('').map((key) => put(key, valueBytes)));
+/** Moves the rows after the first two far beyond the backups. The keys keep their creation. */
+const muchLater = (rows: ModelRow[]) =>
+  rows.map((row) =>
+    row.main <= 3 ? row : { ...row, main: row.main + 20_000, key: encodeRevisionKey(row.main + 20_000) },
+  );
+const recreated = rowsOfHistory([put('a'), put('b'), remove('a', 'b'), put('a'), put('b')]);
+
+test.for<[string, { own: ModelRow[]; other: ModelRow[]; withKey: boolean; withoutKey: boolean }]>([
+  ['other values', { own: puts('ab'), other: puts('abcd', 2), withKey: false, withoutKey: false }],
+  ['other keys, all overwritten', { own: puts('ab'), other: puts('xyxy'), withKey: false, withoutKey: true }],
+  ['any data for an empty etcd', { own: [], other: puts('abcd'), withKey: false, withoutKey: false }],
+  ['a member with more keys', { own: puts('ab'), other: puts('abcd'), withKey: true, withoutKey: true }],
+  ['a member far ahead', { own: puts('ab'), other: muchLater(puts('abab')), withKey: true, withoutKey: true }],
+  ['a member that created all again', { own: puts('ab'), other: recreated, withKey: true, withoutKey: true }],
+  ['only much younger keys', { own: puts('ab'), other: muchLater(recreated), withKey: false, withoutKey: true }],
+  [
+    'a member that overwrote the end of a transaction',
+    {
+      own: rowsOfHistory([[...put('a'), ...put('b')]]),
+      other: rowsOfHistory([[...put('a'), ...put('b')], put('b')]),
+      withKey: true,
+      withoutKey: true,
+    },
+  ],
+])('whether a bump within a timeline is a gap, if it brings %s', async ([, { own, other, withKey, withoutKey }]) => {
+  const repository = new TestRepository(scratch.file());
+  await repository.addFull(restored(own, Infinity, { isRaised: false }));
+  const isGap = async (trace: typeof traceOrigin): Promise<boolean> => {
+    const origin = await originOf(repository, restored(other, Infinity), { timeline: 1, trace });
+    expect(origin).toMatchObject({ timeline: 1, startsAt: RAISED });
+    return origin!.revision > (own.at(-1)?.main ?? 1);
+  };
+  expect([await isGap(traceOrigin), await isGap(originByDigests)]).toEqual([withKey, withoutKey]);
+});
+
+test.for([
+  { name: 'is empty, and no digest can be compared', refilled: puts(''), revision: 5 },
+  { name: 'has a few writes, which are all overwritten', refilled: puts('xx'), revision: 8 },
+])('without the key, a recovery is recognised if the new etcd $name', async ({ refilled, revision }) => {
+  const before = puts('abaabcde');
+  const repository = await backedUp(before, 6);
+  await repository.addDelta(before.filter(({ main }) => main > 6));
+  await repository.addFull(restored([], 1, { isRaised: false }), { timeline: 2 });
+  if (refilled.length > 0) await repository.addDelta(refilled, { timeline: 2 });
+  const origin = await originOf(repository, restored(before, revision), { trace: originByDigests });
+  expect(origin).toMatchObject({ timeline: 2, revision: 0, source: { timeline: 1, revision } });
+});
+
 test('a history follows a restore that no manifest records, and leaves out what the restore dropped', async () => {
   const repository = await backedUp(ROWS);
   await repository.addFull(restored(ROWS, 5), { timeline: 2 });

@@ -22,6 +22,8 @@ const SEARCHED_REVISIONS = [16, 1_024, 65_536];
 const DIGESTS_MAX = 8;
 /** A surviving member may have this many revisions that were never stored. */
 const UNSTORED_REVISIONS_MAX = 10_000;
+/** The revision of an etcd that was never written to. */
+const EMPTY_REVISION = 1;
 
 export type TraceOptions = Pick<KeyHistoryOptions, 'identities' | 'scratchDir' | 'signal'>;
 
@@ -42,7 +44,7 @@ export function raisedTo(file: BoltFile): Revision | undefined {
 /**
  * Finds the timeline and revision from which a cluster was restored. It compares the rows of the cluster's first snapshot with the backups,
  * so it works whichever tool did the restore. A row that both have is shared. A file is raised if the restore used `--bump-revision`.
- * @returns undefined when the file shares no history with them.
+ * @returns undefined when the file begins a timeline, and shares no history with them.
  * @throws EtcdOpsError IDENTITY_MISSING, DamagedObjectError, STORE_FAILED, CANCELLED.
  */
 export async function traceOrigin(
@@ -69,7 +71,8 @@ export async function traceOrigin(
 
 /**
  * Recognises a surviving member that had overwritten every key after the last backup. The bump has compacted all shared rows away, but
- * each key still names the revision that created it. The backups must agree with all of those that they cover.
+ * each key still names the revision that created it. The backups must agree with all of those that they cover. A bump within a timeline
+ * always gets an origin, which decides whether the jump is a gap.
  */
 async function traceOverwrittenKeys(
   store: ObjectStore,
@@ -81,21 +84,34 @@ async function traceOverwrittenKeys(
   const [source, raised] = [sourcesOf(inventory, restored)[0]?.timeline, raisedTo(file)];
   if (source === undefined || raised === undefined) return undefined;
   const [end, lastRow] = [endOf(source), lastRowUpTo(file, raised)];
-  if (lastRowUpTo(file, end) > 0 || lastRow > end + UNSTORED_REVISIONS_MAX) return undefined;
+  const isOwn = source.timeline === restored.timeline;
+  const foreign = isOwn ? foreignBump(source.timeline, raised) : undefined;
+  const survivor: Origin = { timeline: source.timeline, revision: lastRow, startsAt: raised, isLowerBound: true };
+  const isNear = lastRow <= end + UNSTORED_REVISIONS_MAX;
+  if (lastRowUpTo(file, end) > 0 || !(isNear || isOwn)) return foreign;
   const creationOf = ({ key, put }: StoredHistoryEntry): string => `${put?.createRevision} ${key.toString('latin1')}`;
   const all = { ...options, range: {} };
   const unmatched = new Set<string>();
   for await (const entry of historyOfFile(file.path, { ...all, to: lastRow })) {
     if (entry.put !== undefined && entry.put.createRevision <= end) unmatched.add(creationOf(entry));
   }
-  if (unmatched.size === 0) return undefined;
+  // A member may also have created every key again. In doubt, its revisions remain a gap.
+  if (unmatched.size === 0) return isOwn && isNear && end > EMPTY_REVISION ? survivor : foreign;
   for await (const entry of keyHistory(store, chainTo(source, end), all)) {
     unmatched.delete(creationOf(entry));
-    if (unmatched.size === 0) {
-      return { timeline: source.timeline, revision: lastRow, startsAt: raised, isLowerBound: true };
-    }
+    if (unmatched.size === 0) return survivor;
   }
-  return undefined;
+  return foreign;
+}
+
+/** Describes a bump that brought in data from elsewhere, such as another repository. The skipped revisions never existed in this cluster. */
+function foreignBump(timeline: number, startsAt: Revision): Origin {
+  return { timeline, revision: 0, startsAt };
+}
+
+/** Describes a bump within a timeline when the backups cannot be read. Rows beyond their end then count as a gap. */
+export function untracedBump({ file, timeline }: RestoredFile, startsAt: Revision): Origin {
+  return { timeline, revision: lastRowUpTo(file, startsAt), startsAt, isLowerBound: true };
 }
 
 /**
@@ -136,10 +152,15 @@ export async function originByDigests(
     else if (!match.fits) continue;
     else if (own === undefined) return match.origin;
     // In doubt the file continues its own timeline, so that revisions which were never captured remain a gap.
-    else if (match.shared === lastRow || (!own.fits && (match.shared ?? lastRow) > own.inheritedTo)) {
+    else if (
+      match.shared === lastRow ||
+      (match.shared ?? 0) > own.end ||
+      (!own.fits && (match.shared ?? lastRow) > own.inheritedTo)
+    ) {
       return asRaise(match.origin, restored, own.shared ?? 0);
     }
   }
+  if (own?.isForeign === true) return foreignBump(restored.timeline, own.origin.startsAt);
   // The capture has already taken a raised cluster with the old id for the same one.
   return own?.origin;
 }
@@ -147,7 +168,11 @@ export async function originByDigests(
 interface DigestMatch {
   /** Whether the file may come from this source, which gives it `origin`. */
   fits: boolean;
+  /** Whether the file is known to share no history with this source. */
+  isForeign: boolean;
   origin: Origin;
+  /** The newest revision of the source. */
+  end: Revision;
   /** The newest revision with equal digests. */
   shared: Revision | undefined;
   /** The source has the revisions up to this one from earlier timelines. */
@@ -164,30 +189,42 @@ async function compareDigests(
   const [end, raised] = [endOf(source.timeline), raisedTo(file)];
   const lastRow = lastRowUpTo(file, raised ?? Infinity);
   const ends = [
-    ...fulls.map(({ revision, manifest }) => ({ revision, read: () => Promise.resolve(manifest.lastRevisionDigest) })),
+    ...fulls.map(({ revision, manifest }) => ({
+      revision,
+      rowCount: manifest.lastRevisionRows,
+      read: () => Promise.resolve(manifest.lastRevisionDigest),
+    })),
     ...deltas.map((delta) => ({
       revision: delta.last,
+      // An encrypted delta does not reveal it.
+      rowCount: Infinity,
       read: async () => (await readDeltaEnd(store, delta, signal)).lastRevisionDigest,
     })),
   ];
   const candidates = ends.filter(({ revision }) => revision <= lastRow).toSorted((a, b) => b.revision - a.revision);
   let shared: Revision | undefined;
   let tries = 0;
-  for (const { revision, read } of candidates) {
+  let isContradicted = false;
+  for (const { revision, rowCount, read } of candidates) {
     const own = digestOfRows(file, revision);
     if (own === undefined) continue;
     const stored = await read();
     if (stored === null) continue;
-    if (digestFits(stored, own)) shared = revision;
+    if (digestFits(stored, own.hex())) shared = revision;
+    // Digests also differ if a compaction has removed the last rows of a transaction.
+    else isContradicted ||= own.rowCount >= rowCount;
     if (shared !== undefined || ++tries === DIGESTS_MAX) break;
   }
   const fitsUncompared =
     tries === 0 && candidates.length > 0 && lastRow <= end + UNSTORED_REVISIONS_MAX && (raised ?? 0) > end;
+  const isForeign = lastRow > end && (end <= EMPTY_REVISION || isContradicted);
   const revision = raised === undefined ? (shared ?? 0) : lastRow;
   const certainty =
     revision === end && shared === end ? ({ isLossless: true } as const) : ({ isLowerBound: true } as const);
   return {
-    fits: shared !== undefined || fitsUncompared,
+    fits: shared !== undefined || (fitsUncompared && !isForeign),
+    isForeign,
+    end,
     origin: { timeline, revision, startsAt: raised ?? revision, ...certainty },
     shared,
     inheritedTo: source.stretches.at(-1)!.after,
@@ -299,14 +336,14 @@ function nextRowAfter(file: BoltFile, revision: Revision): Revision {
 }
 
 /** Returns the digest of the rows of a revision, unless a compaction has visibly removed some of them. */
-function digestOfRows(file: BoltFile, revision: Revision): string | undefined {
+function digestOfRows(file: BoltFile, revision: Revision): RevisionDigest | undefined {
   const [digest, cursor] = [new RevisionDigest(), rowsOf(file).cursor()];
   let isFound = cursor.seek(encodeRevisionKey(revision));
   for (; isFound && decodeRevisionKey(cursor.key).main === revision; isFound = cursor.next()) {
     if (decodeRevisionKey(cursor.key).sub !== digest.rowCount) return undefined;
     digest.update(cursor.key, cursor.value);
   }
-  return digest.rowCount === 0 ? undefined : digest.hex();
+  return digest.rowCount === 0 ? undefined : digest;
 }
 
 function isSameRow(stored: Buffer, { key, put }: StoredHistoryEntry): boolean {

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { restorableRanges } from '../../repository/planning/coverage.ts';
+import type { FullManifest } from '../../repository/full-manifest.ts';
 import type { Inventory } from '../../repository/inventory.ts';
 import { gaps } from '../../repository/planning/promised.ts';
 import type { PinRecord } from '../../repository/retention-records.ts';
@@ -72,4 +73,31 @@ test('a pin is promised until it expires', () => {
     return { ...WHOLE, retention: { pins: [{ key: '', modifiedAtMs: 0, record }], holds: [], marks: [], damaged: [] } };
   };
   expect([NOW_MS + 1, NOW_MS].map((untilMs) => gapsOf(withPin(untilMs)))).toEqual(['5-5', '']);
+});
+
+/** The deltas end at `end`, and the next full is at a revision that looks like a safe bump. */
+function jumped(manifest: Partial<FullManifest>, { end = 20, to = 6_540_000 } = {}): Inventory {
+  const fulls = [{ revision: 10 }, { revision: to, compact: to, createdAtMs: minute(30), manifest }];
+  return inventoryOf(fulls, [{ first: 11, last: end }]);
+}
+const bumpOf = (revision: number) => ({ raftIndex: 5, origins: [{ timeline: 1, revision, startsAt: 6_540_000 }] });
+
+test.for<[string, Inventory, string]>([
+  ['a bump with data from elsewhere', jumped(bumpOf(0)), ''],
+  ['the same, for which 0.9 recorded no origin', jumped({ raftIndex: 5, origins: [] }), ''],
+  ['a bump of a member that had more', jumped(bumpOf(21)), '21-6539999'],
+  ['a compaction at a round revision', jumped({ raftIndex: 6_539_980, origins: [] }), '21-6539999'],
+  ['the same, without a raft index', jumped({ origins: [] }), '21-6539999'],
+  ['a compaction after a bump', jumped({ raftIndex: 15, origins: [] }, { to: 6_540_007 }), '21-6540006'],
+])('the gaps after %s do not depend on a promise of the jump', ([, inventory, gap]) => {
+  expect(gapsOf(inventory)).toBe(gap);
+  const { promise } = collected(jumped({ origins: [] }, { to: inventory.timelines[0]!.fulls[1]!.revision }), ALL);
+  expect(gapsOf({ ...inventory, promise: promise! })).toBe(gap);
+});
+
+test('deltas that are lost before a bump are a gap', () => {
+  const { promise } = collected(jumped(bumpOf(0)), ALL);
+  expect(gapsOf({ ...jumped(bumpOf(0), { end: 15 }), promise: promise! })).toBe('16-20');
+  const { promise: ofJump } = collected(jumped({ origins: [] }), ALL);
+  expect(gapsOf({ ...jumped(bumpOf(0)), promise: ofJump!, timelines: [] })).toBe('1-6540000');
 });

@@ -1,4 +1,4 @@
-import { holesOf, rangesOf, restorableRanges, type Gap } from './coverage.ts';
+import { holesOf, raisesOf, rangesOf, restorableRanges, type Gap } from './coverage.ts';
 import type { Inventory } from '../inventory.ts';
 import { newestFullOf } from '../newest-full.ts';
 import type { PromiseRecord } from '../promise-record.ts';
@@ -36,7 +36,17 @@ export function lostSpans(inventory: Inventory, further: readonly Span[] = []): 
     const front = { timeline, from: 1, to: (ranges[0]?.from ?? 0) - 1 };
     return subtract([front, ...holes], [{ timeline, from: 1, to: through }]);
   });
-  return subtract([...spans, ...captured, ...further], [...restorableRanges(inventory), ...unknownSpans(inventory)]);
+  const kept = [...restorableRanges(inventory), ...unknownSpans(inventory)];
+  const recorded = subtract(spans, kept).filter((span) => !isSkipped(span, inventory));
+  return subtract([...recorded, ...captured, ...further], kept);
+}
+
+/** Returns whether a span is exactly the jump of a revision bump. Versions up to 0.9 took some of those for gaps, and promised them. */
+function isSkipped({ timeline, from, to }: Span, { timelines }: Inventory): boolean {
+  const found = timelines.find((one) => one.timeline === timeline);
+  return (found === undefined ? [] : raisesOf(found)).some(
+    ({ origin, after }) => origin.revision <= after && from === after + 1 && to === origin.startsAt - 1,
+  );
 }
 
 /**
