@@ -42,14 +42,6 @@ test('a full sets the metrics for its time, duration, size, revision and edge pr
   ]);
 });
 
-test('a full that finds most keys missing, or another cluster, sets a metric for an alarm', async () => {
-  const lines = await after(result('full', { keys: 1, lostKeys: { before: 8, now: 1 } }));
-  expect(lines).toContain(`etcdops_last_loss_timestamp_seconds{cluster="prod",what="keys"} ${AT}`);
-  expect(lines.filter((line) => line.includes('what="cluster"'))).toEqual([]);
-  const other = await after(result('full', { otherCluster: { before: 'ab', now: 'cd' } }));
-  expect(other).toContain(`etcdops_last_loss_timestamp_seconds{cluster="prod",what="cluster"} ${AT}`);
-});
-
 test('an abandoned task counts only as a failure', async () => {
   expect(await after(result('full', {}, { ok: false }))).toEqual([
     `etcdops_last_failure_timestamp_seconds{cluster="prod",kind="full"} ${AT}`,
@@ -57,7 +49,7 @@ test('an abandoned task counts only as a failure', async () => {
 });
 
 test('a delta counts the histories that began, a verification its chains', async () => {
-  const starts = [{ cause: 'gap', timeline: 1, revision: 9 }, { cause: 'of tomorrow' }, 7];
+  const starts = [{ cause: 'fork', timeline: 2, revision: 9 }, { cause: 'of tomorrow' }, 7];
   const delta = result('delta', { bytes: 10, revision: 12, starts });
   const verify = result('verify', {
     verdict: 'failed',
@@ -67,7 +59,7 @@ test('a delta counts the histories that began, a verification its chains', async
     ],
   });
   const lines = await after(delta, verify);
-  expect(lines).toContain(`etcdops_last_start_timestamp_seconds{cluster="prod",cause="gap"} ${AT}`);
+  expect(lines).toContain(`etcdops_last_start_timestamp_seconds{cluster="prod",cause="fork"} ${AT}`);
   expect(lines).toContain(`etcdops_last_verify_timestamp_seconds{cluster="prod",verdict="failed"} ${AT}`);
   expect(lines).toContain(`etcdops_last_proof_timestamp_seconds{cluster="prod",verdict="failed"} ${AT}`);
   expect(lines).toContain(`etcdops_last_proof_timestamp_seconds{cluster="prod",verdict="ok"} ${AT}`);

@@ -1,7 +1,7 @@
 import { isCancelledJob, type TaskResult } from '@etcd-ops/bus';
 import { PROOF_VERDICTS } from '@etcd-ops/core';
-import { LOSSES, START_CAUSES, STORED_KINDS, VERIFY_VERDICTS, type SchedulerMetrics } from './metrics.ts';
-import { alarmsOf, chainProofs, edgeVerdict, lossOf, numberOf, startsOf } from './result-facts.ts';
+import { START_CAUSES, STORED_KINDS, VERIFY_VERDICTS, type SchedulerMetrics } from './metrics.ts';
+import { alarmsOf, chainProofs, edgeVerdict, numberOf, startsOf } from './result-facts.ts';
 import { DISPATCHED_KINDS } from './dispatched-kinds.ts';
 
 /** Updates the metrics from one entry of the task history. Entries MUST come in order. */
@@ -19,14 +19,12 @@ export function noteResult(metrics: SchedulerMetrics, result: TaskResult): void 
     if (bytes !== undefined) metrics.bytes.set({ cluster, kind: stored }, bytes);
     if (revision !== undefined) metrics.revision.set({ cluster, kind: stored }, revision);
   }
-  // A start is a point at which capture began or resumed, such as after a gap in the revisions.
+  // A start is a point at which capture began or resumed. `LossMetrics` decides which of them are gaps.
   for (const { cause: reported } of startsOf(result)) {
     const cause = START_CAUSES.find((one) => one === reported);
-    if (cause !== undefined) metrics.started.set({ cluster, cause }, atSeconds);
+    if (cause !== undefined && cause !== 'gap') metrics.started.set({ cluster, cause }, atSeconds);
   }
   for (const { what } of alarmsOf(result)) metrics.deletion.set({ cluster, what }, atSeconds);
-  const loss = lossOf(result);
-  for (const what of LOSSES) if (loss[what] !== undefined) metrics.lost.set({ cluster, what }, atSeconds);
   const keys = kind === 'full' ? numberOf(summary['keys']) : undefined;
   if (keys !== undefined) metrics.keys.set({ cluster }, keys);
   // The edge proof compares a new full snapshot with the previous one plus its deltas.

@@ -7,7 +7,7 @@ import { DISPATCHED_KINDS } from './dispatched-kinds.ts';
 
 export const STORED_KINDS = ['full', 'delta'] as const;
 export const START_CAUSES = ['first', 'fork', 'gap', 'resume', 'caught-up'] as const;
-export const LOSSES = ['keys', 'cluster'] as const;
+const LOSSES = ['keys', 'cluster'] as const;
 export const VERIFY_VERDICTS = ['sound', 'partial', 'failed', 'damaged'] as const;
 
 export type SchedulerMetrics = ReturnType<typeof createSchedulerMetrics>;
@@ -104,7 +104,7 @@ function historyMetrics(metrics: Metrics) {
     }),
     lost: metrics.gauge({
       name: 'last_loss_timestamp_seconds',
-      help: 'Last full that found most keys missing, or another cluster.',
+      help: 'Last full that found most keys missing, or another cluster; 0 once a later full shows the recovery.',
       labels: { ...labels, what: LOSSES },
     }),
     deletion: metrics.gauge({

@@ -1,4 +1,5 @@
 import { deletionAlarmSchema, type DeletionAlarm, type TaskResult } from '@etcd-ops/bus';
+import { originSchema, type Origin } from '@etcd-ops/core';
 
 /** Reads the summaries in the history, whose fields differ by task kind. Unexpected values are ignored. */
 
@@ -55,6 +56,11 @@ export function lossOf({ kind, ok, summary }: TaskResult): LossFacts {
     ...(before === undefined || now === undefined ? {} : { keys: { before, now } }),
     ...(typeof ids[0] === 'string' && typeof ids[1] === 'string' ? { cluster: { before: ids[0], now: ids[1] } } : {}),
   };
+}
+
+/** Returns the restores that the timeline of a full snapshot has gone through, from the summary of its task. */
+export function restoresIn(summary: TaskResult['summary']): Origin[] {
+  return originSchema().array().safeParse(summary['origins']).data ?? [];
 }
 
 /** The verdict of comparing a full with the deltas before it. */

@@ -14,6 +14,7 @@ import { DestinationLags } from './destination-lags.ts';
 import { needsTiebreaker } from './decisions.ts';
 import { followHistory } from './history-follower.ts';
 import { noteResult } from './history-metrics.ts';
+import { LossMetrics } from './loss-metrics.ts';
 import { createSchedulerMetrics } from './metrics.ts';
 import { requireReceivers } from './notify/check-receivers.ts';
 import { runMonitoring, type Monitoring } from './problems/run-monitoring.ts';
@@ -176,10 +177,12 @@ class SchedulerService implements Service {
         }
       }
     });
+    const losses = new LossMetrics(gauges);
     let isCaughtUp = false;
     const onRestart = (): void => {
       growths.clear();
       lags.clear();
+      losses.clear();
       isCaughtUp = false;
     };
     // Replayed results trigger no task, because the long chains of the past have already been ended.
@@ -189,7 +192,10 @@ class SchedulerService implements Service {
       if (this.#recipients.noteResult(result) || !result.ok) {
         this.#disruptions.set(result.cluster, (this.#disruptions.get(result.cluster) ?? 0) + 1);
       }
-      if (clusters.get(result.cluster) !== undefined) noteResult(gauges, result);
+      if (clusters.get(result.cluster) !== undefined) {
+        noteResult(gauges, result);
+        losses.note(result);
+      }
       if (isCaughtUp || isNewest) this.#requestTiebreaker(result, dispatcher, signal);
       if (isCaughtUp) checkChain(result.cluster);
       else if (isNewest) growths.clusters().forEach(checkChain);

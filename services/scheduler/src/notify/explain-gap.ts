@@ -1,11 +1,11 @@
 import { lastDone, lastDoneKey, type Bus } from '@etcd-ops/bus';
-import { originSchema, type Origin } from '@etcd-ops/core';
+import type { Origin } from '@etcd-ops/core';
 import type { Clock } from '@etcd-ops/service-kit';
-import { numberOf } from '../result-facts.ts';
+import { numberOf, restoresIn } from '../result-facts.ts';
 import type { LocalizedEvent } from './notified-events.ts';
 
 /** Without a full snapshot in this time, the jump is reported as a gap. */
-const FULL_WAIT_MS = 600_000;
+export const FULL_WAIT_MS = 600_000;
 const POLL_MS = 1_000;
 
 /**
@@ -24,18 +24,23 @@ export async function explainGap(
     const full = await lastDone(bus)
       .get(lastDoneKey('full', cluster))
       .catch(() => undefined);
-    const { revision, origins } = full?.value.summary ?? {};
-    if ((numberOf(revision) ?? 0) > after) {
-      const raise = originSchema()
-        .array()
-        .safeParse(origins)
-        .data?.find(({ startsAt }) => after < startsAt && startsAt <= before);
-      // A restore from a surviving member's data may hold revisions that were never captured, and those are a gap.
-      return raise === undefined || raise.revision > after ? event : eventOfRestore(event, raise);
+    const summary = full?.value.summary ?? {};
+    if ((numberOf(summary['revision']) ?? 0) > after) {
+      const bump = findBump(restoresIn(summary), { after, before });
+      return bump === undefined ? event : eventOfRestore(event, bump);
     }
     await clock.sleep(POLL_MS, signal).catch(() => undefined);
   } while (!signal.aborted && clock.now() - Date.parse(at) < FULL_WAIT_MS);
   return event;
+}
+
+/** Returns the restore whose revision bump explains a jump from the revision `after` to `before`, so that no revision is lost. */
+export function findBump(
+  origins: readonly Origin[],
+  { after, before }: { after: number; before: number },
+): Origin | undefined {
+  // A restore from a surviving member's data may hold revisions that were never captured, and those are a gap.
+  return origins.find(({ revision, startsAt }) => revision <= after && after < startsAt && startsAt <= before);
 }
 
 function eventOfRestore(gap: LocalizedEvent, origin: Origin): LocalizedEvent {
@@ -43,9 +48,16 @@ function eventOfRestore(gap: LocalizedEvent, origin: Origin): LocalizedEvent {
   const { revision, isLowerBound } = source ?? origin;
   const { problem: _, ...event } = gap;
   const { cluster } = event;
+  const state =
+    revision === 0 && !isLowerBound
+      ? { en: 'from data that is not in its backups', zh: '自身备份之外的数据' }
+      : {
+          en: `to revision ${revision}${isLowerBound ? ' or a later one' : ''}${source ? ` of timeline ${source.timeline}` : ''}`,
+          zh: `${source ? `时间线 ${source.timeline} 的` : ''} revision ${revision}${isLowerBound ? ' 或更新的状态' : ''}`,
+        };
   const text = {
-    en: `The cluster ${cluster} was restored to revision ${revision}${isLowerBound ? ' or a later one' : ''}${source ? ` of timeline ${source.timeline}` : ''}, and its revision was raised to ${startsAt}. The backups continue.`,
-    zh: `集群 ${cluster} 已恢复到${source ? `时间线 ${source.timeline} 的` : ''} revision ${revision}${isLowerBound ? ' 或更新的状态' : ''}，其 revision 被提升至 ${startsAt}。备份继续进行。`,
+    en: `The cluster ${cluster} was restored ${state.en}, and its revision was raised to ${startsAt}. The backups continue.`,
+    zh: `集群 ${cluster} 已恢复到${state.zh}，其 revision 被提升至 ${startsAt}。备份继续进行。`,
   };
   return { ...event, id: event.id.replace(/^gap/, 'fork'), what: 'fork', text };
 }

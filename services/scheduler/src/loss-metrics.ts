@@ -1,0 +1,105 @@
+import type { TaskResult } from '@etcd-ops/bus';
+import { areMostKeysLost, type Origin } from '@etcd-ops/core';
+import type { SchedulerMetrics } from './metrics.ts';
+import { findBump, FULL_WAIT_MS } from './notify/explain-gap.ts';
+import { lossOf, numberOf, restoresIn, startsOf } from './result-facts.ts';
+
+/** A jump in etcd's revisions, which is a gap or the revision bump of a restore. */
+interface Jump {
+  timeline: number;
+  after: number;
+  before: number;
+  atMs: number;
+}
+
+interface StoredFull {
+  timeline: number;
+  revision: number;
+  origins: Origin[];
+}
+
+interface ClusterLosses {
+  /** The jumps that wait for a full snapshot. */
+  jumps: Jump[];
+  newestFull?: StoredFull;
+  /** The number of keys before most were lost, and the timeline that began with the loss, if one did. */
+  lostKeys?: { keys: number; forkedTo: number | undefined } | undefined;
+  /** The timeline in which another cluster responded. */
+  replacedIn?: number | undefined;
+}
+
+/**
+ * Sets the metrics behind the critical alerts for lost revisions and lost keys. They depend on several entries of the task history: only the
+ * next full snapshot tells a gap from a restore, and a restore ends a loss.
+ */
+export class LossMetrics {
+  readonly #clusters = new Map<string, ClusterLosses>();
+  readonly #metrics: Pick<SchedulerMetrics, 'started' | 'lost'>;
+
+  constructor(metrics: Pick<SchedulerMetrics, 'started' | 'lost'>) {
+    this.#metrics = metrics;
+  }
+
+  clear(): void {
+    this.#clusters.clear();
+  }
+
+  /** Entries MUST come in order. */
+  note(result: TaskResult): void {
+    const losses = this.#clusters.get(result.cluster) ?? { jumps: [] };
+    this.#clusters.set(result.cluster, losses);
+    if (result.kind === 'full' && result.ok) this.#noteFull(result, losses);
+    this.#noteJumps(result, losses);
+  }
+
+  #noteJumps(result: TaskResult, losses: ClusterLosses): void {
+    const { cluster, kind, ok } = result;
+    const atMs = Date.parse(result.finishedAt);
+    const begun = startsOf(result)
+      .filter(({ cause }) => cause === 'gap')
+      .map(({ timeline = 1, after = 0, revision: before = after }) => ({ timeline, after, before, atMs }));
+    const { timeline = 0, revision = 0, origins = [] } = losses.newestFull ?? {};
+    const waiting: Jump[] = [];
+    for (const jump of [...losses.jumps, ...begun]) {
+      if (timeline === jump.timeline && findBump(origins, jump) !== undefined) continue;
+      const hasFull = timeline > jump.timeline || (timeline === jump.timeline && revision > jump.after);
+      // oxlint-disable-next-line etcd-ops/no-wall-clock-deadline -- Both times are stored in the history.
+      const isOverdue = (kind === 'full' && !ok) || atMs - jump.atMs >= FULL_WAIT_MS;
+      if (hasFull || isOverdue) this.#metrics.started.set({ cluster, cause: 'gap' }, atMs / 1_000);
+      else waiting.push(jump);
+    }
+    losses.jumps = waiting;
+  }
+
+  #noteFull(result: TaskResult, losses: ClusterLosses): void {
+    const { cluster, summary } = result;
+    const { lost } = this.#metrics;
+    const [timeline, keys] = [numberOf(summary['timeline']) ?? 1, numberOf(summary['keys'])];
+    const origins = restoresIn(summary);
+    const isRestoredFromBefore = (later: number): boolean =>
+      origins.some((one) => (one.source ?? one).timeline < later);
+    const { lostKeys, replacedIn } = losses;
+    const areKeysBack = lostKeys !== undefined && keys !== undefined && !areMostKeysLost(lostKeys, { keys });
+    // Clients may fill an empty etcd again, which brings none of its old keys back.
+    if (areKeysBack && (lostKeys.forkedTo === undefined || isRestoredFromBefore(lostKeys.forkedTo))) {
+      losses.lostKeys = undefined;
+      lost.set({ cluster, what: 'keys' }, 0);
+    }
+    if (replacedIn !== undefined && isRestoredFromBefore(replacedIn)) {
+      losses.replacedIn = undefined;
+      lost.set({ cluster, what: 'cluster' }, 0);
+    }
+    const found = lossOf(result);
+    const atSeconds = Date.parse(result.finishedAt) / 1_000;
+    if (found.keys !== undefined) {
+      const isFork = timeline > 1 && losses.newestFull?.timeline !== timeline;
+      losses.lostKeys = { keys: found.keys.before, forkedTo: isFork ? timeline : undefined };
+      lost.set({ cluster, what: 'keys' }, atSeconds);
+    }
+    if (found.cluster !== undefined) {
+      losses.replacedIn = timeline;
+      lost.set({ cluster, what: 'cluster' }, atSeconds);
+    }
+    losses.newestFull = { timeline, revision: numberOf(summary['revision']) ?? 0, origins };
+  }
+}
