@@ -1,0 +1,86 @@
+import { eventually } from '@etcd-ops/test-kit';
+import { expect } from 'vitest';
+import type { CliResult } from '../fixture/index.ts';
+import { firingAlerts, parseSamples, type Sample } from './firing-alerts.ts';
+import { missingPrometheus } from './prometheus.ts';
+
+/** A repository with a problem is read again within a minute. */
+const WAIT = { timeoutMs: 90_000, intervalMs: 500 };
+/** These depend on the machine of the test, and not on what has happened to the cluster. */
+const OF_THE_MACHINE = ['EtcdOpsSpoolShort'];
+
+/** The URL of a page of metrics, or a daemon or service whose log has its port. */
+export type MetricsTarget = string | { errors(): string };
+
+export interface HealthViews {
+  /** Every process that Prometheus would scrape: the daemons, with their standbys, or the services of a fleet. */
+  targets: readonly MetricsTarget[];
+  /** Runs etcd-ops with these words, and with the flags that lead to the cluster. */
+  run: (words: string[]) => Promise<CliResult>;
+  /** The ids of problems and the names of alerts that are right in this test, such as `nothing-proven` for daemons without a key. */
+  justified?: readonly string[];
+}
+
+interface Judged {
+  problems: { id: string; message: string }[];
+}
+
+/**
+ * The last step of a restore, a recovery, a failover or a move. It waits until all changes are stored, and then expects that `status` shows
+ * no problem, and that no shipped alert fires, now or later. It changes nothing: with a daemon that has no schedule, store a write first.
+ */
+export async function expectHealthy({ targets, run, justified = [] }: HealthViews): Promise<void> {
+  const isJustified = (text: string): boolean =>
+    [...justified, ...OF_THE_MACHINE].some((word) => text.startsWith(`${word}{`) || text.includes(`id="${word}"`));
+  const scraped = await eventually(async () => {
+    const pages = await Promise.all(targets.map(scrape));
+    expect(unfinishedWork(pages.flat()).filter((line) => !isJustified(line))).toEqual([]);
+    return pages;
+  }, WAIT);
+  const [alerts, { exitCode, stdout, stderr }] = await Promise.all([
+    // Without promtool, the tests of the rules are skipped and say so, which fails a release.
+    missingPrometheus() === undefined ? firingAlerts(scraped) : [],
+    run(['status', '-o', 'json']),
+  ]);
+  expect(exitCode, `${stdout}${stderr}`).toBe(0);
+  const status = JSON.parse(stdout) as Judged & { clusters: (Judged & { invariants: object })[] };
+  const problems = [status, ...status.clusters].flatMap((judged) => judged.problems);
+  expect({
+    problems: problems.filter(({ id }) => !justified.includes(id)).map(({ id, message }) => `${id}: ${message}`),
+    alerts: alerts.filter((alert) => !isJustified(alert)),
+  }).toEqual({ problems: [], alerts: [] });
+  // A cluster of which nothing is known has no problem either.
+  expect(status.clusters.length).toBeGreaterThan(0);
+  for (const { invariants } of status.clusters) expect(invariants).toMatchObject({ chain: 'yes', history: 'yes' });
+}
+
+export async function scrape(target: MetricsTarget): Promise<Sample[]> {
+  const response = await fetch(typeof target === 'string' ? target : metricsUrl(target.errors()));
+  if (!response.ok) throw new Error(`${response.url} answers with ${response.status}`);
+  return parseSamples(await response.text());
+}
+
+/** A daemon opens a new port whenever its role changes. */
+function metricsUrl(log: string): string {
+  const port = [...log.matchAll(/"port":(\d+)[^\n]*"Health and metrics are served"/g)].at(-1)?.[1];
+  if (port === undefined) throw new Error(`The process serves no metrics:\n${log.slice(-2_000)}`);
+  return `http://127.0.0.1:${port}/metrics`;
+}
+
+/** Returns the signs that the services have not yet stored all changes, read the repository, and ended their tasks. */
+function unfinishedWork(samples: readonly Sample[]): string[] {
+  const named = (name: string): Sample[] => samples.filter((sample) => sample.name === `etcdops_${name}`);
+  const highest = (name: string, label: string): number =>
+    Math.max(0, ...named(name).flatMap(({ labels, value }) => (labels.includes(label) ? value : [])));
+  const clusters = new Set(named('next_tick_timestamp_seconds').map(({ labels }) => labels.split(',')[0]!));
+  const lines = [...named('problem'), ...named('queue_tasks')]
+    .filter(({ value }) => value > 0)
+    .map(({ name, labels }) => `${name}{${labels}}`);
+  if (clusters.size === 0) lines.push('No target has a scheduler');
+  for (const cluster of clusters) {
+    if (highest('invariant', `${cluster},id="history"`) === 0) lines.push(`${cluster}: the backups are not current`);
+    const [captured, stored] = [highest('watcher_captured_revision', cluster), highest('last_revision', cluster)];
+    if (captured > stored) lines.push(`${cluster}: revision ${captured} is captured, and ${stored} is stored`);
+  }
+  return lines;
+}
