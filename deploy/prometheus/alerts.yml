@@ -1,5 +1,5 @@
 # `promtool test rules deploy/prometheus/tests/alerts.test.yml` tests them; so does bin/test --slow, where promtool is available. Each runbook is a section of a page in docs/operations.
-# The metrics of the scheduler come from the history on NATS: all schedulers report the same values, so `max by` takes any. docs/METRICS.md lists the metrics.
+# The metrics of the last tasks come from the history on NATS and from the repository, and `max by` takes the newest. An unknown time has no series. docs/METRICS.md lists the metrics.
 # Limits that fit the defaults of a fleet (a full a day, deltas every 10 s, a proof a day) are part of the expressions: raise them for slower schedules.
 groups:
   - name: etcd-ops-problems
@@ -110,8 +110,8 @@ groups:
           runbook_url: docs/operations/monitoring.md#backups-stand-still
       - alert: EtcdOpsTaskGivenUp
         expr: |
-          max by (cluster, kind) (etcdops_last_failure_timestamp_seconds)
-          > max by (cluster, kind) (etcdops_last_success_timestamp_seconds)
+          max by (cluster, kind) (etcdops_last_failure_timestamp_seconds) > 0
+          unless max by (cluster, kind) (etcdops_last_failure_timestamp_seconds) <= max by (cluster, kind) (etcdops_last_success_timestamp_seconds)
         for: 1m
         labels: { severity: warning }
         annotations:
@@ -193,7 +193,8 @@ groups:
     rules:
       - alert: EtcdOpsProofFailed
         expr: |
-          max by (cluster) (etcdops_last_proof_timestamp_seconds{verdict="failed"}) > max by (cluster) (etcdops_last_proof_timestamp_seconds{verdict="ok"})
+          max by (cluster) (etcdops_last_proof_timestamp_seconds{verdict="failed"}) > 0
+          unless max by (cluster) (etcdops_last_proof_timestamp_seconds{verdict="failed"}) <= max by (cluster) (etcdops_last_proof_timestamp_seconds{verdict="ok"})
           or max by (cluster) (etcdops_last_edge_timestamp_seconds{verdict="failed"}) > max by (cluster) (etcdops_last_edge_timestamp_seconds{verdict="ok"})
         labels: { severity: critical }
         annotations:

@@ -24,6 +24,9 @@ export {
   createMetrics,
   Metrics,
   METRICS_PREFIX,
+  type GaugeMetric,
+  type Labels,
+  type LabelsOf,
   type LabelValues,
   type MetricDescription,
 } from './metrics.ts';

@@ -98,7 +98,12 @@ class CompatPage {
   #gauges(): void {
     const { revision, timestamp, required, deltas, deltaRevisions } = this.#names;
     const ofKinds = (ourMetric: string): Sample[] => [
-      ...Object.entries(KINDS).flatMap(([kind, said]) => this.#relabel(ourMetric, { kind }, { kind: said })),
+      // Those tools export 0 until they know a value.
+      ...Object.entries(KINDS).flatMap(([kind, said]) =>
+        this.#source.clusters.map((cluster) =>
+          this.#sample(cluster, { kind: said }, this.#find(ourMetric, { cluster, kind })[0]?.value ?? 0),
+        ),
+      ),
       ...this.#zeroPerCluster({ kind: CHUNK }),
     ];
     this.#write(revision, 'gauge', 'Revision of the newest snapshot of a kind.', ofKinds('last_revision'));

@@ -39,6 +39,8 @@ export interface CounterMetric<L extends Labels> extends Expecting<L> {
 }
 export interface GaugeMetric<L extends Labels> extends Expecting<L> {
   set(labels: LabelsOf<L>, value: number): void;
+  /** Returns the last value that was set. */
+  value(labels: LabelsOf<L>): number | undefined;
   /** Removes all series. */
   reset(): void;
 }
@@ -102,8 +104,9 @@ export class Metrics {
         const values = checked(name, options.labels, labels);
         if (!this.#isRemoved(values)) series.set(values, value);
       };
+      const value = (labels: LabelsOf<L>): number | undefined => series.value(checked(name, options.labels, labels));
       const reset = (): void => series.reset();
-      return { facade: { ...expecting, set, reset }, removeCluster: (cluster) => series.removeCluster(cluster) };
+      return { facade: { ...expecting, set, value, reset }, removeCluster: (cluster) => series.removeCluster(cluster) };
     });
   }
 

@@ -62,6 +62,10 @@ export class Series {
     this.#groupOf(labels).values.set(labels['cluster'] ?? '', value);
   }
 
+  value(labels: LabelMap): number | undefined {
+    return this.#groupOf(labels).values.get(labels['cluster'] ?? '');
+  }
+
   /** Creates the series with these labels for every cluster, or for the given one. */
   expect(labels: LabelMap): void {
     if (this.#hasCluster && labels['cluster'] !== undefined) this.add(labels, 0);

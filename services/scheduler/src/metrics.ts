@@ -68,13 +68,15 @@ function taskCounter(metrics: Metrics) {
   return counter;
 }
 
+/** The series that the repository also feeds (repository-metrics.ts) are absent until it was read, because 0 would mean "never". */
 function historyMetrics(metrics: Metrics) {
   const labels = { cluster: 'cluster' } as const;
-  return {
+  const gauges = {
     success: metrics.gauge({
       name: 'last_success_timestamp_seconds',
       help: 'Last successful task that changed something.',
       labels: { ...labels, kind: DISPATCHED_KINDS },
+      zeros: 'expected',
     }),
     failure: metrics.gauge({
       name: 'last_failure_timestamp_seconds',
@@ -91,16 +93,19 @@ function historyMetrics(metrics: Metrics) {
       name: 'last_bytes',
       help: 'Bytes stored by the last task.',
       labels: { ...labels, kind: STORED_KINDS },
+      zeros: 'expected',
     }),
     revision: metrics.gauge({
       name: 'last_revision',
       help: 'Newest revision stored by this kind.',
       labels: { ...labels, kind: STORED_KINDS },
+      zeros: 'expected',
     }),
     started: metrics.gauge({
       name: 'last_start_timestamp_seconds',
       help: 'Last start of a history: gap means that revisions are lost, fork that the cluster was restored or replaced.',
       labels: { ...labels, cause: START_CAUSES },
+      zeros: 'expected',
     }),
     lost: metrics.gauge({
       name: 'last_loss_timestamp_seconds',
@@ -112,11 +117,12 @@ function historyMetrics(metrics: Metrics) {
       help: 'Last alarm for a deleted namespace, CRD (definition), or large share of a prefix or kind (keys).',
       labels: { ...labels, what: ALARM_SUBJECTS },
     }),
-    keys: metrics.gauge({ name: 'last_keys', help: 'Live keys at the last full.', labels }),
+    keys: metrics.gauge({ name: 'last_keys', help: 'Live keys at the last full.', labels, zeros: 'expected' }),
     proof: metrics.gauge({
       name: 'last_proof_timestamp_seconds',
       help: 'Last proof of a chain, by verdict.',
       labels: { ...labels, verdict: PROOF_VERDICTS },
+      zeros: 'expected',
     }),
     verify: metrics.gauge({
       name: 'last_verify_timestamp_seconds',
@@ -129,6 +135,10 @@ function historyMetrics(metrics: Metrics) {
       labels: { ...labels, verdict: PROOF_VERDICTS },
     }),
   };
+  for (const kind of DISPATCHED_KINDS) if (![...STORED_KINDS, 'verify'].includes(kind)) gauges.success.expect({ kind });
+  for (const cause of START_CAUSES) if (cause !== 'first') gauges.started.expect({ cause });
+  gauges.proof.expect({ verdict: 'open' });
+  return gauges;
 }
 
 function chainMetrics(metrics: Metrics) {

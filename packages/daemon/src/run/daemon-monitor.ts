@@ -115,13 +115,18 @@ export class DaemonMonitor implements AsyncDisposable {
     ]);
   }
 
-  /** Serves the metrics of problems and invariants while no scheduler does. */
+  /** Serves the metrics of problems, invariants and the last backups while no scheduler does. */
   addTo(metrics: Metrics): void {
     const [{ cluster }, writers] = [this.#options, this.shared?.writers];
     const health = cluster && writers && new StandbyHealth(() => readStandbyFacts(cluster, writers), systemClock);
     this.#monitor.addTo(metrics, async () => {
-      const invariants = await health?.read();
-      return new Map(cluster && invariants && [[cluster.name, invariants]]);
+      const read = await health?.read();
+      if (cluster === undefined || read === undefined) return undefined;
+      const { invariants, lastStored } = read;
+      return {
+        invariants: new Map([[cluster.name, invariants]]),
+        lastStored: new Map(lastStored && [[cluster.name, lastStored]]),
+      };
     });
   }
 

@@ -14,8 +14,8 @@ test('scrapes share a reading, which is soon repeated only if it failed or found
   const seen = [];
   for (const stepMs of [0, 60_000, 60_000, 540_000, 60_000]) {
     clock.skip(stepMs);
-    const [invariants] = await Promise.all([health.read(), health.read()]);
-    seen.push(`${readFacts.mock.calls.length} ${invariants?.records}`);
+    const [view] = await Promise.all([health.read(), health.read()]);
+    seen.push(`${readFacts.mock.calls.length} ${view?.invariants.records}`);
   }
   expect(seen).toEqual(['1 no', '2 undefined', '3 unknown', '3 unknown', '4 unknown']);
 });

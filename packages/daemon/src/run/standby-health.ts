@@ -5,9 +5,18 @@ import {
   readBackupFacts,
   readRemoteFacts,
   type HealthFacts,
+  type LastStored,
 } from '@etcd-ops/actions/health';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { listingCacheOf, monotonicMs, readInventory, readProofs, responseTimeout, type Clock } from '@etcd-ops/core';
+import {
+  EtcdOpsError,
+  listingCacheOf,
+  monotonicMs,
+  readInventory,
+  readProofs,
+  responseTimeout,
+  type Clock,
+} from '@etcd-ops/core';
 import type { Invariants } from '@etcd-ops/texts';
 import { assess } from './standby-observer.ts';
 import type { WriterPoll } from './writer-poll.ts';
@@ -16,14 +25,19 @@ import type { WriterPoll } from './writer-poll.ts';
 const PAUSE_MS = { well: 600_000, otherwise: 60_000 };
 const TIMEOUT_MS = 30_000;
 
+interface StandbyView {
+  invariants: Invariants;
+  lastStored: LastStored | undefined;
+}
+
 /**
- * Evaluates a cluster's health checks (invariants) for the Prometheus metrics of a standby daemon, as `etcd-ops status` does. The store and
+ * Evaluates a cluster's health checks (invariants) and last backups for the Prometheus metrics of a standby daemon, as `etcd-ops status` does. The store and
  * etcd are read only during a scrape, and the result is cached.
  */
 export class StandbyHealth {
   readonly #readFacts: () => Promise<HealthFacts>;
   readonly #clock: Clock;
-  #last: Promise<Invariants | undefined> = Promise.resolve(undefined);
+  #last: Promise<StandbyView | undefined> = Promise.resolve(undefined);
   #dueMs = -Infinity;
 
   constructor(readFacts: () => Promise<HealthFacts>, clock: Clock) {
@@ -32,7 +46,7 @@ export class StandbyHealth {
   }
 
   /** Returns undefined while the store cannot be read. */
-  read(): Promise<Invariants | undefined> {
+  read(): Promise<StandbyView | undefined> {
     if (monotonicMs(this.#clock) >= this.#dueMs) {
       this.#dueMs = Infinity;
       this.#last = this.#judge();
@@ -40,13 +54,14 @@ export class StandbyHealth {
     return this.#last;
   }
 
-  async #judge(): Promise<Invariants | undefined> {
+  async #judge(): Promise<StandbyView | undefined> {
     const facts = await this.#readFacts().catch(() => undefined);
     const nowMs = this.#clock.now();
     const invariants = facts && judgeCluster(facts, { nowMs }).invariants;
     const isWell = invariants !== undefined && !Object.values(invariants).includes('no');
     this.#dueMs = monotonicMs(this.#clock) + PAUSE_MS[isWell ? 'well' : 'otherwise'];
-    return invariants;
+    const backups = facts?.backups instanceof EtcdOpsError ? undefined : facts?.backups;
+    return invariants && { invariants, lastStored: backups?.lastStored };
   }
 }
 

@@ -12,6 +12,7 @@ import {
   SERVICE_PROBLEMS,
   type HealthFacts,
   type HealthProblem,
+  type LastStored,
 } from '@etcd-ops/actions/health';
 import {
   askFleetPage,
@@ -52,6 +53,8 @@ export interface Observation {
   wouldShow: (alert: Pick<LoggedAlert, 'cluster' | 'id'>) => boolean;
   /** For each cluster, which health conditions hold, such as an unbroken chain of backups. */
   invariants?: ReadonlyMap<string, Invariants>;
+  /** For each cluster whose repository was read, its last backups and test restores. */
+  lastStored?: ReadonlyMap<string, LastStored>;
   /** True if the backups of every cluster are current, so that the heartbeat (a dead man's switch) may be called. */
   isCurrent: boolean;
   /** The number of clusters that were judged. */
@@ -151,10 +154,12 @@ export function judgeClusters(
   const areServicesKnown = !findings.some(({ problem }) => problem.id === 'services-unknown');
   const known = new Map<string, KnownSources>();
   const invariants = new Map<string, Invariants>();
+  const lastStored = new Map<string, LastStored>();
   for (const facts of clusters) {
     const { cluster, repository } = facts.report;
     const { problems, invariants: own } = judgeCluster(facts, { nowMs });
     invariants.set(cluster, own);
+    if (repository?.lastStored !== undefined) lastStored.set(cluster, repository.lastStored);
     for (const problem of problems) {
       if (ruleOf(problem).isFleetWide) {
         if (facts === clusters[0]) findings.push({ problem });
@@ -174,6 +179,7 @@ export function judgeClusters(
     findings,
     wouldShow: visibilityCheck(known, areServicesKnown),
     invariants,
+    lastStored,
     isCurrent,
     clusters: known.size,
     isShared: sharedCauseCheck(clusters),

@@ -22,12 +22,13 @@
 import { isStoreOutage, kindOf, ruleOf } from '@etcd-ops/actions/health';
 import { describeError, monotonicMs, repeatEvery, stretched, withTimeout } from '@etcd-ops/core';
 import type { Clock, Logger, Metrics } from '@etcd-ops/service-kit';
-import { INVARIANT_IDS, type Invariants } from '@etcd-ops/texts';
+import { INVARIANT_IDS } from '@etcd-ops/texts';
 import { createSchedulerMetrics } from '../metrics.ts';
 import { Heartbeat } from '../notify/heartbeat.ts';
 import { eventsWanted, hasReceiver, type Notifications } from '../notify/notification-settings.ts';
 import { Sender } from '../notify/sender.ts';
 import type { CommandContext, Wording } from '../notify/wording.ts';
+import { forgetLastStored, noteLastStored } from '../repository-metrics.ts';
 import { Announcer } from './announcer.ts';
 import type { NotificationLog } from './notification-log.ts';
 import { partialObservation, type Finding, type Observation } from './observation.ts';
@@ -41,6 +42,9 @@ const STEP_MS = 1_000;
 const SCRAPE_WAIT_MS = 2_000;
 /** A restart often follows a fix. So a task that failed before it gets this long for another attempt, before its alert is pending. */
 const RETRY_WAIT_MS = 900_000;
+
+/** What a standby reads from the repository for its metrics. */
+export type StandbyReading = Pick<Observation, 'invariants' | 'lastStored'>;
 
 export interface MonitorOptions {
   settings: Notifications | undefined;
@@ -105,27 +109,30 @@ export class ProblemMonitor {
   }
 
   /**
-   * Serves the metrics of problems and invariants, and counts notifications. Returns a function that stops the former.
-   * @param readInvariants A standby gives it, because its observations have only findings.
+   * Serves the metrics of problems, invariants and the last backups, and counts notifications. Returns a function that stops the former.
+   * @param readAsStandby A standby gives it, because its observations have only findings.
    */
-  addTo(metrics: Metrics, readInvariants?: () => Promise<ReadonlyMap<string, Invariants>>): () => void {
-    const { problem: gauge, invariant, notifications } = createSchedulerMetrics(metrics);
+  addTo(metrics: Metrics, readAsStandby?: () => Promise<StandbyReading | undefined>): () => void {
+    const gauges = createSchedulerMetrics(metrics);
+    const { problem: gauge, invariant, notifications } = gauges;
     this.sender?.countIn(notifications);
     return metrics.onScrape(async () => {
       const { clock } = this.#options;
-      let ofStandby: ReadonlyMap<string, Invariants> | undefined;
+      let ofStandby: StandbyReading | undefined;
       const readings = Promise.all([
         monotonicMs(clock) >= this.#dueMs ? this.#observe() : undefined,
-        readInvariants?.().then((read) => (ofStandby = read)),
+        readAsStandby?.().then((read) => (ofStandby = read)),
       ]);
       await withTimeout(readings, stretched(SCRAPE_WAIT_MS), { clock });
+      const { invariants, findings, lastStored = ofStandby?.lastStored } = this.#latest;
+      if (readAsStandby !== undefined) forgetLastStored(gauges);
+      for (const [cluster, last] of lastStored ?? []) noteLastStored(gauges, cluster, last);
       invariant.reset();
-      const { invariants, findings } = this.#latest;
       // The reading of a standby may be minutes old, so it is no evidence beside a newer finding.
       const isQuiet = findings.every(({ problem }) =>
         ['disk-low', 'etcd-disk-low', 'nats-set-aside'].includes(problem.id),
       );
-      for (const [cluster, all] of invariants ?? (isQuiet ? ofStandby : undefined) ?? []) {
+      for (const [cluster, all] of invariants ?? (isQuiet ? ofStandby?.invariants : undefined) ?? []) {
         for (const id of INVARIANT_IDS) {
           if (all[id] !== 'unknown') invariant.set({ cluster, id }, Number(all[id] === 'yes'));
         }

@@ -23,6 +23,7 @@ import {
   type TimelineInventory,
   type ClockSkew,
 } from '@etcd-ops/core';
+import { findLastStored, type LastStored } from './last-stored.ts';
 import { readNewestChain, type NewestChain } from './newest-chain.ts';
 import { newestSeen, splitByDate } from './newest-seen.ts';
 import {
@@ -42,6 +43,7 @@ export interface BackupFacts {
   newestFull?: { key: string; revision: number; bytes: number; timeMs: number; clusterId: string } | undefined;
   /** The newest restorable revision, and when it was captured. */
   end?: { revision: number; timeMs: number } | undefined;
+  lastStored?: LastStored;
   /** The promised revisions that cannot be restored, oldest first. `timeline` is set for an earlier one. */
   gaps: { timeline?: number; after: number; before?: number | undefined; since?: string | undefined }[];
   /** What was captured after `end` and cannot be restored. */
@@ -116,6 +118,7 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
   ]);
   const facts: BackupFacts = {
     chain,
+    lastStored: findLastStored(inventory, proofs, nowMs),
     record: found === 'missing' && (writer ?? inventory.writers) === undefined ? undefined : found,
     recipients: writer?.recipients ?? (await readRecordedRecipients(found)),
     differingHost: recordDiffers(found, writer?.recipients) ? hostname() : undefined,

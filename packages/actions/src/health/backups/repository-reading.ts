@@ -64,6 +64,7 @@ export async function readRepositoryProblems(
     const { lacksKey, sealed } = await reviewKey(store, backups.sealed, options);
     if (lacksKey) found.lacksKey = true;
     if (backups.hasUnreadableProof === true) found.hasUnreadableProof = true;
+    if (backups.lastStored !== undefined) found.lastStored = backups.lastStored;
     const { proven } = proofs;
     // After a restore, the revisions of an earlier timeline mean other states.
     if (proven !== undefined && proven.record.timeline === inventory.timelines.at(-1)?.timeline) {

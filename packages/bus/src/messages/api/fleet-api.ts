@@ -82,6 +82,25 @@ const openAlarmsSchema = z.object({
   alarms: z.array(deletionAlarmSchema).exactOptional(),
 });
 
+const storedBackupSchema = z.object({
+  timeMs: z.number().min(0),
+  revision: z.int().min(0),
+  bytes: z.int().min(0),
+  /** The live keys of a full snapshot. */
+  keys: z.int().min(0).exactOptional(),
+});
+
+/** Times are milliseconds since 1970. Zeros mean that the repository has none, and what is unknown is absent. */
+const lastStoredSchema = z.object({
+  full: storedBackupSchema.exactOptional(),
+  delta: storedBackupSchema.exactOptional(),
+  /** The last test restore that the cluster confirmed, of any timeline. */
+  provenMs: z.number().min(0).exactOptional(),
+  proofFailedMs: z.number().min(0).exactOptional(),
+  /** When the oldest timeline began. */
+  beganMs: z.number().min(0).exactOptional(),
+});
+
 /** What a restorer found when it last read the repository. Readers leave out a problem whose id they do not know. */
 const repositoryReadingSchema = z.object({
   /** When the reading began. */
@@ -98,6 +117,8 @@ const repositoryReadingSchema = z.object({
   isPlainText: z.literal(true).exactOptional(),
   /** The newest successful proof, which may have been recorded from another host. */
   proven: provenSchema.exactOptional(),
+  /** The last backups and test restores, for the metrics. Restorers up to 0.9 do not send them. */
+  lastStored: lastStoredSchema.exactOptional(),
   /** The record of a test restore cannot be read. */
   hasUnreadableProof: z.literal(true).exactOptional(),
   problems: z.array(

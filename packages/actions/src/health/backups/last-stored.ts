@@ -1,0 +1,42 @@
+import type { ClusterReport } from '@etcd-ops/bus';
+import { hasUnreadableProof, type Inventory, type Proofs } from '@etcd-ops/core';
+import { isInFuture } from '@etcd-ops/texts';
+import { newestSeen, splitByDate } from './newest-seen.ts';
+
+/** The last backups and test restores that a repository holds. Zeros mean that it has none, and what is unknown is absent. */
+export type LastStored = NonNullable<NonNullable<ClusterReport['repository']>['lastStored']>;
+
+const NONE = { timeMs: 0, revision: 0, bytes: 0 };
+
+/** Summarizes a repository for the metrics, which must not depend on the task history of one host. */
+export function findLastStored({ timelines }: Inventory, proofs: Proofs, nowMs: number): LastStored {
+  const isCredible = (timeMs: number): boolean => timeMs > 0 && !isInFuture(timeMs, nowMs);
+  const withFulls = timelines.filter(({ fulls }) => fulls.length > 0);
+  const [oldest, newest] = [withFulls[0], withFulls.at(-1)];
+  const last: LastStored = {};
+
+  const seen = newest && newestSeen([newest], nowMs);
+  if (seen === undefined) last.full = { ...NONE, keys: 0 };
+  else if (isCredible(seen.timeMs)) {
+    const { revision, bytes, manifest } = seen.full;
+    last.full = { timeMs: seen.timeMs, revision, bytes, ...(manifest.keys !== undefined && { keys: manifest.keys }) };
+  }
+
+  const deltas = newest === undefined ? [] : splitByDate(newest, nowMs).dated.deltas;
+  const delta = deltas.toSorted((left, right) => left.last - right.last || left.first - right.first).at(-1);
+  if (delta !== undefined && isCredible(delta.lastObservedMs)) {
+    last.delta = { timeMs: delta.lastObservedMs, revision: delta.last, bytes: delta.bytes };
+  } else if ((newest?.deltas.length ?? 0) === 0) last.delta = NONE;
+
+  const startedAt = oldest?.record?.startedAt;
+  last.beganMs = startedAt === undefined ? (oldest?.fulls[0]?.createdAtMs ?? 0) : Date.parse(startedAt);
+
+  // The record of damage that a reader has found is no test restore.
+  const failed = proofs.chains.find(({ record }) => record.verdict === 'failed' && record.damaged === undefined);
+  for (const [field, proof] of [['provenMs', proofs.proven] as const, ['proofFailedMs', failed] as const]) {
+    if (proof === undefined) {
+      if (!hasUnreadableProof(proofs.listed)) last[field] = 0;
+    } else if (isCredible(Date.parse(proof.record.provedAt))) last[field] = Date.parse(proof.record.provedAt);
+  }
+  return last;
+}

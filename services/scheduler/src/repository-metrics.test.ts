@@ -1,0 +1,44 @@
+import type { LastStored } from '@etcd-ops/actions/health';
+import { createMetrics } from '@etcd-ops/service-kit';
+import { expect, test } from 'vitest';
+import { createSchedulerMetrics } from './metrics.ts';
+import { forgetLastStored, noteLastStored } from './repository-metrics.ts';
+
+const FULL = { cluster: 'prod', kind: 'full' } as const;
+const STORED: LastStored = { full: { timeMs: 20_000, revision: 7, bytes: 100 }, provenMs: 30_000, beganMs: 10_000 };
+
+function fixture() {
+  const metrics = createMetrics('test');
+  metrics.addCluster('prod');
+  const series = async (): Promise<string[]> =>
+    [...(await metrics.text()).matchAll(/^etcdops_last_(success|revision|proof|start)\w*\{.*="(\w+)"\} (\d+)$/gm)]
+      .filter(([, , label]) => ['full', 'delta', 'ok', 'failed', 'first'].includes(label!))
+      .map((match) => match.slice(1).join(' '));
+  return { gauges: createSchedulerMetrics(metrics), series };
+}
+
+test('what is unknown has no series, and 0 means that the repository has none', async () => {
+  const { gauges, series } = fixture();
+  expect(await series()).toEqual([]);
+  noteLastStored(gauges, 'prod', { ...STORED, proofFailedMs: 0 });
+  expect(await series()).toEqual([
+    'success full 20',
+    'revision full 7',
+    'start first 10',
+    'proof ok 30',
+    'proof failed 0',
+  ]);
+  forgetLastStored(gauges);
+  expect(await series()).toEqual([]);
+});
+
+test.for([
+  ['a task that ended after the reading', 21, ['success full 21', 'revision full 900']],
+  ['the backup of another host, also with a lower revision', 19, ['success full 20', 'revision full 7']],
+] as const)('the later one counts: %s', async ([, taskSeconds, expected]) => {
+  const { gauges, series } = fixture();
+  gauges.success.set(FULL, taskSeconds);
+  gauges.revision.set(FULL, 900);
+  noteLastStored(gauges, 'prod', STORED);
+  expect((await series()).slice(0, 2)).toEqual(expected);
+});

@@ -1,0 +1,35 @@
+import type { LastStored } from '@etcd-ops/actions/health';
+import type { GaugeMetric, Labels, LabelsOf } from '@etcd-ops/service-kit';
+import { STORED_KINDS, type SchedulerMetrics } from './metrics.ts';
+
+/**
+ * Completes the metrics of the last backups and test restores from the repository. The task history lacks what another host has done, and
+ * all that preceded a loss of the state directory. It has new tasks sooner, so the later of the two times counts.
+ */
+export function noteLastStored(metrics: SchedulerMetrics, cluster: string, last: LastStored): void {
+  for (const kind of STORED_KINDS) {
+    const backup: LastStored['full'] = last[kind];
+    if (backup === undefined) continue;
+    const isLater = advance(metrics.success, { cluster, kind }, backup.timeMs);
+    if (!isLater && metrics.revision.value({ cluster, kind }) !== undefined) continue;
+    metrics.revision.set({ cluster, kind }, backup.revision);
+    metrics.bytes.set({ cluster, kind }, backup.bytes);
+    if (backup.keys !== undefined) metrics.keys.set({ cluster }, backup.keys);
+  }
+  advance(metrics.success, { cluster, kind: 'verify' }, last.provenMs);
+  advance(metrics.proof, { cluster, verdict: 'ok' }, last.provenMs);
+  advance(metrics.proof, { cluster, verdict: 'failed' }, last.proofFailedMs);
+  advance(metrics.started, { cluster, cause: 'first' }, last.beganMs);
+}
+
+/** Removes the series of `noteLastStored`. A standby has no other source for them, and must not keep those of an earlier reading. */
+export function forgetLastStored({ success, revision, bytes, keys, proof, started }: SchedulerMetrics): void {
+  for (const gauge of [success, revision, bytes, keys, proof, started]) gauge.reset();
+}
+
+/** Sets a timestamp unless it is unknown, or the gauge has a later one. Returns whether it was set. */
+function advance<L extends Labels>(gauge: GaugeMetric<L>, labels: LabelsOf<L>, timeMs: number | undefined): boolean {
+  if (timeMs === undefined || timeMs / 1_000 <= (gauge.value(labels) ?? -1)) return false;
+  gauge.set(labels, timeMs / 1_000);
+  return true;
+}
