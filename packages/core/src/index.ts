@@ -145,6 +145,7 @@ export {
   type OpenStoreOptions,
   type StoreMeter,
   type StoreOperation,
+  type StoreOutcome,
 } from './storage/common/store-meter.ts';
 export { STORE_PROVIDERS, type StoreProvider } from './storage/providers/providers.ts';
 export { folderView } from './storage/common/folder-view.ts';

@@ -23,6 +23,7 @@ test('a store is opened once, and its requests are counted by operation', async 
   await store.put('a/c', Buffer.alloc(50), { ifAbsent: true });
   await store.put('a/c', Buffer.alloc(50), { ifAbsent: true });
   await expect(store.get('a/nothing')).rejects.toMatchObject({ code: 'STORE_NOT_FOUND' });
+  await expect(store.get('a/b', { bytesMax: 1 })).rejects.toThrow('a/b');
   for await (const chunk of store.stream('a/b')) expect(chunk).toHaveLength(100);
   expect(stores.successesOf(store)).toBe(4);
   const text = await metrics.text();

@@ -75,7 +75,7 @@ export function createStoreMeters(metrics: Metrics): (provider: ClusterSpec['sto
   });
   const failures = metrics.counter({
     name: 'store_failures_total',
-    help: 'Store operations that failed after all retries.',
+    help: 'Store operations that failed after all retries; reading a missing object does not count.',
     labels,
   });
   const bytes = metrics.counter({

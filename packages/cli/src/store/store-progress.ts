@@ -1,4 +1,4 @@
-import type { StoreMeter, StoreOperation } from '@etcd-ops/core';
+import type { StoreMeter, StoreOperation, StoreOutcome } from '@etcd-ops/core';
 import { ProgressLine, type ProgressMode, type ProgressOutput } from '../output/progress-line.ts';
 
 const SILENCE_MS_MAX = 2_000;
@@ -34,7 +34,7 @@ export class StoreProgress implements StoreMeter {
     work.line.update('store', work.bytes, 0);
   }
 
-  operated(operation: StoreOperation, outcome: 'ok' | 'failed', { bytes }: { bytes: number }): void {
+  operated(operation: StoreOperation, outcome: StoreOutcome, { bytes }: { bytes: number }): void {
     if (operation === 'get' && outcome === 'ok') this.received(bytes);
     if (--this.#running > 0) return;
     this.#endedMs = this.#now();

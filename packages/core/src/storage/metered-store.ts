@@ -1,5 +1,6 @@
+import { isEtcdOpsError } from '../base/errors.ts';
 import type { ObjectInfo, ObjectStore, ReadOptions } from './common/object-store.ts';
-import type { StoreMeter, StoreOperation } from './common/store-meter.ts';
+import type { StoreMeter, StoreOperation, StoreOutcome } from './common/store-meter.ts';
 
 /** Measures the operations of a store. A reader that stops early counts as successful. */
 export function meteredStore(inner: ObjectStore, meter: StoreMeter): ObjectStore {
@@ -89,7 +90,7 @@ class OperationTimer {
       this.#meter.operated(operation, 'ok', { seconds: secondsSince(beganMs), bytes: bytesOf(result) });
       return result;
     } catch (error) {
-      this.#meter.operated(operation, 'failed', { seconds: secondsSince(beganMs), bytes: 0 });
+      this.#meter.operated(operation, outcomeOfError(error), { seconds: secondsSince(beganMs), bytes: 0 });
       throw error;
     }
   }
@@ -102,7 +103,7 @@ class OperationTimer {
     const beganMs = performance.now();
     this.#meter.began?.();
     let bytes = 0;
-    let outcome: 'ok' | 'failed' = 'ok';
+    let outcome: StoreOutcome = 'ok';
     try {
       for await (const item of items) {
         if (operation !== 'list') bytes += bytesOf(item);
@@ -110,12 +111,16 @@ class OperationTimer {
         yield item;
       }
     } catch (error) {
-      outcome = 'failed';
+      outcome = outcomeOfError(error);
       throw error;
     } finally {
       this.#meter.operated(operation, outcome, { seconds: secondsSince(beganMs), bytes });
     }
   }
+}
+
+function outcomeOfError(error: unknown): StoreOutcome {
+  return isEtcdOpsError(error, 'STORE_NOT_FOUND') ? 'not-found' : 'failed';
 }
 
 function secondsSince(beganMs: number): number {

@@ -30,13 +30,16 @@ export const STORE_OPERATIONS = [
 ] as const;
 export type StoreOperation = (typeof STORE_OPERATIONS)[number];
 
+/** A missing object is no failure of the store, because many records are optional. */
+export type StoreOutcome = 'ok' | 'not-found' | 'failed';
+
 export interface StoreMeter {
   /** An operation has begun. */
   began?(): void;
   /** A part of a stream, or a name of a listing, has arrived. */
   received?(bytes: number): void;
   /** An operation has finished. `bytes`: size of the transferred object content. */
-  operated(operation: StoreOperation, outcome: 'ok' | 'failed', facts: { seconds: number; bytes: number }): void;
+  operated(operation: StoreOperation, outcome: StoreOutcome, facts: { seconds: number; bytes: number }): void;
   /** A single request failed and will be retried. */
   retried(request: RequestName): void;
 }
