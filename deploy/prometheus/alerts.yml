@@ -58,11 +58,16 @@ groups:
           description: 'The cluster was compacted beyond what was captured. `etcd-ops list` shows the gap; the next full snapshot is the base of all later backups.'
           runbook_url: docs/operations/monitoring.md#capture-falls-behind
       - alert: EtcdOpsFork
-        expr: 'time() - max by (cluster) (etcdops_last_start_timestamp_seconds{cause="fork"}) < 3600'
+        # The first full snapshot of the new timeline shows whether it was a restore, and the wait gives it time.
+        expr: |
+          time() - max by (cluster) (
+            etcdops_last_start_timestamp_seconds{cause="fork"} unless ignoring (cause) etcdops_timeline_restored == 1
+          ) < 3600
+        for: 5m
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.cluster }} went back in time'
-          description: 'Its history does not continue from what was captured: it was restored or replaced. A new timeline begins; the old one stays restorable.'
+          description: 'Its history does not continue from what was captured, and no restore explains it: it may have come back empty or on an old disk. A new timeline begins; the old one stays restorable.'
           runbook_url: docs/operations/restore.md#a-fork-after-a-restore
       - alert: EtcdOpsKeysLost
         expr: 'time() - max by (cluster, what) (etcdops_last_loss_timestamp_seconds) < 3600'

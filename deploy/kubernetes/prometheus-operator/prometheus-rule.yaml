@@ -67,12 +67,16 @@ spec:
             description: The cluster was compacted beyond what was captured. `etcd-ops list` shows the gap; the next full snapshot is the base of all later backups.
             runbook_url: docs/operations/monitoring.md#capture-falls-behind
         - alert: EtcdOpsFork
-          expr: time() - max by (cluster) (etcdops_last_start_timestamp_seconds{cause="fork"}) < 3600
+          expr: |
+            time() - max by (cluster) (
+              etcdops_last_start_timestamp_seconds{cause="fork"} unless ignoring (cause) etcdops_timeline_restored == 1
+            ) < 3600
+          for: 5m
           labels:
             severity: warning
           annotations:
             summary: '{{ $labels.cluster }} went back in time'
-            description: 'Its history does not continue from what was captured: it was restored or replaced. A new timeline begins; the old one stays restorable.'
+            description: 'Its history does not continue from what was captured, and no restore explains it: it may have come back empty or on an old disk. A new timeline begins; the old one stays restorable.'
             runbook_url: docs/operations/restore.md#a-fork-after-a-restore
         - alert: EtcdOpsKeysLost
           expr: time() - max by (cluster, what) (etcdops_last_loss_timestamp_seconds) < 3600
@@ -125,8 +129,8 @@ spec:
             runbook_url: docs/operations/monitoring.md#backups-stand-still
         - alert: EtcdOpsTaskGivenUp
           expr: |
-            max by (cluster, kind) (etcdops_last_failure_timestamp_seconds)
-            > max by (cluster, kind) (etcdops_last_success_timestamp_seconds)
+            max by (cluster, kind) (etcdops_last_failure_timestamp_seconds) > 0
+            unless max by (cluster, kind) (etcdops_last_failure_timestamp_seconds) <= max by (cluster, kind) (etcdops_last_success_timestamp_seconds)
           for: 1m
           labels:
             severity: warning
@@ -218,7 +222,8 @@ spec:
       rules:
         - alert: EtcdOpsProofFailed
           expr: |
-            max by (cluster) (etcdops_last_proof_timestamp_seconds{verdict="failed"}) > max by (cluster) (etcdops_last_proof_timestamp_seconds{verdict="ok"})
+            max by (cluster) (etcdops_last_proof_timestamp_seconds{verdict="failed"}) > 0
+            unless max by (cluster) (etcdops_last_proof_timestamp_seconds{verdict="failed"}) <= max by (cluster) (etcdops_last_proof_timestamp_seconds{verdict="ok"})
             or max by (cluster) (etcdops_last_edge_timestamp_seconds{verdict="failed"}) > max by (cluster) (etcdops_last_edge_timestamp_seconds{verdict="ok"})
           labels:
             severity: critical

@@ -128,6 +128,11 @@ tests:
   - interval: 1m
     input_series:
       - { series: 'etcdops_last_start_timestamp_seconds{cluster="prod",cause="fork"}', values: '0x60 3660x20' }
+      - { series: 'etcdops_timeline_restored{cluster="prod"}', values: '0x80' }
+      # A standby has read the repository before the fork.
+      - { series: 'etcdops_timeline_restored{cluster="prod",instance="standby"}', values: '1x80' }
+      - { series: 'etcdops_last_start_timestamp_seconds{cluster="restored",cause="fork"}', values: '0x60 3660x20' }
+      - { series: 'etcdops_timeline_restored{cluster="restored"}', values: '0x62 1x18' }
     promql_expr_test:
       - {
           expr: 'ALERTS{alertname="EtcdOpsFork",alertstate="firing"}',
@@ -241,6 +246,22 @@ tests:
                 labels: 'ALERTS{alertname="EtcdOpsTaskGivenUp",alertstate="firing",cluster="prod",kind="full",severity="warning"}',
                 value: 1,
               },
+            ],
+        }
+  # The time of the last success is unknown while the repository cannot be read.
+  - interval: 1m
+    input_series:
+      - { series: 'etcdops_last_failure_timestamp_seconds{cluster="prod",kind="full"}', values: '0x5 300x10' }
+      - { series: 'etcdops_last_proof_timestamp_seconds{cluster="prod",verdict="failed"}', values: '0x5 300x10' }
+    promql_expr_test:
+      - { expr: 'ALERTS{cluster="prod"}', eval_time: 4m, exp_samples: [] }
+      - {
+          expr: 'count by (alertname) (ALERTS{cluster="prod",alertstate="firing"})',
+          eval_time: 10m,
+          exp_samples:
+            [
+              { labels: '{alertname="EtcdOpsTaskGivenUp"}', value: 1 },
+              { labels: '{alertname="EtcdOpsProofFailed"}', value: 1 },
             ],
         }
   - interval: 1m

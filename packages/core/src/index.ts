@@ -565,6 +565,7 @@ export { crc32c } from './base/crc32c.ts';
 export { compareBytes } from './base/compare-bytes.ts';
 export { isStoredPlain } from './operations/restore/fetch-full.ts';
 export { originSchema, ORIGINS_MAX, type Origin } from './repository/full-manifest.ts';
+export { isNewestTimelineRestored } from './repository/restored-timeline.ts';
 export { raisesOf } from './repository/planning/coverage.ts';
 export {
   lineageOf,

@@ -107,6 +107,12 @@ function historyMetrics(metrics: Metrics) {
       labels: { ...labels, cause: START_CAUSES },
       zeros: 'expected',
     }),
+    restored: metrics.gauge({
+      name: 'timeline_restored',
+      help: '1 if the cluster of the newest timeline was restored from a snapshot, which explains its fork.',
+      labels,
+      zeros: 'expected',
+    }),
     lost: metrics.gauge({
       name: 'last_loss_timestamp_seconds',
       help: 'Last full that found most keys missing, or another cluster; 0 once a later full shows the recovery.',

@@ -20,11 +20,12 @@ export function noteLastStored(metrics: SchedulerMetrics, cluster: string, last:
   advance(metrics.proof, { cluster, verdict: 'ok' }, last.provenMs);
   advance(metrics.proof, { cluster, verdict: 'failed' }, last.proofFailedMs);
   advance(metrics.started, { cluster, cause: 'first' }, last.beganMs);
+  if (last.isRestored !== undefined) metrics.restored.set({ cluster }, Number(last.isRestored));
 }
 
 /** Removes the series of `noteLastStored`. A standby has no other source for them, and must not keep those of an earlier reading. */
-export function forgetLastStored({ success, revision, bytes, keys, proof, started }: SchedulerMetrics): void {
-  for (const gauge of [success, revision, bytes, keys, proof, started]) gauge.reset();
+export function forgetLastStored({ success, revision, bytes, keys, proof, started, restored }: SchedulerMetrics): void {
+  for (const gauge of [success, revision, bytes, keys, proof, started, restored]) gauge.reset();
 }
 
 /** Sets a timestamp unless it is unknown, or the gauge has a later one. Returns whether it was set. */

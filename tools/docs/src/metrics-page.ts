@@ -9,7 +9,7 @@ const VALUES_MAX = 12;
 const DESCRIBED = new Set(
   `nats_connected clusters_unreadable tasks_total scheduler_tasks_total last_success_timestamp_seconds
   last_start_timestamp_seconds last_loss_timestamp_seconds last_deletion_alarm_timestamp_seconds
-  watcher_acknowledged_seconds watcher_owned
+  timeline_restored watcher_acknowledged_seconds watcher_owned
   uploader_edge_proofs_total gc_removed_total gc_pending witness_disagreements_total verify_reports_total
   mirror_change_delay_seconds mirror_lag_seconds cluster_assessed cluster_members_differ cluster_quota_used_ratio
   cluster_certificate_expiry_days`

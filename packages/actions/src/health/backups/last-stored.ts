@@ -1,5 +1,5 @@
 import type { ClusterReport } from '@etcd-ops/bus';
-import { hasUnreadableProof, type Inventory, type Proofs } from '@etcd-ops/core';
+import { hasUnreadableProof, isNewestTimelineRestored, type Inventory, type Proofs } from '@etcd-ops/core';
 import { isInFuture } from '@etcd-ops/texts';
 import { newestSeen, splitByDate } from './newest-seen.ts';
 
@@ -13,7 +13,7 @@ export function findLastStored({ timelines }: Inventory, proofs: Proofs, nowMs: 
   const isCredible = (timeMs: number): boolean => timeMs > 0 && !isInFuture(timeMs, nowMs);
   const withFulls = timelines.filter(({ fulls }) => fulls.length > 0);
   const [oldest, newest] = [withFulls[0], withFulls.at(-1)];
-  const last: LastStored = {};
+  const last: LastStored = { isRestored: isNewestTimelineRestored({ timelines }) };
 
   const seen = newest && newestSeen([newest], nowMs);
   if (seen === undefined) last.full = { ...NONE, keys: 0 };

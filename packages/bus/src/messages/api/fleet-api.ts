@@ -99,6 +99,8 @@ const lastStoredSchema = z.object({
   proofFailedMs: z.number().min(0).exactOptional(),
   /** When the oldest timeline began. */
   beganMs: z.number().min(0).exactOptional(),
+  /** The cluster of the newest timeline was restored from a snapshot. */
+  isRestored: z.boolean().exactOptional(),
 });
 
 /** What a restorer found when it last read the repository. Readers leave out a problem whose id they do not know. */

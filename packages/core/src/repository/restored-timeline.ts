@@ -1,0 +1,19 @@
+import { isOfCluster } from './full-of-cluster.ts';
+import type { FullEntry, Inventory } from './inventory.ts';
+
+/**
+ * Returns whether the cluster of the newest timeline was restored from a snapshot, as opposed to having come back empty or on an old disk.
+ *
+ * Each revision takes a raft entry, so on one disk the raft index never falls behind the revision any further. Only a restore begins the
+ * raft log anew. An old disk therefore has at least the lead of the full snapshots that were taken of it. In doubt, the answer is false.
+ */
+export function isNewestTimelineRestored({ timelines }: Pick<Inventory, 'timelines'>): boolean {
+  const hasIndex = (full: FullEntry): boolean => isOfCluster(full) && full.manifest.raftIndex !== undefined;
+  const raftLead = ({ manifest, revision }: FullEntry): number => manifest.raftIndex! - revision;
+  const earlier = timelines.slice(0, -1).flatMap(({ fulls }) => fulls.filter(hasIndex));
+  return (timelines.at(-1)?.fulls ?? []).filter(hasIndex).some((full) => {
+    const leads = earlier.filter(({ revision }) => revision <= full.revision).map(raftLead);
+    // An empty etcd is at revision 1 before its first raft entry.
+    return leads.length > 0 && [-1, ...leads].every((lead) => raftLead(full) < lead);
+  });
+}
