@@ -15,6 +15,7 @@ import { ValueError } from '@etcd-ops/texts';
 import { parsePinName } from '@etcd-ops/texts/parse';
 import { READ_FLUSH_MS, resolveMoment, type GrowingBackups } from '@etcd-ops/actions/moment';
 import { specOf } from '../accept-request.ts';
+import { requireOwnRepository } from '../require-own-repository.ts';
 
 interface PinContext {
   context: ServiceContext;
@@ -25,7 +26,7 @@ interface PinContext {
 /**
  * Pins a restore point, or releases a pin. Retention never deletes what a pinned revision needs. A request's `tag` is an idempotency key:
  * if a pin with that tag exists, it is returned.
- * @throws EtcdOpsError USAGE; STORE_NOT_FOUND naming the existing pins; errors of planning a restore to this point.
+ * @throws EtcdOpsError USAGE; REPOSITORY_IN_USE; STORE_NOT_FOUND naming the existing pins; errors of planning a restore to this point.
  */
 export async function changePin(request: PinRequest, { context, identities, signal }: PinContext): Promise<PinAnswer> {
   const { cluster, release, name, revision, timeline, until, tag } = request;
@@ -42,6 +43,7 @@ export async function changePin(request: PinRequest, { context, identities, sign
   }
   const nowMs = context.clock.now();
   const reason = reasonOfPin(request, nowMs);
+  await requireOwnRepository(context, cluster, signal);
   const onTimeline = timeline === undefined ? {} : { timeline };
   const target: RestoreTarget =
     revision === undefined ? { kind: 'latest', ...onTimeline } : { kind: 'revision', revision, ...onTimeline };

@@ -16,6 +16,7 @@ import { openKubeconfig } from '@etcd-ops/service-kit/kubeconfig';
 import { SERVICE_PLANS } from '@etcd-ops/undo/undelete';
 import type { Logger } from '@etcd-ops/service-kit';
 import { specOf } from '../accept-request.ts';
+import { requireOwnRepository } from '../require-own-repository.ts';
 import { audited } from './audited-change.ts';
 import { findKubeconfig, listKubeTargets } from './kube-targets.ts';
 import { requestedBackups, type ReadContext } from './read-context.ts';
@@ -61,6 +62,7 @@ export async function answerRollback(message: RollbackRequest, context: Context)
   using opened = new DisposableStack();
   const target = opened.use(await openCluster(cluster, context));
   const audit = async (planned: RollbackResult, write: () => Promise<RollbackResult>): Promise<RollbackResult> => {
+    if (request.withoutPin !== true) await requireOwnRepository(context.service, cluster, context.signal);
     const change = { kind: 'rollback' as const, message, planned, keys: planned.changes.length, write };
     const { id, report } = await audited(context.ops, { ...change, missing: keysNotRolledBack });
     const { revision, written } = report;
