@@ -666,7 +666,7 @@ spec:
                           required:
                             - password
                     to:
-                      description: "Default: the newest state, or the one before etcd started anew within the last day."
+                      description: "Default: the newest state, or the lost one while the EtcdBackup reports that etcd started without its data."
                       type: object
                       properties:
                         revision:

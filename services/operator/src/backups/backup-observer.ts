@@ -81,6 +81,11 @@ export class BackupObserver {
     return this.#observed.get(clusterOfBackup(metadata))?.line.capture?.etcd?.members ?? [];
   }
 
+  isRefusedWriter(cluster: string): boolean {
+    const { watching, failure } = this.#observed.get(cluster)?.line.capture ?? {};
+    return watching === false && failure?.code === 'REPOSITORY_IN_USE';
+  }
+
   async run(): Promise<void> {
     const { backups, context, signal } = this.#operator;
     const observe = async (): Promise<void> => {

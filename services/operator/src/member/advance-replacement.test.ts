@@ -42,6 +42,7 @@ class Namespace {
         operator: this.#operator(),
         cluster: () => ({ name: 'etcd' }) as never,
         reportedMembers: () => [],
+        isRefusedWriter: () => false,
         takeTurn: () => undefined,
         savedAt: { ms: -Infinity },
       };

@@ -142,7 +142,9 @@ const restoreSchema = z.object({
   ...sourceShape,
   to: momentSchema
     .optional()
-    .describe('Default: the newest state, or the one before etcd started anew within the last day.'),
+    .describe(
+      'Default: the newest state, or the lost one while the EtcdBackup reports that etcd started without its data.',
+    ),
   allowOtherCluster: z
     .boolean()
     .optional()

@@ -406,6 +406,7 @@ function memberCount({ status }: TaskRun): number {
   return status.plan?.members?.length ?? 0;
 }
 
+/** Returns undefined if the repository belongs to another cluster. Reading its backups needs no pin. */
 async function pin(
   run: TaskRun,
   purpose: string,
@@ -414,7 +415,12 @@ async function pin(
   // oxlint-disable-next-line etcd-ops/no-wall-clock-deadline -- This expiry date is stored.
   const until = timeOf(run.operator.context.clock.now() + PIN_MS);
   const reason = `${purpose} the task ${run.task.metadata.name}`;
-  return await pinOnce(run, { purpose: `${purpose} ${run.status.plan?.id}`, reason, until, ...moment });
+  try {
+    return await pinOnce(run, { purpose: `${purpose} ${run.status.plan?.id}`, reason, until, ...moment });
+  } catch (error) {
+    if (isEtcdOpsError(error, 'REPOSITORY_IN_USE')) return undefined;
+    throw error;
+  }
 }
 
 function podsOf({ operator, status }: TaskRun, set: StatefulSet): MemberPods {

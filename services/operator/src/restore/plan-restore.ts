@@ -1,12 +1,10 @@
-import { callApi, listAnswerSchema } from '@etcd-ops/bus';
 import { isEtcdOpsError, sharingRoom } from '@etcd-ops/core';
 import { describeFreshness } from '@etcd-ops/texts';
 import { describeThrown } from '../control/conditions.ts';
 import { statefulSetNameOf, type PlannedMember, type TaskPlan } from '../resources/etcd-task.ts';
-import { momentFields, NOT_THE_PRESENT, planDespiteLoss, planMoment, storeWaitingChanges } from '../tasks/moments.ts';
+import { momentFields, NOT_THE_PRESENT, planMoment, planWantedState, storeWaitingChanges } from '../tasks/moments.ts';
 import { TaskFailure, TaskWaits, type TaskRun } from '../tasks/task-run.ts';
 import { checkPasswords } from './check-passwords.ts';
-import { defaultMoment, type DefaultMoment } from './default-moment.ts';
 import { MemberPods } from './member-pods.ts';
 import { describeV2Keys, findV2Keys } from './old-v2-keys.ts';
 import { pauseFirst } from './other-owners.ts';
@@ -19,6 +17,9 @@ import { corePath, statefulSetPath, type Service, type StatefulSet } from './sta
 import { lacksCertificates } from './target-access.ts';
 import { claimsOf } from './volume-claims.ts';
 import { planRoom } from './volume-room.ts';
+
+const NOT_PINNED =
+  'Another cluster writes the repository of the EtcdBackup, so this task pins nothing there. The present data stays only on the volumes.';
 
 export async function findStatefulSet({ task, operator }: TaskRun): Promise<StatefulSet | undefined> {
   return await operator.api.get(statefulSetPath(task.metadata.namespace, statefulSetNameOf(task.spec)!));
@@ -85,6 +86,7 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
     ...(await planSourceUsers(run, chosen)),
     ...room.warnings,
     ...targetWarnings,
+    ...(run.isRefusedWriter() ? [NOT_PINNED] : []),
     ...chosen.warnings,
     ...statefulSetWarnings,
     ...(await peerWarnings(run, set, members)),
@@ -185,12 +187,12 @@ async function peerWarnings(
 async function planFromBackup(run: TaskRun): Promise<PlannedState> {
   const { to } = run.task.spec.restore!;
   const isCurrent = (await storeWaitingChanges(run)) || to !== undefined;
-  const chosen = to === undefined ? await chooseMoment(run) : { to, warnings: [] };
-  // After a data loss, the restorers demand an explicit timeline. If the plan warns of the loss, approving it is that choice.
-  const plan = chosen.warnings.length > 0 ? planDespiteLoss : planMoment;
   try {
-    const answer = await plan(run, await momentFields(run, chosen.to));
-    return { answer, warnings: [...chosen.warnings, ...(isCurrent ? [] : [NOT_THE_PRESENT])] };
+    const { planned: answer, warnings } = await planWantedState(
+      to,
+      async (moment) => await planMoment(run, await momentFields(run, moment)),
+    );
+    return { answer, warnings: [...warnings, ...(isCurrent ? [] : [NOT_THE_PRESENT])] };
   } catch (error) {
     const isBeforeAll = isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE') && error.facts['below'] === undefined;
     if (!isBeforeAll && !isEtcdOpsError(error, 'TIME_NOT_RESTORABLE')) throw error;
@@ -201,10 +203,4 @@ async function planFromBackup(run: TaskRun): Promise<PlannedState> {
       `${describeThrown(error, run.surface)} If this EtcdBackup had another name or store then, name that repository in restore.source, as in ${former}.`,
     );
   }
-}
-
-async function chooseMoment(run: TaskRun): Promise<DefaultMoment> {
-  const { ops, clock } = run.operator.context;
-  const { ranges } = await callApi(ops, 'list', { cluster: run.cluster().name }, { answer: listAnswerSchema });
-  return defaultMoment(ranges, clock.now());
 }

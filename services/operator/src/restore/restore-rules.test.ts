@@ -222,13 +222,44 @@ test('an approval of another plan starts nothing', async () => {
   expect(cluster.task.status?.phase).toBe('AwaitingApproval');
 });
 
-test('a task that names no moment is planned for the state that etcd has just lost', async () => {
+const LOSS = { timeline: 1, revision: 2, newest: 2 };
+
+test.for([
+  { name: 'the lost state while the loss is open', openLoss: LOSS, timeline: 1, warnings: ['set to.timeline to 2.'] },
+  { name: 'the newest state otherwise', openLoss: undefined, timeline: 2, warnings: [] },
+])('a task that names no point in time is planned for $name', async ({ openLoss, timeline, warnings }) => {
   const cluster = new ModelCluster('Parallel');
   delete cluster.task.spec.restore!.to;
-  cluster.ranges = [
-    { timeline: 1, from: 1, to: 900 },
-    { timeline: 2, from: 1, to: 5, fromTime: new Date(cluster.nowMs - MINUTE_MS).toISOString() },
-  ];
+  cluster.openLoss = openLoss;
   await cluster.reconcile();
-  expect(cluster.task.status).toMatchObject({ phase: 'AwaitingApproval', plan: { timeline: 1 } });
+  const { plan } = cluster.task.status!;
+  expect([plan?.timeline, plan?.warnings ?? []]).toEqual([
+    timeline,
+    warnings.map((one) => expect.stringContaining(one)),
+  ]);
+});
+
+test.for([
+  { name: 'two clusters dispute the repository', openLoss: { ...LOSS, rival: 'clone' }, to: undefined },
+  { name: 'the task asks for the newest state after a loss', openLoss: LOSS, to: {} },
+])('no timeline is chosen if $name', async ({ openLoss, to }) => {
+  const cluster = new ModelCluster('Parallel');
+  Object.assign(cluster.task.spec.restore!, { to });
+  cluster.openLoss = openLoss;
+  await expect(cluster.reconcile()).rejects.toMatchObject({ code: 'LOSS_OPEN' });
+});
+
+test('a backup that another cluster keeps out of its repository restores without pins, and its plan says so', async () => {
+  const cluster = new ModelCluster('Parallel');
+  cluster.isRefused = true;
+  for (let turn = 0; turn < 40 && cluster.task.status?.step !== 'Fill'; turn++) {
+    await cluster.reconcile();
+    cluster.advanceOthers();
+  }
+  const { step, result, plan } = cluster.task.status!;
+  expect([step, result?.['pin'], plan?.warnings]).toEqual([
+    'Fill',
+    undefined,
+    [expect.stringContaining('pins nothing')],
+  ]);
 });

@@ -53,6 +53,25 @@ export async function planDespiteLoss(
   }
 }
 
+/**
+ * Plans the restore of a task. Without `restore.to`, that is the newest state. But a StatefulSet that has lost its volumes starts an empty
+ * etcd at once. While that loss is open, the lost state is planned, and approving the plan with its warning is the choice of the timeline.
+ */
+export async function planWantedState<Plan>(
+  to: Moment | undefined,
+  plan: (to: Moment) => Promise<Plan>,
+): Promise<{ planned: Plan; warnings: string[] }> {
+  try {
+    return { planned: await plan(to ?? {}), warnings: [] };
+  } catch (error) {
+    // If two clusters dispute the repository, only the user knows which is the real one.
+    if (to !== undefined || !isEtcdOpsError(error, 'LOSS_OPEN') || error.facts['rival'] !== undefined) throw error;
+    const { timeline, revision, newest } = error.facts;
+    const warning = `After revision ${Number(revision)} of timeline ${Number(timeline)}, etcd started without its data. This is the state before that. For the newest one, set to.timeline to ${Number(newest)}.`;
+    return { planned: await plan({ timeline: Number(timeline) }), warnings: [warning] };
+  }
+}
+
 /** Asks the restorers for a restore plan, which resolves a point in time to a timeline and a revision. Nothing is restored. */
 export async function planMoment(run: TaskRun, request: Omit<PlanRequest, 'cluster' | 'token'>): Promise<PlanAnswer> {
   const options = { answer: planAnswerSchema, timeoutMs: PLAN_TIMEOUT_MS };

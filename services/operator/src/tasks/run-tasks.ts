@@ -53,7 +53,7 @@ const ADVANCE: Record<TaskType, Advance> = {
  */
 export async function runTasks(
   operator: Operator,
-  observer: Pick<BackupObserver, 'servedCluster' | 'reportedMembers'>,
+  observer: Pick<BackupObserver, 'servedCluster' | 'reportedMembers' | 'isRefusedWriter'>,
 ): Promise<void> {
   const { api, tasks, backups, context, signal } = operator;
   /** Tasks that took their turn to write, by key: the cache shows a new phase only a moment later. */
@@ -101,6 +101,7 @@ export async function runTasks(
           const backup = backups.get({ namespace: task.metadata.namespace, name: task.spec.backupName ?? '' });
           return backup === undefined ? [] : observer.reportedMembers(backup);
         },
+        isRefusedWriter: () => task.spec.backupName !== undefined && observer.isRefusedWriter(clusterOf(task).name),
         takeTurn: () => takeTurn(task),
       });
       return await advance(run);

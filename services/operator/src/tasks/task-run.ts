@@ -84,6 +84,8 @@ export interface TaskSurroundings {
   cluster: () => ClusterSpec;
   /** The members of the backup's etcd as they were last seen; empty if they are not known. */
   reportedMembers: () => EtcdFacts['members'];
+  /** Whether the backup was last seen waiting, because another cluster writes its repository. */
+  isRefusedWriter: () => boolean;
   /**
    * Takes the write lock on the task's etcd.
    * @throws TaskWaits while another task writes to the same etcd. Otherwise this one does, until it stops running.
@@ -101,15 +103,20 @@ export class TaskRun {
   readonly operator: Operator;
   readonly cluster: TaskSurroundings['cluster'];
   readonly reportedMembers: TaskSurroundings['reportedMembers'];
+  readonly isRefusedWriter: TaskSurroundings['isRefusedWriter'];
   readonly takeTurn: TaskSurroundings['takeTurn'];
   readonly #savedAt: TaskSurroundings['savedAt'];
   #task: EtcdTask;
 
-  constructor(task: EtcdTask, { operator, cluster, reportedMembers, takeTurn, savedAt }: TaskSurroundings) {
+  constructor(
+    task: EtcdTask,
+    { operator, cluster, reportedMembers, isRefusedWriter, takeTurn, savedAt }: TaskSurroundings,
+  ) {
     this.#task = task;
     this.operator = operator;
     this.cluster = cluster;
     this.reportedMembers = reportedMembers;
+    this.isRefusedWriter = isRefusedWriter;
     this.takeTurn = takeTurn;
     this.#savedAt = savedAt;
   }

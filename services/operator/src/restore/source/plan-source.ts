@@ -21,9 +21,8 @@ import { formatSpan } from '@etcd-ops/texts';
 import { storeIdentity } from '../../backups/store-of.ts';
 import { timeOf } from '../../control/conditions.ts';
 import type { Moment, TaskPlan } from '../../resources/etcd-task.ts';
-import { requirePin } from '../../tasks/moments.ts';
+import { planWantedState, requirePin } from '../../tasks/moments.ts';
 import { TaskFailure, TaskWaits, type TaskRun } from '../../tasks/task-run.ts';
-import { defaultMoment } from '../default-moment.ts';
 import { readIdentities, restoredRepository } from './restored-repository.ts';
 import { mayRead, openReadOnly, sourceStoreName } from './source-access.ts';
 
@@ -63,8 +62,10 @@ async function planListed(run: TaskRun, listed: Listed): Promise<PlannedState> {
   if (inventory.timelines.length === 0 && inventory.damaged.length === 0) {
     throw new TaskFailure(`There are no backups of ${repository} in ${place}.${await nameRepositories(run, store)}`);
   }
-  const { to, warnings } = chooseMoment(run, listed);
-  await using planned = await planIn(run, listed, { to: wantedMoment(to) });
+  const chosen = await planWantedState(run.task.spec.restore!.to, (to) =>
+    planIn(run, listed, { to: wantedMoment(resolvePin(to, listed)) }),
+  );
+  await using planned = chosen.planned;
   await planned.checkIdentity?.();
   const { full } = planned.plan;
   const { to: newestRevision, toTimeMs } = restorableRanges(inventory).at(-1)!;
@@ -75,7 +76,7 @@ async function planListed(run: TaskRun, listed: Listed): Promise<PlannedState> {
       : `${newestTime}, ${formatSpan(context.clock.now() - toTimeMs, 'en')} before this plan`;
   return {
     answer: await describePlan(run, planned),
-    warnings,
+    warnings: chosen.warnings,
     source: {
       facts: { store: place, repository, clusterId: full.manifest.clusterId, newestRevision, newestTime },
       sentence: `It comes from the repository ${repository} in ${place}, which this task only reads. The backups there end at revision ${newestRevision} of ${age}.`,
@@ -138,21 +139,14 @@ async function planIn({ operator }: TaskRun, listed: Listed, wanted: WantedResto
   });
 }
 
-function chooseMoment({ task, operator }: TaskRun, { inventory }: Listed): { to: Moment; warnings: string[] } {
-  const { to } = task.spec.restore!;
-  if (to?.pin !== undefined) {
-    const pins = inventory.retention?.pins ?? [];
-    const { timeline, revision } = requirePin(pins, to.pin, `The repository ${inventory.cluster}`);
-    return { to: { timeline, revision }, warnings: [] };
-  }
-  if (to !== undefined) return { to, warnings: [] };
-  const ranges = restorableRanges(inventory).map((range) => ({
-    ...range,
-    ...(range.fromTimeMs !== undefined && { fromTime: timeOf(range.fromTimeMs) }),
-  }));
-  const chosen = defaultMoment(ranges, operator.context.clock.now());
-  // After a data loss, a timeline must be named. If the plan warns of the loss, approving it is that choice.
-  return chosen.warnings.length === 0 ? chosen : { ...chosen, to: { timeline: ranges.at(-1)!.timeline, ...chosen.to } };
+function resolvePin(to: Moment, { inventory }: Listed): Moment {
+  if (to.pin === undefined) return to;
+  const { timeline, revision } = requirePin(
+    inventory.retention?.pins ?? [],
+    to.pin,
+    `The repository ${inventory.cluster}`,
+  );
+  return { timeline, revision };
 }
 
 function wantedMoment({ revision, time, beforeDelete, beforeDeletePrefix, timeline }: Moment): WantedRestore['to'] {

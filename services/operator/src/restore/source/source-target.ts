@@ -37,6 +37,7 @@ export async function planSourceTarget(run: TaskRun, found: Target): Promise<Pla
   }
   const warnings = target === 'Unknown' ? [`Make sure that ${name} is ${etcd}.`] : [];
   if (isSource(run, own)) return { target, sentence: describeWriter(backupName), warnings };
+  if (run.isRefusedWriter()) return { target, sentence: NOT_SAVED, warnings };
   // A store that fails would otherwise be noticed only when etcd has stopped.
   try {
     await callApi(run.operator.context.ops, 'list', { cluster: own.name }, { answer: listAnswerSchema });

@@ -1,4 +1,4 @@
-import { positionKey, type ListAnswer } from '@etcd-ops/bus';
+import { positionKey } from '@etcd-ops/bus';
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { KubernetesError } from '@etcd-ops/kubernetes/api';
 import { advanceRemoval } from '../../old-data/advance-removal.ts';
@@ -41,8 +41,10 @@ export class ModelCluster {
   nowMs = Date.UTC(2026, 0);
   /** Where the backup says that its etcd is. */
   endpoint = OWN_ENDPOINT;
-  /** What the backups can restore, for a task that names no moment. */
-  ranges: ListAnswer['ranges'] = [];
+  /** The facts of the error LOSS_OPEN, with which the restorers refuse to plan the newest state. */
+  openLoss: Record<string, number | string> | undefined;
+  /** Another cluster writes the repository of the backup. */
+  isRefused = false;
   /** The etcd that the check of the restore finds at an endpoint. Other endpoints lead nowhere. */
   readonly routes = new Map<string, string>();
   /** What the restorers expect of the restore. */
@@ -264,10 +266,14 @@ export class ModelCluster {
     return this.jobs.set(name, { ...job, metadata: { name, uid: name }, status: { conditions } }).get(name)!;
   }
 
-  #answerOfRestorer(
-    subject: string,
-    { revision = this.#stored, timeline = 2, safeBump }: Record<string, number>,
-  ): object {
+  #answerOfRestorer(subject: string, request: Record<string, number>): object {
+    const { revision = this.#stored, timeline = 2, safeBump } = request;
+    if (subject.endsWith('.plan') && this.openLoss !== undefined && request['timeline'] === undefined) {
+      throw new EtcdOpsError('LOSS_OPEN', { message: 'a timeline must be chosen', facts: this.openLoss });
+    }
+    if (subject.endsWith('.pin') && this.isRefused) {
+      throw new EtcdOpsError('REPOSITORY_IN_USE', { message: { en: 'in use', zh: '使用中' } });
+    }
     if (subject.endsWith('.pin') && this.obstacle === 'no pin is stored') {
       throw new EtcdOpsError('STORE_UNREACHABLE', { message: 'the store is down' });
     }
@@ -276,7 +282,7 @@ export class ModelCluster {
       return { id: 'delta', outcome: 'accepted' };
     }
     if (subject.endsWith('.list')) {
-      return { cluster: 'etcd', ranges: this.ranges, fulls: [], deltas: { count: 0, bytes: 0 } };
+      return { cluster: 'etcd', ranges: [], fulls: [], deltas: { count: 0, bytes: 0 } };
     }
     if (subject.endsWith('.pin')) this.pins.add(revision);
     if (safeBump && !this.#hasSource) {
@@ -381,6 +387,7 @@ export class ModelCluster {
       operator,
       cluster: () => cluster as never,
       reportedMembers: () => [],
+      isRefusedWriter: () => this.isRefused,
       takeTurn: () => {
         if (this.obstacle === 'another task runs') throw new TaskWaits('Another task runs.');
       },
