@@ -165,11 +165,12 @@ async function storeFull(
   }
   // Runs before the full exists, so that a visible full implies a complete history up to it.
   const caughtUp = await catchUp(task, { spooled, checked, timeline, clusterId }, options);
-  if (timeline > 1) {
+  const restoredAt = origins?.at(-1)?.startsAt ?? 0;
+  if (timeline > 1 || restoredAt > 0) {
     // It needs the tables of Kubernetes, which must not delay the start of the uploader.
     const { endRestoredAlarms } = await import('./deletions/restored-alarms.ts');
     await endRestoredAlarms(
-      { cluster, timeline, path: spooled.path, atMs: spooled.beganMs },
+      { cluster, timeline, restoredAt, path: spooled.path, atMs: spooled.beganMs },
       { bus, store, logger, signal },
     );
   }

@@ -18,23 +18,27 @@ const WRITES_MAX = 5;
 export interface RestoredFull {
   cluster: string;
   timeline: number;
+  /** The revision at which the last restore of this timeline began, and 0 without one. */
+  restoredAt: number;
   /** The plain snapshot. */
   path: string;
   atMs: number;
 }
 
 /**
- * Ends the deletion alarms that a restore of the cluster has resolved. A restore begins a new timeline, and brings keys back without any
- * watch event. So this looks in a full snapshot for the keys that older alarms wait for, whose hashes are in `awaited`. An alarm is open
- * while it has no `backAt`. A failure never fails the backup.
+ * Ends the deletion alarms that a restore of the cluster has resolved. A restore begins a new timeline or bumps the revision, and brings keys
+ * back without any watch event. So this looks in a full snapshot for the keys that older alarms wait for, whose hashes are in `awaited`. An
+ * alarm is open while it has no `backAt`. A failure never fails the backup.
  * @throws EtcdOpsError CANCELLED.
  */
 export async function endRestoredAlarms(
-  { cluster, timeline, path, atMs }: RestoredFull,
+  { cluster, timeline, restoredAt, path, atMs }: RestoredFull,
   { bus, store, logger, signal }: { bus: Bus; store: ObjectStore; logger: Logger; signal: AbortSignal },
 ): Promise<void> {
   const [documents, key] = [deletionWatches(bus), deletionWatchKey(cluster)];
-  const isEarlier = ({ alarm }: TrackedAlarm): boolean => alarm.backAt === undefined && alarm.timeline < timeline;
+  const isEarlier = ({ alarm }: TrackedAlarm): boolean =>
+    alarm.backAt === undefined &&
+    (alarm.timeline < timeline || (alarm.timeline === timeline && alarm.revision < restoredAt));
   try {
     const earlier = (await documents.get(key))?.value.alarms.filter(isEarlier) ?? [];
     if (earlier.length === 0) return;
