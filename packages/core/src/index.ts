@@ -369,7 +369,13 @@ export { LaterFormatError } from './base/checked-json.ts';
 export { requireOneHistory } from './repository/planning/diverged-deltas.ts';
 export { chooseDeltas } from './repository/planning/choose-deltas.ts';
 export { refuseOccupiedMember } from './operations/restore/staged-directory.ts';
-export { planRestore, timelinesFor, type RestorePlan, type RestoreTarget } from './repository/planning/plan-restore.ts';
+export {
+  planRestore,
+  timelinesFor,
+  without,
+  type RestorePlan,
+  type RestoreTarget,
+} from './repository/planning/plan-restore.ts';
 export { readInventoryHead, repositoryHead, type RepositoryHead } from './repository/repository-head.ts';
 export {
   decodeClusterRecord,

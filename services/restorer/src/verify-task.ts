@@ -1,4 +1,5 @@
 import { hostname } from 'node:os';
+import { assessDamage } from '@etcd-ops/actions/health';
 import type { ClusterSpec, TaskContext, TaskOutcome, VerifyTask } from '@etcd-ops/bus';
 import {
   holdScope,
@@ -46,6 +47,7 @@ export async function runVerifyTask(task: VerifyTask, options: VerifyTaskOptions
   const cluster = spec.name;
   await using held =
     task.depth === 'quick' ? undefined : await holdScope(store, { cluster, scope: task.scope, signal });
+  const inventory = held?.inventory ?? (await readInventory(store, cluster, { signal }));
   const report = await verifyRepository({
     store,
     depth: task.depth,
@@ -53,7 +55,7 @@ export async function runVerifyTask(task: VerifyTask, options: VerifyTaskOptions
     scratchDir,
     identities,
     signal,
-    inventory: held?.inventory ?? (await readInventory(store, cluster, { signal })),
+    inventory,
     rehearse: options.rehearse,
     scratchBytesMax: spec.proof.scratchBytesMax,
     worker: `${hostname()}-${process.pid}`,
@@ -87,7 +89,11 @@ export async function runVerifyTask(task: VerifyTask, options: VerifyTaskOptions
     },
   });
   metrics?.noteReport(report, clock.now());
-  return { summary: summaryOf(report) };
+  const found = report.findings.flatMap(({ kind, what }) => (kind === 'damaged' ? what : []));
+  // A task may read only the newest chain, so what is left to restore also depends on damage that was found earlier.
+  const known = (inventory.doubts ?? []).flatMap(({ key, isDamaged }) => (isDamaged === true ? key : []));
+  const damage = found.length === 0 ? undefined : assessDamage(inventory, [...new Set([...found, ...known])]);
+  return { summary: { ...summaryOf(report), ...(damage && { damage }) } };
 }
 
 /**
@@ -124,5 +130,6 @@ function summaryOfProof(record: ProofRecord): unknown {
   const { full, to, provenTo, verdict, restoreMs, problem, outcome, comparisons = [] } = record;
   const equal = comparisons.filter((comparison) => comparison.outcome === 'equal').length;
   const reached = provenTo === undefined ? {} : { provenTo };
-  return { full, to, ...reached, verdict, equal, restoreMs, outcome, ...(problem === undefined ? {} : { problem }) };
+  const cause = { ...(problem === undefined ? {} : { problem }), ...(record.damaged && { isDamaged: true }) };
+  return { full, to, ...reached, verdict, equal, restoreMs, outcome, ...cause };
 }

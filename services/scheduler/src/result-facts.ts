@@ -73,9 +73,10 @@ export function chainProofs({
   kind,
   ok,
   summary,
-}: TaskResult): { verdict: unknown; to: number | undefined; unusable: unknown }[] {
+}: TaskResult): { verdict: unknown; to: number | undefined; unusable: unknown; isDamaged: boolean }[] {
   if (kind !== 'verify' || !ok) return [];
-  return recordsOf(summary['proofs']).map(({ verdict, to, outcome }) => ({
+  return recordsOf(summary['proofs']).map(({ verdict, to, outcome, isDamaged }) => ({
+    isDamaged: isDamaged === true,
     verdict,
     to: numberOf(to),
     unusable: recordOf(recordOf(outcome)['failure'])['problem'],

@@ -35,8 +35,11 @@ test.for(Object.entries(FINDERS))('the daemon learns once of damage that %s find
   expect(await afterReading(find, 'writes', FLIP)).toEqual({ isSound: false, records: 1 });
 });
 
-test('nothing is recorded of sound backups, of an older chain, or without a running writer', async () => {
+test('damage in an older chain is recorded once, and needs no new full snapshot', async () => {
+  expect(await afterReading(FINDERS.verify, 'writes', FLIP, ['full'])).toEqual({ isSound: true, records: 1 });
+});
+
+test('nothing is recorded of sound backups, or without a running writer', async () => {
   expect((await afterReading(FINDERS.verify, 'writes')).records).toBe(0);
-  expect((await afterReading(FINDERS.verify, 'writes', FLIP, ['full'])).records).toBe(0);
   expect((await afterReading(FINDERS.verify, 'ended', FLIP)).records).toBe(0);
 });

@@ -42,7 +42,13 @@ export function proofLines(inventory: Inventory, proofs: Proofs): string[] {
   const isOlder = proven !== undefined && proven.record.timeline !== timeline.timeline;
   return [
     `${parts.join(ownText({ en: ', ', zh: '，' }))}${isOlder ? ownText({ en: ` (proven: timeline ${proven.record.timeline})`, zh: `（已验证的是时间线 ${proven.record.timeline}）` }) : ''}`,
-    ...failedOf(proofs).map(({ proof, full, problem, provedAt }) => {
+    ...failedOf(proofs).map(({ proof, full, problem, provedAt, damaged }) => {
+      if (damaged !== undefined) {
+        return ownText({
+          en: `DAMAGE found at ${formatTime(provedAt)}: ${problem ?? damaged.key}`,
+          zh: `发现损坏（${formatTime(provedAt)}）：${problem ?? damaged.key}`,
+        });
+      }
       return ownText({
         en: `PROOF FAILED at ${formatTime(provedAt)}: ${proof} of ${full}: ${problem ?? ''}`,
         zh: `验证失败（${formatTime(provedAt)}，${proof}）：${full}：${problem ?? ''}`,

@@ -9,7 +9,7 @@ import {
   type NotifiedEvent,
   type TaskResult,
 } from '@etcd-ops/bus';
-import { describeProblem, failedTaskProblem, type HealthProblem } from '@etcd-ops/actions/health';
+import { describeProblem, failedTaskProblem, foundDamageSchema, type HealthProblem } from '@etcd-ops/actions/health';
 import { tryParseJson } from '@etcd-ops/core';
 import { formatTime, type LocalizedText, withCommandPrefix } from '@etcd-ops/texts';
 import {
@@ -50,12 +50,12 @@ function describeResult(result: TaskResult): LocalizedEvent[] {
   return [
     ...alarmsOf(result).map((alarm) => eventOfAlarm(alarm, base)),
     ...startsOf(result).flatMap((start) => eventOfStart(start, base)),
-    ...proofsThatFailed(result).map((reason, index): LocalizedEvent => ({
+    ...proofsThatFailed(result).map((facts, index): LocalizedEvent => ({
       ...base,
       id: `proof/${cluster}/${taskId}/${index}`,
       what: 'proof',
       text: heading(cluster, at),
-      problem: { id: 'proof-failed', facts: { reason } },
+      problem: { id: 'proof-failed', facts },
     })),
     ...eventsOfLoss(lossOf(result), base),
   ];
@@ -138,26 +138,29 @@ function eventOfStart({ cause, timeline, revision, after, compacted }: StartFact
   return [{ ...base, id, what: 'fork', text }];
 }
 
-/** Returns the reason of each proof that failed. */
-function proofsThatFailed(result: TaskResult): LocalizedText[] {
+/** Returns the facts of each proof that failed, and of the damage that a verification has found. */
+function proofsThatFailed(result: TaskResult): Extract<HealthProblem, { id: 'proof-failed' }>['facts'][] {
   if (edgeVerdict(result) === 'failed') {
     const en = 'a full snapshot differs from the state that the previous one and its deltas give';
-    return [{ en, zh: '一个全量备份与前一个全量备份加增量备份得到的状态不一致' }];
+    return [{ reason: { en, zh: '一个全量备份与前一个全量备份加增量备份得到的状态不一致' } }];
   }
   if (result.kind !== 'verify') return [];
+  const damage = foundDamageSchema.safeParse(result.summary['damage']).data;
   const chains = chainProofs(result)
-    .filter(({ verdict }) => verdict === 'failed')
-    .map(({ to, unusable }) =>
-      typeof unusable === 'string'
-        ? { en: unusable, zh: unusable }
-        : {
-            en: `the chain up to revision ${to} differs from the hash that the cluster gave`,
-            zh: `至 revision ${to} 的备份链与集群给出的哈希不一致`,
-          },
-    );
+    .filter(({ verdict, isDamaged }) => verdict === 'failed' && !(isDamaged && damage !== undefined))
+    .map(({ to, unusable }) => ({
+      reason:
+        typeof unusable === 'string'
+          ? { en: unusable, zh: unusable }
+          : {
+              en: `the chain up to revision ${to} differs from the hash that the cluster gave`,
+              zh: `至 revision ${to} 的备份链与集群给出的哈希不一致`,
+            },
+    }));
+  if (damage !== undefined) return [...chains, { damage }];
   const { verdict } = result.summary;
   if (chains.length > 0 || (verdict !== 'failed' && verdict !== 'damaged')) return chains;
-  return [{ en: `the verification ended with the verdict ${verdict}`, zh: `校验结果为 ${verdict}` }];
+  return [{ reason: { en: `the verification ended with the verdict ${verdict}`, zh: `校验结果为 ${verdict}` } }];
 }
 
 export function renderEvent({ text, problem, ...event }: LocalizedEvent, wording: Wording): NotifiedEvent {

@@ -23,6 +23,7 @@ import {
   type TimelineInventory,
   type ClockSkew,
 } from '@etcd-ops/core';
+import { assessDamage, type FoundDamage } from './found-damage.ts';
 import { findLastStored, type LastStored } from './last-stored.ts';
 import { readNewestChain, type NewestChain } from './newest-chain.ts';
 import { newestSeen, splitByDate } from './newest-seen.ts';
@@ -60,8 +61,8 @@ export interface BackupFacts {
    * and `refusedMs` when one last could not.
    */
   sealed?: { sinceMs: number; decryptedMs: number; refusedMs: number } | undefined;
-  /** The newest failed proof of a full, unless a newer proof of it succeeded. */
-  failedProof?: { at?: string | undefined; problem?: string | undefined } | undefined;
+  /** The newest failed proof of a full, unless a newer proof of it succeeded. `damage` is set if the only cause is damaged objects. */
+  failedProof?: { at?: string | undefined; problem?: string | undefined; damage?: FoundDamage | undefined } | undefined;
   /** The occasions on which the cluster lost its data, each with the last backed-up state before the loss. */
   lost: LostState[];
   dispute?: Dispute | undefined;
@@ -208,10 +209,20 @@ function keyUses({ chains, provenChains }: Proofs): { decryptedMs: number; refus
   return { decryptedMs: newestMs(undefined), refusedMs: newestMs(true) };
 }
 
-function failedProof({ doubts = [] }: Inventory, { chains }: Proofs): BackupFacts['failedProof'] {
-  const failed = chains.find(({ record }) => record.verdict === 'failed')?.record;
-  if (failed === undefined) return doubts[0] && { problem: `${doubts[0].key}: ${doubts[0].reason}` };
-  return { at: failed.provedAt, problem: [failed.full, failed.problem].filter(Boolean).join(': ') };
+function failedProof(inventory: Inventory, { chains }: Proofs): BackupFacts['failedProof'] {
+  const records = chains.map(({ record }) => record).filter(({ verdict }) => verdict === 'failed');
+  const failed = records.find(({ damaged }) => damaged === undefined);
+  if (failed !== undefined) {
+    return { at: failed.provedAt, problem: [failed.full, failed.problem].filter(Boolean).join(': ') };
+  }
+  const { doubts = [] } = inventory;
+  const doubt = doubts.find(({ isDamaged }) => isDamaged !== true) ?? doubts[0];
+  if (doubt === undefined) return undefined;
+  const problem = `${doubt.key}: ${doubt.reason}`;
+  if (doubt.isDamaged !== true) return { problem };
+  const keys = doubts.map(({ key }) => key);
+  const at = records.find(({ damaged }) => keys.includes(damaged!.key))?.provedAt;
+  return { at, problem, damage: assessDamage(inventory, keys) };
 }
 
 /** Returns the last credible time at which the cluster was seen in a range, or 0 when there is none. */

@@ -205,9 +205,9 @@ export function judgeProofs(
   { nowMs, limits }: RepositoryContext,
 ): HealthProblem[] {
   if (failedProof !== undefined) {
-    const { at, problem } = failedProof;
+    const { at, problem, damage } = failedProof;
     const reason = problem === undefined ? undefined : { en: problem, zh: problem };
-    return [{ id: 'proof-failed', since: at, facts: { reason } }];
+    return [{ id: 'proof-failed', since: at, facts: { reason, ...(damage && { damage }) } }];
   }
   // The backups are encrypted, and test restores have lacked the private key for too long.
   const isRefused =

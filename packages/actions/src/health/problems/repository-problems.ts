@@ -1,6 +1,8 @@
 import type { Failure } from '@etcd-ops/bus';
 import type { Remedy, ClockSkew } from '@etcd-ops/core';
 import { formatCount, formatNumberOf, formatSpan, type LocalizedText } from '@etcd-ops/texts';
+import type { FoundDamage } from '../backups/found-damage.ts';
+import { describeDamage } from './describe-damage.ts';
 import { describeCause, problemKind, followedBy } from './problem-kind.ts';
 
 const BROKEN_PAGE = 'restore.md#the-newest-state-cannot-be-restored';
@@ -137,21 +139,25 @@ export const REPOSITORY_PROBLEMS = {
 
   'check-fails': probeKind('critical'),
 
-  'proof-failed': problemKind<{ reason?: LocalizedText | undefined }>({
+  /** With `damage`, a reader has found damaged objects. That keeps this id, on which alerts and the exit code of `check` depend. */
+  'proof-failed': problemKind<{ reason?: LocalizedText | undefined; damage?: FoundDamage | undefined }>({
     severity: 'warning',
     state: 'proof-failed',
     page: 'proofs.md#a-proof-failed',
-    describe: ({ reason }) => ({
-      message: {
-        en: `A test restore gave no working copy of the cluster${reason === undefined ? '' : `: ${reason.en.replace(/\.$/, '')}`}.`,
-        zh: `恢复验证未得到可用的集群副本${reason === undefined ? '' : `（${reason.zh}）`}。`,
-      },
-      advice: (say) => ({
-        en: `Take a full snapshot while the cluster runs (${say.command('snapshot', '--once', '--like-daemon')}), and prove it:`,
-        zh: `请趁集群仍在运行时做一次全量备份（${say.command('snapshot', '--once', '--like-daemon')}），然后验证：`,
-      }),
-      command: PROVE,
-    }),
+    describe: ({ reason, damage }) =>
+      damage !== undefined
+        ? describeDamage(damage)
+        : {
+            message: {
+              en: `A test restore gave no working copy of the cluster${reason === undefined ? '' : `: ${reason.en.replace(/\.$/, '')}`}.`,
+              zh: `恢复验证未得到可用的集群副本${reason === undefined ? '' : `（${reason.zh}）`}。`,
+            },
+            advice: (say) => ({
+              en: `Take a full snapshot while the cluster runs (${say.command('snapshot', '--once', '--like-daemon')}), and prove it:`,
+              zh: `请趁集群仍在运行时做一次全量备份（${say.command('snapshot', '--once', '--like-daemon')}），然后验证：`,
+            }),
+            command: PROVE,
+          },
   }),
 
   'not-proven': problemKind<{ limitMs: number }>({

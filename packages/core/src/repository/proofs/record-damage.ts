@@ -1,17 +1,16 @@
 import { orError } from '../../base/errors.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { lowestRevision } from '../planning/coverage.ts';
-import type { DamagedEntry, Inventory } from '../inventory.ts';
-import { planRestore } from '../planning/plan-restore.ts';
+import type { DamagedEntry, FullEntry, Inventory, TimelineInventory } from '../inventory.ts';
 import { unusableObjects } from './proof-doubts.ts';
 import type { ProofRecord } from './proof-record.ts';
 import { writeProof } from './read-proofs.ts';
 import { isLiveWriter, readWriters } from '../writers/read-writers.ts';
 
 /**
- * Records damage that a reader has found in the newest chain as a failed proof. Each later inventory then lists the object as unusable,
- * and the daemon takes a full snapshot. A repository without a running writer stays unchanged, because nobody would repair it. Failures are
- * ignored: the reader reports the damage itself, and may have no right to write.
+ * Records damage that a reader has found as a failed proof of its chain. Each later inventory then lists the object as unusable, `status`
+ * warns, and the daemon takes a full snapshot if the newest state needs one. A repository without a running writer stays unchanged, because
+ * no daemon would repair it. Failures are ignored: the reader reports the damage itself, and may have no permission to write.
  */
 export async function recordDamage(
   store: ObjectStore,
@@ -22,35 +21,59 @@ export async function recordDamage(
   if (found.length === 0) return;
   const known = unusableObjects(inventory);
   const reasons = new Map(found.filter(({ key }) => !known.has(key)).map(({ key, reason }) => [key, reason]));
+  const broken = inventory.timelines.flatMap((timeline) => brokenChains(timeline, known, reasons));
+  if (broken.length === 0) return;
+  const { cluster } = inventory;
   await orError(async () => {
-    const { cluster, timeline, revision, full, deltas } = planRestore(
-      inventory,
-      { kind: 'latest' },
-      { allowOlder: true },
-    );
-    const damaged = [full, ...deltas].find(({ key }) => reasons.has(key));
-    if (damaged === undefined) return;
     const writers = await readWriters(store, cluster, inventory.writers ?? [], { signal });
     if (!writers.some((writer) => isLiveWriter(writer, Date.now()))) return;
-    const { key, bytes } = damaged;
-    const record: ProofRecord = {
-      version: 1,
-      kind: 'proof',
-      proof: 'chain',
-      verdict: 'failed',
-      cluster,
-      timeline,
-      full: full.key,
-      from: lowestRevision(full),
-      to: revision,
-      provedAt: new Date().toISOString(),
-      durationMs: 0,
-      deltas: deltas.length,
-      rows: 0,
-      rowBytes: 0,
-      damaged: { key, bytes },
-      problem: `${key} is damaged: ${reasons.get(key)}`.slice(0, 2_000),
-    };
-    await writeProof(store, record, full, { signal });
+    for (const { full, to, damaged } of broken) {
+      const { key, bytes } = damaged;
+      const record: ProofRecord = {
+        version: 1,
+        kind: 'proof',
+        proof: 'chain',
+        verdict: 'failed',
+        cluster,
+        timeline: full.timeline,
+        full: full.key,
+        from: lowestRevision(full),
+        to,
+        provedAt: new Date().toISOString(),
+        durationMs: 0,
+        deltas: 0,
+        rows: 0,
+        rowBytes: 0,
+        damaged: { key, bytes },
+        problem: `${key} is damaged: ${reasons.get(key)}`.slice(0, 2_000),
+      };
+      await writeProof(store, record, full, { signal });
+    }
   });
+}
+
+interface BrokenChain {
+  full: FullEntry;
+  to: number;
+  damaged: { key: string; bytes: number };
+}
+
+/**
+ * Assigns each newly damaged object to the full snapshot whose record will name it. Only the newest record of a full counts, so a chain
+ * gets its first damaged delta, and none if an earlier one is known.
+ */
+function brokenChains(
+  { fulls, deltas }: TimelineInventory,
+  known: ReadonlyMap<string, string>,
+  found: ReadonlyMap<string, string>,
+): BrokenChain[] {
+  const isUnusable = ({ key }: { key: string }): boolean => known.has(key) || found.has(key);
+  const ofFulls = fulls.filter(({ key }) => found.has(key)).map((full) => ({ full, to: full.revision, damaged: full }));
+  const byBase = Map.groupBy(deltas.filter(isUnusable), ({ last }) =>
+    fulls.findLast((full) => full.revision < last && !isUnusable(full)),
+  );
+  const ofDeltas = [...byBase].flatMap(([full, [first]]) =>
+    full !== undefined && found.has(first!.key) ? { full, to: first!.last, damaged: first! } : [],
+  );
+  return [...ofFulls, ...ofDeltas];
 }
