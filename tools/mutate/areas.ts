@@ -29,6 +29,18 @@ export const AREAS: Readonly<Record<string, Area>> = {
       'packages/core/src/operations/{copy,merge,retention}/*.test.ts',
     ],
   },
+  losses: {
+    files: [
+      ...inFolder('packages/core/src', 'repository/lost-state repository/origins operations/moments/trace-origin'),
+      ...inFolder('services/scheduler/src', 'loss-metrics'),
+    ],
+    tests: [
+      'packages/core/src/repository/lost-state.test.ts',
+      'packages/core/src/operations/moments/trace-origin.test.ts',
+      'packages/core/src/operations/retention/next-promise.test.ts',
+      'services/scheduler/src/loss-metrics.test.ts',
+    ],
+  },
   deleting: {
     files: [
       ...inFolder(
