@@ -87,7 +87,9 @@ spec:
             description: The newest full snapshot differs that much from the previous one. The state before stays restorable; `etcd-ops check` names it.
             runbook_url: docs/operations/restore.md#most-keys-are-gone
         - alert: EtcdOpsDeletion
-          expr: time() - max by (cluster, what) (etcdops_last_deletion_alarm_timestamp_seconds) < 3600
+          expr: |
+            time() - max by (cluster, what) (etcdops_last_deletion_alarm_timestamp_seconds) < 3600
+            unless on (cluster) (etcdops_invariant{id="chain"} unless on (cluster) etcdops_problem{id="deletion"} == 1)
           labels:
             severity: warning
           annotations:

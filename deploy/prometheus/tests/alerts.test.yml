@@ -148,6 +148,10 @@ tests:
   - interval: 1m
     input_series:
       - { series: 'etcdops_last_deletion_alarm_timestamp_seconds{cluster="prod",what="namespace"}', values: '60x80' }
+      - { series: 'etcdops_invariant{cluster="prod",id="chain"}', values: '1x80' }
+      - { series: 'etcdops_problem{cluster="prod",id="deletion",severity="critical"}', values: '1x80' }
+      - { series: 'etcdops_last_deletion_alarm_timestamp_seconds{cluster="undone",what="keys"}', values: '60x80' }
+      - { series: 'etcdops_invariant{cluster="undone",id="chain"}', values: '1x80' }
     promql_expr_test:
       - {
           expr: 'ALERTS{alertname="EtcdOpsDeletion",alertstate="firing"}',
