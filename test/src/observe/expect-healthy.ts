@@ -26,14 +26,15 @@ interface Judged {
 }
 
 /**
- * The last step of a restore, a recovery, a failover or a move. It waits until all changes are stored, and then expects that `status` shows
+ * The last step of a restore, a recovery, a failover or a move. It waits until the changes so far are stored, and then expects that `status` shows
  * no problem, and that no shipped alert fires, now or later. It changes nothing: with a daemon that has no schedule, store a write first.
  */
 export async function expectHealthy({ targets, run, justified = [] }: HealthViews): Promise<void> {
   const isJustified = (text: string): boolean =>
     [...justified, ...OF_THE_MACHINE].some((word) => text.startsWith(`${word}{`) || text.includes(`id="${word}"`));
+  const firstCaptured = new Map<string, number>();
   const scraped = await eventually(async () => {
-    const pages = await Promise.all(targets.map(scrape));
+    const pages = (await Promise.all(targets.map(scrape))).map((page) => withoutLaterWrites(page, firstCaptured));
     expect(unfinishedWork(pages.flat()).filter((line) => !isJustified(line))).toEqual([]);
     return pages;
   }, WAIT);
@@ -65,6 +66,16 @@ function metricsUrl(log: string): string {
   const port = [...log.matchAll(/"port":(\d+)[^\n]*"Health and metrics are served"/g)].at(-1)?.[1];
   if (port === undefined) throw new Error(`The process serves no metrics:\n${log.slice(-2_000)}`);
   return `http://127.0.0.1:${port}/metrics`;
+}
+
+/** Lowers each captured revision to the first one that was scraped, because a cluster under load always has newer changes than its store. */
+function withoutLaterWrites(samples: readonly Sample[], firstCaptured: Map<string, number>): Sample[] {
+  return samples.map((sample) => {
+    if (sample.name !== 'etcdops_watcher_captured_revision' || sample.value === 0) return sample;
+    const value = Math.min(sample.value, firstCaptured.get(sample.labels) ?? Infinity);
+    firstCaptured.set(sample.labels, value);
+    return { ...sample, value };
+  });
 }
 
 /** Returns the signs that the services have not yet stored all changes, read the repository, and ended their tasks. */
