@@ -12,19 +12,21 @@ function result(kind: string, summary: Record<string, unknown>, { minute = 0, ok
   return { ...task, kind, startedAt: at, finishedAt: at, ok, summary };
 }
 
-/** Returns the last label of each metric that is set. */
+/** Returns the last label of each metric that is set to a time of these results, in seconds. */
 async function alarmsAfter(results: TaskResult[]): Promise<string[]> {
   const metrics = createMetrics('test');
   metrics.addCluster('prod');
   const losses = new LossMetrics(createSchedulerMetrics(metrics));
   for (const one of results) losses.note(one);
-  const lines = (await metrics.text()).matchAll(/^etcdops_last_(?:start|loss)_.*="(\w+)"\} [1-9]/gm);
+  const lines = (await metrics.text()).matchAll(/^etcdops_last_(?:start|loss)_.*="(\w+)"\} 17951\d{5}$/gm);
   return [...lines].map(([, label]) => label!).toSorted();
 }
 
 const full = (timeline: number, revision: number, more: object = {}) => result('full', { timeline, revision, ...more });
-const jump = result('delta', { starts: [{ cause: 'gap', timeline: 1, after: 90, revision: BUMPED }] });
-const bumpOf = (revision: number) => full(1, BUMPED, { origins: [{ timeline: 1, revision, startsAt: BUMPED }] });
+const GAP = { cause: 'gap', timeline: 1, after: 90, revision: BUMPED };
+const jump = result('delta', { starts: [GAP] });
+const bumpIn = (timeline: number, revision = 90) => ({ origins: [{ timeline, revision, startsAt: BUMPED }] });
+const bumpOf = (revision: number) => full(1, BUMPED, bumpIn(1, revision));
 
 test.for<[string, TaskResult[], boolean]>([
   ['that waits for its full', [full(1, 90), jump, result('delta', {}, { minute: 9 })], false],
@@ -33,6 +35,10 @@ test.for<[string, TaskResult[], boolean]>([
   ['of a compaction', [jump, full(1, BUMPED)], true],
   ['of a compaction whose full came first', [full(1, BUMPED), jump], true],
   ['of a member that had more than was captured', [jump, bumpOf(91)], true],
+  ['before a fork with the same bump', [jump, full(2, BUMPED, bumpIn(2))], true],
+  ['in a timeline without a full', [full(1, 500), result('delta', { starts: [{ ...GAP, timeline: 2 }] })], false],
+  ['that was caught up', [result('delta', { starts: [{ ...GAP, cause: 'caught-up' }] }), full(1, BUMPED)], false],
+  ['before an older full and a failed delta', [jump, full(1, 90), result('delta', {}, { ok: false })], false],
   ['before a fork', [jump, full(2, 1)], true],
   ['whose full fails', [jump, result('full', {}, { ok: false })], true],
   ['whose full does not come', [jump, result('delta', {}, { minute: 10 })], true],
@@ -55,6 +61,12 @@ test.for<[string, TaskResult[], string[]]>([
   ['a recovery of a few keys', [...emptied, full(2, BUMPED, { keys: 9, origins: recovery })], ['keys']],
   ['a recovery that forks', [...emptied, full(3, 90, { keys: 80, origins: [{ ...inPlace, timeline: 1 }] })], []],
   ['a mass deletion', [...deleted, full(2, 92, { keys: 1 })], ['keys']],
+  [
+    'an undelete, when the history begins with the loss',
+    [full(1, 91, { keys: 0, lostKeys }), full(1, 92, { keys: 80 })],
+    [],
+  ],
+  ['a full that counted no keys', [...deleted, full(2, 92)], ['keys']],
   ['an undelete', [...deleted, full(2, 92, { keys: 80 })], []],
 ])('the alarms of a loss after %s', async ([, results, alarms]) => {
   expect(await alarmsAfter(results)).toEqual(alarms);

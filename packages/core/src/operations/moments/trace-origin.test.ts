@@ -14,7 +14,7 @@ import { timelineLeftOut } from '../../repository/planning/lineage.ts';
 import { TestRepository } from '../restore/testing/repository-of.ts';
 import { keyHistory } from './key-history.ts';
 import { openLineage } from './open-lineage.ts';
-import { originByDigests, traceOrigin } from './trace-origin.ts';
+import { originByDigests, traceOrigin, untracedBump } from './trace-origin.ts';
 
 const scratch = new Scratch();
 afterAll(() => scratch[Symbol.dispose]());
@@ -189,6 +189,20 @@ test.for([
   if (refilled.length > 0) await repository.addDelta(refilled, { timeline: 2 });
   const origin = await originOf(repository, restored(before, revision), { trace: originByDigests });
   expect(origin).toMatchObject({ timeline: 2, revision: 0, source: { timeline: 1, revision } });
+});
+
+test('a cluster far beyond the backups that begins a timeline is another one, although its keys were created alike', async () => {
+  expect(await originOf(await backedUp(puts('ab')), restored(muchLater(puts('abab')), Infinity))).toBeUndefined();
+});
+
+test('a bump that cannot be traced names its last row, as a lower bound', async () => {
+  const repository = new TestRepository(scratch.file());
+  await repository.addFull(restored(puts('ab'), 3, { isRaised: false }));
+  const path = restored(puts('ab', 2), 3);
+  const origin = { timeline: 1, revision: 3, startsAt: RAISED, isLowerBound: true };
+  expect(await originOf(repository, path, { timeline: 1, trace: originByDigests })).toEqual(origin);
+  using file = BoltFile.open(path);
+  expect(untracedBump({ file, timeline: 1 }, RAISED)).toEqual(origin);
 });
 
 test('a history follows a restore that no manifest records, and leaves out what the restore dropped', async () => {

@@ -85,6 +85,7 @@ const bumpOf = (revision: number) => ({ raftIndex: 5, origins: [{ timeline: 1, r
 test.for<[string, Inventory, string]>([
   ['a bump with data from elsewhere', jumped(bumpOf(0)), ''],
   ['the same, for which 0.9 recorded no origin', jumped({ raftIndex: 5, origins: [] }), ''],
+  ['a bump in backups before 0.4', jumped({}), ''],
   ['a bump of a member that had more', jumped(bumpOf(21)), '21-6539999'],
   ['a compaction at a round revision', jumped({ raftIndex: 6_539_980, origins: [] }), '21-6539999'],
   ['the same, without a raft index', jumped({ origins: [] }), '21-6539999'],
