@@ -24,6 +24,7 @@ export const NIGHTLY_FILES: Readonly<Record<string, string>> = {
   'health/check-production.e2e': 'health/check.e2e',
   'health/problem-states.e2e': 'health/same-problems.e2e',
   'init/move-and-rotate.e2e': 'init/offsite.e2e',
+  'operator/recoveries.e2e': 'operator/operator.e2e',
   'operator/safeguards.e2e': 'operator/operator.e2e',
   'installed/chart-limits.e2e': 'operator/operator.e2e',
   'kubernetes/drill/drill.e2e': 'kubernetes/drill/kubeconfig.e2e',

@@ -45,8 +45,8 @@ export class EtcdNode implements AsyncDisposable {
     return MEMBER_HOSTS.map((host) => `https://${host}:${this.#ports[0]}`);
   }
 
-  /** Three members that demand client certificates. The data directory is the root of the volume. */
-  statefulSet(podManagementPolicy: 'Parallel' | 'OrderedReady'): object {
+  /** Three members that demand client certificates. The data directory is the root of the volume. The token decides the cluster id. */
+  statefulSet(podManagementPolicy: 'Parallel' | 'OrderedReady', token = 'shop'): object {
     const [client, peer] = [
       `https://127.0.0.1$(INDEX):${this.#ports[0]}`,
       `http://127.0.0.1$(INDEX):${this.#ports[1]}`,
@@ -59,7 +59,7 @@ export class EtcdNode implements AsyncDisposable {
         ...[
           '--name=$(POD)',
           `--data-dir=${MOUNT}`,
-          '--initial-cluster-token=shop',
+          `--initial-cluster-token=${token}`,
           '--unsafe-no-fsync',
           '--bcrypt-cost=4',
         ],

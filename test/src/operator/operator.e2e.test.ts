@@ -17,6 +17,7 @@ import { missingForChart } from '../deploy/helm-release.ts';
 import { beforeSuite, runCli } from '../fixture/index.ts';
 import { findSecrets, type Seen } from '../secrets/find-secrets.ts';
 import { EtcdNode, MEMBER_HOSTS } from './etcd-node.ts';
+import { expectHealthyBackup } from './expect-healthy-backup.ts';
 import { ACCOUNT, manifest, InstalledChart, OWN_NAMESPACE, pathOf, secret, WAIT } from './installed-chart.ts';
 
 const BACKUP = 'shop/etcdbackups/etcd';
@@ -350,12 +351,11 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
     const { result, raisedRevision } = await restoreAs('refresh', { source: SOURCE, to: { pin } });
     expect(await drill.get('/shop/price')).toBe('42');
     expect(raisedRevision).toBeGreaterThan(last);
-    const revision = await drill.put('/shop/who', 'staging');
-    await chart.until(own, ({ restorable }) => restorable?.toRevision === revision);
-    await chart.untilReady(own);
+    await expectHealthyBackup(chart, 'drill', await drill.put('/shop/who', 'staging'));
 
     await restoreAs('back', { to: { pin: result!['pin'] } });
     expect(await drill.get('/shop/price')).toBe('of staging');
+    await expectHealthyBackup(chart, 'drill', await drill.put('/shop/who', 'staging'));
     await chart.kubectl('drill', 'delete', 'etcdbackup', 'etcd');
   });
 
@@ -529,6 +529,7 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
     expect(existsSync(join(node.dataDirOf('etcd-2'), aside!, 'member', 'snap', 'db'))).toBe(true);
     const { restorable } = await untilStored(await node.put('/shop/price', '44'));
     expect(restorable!.fromRevision).toBeGreaterThanOrEqual(raisedRevision as number);
+    await expectHealthyBackup(chart, 'shop', restorable!.toRevision);
   });
 
   test('a restore that is deleted before the swap starts the old etcd again', async () => {
@@ -560,6 +561,7 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
     const events = async () => JSON.stringify(await chart.kubernetes.call('GET', '/api/v1/namespaces/shop/events'));
     await eventually(async () => (await events()).includes('unchanged, and all members serve again'), WAIT);
     expect(await node.get('/shop/price')).toBe('45');
+    await expectHealthyBackup(chart, 'shop', await node.put('/shop/stock', '5'));
   });
 
   test('no value of a Secret is in NATS, the store, a resource, an event or a log', async () => {
