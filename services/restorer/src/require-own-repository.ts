@@ -10,13 +10,13 @@ import { specOf } from './accept-request.ts';
  * @throws EtcdOpsError REPOSITORY_IN_USE; STORE_..., BUS_..., CANCELLED.
  */
 export async function requireOwnRepository(
-  context: ServiceContext,
+  context: Pick<ServiceContext, 'bus' | 'clusters' | 'openStore'>,
   cluster: string,
   signal: AbortSignal,
 ): Promise<void> {
-  const { bus, clock } = context;
+  const { bus } = context;
   const store = await context.openStore(specOf(context, cluster).store);
-  const [rival] = await otherWriters(store, { cluster, writer: await fleetId(bus), nowMs: clock.now(), signal });
+  const [rival] = await otherWriters(store, { cluster, writer: await fleetId(bus), nowMs: Date.now(), signal });
   if (rival === undefined) return;
   const { capture } = (await owners(bus).get(clusterKey(cluster)))?.value ?? {};
   // Restorers without a watcher only serve the backups of another installation. And a second daemon watches an idle cluster without a

@@ -63,7 +63,6 @@ export class LossMetrics {
     for (const jump of [...losses.jumps, ...begun]) {
       if (timeline === jump.timeline && findBump(origins, jump) !== undefined) continue;
       const hasFull = timeline > jump.timeline || (timeline === jump.timeline && revision > jump.after);
-      // oxlint-disable-next-line etcd-ops/no-wall-clock-deadline -- Both times are stored in the history.
       const isOverdue = (kind === 'full' && !ok) || atMs - jump.atMs >= FULL_WAIT_MS;
       if (hasFull || isOverdue) this.#metrics.started.set({ cluster, cause: 'gap' }, atMs / 1_000);
       else waiting.push(jump);

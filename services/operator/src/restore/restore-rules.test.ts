@@ -252,7 +252,7 @@ test.for([
 test('a backup that another cluster keeps out of its repository restores without pins, and its plan says so', async () => {
   const cluster = new ModelCluster('Parallel');
   cluster.isRefused = true;
-  for (let turn = 0; turn < 40 && cluster.task.status?.step !== 'Fill'; turn++) {
+  for (let round = 0; round < 40 && cluster.task.status?.step !== 'Fill'; round++) {
     await cluster.reconcile();
     cluster.advanceOthers();
   }
