@@ -43,6 +43,8 @@ export function lastRestoredState(timeline: TimelineInventory): RestoredState | 
 export function raiseBefore(timeline: TimelineInventory, full: FullEntry, after: number): Origin | undefined {
   const { compactRevision: startsAt, origins, raftIndex = Infinity } = full.manifest;
   const known = originsOf(timeline).find((one) => one.timeline === timeline.timeline && one.startsAt === startsAt);
+  // Without the key, versions up to 0.9 took any data for the continuation of an etcd that was never written to.
+  if (known?.isLowerBound === true && after === 1) return { ...known, revision: 0 };
   if (known !== undefined || startsAt <= after) return known;
   const by = startsAt - after;
   // Each revision takes a raft entry, so only a shorter raft log shows that the revisions of the jump were not written.

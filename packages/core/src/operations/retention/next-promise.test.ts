@@ -102,3 +102,12 @@ test('deltas that are lost before a bump are a gap', () => {
   const { promise: ofJump } = collected(jumped({ origins: [] }), ALL);
   expect(gapsOf({ ...jumped(bumpOf(0)), promise: ofJump!, timelines: [] })).toBe('1-6540000');
 });
+
+test.for([
+  { end: 1, gap: '' },
+  { end: 2, gap: '3-6539999' },
+])('a bump that 0.9 could not trace, after backups that end at revision $end', ({ end, gap }) => {
+  const origins = [{ timeline: 1, revision: 21, startsAt: 6_540_000, isLowerBound: true as const }];
+  const bumped = { revision: 6_540_000, compact: 6_540_000, manifest: { origins } };
+  expect(gapsOf(inventoryOf([{ revision: end }, bumped], []))).toBe(gap);
+});
