@@ -14,6 +14,7 @@ import {
 } from '@etcd-ops/test-kit';
 import { beforeEach, expect, test } from 'vitest';
 import { Keys, Repository, runCliOk, startBackedUpEtcd, startDaemon, startS3Bucket } from '../fixture/index.ts';
+import { expectHealthy } from '../observe/expect-healthy.ts';
 
 const reason = missingServers();
 beforeEach(({ skip }) => skip(reason !== undefined, reason));
@@ -66,6 +67,7 @@ test('a new NATS takes the last full and the position from the repository', asyn
   expect(await repository.fulls()).toEqual(fulls);
   await tasks.order('delta');
   expect((await positions(tasks.bus).get(positionKey('prod')))?.value.revision).toBe(revision);
+  await expectHealthy({ targets: [daemon], run: (words) => repository.run([...words, '--state-dir', stateDir]) });
 });
 
 test('the stream of a removed cluster goes once its changes are stored, and the cluster can return', async () => {

@@ -2,6 +2,7 @@ import { rename, rm } from 'node:fs/promises';
 import { eventually, missingServers } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { startBackedUpEtcd } from '../fixture/index.ts';
+import { expectHealthy } from '../observe/expect-healthy.ts';
 
 const reason = missingServers();
 
@@ -26,6 +27,7 @@ test('a daemon whose state directory was removed continues from its backups, and
   await daemon.printed('daemon-restarted');
   await eventually(() => daemon.tasks.bus.nc.flush());
   await writeAndAwait();
+  await expectHealthy({ targets: [daemon], run: (words) => repository.run(words) });
   await etcd.kill();
   await removeState();
   expect(await daemon.stop()).toMatchObject({ exitCode: 0 });

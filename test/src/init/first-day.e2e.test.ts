@@ -3,8 +3,9 @@ import { join } from 'node:path';
 import { notificationSchema } from '@etcd-ops/bus';
 import { eventually, freePorts, skipFor } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { missingProduction, startProduction } from '../fixture/index.ts';
+import { missingProduction, startProduction, untilRestorable } from '../fixture/index.ts';
 import { commandIn, Operator } from '../members/operator.ts';
+import { expectHealthy } from '../observe/expect-healthy.ts';
 import { expectStep, runPrintedCommands } from '../recover/printed-commands.ts';
 import { besideMember, runInit } from './init-machines.ts';
 
@@ -31,7 +32,7 @@ test(
     };
     const first = await setUp(0, ['--notify-url', `${production.webhookUrl}/notify`]);
     const withKey = ['--identity-file', join(first.shell.home, 'etcd-recovery-key.txt')];
-    const [second, { shell: survivor }] = [await setUp(1, withKey), await setUp(2, withKey)];
+    const [second, { shell: survivor, daemon: third }] = [await setUp(1, withKey), await setUp(2, withKey)];
     const desk = production.newSeat('desk');
     expect(await runInit(production, desk, ['--role', 'workstation', ...withKey])).toMatchObject({ exitCode: 0 });
     await hosts[2].keys.put('/shop/cart', 'three apples');
@@ -64,5 +65,13 @@ test(
     for (const { member } of hosts) await operator.startFrom(scratch.file('start', member.name, 'etcd.env'));
     expect((await rest.result).exitCode, rest.errors()).toBe(0);
     expect(await hosts[0].keys.values()).toEqual(before);
+
+    // The survivor fails over, and the daemons of the two other hosts return as standbys.
+    await third.printed('Backing up');
+    const returned = [first, second].map(({ shell }) =>
+      daemons.use(shell.start(['snapshot', '--http', '127.0.0.1:0'])),
+    );
+    await untilRestorable(production.store, 'etcd', await hosts[0].keys.put('/shop/cart', 'four apples'));
+    await expectHealthy({ targets: [third, ...returned], run: (words) => survivor.run(words) });
   },
 );

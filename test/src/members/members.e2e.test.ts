@@ -14,6 +14,7 @@ import {
   type CliResult,
   type Production,
 } from '../fixture/index.ts';
+import { expectHealthy } from '../observe/expect-healthy.ts';
 import { expectStep, runPrintedCommands } from '../recover/printed-commands.ts';
 import { commandIn, Operator } from './operator.ts';
 
@@ -209,5 +210,9 @@ describe('three hosts whose daemons know only their own member', skipFor(missing
     expect((await last.result).exitCode, last.errors()).toBe(0);
     expect(await hosts[0].keys.values()).toEqual(before);
     await production.stored(await hosts[0].keys.put('/after/rebuild', 'v'));
+    await expectHealthy({
+      targets: hosts.map(({ httpUrl }) => `${httpUrl}/metrics`),
+      run: (words) => production.shell('active').run(words),
+    });
   });
 });

@@ -35,7 +35,7 @@ export async function expectHealthy({ targets, run, justified = [] }: HealthView
   const firstCaptured = new Map<string, number>();
   const scraped = await eventually(async () => {
     const pages = (await Promise.all(targets.map(scrape))).map((page) => withoutLaterWrites(page, firstCaptured));
-    expect(unfinishedWork(pages.flat()).filter((line) => !isJustified(line))).toEqual([]);
+    expect(unfinishedWork(pages).filter((line) => !isJustified(line))).toEqual([]);
     return pages;
   }, WAIT);
   const [alerts, { exitCode, stdout, stderr }] = await Promise.all([
@@ -79,7 +79,13 @@ function withoutLaterWrites(samples: readonly Sample[], firstCaptured: Map<strin
 }
 
 /** Returns the signs that the services have not yet stored all changes, read the repository, and ended their tasks. */
-function unfinishedWork(samples: readonly Sample[]): string[] {
+function unfinishedWork(pages: readonly (readonly Sample[])[]): string[] {
+  // A standby reads the repository by itself, so it may be current before the active daemon is.
+  const samples = pages.flatMap((page) =>
+    page.some(({ name }) => name === 'etcdops_next_tick_timestamp_seconds')
+      ? page
+      : page.filter(({ name }) => !['etcdops_invariant', 'etcdops_last_revision'].includes(name)),
+  );
   const named = (name: string): Sample[] => samples.filter((sample) => sample.name === `etcdops_${name}`);
   const highest = (name: string, label: string): number =>
     Math.max(0, ...named(name).flatMap(({ labels, value }) => (labels.includes(label) ? value : [])));

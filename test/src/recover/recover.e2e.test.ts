@@ -33,6 +33,7 @@ import {
   type RunningCli,
 } from '../fixture/index.ts';
 import { startRestorer } from '../fleet/run-services.ts';
+import { expectHealthy } from '../observe/expect-healthy.ts';
 import { expectStep, isWaiting, runPrintedCommands } from './printed-commands.ts';
 import { Writer } from './writer.ts';
 
@@ -73,7 +74,8 @@ describe('three members with TLS and passwords, backed up over NATS, take writes
     const user = ['--etcd-username', 'root', '--etcd-password-file', passwordFile];
     const where = ['--bucket', scratch.file('bak'), '--cluster-name', 'prod', '--endpoints', etcd.endpoints.join(',')];
     const flags = [...where, ...certificate, ...user, '--nats', nats.url, '--state-dir', scratch.file('daemon')];
-    daemon = started.use(await startDaemon(flags, { url: nats.url }));
+    // A restored etcd holds each call that has a token of the old one until this limit, and tests stretch the default to minutes.
+    daemon = started.use(await startDaemon([...flags, '--etcd-connection-timeout', '3s'], { url: nats.url }));
     access = { endpoints: etcd.endpoints, tls: root };
     writer = started.use(await Writer.start(access));
   });
@@ -239,5 +241,11 @@ describe('three members with TLS and passwords, backed up over NATS, take writes
     expect(acknowledged.filter((key) => !keys.includes(key))).toEqual([]);
     const lost = plans.map(({ dataDir }) => readdirSync(dataDir).filter((name) => name.startsWith('member.')));
     expect(lost).toEqual([[], [`member.lost-${token}`], [`member.lost-${token}`]]);
+
+    const written = JSON.parse(await etcd.etcdctl(USER, 'put', 'after', 'v', '-w', 'json')) as {
+      header: { revision: number };
+    };
+    await daemon.tasks.store(written.header.revision);
+    await expectHealthy({ targets: [daemon], run: cli });
   });
 });

@@ -4,6 +4,7 @@ import { decodeManifest, encodeManifest, manifestKey, readRetentionRecords } fro
 import { eventually, findBinary, missingBinary, missingServers, runEtcdutl, skipFor } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { runCli, runCliOk, startBackedUpEtcd, startCli, type BackedUpEtcd, type Repository } from '../fixture/index.ts';
+import { expectHealthy } from '../observe/expect-healthy.ts';
 
 /** Replaces the data of the stopped etcd. */
 type Repair = (cluster: BackedUpEtcd) => Promise<unknown>;
@@ -121,6 +122,7 @@ test(
     await using cluster = await startBackedUpEtcd({ prepare: (keys) => keys.putAll([...gone, ['/svc/config', 'v']]) });
     const { etcd, keys, repository, scratch } = cluster;
     const endpoints = ['--endpoints', etcd.endpoint];
+    const views = { targets: [cluster.daemon], run: (words: string[]) => repository.run(words) };
     await keys.put('/gone/1', 'second');
     const deleted = await keys.deletePrefix('/gone/');
     await cluster.store();
@@ -132,6 +134,7 @@ test(
       expect.soft(check.exitCode, `after ${name}: ${check.stdout}`).toBe(0);
       expect.soft(check.stdout).toMatch(/without a gap/);
       expect.soft(await cluster.order('verify')).toMatchObject({ verdict: 'sound' });
+      await expectHealthy(views);
     }
     await expectPast(await asOfEarlierVersion(repository, scratch.file('earlier')), deleted, 'of an earlier version');
 
@@ -148,6 +151,7 @@ test(
     expect(await keys.values('/gone/')).toEqual({ ...Object.fromEntries(gone), '/gone/1': 'second' });
     await cluster.store();
     expect((await repository.json<DeletedList>(['deleted'])).deletions).toMatchObject([{ state: 'back' }]);
+    await expectHealthy(views);
   },
 );
 
@@ -186,5 +190,11 @@ test(
     const { cluster: name, timeline } = (await repository.fulls()).at(-1)!.manifest;
     const { pins } = await readRetentionRecords(repository.store, name);
     expect(pins.at(-1)?.record).toMatchObject({ timeline, revision: dropped });
+    // The rule reports each accident of the last hour, also one that was undone.
+    await expectHealthy({
+      targets: [cluster.daemon],
+      run: (words) => repository.run(words),
+      justified: ['EtcdOpsDeletion'],
+    });
   },
 );

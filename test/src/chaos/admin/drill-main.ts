@@ -9,8 +9,8 @@
  * (../oracle/oracle.ts), when the heartbeat has stopped although `status` is well, or when a clone has displaced production. Rounds mostly
  * wait, so about five fit on one core.
  *
- * `--harmless` draws from harmless-acts.ts instead. Such a round also fails if anybody is paged, or if `status` ends with any problem but
- * backups that are dated in the future.
+ * `--harmless` draws from harmless-acts.ts instead. Such a round also fails if anybody is paged, if a shipped alert fires, or if `status`
+ * ends with any problem but backups that are dated in the future.
  */
 import { parseArgs } from 'node:util';
 import { Random } from '@etcd-ops/core';

@@ -123,6 +123,19 @@ export class Host implements AsyncDisposable {
     await writeFile(this.configFile, edit(await readFile(this.configFile, 'utf8')));
   }
 
+  /** Returns the log of the daemon that was started last. */
+  errors(): string {
+    return this.#runs.at(-1)?.errors() ?? '';
+  }
+
+  get isActive(): boolean {
+    return (
+      this.errors()
+        .match(/Backing up|Standing by|stands by/g)
+        ?.at(-1) === 'Backing up'
+    );
+  }
+
   log(): string {
     return this.#runs
       .map((run) => run.errors())

@@ -2,6 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { notificationSchema } from '@etcd-ops/bus';
 import type { Random } from '@etcd-ops/core';
 import { eventually } from '@etcd-ops/test-kit';
+import { expectHealthy } from '../../observe/expect-healthy.ts';
 import { describeVerdict, STATED_LAG_MS } from '../oracle/oracle.ts';
 import { ACTS, type ActName } from './acts.ts';
 import { HARMLESS_ACTS } from './harmless-acts.ts';
@@ -50,6 +51,10 @@ export async function runRound(acts: readonly ActName[], random: Random): Promis
       if (!isAcceptable) findings.push('status is not well after harmless acts');
       const alerts = listAlerts(site).filter((alert) => !isSkewed || !alert.startsWith('clocks-differ'));
       if (alerts.length > 0) findings.push(`harmless acts have paged somebody: ${alerts.join(', ')}`);
+      const targets = [site.host, ...site.peers];
+      const active = targets.find(({ isActive }) => isActive) ?? site.host;
+      const justified = ['future-dates', ...(isSkewed ? ['clocks-differ'] : [])];
+      await expectHealthy({ targets, run: (words) => active.run(words), justified });
     }
     // Another alarm may keep the heartbeat of a clone back, and then the oracle has no claim to refute.
     if (/writes nothing to the repository|written by +the host clone/.test(transcript.at(-1)!)) {

@@ -3,6 +3,7 @@ import { parseArgs } from 'node:util';
 import { Random } from '@etcd-ops/core';
 import { chaosSeed } from '../../chaos/world/chaos-env.ts';
 import { startDaemon } from '../../fixture/index.ts';
+import { expectHealthy } from '../../observe/expect-healthy.ts';
 import { runBucketOutage } from './bucket-outage.ts';
 import { DAYS, judgeRound } from './days.ts';
 import { startDebianSite } from './debian-site.ts';
@@ -67,6 +68,11 @@ for (let number = 1; number <= Number(values.rounds); number++) {
   try {
     await DAYS[day]!(round);
     await judgeRound(round);
+    // This daemon stores changes only on request, so it never catches up with a control plane.
+    if (!values.kubeadm) {
+      await daemon.tasks.store(await site.write(round.value));
+      await expectHealthy({ targets: [daemon], run: (words) => round.operator.ask(words) });
+    }
   } catch (error) {
     console.log(round.operator.transcript);
     throw error;

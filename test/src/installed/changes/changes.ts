@@ -151,7 +151,10 @@ export const CHANGES: OrdinaryChange[] = [
       expect(host.printedByInit).not.toContain(host.recoveryKeyFile);
       await paste(host, host.printedByInit, 'copy');
     },
-    inForce: async (host) => expect(await host.run('get', '/shop/1', '--revision', '3')).toContain('in stock'),
+    inForce: async (host) => {
+      expect(await host.run('get', '/shop/1', '--revision', '3')).toContain('in stock');
+      await host.expectHealthy();
+    },
     sent: [TEST_MESSAGE],
   },
   {

@@ -9,6 +9,7 @@ import { parseDocument } from 'yaml';
 import { enterUi, type RunningUi } from '../../console/start-ui.ts';
 import { Keys, runCliOk, startS3Bucket, startWebhook, untilRestorable, UserShell } from '../../fixture/index.ts';
 import { configOf } from '../../init/init-machines.ts';
+import { expectHealthy } from '../../observe/expect-healthy.ts';
 
 export type Installation = Awaited<ReturnType<typeof install>>;
 
@@ -92,6 +93,10 @@ export async function install(owned: AsyncDisposableStack) {
       const { stdout } = await runCliOk(['status', '-o', 'json'], from.options());
       const { problems, clusters } = JSON.parse(stdout) as { problems: DescribedProblem[]; clusters: [ClusterStatus] };
       return { ...clusters[0], problems: [...problems, ...clusters[0].problems] };
+    },
+
+    async expectHealthy(): Promise<void> {
+      await expectHealthy({ targets: [daemon!.command], run: (words) => shell.run(words) });
     },
 
     async askConsole(): Promise<Fleet> {
