@@ -190,11 +190,6 @@ test(
     const { cluster: name, timeline } = (await repository.fulls()).at(-1)!.manifest;
     const { pins } = await readRetentionRecords(repository.store, name);
     expect(pins.at(-1)?.record).toMatchObject({ timeline, revision: dropped });
-    // The rule reports each accident of the last hour, also one that was undone.
-    await expectHealthy({
-      targets: [cluster.daemon],
-      run: (words) => repository.run(words),
-      justified: ['EtcdOpsDeletion'],
-    });
+    await expectHealthy({ targets: [cluster.daemon], run: (words) => repository.run(words) });
   },
 );
