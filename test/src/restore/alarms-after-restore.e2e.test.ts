@@ -15,6 +15,7 @@ import {
   type BackedUpEtcd,
 } from '../fixture/index.ts';
 import { expectHealthy, scrape } from '../observe/expect-healthy.ts';
+import type { Sample } from '../observe/firing-alerts.ts';
 
 const HTTP = ['--http', '127.0.0.1:0'];
 
@@ -49,17 +50,24 @@ async function expectAlarms({ repository, daemon }: BackedUpEtcd, problems: stri
   if (problems.length === 0) {
     return await expectHealthy({ targets: [daemon], run: (words) => repository.run(words), justified });
   }
-  await eventually(async () => {
-    const { stdout } = await repository.run(['status', '-o', 'json']);
-    const { clusters } = JSON.parse(stdout) as { clusters: { problems: { id: string }[] }[] };
-    const set = (await scrape(daemon)).flatMap(({ name, labels, value }) =>
-      /_last_(?:start|loss)_/.test(name) && value > 0 ? (/"(gap|keys|cluster)"/.exec(labels)?.[1] ?? []) : [],
-    );
-    expect({
-      problems: clusters[0]!.problems.map(({ id }) => id).filter((id) => !justified.includes(id)),
-      metrics: set.toSorted(),
-    }).toEqual({ problems, metrics });
-  });
+  const labelsOf = (samples: Sample[], name: RegExp, label: RegExp): string[] =>
+    samples
+      .flatMap((one) => (name.test(one.name) && one.value > 0 ? (label.exec(one.labels)?.[1] ?? []) : []))
+      .toSorted();
+  const unjustified = (ids: string[]): string[] => ids.filter((id) => !justified.includes(id));
+  await eventually(
+    async () => {
+      const samples = await scrape(daemon);
+      expect({
+        problems: unjustified(labelsOf(samples, /_problem$/, /id="(.*?)"/)),
+        metrics: labelsOf(samples, /_last_(?:start|loss)_/, /"(gap|keys|cluster)"/),
+      }).toEqual({ problems, metrics });
+    },
+    { timeoutMs: 90_000, intervalMs: 500 },
+  );
+  const { stdout } = await repository.run(['status', '-o', 'json']);
+  const { clusters } = JSON.parse(stdout) as { clusters: { problems: { id: string }[] }[] };
+  expect(unjustified(clusters[0]!.problems.map(({ id }) => id))).toEqual(problems);
 }
 
 describe('the alarms after a restore', { ...skipFor(missingServers()), timeout: 300_000 }, () => {
