@@ -45,7 +45,8 @@ const DEFAULTS: Readonly<Record<TaskKind, Capacity>> = {
 const MEMORY: Partial<Record<TaskKind, { share: number; min: number; max: number }>> = {
   delta: { share: 0.3, min: 1, max: 32 },
   full: { share: 0.4, min: 3, max: 48 },
-  restore: { share: 0.5, min: 6, max: 96 },
+  // The size is that of the last full snapshot, and even a small one may have a long chain, which fills a read cache of 32 MiB.
+  restore: { share: 0.5, min: 40, max: 96 },
   verify: { share: 0.25, min: 48, max: 1_024 },
   merge: { share: 0.15, min: 16, max: 128 },
 };

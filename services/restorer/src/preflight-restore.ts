@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import { forecastRestore } from '@etcd-ops/actions/restore';
 import { failureOf, isLocalFailure, versionOfRestore, type RestoreRequest, type RestoreTask } from '@etcd-ops/bus';
-import { stretched, type ErrorCode, EtcdOpsError, isEtcdOpsError, type Warning } from '@etcd-ops/core';
+import { Semaphore, stretched, type ErrorCode, EtcdOpsError, isEtcdOpsError, type Warning } from '@etcd-ops/core';
 import { checkedTask, planRequestedMoment, type RequestHost } from './plan-of-request.ts';
 import { needsRecordedMembers } from './request-members.ts';
 import { assertTargetsAllowed, planTask, refuseTakenTargets, describeWatches } from './restore-plan.ts';
@@ -13,6 +13,9 @@ const PLAN_MS_MAX = 2_000;
  * for the revision before a deletion can take this long.
  */
 export const MEMBERS_MS_MAX = 60_000;
+
+/** Each forecast may cache 32 MiB of deltas, and the loss of a site brings a request for every cluster at once. */
+const FORECASTS = new Semaphore(2);
 
 /** These failures follow from the request and the backups. Others may be due to this host's disks, keys or credentials. */
 const ON_EVERY_HOST: readonly ErrorCode[] = [
@@ -76,7 +79,9 @@ export async function preflightRestore(
     warnings = [...settled([...planned.plan.warnings, ...own]), ...ofWatches];
     // Skip the warnings about the objects of Kubernetes. They may need the whole full, and the restore's result has them anyway.
     const { objects: _, ...quick } = planned;
-    const forecast = await forecastRestore(quick, { members: isHere ? task.dataDirs : [], signal });
+    const members = isHere ? task.dataDirs : [];
+    await FORECASTS.acquire(signal);
+    const forecast = await forecastRestore(quick, { members, signal }).finally(() => FORECASTS.release());
     warnings = [...settled([...forecast.plan.warnings, ...own]), ...ofWatches];
   };
   const expire = async (): Promise<never> => {
