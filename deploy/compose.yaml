@@ -163,8 +163,9 @@ services:
     volumes: ['nats-config:/nats:ro', 'nats-data:/data', '${ETCD_OPS_DEPLOY_DIR:-.}/tls:/tls:ro', *public]
     tmpfs: ['/tmp:size=16m,mode=1777']
     stop_grace_period: 10s
-    mem_limit: ${NATS_MEMORY:-512m}
-    # Go does not see the limit, and lets its heap double. NATS would be killed when the changes of many clusters wait.
+    # NATS keeps a block of up to 8 MB in memory for each busy cluster.
+    mem_limit: ${NATS_MEMORY:-2g}
+    # Go lets its heap double. Above this size it collects earlier, so NATS takes more only while it needs more.
     environment: { GOMEMLIMIT: '${NATS_GOMEMLIMIT:-400MiB}' }
     healthcheck:
       # The wget of BusyBox ignores no_proxy, so -Y turns the proxy off.
