@@ -1,5 +1,6 @@
 import { isCancelledJob, type TaskResult } from '@etcd-ops/bus';
 import { PROOF_VERDICTS } from '@etcd-ops/core';
+import type { GaugeMetric, Labels, LabelsOf } from '@etcd-ops/service-kit';
 import { START_CAUSES, STORED_KINDS, VERIFY_VERDICTS, type SchedulerMetrics } from './metrics.ts';
 import { alarmsOf, chainProofs, edgeVerdict, numberOf, startsOf } from './result-facts.ts';
 import { DISPATCHED_KINDS } from './dispatched-kinds.ts';
@@ -10,7 +11,10 @@ export function noteResult(metrics: SchedulerMetrics, result: TaskResult): void 
   const kind = DISPATCHED_KINDS.find((one) => one === result.kind);
   if (kind === undefined || isCancelledJob(result)) return;
   const atSeconds = Date.parse(result.finishedAt) / 1_000;
-  if (!result.ok) return metrics.failure.set({ cluster, kind }, atSeconds);
+  if (!result.ok) {
+    ensureSeries(metrics.success, { cluster, kind });
+    return metrics.failure.set({ cluster, kind }, atSeconds);
+  }
   metrics.success.set({ cluster, kind }, atSeconds);
   metrics.seconds.set({ cluster, kind }, Math.max(0, atSeconds - Date.parse(result.startedAt) / 1_000));
   const stored = STORED_KINDS.find((one) => one === kind);
@@ -36,5 +40,11 @@ export function noteResult(metrics: SchedulerMetrics, result: TaskResult): void 
   for (const { verdict: reported } of chainProofs(result)) {
     const verdict = PROOF_VERDICTS.find((one) => one === reported);
     if (verdict !== undefined) metrics.proof.set({ cluster, verdict }, atSeconds);
+    if (verdict === 'failed') ensureSeries(metrics.proof, { cluster, verdict: 'ok' });
   }
+}
+
+/** The alert rules of 0.9 compare the last failure with the last success, and would not fire if the success had no series. */
+function ensureSeries<L extends Labels>(gauge: GaugeMetric<L>, labels: LabelsOf<L>): void {
+  gauge.set(labels, gauge.value(labels) ?? 0);
 }

@@ -1,6 +1,8 @@
 import type { LastStored } from '@etcd-ops/actions/health';
+import type { TaskResult } from '@etcd-ops/bus';
 import { createMetrics } from '@etcd-ops/service-kit';
 import { expect, test } from 'vitest';
+import { noteResult } from './history-metrics.ts';
 import { createSchedulerMetrics } from './metrics.ts';
 import { forgetLastStored, noteLastStored } from './repository-metrics.ts';
 
@@ -41,4 +43,12 @@ test.for([
   gauges.revision.set(FULL, 900);
   noteLastStored(gauges, 'prod', STORED);
   expect((await series()).slice(0, 2)).toEqual(expected);
+});
+
+test('a failed task has a success to be compared with, until the repository shows the true one', async () => {
+  const { gauges, series } = fixture();
+  noteResult(gauges, { ...FULL, ok: false, summary: {}, finishedAt: new Date(40_000).toISOString() } as TaskResult);
+  expect(await series()).toEqual(['success full 0']);
+  noteLastStored(gauges, 'prod', STORED);
+  expect(await series()).toContain('success full 20');
 });

@@ -25,7 +25,7 @@ const HEAD = `# Metrics
 
 - Names ending in \`_total\` are counters, histograms are marked, all others are gauges. Timestamps are seconds since 1970; 0 means never, as far as the history goes back.
 - Metrics that alerts and rates need exist from the start with 0; others begin with their first value. Series of a removed cluster disappear.
-- The metrics of the last full snapshot, delta and test restore also come from the repository, so they survive a failover and a lost state directory. They have no series until the repository was read. A standby exports them too, up to ten minutes late.
+- The metrics of the last full snapshot, delta and test restore also come from the repository, so they survive a failover and a lost state directory. They have no series until the repository was read, or a task has ended. A standby exports them too, up to ten minutes late.
 - Every scheduler reports the same task results, read from the history on NATS: use \`max by (cluster, kind)\`. Other services count their own work: use \`sum by (cluster)\`.
 `;
 
