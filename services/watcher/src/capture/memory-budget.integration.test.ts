@@ -1,4 +1,4 @@
-import { clusterKey, clusterSpecs, ensureEventStream, readEvents, streamFacts, type Bus } from '@etcd-ops/bus';
+import { clusterKey, clusterSpecs, ensureEventStream, readEvents, streamFacts, type Bus, type EventRead } from '@etcd-ops/bus';
 import { eventually, faultProxy, findBinary, missingBinary, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { beforeEach, expect, test } from 'vitest';
 import { expectSameRows, rowsOf } from '../testing/same-rows.ts';
@@ -24,7 +24,9 @@ async function addTwins({ bus, spec }: WatcherFixture, endpoint: string, bytesMa
 
 async function capturedRows(bus: Bus, cluster: string): Promise<Map<string, string>> {
   const { firstSequence: from, lastSequence: to } = await streamFacts(bus, cluster);
-  return rowsOf(await Array.fromAsync(readEvents(bus, cluster, { from, to })), 1);
+  const events: EventRead[] = [];
+  for await (const event of readEvents(bus, cluster, { from, to })) events.push(event);
+  return rowsOf(events, 1);
 }
 
 async function untilAllWatch({ service }: Watcher): Promise<void> {
