@@ -3,8 +3,8 @@ import type { MemoryBudget, Reservation } from './memory-budget.ts';
 
 /** A watch holds this much without a reservation, so the ordinary writes of a cluster never wait for other clusters. */
 const UNRESERVED_BYTES = 128 * 1024;
-/** A response is copied while it is assembled and framed. By default, etcd accepts values of up to 1.5 MiB. */
-export const ASSEMBLY_BYTES_MAX = 4 * 2 ** 20;
+/** Rows are copied while a response is assembled, and again by the client of NATS. By default, etcd accepts values of up to 1.5 MiB. */
+export const COPIES_BYTES_MAX = 4 * 2 ** 20;
 
 export interface WatchMemoryOptions {
   budget: MemoryBudget;
@@ -109,10 +109,10 @@ export class WatchMemory implements Disposable {
   #neededBytes(): number {
     const { gatherer, gatheredBytesMax, segmentsBytes } = this.#options;
     // Segments arrive in any order, so all their memory is reserved at once.
-    if (segmentsBytes() > 0) return segmentsBytes() + gatheredBytesMax + ASSEMBLY_BYTES_MAX;
+    if (segmentsBytes() > 0) return segmentsBytes() + gatheredBytesMax + COPIES_BYTES_MAX;
     const rowBytes = gatherer.unpublishedBytes + this.#responseBytes;
     if (rowBytes <= UNRESERVED_BYTES) return 0;
     const gatheredBytes = Math.max(gatherer.unpublishedBytes, Math.min(rowBytes, gatheredBytesMax));
-    return gatheredBytes + Math.min(2 * this.#responseBytes, ASSEMBLY_BYTES_MAX);
+    return gatheredBytes + Math.min(2 * rowBytes, COPIES_BYTES_MAX);
   }
 }

@@ -2,7 +2,7 @@ import { addAbortListener } from 'node:events';
 import { responseTimeout, type Revision } from '@etcd-ops/core';
 import { WATCH_PART_BYTES, type EtcdMember, type WatchSink } from '@etcd-ops/etcd-client';
 import type { MemoryBudget } from '../capture/memory-budget.ts';
-import { ASSEMBLY_BYTES_MAX } from '../capture/watch-memory.ts';
+import { COPIES_BYTES_MAX } from '../capture/watch-memory.ts';
 
 /** The number of revisions in one sample. */
 const SAMPLE_REVISIONS = 16;
@@ -43,7 +43,7 @@ async function readSizes(
 ): Promise<number[] | undefined> {
   using reservation = budget.reserve();
   using _stop = addAbortListener(signal, () => reservation[Symbol.dispose]());
-  await reservation.request(ASSEMBLY_BYTES_MAX);
+  await reservation.request(COPIES_BYTES_MAX);
   const sizes = Array.from({ length: SAMPLE_REVISIONS }, () => 0);
   const complete = new AbortController();
   const sink: WatchSink = {
