@@ -44,7 +44,10 @@ test('each service knows the name of its machine', () => {
 test('NATS frees memory before it reaches its limit', () => {
   const [, nats] = containers.find(([name]) => name === 'nats')!;
   const limits = [nats.environment?.['GOMEMLIMIT'], nats.mem_limit];
-  const [soft, hard] = limits.map((text = '') => Number(/:-(\d+)m/i.exec(text)?.[1]));
+  const [soft, hard] = limits.map((text = '') => {
+    const [, size, unit] = /:-(\d+)([mg])/i.exec(text)!;
+    return Number(size) * (unit!.toLowerCase() === 'g' ? 1_024 : 1);
+  });
   expect(soft! / hard!).toBeLessThanOrEqual(0.8);
 });
 
@@ -65,7 +68,7 @@ test.for([
 });
 
 test('in the demonstration, only the service that builds our image may pull it', () => {
-  const text = readFileSync(join(ROOT, 'deploy/compose/examples.yaml'), 'utf8');
+  const text = readFileSync(join(ROOT, 'deploy/compose/compose.examples.yaml'), 'utf8');
   const { services } = parse(text, { merge: true }) as { services: Record<string, Container> };
   const ours = containers.filter(
     ([name, { image }]) => image!.includes('etcd-ops:local') && !['backup', 'restore'].includes(name),

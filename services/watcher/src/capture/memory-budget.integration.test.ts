@@ -1,4 +1,12 @@
-import { clusterKey, clusterSpecs, ensureEventStream, readEvents, streamFacts, type Bus, type EventRead } from '@etcd-ops/bus';
+import {
+  clusterKey,
+  clusterSpecs,
+  ensureEventStream,
+  readEvents,
+  streamFacts,
+  type Bus,
+  type EventRead,
+} from '@etcd-ops/bus';
 import { eventually, faultProxy, findBinary, missingBinary, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { beforeEach, expect, test } from 'vitest';
 import { expectSameRows, rowsOf } from '../testing/same-rows.ts';

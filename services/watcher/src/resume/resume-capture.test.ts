@@ -2,6 +2,7 @@ import { ByteSlice } from '@etcd-ops/core';
 import type { WatchOptions } from '@etcd-ops/etcd-client';
 import { expect, test } from 'vitest';
 import { watcherSettings } from '../settings.ts';
+import { MemoryBudget } from '../capture/memory-budget.ts';
 import { resumeCapture } from './resume-capture.ts';
 
 const HEAD = 1_002;
@@ -53,6 +54,7 @@ test.for<[Scene, string]>([
     signal,
     settings: { ...watcherSettings.parse({}), ...LIMITS },
     memory: { revisionBytes: scene.known, compareRaftIndex: () => 'unknown', rememberRaftIndex: () => undefined },
+    budget: new MemoryBudget({ limitBytes: undefined, clusterCount: () => 1 }),
     takeHead: () => undefined,
     telemetry: { metrics: { catchUps: { add } } },
   };
