@@ -43,7 +43,7 @@ jobs:
           - bin/nightly blank-hosts
           - bin/nightly packages
           - bin/nightly fuzz
-          - tools/mutate/mutate.sh retention restorable losses
+          - tools/mutate/mutate.sh retention restorable losses budgeting
           - tools/mutate/mutate.sh operator mirror selection
           - tools/mutate/mutate.sh --every 3 rights replay
           - tools/mutate/mutate.sh --every 3 hosts undo

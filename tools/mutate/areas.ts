@@ -163,6 +163,10 @@ export const AREAS: Readonly<Record<string, Area>> = {
       'packages/actions/src/verify/memory-obstacle.test.ts',
     ],
   },
+  budgeting: {
+    files: inFolder('services/watcher/src/capture', 'memory-budget watch-memory frame-gatherer'),
+    tests: ['services/watcher/src/capture/{memory-budget,watch-memory,revision-assembler,frame-publisher}.test.ts'],
+  },
   restored: {
     files: inFolder('services/restorer/src', 'find-restores old-restores recover-step interim-task replies/proposals'),
     tests: ['services/restorer/src/{old-restores,recover-step,interim-task,replies/proposals}.test.ts'],
