@@ -1,5 +1,4 @@
 import { setImmediate } from 'node:timers/promises';
-import type { Clock } from '@etcd-ops/service-kit';
 import { expect, test } from 'vitest';
 import type { CaptureWatch } from '../capture/capture-watch.ts';
 import { settleAnchor } from './settle-anchor.ts';
@@ -24,7 +23,7 @@ async function settle({ awaitsMemory }: { awaitsMemory: boolean }) {
     anchorWaitMs: 1,
     anchorWaitMsMax: 3,
     headRevision: 10,
-    clock: { now: Date.now, sleep } as Clock,
+    clock: { now: Date.now, sleep },
     onWaiting: (what) => void reasons.add(what),
     signal: new AbortController().signal,
   });
