@@ -53,7 +53,8 @@ async function liveThrough(project: ComposeProject, { observed, withS3 }: Extras
   await project.run(['up', '--wait', '--wait-timeout', '180'], 200_000);
   await everyServiceIsRestricted(project);
   await bothAreStored(project, 'k1');
-  const status = await project.run(['run', '--rm', '-T', '--no-deps', 'cli', 'status', '-o', 'json']);
+  // Commands from the manual begin with the name of the program.
+  const status = await project.run(['run', '--rm', '-T', '--no-deps', 'cli', 'etcd-ops', 'status', '-o', 'json']);
   expect(JSON.parse(status)).toMatchObject({
     daemon: { running: true },
     clusters: [{ cluster: 'lone' }, { cluster: 'three' }],
