@@ -163,3 +163,48 @@ test('discarded rows still count as lag', async () => {
   expect(oldestObservedMs).toBeGreaterThan(0);
   expect(watch.gatherer).toMatchObject({ oldestObservedMs, unpublishedBytes: 0, readable: false });
 });
+
+test('a watch without a reservation keeps its rows, because they would free nothing', async () => {
+  const budget = budgetOf(5);
+  exhaust(budget);
+  const small = openWatch(budget);
+  await small.send(KIB);
+  await openWatch(budget).send(MIB);
+  expect([budget.isExhausted, small.watch.shouldYieldMemory]).toEqual([true, false]);
+});
+
+test.each([
+  [0.5, 1.5],
+  [3, 7],
+  [20, 12],
+])('a response of %s MiB reserves %s MiB before it is read', async (responseMib, reservedMib) => {
+  for (const freeMib of [reservedMib, reservedMib - 0.25]) {
+    const budget = budgetOf(20);
+    budget.reserve().tryResize((20 - freeMib) * MIB);
+    const { send, received } = openWatch(budget);
+    await send(responseMib * MIB);
+    expect(received()).toBe(freeMib === reservedMib ? 1 : 0);
+  }
+});
+
+test('a watch that etcd ends leaves the queue', async () => {
+  const budget = budgetOf(5);
+  exhaust(budget);
+  const { send, end } = openWatch(budget);
+  await send(MIB);
+  end({ kind: 'canceled', reason: 'compacted' });
+  await setImmediate();
+  expect(budget.isExhausted).toBe(false);
+});
+
+test('a watch does not queue while only a part of its rows is published', async () => {
+  const budget = budgetOf(7);
+  const { watch, send, received } = openWatch(budget);
+  for (let sent = 0; sent < 2; sent++) await send(MIB);
+  expect(budget.reserve().tryResize(MIB / 2)).toBe(true);
+  await send(3 * MIB);
+  watch.gatherer.take();
+  watch.acknowledged();
+  await setImmediate();
+  expect([received(), watch.awaitsMemory]).toEqual([2, false]);
+});
