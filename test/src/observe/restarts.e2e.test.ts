@@ -19,15 +19,13 @@ async function valuesOf(target: MetricsTarget): Promise<Record<string, number>> 
 
 const flagsOf = ({ repository, etcd }: BackedUpEtcd): string[] => [...repository.flags, '--endpoints', etcd.endpoint];
 
-/** Waits for a problem, and returns the names of the alerts that fire with it. */
-async function alertsWith(target: MetricsTarget, id: string, ...events: string[]): Promise<string[]> {
+/** Waits for a problem and for the start of a history, which a later task reports. Returns the names of the alerts that then fire. */
+async function alertsWith(target: MetricsTarget, id: string, cause: string): Promise<string[]> {
   const samples = await eventually(async () => {
     const scraped = await scrape(target);
-    return [`id="${id}"`, ...events].every((label) =>
-      scraped.some((one) => one.labels.includes(label) && one.value > 0),
-    )
-      ? scraped
-      : false;
+    const isSet = (name: string, label: string): boolean =>
+      scraped.some((one) => one.name === `etcdops_${name}` && one.labels.includes(label) && one.value > 0);
+    return isSet('problem', `id="${id}"`) && isSet('last_start_timestamp_seconds', `cause="${cause}"`) && scraped;
   }, WAIT);
   return (await firingAlerts([samples])).map((alert) => alert.split('{')[0]!);
 }
@@ -79,16 +77,14 @@ test('a gap, and an etcd that came back empty, raise their alerts', NEEDS, async
   await keys.compact(await keys.revision());
   await using daemon = await startDaemon(flagsOf(cluster), { stateDir: repository.stateDir });
   await daemon.tasks.store(await keys.put('a', 'after the gap'));
-  expect(await alertsWith(daemon, 'gap', 'cause="gap"')).toEqual(
-    expect.arrayContaining(['EtcdOpsGap', 'EtcdOpsProblem']),
-  );
+  expect(await alertsWith(daemon, 'gap', 'gap')).toEqual(expect.arrayContaining(['EtcdOpsGap', 'EtcdOpsProblem']));
 
   await etcd.kill();
   rmSync(etcd.members[0]!.dataDir, { recursive: true });
   await etcd.restart();
   await daemon.tasks.untilStatus(({ last }) => last['full']?.summary['timeline'] === 2);
   await daemon.tasks.order('delta');
-  expect(await alertsWith(daemon, 'keys-lost', 'cause="fork"')).toEqual(
+  expect(await alertsWith(daemon, 'keys-lost', 'fork')).toEqual(
     expect.arrayContaining(['EtcdOpsFork', 'EtcdOpsKeysLost', 'EtcdOpsProblem']),
   );
   const { stdout } = await runCli(['status', ...repository.flags]);
