@@ -1,7 +1,7 @@
 import { isCancelledJob, type TaskResult } from '@etcd-ops/bus';
 import { PROOF_VERDICTS } from '@etcd-ops/core';
-import type { GaugeMetric, Labels, LabelsOf } from '@etcd-ops/service-kit';
 import { START_CAUSES, STORED_KINDS, VERIFY_VERDICTS, type SchedulerMetrics } from './metrics.ts';
+import { advance } from './repository-metrics.ts';
 import { alarmsOf, chainProofs, edgeVerdict, numberOf, startsOf } from './result-facts.ts';
 import { DISPATCHED_KINDS } from './dispatched-kinds.ts';
 
@@ -12,7 +12,8 @@ export function noteResult(metrics: SchedulerMetrics, result: TaskResult): void 
   if (kind === undefined || isCancelledJob(result)) return;
   const atSeconds = Date.parse(result.finishedAt) / 1_000;
   if (!result.ok) {
-    ensureSeries(metrics.success, { cluster, kind });
+    // The alert rules of 0.9 compare the last failure with the last success, and would not fire if the success had no series.
+    advance(metrics.success, { cluster, kind }, 0);
     return metrics.failure.set({ cluster, kind }, atSeconds);
   }
   metrics.success.set({ cluster, kind }, atSeconds);
@@ -40,11 +41,6 @@ export function noteResult(metrics: SchedulerMetrics, result: TaskResult): void 
   for (const { verdict: reported } of chainProofs(result)) {
     const verdict = PROOF_VERDICTS.find((one) => one === reported);
     if (verdict !== undefined) metrics.proof.set({ cluster, verdict }, atSeconds);
-    if (verdict === 'failed') ensureSeries(metrics.proof, { cluster, verdict: 'ok' });
+    if (verdict === 'failed') advance(metrics.proof, { cluster, verdict: 'ok' }, 0);
   }
-}
-
-/** The alert rules of 0.9 compare the last failure with the last success, and would not fire if the success had no series. */
-function ensureSeries<L extends Labels>(gauge: GaugeMetric<L>, labels: LabelsOf<L>): void {
-  gauge.set(labels, gauge.value(labels) ?? 0);
 }

@@ -29,7 +29,11 @@ export function forgetLastStored({ success, revision, bytes, keys, proof, starte
 }
 
 /** Sets a timestamp unless it is unknown, or the gauge has a later one. Returns whether it was set. */
-function advance<L extends Labels>(gauge: GaugeMetric<L>, labels: LabelsOf<L>, timeMs: number | undefined): boolean {
+export function advance<L extends Labels>(
+  gauge: GaugeMetric<L>,
+  labels: LabelsOf<L>,
+  timeMs: number | undefined,
+): boolean {
   if (timeMs === undefined || timeMs / 1_000 <= (gauge.value(labels) ?? -1)) return false;
   gauge.set(labels, timeMs / 1_000);
   return true;
