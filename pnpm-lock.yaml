@@ -333,6 +333,9 @@ importers:
       '@etcd-ops/etcd-client':
         specifier: workspace:*
         version: link:../etcd-client
+      '@etcd-ops/health':
+        specifier: workspace:*
+        version: link:../health
       '@etcd-ops/kubernetes':
         specifier: workspace:*
         version: link:../kubernetes
@@ -437,6 +440,9 @@ importers:
       '@etcd-ops/gateway':
         specifier: workspace:*
         version: link:../../services/gateway
+      '@etcd-ops/health':
+        specifier: workspace:*
+        version: link:../health
       '@etcd-ops/kubernetes':
         specifier: workspace:*
         version: link:../kubernetes
@@ -647,6 +653,9 @@ importers:
       '@etcd-ops/gateway':
         specifier: workspace:*
         version: link:../../services/gateway
+      '@etcd-ops/health':
+        specifier: workspace:*
+        version: link:../health
       '@etcd-ops/kubernetes':
         specifier: workspace:*
         version: link:../kubernetes
@@ -761,6 +770,52 @@ importers:
         specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
+      '@etcd-ops/test-kit':
+        specifier: workspace:*
+        version: link:../../test/kit
+      '@types/node':
+        specifier: 'catalog:'
+        version: 24.10.1
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.0(@opentelemetry/api@1.10.0)(@types/node@24.10.1)(@vitest/coverage-v8@5.1.0)(vite@8.4.2(@types/node@24.10.1)(jiti@2.7.0)(yaml@2.9.1))
+
+  packages/health:
+    dependencies:
+      '@etcd-ops/bus':
+        specifier: workspace:*
+        version: link:../bus
+      '@etcd-ops/core':
+        specifier: workspace:*
+        version: link:../core
+      '@etcd-ops/etcd-client':
+        specifier: workspace:*
+        version: link:../etcd-client
+      '@etcd-ops/kubernetes':
+        specifier: workspace:*
+        version: link:../kubernetes
+      '@etcd-ops/service-kit':
+        specifier: workspace:*
+        version: link:../service-kit
+      '@etcd-ops/texts':
+        specifier: workspace:*
+        version: link:../texts
+      '@etcd-ops/undo':
+        specifier: workspace:*
+        version: link:../undo
+      yaml:
+        specifier: 'catalog:'
+        version: 2.9.1
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
+    devDependencies:
+      '@etcd-ops/local-servers':
+        specifier: workspace:*
+        version: link:../local-servers
       '@etcd-ops/test-kit':
         specifier: workspace:*
         version: link:../../test/kit
@@ -953,6 +1008,9 @@ importers:
       '@etcd-ops/core':
         specifier: workspace:*
         version: link:../../packages/core
+      '@etcd-ops/health':
+        specifier: workspace:*
+        version: link:../../packages/health
       '@etcd-ops/http-api':
         specifier: workspace:*
         version: link:../../packages/http-api
@@ -1085,6 +1143,9 @@ importers:
       '@etcd-ops/core':
         specifier: workspace:*
         version: link:../../packages/core
+      '@etcd-ops/health':
+        specifier: workspace:*
+        version: link:../../packages/health
       '@etcd-ops/kubernetes':
         specifier: workspace:*
         version: link:../../packages/kubernetes
@@ -1131,6 +1192,9 @@ importers:
       '@etcd-ops/etcd-client':
         specifier: workspace:*
         version: link:../../packages/etcd-client
+      '@etcd-ops/health':
+        specifier: workspace:*
+        version: link:../../packages/health
       '@etcd-ops/kubernetes':
         specifier: workspace:*
         version: link:../../packages/kubernetes
@@ -1162,15 +1226,15 @@ importers:
 
   services/scheduler:
     dependencies:
-      '@etcd-ops/actions':
-        specifier: workspace:*
-        version: link:../../packages/actions
       '@etcd-ops/bus':
         specifier: workspace:*
         version: link:../../packages/bus
       '@etcd-ops/core':
         specifier: workspace:*
         version: link:../../packages/core
+      '@etcd-ops/health':
+        specifier: workspace:*
+        version: link:../../packages/health
       '@etcd-ops/service-kit':
         specifier: workspace:*
         version: link:../../packages/service-kit
@@ -1208,6 +1272,9 @@ importers:
       '@etcd-ops/etcd-client':
         specifier: workspace:*
         version: link:../../packages/etcd-client
+      '@etcd-ops/health':
+        specifier: workspace:*
+        version: link:../../packages/health
       '@etcd-ops/kubernetes':
         specifier: workspace:*
         version: link:../../packages/kubernetes
@@ -1236,9 +1303,6 @@ importers:
 
   services/watcher:
     dependencies:
-      '@etcd-ops/actions':
-        specifier: workspace:*
-        version: link:../../packages/actions
       '@etcd-ops/bus':
         specifier: workspace:*
         version: link:../../packages/bus
@@ -1248,6 +1312,9 @@ importers:
       '@etcd-ops/etcd-client':
         specifier: workspace:*
         version: link:../../packages/etcd-client
+      '@etcd-ops/health':
+        specifier: workspace:*
+        version: link:../../packages/health
       '@etcd-ops/service-kit':
         specifier: workspace:*
         version: link:../../packages/service-kit
@@ -1316,6 +1383,9 @@ importers:
       '@etcd-ops/docs':
         specifier: workspace:*
         version: link:../tools/docs
+      '@etcd-ops/health':
+        specifier: workspace:*
+        version: link:../packages/health
       '@etcd-ops/local-servers':
         specifier: workspace:*
         version: link:../packages/local-servers
@@ -1374,9 +1444,6 @@ importers:
 
   tools/docs:
     dependencies:
-      '@etcd-ops/actions':
-        specifier: workspace:*
-        version: link:../../packages/actions
       '@etcd-ops/bus':
         specifier: workspace:*
         version: link:../../packages/bus
@@ -1395,6 +1462,9 @@ importers:
       '@etcd-ops/gateway':
         specifier: workspace:*
         version: link:../../services/gateway
+      '@etcd-ops/health':
+        specifier: workspace:*
+        version: link:../../packages/health
       '@etcd-ops/maintainer':
         specifier: workspace:*
         version: link:../../services/maintainer

@@ -136,13 +136,13 @@ export const AREAS: Readonly<Record<string, Area>> = {
       'packages/core/src/storage/local/local-room.ts',
       ...inFolder(
         'packages',
-        'actions/src/health/host-disk cli/src/share-disk daemon/src/run/stream-guard daemon/src/run/disk-observer',
+        'health/src/host-disk cli/src/share-disk daemon/src/run/stream-guard daemon/src/run/disk-observer',
       ),
     ],
     tests: [
       'packages/core/src/**/{disk-reserve,scratch-room,pod-limits}.test.ts',
       'packages/core/src/base/cache-folders.test.ts',
-      'packages/actions/src/health/host-disk.test.ts',
+      'packages/health/src/host-disk.test.ts',
       'packages/cli/src/share-disk.test.ts',
       'packages/daemon/src/run/{stream-guard,disk-observer}*.test.ts',
     ],

@@ -1,4 +1,4 @@
-import { currentEtcd } from '@etcd-ops/actions/health';
+import { currentEtcd } from '@etcd-ops/health';
 import { clusterKey, owners, type CaptureFacts, type JobAnswer } from '@etcd-ops/bus';
 import { Warning } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';

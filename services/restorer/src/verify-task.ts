@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import { assessDamage } from '@etcd-ops/actions/health';
+import { assessDamage } from '@etcd-ops/health';
 import type { ClusterSpec, TaskContext, TaskOutcome, VerifyTask } from '@etcd-ops/bus';
 import {
   holdScope,

@@ -1,4 +1,4 @@
-import { PROBLEM_IDS } from '@etcd-ops/actions/health';
+import { PROBLEM_IDS } from '@etcd-ops/health';
 import { ALARM_SUBJECTS, TASK_KINDS } from '@etcd-ops/bus';
 import { PROOF_VERDICTS } from '@etcd-ops/core';
 import type { Metrics } from '@etcd-ops/service-kit';

@@ -1,4 +1,4 @@
-import type { LastStored } from '@etcd-ops/actions/health';
+import type { LastStored } from '@etcd-ops/health';
 import type { TaskResult } from '@etcd-ops/bus';
 import { createMetrics } from '@etcd-ops/service-kit';
 import { expect, test } from 'vitest';

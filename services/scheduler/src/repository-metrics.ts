@@ -1,4 +1,4 @@
-import type { LastStored } from '@etcd-ops/actions/health';
+import type { LastStored } from '@etcd-ops/health';
 import type { GaugeMetric, Labels, LabelsOf } from '@etcd-ops/service-kit';
 import { STORED_KINDS, type SchedulerMetrics } from './metrics.ts';
 

@@ -1,4 +1,4 @@
-import { tryReadRecordedCluster } from '@etcd-ops/actions/health';
+import { tryReadRecordedCluster } from '@etcd-ops/health/members';
 import { fleetId, type Bus, type ClusterSpec } from '@etcd-ops/bus';
 import {
   describeError,

@@ -1,5 +1,5 @@
 import { streamFacts, type ClusterSpec, type TaskOutcome } from '@etcd-ops/bus';
-import { followMajority } from '@etcd-ops/actions/health';
+import { followMajority } from '@etcd-ops/health/members';
 import {
   createTaskService,
   keepSpec,

@@ -1,4 +1,4 @@
-import { chooseBackupMembers } from '@etcd-ops/actions/health';
+import { chooseBackupMembers } from '@etcd-ops/health/members';
 import type { ClusterSpec, TaskContext } from '@etcd-ops/bus';
 import { EtcdOpsError, type MemberSettings } from '@etcd-ops/core';
 import { readMemberSettings, type EtcdCluster } from '@etcd-ops/etcd-client';

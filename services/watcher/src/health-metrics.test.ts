@@ -1,5 +1,5 @@
-import type { Assessment } from '@etcd-ops/actions/health';
-import { sampleCluster } from '@etcd-ops/actions/health/testing';
+import type { Assessment } from '@etcd-ops/health/members';
+import { sampleCluster } from '@etcd-ops/health/testing';
 import { createMetrics } from '@etcd-ops/service-kit';
 import { expect, test } from 'vitest';
 import { HealthMetrics } from './health-metrics.ts';

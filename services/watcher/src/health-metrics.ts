@@ -1,4 +1,4 @@
-import type { Assessment } from '@etcd-ops/actions/health';
+import type { Assessment } from '@etcd-ops/health/members';
 import type { CertificateEnd } from '@etcd-ops/etcd-client';
 import type { Metrics } from '@etcd-ops/service-kit';
 

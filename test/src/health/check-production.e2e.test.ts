@@ -1,5 +1,5 @@
 import { readdirSync } from 'node:fs';
-import type { DescribedProblem } from '@etcd-ops/actions/health';
+import type { DescribedProblem } from '@etcd-ops/health';
 import { listProofs } from '@etcd-ops/core';
 import { registerDaemon } from '@etcd-ops/daemon';
 import { undescribedPaths } from '@etcd-ops/docs';

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { DescribedProblem } from '@etcd-ops/actions/health';
+import type { DescribedProblem } from '@etcd-ops/health';
 import { notificationSchema } from '@etcd-ops/bus';
 import type { Fleet } from '@etcd-ops/http-api';
 import { eventually, missingServers, skipFor } from '@etcd-ops/test-kit';

@@ -1,5 +1,5 @@
 import { mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
-import type { DescribedProblem } from '@etcd-ops/actions/health';
+import type { DescribedProblem } from '@etcd-ops/health';
 import { callApi, statusAnswerSchema } from '@etcd-ops/bus';
 import { eventually, missingServers, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';

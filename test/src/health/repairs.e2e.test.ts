@@ -1,5 +1,5 @@
 import { writeFileSync } from 'node:fs';
-import { isWell, judgeCluster } from '@etcd-ops/actions/health';
+import { isWell, judgeCluster } from '@etcd-ops/health';
 import { askFleetPage } from '@etcd-ops/bus';
 import {
   clusterRecordKey,

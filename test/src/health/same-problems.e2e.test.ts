@@ -1,4 +1,4 @@
-import type { DescribedProblem } from '@etcd-ops/actions/health';
+import type { DescribedProblem } from '@etcd-ops/health';
 import { callApi, connectToDaemon, fleetAnswerSchema, type Bus } from '@etcd-ops/bus';
 import { undescribedPaths } from '@etcd-ops/docs';
 import type { Fleet } from '@etcd-ops/http-api';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { judgeRepository, readBackupFacts, type BackupFacts } from '@etcd-ops/actions/health';
+import { judgeRepository, readBackupFacts, type BackupFacts } from '@etcd-ops/health';
 import { findHostFiles, readInventory, readProofs, verifyRepository } from '@etcd-ops/core';
 import { restores, type Repository } from './restored-rows.ts';
 import type { Point, Site } from './site.ts';

@@ -17,7 +17,8 @@ const belowPackages: Readonly<Record<string, readonly string[]>> = {
   'etcd-client': ['core', 'undo', 'texts'],
   bus: ['core', 'texts', 'undo'],
   'service-kit': ['core', 'kubernetes', 'texts', 'bus', 'etcd-client'],
-  actions: ['core', 'kubernetes', 'undo', 'bus', 'etcd-client', 'service-kit', 'texts', 'local-servers'],
+  health: ['core', 'kubernetes', 'undo', 'bus', 'etcd-client', 'service-kit', 'texts'],
+  actions: ['core', 'kubernetes', 'undo', 'bus', 'etcd-client', 'service-kit', 'texts', 'local-servers', 'health'],
   'http-api': ['bus', 'actions'],
   console: ['http-api', 'texts'],
 };
@@ -162,6 +163,7 @@ const TERMINAL_OR_HTTP =
 export const actionsUseNoTerminalOrHttp: Rule = (files) =>
   files
     .filter(
-      ({ path, text }) => path.startsWith('packages/actions/') && !isTestFile(path) && TERMINAL_OR_HTTP.test(text),
+      ({ path, text }) =>
+        /^packages\/(?:actions|health)\//.test(path) && !isTestFile(path) && TERMINAL_OR_HTTP.test(text),
     )
     .map(({ path }) => `${path} uses the terminal or HTTP; return a result or report progress instead`);

@@ -1,5 +1,5 @@
-import { describeProblem } from '@etcd-ops/actions/health';
-import { sampleProblems } from '@etcd-ops/actions/health/testing';
+import { describeProblem } from '@etcd-ops/health';
+import { sampleProblems } from '@etcd-ops/health/testing';
 import type { Language } from '@etcd-ops/texts';
 
 export const PROBLEM_PAGES: Readonly<Record<Language, string>> = { en: 'PROBLEMS.md', zh: 'zh/PROBLEMS.md' };
@@ -36,6 +36,6 @@ export function problemsPage(language: Language): string {
       });
     return [texts[wanted], [texts.columns, '|---|---|---|', ...rows].join('\n')];
   });
-  const source = '<!-- made by tools/docs/src/write-docs.ts from packages/actions/src/health/problems -->';
+  const source = '<!-- made by tools/docs/src/write-docs.ts from packages/health/src/problems -->';
   return `${[`# ${texts.title}`, source, texts.about, ...sections].join('\n\n')}\n`;
 }

@@ -11,8 +11,8 @@ import {
   type FullManifest,
 } from '@etcd-ops/core';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { readBackupFacts } from '@etcd-ops/health';
 import { judgeBackups } from './judge-backups.ts';
-import { readBackupFacts } from '../health/backups/backup-facts.ts';
 
 const NOW_MS = Date.parse('2026-11-20T12:00:00Z');
 const HOUR_MS = 3_600_000;

@@ -16,17 +16,25 @@ import {
   type WriterEntry,
 } from '@etcd-ops/core';
 import type { InvariantId, Invariants } from '@etcd-ops/texts';
-import { readBackupFacts, type BackupFacts } from '../health/backups/backup-facts.ts';
-import { compareChain } from '../health/backups/compare-chain.ts';
-import type { AgeLimits } from '../health/health-limits.ts';
-import { judgeCluster, judgeServices, liveHead } from '../health/judge-health.ts';
-import type { LiveHead } from '../health/backups/judge-repository.ts';
-import { mostUrgentFirst, type HealthProblem } from '../health/problems/problem.ts';
+import {
+  alarmPins,
+  compareChain,
+  judgeCluster,
+  judgeServices,
+  liveHead,
+  mostUrgentFirst,
+  readBackupFacts,
+  readRemoteFacts,
+  unconfigured,
+  type AgeLimits,
+  type BackupFacts,
+  type HealthProblem,
+  type LiveHead,
+} from '@etcd-ops/health';
+import { tryReadRecordedCluster } from '@etcd-ops/health/members';
+import { readHostRecovery } from '@etcd-ops/health/recovery';
 import { skip, type CheckFinding } from './check-finding.ts';
 import { checkOffsite, untestedDestinations, type OffsiteStore } from './check-offsite.ts';
-import { tryReadRecordedCluster } from '../health/members/reach-cluster.ts';
-import { readRemoteFacts } from '../health/backups/remote-facts.ts';
-import { readHostRecovery } from '../health/unfinished-recovery.ts';
 import { readEtcdFacts } from './etcd-facts.ts';
 import { judgeBackups, judgeDeletions, unknownBackups } from './judge-backups.ts';
 import { judgeEtcd } from './judge-etcd.ts';
@@ -34,8 +42,6 @@ import { judgeStore } from './judge-store.ts';
 import { judgeChanges, judgeProtection } from './judge-versions.ts';
 import { probeProblems } from './probe-problems.ts';
 import { readStoreFacts } from './store-facts.ts';
-import { unconfigured } from '../health/invariants.ts';
-import { alarmPins } from '../health/backups/alarm-pins.ts';
 
 export interface ServicesReport {
   /** It is absent when the services have not answered, or do not manage the cluster. */

@@ -14,8 +14,7 @@ import {
 } from '@etcd-ops/core';
 import { parseRecordedSpec } from '@etcd-ops/service-kit';
 import { formatCount, revisionOfTimeline, type LocalizedText } from '@etcd-ops/texts';
-import { readBackupFacts, type BackupFacts } from '../health/backups/backup-facts.ts';
-import { copyLimitMs } from '../health/health-limits.ts';
+import { copyLimitMs, readBackupFacts, type BackupFacts } from '@etcd-ops/health';
 import { findingOfFailure, ok, skip, warn, type CheckFinding } from './check-finding.ts';
 import { judgeBackups } from './judge-backups.ts';
 

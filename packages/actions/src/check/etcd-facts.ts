@@ -1,6 +1,4 @@
-import { assessCluster } from '../health/members/assess-cluster.ts';
-import { MemberReader } from '../health/members/read-members.ts';
-import { type ClusterFacts, type EndpointFacts } from '../health/members/member-facts.ts';
+import { assessCluster, MemberReader, type ClusterFacts, type EndpointFacts } from '@etcd-ops/health/members';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { isEtcdOpsError, monotonicMs, orError, type EtcdOpsError } from '@etcd-ops/core';
 import { EtcdCluster, EtcdMember, type EtcdAccess, getFromEtcd, type EtcdTlsAccess } from '@etcd-ops/etcd-client';

@@ -1,8 +1,6 @@
 import { expect, test } from 'vitest';
+import type { AgeLimits, BackupFacts, LiveHead } from '@etcd-ops/health';
 import type { CheckLevel } from './check-finding.ts';
-import type { BackupFacts } from '../health/backups/backup-facts.ts';
-import type { AgeLimits } from '../health/health-limits.ts';
-import type { LiveHead } from '../health/backups/judge-repository.ts';
 import { judgeBackups } from './judge-backups.ts';
 
 const NOW = Date.UTC(2026, 10, 20, 12);

@@ -1,12 +1,18 @@
 import { type ErrorCode, type EtcdOpsError, renderOn, type Remedy } from '@etcd-ops/core';
 import { accidentId } from '@etcd-ops/undo/deletions';
 import { formatCount, formatSpan, formatTime, type LocalizedText } from '@etcd-ops/texts';
-import type { BackupFacts } from '../health/backups/backup-facts.ts';
-import { credibleAgeMs, judgeRepository, type RepositoryContext } from '../health/backups/judge-repository.ts';
-import { kindOf, type HealthProblem, type ProblemId } from '../health/problems/problem.ts';
+import {
+  credibleAgeMs,
+  judgeRepository,
+  kindOf,
+  type AlarmPin,
+  type BackupFacts,
+  type HealthProblem,
+  type ProblemId,
+  type RepositoryContext,
+} from '@etcd-ops/health';
 import { fail, ok, skip, warn, type CheckFinding } from './check-finding.ts';
 import { withoutLead } from './own-advice.ts';
-import type { AlarmPin } from '../health/backups/alarm-pins.ts';
 
 /** The findings about backups by their id, in the order of the report. */
 const SUBJECTS = {

@@ -1,5 +1,5 @@
-import { assessCluster } from '../health/members/assess-cluster.ts';
-import { hashed, sampleCluster, type SampleMember } from '../health/testing/sample-members.ts';
+import { assessCluster } from '@etcd-ops/health/members';
+import { hashed, sampleCluster, type SampleMember } from '@etcd-ops/health/testing';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
 import type { CheckLevel } from './check-finding.ts';

@@ -1,8 +1,14 @@
-import { accessFailureOf, splitRefusal, wayOutOf } from '../health/members/require-facts.ts';
-import { describeWayOut, remedyOfWayOut } from '../health/members/way-out.ts';
-import { LAG_ENTRIES_MAX } from '../health/members/assess-cluster.ts';
-import { type Assessment, type Problem } from '../health/members/assessment.ts';
-import { type EndpointFacts } from '../health/members/member-facts.ts';
+import {
+  accessFailureOf,
+  describeWayOut,
+  LAG_ENTRIES_MAX,
+  remedyOfWayOut,
+  splitRefusal,
+  wayOutOf,
+  type Assessment,
+  type EndpointFacts,
+  type Problem,
+} from '@etcd-ops/health/members';
 import type { EtcdOpsError, Remedy } from '@etcd-ops/core';
 import type { MissingRight } from '@etcd-ops/etcd-client';
 import { formatBytes, formatCount } from '@etcd-ops/texts';

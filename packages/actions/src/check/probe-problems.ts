@@ -1,4 +1,4 @@
-import type { HealthProblem, ProblemId } from '../health/problems/problem.ts';
+import type { HealthProblem, ProblemId } from '@etcd-ops/health';
 import type { CheckFinding } from './check-finding.ts';
 import { REPORTED_AS } from './judge-backups.ts';
 

@@ -1,7 +1,6 @@
 import { describeError } from '@etcd-ops/core';
 import type { EtcdAlarm, EtcdCluster, MemberDisk, MemberStatus } from '@etcd-ops/etcd-client';
-import { assessCluster } from '../health/members/assess-cluster.ts';
-import { MemberReader, type ReaderOptions } from '../health/members/read-members.ts';
+import { assessCluster, MemberReader, type ReaderOptions } from '@etcd-ops/health/members';
 
 /** What maintenance needs of the assessment of one member. */
 export interface MemberView {

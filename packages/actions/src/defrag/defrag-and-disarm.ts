@@ -1,6 +1,6 @@
 import { isEtcdOpsError } from '@etcd-ops/core';
 import { disarm, type EtcdCluster } from '@etcd-ops/etcd-client';
-import { readMembers } from '../health/members/read-members.ts';
+import { readMembers } from '@etcd-ops/health/members';
 import { NOSPACE_RECLAIM_BYTES_MIN } from './defrag-plan.ts';
 import { defragCluster, type DefragOptions, type DefragReport } from './defrag.ts';
 

@@ -3,7 +3,7 @@ import { createLogger } from '@etcd-ops/service-kit';
 import { fakeDisk } from '@etcd-ops/core/testing';
 import { serveMemberPages } from '@etcd-ops/etcd-client/testing';
 import { expect, test, vi } from 'vitest';
-import { MemberReader } from '../health/members/read-members.ts';
+import { MemberReader } from '@etcd-ops/health/members';
 import { before, MIB, ModelEtcd, outcomeOf, type Scenario } from '../members/testing/model-etcd.ts';
 import { defragCluster, type DefragOptions } from './defrag.ts';
 

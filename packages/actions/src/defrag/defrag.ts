@@ -2,7 +2,7 @@ import { describeError, EtcdOpsError, isEtcdOpsError, monotonicMs, pollUntil } f
 import { countOpenCalls, readMemberDisk, type EtcdAccess, type EtcdCluster } from '@etcd-ops/etcd-client';
 import { isRetriable, type Clock, type Logger } from '@etcd-ops/service-kit';
 import { formatBytes, type LocalizedText } from '@etcd-ops/texts';
-import { MemberReader } from '../health/members/read-members.ts';
+import { MemberReader } from '@etcd-ops/health/members';
 import { hasNoSpace, observeCluster, type ClusterView, type MemberView } from './cluster-view.ts';
 import { healthProblems, nextDefragStep, shown, type DefragLimits } from './defrag-plan.ts';
 import { defragmentMember, memberHarmed } from './defragment-member.ts';

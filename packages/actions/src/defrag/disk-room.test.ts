@@ -1,7 +1,7 @@
 import type { MemberDisk } from '@etcd-ops/etcd-client';
 import { expect, test } from 'vitest';
+import { MemberReader } from '@etcd-ops/health/members';
 import { ModelEtcd } from '../members/testing/model-etcd.ts';
-import { MemberReader } from '../health/members/read-members.ts';
 import { observeCluster } from './cluster-view.ts';
 import { nextDefragStep } from './defrag-plan.ts';
 import { lackOfRoom, skippedForRoom } from './disk-room.ts';

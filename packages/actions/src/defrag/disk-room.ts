@@ -1,6 +1,6 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import { formatBytes } from '@etcd-ops/texts';
-import { defragBytes, HOW_TO_MEASURE } from '../health/member-disks.ts';
+import { defragBytes, HOW_TO_MEASURE } from '@etcd-ops/health';
 import { hasNoSpace, type ClusterView, type MemberView } from './cluster-view.ts';
 
 export interface LackOfRoom {

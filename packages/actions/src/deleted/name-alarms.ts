@@ -1,7 +1,7 @@
 import { isEtcdOpsError, responseTimeout } from '@etcd-ops/core';
 import { deletionInWords } from '@etcd-ops/texts';
 import { findDeletionAt, revisionOfId } from '@etcd-ops/undo/deletions';
-import type { AlarmPin } from '../health/backups/alarm-pins.ts';
+import type { AlarmPin } from '@etcd-ops/health';
 import type { BackupRepository } from '../reads/read-context.ts';
 import { nameDeletion } from './describe-deletion.ts';
 

@@ -1,7 +1,7 @@
 import { EtcdOpsError, type DataDirState, type RestorePlan, type RestoreTarget } from '@etcd-ops/core';
-import { findListeningAddresses } from '../health/members/ask-peers.ts';
-import type { MemberPlan } from '../restore/member-directories.ts';
+import { findListeningAddresses } from '@etcd-ops/health/members';
 import type { LocalizedText } from '@etcd-ops/texts';
+import type { MemberPlan } from '../restore/member-directories.ts';
 import { wasRestored } from './decide.ts';
 
 export interface SeveralOptions {

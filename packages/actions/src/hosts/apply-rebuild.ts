@@ -10,12 +10,12 @@ import {
 import { EtcdMember, proveWrite } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { failureTexts } from '@etcd-ops/texts/failures';
+import { newClusterId, previousClusterId, STEPS, type HostRecord, type StepName } from '@etcd-ops/health/recovery';
 import { compareNewMembers } from '../recover/new-cluster.ts';
 import { buildData, copyOf } from './build-data.ts';
 import { writeFiles } from './control-plane/write-files.ts';
 import { fetchData, keptFolders, sendData, type BuiltData, type Copying } from './copy-data.ts';
 import { inspectKubernetes } from './find-api-servers.ts';
-import { newClusterId, previousClusterId, type HostRecord } from './host-record.ts';
 import {
   awaitEtcd,
   awaitService,
@@ -25,7 +25,7 @@ import {
   stopKubernetes,
   type Wait,
 } from './host-services.ts';
-import { onEach, runSteps, STEPS, type StepName, type StepWork } from './host-steps.ts';
+import { onEach, runSteps, type StepWork } from './run-steps.ts';
 import type { HostsContext, HostsResult } from './hosts-request.ts';
 import { clusterIdsOf, mayBeLater } from './known-backups.ts';
 import { readDisk } from './inspect/read-disk.ts';

@@ -12,7 +12,7 @@ import {
   RECEIPT_NAME,
   type EtcdTarget,
 } from '@etcd-ops/core';
-import type { HostRecord } from './host-record.ts';
+import type { HostRecord } from '@etcd-ops/health/recovery';
 import { runScript } from './host-shell.ts';
 import type { MemberHost } from './member-host.ts';
 

@@ -3,7 +3,7 @@ import type { MemberSpec } from '@etcd-ops/core';
 import { flagsOfWords } from '../start-files/member-config.ts';
 import { apiServersOf } from './host-services.ts';
 import { runScript } from './host-shell.ts';
-import { onEach } from './host-steps.ts';
+import { onEach } from './run-steps.ts';
 import type { MemberHost } from './member-host.ts';
 import { hostOfUrl } from './reach/destinations.ts';
 

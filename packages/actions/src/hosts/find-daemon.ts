@@ -1,5 +1,5 @@
 import { isLiveWriter, type MemberSpec, type WriterEntry } from '@etcd-ops/core';
-import { onEach } from './host-steps.ts';
+import { onEach } from './run-steps.ts';
 import { fetchParts } from './inspect/survey-host.ts';
 import type { MemberHost } from './member-host.ts';
 

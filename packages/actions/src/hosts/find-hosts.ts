@@ -1,13 +1,12 @@
 import { EtcdOpsError, openLosses, parseInitialCluster, type MemberSpec } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { failureTexts } from '@etcd-ops/texts/failures';
-import { manual, runCommand } from '../health/members/advice.ts';
-import { AdvisedError } from '../health/members/way-out.ts';
+import { AdvisedError, manual, runCommand } from '@etcd-ops/health/members';
+import { newClusterId } from '@etcd-ops/health/recovery';
 import { DATA_DIR } from '../members/plan-join.ts';
-import { newClusterId } from './host-record.ts';
 import { runScript } from './host-shell.ts';
 import type { HostSite, HostProbe } from './host-site.ts';
-import { onEach } from './host-steps.ts';
+import { onEach } from './run-steps.ts';
 import type { HostsContext, RebuildRequest } from './hosts-request.ts';
 import type { KnownBackups } from './known-backups.ts';
 import { combineFailures, isSameMember } from './member-host.ts';

@@ -13,11 +13,11 @@ import {
 import { TestRepository } from '@etcd-ops/core/testing';
 import { freePorts, skipFor, tempDir } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import type { HostRecord } from '@etcd-ops/health/recovery';
 import { sampleBackups } from '../restore/testing/sample-backups.ts';
 import { applyRebuild } from './apply-rebuild.ts';
 import { sendData } from './copy-data.ts';
 import { findHosts } from './find-hosts.ts';
-import type { HostRecord } from './host-record.ts';
 import { startKubernetes, stopEtcd } from './host-services.ts';
 import { HostSite, type HostProbe } from './host-site.ts';
 import type { HostsContext, RebuildRequest } from './hosts-request.ts';

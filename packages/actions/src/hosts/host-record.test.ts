@@ -1,7 +1,7 @@
 import { skipFor, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
+import type { HostRecord } from '@etcd-ops/health/recovery';
 import { HOST_FUNCTIONS } from './host-functions.ts';
-import type { HostRecord } from './host-record.ts';
 import { runScript } from './host-shell.ts';
 import type { HostEtcd } from './inspect/inspect-host.ts';
 import { readDisk } from './inspect/read-disk.ts';

@@ -2,11 +2,11 @@ import { EtcdOpsError, isEtcdOpsError, orError, type MemberSpec } from '@etcd-op
 import type { EtcdAccess } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { failureTexts } from '@etcd-ops/texts/failures';
+import { newestRecord, type HostRecord } from '@etcd-ops/health/recovery';
 import type { BlankHosts } from './control-plane/blank-hosts.ts';
 import { lockHost } from './host-lock.ts';
-import { newestRecord, type HostRecord } from './host-record.ts';
 import { runScript, type HostShell } from './host-shell.ts';
-import { onEach } from './host-steps.ts';
+import { onEach } from './run-steps.ts';
 import type { HostsContext, HostsRequest } from './hosts-request.ts';
 import { inspectHost } from './inspect/inspect-host.ts';
 import { combineFailures, examineHost, failedOn, isSameMember, unsupported, type MemberHost } from './member-host.ts';

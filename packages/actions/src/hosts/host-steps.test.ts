@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { runSteps, STEP_NAMES, stepsLeft, type StepName, type StepWork } from './host-steps.ts';
+import { STEP_NAMES, stepsLeft, type StepName } from '@etcd-ops/health/recovery';
+import { runSteps, type StepWork } from './run-steps.ts';
 
 interface ModelHost {
   api: boolean;

@@ -3,13 +3,12 @@ import type { EtcdAccess } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { backupFreshnessSchema } from '@etcd-ops/bus';
 import { z } from 'zod';
+import { STEP_NAMES, type HostAction, type HostRecord } from '@etcd-ops/health/recovery';
 import type { MemberContext } from '../members/member-context.ts';
 import type { BackupsContext } from '../recover/compare-with-backups.ts';
 import type { ResumeChoice } from '../recover/resume-rules.ts';
 import type { OnRestoreProgress, WantedRestore } from '../restore/restore-request.ts';
 import { warningsShape } from '../restore/restore-result.ts';
-import type { HostRecord } from './host-record.ts';
-import { STEP_NAMES, type HostAction } from './host-steps.ts';
 import type { Connect } from './reach/connect-host.ts';
 
 /** The options of the `etcd-ops recover` commands that work on the members' hosts over SSH. */

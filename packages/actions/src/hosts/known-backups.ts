@@ -7,9 +7,9 @@ import {
   type RecordedCluster,
   type WriterEntry,
 } from '@etcd-ops/core';
+import { newClusterId, previousClusterId, type HostRecord } from '@etcd-ops/health/recovery';
 import { readBackupWriters } from '../restore/backup-origin.ts';
 import type { RestoreBackups } from '../restore/restore-request.ts';
-import { newClusterId, previousClusterId, type HostRecord } from './host-record.ts';
 import type { HostsContext } from './hosts-request.ts';
 import type { HostDisk } from './inspect/read-disk.ts';
 import type { MemberHost } from './member-host.ts';

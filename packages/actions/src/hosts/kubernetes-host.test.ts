@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { inspectDataDir, isEtcdOpsError, orError } from '@etcd-ops/core';
 import { skipFor, tempDir } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { newClusterId, type HostAction } from '@etcd-ops/health/recovery';
 import { ModelEtcd, outcomeOf, peerUrlOf, type Scenario } from '../members/testing/model-etcd.ts';
 import {
   CLUSTER_ID,
@@ -16,10 +17,8 @@ import { applyRebuild } from './apply-rebuild.ts';
 import { buildData, copyOf } from './build-data.ts';
 import { fetchData } from './copy-data.ts';
 import { lockHost } from './host-lock.ts';
-import { newClusterId } from './host-record.ts';
 import { stopEtcd, stopKubernetes } from './host-services.ts';
 import { HostSite } from './host-site.ts';
-import type { HostAction } from './host-steps.ts';
 import type { HostsContext } from './hosts-request.ts';
 import { inspectHost, type HostEtcd, type HostFacts } from './inspect/inspect-host.ts';
 import { examineHost, type MemberHost } from './member-host.ts';

@@ -1,11 +1,11 @@
 import { isEtcdOpsError, orError } from '@etcd-ops/core';
 import { EtcdMember, type MemberStatus } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/texts';
+import type { HostRecord, StepName } from '@etcd-ops/health/recovery';
 import type { PlannedRestore } from '../restore/plan-restore.ts';
 import type { AbsentMember } from './find-hosts.ts';
-import type { HostRecord } from './host-record.ts';
 import type { HostSite } from './host-site.ts';
-import { onEach, type StepName } from './host-steps.ts';
+import { onEach } from './run-steps.ts';
 import type { RebuildRequest } from './hosts-request.ts';
 import type { KnownBackups } from './known-backups.ts';
 import { probeLeader, type MemberHost } from './member-host.ts';

@@ -12,6 +12,7 @@ import {
   WAL_START_BYTES,
 } from '@etcd-ops/core';
 import { formatBytes, type LocalizedText } from '@etcd-ops/texts';
+import { currentClusterId, hasSwapped, stepsLeft, type HostRecord } from '@etcd-ops/health/recovery';
 import { readLastState } from '../recover/last-state.ts';
 import { newRecoveryToken, shouldResume } from '../recover/resume-rules.ts';
 import { describeWarnings } from '../restore/describe-restore.ts';
@@ -23,10 +24,8 @@ import { findDaemon } from './find-daemon.ts';
 import { inspectKubernetes, type KubernetesFacts } from './find-api-servers.ts';
 import { findHosts } from './find-hosts.ts';
 import { findV2Keys, type V2Finding, warningOfFinding } from './find-v2-keys.ts';
-import { currentClusterId, type HostRecord } from './host-record.ts';
 import { kubernetesOf } from './host-services.ts';
 import { HostSite } from './host-site.ts';
-import { hasSwapped, stepsLeft } from './host-steps.ts';
 import type { HostsContext, HostsResult, RebuildRequest } from './hosts-request.ts';
 import { clusterIdsOf, readKnownBackups, refuseOtherCluster } from './known-backups.ts';
 import { checkManifests, failedOn, isSameMember, type MemberHost } from './member-host.ts';

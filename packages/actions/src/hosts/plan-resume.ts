@@ -1,10 +1,17 @@
 import { formatTime } from '@etcd-ops/texts';
-import { runCommand } from '../health/members/advice.ts';
-import { AdvisedError } from '../health/members/way-out.ts';
+import { AdvisedError, runCommand } from '@etcd-ops/health/members';
+import {
+  hasServed,
+  hasSwapped,
+  isRecent,
+  newClusterId,
+  stateFlags,
+  stepsLeft,
+  typedAction,
+  type HostRecord,
+} from '@etcd-ops/health/recovery';
 import type { UnfinishedState } from '../recover/resume-rules.ts';
-import { hasServed, isRecent, newClusterId, stateFlags, typedAction, type HostRecord } from './host-record.ts';
 import { apiServersOf } from './host-services.ts';
-import { hasSwapped, stepsLeft } from './host-steps.ts';
 import { isSameMember, type MemberHost } from './member-host.ts';
 import type { ObservedState, StepPlan } from './observed-state.ts';
 

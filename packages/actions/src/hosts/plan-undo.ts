@@ -1,8 +1,15 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
+import {
+  currentClusterId,
+  hasSwapped,
+  newClusterId,
+  stepsLeft,
+  typedAction,
+  type HostRecord,
+  type StepName,
+} from '@etcd-ops/health/recovery';
 import { newRecoveryToken, shouldResume } from '../recover/resume-rules.ts';
-import { currentClusterId, newClusterId, typedAction, type HostRecord } from './host-record.ts';
-import { hasSwapped, stepsLeft, type StepName } from './host-steps.ts';
 import { isSameMember, type MemberHost } from './member-host.ts';
 import type { ObservedState, StepPlan } from './observed-state.ts';
 import { planResume, wasInUse } from './plan-resume.ts';

@@ -7,12 +7,19 @@ import { rowsOfHistory, TestRepository, writeModelStore } from '@etcd-ops/core/t
 import { freePorts, skipFor, tempDir } from '@etcd-ops/test-kit';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import {
+  newClusterId,
+  parseRecord,
+  previousClusterId,
+  STEP_NAMES,
+  type HostAction,
+  type HostRecord,
+  type StepName,
+} from '@etcd-ops/health/recovery';
 import { sampleBackups } from '../restore/testing/sample-backups.ts';
 import { applyRebuild } from './apply-rebuild.ts';
 import { buildData } from './build-data.ts';
-import { newClusterId, parseRecord, previousClusterId, type HostRecord } from './host-record.ts';
 import { HostSite } from './host-site.ts';
-import { STEP_NAMES, type HostAction, type StepName } from './host-steps.ts';
 import type { HostsContext, RebuildRequest } from './hosts-request.ts';
 import { clusterIdsOf } from './known-backups.ts';
 import type { MemberHost, RunningCluster } from './member-host.ts';

@@ -1,8 +1,7 @@
 import { EtcdOpsError, isEtcdOpsError, orError, WAL_START_BYTES, type MemberSpec } from '@etcd-ops/core';
 import { EtcdMember } from '@etcd-ops/etcd-client';
-import { runCommand } from '../health/members/advice.ts';
-import type { HashMode } from '../health/members/read-members.ts';
-import { AdvisedError } from '../health/members/way-out.ts';
+import { AdvisedError, runCommand, type HashMode } from '@etcd-ops/health/members';
+import { currentClusterId, RECORD_FOLDER, SNAPSHOT_FILE } from '@etcd-ops/health/recovery';
 import type { TakenFull, WantedFull } from '../members/member-context.ts';
 import { urlsOf } from '../members/plan-join.ts';
 import {
@@ -12,11 +11,10 @@ import {
   type MemberRecoveryPlan,
 } from '../recover/recover-member.ts';
 import type { MemberRecoveryResult } from '../recover/recover-result.ts';
-import { currentClusterId, RECORD_FOLDER, SNAPSHOT_FILE } from './host-record.ts';
 import { startKubernetes } from './host-services.ts';
 import { runScript } from './host-shell.ts';
 import { HostSite } from './host-site.ts';
-import { onEach } from './host-steps.ts';
+import { onEach } from './run-steps.ts';
 import type { HostsContext, HostsRequest } from './hosts-request.ts';
 import { joinHost, kubeadmSteps } from './join-host.ts';
 import { readKnownBackups, refuseOtherCluster, type KnownBackups } from './known-backups.ts';

@@ -1,8 +1,7 @@
 import { isEtcdOpsError, orError } from '@etcd-ops/core';
 import { EtcdMember } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/texts';
-import { runCommand } from '../health/members/advice.ts';
-import { AdvisedError } from '../health/members/way-out.ts';
+import { AdvisedError, runCommand } from '@etcd-ops/health/members';
 import type { HostsContext } from './hosts-request.ts';
 import type { ObservedState } from './observed-state.ts';
 

@@ -1,7 +1,7 @@
 import { EtcdOpsError, parseInitialCluster, type MemberSpec } from '@etcd-ops/core';
 import type { MemberStatus } from '@etcd-ops/etcd-client';
 import type { HostSite } from './host-site.ts';
-import { onEach } from './host-steps.ts';
+import { onEach } from './run-steps.ts';
 import type { RebuildRequest } from './hosts-request.ts';
 import type { KnownBackups } from './known-backups.ts';
 import { isSameMember, type MemberHost } from './member-host.ts';

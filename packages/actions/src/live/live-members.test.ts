@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { sampleCluster } from '../health/testing/sample-members.ts';
+import { sampleCluster } from '@etcd-ops/health/testing';
 import { describeMembers } from './live-members.ts';
 
 test('tells a lost member from one whose address is not known, and says what to do', () => {

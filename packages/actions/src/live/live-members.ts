@@ -1,13 +1,14 @@
 import type { EtcdAccess } from '@etcd-ops/etcd-client';
 import type { Language } from '@etcd-ops/texts';
+import {
+  assessCluster,
+  describeAdvice,
+  readMembers,
+  type AssessedMember,
+  type Assessment,
+} from '@etcd-ops/health/members';
+import { describeProblem, judgeHealth, lowestQuota } from '@etcd-ops/health';
 import type { ClusterMember, LiveMembers } from './schemas/live-admin.ts';
-import { assessCluster } from '../health/members/assess-cluster.ts';
-import type { AssessedMember, Assessment } from '../health/members/assessment.ts';
-import { lowestQuota } from '../health/health-result.ts';
-import { readMembers } from '../health/members/read-members.ts';
-import { describeAdvice } from '../health/members/way-out.ts';
-import { describeProblem } from '../health/describe-problem.ts';
-import { judgeHealth } from '../health/judge-health.ts';
 
 /**
  * Reads the members' health for the console. The page polls every few seconds, so the costly checks are skipped: HashKV, and in a split

@@ -1,8 +1,11 @@
-import { diagnoseLearner } from '../health/members/advice.ts';
-import { askAddresses } from '../health/members/ask-peers.ts';
-import { isLoopback, urlsFromHere } from '../health/members/member-urls.ts';
-import type { Assessment } from '../health/members/assessment.ts';
-import type { HashMode } from '../health/members/read-members.ts';
+import {
+  askAddresses,
+  diagnoseLearner,
+  isLoopback,
+  urlsFromHere,
+  type Assessment,
+  type HashMode,
+} from '@etcd-ops/health/members';
 import { learnSettings } from '../start-files/learn-settings.ts';
 import type { MemberStart } from '../start-files/member-start.ts';
 import { findMember } from './find-member.ts';

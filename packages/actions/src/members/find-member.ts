@@ -1,7 +1,6 @@
 import { EtcdOpsError, nearestName, type Surface, type LocalizedText } from '@etcd-ops/core';
 import type { MemberInfo } from '@etcd-ops/etcd-client';
-import { memberName } from '../health/members/member-facts.ts';
-import { plainEndpoint } from '../health/members/member-urls.ts';
+import { memberName, plainEndpoint } from '@etcd-ops/health/members';
 
 /**
  * Finds a member by name, id, peer URL or client URL; undefined when there is none. etcdctl prints ids in hexadecimal, and with `-w json` in

@@ -1,4 +1,4 @@
-import { QUOTA_SHARE_HIGH } from '../health/members/assess-cluster.ts';
+import { QUOTA_SHARE_HIGH } from '@etcd-ops/health/members';
 
 interface Sized {
   status?: { dbBytes: number; dbInUseBytes: number } | undefined;

@@ -2,15 +2,23 @@ import { EtcdOpsError, orError } from '@etcd-ops/core';
 import type { EtcdAccess } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { failureTexts } from '@etcd-ops/texts/failures';
-import { NO_ANSWER } from '../health/members/advice.ts';
-import { assessCluster } from '../health/members/assess-cluster.ts';
-import type { AssessedMember, Assessment } from '../health/members/assessment.ts';
-import { fragmentationOf, healthResult, roleOf, type MembersResult, type Role } from '../health/health-result.ts';
-import { accessFailureOf, wayOutOf } from '../health/members/require-facts.ts';
-import { readMembers, type HashMode, type ObserveOptions, type ReaderOptions } from '../health/members/read-members.ts';
-import { splitSentences } from '../health/members/split-advice.ts';
-import { describeVotes } from '../health/members/votes.ts';
-import { describeAdvice, AdvisedError } from '../health/members/way-out.ts';
+import {
+  accessFailureOf,
+  AdvisedError,
+  assessCluster,
+  describeAdvice,
+  describeVotes,
+  NO_ANSWER,
+  readMembers,
+  splitSentences,
+  wayOutOf,
+  type AssessedMember,
+  type Assessment,
+  type HashMode,
+  type ObserveOptions,
+  type ReaderOptions,
+} from '@etcd-ops/health/members';
+import { fragmentationOf, healthResult, roleOf, type MembersResult, type Role } from '@etcd-ops/health';
 
 export interface ClusterToList {
   /** The name in its fleet. It is absent for a cluster that was given by its endpoints. */

@@ -1,6 +1,6 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
-import { sampleCluster, type SampleMember } from '../health/testing/sample-members.ts';
+import { sampleCluster, type SampleMember } from '@etcd-ops/health/testing';
 import { readAfterElection } from './member-context.ts';
 
 const dead: SampleMember = { answers: false };

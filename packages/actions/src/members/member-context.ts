@@ -1,12 +1,15 @@
 import { isEtcdOpsError, readUntil } from '@etcd-ops/core';
 import type { EtcdAccess } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/texts';
-import { assessCluster } from '../health/members/assess-cluster.ts';
-import type { Assessment } from '../health/members/assessment.ts';
-import { soundEndpoints } from '../health/members/backup-members.ts';
-import { QuotaCache } from '../health/members/quota-cache.ts';
-import { chooseFallback } from '../health/members/reach-cluster.ts';
-import { MemberReader, type HashMode } from '../health/members/read-members.ts';
+import {
+  assessCluster,
+  chooseFallback,
+  MemberReader,
+  QuotaCache,
+  soundEndpoints,
+  type Assessment,
+  type HashMode,
+} from '@etcd-ops/health/members';
 import type { MemberStart } from '../start-files/member-start.ts';
 
 export type MemberEvent =

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { HASH_MODES } from '../health/members/read-members.ts';
+import { HASH_MODES } from '@etcd-ops/health/members';
 
 /** Time for one member to defragment, where a request names none. */
 export const DEFRAG_TIMEOUT_MS = 480_000;

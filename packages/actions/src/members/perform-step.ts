@@ -1,10 +1,7 @@
 import { EtcdOpsError, isEtcdOpsError, pause } from '@etcd-ops/core';
 import { changeMembers, type EtcdMember } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/texts';
-import type { AssessedMember, Assessment } from '../health/members/assessment.ts';
-import { memberName } from '../health/members/member-facts.ts';
-import { isAmong } from '../health/members/member-urls.ts';
-import { isHealthy } from '../health/members/votes.ts';
+import { isAmong, isHealthy, memberName, type AssessedMember, type Assessment } from '@etcd-ops/health/members';
 import { pollCluster, type ClusterSession } from './member-context.ts';
 import { disconnectedVoters, leaderOf, learnerLimitError, notAddable, type ChangeStep } from './plan-change.ts';
 

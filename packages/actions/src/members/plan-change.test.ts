@@ -1,6 +1,6 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import { describe, expect, test } from 'vitest';
-import { hashed, sampleCluster, type SampleMember } from '../health/testing/sample-members.ts';
+import { hashed, sampleCluster, type SampleMember } from '@etcd-ops/health/testing';
 import type { Change } from './members-request.ts';
 import { planChange } from './plan-change.ts';
 import { newMember, planJoin } from './plan-join.ts';

@@ -1,12 +1,25 @@
 import { type EtcdOpsError, renderOn } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
-import { diagnoseLearner, GIVE_ENDPOINTS, manual, runCommand } from '../health/members/advice.ts';
-import type { AssessedMember, Assessment, WayOut } from '../health/members/assessment.ts';
-import { isAccessFailure, memberName } from '../health/members/member-facts.ts';
-import { isAmong, isLoopback, plainEndpoint } from '../health/members/member-urls.ts';
-import { requireQuorum, wayOutOf } from '../health/members/require-facts.ts';
-import { hasVote, isHealthy, votesNeeded } from '../health/members/votes.ts';
-import { AdvisedError } from '../health/members/way-out.ts';
+import {
+  AdvisedError,
+  diagnoseLearner,
+  GIVE_ENDPOINTS,
+  hasVote,
+  isAccessFailure,
+  isAmong,
+  isHealthy,
+  isLoopback,
+  manual,
+  memberName,
+  plainEndpoint,
+  requireQuorum,
+  runCommand,
+  votesNeeded,
+  wayOutOf,
+  type AssessedMember,
+  type Assessment,
+  type WayOut,
+} from '@etcd-ops/health/members';
 import { findMember, requireMember } from './find-member.ts';
 import type { Change } from './members-request.ts';
 

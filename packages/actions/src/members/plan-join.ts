@@ -1,6 +1,6 @@
 import { EtcdOpsError, parseInitialCluster, type MemberSpec } from '@etcd-ops/core';
 import { memberWords } from '@etcd-ops/etcd-client';
-import type { Assessment } from '../health/members/assessment.ts';
+import type { Assessment } from '@etcd-ops/health/members';
 import type { LearnedSettings } from '../start-files/learn-settings.ts';
 import { fileName } from '../start-files/member-file-name.ts';
 import type { MemberStart } from '../start-files/member-start.ts';

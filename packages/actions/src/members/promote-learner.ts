@@ -1,13 +1,17 @@
 import { pause, type EtcdOpsError } from '@etcd-ops/core';
 import { disarm } from '@etcd-ops/etcd-client';
-import { manual, runCommand } from '../health/members/advice.ts';
+import {
+  AdvisedError,
+  isAccessFailure,
+  manual,
+  QUOTA_SHARE_HIGH,
+  runCommand,
+  wayOutOf,
+  type AssessedMember,
+  type Assessment,
+  type HashMode,
+} from '@etcd-ops/health/members';
 import { defragmentMember } from '../defrag/defragment-member.ts';
-import { QUOTA_SHARE_HIGH } from '../health/members/assess-cluster.ts';
-import type { AssessedMember, Assessment } from '../health/members/assessment.ts';
-import { isAccessFailure } from '../health/members/member-facts.ts';
-import { wayOutOf } from '../health/members/require-facts.ts';
-import type { HashMode } from '../health/members/read-members.ts';
-import { AdvisedError } from '../health/members/way-out.ts';
 import { requireMember } from './find-member.ts';
 import { fitsAfterDefrag } from './fits-after-defrag.ts';
 import { pollCluster, type ClusterSession } from './member-context.ts';

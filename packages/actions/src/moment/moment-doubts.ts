@@ -1,7 +1,6 @@
 import { skewAt, Warning, type Inventory, type RestorePlan, type WarningId } from '@etcd-ops/core';
 import { isInFuture } from '@etcd-ops/texts';
-import { alarmPins } from '../health/backups/alarm-pins.ts';
-import { DELETION_ALARM_MS } from '../health/health-limits.ts';
+import { alarmPins, DELETION_ALARM_MS } from '@etcd-ops/health';
 import type { WantedMoment } from '../restore/restore-request.ts';
 import { readDaemonRecords, type DaemonRecords } from './daemon-records.ts';
 import type { ListedBackups } from './listed-backups.ts';

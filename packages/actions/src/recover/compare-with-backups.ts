@@ -6,7 +6,7 @@ import {
   verifyRepository,
   type HashKVResult,
 } from '@etcd-ops/core';
-import type { Fact } from '../health/members/assessment.ts';
+import type { Fact } from '@etcd-ops/health/members';
 import type { RestoreBackups } from '../restore/restore-request.ts';
 
 export interface BackupsContext {

@@ -2,14 +2,18 @@ import { EtcdOpsError, isEtcdOpsError, orError } from '@etcd-ops/core';
 import { EtcdMember, type EtcdAccess } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { failureTexts } from '@etcd-ops/texts/failures';
-import { findListeningAddresses } from '../health/members/ask-peers.ts';
-import { assessCluster } from '../health/members/assess-cluster.ts';
-import { MEMBER_PROBLEMS, type Assessment } from '../health/members/assessment.ts';
-import { isAccessFailure } from '../health/members/member-facts.ts';
-import { accessFailureOf, wayOutOf } from '../health/members/require-facts.ts';
-import { readMembers } from '../health/members/read-members.ts';
-import { describeVotes } from '../health/members/votes.ts';
-import { AdvisedError } from '../health/members/way-out.ts';
+import {
+  accessFailureOf,
+  AdvisedError,
+  assessCluster,
+  describeVotes,
+  findListeningAddresses,
+  isAccessFailure,
+  MEMBER_PROBLEMS,
+  readMembers,
+  wayOutOf,
+  type Assessment,
+} from '@etcd-ops/health/members';
 import { readAfterElection, type WantedFull } from '../members/member-context.ts';
 import type { RestoreBackups } from '../restore/restore-request.ts';
 import { compareWithBackups, type BackupsContext } from './compare-with-backups.ts';

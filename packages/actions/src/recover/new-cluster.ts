@@ -1,14 +1,18 @@
 import { EtcdOpsError, isEtcdOpsError, orError, parseInitialCluster, type MemberSpec } from '@etcd-ops/core';
 import { EtcdMember, type EtcdAccess, type EtcdTlsAccess, type MemberStatus } from '@etcd-ops/etcd-client';
-import { readPeerCluster, findListeningAddresses } from '../health/members/ask-peers.ts';
-import { assessCluster } from '../health/members/assess-cluster.ts';
-import type { Assessment } from '../health/members/assessment.ts';
-import type { MemberFacts } from '../health/members/member-facts.ts';
-import { sharesPeerUrl } from '../health/members/member-urls.ts';
-import { accessFailureOf, wayOutOf } from '../health/members/require-facts.ts';
-import { readMembers } from '../health/members/read-members.ts';
-import { hasVote } from '../health/members/votes.ts';
-import { AdvisedError } from '../health/members/way-out.ts';
+import {
+  accessFailureOf,
+  AdvisedError,
+  assessCluster,
+  findListeningAddresses,
+  hasVote,
+  readMembers,
+  readPeerCluster,
+  sharesPeerUrl,
+  wayOutOf,
+  type Assessment,
+  type MemberFacts,
+} from '@etcd-ops/health/members';
 import { pollCluster } from '../members/member-context.ts';
 import { clusterIdOf, type QuorumRecord } from './quorum-record.ts';
 

@@ -10,8 +10,7 @@ import {
   type DataDirState,
 } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
-import { manual } from '../health/members/advice.ts';
-import { AdvisedError } from '../health/members/way-out.ts';
+import { AdvisedError, manual } from '@etcd-ops/health/members';
 import { isNewerThanBackups, type BackupsEnd, type DirectoryState, type DirectoryStates } from './directory-states.ts';
 import { describeSalvage, DIRECTORY_TEXTS as TEXTS } from './directory-texts.ts';
 import { describeChoice } from './restore-directory.ts';

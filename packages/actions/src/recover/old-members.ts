@@ -1,10 +1,15 @@
 import { EtcdOpsError, type MemberSpec } from '@etcd-ops/core';
 import type { EtcdTlsAccess } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/texts';
-import { manual, runCommand } from '../health/members/advice.ts';
-import { askAddresses, readPeerCluster, type PeerAnswer } from '../health/members/ask-peers.ts';
-import { isAmong } from '../health/members/member-urls.ts';
-import { AdvisedError } from '../health/members/way-out.ts';
+import {
+  AdvisedError,
+  askAddresses,
+  isAmong,
+  manual,
+  readPeerCluster,
+  runCommand,
+  type PeerAnswer,
+} from '@etcd-ops/health/members';
 
 /** What `recover quorum` knows of the cluster that it replaces, in order to check that all its members are stopped. */
 export interface OldCluster {

@@ -1,6 +1,6 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import { describe, expect, test } from 'vitest';
-import { hashed, sampleCluster, type SampleMember } from '../health/testing/sample-members.ts';
+import { hashed, sampleCluster, type SampleMember } from '@etcd-ops/health/testing';
 import { planMembers } from './plan-member.ts';
 
 const dead: SampleMember = { answers: false };

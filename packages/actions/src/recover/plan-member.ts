@@ -1,12 +1,20 @@
 import { EtcdOpsError, joinTexts, type RecordedMember } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
-import { GIVE_ENDPOINTS, manual } from '../health/members/advice.ts';
-import { MEMBER_PROBLEMS, type AssessedMember, type Assessment } from '../health/members/assessment.ts';
-import { isAccessFailure } from '../health/members/member-facts.ts';
-import { isLoopback, ownClientUrls, sharesPeerUrl } from '../health/members/member-urls.ts';
-import { wayOutOf } from '../health/members/require-facts.ts';
-import { hasVote, votesNeeded } from '../health/members/votes.ts';
-import { AdvisedError } from '../health/members/way-out.ts';
+import {
+  AdvisedError,
+  GIVE_ENDPOINTS,
+  hasVote,
+  isAccessFailure,
+  isLoopback,
+  manual,
+  MEMBER_PROBLEMS,
+  ownClientUrls,
+  sharesPeerUrl,
+  votesNeeded,
+  wayOutOf,
+  type AssessedMember,
+  type Assessment,
+} from '@etcd-ops/health/members';
 import { findMember, unknownMember } from '../members/find-member.ts';
 import {
   ADDS_WITH_QUORUM,

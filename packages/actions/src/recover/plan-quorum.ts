@@ -14,10 +14,14 @@ import {
 } from '@etcd-ops/core';
 import { memberWords } from '@etcd-ops/etcd-client';
 import { type LocalizedText, sentWarningsIn, warningTexts } from '@etcd-ops/texts';
-import { manual, runCommand } from '../health/members/advice.ts';
-import { findListeningAddresses } from '../health/members/ask-peers.ts';
-import { sharesPeerUrl, urlsFromHere } from '../health/members/member-urls.ts';
-import { AdvisedError } from '../health/members/way-out.ts';
+import {
+  AdvisedError,
+  findListeningAddresses,
+  manual,
+  runCommand,
+  sharesPeerUrl,
+  urlsFromHere,
+} from '@etcd-ops/health/members';
 import type { WantedFull, MemberContext } from '../members/member-context.ts';
 import { DATA_DIR } from '../members/plan-join.ts';
 import { v2Warnings } from '../restore/applications/v2-warning.ts';

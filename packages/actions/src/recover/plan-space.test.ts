@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { hashed, sampleCluster, type SampleMember } from '../health/testing/sample-members.ts';
+import { hashed, sampleCluster, type SampleMember } from '@etcd-ops/health/testing';
 import { planSpace, safeRevision } from './plan-space.ts';
 
 const NOSPACE = [{ memberId: 1n, kind: 'NOSPACE' as const }];

@@ -1,10 +1,15 @@
 import { formatBytes, type LocalizedText } from '@etcd-ops/texts';
+import {
+  accessFailureOf,
+  AdvisedError,
+  QUOTA_SHARE_HIGH,
+  requireQuorum,
+  runCommand,
+  type AssessedMember,
+  type Assessment,
+  type WayOut,
+} from '@etcd-ops/health/members';
 import { reclaimableBytes, type DefragLimits } from '../defrag/defrag-plan.ts';
-import { runCommand } from '../health/members/advice.ts';
-import { QUOTA_SHARE_HIGH } from '../health/members/assess-cluster.ts';
-import type { AssessedMember, Assessment, WayOut } from '../health/members/assessment.ts';
-import { accessFailureOf, requireQuorum } from '../health/members/require-facts.ts';
-import { AdvisedError } from '../health/members/way-out.ts';
 import type { SpaceResult } from './recover-result.ts';
 
 /** A file always has some free pages, and a member is not paused for fewer than these. */

@@ -1,8 +1,6 @@
 import { isEtcdOpsError, orError, type EtcdOpsError } from '@etcd-ops/core';
 import { disarm, proveWrite } from '@etcd-ops/etcd-client';
-import { manual, runCommand } from '../health/members/advice.ts';
-import type { Assessment } from '../health/members/assessment.ts';
-import { AdvisedError } from '../health/members/way-out.ts';
+import { AdvisedError, manual, runCommand, type Assessment } from '@etcd-ops/health/members';
 import { ClusterSession, pollCluster, type MemberContext } from '../members/member-context.ts';
 import { memberAt, performStep } from '../members/perform-step.ts';
 import { chooseNextLeader, leaderOf, planChange, refused, type ChangeStep } from '../members/plan-change.ts';

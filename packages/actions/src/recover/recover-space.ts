@@ -2,12 +2,15 @@ import { firstFailure, isEtcdOpsError, type EtcdOpsError, renderOn } from '@etcd
 import { disarm, proveWrite } from '@etcd-ops/etcd-client';
 import { createLogger, systemClock } from '@etcd-ops/service-kit';
 import type { z } from 'zod';
+import {
+  AdvisedError,
+  manual,
+  QUOTA_SHARE_HIGH,
+  requireQuorum,
+  type AssessedMember,
+  type Assessment,
+} from '@etcd-ops/health/members';
 import { defragCluster, type DefragReport } from '../defrag/defrag.ts';
-import { manual } from '../health/members/advice.ts';
-import { QUOTA_SHARE_HIGH } from '../health/members/assess-cluster.ts';
-import type { AssessedMember, Assessment } from '../health/members/assessment.ts';
-import { requireQuorum } from '../health/members/require-facts.ts';
-import { AdvisedError } from '../health/members/way-out.ts';
 import { ClusterSession, type MemberContext } from '../members/member-context.ts';
 import { planSpace, RECLAIM_BYTES_MIN, safeRevision, type SpaceSteps } from './plan-space.ts';
 import { spaceRequestSchema, type SpaceRequest } from './recover-request.ts';

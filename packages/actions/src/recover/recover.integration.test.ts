@@ -15,9 +15,7 @@ import {
   type TestEtcd,
 } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
-import { assessCluster } from '../health/members/assess-cluster.ts';
-import { chooseBackupMembers } from '../health/members/backup-members.ts';
-import { readMembers } from '../health/members/read-members.ts';
+import { assessCluster, chooseBackupMembers, readMembers } from '@etcd-ops/health/members';
 import { applyMemberChange, planMemberChange } from '../members/change-members.ts';
 import { ClusterSession, type WantedFull, type MemberContext } from '../members/member-context.ts';
 import { performStep } from '../members/perform-step.ts';

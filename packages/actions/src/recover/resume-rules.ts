@@ -1,8 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { EtcdOpsError } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
-import { manual, runCommand } from '../health/members/advice.ts';
-import { AdvisedError } from '../health/members/way-out.ts';
+import { AdvisedError, manual, runCommand } from '@etcd-ops/health/members';
 
 /** What the user has decided about an unfinished recovery. `--yes` sets neither. */
 export interface ResumeChoice {

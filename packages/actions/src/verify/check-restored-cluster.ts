@@ -1,7 +1,5 @@
 import { EtcdCluster, type EtcdAccess } from '@etcd-ops/etcd-client';
-import { assessCluster } from '../health/members/assess-cluster.ts';
-import { isAmong } from '../health/members/member-urls.ts';
-import { readMembers } from '../health/members/read-members.ts';
+import { assessCluster, isAmong, readMembers } from '@etcd-ops/health/members';
 import { writeKey } from './rehearse-recovery.ts';
 
 export interface RestoredCluster {

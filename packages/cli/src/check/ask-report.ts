@@ -1,5 +1,5 @@
 import type { ServicesReport } from '@etcd-ops/actions/check';
-import { judgeApply, judgeNodes, judgeServices } from '@etcd-ops/actions/health';
+import { judgeApply, judgeNodes, judgeServices } from '@etcd-ops/health';
 import { readConnectionFile } from '@etcd-ops/bus';
 import { EtcdOpsError, orError } from '@etcd-ops/core';
 import { natsAccess, readHostFilesFailures, requestOptions, type NatsOptions, type OpsOptions } from '@etcd-ops/daemon';

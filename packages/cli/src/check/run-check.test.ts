@@ -1,5 +1,5 @@
-import { judgeCluster } from '@etcd-ops/actions/health';
-import { sampleProblems } from '@etcd-ops/actions/health/testing';
+import { judgeCluster } from '@etcd-ops/health';
+import { sampleProblems } from '@etcd-ops/health/testing';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test, vi } from 'vitest';
 import { runProgram } from '../program.ts';

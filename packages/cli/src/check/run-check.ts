@@ -10,7 +10,7 @@ import {
   type OffsiteStore,
   type ServicesReport,
 } from '@etcd-ops/actions/check';
-import type { DescribedProblem } from '@etcd-ops/actions/health';
+import type { DescribedProblem } from '@etcd-ops/health';
 import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError, renderOn } from '@etcd-ops/core';
 import { stateDirectory } from '@etcd-ops/daemon';

@@ -65,7 +65,7 @@ export async function findWorkingEndpoints(
   const recorded = await fromStore(store, host, (opened) => readRecordedCluster(opened, name));
   if (recorded === undefined || recorded.members.length < 2) return options['endpoints'];
   const [{ findReachableEndpoints }, { accessFromFlags }] = await Promise.all([
-    import('@etcd-ops/actions/health'),
+    import('@etcd-ops/health/members'),
     import('../daemon/etcd-access.ts'),
   ]);
   await using access = await accessFromFlags(options);

@@ -1,7 +1,7 @@
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describeProblem, fleetReach } from '@etcd-ops/actions/health';
-import { sampleProblems } from '@etcd-ops/actions/health/testing';
+import { describeProblem, fleetReach } from '@etcd-ops/health';
+import { sampleProblems } from '@etcd-ops/health/testing';
 import { describeError } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
 import { COMMANDS } from '../commands/command-list.ts';

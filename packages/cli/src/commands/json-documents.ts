@@ -2,7 +2,7 @@ import { rollbackResultSchema } from '@etcd-ops/actions/rollback';
 import { compactResultSchema } from '@etcd-ops/actions/compact';
 import { undeleteResultSchema } from '@etcd-ops/actions/undelete';
 import { ensureResultSchema } from '@etcd-ops/actions/ensure';
-import { describedProblemSchema, invariantsSchema, membersResultSchema } from '@etcd-ops/actions/health';
+import { describedProblemSchema, invariantsSchema, membersResultSchema } from '@etcd-ops/health';
 import { memberChangeResultSchema } from '@etcd-ops/actions/members';
 import { mirrorComparisonSchema, mirroredSchema, mirrorStatusSchema } from '@etcd-ops/actions/mirror';
 import {

@@ -1,4 +1,4 @@
-import { describeCause } from '@etcd-ops/actions/health';
+import { describeCause } from '@etcd-ops/health';
 import { failureOf, type Failure } from '@etcd-ops/bus';
 import {
   ERROR_CODES,

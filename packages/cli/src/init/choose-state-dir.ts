@@ -3,7 +3,7 @@ import { existsSync, realpathSync } from 'node:fs';
 import { lchown } from 'node:fs/promises';
 import { homedir, hostname } from 'node:os';
 import { dirname, join, relative } from 'node:path';
-import { describeNearlyFull, judgeDisk, kindOf, readHostDisk } from '@etcd-ops/actions/health';
+import { describeNearlyFull, judgeDisk, kindOf, readHostDisk } from '@etcd-ops/health';
 import {
   encodeClusterName,
   isLiveWriter,

@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { HOW_TO_MEASURE, readEvictionHard } from '@etcd-ops/actions/health';
+import { HOW_TO_MEASURE, readEvictionHard } from '@etcd-ops/health';
 import { findEncryptionConfig } from '@etcd-ops/actions/hosts';
 import { diskRecordPath, hostPath, mountAt, readMounts, writeFileAtomic, type DiskRecord } from '@etcd-ops/core';
 import { findLocalMembers } from '@etcd-ops/etcd-client';

@@ -13,7 +13,7 @@ import {
   type WriterEntry,
   type WriterRecord,
 } from '@etcd-ops/core';
-import { isLoopback } from '@etcd-ops/actions/health';
+import { isLoopback } from '@etcd-ops/health/members';
 import { isPossibleOriginal, ORIGINAL_BOOT_MS } from '@etcd-ops/daemon';
 import { compareStoredEnd } from '@etcd-ops/service-kit';
 import { clusterFromOptions } from '../daemon/cluster-from-options.ts';

@@ -1,9 +1,9 @@
-import { readAccessWithRecord, tryReadRecordedCluster } from '@etcd-ops/actions/health';
+import { readAccessWithRecord, tryReadRecordedCluster } from '@etcd-ops/health/members';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import type { EtcdAccess } from '@etcd-ops/etcd-client';
 import { etcdAccess } from '@etcd-ops/service-kit';
-import { accessFromFlags } from '../daemon/etcd-access.ts';
 import { connectFleet, hasLabels, labelsOf, type NatsOptions, readSpecs, readFleetSpec } from '@etcd-ops/daemon';
+import { accessFromFlags } from '../daemon/etcd-access.ts';
 import { passwordFileOf } from '../daemon/password-file.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import { etcdSpecOf, withoutReplacedUsers } from '../options/etcd-spec.ts';

@@ -1,4 +1,4 @@
-import { hashed, sampleCluster } from '@etcd-ops/actions/health/testing';
+import { hashed, sampleCluster } from '@etcd-ops/health/testing';
 import { membersFailure } from '@etcd-ops/actions/members';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { displayWidth } from '@etcd-ops/texts';

@@ -1,4 +1,5 @@
-import { type AssessedMember, type Role } from '@etcd-ops/actions/health';
+import type { AssessedMember } from '@etcd-ops/health/members';
+import type { Role } from '@etcd-ops/health';
 import { describeMember, membersNotes, type ListedCluster } from '@etcd-ops/actions/members';
 import { COLON, formatBytes, formatCount, type Language, type LocalizedText } from '@etcd-ops/texts';
 import { describeFailure } from '@etcd-ops/texts/failures';

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { QuotaCache } from '@etcd-ops/actions/health';
+import { QuotaCache } from '@etcd-ops/health/members';
 import {
   adviseOnNoAnswer,
   listMembers,

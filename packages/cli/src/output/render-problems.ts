@@ -1,4 +1,4 @@
-import { describeProblem, type DescribedProblem, type HealthProblem } from '@etcd-ops/actions/health';
+import { describeProblem, type DescribedProblem, type HealthProblem } from '@etcd-ops/health';
 import {
   formatAgo,
   formatCount,

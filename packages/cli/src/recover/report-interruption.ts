@@ -1,4 +1,5 @@
-import { describeRecovery, recoveryFactsOf } from '@etcd-ops/actions/health';
+import { describeRecovery } from '@etcd-ops/health';
+import { recoveryFactsOf } from '@etcd-ops/health/recovery';
 import type { HostRecord, HostsContext } from '@etcd-ops/actions/hosts';
 import { EtcdOpsError } from '@etcd-ops/core';
 

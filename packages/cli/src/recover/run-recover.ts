@@ -1,4 +1,4 @@
-import { readAccessWithRecord } from '@etcd-ops/actions/health';
+import { readAccessWithRecord } from '@etcd-ops/health/members';
 import type { MemberRecoveryContext, QuorumContext } from '@etcd-ops/actions/recover';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { stateDirectory } from '@etcd-ops/daemon';

@@ -1,4 +1,4 @@
-import { newestProof, reportFromStatus } from '@etcd-ops/actions/health';
+import { newestProof, reportFromStatus } from '@etcd-ops/health';
 import {
   askFleetPage,
   askFleetStatus,

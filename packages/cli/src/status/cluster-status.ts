@@ -1,7 +1,8 @@
 import type { RunningServices, StandingAlarms, StandingFailure, StatusAnswer } from '@etcd-ops/bus';
 import { ERROR_CODES, type ErrorCode, generalRemedy } from '@etcd-ops/core';
 import { nextTicks, type NextTicks } from '@etcd-ops/service-kit/schedules';
-import type { DescribedProblem, EtcdHealth } from '@etcd-ops/actions/health';
+import type { DescribedProblem } from '@etcd-ops/health';
+import type { EtcdHealth } from '@etcd-ops/health/members';
 import type { Invariants } from '@etcd-ops/texts';
 import type { ShownRetention } from '@etcd-ops/texts/retention';
 import type { RepositoryAnswer } from './repository-status.ts';

@@ -1,4 +1,4 @@
-import { describeCause, isMirrorSilent } from '@etcd-ops/actions/health';
+import { describeCause, isMirrorSilent } from '@etcd-ops/health';
 import type { LastDone } from '@etcd-ops/bus';
 import { deletionInWords, formatAgo, formatTime, type Language, oneLine } from '@etcd-ops/texts';
 import type { ClusterStatus } from './cluster-status.ts';

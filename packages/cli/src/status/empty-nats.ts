@@ -1,4 +1,4 @@
-import type { HealthProblem } from '@etcd-ops/actions/health';
+import type { HealthProblem } from '@etcd-ops/health';
 import type { ClusterSpec, StatusAnswer } from '@etcd-ops/bus';
 import { storeSpecSchema } from '@etcd-ops/core';
 import { connectFleet, type NatsOptions } from '@etcd-ops/daemon';

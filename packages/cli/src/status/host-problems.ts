@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import { readFingerprints, type HealthFacts, type HealthProblem } from '@etcd-ops/actions/health';
+import { readFingerprints, type HealthFacts, type HealthProblem } from '@etcd-ops/health';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { FenceFiles, readDaemonRecord, readFenceProblems, readHostFilesProblems } from '@etcd-ops/daemon';

@@ -1,4 +1,5 @@
-import { askMembers, compareChain, type Assessment, type HealthFacts } from '@etcd-ops/actions/health';
+import { askMembers, type Assessment } from '@etcd-ops/health/members';
+import { compareChain, type HealthFacts } from '@etcd-ops/health';
 import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
 import { processEnvironment } from '@etcd-ops/service-kit';
 import { etcdctlOptions } from '../daemon/etcdctl-variables.ts';

@@ -1,4 +1,4 @@
-import { describeClusters, PROBLEM_IDS, type DescribedProblem } from '@etcd-ops/actions/health';
+import { describeClusters, PROBLEM_IDS, type DescribedProblem } from '@etcd-ops/health';
 import type { ProblemGroup } from '@etcd-ops/bus';
 import { COLON, displayWidth, wrap, type Language } from '@etcd-ops/texts';
 import { renderProblem, severityWord } from '../output/render-problems.ts';

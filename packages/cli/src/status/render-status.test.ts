@@ -1,4 +1,4 @@
-import { groupOf, judgeCluster, judgeServices, type HealthProblem } from '@etcd-ops/actions/health';
+import { groupOf, judgeCluster, judgeServices, type HealthProblem } from '@etcd-ops/health';
 import type { ClusterReport } from '@etcd-ops/bus';
 import { EtcdOpsError, Warning } from '@etcd-ops/core';
 import { displayWidth, type Language } from '@etcd-ops/texts';

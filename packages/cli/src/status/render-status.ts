@@ -1,5 +1,5 @@
+import { databaseBytes } from '@etcd-ops/health/members';
 import {
-  databaseBytes,
   isWell,
   unconfigured,
   liveHead,
@@ -9,14 +9,14 @@ import {
   restorableState,
   type DescribedProblem,
   type HealthFacts,
-} from '@etcd-ops/actions/health';
+} from '@etcd-ops/health';
 import type { ProblemGroup } from '@etcd-ops/bus';
 import type { Warning } from '@etcd-ops/core';
 import { displayWidth, warningTexts, type Language } from '@etcd-ops/texts';
+import { summarizePolicy } from '@etcd-ops/texts/retention';
 import { invariantRows } from '../output/invariant-rows.ts';
 import { TERMINAL } from '../output/reach-flags.ts';
 import { renderProblems } from '../output/render-problems.ts';
-import { summarizePolicy } from '@etcd-ops/texts/retention';
 import type { ClusterStatus } from './cluster-status.ts';
 import { DetailRows, type Row } from './detail-rows.ts';
 import { clustersOf, fitsScreen, groupByCause, renderFleet, type Screen } from './render-fleet.ts';

@@ -1,4 +1,4 @@
-import { copyLimitMs, type HealthProblem } from '@etcd-ops/actions/health';
+import { copyLimitMs, type HealthProblem } from '@etcd-ops/health';
 import type { DestinationSpec, StatusAnswer } from '@etcd-ops/bus';
 import { describeStoreSpec, orError, readReceipt, receiptKey, type Inventory, type ObjectStore } from '@etcd-ops/core';
 

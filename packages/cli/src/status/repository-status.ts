@@ -20,13 +20,7 @@ import {
   type Warning,
   type WriterEntry,
 } from '@etcd-ops/core';
-import {
-  newestSeen,
-  readBackupFacts,
-  readRemoteFacts,
-  type BackupFacts,
-  type HealthFacts,
-} from '@etcd-ops/actions/health';
+import { newestSeen, readBackupFacts, readRemoteFacts, type BackupFacts, type HealthFacts } from '@etcd-ops/health';
 import { unstoredWarnings } from '@etcd-ops/actions/moment';
 import { readFastClockMs, stateDirectory } from '@etcd-ops/daemon';
 import { parseRecordedSpec } from '@etcd-ops/service-kit';

@@ -7,12 +7,9 @@
  *
  * `judgeCluster` turns them into invariants and problems. A source that is out of reach leaves its part unknown, and a cluster that no source names is not shown.
  */
+import { askMembers, databaseBytes, describeEtcd, describeMembers } from '@etcd-ops/health/members';
 import {
-  askMembers,
   compareChain,
-  databaseBytes,
-  describeEtcd,
-  describeMembers,
   groupOf,
   judgeCluster,
   judgeDisk,
@@ -21,12 +18,12 @@ import {
   judgeNodes,
   judgeServices,
   readHostDisk,
-  readHostRecovery,
   withStoredEnd,
   type HealthFacts,
   type HealthProblem,
   type HostDisk,
-} from '@etcd-ops/actions/health';
+} from '@etcd-ops/health';
+import { readHostRecovery } from '@etcd-ops/health/recovery';
 import { readConnectionFile, type ClusterSpec, type StatusAnswer } from '@etcd-ops/bus';
 import { EtcdOpsError, isCriticallyFull } from '@etcd-ops/core';
 import { etcdAccess } from '@etcd-ops/service-kit';
@@ -39,11 +36,11 @@ import {
   stateDirectory,
 } from '@etcd-ops/daemon';
 import { shellLine, terminalLanguage, type Language } from '@etcd-ops/texts';
+import { findRetention } from '@etcd-ops/actions/retention';
 import { DEFAULT_CLUSTER } from '../options/repository-options.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { describeProblems } from '../output/render-problems.ts';
 import { say } from '../output/say.ts';
-import { findRetention } from '@etcd-ops/actions/retention';
 import { specsOfStateDir } from '../store/daemon-specs.ts';
 import { describeStore } from '../store/places.ts';
 import { findRecovery } from '../store/recovery-note.ts';

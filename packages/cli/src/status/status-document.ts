@@ -1,4 +1,4 @@
-import { describedProblemSchema, invariantsSchema, verdictResultSchema } from '@etcd-ops/actions/health';
+import { describedProblemSchema, invariantsSchema, verdictResultSchema } from '@etcd-ops/health';
 import { oldRestoresSchema, standingAlarmsSchema } from '@etcd-ops/bus';
 import { z } from 'zod';
 import { shownRetentionSchema } from '../retention/retention-documents.ts';

@@ -79,7 +79,7 @@ export function isLoopback(endpoint: string): boolean {
 /** Returns whether a program of this host listens on etcd's default port, 094B in hex. Source of the table: proc_net(5). */
 export async function isDefaultPortServed(procNet: string): Promise<boolean> {
   if (process.platform !== 'linux') {
-    const { findListeningAddresses } = await import('@etcd-ops/actions/health');
+    const { findListeningAddresses } = await import('@etcd-ops/health/members');
     return (await findListeningAddresses(['http://127.0.0.1:2379'])).length > 0;
   }
   const tables = await Promise.all(

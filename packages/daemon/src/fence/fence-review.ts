@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import { isLoopback } from '@etcd-ops/actions/health';
+import { isLoopback } from '@etcd-ops/health/members';
 import {
   closeTimeline,
   isLiveWriter,

@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import { isLoopback } from '@etcd-ops/actions/health';
+import { isLoopback } from '@etcd-ops/health/members';
 import type { WriterRecord } from '@etcd-ops/core';
 
 /** An original that boots within this time after its clone keeps the repository. A renamed host waits as long, once. */

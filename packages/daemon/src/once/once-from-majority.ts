@@ -1,6 +1,6 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { chooseBackupMembers } from '@etcd-ops/actions/health';
+import { chooseBackupMembers } from '@etcd-ops/health/members';
 import type { ClusterSpec, LastDone } from '@etcd-ops/bus';
 import { openStore } from '@etcd-ops/core';
 import { etcdAccess, recordSpec } from '@etcd-ops/service-kit';

@@ -1,5 +1,6 @@
 import { hostname } from 'node:os';
-import { isLoopback, sharedSettings } from '@etcd-ops/actions/health';
+import { isLoopback } from '@etcd-ops/health/members';
+import { sharedSettings } from '@etcd-ops/health';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import {
   pollUntil,

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
-import { databaseBytes, judgeHealth, QuotaCache, type Assessment } from '@etcd-ops/actions/health';
+import { databaseBytes, QuotaCache, type Assessment } from '@etcd-ops/health/members';
+import { judgeHealth } from '@etcd-ops/health';
 import { clusterKey, clusterSpecs, type ClusterSpec } from '@etcd-ops/bus';
 import { answerWithin, isEtcdOpsError, monotonicMs, openStore, systemClock, type ObjectStore } from '@etcd-ops/core';
 import {

@@ -1,4 +1,4 @@
-import type { JudgedDisks } from '@etcd-ops/actions/health';
+import type { JudgedDisks } from '@etcd-ops/health';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { fakeDisk } from '@etcd-ops/core/testing';
 import type { Observation } from '@etcd-ops/scheduler';

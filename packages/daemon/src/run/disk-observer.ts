@@ -3,10 +3,10 @@ import {
   judgeDisk,
   judgeMemberDisks,
   readHostDisk,
-  surveyCluster,
   type HostDisk,
   type JudgedDisks,
-} from '@etcd-ops/actions/health';
+} from '@etcd-ops/health';
+import { surveyCluster } from '@etcd-ops/health/members';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { monotonicMs } from '@etcd-ops/core';
 import type { Observation } from '@etcd-ops/scheduler';

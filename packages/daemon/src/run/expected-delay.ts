@@ -1,4 +1,4 @@
-import { ruleOf, UNSTORED_MS } from '@etcd-ops/actions/health';
+import { ruleOf, UNSTORED_MS } from '@etcd-ops/health';
 import { monotonicMs, type Clock } from '@etcd-ops/core';
 import type { Observation } from '@etcd-ops/scheduler';
 import { WriterWait, type ServiceContext } from '@etcd-ops/service-kit';

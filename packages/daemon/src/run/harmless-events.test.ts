@@ -2,7 +2,7 @@
  * Simulates the election of three daemons on manual clocks. Their readings of the records, their judgement of divergence and the problems that
  * standbys report are real; etcd, the store and the capture are a model. `bin/chaos admin --harmless` plays such events with real processes.
  */
-import { ruleOf } from '@etcd-ops/actions/health';
+import { ruleOf } from '@etcd-ops/health';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { encodeWriter, Random, writerKey, type ObjectStore } from '@etcd-ops/core';
 import { ManualClock } from '@etcd-ops/core/testing';

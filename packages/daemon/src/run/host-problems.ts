@@ -1,11 +1,6 @@
 import { hostname } from 'node:os';
-import {
-  readFingerprints,
-  readHostRecovery,
-  recordDiffers,
-  withRecovery,
-  type HealthProblem,
-} from '@etcd-ops/actions/health';
+import { readFingerprints, recordDiffers, type HealthProblem } from '@etcd-ops/health';
+import { readHostRecovery, withRecovery } from '@etcd-ops/health/recovery';
 import { failureOf, type ClusterSpec } from '@etcd-ops/bus';
 import { monotonicMs, readClusterRecord, responseTimeout, type Clock } from '@etcd-ops/core';
 import { partialObservation, type Observation, type repositoryLog } from '@etcd-ops/scheduler';

@@ -5,7 +5,7 @@
 import { copyFile, link, readdir } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { basename, dirname, join } from 'node:path';
-import type { HealthProblem } from '@etcd-ops/actions/health';
+import type { HealthProblem } from '@etcd-ops/health';
 import { eventsStream, privateStorePath } from '@etcd-ops/bus';
 import { isWithin, makeDirectories, syncDirectory } from '@etcd-ops/core';
 

@@ -1,4 +1,4 @@
-import type { HealthFacts } from '@etcd-ops/actions/health';
+import type { HealthFacts } from '@etcd-ops/health';
 import { ManualClock } from '@etcd-ops/core/testing';
 import { expect, test, vi } from 'vitest';
 import { StandbyHealth } from './standby-health.ts';

@@ -1,12 +1,12 @@
 import {
   compareChain,
   judgeCluster,
-  QuotaCache,
   readBackupFacts,
   readRemoteFacts,
   type HealthFacts,
   type LastStored,
-} from '@etcd-ops/actions/health';
+} from '@etcd-ops/health';
+import { QuotaCache } from '@etcd-ops/health/members';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import {
   EtcdOpsError,

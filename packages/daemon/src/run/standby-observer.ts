@@ -1,12 +1,11 @@
 import {
   readAccessWithRecord,
-  judgeHealth,
   surveyCluster,
   urlsFromHere,
   type Assessment,
-  type HealthProblem,
   type QuotaCache,
-} from '@etcd-ops/actions/health';
+} from '@etcd-ops/health/members';
+import { judgeHealth, type HealthProblem } from '@etcd-ops/health';
 import { failureOf, type ClusterSpec } from '@etcd-ops/bus';
 import { monotonicMs, renewalDueMs, responseTimeout, type Clock } from '@etcd-ops/core';
 import { EtcdMember } from '@etcd-ops/etcd-client';

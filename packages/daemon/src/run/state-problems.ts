@@ -1,7 +1,7 @@
 // What a daemon has had to give up leaves no trace in its health a moment later, so the state directory keeps it.
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import type { HealthProblem } from '@etcd-ops/actions/health';
+import type { HealthProblem } from '@etcd-ops/health';
 import { tryReadJson, writeFileAtomic } from '@etcd-ops/core';
 import { z } from 'zod';
 import { readSetAsideProblems } from './set-aside.ts';

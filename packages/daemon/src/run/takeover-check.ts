@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import { readAccessWithRecord, findReachableEndpoints } from '@etcd-ops/actions/health';
+import { readAccessWithRecord, findReachableEndpoints } from '@etcd-ops/health/members';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import {
   EtcdOpsError,

@@ -1,4 +1,4 @@
-import { currentEtcd } from '@etcd-ops/actions/health';
+import { currentEtcd } from '@etcd-ops/health';
 import { etcdFlags, planStart } from '@etcd-ops/actions/start-files';
 import type { ClusterReport } from '@etcd-ops/bus';
 import { isEtcdOpsError, parseInitialCluster } from '@etcd-ops/core';

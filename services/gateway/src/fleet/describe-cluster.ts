@@ -1,4 +1,4 @@
-import { currentEtcd, failedTaskProblem, groupOf, isMirrorSilent } from '@etcd-ops/actions/health';
+import { currentEtcd, failedTaskProblem, groupOf, isMirrorSilent } from '@etcd-ops/health';
 import type { ClusterReport, MirrorReport, Progress } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import type { ClusterDetails, ClusterMirror, ClusterTask } from '@etcd-ops/http-api';

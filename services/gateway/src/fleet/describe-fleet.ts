@@ -3,10 +3,8 @@ import type { FailureDescription } from '@etcd-ops/texts/failures';
 import {
   clusterState,
   currentEtcd,
-  databaseBytes,
   describeProblem,
   groupOf,
-  isAlmostFull,
   isCapturing,
   isProtected,
   judgeCluster,
@@ -19,7 +17,8 @@ import {
   restorableMs,
   summarizeAlarms,
   fleetReach,
-} from '@etcd-ops/actions/health';
+} from '@etcd-ops/health';
+import { databaseBytes, isAlmostFull } from '@etcd-ops/health/members';
 import type { ClusterReport } from '@etcd-ops/bus';
 import { EtcdOpsError, ERROR_CODES, type ErrorCode } from '@etcd-ops/core';
 import {

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { restorableMs } from '@etcd-ops/actions/health';
+import { restorableMs } from '@etcd-ops/health';
 import {
   callApi,
   fleetAnswerSchema,

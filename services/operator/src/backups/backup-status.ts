@@ -1,4 +1,4 @@
-import { isProofUnknown, judgeHealth } from '@etcd-ops/actions/health';
+import { isProofUnknown, judgeHealth } from '@etcd-ops/health';
 import type { ClusterReport } from '@etcd-ops/bus';
 import { clusterOfBackup } from '@etcd-ops/service-kit';
 import { buildConditions, timeOf, type Finding } from '../control/conditions.ts';

@@ -6,7 +6,7 @@ import {
   ruleOf,
   type ClusterState,
   type HealthProblem,
-} from '@etcd-ops/actions/health';
+} from '@etcd-ops/health';
 import type { ClusterReport, ListAnswer } from '@etcd-ops/bus';
 import { INVARIANT_TEXTS, type Invariants } from '@etcd-ops/texts';
 import type { Finding } from '../control/conditions.ts';

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { PROBLEM_IDS, type HealthProblem } from '@etcd-ops/actions/health';
+import { PROBLEM_IDS, type HealthProblem } from '@etcd-ops/health';
 import { ERROR_CODES } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
 import { describeFailure } from '../control/conditions.ts';

@@ -1,10 +1,4 @@
-import {
-  describeCause,
-  describeProblem,
-  ETCD_PROBLEMS,
-  problemInOneLine,
-  type HealthProblem,
-} from '@etcd-ops/actions/health';
+import { describeCause, describeProblem, ETCD_PROBLEMS, problemInOneLine, type HealthProblem } from '@etcd-ops/health';
 import type { EtcdFacts, Failure } from '@etcd-ops/bus';
 import { renderOn } from '@etcd-ops/core';
 import { keepCommands } from '@etcd-ops/kubernetes/objects';

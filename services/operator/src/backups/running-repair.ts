@@ -1,4 +1,4 @@
-import type { HealthProblem } from '@etcd-ops/actions/health';
+import type { HealthProblem } from '@etcd-ops/health';
 import type { EtcdFacts } from '@etcd-ops/bus';
 import type { EtcdBackup } from '../resources/etcd-backup.ts';
 import type { EtcdTask } from '../resources/etcd-task.ts';

@@ -1,4 +1,4 @@
-import { assessCluster, readMembers } from '@etcd-ops/actions/health';
+import { assessCluster, readMembers } from '@etcd-ops/health/members';
 import { memberAt } from '@etcd-ops/actions/members';
 import {
   applyMemberRecovery,

@@ -1,4 +1,4 @@
-import { hasVote, votesNeeded } from '@etcd-ops/actions/health';
+import { hasVote, votesNeeded } from '@etcd-ops/health/members';
 import type { MemberRecoveryPlan } from '@etcd-ops/actions/recover';
 import { taskCommand } from '../control/task-command.ts';
 import { statefulSetNameOf, type PlannedMember, type TaskPlan } from '../resources/etcd-task.ts';

@@ -1,4 +1,4 @@
-import { assessCluster, readMembers } from '@etcd-ops/actions/health';
+import { assessCluster, readMembers } from '@etcd-ops/health/members';
 import { firstFailure, isEtcdOpsError } from '@etcd-ops/core';
 import { describeThrown } from '../control/conditions.ts';
 import { taskCommand } from '../control/task-command.ts';

@@ -1,5 +1,5 @@
 import { readdirSync } from 'node:fs';
-import { assessCluster, readMembers } from '@etcd-ops/actions/health';
+import { assessCluster, readMembers } from '@etcd-ops/health/members';
 import { applyMemberRecovery, planMemberRecovery, type MemberRecoveryContext } from '@etcd-ops/actions/recover';
 import { distinctEtcdVersions, startEtcd } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';

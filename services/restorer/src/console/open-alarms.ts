@@ -1,5 +1,5 @@
 import { standingAlarms, type DeletionAlarm, type DeletionWatch, type ClusterReport } from '@etcd-ops/bus';
-import { alarmsNotUndone, summarizeAlarms } from '@etcd-ops/actions/health';
+import { alarmsNotUndone, summarizeAlarms } from '@etcd-ops/health';
 import { monotonicMs, stretched, withTimeout } from '@etcd-ops/core';
 
 /** Minimum interval between two reads of a cluster's pins. Each lists a folder of the store, and the operator polls all day. */

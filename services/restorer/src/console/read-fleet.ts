@@ -24,13 +24,7 @@ import {
   type StandingFailure,
   type Stored,
 } from '@etcd-ops/bus';
-import {
-  buildReport,
-  locateStore,
-  MESSAGE_LENGTH_MAX,
-  withoutKnownAlarms,
-  withStoreOutages,
-} from '@etcd-ops/actions/health';
+import { buildReport, locateStore, MESSAGE_LENGTH_MAX, withoutKnownAlarms, withStoreOutages } from '@etcd-ops/health';
 import { monotonicMs } from '@etcd-ops/core';
 import { durableState } from '../durable-state.ts';
 import { knownMirrors } from '../known-mirrors.ts';

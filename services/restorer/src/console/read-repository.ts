@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { readFingerprints, readRepositoryProblems, type RepositoryReading } from '@etcd-ops/actions/health';
+import { readFingerprints, readRepositoryProblems, type RepositoryReading } from '@etcd-ops/health';
 import type { ClusterSpec, ClusterReport } from '@etcd-ops/bus';
 import {
   listingCacheOf,

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { serverOf, type RepositoryReading } from '@etcd-ops/actions/health';
+import { serverOf, type RepositoryReading } from '@etcd-ops/health';
 import type { ClusterReport } from '@etcd-ops/bus';
 import { endsWithin, monotonicMs, stretched, withTimeout } from '@etcd-ops/core';
 

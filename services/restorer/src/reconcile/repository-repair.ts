@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import { findClusterRecord, type RepositoryContents, type RepositoryReading } from '@etcd-ops/actions/health';
+import { findClusterRecord, type RepositoryContents, type RepositoryReading } from '@etcd-ops/health';
 import {
   dispatchTask,
   lastDone,

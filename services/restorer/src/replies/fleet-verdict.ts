@@ -10,7 +10,7 @@ import {
   kindOf,
   restorableState,
   type HealthProblem,
-} from '@etcd-ops/actions/health';
+} from '@etcd-ops/health';
 import type { ClusterReport, FleetAnswer, Verdict } from '@etcd-ops/bus';
 import { formatTime, shellLine } from '@etcd-ops/texts';
 

@@ -9,7 +9,7 @@ import {
   type NotifiedEvent,
   type TaskResult,
 } from '@etcd-ops/bus';
-import { describeProblem, failedTaskProblem, foundDamageSchema, type HealthProblem } from '@etcd-ops/actions/health';
+import { describeProblem, failedTaskProblem, foundDamageSchema, type HealthProblem } from '@etcd-ops/health';
 import { tryParseJson } from '@etcd-ops/core';
 import { formatTime, type LocalizedText, withCommandPrefix } from '@etcd-ops/texts';
 import {

@@ -1,4 +1,4 @@
-import type { HealthProblem } from '@etcd-ops/actions/health';
+import type { HealthProblem } from '@etcd-ops/health';
 import type { NotifiedEvent } from '@etcd-ops/bus';
 import { ManualClock } from '@etcd-ops/core/testing';
 import { createLogger } from '@etcd-ops/service-kit';

@@ -1,4 +1,4 @@
-import { describeProblem, type HealthProblem } from '@etcd-ops/actions/health';
+import { describeProblem, type HealthProblem } from '@etcd-ops/health';
 import { shellLine, type Language } from '@etcd-ops/texts';
 
 export const TEXT_LENGTH_MAX = 4_096;

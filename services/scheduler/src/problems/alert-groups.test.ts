@@ -1,4 +1,4 @@
-import { groupOf, type HealthProblem } from '@etcd-ops/actions/health';
+import { groupOf, type HealthProblem } from '@etcd-ops/health';
 import type { NotifiedEvent } from '@etcd-ops/bus';
 import { expect, test } from 'vitest';
 import { pagerDutyEvents } from '../notify/pagerduty-events.ts';

@@ -1,4 +1,4 @@
-import { UNSTORED_MS, type HealthProblem } from '@etcd-ops/actions/health';
+import { UNSTORED_MS, type HealthProblem } from '@etcd-ops/health';
 import type { LoggedAlert } from '@etcd-ops/bus';
 import { alertKey, hasWorsened, inhibitingKeys, pendingMs, OUTAGE_IDS } from './causes.ts';
 import { FlapDetector } from './flapping.ts';

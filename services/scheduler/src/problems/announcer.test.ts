@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
-import type { HealthProblem } from '@etcd-ops/actions/health';
-import { sampleProblems } from '@etcd-ops/actions/health/testing';
+import type { HealthProblem } from '@etcd-ops/health';
+import { sampleProblems } from '@etcd-ops/health/testing';
 import { clusterSpecSchema, notificationSchema, type NotifiedEvent } from '@etcd-ops/bus';
 import { LocalStore, noticesKey, readInventory } from '@etcd-ops/core';
 import { tempDir } from '@etcd-ops/test-kit';

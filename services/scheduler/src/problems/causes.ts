@@ -1,4 +1,4 @@
-import { failureClassOf, OUTAGE_IDS, ruleOf, type HealthProblem } from '@etcd-ops/actions/health';
+import { failureClassOf, OUTAGE_IDS, ruleOf, type HealthProblem } from '@etcd-ops/health';
 import type { LoggedAlert } from '@etcd-ops/bus';
 import type { Finding } from './observation.ts';
 

@@ -1,4 +1,4 @@
-import type { HealthProblem } from '@etcd-ops/actions/health';
+import type { HealthProblem } from '@etcd-ops/health';
 import type { LoggedAlert } from '@etcd-ops/bus';
 import { extentOf } from './causes.ts';
 

@@ -1,5 +1,5 @@
 import { readFile, rename, writeFile } from 'node:fs/promises';
-import { DISK_PROBLEMS } from '@etcd-ops/actions/health';
+import { DISK_PROBLEMS } from '@etcd-ops/health';
 import { noticeSchema, type LoggedAlert } from '@etcd-ops/bus';
 import { z } from 'zod';
 

@@ -1,6 +1,5 @@
 import {
   currentEtcd,
-  describeEtcd,
   ETCD_PROBLEMS,
   groupOf,
   isProtected,
@@ -13,7 +12,8 @@ import {
   type HealthFacts,
   type HealthProblem,
   type LastStored,
-} from '@etcd-ops/actions/health';
+} from '@etcd-ops/health';
+import { describeEtcd } from '@etcd-ops/health/members';
 import {
   askFleetPage,
   failureOf,

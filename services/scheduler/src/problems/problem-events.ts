@@ -1,4 +1,4 @@
-import { describeClusters, describeProblem } from '@etcd-ops/actions/health';
+import { describeClusters, describeProblem } from '@etcd-ops/health';
 import type { LoggedAlert, NotifiedEvent } from '@etcd-ops/bus';
 import { formatTime, type Language, withCommandPrefix } from '@etcd-ops/texts';
 import { TEXT_LENGTH_MAX, renderProblem, type Wording } from '../notify/wording.ts';

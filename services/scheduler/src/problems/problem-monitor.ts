@@ -19,7 +19,7 @@
  * - An alert is recorded before it is sent, so after a crash it is repeated with the same id.
  * - Without a receiver, a heartbeat or a scrape, nothing is evaluated.
  */
-import { isStoreOutage, kindOf, ruleOf } from '@etcd-ops/actions/health';
+import { isStoreOutage, kindOf, ruleOf } from '@etcd-ops/health';
 import { describeError, monotonicMs, repeatEvery, stretched, withTimeout } from '@etcd-ops/core';
 import type { Clock, Logger, Metrics } from '@etcd-ops/service-kit';
 import { INVARIANT_IDS } from '@etcd-ops/texts';

@@ -1,4 +1,4 @@
-import { MESSAGE_LENGTH_MAX } from '@etcd-ops/actions/health';
+import { MESSAGE_LENGTH_MAX } from '@etcd-ops/health';
 import { isNotPermitted, recordDelivery, type Bus } from '@etcd-ops/bus';
 import { repeatEvery } from '@etcd-ops/core';
 import type { Clock } from '@etcd-ops/service-kit';

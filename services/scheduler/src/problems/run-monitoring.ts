@@ -1,4 +1,4 @@
-import { fleetReach } from '@etcd-ops/actions/health';
+import { fleetReach } from '@etcd-ops/health';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import type { Notifications } from '../notify/notification-settings.ts';
 import { runNotifier } from '../notify/notifier.ts';

@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
 import { isDeepStrictEqual } from 'node:util';
-import { findMajorityElsewhere, tryReadRecordedCluster } from '@etcd-ops/actions/health';
+import { findMajorityElsewhere, tryReadRecordedCluster } from '@etcd-ops/health/members';
 import { clusterKey, clusterSpecs, fleetId, type ClusterSpec } from '@etcd-ops/bus';
 import {
   authDiffers,

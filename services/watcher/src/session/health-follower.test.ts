@@ -1,5 +1,5 @@
-import { describeEtcd } from '@etcd-ops/actions/health';
-import { sampleCluster } from '@etcd-ops/actions/health/testing';
+import { describeEtcd } from '@etcd-ops/health/members';
+import { sampleCluster } from '@etcd-ops/health/testing';
 import { expect, test } from 'vitest';
 import { withLastAnswers } from './health-follower.ts';
 

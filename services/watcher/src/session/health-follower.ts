@@ -1,4 +1,5 @@
-import { describeEtcd, expiresSoon, urlsFromHere, withProblemTimes, type Assessment } from '@etcd-ops/actions/health';
+import { describeEtcd, urlsFromHere, withProblemTimes, type Assessment } from '@etcd-ops/health/members';
+import { expiresSoon } from '@etcd-ops/health';
 import type { ClusterSpec, EtcdFacts } from '@etcd-ops/bus';
 import { describeError, isEtcdOpsError, monotonicMs } from '@etcd-ops/core';
 import { certificateEnds, peerCertificateEnds, type CertificateEnd, type EtcdAccess } from '@etcd-ops/etcd-client';

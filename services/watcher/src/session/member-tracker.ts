@@ -1,13 +1,13 @@
 import {
   assessCluster,
-  partitionedError,
   chooseFallback,
   MemberReader,
+  partitionedError,
   QuotaCache,
   surveyCluster,
   type Assessment,
   type HashMode,
-} from '@etcd-ops/actions/health';
+} from '@etcd-ops/health/members';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError, monotonicMs, recordedVoters } from '@etcd-ops/core';
 import type { EtcdCluster } from '@etcd-ops/etcd-client';

@@ -1,4 +1,4 @@
-import { judgeNodes } from '@etcd-ops/actions/health';
+import { judgeNodes } from '@etcd-ops/health';
 import { NodeWatch } from '@etcd-ops/bus';
 import { eventually } from '@etcd-ops/test-kit';
 import type { ChaosWorld } from '../world/chaos-world.ts';

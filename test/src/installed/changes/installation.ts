@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { DescribedProblem } from '@etcd-ops/actions/health';
+import type { DescribedProblem } from '@etcd-ops/health';
 import type { Notification } from '@etcd-ops/bus';
 import { openStore, readInventory, type FullEntry, type ObjectStore } from '@etcd-ops/core';
 import type { Fleet } from '@etcd-ops/http-api';

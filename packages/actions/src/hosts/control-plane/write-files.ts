@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
-import { RECORD_FOLDER } from '../host-record.ts';
+import { RECORD_FOLDER } from '@etcd-ops/health/recovery';
 import { assignments, runScript, type HostShell } from '../host-shell.ts';
 import { PARKED } from '../inspect/survey-host.ts';
 import type { MemberHost } from '../member-host.ts';

@@ -7,7 +7,7 @@ import {
   RECORD_FOLDER,
   SNAPSHOT_FILE,
   type HostRecord,
-} from '../host-record.ts';
+} from '@etcd-ops/health/recovery';
 import type { HostShell } from '../host-shell.ts';
 import type { HostService } from './host-service.ts';
 import type { HostEtcd } from './inspect-host.ts';

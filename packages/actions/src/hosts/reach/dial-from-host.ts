@@ -3,7 +3,7 @@ import { Duplex } from 'node:stream';
 import { connect, type ConnectionOptions } from 'node:tls';
 import { responseTimeout, ResponseTimer } from '@etcd-ops/core';
 import { bodyOf } from '@etcd-ops/etcd-client';
-import type { PeerAnswer } from '../../health/members/ask-peers.ts';
+import type { PeerAnswer } from '@etcd-ops/health/members';
 import { endScript, firstOutput, startScript, type HostShell } from '../host-shell.ts';
 import { hostOfUrl } from './destinations.ts';
 

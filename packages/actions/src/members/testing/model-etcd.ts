@@ -2,9 +2,8 @@ import { Readable } from 'node:stream';
 import { EtcdOpsError, isEtcdOpsError, systemClock } from '@etcd-ops/core';
 import { addRoute, EtcdMember, type EtcdAlarm } from '@etcd-ops/etcd-client';
 import { vi } from 'vitest';
-import type { ClusterFacts } from '../../health/members/member-facts.ts';
-import { MemberReader } from '../../health/members/read-members.ts';
-import { sampleFacts, type SampleMember } from '../../health/testing/sample-members.ts';
+import { MemberReader, type ClusterFacts } from '@etcd-ops/health/members';
+import { sampleFacts, type SampleMember } from '@etcd-ops/health/testing';
 import type { MemberContext } from '../member-context.ts';
 
 export const MIB = 1024 * 1024;

@@ -1,10 +1,10 @@
 import { statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { processEnvironment } from '@etcd-ops/service-kit';
-import { isRecent, parseRecord, RECORD_FILE, stateFlags, typedAction, type HostRecord } from '../hosts/host-record.ts';
-import { OUTAGE_IDS } from './problems/problem-rules.ts';
-import type { HealthProblem } from './problems/problem.ts';
-import type { RecoveryFacts } from './problems/recovery-problems.ts';
+import { isRecent, parseRecord, RECORD_FILE, stateFlags, typedAction, type HostRecord } from './host-record.ts';
+import { OUTAGE_IDS } from '../problems/problem-rules.ts';
+import type { HealthProblem } from '../problems/problem.ts';
+import type { RecoveryFacts } from '../problems/recovery-problems.ts';
 
 /**
  * Describes an unfinished `etcd-ops recover --ssh` from the progress record that it keeps on each host. Which services are stopped is

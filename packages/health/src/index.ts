@@ -18,10 +18,16 @@
  * - Each cluster keeps its own problems. Only what people read joins those of one cause (`group-problems.ts`).
  * - A problem is an id with facts, which cross processes and versions. Its words are in `problems/`, and its limit in `health-limits.ts`.
  */
-export { assessCluster } from './members/assess-cluster.ts';
-export type { AssessedMember, Assessment } from './members/assessment.ts';
-export { askMembers, describeMembers, type EtcdHealth } from './members/etcd-health.ts';
-export { membersResultSchema, verdictResultSchema, type Role } from './health-result.ts';
+export {
+  fragmentationOf,
+  healthResult,
+  lowestQuota,
+  membersResultSchema,
+  roleOf,
+  verdictResultSchema,
+  type MembersResult,
+  type Role,
+} from './health-result.ts';
 export {
   alarmsNotUndone,
   buildReport,
@@ -34,7 +40,6 @@ export {
 export { clusterState } from './report/cluster-state.ts';
 export { describeClusters, groupOf } from './group-problems.ts';
 export { isStoreOutage, locateStore, serverOf, withStoreOutages } from './report/store-outages.ts';
-export { describeEtcd } from './members/describe-etcd.ts';
 export {
   describedProblemSchema,
   describeProblem,
@@ -45,36 +50,21 @@ export {
 } from './describe-problem.ts';
 export { judgeApply, judgeCluster, judgeHealth, judgeNodes, judgeServices, liveHead } from './judge-health.ts';
 export type { HealthFacts } from './health-facts.ts';
-export { QuotaCache } from './members/quota-cache.ts';
 export { isProtected, isWell, observedEtcd, unconfigured } from './invariants.ts';
 export { compareChain } from './backups/compare-chain.ts';
 export { sharedSettings } from './backups/shared-settings.ts';
 export { findClusterRecord, readFingerprints, recordDiffers } from './backups/recorded-facts.ts';
 export { readRemoteFacts } from './backups/remote-facts.ts';
 export { failureClassOf, OUTAGE_IDS, ruleOf } from './problems/problem-rules.ts';
-export { databaseBytes, isAlmostFull, withProblemTimes } from './members/judge-members.ts';
 export { currentEtcd, failedTaskProblem, isCapturing, restorableMs, restorableState } from './report/judge-report.ts';
 export { describeCause, type ClusterState } from './problems/problem-kind.ts';
 export { describeNearlyFull, judgeDisk, readHostDisk, type HostDisk } from './host-disk.ts';
 export { readEvictionHard } from './kubelet-eviction.ts';
-export { HOW_TO_MEASURE, judgeMemberDisks, type JudgedDisks } from './member-disks.ts';
+export { defragBytes, HOW_TO_MEASURE, judgeMemberDisks, type JudgedDisks } from './member-disks.ts';
 export { DISK_PROBLEMS } from './problems/disk-problems.ts';
 export { ETCD_PROBLEMS } from './problems/etcd-problems.ts';
-export { kindOf, PROBLEM_IDS, type HealthProblem } from './problems/problem.ts';
+export { kindOf, mostUrgentFirst, PROBLEM_IDS, type HealthProblem, type ProblemId } from './problems/problem.ts';
 export { SERVICE_PROBLEMS } from './problems/service-problems.ts';
-export { chooseBackupMembers } from './members/backup-members.ts';
-export { isLoopback, urlsFromHere } from './members/member-urls.ts';
-export {
-  readAccessWithRecord,
-  chooseFallback,
-  followMajority,
-  findReachableEndpoints,
-  tryReadRecordedCluster,
-  surveyCluster,
-} from './members/reach-cluster.ts';
-export { partitionedError, findMajorityElsewhere } from './members/entry-points.ts';
-export { MemberReader, readMembers, type HashMode } from './members/read-members.ts';
-export { hasVote, votesNeeded } from './members/votes.ts';
 export { readBackupFacts, withStoredEnd, type BackupFacts } from './backups/backup-facts.ts';
 export {
   readRepositoryProblems,
@@ -86,8 +76,7 @@ export { assessDamage, foundDamageSchema } from './backups/found-damage.ts';
 export type { LastStored } from './backups/last-stored.ts';
 export { newestSeen } from './backups/newest-seen.ts';
 export { expiresSoon, isMirrorSilent } from './report/judge-upkeep.ts';
-export { findListeningAddresses } from './members/ask-peers.ts';
 export { describeRecovery, type RecoveryFacts } from './problems/recovery-problems.ts';
-export { readHostRecovery, recoveryFactsOf, withRecovery } from './unfinished-recovery.ts';
-export { judgeRepository } from './backups/judge-repository.ts';
-export { copyLimitMs, UNSTORED_MS } from './health-limits.ts';
+export { credibleAgeMs, judgeRepository, type LiveHead, type RepositoryContext } from './backups/judge-repository.ts';
+export { copyLimitMs, DELETION_ALARM_MS, UNSTORED_MS, type AgeLimits } from './health-limits.ts';
+export { alarmPins, type AlarmPin } from './backups/alarm-pins.ts';

@@ -1,9 +1,9 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { RECORD_FILE, RECORD_FOLDER, type HostRecord } from '../hosts/host-record.ts';
-import { problemInOneLine } from './describe-problem.ts';
-import { judgeHealth } from './judge-health.ts';
+import { RECORD_FILE, RECORD_FOLDER, type HostRecord } from './host-record.ts';
+import { problemInOneLine } from '../describe-problem.ts';
+import { judgeHealth } from '../judge-health.ts';
 import { readHostRecovery, withRecovery } from './unfinished-recovery.ts';
 
 const DAY_MS = 86_400_000;

@@ -15,7 +15,7 @@ import { accessFailureOf } from './members/require-facts.ts';
 import { failureClassOf, ruleOf } from './problems/problem-rules.ts';
 import { mostUrgentFirst, PROBLEM_IDS, type HealthProblem, type ProblemId } from './problems/problem.ts';
 import { outlineOf } from './members/split-advice.ts';
-import { withRecovery } from './unfinished-recovery.ts';
+import { withRecovery } from './recovery/unfinished-recovery.ts';
 
 export interface Health {
   /** Yes, no or unknown for each condition that must hold, such as that the newest state can be restored. */
