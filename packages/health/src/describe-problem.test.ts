@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { describeProblem } from './describe-problem.ts';
 import { sampleProblems } from './testing/sample-problems.ts';
 
-const ROOT = new URL('../../../../', import.meta.url);
+const ROOT = new URL('../../../', import.meta.url);
 
 function anchorsOf(page: string): string[] {
   const headings = readFileSync(new URL(page, ROOT), 'utf8').match(/^#+ .*$/gm) ?? [];

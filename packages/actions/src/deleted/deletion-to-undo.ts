@@ -12,12 +12,12 @@ import {
   type DeletedKey,
   type ListedDeletion,
   type LocatedDeletion,
+  nameDeletion,
 } from '@etcd-ops/undo/deletions';
 import { locateIn, OPENSHIFT_PREFIXES } from '@etcd-ops/kubernetes/objects';
 import { backupsReach, type FoundDeletions, type SearchContext } from '../undelete/search-deletions.ts';
 import { clusterIdsOf } from '../undelete/undelete-backups.ts';
 import type { UndeleteRequest } from '../undelete/undelete-request.ts';
-import { nameDeletion } from './describe-deletion.ts';
 import { givenRegistries, selectedAmong } from './select-deleted.ts';
 
 /** More keys than this are found by reading their folder. */

@@ -2,16 +2,14 @@ import type { DeletedList, ListedDeletionFacts } from '@etcd-ops/bus';
 import { keyText, type PinRecord } from '@etcd-ops/core';
 import {
   accidentId,
-  commonFolder,
   joinParts,
+  nameDeletion,
   type AccidentParts,
   type ListedDeletion,
   type SummaryRemoval,
 } from '@etcd-ops/undo/deletions';
-import { describeLocation } from '@etcd-ops/kubernetes/objects';
 
 const EXAMPLES_MAX = 5;
-const KINDS_MAX = 4;
 
 interface Surroundings {
   /** Newest first; with the deletions that are not shown. */
@@ -61,7 +59,7 @@ export async function describeDeletions(
       ...countsOf(deletion),
       examples: lastingOf(deletion)
         .slice(0, EXAMPLES_MAX)
-        .map(({ removal }) => textOf(removal.key)),
+        .map(({ removal }) => keyText(Buffer.from(removal.key, 'latin1'))),
       revision,
       lastRevision,
       ...(deletion.timeline === timeline ? {} : { timeline: deletion.timeline }),
@@ -82,52 +80,4 @@ function stateOf(lasting: readonly SummaryRemoval[], back: number): ListedDeleti
   if (back === lasting.length) return 'back';
   if (back > 0) return 'partly-back';
   return lasting.some(({ removal, recreated }) => (removal.ended ?? recreated) === undefined) ? 'deleting' : 'deleted';
-}
-
-/** Names a deletion after its roots, which are the objects that the user deleted, and not after the dependents that went with them. */
-export function nameDeletion({
-  removals,
-}: ListedDeletion): Pick<ListedDeletionFacts, 'what' | 'name' | 'namespace' | 'registryPrefix'> {
-  const roots = [...new Set(removals.map(({ root }) => root))];
-  const objects = roots.flatMap(({ object }) => object?.location ?? []);
-  const [first] = objects;
-  if (first === undefined || objects.length < roots.length) {
-    const keys = roots.map(({ key }) => key);
-    return keys.length === 1
-      ? { what: 'key', name: textOf(keys[0]!) }
-      : { what: 'keys', name: textOf(commonFolder(keys)) };
-  }
-  const { namespace } = first;
-  const place = {
-    ...(namespace !== undefined && objects.every((one) => one.namespace === namespace)
-      ? { namespace: textOf(namespace) }
-      : {}),
-    registryPrefix: textOf(removals[0]!.registry!),
-  };
-  const releases = new Set(
-    roots.map(({ object }) => (object!.location.name.startsWith('sh.helm.release.') ? object!.release : undefined)),
-  );
-  const [release] = releases;
-  // It is an uninstall only if more than the release records went, because Helm also prunes old records at each upgrade.
-  if (release !== undefined && releases.size === 1 && removals.length > roots.length) {
-    return { what: 'release', name: textOf(release.slice(release.indexOf('/') + 1)), ...place };
-  }
-  if (objects.length > 1) {
-    const kinds = Map.groupBy(objects, (object) => describeLocation({ ...object, name: '' }).slice(0, -1));
-    const names = [...kinds]
-      .toSorted(([, left], [, right]) => right.length - left.length)
-      .map(([name]) => textOf(name));
-    return {
-      what: 'objects',
-      name: [...names.slice(0, KINDS_MAX), ...(names.length > KINDS_MAX ? ['...'] : [])].join(', '),
-      ...place,
-    };
-  }
-  if (first.kind === 'Namespace') return { what: 'namespace', name: textOf(first.name), ...place };
-  if (first.kind === 'CustomResourceDefinition') return { what: 'definition', name: textOf(first.name), ...place };
-  return { what: 'object', name: textOf(describeLocation(first)), ...place };
-}
-
-function textOf(latin1: string): string {
-  return keyText(Buffer.from(latin1, 'latin1'));
 }

@@ -149,7 +149,7 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
   const open = facts.alarmPins.filter(({ at }) => nowMs - Date.parse(at) < DELETION_ALARM_MS);
   if (naming !== undefined && open.length > 0) {
     // It needs the tables of Kubernetes, which must not delay each status.
-    const { nameAlarms } = await import('../../../actions/src/deleted/name-alarms.ts');
+    const { nameAlarms } = await import('./name-alarms.ts');
     const named = await nameAlarms(open, { store, inventory, identities: await naming.identities() });
     facts.alarmPins = [...facts.alarmPins.filter((one) => !open.includes(one)), ...named];
   }

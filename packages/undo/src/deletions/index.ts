@@ -56,6 +56,7 @@ export {
   type ListedDeletion,
 } from './list-deletions.ts';
 export { mergeSummaries } from './merge-summaries.ts';
+export { nameDeletion } from './name-deletion.ts';
 export { noDeletion } from './no-deletion.ts';
 export { containerKeys, isRemovedAutomatically, isCleanedUp, isRoutineObject, isTransient } from './read-removals.ts';
 export { deletionsSince, findDeletionAt, findDeletionById, type LocatedDeletion } from './recent-deletions.ts';

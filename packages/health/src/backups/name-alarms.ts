@@ -1,9 +1,7 @@
-import { isEtcdOpsError, responseTimeout } from '@etcd-ops/core';
+import { isEtcdOpsError, responseTimeout, type Identities, type Inventory, type ObjectStore } from '@etcd-ops/core';
 import { deletionInWords } from '@etcd-ops/texts';
-import { findDeletionAt, revisionOfId } from '@etcd-ops/undo/deletions';
-import type { AlarmPin } from '@etcd-ops/health';
-import type { BackupRepository } from '../reads/read-context.ts';
-import { nameDeletion } from './describe-deletion.ts';
+import { findDeletionAt, nameDeletion, revisionOfId } from '@etcd-ops/undo/deletions';
+import type { AlarmPin } from './alarm-pins.ts';
 
 /** An alarm is shown without its name rather than late. */
 const NAMING_MS_MAX = 5_000;
@@ -11,7 +9,7 @@ const NAMING_MS_MAX = 5_000;
 /** Adds to each alarm what was deleted, as far as it can be read here. Pins are not encrypted, so only the summaries of deletions say that. */
 export async function nameAlarms(
   alarms: readonly AlarmPin[],
-  { store, inventory, identities }: BackupRepository,
+  { store, inventory, identities }: { store: ObjectStore; inventory: Inventory; identities: Identities | undefined },
 ): Promise<AlarmPin[]> {
   const signal = responseTimeout(NAMING_MS_MAX);
   const subjectOf = async ({ id, pin }: AlarmPin): Promise<AlarmPin['subject']> => {
