@@ -22,7 +22,8 @@ import { MemoryBudget } from './capture/memory-budget.ts';
 import { readRepositoryPoint } from './resume/captured-points.ts';
 import { ClusterCapture } from './session/cluster-capture.ts';
 import { FairShare } from './fleet/fair-share.ts';
-import { ClusterClaim } from './resume/cluster-claim.ts';
+import type { ClusterClaim } from './resume/cluster-claim.ts';
+import { createRecordedClaim, type RecordedClaim } from './resume/cluster-recorder.ts';
 import { Fleet } from './fleet/fleet.ts';
 import type { WatcherSettings } from './settings.ts';
 import { createCaptureMetrics, expectCapture, type CaptureMetrics } from './metrics.ts';
@@ -87,7 +88,7 @@ function createWatcher(context: ServiceContext, settings: WatcherSettings): Serv
         clock: context.clock,
         signal,
         job: async (spec, jobSignal) => {
-          const claim = claimOf(spec);
+          const { claim, recorder } = claimOf(spec);
           if (!isCaptured(spec)) return await manageWithoutDeltas({ spec, claim, context, fleet, isLast }, jobSignal);
           await contendForOwnership({
             key: createOwnerKey({
@@ -106,7 +107,7 @@ function createWatcher(context: ServiceContext, settings: WatcherSettings): Serv
             spread: spreadOf(spec.name, { fleet, share, peers: context.peers, contendMs: settings.ownerContendMs }),
             async whileOwned(ownedSignal, renewNow) {
               const shared = { context, settings, metrics, slots, budget, later, authPace, pollPace, isLast };
-              const capture = new ClusterCapture({ spec, claim, ...shared, onFailure: renewNow });
+              const capture = new ClusterCapture({ spec, claim, recorder, ...shared, onFailure: renewNow });
               captures.set(spec.name, capture);
               expectCapture(metrics, spec.name);
               metrics.owned.set({ cluster: spec.name }, 1);
@@ -130,7 +131,7 @@ function createWatcher(context: ServiceContext, settings: WatcherSettings): Serv
 }
 
 interface Claims {
-  claimOf: (spec: ClusterSpec) => ClusterClaim;
+  claimOf: (spec: ClusterSpec) => RecordedClaim;
   /** Whether the whole service stops and no other watcher takes over. */
   isLast: () => boolean;
 }
@@ -147,7 +148,7 @@ function claimsOf(options: {
   const renewMs = (): number => Math.max(settings.writerRenewMs, share.owned * RENEWAL_PACE_MS);
   return {
     claimOf: (spec) =>
-      new ClusterClaim({ spec, context, logger: context.logger.child({ cluster: spec.name }), renewMs, isAlone }),
+      createRecordedClaim({ spec, context, logger: context.logger.child({ cluster: spec.name }), renewMs, isAlone }),
     isLast: () => signal.aborted && isAlone(),
   };
 }

@@ -13,7 +13,8 @@ import { ManualClock } from '@etcd-ops/core/testing';
 import { createLogger } from '@etcd-ops/service-kit';
 import { eventually, tempDir } from '@etcd-ops/test-kit';
 import { expect, test, vi } from 'vitest';
-import { ClusterClaim } from './cluster-claim.ts';
+import type { ClusterClaim } from './cluster-claim.ts';
+import { createRecordedClaim } from './cluster-recorder.ts';
 
 const CLUSTER = 'prod';
 const RENEW_MS = 60_000;
@@ -34,7 +35,7 @@ async function openWorld(bucket: string) {
   });
   const store = new LocalStore(bucket);
   const clock = new ManualClock(Date.now());
-  const claim = new ClusterClaim({
+  const { claim, recorder } = createRecordedClaim({
     spec,
     context: { bus: BUS, clock, openStore: async () => store },
     logger: createLogger({ level: 'silent', name: 'test' }),
@@ -55,7 +56,7 @@ async function openWorld(bucket: string) {
     return entry === undefined ? '' : `${entry.record.state} from ${entry.record.host}`;
   };
   const read = async () => (await readWriters(store, CLUSTER, await listWriters(store, CLUSTER)))[0]!.record;
-  return { claim, clock, before, store, recorded, read };
+  return { claim, recorder, clock, before, store, recorded, read };
 }
 
 test('a restarted daemon renews its writer record soon, however long it takes to reach etcd', async () => {
@@ -124,11 +125,11 @@ async function openCapturing(bucket: string, signal: AbortSignal) {
 
 test('a paused capture records each new revision out of turn, but not in a rush', async ({ signal }) => {
   await using dir = tempDir();
-  const { claim, clock, store, read } = await openCapturing(dir.path, signal);
+  const { recorder, clock, store, read } = await openCapturing(dir.path, signal);
   const stallAt = async (revision: number, afterMs: number) => {
     await clock.advance(afterMs);
-    claim.noteSeen(revision);
-    await claim.noteStalled(signal);
+    recorder.noteSeen(revision);
+    await recorder.noteStalled(signal);
     return (await read()).due?.revision;
   };
   expect([await stallAt(8, 0), await stallAt(9, 1_000), await stallAt(9, 2_000)]).toEqual([8, 8, 9]);
@@ -139,10 +140,10 @@ test('a paused capture records each new revision out of turn, but not in a rush'
 
 test('a stop records the last captured revision, and only an old one as due', async ({ signal }) => {
   await using dir = tempDir();
-  const { claim, clock, read } = await openCapturing(dir.path, signal);
+  const { claim, recorder, clock, read } = await openCapturing(dir.path, signal);
   await clock.advance(30_000);
-  for (const revision of [8, 9, 3]) claim.noteCaptured({ timeline: 1, revision });
-  claim.noteCaptured({ timeline: 2, revision: 50 });
+  for (const revision of [8, 9, 3]) recorder.noteCaptured({ timeline: 1, revision });
+  recorder.noteCaptured({ timeline: 2, revision: 50 });
   await claim.leave({ isLast: true });
   expect(await read()).toMatchObject({ state: 'ended', headRevision: 9, due: { revision: 7 } });
 });
@@ -175,9 +176,9 @@ test.for([
   'an etcd that comes back at revision %i leaves %s as the head of the old timeline',
   async ([head, former], { signal }) => {
     await using dir = tempDir();
-    const { claim, read } = await openCapturing(dir.path, signal);
+    const { claim, recorder, read } = await openCapturing(dir.path, signal);
     const forked = { ...SEEN, headRevision: head! };
-    await claim.noteStalled(signal);
+    await recorder.noteStalled(signal);
     await claim.poll([], forked, signal);
     await claim.enter({ cause: 'fork', timeline: 2 }, forked, signal);
     await claim.leave({ isLast: true });

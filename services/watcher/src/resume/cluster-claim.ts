@@ -1,112 +1,103 @@
-import { hostname } from 'node:os';
-import { isDeepStrictEqual } from 'node:util';
-import { findMajorityElsewhere, tryReadRecordedCluster } from '@etcd-ops/health/members';
 import { clusterKey, clusterSpecs, fleetId, type ClusterSpec } from '@etcd-ops/bus';
 import {
-  authDiffers,
   describeError,
   isEtcdOpsError,
-  membershipFields,
-  monotonicMs,
-  nextMembership,
-  recordedCluster,
   RepositoryClaim,
   responseTimeout,
-  type AuthState,
+  type ClockSkew,
   type Kinship,
   type ListedWriter,
-  type RecordedCluster,
   type RecordedMember,
-  type SeenRevision,
   type WriterFacts,
-  type ClockSkew,
+  type WriterRecord,
 } from '@etcd-ops/core';
 import { writerFacts, type Logger, type ServiceContext } from '@etcd-ops/service-kit';
-import { SeenHead } from './seen-head.ts';
 
 export interface ClusterClaimOptions {
   spec: ClusterSpec;
   context: Pick<ServiceContext, 'bus' | 'clock' | 'openStore'>;
   logger: Logger;
-  /** How often the record is renewed. */
+  content: RecordContent;
+  /** Returns the interval between two renewals of the lease. */
   renewMs: () => number;
-  /** Whether this process is the only watcher of its fleet: then nothing captures when it is gone. */
+  /** Returns whether this process is the only watcher of its fleet, so that capture stops when the process exits. */
   isAlone: () => boolean;
 }
 
-/** Facts about the cluster that a session is connected to. */
+/** The state of etcd at the start of a watch session. */
 export interface ObservedCluster {
   clusterId: bigint;
   headRevision: number;
-  /** Names and addresses of the members; undefined if the credentials do not permit the request. */
+  /** Returns the names and addresses of the members, or undefined if the credentials do not permit that request. */
   members: () => Promise<RecordedMember[] | undefined>;
 }
 
-/** A watch that continues from L, the last captured revision. */
+/** Supplies what the writer record says about the etcd cluster. The claim stores these fields with each renewal, and never reads them. */
+export interface RecordContent {
+  /** False until etcd has answered or an earlier record has been loaded. No record can be written before that. */
+  readonly isKnown: boolean;
+  /** Called when a session has connected to etcd. */
+  noteConnected(seen: ObservedCluster): void;
+  /** Called when a session has compared etcd with the backups, and has thereby found the timeline that it writes. */
+  noteCompared(seen: ObservedCluster, history: { timeline: number; isNew: boolean }): { isNewTimeline: boolean };
+  /** Called before each renewal, so that the content can continue from the stored record. */
+  load(readStored: () => Promise<WriterRecord | undefined>): Promise<void>;
+  /** Called before each write, so that the content can finish updates that need a request. */
+  settle(): Promise<void>;
+  fields(): Pick<Parameters<typeof writerFacts>[1], 'cluster' | 'seenAtMs'>;
+}
+
+/** A watch that continues from the last captured revision. */
 interface Continuation {
   point: { timeline: number; revision: number };
-  /** Whether the cluster holds the rows that were recorded for L. */
+  /** True if etcd has the same changes at that revision as the backups. */
   isCompared?: boolean;
 }
 
+/** A watch that starts from a new full snapshot. */
 interface Beginning {
   cause: 'first' | 'fork' | 'gap';
   timeline: number;
 }
 
-type ClusterFacts = Pick<WriterFacts, 'clusterId' | 'timeline' | 'auth'>;
-
-/** Renewals that may fail before others take the writer for dead. */
+/** The lease expires after this many renewal intervals. */
 const MISSED_RENEWALS_MAX = 3;
-/** The first renewal comes within the renewal interval divided by this number. Renewals out of turn keep that distance. */
+/** The first renewal is made within the renewal interval divided by this number. */
 const FIRST_RENEWAL_SHARE = 20;
 const RETRIES_PER_RENEWAL = 3;
 /** After a clean stop, a waiting daemon of another cluster does not take over for this long, which leaves time for an upgrade. */
 const RESTART_MS_MAX = 120_000;
-/** The store may be unavailable when the service stops; the record then expires. */
+/** The store may be unreachable when the service stops. The lease then expires by itself. */
 const END_TIMEOUT_MS = 3_000;
 
 /**
- * Maintains the writer record, which shows others that this fleet writes to the cluster's repository. Blocks the capture while another
- * writer is active there that may back up a different cluster. `RepositoryClaim` has the protocol.
+ * Holds the lease on a repository on behalf of the watcher, and blocks capture while another writer that may back up a different etcd
+ * cluster holds a lease. `RepositoryClaim` implements the protocol. This class decides when to acquire, renew and release the lease.
  *
- * The record works like a lease in the object store, and to hold it is to have the claim. Each watch session calls `poll`, then `enter`,
- * and `admit` before it first publishes. `keep` renews the record, which also carries the member list and the auth revision.
+ * Each watch session calls `poll`, then `enter`, and `admit` before it publishes its first change. `keep` renews the lease.
  */
 export class ClusterClaim {
   readonly #options: ClusterClaimOptions;
   #claim: RepositoryClaim | undefined;
   #writer = '';
-  #cluster: ClusterFacts | undefined;
-  readonly #head: SeenHead;
-  /** No renewal comes out of turn before this monotonic time. */
-  #earlyRenewalMs = -Infinity;
   /**
-   * The cluster's revision when another writer was first seen. If that writer has stored later rows that this cluster has too,
-   * both back up the same cluster. Earlier rows prove nothing, because a clone shares them.
-   * After a fork it is infinite until the next session, because a restore may bring those later rows.
+   * etcd's revision when another writer was first seen. If that writer stores later changes that this etcd has too, both back up the same
+   * cluster. Earlier changes do not show that, because a clone has them too. After the history has diverged, the value is infinite until
+   * the next session, because a restore may bring back those later changes.
    */
   #headAtConflict: number | undefined;
   #lost = new AbortController();
   #lastWrite: Promise<void> = Promise.resolve();
   #lastLoggedProblem = '';
-  /** Counts the renewals that the store has failed. */
-  #failures = 0;
-  /** Whether the record of a process before this one was read. */
-  #hasReadOwnRecord = false;
-  #recorded: RecordedCluster | undefined;
-  /** The member list of the last session, until it is compared with the recorded one. That waits, because it needs the store. */
-  #listed: { clusterId: bigint; members: ReturnType<ObservedCluster['members']>; isNewHistory: boolean } | undefined;
-  #hasEntered = false;
+  #failedRenewals = 0;
   #hasSteppedDown = false;
   #removal: Pick<WriterFacts, 'isRemoved' | 'isSuspended'> | undefined;
 
   constructor(options: ClusterClaimOptions) {
     this.#options = options;
-    this.#head = new SeenHead(options.context.clock, options.spec.snapshots.deltaPeriodMs);
   }
 
-  /** Returns a signal for the next session; it is aborted when another writer has taken over. */
+  /** Returns a signal for the next session. The signal is aborted when another writer has taken over. */
   watchLoss(): AbortSignal {
     if (this.#lost.signal.aborted) this.#lost = new AbortController();
     return this.#lost.signal;
@@ -120,87 +111,27 @@ export class ClusterClaim {
     return this.#claim?.clockSkew;
   }
 
-  /** Whether this fleet may write to the repository now. */
+  /** The last writer record that the store has accepted. */
+  get stored(): WriterRecord | undefined {
+    return this.#claim?.stored;
+  }
+
+  /** True while this installation may write to the repository. */
   get isHeld(): boolean {
     return this.#claim?.isHeld === true;
   }
 
-  /** Whether another writer was found at work since this one last held the claim, or was left the repository. */
+  /** True if this writer has seen another active writer, or has stepped down, since it last held the lease. */
   get isOpposed(): boolean {
     return this.#headAtConflict !== undefined || this.#hasSteppedDown || this.#claim?.wasRefused === true;
   }
 
-  /** Records the revision that etcd has just reported. */
-  noteSeen(headRevision: number): void {
-    this.#head.note(headRevision);
+  /** Renews a held lease at once, to store new content. Never fails, because `keep` repeats the renewal and reports its failure. */
+  async renewNow(signal: AbortSignal): Promise<void> {
+    if (this.isHeld) await this.#renew(signal).catch(() => undefined);
   }
 
-  /** Records how far the watch has got, which is often further than etcd's last answer to a query. */
-  noteCaptured({ timeline, revision }: Continuation['point']): void {
-    const isOfRecord = timeline === (this.#cluster?.timeline ?? timeline);
-    if (isOfRecord && revision > (this.seen?.revision ?? 0)) this.#head.note(revision);
-  }
-
-  get seen(): SeenRevision | undefined {
-    return this.#head.last;
-  }
-
-  /** Stores a new revision of etcd out of turn while the capture stands still, because this host may be lost next. Never fails. */
-  async noteStalled(signal: AbortSignal): Promise<void> {
-    const { context, renewMs } = this.#options;
-    const due = this.#head.noteStalled();
-    const isRecorded = (due?.revision ?? 0) <= (this.#claim?.stored?.due?.revision ?? 0);
-    if (isRecorded || !this.isHeld || monotonicMs(context.clock) < this.#earlyRenewalMs) return;
-    this.#earlyRenewalMs = Infinity;
-    // `keep` repeats the renewal, and reports its failure.
-    await this.#renew(signal).catch(() => undefined);
-    this.#earlyRenewalMs = monotonicMs(context.clock) + renewMs() / FIRST_RENEWAL_SHARE;
-  }
-
-  /**
-   * Keeps the state of users and roles in the record, so that a restore can warn of a change that no full has. Never fails.
-   * `isUrgent`: a new state is stored at once, instead of with the next renewal.
-   */
-  async noteAuth(state: AuthState, { isUrgent, signal }: { isUrgent: boolean; signal: AbortSignal }): Promise<void> {
-    const { authRevision, authEnabled } = state;
-    const known = this.#cluster?.auth;
-    if (this.#cluster === undefined || !hasAuthChanged(state, known)) return;
-    const since = new Date(this.#options.context.clock.now()).toISOString();
-    const auth = {
-      ...(authRevision === undefined ? {} : { authRevision }),
-      ...(authEnabled === undefined ? {} : { authEnabled }),
-      since,
-    };
-    this.#cluster = { ...this.#cluster, auth };
-    // `keep` repeats the renewal, and reports its failure.
-    if (isUrgent && this.isHeld) await this.#renew(signal).catch(() => undefined);
-  }
-
-  /** The members that are known without a request to the store. */
-  get lastRecorded(): RecordedCluster | undefined {
-    return this.#recorded;
-  }
-
-  /** Returns the members as this process saw them last, or else as the repository has them. Never fails. */
-  async recorded(): Promise<RecordedCluster | undefined> {
-    if (this.#recorded !== undefined) return this.#recorded;
-    const { context, spec } = this.#options;
-    const store = await context.openStore(spec.store).catch(() => undefined);
-    const stored = store && (await tryReadRecordedCluster(store, spec.name));
-    return (this.#recorded ??= stored);
-  }
-
-  /** Records the list of a member that has a quorum. A change is stored at once, and `keep` repeats a write that fails. */
-  async noteMembers(clusterId: bigint, list: readonly RecordedMember[], signal: AbortSignal): Promise<void> {
-    if (this.#cluster?.clusterId !== clusterId.toString(16) || !this.#hasEntered) return;
-    const before = this.#recorded?.members;
-    this.#setMembers(clusterId, list);
-    if (this.isHeld && !isDeepStrictEqual(before, this.#recorded?.members)) {
-      await this.#renew(signal).catch(() => undefined);
-    }
-  }
-
-  /** Leaves the repository to a daemon that reaches the cluster, until a session captures again. Never fails. */
+  /** Releases the lease to a daemon that can reach the cluster, until a session captures again. Never fails. */
   async stepDown(): Promise<void> {
     this.#hasSteppedDown = true;
     const claim = await this.#open().catch(() => undefined);
@@ -212,87 +143,70 @@ export class ClusterClaim {
   /** Checks for other writers when a session begins. `listed` has the writer records in the repository. */
   async poll(listed: readonly ListedWriter[], seen: ObservedCluster, signal: AbortSignal): Promise<void> {
     const claim = await this.#open();
-    this.noteSeen(seen.headRevision);
-    this.#cluster ??= { timeline: 1, clusterId: seen.clusterId.toString(16) };
+    this.#options.content.noteConnected(seen);
     if (claim.isHeld) return;
     const own = listed.find(({ writer }) => writer === this.#writer);
     const others = listed.some((one) => one !== own) ? await claim.others(signal) : [];
     if (this.#headAtConflict === Infinity) this.#headAtConflict = seen.headRevision;
-    if (others.length > 0) this.#headAtConflict ??= seen.headRevision;
-    // The own record is adopted without a request, because hundreds of clusters move at once when a watcher dies.
-    else if (own !== undefined && !claim.wasRefused && !this.#hasSteppedDown) claim.adopt(this.#ageOf(own, listed));
+    if (others.length > 0) {
+      this.#headAtConflict ??= seen.headRevision;
+    } else if (own !== undefined && !claim.wasRefused && !this.#hasSteppedDown) {
+      // The existing lease is adopted without a request, because hundreds of clusters move at once when a watcher dies.
+      claim.adopt(this.#ageMs(own, listed));
+    }
   }
 
   /**
-   * Acquires the claim before a session publishes anything. Beside another writer, a cluster without new revisions may be watched
-   * without the claim, and `admit` decides when the first change arrives.
+   * Acquires the lease before a session publishes anything. While another writer is active, a cluster without new revisions may be
+   * watched without the lease, and `admit` decides when the first change arrives.
    * @throws EtcdOpsError REPOSITORY_IN_USE; STORE_..., CANCELLED.
    */
   async enter(next: Continuation | Beginning, seen: ObservedCluster, signal: AbortSignal): Promise<void> {
-    const { headRevision } = seen;
-    const clusterId = seen.clusterId.toString(16);
-    if (clusterId !== this.#cluster?.clusterId) this.#cluster = { timeline: 1, clusterId };
-    this.#listed = { clusterId: seen.clusterId, members: seen.members(), isNewHistory: !('point' in next) };
-    this.#hasEntered = true;
     this.#hasSteppedDown = false;
-    if ('point' in next) {
-      const { timeline, revision } = next.point;
-      this.#head.noteCompared({ isNewTimeline: this.#setTimeline(timeline) });
-      if (this.#claim?.isHeld === true) return;
-      const first = this.#headAtConflict;
-      if (first !== undefined && next.isCompared === true && revision > first) {
-        return await this.#acquire('same-cluster', signal);
-      }
-      if (first === undefined || headRevision > revision) await this.admit(signal);
-      return;
-    }
-    if (next.cause === 'fork' && this.#headAtConflict !== undefined) this.#headAtConflict = Infinity;
-    const wasHeld = this.#claim?.isHeld === true;
-    const isNewTimeline = this.#setTimeline(next.timeline);
-    this.#head.noteCompared({ isNewTimeline });
-    await this.#acquire(next.cause === 'gap' ? 'unproven' : 'other-history', signal);
-    if (wasHeld && isNewTimeline) await this.#claim?.renew(signal);
+    await ('point' in next ? this.#continueHistory(next, seen, signal) : this.#beginHistory(next, seen, signal));
   }
 
-  /** @throws EtcdOpsError REPOSITORY_IN_USE while another writer is at work that may back up another cluster. */
+  /** @throws EtcdOpsError REPOSITORY_IN_USE while another writer is active that may back up another cluster. */
   async admit(signal: AbortSignal): Promise<void> {
-    if (this.#claim?.isHeld !== true) await this.#acquire('unproven', signal);
+    if (!this.isHeld) await this.#acquire('unproven', signal);
   }
 
-  /** Renews the record until the signal is aborted, also while etcd or the watch is away. `isOurs`: whether this process is to do it. */
+  /**
+   * Renews the lease until the signal is aborted, also while etcd is unreachable or the watch is down.
+   * @param isOurs Returns whether this watcher, and not another one of its fleet, is responsible for the renewal.
+   */
   async keep(signal: AbortSignal, isOurs: () => boolean = () => true): Promise<void> {
-    const { context, renewMs, logger } = this.#options;
-    // The first renewal comes early, as the record may still say that the writer has ended. Jitter spreads those of a fleet.
+    const { context, renewMs, logger, content } = this.#options;
+    // The first renewal comes early, because the record may still say that the writer has ended. Jitter spreads the renewals of a fleet.
     let soonMs = renewMs() / FIRST_RENEWAL_SHARE;
     for (let pauseMs = soonMs * Math.random(); !signal.aborted;) {
       await context.clock.sleep(pauseMs, signal).catch(() => undefined);
       if (signal.aborted) return;
-      // Nothing can be written before a session or the first full has reached the cluster.
-      pauseMs = this.#cluster === undefined ? Math.min(soonMs, renewMs()) : renewMs();
+      pauseMs = content.isKnown ? renewMs() : Math.min(soonMs, renewMs());
       soonMs *= 2;
       if (!isOurs()) continue;
-      const failures = this.#failures;
+      const failedBefore = this.#failedRenewals;
       try {
         await this.#renew(signal);
       } catch (error) {
         if (signal.aborted) return;
         if (isEtcdOpsError(error, 'REPOSITORY_IN_USE')) this.#lost.abort(error);
         else {
-          this.#failures++;
+          this.#failedRenewals++;
           logger.debug({ reason: describeError(error) }, 'Could not renew the writer record');
         }
       }
-      // After an outage, a clone or a standby waits for just one renewal.
-      if (this.#failures > failures) pauseMs = Math.min(pauseMs, renewMs() / RETRIES_PER_RENEWAL);
+      // A failed renewal is retried early, because a clone or a standby waits for only one interval after an outage of the store.
+      if (this.#failedRenewals > failedBefore) pauseMs = Math.min(pauseMs, renewMs() / RETRIES_PER_RENEWAL);
     }
   }
 
-  /** Releases the claim. `isLast` means that the whole fleet is shutting down, so that another writer may take over. */
+  /** Ends this watcher's part. The lease is released only if `isLast` says that the whole fleet is shutting down. */
   async leave({ isLast }: { isLast: boolean }): Promise<void> {
     const claim = this.#claim;
     if (claim?.isHeld !== true) return;
     const { bus } = this.#options.context;
-    // NATS came back without its data: this fleet has another id now, and would wait for its own old record.
+    // If NATS came back without its data, this fleet has a new id, and would wait for its own old lease to expire.
     const hasNewFleetId = !isLast && (await fleetId(bus).catch(() => this.#writer)) !== this.#writer;
     if (!isLast && !hasNewFleetId) return await this.#recordRemoval().catch(() => undefined);
     const graceMs = hasNewFleetId ? 0 : Math.min(2 * this.#options.renewMs(), RESTART_MS_MAX);
@@ -300,7 +214,30 @@ export class ClusterClaim {
     await this.#serialize(() => claim.end({ graceMs, signal })).catch(() => undefined);
   }
 
-  /** Only NATS knows that a cluster was removed on purpose, and it may be lost. The claim stays for the last delta. */
+  async #continueHistory(next: Continuation, seen: ObservedCluster, signal: AbortSignal): Promise<void> {
+    const { timeline, revision } = next.point;
+    this.#options.content.noteCompared(seen, { timeline, isNew: false });
+    if (this.isHeld) return;
+    const conflict = this.#headAtConflict;
+    if (conflict !== undefined && next.isCompared === true && revision > conflict) {
+      await this.#acquire('same-cluster', signal);
+    } else if (conflict === undefined || seen.headRevision > revision) {
+      await this.admit(signal);
+    }
+  }
+
+  async #beginHistory({ cause, timeline }: Beginning, seen: ObservedCluster, signal: AbortSignal): Promise<void> {
+    const { isNewTimeline } = this.#options.content.noteCompared(seen, { timeline, isNew: true });
+    if (cause === 'fork' && this.#headAtConflict !== undefined) this.#headAtConflict = Infinity;
+    const wasHeld = this.isHeld;
+    await this.#acquire(cause === 'gap' ? 'unproven' : 'other-history', signal);
+    if (wasHeld && isNewTimeline) await this.#claim?.renew(signal);
+  }
+
+  /**
+   * Notes in the writer record that the user has removed the cluster. Otherwise only NATS would know that, and its data may be lost.
+   * The lease is kept, because the last delta is still to be uploaded.
+   */
   async #recordRemoval(): Promise<void> {
     const { context, spec } = this.#options;
     const specs = clusterSpecs(context.bus);
@@ -310,7 +247,6 @@ export class ClusterClaim {
     await this.#renew(responseTimeout(END_TIMEOUT_MS));
   }
 
-  /** Takes the claim. `kinship` says whether this etcd is proven to be the one in the backups, has another history, or neither is known. */
   async #acquire(kinship: Kinship, signal: AbortSignal): Promise<void> {
     const claim = await this.#open();
     await this.#serialize(() => claim.take(kinship, signal));
@@ -318,97 +254,30 @@ export class ClusterClaim {
   }
 
   async #renew(signal: AbortSignal): Promise<void> {
-    // While another writer is active, or after stepping down, only a session may acquire the claim.
+    // While another writer is active, or after stepping down, only a session may acquire the lease.
     if (this.#headAtConflict !== undefined || this.#hasSteppedDown) return;
+    const { content } = this.#options;
     const claim = await this.#open();
-    // Without deltas, the uploader records the members with each full.
-    if (this.#options.spec.snapshots.deltaPeriodMs === 0) await this.#reread(claim, signal);
-    else if (!this.#hasReadOwnRecord) await this.#readOwnRecord(claim, signal);
-    if (this.#cluster !== undefined) await this.#serialize(() => claim.renew(signal));
+    await content.load(() => claim.own(signal));
+    if (content.isKnown) await this.#serialize(() => claim.renew(signal));
   }
 
-  /** Continues the record of the process before this one. One that has ended stays as it is until etcd answers. */
-  async #readOwnRecord(claim: RepositoryClaim, signal: AbortSignal): Promise<void> {
-    const own = await claim.own(signal);
-    if (own === undefined || own.state === 'claims') return;
-    const isOwn = own.renewal === undefined || own.host === hostname();
-    this.#head.inherit(own, isOwn);
-    if (own.state === 'ended' && (this.seen === undefined || !isOwn)) return;
-    const { clusterId, timeline, auth } = own;
-    this.#cluster = { clusterId, timeline, ...(auth && own.state === 'writes' && { auth }), ...this.#cluster };
-    this.#hasReadOwnRecord = true;
-  }
-
-  async #reread(claim: RepositoryClaim, signal: AbortSignal): Promise<void> {
-    const record = await claim.own(signal);
-    if (record?.state !== 'writes') return;
-    this.#cluster = { clusterId: record.clusterId, timeline: record.timeline };
-    this.#recorded = recordedCluster([{ record }]);
-  }
-
-  #setMembers(clusterId: bigint, list: readonly RecordedMember[]): void {
-    const { endpoints } = this.#options.spec;
-    const timeline = this.#cluster?.timeline ?? 1;
-    this.#listed = undefined;
-    this.#recorded = {
-      clusterId,
-      timeline,
-      endpoints,
-      localEndpoints: endpoints,
-      ...nextMembership(this.#recorded, list),
-    };
-  }
-
-  /**
-   * Updates the recorded member list. A member that was started with `--force-new-cluster` continues the history, but its list must not
-   * replace a majority that still runs.
-   */
-  async #reconcileMembers(): Promise<void> {
-    const listed = this.#listed;
-    if (listed === undefined && this.#hasReadOwnRecord && this.#hasEntered) return;
-    const [before, list] = await Promise.all([this.recorded(), listed?.members]);
-    if (listed === undefined || list === undefined) return;
-    const { endpoints } = this.#options.spec;
-    const isPartitioned =
-      !listed.isNewHistory &&
-      before !== undefined &&
-      (await findMajorityElsewhere(before, list, { endpoints })).length > 0;
-    if (!isPartitioned && this.#listed === listed) this.#setMembers(listed.clusterId, list);
-  }
-
-  /** Until a session has compared the cluster with the backups, the record repeats what the repository knew. */
-  #clusterFacts(): Parameters<typeof writerFacts>[1]['cluster'] {
-    const own = this.#cluster ?? { clusterId: '0', timeline: 1 };
-    const recorded = this.#recorded;
-    if (recorded === undefined) return own;
-    const clusterId = recorded.clusterId.toString(16);
-    const isOutdated = this.#hasEntered || own.timeline > recorded.timeline;
-    const cluster = isOutdated ? own : { ...own, clusterId, timeline: recorded.timeline };
-    return cluster.clusterId === clusterId ? { ...cluster, ...membershipFields(recorded) } : cluster;
-  }
-
-  /** Sets the timeline, and returns whether it has changed. */
-  #setTimeline(timeline: number): boolean {
-    const isNew = this.#cluster !== undefined && this.#cluster.timeline !== timeline;
-    if (isNew) this.#cluster = { ...this.#cluster!, timeline };
-    return isNew;
-  }
-
-  /** Serializes the writes of the record, so that an older state cannot overwrite a newer one. */
-  async #serialize(work: () => Promise<void>): Promise<void> {
-    const done = this.#lastWrite.then(() => this.#reconcileMembers()).then(work);
+  /** Runs the writes of the record one after the other, so that an older state cannot overwrite a newer one. */
+  async #serialize(write: () => Promise<void>): Promise<void> {
+    const done = this.#lastWrite.then(() => this.#options.content.settle()).then(write);
     this.#lastWrite = done.catch(() => undefined);
     await done;
   }
 
-  /** Age of one of our own records, by the later of this host's clock and the store's times. */
-  #ageOf(own: ListedWriter, listed: readonly ListedWriter[]): number {
+  /** Returns the age of a record. The current time is the later of this host's clock and the newest time in the listing. */
+  #ageMs(own: ListedWriter, listed: readonly ListedWriter[]): number {
     const nowMs = Math.max(this.#options.context.clock.now(), ...listed.map(({ modifiedAtMs }) => modifiedAtMs));
     return nowMs - own.modifiedAtMs;
   }
 
+  /** Returns the claim under the fleet's current id. That id changes when NATS loses its data. */
   async #open(): Promise<RepositoryClaim> {
-    const { spec, context, logger, renewMs, isAlone } = this.#options;
+    const { spec, context, logger, renewMs, isAlone, content } = this.#options;
     const writer = await fleetId(context.bus);
     if (this.#claim !== undefined && writer === this.#writer) return this.#claim;
     await this.#claim?.end();
@@ -416,16 +285,15 @@ export class ClusterClaim {
     this.#claim = new RepositoryClaim({
       store: await context.openStore(spec.store),
       facts: () => {
-        const known = this.#clusterFacts();
-        const { seenAtMs, ...head } = this.#head.fields(known.timeline);
-        const cluster = { ...known, ...head, ...this.#removal };
-        return writerFacts(spec, { writer: this.#writer, isAlone: isAlone(), seenAtMs, cluster });
+        const { cluster, seenAtMs } = content.fields();
+        const own = { writer: this.#writer, isAlone: isAlone() };
+        return writerFacts(spec, { ...own, seenAtMs, cluster: { ...cluster, ...this.#removal } });
       },
       ttlMs: () => MISSED_RENEWALS_MAX * renewMs(),
       clock: context.clock,
       onProblem: (reason) => {
-        this.#failures++;
-        // A store names each request anew.
+        this.#failedRenewals++;
+        // The request id is removed, because it would make each repetition of a failure look new.
         const problem = reason.replace(/, request \S+/, '');
         if (problem !== this.#lastLoggedProblem) logger.warn({ reason }, 'Could not store the writer record');
         this.#lastLoggedProblem = problem;
@@ -433,9 +301,4 @@ export class ClusterClaim {
     });
     return this.#claim;
   }
-}
-
-function hasAuthChanged(state: AuthState, known: AuthState | undefined): boolean {
-  if (known === undefined || authDiffers(known, state)) return true;
-  return known.authRevision === undefined && state.authRevision !== undefined;
 }

@@ -8,6 +8,7 @@ import type { MemoryBudget } from '../capture/memory-budget.ts';
 import type { WatcherSettings } from '../settings.ts';
 import type { PublishedPoint } from '../capture/frame-publisher.ts';
 import type { ClusterClaim } from './cluster-claim.ts';
+import type { ClusterRecorder } from './cluster-recorder.ts';
 import type { LeaseTracker } from '../leases/lease-tracker.ts';
 import type { CaptureTelemetry } from '../metrics.ts';
 
@@ -21,6 +22,7 @@ export interface SessionTools {
   budget: MemoryBudget;
   /** This installation's right to write to the repository. */
   claim: ClusterClaim;
+  recorder: ClusterRecorder;
   /** Paces work that can wait until other captures have started. */
   later: Pace;
   /** All requests of a session go to one member: a proof about one member says nothing about another. */

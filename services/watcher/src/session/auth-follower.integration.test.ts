@@ -15,7 +15,7 @@ import {
 } from '@etcd-ops/test-kit';
 import { expect, test, vi } from 'vitest';
 import type { CaptureTelemetry } from '../metrics.ts';
-import type { ClusterClaim } from '../resume/cluster-claim.ts';
+import type { ClusterRecorder } from '../resume/cluster-recorder.ts';
 import { CLUSTER, put, WatcherFixture } from '../testing/watcher-fixture.ts';
 import { followAuth } from './auth-follower.ts';
 
@@ -97,7 +97,7 @@ test('no second full is requested for users that the running full has', skipFor(
   const running = { version: 1, id: 'b', kind: 'full', cluster: CLUSTER, pool: 'any', cause: 'request' } as const;
   await dispatchTask(fixture.bus, { ...running, createdAt: at });
   const publish = vi.spyOn(context.bus.js, 'publish');
-  const noteAuth = vi.fn<ClusterClaim['noteAuth']>(async () => {});
+  const noteAuth = vi.fn<ClusterRecorder['noteAuth']>(async () => {});
   const stop = new AbortController();
   const following = followAuth({
     spec: fixture.spec,
@@ -109,7 +109,7 @@ test('no second full is requested for users that the running full has', skipFor(
       await using loan = await context.etcd.borrow(fixture.spec, { signal: stop.signal });
       return await loan.cluster.anyStatus();
     },
-    claim: { noteAuth },
+    recorder: { noteAuth },
     signal: stop.signal,
   });
   try {

@@ -14,7 +14,7 @@ import type { ServiceContext } from '@etcd-ops/service-kit';
 import { z } from 'zod';
 import { requestFull } from '../capture/full-request.ts';
 import type { CaptureTelemetry } from '../metrics.ts';
-import type { ClusterClaim } from '../resume/cluster-claim.ts';
+import type { ClusterRecorder } from '../resume/cluster-recorder.ts';
 
 export interface AuthFollowerOptions {
   spec: ClusterSpec;
@@ -23,7 +23,7 @@ export interface AuthFollowerOptions {
   settings: { authPollMs: number; fullRequestDelayMs: number };
   /** Returns the next answer of the cluster's poll. */
   nextStatus: () => Promise<LogPosition>;
-  claim: Pick<ClusterClaim, 'noteAuth'>;
+  recorder: Pick<ClusterRecorder, 'noteAuth'>;
   signal: AbortSignal;
 }
 
@@ -85,7 +85,7 @@ export class AuthFullPauses {
  * the scheduled fulls.
  */
 export async function followAuth(options: AuthFollowerOptions): Promise<void> {
-  const { spec, context, telemetry, settings, nextStatus, claim, signal } = options;
+  const { spec, context, telemetry, settings, nextStatus, recorder, signal } = options;
   const { clock, bus, etcd } = context;
   const pauses = new AuthFullPauses(settings.authPollMs);
   let answer: (AuthState & Parameters<typeof isCurrent>[0]) | undefined;
@@ -105,7 +105,7 @@ export async function followAuth(options: AuthFollowerOptions): Promise<void> {
       }
       if (recorded === undefined || authFullIsDue(answer, recorded)) recorded = await readRecorded(recorded, options);
       const isDue = recorded !== undefined && authFullIsDue(answer, recorded);
-      await claim.noteAuth(answer, { isUrgent: isDue, signal });
+      await recorder.noteAuth(answer, { isUrgent: isDue, signal });
       if (!isDue || !pauses.admits(answer, monotonicMs(clock))) continue;
       const { authRevision, authEnabled } = answer;
       telemetry.logger.info(
@@ -127,7 +127,7 @@ export async function followAuth(options: AuthFollowerOptions): Promise<void> {
       if (!missesRight) continue;
       polls = POLLS_PER_REFUSAL;
       // Only a cluster with authentication refuses.
-      await claim.noteAuth({ authEnabled: true }, { isUrgent: true, signal });
+      await recorder.noteAuth({ authEnabled: true }, { isUrgent: true, signal });
     }
   }
 }

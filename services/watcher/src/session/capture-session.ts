@@ -24,6 +24,7 @@ import { busyLingerOf, FramePublisher, type PublishEnd } from '../capture/frame-
 import { resumeCapture } from '../resume/resume-capture.ts';
 import { LeaseTracker } from '../leases/lease-tracker.ts';
 import type { ClusterClaim, ObservedCluster } from '../resume/cluster-claim.ts';
+import type { ClusterRecorder } from '../resume/cluster-recorder.ts';
 import type { CaptureTelemetry } from '../metrics.ts';
 import { askMissedLeases, leaveLeases } from '../resume/missed-leases.ts';
 import { isBaseMissing, type RepositoryPoint } from '../resume/resume-point.ts';
@@ -41,6 +42,7 @@ export interface SessionOptions {
   memory: CaptureMemory;
   budget: MemoryBudget;
   claim: ClusterClaim;
+  recorder: ClusterRecorder;
   member: EtcdMember;
   /** Header of the linearizable read that chose the member. */
   head: ResponseHeader;
@@ -232,7 +234,7 @@ async function capture(
     const revisionCount = watch.assembler.lastCompleted - open.point.revision;
     memory.capturedRevision = publisher.point.revision;
     memory.lag.noteCaptured(publisher.point.timeline, publisher.point.revision);
-    tools.claim.noteCaptured(publisher.point);
+    tools.recorder.noteCaptured(publisher.point);
     memory.rememberRows({ revisionCount, rowBytes });
     await facts.end({ isWatched: tools.signal.aborted });
   }

@@ -18,6 +18,7 @@ import { runCaptureSession } from './capture-session.ts';
 import type { WatcherSettings } from '../settings.ts';
 import type { PublishEnd } from '../capture/frame-publisher.ts';
 import type { ClusterClaim } from '../resume/cluster-claim.ts';
+import type { ClusterRecorder } from '../resume/cluster-recorder.ts';
 import type { CaptureMetrics, CaptureTelemetry } from '../metrics.ts';
 import type { OpeningSlots } from './opening-slots.ts';
 import type { TtlBacklog } from '../leases/ttl-backlog.ts';
@@ -41,6 +42,7 @@ export interface ClusterCaptureOptions {
   pollPace: Pace;
   /** This installation's right to write to the repository. */
   claim: ClusterClaim;
+  recorder: ClusterRecorder;
   /** Returns true when the whole service stops, and no other watcher takes over. */
   isLast: () => boolean;
   /** Called when the capture fails for a new reason, which `facts` then has. */
@@ -116,8 +118,9 @@ export class ClusterCapture {
     const written = this.#written.at(nowMs);
     const { deltaPeriodMs } = this.#options.spec.snapshots;
     const idle = lag !== undefined && this.#watching ? this.#idleTimes.note(lag, nowMs, deltaPeriodMs) : undefined;
-    if (lag !== undefined && this.#watching) this.#options.claim.noteCaptured(lag);
-    const { clockSkew, seen } = this.#options.claim;
+    if (lag !== undefined && this.#watching) this.#options.recorder.noteCaptured(lag);
+    const { clockSkew } = this.#options.claim;
+    const { seen } = this.#options.recorder;
     return {
       at: new Date(nowMs).toISOString(),
       watching: this.#watching,
@@ -197,10 +200,10 @@ export class ClusterCapture {
 
   /** A paused capture has no watch that shows what etcd has written since the last attempt. */
   async #noteLastHead(): Promise<void> {
-    const { spec, context, claim } = this.#options;
+    const { spec, context, recorder } = this.#options;
     const signal = responseTimeout(LAST_HEAD_TIMEOUT_MS);
     await using loan = await context.etcd.borrow(spec, { signal });
-    claim.noteSeen((await loan.cluster.chooseForWatch({ signal, among: this.#preferredEndpoints })).head.revision);
+    recorder.noteSeen((await loan.cluster.chooseForWatch({ signal, among: this.#preferredEndpoints })).head.revision);
   }
 
   /** Moves the watch off diverged members, because their revisions do not match the fulls, which come from the majority. */
@@ -267,7 +270,7 @@ export class ClusterCapture {
   }
 
   async #runSession(signal: AbortSignal): Promise<void> {
-    const { spec, context, settings, slots, budget, later, claim } = this.#options;
+    const { spec, context, settings, slots, budget, later, claim, recorder } = this.#options;
     const { logger, metrics, cluster } = this.#telemetry;
     metrics.sessions.add({ cluster });
     const leave = new AbortController();
@@ -283,7 +286,7 @@ export class ClusterCapture {
       this.#watched = { endpoint: member.endpoint, leave };
       await member.requireWholeKeySpace({ signal });
       // The writer record must show that etcd answers, also while the capture waits for room.
-      claim.noteSeen(head.revision);
+      recorder.noteSeen(head.revision);
       await context.requireStreamRoom?.(spec.name, 0);
       using _head = this.#followHead(member);
       const end = await runCaptureSession({
@@ -294,6 +297,7 @@ export class ClusterCapture {
         memory: this.#memory,
         budget,
         claim,
+        recorder,
         member,
         head,
         later,
@@ -323,7 +327,7 @@ export class ClusterCapture {
       // The connection expects another cluster at this address: drop it and identify the cluster again.
       if (isEtcdOpsError(error, 'ETCD_WRONG_CLUSTER')) context.etcd.forget(spec.name);
       if (signal.aborted) return;
-      void claim.noteStalled(signal);
+      void recorder.noteStalled(signal);
       // One warning per outage: later attempts with the same failure are logged at a lower level.
       const description = describeError(error);
       if (description !== this.#lastError && isEtcdOpsError(error, 'REPOSITORY_IN_USE')) {
@@ -338,7 +342,7 @@ export class ClusterCapture {
   #confirmHead({ leaderId, revision }: MemberStatus): void {
     const captured = this.#memory.lag.at(monotonicMs(this.#options.context.clock))?.revision;
     if (!this.#watching || leaderId === 0n || revision !== captured) return;
-    this.#options.claim.noteSeen(revision);
+    this.#options.recorder.noteSeen(revision);
     this.#idleHeadTimer?.refresh();
   }
 
@@ -351,7 +355,7 @@ export class ClusterCapture {
       this.#idleHeadTimer = undefined;
       await this.#options.pollPace.turn(ended.signal);
       const { revision } = await member.linearizableRead();
-      this.#options.claim.noteSeen(revision);
+      this.#options.recorder.noteSeen(revision);
       this.#memory.headRevision = revision;
       this.#memory.lag.noteHead(revision, monotonicMs(this.#options.context.clock));
       const captured = this.#memory.capturedRevision;

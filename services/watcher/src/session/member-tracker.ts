@@ -13,11 +13,13 @@ import { EtcdOpsError, monotonicMs, recordedVoters } from '@etcd-ops/core';
 import type { EtcdCluster } from '@etcd-ops/etcd-client';
 import type { Logger, ServiceContext } from '@etcd-ops/service-kit';
 import type { ClusterClaim } from '../resume/cluster-claim.ts';
+import type { ClusterRecorder } from '../resume/cluster-recorder.ts';
 
 export interface MemberTrackerOptions {
   spec: ClusterSpec;
   context: ServiceContext;
   claim: ClusterClaim;
+  recorder: ClusterRecorder;
   logger: Logger;
   /** Called when a poll finds that the members at the endpoints in use have diverged from the majority. */
   onWatchedDiverged: (reason: EtcdOpsError) => void;
@@ -60,7 +62,7 @@ export class MemberTracker implements Disposable {
    * @throws EtcdOpsError when nothing can be seen of the cluster.
    */
   async read(cluster: EtcdCluster, signal: AbortSignal): Promise<Assessment> {
-    const { context, claim, onWatchedDiverged } = this.#options;
+    const { context, recorder, onWatchedDiverged } = this.#options;
     const sinceMs = monotonicMs(context.clock);
     if (this.#polled?.cluster !== cluster || sinceMs - this.#polled.sinceMs >= READER_AGE_MS_MAX) {
       this[Symbol.dispose]();
@@ -69,7 +71,7 @@ export class MemberTracker implements Disposable {
     }
     const { reader } = this.#polled;
     // Only a new reader asks the store. Behind a gRPC proxy no members are ever recorded, so each poll would ask it again.
-    const recorded = this.#polled.sinceMs === sinceMs ? await claim.recorded() : claim.lastRecorded;
+    const recorded = this.#polled.sinceMs === sinceMs ? await recorder.recorded() : recorder.lastRecorded;
     // With `split: 'sides'`, endpoints that belong to different clusters are reported as the sides of a split, and cause no error.
     const facts = await reader.observe({ signal, hash: 'never', split: 'sides', recorded });
     if (facts.failure !== undefined && facts.elsewhere === undefined) throw facts.failure;
@@ -80,19 +82,19 @@ export class MemberTracker implements Disposable {
       onWatchedDiverged(divergedError(endpoints));
     } else if (hasQuorum && assessed.listed.value === 'yes' && facts.elsewhere === undefined) {
       // The write is not awaited, because an unreachable store must not delay the assessment.
-      void claim.noteMembers(facts.clusterId, facts.members, signal);
+      void recorder.noteMembers(facts.clusterId, facts.members, signal);
     }
     return assessed;
   }
 
   /** Chooses the configured or the fallback endpoints for the next session. A cluster of one member needs no request. */
   async reroute(hash: HashMode, signal: AbortSignal): Promise<void> {
-    const { claim, context, spec } = this.#options;
+    const { recorder, context, spec } = this.#options;
     if (this.#isRerouted) {
       this.#isRerouted = false;
       return;
     }
-    const recorded = await claim.recorded();
+    const recorded = await recorder.recorded();
     const hasOthers = recorded !== undefined && recordedVoters(recorded).length > 1;
     if (!hasOthers && context.etcd.fallbackEndpoints(spec) === undefined) return;
     const { facts } = await this.#inspectAndRoute(hash, signal);
@@ -126,8 +128,8 @@ export class MemberTracker implements Disposable {
 
   /** Assesses the cluster, and sets or clears the fallback endpoints. */
   async #inspectAndRoute(hash: HashMode, signal: AbortSignal): Promise<Assessment> {
-    const { context, spec, claim, logger } = this.#options;
-    const access = { ...(await context.etcd.accessOf(spec)), recorded: await claim.recorded() };
+    const { context, spec, recorder, logger } = this.#options;
+    const access = { ...(await context.etcd.accessOf(spec)), recorded: await recorder.recorded() };
     const cluster = await surveyCluster(access, signal, hash);
     const endpoints = chooseFallback(cluster, access);
     if (endpoints !== undefined && context.etcd.fallbackEndpoints(spec) === undefined) {

@@ -1,0 +1,226 @@
+import { hostname } from 'node:os';
+import { isDeepStrictEqual } from 'node:util';
+import {
+  authDiffers,
+  membershipFields,
+  monotonicMs,
+  nextMembership,
+  recordedCluster,
+  type AuthState,
+  type RecordedCluster,
+  type RecordedMember,
+  type SeenRevision,
+  type WriterFacts,
+  type WriterRecord,
+} from '@etcd-ops/core';
+import { findMajorityElsewhere, tryReadRecordedCluster } from '@etcd-ops/health/members';
+import { ClusterClaim, type ClusterClaimOptions, type ObservedCluster, type RecordContent } from './cluster-claim.ts';
+import { SeenHead } from './seen-head.ts';
+
+type Options = Pick<ClusterClaimOptions, 'spec' | 'context'>;
+type Claim = Pick<ClusterClaim, 'isHeld' | 'stored' | 'renewMs' | 'renewNow'>;
+
+/** A stalled capture stores etcd's revision at most this many times in one renewal interval. */
+const STALLED_WRITES_PER_RENEWAL = 20;
+
+/** The lease on a cluster's repository, and the recorder whose content each renewal of that lease stores. */
+export interface RecordedClaim {
+  claim: ClusterClaim;
+  recorder: ClusterRecorder;
+}
+
+export function createRecordedClaim(options: Omit<ClusterClaimOptions, 'content'>): RecordedClaim {
+  const recorder: ClusterRecorder = new ClusterRecorder(options, () => claim);
+  const claim = new ClusterClaim({ ...options, content: recorder });
+  return { claim, recorder };
+}
+
+/**
+ * Keeps etcd's member list, auth revision and newest revision up to date in the writer record. A restore reads them there after the
+ * cluster is lost, to rebuild the same members and to warn about changes that the backups are missing.
+ */
+export class ClusterRecorder implements RecordContent {
+  readonly #options: Options;
+  readonly #claim: () => Claim;
+  readonly #head: SeenHead;
+  #cluster: Pick<WriterFacts, 'clusterId' | 'timeline' | 'auth'> | undefined;
+  #recorded: RecordedCluster | undefined;
+  /** The member list of the last session, until `settle` compares it with the recorded list, which needs the store. */
+  #listed: { clusterId: bigint; members: ReturnType<ObservedCluster['members']>; isNewHistory: boolean } | undefined;
+  /** True once a session has compared etcd with the backups. */
+  #hasCompared = false;
+  /** True once the record that the previous process left has been loaded. */
+  #hasLoaded = false;
+  /** The monotonic time before which `noteStalled` writes no record. */
+  #nextStalledWriteMs = -Infinity;
+
+  constructor(options: Options, claim: () => Claim) {
+    this.#options = options;
+    this.#claim = claim;
+    this.#head = new SeenHead(options.context.clock, options.spec.snapshots.deltaPeriodMs);
+  }
+
+  get isKnown(): boolean {
+    return this.#cluster !== undefined;
+  }
+
+  /** The newest revision that this process has seen in etcd. */
+  get seen(): SeenRevision | undefined {
+    return this.#head.last;
+  }
+
+  /** The members that are known without a request to the store. */
+  get lastRecorded(): RecordedCluster | undefined {
+    return this.#recorded;
+  }
+
+  /** Returns the members as this process saw them last, or else as the repository has them. Never fails. */
+  async recorded(): Promise<RecordedCluster | undefined> {
+    if (this.#recorded !== undefined) return this.#recorded;
+    const { context, spec } = this.#options;
+    const store = await context.openStore(spec.store).catch(() => undefined);
+    const stored = store && (await tryReadRecordedCluster(store, spec.name));
+    return (this.#recorded ??= stored);
+  }
+
+  /** Notes the revision that etcd has just reported. */
+  noteSeen(headRevision: number): void {
+    this.#head.note(headRevision);
+  }
+
+  /** Notes the revision that the watch has reached, which is often newer than etcd's last answer to a query. */
+  noteCaptured({ timeline, revision }: { timeline: number; revision: number }): void {
+    const isOfRecord = timeline === (this.#cluster?.timeline ?? timeline);
+    if (isOfRecord && revision > (this.seen?.revision ?? 0)) this.#head.note(revision);
+  }
+
+  /** Stores a new revision of etcd at once while capture is stalled, because this host may fail next. Never fails. */
+  async noteStalled(signal: AbortSignal): Promise<void> {
+    const { clock } = this.#options.context;
+    const claim = this.#claim();
+    const due = this.#head.noteStalled();
+    const isRecorded = (due?.revision ?? 0) <= (claim.stored?.due?.revision ?? 0);
+    if (isRecorded || !claim.isHeld || monotonicMs(clock) < this.#nextStalledWriteMs) return;
+    this.#nextStalledWriteMs = Infinity;
+    await claim.renewNow(signal);
+    this.#nextStalledWriteMs = monotonicMs(clock) + claim.renewMs / STALLED_WRITES_PER_RENEWAL;
+  }
+
+  /**
+   * Notes the state of users and roles, so that a restore can warn about a change that no full snapshot contains. With `isUrgent`, a new
+   * state is stored at once instead of with the next renewal. Never fails.
+   */
+  async noteAuth(state: AuthState, { isUrgent, signal }: { isUrgent: boolean; signal: AbortSignal }): Promise<void> {
+    const { authRevision, authEnabled } = state;
+    if (this.#cluster === undefined || !hasAuthChanged(state, this.#cluster.auth)) return;
+    const auth = {
+      ...(authRevision === undefined ? {} : { authRevision }),
+      ...(authEnabled === undefined ? {} : { authEnabled }),
+      since: new Date(this.#options.context.clock.now()).toISOString(),
+    };
+    this.#cluster = { ...this.#cluster, auth };
+    if (isUrgent) await this.#claim().renewNow(signal);
+  }
+
+  /** Notes the member list, which must come from a member that has a quorum. A change is stored at once. */
+  async noteMembers(clusterId: bigint, list: readonly RecordedMember[], signal: AbortSignal): Promise<void> {
+    if (this.#cluster?.clusterId !== clusterId.toString(16) || !this.#hasCompared) return;
+    const before = this.#recorded?.members;
+    this.#setMembers(clusterId, list);
+    if (!isDeepStrictEqual(before, this.#recorded?.members)) await this.#claim().renewNow(signal);
+  }
+
+  noteConnected({ clusterId, headRevision }: ObservedCluster): void {
+    this.noteSeen(headRevision);
+    this.#cluster ??= { timeline: 1, clusterId: clusterId.toString(16) };
+  }
+
+  noteCompared(
+    seen: ObservedCluster,
+    { timeline, isNew }: { timeline: number; isNew: boolean },
+  ): { isNewTimeline: boolean } {
+    const clusterId = seen.clusterId.toString(16);
+    const before = this.#cluster?.clusterId === clusterId ? this.#cluster : { timeline: 1, clusterId };
+    const isNewTimeline = before.timeline !== timeline;
+    this.#cluster = { ...before, timeline };
+    this.#listed = { clusterId: seen.clusterId, members: seen.members(), isNewHistory: isNew };
+    this.#hasCompared = true;
+    this.#head.noteCompared({ isNewTimeline });
+    return { isNewTimeline };
+  }
+
+  async load(readStored: () => Promise<WriterRecord | undefined>): Promise<void> {
+    if (this.#options.spec.snapshots.deltaPeriodMs === 0) this.#adoptFromUploader(await readStored());
+    else if (!this.#hasLoaded) this.#continuePrevious(await readStored());
+  }
+
+  /**
+   * Updates the recorded member list from the last session. A member that was started with `--force-new-cluster` continues the history,
+   * but its list must not replace that of a majority which is still running.
+   */
+  async settle(): Promise<void> {
+    const listed = this.#listed;
+    if (listed === undefined && this.#hasLoaded && this.#hasCompared) return;
+    const [before, list] = await Promise.all([this.recorded(), listed?.members]);
+    if (listed === undefined || list === undefined) return;
+    const { endpoints } = this.#options.spec;
+    const isPartitioned =
+      !listed.isNewHistory &&
+      before !== undefined &&
+      (await findMajorityElsewhere(before, list, { endpoints })).length > 0;
+    if (!isPartitioned && this.#listed === listed) this.#setMembers(listed.clusterId, list);
+  }
+
+  fields(): ReturnType<RecordContent['fields']> {
+    const cluster = this.#clusterFields();
+    const { seenAtMs, ...head } = this.#head.fields(cluster.timeline);
+    return { cluster: { ...cluster, ...head }, seenAtMs };
+  }
+
+  /** Without deltas there is no watch session, and the uploader records the members with each full snapshot. */
+  #adoptFromUploader(record: WriterRecord | undefined): void {
+    if (record?.state !== 'writes') return;
+    this.#cluster = { clusterId: record.clusterId, timeline: record.timeline };
+    this.#recorded = recordedCluster([{ record }]);
+  }
+
+  /** Continues the record of the previous process. A record in the state `ended` stays as it is until etcd answers. */
+  #continuePrevious(record: WriterRecord | undefined): void {
+    if (record === undefined || record.state === 'claims') return;
+    const isOwn = record.renewal === undefined || record.host === hostname();
+    this.#head.inherit(record, isOwn);
+    if (record.state === 'ended' && (this.seen === undefined || !isOwn)) return;
+    const { clusterId, timeline, auth } = record;
+    this.#cluster = { clusterId, timeline, ...(auth && record.state === 'writes' && { auth }), ...this.#cluster };
+    this.#hasLoaded = true;
+  }
+
+  #setMembers(clusterId: bigint, list: readonly RecordedMember[]): void {
+    const { endpoints } = this.#options.spec;
+    const timeline = this.#cluster?.timeline ?? 1;
+    this.#listed = undefined;
+    this.#recorded = {
+      clusterId,
+      timeline,
+      endpoints,
+      localEndpoints: endpoints,
+      ...nextMembership(this.#recorded, list),
+    };
+  }
+
+  /** Until a session has compared etcd with the backups, the record repeats the cluster id and timeline that the repository had. */
+  #clusterFields(): ReturnType<RecordContent['fields']>['cluster'] {
+    const own = this.#cluster ?? { clusterId: '0', timeline: 1 };
+    const recorded = this.#recorded;
+    if (recorded === undefined) return own;
+    const clusterId = recorded.clusterId.toString(16);
+    const isOutdated = this.#hasCompared || own.timeline > recorded.timeline;
+    const cluster = isOutdated ? own : { ...own, clusterId, timeline: recorded.timeline };
+    return cluster.clusterId === clusterId ? { ...cluster, ...membershipFields(recorded) } : cluster;
+  }
+}
+
+function hasAuthChanged(state: AuthState, known: AuthState | undefined): boolean {
+  if (known === undefined || authDiffers(known, state)) return true;
+  return known.authRevision === undefined && state.authRevision !== undefined;
+}
